@@ -1,6 +1,7 @@
 //! Alerts: the latency from a measure above its limit to the alert and to the web hook, the memory of
 //! the observer while a very large fleet is silent, and the speed of its engine alone.
 
+mod bare;
 mod engine;
 mod hook;
 mod latency;

@@ -4,21 +4,21 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
-use resources_core::bus::{Source, Start, Subscription};
+use resources_core::bus::{Message, Source, Start, Subscription};
 use resources_core::contract::{Alert, AlertKind, AlertState, Kind};
 use resources_core::test_support::{past_reports, unique_exchange};
 use tokio::time::timeout;
 
 use super::hook::Hook;
-use super::{LAST_LIMIT, PREFETCH, observer, wait_for_observer};
+use super::{LAST_LIMIT, PREFETCH, bare, observer, wait_for_observer};
 use crate::amqp;
-use crate::analyzer::Worker;
+use crate::analyzer::{Worker, bytes_an_analysis_adds};
 use crate::context::Context;
 use crate::load::{HOST_PREFIX, Numbers, messages_of, publish_evenly};
 use crate::report::{Report, Row, say};
 use crate::statistics::{median, percentile_ms};
 
-const HOSTS: usize = 1_000;
+pub(super) const HOSTS: usize = 1_000;
 const PER_SECOND: u32 = 1_000;
 
 /// One host in this many is above its limit, every other second.
@@ -28,20 +28,22 @@ const BUSY_EVERY: usize = 10;
 const ROUTE: &str = "[[route]]\nto = [\"hook\"]\ngroup = \"0s\"\n";
 
 /// When each alert arrived, and the number of its measure.
-type Arrivals = Vec<(Instant, usize)>;
+pub(super) type Arrivals = Vec<(Instant, usize)>;
 
 /// p50 and p99 in milliseconds.
 type Percentiles = (f64, f64);
 
 pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
-    let (mut to_stream, mut to_hook) = (Vec::new(), Vec::new());
+    let (mut to_stream, mut to_hook, mut to_bare) = (Vec::new(), Vec::new(), Vec::new());
     for _ in 0..context.count(3, 1) {
         let (stream, hook) = round(context).await?;
-        for (place, (p50, p99)) in [("stream", stream), ("web hook", hook)] {
+        let bare = bare_round(context).await?;
+        for (place, (p50, p99)) in [("stream", stream), ("web hook", hook), ("bare reader", bare)] {
             say(&format!("  to the {place}: p50 {p50:.2} ms, p99 {p99:.2} ms"));
         }
         to_stream.push(stream);
         to_hook.push(hook);
+        to_bare.push(bare);
     }
     let figure = |to: &str| {
         let busy = HOSTS / BUSY_EVERY / 2;
@@ -55,12 +57,13 @@ pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
         ours: format!("p50 {p50:.2} ms, p99 {p99:.2} ms"),
         ..Row::default()
     });
-    let (p50, p99) = medians(to_hook);
+    let ((p50, p99), (bare_p50, bare_p99)) = (medians(to_hook), medians(to_bare));
     report.add(Row {
         figure: figure("web hook"),
         ours: format!("p50 {p50:.2} ms, p99 {p99:.2} ms"),
+        bare: format!("p50 {bare_p50:.2} ms, p99 {bare_p99:.2} ms"),
+        ratio: Some(p99 / bare_p99),
         target: Some(("p99 ≤ 20 ms", p99 <= 20.0)),
-        ..Row::default()
     });
     Ok(())
 }
@@ -70,18 +73,42 @@ fn medians(rounds: Vec<Percentiles>) -> Percentiles {
     (median(&p50), median(&p99))
 }
 
-fn is_busy(number: usize) -> bool {
+pub(super) fn is_busy(number: usize) -> bool {
     let (host, second) = (number % HOSTS, number / HOSTS);
     // Half of the busy hosts each second.
     host.is_multiple_of(BUSY_EVERY) && (second + host / BUSY_EVERY) % 2 == 1
 }
 
-/// Latencies to the stream and to the web hook.
-async fn round(context: &Context) -> anyhow::Result<(Percentiles, Percentiles)> {
-    let seconds = usize::try_from(context.seconds(30, 4))?;
-    let messages = messages_of(Kind::Measure, HOSTS, seconds * HOSTS, |number, measure| {
+/// The measures of a round, and how many of them raise an alert.
+fn measures(context: &Context) -> anyhow::Result<(Vec<Message>, usize)> {
+    let count = usize::try_from(context.seconds(30, 4))? * HOSTS;
+    let messages = messages_of(Kind::Measure, HOSTS, count, |number, measure| {
         measure.cpu_percentage = if is_busy(number) { 99.0 } else { 10.0 };
     })?;
+    Ok((messages, (0..count).filter(|number| is_busy(*number)).count()))
+}
+
+/// Latencies over the same queues and with as many writes to disk, without our programs.
+async fn bare_round(context: &Context) -> anyhow::Result<Percentiles> {
+    let (messages, wanted) = measures(context)?;
+    let (url, exchange) = (context.broker.url(), unique_exchange());
+    let bus = context.bus(&exchange).await?;
+    let added_bytes = bytes_an_analysis_adds()?;
+    let forwarder = Worker::BareForwarder { added_bytes }.start(context, &exchange)?;
+    amqp::consumed(&url, &amqp::names(&exchange)?.measures()).await?;
+    let reader = context.bus(&exchange).await?;
+    let arrivals = bare::start(&reader, wanted).await?;
+    let sent = publish_evenly(&bus.publisher(), &messages, PER_SECOND).await?;
+    let arrivals = arrivals.await??;
+    drop(forwarder);
+    tokio::join!(bus.close(), reader.close());
+    amqp::remove(&url, &exchange).await?;
+    percentiles(arrivals, wanted, &sent)
+}
+
+/// Latencies to the stream and to the web hook.
+async fn round(context: &Context) -> anyhow::Result<(Percentiles, Percentiles)> {
+    let (messages, wanted) = measures(context)?;
     let (url, exchange) = (context.broker.url(), unique_exchange());
     let folder = tempfile::tempdir()?;
     let bus = context.bus(&exchange).await?;
@@ -92,7 +119,6 @@ async fn round(context: &Context) -> anyhow::Result<(Percentiles, Percentiles)> 
     let mut alerts = bus.subscribe(Source::Alerts(Start::First), PREFETCH);
     wait_for_observer(&bus, &mut alerts, Some(&mut hook)).await?;
 
-    let wanted = (0..messages.len()).filter(|number| is_busy(*number)).count();
     let numbers = Numbers::of(&messages, HOSTS)?;
     let from_stream = tokio::spawn(from_stream(alerts, numbers, wanted));
     let from_hook = tokio::spawn(from_hook(hook, numbers, wanted));
