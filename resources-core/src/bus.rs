@@ -1,7 +1,8 @@
-//! How messages travel: the same methods over two transports.
+//! How messages travel: the same methods over three transports.
 //!
-//! A [`Bus`] is opened from a URL: `amqp://` and `amqps://` connect to RabbitMQ, `memory:` stays in
-//! the process with the same topics, queues and acknowledgements. A bus gives [`Publisher`]s, which
+//! A [`Bus`] is opened from a URL: `amqp://` and `amqps://` connect to RabbitMQ, `nats://` and
+//! `tls://` to NATS, and `memory:` stays in the process; all have the same topics, queues and
+//! acknowledgements. A bus gives [`Publisher`]s, which
 //! wait for confirms, and [`Subscription`]s, which are acknowledged. Both outlive broken links: the
 //! loop in `session` connects, declares the topology and runs, and after an error backs off and
 //! connects again.
@@ -18,8 +19,11 @@ pub mod inspect;
 mod link;
 mod memory;
 mod message;
+mod nats;
 mod pattern;
 mod publisher;
+mod reach;
+mod remote;
 mod session;
 mod settings;
 mod source;
@@ -32,12 +36,13 @@ use std::num::NonZeroU16;
 use tokio::sync::watch;
 
 pub use backoff::{Backoff, BackoffError};
-pub use broker_url::{BrokerUrl, BrokerUrlError};
+pub use broker_url::{BrokerUrl, BrokerUrlError, Protocol};
 pub use catch_up::CatchUp;
 pub use files::BusFiles;
 pub(crate) use link::lock;
 pub use link::{Link, LinkState};
 pub use message::{Delivery, Message, Position, Receipt, fingerprint};
+pub use nats::inbox_prefix;
 pub use pattern::{Pattern, PatternError};
 pub use publisher::{PublishError, Publisher};
 pub use settings::{BusArgs, BusConfig, BusSettingsError};
@@ -48,9 +53,11 @@ pub use topology::{ListenerName, ListenerNameError, Names};
 
 /// A bus, publisher or subscription over one of the transports, which offer the same methods.
 #[derive(Debug, Clone)]
-enum Transport<A, M> {
+enum Transport<A, N, M> {
     /// RabbitMQ.
     Amqp(A),
+    /// NATS.
+    Nats(N),
     /// Inside this process.
     Memory(M),
 }
@@ -60,6 +67,7 @@ macro_rules! over_transport {
     ($transport:expr, $inner:ident => $expression:expr) => {
         match $transport {
             $crate::bus::Transport::Amqp($inner) => $expression,
+            $crate::bus::Transport::Nats($inner) => $expression,
             $crate::bus::Transport::Memory($inner) => $expression,
         }
     };
@@ -68,7 +76,7 @@ use over_transport;
 
 /// The way to the broker. Cloning is cheap; all clones are the same bus.
 #[derive(Debug, Clone)]
-pub struct Bus(Transport<amqp::Bus, memory::Bus>);
+pub struct Bus(Transport<remote::Bus<amqp::RabbitMq>, remote::Bus<nats::Nats>, memory::Bus>);
 
 impl Bus {
     /// Opens the bus. Returns at once: a link is made when a publisher or subscription needs it, by
@@ -77,9 +85,12 @@ impl Bus {
     /// A `memory:` URL makes a broker of this bus's own; clone the bus to share it.
     #[must_use]
     pub fn open(config: BusConfig) -> Self {
-        Self(match config.url.clone() {
-            BrokerUrl::Amqp(url) => Transport::Amqp(amqp::Bus::new(config, url)),
-            BrokerUrl::Memory => Transport::Memory(memory::Bus::new()),
+        Self(match config.url.server().cloned() {
+            Some(url) => match url.protocol {
+                Protocol::Amqp => Transport::Amqp(remote::Bus::new(amqp::RabbitMq { config, url })),
+                Protocol::Nats => Transport::Nats(remote::Bus::new(nats::Nats { config, url })),
+            },
+            None => Transport::Memory(memory::Bus::new()),
         })
     }
 
@@ -88,18 +99,20 @@ impl Bus {
     pub fn publisher(&self) -> Publisher {
         Publisher(match &self.0 {
             Transport::Amqp(bus) => Transport::Amqp(bus.publisher()),
+            Transport::Nats(bus) => Transport::Nats(bus.publisher()),
             Transport::Memory(bus) => Transport::Memory(bus.publisher()),
         })
     }
 
     /// A publisher over a link of its own, for keys that the broker may refuse. A refusal is
-    /// reported for the message that caused it ([`PublishError::Refused`]); messages that were in
-    /// flight at the same time are published again, one after another, so they may arrive twice.
+    /// reported for the message that caused it ([`PublishError::Refused`]); over RabbitMQ, messages
+    /// that were in flight at the same time are published again, so they may arrive twice.
     /// The state of this link does not show on the bus.
     #[must_use]
     pub fn isolated_publisher(&self) -> Publisher {
         Publisher(match &self.0 {
             Transport::Amqp(bus) => Transport::Amqp(bus.isolated_publisher()),
+            Transport::Nats(bus) => Transport::Nats(bus.isolated_publisher()),
             Transport::Memory(bus) => Transport::Memory(bus.publisher()),
         })
     }
@@ -122,6 +135,7 @@ impl Bus {
         };
         let subscription = match &self.0 {
             Transport::Amqp(bus) => Transport::Amqp(Box::new(bus.subscribe(source, prefetch))),
+            Transport::Nats(bus) => Transport::Nats(bus.subscribe(source, prefetch)),
             Transport::Memory(bus) => Transport::Memory(bus.subscribe(source, prefetch)),
         };
         Subscription::new(subscription, patterns)
@@ -153,7 +167,8 @@ impl Bus {
     #[must_use]
     pub fn inspectable(&self) -> Option<&BusConfig> {
         match &self.0 {
-            Transport::Amqp(bus) => Some(bus.config()),
+            Transport::Amqp(bus) => Some(&bus.connector().config),
+            Transport::Nats(bus) => Some(&bus.connector().config),
             Transport::Memory(_) => None,
         }
     }

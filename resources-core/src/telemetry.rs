@@ -30,6 +30,8 @@ pub struct Exchanges {
     pub messages: String,
     /// The exchange of rejected messages.
     pub rejected: String,
+    /// The broker, as OpenTelemetry names it.
+    pub system: &'static str,
 }
 
 /// Why telemetry cannot be started.

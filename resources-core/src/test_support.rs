@@ -1,12 +1,14 @@
-//! What the tests of every crate share: a real RabbitMQ, a proxy that breaks connections to it, waiting
+//! What the tests of every crate share: real brokers, a proxy that breaks connections to them, waiting
 //! for a condition, and sample messages. Feature `test-support`; never part of a service.
 #![expect(clippy::expect_used, clippy::panic, reason = "a test whose setup fails has failed")]
 
 mod metrics;
+mod nats;
 mod ports;
 mod proxy;
 mod rabbitmq;
 mod samples;
+mod server;
 mod virtual_host;
 
 use std::future::Future;
@@ -15,6 +17,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
 pub use metrics::served_metrics;
+pub use nats::Nats;
 pub use ports::free_port;
 pub use proxy::{Mode, Proxy};
 pub use rabbitmq::{RabbitMq, ServerTls};

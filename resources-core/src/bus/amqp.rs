@@ -15,71 +15,41 @@ mod subscription;
 use std::future::ready;
 use std::net::SocketAddr;
 use std::num::NonZeroU16;
-use std::sync::{Arc, OnceLock};
 
 use futures_util::{Stream, StreamExt as _};
 use lapin::Connection;
-use tokio::sync::watch;
 
-pub use inspect::Inspector;
+pub(super) use connect::greet;
+pub(super) use inspect::Inspector;
 pub(super) use publisher::Publisher;
 pub(super) use subscription::Subscription;
 
-use super::broker_url::AmqpUrl;
+use super::broker_url::ServerUrl;
+use super::remote::Client;
 use super::session::{Connector, Event, Links, SessionError};
-use super::{BusConfig, Link, Source};
+use super::{BusConfig, Source};
 
 /// Header that says why a message was rejected.
 const REASON_HEADER: &str = "x-rejection-reason";
 
-/// All links of one process to one broker.
-#[derive(Debug, Clone)]
-pub(super) struct Bus {
-    links: Links<RabbitMq>,
-    publisher: Arc<OnceLock<Publisher>>,
-    isolated_publisher: Arc<OnceLock<Publisher>>,
-}
-
-impl Bus {
-    pub(super) fn new(config: BusConfig, url: AmqpUrl) -> Self {
-        Self {
-            links: Links::new(RabbitMq { config, url }),
-            publisher: Arc::default(),
-            isolated_publisher: Arc::default(),
-        }
-    }
-
-    pub(super) fn publisher(&self) -> Publisher {
-        self.publisher.get_or_init(|| Publisher::start(&self.links, false)).clone()
-    }
-
-    pub(super) fn isolated_publisher(&self) -> Publisher {
-        let start = || Publisher::start(&self.links.isolated(), true);
-        self.isolated_publisher.get_or_init(start).clone()
-    }
-
-    pub(super) fn subscribe(&self, source: Source, prefetch: NonZeroU16) -> Subscription {
-        Subscription::start(&self.links, source, prefetch)
-    }
-
-    pub(super) fn link(&self) -> watch::Receiver<Link> {
-        self.links.worst()
-    }
-
-    pub(super) fn config(&self) -> &BusConfig {
-        &self.links.connector.config
-    }
-
-    pub(super) async fn close(&self) {
-        self.links.close().await;
-    }
-}
-
 /// Connects to the broker of a bus.
 #[derive(Debug, Clone)]
-struct RabbitMq {
-    config: BusConfig,
-    url: AmqpUrl,
+pub(super) struct RabbitMq {
+    pub(super) config: BusConfig,
+    pub(super) url: ServerUrl,
+}
+
+impl Client for RabbitMq {
+    type Publisher = Publisher;
+    type Subscription = Subscription;
+
+    fn publisher(links: &Links<Self>, reports_refusals: bool) -> Publisher {
+        Publisher::start(links, reports_refusals)
+    }
+
+    fn subscription(links: &Links<Self>, source: Source, prefetch: NonZeroU16) -> Subscription {
+        Subscription::start(links, source, prefetch)
+    }
 }
 
 impl Connector for RabbitMq {

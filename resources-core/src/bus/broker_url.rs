@@ -16,27 +16,55 @@ const DEFAULT_HEARTBEAT_SECONDS: u16 = 10;
 /// It is also the least that RabbitMQ 4.1 accepts.
 const MIN_FRAME_MAX_BYTES: u32 = 8192;
 
+/// Each scheme with its protocol, whether it needs TLS, and its usual port.
+const SCHEMES: [(&str, Protocol, bool, u16); 4] = [
+    ("amqp", Protocol::Amqp, false, 5672),
+    ("amqps", Protocol::Amqp, true, 5671),
+    ("nats", Protocol::Nats, false, 4222),
+    ("tls", Protocol::Nats, true, 4222),
+];
+
 /// Where a broker is. Its text and debug forms never show the password.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum BrokerUrl {
     /// Inside this process.
     Memory,
-    /// RabbitMQ, over TCP or TLS.
-    Amqp(AmqpUrl),
+    /// A broker outside this process, over TCP or TLS; [`protocol`](Self::protocol) says which one.
+    // NATS has no variant of its own, which would break programs that match on all of them.
+    Amqp(ServerUrl),
 }
 
-/// The checked parts of an `amqp://` or `amqps://` URL.
+/// What a broker speaks.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Protocol {
+    /// RabbitMQ: `amqp://` and `amqps://`.
+    Amqp,
+    /// NATS with JetStream: `nats://` and `tls://`.
+    Nats,
+}
+
+/// The checked parts of the URL of a broker outside this process.
 #[derive(Clone, PartialEq, Eq)]
-pub struct AmqpUrl {
+pub struct ServerUrl {
+    pub(crate) protocol: Protocol,
     pub(crate) tls: bool,
     /// At least one; several for the nodes of a cluster.
     pub(crate) hosts: Vec<Host>,
+    /// Empty for NATS without a user.
     pub(crate) username: String,
+    /// Without a user, the token of NATS; empty without a login.
     pub(crate) password: String,
+    // RabbitMQ only.
     pub(crate) vhost: String,
     pub(crate) heartbeat_seconds: u16,
     pub(crate) frame_max_bytes: u32,
     pub(crate) external_login: bool,
+    // NATS only.
+    /// How the subjects of answers begin, if not as the login suggests.
+    pub(crate) inbox: Option<String>,
+    /// On how many nodes a new stream is kept.
+    pub(crate) replicas: u8,
 }
 
 /// One host of a URL.
@@ -57,7 +85,9 @@ pub struct BrokerUrlError(String);
 
 /// An error that ends with how to write a URL.
 fn malformed(problem: impl fmt::Display) -> BrokerUrlError {
-    BrokerUrlError(format!("{problem}; write amqp://user:password@host:5672/%2f"))
+    BrokerUrlError(format!(
+        "{problem}; write amqp://user:password@host:5672/%2f or nats://user:password@host:4222"
+    ))
 }
 
 fn refuse<T>(problem: impl Into<String>) -> Result<T, BrokerUrlError> {
@@ -75,7 +105,7 @@ impl BrokerUrl {
         if text.contains(char::is_control) {
             return refuse("it holds a line break or another control character; write one line");
         }
-        let mut whole: Option<AmqpUrl> = None;
+        let mut whole: Option<ServerUrl> = None;
         for text in one_host_each(text)? {
             match (Self::parse_one_host(&text)?, &mut whole) {
                 (Self::Memory, _) => return Ok(Self::Memory),
@@ -89,49 +119,62 @@ impl BrokerUrl {
     fn parse_one_host(text: &str) -> Result<Self, BrokerUrlError> {
         let url = Url::parse(text)
             .map_err(|error| malformed(format_args!("it does not parse: {error}")))?;
+        let known = SCHEMES.into_iter().find(|(scheme, ..)| *scheme == url.scheme());
+        if let Some((_, protocol, tls, port)) = known {
+            return ServerUrl::parse(&url, protocol, tls, port).map(Self::Amqp);
+        }
         match url.scheme() {
             "memory" => Ok(Self::Memory),
-            "amqp" => AmqpUrl::parse(&url, false).map(Self::Amqp),
-            "amqps" => AmqpUrl::parse(&url, true).map(Self::Amqp),
             // `user:secret@host` parses with the user as scheme.
             _ if !text.contains("://") => Err(malformed("it has no scheme")),
-            other => refuse(format!("unknown scheme {other:?}; use amqp://, amqps:// or memory:")),
+            other => refuse(format!(
+                "unknown scheme {other:?}; use amqp://, amqps://, nats://, tls:// or memory:"
+            )),
         }
+    }
+
+    /// The broker outside this process, if it names one.
+    pub(super) const fn server(&self) -> Option<&ServerUrl> {
+        match self {
+            Self::Amqp(url) => Some(url),
+            Self::Memory => None,
+        }
+    }
+
+    /// What the broker speaks; `None` without a broker.
+    #[must_use]
+    pub fn protocol(&self) -> Option<Protocol> {
+        self.server().map(|url| url.protocol)
     }
 
     /// Whether it names this machine, or this process.
     #[must_use]
     pub fn is_local(&self) -> bool {
         let is_loopback = |host: &str| host.parse::<IpAddr>().is_ok_and(|host| host.is_loopback());
-        match self {
-            Self::Amqp(url) => {
-                url.hosts.iter().all(|Host { name, .. }| name == "localhost" || is_loopback(name))
-            }
-            Self::Memory => true,
-        }
+        let is_local = |Host { name, .. }: &Host| name == "localhost" || is_loopback(name);
+        self.server().is_none_or(|url| url.hosts.iter().all(is_local))
     }
 
-    /// The virtual host at the broker; `None` without a broker.
+    /// The virtual host at RabbitMQ; `None` without that broker.
     #[must_use]
     pub fn virtual_host(&self) -> Option<&str> {
-        match self {
-            Self::Amqp(url) => Some(&url.vhost),
-            Self::Memory => None,
-        }
+        self.server().filter(|url| url.protocol == Protocol::Amqp).map(|url| url.vhost.as_str())
     }
 
-    /// The user it logs in; `None` without a broker, or when a certificate says it.
+    /// The user it logs in; `None` without a broker or a user, or when a certificate says it.
     #[must_use]
     pub fn user(&self) -> Option<&str> {
-        match self {
-            Self::Amqp(url) if !url.external_login => Some(&url.username),
-            _ => None,
-        }
+        self.server()?.user()
     }
 }
 
-impl AmqpUrl {
-    fn parse(url: &Url, tls: bool) -> Result<Self, BrokerUrlError> {
+impl ServerUrl {
+    fn parse(
+        url: &Url,
+        protocol: Protocol,
+        tls: bool,
+        usual_port: u16,
+    ) -> Result<Self, BrokerUrlError> {
         let host = url.host_str().filter(|host| !host.is_empty());
         let host = host.ok_or_else(|| malformed("it names no host"))?;
         let behind_host = [Some(url.path()), url.query(), url.fragment()];
@@ -144,19 +187,26 @@ impl AmqpUrl {
         let host = host.trim_start_matches('[').trim_end_matches(']');
         let username = decode(url.username(), "user name")?;
         let password = decode(url.password().unwrap_or_default(), "password")?;
-        let (username, password) = if username.is_empty() && url.password().is_none() {
-            ("guest".to_owned(), "guest".to_owned())
-        } else {
-            (username, password)
+        let (username, password) = match (protocol, url.password()) {
+            (Protocol::Amqp, None) if username.is_empty() => {
+                ("guest".to_owned(), "guest".to_owned())
+            }
+            // As in other clients, a single word is a token.
+            (Protocol::Nats, None) => (String::new(), username),
+            _ => (username, password),
         };
         // As in other clients: no path, or a bare slash, is the default virtual host.
-        let vhost = match url.path().trim_start_matches('/') {
-            "" => "/".to_owned(),
-            path => decode(path, "virtual host")?,
+        let vhost = match (protocol, url.path().trim_start_matches('/')) {
+            (_, "") => "/".to_owned(),
+            (Protocol::Amqp, path) => decode(path, "virtual host")?,
+            (Protocol::Nats, _) => {
+                return refuse("NATS has no virtual hosts; end the URL behind its port");
+            }
         };
         let name = decode(host, "host")?;
-        let port = url.port().unwrap_or(if tls { 5671 } else { 5672 });
+        let port = url.port().unwrap_or(usual_port);
         let mut this = Self {
+            protocol,
             tls,
             hosts: vec![Host { name, port }],
             username,
@@ -165,9 +215,14 @@ impl AmqpUrl {
             heartbeat_seconds: DEFAULT_HEARTBEAT_SECONDS,
             frame_max_bytes: MIN_FRAME_MAX_BYTES,
             external_login: false,
+            inbox: None,
+            replicas: 1,
         };
         for (name, value) in url.query_pairs() {
-            this.set(&name, &value)?;
+            match protocol {
+                Protocol::Amqp => this.set_for_amqp(&name, &value)?,
+                Protocol::Nats => this.set_for_nats(&name, &value)?,
+            }
         }
         // The user and password travel together in one long string, the vhost in a short one.
         for (part, text) in [("virtual host", &this.vhost), ("user name", &this.username)] {
@@ -184,7 +239,36 @@ impl AmqpUrl {
         *self == Self { username, password, ..other.clone() }
     }
 
-    fn set(&mut self, name: &str, value: &str) -> Result<(), BrokerUrlError> {
+    pub(super) fn user(&self) -> Option<&str> {
+        let has_user = match self.protocol {
+            Protocol::Amqp => !self.external_login,
+            Protocol::Nats => !self.username.is_empty(),
+        };
+        has_user.then_some(&self.username)
+    }
+
+    fn set_for_nats(&mut self, name: &str, value: &str) -> Result<(), BrokerUrlError> {
+        let is_word = |word: &str| {
+            !word.is_empty()
+                && word.bytes().all(|byte| byte.is_ascii_graphic() && !b"*>".contains(&byte))
+        };
+        match name {
+            "inbox" if value.starts_with("_INBOX") && value.split('.').all(is_word) => {
+                self.inbox = Some(value.to_owned());
+            }
+            "inbox" => {
+                return refuse("inbox: give a subject that begins with _INBOX, without wildcards");
+            }
+            "replicas" => match value.parse() {
+                Ok(replicas @ 1..=5) => self.replicas = replicas,
+                _ => return refuse("replicas: give a number from 1 to 5"),
+            },
+            _ => return refuse("it has an unknown parameter; known are inbox and replicas"),
+        }
+        Ok(())
+    }
+
+    fn set_for_amqp(&mut self, name: &str, value: &str) -> Result<(), BrokerUrlError> {
         match name {
             "heartbeat" => match value.parse() {
                 Ok(seconds @ 1..=3600) => self.heartbeat_seconds = seconds,
@@ -215,9 +299,9 @@ impl AmqpUrl {
 /// Splits the URL of several hosts, as in `amqp://user:password@one,two:5673/%2f`, into one for each.
 fn one_host_each(text: &str) -> Result<Vec<String>, BrokerUrlError> {
     let Some(start) = text.find("://").map(|at| at + 3) else { return Ok(vec![text.to_owned()]) };
-    if ["amqp://", "amqps://"].iter().any(|scheme| text[start..].contains(scheme)) {
+    if SCHEMES.iter().any(|(scheme, ..)| text[start..].contains(&format!("{scheme}://"))) {
         return refuse(
-            "it holds several URLs; name all hosts in one: amqp://user:password@host-1,host-2/%2f",
+            "it holds several URLs; name all hosts in one: …://user:password@host-1,host-2",
         );
     }
     // As the parser finds them: a user name or password may hold commas and '@'.
@@ -240,18 +324,26 @@ impl fmt::Display for Host {
     }
 }
 
-impl fmt::Display for AmqpUrl {
+impl fmt::Display for ServerUrl {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { hosts, username, vhost, .. } = self;
-        let scheme = if self.tls { "amqps" } else { "amqp" };
-        let hosts: Vec<String> = hosts.iter().map(Host::to_string).collect();
-        write!(f, "{scheme}://{username}:***@{}/", hosts.join(","))?;
+        let Self { protocol, tls, hosts, username, password, vhost, .. } = self;
+        let schemes = SCHEMES.into_iter().filter(|known| (known.1, known.2) == (*protocol, *tls));
+        let scheme: String = schemes.map(|(scheme, ..)| scheme).collect();
+        let hosts = hosts.iter().map(Host::to_string).collect::<Vec<_>>().join(",");
+        if *protocol == Protocol::Nats {
+            return match (username.as_str(), password.as_str()) {
+                ("", "") => write!(f, "{scheme}://{hosts}"),
+                ("", _) => write!(f, "{scheme}://***@{hosts}"),
+                _ => write!(f, "{scheme}://{username}:***@{hosts}"),
+            };
+        }
+        write!(f, "{scheme}://{username}:***@{hosts}/")?;
         // Shown as it must be written in the URL.
         write!(f, "{}", vhost.replace('%', "%25").replace('/', "%2f"))
     }
 }
 
-impl fmt::Debug for AmqpUrl {
+impl fmt::Debug for ServerUrl {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Display::fmt(self, f)
     }

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 
 use tokio::task::spawn_blocking;
 
-use super::broker_url::{AmqpUrl, BrokerUrl};
+use super::broker_url::{BrokerUrl, ServerUrl};
 use super::link::lock;
 use super::settings::{BusArgs, BusSettingsError};
 use super::tls::{Identity, TlsFiles, holds_certificates, holds_private_key};
@@ -25,7 +25,7 @@ pub struct BusFiles {
 /// How a connection is made: where to, with which login, certificates and key.
 #[derive(Debug, Clone)]
 pub(super) struct Access {
-    pub(super) url: AmqpUrl,
+    pub(super) url: ServerUrl,
     pub(super) tls: TlsFiles,
 }
 
@@ -73,7 +73,7 @@ impl BusFiles {
     }
 
     /// How to connect now. `url` and `tls` are the settings from the start, for what no file has.
-    pub(super) async fn access(&self, url: &AmqpUrl, tls: &TlsFiles) -> Access {
+    pub(super) async fn access(&self, url: &ServerUrl, tls: &TlsFiles) -> Access {
         let at_start = || Access { url: url.clone(), tls: tls.clone() };
         let last = lock(&self.last).access.clone().unwrap_or_else(at_start);
         if self.url.is_none() && self.authorities.is_none() && self.identity.is_none() {

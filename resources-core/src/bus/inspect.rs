@@ -1,10 +1,14 @@
 //! Looking at a broker without changing it: what is declared, what this user may do, and whether
 //! messages flow. For `resources doctor` and the page.
 
-pub use super::amqp::Inspector;
+mod inspector;
+
+pub use self::inspector::Inspector;
 pub use super::tls::{certificate_end_ms, certificate_ends_ms};
 
 use super::Delivery;
+use super::session::SessionError;
+use super::topology::Queue;
 
 /// Why the broker cannot be inspected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -15,6 +19,24 @@ pub enum InspectError {
     /// The broker refused the login, or this user may not see what was asked for.
     #[error("{0}")]
     Refused(String),
+}
+
+impl From<SessionError> for InspectError {
+    fn from(error: SessionError) -> Self {
+        match error {
+            SessionError::Unreachable(reason) => Self::Unreachable(reason),
+            SessionError::Refused(reason) => Self::Refused(reason),
+        }
+    }
+}
+
+/// What a broker shows before a login.
+#[derive(Debug)]
+pub(super) struct Greeting {
+    /// An error when it did not greet after the TLS handshake, as without a client's certificate.
+    pub(super) product: Result<Option<Product>, SessionError>,
+    /// As DER; `None` without TLS.
+    pub(super) certificate: Option<Vec<u8>>,
 }
 
 /// The program of the broker.
@@ -41,8 +63,19 @@ pub enum Part {
     Alerts,
     /// The queue of rejected messages.
     Rejected,
-    /// The queue of the listeners with one name.
+    /// The queue of the listeners with one name; over NATS also the stream of events for all of them.
     Named,
+}
+
+impl From<Queue> for Part {
+    fn from(queue: Queue) -> Self {
+        match queue {
+            Queue::Measures => Self::Measures,
+            Queue::Analyses => Self::Analyses,
+            Queue::Alerts => Self::Alerts,
+            Queue::Rejected => Self::Rejected,
+        }
+    }
 }
 
 /// The state of one part.
@@ -68,7 +101,7 @@ pub enum Presence {
     There {
         /// Messages ready for a consumer; 0 for exchanges and, whatever it holds, for a stream.
         messages: u32,
-        /// Its consumers; 0 for exchanges.
+        /// Its consumers; 0 for exchanges. NATS does not count them: 1 stands for any number.
         consumers: u32,
         /// How it compares with what the services declare.
         declaration: Declaration,

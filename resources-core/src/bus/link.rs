@@ -61,12 +61,19 @@ impl LinkState {
     pub fn refused_key(&self) -> Option<(&str, &str)> {
         let Self::Down { reason } = self else { return None };
         // RabbitMQ writes: access to topic '…' in exchange '…' in vhost '…' refused for user '…'.
+        // `refusal_of_key` writes the like for NATS.
         let (_, rest) = reason.split_once("access to topic '")?;
-        let (key, rest) = rest.split_once("' in exchange")?;
+        let (key, rest) = rest.split_once("' ")?;
         let (_, rest) = rest.split_once("refused for user '")?;
         let (user, _) = rest.split_once('\'')?;
         Some((key, user))
     }
+}
+
+/// Why NATS did not take a message, in words that [`LinkState::refused_key`] reads.
+pub(super) fn refusal_of_key(user: Option<&str>, key: &str, subject: &str) -> String {
+    let user = user.map(|user| format!(" for user '{user}'")).unwrap_or_default();
+    format!("access to topic '{key}' refused{user}; allow this login to publish to `{subject}`")
 }
 
 impl Link {
@@ -226,6 +233,8 @@ mod tests {
             ));
             assert_eq!(link.refused_key(), Some(("db.measure", "tracker-web")));
         }
+        let nats = refusal_of_key(Some("tracker-web"), "db.measure", "resources.measure.db");
+        assert_eq!(down(&nats).refused_key(), Some(("db.measure", "tracker-web")));
         let exchange = "ACCESS_REFUSED - access to exchange 'resources' in vhost '/' refused for \
                         user 'tracker-web'";
         assert_eq!(down(exchange).refused_key(), None);

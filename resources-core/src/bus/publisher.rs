@@ -4,9 +4,12 @@ use std::time::Instant;
 
 use tokio::sync::watch;
 
-use super::{Backoff, Delivery, Link, Message, Transport, amqp, memory, over_transport};
+use super::{Backoff, Delivery, Link, Message, Transport, amqp, memory, nats, over_transport};
 use crate::contract::{Rejection, Topic};
 use crate::telemetry::{Span, metrics};
+
+/// Most messages published and not yet confirmed. Above about 1,000 throughput falls again.
+pub(super) const WINDOW: u32 = 512;
 
 /// Why a message was not published, sorted by what the caller can do about it.
 #[derive(Debug, Clone, thiserror::Error)]
@@ -24,7 +27,8 @@ pub enum PublishError {
     #[error("the broker did not accept the message: its queue has no leader now, or is full")]
     NotAccepted,
     /// The broker refused the message, in these words: this login has no right to its key. Only an
-    /// [isolated publisher](super::Bus::isolated_publisher) reports it; for others the link broke.
+    /// [isolated publisher](super::Bus::isolated_publisher) reports that; for others the link broke.
+    /// Over NATS every publisher reports a reserved key, and a message above the server's limit.
     #[error("refused: {0}")]
     Refused(String),
     /// The bus was closed; it will not come back.
@@ -49,7 +53,7 @@ impl PublishError {
 ///
 /// Cloning is cheap; all clones share one link and one window of unconfirmed messages.
 #[derive(Debug, Clone)]
-pub struct Publisher(pub(super) Transport<amqp::Publisher, memory::Publisher>);
+pub struct Publisher(pub(super) Transport<amqp::Publisher, nats::Publisher, memory::Publisher>);
 
 impl Publisher {
     /// The state of the link it publishes over; the other links of its bus do not show here.

@@ -42,7 +42,7 @@ const CONNECTION_CLOSE_LIMIT: Duration = Duration::from_secs(2);
 const CLOSE_LIMIT: Duration = Duration::from_secs(4);
 
 /// Why a session ended or could not begin.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(super) enum SessionError {
     /// No broker answered, or not in time; it may be starting.
     Unreachable(String),
@@ -117,6 +117,11 @@ pub(super) trait Worker<C: Connector>: Send + 'static {
     /// Whether the session goes on when the broker refuses a request.
     fn outlives_refusals(&self) -> bool {
         false
+    }
+
+    /// Tells the broker that the session ends, over a connection that may be broken. Has a time limit.
+    fn finish(&mut self, _connection: &C::Connection) -> impl Future<Output = ()> + Send {
+        ready(())
     }
 
     /// The session is over: nothing sent over it will be confirmed or acknowledged any more.
@@ -344,6 +349,9 @@ async fn run_session<C: Connector>(
         error = worker.run(&connection, link) => Some(error),
         never = link.log_up_when_it_lasts() => match never {},
     };
+    if timeout(CONNECTION_CLOSE_LIMIT, worker.finish(&connection)).await.is_err() {
+        tracing::debug!("the broker did not answer the end of a session");
+    }
     worker.ended();
     if timeout(CONNECTION_CLOSE_LIMIT, C::close(&connection)).await.is_err() {
         tracing::debug!("the broker did not answer the close of a connection");

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::broker_url::{BrokerUrl, BrokerUrlError};
+use super::broker_url::{BrokerUrl, BrokerUrlError, Protocol};
 use super::files::BusFiles;
 use super::tls::TlsFiles;
 use super::topology::Names;
@@ -14,12 +14,17 @@ use crate::telemetry::Exchanges;
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Broker")]
 pub struct BusArgs {
-    /// Where the broker is: `amqp://user:password@host:5672/vhost`, `amqps://…` for TLS, or
-    /// `memory:` for a broker inside this process.
+    /// Where the broker is: `amqp://user:password@host:5672/vhost` for RabbitMQ,
+    /// `nats://user:password@host:4222` for NATS, or `memory:` for a broker inside this process.
     ///
-    /// The default virtual host is `/`, written `%2f`. Commas separate the nodes of a cluster, as in
-    /// `amqp://user:password@node-1,node-2/vhost`. The query may set `heartbeat` (seconds),
-    /// `frame_max` (bytes, from 8192) and `auth_mechanism` (`plain` or `external`).
+    /// `amqps://` and `tls://` are the same with TLS. Commas separate the nodes of a cluster, as in
+    /// `amqp://user:password@node-1,node-2/vhost`.
+    ///
+    /// RabbitMQ: the default virtual host is `/`, written `%2f`. The query may set `heartbeat`
+    /// (seconds), `frame_max` (bytes, from 8192) and `auth_mechanism` (`plain` or `external`).
+    ///
+    /// NATS: `nats://token@host` logs in with a token. The query may set `inbox` (a prefix) and
+    /// `replicas` (of new streams).
     // A string here: an error of the argument parser would print the password.
     #[arg(
         long,
@@ -42,12 +47,12 @@ pub struct BusArgs {
     )]
     pub broker_url_file: Option<PathBuf>,
 
-    /// A PEM file with certificates to trust besides the system's, for `amqps://`. It is read again
+    /// A PEM file with certificates to trust besides the system's, for TLS. It is read again
     /// for each connection, as are the other two.
     #[arg(long, value_name = "FILE", env = "RESOURCES_BROKER_CA_FILE")]
     pub broker_ca_file: Option<PathBuf>,
 
-    /// A PEM file with this client's certificate chain, for `amqps://`.
+    /// A PEM file with this client's certificate chain, for TLS.
     #[arg(
         long,
         value_name = "FILE",
@@ -65,7 +70,7 @@ pub struct BusArgs {
     )]
     pub broker_key_file: Option<PathBuf>,
 
-    /// The topic exchange. Queues are named after it: `<exchange>.measures` and so on.
+    /// The topic exchange, or over NATS the first word of subjects. Queues and streams are named after it.
     #[arg(long, value_name = "NAME", env = "RESOURCES_EXCHANGE", default_value = "resources")]
     pub exchange: String,
 }
@@ -88,7 +93,9 @@ pub struct BusConfig {
 impl From<&BusConfig> for Exchanges {
     fn from(config: &BusConfig) -> Self {
         let names = &config.names;
-        Self { messages: names.exchange().to_owned(), rejected: names.rejected() }
+        let system =
+            if config.url.protocol() == Some(Protocol::Nats) { "nats" } else { "rabbitmq" };
+        Self { messages: names.exchange().to_owned(), rejected: names.rejected(), system }
     }
 }
 

@@ -20,7 +20,8 @@ pub enum Source {
     Rejected,
     /// What matches one of the patterns, in a durable queue that all listeners with this name
     /// share: each message goes to one of them, and waits while none is running. Bounded: when it
-    /// is full, its oldest messages are rejected. Patterns are only ever added to such a queue: what
+    /// is full, its oldest messages are rejected, or over NATS new ones are not accepted.
+    /// Patterns are only ever added to such a queue: what
     /// an earlier listener subscribed to keeps coming until the queue is deleted. So may messages
     /// that their sender had copied here, whatever their routing key is; the reader has to check it.
     Named {
@@ -45,6 +46,18 @@ impl Source {
             Queue::Analyses => Some(Self::Analyses(start)),
             Queue::Alerts => Some(Self::Alerts(start)),
             Queue::Measures | Queue::Rejected => None,
+        }
+    }
+
+    /// Names its link in logs, in metrics and in the broker's list of connections.
+    pub(super) const fn purpose(&self) -> &'static str {
+        match self {
+            Self::Measures => "measures",
+            Self::Analyses(_) => "analyses",
+            Self::Alerts(_) => "alerts",
+            Self::Rejected => "rejected",
+            Self::Named { .. } => "events",
+            Self::Patterns(_) => "listening",
         }
     }
 
@@ -76,4 +89,19 @@ pub enum Start {
     After(Position),
     /// With what was published this long ago; at least a second.
     Ago(Duration),
+}
+
+/// Logs that messages of this `kind` left their stream unread, if any did.
+pub(super) fn log_missed(kind: &str, missed: u64) {
+    if missed > 0 {
+        tracing::warn!(missed, "{missed} {kind} left the stream before they were read");
+    }
+}
+
+/// Logs that the stream of this `kind` is another one than that which held `last`.
+pub(super) fn log_recreated(kind: &str, last: Position) {
+    tracing::warn!(
+        offset = last.offset,
+        "the stream of {kind} was deleted and declared again; reading it from its beginning"
+    );
 }

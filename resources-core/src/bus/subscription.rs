@@ -3,7 +3,7 @@
 use tokio::sync::watch;
 use tokio::task::coop::consume_budget;
 
-use super::{Delivery, Link, Pattern, Receipt, Transport, amqp, memory, over_transport};
+use super::{Delivery, Link, Pattern, Receipt, Transport, amqp, memory, nats, over_transport};
 use crate::telemetry::metrics;
 
 /// Most messages of one [chunk](Subscription::next_chunk): enough to share the cost of a wake-up.
@@ -12,10 +12,12 @@ const MAX_CHUNK_MESSAGES: usize = 256;
 /// Bytes of bodies after which a chunk is complete.
 const MAX_CHUNK_BYTES: usize = 256 * 1024;
 
+type Inner = Transport<Box<amqp::Subscription>, nats::Subscription, memory::Subscription>;
+
 /// Messages from one [`Source`](super::Source), in order, until the bus is closed.
 #[derive(Debug)]
 pub struct Subscription {
-    inner: Transport<Box<amqp::Subscription>, memory::Subscription>,
+    inner: Inner,
     /// One of these matches each message that is handed on; empty for any.
     patterns: Vec<Pattern>,
     /// Messages that none of them matches, to be acknowledged; at most the prefetch.
@@ -24,10 +26,7 @@ pub struct Subscription {
 }
 
 impl Subscription {
-    pub(super) const fn new(
-        inner: Transport<Box<amqp::Subscription>, memory::Subscription>,
-        patterns: Vec<Pattern>,
-    ) -> Self {
+    pub(super) const fn new(inner: Inner, patterns: Vec<Pattern>) -> Self {
         Self { inner, patterns, skipped: Vec::new(), has_skipped: false }
     }
 

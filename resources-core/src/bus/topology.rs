@@ -3,6 +3,8 @@
 //! Every part declares all of it, so that start order does not matter; only the queues of
 //! listeners with a name are declared by those listeners alone.
 
+use std::time::Duration;
+
 use crate::contract::{Kind, checked_text};
 
 /// Names of exchanges and queues, all made from the exchange's name.
@@ -58,6 +60,12 @@ impl Names {
     #[must_use]
     pub fn on(&self, listener: &ListenerName) -> String {
         format!("{}.on.{listener}", self.exchange)
+    }
+
+    /// The subject of the routing key `key` over NATS; `None` for a key that is reserved there.
+    #[must_use]
+    pub fn subject(&self, key: &str) -> Option<String> {
+        super::nats::subject_of(self, key)
     }
 }
 
@@ -125,8 +133,12 @@ pub(crate) const MEASURES_MAX_BYTES: i64 = 1 << 30;
 /// do so without end.
 pub(crate) const MEASURES_DELIVERY_LIMIT: i64 = 20;
 
-/// How long the stream of analyses keeps a message at least, in the broker's notation.
-pub(crate) const ANALYSES_MAX_AGE: &str = "1D";
+/// Why a message is rejected at its limit of deliveries.
+pub(crate) const DELIVERED_TOO_OFTEN: &str =
+    "it was delivered too often without being acknowledged";
+
+/// How long the stream of analyses keeps a message at least; whole days.
+pub(crate) const ANALYSES_MAX_AGE: Duration = Duration::from_hours(24);
 
 /// Most the stream of analyses holds, in bytes.
 pub(crate) const ANALYSES_MAX_BYTES: i64 = 4 << 30;
@@ -134,8 +146,8 @@ pub(crate) const ANALYSES_MAX_BYTES: i64 = 4 << 30;
 /// Size of a segment file of the stream, in bytes; retention drops whole segments.
 pub(crate) const ANALYSES_SEGMENT_BYTES: i64 = 64 << 20;
 
-/// How long the stream of alerts keeps a message at least, in the broker's notation.
-pub(crate) const ALERTS_MAX_AGE: &str = "7D";
+/// How long the stream of alerts keeps a message at least; whole days.
+pub(crate) const ALERTS_MAX_AGE: Duration = Duration::from_hours(7 * 24);
 
 /// Most the stream of alerts holds, in bytes: about a million alerts.
 pub(crate) const ALERTS_MAX_BYTES: i64 = 256 << 20;

@@ -43,7 +43,7 @@ impl LogArgs {
     pub fn init(&self) -> Result<(), Failure> {
         let filter = parse_filter(&self.log)?;
         // The code that uses these libraries logs their errors, once.
-        let quiet = ["lapin", "amq_protocol", "async_rs", "rustls"]
+        let quiet = ["lapin", "amq_protocol", "async_rs", "async_nats", "rustls"]
             .into_iter()
             .filter(|target| !self.log.contains(target))
             .fold(filter, |filter, target| filter.with_target(target, LevelFilter::OFF));

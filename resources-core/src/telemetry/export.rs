@@ -235,7 +235,11 @@ mod tests {
         // Its connections are never accepted.
         let silent = TcpListener::bind("127.0.0.1:0").unwrap();
         let endpoint = format!("http://{}", silent.local_addr().unwrap()).parse().unwrap();
-        let exchanges = Exchanges { messages: "test".into(), rejected: "test.rejected".into() };
+        let exchanges = Exchanges {
+            messages: "test".into(),
+            rejected: "test.rejected".into(),
+            system: "rabbitmq",
+        };
         let exporter = Exporter::new("test", &endpoint, 1.0, exchanges).unwrap();
         let offered = 3 * MAX_WAITING as u64;
         for _ in 0..offered {

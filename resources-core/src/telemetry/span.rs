@@ -7,7 +7,7 @@
 use std::time::SystemTime;
 
 use opentelemetry::trace::SpanKind;
-use opentelemetry::{KeyValue, Value};
+use opentelemetry::KeyValue;
 
 use super::Exchanges;
 use super::export::{Exporter, FinishedSpan, exporter};
@@ -106,9 +106,10 @@ impl Span {
     ) {
         let Some((started, exporter)) = self.recorded() else { return };
         let message = message.into();
-        let mut attributes = messaging("process", &exporter.exchanges.messages, message);
+        let Exchanges { system, messages, .. } = &exporter.exchanges;
+        let mut attributes = messaging("process", system, messages, message);
         if let Some(offset) = message.offset.and_then(|offset| i64::try_from(offset).ok()) {
-            attributes.push(KeyValue::new("messaging.rabbitmq.stream.offset", offset));
+            attributes.push(KeyValue::new(format!("messaging.{system}.stream.offset"), offset));
         }
         exporter.export(FinishedSpan {
             trace: self.trace,
@@ -170,7 +171,12 @@ impl Span {
             kind: SpanKind::Producer,
             name: format!("{name} {}", last_word(message.topic)),
             started,
-            attributes: messaging("send", destination(&exporter.exchanges), message),
+            attributes: messaging(
+                "send",
+                exporter.exchanges.system,
+                destination(&exporter.exchanges),
+                message,
+            ),
             links: Vec::new(),
             failure: failure.map(Into::into),
         });
@@ -182,19 +188,26 @@ impl Span {
 }
 
 /// Attributes of an operation of this type on `message`.
-fn messaging(operation: &'static str, exchange: &str, message: MessageInfo<'_>) -> Vec<KeyValue> {
+fn messaging(
+    operation: &'static str,
+    system: &'static str,
+    exchange: &str,
+    message: MessageInfo<'_>,
+) -> Vec<KeyValue> {
     let name = match operation {
         "send" => "publish",
         other => other,
     };
-    let text = |key, value: &str| KeyValue::new(key, Value::from(value.to_owned()));
     let body_bytes = i64::try_from(message.body_bytes).unwrap_or(i64::MAX);
     vec![
-        KeyValue::new("messaging.system", "rabbitmq"),
+        KeyValue::new("messaging.system", system),
         KeyValue::new("messaging.operation.type", operation),
         KeyValue::new("messaging.operation.name", name),
-        text("messaging.destination.name", exchange),
-        text("messaging.rabbitmq.destination.routing_key", message.topic),
+        KeyValue::new("messaging.destination.name", exchange.to_owned()),
+        KeyValue::new(
+            format!("messaging.{system}.destination.routing_key"),
+            message.topic.to_owned(),
+        ),
         KeyValue::new("messaging.message.body.size", body_bytes),
     ]
 }

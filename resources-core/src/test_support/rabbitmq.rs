@@ -4,10 +4,11 @@ use std::fmt::Write as _;
 use std::io::Read as _;
 use std::net::{Ipv4Addr, TcpStream};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::Command;
 use std::time::{Duration, Instant};
 
 use super::ports::free_port;
+use super::server::Server;
 
 /// Folders of the plain scripts. Those on Debian's PATH are wrappers that change the user and ignore
 /// the settings for the data folder.
@@ -22,17 +23,6 @@ const START_LIMIT: Duration = Duration::from_secs(180);
 /// Schedulers that wait for work sleep at once. Otherwise `rabbitmqctl` takes several times as long on a
 /// busy machine.
 const IDLE_WITHOUT_CPU: &str = "+sbwt none +sbwtdcpu none +sbwtdio none";
-
-/// Starts the server in a process group of its own, and ends it when standard input closes, so that
-/// no node outlives the test that started it. Arguments: the server, the data folder.
-const GUARD: &str = r#"
-trap '' INT TERM HUP
-setsid "$1" >"$2/out" 2>&1 </dev/null &
-echo $! >"$2/group"
-cat >/dev/null
-kill -KILL "-$(cat "$2/group")"
-rm -rf "$2"
-"#;
 
 /// PEM texts of a broker that listens for TLS.
 #[derive(Debug)]
@@ -58,9 +48,7 @@ pub struct RabbitMq {
     port: u16,
     dist_port: u16,
     tls_port: u16,
-    guard: Option<Child>,
-    /// Another process started the node, and ends it.
-    is_attached: bool,
+    server: Server,
 }
 
 impl RabbitMq {
@@ -146,7 +134,7 @@ impl RabbitMq {
         std::fs::write(folder.join("enabled_plugins"), "[].\n").expect("the list of plugins");
         std::fs::write(folder.join("env.conf"), "").expect("the environment file");
         std::fs::write(folder.join(PORTS_FILE), format!("{port} {dist_port}")).expect("the ports");
-        Self { folder, port, dist_port, tls_port, guard: None, is_attached: false }
+        Self { server: Server::new(&folder), folder, port, dist_port, tls_port }
     }
 
     /// The node that another process started in `folder`.
@@ -160,7 +148,7 @@ impl RabbitMq {
         let mut next = || ports.next().expect("two ports");
         let [port, dist_port] = [next(), next()];
         let folder = folder.to_owned();
-        Self { folder, port, dist_port, tls_port: 0, guard: None, is_attached: true }
+        Self { server: Server::attached(&folder), folder, port, dist_port, tls_port: 0 }
     }
 
     /// The folder by which other processes [`attach`](Self::attach).
@@ -216,29 +204,17 @@ impl RabbitMq {
 
     /// Ends the node at once, as a power cut would; its data stays.
     pub fn kill(&mut self) {
-        let Some(mut guard) = self.guard.take() else { return };
-        // First the guard, or it would remove the data.
-        guard.kill().expect("killing the guard");
-        guard.wait().expect("waiting for the guard");
-        self.signal("KILL");
+        self.server.kill();
     }
 
     /// Stops the node in its tracks without ending it: connections stay open and silent.
     pub fn freeze(&self) {
-        self.signal("STOP");
+        self.server.signal("STOP");
     }
 
     /// Lets a frozen node go on.
     pub fn thaw(&self) {
-        self.signal("CONT");
-    }
-
-    fn signal(&self, name: &str) {
-        let group = std::fs::read_to_string(self.folder.join("group")).expect("the group's id");
-        let target = format!("-{}", group.trim());
-        let status =
-            Command::new("kill").args(["-s", name, "--", &target]).status().expect("kill runs");
-        assert!(status.success(), "kill -s {name} -- {target}");
+        self.server.signal("CONT");
     }
 
     /// Starts a killed node on the same data and waits until it answers.
@@ -246,12 +222,9 @@ impl RabbitMq {
     /// # Panics
     /// When it does not come up.
     pub fn start_again(&mut self) {
-        let mut command = Command::new("sh");
-        command.args(["-c", GUARD, "guard"]).arg(script("rabbitmq-server")).arg(&self.folder);
+        let mut command = self.server.command(&script("rabbitmq-server"));
         self.environment(&mut command);
-        let guard =
-            command.current_dir(&self.folder).stdin(Stdio::piped()).spawn().expect("sh runs");
-        self.guard = Some(guard);
+        self.server.start(command);
         self.wait_until_it_answers();
     }
 
@@ -306,22 +279,6 @@ impl RabbitMq {
                 std::fs::read_to_string(self.folder.join("out")).unwrap_or_default()
             );
             std::thread::sleep(Duration::from_millis(50));
-        }
-    }
-}
-
-impl Drop for RabbitMq {
-    fn drop(&mut self) {
-        match self.guard.take() {
-            // When its standard input closes, the guard ends the node and removes the data.
-            Some(mut guard) => {
-                drop(guard.stdin.take());
-                guard.wait().ok();
-            }
-            None if self.is_attached => {}
-            None => {
-                std::fs::remove_dir_all(&self.folder).ok();
-            }
         }
     }
 }

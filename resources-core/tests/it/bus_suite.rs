@@ -1,4 +1,4 @@
-//! What a bus promises, run over both transports.
+//! What a bus promises, run over all transports.
 
 use std::collections::BTreeSet;
 use std::num::NonZeroU16;
@@ -10,7 +10,7 @@ use resources_core::bus::{
 };
 use resources_core::contract::{Measure, Rejection, Topic, TraceParent};
 use resources_core::test_support::{
-    eventually, full_measure, in_time, open_bus, shared_broker, unique_exchange,
+    Nats, eventually, full_measure, in_time, open_bus, shared_broker, unique_exchange,
 };
 
 const PREFETCH: NonZeroU16 = NonZeroU16::new(100).unwrap();
@@ -23,8 +23,8 @@ fn rabbitmq() -> Bus {
     open_bus(shared_broker(), &unique_exchange())
 }
 
-/// Makes two tests of each function: one over each transport.
-macro_rules! over_both_transports {
+/// Makes three tests of each function: one over each transport.
+macro_rules! over_all_transports {
     ($($name:ident)+) => {
         mod over_memory {
             $(#[tokio::test]
@@ -34,10 +34,17 @@ macro_rules! over_both_transports {
             $(#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
             async fn $name() { super::$name(super::rabbitmq()).await; })+
         }
+        mod over_nats {
+            $(#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+            async fn $name() {
+                let server = super::Nats::start();
+                super::$name(super::open_bus(&server.url(), "resources")).await;
+            })+
+        }
     };
 }
 
-over_both_transports! {
+over_all_transports! {
     a_message_reaches_every_queue_bound_to_its_key
     a_key_that_no_queue_takes_is_unroutable
     consumers_of_measures_share_them
@@ -331,7 +338,10 @@ async fn a_subscription_receives_what_its_patterns_match(bus: Bus) {
         }
     }
     publish(&bus, "last.alert", "last").await;
-    assert_eq!(bodies(&mut listener, 3).await, ["web.alert", "a.b.c", "last"]);
+    // Over NATS, messages for different patterns may overtake each other.
+    let (alerts, others): (Vec<_>, Vec<_>) =
+        bodies(&mut listener, 3).await.into_iter().partition(|body| body != "a.b.c");
+    assert_eq!((alerts, others.len()), (vec!["web.alert".to_owned(), "last".to_owned()], 1));
     bus.close().await;
 }
 

@@ -1,6 +1,5 @@
 //! Making one connection, with a time limit for every step.
 
-use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::io;
 use std::net::{Shutdown, SocketAddr};
@@ -8,28 +7,26 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use async_compat::{Compat, CompatExt as _};
-use futures_util::future::join_all;
 use lapin::protocol::connection::parse_start;
 use lapin::protocol::{AMQPErrorKind, AMQPHardError, AMQPSoftError};
 use lapin::tcp::AsyncTcpStream;
-use lapin::types::FieldTable;
+use lapin::types::AMQPValue;
 use lapin::uri::{
     AMQPAuthority, AMQPQueryString, AMQPScheme, AMQPUri, AMQPUserInfo, SASLMechanism,
 };
 use lapin::{Connection, ConnectionProperties, ErrorKind};
 use socket2::{SockRef, Socket, TcpKeepalive};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
-use tokio::net::{TcpStream, lookup_host};
+use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-use crate::bus::broker_url::{AmqpUrl, Host};
+use crate::bus::broker_url::ServerUrl;
 use crate::bus::files::Access;
+use crate::bus::inspect::{Greeting, Product};
 use crate::bus::link::lock;
+use crate::bus::reach::reach;
 use crate::bus::session::SessionError;
 use crate::bus::settings::BusConfig;
-
-/// Time limit for looking the broker's name up, and for reaching each of its addresses.
-const TCP_LIMIT: Duration = Duration::from_secs(3);
 
 /// Time limit for each of the TLS and the AMQP handshake, which take long at a broker that is just
 /// starting, or under load.
@@ -111,57 +108,35 @@ fn unreachable(step: &str, error: &dyn Display) -> SessionError {
     SessionError::unreachable(format_args!("{step}: {error}"))
 }
 
-/// The certificate by which the broker proves who it is, as DER; `None` without TLS. Does not log
-/// in.
-pub(super) async fn certificate(
-    config: &BusConfig,
-    url: &AmqpUrl,
-) -> Result<Option<Vec<u8>>, SessionError> {
-    let access = config.files.access(url, &config.tls).await;
-    let (AsyncTcpStream::Rustls(stream), _) = open(&access, &mut None).await? else {
-        return Ok(None);
-    };
-    let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
-    Ok(chain.first().map(|certificate| certificate.to_vec()))
-}
-
-/// The properties by which the broker introduces itself, which lapin keeps to itself. Does not log in.
-pub(super) async fn server_properties(
-    config: &BusConfig,
-    url: &AmqpUrl,
-) -> Result<FieldTable, SessionError> {
-    greet(&config.files.access(url, &config.tls).await).await
-}
-
-/// The hosts of the URL that do not greet, each with the reason. Does not log in.
-pub(super) async fn silent_hosts(config: &BusConfig, url: &AmqpUrl) -> Vec<(String, String)> {
-    let Access { url, tls } = config.files.access(url, &config.tls).await;
-    let hosts = url.hosts.iter().map(|host| {
-        let url = AmqpUrl { hosts: vec![host.clone()], ..url.clone() };
-        let access = Access { url, tls: tls.clone() };
-        async move {
-            match greet(&access).await {
-                Ok(_) => None,
-                Err(SessionError::Unreachable(reason) | SessionError::Refused(reason)) => {
-                    Some((host.to_string(), reason))
-                }
-            }
-        }
-    });
-    join_all(hosts).await.into_iter().flatten().collect()
-}
-
-async fn greet(access: &Access) -> Result<FieldTable, SessionError> {
+/// What the broker says of itself, which lapin keeps to itself. Does not log in.
+pub(in crate::bus) async fn greet(access: &Access) -> Result<Greeting, SessionError> {
     let (stream, _) = open(access, &mut None).await?;
+    let certificate = match &stream {
+        AsyncTcpStream::Rustls(stream) => {
+            let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
+            chain.first().map(|certificate| certificate.to_vec())
+        }
+        _ => None,
+    };
+    Ok(Greeting { product: read_product(stream).await, certificate })
+}
+
+async fn read_product(
+    stream: AsyncTcpStream<Compat<TcpStream>>,
+) -> Result<Option<Product>, SessionError> {
     let greeting = timeout(HANDSHAKE_LIMIT, read_greeting(stream.compat()))
         .await
         .map_err(|_| unreachable("no greeting", &format!("{HANDSHAKE_LIMIT:?} are over")))?
         .map_err(|error| unreachable("no greeting", &error))?;
     // It begins with the numbers of class and method.
-    match parse_start(greeting.get(4..).unwrap_or_default()) {
-        Ok((_, start)) => Ok(start.server_properties),
-        Err(_) => Err(SessionError::unreachable("the broker's greeting cannot be read")),
-    }
+    let Ok((_, start)) = parse_start(greeting.get(4..).unwrap_or_default()) else {
+        return Err(SessionError::unreachable("the broker's greeting cannot be read"));
+    };
+    let text = |name: &str| match start.server_properties.inner().get(name)? {
+        AMQPValue::LongString(text) => Some(String::from_utf8_lossy(text.as_bytes()).into_owned()),
+        _ => None,
+    };
+    Ok(text("product").zip(text("version")).map(|(name, version)| Product { name, version }))
 }
 
 async fn read_greeting(mut stream: impl AsyncRead + AsyncWrite + Unpin) -> io::Result<Vec<u8>> {
@@ -181,8 +156,7 @@ async fn open(
     Access { url, tls }: &Access,
     node: &mut Option<SocketAddr>,
 ) -> Result<(AsyncTcpStream<Compat<TcpStream>>, Socket), SessionError> {
-    let (tcp, host) =
-        reach(url, node).await.map_err(|reasons| unreachable("cannot connect", &reasons))?;
+    let (tcp, host) = reach(url, node).await?;
     let hangup = prepare(&tcp, url).map_err(|error| unreachable("cannot set up", &error))?;
 
     let stream = AsyncTcpStream::Plain(tcp.compat());
@@ -203,7 +177,7 @@ async fn open(
 /// connection before, if there was one, and gets that of this one: the others are tried first.
 pub(super) async fn connect(
     config: &BusConfig,
-    url: &AmqpUrl,
+    url: &ServerUrl,
     purpose: &str,
     node: &mut Option<SocketAddr>,
 ) -> Result<Connection, SessionError> {
@@ -235,62 +209,11 @@ pub(super) async fn connect(
     connected
 }
 
-/// Connects to the next node that answers; a silent one must not keep the others from being tried. An
-/// error has the reason of each, without its address, so that it is the same after each attempt.
-async fn reach<'a>(
-    url: &'a AmqpUrl,
-    node: &mut Option<SocketAddr>,
-) -> Result<(TcpStream, &'a Host), String> {
-    let silent = || format!("no answer in {TCP_LIMIT:?}");
-    let mut reasons = BTreeSet::new();
-    let mut nodes = Vec::new();
-    for host in &url.hosts {
-        match timeout(TCP_LIMIT, lookup_host((host.name.as_str(), host.port))).await {
-            Ok(Ok(addresses)) => nodes.extend(addresses.map(|address| (host, address))),
-            Ok(Err(error)) => {
-                reasons.insert(error.to_string());
-            }
-            Err(_) => {
-                reasons.insert(silent());
-            }
-        }
-    }
-    let addresses: Vec<SocketAddr> = nodes.iter().map(|(_, address)| *address).collect();
-    // Any of several hosts is the first, so that the nodes of a cluster share the load.
-    let first = if url.hosts.len() > 1 { fastrand::usize(..) } else { 0 };
-    nodes.rotate_left(next_node(&addresses, *node, first));
-    for (host, address) in nodes {
-        match timeout(TCP_LIMIT, TcpStream::connect(address)).await {
-            Ok(Ok(tcp)) => {
-                *node = Some(address);
-                return Ok((tcp, host));
-            }
-            Ok(Err(error)) => {
-                reasons.insert(error.to_string());
-            }
-            Err(_) => {
-                reasons.insert(silent());
-            }
-        }
-    }
-    if reasons.is_empty() {
-        return Err("the name has no address".to_owned());
-    }
-    Err(reasons.into_iter().collect::<Vec<_>>().join("; "))
-}
-
-/// The index of the node to try first: the one behind `last`, or by the number `first` when `last` is
-/// not among them.
-fn next_node(nodes: &[SocketAddr], last: Option<SocketAddr>, first: usize) -> usize {
-    let behind_last = nodes.iter().rposition(|node| Some(*node) == last).map(|at| at + 1);
-    behind_last.unwrap_or(first).checked_rem(nodes.len()).unwrap_or(0)
-}
-
 /// Has data sent at once and a vanished peer noticed; gives a second handle.
 ///
 /// Without `TCP_USER_TIMEOUT`: it would also cut a publisher from a broker that stopped reading because
 /// of an alarm. Heartbeats of AMQP find a vanished peer as soon.
-fn prepare(tcp: &TcpStream, url: &AmqpUrl) -> io::Result<Socket> {
+fn prepare(tcp: &TcpStream, url: &ServerUrl) -> io::Result<Socket> {
     tcp.set_nodelay(true)?;
     let heartbeat = Duration::from_secs(u64::from(url.heartbeat_seconds));
     let socket = SockRef::from(tcp);
@@ -299,7 +222,7 @@ fn prepare(tcp: &TcpStream, url: &AmqpUrl) -> io::Result<Socket> {
 }
 
 /// Built from the checked parts: lapin's own parser takes an IPv6 address for `localhost`.
-fn uri(url: &AmqpUrl) -> AMQPUri {
+fn uri(url: &ServerUrl) -> AMQPUri {
     AMQPUri {
         scheme: if url.tls { AMQPScheme::AMQPS } else { AMQPScheme::AMQP },
         authority: AMQPAuthority {
@@ -328,21 +251,6 @@ fn uri(url: &AmqpUrl) -> AMQPUri {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn each_node_has_its_turn() {
-        let nodes = ["[::1]:5672", "192.0.2.1:5672", "192.0.2.1:5673"]
-            .map(|text| text.parse::<SocketAddr>().unwrap());
-        let mut last = None;
-        let tried = [1, 0, 0, 0].map(|first| {
-            let next = next_node(&nodes, last, first);
-            last = Some(nodes[next]);
-            next
-        });
-        assert_eq!(tried, [1, 2, 0, 1]);
-        assert_eq!(next_node(&nodes, "192.0.2.9:5672".parse().ok(), 5), 2, "its name has changed");
-        assert_eq!(next_node(&[], last, 7), 0);
-    }
 
     #[test]
     fn the_remedy_is_that_of_the_cause() {

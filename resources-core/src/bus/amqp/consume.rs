@@ -20,6 +20,7 @@ use super::delivery::offset;
 use super::subscription::{LastRead, Session};
 use crate::bus::link::lock;
 use crate::bus::session::{LinkStatus, SessionError, Worker};
+use crate::bus::source::{log_missed, log_recreated};
 use crate::bus::topology::{PATTERNS_MAX_BYTES, PATTERNS_MAX_MESSAGES};
 use crate::bus::{Names, Pattern, Position, Source, Start};
 
@@ -46,14 +47,7 @@ pub(super) struct ConsumeWorker {
 
 impl Worker<RabbitMq> for ConsumeWorker {
     fn purpose(&self) -> &'static str {
-        match self.source {
-            Source::Measures => "measures",
-            Source::Analyses(_) => "analyses",
-            Source::Alerts(_) => "alerts",
-            Source::Rejected => "rejected",
-            Source::Named { .. } => "events",
-            Source::Patterns(_) => "listening",
-        }
+        self.source.purpose()
     }
 
     async fn declare(&mut self, connection: &Connection) -> Result<(), SessionError> {
@@ -184,11 +178,7 @@ impl ConsumeWorker {
         if let Some(found) = found
             && found.offset > last.offset
         {
-            let missed = found.offset - last.offset - 1;
-            if missed > 0 {
-                let kind = self.purpose();
-                tracing::warn!(missed, "{missed} {kind} left the stream before they were read");
-            }
+            log_missed(self.purpose(), found.offset - last.offset - 1);
             return Ok(Some(first));
         }
         if found != Some(last) {
@@ -202,11 +192,7 @@ impl ConsumeWorker {
     /// Has the next session begin with the oldest message: this is another stream than the one that
     /// held `last`.
     fn restart(&mut self, last: Position) -> SessionError {
-        tracing::warn!(
-            offset = last.offset,
-            "the stream of {} was deleted and declared again; reading it from its beginning",
-            self.purpose()
-        );
+        log_recreated(self.purpose(), last);
         *lock(&self.last_read) = None;
         self.source.set_start(Start::First);
         SessionError::unreachable("the stream was deleted and declared again")

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::future::Future;
+use std::time::Duration;
 
 use lapin::options::{ExchangeDeclareOptions, QueueBindOptions, QueueDeclareOptions};
 use lapin::protocol::{AMQPErrorKind, AMQPSoftError};
@@ -207,10 +208,10 @@ fn quorum_arguments(max_bytes: i64, delivery_limit: i64) -> FieldTable {
     ])
 }
 
-fn stream_arguments(max_age: &str, max_bytes: i64, segment_bytes: i64) -> FieldTable {
+fn stream_arguments(max_age: Duration, max_bytes: i64, segment_bytes: i64) -> FieldTable {
     table([
         ("x-queue-type", text("stream")),
-        ("x-max-age", text(max_age)),
+        ("x-max-age", text(&format!("{}D", max_age.as_secs() / 86_400))),
         ("x-max-length-bytes", AMQPValue::LongLongInt(max_bytes)),
         ("x-stream-max-segment-size-bytes", AMQPValue::LongLongInt(segment_bytes)),
     ])

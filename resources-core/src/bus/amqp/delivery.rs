@@ -4,6 +4,7 @@ use lapin::message::Delivery as AmqpDelivery;
 use lapin::types::AMQPValue;
 
 use super::REASON_HEADER;
+use crate::bus::topology::DELIVERED_TOO_OFTEN;
 use crate::bus::{Delivery, Receipt};
 use crate::contract::{TRACE_HEADER, TraceParent};
 
@@ -46,7 +47,7 @@ fn header<'a>(delivery: &'a AmqpDelivery, name: &str) -> Option<&'a AMQPValue> {
 fn broker_reason(word: &str, queue: &str) -> String {
     match word {
         "maxlen" => format!("the queue {queue} was full"),
-        "delivery_limit" => "it was delivered too often without being acknowledged".to_owned(),
+        "delivery_limit" => DELIVERED_TOO_OFTEN.to_owned(),
         other => format!("the broker moved it: {other}"),
     }
 }

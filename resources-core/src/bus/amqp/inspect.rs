@@ -9,18 +9,16 @@ use lapin::options::{
     ExchangeDeclareOptions, ExchangeUnbindOptions, QueueDeclareOptions,
 };
 use lapin::protocol::{AMQPErrorKind, AMQPSoftError};
-use lapin::types::{AMQPValue, FieldTable, ShortString};
+use lapin::types::{FieldTable, ShortString};
 use lapin::{BasicProperties, Channel, Connection, Event};
 use tokio::time::{Instant, timeout, timeout_at};
 
-use super::connect::{
-    certificate, connect, protocol_error, reason, server_properties, silent_hosts,
-};
+use super::connect::{connect, protocol_error, reason};
 use super::declare::{declare_exchange, named_arguments, queues, table, text};
 use super::delivery::received;
-use crate::bus::BrokerUrl;
+use crate::bus::broker_url::ServerUrl;
 use crate::bus::inspect::{
-    Backlog, Declaration, Flow, Glimpse, InspectError, Part, PartState, Presence, Product, Right,
+    Backlog, Declaration, Flow, Glimpse, InspectError, Part, PartState, Presence, Right,
 };
 use crate::bus::session::SessionError;
 use crate::bus::settings::BusConfig;
@@ -42,7 +40,7 @@ const CLOSE_LIMIT: Duration = Duration::from_secs(2);
 
 /// A connection that only looks.
 #[derive(Debug)]
-pub struct Inspector {
+pub(in crate::bus) struct Inspector {
     connection: Connection,
     names: Names,
 }
@@ -54,25 +52,11 @@ enum Answer<T> {
     Refused(AMQPSoftError, String),
 }
 
-impl From<SessionError> for InspectError {
-    fn from(error: SessionError) -> Self {
-        match error {
-            SessionError::Unreachable(reason) => Self::Unreachable(reason),
-            SessionError::Refused(reason) => Self::Refused(reason),
-        }
-    }
-}
-
 impl Inspector {
-    /// Connects and logs in; declares nothing.
-    ///
-    /// # Errors
-    /// Why there is no connection. A bus inside a process has no broker to connect to.
-    pub async fn connect(config: &BusConfig) -> Result<Self, InspectError> {
-        let BrokerUrl::Amqp(url) = &config.url else {
-            let reason = "a `memory:` bus has no broker to inspect";
-            return Err(InspectError::Unreachable(reason.to_owned()));
-        };
+    pub(in crate::bus) async fn connect(
+        config: &BusConfig,
+        url: &ServerUrl,
+    ) -> Result<Self, InspectError> {
         let mut node = None;
         let mut other_hosts = url.hosts.len() - 1;
         let connection = loop {
@@ -84,72 +68,24 @@ impl Inspector {
         Ok(Self { connection, names: config.names.clone() })
     }
 
-    /// The certificate by which the broker proves who it is, as DER; `None` without TLS. Makes a
-    /// connection of its own for it.
-    ///
-    /// # Errors
-    /// When that connection fails.
-    pub async fn certificate(config: &BusConfig) -> Result<Option<Vec<u8>>, InspectError> {
-        match &config.url {
-            BrokerUrl::Amqp(url) => Ok(certificate(config, url).await?),
-            BrokerUrl::Memory => Ok(None),
-        }
-    }
-
-    /// Which program the broker is; `None` when it does not say so. Makes a connection of its own for
-    /// it, too, and does not log in.
-    ///
-    /// # Errors
-    /// When that connection fails.
-    pub async fn product(config: &BusConfig) -> Result<Option<Product>, InspectError> {
-        let BrokerUrl::Amqp(url) = &config.url else { return Ok(None) };
-        let properties = server_properties(config, url).await?;
-        let text = |name: &str| match properties.inner().get(name)? {
-            AMQPValue::LongString(text) => {
-                Some(String::from_utf8_lossy(text.as_bytes()).into_owned())
-            }
-            _ => None,
-        };
-        Ok(text("product").zip(text("version")).map(|(name, version)| Product { name, version }))
-    }
-
-    /// The hosts of a URL with several that do not answer, each with the reason. Makes a connection to
-    /// each, and does not log in.
-    pub async fn silent_hosts(config: &BusConfig) -> Vec<(String, String)> {
-        match &config.url {
-            BrokerUrl::Amqp(url) if url.hosts.len() > 1 => silent_hosts(config, url).await,
-            _ => Vec::new(),
-        }
-    }
-
     /// Every part of the topology. Looks whether a part exists, with a passive declare. One that does
     /// is then declared once more, by which the broker only compares the arguments.
-    ///
-    /// # Errors
-    /// When the connection breaks.
-    pub async fn topology(&mut self) -> Result<Vec<PartState>, InspectError> {
+    pub(in crate::bus) async fn topology(&self) -> Result<Vec<PartState>, InspectError> {
         let (exchange, rejected) = (self.names.exchange().to_owned(), self.names.rejected());
         let mut parts = vec![
             self.part(Part::Exchange, exchange, None).await?,
             self.part(Part::RejectedExchange, rejected, None).await?,
         ];
         for (queue, name, arguments) in queues(&self.names) {
-            let part = match queue {
-                Queue::Measures => Part::Measures,
-                Queue::Analyses => Part::Analyses,
-                Queue::Alerts => Part::Alerts,
-                Queue::Rejected => Part::Rejected,
-            };
-            parts.push(self.part(part, name, Some(&arguments)).await?);
+            parts.push(self.part(queue.into(), name, Some(&arguments)).await?);
         }
         Ok(parts)
     }
 
-    /// The queue of the listeners with this name, inspected like the parts of the topology.
-    ///
-    /// # Errors
-    /// When the connection breaks.
-    pub async fn named(&mut self, listener: &ListenerName) -> Result<PartState, InspectError> {
+    pub(in crate::bus) async fn named(
+        &self,
+        listener: &ListenerName,
+    ) -> Result<PartState, InspectError> {
         let arguments = named_arguments(&self.names);
         self.part(Part::Named, self.names.on(listener), Some(&arguments)).await
     }
@@ -202,11 +138,7 @@ impl Inspector {
         answer(declared)
     }
 
-    /// The length of the queue of measures; `None` when the queue does not exist.
-    ///
-    /// # Errors
-    /// When the connection breaks, or this user may not see the queue.
-    pub async fn backlog(&mut self) -> Result<Option<Backlog>, InspectError> {
+    pub(in crate::bus) async fn backlog(&self) -> Result<Option<Backlog>, InspectError> {
         match self.declare(&self.names.measures(), Some(&FieldTable::default()), true).await? {
             Answer::Done((measures, consumers)) => Ok(Some(Backlog { measures, consumers })),
             Answer::Refused(AMQPSoftError::NOTFOUND, _) => Ok(None),
@@ -214,12 +146,7 @@ impl Inspector {
         }
     }
 
-    /// The length of the queue of rejected messages; `None` when it does not exist, or this user may
-    /// not see it.
-    ///
-    /// # Errors
-    /// When the connection breaks.
-    pub async fn rejected_count(&mut self) -> Result<Option<u32>, InspectError> {
+    pub(in crate::bus) async fn rejected_count(&self) -> Result<Option<u32>, InspectError> {
         match self.declare(&self.names.rejected(), Some(&FieldTable::default()), true).await? {
             Answer::Done((messages, _)) => Ok(Some(messages)),
             Answer::Refused(..) => Ok(None),
@@ -228,10 +155,7 @@ impl Inspector {
 
     /// Whether this user may publish to the exchange: deletes a binding that does not exist, which
     /// needs the same right. Rights that hold for some routing keys only are not checked.
-    ///
-    /// # Errors
-    /// When the connection breaks.
-    pub async fn may_publish(&mut self) -> Result<Right, InspectError> {
+    pub(in crate::bus) async fn may_publish(&self) -> Result<Right, InspectError> {
         let (exchange, rejected) = (self.names.exchange(), self.names.rejected());
         let channel = self.channel().await?;
         // The broker checks the right to write to the one before the right to read the other, and
@@ -257,10 +181,7 @@ impl Inspector {
     /// publish, so this publishes `{}` with the key `resources.probe` to the exchange `amq.direct`,
     /// where no queue is bound for it. While it is held back, the broker answers nothing else over
     /// this connection.
-    ///
-    /// # Errors
-    /// When the connection breaks.
-    pub async fn flow(&mut self) -> Result<Flow, InspectError> {
+    pub(in crate::bus) async fn flow(&self) -> Result<Flow, InspectError> {
         let mut events = pin!(self.connection.events_listener());
         let publishing = async {
             let channel = self.channel().await?;
@@ -295,32 +216,14 @@ impl Inspector {
         }
     }
 
-    /// Reads the last analyses of the stream and those that arrive within `time`; at most `most`.
-    ///
-    /// # Errors
-    /// When the connection breaks.
-    pub async fn glimpse(&mut self, time: Duration, most: usize) -> Result<Glimpse, InspectError> {
-        self.read_end(self.names.analyses(), time, most).await
-    }
-
-    /// The same for the stream of alerts.
-    ///
-    /// # Errors
-    /// When the connection breaks.
-    pub async fn glimpse_alerts(
-        &mut self,
-        time: Duration,
-        most: usize,
-    ) -> Result<Glimpse, InspectError> {
-        self.read_end(self.names.alerts(), time, most).await
-    }
-
-    async fn read_end(
+    pub(in crate::bus) async fn read_end(
         &self,
-        stream: String,
+        queue: Queue,
         time: Duration,
         most: usize,
     ) -> Result<Glimpse, InspectError> {
+        let stream =
+            if queue == Queue::Alerts { self.names.alerts() } else { self.names.analyses() };
         let deadline = Instant::now() + time;
         let channel = self.channel().await?;
         // Nothing is acknowledged, so the broker sends no more than this.
@@ -345,8 +248,7 @@ impl Inspector {
         Ok(Glimpse::Seen(seen))
     }
 
-    /// Closes the connection, within a time limit.
-    pub async fn close(self) {
+    pub(in crate::bus) async fn close(self) {
         if timeout(CLOSE_LIMIT, self.connection.close(200, "OK".into())).await.is_err() {
             tracing::debug!("the broker did not answer the close");
         }

@@ -12,12 +12,10 @@ use tokio_util::sync::CancellationToken;
 
 use super::confirms::{ConfirmChannel, Outcome, Outgoing};
 use super::{REASON_HEADER, RabbitMq};
+use crate::bus::publisher::WINDOW;
 use crate::bus::session::{LinkStatus, Links, SessionError, Worker};
 use crate::bus::{Delivery, Link, Message, PublishError};
 use crate::contract::{TRACE_HEADER, Topic, TraceParent, last_word};
-
-/// Most messages published and not yet confirmed. Above about 1,000 throughput falls again.
-const WINDOW: u32 = 512;
 
 /// How long a channel may refuse messages before another one is opened. A quorum queue whose node was
 /// lost gets another leader within about 0.3 s, but RabbitMQ goes on refusing messages for it on each

@@ -1,6 +1,6 @@
 use super::*;
 
-fn amqp(text: &str) -> AmqpUrl {
+fn amqp(text: &str) -> ServerUrl {
     match BrokerUrl::parse(text).unwrap() {
         BrokerUrl::Amqp(url) => url,
         BrokerUrl::Memory => panic!("{text} is not amqp"),
@@ -8,7 +8,7 @@ fn amqp(text: &str) -> AmqpUrl {
 }
 
 /// The hosts of a URL, as they are shown.
-fn hosts(url: &AmqpUrl) -> Vec<String> {
+fn hosts(url: &ServerUrl) -> Vec<String> {
     url.hosts.iter().map(Host::to_string).collect()
 }
 
@@ -122,5 +122,33 @@ fn never_shows_the_password() {
     ] {
         let error = BrokerUrl::parse(text).expect_err(text);
         assert!(!format!("{error} {error:?}").contains("hunter2"), "{text}: {error}");
+    }
+}
+
+#[test]
+fn nats_is_chosen_by_the_scheme_and_shown_without_its_secret() {
+    for (text, shown, user) in [
+        ("nats://hub", "nats://hub:4222", None),
+        ("tls://hunter2@one,two:4223/", "tls://***@one:4222,two:4223", None),
+        (
+            "nats://me:hunter2@[::1]?replicas=3&inbox=_INBOX.a",
+            "nats://me:***@[::1]:4222",
+            Some("me"),
+        ),
+    ] {
+        let url = BrokerUrl::parse(text).unwrap();
+        assert_eq!((url.protocol(), url.virtual_host()), (Some(Protocol::Nats), None));
+        assert_eq!((url.to_string().as_str(), url.user()), (shown, user));
+    }
+    for (text, expected) in [
+        ("nats://me:hunter2@hub/%2f", "no virtual hosts"),
+        ("nats://hunter2@hub?heartbeat=5", "inbox and replicas"),
+        ("nats://hub?inbox=_INBOX.>", "without wildcards"),
+        ("nats://hub?replicas=0", "from 1 to 5"),
+        ("nats://hunter2@one,nats://hunter2@two", "name all hosts in one"),
+        ("nats://hunter2/x@hub", "'@' behind its host"),
+    ] {
+        let error = BrokerUrl::parse(text).unwrap_err().to_string();
+        assert!(error.contains(expected) && !error.contains("hunter2"), "{text}: {error}");
     }
 }

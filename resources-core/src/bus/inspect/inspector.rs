@@ -1,0 +1,170 @@
+//! The same looks at either broker.
+
+use std::time::Duration;
+
+use futures_util::future::join_all;
+
+use super::{Backlog, Flow, Glimpse, Greeting, InspectError, PartState, Product, Right};
+use crate::bus::broker_url::ServerUrl;
+use crate::bus::files::Access;
+use crate::bus::session::SessionError;
+use crate::bus::topology::Queue;
+use crate::bus::{BusConfig, ListenerName, Protocol, amqp, nats};
+
+/// A connection that only looks.
+#[derive(Debug)]
+pub struct Inspector(Client);
+
+#[derive(Debug)]
+enum Client {
+    Amqp(Box<amqp::Inspector>),
+    Nats(nats::Inspector),
+}
+
+/// Evaluates an expression with what stands behind a [`Client`].
+macro_rules! over_client {
+    ($client:expr, $inner:ident => $expression:expr) => {
+        match $client {
+            Client::Amqp($inner) => $expression,
+            Client::Nats($inner) => $expression,
+        }
+    };
+}
+
+impl Inspector {
+    /// Connects and logs in; declares nothing.
+    ///
+    /// # Errors
+    /// Why there is no connection. A bus inside a process has no broker to connect to.
+    pub async fn connect(config: &BusConfig) -> Result<Self, InspectError> {
+        let Some(url) = config.url.server() else {
+            let reason = "a `memory:` bus has no broker to inspect";
+            return Err(InspectError::Unreachable(reason.to_owned()));
+        };
+        Ok(Self(match url.protocol {
+            Protocol::Amqp => Client::Amqp(Box::new(amqp::Inspector::connect(config, url).await?)),
+            Protocol::Nats => Client::Nats(nats::Inspector::connect(config, url).await?),
+        }))
+    }
+
+    /// The certificate by which the broker proves who it is, as DER; `None` without TLS. Makes a
+    /// connection of its own for it.
+    ///
+    /// # Errors
+    /// When that connection fails.
+    pub async fn certificate(config: &BusConfig) -> Result<Option<Vec<u8>>, InspectError> {
+        let Some(access) = access(config).await else { return Ok(None) };
+        Ok(greet(&access).await?.certificate)
+    }
+
+    /// Which program the broker is; `None` when it does not say so. Makes a connection of its own for
+    /// it, too, and does not log in.
+    ///
+    /// # Errors
+    /// When that connection fails.
+    pub async fn product(config: &BusConfig) -> Result<Option<Product>, InspectError> {
+        let Some(access) = access(config).await else { return Ok(None) };
+        Ok(greet(&access).await?.product?)
+    }
+
+    /// The hosts of a URL with several that do not answer, each with the reason. Makes a connection to
+    /// each, and does not log in.
+    pub async fn silent_hosts(config: &BusConfig) -> Vec<(String, String)> {
+        let several = access(config).await.filter(|access| access.url.hosts.len() > 1);
+        let Some(Access { url, tls }) = several else { return Vec::new() };
+        let hosts = url.hosts.iter().map(async |host| {
+            let url = ServerUrl { hosts: vec![host.clone()], ..url.clone() };
+            let greeting = greet(&Access { url, tls: tls.clone() }).await;
+            let error = greeting.and_then(|greeting| greeting.product).err()?;
+            Some((host.to_string(), InspectError::from(error).to_string()))
+        });
+        join_all(hosts).await.into_iter().flatten().collect()
+    }
+
+    /// Every part of the topology, compared with what the services declare. NATS has no exchanges.
+    ///
+    /// # Errors
+    /// When the connection breaks.
+    pub async fn topology(&mut self) -> Result<Vec<PartState>, InspectError> {
+        over_client!(&self.0, inspector => inspector.topology().await)
+    }
+
+    /// The queue of the listeners with this name, inspected like the parts of the topology.
+    ///
+    /// # Errors
+    /// When the connection breaks.
+    pub async fn named(&mut self, listener: &ListenerName) -> Result<PartState, InspectError> {
+        over_client!(&self.0, inspector => inspector.named(listener).await)
+    }
+
+    /// The length of the queue of measures; `None` when the queue does not exist.
+    ///
+    /// # Errors
+    /// When the connection breaks, or this user may not see the queue.
+    pub async fn backlog(&mut self) -> Result<Option<Backlog>, InspectError> {
+        over_client!(&self.0, inspector => inspector.backlog().await)
+    }
+
+    /// The length of the queue of rejected messages; `None` when it does not exist, or this user may
+    /// not see it.
+    ///
+    /// # Errors
+    /// When the connection breaks.
+    pub async fn rejected_count(&mut self) -> Result<Option<u32>, InspectError> {
+        over_client!(&self.0, inspector => inspector.rejected_count().await)
+    }
+
+    /// Whether this user may publish to the exchange. Rights that hold for some routing keys only are
+    /// not checked, and NATS has no others.
+    ///
+    /// # Errors
+    /// When the connection breaks.
+    pub async fn may_publish(&mut self) -> Result<Right, InspectError> {
+        over_client!(&self.0, inspector => inspector.may_publish().await)
+    }
+
+    /// Whether published messages get through. While RabbitMQ holds them back, it answers nothing else
+    /// over this connection.
+    ///
+    /// # Errors
+    /// When the connection breaks.
+    pub async fn flow(&mut self) -> Result<Flow, InspectError> {
+        over_client!(&self.0, inspector => inspector.flow().await)
+    }
+
+    /// Reads the last analyses of the stream and those that arrive within `time`; at most `most`.
+    ///
+    /// # Errors
+    /// When the connection breaks.
+    pub async fn glimpse(&mut self, time: Duration, most: usize) -> Result<Glimpse, InspectError> {
+        over_client!(&self.0, inspector => inspector.read_end(Queue::Analyses, time, most).await)
+    }
+
+    /// The same for the stream of alerts.
+    ///
+    /// # Errors
+    /// When the connection breaks.
+    pub async fn glimpse_alerts(
+        &mut self,
+        time: Duration,
+        most: usize,
+    ) -> Result<Glimpse, InspectError> {
+        over_client!(&self.0, inspector => inspector.read_end(Queue::Alerts, time, most).await)
+    }
+
+    /// Closes the connection, within a time limit.
+    pub async fn close(self) {
+        over_client!(self.0, inspector => inspector.close().await);
+    }
+}
+
+async fn access(config: &BusConfig) -> Option<Access> {
+    Some(config.files.access(config.url.server()?, &config.tls).await)
+}
+
+async fn greet(access: &Access) -> Result<Greeting, SessionError> {
+    match access.url.protocol {
+        Protocol::Amqp => amqp::greet(access).await,
+        Protocol::Nats => nats::greet(access).await,
+    }
+}

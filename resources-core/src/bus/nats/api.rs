@@ -1,0 +1,277 @@
+//! Requests to JetStream: <https://docs.nats.io/reference/reference-protocols/nats_api_reference>.
+
+use std::time::Duration;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use bytes::Bytes;
+use serde::Deserialize;
+use serde::de::{DeserializeOwned, IgnoredAny};
+use serde_json::{Value, json};
+use tokio::time::timeout;
+
+use super::connection::{Connection, RequestError};
+use crate::bus::session::SessionError;
+
+/// How long the server may take to answer.
+const ANSWER_LIMIT: Duration = Duration::from_secs(10);
+
+/// The server's codes for a consumer, a message and a stream that do not exist.
+const NOT_FOUND: [u32; 3] = [10014, 10037, 10059];
+
+/// Its codes for an account and a server without JetStream.
+const NOT_ENABLED: [u32; 2] = [10039, 10076];
+
+pub(super) const NO_JETSTREAM: &str = "the server runs without JetStream, which stores the messages; \
+    start it with `-js`, or add `jetstream {}` to its configuration and to the account of this login";
+
+/// An error in an answer of JetStream.
+#[derive(Debug, Clone, Deserialize)]
+pub(super) struct Failure {
+    #[serde(default, rename = "err_code")]
+    pub(super) code: u32,
+    #[serde(default)]
+    pub(super) description: String,
+}
+
+impl Failure {
+    /// The error in the body of an answer, if it has one.
+    pub(super) fn in_answer(body: &[u8]) -> Option<Self> {
+        #[derive(Deserialize)]
+        struct Answer {
+            error: Option<Failure>,
+        }
+        serde_json::from_slice::<Answer>(body).ok()?.error
+    }
+}
+
+/// Why a request to JetStream failed.
+#[derive(Debug)]
+pub(super) enum ApiError {
+    /// This login has no right to it; says which one.
+    Denied(String),
+    /// JetStream answered the request, which is named first, with an error.
+    Failed(String, Failure),
+    Session(SessionError),
+}
+
+impl From<ApiError> for SessionError {
+    fn from(error: ApiError) -> Self {
+        match error {
+            ApiError::Denied(reason) => Self::Refused(reason),
+            ApiError::Failed(request, Failure { description, .. }) => {
+                Self::unreachable(format_args!("JetStream answers {request} with: {description}"))
+            }
+            ApiError::Session(error) => error,
+        }
+    }
+}
+
+impl From<SessionError> for ApiError {
+    fn from(error: SessionError) -> Self {
+        Self::Session(error)
+    }
+}
+
+#[derive(Debug, Deserialize)]
+pub(super) struct StreamInfo {
+    /// Kept whole, as an update replaces all of it.
+    pub(super) config: Value,
+    pub(super) state: StreamState,
+    /// The time at the server.
+    pub(super) ts: Option<String>,
+}
+
+#[derive(Debug, Deserialize)]
+pub(super) struct StreamState {
+    pub(super) messages: u64,
+    pub(super) bytes: u64,
+    pub(super) first_seq: u64,
+    pub(super) last_seq: u64,
+}
+
+#[derive(Debug, Deserialize)]
+pub(super) struct ConsumerInfo {
+    /// Kept whole, as an update replaces all of it.
+    pub(super) config: Value,
+    pub(super) delivered: Delivered,
+    /// Messages that were never delivered.
+    pub(super) num_pending: u64,
+    /// Messages that were delivered and not acknowledged.
+    pub(super) num_ack_pending: u64,
+    /// Requests for messages.
+    pub(super) num_waiting: u64,
+    /// The time at the server.
+    pub(super) ts: Option<String>,
+}
+
+#[derive(Debug, Deserialize)]
+pub(super) struct Delivered {
+    pub(super) last_active: Option<String>,
+}
+
+/// A message in a stream.
+#[derive(Debug)]
+pub(super) struct Stored {
+    pub(super) subject: String,
+    /// As they were sent, unchecked.
+    pub(super) headers: Vec<u8>,
+    pub(super) body: Bytes,
+}
+
+/// The texts in a list of a configuration.
+pub(super) fn texts(list: &Value) -> impl Iterator<Item = &str> {
+    list.as_array().into_iter().flatten().filter_map(Value::as_str)
+}
+
+/// Sends `$JS.API.<request>`; a `body` of null is left out.
+pub(super) async fn call<T: DeserializeOwned>(
+    connection: &Connection,
+    request: &str,
+    body: &Value,
+) -> Result<T, ApiError> {
+    let subject = format!("$JS.API.{request}");
+    let body = if body.is_null() { Bytes::new() } else { body.to_string().into() };
+    let answer = async { connection.send(subject.as_str().into(), None, body).await?.body().await };
+    let no_jetstream = || SessionError::Refused(NO_JETSTREAM.to_owned()).into();
+    let body = match timeout(ANSWER_LIMIT, answer).await {
+        Ok(Ok(body)) => body,
+        Ok(Err(RequestError::Broken)) => return Err(connection.reason().into()),
+        Ok(Err(RequestError::Denied)) => return Err(ApiError::Denied(connection.denial(&subject))),
+        _ if !connection.has_jetstream() => return Err(no_jetstream()),
+        _ => {
+            let reason =
+                "JetStream does not answer; it may be starting, stopping or without a leader";
+            return Err(SessionError::unreachable(reason).into());
+        }
+    };
+    match Failure::in_answer(&body) {
+        Some(failure) if NOT_ENABLED.contains(&failure.code) => Err(no_jetstream()),
+        Some(failure) => Err(ApiError::Failed(request.to_owned(), failure)),
+        None => serde_json::from_slice(&body).map_err(|error| unreadable(request, error)),
+    }
+}
+
+fn unreadable(request: &str, error: impl std::fmt::Display) -> ApiError {
+    SessionError::unreachable(format_args!("the answer to {request} cannot be read: {error}"))
+        .into()
+}
+
+/// The same for a request whose answer says only that it was done.
+pub(super) async fn run(
+    connection: &Connection,
+    request: &str,
+    body: &Value,
+) -> Result<(), ApiError> {
+    call::<IgnoredAny>(connection, request, body).await.map(drop)
+}
+
+/// The same for something that may not exist.
+async fn find<T: DeserializeOwned>(
+    connection: &Connection,
+    request: &str,
+    body: &Value,
+) -> Result<Option<T>, ApiError> {
+    match call(connection, request, body).await {
+        Err(ApiError::Failed(_, failure)) if NOT_FOUND.contains(&failure.code) => Ok(None),
+        found => found.map(Some),
+    }
+}
+
+pub(super) async fn stream(
+    connection: &Connection,
+    name: &str,
+) -> Result<Option<StreamInfo>, ApiError> {
+    find(connection, &format!("STREAM.INFO.{name}"), &Value::Null).await
+}
+
+/// A stream that was declared a moment ago.
+pub(super) async fn existing_stream(
+    connection: &Connection,
+    name: &str,
+) -> Result<StreamInfo, ApiError> {
+    let missing = || {
+        SessionError::unreachable(format_args!(
+            "the stream `{name}` does not exist; start an analyzer, which creates all streams"
+        ))
+    };
+    Ok(stream(connection, name).await?.ok_or_else(missing)?)
+}
+
+/// The names of the streams with a subject that overlaps `subject`.
+pub(super) async fn streams_taking(
+    connection: &Connection,
+    subject: &str,
+) -> Result<Vec<String>, ApiError> {
+    let answer: Value = call(connection, "STREAM.NAMES", &json!({ "subject": subject })).await?;
+    Ok(texts(&answer["streams"]).map(str::to_owned).collect())
+}
+
+pub(super) async fn consumer(
+    connection: &Connection,
+    stream: &str,
+    name: &str,
+) -> Result<Option<ConsumerInfo>, ApiError> {
+    find(connection, &format!("CONSUMER.INFO.{stream}.{name}"), &Value::Null).await
+}
+
+/// All consumers of a stream.
+pub(super) async fn consumers(
+    connection: &Connection,
+    stream: &str,
+) -> Result<Vec<ConsumerInfo>, ApiError> {
+    #[derive(Deserialize)]
+    struct Page {
+        total: usize,
+        consumers: Option<Vec<ConsumerInfo>>,
+    }
+    let (request, mut all) = (format!("CONSUMER.LIST.{stream}"), Vec::new());
+    loop {
+        let page: Page = call(connection, &request, &json!({ "offset": all.len() })).await?;
+        let consumers = page.consumers.unwrap_or_default();
+        let is_last = consumers.is_empty() || all.len() + consumers.len() >= page.total;
+        all.extend(consumers);
+        if is_last {
+            return Ok(all);
+        }
+    }
+}
+
+/// Creates a consumer, or replaces the settings of one.
+pub(super) async fn put_consumer(
+    connection: &Connection,
+    stream: &str,
+    name: &str,
+    config: &Value,
+) -> Result<(), ApiError> {
+    let body = json!({ "stream_name": stream, "config": config });
+    run(connection, &format!("CONSUMER.CREATE.{stream}.{name}"), &body).await
+}
+
+pub(super) async fn message(
+    connection: &Connection,
+    stream: &str,
+    sequence: u64,
+) -> Result<Option<Stored>, ApiError> {
+    let request = format!("STREAM.MSG.GET.{stream}");
+    let answer = find::<Value>(connection, &request, &json!({ "seq": sequence })).await?;
+    let Some(answer) = answer else { return Ok(None) };
+    let text = |field: &str| answer["message"][field].as_str().unwrap_or_default();
+    let bytes = |field| STANDARD.decode(text(field)).map_err(|error| unreadable(&request, error));
+    let subject = text("subject").to_owned();
+    Ok(Some(Stored { subject, headers: bytes("hdrs")?, body: bytes("data")?.into() }))
+}
+
+/// Returns once the server has processed everything that was sent before. A denial shows that as well
+/// as an answer does.
+pub(super) async fn round_trip(connection: &Connection) -> Result<(), SessionError> {
+    match run(connection, "INFO", &Value::Null).await {
+        Err(ApiError::Session(error)) => Err(error),
+        _ => Ok(()),
+    }
+}
+
+/// A duration as JetStream takes it.
+pub(super) fn nanoseconds(duration: Duration) -> u64 {
+    u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX)
+}

@@ -1,0 +1,156 @@
+//! The messages of a subscription between their arrival and their acknowledgement. No I/O.
+
+use std::collections::VecDeque;
+
+use async_nats::Subject;
+use bytes::Bytes;
+
+use crate::bus::topology::{PATTERNS_MAX_BYTES, PATTERNS_MAX_MESSAGES};
+use crate::bus::{Delivery, Position, Receipt};
+
+/// What a message of a consumer takes until it is acknowledged.
+#[derive(Debug)]
+pub(super) struct Claim {
+    /// The index of the pull whose room it takes.
+    pub(super) pull: usize,
+    /// Where it is acknowledged; `None` for the reader of a stream.
+    pub(super) reply: Option<Subject>,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Buffer {
+    session: u64,
+    last_tag: u64,
+    /// What the reader has not taken. Pulls bound those with a claim, [`push_live`](Self::push_live)
+    /// the others.
+    waiting: VecDeque<(Delivery, Option<Claim>)>,
+    waiting_bytes: usize,
+    /// What the reader has, by tag; at most the prefetch.
+    taken: VecDeque<(u64, Option<Claim>)>,
+    /// What the reader has acknowledged and the link has not sent.
+    acknowledged: Vec<Claim>,
+    /// The last message of a stream that the reader has, with its offset. Kept whole, as its fingerprint
+    /// is needed only after a reconnect.
+    last_read: Option<(u64, Bytes)>,
+    pub(super) is_closed: bool,
+}
+
+impl Buffer {
+    pub(super) fn push(&mut self, delivery: Delivery, claim: Option<Claim>) {
+        self.waiting_bytes += delivery.body.len();
+        self.waiting.push_back((delivery, claim));
+    }
+
+    /// Adds a message that nobody asked for. Returns whether older ones were dropped for it.
+    pub(super) fn push_live(&mut self, delivery: Delivery) -> bool {
+        self.push(delivery, None);
+        let is_above = |count: usize, limit| i64::try_from(count).is_ok_and(|count| count > limit);
+        let mut has_dropped = false;
+        while is_above(self.waiting.len(), PATTERNS_MAX_MESSAGES)
+            || is_above(self.waiting_bytes, PATTERNS_MAX_BYTES)
+        {
+            has_dropped = self.pop().is_some();
+        }
+        has_dropped
+    }
+
+    fn pop(&mut self) -> Option<(Delivery, Option<Claim>)> {
+        self.waiting.pop_front().inspect(|(delivery, _)| self.waiting_bytes -= delivery.body.len())
+    }
+
+    /// The next message, unless the reader has `prefetch` unacknowledged ones.
+    pub(super) fn take(&mut self, prefetch: usize) -> Option<Delivery> {
+        if self.is_closed || self.taken.len() >= prefetch {
+            return None;
+        }
+        let (mut delivery, claim) = self.pop()?;
+        self.last_tag += 1;
+        delivery.receipt = Receipt { session: self.session, tag: self.last_tag };
+        self.taken.push_back((self.last_tag, claim));
+        if let Some(offset) = delivery.offset {
+            self.last_read = Some((offset, delivery.body.clone()));
+        }
+        Some(delivery)
+    }
+
+    pub(super) fn acknowledge_through(&mut self, receipt: Receipt) {
+        if receipt.session == self.session {
+            let count = self.taken.partition_point(|(tag, _)| *tag <= receipt.tag);
+            self.acknowledged.extend(self.taken.drain(..count).filter_map(|(_, claim)| claim));
+        }
+    }
+
+    /// Returns whether the message is one of this session.
+    pub(super) fn acknowledge_one(&mut self, receipt: Receipt) -> bool {
+        let at = self.taken.binary_search_by_key(&receipt.tag, |(tag, _)| *tag).ok();
+        let taken =
+            at.filter(|_| receipt.session == self.session).and_then(|at| self.taken.remove(at));
+        taken.map(|(_, claim)| self.acknowledged.extend(claim)).is_some()
+    }
+
+    pub(super) fn has_acknowledged(&self) -> bool {
+        !self.acknowledged.is_empty()
+    }
+
+    pub(super) fn take_acknowledged(&mut self) -> impl Iterator<Item = Claim> {
+        self.acknowledged.drain(..)
+    }
+
+    /// Where the messages that are not acknowledged yet will be, oldest first.
+    pub(super) fn unacknowledged(&self) -> impl Iterator<Item = &Subject> {
+        let taken = self.taken.iter().map(|(_, claim)| claim);
+        let claims = taken.chain(self.waiting.iter().map(|(_, claim)| claim));
+        claims.filter_map(|claim| claim.as_ref()?.reply.as_ref())
+    }
+
+    /// Makes all receipts void, and forgets the messages that the server delivers again.
+    pub(super) fn end_session(&mut self) {
+        self.session += 1;
+        self.taken.clear();
+        self.acknowledged.clear();
+        self.waiting.retain(|(_, claim)| claim.is_none());
+        self.waiting_bytes = self.waiting.iter().map(|(delivery, _)| delivery.body.len()).sum();
+    }
+
+    /// The position of the last message of a stream that the reader took since the last call.
+    pub(super) fn take_position(&mut self) -> Option<Position> {
+        self.last_read.take().map(|(offset, body)| Position::of(offset, &body))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::bus::Message;
+    use crate::contract::{Topic, TraceParent};
+
+    fn delivery(timestamp_ms: u64, body: Bytes) -> Delivery {
+        let topic = Topic::new("event").unwrap();
+        Delivery::from(&Message { topic, body, timestamp_ms, trace: TraceParent::begin() })
+    }
+
+    #[test]
+    fn a_slow_listener_loses_its_oldest_messages() {
+        let (mut buffer, mebibyte) = (Buffer::default(), Bytes::from(vec![0; 1 << 20]));
+        let dropped = (0..260).filter(|at| buffer.push_live(delivery(*at, mebibyte.clone())));
+        assert_eq!(dropped.count(), 4);
+        buffer.end_session();
+        assert_eq!(buffer.take(1).unwrap().timestamp_ms, Some(4));
+    }
+
+    #[test]
+    fn a_receipt_of_an_earlier_session_acknowledges_nothing() {
+        let mut buffer = Buffer::default();
+        let receive = |buffer: &mut Buffer| {
+            let claim = Claim { pull: 0, reply: Some("ack".into()) };
+            buffer.push(delivery(0, Bytes::new()), Some(claim));
+            buffer.take(10).unwrap().receipt
+        };
+        let old = receive(&mut buffer);
+        buffer.end_session();
+        let new = receive(&mut buffer);
+        buffer.acknowledge_through(old);
+        assert!(!buffer.acknowledge_one(old) && !buffer.has_acknowledged());
+        assert!(buffer.acknowledge_one(new) && buffer.has_acknowledged());
+    }
+}

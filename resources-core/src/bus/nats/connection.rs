@@ -1,0 +1,337 @@
+//! One connection: requests with their answers, and why it ended.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+
+use async_nats::client::traits::Publisher as _;
+use async_nats::message::OutboundMessage;
+use async_nats::{
+    Client, Event, HeaderMap, Message, PublishErrorKind, ServerError, StatusCode, Subject,
+    Subscriber,
+};
+use bytes::Bytes;
+use futures_util::StreamExt as _;
+use tokio::sync::{oneshot, watch};
+use tokio_util::task::AbortOnDropHandle;
+
+use super::login::{log_in, prefix_of, refused_login};
+use crate::bus::broker_url::ServerUrl;
+use crate::bus::link::lock;
+use crate::bus::session::SessionError;
+use crate::bus::{BusConfig, Names};
+
+/// Subjects that are published to without waiting for an answer.
+const UNANSWERED_PREFIXES: [&str; 2] = ["$JS.ACK.", "$JS.API.CONSUMER.MSG.NEXT."];
+
+/// A connection, logged in. Clones are the same one; it closes with the last of them.
+#[derive(Debug, Clone)]
+pub(in crate::bus) struct Connection {
+    inner: Arc<Inner>,
+    /// Whether its login may look at streams and create them.
+    pub(super) may_declare: bool,
+}
+
+#[derive(Debug)]
+struct Inner {
+    client: Client,
+    names: Names,
+    /// Answers arrive on this subject and one more word, the number of the request.
+    inbox: String,
+    state: Arc<State>,
+    _answering: AbortOnDropHandle<()>,
+}
+
+/// What the library's tasks change, too.
+#[derive(Debug)]
+struct State {
+    user: Option<String>,
+    inbox_prefix: String,
+    requests: Mutex<Requests>,
+    ended: watch::Sender<Option<SessionError>>,
+}
+
+/// Requests without an answer, by their number. Their callers bound them.
+#[derive(Debug, Default)]
+struct Requests {
+    sent: u64,
+    waiting: BTreeMap<u64, (Subject, oneshot::Sender<Result<Bytes, RequestError>>)>,
+}
+
+/// Why a request has no answer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum RequestError {
+    /// The connection ended.
+    Broken,
+    /// This login has no right to publish to the subject.
+    Denied,
+    /// Nobody subscribes to the subject.
+    NoResponders,
+    /// The message is above the server's `max_payload`.
+    TooLarge,
+}
+
+impl Connection {
+    /// Connects and logs in; the server lists the connection by `purpose`.
+    pub(super) async fn open(
+        config: &BusConfig,
+        url: &ServerUrl,
+        purpose: &str,
+    ) -> Result<Self, SessionError> {
+        let access = config.files.access(url, &config.tls).await;
+        let state = Arc::new(State {
+            user: access.url.user().map(str::to_owned),
+            inbox_prefix: prefix_of(&access.url),
+            requests: Mutex::default(),
+            ended: watch::Sender::new(None),
+        });
+        let (name, noting) = (format!("{} {purpose}", config.application), Arc::clone(&state));
+        let client = log_in(&access, &name, move |event| noting.note(event)).await?;
+        let inbox = state.new_inbox();
+        let answers = client.subscribe(format!("{inbox}.*")).await.map_err(|_| state.reason())?;
+        let answering = AbortOnDropHandle::new(tokio::spawn(Arc::clone(&state).answer(answers)));
+        let names = config.names.clone();
+        let inner = Inner { client, names, inbox, state, _answering: answering };
+        Ok(Self { inner: Arc::new(inner), may_declare: false })
+    }
+
+    pub(super) fn with_right_to_declare(self, may_declare: bool) -> Self {
+        Self { may_declare, ..self }
+    }
+
+    pub(super) fn names(&self) -> &Names {
+        &self.inner.names
+    }
+
+    pub(super) fn user(&self) -> Option<&str> {
+        self.inner.state.user.as_deref()
+    }
+
+    pub(super) fn has_jetstream(&self) -> bool {
+        self.inner.client.server_info().jetstream
+    }
+
+    /// Most bytes of headers and body together.
+    pub(super) fn max_message_bytes(&self) -> usize {
+        self.inner.client.max_payload()
+    }
+
+    /// Publishes a message that asks for an answer. Messages leave in the order in which these calls
+    /// end.
+    pub(super) async fn send(
+        &self,
+        subject: Subject,
+        headers: Option<HeaderMap>,
+        payload: Bytes,
+    ) -> Result<Answer<'_>, RequestError> {
+        let Inner { client, inbox, state, .. } = &*self.inner;
+        let answer = state.expect(subject.clone())?;
+        let reply = Some(format!("{inbox}.{}", answer.number).into());
+        match client.publish_message(OutboundMessage { subject, reply, payload, headers }).await {
+            Ok(()) => Ok(answer),
+            Err(error) => Err(match error.kind() {
+                PublishErrorKind::MaxPayloadExceeded => RequestError::TooLarge,
+                PublishErrorKind::InvalidSubject => RequestError::NoResponders,
+                PublishErrorKind::Send => {
+                    self.end(connection_ended());
+                    RequestError::Broken
+                }
+            }),
+        }
+    }
+
+    /// Publishes a message whose answers, if any, go to `reply`.
+    pub(super) async fn publish(
+        &self,
+        subject: Subject,
+        reply: Option<Subject>,
+        payload: Bytes,
+    ) -> Result<(), SessionError> {
+        let message = OutboundMessage { subject, reply, payload, headers: None };
+        self.inner.client.publish_message(message).await.map_err(|_| self.reason())
+    }
+
+    /// Subscribes to a new subject that only this login may read.
+    pub(super) async fn subscribe_to_inbox(&self) -> Result<(Subject, Subscriber), SessionError> {
+        let inbox = Subject::from(format!("{}.pull", self.inner.state.new_inbox()));
+        let subscriber = self.inner.client.subscribe(inbox.clone()).await;
+        Ok((inbox, subscriber.map_err(|_| self.reason())?))
+    }
+
+    /// Subscribes as a member of `group`, of which one gets each message.
+    pub(super) async fn subscribe(
+        &self,
+        subject: String,
+        group: &str,
+    ) -> Result<Subscriber, SessionError> {
+        let subscriber = self.inner.client.queue_subscribe(subject, group.to_owned()).await;
+        subscriber.map_err(|_| self.reason())
+    }
+
+    /// Number and subject of the oldest request without an answer.
+    pub(super) fn oldest_request(&self) -> Option<(u64, Subject)> {
+        let requests = lock(&self.inner.state.requests);
+        requests.waiting.first_key_value().map(|(number, (subject, _))| (*number, subject.clone()))
+    }
+
+    /// Why the connection ended, and a general reason before that.
+    pub(super) fn reason(&self) -> SessionError {
+        self.inner.state.reason()
+    }
+
+    /// Says that this login may not publish to `subject`, and what to do.
+    pub(super) fn denial(&self, subject: &str) -> String {
+        self.inner.state.denial(subject)
+    }
+
+    /// Fails all requests, and ends the session with `error` unless it has ended.
+    pub(super) fn end(&self, error: SessionError) {
+        self.inner.state.end(error);
+    }
+
+    pub(super) fn has_ended(&self) -> bool {
+        self.inner.state.ended.borrow().is_some()
+    }
+
+    /// Resolves when the connection has ended, with the reason.
+    pub(super) async fn ended(&self) -> SessionError {
+        drop(self.inner.state.ended.subscribe().wait_for(Option::is_some).await);
+        self.reason()
+    }
+}
+
+impl State {
+    /// The login as errors name it.
+    fn login(&self) -> String {
+        self.user
+            .as_ref()
+            .map_or_else(|| "this login".to_owned(), |user| format!("the user `{user}`"))
+    }
+
+    fn new_inbox(&self) -> String {
+        format!("{}.{:016x}", self.inbox_prefix, fastrand::u64(..))
+    }
+
+    fn expect(&self, subject: Subject) -> Result<Answer<'_>, RequestError> {
+        let mut requests = lock(&self.requests);
+        if self.ended.borrow().is_some() {
+            return Err(RequestError::Broken);
+        }
+        let (sender, receiver) = oneshot::channel();
+        requests.sent += 1;
+        let number = requests.sent;
+        requests.waiting.insert(number, (subject, sender));
+        Ok(Answer { state: self, number, receiver })
+    }
+
+    /// Gives each answer to its request.
+    async fn answer(self: Arc<Self>, mut answers: Subscriber) {
+        while let Some(Message { subject, status, payload, .. }) = answers.next().await {
+            let number = subject.rsplit('.').next().and_then(|word| word.parse().ok());
+            let request = number.and_then(|number| lock(&self.requests).waiting.remove(&number));
+            let Some((_, request)) = request else { continue };
+            let is_unheard = status == Some(StatusCode::NO_RESPONDERS);
+            // Its caller may have gone.
+            drop(request.send(if is_unheard {
+                Err(RequestError::NoResponders)
+            } else {
+                Ok(payload)
+            }));
+        }
+        self.end(connection_ended());
+    }
+
+    fn note(&self, event: Event) {
+        match event {
+            Event::Disconnected | Event::Closed => self.end(connection_ended()),
+            Event::ServerError(ServerError::AuthorizationViolation) => self.end(refused_login()),
+            Event::ServerError(ServerError::Other(words)) => self.note_error(&words),
+            Event::SlowConsumer(_) => {
+                self.end(SessionError::unreachable("messages arrived faster than they were read"));
+            }
+            _ => {}
+        }
+    }
+
+    /// The server keeps the connection after a missing right, and names only the subject.
+    fn note_error(&self, words: &str) {
+        let subject_after = |start: &str| {
+            let rest = words.strip_prefix("Permissions Violation for ")?.strip_prefix(start)?;
+            rest.strip_prefix(" to \"")?.split_once('"').map(|(subject, _)| subject)
+        };
+        if let Some(subject) = subject_after("Publish") {
+            self.deny(subject);
+        } else if let Some(subject) = subject_after("Subscription") {
+            let (login, inbox_prefix) = (self.login(), &self.inbox_prefix);
+            self.end(SessionError::Refused(if subject.starts_with(inbox_prefix) {
+                format!(
+                    "{login} has no right to its inbox, so nothing is confirmed or delivered; allow it \
+                     to subscribe to `{inbox_prefix}.>`, or name a prefix that it has in the URL: \
+                     ?inbox=_INBOX"
+                )
+            } else {
+                format!("{login} has no right to subscribe to `{subject}`; add it to its permissions")
+            }));
+        } else {
+            self.end(SessionError::unreachable(format_args!("the server reports: {words}")));
+        }
+    }
+
+    fn deny(&self, subject: &str) {
+        if UNANSWERED_PREFIXES.iter().any(|prefix| subject.starts_with(prefix)) {
+            return self.end(SessionError::Refused(self.denial(subject)));
+        }
+        let mut requests = lock(&self.requests);
+        for (_, (_, request)) in
+            requests.waiting.extract_if(.., |_, (to, _)| to.as_str() == subject)
+        {
+            // Its caller may have gone.
+            drop(request.send(Err(RequestError::Denied)));
+        }
+    }
+
+    fn denial(&self, subject: &str) -> String {
+        // The rest of it differs for each message.
+        let subject = if subject.starts_with("$JS.ACK.") { "$JS.ACK.>" } else { subject };
+        format!(
+            "{} has no right to publish to `{subject}`; add it to its permissions",
+            self.login()
+        )
+    }
+
+    fn end(&self, error: SessionError) {
+        let mut requests = lock(&self.requests);
+        self.ended.send_if_modified(|ended| ended.is_none() && ended.replace(error).is_none());
+        requests.waiting.clear();
+    }
+
+    fn reason(&self) -> SessionError {
+        self.ended.borrow().clone().unwrap_or_else(connection_ended)
+    }
+}
+
+fn connection_ended() -> SessionError {
+    SessionError::unreachable("the connection ended")
+}
+
+/// The answer to a request that was sent.
+#[derive(Debug)]
+pub(super) struct Answer<'a> {
+    state: &'a State,
+    number: u64,
+    receiver: oneshot::Receiver<Result<Bytes, RequestError>>,
+}
+
+impl Answer<'_> {
+    /// Waits for its body, without a time limit.
+    pub(super) async fn body(mut self) -> Result<Bytes, RequestError> {
+        (&mut self.receiver).await.unwrap_or(Err(RequestError::Broken))
+    }
+}
+
+impl Drop for Answer<'_> {
+    fn drop(&mut self) {
+        if !self.receiver.is_terminated() {
+            lock(&self.state.requests).waiting.remove(&self.number);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+//! Durable consumers, which share the messages of a stream among their readers.
+
+use std::time::Duration;
+
+use serde_json::{Value, json};
+
+use super::api::{self, ApiError, nanoseconds};
+use super::connection::Connection;
+use super::headers::are_readable;
+use super::store::Outgoing;
+use super::subjects::stored_key;
+use crate::bus::session::SessionError;
+use crate::bus::{Delivery, Receipt};
+
+/// The consumers of measures and of rejected messages.
+pub(super) const ANALYZERS: &str = "analyzers";
+pub(super) const REJECTED_READERS: &str = "readers";
+
+/// How long the messages of a reader that died wait. One that lives keeps extending it.
+pub(super) const ACK_WAIT: Duration = Duration::from_secs(10);
+
+/// Unacknowledged messages of all readers together; above the largest prefetch of one.
+const MAX_ACK_PENDING: u32 = 100_000;
+
+/// Open requests of all readers together; each has up to 8.
+const MAX_WAITING: u32 = 4_096;
+
+/// Most messages with unreadable headers that one session rejects.
+const MAX_UNREADABLE: usize = 1_000;
+
+/// What a consumer is created with. Deliveries have no limit: past it the server would keep a message
+/// and give it to nobody, so readers count them.
+pub(super) fn config(name: &str) -> Value {
+    json!({
+        "durable_name": name,
+        "deliver_policy": "all",
+        "ack_policy": "explicit",
+        "ack_wait": nanoseconds(ACK_WAIT),
+        "max_deliver": -1,
+        "max_ack_pending": MAX_ACK_PENDING,
+        "max_waiting": MAX_WAITING,
+    })
+}
+
+/// Creates a consumer of all messages of `stream`, unless it exists: creating it again would replace an
+/// operator's settings.
+pub(super) async fn declare(
+    connection: &Connection,
+    stream: &str,
+    name: &str,
+) -> Result<(), SessionError> {
+    match api::consumer(connection, stream, name).await {
+        Ok(Some(found)) => check(stream, name, &found.config),
+        Ok(None) => Ok(api::put_consumer(connection, stream, name, &config(name)).await?),
+        // Reading will show whether it exists.
+        Err(ApiError::Denied(_)) => Ok(()),
+        Err(error) => Err(error.into()),
+    }
+}
+
+/// Refuses the settings of an existing consumer by which messages would be lost or come twice.
+pub(super) fn check(stream: &str, name: &str, config: &Value) -> Result<(), SessionError> {
+    let fault = if config["ack_policy"] != "explicit" {
+        "needs no acknowledgement of each message"
+    } else if config["max_deliver"].as_i64().is_some_and(|limit| limit > 0) {
+        "has a max_deliver, past which messages reach nobody"
+    } else if config["ack_wait"].as_u64().is_some_and(|wait| wait < nanoseconds(ACK_WAIT)) {
+        "has an ack_wait below 10s, which delivers messages twice"
+    } else {
+        return Ok(());
+    };
+    Err(SessionError::Refused(format!(
+        "the consumer `{name}` of the stream `{stream}` {fault}; change it with `nats consumer edit`, \
+         or delete it and it is created again"
+    )))
+}
+
+/// Rejects the oldest messages of a queue while their headers cannot be read. Such a message ends the
+/// connection of each reader before the reader sees it, so it soon is the oldest.
+pub(super) async fn reject_unreadable(
+    connection: &Connection,
+    stream: &str,
+) -> Result<(), SessionError> {
+    for _ in 0..MAX_UNREADABLE {
+        match reject_oldest_if_unreadable(connection, stream).await {
+            Ok(true) => {}
+            Err(ApiError::Session(error)) => return Err(error),
+            // This login may not, or another reader was first.
+            Ok(false) | Err(_) => break,
+        }
+    }
+    Ok(())
+}
+
+async fn reject_oldest_if_unreadable(
+    connection: &Connection,
+    stream: &str,
+) -> Result<bool, ApiError> {
+    let state = api::existing_stream(connection, stream).await?.state;
+    if state.messages == 0 {
+        return Ok(false);
+    }
+    let oldest = api::message(connection, stream, state.first_seq).await?;
+    let Some(oldest) = oldest.filter(|oldest| !are_readable(&oldest.headers)) else {
+        return Ok(false);
+    };
+    let delivery = Delivery {
+        topic: stored_key(connection.names(), &oldest.subject),
+        body: oldest.body,
+        timestamp_ms: None,
+        trace: None,
+        redelivered: true,
+        offset: None,
+        rejection: None,
+        receipt: Receipt { session: 0, tag: 0 },
+    };
+    let reason = "its headers cannot be read";
+    if Outgoing::rejected(connection, &delivery, reason).store(connection).await.is_err() {
+        return Ok(false);
+    }
+    let topic = &delivery.topic;
+    tracing::warn!(?topic, "rejected a message on {topic:?}: {reason}");
+    let request = format!("STREAM.MSG.DELETE.{stream}");
+    api::run(connection, &request, &json!({ "seq": state.first_seq, "no_erase": true })).await?;
+    Ok(true)
+}

@@ -1,0 +1,134 @@
+//! The streams, created by every part that may, so that start order does not matter.
+
+use serde_json::{Value, json};
+
+use super::api::{self, ApiError, nanoseconds, texts};
+use super::connection::Connection;
+use super::subjects::Stream;
+use super::wildcards::includes;
+use crate::bus::Names;
+use crate::bus::session::SessionError;
+use crate::bus::topology::{
+    ALERTS_MAX_AGE, ALERTS_MAX_BYTES, ANALYSES_MAX_AGE, ANALYSES_MAX_BYTES, MEASURES_MAX_BYTES,
+    NAMED_MAX_BYTES, REJECTED_MAX_BYTES,
+};
+
+/// The server's codes for a stream whose `max_bytes` have no room in the store, the account or the
+/// cluster, and for one whose subjects another stream has.
+const NO_ROOM: [u32; 3] = [10002, 10005, 10047];
+const SUBJECTS_TAKEN: u32 = 10065;
+
+/// Creates the streams that are missing, and checks the others. Returns `false` for a login that may
+/// not, such as a tracker's: publishing or reading will show whether they exist.
+pub(super) async fn declare(connection: &Connection, replicas: u8) -> Result<bool, SessionError> {
+    for stream in Stream::ALL {
+        match declare_one(connection, stream, replicas).await {
+            Err(ApiError::Denied(_)) => return Ok(false),
+            declared => declared?,
+        }
+    }
+    Ok(true)
+}
+
+async fn declare_one(
+    connection: &Connection,
+    stream: Stream,
+    replicas: u8,
+) -> Result<(), ApiError> {
+    let name = stream.name(connection.names());
+    let mut wanted = config(stream, connection.names());
+    if let Some(found) = api::stream(connection, &name).await? {
+        return match fault(&wanted, &found.config) {
+            Some(fault) => {
+                Err(SessionError::Refused(format!("the stream `{name}` {fault}")).into())
+            }
+            None => Ok(()),
+        };
+    }
+    wanted["num_replicas"] = replicas.into();
+    match api::run(connection, &format!("STREAM.CREATE.{name}"), &wanted).await {
+        Err(ApiError::Failed(_, failure)) if NO_ROOM.contains(&failure.code) => {
+            let mib = |stream| max_bytes(stream) >> 20;
+            let (one, all) = (mib(stream), Stream::ALL.into_iter().map(mib).sum::<i64>());
+            Err(SessionError::unreachable(format_args!(
+                "the store of JetStream has no room for the {one} MiB of the stream `{name}` ({}); \
+                 all streams reserve {all} MiB: raise max_file_store, or create smaller ones first",
+                failure.description
+            ))
+            .into())
+        }
+        Err(ApiError::Failed(_, failure)) if failure.code == SUBJECTS_TAKEN => {
+            let subjects = stream.subjects(connection.names()).join(", ");
+            Err(SessionError::Refused(format!(
+                "the stream `{name}` cannot be created, as another stream takes some of {subjects}; \
+                 change that stream, or choose another --exchange"
+            ))
+            .into())
+        }
+        created => created,
+    }
+}
+
+const fn max_bytes(stream: Stream) -> i64 {
+    match stream {
+        Stream::MEASURES => MEASURES_MAX_BYTES,
+        Stream::ANALYSES => ANALYSES_MAX_BYTES,
+        Stream::ALERTS => ALERTS_MAX_BYTES,
+        Stream::REJECTED => REJECTED_MAX_BYTES,
+        Stream::Events => NAMED_MAX_BYTES,
+    }
+}
+
+/// What a stream is created with. NATS cannot move a message to another stream, so a full queue of
+/// work refuses new messages, which stay with their senders.
+pub(super) fn config(stream: Stream, names: &Names) -> Value {
+    let (retention, discard, max_age) = match stream {
+        Stream::MEASURES => ("workqueue", "new", None),
+        Stream::ANALYSES => ("limits", "old", Some(ANALYSES_MAX_AGE)),
+        Stream::ALERTS => ("limits", "old", Some(ALERTS_MAX_AGE)),
+        Stream::REJECTED => ("workqueue", "old", None),
+        Stream::Events => ("interest", "new", None),
+    };
+    json!({
+        "name": stream.name(names),
+        "subjects": stream.subjects(names),
+        "storage": "file",
+        "retention": retention,
+        "discard": discard,
+        "max_bytes": max_bytes(stream),
+        "max_age": max_age.map_or(0, nanoseconds),
+    })
+}
+
+/// The setting by which an existing stream would lose messages, and what to do. Other limits of size
+/// and age are the operator's choice.
+pub(super) fn fault(wanted: &Value, found: &Value) -> Option<String> {
+    let is_taken = |subject: &&str| texts(&found["subjects"]).any(|wide| includes(wide, subject));
+    if let Some(subject) = texts(&wanted["subjects"]).find(|subject| !is_taken(subject)) {
+        return Some(format!("does not take the subject `{subject}`; add it to its subjects"));
+    }
+    let differs = |setting: &&str| found[*setting] != wanted[*setting];
+    let describe = |setting: &str, value: &Value, remedy: &str| {
+        let found = &found[setting];
+        format!("has {setting} {found} instead of {value}, which can lose messages; {remedy}")
+    };
+    if let Some(setting) = ["retention", "storage"].into_iter().find(differs) {
+        let remedy = "delete the stream once it is read, and it is created again";
+        return Some(describe(setting, &wanted[setting], remedy));
+    }
+    let is_positive = |setting: &str| found[setting].as_i64().is_some_and(|limit| limit > 0);
+    let (setting, value) = match () {
+        () if differs(&"discard") => ("discard", wanted["discard"].clone()),
+        () if found["no_ack"] == true => ("no_ack", false.into()),
+        () if is_positive("max_msgs_per_subject") => ("max_msgs_per_subject", (-1).into()),
+        () if wanted["discard"] == "new" && is_positive("max_age") => ("max_age", 0.into()),
+        () => return None,
+    };
+    Some(describe(setting, &value, "change it with `nats stream edit`"))
+}
+
+/// The limit that an existing stream has other than a new one.
+pub(super) fn other_limit(wanted: &Value, found: &Value) -> Option<String> {
+    let setting = ["max_bytes", "max_age"].into_iter().find(|name| found[name] != wanted[name])?;
+    Some(format!("has {setting} {} instead of {}", found[setting], wanted[setting]))
+}

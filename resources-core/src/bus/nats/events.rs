@@ -1,0 +1,89 @@
+//! Publishing a plain event. Subscribers get it without confirming it; only the stream of events does
+//! that, for listeners with a name.
+
+use std::pin::pin;
+use std::time::Duration;
+
+use tokio::sync::MutexGuard;
+use tokio::time::sleep;
+
+use super::api::{self, ApiError, texts};
+use super::connection::{Connection, RequestError};
+use super::headers::COPIED;
+use super::listener::Listener;
+use super::store::{NotStored, Outgoing, confirm};
+use super::subjects::{Stream, of_copy};
+use super::wildcards::overlap;
+
+/// How long a login that may not look at the stream of events waits for its confirm.
+const UNKNOWN_CONFIRM_LIMIT: Duration = Duration::from_secs(2);
+
+/// Publishes `event`, and lets go of `gate` once it has its place in the order. Succeeds when a stream
+/// has it, or else when the server has passed it on to a subscriber.
+pub(super) async fn publish(
+    connection: &Connection,
+    gate: MutexGuard<'_, ()>,
+    mut event: Outgoing,
+) -> Result<(), NotStored> {
+    let stream = match api::stream(connection, &Stream::Events.name(connection.names())).await {
+        Ok(found) => Some(found.map(|stream| stream.config).unwrap_or_default()),
+        Err(ApiError::Denied(_)) => None,
+        Err(error) => {
+            connection.end(error.into());
+            return Err(RequestError::Broken.into());
+        }
+    };
+    let mut is_copied = false;
+    if let Some(stream) = &stream {
+        match copy(connection, &event, &Listener::all_in(stream)).await {
+            Ok(copies) => {
+                is_copied = copies > 0;
+                event.headers.insert(COPIED, "true");
+            }
+            // Running listeners copy it then.
+            Err(NotStored::Unanswered(RequestError::Denied)) => {}
+            Err(error) => return Err(error),
+        }
+    }
+    let is_stored =
+        stream.map(|stream| texts(&stream["subjects"]).any(|taken| overlap(taken, &event.subject)));
+    let mut confirmed = pin!(confirm(event.send(connection).await?));
+    drop(gate);
+    let passed_on = async {
+        if is_stored.is_none() {
+            sleep(UNKNOWN_CONFIRM_LIMIT).await;
+        }
+        // Twice: the library reports a missing right from a task of its own, which the answer to the
+        // first one can overtake.
+        api::round_trip(connection).await?;
+        api::round_trip(connection).await
+    };
+    let outcome = tokio::select! {
+        biased;
+        confirmed = &mut confirmed => confirmed,
+        passed_on = passed_on, if is_stored != Some(true) => passed_on.map_err(|error| {
+            connection.end(error);
+            RequestError::Broken.into()
+        }),
+    };
+    match outcome {
+        Err(NotStored::Unanswered(RequestError::NoResponders)) if is_copied => Ok(()),
+        outcome => outcome,
+    }
+}
+
+/// Stores a copy of `event` for each of `listeners` that needs one; returns how many.
+async fn copy(
+    connection: &Connection,
+    event: &Outgoing,
+    listeners: &[Listener],
+) -> Result<usize, NotStored> {
+    let mut copies = 0;
+    for listener in listeners.iter().filter(|listener| listener.needs_copy(&event.subject)) {
+        let subject = of_copy(connection.names(), &listener.name, &event.subject).into();
+        let (headers, body) = (event.headers.clone(), event.body.clone());
+        Outgoing { subject, headers, body }.store(connection).await?;
+        copies += 1;
+    }
+    Ok(copies)
+}

@@ -1,0 +1,75 @@
+//! What travels beside the body of a message, and messages as deliveries.
+
+use async_nats::{HeaderMap, HeaderName, Message};
+use bytes::Bytes;
+use serde::de::IgnoredAny;
+
+use super::subjects::is_plain;
+use crate::bus::{Delivery, Receipt};
+use crate::contract::{TRACE_HEADER, TraceParent};
+
+const TRACE: HeaderName = HeaderName::from_static(TRACE_HEADER);
+
+/// The sender's time of the message, in milliseconds. Every message of ours has it.
+const TIME: HeaderName = HeaderName::from_static("Resources-Time");
+
+/// Why a message was rejected.
+pub(super) const REJECTION: HeaderName = HeaderName::from_static("Resources-Rejection");
+
+/// Marks a plain event whose sender has stored the copies for listeners with a name.
+pub(super) const COPIED: HeaderName = HeaderName::from_static("Resources-Copied");
+
+pub(super) fn of(timestamp_ms: Option<u64>, trace: Option<TraceParent>) -> HeaderMap {
+    let mut headers = HeaderMap::new();
+    if let Some(timestamp_ms) = timestamp_ms {
+        headers.insert(TIME, timestamp_ms.to_string());
+    }
+    if let Some(trace) = trace {
+        headers.insert(TRACE, trace.to_string());
+    }
+    headers
+}
+
+pub(super) fn get(message: &Message, name: HeaderName) -> Option<&str> {
+    Some(message.headers.as_ref()?.get(name)?.as_str())
+}
+
+/// `message` as a first delivery with this key, without a receipt yet.
+pub(super) fn delivery(topic: Box<str>, message: Message) -> Delivery {
+    let timestamp_ms = get(&message, TIME).and_then(|text| text.parse().ok());
+    let trace = get(&message, TRACE).and_then(|text| text.parse().ok());
+    let is_foreign_event = timestamp_ms.is_none() && is_plain(&topic);
+    Delivery {
+        body: if is_foreign_event { as_json(message.payload) } else { message.payload },
+        topic,
+        timestamp_ms,
+        trace,
+        redelivered: false,
+        offset: None,
+        rejection: None,
+        receipt: Receipt { session: 0, tag: 0 },
+    }
+}
+
+/// The body of another client's event as `resources send` would have sent it: handlers take JSON.
+fn as_json(body: Bytes) -> Bytes {
+    match std::str::from_utf8(&body) {
+        Ok("") => Bytes::from_static(b"{}"),
+        Ok(text) if serde_json::from_str::<IgnoredAny>(text).is_err() => {
+            serde_json::Value::from(text).to_string().into()
+        }
+        _ => body,
+    }
+}
+
+/// Whether the client library can read these stored headers. The server accepts any bytes, and the
+/// library ends the connection at others.
+pub(super) fn are_readable(headers: &[u8]) -> bool {
+    let Ok(text) = std::str::from_utf8(headers) else { return false };
+    let is_field = |line: &str| {
+        line.split_once(':').is_some_and(|(name, _)| name.parse::<HeaderName>().is_ok())
+    };
+    let mut lines = text.lines();
+    lines.next().is_none_or(|version| version == "NATS/1.0")
+        && lines.all(|line| line.is_empty() || is_field(line))
+}

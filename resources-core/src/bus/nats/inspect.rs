@@ -1,0 +1,214 @@
+//! Looking at a NATS server without changing it.
+
+use std::future::poll_fn;
+use std::time::Duration;
+
+use humantime::parse_rfc3339;
+use tokio::time::{Instant, timeout_at};
+
+use super::api::{self, ApiError, ConsumerInfo};
+use super::connection::Connection;
+use super::consumers::{ACK_WAIT, ANALYZERS};
+use super::stream::{self, Begin};
+use super::subjects::{Stream, consumer_name, stored_key};
+use super::{declare, headers};
+use crate::bus::broker_url::ServerUrl;
+use crate::bus::inspect::{
+    Backlog, Declaration, Flow, Glimpse, InspectError, Part, PartState, Presence, Right,
+};
+use crate::bus::session::SessionError;
+use crate::bus::topology::Queue;
+use crate::bus::{BusConfig, ListenerName};
+use crate::clock::now_ms;
+
+/// A stream with less room than this counts as full.
+const FULL_WITHIN_BYTES: u64 = 8_192;
+
+#[derive(Debug)]
+pub(in crate::bus) struct Inspector {
+    connection: Connection,
+}
+
+impl From<ApiError> for InspectError {
+    fn from(error: ApiError) -> Self {
+        SessionError::from(error).into()
+    }
+}
+
+impl Inspector {
+    pub(in crate::bus) async fn connect(
+        config: &BusConfig,
+        url: &ServerUrl,
+    ) -> Result<Self, InspectError> {
+        let connection = Connection::open(config, url, "inspecting").await?;
+        // Shows a missing right to the inbox, and a server without JetStream.
+        api::round_trip(&connection).await?;
+        Ok(Self { connection })
+    }
+
+    pub(in crate::bus) async fn topology(&self) -> Result<Vec<PartState>, InspectError> {
+        let mut parts = Vec::new();
+        for stream in Stream::ALL {
+            let part = match stream {
+                Stream::Common(queue) => queue.into(),
+                Stream::Events => Part::Named,
+            };
+            let name = stream.name(self.connection.names());
+            parts.push(PartState {
+                part,
+                name,
+                presence: hidden_if_denied(self.presence(stream).await)?,
+            });
+        }
+        Ok(parts)
+    }
+
+    async fn presence(&self, stream: Stream) -> Result<Presence, ApiError> {
+        let names = self.connection.names();
+        let Some(found) = api::stream(&self.connection, &stream.name(names)).await? else {
+            return Ok(Presence::Missing);
+        };
+        let wanted = declare::config(stream, names);
+        let difference = declare::fault(&wanted, &found.config)
+            .or_else(|| declare::other_limit(&wanted, &found.config));
+        let (messages, consumers) = match stream {
+            Stream::MEASURES => self.load(found.state.messages).await?,
+            Stream::ANALYSES | Stream::ALERTS => (0, 0),
+            Stream::REJECTED | Stream::Events => (count(found.state.messages), 0),
+        };
+        let declaration = difference.map_or(Declaration::Same, Declaration::Different);
+        Ok(Presence::There { messages, consumers, declaration })
+    }
+
+    /// Waiting measures and analyzers, of a stream with this many messages.
+    async fn load(&self, messages: u64) -> Result<(u32, u32), ApiError> {
+        let stream = Stream::MEASURES.name(self.connection.names());
+        let consumer = api::consumer(&self.connection, &stream, ANALYZERS).await?;
+        Ok(consumer.as_ref().map_or((count(messages), 0), load_of))
+    }
+
+    pub(in crate::bus) async fn named(
+        &self,
+        listener: &ListenerName,
+    ) -> Result<PartState, InspectError> {
+        let name = consumer_name(listener);
+        let presence = async {
+            let mut loads = Vec::new();
+            for stream in [Stream::Events, Stream::ANALYSES, Stream::ALERTS] {
+                let stream = stream.name(self.connection.names());
+                loads.extend(
+                    api::consumer(&self.connection, &stream, &name).await?.as_ref().map(load_of),
+                );
+            }
+            let all = loads.into_iter().reduce(|a, b| (a.0.saturating_add(b.0), a.1.max(b.1)));
+            Ok(all.map_or(Presence::Missing, |(messages, consumers)| Presence::There {
+                messages,
+                consumers,
+                declaration: Declaration::Same,
+            }))
+        };
+        let presence = hidden_if_denied(presence.await)?;
+        Ok(PartState { part: Part::Named, name, presence })
+    }
+
+    pub(in crate::bus) async fn backlog(&self) -> Result<Option<Backlog>, InspectError> {
+        Ok(match self.presence(Stream::MEASURES).await? {
+            Presence::There { messages, consumers, .. } => {
+                Some(Backlog { measures: messages, consumers })
+            }
+            _ => None,
+        })
+    }
+
+    pub(in crate::bus) async fn rejected_count(&self) -> Result<Option<u32>, InspectError> {
+        Ok(match hidden_if_denied(self.presence(Stream::REJECTED).await)? {
+            Presence::There { messages, .. } => Some(messages),
+            _ => None,
+        })
+    }
+
+    /// NATS has rights for single subjects only, which show when a message is published.
+    pub(in crate::bus) async fn may_publish(&self) -> Result<Right, InspectError> {
+        Ok(Right::Granted)
+    }
+
+    pub(in crate::bus) async fn flow(&self) -> Result<Flow, InspectError> {
+        for stream in [Stream::MEASURES, Stream::Events] {
+            let name = stream.name(self.connection.names());
+            let found = match api::stream(&self.connection, &name).await {
+                Err(ApiError::Denied(words)) => return Ok(Flow::Denied(words)),
+                found => found?,
+            };
+            let Some(found) = found else { continue };
+            if let Some(max_bytes) = found.config["max_bytes"].as_u64()
+                && found.state.bytes + FULL_WITHIN_BYTES > max_bytes
+            {
+                return Ok(Flow::HeldBack(format!("the stream `{name}` is full")));
+            }
+        }
+        Ok(Flow::Free)
+    }
+
+    pub(in crate::bus) async fn read_end(
+        &self,
+        queue: Queue,
+        time: Duration,
+        most: usize,
+    ) -> Result<Glimpse, InspectError> {
+        let (deadline, names) = (Instant::now() + time, self.connection.names());
+        let name = Stream::Common(queue).name(names);
+        let read = async {
+            api::existing_stream(&self.connection, &name).await?;
+            let mut pull = stream::open(&self.connection, name, Begin::Last, most).await?;
+            let mut seen = Vec::new();
+            while seen.len() < most {
+                pull.request(&self.connection).await?;
+                let next = poll_fn(|context| pull.poll_next(context));
+                let Ok(pulled) = timeout_at(deadline, next).await else { break };
+                let Some(pulled) = pulled? else { continue };
+                let key = stored_key(names, &pulled.message.subject);
+                let mut delivery = headers::delivery(key, pulled.message);
+                delivery.offset = pulled.sequence.checked_sub(1);
+                seen.push((now_ms(), delivery));
+            }
+            stream::close(&self.connection, &pull).await;
+            Ok(seen)
+        };
+        match read.await {
+            Ok(seen) if !self.connection.has_ended() => Ok(Glimpse::Seen(seen)),
+            Ok(_) => Err(self.connection.reason().into()),
+            Err(error) if self.connection.has_ended() => Err(InspectError::from(error)),
+            Err(SessionError::Refused(words) | SessionError::Unreachable(words)) => {
+                Ok(Glimpse::Denied(words))
+            }
+        }
+    }
+
+    /// The connection closes when it is dropped.
+    pub(in crate::bus) async fn close(self) {}
+}
+
+fn hidden_if_denied(presence: Result<Presence, ApiError>) -> Result<Presence, InspectError> {
+    match presence {
+        Err(ApiError::Denied(words)) => Ok(Presence::Hidden(words)),
+        presence => Ok(presence?),
+    }
+}
+
+/// The messages that wait for a consumer, and 1 if it has readers: the server does not count them. A
+/// reader is waiting for messages, or was given one a moment ago.
+fn load_of(consumer: &ConsumerInfo) -> (u32, u32) {
+    let time = |text: &Option<String>| parse_rfc3339(text.as_deref()?).ok();
+    let times = time(&consumer.ts).zip(time(&consumer.delivered.last_active));
+    let is_busy = consumer.num_ack_pending > 0
+        && times.is_some_and(|(now, delivered)| now < delivered + ACK_WAIT);
+    if consumer.num_waiting > 0 || is_busy {
+        (count(consumer.num_pending), 1)
+    } else {
+        (count(consumer.num_pending + consumer.num_ack_pending), 0)
+    }
+}
+
+fn count(number: u64) -> u32 {
+    u32::try_from(number).unwrap_or(u32::MAX)
+}

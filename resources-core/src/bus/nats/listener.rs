@@ -1,0 +1,173 @@
+//! Listeners with a name: a durable consumer on each stream that may have messages for them.
+//!
+//! The stream of events takes the subjects that they ask for. It cannot take one that begins with a
+//! wildcard or that another stream has, and measures have one consumer only. Such messages are copied
+//! to a subject of the listener: by their sender if it is a program of ours, or else by a listener of
+//! that name that is running.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+
+use super::api::{self, texts};
+use super::connection::Connection;
+use super::subjects::{Stream, consumer_name, of_copy};
+use super::wildcards::{includes, overlap, without_overlaps};
+use super::{consumers, routes};
+use crate::bus::session::SessionError;
+use crate::bus::topology::Queue;
+use crate::bus::{ListenerName, Names, Pattern};
+
+/// The key of a listener in the metadata of its consumer of events. The stream has all listeners, each
+/// under this key and its name, so that a sender needs one request.
+const METADATA_KEY: &str = "resources.listener";
+
+/// What listeners with one name have asked for.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub(super) struct Listener {
+    pub(super) name: String,
+    /// All patterns that they ever had.
+    patterns: BTreeSet<String>,
+    /// The subjects that the stream of events takes for them.
+    subjects: Vec<String>,
+}
+
+impl Listener {
+    /// Adds `patterns` to the listener of this name, which is created if it is new. Returns it, and
+    /// the streams on which it has a consumer.
+    pub(super) async fn declare(
+        connection: &Connection,
+        name: &ListenerName,
+        patterns: &[Pattern],
+    ) -> Result<(Self, Vec<String>), SessionError> {
+        let (names, consumer) = (connection.names(), consumer_name(name));
+        let events = Stream::Events.name(names);
+        let known = api::consumer(connection, &events, &consumer).await?;
+        let mut this = known.and_then(|known| Self::of(&known.config)).unwrap_or_default();
+        this.name = name.to_string();
+        this.patterns.extend(patterns.iter().map(Pattern::to_string));
+        let patterns = this.patterns();
+        this.subjects = free_subjects(connection, &patterns).await?;
+
+        let subjects = this.subjects.iter().cloned().chain([of_copy(names, &this.name, ">")]);
+        put_consumer(connection, &events, &consumer, subjects.collect(), Some(&this)).await?;
+        update_stream(connection, &events).await?;
+        let mut streams = vec![events];
+        for queue in [Queue::Analyses, Queue::Alerts] {
+            let subjects = without_overlaps(routes::in_queue(names, &patterns, queue));
+            if !subjects.is_empty() {
+                let stream = Stream::Common(queue).name(names);
+                put_consumer(connection, &stream, &consumer, subjects, None).await?;
+                streams.push(stream);
+            }
+        }
+        Ok((this, streams))
+    }
+
+    fn of(consumer_config: &Value) -> Option<Self> {
+        serde_json::from_str(consumer_config["metadata"][METADATA_KEY].as_str()?).ok()
+    }
+
+    /// The listeners in the configuration of the stream of events.
+    pub(super) fn all_in(stream_config: &Value) -> Vec<Self> {
+        let metadata = stream_config["metadata"].as_object().into_iter().flatten();
+        let ours = metadata.filter(|(key, _)| key.starts_with(METADATA_KEY));
+        ours.filter_map(|(_, text)| serde_json::from_str(text.as_str()?).ok()).collect()
+    }
+
+    fn to_metadata(&self) -> Value {
+        serde_json::to_string(self).unwrap_or_default().into()
+    }
+
+    pub(super) fn patterns(&self) -> Vec<Pattern> {
+        self.patterns.iter().filter_map(|text| Pattern::new(text).ok()).collect()
+    }
+
+    /// Whether the plain event `key` reaches it only as a copy.
+    pub(super) fn needs_copy(&self, key: &str) -> bool {
+        !self.stores(key) && self.patterns().iter().any(|pattern| pattern.matches(key))
+    }
+
+    /// Whether the stream of events takes this subject for it.
+    pub(super) fn stores(&self, subject: &str) -> bool {
+        self.subjects.iter().any(|taken| overlap(taken, subject))
+    }
+
+    /// The subjects of messages that may reach it only as copies.
+    pub(super) fn subjects_to_copy(&self, names: &Names) -> BTreeSet<String> {
+        let patterns = self.patterns();
+        let is_left =
+            |subject: &String| !self.subjects.iter().any(|taken| includes(taken, subject));
+        let events = patterns.iter().flat_map(|pattern| routes::of_events(names, pattern));
+        events.filter(is_left).chain(routes::in_queue(names, &patterns, Queue::Measures)).collect()
+    }
+}
+
+/// The subjects of plain events for `patterns` that the stream of events can take.
+async fn free_subjects(
+    connection: &Connection,
+    patterns: &[Pattern],
+) -> Result<Vec<String>, SessionError> {
+    let names = connection.names();
+    let subjects = patterns.iter().flat_map(|pattern| routes::of_events(names, pattern));
+    // These would take requests to the server, too.
+    let subjects = without_overlaps(subjects.filter(|subject| !subject.starts_with(['*', '>'])));
+    let (events, mut free) = (Stream::Events.name(names), Vec::new());
+    for subject in subjects {
+        if api::streams_taking(connection, &subject).await?.iter().all(|stream| *stream == events) {
+            free.push(subject);
+        }
+    }
+    Ok(free)
+}
+
+/// Makes the consumer `name` take `subjects` from now on; its other settings stay.
+async fn put_consumer(
+    connection: &Connection,
+    stream: &str,
+    name: &str,
+    subjects: Vec<String>,
+    listener: Option<&Listener>,
+) -> Result<(), SessionError> {
+    let found = api::consumer(connection, stream, name).await?.map(|found| found.config);
+    let mut config = found.clone().unwrap_or_else(|| {
+        let mut config = consumers::config(name);
+        config["deliver_policy"] = "new".into();
+        config
+    });
+    consumers::check(stream, name, &config)?;
+    config["filter_subjects"] = subjects.into();
+    if let Some(listener) = listener {
+        config["metadata"][METADATA_KEY] = listener.to_metadata();
+    }
+    if found.as_ref() != Some(&config) {
+        api::put_consumer(connection, stream, name, &config).await?;
+    }
+    Ok(())
+}
+
+/// Gives the stream of events the subjects and listeners of its consumers. Looks again after each
+/// change, which may have undone that of another listener.
+async fn update_stream(connection: &Connection, events: &str) -> Result<(), SessionError> {
+    loop {
+        let found = api::existing_stream(connection, events).await?.config;
+        let consumers = api::consumers(connection, events).await?;
+        let listeners: Vec<_> =
+            consumers.iter().filter_map(|one| Listener::of(&one.config)).collect();
+        let taken = listeners.iter().flat_map(|listener| listener.subjects.iter().cloned());
+        let subjects = without_overlaps(taken.chain(Stream::Events.subjects(connection.names())));
+        let found_metadata = found["metadata"].as_object().cloned().unwrap_or_default();
+        let mut metadata: Map<_, _> = found_metadata.clone();
+        metadata.retain(|key, _| !key.starts_with(METADATA_KEY));
+        for listener in &listeners {
+            metadata.insert(format!("{METADATA_KEY}.{}", listener.name), listener.to_metadata());
+        }
+        if metadata == found_metadata && texts(&found["subjects"]).eq(&subjects) {
+            return Ok(());
+        }
+        let mut config = found;
+        (config["subjects"], config["metadata"]) = (subjects.into(), metadata.into());
+        api::run(connection, &format!("STREAM.UPDATE.{events}"), &config).await?;
+    }
+}

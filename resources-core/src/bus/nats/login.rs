@@ -1,0 +1,153 @@
+//! Connecting to a server and logging in, with a time limit.
+
+use std::collections::BTreeSet;
+use std::error::Error as _;
+use std::future::ready;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use async_nats::{Auth, AuthError, Client, ConnectErrorKind, ConnectOptions, Event};
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use tokio::time::timeout;
+
+use crate::bus::broker_url::{Host, ServerUrl};
+use crate::bus::files::Access;
+use crate::bus::session::SessionError;
+
+/// Time limit for the connection to one address, with TLS and the login.
+const ADDRESS_LIMIT: Duration = Duration::from_secs(5);
+
+/// The same for one host, with looking its name up.
+const HOST_LIMIT: Duration = Duration::from_secs(15);
+
+/// The third ping without an answer ends a connection.
+const PING_INTERVAL: Duration = Duration::from_secs(7);
+
+/// After a kill, 2.9 keeps acknowledged messages permanently.
+const OLDEST_VERSION: (u32, u32) = (2, 10);
+
+/// How the subjects begin on which the answers for `user` arrive. Each login has its own, as a login
+/// that may subscribe to those of another one receives its messages.
+#[must_use]
+pub fn inbox_prefix(user: &str) -> String {
+    const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_');
+    format!("_INBOX_{}", utf8_percent_encode(user, ENCODED))
+}
+
+/// The prefix of inboxes for the login of `url`.
+pub(super) fn prefix_of(url: &ServerUrl) -> String {
+    let of_login = || url.user().map_or_else(|| "_INBOX".to_owned(), inbox_prefix);
+    url.inbox.clone().unwrap_or_else(of_login)
+}
+
+/// Logs in at the first host that answers, as the client `name`. Any host is the first, so that the
+/// nodes of a cluster share the load.
+pub(super) async fn log_in(
+    access: &Access,
+    name: &str,
+    on_event: impl Fn(Event) + Clone + Send + Sync + 'static,
+) -> Result<Client, SessionError> {
+    let mut hosts: Vec<&Host> = access.url.hosts.iter().collect();
+    fastrand::shuffle(&mut hosts);
+    let mut reasons = BTreeSet::new();
+    for host in hosts {
+        let on_event = on_event.clone();
+        let options = options(access)?.name(name).event_callback(move |event| {
+            on_event(event);
+            ready(())
+        });
+        let reason = match timeout(HOST_LIMIT, options.connect(format!("nats://{host}"))).await {
+            Ok(Ok(client)) => return check_version(&client.server_info().version).map(|()| client),
+            Ok(Err(error)) => match error.kind() {
+                ConnectErrorKind::AuthorizationViolation => {
+                    return Err(refused_login());
+                }
+                ConnectErrorKind::TimedOut => format!("no answer in {ADDRESS_LIMIT:?}"),
+                _ => explain(&error.source().map_or(error.to_string(), ToString::to_string)),
+            },
+            Err(_) => format!("no answer in {HOST_LIMIT:?}"),
+        };
+        reasons.insert(reason);
+    }
+    let reasons: Vec<_> = reasons.into_iter().collect();
+    Err(SessionError::unreachable(format_args!("cannot connect: {}", reasons.join("; "))))
+}
+
+pub(super) fn refused_login() -> SessionError {
+    let reason = "authorization violation: the server does not accept this login; check the user and \
+                  password, the token or the certificate";
+    SessionError::Refused(reason.to_owned())
+}
+
+/// The library's words, without its advice for programmers.
+fn explain(words: &str) -> String {
+    if words.contains("does not offer it") {
+        "the server does not offer TLS; give it a certificate, or write nats://".to_owned()
+    } else {
+        words.split_once("; tls_").map_or(words, |(cause, _)| cause).to_owned()
+    }
+}
+
+fn options(Access { url, tls }: &Access) -> Result<ConnectOptions, SessionError> {
+    let mut login = Auth::new();
+    match url.user() {
+        Some(user) => {
+            (login.username, login.password) = (Some(user.into()), Some(url.password.clone()));
+        }
+        None => login.token = Some(url.password.clone()).filter(|token| !token.is_empty()),
+    }
+    // The library cannot be told not to reconnect. It gives up when it gets no second login.
+    let is_used = AtomicBool::new(false);
+    let log_in_once = move |_| {
+        let is_first = !is_used.swap(true, Ordering::Relaxed);
+        ready(if is_first { Ok(login.clone()) } else { Err(AuthError::new("the session is over")) })
+    };
+    let options = ConnectOptions::with_auth_callback(log_in_once)
+        .max_reconnects(1)
+        .ignore_discovered_servers()
+        .connection_timeout(ADDRESS_LIMIT)
+        .ping_interval(PING_INTERVAL);
+    if !url.tls && tls.authorities.is_none() && tls.identity.is_none() {
+        return Ok(options);
+    }
+    let config = tls.client_config();
+    let config =
+        config.map_err(|reason| SessionError::unreachable(format_args!("TLS: {reason}")))?;
+    let options = options.tls_client_config(config);
+    Ok(if url.tls { options.require_tls(true) } else { options.tls_optional() })
+}
+
+fn check_version(version: &str) -> Result<(), SessionError> {
+    let mut numbers = version.split('.').map(str::parse::<u32>);
+    match (numbers.next(), numbers.next()) {
+        (Some(Ok(major)), Some(Ok(minor))) if (major, minor) < OLDEST_VERSION => {
+            let (major, minor) = OLDEST_VERSION;
+            Err(SessionError::Refused(format!(
+                "nats-server {version} is too old: after a crash it keeps acknowledged messages \
+                 permanently; install {major}.{minor} or newer"
+            )))
+        }
+        _ => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn versions_are_compared_as_numbers() {
+        for version in ["2.10.0", "2.15.1", "2.12.0-RC.1", "3.0.0"] {
+            assert!(check_version(version).is_ok(), "{version}");
+        }
+        for version in ["2.9.25", "1.40.1"] {
+            assert!(check_version(version).is_err(), "{version}");
+        }
+    }
+
+    #[test]
+    fn the_inbox_of_one_user_is_not_below_that_of_another() {
+        assert_eq!(inbox_prefix("tracker-web_1"), "_INBOX_tracker-web_1");
+        assert_eq!(inbox_prefix("tracker-web.eu >"), "_INBOX_tracker-web%2Eeu%20%3E");
+    }
+}

@@ -1,0 +1,240 @@
+//! Publishing with confirms, many in flight at once, over sessions that come and go.
+
+use std::sync::{Arc, Mutex as StdMutex};
+use std::time::Duration;
+
+use tokio::sync::{Mutex, Semaphore, watch};
+use tokio::task::unconstrained;
+use tokio::time::{Instant, sleep};
+use tokio_util::sync::CancellationToken;
+
+use super::api::NO_JETSTREAM;
+use super::connection::{Connection, RequestError};
+use super::store::{NotStored, Outgoing, confirm};
+use super::subjects::{is_plain, subject_of};
+use super::{Nats, events, headers};
+use crate::bus::link::{lock, refusal_of_key};
+use crate::bus::publisher::WINDOW;
+use crate::bus::session::{LinkStatus, Links, SessionError, Worker};
+use crate::bus::{Delivery, Link, Message, Names, PublishError};
+use crate::contract::{Kind, Topic};
+
+/// A message without an answer for this long, or at most twice that, ends the session.
+const CONFIRM_LIMIT: Duration = Duration::from_secs(10);
+
+/// How often a problem that lasts is logged.
+const LOG_EVERY: Duration = Duration::from_secs(600);
+
+#[derive(Debug, Clone)]
+pub(in crate::bus) struct Publisher {
+    inner: Arc<Inner>,
+    link: watch::Receiver<Link>,
+}
+
+#[derive(Debug)]
+struct Inner {
+    /// Whether the caller learns of a missing right; otherwise it breaks the link.
+    reports_refusals: bool,
+    connection: watch::Receiver<Option<Connection>>,
+    /// Passed one at a time and first come first served, so that messages leave in order.
+    gate: Mutex<()>,
+    window: Semaphore,
+    closing: CancellationToken,
+    names: Names,
+    problem_logged_at: StdMutex<Option<Instant>>,
+}
+
+impl Publisher {
+    pub(super) fn start(links: &Links<Nats>, reports_refusals: bool) -> Self {
+        let (sender, connection) = watch::channel(None);
+        let inner = Inner {
+            reports_refusals,
+            connection,
+            gate: Mutex::new(()),
+            window: Semaphore::new(WINDOW as usize),
+            closing: links.closing.clone(),
+            names: links.connector.config.names.clone(),
+            problem_logged_at: StdMutex::new(None),
+        };
+        let link = links.start(links.closing.clone(), PublishWorker { sender });
+        Self { inner: Arc::new(inner), link }
+    }
+
+    pub(in crate::bus) fn link(&self) -> watch::Receiver<Link> {
+        self.link.clone()
+    }
+
+    pub(in crate::bus) async fn publish(&self, message: &Message) -> Result<(), PublishError> {
+        let key = message.topic.as_str();
+        let subject = subject_of(&self.inner.names, key).ok_or_else(|| {
+            PublishError::Refused(format!(
+                "over NATS the key `{key}` is reserved; choose another one"
+            ))
+        })?;
+        let headers = headers::of(Some(message.timestamp_ms), Some(message.trace));
+        let outgoing = Outgoing { subject: subject.into(), headers, body: message.body.clone() };
+        let target = if is_plain(key) { Target::Subscribers } else { Target::Stream };
+        self.send(key, target, |_| outgoing).await
+    }
+
+    pub(in crate::bus) async fn publish_rejected(
+        &self,
+        delivery: &Delivery,
+        reason: &str,
+    ) -> Result<(), PublishError> {
+        let outgoing = |connection: &Connection| Outgoing::rejected(connection, delivery, reason);
+        self.send(&delivery.topic, Target::Rejected, outgoing).await
+    }
+
+    async fn send(
+        &self,
+        key: &str,
+        target: Target,
+        outgoing: impl FnOnce(&Connection) -> Outgoing,
+    ) -> Result<(), PublishError> {
+        // Not cut short by the scheduler's budget: the first to come must be queued first.
+        let gate = unconstrained(self.inner.gate.lock()).await;
+        let _room = self.inner.window.acquire().await.map_err(|_| PublishError::Closed)?;
+        let connection = self.connection().await?;
+        let outgoing = outgoing(&connection);
+        let subject = outgoing.subject.clone();
+        let outcome = if target == Target::Subscribers {
+            // Boxed: it would make the future of every measure larger.
+            Box::pin(events::publish(&connection, gate, outgoing)).await
+        } else {
+            let answer = outgoing.send(&connection).await;
+            drop(gate);
+            async { confirm(answer?).await }.await
+        };
+        outcome.map_err(|error| self.failed(&connection, key, &subject, target, error))
+    }
+
+    /// What the caller is told of `error`. Ends the session where another one may help.
+    fn failed(
+        &self,
+        connection: &Connection,
+        key: &str,
+        subject: &str,
+        target: Target,
+        error: NotStored,
+    ) -> PublishError {
+        let end = |reason| {
+            connection.end(SessionError::Refused(reason));
+            PublishError::LinkDown
+        };
+        match error {
+            NotStored::NotAccepted(words) => {
+                self.log_problem(&format!(
+                    "the stream of `{subject}` does not accept messages ({words}); if it is full, \
+                     start its readers or raise its max_bytes, and look at the free disk"
+                ));
+                PublishError::NotAccepted
+            }
+            NotStored::Unanswered(RequestError::Broken) => PublishError::LinkDown,
+            NotStored::Unanswered(RequestError::TooLarge) => PublishError::Refused(format!(
+                "the message has more than {} bytes; raise the server's max_payload",
+                connection.max_message_bytes()
+            )),
+            NotStored::Unanswered(RequestError::Denied) => {
+                let reason = match target {
+                    Target::Stream => refusal_of_key(connection.user(), key, subject),
+                    _ => connection.denial(subject),
+                };
+                if self.inner.reports_refusals {
+                    PublishError::Refused(reason)
+                } else {
+                    end(reason)
+                }
+            }
+            NotStored::Unanswered(RequestError::NoResponders) => {
+                // Others get a new session: it creates the stream again, or outlasts a server that stops.
+                let waits = target == Target::Stream
+                    && !connection.may_declare
+                    && Kind::of_key(key) == Some(Kind::Measure);
+                if waits {
+                    self.log_problem(&no_stream(connection, subject));
+                }
+                match Topic::new(key) {
+                    Ok(topic) if waits || target == Target::Subscribers => {
+                        PublishError::Unroutable(topic)
+                    }
+                    _ => end(no_stream(connection, subject)),
+                }
+            }
+        }
+    }
+
+    fn log_problem(&self, problem: &str) {
+        let mut logged_at = lock(&self.inner.problem_logged_at);
+        if logged_at.is_none_or(|at| at.elapsed() >= LOG_EVERY) {
+            *logged_at = Some(Instant::now());
+            tracing::warn!("{problem}");
+        }
+    }
+
+    /// The connection that works now; waits for one while the link is down.
+    async fn connection(&self) -> Result<Connection, PublishError> {
+        let works = |connection: &Connection| !connection.has_ended();
+        if let Some(connection) = self.inner.connection.borrow().clone().filter(works) {
+            return Ok(connection);
+        }
+        let mut connections = self.inner.connection.clone();
+        let next = connections.wait_for(|connection| connection.as_ref().is_some_and(works));
+        let found = Box::pin(self.inner.closing.run_until_cancelled(next)).await;
+        found.and_then(Result::ok).and_then(|found| found.clone()).ok_or(PublishError::Closed)
+    }
+}
+
+/// Who takes a message.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Target {
+    /// The stream of its kind.
+    Stream,
+    Rejected,
+    /// Whoever listens: it is a plain event.
+    Subscribers,
+}
+
+fn no_stream(connection: &Connection, subject: &str) -> String {
+    if connection.has_jetstream() {
+        format!(
+            "no stream takes the subject `{subject}`; start an analyzer, which creates all streams"
+        )
+    } else {
+        NO_JETSTREAM.to_owned()
+    }
+}
+
+/// Gives the publisher each new connection.
+struct PublishWorker {
+    sender: watch::Sender<Option<Connection>>,
+}
+
+impl Worker<Nats> for PublishWorker {
+    fn purpose(&self) -> &'static str {
+        "publishing"
+    }
+
+    async fn run(&mut self, connection: &Connection, link: &LinkStatus) -> SessionError {
+        self.sender.send_replace(Some(connection.clone()));
+        link.up();
+        let mut oldest_before = None;
+        loop {
+            sleep(CONFIRM_LIMIT).await;
+            match connection.oldest_request() {
+                // The server reports a missing stream only while nobody else subscribes to the subject.
+                Some((number, subject)) if oldest_before == Some(number) => {
+                    return SessionError::unreachable(format_args!(
+                        "`{subject}` was not confirmed for {CONFIRM_LIMIT:?}: the server is stalled, or \
+                         its stream is missing or without a leader"
+                    ));
+                }
+                oldest => oldest_before = oldest.map(|(number, _)| number),
+            }
+        }
+    }
+
+    fn ended(&mut self) {
+        self.sender.send_replace(None);
+    }
+}

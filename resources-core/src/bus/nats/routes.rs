@@ -1,0 +1,88 @@
+//! The subjects on which messages for a pattern travel. They may match more than the pattern does, as
+//! NATS has a wildcard for several words only at the end; readers check each key.
+
+use std::collections::BTreeSet;
+
+use super::subjects::{is_reserved, of_kind, of_report};
+use crate::bus::topology::Queue;
+use crate::bus::{Names, Pattern};
+use crate::contract::{Kind, Report};
+
+/// Up to this many words for a leading `#`, each number has a subject of its own. The single subject `>`
+/// would bring the listener all traffic of the server.
+const SPELLED_OUT_WORDS: usize = 16;
+
+/// The subjects of `<host>.<kind>` and of reports in `queue` that `patterns` may match.
+pub(super) fn in_queue(names: &Names, patterns: &[Pattern], queue: Queue) -> BTreeSet<String> {
+    let mut subjects = BTreeSet::new();
+    for words in patterns.iter().filter_map(words) {
+        for kind in Kind::ALL.into_iter().filter(|kind| Queue::of(*kind) == queue) {
+            let hosts = hosts(&words, kind).into_iter().flat_map(widen);
+            subjects.extend(hosts.map(|host| of_kind(names, kind, &host)));
+        }
+    }
+    if queue == Queue::Alerts && patterns.iter().any(|pattern| pattern.matches(Report::KEY)) {
+        subjects.insert(of_report(names));
+    }
+    subjects
+}
+
+/// The subjects of plain events that `pattern` may match.
+pub(super) fn of_events(names: &Names, pattern: &Pattern) -> Vec<String> {
+    let Some(words) = words(pattern) else { return Vec::new() };
+    if Kind::of_key(pattern.as_str()).is_some() || pattern.as_str() == Report::KEY {
+        return Vec::new();
+    }
+    let mut subjects =
+        if matches!(words[0], "*" | "#") { spell_out(&words) } else { widen(&words) };
+    subjects.retain(|subject| !is_reserved(names, subject));
+    subjects
+}
+
+/// The words of a pattern; `None` when it matches no subject.
+fn words(pattern: &Pattern) -> Option<Vec<&str>> {
+    let words: Vec<_> = pattern.as_str().split('.').collect();
+    (!words.iter().any(|word| matches!(*word, "" | ">"))).then_some(words)
+}
+
+/// Patterns for the hosts whose key of this kind `words` match.
+fn hosts<'a>(words: &'a [&'a str], kind: Kind) -> Vec<&'a [&'a str]> {
+    match words {
+        // It stands for the end of the host and the kind, or for nothing.
+        [before @ .., "#"] => [vec![words], hosts(before, kind)].concat(),
+        [before @ .., last] if *last == "*" || *last == kind.as_str() => vec![before],
+        _ => Vec::new(),
+    }
+}
+
+/// Subjects that match at least what `words` do: from the first `#` on, anything.
+fn widen(words: &[&str]) -> Vec<String> {
+    let (before, rest) = split_at_hash(words);
+    let mut subjects = Vec::new();
+    if !rest.is_empty() {
+        subjects.push([before, &[">"]].concat().join("."));
+    }
+    if !before.is_empty() && rest.iter().all(|word| *word == "#") {
+        subjects.push(before.join("."));
+    }
+    subjects
+}
+
+/// Like [`widen`], but keeps the words behind the first `#`.
+fn spell_out(words: &[&str]) -> Vec<String> {
+    let (before, rest) = split_at_hash(words);
+    let Some(at) = rest.iter().position(|word| *word != "#") else { return widen(words) };
+    let stars = ["*"; SPELLED_OUT_WORDS];
+    let mut subjects: Vec<_> = (0..SPELLED_OUT_WORDS)
+        .flat_map(|count| widen(&[before, &stars[..count], &rest[at..]].concat()))
+        .collect();
+    subjects.push([before, &stars, &[">"]].concat().join("."));
+    subjects
+}
+
+fn split_at_hash<'a>(words: &'a [&'a str]) -> (&'a [&'a str], &'a [&'a str]) {
+    words.split_at(words.iter().position(|word| *word == "#").unwrap_or(words.len()))
+}
+
+#[cfg(test)]
+mod tests;

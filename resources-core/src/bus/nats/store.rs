@@ -1,0 +1,80 @@
+//! Publishing one message to a stream, which confirms it.
+
+use async_nats::{HeaderMap, Subject};
+use bytes::Bytes;
+
+use super::api::Failure;
+use super::connection::{Answer, Connection, RequestError};
+use super::headers::{self, REJECTION};
+use super::subjects::of_rejected;
+use crate::bus::Delivery;
+
+/// Most characters of the reason of a rejection.
+const MAX_REASON_CHARS: usize = 2_000;
+
+/// Room for the headers of a rejected message.
+const HEADER_BYTES: usize = 4 * MAX_REASON_CHARS + 512;
+
+/// Why a message is not stored.
+#[derive(Debug)]
+pub(super) enum NotStored {
+    Unanswered(RequestError),
+    /// The stream answered with these words.
+    NotAccepted(String),
+}
+
+impl From<RequestError> for NotStored {
+    fn from(error: RequestError) -> Self {
+        Self::Unanswered(error)
+    }
+}
+
+/// A message as it is sent.
+#[derive(Debug)]
+pub(super) struct Outgoing {
+    pub(super) subject: Subject,
+    pub(super) headers: HeaderMap,
+    pub(super) body: Bytes,
+}
+
+impl Outgoing {
+    /// `delivery` once more, on `subject`.
+    pub(super) fn again(subject: String, delivery: &Delivery) -> Self {
+        let headers = headers::of(delivery.timestamp_ms, delivery.trace);
+        Self { subject: subject.into(), headers, body: delivery.body.clone() }
+    }
+
+    /// `delivery` for the stream of rejected messages. A body that leaves no room for the reason is cut:
+    /// otherwise it would come again without end.
+    pub(super) fn rejected(connection: &Connection, delivery: &Delivery, reason: &str) -> Self {
+        let mut this = Self::again(of_rejected(connection.names(), &delivery.topic), delivery);
+        let mut reason: String = reason.chars().take(MAX_REASON_CHARS).collect();
+        let room = connection.max_message_bytes().saturating_sub(HEADER_BYTES);
+        if this.body.len() > room {
+            this.body.truncate(room);
+            reason += &format!("; only its first {room} bytes are kept");
+        }
+        this.headers.insert(REJECTION, reason);
+        this
+    }
+
+    pub(super) async fn send(self, connection: &Connection) -> Result<Answer<'_>, RequestError> {
+        connection.send(self.subject, Some(self.headers), self.body).await
+    }
+
+    /// Sends it and waits for the confirm.
+    pub(super) async fn store(self, connection: &Connection) -> Result<(), NotStored> {
+        confirm(self.send(connection).await?).await
+    }
+}
+
+/// Waits for the confirm of a message that was sent.
+pub(super) async fn confirm(answer: Answer<'_>) -> Result<(), NotStored> {
+    let body = answer.body().await?;
+    // Saves parsing the usual answer: an error is the first field.
+    if body.starts_with(br#"{"stream":"#) {
+        return Ok(());
+    }
+    Failure::in_answer(&body)
+        .map_or(Ok(()), |failure| Err(NotStored::NotAccepted(failure.description)))
+}

@@ -1,0 +1,98 @@
+//! Reading a stream from a position, through a consumer of the reader's own.
+
+use std::time::{Duration, SystemTime};
+
+use humantime::{format_rfc3339_millis, parse_rfc3339};
+use serde_json::{Value, json};
+
+use super::api::{self, StreamInfo, nanoseconds};
+use super::connection::Connection;
+use super::pull::Pull;
+use crate::bus::session::SessionError;
+use crate::bus::source::{log_missed, log_recreated};
+use crate::bus::{Position, Start};
+
+/// The server deletes a consumer that nobody has asked for this long.
+const UNUSED_LIMIT: Duration = Duration::from_secs(120);
+
+/// Where a reader begins.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Begin {
+    First,
+    Last,
+    Sequence(u64),
+    Time(SystemTime),
+}
+
+/// Finds where `start` is in the stream `name`, which holds messages of this `kind`.
+pub(super) async fn locate(
+    connection: &Connection,
+    name: &str,
+    kind: &str,
+    start: Start,
+) -> Result<Begin, SessionError> {
+    let StreamInfo { state, ts, .. } = api::existing_stream(connection, name).await?;
+    let last = match start {
+        Start::First => return Ok(Begin::First),
+        Start::Next => return Ok(Begin::Sequence(state.last_seq + 1)),
+        Start::Ago(ago) => {
+            // The times of messages are the server's.
+            let now = ts.and_then(|now| parse_rfc3339(&now).ok()).unwrap_or_else(SystemTime::now);
+            let time = now.checked_sub(ago.max(Duration::from_secs(1)));
+            let time = time.filter(|time| *time > SystemTime::UNIX_EPOCH);
+            return Ok(time.map_or(Begin::First, Begin::Time));
+        }
+        Start::After(last) => last,
+    };
+    let sequence = last.offset.saturating_add(1);
+    let is_same_stream = sequence <= state.last_seq && {
+        let found = api::message(connection, name, sequence).await?;
+        found.is_none_or(|found| Position::of(last.offset, &found.body) == last)
+    };
+    if !is_same_stream {
+        log_recreated(kind, last);
+        return Ok(Begin::First);
+    }
+    log_missed(kind, state.first_seq.saturating_sub(sequence + 1));
+    Ok(Begin::Sequence(state.first_seq.max(sequence + 1)))
+}
+
+/// Begins to read the stream `name`. Nothing is acknowledged: readers keep their own position.
+pub(super) async fn open(
+    connection: &Connection,
+    name: String,
+    begin: Begin,
+    prefetch: usize,
+) -> Result<Pull, SessionError> {
+    let consumer = format!("reader_{:016x}", fastrand::u64(..));
+    let mut config = json!({
+        "name": consumer,
+        "ack_policy": "none",
+        "inactive_threshold": nanoseconds(UNUSED_LIMIT),
+        "mem_storage": true,
+        "num_replicas": 1,
+    });
+    config["deliver_policy"] = match begin {
+        Begin::First => "all",
+        Begin::Last => "last",
+        Begin::Sequence(sequence) => {
+            config["opt_start_seq"] = sequence.into();
+            "by_start_sequence"
+        }
+        Begin::Time(time) => {
+            config["opt_start_time"] = format_rfc3339_millis(time).to_string().into();
+            "by_start_time"
+        }
+    }
+    .into();
+    api::put_consumer(connection, &name, &consumer, &config).await?;
+    Pull::open(connection, name, consumer, prefetch).await
+}
+
+/// Deletes the consumer of a reader, which the server would do later.
+pub(super) async fn close(connection: &Connection, pull: &Pull) {
+    let request = format!("CONSUMER.DELETE.{}.{}", pull.stream, pull.consumer);
+    if let Err(error) = api::run(connection, &request, &Value::Null).await {
+        tracing::debug!(?error, "cannot delete the consumer of a reader");
+    }
+}

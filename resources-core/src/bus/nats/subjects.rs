@@ -1,0 +1,187 @@
+//! Routing keys as subjects, and the names of streams and consumers.
+//!
+//! `<host>.<kind>` is `<exchange>.<kind>.<host>`: a stream cannot take subjects by their last word.
+//! The key of any other event is its subject, so that every client can send and read it.
+
+use crate::bus::topology::Queue;
+use crate::bus::{ListenerName, Names};
+use crate::contract::{Kind, Report};
+
+/// The words behind the exchange in subjects of ours, besides the kinds.
+const REPORT: &str = "report";
+const REJECTED: &str = "rejected";
+const COPY: &str = "on";
+
+/// How the subjects of the server and of answers begin.
+const SYSTEM_PREFIXES: [&str; 4] = ["$", "_INBOX", "_R_", "_GR_"];
+
+/// The subject of `key`; `None` when NATS would read it as a wildcard, as a request to the server,
+/// or as another key.
+pub(in crate::bus) fn subject_of(names: &Names, key: &str) -> Option<String> {
+    if key.split('.').any(|word| word == ">") {
+        return None;
+    }
+    match (Kind::of_key(key), key.rsplit_once('.')) {
+        (Some(kind), Some((host, _))) => Some(of_kind(names, kind, host)),
+        _ if key == Report::KEY => Some(of_report(names)),
+        _ => (!is_reserved(names, key)).then(|| key.to_owned()),
+    }
+}
+
+/// Whether `key` is that of a plain event, which no stream needs to take.
+pub(super) fn is_plain(key: &str) -> bool {
+    Kind::of_key(key).is_none() && key != Report::KEY
+}
+
+/// Whether a subject that begins like this one is no plain event.
+pub(super) fn is_reserved(names: &Names, subject: &str) -> bool {
+    let is_ours = |word| kind_named(word).is_some() || [REPORT, REJECTED, COPY].contains(&word);
+    SYSTEM_PREFIXES.iter().any(|prefix| subject.starts_with(prefix))
+        || split(names, subject).is_some_and(|(word, _)| is_ours(word))
+}
+
+/// The key that was published as `subject`; `None` when no key has this subject.
+pub(super) fn published_key(names: &Names, subject: &str) -> Option<Box<str>> {
+    match split(names, subject) {
+        Some((REPORT, "")) => Some(Report::KEY.into()),
+        Some((word, host)) if !host.is_empty() && kind_named(word).is_some() => {
+            Some([host, ".", word].concat().into())
+        }
+        _ => (is_plain(subject) && !is_reserved(names, subject)).then(|| subject.into()),
+    }
+}
+
+/// The key of a message that a stream has under `subject`.
+pub(super) fn stored_key(names: &Names, subject: &str) -> Box<str> {
+    match split(names, subject) {
+        Some((REJECTED, key)) => key.into(),
+        Some((COPY, rest)) => rest.split_once('.').map_or(rest, |(_, key)| key).into(),
+        _ => published_key(names, subject).unwrap_or_else(|| subject.into()),
+    }
+}
+
+/// The word behind the exchange, and the rest.
+fn split<'a>(names: &Names, subject: &'a str) -> Option<(&'a str, &'a str)> {
+    let rest = subject.strip_prefix(names.exchange())?.strip_prefix('.')?;
+    Some(rest.split_once('.').unwrap_or((rest, "")))
+}
+
+fn kind_named(word: &str) -> Option<Kind> {
+    Kind::ALL.into_iter().find(|kind| kind.as_str() == word)
+}
+
+pub(super) fn of_kind(names: &Names, kind: Kind, host: &str) -> String {
+    [names.exchange(), ".", kind.as_str(), ".", host].concat()
+}
+
+pub(super) fn of_report(names: &Names) -> String {
+    format!("{}.{REPORT}", names.exchange())
+}
+
+/// Where a message with this key is rejected to. A client may have published to a wildcard.
+pub(super) fn of_rejected(names: &Names, key: &str) -> String {
+    let words = key.split('.').map(|word| if matches!(word, "" | "*" | ">") { "_" } else { word });
+    format!("{}.{REJECTED}.{}", names.exchange(), words.collect::<Vec<_>>().join("."))
+}
+
+/// Where an event that no stream can take by its own subject is stored for one listener.
+pub(super) fn of_copy(names: &Names, listener: &str, key: &str) -> String {
+    format!("{}.{COPY}.{}.{key}", names.exchange(), one_word(listener))
+}
+
+/// The name of the consumers of listeners with this name.
+pub(super) fn consumer_name(listener: &ListenerName) -> String {
+    format!("on_{}", one_word(listener.as_str()))
+}
+
+/// Names of streams and consumers are words of subjects. No name of ours has a `~`.
+fn one_word(name: &str) -> String {
+    name.replace('.', "~")
+}
+
+/// A stream of ours.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Stream {
+    Common(Queue),
+    /// Plain events, for listeners with a name.
+    Events,
+}
+
+impl Stream {
+    pub(super) const MEASURES: Self = Self::Common(Queue::Measures);
+    pub(super) const ANALYSES: Self = Self::Common(Queue::Analyses);
+    pub(super) const ALERTS: Self = Self::Common(Queue::Alerts);
+    pub(super) const REJECTED: Self = Self::Common(Queue::Rejected);
+
+    /// Measures last: they are confirmed only where everything else has found room.
+    pub(super) const ALL: [Self; 5] =
+        [Self::REJECTED, Self::Events, Self::ALERTS, Self::ANALYSES, Self::MEASURES];
+
+    pub(super) fn name(self, names: &Names) -> String {
+        let word = match self {
+            Self::MEASURES => "measures",
+            Self::ANALYSES => "analyses",
+            Self::ALERTS => "alerts",
+            Self::REJECTED => "rejected",
+            Self::Events => "events",
+        };
+        format!("{}_{word}", one_word(names.exchange()))
+    }
+
+    /// The subjects that it takes from its creation on.
+    pub(super) fn subjects(self, names: &Names) -> Vec<String> {
+        let all_behind = |word| vec![format!("{}.{word}.>", names.exchange())];
+        match self {
+            Self::REJECTED => all_behind(REJECTED),
+            Self::Events => all_behind(COPY),
+            Self::Common(queue) => {
+                let kinds = Kind::ALL.into_iter().filter(|kind| Queue::of(*kind) == queue);
+                let report = (queue == Queue::Alerts).then(|| of_report(names));
+                kinds.map(|kind| of_kind(names, kind, ">")).chain(report).collect()
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_key_comes_back_from_its_subject() {
+        let names = Names::default();
+        for (key, subject) in [
+            ("web-1.example.com.measure", "resources.measure.web-1.example.com"),
+            ("measure.analysis", "resources.analysis.measure"),
+            ("resources.observer.report", "resources.report"),
+            ("terminator_detected", "terminator_detected"),
+            ("resources.backup.done", "resources.backup.done"),
+        ] {
+            assert_eq!(subject_of(&names, key).as_deref(), Some(subject));
+            assert_eq!(published_key(&names, subject).as_deref(), Some(key));
+            for stored in [subject, &of_rejected(&names, key), &of_copy(&names, "a.b", key)] {
+                assert_eq!(&*stored_key(&names, stored), key);
+            }
+        }
+    }
+
+    #[test]
+    fn no_key_reaches_the_server_or_passes_for_another_one() {
+        let names = Names::default();
+        for key in [
+            "$JS.API.STREAM.DELETE.resources_measures",
+            "_INBOX_tracker.x.1",
+            "resources.measure.web",
+            "resources.rejected.x",
+            "resources.on.pager.x",
+            "resources.report",
+            "a.>",
+            ">.measure",
+        ] {
+            assert_eq!(subject_of(&names, key), None, "{key}");
+        }
+        for subject in ["$JS.ACK.x", "_R_.a.b", "resources.on.pager.x", "web.measure"] {
+            assert_eq!(published_key(&names, subject), None, "{subject}");
+        }
+    }
+}

@@ -1,0 +1,90 @@
+//! The process of a broker for tests, which ends with the process that started it.
+
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
+
+/// Starts the server in a process group of its own, and ends it when standard input closes, so that
+/// no server outlives the test that started it. Arguments: the data folder, then the server's command.
+const GUARD: &str = r#"
+trap '' INT TERM HUP
+folder=$1; shift
+setsid "$@" >>"$folder/out" 2>&1 </dev/null &
+echo $! >"$folder/group"
+cat >/dev/null
+kill -KILL "-$(cat "$folder/group")"
+rm -rf "$folder"
+"#;
+
+/// Dropping it ends the server and removes its folder.
+#[derive(Debug)]
+pub(super) struct Server {
+    folder: PathBuf,
+    guard: Option<Child>,
+    /// Another process started the server, and ends it.
+    is_attached: bool,
+}
+
+impl Server {
+    pub(super) fn new(folder: &Path) -> Self {
+        Self { folder: folder.to_owned(), guard: None, is_attached: false }
+    }
+
+    pub(super) fn attached(folder: &Path) -> Self {
+        Self { folder: folder.to_owned(), guard: None, is_attached: true }
+    }
+
+    /// The command that runs `program` in the folder, for [`start`](Self::start).
+    pub(super) fn command(&self, program: &Path) -> Command {
+        let mut command = Command::new("sh");
+        command.args(["-c", GUARD, "guard"]).arg(&self.folder).arg(program);
+        command.current_dir(&self.folder).stdin(Stdio::piped());
+        command
+    }
+
+    pub(super) fn start(&mut self, mut command: Command) {
+        self.guard = Some(command.spawn().expect("sh runs"));
+    }
+
+    /// Ends the server at once; its data stays.
+    pub(super) fn kill(&mut self) {
+        self.end_by("KILL");
+    }
+
+    /// Sends a signal that ends the server, if it runs; its data stays.
+    pub(super) fn end_by(&mut self, signal: &str) {
+        let Some(mut guard) = self.guard.take() else { return };
+        // First the guard, or it would remove the data.
+        guard.kill().expect("killing the guard");
+        guard.wait().expect("waiting for the guard");
+        self.signal(signal);
+    }
+
+    /// The id of its first process, and of its group.
+    pub(super) fn group(&self) -> u32 {
+        let text = std::fs::read_to_string(self.folder.join("group")).expect("the group's id");
+        text.trim().parse().expect("a process id")
+    }
+
+    pub(super) fn signal(&self, name: &str) {
+        let target = format!("-{}", self.group());
+        let status =
+            Command::new("kill").args(["-s", name, "--", &target]).status().expect("kill runs");
+        assert!(status.success(), "kill -s {name} -- {target}");
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        match self.guard.take() {
+            // When its standard input closes, the guard ends the server and removes the data.
+            Some(mut guard) => {
+                drop(guard.stdin.take());
+                guard.wait().ok();
+            }
+            None if self.is_attached => {}
+            None => {
+                std::fs::remove_dir_all(&self.folder).ok();
+            }
+        }
+    }
+}
