@@ -68,7 +68,7 @@ over_all_transports! {
     closing_ends_subscriptions_and_publishing
 }
 
-fn message(topic: &str, body: &str) -> Message {
+pub(crate) fn message(topic: &str, body: &str) -> Message {
     Message {
         topic: Topic::new(topic).unwrap(),
         body: body.as_bytes().to_vec().into(),
@@ -78,17 +78,17 @@ fn message(topic: &str, body: &str) -> Message {
 }
 
 /// A subscription that is ready: it receives what is published from now on.
-async fn subscribed(bus: &Bus, source: Source) -> Subscription {
+pub(crate) async fn subscribed(bus: &Bus, source: Source) -> Subscription {
     let mut subscription = bus.subscribe(source, PREFETCH);
     assert!(in_time("the subscription is ready", subscription.ready()).await);
     subscription
 }
 
-async fn next(subscription: &mut Subscription) -> Delivery {
+pub(crate) async fn next(subscription: &mut Subscription) -> Delivery {
     in_time("a delivery", subscription.next()).await.expect("the bus is open")
 }
 
-async fn bodies(subscription: &mut Subscription, count: usize) -> Vec<String> {
+pub(crate) async fn bodies(subscription: &mut Subscription, count: usize) -> Vec<String> {
     let mut bodies = Vec::new();
     while bodies.len() < count {
         let delivery = next(subscription).await;
@@ -99,7 +99,7 @@ async fn bodies(subscription: &mut Subscription, count: usize) -> Vec<String> {
 }
 
 /// Publishes until the broker confirms: the first link may still be declaring.
-async fn publish(bus: &Bus, topic: &str, body: &str) {
+pub(crate) async fn publish(bus: &Bus, topic: &str, body: &str) {
     let published = bus.publisher().publish_until_confirmed(&message(topic, body)).await;
     published.unwrap_or_else(|error| panic!("{topic}: {error}"));
 }
@@ -345,7 +345,7 @@ async fn a_subscription_receives_what_its_patterns_match(bus: Bus) {
     bus.close().await;
 }
 
-fn named(name: &str, patterns: &[&str]) -> Source {
+pub(crate) fn named(name: &str, patterns: &[&str]) -> Source {
     let patterns = patterns.iter().map(|text| Pattern::new(text).unwrap()).collect();
     Source::Named { name: name.parse().unwrap(), patterns }
 }

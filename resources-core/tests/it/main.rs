@@ -10,6 +10,7 @@ mod frame_proxy;
 mod inspect;
 mod link;
 mod logins;
+mod nats;
 mod other_brokers;
 mod readme;
 mod refusals;

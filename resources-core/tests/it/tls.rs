@@ -11,14 +11,17 @@ use resources_core::contract::{Topic, TraceParent};
 use resources_core::test_support::{RabbitMq, ServerTls, bus_config, in_time, open_bus};
 
 /// An authority of the test's own.
-fn authority() -> CertifiedIssuer<'static, KeyPair> {
+pub(crate) fn authority() -> CertifiedIssuer<'static, KeyPair> {
     let mut params = CertificateParams::new(Vec::<String>::new()).unwrap();
     params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     CertifiedIssuer::self_signed(params, KeyPair::generate().unwrap()).unwrap()
 }
 
 /// A certificate and its key for `name`, signed by `authority`.
-fn signed(authority: &CertifiedIssuer<'static, KeyPair>, name: &str) -> (String, String) {
+pub(crate) fn signed(
+    authority: &CertifiedIssuer<'static, KeyPair>,
+    name: &str,
+) -> (String, String) {
     let key = KeyPair::generate().unwrap();
     let mut params = CertificateParams::new(vec![name.to_owned()]).unwrap();
     // Another name than the authority's, or it would count as self-signed.

@@ -131,10 +131,14 @@ impl Publisher {
                 PublishError::NotAccepted
             }
             NotStored::Unanswered(RequestError::Broken) => PublishError::LinkDown,
-            NotStored::Unanswered(RequestError::TooLarge) => PublishError::Refused(format!(
-                "the message has more than {} bytes; raise the server's max_payload",
-                connection.max_message_bytes()
-            )),
+            NotStored::Unanswered(RequestError::TooLarge) => {
+                let max_bytes = connection.max_message_bytes();
+                let reason = format!(
+                    "a message on `{subject}` has more than {max_bytes} bytes; raise the server's max_payload"
+                );
+                self.log_problem(&reason);
+                PublishError::Refused(reason)
+            }
             NotStored::Unanswered(RequestError::Denied) => {
                 let reason = match target {
                     Target::Stream => refusal_of_key(connection.user(), key, subject),

@@ -1,0 +1,54 @@
+//! What only the transport over NATS has to do; `bus_suite` has the rest.
+
+mod events;
+mod logins;
+mod outages;
+mod servers;
+
+use resources_core::bus::{Bus, LinkState};
+use resources_core::test_support::{Nats, in_time, open_bus};
+use serde_json::Value;
+
+fn bus(server: &Nats) -> Bus {
+    open_bus(&server.url(), "resources")
+}
+
+/// Sends a request to JetStream as an operator does; gives the answer, which is no error.
+async fn operate(server: &Nats, request: &str, body: Value) -> Value {
+    let body = if body.is_null() { String::new() } else { body.to_string() };
+    let answer = server.client().await.request(format!("$JS.API.{request}"), body.into()).await;
+    let answer: Value = serde_json::from_slice(&answer.unwrap().payload).unwrap();
+    assert!(answer["error"].is_null(), "{request}: {answer}");
+    answer
+}
+
+/// Changes one setting of a stream.
+async fn edit_stream(server: &Nats, name: &str, setting: &str, value: Value) {
+    let mut config =
+        operate(server, &format!("STREAM.INFO.{name}"), Value::Null).await["config"].take();
+    config[setting] = value;
+    operate(server, &format!("STREAM.UPDATE.{name}"), config).await;
+}
+
+/// Waits until the link of `bus` is refused or down for a reason with these words, which is one line.
+async fn failure(bus: &Bus, words: &str) -> LinkState {
+    let _publisher = bus.publisher();
+    let mut link = bus.link();
+    let failed = link.wait_for(|link| match &link.state {
+        LinkState::Down { reason } => reason.contains(words) && !reason.contains('\n'),
+        LinkState::Refused { reason } => {
+            assert!(reason.contains(words) && !reason.contains('\n'), "{reason}");
+            true
+        }
+        _ => false,
+    });
+    in_time(words, failed).await.unwrap().state.clone()
+}
+
+/// The reason for which a new bus is refused; it has these words.
+async fn refusal(bus: Bus, words: &str) -> String {
+    let state = failure(&bus, words).await;
+    bus.close().await;
+    let LinkState::Refused { reason } = state else { panic!("it is retried: {state:?}") };
+    reason
+}
