@@ -16,28 +16,60 @@ esac
 node_oldest=20.19
 node_wanted=22
 
+# The oldest NATS server that the programs accept, the release of Debian that it is taken from when
+# apt has only older ones, and where it is installed.
+nats_oldest=2.10
+nats_release=trixie
+nats_installed=/usr/local/bin/nats-server
+
 has() { command -v "$1" >/dev/null 2>&1; }
+
+# Whether the version $1 is $2 or newer.
+is_at_least() { [ "$(printf '%s\n' "$2" "$1" | sort -V | head -n 1)" = "$2" ]; }
 
 node_fits() {
   local have
   has node && has npm || return 1
-  have=$(node --version) && have=${have#v}
-  [ "$(printf '%s\n' "$node_oldest" "$have" | sort -V | head -n 1)" = "$node_oldest" ]
+  have=$(node --version) && is_at_least "${have#v}" "$node_oldest"
 }
 
 has_browser() { [ -n "${CHROMIUM:-}" ] || has chromium || has chromium-browser; }
 
 has_broker() { [ -x /usr/lib/rabbitmq/bin/rabbitmq-server ] || has rabbitmq-server; }
 
+# The NATS server that tests would start. Debian keeps it where only root's PATH leads.
+find_nats() {
+  command -v "$nats_installed" || command -v nats-server || command -v /usr/sbin/nats-server
+}
+
+nats_fits() {
+  local have
+  have=$("$1" --version 2>/dev/null) && is_at_least "${have##*v}" "$nats_oldest"
+}
+
+has_nats() { [ -n "${RESOURCES_TEST_NATS:-}" ] || nats_fits "$(find_nats)"; }
+
 has_venv() { python3 -c 'import ensurepip' 2>/dev/null; }
 
 # Debian keeps it where only root's PATH leads.
 has_nginx() { has nginx || [ -x /usr/sbin/nginx ]; }
 
+name_missing_nats() {
+  local found
+  printf 'NATS (nats-server) %s or newer, ' "$nats_oldest"
+  if found=$(find_nats); then
+    printf 'but %s is older or does not run: replace it, or name another in ' "$found"
+  else
+    printf 'on PATH or named in '
+  fi
+  echo RESOURCES_TEST_NATS
+}
+
 # Sets `missing` to what people call it, `packages` to Debian's names, and `left_out` to what
-# there are systems without: its tests leave themselves out there.
+# there are systems without: its tests leave themselves out there. NATS is not among `packages`, as
+# Debian's may be too old.
 look() {
-  missing=() packages=() left_out=()
+  missing=() packages=() left_out=() lacks_nats=
   has cc || { missing+=('a C compiler'); packages+=(gcc libc6-dev); }
   node_fits || { missing+=("Node.js $node_oldest or newer, with npm"); packages+=(nodejs npm); }
   if [ "$what" = package ]; then
@@ -46,6 +78,7 @@ look() {
     has rpmbuild || { missing+=(rpmbuild); packages+=(rpm); }
   elif [ "$what" != build ]; then
     has_broker || { missing+=('RabbitMQ (rabbitmq-server)'); packages+=(rabbitmq-server); }
+    has_nats || { missing+=("$(name_missing_nats)"); lacks_nats=1; }
     has_browser || { missing+=('Chromium'); packages+=(chromium fonts-dejavu-core); }
   fi
   if [ "$what" = test ]; then
@@ -64,7 +97,6 @@ install_packages() {
     printf '#!/bin/sh\nexit 101\n' >"$policy"
     chmod 755 "$policy"
   fi
-  apt-get update -q
   # One name that a release does not know would keep apt from installing the others.
   local package known=()
   for package in "$@"; do
@@ -78,6 +110,49 @@ install_packages() {
     DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends "${known[@]}"
 }
 
+# Downloads the package of NATS from `nats_release` into the current folder. The lists of that release
+# are kept in the folder $1, so apt never installs anything else from it.
+download_newer_nats() {
+  local mirror keyring=/usr/share/keyrings/debian-archive-keyring.gpg
+  # shellcheck disable=SC2016 # apt replaces it
+  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' 'Label: Debian' | sed -n 1p)
+  if [ -z "$mirror" ]; then
+    echo "setup: apt has no nats-server $nats_oldest or newer, and no mirror of Debian" >&2
+    return 1
+  fi
+  # The address of a mirror may have a password.
+  (umask 077 && echo "deb [signed-by=$keyring target=Packages] $mirror $nats_release main" >"$1/sources.list")
+  mkdir "$1/lists" "$1/cache"
+  local apt=(
+    apt-get -q -o "Dir::Etc::SourceList=$1/sources.list" -o Dir::Etc::SourceParts=/dev/null
+    -o "Dir::State::Lists=$1/lists" -o "Dir::Cache=$1/cache" -o APT::Default-Release=
+  )
+  if ! "${apt[@]}" update; then
+    echo "setup: updating Debian's keyring, which may lack the key of $nats_release" >&2
+    DEBIAN_FRONTEND=noninteractive apt-get install -q -y debian-archive-keyring &&
+      "${apt[@]}" update || return 1
+  fi
+  "${apt[@]}" download "nats-server/$nats_release"
+}
+
+# Installs only the program of Debian's package, without its service. Needs current lists of apt.
+install_nats() (
+  folder=$(mktemp -d) || return 1
+  trap 'rm -rf "$folder"' EXIT
+  # apt downloads as the user _apt.
+  chmod 755 "$folder" && install -d -o _apt "$folder/package" && cd "$folder/package" || return 1
+  offered=$(LC_ALL=C apt-cache policy nats-server | sed -n 's/^ *Candidate: \([0-9]\)/\1/p')
+  if is_at_least "$offered" "$nats_oldest"; then
+    apt-get -q download nats-server || return 1
+  else
+    download_newer_nats "$folder" || return 1
+  fi
+  dpkg-deb --extract nats-server_*.deb "$folder/files" &&
+    install -D "$folder"/files/usr/*bin/nats-server "$nats_installed" || return 1
+  # It may need a newer libc. The message of the failure is shown.
+  "$nats_installed" --version >&2 || { rm "$nats_installed" && return 1; }
+)
+
 # Rust is the user's own choice of toolchain: named, never installed.
 rust_missing=()
 has cargo || rust_missing+=('cargo: install Rust with rustup')
@@ -87,9 +162,18 @@ if has cargo && [ "$what" = test ]; then
 fi
 
 look
-if ((${#packages[@]})) && [ "$(id -u)" = 0 ] && has apt-get; then
-  echo "setup: installing ${packages[*]}" >&2
-  install_packages "${packages[@]}"
+# A program that is there already may be the user's own, and is never replaced.
+[ ! -e "$nats_installed" ] || lacks_nats=
+if [ -n "${packages[*]}$lacks_nats" ] && [ "$(id -u)" = 0 ] && has apt-get; then
+  apt-get update -q
+  if ((${#packages[@]})); then
+    echo "setup: installing ${packages[*]}" >&2
+    install_packages "${packages[@]}"
+  fi
+  if [ -n "$lacks_nats" ]; then
+    echo "setup: installing $nats_installed" >&2
+    install_nats || echo "setup: cannot install $nats_installed" >&2
+  fi
   # Debian 12 has Node 18. Its npm fetches a newer one, beside it in /usr/local.
   if ! node_fits && has npm; then
     echo "setup: installing Node.js $node_wanted by npm" >&2
@@ -106,5 +190,6 @@ if ((${#missing[@]} + ${#rust_missing[@]})); then
   echo 'setup: missing on this machine:' >&2
   printf '  %s\n' "${rust_missing[@]}" "${missing[@]}" | sed '/^ *$/d' >&2
   ((!${#packages[@]})) || echo "On Debian, as root: apt install ${packages[*]}" >&2
+  [ -z "$lacks_nats" ] || echo "Debian has such a NATS since $nats_release: apt install nats-server" >&2
   exit 1
 fi

@@ -20,7 +20,7 @@ jobs:
     name: make test
     runs-on: ubuntu-latest
     timeout-minutes: 45
-    # Debian as root: `make setup` installs the broker and the browser.
+    # Debian as root: `make setup` installs RabbitMQ, NATS and the browser.
     container:
       image: rust:1-trixie
       options: --shm-size=1g
