@@ -42,7 +42,7 @@ pub use files::BusFiles;
 pub(crate) use link::lock;
 pub use link::{Link, LinkState};
 pub use message::{Delivery, Message, Position, Receipt, fingerprint};
-pub use nats::inbox_prefix;
+pub use nats::{NatsServer, inbox_prefix};
 pub use pattern::{Pattern, PatternError};
 pub use publisher::{PublishError, Publisher};
 pub use settings::{BusArgs, BusConfig, BusSettingsError};

@@ -155,6 +155,12 @@ impl BrokerUrl {
         self.server().is_none_or(|url| url.hosts.iter().all(is_local))
     }
 
+    /// The port of its first host; `None` without a broker.
+    #[must_use]
+    pub fn port(&self) -> Option<u16> {
+        self.server()?.hosts.first().map(|host| host.port)
+    }
+
     /// The virtual host at RabbitMQ; `None` without that broker.
     #[must_use]
     pub fn virtual_host(&self) -> Option<&str> {

@@ -19,6 +19,7 @@ mod login;
 mod publisher;
 mod pull;
 mod routes;
+mod server;
 mod store;
 mod stream;
 mod subjects;
@@ -34,6 +35,7 @@ pub(super) use greeting::greet;
 pub(super) use inspect::Inspector;
 pub use login::inbox_prefix;
 pub(super) use publisher::Publisher;
+pub use server::NatsServer;
 pub(super) use subjects::subject_of;
 pub(super) use subscription::Subscription;
 

@@ -106,6 +106,10 @@ impl Connection {
         self.inner.state.user.as_deref()
     }
 
+    pub(super) fn server_info(&self) -> async_nats::ServerInfo {
+        self.inner.client.server_info()
+    }
+
     pub(super) fn has_jetstream(&self) -> bool {
         self.inner.client.server_info().jetstream
     }
