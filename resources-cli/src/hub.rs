@@ -6,6 +6,7 @@
 
 pub(crate) mod address;
 pub(crate) mod authority;
+mod files;
 mod image;
 pub(crate) mod installer;
 pub(crate) mod logins;

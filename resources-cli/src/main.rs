@@ -22,7 +22,7 @@ const NAME: &str = "resources";
 const EXIT_CODES: &str = "\
 Exit codes:
   0  done, or asked to stop
-  1  failed while running: broker not reachable, no queue for a message, fewer messages than asked
+  1  failed while running: broker not reachable, no receiver for a message, fewer messages than asked
      for, a program of `listen --exec` that failed, an audit that is not exact, a check of `doctor`
      that found something wrong
   2  a flag, setting or input cannot be used";
@@ -92,7 +92,7 @@ fn run(Arguments { log, command }: Arguments) -> Result<(), Failure> {
             #[cfg(unix)]
             Command::Host(args) => host::run(args, stop).await,
             #[cfg(unix)]
-            Command::Certificate(args) => certificate::run(&args),
+            Command::Certificate(args) => certificate::run(&args).await,
         }
     });
     // Not waited for: a thread that reads a terminal or writes to a full pipe may never end.

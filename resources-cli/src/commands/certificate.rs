@@ -7,6 +7,7 @@ use resources_core::service::Failure;
 
 use crate::hub::address;
 use crate::hub::authority::{Authority, BROKER, Certificate, FOLDER, certificates};
+use crate::hub::logins::reload_nats;
 use crate::output::{print, time};
 
 /// List, renew and extend the certificates of this hub.
@@ -54,7 +55,16 @@ fn parse_folder(text: &str) -> Result<String, &'static str> {
     }
 }
 
-pub(crate) fn run(args: &CertificateArgs) -> Result<(), Failure> {
+pub(crate) async fn run(args: &CertificateArgs) -> Result<(), Failure> {
+    act(args)?;
+    match args.action {
+        Action::List => Ok(()),
+        // Also when nothing was due: the reload after the last renewal may have failed.
+        Action::Renew { .. } | Action::Add { .. } => reload_nats(&args.folder).await,
+    }
+}
+
+fn act(args: &CertificateArgs) -> Result<(), Failure> {
     match &args.action {
         // Makes no authority, unlike the others.
         Action::List => print(&table(&certificates(&args.folder)?)),

@@ -29,6 +29,10 @@ pub(crate) struct HostArgs {
 
     #[command(flatten)]
     bus: BusArgs,
+
+    /// The folder with the hub's certificates.
+    #[arg(long, value_name = "PATH", default_value = FOLDER, hide = true)]
+    certificates: PathBuf,
 }
 
 #[derive(Debug, Subcommand)]
@@ -93,23 +97,21 @@ struct OfferArgs {
     #[arg(long, value_name = "PORT", env = "RESOURCES_HUB_PORT", default_value_t = 5670)]
     port: u16,
 
-    /// The port by which other machines reach the broker over TLS.
-    #[arg(long, value_name = "PORT", env = "RESOURCES_HUB_BROKER_PORT", default_value_t = 5671)]
-    broker_port: u16,
+    /// The port by which other machines reach the broker over TLS; by default 5671 for RabbitMQ, and
+    /// for NATS that of the broker's URL.
+    #[arg(long, value_name = "PORT", env = "RESOURCES_HUB_BROKER_PORT")]
+    broker_port: Option<u16>,
 
     /// The tracker that other machines get; by default the one beside this program.
     #[arg(long, value_name = "PATH")]
     tracker: Option<PathBuf>,
-
-    /// The folder with the hub's certificates.
-    #[arg(long, value_name = "PATH", default_value = FOLDER, hide = true)]
-    certificates: PathBuf,
 }
 
 pub(crate) async fn run(args: HostArgs, stop: CancellationToken) -> Result<(), Failure> {
     let config = broker::config(&args.bus)?;
-    let logins = Logins::new(&config);
-    let hub = |args| Hub { config: &config, logins: &logins, args };
+    let certificates = &args.certificates;
+    let logins = Logins::beside(certificates, &config);
+    let hub = |args| Hub { config: &config, logins: &logins, certificates, args };
     match &args.action {
         Action::Add { host: Some(host), offer, print: true } => {
             hub(offer).print_installer(host).await
@@ -132,7 +134,7 @@ pub(crate) async fn run(args: HostArgs, stop: CancellationToken) -> Result<(), F
         Action::Remove { host } => {
             let broker = Broker::open(config.clone());
             let work = async {
-                broker.reach().await?;
+                logins.between_reloads(broker.reach()).await?;
                 let had_login = logins.remove(host).await?;
                 remove(&broker, host, None).await?;
                 Ok::<_, Failure>(had_login)

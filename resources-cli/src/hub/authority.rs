@@ -5,9 +5,7 @@
 //! one file changes and no reader ever sees a pair that does not fit.
 
 use std::collections::BTreeSet;
-use std::fs::{self, File, OpenOptions, Permissions};
-use std::io::{self, ErrorKind, Write as _};
-use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _};
+use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
@@ -18,13 +16,15 @@ use rcgen::{
 use resources_core::bus::inspect::certificate_ends_ms;
 use resources_core::service::{Failure, now_ms};
 
+use super::files::{cannot_read, cannot_write, lock, read, write};
+
 /// Where the hub has them.
 pub(crate) const FOLDER: &str = "/etc/resources/tls";
 
 /// The broker's certificate, which every hub has.
 pub(crate) const BROKER: &str = "broker";
 
-const AUTHORITY: &str = "authority.pem";
+pub(super) const AUTHORITY: &str = "authority.pem";
 const AUTHORITY_KEY: &str = "authority-key.pem";
 const CERTIFICATE: &str = "certificate.pem";
 const KEY: &str = "key.pem";
@@ -148,14 +148,6 @@ pub(crate) fn certificates(folder: &Path) -> Result<Vec<Certificate>, Failure> {
     Ok(found)
 }
 
-/// Waits until no other process has locked the file `path`, and locks it.
-fn lock(path: &Path) -> Result<File, Failure> {
-    // Anybody who may read a file may lock it.
-    let file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(path);
-    let locked = file.and_then(|file| file.lock().map(|()| file));
-    locked.map_err(|error| cannot_write(path, &error))
-}
-
 /// What both kinds of certificates have.
 fn params(names: Vec<String>, length: Duration) -> Result<CertificateParams, Failure> {
     let mut params = CertificateParams::new(names).map_err(|error| {
@@ -182,40 +174,10 @@ fn key(path: &Path, mode: u32) -> Result<KeyPair, Failure> {
     Ok(key)
 }
 
-/// The text of a file; `None` when it does not exist.
-fn read(path: &Path) -> Result<Option<String>, Failure> {
-    match fs::read_to_string(path) {
-        Ok(text) => Ok(Some(text)),
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(cannot_read(path, &error)),
-    }
-}
-
-/// Replaces a file as a whole. It belongs to the group of its folder.
-fn write(path: &Path, text: &str, mode: u32) -> Result<(), Failure> {
-    let next = path.with_extension("new");
-    let written = || -> io::Result<()> {
-        let mut file =
-            OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&next)?;
-        file.write_all(text.as_bytes())?;
-        // Whatever mask this process has.
-        file.set_permissions(Permissions::from_mode(mode))?;
-        file.sync_all()?;
-        fs::rename(&next, path)
-    };
-    written().map_err(|error| cannot_write(path, &error))
-}
-
-fn cannot_read(path: &Path, error: &io::Error) -> Failure {
-    Failure::failed(format_args!("cannot read {}: {error}", path.display()))
-}
-
-fn cannot_write(path: &Path, error: &io::Error) -> Failure {
-    Failure::failed(format_args!("cannot write {}: {error}", path.display()))
-}
-
 #[cfg(test)]
 mod tests {
+    use std::os::unix::fs::PermissionsExt as _;
+
     use super::*;
 
     fn mode(path: PathBuf) -> u32 {

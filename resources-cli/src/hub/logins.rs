@@ -1,38 +1,35 @@
-//! The trackers' users at the broker of this machine, through `rabbitmqctl`.
+//! The logins of trackers at the broker of this machine.
 //!
 //! The user `tracker-<host>` may publish `<host>.measure` and do nothing else.
 
-use std::fmt;
-use std::net::IpAddr;
-use std::process::Stdio;
-use std::time::Duration;
+mod nats;
+mod rabbitmq;
 
-use resources_core::bus::BusConfig;
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use resources_core::bus::{BusConfig, Protocol};
 use resources_core::contract::HostName;
 use resources_core::service::Failure;
-use resources_core::text::clean;
 use resources_web::users::Secret;
-use serde::{Deserialize, Serialize};
-use tokio::io::AsyncWriteExt as _;
-use tokio::process::Command;
-use tokio::time::timeout;
+use serde::Serialize;
+
+pub(crate) use self::nats::reload_nats;
+pub(crate) use self::rabbitmq::free_bytes;
+use super::authority::FOLDER;
 
 const PREFIX: &str = "tracker-";
 
-/// Runs instead of `rabbitmqctl`, as in `docker compose exec -T rabbitmq rabbitmqctl`.
-const COMMAND: &str = "RABBITMQCTL";
-
-/// Time limit for each run of it, which takes about a second, and longer on a busy machine.
-const LIMIT: Duration = Duration::from_secs(60);
-
-/// Flags of Erlang: threads without work sleep at once. By default they spin and yield, which makes
-/// each run several times slower on a busy machine.
-const NO_BUSY_WAIT: &str = "+sbwt none +sbwtdcpu none +sbwtdio none";
+/// The address from which each user is connected.
+type Connections = BTreeMap<String, String>;
 
 #[derive(Debug)]
-pub(crate) struct Logins {
-    virtual_host: String,
-    exchange: String,
+pub(crate) struct Logins(Broker);
+
+#[derive(Debug)]
+enum Broker {
+    RabbitMq(Box<rabbitmq::Users>),
+    Nats(Box<nats::Accounts>),
 }
 
 /// The login of a host, and where its tracker is connected from.
@@ -43,95 +40,94 @@ pub(crate) struct Login {
     pub(crate) connected_from: Option<String>,
 }
 
-#[derive(Debug, Deserialize)]
-struct User {
-    user: String,
-}
-
-#[derive(Debug, Deserialize)]
-struct Connection {
-    user: String,
-    peer_host: PeerHost,
-}
-
-/// Some versions of RabbitMQ print an address as text, others as its numbers.
-#[derive(Debug, Deserialize)]
-#[serde(untagged)]
-enum PeerHost {
-    Text(String),
-    V4([u8; 4]),
-    V6([u16; 8]),
-}
-
-impl fmt::Display for PeerHost {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Text(text) => f.write_str(text),
-            Self::V4(bytes) => IpAddr::from(*bytes).to_canonical().fmt(f),
-            Self::V6(segments) => IpAddr::from(*segments).to_canonical().fmt(f),
-        }
-    }
-}
-
-/// The disk of the broker, in bytes.
-#[derive(Debug, Deserialize)]
-struct Disk {
-    disk_free: u64,
-    disk_free_limit: u64,
-}
-
 impl Logins {
+    /// The logins at the broker that the services reach with `config`.
     pub(crate) fn new(config: &BusConfig) -> Self {
-        Self {
-            virtual_host: config.url.virtual_host().unwrap_or("/").to_owned(),
-            exchange: config.names.exchange().to_owned(),
-        }
+        Self::beside(Path::new(FOLDER), config)
     }
 
-    /// Makes the login of `host`, and returns its password. One that exists gets another password, and
-    /// its connections end.
-    pub(crate) async fn make(&self, host: &HostName) -> Result<Secret, Failure> {
-        let (user, password) = (user(host), Secret::random().map_err(Failure::failed)?);
-        // Not as an argument, which every list of processes shows.
-        let input = format!("{}\n", password.reveal());
-        if self.users().await?.contains(&user) {
-            run(&["change_password", &user], &input).await?;
-            run(&["close_all_user_connections", &user, "its login was replaced"], "").await?;
+    /// The same for a hub that has its `certificates` in this folder.
+    pub(crate) fn beside(certificates: &Path, config: &BusConfig) -> Self {
+        Self(if config.url.protocol() == Some(Protocol::Nats) {
+            Broker::Nats(Box::new(nats::Accounts::new(certificates, config)))
         } else {
-            run(&["add_user", &user], &input).await?;
-        }
-        let (key, exchange) = (only(&format!("{host}.measure")), only(&self.exchange));
-        let virtual_host = ["-p", &self.virtual_host, &user];
-        // The topic first: without it the user could publish to all.
-        let topic = [&["set_topic_permissions"], &virtual_host[..], &[&self.exchange, &key, "^$"]];
-        run(&topic.concat(), "").await?;
-        let rights = [&["set_permissions"], &virtual_host[..], &["^$", &exchange, "^$"]];
-        run(&rights.concat(), "").await?;
-        Ok(password)
+            Broker::RabbitMq(Box::new(rabbitmq::Users::new(config)))
+        })
+    }
+
+    /// Makes the login of `host`, and returns the URL for its tracker, which reaches the broker at
+    /// `address`. A login that exists gets another password, and its connections end.
+    pub(crate) async fn make(&self, host: &HostName, address: &str) -> Result<String, Failure> {
+        let password = Secret::random().map_err(Failure::failed)?;
+        let path = match &self.0 {
+            Broker::RabbitMq(users) => {
+                users.make(host, &password).await?;
+                users.url_path()
+            }
+            Broker::Nats(accounts) => {
+                accounts.make(host, &password).await?;
+                String::new()
+            }
+        };
+        Ok(format!("{}://{}:{}@{address}{path}", self.tls_scheme(), user(host), password.reveal()))
     }
 
     /// Removes the login of `host`, which ends its connections. Returns whether there was one.
     pub(crate) async fn remove(&self, host: &HostName) -> Result<bool, Failure> {
-        let user = user(host);
-        let exists = self.users().await?.contains(&user);
-        if exists {
-            run(&["delete_user", &user], "").await?;
+        match &self.0 {
+            Broker::RabbitMq(_) => rabbitmq::remove(host).await,
+            Broker::Nats(accounts) => accounts.remove(host).await,
         }
-        Ok(exists)
     }
 
     /// All logins, in the order of their hosts.
     pub(crate) async fn list(&self) -> Result<Vec<Login>, Failure> {
-        let users = self.users().await?;
-        let connections: Vec<Connection> =
-            run_json(&["list_connections", "user", "peer_host"]).await?;
+        let (users, connections) = match &self.0 {
+            Broker::RabbitMq(_) => (rabbitmq::users().await?, rabbitmq::connections().await?),
+            Broker::Nats(accounts) => (accounts.users()?, accounts.connections().await?),
+        };
         Ok(logins(&users, &connections))
     }
 
-    /// All users of the broker.
-    pub(crate) async fn users(&self) -> Result<Vec<String>, Failure> {
-        let users: Vec<User> = run_json(&["list_users"]).await?;
-        Ok(users.into_iter().map(|user| user.user).collect())
+    /// Checks that the services use the broker of this machine, which gets the logins.
+    pub(crate) async fn check_broker(&self) -> Result<(), Failure> {
+        match &self.0 {
+            Broker::RabbitMq(users) => users.check().await,
+            Broker::Nats(accounts) => accounts.check().await,
+        }
+    }
+
+    /// Has the broker read renewed certificates at once.
+    pub(crate) async fn use_new_certificates(&self) -> Result<(), Failure> {
+        match &self.0 {
+            Broker::RabbitMq(_) => rabbitmq::use_new_certificates().await,
+            Broker::Nats(accounts) => accounts.reload().await,
+        }
+    }
+
+    /// Awaits `connecting` while no other command reloads the broker, which would end the attempt.
+    pub(crate) async fn between_reloads<T>(&self, connecting: impl Future<Output = T>) -> T {
+        let _lock = match &self.0 {
+            Broker::RabbitMq(_) => None,
+            Broker::Nats(accounts) => accounts.lock(),
+        };
+        connecting.await
+    }
+
+    /// The scheme of URLs that require TLS.
+    pub(crate) const fn tls_scheme(&self) -> &'static str {
+        match self.0 {
+            Broker::RabbitMq(_) => "amqps",
+            Broker::Nats(_) => "tls",
+        }
+    }
+
+    /// The port on which the broker accepts TLS on this machine.
+    pub(crate) fn tls_port(&self) -> u16 {
+        match &self.0 {
+            Broker::RabbitMq(_) => rabbitmq::TLS_PORT,
+            Broker::Nats(accounts) => accounts.port(),
+        }
     }
 }
 
@@ -139,87 +135,14 @@ fn user(host: &HostName) -> String {
     format!("{PREFIX}{host}")
 }
 
-/// A pattern that matches this name and nothing else.
-fn only(name: &str) -> String {
-    format!("^{}$", name.replace('.', "\\."))
-}
-
-fn logins(users: &[String], connections: &[Connection]) -> Vec<Login> {
+fn logins(users: &[String], connections: &Connections) -> Vec<Login> {
     let login = |user: &String| {
-        let connection = connections.iter().find(|connection| connection.user == *user);
-        Some(Login {
-            host: user.strip_prefix(PREFIX)?.to_owned(),
-            connected_from: connection.map(|connection| connection.peer_host.to_string()),
-        })
+        let host = user.strip_prefix(PREFIX)?.to_owned();
+        Some(Login { host, connected_from: connections.get(user).cloned() })
     };
     let mut logins: Vec<_> = users.iter().filter_map(login).collect();
     logins.sort_unstable_by(|one, other| one.host.cmp(&other.host));
     logins
-}
-
-/// Has the broker read renewed certificates at once, not within two minutes.
-pub(crate) async fn use_new_certificates() -> Result<(), Failure> {
-    run(&["eval", "ssl:clear_pem_cache()."], "").await.map(drop)
-}
-
-/// How much more of its disk the broker may use before it holds messages back.
-pub(crate) async fn free_bytes() -> Result<u64, Failure> {
-    let disk: Disk = run_json(&["status"]).await?;
-    Ok(disk.disk_free.saturating_sub(disk.disk_free_limit))
-}
-
-async fn run_json<T: for<'de> Deserialize<'de>>(arguments: &[&str]) -> Result<T, Failure> {
-    let text = run(&[arguments, &["--formatter", "json"]].concat(), "").await?;
-    serde_json::from_str(&text).map_err(|error| {
-        Failure::failed(format_args!(
-            "cannot read what `rabbitmqctl {}` says: {error}",
-            arguments[0]
-        ))
-    })
-}
-
-/// Runs `rabbitmqctl`, and returns what it prints.
-async fn run(arguments: &[&str], input: &str) -> Result<String, Failure> {
-    let text = std::env::var(COMMAND).unwrap_or_default();
-    let mut words = clean(&text).split_whitespace();
-    let program = words.next().unwrap_or("rabbitmqctl");
-    let failed = |reason: String| {
-        Failure::failed(format_args!(
-            "`{program} {}` failed: {reason}; run this as root beside the broker",
-            arguments[0]
-        ))
-    };
-    let mut child = Command::new(program)
-        .args(words)
-        // With more arguments than the user's name, newer versions do not read the password.
-        .args(input.is_empty().then_some("--quiet"))
-        .args(arguments)
-        // Erlang would leave a file in this folder when it is interrupted.
-        .env("ERL_CRASH_DUMP_BYTES", "0")
-        .env("ERL_AFLAGS", std::env::var_os("ERL_AFLAGS").unwrap_or_else(|| NO_BUSY_WAIT.into()))
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .kill_on_drop(true)
-        .spawn()
-        .map_err(|error| failed(error.to_string()))?;
-    if let Some(mut stdin) = child.stdin.take() {
-        // It may end without reading.
-        stdin.write_all(input.as_bytes()).await.ok();
-    }
-    let output = timeout(LIMIT, child.wait_with_output())
-        .await
-        .map_err(|_| failed(format!("it does not end within {LIMIT:?}")))?
-        .map_err(|error| failed(error.to_string()))?;
-    if output.status.success() {
-        return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
-    }
-    let text = [output.stderr, output.stdout].concat();
-    let text = String::from_utf8_lossy(&text);
-    // Warnings, such as one of a missing locale, come before it.
-    let text = text.split_once("Error:").map_or(&*text, |(_, reason)| reason);
-    let reason = text.lines().map(str::trim).find(|line| !line.is_empty());
-    Err(failed(reason.unwrap_or("it gives no reason").to_owned()))
 }
 
 #[cfg(test)]
@@ -227,31 +150,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_pattern_matches_whole_names() {
-        assert_eq!(only("web-01.eu.measure"), r"^web-01\.eu\.measure$");
-    }
-
-    #[test]
     fn only_trackers_are_listed_with_their_connection() {
-        let users = ["guest", "tracker-web-01", "tracker-db", "tracker-app", "tracker-old"];
-        let connections = r#"[
-            {"user": "guest", "peer_host": [127, 0, 0, 1]},
-            {"user": "tracker-web-01", "peer_host": [192, 0, 2, 7]},
-            {"user": "tracker-db", "peer_host": [8193, 3512, 0, 0, 0, 0, 0, 7]},
-            {"user": "tracker-app", "peer_host": "192.0.2.8"}
-        ]"#;
-        let connections: Vec<Connection> = serde_json::from_str(connections).unwrap();
-        let login = |host: &str, from: Option<&str>| Login {
-            host: host.into(),
-            connected_from: from.map(Into::into),
-        };
+        let users = ["guest", "tracker-web-01", "tracker-old"].map(str::to_owned);
+        let connections = [("guest", "127.0.0.1"), ("tracker-web-01", "192.0.2.7")];
+        let connections = connections.map(|(user, from)| (user.to_owned(), from.to_owned()));
         assert_eq!(
-            logins(&users.map(str::to_owned), &connections),
+            logins(&users, &connections.into()),
             [
-                login("app", Some("192.0.2.8")),
-                login("db", Some("2001:db8::7")),
-                login("old", None),
-                login("web-01", Some("192.0.2.7")),
+                Login { host: "old".into(), connected_from: None },
+                Login { host: "web-01".into(), connected_from: Some("192.0.2.7".into()) },
             ]
         );
     }

@@ -1,6 +1,8 @@
 //! `resources host` and `resources certificate` beside a broker of their own: a machine is added, renamed
 //! and removed.
 
+mod nats;
+
 use std::fs;
 use std::num::NonZeroU16;
 use std::process::Output;
@@ -24,26 +26,60 @@ use crate::support::{Running, ended, errors, resources, run};
 const TRACKER: &str = "#!/bin/sh\necho tracker\n";
 
 /// The machine with the broker.
-struct Hub {
-    broker: RabbitMq,
+struct Hub<B> {
+    broker: B,
     /// Has its certificates and the tracker.
     folder: TempDir,
 }
 
-impl Hub {
-    async fn start() -> Self {
+/// A broker as the commands of a hub find it.
+trait Broker {
+    /// The URL of the services.
+    fn services_url(&self) -> String;
+
+    /// What `resources host` needs in its environment besides that URL.
+    fn prepare(&self, _command: &mut Command) {}
+}
+
+impl Broker for RabbitMq {
+    fn services_url(&self) -> String {
+        self.url()
+    }
+
+    fn prepare(&self, command: &mut Command) {
+        // The plain scripts first, as the others change the user.
+        let path = std::env::var("PATH").expect("a path");
+        let tls_port = Url::parse(&self.tls_url()).expect("a URL").port().expect("a port");
+        command
+            .env("RESOURCES_HUB_BROKER_PORT", tls_port.to_string())
+            .env("PATH", format!("/usr/lib/rabbitmq/bin:/opt/rabbitmq/sbin:{path}"))
+            .env("RABBITMQ_NODENAME", format!("resources-{}@localhost", self.port()))
+            .env("RABBITMQ_CONF_ENV_FILE", self.folder().join("env.conf"))
+            // The cookie of the node is there.
+            .env("HOME", self.folder());
+    }
+}
+
+impl Hub<RabbitMq> {
+    async fn with_rabbitmq() -> Self {
         let folder = tempfile::tempdir().expect("a folder");
-        let path = folder.path().to_str().expect("UTF-8");
-        let made = run(&["certificate", "--folder", path, "renew"]).await;
+        let tls = folder.path().join("tls");
+        let made = run(&["certificate", "--folder", tls.to_str().expect("UTF-8"), "renew"]).await;
         let table = String::from_utf8_lossy(&made.stdout);
         assert!(table.contains("127.0.0.1") && table.contains("localhost"), "{}", errors(&made));
-        fs::write(folder.path().join("tracker"), TRACKER).expect("written");
-        let read = |name: &str| fs::read_to_string(folder.path().join(name)).expect("a PEM file");
+        let read = |name: &str| fs::read_to_string(tls.join(name)).expect("a PEM file");
         let broker = RabbitMq::start_with_tls(&ServerTls {
             authority: read("authority.pem"),
             chain: read("broker/certificate.pem"),
             key: read("broker/key.pem"),
         });
+        Self::new(broker, folder)
+    }
+}
+
+impl<B: Broker> Hub<B> {
+    fn new(broker: B, folder: TempDir) -> Self {
+        fs::write(folder.path().join("tracker"), TRACKER).expect("written");
         Self { broker, folder }
     }
 
@@ -51,40 +87,27 @@ impl Hub {
         self.folder.path().join(name).to_str().expect("UTF-8").to_owned()
     }
 
-    /// `resources host`.
-    fn command(&self, arguments: &[&str]) -> Command {
-        let mut command = resources(&[&["host"], arguments].concat());
-        // The plain scripts first, as the others change the user.
-        let path = std::env::var("PATH").expect("a path");
+    /// `resources host`, with this folder of certificates.
+    fn command(&self, arguments: &[&str], certificates: &str) -> Command {
+        let mut command =
+            resources(&[&["host", "--certificates", certificates], arguments].concat());
         command
-            .env("RESOURCES_BROKER_URL", self.broker.url())
-            .env("PATH", format!("/usr/lib/rabbitmq/bin:/opt/rabbitmq/sbin:{path}"))
-            .env("RABBITMQ_NODENAME", format!("resources-{}@localhost", self.broker.port()))
-            .env("RABBITMQ_CONF_ENV_FILE", self.broker.folder().join("env.conf"))
-            // The cookie of the node is there.
-            .env("HOME", self.broker.folder())
+            .env("RESOURCES_BROKER_URL", self.broker.services_url())
             // As on a machine without authorities: that of the hub suffices.
             .env("SSL_CERT_FILE", "/dev/null");
+        self.broker.prepare(&mut command);
         command
     }
 
     async fn run(&self, arguments: &[&str]) -> String {
-        printed(self.command(arguments)).await
+        printed(self.command(arguments, &self.path("tls"))).await
     }
 
     /// Such a command that adds or renames a machine, with this folder of certificates.
     fn adding(&self, arguments: &[&str], certificates: &str) -> Command {
         let tracker = self.path("tracker");
-        let url = Url::parse(&self.broker.tls_url()).expect("a URL");
-        let broker_port = url.port().expect("a port").to_string();
-        let options = [
-            ["--address", "127.0.0.1"],
-            ["--port", "0"],
-            ["--broker-port", &broker_port],
-            ["--certificates", certificates],
-            ["--tracker", &tracker],
-        ];
-        self.command(&[arguments, options.as_flattened()].concat())
+        let options = ["--address", "127.0.0.1", "--port", "0", "--tracker", &tracker];
+        self.command(&[arguments, &options].concat(), certificates)
     }
 
     /// The error of such a command that ends before it prints a line for the machine.
@@ -102,7 +125,7 @@ impl Hub {
 
     /// Starts a command that waits for a machine. Returns it with the line for that machine.
     async fn offer(&self, arguments: &[&str]) -> (Running, String) {
-        let mut running = Running::spawn(&mut self.adding(arguments, &self.path("")));
+        let mut running = Running::spawn(&mut self.adding(arguments, &self.path("tls")));
         loop {
             let line = running.line().await;
             if line.starts_with("    curl ") {
@@ -189,10 +212,8 @@ async fn successor(removals: &mut Subscription) -> Value {
     removal["successor"].clone()
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_machine_is_added_renamed_and_removed() {
-    let hub = Hub::start().await;
-    let services = open_bus(&hub.broker.url(), "resources");
+async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
+    let services = open_bus(&hub.broker.services_url(), "resources");
     let patterns = vec!["*.removal".parse().expect("a pattern")];
     let mut removals = services.subscribe(Source::Patterns(patterns), NonZeroU16::MAX);
     assert!(in_time("the subscription", removals.ready()).await);
@@ -211,7 +232,7 @@ async fn a_machine_is_added_renamed_and_removed() {
         (&line, "db-01", "this machine calls itself db-01, but the command is for web-01"),
     ] {
         let script = fetched(line, name).await;
-        assert!(script.contains(reason) && !script.contains("amqps:"), "{script}");
+        assert!(script.contains(reason) && !script.contains("broker_url"), "{script}");
     }
     let script = fetched(&line, "web-01").await;
     assert_eq!(in_installer(&script, "program").await, TRACKER);
@@ -221,7 +242,7 @@ async fn a_machine_is_added_renamed_and_removed() {
     let output = Command::new("sh").args(["-c", &beginning]).output().await.expect("sh runs");
     assert!(errors(&output).contains("only root can install the tracker"), "{output:?}");
     let again = fetched(&line, "web-01").await;
-    assert!(again.contains("works once") && !again.contains("amqps:"), "{again}");
+    assert!(again.contains("works once") && !again.contains("broker_url"), "{again}");
     let tracker = hub.login(&script).await;
     send_until_live(add, &tracker, "web-01").await;
     assert!(is_refused(&tracker, "db-01").await);
@@ -235,7 +256,7 @@ async fn a_machine_is_added_renamed_and_removed() {
     assert_eq!(successor(&mut removals).await, "store-01");
     assert!(is_refused(&tracker, "web-01").await);
 
-    let certificates = hub.path("");
+    let certificates = hub.path("tls");
     let rename = ["rename", "store-01", "mail-01"];
     let merge = [&rename[..], &["--merge"]].concat();
     let (interrupted, line) = hub.offer(&rename).await;
@@ -260,7 +281,18 @@ async fn a_machine_is_added_renamed_and_removed() {
         .await
         .expect("a link");
     assert!(hub.run(&["list"]).await.contains("no other machine"));
+    tracker.close().await;
+    stop.cancel();
+    in_time("the analyzer stops", analyzer).await.expect("no panic").expect("no error");
+    services.close().await;
+}
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_machine_is_added_renamed_and_removed() {
+    let hub = Hub::with_rabbitmq().await;
+    add_rename_and_remove(&hub).await;
+
+    let certificates = hub.path("tls");
     let print = ["add", "db-01", "--print"];
     let elsewhere = [&print[..], &["--broker-url", "amqp://services@127.0.0.1"]].concat();
     let refusal = hub.refusal(&elsewhere, &certificates).await;
@@ -270,7 +302,7 @@ async fn a_machine_is_added_renamed_and_removed() {
     let other = hub.path("other");
     let refusal = hub.refusal(&["add", "db-01"], &other).await;
     assert!(refusal.contains("other machines could not use the broker"), "{refusal}");
-    let authority = hub.path("authority.pem");
+    let authority = hub.path("tls/authority.pem");
     let trusting = [&print[..], &["--broker-ca-file", &authority]].concat();
     let db = hub.login(&hub.installer(&trusting, &other).await).await;
     assert!(is_refused(&db, "web-01").await, "it is connected");
@@ -285,8 +317,4 @@ async fn a_machine_is_added_renamed_and_removed() {
     fs::remove_file(hub.path("tracker")).expect("it is there");
     let refusal = hub.refusal(&["add", "db-01"], &certificates).await;
     assert!(refusal.contains("the tracker for other machines"), "{refusal}");
-    tracker.close().await;
-    stop.cancel();
-    in_time("the analyzer stops", analyzer).await.expect("no panic").expect("no error");
-    services.close().await;
 }

@@ -26,7 +26,7 @@ pub(super) async fn connections(config: &BusConfig) -> Connections {
 /// How much more of its disk the broker of this hub may use before it holds messages back.
 #[cfg(unix)]
 pub(super) async fn free_mb(config: &BusConfig) -> Option<u64> {
-    if !is_hub(config) {
+    if !is_hub(config) || config.url.protocol() != Some(resources_core::bus::Protocol::Amqp) {
         return None;
     }
     crate::hub::logins::free_bytes().await.ok().map(|bytes| bytes / 1_000_000)

@@ -2,10 +2,11 @@
 //! first analysis arrives.
 
 use std::num::NonZeroU16;
+use std::path::Path;
 use std::time::Duration;
 
 use resources_core::bus::inspect::Inspector;
-use resources_core::bus::{BrokerUrl, BusConfig, Source, Subscription, TlsFiles};
+use resources_core::bus::{BrokerUrl, BusConfig, Protocol, Source, Subscription, TlsFiles};
 use resources_core::contract::{HostName, Kind, RoutingKey};
 use resources_core::service::Failure;
 use tokio::net::TcpStream;
@@ -18,7 +19,7 @@ use crate::broker::Broker;
 use crate::hub::address;
 use crate::hub::authority::{Authority, BROKER};
 use crate::hub::installer::{Installer, Program, Runner, refusal, tracker};
-use crate::hub::logins::{Login, Logins, use_new_certificates};
+use crate::hub::logins::{Login, Logins};
 use crate::hub::offer::{Asked, Offer};
 use crate::output::print;
 
@@ -31,7 +32,7 @@ const FIRST_SAMPLE_LIMIT: Duration = Duration::from_secs(60);
 /// How long this machine may take to reach itself.
 const CONNECT_LIMIT: Duration = Duration::from_secs(3);
 
-/// Opens the broker of a package or a container to other machines.
+/// Opens RabbitMQ of a package or a container to other machines.
 const OPEN_BROKER: &str = "/usr/lib/resources/broker-tls";
 
 /// The machine that is to be added.
@@ -124,6 +125,8 @@ fn is_same(one: &str, other: &str) -> bool {
 pub(super) struct Hub<'a> {
     pub(super) config: &'a BusConfig,
     pub(super) logins: &'a Logins,
+    /// The folder with the hub's certificates.
+    pub(super) certificates: &'a Path,
     pub(super) args: &'a OfferArgs,
 }
 
@@ -148,7 +151,7 @@ impl Hub<'_> {
         let broker = Broker::open(self.config.clone());
         let work = async {
             // What cannot work shows before anybody has run the line.
-            broker.reach().await?;
+            self.logins.between_reloads(broker.reach()).await?;
             let added = self.logins.list().await?;
             wanted.check(&added).map_err(Failure::failed)?;
             if let (Some(host), true) = (&wanted.host, wanted.is_live) {
@@ -254,18 +257,12 @@ impl Hub<'_> {
 
     /// Makes the login of `host` and its installer, for a machine that reaches this one by `hub`.
     async fn script(&self, host: &HostName, hub: &str, runner: Runner) -> Result<String, Failure> {
-        let Self { config, logins, args } = self;
+        let Self { logins, args, .. } = self;
         let program = Program::read(&tracker(args.tracker.as_deref())?, runner).await?;
         let authority = self.authority(hub).await?;
         // Last, as it ends the login that the machine may have.
-        let password = logins.make(host).await?;
-        let broker_url = format!(
-            "amqps://tracker-{host}:{}@{}:{}/{}",
-            password.reveal(),
-            address::in_url(hub),
-            args.broker_port,
-            encoded(config.url.virtual_host().unwrap_or("/"))
-        );
+        let address = format!("{}:{}", address::in_url(hub), self.broker_port());
+        let broker_url = logins.make(host, &address).await?;
         let (broker_url, authority) = (&broker_url, &authority);
         Ok(Installer { host, broker_url, authority, program: &program }.script())
     }
@@ -274,13 +271,13 @@ impl Hub<'_> {
     /// authority that signed it, in PEM, with those of `--broker-ca-file`: an operator's own certificate
     /// may be in its place.
     async fn authority(&self, hub: &str) -> Result<String, Failure> {
-        let authority = Authority::open(&self.args.certificates)?;
+        let authority = Authority::open(self.certificates)?;
         let mut certificate = authority.certificate(BROKER)?;
         if certificate.names.insert(hub.to_owned()) || certificate.is_due() {
             authority.renew(&mut certificate)?;
         }
         // Also for one that `resources certificate` renewed a moment ago.
-        use_new_certificates().await?;
+        self.logins.use_new_certificates().await?;
         let others = self.config.tls.authorities.as_deref().unwrap_or_default();
         Ok(format!("{}\n{others}", authority.pem.trim_end()))
     }
@@ -291,25 +288,17 @@ impl Hub<'_> {
         self.args.address.clone().or_else(own)
     }
 
-    /// Checks that the services use the broker of this machine, which gets the logins.
-    async fn check_broker(&self) -> Result<(), Failure> {
-        let url = &self.config.url;
-        let Some(user) = url.user() else { return Ok(()) };
-        if self.logins.users().await?.iter().any(|known| known == user) {
-            return Ok(());
-        }
-        Err(Failure::failed(format_args!(
-            "RabbitMQ on this machine has no user {user}, so {url} is another broker; add machines \
-             there, as \"A broker of your own\" in docs/deploy.md describes"
-        )))
+    /// The port by which other machines reach the broker.
+    fn broker_port(&self) -> u16 {
+        self.args.broker_port.unwrap_or_else(|| self.logins.tls_port())
     }
 
     /// Has the broker of this machine accept others over TLS, if it does not, and checks that they trust
     /// its certificate.
     async fn open_broker(&self) -> Result<(), Failure> {
-        self.check_broker().await?;
+        self.logins.check_broker().await?;
         let mut way = self.way_to_broker().await;
-        if way.is_none() {
+        if way.is_none() && self.config.url.protocol() == Some(Protocol::Amqp) {
             // Its messages must not get into an installer that is printed.
             let opened =
                 Command::new(OPEN_BROKER).arg("make").stdout(std::io::stderr()).status().await;
@@ -321,14 +310,15 @@ impl Hub<'_> {
             Failure::failed(format_args!(
                 "the broker of this machine is closed to others: nothing listens for TLS on port {}; if \
                  it uses another one, name that with --broker-port",
-                self.args.broker_port
+                self.broker_port()
             ))
         })?;
-        let url = format!("amqps://{}:{port}", address::in_url(&host));
+        let url = format!("{}://{}:{port}", self.logins.tls_scheme(), address::in_url(&host));
         let url = BrokerUrl::parse(&url).map_err(Failure::failed)?;
         let tls = TlsFiles { authorities: Some(self.authority(&host).await?), identity: None };
         let config = BusConfig { url, tls, ..BusConfig::in_memory(crate::NAME) };
-        Inspector::certificate(&config).await.map(drop).map_err(|error| {
+        let shown = self.logins.between_reloads(Inspector::certificate(&config)).await;
+        shown.map(drop).map_err(|error| {
             Failure::failed(format_args!(
                 "other machines could not use the broker at {host}:{port}: {error}; if it has a \
                  certificate of yours, give the name in it with --address, and the file of its authority \
@@ -339,9 +329,9 @@ impl Hub<'_> {
 
     /// Host and port where others reach the broker, as far as this machine can see.
     async fn way_to_broker(&self) -> Option<(String, u16)> {
-        let own = self.address().map(|address| (address, self.args.broker_port));
+        let own = self.address().map(|address| (address, self.broker_port()));
         // A container may not reach its machine, which has the address.
-        let inside = ("127.0.0.1".to_owned(), 5671);
+        let inside = ("127.0.0.1".to_owned(), self.logins.tls_port());
         for (host, port) in own.into_iter().chain([inside]) {
             let connecting = TcpStream::connect((host.as_str(), port));
             if matches!(timeout(CONNECT_LIMIT, connecting).await, Ok(Ok(_))) {
@@ -350,19 +340,6 @@ impl Hub<'_> {
         }
         None
     }
-}
-
-/// `text` as a part of a URL that may stand in quotes of a shell.
-fn encoded(text: &str) -> String {
-    let mut encoded = String::new();
-    for byte in text.bytes() {
-        if byte.is_ascii_alphanumeric() || b"-_.".contains(&byte) {
-            encoded.push(char::from(byte));
-        } else {
-            encoded += &format!("%{byte:02x}");
-        }
-    }
-    encoded
 }
 
 /// Waits for an analysis of `host`, and says where to look when none comes.
@@ -446,11 +423,5 @@ mod tests {
             let reason = wanted.judge(name, &added).unwrap_err();
             assert!(reason.contains("another name"), "{reason}");
         }
-    }
-
-    #[test]
-    fn a_virtual_host_has_nothing_for_a_shell() {
-        assert_eq!(encoded("/"), "%2f");
-        assert_eq!(encoded("it's a@b-1"), "it%27s%20a%40b-1");
     }
 }
