@@ -1,10 +1,12 @@
-# All programs of Resources, one target each: tracker, analyzer, observer, web, broker, cli.
+# All programs of Resources, one target each: tracker, analyzer, observer, web, broker, nats, cli.
 #
 #   docker build --target tracker --tag resources-tracker .
 
 # A fixed minor version: RabbitMQ takes over the data of some older ones only, and not without their
 # feature flags. docs/deploy.md has the way to the next one.
 ARG RABBITMQ_IMAGE=rabbitmq:4.2-management
+# Only its program is used.
+ARG NATS_IMAGE=nats:2.15
 
 FROM node:22-bookworm-slim AS page
 WORKDIR /resources/static
@@ -111,6 +113,33 @@ COPY deploy/broker/entrypoint.sh deploy/broker/broker-tls deploy/broker/15-resou
 EXPOSE 5670
 ENTRYPOINT ["/usr/lib/resources/entrypoint.sh"]
 CMD ["rabbitmq-server"]
+
+
+FROM $NATS_IMAGE AS nats-program
+
+
+FROM runtime AS nats
+LABEL org.opencontainers.image.title="resources-nats" \
+    org.opencontainers.image.description="NATS with TLS, and the command that adds machines"
+COPY --from=nats-program /nats-server /usr/local/bin/
+# `resources host add` gives the tracker to the machines.
+COPY --from=programs /programs/resources /programs/resources-tracker /usr/bin/
+COPY deploy/nats /usr/lib/resources/
+# Root keeps the key of the authority; the server runs as a user of its own.
+USER root
+RUN groupadd --gid 10002 nats \
+    && useradd --uid 10002 --gid nats --no-create-home --home-dir /nonexistent \
+        --shell /usr/sbin/nologin nats \
+    && install -d -o nats -g nats -m 700 /var/lib/resources-nats \
+    && install -d /etc/resources/broker
+ENV RESOURCES_BROKER_URL_FILE=/etc/resources/nats/services-url
+EXPOSE 4222 5670
+STOPSIGNAL SIGINT
+# The server greets clients once it has read its streams.
+HEALTHCHECK --interval=5s --timeout=5s --start-period=60s --retries=5 \
+    CMD ["bash", "-c", "read -rt 3 line </dev/tcp/127.0.0.1/4222 && [[ $line == INFO* ]]"]
+ENTRYPOINT ["/usr/lib/resources/entrypoint.sh"]
+CMD ["nats-server", "-c", "/etc/resources/nats/server.conf"]
 
 
 FROM runtime AS cli

@@ -7,6 +7,8 @@
 #   docker compose down                      (with -v the broker's data, its certificates,
 #                                             history and what is raised go too)
 #
+# docker-compose.nats.yml puts NATS in the place of RabbitMQ.
+#
 # Settings, from the shell or a file named .env beside this one:
 #   RESOURCES_WEB_PORT          8888       the page
 #   RESOURCES_WEB_BIND          127.0.0.1  address the page is published on; add a user before you

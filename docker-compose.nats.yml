@@ -1,0 +1,76 @@
+# NATS in place of RabbitMQ. It changes docker-compose.yml, and needs Compose 2.24.4 or newer:
+#
+#   echo COMPOSE_FILE=docker-compose.yml:docker-compose.nats.yml >> .env
+#   docker compose up --build -d --wait
+#   docker compose exec nats resources host add web-01      another machine: docs/add-machines.md
+#
+# The broker makes its own passwords at its first start. Settings, in place of RABBITMQ_…:
+#   NATS_PORT    4222        the broker; other machines use it with TLS
+#   NATS_BIND    0.0.0.0     address it is published on, and port 5670, which `resources host add`
+#                            uses while it runs; 127.0.0.1 closes both to other machines
+#   NATS_IMAGE   nats:2.15   with `--build`: another version of the broker, 2.10 or newer
+
+x-client: &client
+  volumes:
+    - nats-url:/etc/resources/broker:ro
+
+services:
+  rabbitmq: !reset null
+
+  nats:
+    image: resources-nats
+    build: { context: ., target: nats, args: [NATS_IMAGE] }
+    restart: unless-stopped
+    stop_grace_period: 1m
+    security_opt: ["no-new-privileges:true"]
+    environment:
+      # For the tracker, which has the network of the machine.
+      NATS_PUBLISHED: ${NATS_BIND:-127.0.0.1}:${NATS_PORT:-4222}
+      # For `docker compose exec nats resources …`.
+      RESOURCES_HUB_ADDRESS:
+      RESOURCES_HUB_BROKER_PORT: ${NATS_PORT:-4222}
+    ports:
+      - "${NATS_BIND:-0.0.0.0}:${NATS_PORT:-4222}:4222"
+      - "${NATS_BIND:-0.0.0.0}:5670:5670"
+    volumes:
+      - nats:/var/lib/resources-nats
+      - nats-logins:/etc/resources/nats
+      - nats-url:/etc/resources/broker
+      - certificates:/etc/resources/tls
+    logging:
+      driver: json-file
+      options: { max-size: 10m, max-file: "3" }
+
+  resources-analyzer:
+    <<: *client
+    depends_on: !override { nats: { condition: service_healthy } }
+    environment:
+      RESOURCES_BROKER_URL: !reset null
+      RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
+
+  resources-observer:
+    <<: *client
+    depends_on: !override { nats: { condition: service_healthy } }
+    environment:
+      RESOURCES_BROKER_URL: !reset null
+      RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
+
+  resources-web:
+    <<: *client
+    depends_on: !override { nats: { condition: service_healthy } }
+    environment:
+      RESOURCES_BROKER_URL: !reset null
+      RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
+      RESOURCES_ADD_HOST_COMMAND: ${RESOURCES_ADD_HOST_COMMAND-docker compose exec nats resources host add}
+
+  resources-tracker:
+    <<: *client
+    depends_on: !override { nats: { condition: service_healthy } }
+    environment:
+      RESOURCES_BROKER_URL: !reset null
+      RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url-of-machine
+
+volumes:
+  nats:
+  nats-logins:
+  nats-url:
