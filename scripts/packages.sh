@@ -80,6 +80,8 @@ build() {
   local name=resources-$VERSION-linux-$arch
   put 755 "${all[@]}" deploy/add-tracker-user.sh "$work/$name"
   put 644 deploy/*.service "${examples[@]}" LICENSE* CHANGELOG.md "$work/$name"
+  put 755 deploy/nats/nats-setup "$work/$name/nats"
+  put 644 deploy/nats/server.conf "$work/$name/nats"
   archive "$name"
   name=resources-tracker-$VERSION-linux-$arch
   put 755 "$programs/resources-tracker" "$work/$name"
@@ -88,8 +90,9 @@ build() {
 
   local root=$work/resources units=usr/lib/systemd/system
   put 755 "${all[@]}" "$root/usr/bin"
-  put 755 deploy/packages/broker-{login,tls} deploy/add-tracker-user.sh "$root/usr/lib/resources"
-  put 644 deploy/broker/*.conf "$root/usr/lib/resources"
+  put 755 deploy/packages/broker-{login,tls} deploy/nats/nats-setup deploy/add-tracker-user.sh \
+    "$root/usr/lib/resources"
+  put 644 deploy/{broker,nats}/*.conf "$root/usr/lib/resources"
   put 644 deploy/*.service deploy/packages/*.{service,timer} "$root/$units"
   put 644 deploy/packages/hub.conf "$root/$units/resources-web.service.d"
   put 644 "${examples[@]}" "$root/usr/share/doc/resources/examples"

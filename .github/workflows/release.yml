@@ -36,11 +36,11 @@ jobs:
           sudo apt-get install -y debian-archive-keyring debootstrap python3-venv rpm
       - run: make packages
       - name: The packages work on clean Debian machines
-        run: sudo scripts/test-packages.sh
+        run: sudo scripts/test-packages.sh && sudo scripts/test-packages-nats.sh
       - name: Images
         run: |
           images=()
-          for target in tracker analyzer observer web broker cli; do
+          for target in tracker analyzer observer web broker nats cli; do
             image=resources-$target
             [ $target != cli ] || image=resources
             docker build --target $target --tag $image --tag "$image:${GITHUB_REF_NAME#v}" .
