@@ -11,6 +11,7 @@ mod measures;
 mod services;
 mod version;
 mod web;
+mod words;
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -39,7 +40,7 @@ pub(crate) struct DoctorArgs {
     #[command(flatten)]
     token: TokenArgs,
 
-    /// Also check the queue of the listeners of this name, such as `pager` of an observer that is
+    /// Also check the listeners of this name, such as `pager` of an observer that is
     /// `named("pager")`. May be repeated.
     #[arg(long, value_name = "NAME")]
     listener: Vec<ListenerName>,

@@ -119,6 +119,15 @@ pub enum Declaration {
     Forbidden(String),
 }
 
+/// Why services refuse a part as it is, or cannot create it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Fault {
+    /// Which part.
+    pub part: Part,
+    /// The cause, then `; ` and the remedy.
+    pub reason: String,
+}
+
 /// Whether this user may do something.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Right {

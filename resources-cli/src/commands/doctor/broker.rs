@@ -4,13 +4,15 @@ use std::path::Path;
 use std::time::Duration;
 
 use resources_core::bus::inspect::{
-    Backlog, Declaration, Glimpse, InspectError, Inspector, Part, PartState, Presence, Right,
+    Backlog, Declaration, Fault, Flow, Glimpse, InspectError, Inspector, Part, PartState, Presence,
+    Right,
 };
-use resources_core::bus::{BrokerUrl, BusConfig, ListenerName};
+use resources_core::bus::{BrokerUrl, BusConfig, ListenerName, Protocol};
 use resources_core::service::now_ms;
 
 use super::finding::Findings;
 use super::measures::ReceivedMeasures;
+use super::words::{Words, cause_and_remedy};
 use super::{alerts, certificates, flow, hub, measures, version};
 
 /// Most analyses that are read.
@@ -44,11 +46,14 @@ pub(super) async fn check(
             return;
         }
         Err(InspectError::Refused(reason)) => {
-            findings.wrong(
-                "broker",
-                format!("{url} refused the login: {reason}"),
-                "check user, password and virtual host of the broker URL",
-            );
+            let usual = "check user, password and virtual host of the broker URL";
+            let (cause, remedy) = cause_and_remedy(&reason, usual);
+            let verdict = match url.protocol() {
+                // The cause may also be the server: too old, or without JetStream.
+                Some(Protocol::Nats) => "cannot be used",
+                _ => "refused the login",
+            };
+            findings.wrong("broker", format!("{url} {verdict}: {cause}"), remedy);
             return;
         }
     };
@@ -82,21 +87,25 @@ async fn inspect(
     watch: Duration,
     findings: &mut Findings,
 ) -> Result<(), InspectError> {
-    let parts = inspector.topology().await?;
-    judge_topology(&parts, findings);
+    let words = Words::of(&config.url);
+    let (parts, faults) = (inspector.topology().await?, inspector.faults().await?);
+    judge_topology(&parts, &faults, words, findings);
     let is_there =
         |part| parts.iter().any(|seen| seen.part == part && seen.presence != Presence::Missing);
     if is_there(Part::Exchange) {
         judge_publishing(&inspector.may_publish().await?, findings);
     }
-    judge_queues(&parts, findings);
+    judge_queues(&parts, words, findings);
     for listener in listeners {
-        judge_listeners(&inspector.named(listener).await?, listener, findings);
+        judge_listeners(&inspector.named(listener).await?, listener, words, findings);
     }
     let mut published = 0;
     if is_there(Part::Analyses) {
-        let (measures, analyses) =
-            tokio::join!(measures::receive(config, watch), inspector.glimpse(watch, MAX_ANALYSES));
+        // Receiving measures would declare what is missing.
+        let is_whole = faults.is_empty() && parts.iter().all(|seen| is_there(seen.part));
+        let measures =
+            async { if is_whole { measures::receive(config, watch).await } else { None } };
+        let (measures, analyses) = tokio::join!(measures, inspector.glimpse(watch, MAX_ANALYSES));
         published = measures.as_ref().map_or(0, ReceivedMeasures::count);
         match analyses? {
             Glimpse::Seen(seen) => {
@@ -120,7 +129,7 @@ async fn inspect(
     if backlog(&parts).is_some_and(|backlog| !backlog.is_certain())
         && let Some(backlog) = inspector.backlog().await?
     {
-        judge_analyzers(backlog, published, findings);
+        judge_analyzers(backlog, published, words, findings);
     }
     if is_there(Part::Alerts) {
         match inspector.glimpse_alerts(watch.min(ALERTS_WATCH), MAX_ALERTS).await? {
@@ -137,7 +146,11 @@ async fn inspect(
     }
     // Last: while the broker holds messages back, it answers nothing else over this connection.
     let flow = inspector.flow().await?;
-    measures::judge_alarm(&flow, hub::free_mb(config).await, findings);
+    // NATS is probed through its stream of events.
+    let is_probed = parts.iter().all(|seen| seen.part != Part::Named) || is_there(Part::Named);
+    if is_probed || flow != Flow::Free {
+        measures::judge_flow(&flow, hub::free_mb(config).await, words, findings);
+    }
     Ok(())
 }
 
@@ -153,16 +166,22 @@ fn judge_login(url: &BrokerUrl, findings: &mut Findings) {
 }
 
 /// Judges what is declared, and whether this user has the right to declare.
-fn judge_topology(parts: &[PartState], findings: &mut Findings) {
-    let mut is_correct = true;
+fn judge_topology(parts: &[PartState], faults: &[Fault], words: &Words, findings: &mut Findings) {
+    for Fault { reason, .. } in faults {
+        let (cause, remedy) = cause_and_remedy(reason, "see the log of an analyzer");
+        findings.wrong("topology", cause, remedy);
+    }
+    let mut is_correct = faults.is_empty();
     let mut forbidden = None;
-    for PartState { name, presence, part } in parts {
+    let has_no_fault = |seen: &&PartState| faults.iter().all(|fault| fault.part != seen.part);
+    for PartState { name, presence, part } in parts.iter().filter(has_no_fault) {
+        let noun = noun(*part, words);
         match presence {
             Presence::Missing => {
                 is_correct = false;
                 findings.wrong(
                     "topology",
-                    format!("{} `{name}` does not exist", noun(*part)),
+                    format!("{noun} `{name}` does not exist"),
                     "start an analyzer with the same --exchange: it declares everything",
                 );
             }
@@ -170,7 +189,7 @@ fn judge_topology(parts: &[PartState], findings: &mut Findings) {
                 is_correct = false;
                 findings.warning(
                     "topology",
-                    format!("{} `{name}` is declared with other arguments: {reason}", noun(*part)),
+                    format!("{noun} `{name}` {}: {reason}", words.differs),
                     "it is used as it is; if this is not intended, delete it and start an analyzer",
                 );
             }
@@ -184,11 +203,11 @@ fn judge_topology(parts: &[PartState], findings: &mut Findings) {
     match forbidden {
         Some(reason) => findings.warning(
             "permissions",
-            format!("no right to declare, so exchanges and queues were not checked: {reason}"),
+            format!("no right to declare, so {} were not checked: {reason}", words.topology),
             "correct for a tracker; run this again with the login of an analyzer",
         ),
         None if is_correct => {
-            findings.ok("topology", "exchanges and queues are as the services declare them");
+            findings.ok("topology", format!("{} are as the services declare them", words.topology));
         }
         None => {}
     }
@@ -216,9 +235,9 @@ fn backlog(parts: &[PartState]) -> Option<Backlog> {
 }
 
 /// Judges analyzers and rejected messages, as far as the queues show them for certain.
-fn judge_queues(parts: &[PartState], findings: &mut Findings) {
+fn judge_queues(parts: &[PartState], words: &Words, findings: &mut Findings) {
     if let Some(backlog) = backlog(parts).filter(Backlog::is_certain) {
-        judge_analyzers(backlog, 0, findings);
+        judge_analyzers(backlog, 0, words, findings);
     }
     for PartState { part, name, presence } in parts {
         let check = match part {
@@ -229,9 +248,8 @@ fn judge_queues(parts: &[PartState], findings: &mut Findings) {
         match (part, presence) {
             (_, Presence::Hidden(reason)) => findings.warning(
                 check,
-                format!("this user is not allowed to see the queue `{name}`: {reason}"),
-                "correct for a tracker; others need the right to write to it: rabbitmqctl \
-                 set_permissions",
+                format!("this user is not allowed to see the {} `{name}`: {reason}", words.queue),
+                &format!("correct for a tracker; others need {}", words.right_to_see),
             ),
             (Part::Rejected, Presence::There { messages: 0, .. }) => {
                 findings.ok(check, "no message was rejected");
@@ -250,14 +268,15 @@ fn judge_queues(parts: &[PartState], findings: &mut Findings) {
 fn judge_analyzers(
     Backlog { measures, consumers }: Backlog,
     published: usize,
+    words: &Words,
     findings: &mut Findings,
 ) {
+    let Words { queue, at_least, .. } = words;
     match (measures, consumers) {
         (0, 0) if published > 0 => findings.wrong(
             "analyzers",
-            format!("{published} measures were published, and their queue shows none of them"),
-            "start resources-analyzer; if one runs, the queue has no leader: start the nodes of the \
-             broker that are away",
+            format!("{published} measures were published, and their {queue} shows none of them"),
+            words.queue_stays_empty,
         ),
         (_, 0) => findings.wrong(
             "analyzers",
@@ -266,53 +285,65 @@ fn judge_analyzers(
         ),
         (BACKLOG.., _) => findings.warning(
             "analyzers",
-            format!("{measures} measures wait for {consumers} analyzers"),
+            format!("{measures} measures wait for {at_least}{consumers} analyzers"),
             "after an outage this shrinks by itself; otherwise start another analyzer",
         ),
-        _ => findings.ok("analyzers", format!("{consumers} receive measures; {measures} wait")),
+        _ => {
+            let receive = if consumers == 1 { "receives" } else { "receive" };
+            let text = format!("{at_least}{consumers} {receive} measures; {measures} wait");
+            findings.ok("analyzers", text);
+        }
     }
 }
 
 /// Judges the queue of a named listener.
-fn judge_listeners(queue: &PartState, listener: &ListenerName, findings: &mut Findings) {
-    let name = &queue.name;
-    match &queue.presence {
+fn judge_listeners(
+    PartState { name, presence, .. }: &PartState,
+    listener: &ListenerName,
+    Words { named_queue: queue, at_least, differs, .. }: &Words,
+    findings: &mut Findings,
+) {
+    let load = |consumers, messages| {
+        format!("listeners named `{listener}`: {at_least}{consumers}; events that wait: {messages}")
+    };
+    match presence {
         Presence::Missing => findings.wrong(
             "listeners",
-            format!("`{listener}` has no queue, so no events wait for it: `{name}` does not exist"),
-            "start the program with this name; it declares the queue",
+            format!(
+                "`{listener}` has no {queue}, so no events wait for it: `{name}` does not exist"
+            ),
+            &format!("start the program with this name; it declares the {queue}"),
         ),
         Presence::Hidden(reason) => findings.warning(
             "listeners",
-            format!("no right to see the queue `{name}`: {reason}"),
+            format!("no right to see the {queue} `{name}`: {reason}"),
             "run this again with the login of that program",
         ),
         Presence::There { messages, consumers: 0, .. } => findings.wrong(
             "listeners",
             format!("no program listens as `{listener}`; events that wait in `{name}`: {messages}"),
-            "start the program; if it is no longer used, delete the queue",
+            &format!("start the program; if it is no longer used, delete the {queue}"),
         ),
         Presence::There { messages: messages @ BACKLOG.., consumers, .. } => findings.warning(
             "listeners",
-            format!("listeners named `{listener}`: {consumers}; events that wait: {messages}"),
+            load(consumers, messages),
             "after an outage this shrinks by itself; otherwise start another one",
         ),
         Presence::There { declaration: Declaration::Different(reason), .. } => findings.warning(
             "listeners",
-            format!("queue `{name}` is declared with other arguments: {reason}"),
+            format!("{queue} `{name}` {differs}: {reason}"),
             "it is used as it is; if this is not intended, delete it and restart the program",
         ),
-        Presence::There { messages, consumers, .. } => findings.ok(
-            "listeners",
-            format!("listeners named `{listener}`: {consumers}; events that wait: {messages}"),
-        ),
+        Presence::There { messages, consumers, .. } => {
+            findings.ok("listeners", load(consumers, messages));
+        }
     }
 }
 
-const fn noun(part: Part) -> &'static str {
+const fn noun(part: Part, words: &Words) -> &'static str {
     match part {
         Part::Exchange | Part::RejectedExchange => "exchange",
-        Part::Measures | Part::Rejected | Part::Named => "queue",
+        Part::Measures | Part::Rejected | Part::Named => words.queue,
         Part::Analyses | Part::Alerts => "stream",
     }
 }

@@ -3,8 +3,8 @@
 use std::path::Path;
 use std::time::Duration;
 
-use resources_core::bus::BusConfig;
 use resources_core::bus::inspect::{Inspector, certificate_end_ms, certificate_ends_ms};
+use resources_core::bus::{BusConfig, Protocol};
 
 use super::finding::{Findings, in_words};
 
@@ -27,7 +27,7 @@ pub(super) const TRUST_WEB: &str =
 
 /// Judges the certificates in the files of `config`, at `now_ms`.
 pub(super) fn judge_files(config: &BusConfig, now_ms: u64, findings: &mut Findings) {
-    if !uses_tls(config) {
+    if !may_use_tls(config) {
         return;
     }
     let ends = |pem: &[u8]| certificate_ends_ms(pem).into_iter();
@@ -55,7 +55,7 @@ pub(super) fn judge_hub(file: &Path, now_ms: u64, findings: &mut Findings) {
 
 /// Judges the certificate that the broker shows.
 pub(super) async fn check_broker(config: &BusConfig, now_ms: u64, findings: &mut Findings) {
-    if !uses_tls(config) {
+    if !may_use_tls(config) {
         return;
     }
     match Inspector::certificate(config).await {
@@ -113,8 +113,9 @@ pub(super) fn advice(reason: &str, trust: &'static str) -> Option<&'static str> 
     causes.into_iter().find_map(|(words, advice)| reason.contains(words).then_some(advice))
 }
 
-fn uses_tls(config: &BusConfig) -> bool {
-    config.url.to_string().starts_with("amqps:")
+/// A server of NATS may demand TLS, whatever the URL says.
+fn may_use_tls(config: &BusConfig) -> bool {
+    config.url.protocol() == Some(Protocol::Nats) || config.url.to_string().starts_with("amqps:")
 }
 
 #[cfg(test)]

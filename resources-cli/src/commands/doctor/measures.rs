@@ -13,6 +13,7 @@ use tokio::time::{Instant, timeout_at};
 
 use super::finding::Findings;
 use super::flow::AnalysisTimes;
+use super::words::{Words, cause_and_remedy};
 
 /// Most measures that are received.
 const MAX_MEASURES: NonZeroU16 = NonZeroU16::new(2_000).expect("above zero");
@@ -98,27 +99,32 @@ pub(super) fn judge(
 }
 
 /// Judges whether the broker accepts messages. It does so until it has used `free_mb` more of its disk.
-pub(super) fn judge_alarm(flow: &Flow, free_mb: Option<u64>, findings: &mut Findings) {
+pub(super) fn judge_flow(
+    flow: &Flow,
+    free_mb: Option<u64>,
+    words: &Words,
+    findings: &mut Findings,
+) {
+    let Words { flow_check: check, room, holds_back, make_room, .. } = words;
     match (flow, free_mb) {
         (Flow::Free, None) => findings.ok(
-            "alarm",
-            "the broker accepts messages; how much memory and disk space is left is unknown here",
+            check,
+            format!("the broker accepts messages; how much {room} is left is unknown here"),
         ),
         (Flow::Free, Some(mb @ LOW_MB..)) => findings
-            .ok("alarm", format!("the broker accepts messages; {mb} MB of disk space are left")),
+            .ok(check, format!("the broker accepts messages; {mb} MB of disk space are left")),
         (Flow::Free, Some(mb)) => findings.warning(
-            "alarm",
-            format!("only {mb} MB of disk space are left until the broker holds messages back"),
+            check,
+            format!("only {mb} MB of disk space are left until the broker {holds_back}"),
             "free disk space on its machine",
         ),
-        (Flow::HeldBack(reason), _) => findings.wrong(
-            "alarm",
-            format!("the broker holds messages back: {reason}"),
-            "free memory or disk space on its machine",
-        ),
+        (Flow::HeldBack(reason), _) => {
+            let (cause, remedy) = cause_and_remedy(reason, make_room);
+            findings.wrong(check, format!("the broker {holds_back}: {cause}"), remedy);
+        }
         (Flow::Denied(reason), _) => findings.warning(
-            "alarm",
-            format!("no right to check whether the broker holds messages back: {reason}"),
+            check,
+            format!("no right to check whether the broker {holds_back}: {reason}"),
             "correct for a tracker; run this again with the login of an analyzer",
         ),
     }
@@ -127,6 +133,7 @@ pub(super) fn judge_alarm(flow: &Flow, free_mb: Option<u64>, findings: &mut Find
 #[cfg(test)]
 mod tests {
     use super::super::finding::Status;
+    use super::super::words::RABBITMQ;
     use super::*;
 
     fn status(judge: impl FnOnce(&mut Findings)) -> Status {
@@ -163,7 +170,7 @@ mod tests {
 
     #[test]
     fn an_alarm_is_wrong_and_an_unknown_one_a_warning() {
-        let judged = |flow: Flow| status(|findings| judge_alarm(&flow, None, findings));
+        let judged = |flow: Flow| status(|findings| judge_flow(&flow, None, &RABBITMQ, findings));
         assert_eq!(judged(Flow::Free), Status::Ok);
         assert_eq!(judged(Flow::HeldBack("low on memory".to_owned())), Status::Wrong);
         assert_eq!(judged(Flow::Denied("access refused".to_owned())), Status::Warning);
@@ -171,7 +178,7 @@ mod tests {
 
     #[test]
     fn little_disk_space_is_a_warning_before_there_is_an_alarm() {
-        let judged = |mb| status(|findings| judge_alarm(&Flow::Free, Some(mb), findings));
+        let judged = |mb| status(|findings| judge_flow(&Flow::Free, Some(mb), &RABBITMQ, findings));
         assert_eq!(judged(20_000), Status::Ok);
         assert_eq!(judged(300), Status::Warning);
         assert_eq!(judged(0), Status::Warning);

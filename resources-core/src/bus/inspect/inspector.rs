@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 
-use super::{Backlog, Flow, Glimpse, Greeting, InspectError, PartState, Product, Right};
+use super::{Backlog, Fault, Flow, Glimpse, Greeting, InspectError, PartState, Product, Right};
 use crate::bus::broker_url::ServerUrl;
 use crate::bus::files::Access;
 use crate::bus::session::SessionError;
@@ -87,6 +87,18 @@ impl Inspector {
     /// When the connection breaks.
     pub async fn topology(&mut self) -> Result<Vec<PartState>, InspectError> {
         over_client!(&self.0, inspector => inspector.topology().await)
+    }
+
+    /// The faults of the parts that this user may see. RabbitMQ has none: its queues are used as they
+    /// are.
+    ///
+    /// # Errors
+    /// When the connection breaks.
+    pub async fn faults(&mut self) -> Result<Vec<Fault>, InspectError> {
+        match &self.0 {
+            Client::Amqp(_) => Ok(Vec::new()),
+            Client::Nats(inspector) => inspector.faults().await,
+        }
     }
 
     /// The queue of the listeners with this name, inspected like the parts of the topology.

@@ -46,7 +46,17 @@ async fn declare_one(
         };
     }
     wanted["num_replicas"] = replicas.into();
-    match api::run(connection, &format!("STREAM.CREATE.{name}"), &wanted).await {
+    create(connection, stream, &wanted).await
+}
+
+/// Creates `stream` with `config`, and says what to do where that fails for a known cause.
+pub(super) async fn create(
+    connection: &Connection,
+    stream: Stream,
+    config: &Value,
+) -> Result<(), ApiError> {
+    let name = stream.name(connection.names());
+    match api::run(connection, &format!("STREAM.CREATE.{name}"), config).await {
         Err(ApiError::Failed(_, failure)) if NO_ROOM.contains(&failure.code) => {
             let mib = |stream| max_bytes(stream) >> 20;
             let (one, all) = (mib(stream), Stream::ALL.into_iter().map(mib).sum::<i64>());
@@ -69,7 +79,7 @@ async fn declare_one(
     }
 }
 
-const fn max_bytes(stream: Stream) -> i64 {
+pub(super) const fn max_bytes(stream: Stream) -> i64 {
     match stream {
         Stream::MEASURES => MEASURES_MAX_BYTES,
         Stream::ANALYSES => ANALYSES_MAX_BYTES,

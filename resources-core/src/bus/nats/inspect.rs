@@ -1,12 +1,16 @@
 //! Looking at a NATS server without changing it.
 
+mod faults;
+mod flow;
+
 use std::future::poll_fn;
 use std::time::Duration;
 
 use humantime::parse_rfc3339;
+use serde_json::Value;
 use tokio::time::{Instant, timeout_at};
 
-use super::api::{self, ApiError, ConsumerInfo};
+use super::api::{self, ApiError, ConsumerInfo, NO_JETSTREAM};
 use super::connection::Connection;
 use super::consumers::{ACK_WAIT, ANALYZERS};
 use super::stream::{self, Begin};
@@ -14,19 +18,27 @@ use super::subjects::{Stream, consumer_name, stored_key};
 use super::{declare, headers};
 use crate::bus::broker_url::ServerUrl;
 use crate::bus::inspect::{
-    Backlog, Declaration, Flow, Glimpse, InspectError, Part, PartState, Presence, Right,
+    Backlog, Declaration, Fault, Flow, Glimpse, InspectError, Part, PartState, Presence, Right,
 };
 use crate::bus::session::SessionError;
 use crate::bus::topology::Queue;
 use crate::bus::{BusConfig, ListenerName};
 use crate::clock::now_ms;
 
-/// A stream with less room than this counts as full.
-const FULL_WITHIN_BYTES: u64 = 8_192;
-
 #[derive(Debug)]
 pub(in crate::bus) struct Inspector {
     connection: Connection,
+    /// Of each stream, as the URL asks for.
+    replicas: u8,
+}
+
+impl From<Stream> for Part {
+    fn from(stream: Stream) -> Self {
+        match stream {
+            Stream::Common(queue) => queue.into(),
+            Stream::Events => Self::Named,
+        }
+    }
 }
 
 impl From<ApiError> for InspectError {
@@ -41,26 +53,29 @@ impl Inspector {
         url: &ServerUrl,
     ) -> Result<Self, InspectError> {
         let connection = Connection::open(config, url, "inspecting").await?;
-        // Shows a missing right to the inbox, and a server without JetStream.
-        api::round_trip(&connection).await?;
-        Ok(Self { connection })
+        // Shows a missing right to the inbox, and a server without JetStream. One without its own may
+        // lead to that of others, which only an answer proves.
+        match api::run(&connection, "INFO", &Value::Null).await {
+            Err(ApiError::Denied(_)) if !connection.has_jetstream() => {
+                Err(InspectError::Refused(NO_JETSTREAM.to_owned()))
+            }
+            Err(ApiError::Session(error)) => Err(error.into()),
+            _ => Ok(Self { connection, replicas: url.replicas }),
+        }
     }
 
     pub(in crate::bus) async fn topology(&self) -> Result<Vec<PartState>, InspectError> {
         let mut parts = Vec::new();
         for stream in Stream::ALL {
-            let part = match stream {
-                Stream::Common(queue) => queue.into(),
-                Stream::Events => Part::Named,
-            };
             let name = stream.name(self.connection.names());
-            parts.push(PartState {
-                part,
-                name,
-                presence: hidden_if_denied(self.presence(stream).await)?,
-            });
+            let presence = hidden_if_denied(self.presence(stream).await)?;
+            parts.push(PartState { part: stream.into(), name, presence });
         }
         Ok(parts)
+    }
+
+    pub(in crate::bus) async fn faults(&self) -> Result<Vec<Fault>, InspectError> {
+        Ok(faults::find(&self.connection).await?)
     }
 
     async fn presence(&self, stream: Stream) -> Result<Presence, ApiError> {
@@ -69,22 +84,31 @@ impl Inspector {
             return Ok(Presence::Missing);
         };
         let wanted = declare::config(stream, names);
+        let replicas = found.config["num_replicas"].as_u64().filter(|n| *n < self.replicas.into());
         let difference = declare::fault(&wanted, &found.config)
+            .or_else(|| {
+                Some(format!("has num_replicas {} instead of {}", replicas?, self.replicas))
+            })
             .or_else(|| declare::other_limit(&wanted, &found.config));
         let (messages, consumers) = match stream {
-            Stream::MEASURES => self.load(found.state.messages).await?,
+            Stream::MEASURES => self.load().await?.unwrap_or_default(),
             Stream::ANALYSES | Stream::ALERTS => (0, 0),
             Stream::REJECTED | Stream::Events => (count(found.state.messages), 0),
         };
+        let difference = difference.map(|difference| format!("it {difference}"));
         let declaration = difference.map_or(Declaration::Same, Declaration::Different);
         Ok(Presence::There { messages, consumers, declaration })
     }
 
-    /// Waiting measures and analyzers, of a stream with this many messages.
-    async fn load(&self, messages: u64) -> Result<(u32, u32), ApiError> {
+    /// Waiting measures and analyzers; `None` without the stream. Asks about the stream only while it
+    /// has no consumer, so that a web server needs one right.
+    async fn load(&self) -> Result<Option<(u32, u32)>, ApiError> {
         let stream = Stream::MEASURES.name(self.connection.names());
-        let consumer = api::consumer(&self.connection, &stream, ANALYZERS).await?;
-        Ok(consumer.as_ref().map_or((count(messages), 0), load_of))
+        if let Some(consumer) = api::consumer(&self.connection, &stream, ANALYZERS).await? {
+            return Ok(Some(load_of(&consumer)));
+        }
+        let found = api::stream(&self.connection, &stream).await?;
+        Ok(found.map(|found| (count(found.state.messages), 0)))
     }
 
     pub(in crate::bus) async fn named(
@@ -112,12 +136,8 @@ impl Inspector {
     }
 
     pub(in crate::bus) async fn backlog(&self) -> Result<Option<Backlog>, InspectError> {
-        Ok(match self.presence(Stream::MEASURES).await? {
-            Presence::There { messages, consumers, .. } => {
-                Some(Backlog { measures: messages, consumers })
-            }
-            _ => None,
-        })
+        let load = self.load().await?;
+        Ok(load.map(|(measures, consumers)| Backlog { measures, consumers }))
     }
 
     pub(in crate::bus) async fn rejected_count(&self) -> Result<Option<u32>, InspectError> {
@@ -133,20 +153,10 @@ impl Inspector {
     }
 
     pub(in crate::bus) async fn flow(&self) -> Result<Flow, InspectError> {
-        for stream in [Stream::MEASURES, Stream::Events] {
-            let name = stream.name(self.connection.names());
-            let found = match api::stream(&self.connection, &name).await {
-                Err(ApiError::Denied(words)) => return Ok(Flow::Denied(words)),
-                found => found?,
-            };
-            let Some(found) = found else { continue };
-            if let Some(max_bytes) = found.config["max_bytes"].as_u64()
-                && found.state.bytes + FULL_WITHIN_BYTES > max_bytes
-            {
-                return Ok(Flow::HeldBack(format!("the stream `{name}` is full")));
-            }
+        match flow::check(&self.connection).await {
+            Err(ApiError::Denied(words)) => Ok(Flow::Denied(without_remedy(words))),
+            flow => Ok(flow?),
         }
-        Ok(Flow::Free)
     }
 
     pub(in crate::bus) async fn read_end(
@@ -179,7 +189,7 @@ impl Inspector {
             Ok(_) => Err(self.connection.reason().into()),
             Err(error) if self.connection.has_ended() => Err(InspectError::from(error)),
             Err(SessionError::Refused(words) | SessionError::Unreachable(words)) => {
-                Ok(Glimpse::Denied(words))
+                Ok(Glimpse::Denied(without_remedy(words)))
             }
         }
     }
@@ -190,9 +200,15 @@ impl Inspector {
 
 fn hidden_if_denied(presence: Result<Presence, ApiError>) -> Result<Presence, InspectError> {
     match presence {
-        Err(ApiError::Denied(words)) => Ok(Presence::Hidden(words)),
+        Err(ApiError::Denied(words)) => Ok(Presence::Hidden(without_remedy(words))),
         presence => Ok(presence?),
     }
+}
+
+/// A right that is missing may be meant to, as those of a tracker are.
+fn without_remedy(mut denial: String) -> String {
+    denial.truncate(denial.find("; ").unwrap_or(denial.len()));
+    denial
 }
 
 /// The messages that wait for a consumer, and 1 if it has readers: the server does not count them. A

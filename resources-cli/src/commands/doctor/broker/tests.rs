@@ -1,4 +1,5 @@
 use super::super::finding::Status;
+use super::super::words::{NATS, RABBITMQ};
 use super::*;
 
 fn part(part: Part, presence: Presence) -> PartState {
@@ -25,7 +26,8 @@ fn the_login_of_a_tracker_is_a_warning() {
 
 #[test]
 fn a_missing_queue_is_wrong_and_a_different_one_a_warning() {
-    let judged = |presence| found(|f| judge_topology(&[part(Part::Measures, presence)], f));
+    let judged =
+        |presence| found(|f| judge_topology(&[part(Part::Measures, presence)], &[], &RABBITMQ, f));
     assert_eq!(judged(Presence::Missing), [("topology", Status::Wrong)]);
     assert_eq!(judged(there(0, 0, Declaration::Same)), [("topology", Status::Ok)]);
     let different = Declaration::Different("x-max-length".to_owned());
@@ -40,7 +42,7 @@ fn a_missing_queue_is_wrong_and_a_different_one_a_warning() {
 fn a_name_without_listeners_is_wrong() {
     let judged = |presence| {
         let listener = ListenerName::new("pager").unwrap();
-        found(|f| judge_listeners(&part(Part::Named, presence), &listener, f))
+        found(|f| judge_listeners(&part(Part::Named, presence), &listener, &RABBITMQ, f))
     };
     assert_eq!(judged(Presence::Missing), [("listeners", Status::Wrong)]);
     let hidden = Presence::Hidden("refused".to_owned());
@@ -56,7 +58,7 @@ fn a_name_without_listeners_is_wrong() {
 fn measures_without_an_analyzer_are_wrong_and_rejections_a_warning() {
     let judged = |of, messages, consumers| {
         let presence = there(messages, consumers, Declaration::Same);
-        found(|f| judge_queues(&[part(of, presence)], f))
+        found(|f| judge_queues(&[part(of, presence)], &RABBITMQ, f))
     };
     assert_eq!(judged(Part::Measures, 9, 0), [("analyzers", Status::Wrong)]);
     assert_eq!(judged(Part::Measures, 0, 0), [], "it may have no leader now");
@@ -71,7 +73,7 @@ fn a_hidden_queue_is_not_reported_as_empty() {
     let hidden = || Presence::Hidden("refused".to_owned());
     let parts = [part(Part::Measures, hidden()), part(Part::Rejected, hidden())];
     let mut findings = Findings::default();
-    judge_queues(&parts, &mut findings);
+    judge_queues(&parts, &RABBITMQ, &mut findings);
     for (finding, check) in findings.all().iter().zip(["analyzers", "rejected"]) {
         assert_eq!((finding.check, finding.status), (check, Status::Warning));
         assert!(finding.text.contains("not allowed to see"), "{}", finding.text);
@@ -81,13 +83,14 @@ fn a_hidden_queue_is_not_reported_as_empty() {
 
 #[test]
 fn a_queue_without_a_leader_is_not_blamed_on_the_analyzers_alone() {
-    let advice = |published| {
+    let advice = |published, words| {
         let mut findings = Findings::default();
-        judge_analyzers(Backlog { measures: 0, consumers: 0 }, published, &mut findings);
+        judge_analyzers(Backlog { measures: 0, consumers: 0 }, published, words, &mut findings);
         let finding = &findings.all()[0];
         assert_eq!(finding.status, Status::Wrong);
         finding.advice.clone().unwrap()
     };
-    assert!(!advice(0).contains("leader"));
-    assert!(advice(7).contains("has no leader"));
+    assert!(!advice(0, &RABBITMQ).contains("leader"));
+    assert!(advice(7, &RABBITMQ).contains("has no leader"));
+    assert!(advice(7, &NATS).contains("the check `store`"));
 }

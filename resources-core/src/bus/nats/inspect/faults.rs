@@ -1,0 +1,98 @@
+//! Why services would refuse the streams of a server, or fail to create them.
+
+use serde_json::json;
+
+use crate::bus::inspect::Fault;
+use crate::bus::nats::api::{self, ApiError};
+use crate::bus::nats::connection::Connection;
+use crate::bus::nats::consumers::{self, ANALYZERS, REJECTED_READERS};
+use crate::bus::nats::declare;
+use crate::bus::nats::subjects::Stream;
+use crate::bus::session::SessionError;
+
+/// The faults of all streams, as far as this login may see them.
+pub(super) async fn find(connection: &Connection) -> Result<Vec<Fault>, ApiError> {
+    let mut faults = Vec::new();
+    let mut missing_bytes = Some(0);
+    for stream in Stream::ALL {
+        match reason(connection, stream, &mut missing_bytes).await {
+            Ok(Some(reason)) => faults.push(Fault { part: stream.into(), reason }),
+            Ok(None) | Err(ApiError::Denied(_)) => {}
+            Err(error) => return Err(error),
+        }
+    }
+    Ok(faults)
+}
+
+/// The fault of `stream`. `missing_bytes` adds up what the streams that do not exist will reserve;
+/// it is `None` once they have no room, which is reported once.
+async fn reason(
+    connection: &Connection,
+    stream: Stream,
+    missing_bytes: &mut Option<i64>,
+) -> Result<Option<String>, ApiError> {
+    let names = connection.names();
+    let name = stream.name(names);
+    let Some(found) = api::stream(connection, &name).await? else {
+        if let Some(taken) = taken_subject(connection, stream).await? {
+            return Ok(Some(taken));
+        }
+        let Some(before) = *missing_bytes else { return Ok(None) };
+        let bytes = before + declare::max_bytes(stream);
+        let lack = lack_of_room(connection, stream, bytes).await?;
+        *missing_bytes = lack.is_none().then_some(bytes);
+        return Ok(lack);
+    };
+    if let Some(fault) = declare::fault(&declare::config(stream, names), &found.config) {
+        return Ok(Some(format!("the stream `{name}` {fault}")));
+    }
+    let consumer = match stream {
+        Stream::MEASURES => ANALYZERS,
+        Stream::REJECTED => REJECTED_READERS,
+        _ => return Ok(None),
+    };
+    let found = api::consumer(connection, &name, consumer).await?;
+    Ok(found.and_then(|found| consumers::check(&name, consumer, &found.config).err()).map(words))
+}
+
+/// Names another stream that takes a subject of the missing `stream`.
+async fn taken_subject(
+    connection: &Connection,
+    stream: Stream,
+) -> Result<Option<String>, ApiError> {
+    let name = stream.name(connection.names());
+    for subject in stream.subjects(connection.names()) {
+        // A service may have created it meanwhile.
+        let taking = api::streams_taking(connection, &subject).await?;
+        if let Some(other) = taking.iter().find(|other| **other != name) {
+            return Ok(Some(format!(
+                "the stream `{name}` cannot be created, as the stream `{other}` takes some of \
+                 `{subject}`; change that stream, or choose another --exchange"
+            )));
+        }
+    }
+    Ok(None)
+}
+
+/// Says so if the store cannot reserve `bytes`. The server does not show its limit to clients, so this
+/// asks for a stream that is never created: it has one subject twice, which is refused after the room
+/// is checked. A cluster checks in the other order, and then nothing is found.
+async fn lack_of_room(
+    connection: &Connection,
+    stream: Stream,
+    bytes: i64,
+) -> Result<Option<String>, ApiError> {
+    let mut invalid = declare::config(stream, connection.names());
+    let subject = invalid["subjects"][0].take();
+    (invalid["subjects"], invalid["max_bytes"]) = (json!([subject, subject]), bytes.into());
+    match declare::create(connection, stream, &invalid).await {
+        Ok(()) | Err(ApiError::Failed(..)) => Ok(None),
+        Err(ApiError::Session(error)) if !connection.has_ended() => Ok(Some(words(error))),
+        Err(error) => Err(error),
+    }
+}
+
+fn words(error: SessionError) -> String {
+    let (SessionError::Refused(words) | SessionError::Unreachable(words)) = error;
+    words
+}
