@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use resources_core::bus::{BrokerUrl, Bus, BusArgs, BusConfig, LinkState};
+use resources_core::bus::{BrokerUrl, Bus, BusArgs, BusConfig, LinkState, Protocol};
+use resources_core::contract::Topic;
 use resources_core::service::{self, Failure};
 
 /// Longest wait for a clean end of the links: the user waits for the prompt.
@@ -27,11 +28,11 @@ pub(crate) fn config(args: &BusArgs) -> Result<BusConfig, Failure> {
         args.broker_url_file = Some(HUB_URL_FILE.into());
     }
     let config = args.config(crate::NAME).map_err(Failure::settings)?;
-    match config.url {
-        BrokerUrl::Amqp(_) => Ok(config),
-        BrokerUrl::Memory => Err(Failure::settings(
+    match config.url.protocol() {
+        Some(_) => Ok(config),
+        None => Err(Failure::settings(
             "broker URL memory: has no other programs on it; name a broker with --broker-url \
-             amqp://…",
+             amqp://… or nats://…",
         )),
     }
 }
@@ -60,7 +61,7 @@ impl Broker {
         }
     }
 
-    /// Resolves when the broker refuses the login or the virtual host.
+    /// Resolves when the broker refuses the login, or cannot be used as it is.
     pub(crate) async fn refused(&self) -> Failure {
         let reason = self.bus.refused().await;
         Failure::failed(format_args!("the broker at {} refused: {reason}", self.url))
@@ -71,6 +72,14 @@ impl Broker {
         let reason = self.problem().unwrap_or_else(|| "it does not answer".to_owned());
         let url = &self.url;
         Failure::failed(format_args!("cannot reach the broker at {url} within {limit:?}: {reason}"))
+    }
+
+    /// Says that nothing at the broker receives messages with this key.
+    pub(crate) fn unroutable(&self, topic: &Topic) -> String {
+        match self.url.protocol() {
+            Some(Protocol::Nats) => format!("no subscriber or stream receives `{topic}`"),
+            _ => format!("no queue receives `{topic}`"),
+        }
     }
 
     /// Why the links of the bus are not up; `None` when they are.

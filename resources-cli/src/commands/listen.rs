@@ -60,7 +60,7 @@ pub(crate) struct ListenArgs {
     exec_arguments: Vec<OsString>,
 
     /// How long the program may run for one message; then it is ended and has failed. At most 14m,
-    /// as the broker waits half an hour for an acknowledgement.
+    /// as a broker may wait only half an hour for an acknowledgement.
     #[arg(long, value_name = "DURATION", default_value = "30s", value_parser = parse_exec_timeout, requires = "exec")]
     exec_timeout: Duration,
 

@@ -6,7 +6,7 @@ mod queue;
 mod table;
 
 use clap::{Args, Subcommand};
-use resources_core::bus::{BusArgs, Delivery, Message, PublishError, Publisher};
+use resources_core::bus::{BusArgs, Delivery, Message, PublishError};
 use resources_core::contract::{Topic, TraceParent};
 use resources_core::service::{Failure, now_ms};
 use serde::Deserialize;
@@ -14,13 +14,14 @@ use tokio_util::sync::CancellationToken;
 
 use self::message_id::{MessageId, MessageSelector};
 use self::queue::RejectedQueue;
+use crate::broker::Broker;
 use crate::output::print;
 
 /// Show rejected messages, publish them again, or delete them.
 ///
-/// A message goes to the queue `resources.rejected`, with the reason, when it breaks the contract,
-/// was delivered too often, found its queue full, or is a notification that an observer could not
-/// send.
+/// The broker stores a message as rejected, with the reason, when it breaks the contract, was
+/// delivered too often, found its queue full (over RabbitMQ), or is a notification that an observer
+/// could not send.
 #[derive(Debug, Args)]
 // The settings of the broker may stand behind each action.
 #[command(mut_args(|arg| arg.global(true)))]
@@ -126,12 +127,11 @@ async fn show(queue: &mut RejectedQueue, selector: &MessageSelector) -> Result<(
 
 async fn requeue(queue: &mut RejectedQueue, selection: &Selection) -> Result<(), Failure> {
     let messages = select(queue, selection).await?;
-    let publisher = queue.broker.bus.publisher();
     let mut count = 0_u64;
     let mut problems = Vec::new();
     for message in &messages {
         let id = MessageId::of(message);
-        match publish_again(&publisher, message).await {
+        match publish_again(&queue.broker, message).await {
             Ok(()) if queue.remove(message).await => count += 1,
             Ok(()) => {
                 problems.push(format!(
@@ -197,7 +197,7 @@ fn is_notification(message: &Delivery) -> bool {
     serde_json::from_slice::<Notification>(&message.body).is_ok_and(|of| *of.reaction == *reaction)
 }
 
-async fn publish_again(publisher: &Publisher, message: &Delivery) -> Result<(), String> {
+async fn publish_again(broker: &Broker, message: &Delivery) -> Result<(), String> {
     if is_notification(message) {
         return Err("it is a notification that a reaction could not send, and out of date now; \
                     `show` it, then `drop` it"
@@ -210,8 +210,8 @@ async fn publish_again(publisher: &Publisher, message: &Delivery) -> Result<(), 
         timestamp_ms: message.timestamp_ms.unwrap_or_else(now_ms),
         trace: message.trace.unwrap_or_else(TraceParent::begin),
     };
-    publisher.publish_until_confirmed(&message).await.map_err(|error| match error {
-        PublishError::Unroutable(topic) => format!("no queue receives `{topic}`"),
+    broker.bus.publisher().publish_until_confirmed(&message).await.map_err(|error| match error {
+        PublishError::Unroutable(topic) => broker.unroutable(&topic),
         error => error.to_string(),
     })
 }

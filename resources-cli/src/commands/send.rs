@@ -43,7 +43,7 @@ pub(crate) struct SendArgs {
     bus: BusArgs,
 }
 
-/// Succeeds only once the broker has the message in a queue.
+/// Succeeds only once the broker has the message in a queue, or has passed it to a subscriber.
 pub(crate) async fn run(args: SendArgs, stop: CancellationToken) -> Result<(), Failure> {
     let config = broker::config(&args.bus)?;
     let body = match args.body.as_deref() {
@@ -68,7 +68,9 @@ pub(crate) async fn run(args: SendArgs, stop: CancellationToken) -> Result<(), F
     let outcome = tokio::select! {
         outcome = publisher.publish_until_confirmed(&message) => outcome.map_err(|error| match error {
             PublishError::Unroutable(topic) => Failure::failed(format_args!(
-                "no queue receives `{topic}`, so the message was dropped; start a listener first"
+                "{}, so the message was dropped; start {} first",
+                broker.unroutable(&topic),
+                if Kind::of_key(topic.as_str()).is_some() { "an analyzer" } else { "a listener" }
             )),
             error => Failure::failed(error),
         }),

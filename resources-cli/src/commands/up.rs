@@ -23,8 +23,8 @@ use crate::output::print;
 /// Monitor this machine: tracker, analyzer, observer and web page in one process.
 ///
 /// No other program needs to run. Prints the address of the page once it is served. With
-/// `--broker-url amqp://…` it joins the fleet of that broker: this machine is measured, alerts
-/// are raised for all machines there, and the page shows all of them.
+/// `--broker-url amqp://…` or `nats://…` it joins the fleet of that broker: this machine is measured,
+/// alerts are raised for all machines there, and the page shows all of them.
 #[derive(Debug, Args)]
 #[command(
     // The environment may hold the settings of a fleet. This machine must not join it, nor may the

@@ -4,7 +4,7 @@ use std::num::NonZeroU16;
 use std::time::Duration;
 
 use resources_core::bus::inspect::Inspector;
-use resources_core::bus::{BusArgs, BusConfig, Delivery, Source, Subscription};
+use resources_core::bus::{BusArgs, BusConfig, Delivery, Protocol, Source, Subscription};
 use resources_core::service::Failure;
 
 use crate::broker::{self, Broker};
@@ -14,6 +14,11 @@ pub(super) const PREFETCH: NonZeroU16 = NonZeroU16::MAX;
 
 /// How long to wait for the broker.
 const REACH_LIMIT: Duration = Duration::from_secs(10);
+
+/// How long to wait for a message that NATS has counted. It may be with a reader that has ended: the
+/// server sends to its requests for 30 s while somebody subscribes to `>`, and takes a message back
+/// after 10 s.
+const HELD_LIMIT: Duration = Duration::from_secs(45);
 
 /// After the messages that were counted, the queue is empty when nothing comes for this long: no event
 /// marks its end.
@@ -49,9 +54,11 @@ impl RejectedQueue {
             failure = broker.refused() => return Err(failure),
         }
         let expected = limit.min(*counted).min(PREFETCH.get().into());
+        let is_nats = broker.url.protocol() == Some(Protocol::Nats);
+        let counted_limit = if is_nats { HELD_LIMIT } else { REACH_LIMIT };
         let mut messages = Vec::new();
         while messages.len() < limit {
-            let wait = if messages.len() < expected { REACH_LIMIT } else { END_AFTER };
+            let wait = if messages.len() < expected { counted_limit } else { END_AFTER };
             let Ok(Some(delivery)) = tokio::time::timeout(wait, subscription.next()).await else {
                 break;
             };
