@@ -1,4 +1,6 @@
-//! `resources doctor` over a real broker.
+//! `resources doctor` over real brokers.
+
+mod nats;
 
 use std::num::NonZeroU16;
 use std::time::Duration;
@@ -9,12 +11,18 @@ use lapin::types::FieldTable;
 use lapin::{Connection, ConnectionProperties};
 use resources_core::bus::{Message, Source};
 use resources_core::contract::TraceParent;
-use resources_core::test_support::{eventually, full_measure, in_time, open_bus, shared_broker};
+use resources_core::test_support::{eventually, full_measure, in_time, shared_broker};
 use resources_web::{Server, WebArgs};
 use serde_json::Value;
 use tokio_util::sync::CancellationToken;
 
-use crate::support::{Broker, errors, redirecting_page, run};
+use crate::support::{Broker, errors, must_fit_nats, over_both_brokers, redirecting_page, run};
+
+over_both_brokers! {
+    an_installation_is_checked_from_its_first_start_on
+    a_named_listener_is_checked
+    an_analyzer_that_hangs_is_wrong
+}
 
 /// Status and text of the first finding of `check`.
 fn finding(report: &Value, check: &str) -> (String, String) {
@@ -26,7 +34,15 @@ fn finding(report: &Value, check: &str) -> (String, String) {
 }
 
 async fn diagnose(broker: &Broker) -> (Option<i32>, Value) {
-    let output = run(&broker.with(&["doctor", "--json", "--watch", "1s"])).await;
+    diagnose_with(broker, &[]).await
+}
+
+/// The exit code and the report. Over NATS, every report is checked for words of RabbitMQ.
+async fn diagnose_with(broker: &Broker, more: &[&str]) -> (Option<i32>, Value) {
+    let output = run(&broker.with(&[&["doctor", "--json", "--watch", "1s"], more].concat())).await;
+    if broker.url.starts_with("nats:") {
+        must_fit_nats(&(String::from_utf8_lossy(&output.stdout) + &*errors(&output)));
+    }
     let report = serde_json::from_slice(&output.stdout);
     (output.status.code(), report.unwrap_or_else(|_| panic!("{}", errors(&output))))
 }
@@ -49,9 +65,7 @@ async fn diagnose_until(
     in_time(what, diagnosing).await
 }
 
-#[tokio::test]
-async fn an_installation_is_checked_from_its_first_start_on() {
-    let broker = Broker::new();
+async fn an_installation_is_checked_from_its_first_start_on(broker: Broker) {
     for _ in 0..2 {
         let (code, report) = diagnose(&broker).await;
         assert_eq!((code, &report["healthy"]), (Some(1), &Value::Bool(false)));
@@ -63,7 +77,7 @@ async fn an_installation_is_checked_from_its_first_start_on() {
     }
 
     // Declares everything and receives measures, as an analyzer does.
-    let bus = open_bus(shared_broker(), &broker.exchange);
+    let bus = broker.bus();
     let mut measures = bus.subscribe(Source::Measures, NonZeroU16::MIN);
     assert!(measures.ready().await);
     let now_ms = resources_core::service::now_ms();
@@ -72,13 +86,18 @@ async fn an_installation_is_checked_from_its_first_start_on() {
         "level": "LOW", "resources": [{"name": "cpu", "percentage": 5.0, "level": "LOW"}],
     });
     broker.send(&["web.analysis", &analysis.to_string()]).await;
-    let checks = ["broker", "topology", "permissions", "analyzers", "rejected", "flow", "clock"];
+    let (product, own_checks) = match broker.nats {
+        Some(_) => ("NATS 2.", &["store"][..]),
+        None => ("RabbitMQ ", &["permissions", "alarm"][..]),
+    };
+    let checks = ["broker", "topology", "analyzers", "rejected", "flow", "clock"];
+    let checks = [&checks[..], own_checks].concat();
     let report = diagnose_until(&broker, "all checks are ok", |code, report| {
         code == Some(0) && checks.iter().all(|check| finding(report, check).0 == "ok")
     })
     .await;
     assert!(finding(&report, "alerts").1.contains("none so far"), "{report}");
-    assert!(finding(&report, "version").1.contains("RabbitMQ "), "{report}");
+    assert!(finding(&report, "version").1.contains(product), "{report}");
     let alert = serde_json::json!({
         "id": "1", "host": "web", "state": "raised", "kind": "silent", "since_ms": now_ms,
         "timestamp_ms": now_ms,
@@ -108,28 +127,22 @@ async fn an_installation_is_checked_from_its_first_start_on() {
     .await;
 }
 
-#[tokio::test]
-async fn a_named_listener_is_checked() {
-    let broker = Broker::new();
-    let check = async || {
-        let arguments = ["doctor", "--json", "--watch", "1s", "--listener", "pager"];
-        let output = run(&broker.with(&arguments)).await;
-        let report = serde_json::from_slice(&output.stdout).expect("a report");
-        finding(&report, "listeners")
-    };
+async fn a_named_listener_is_checked(broker: Broker) {
+    let check =
+        async || finding(&diagnose_with(&broker, &["--listener", "pager"]).await.1, "listeners");
     assert_eq!(check().await.0, "wrong");
-    let bus = open_bus(shared_broker(), &broker.exchange);
+    let bus = broker.bus();
     let patterns = vec!["ring".parse().expect("a pattern")];
     let source = Source::Named { name: "pager".parse().expect("a name"), patterns };
     let mut listener = bus.subscribe(source, NonZeroU16::MIN);
     assert!(listener.ready().await);
     let (status, text) = check().await;
-    assert!(status == "ok" && text.contains("named `pager`: 1; events that wait: 0"), "{text}");
+    assert!(status == "ok" && text.contains(" 1; events that wait: 0"), "{text}");
     bus.close().await;
     broker.send(&["ring"]).await;
     eventually("no program listens, and one event waits", async || {
         let (status, text) = check().await;
-        status == "wrong" && text.contains(".on.pager`: 1")
+        status == "wrong" && text.contains("pager`: 1")
     })
     .await;
 }
@@ -179,10 +192,8 @@ async fn an_address_without_https_is_reported_with_the_right_one() {
     assert!(status == "wrong" && text.contains("--web https://hub.example.com/monitor/"), "{text}");
 }
 
-#[tokio::test]
-async fn an_analyzer_that_hangs_is_wrong() {
-    let broker = Broker::new();
-    let bus = open_bus(shared_broker(), &broker.exchange);
+async fn an_analyzer_that_hangs_is_wrong(broker: Broker) {
+    let bus = broker.bus();
     let mut hanging = bus.subscribe(Source::Measures, NonZeroU16::MAX);
     assert!(hanging.ready().await);
     let tracker = bus.publisher();
@@ -215,7 +226,7 @@ struct Web {
 #[tokio::test]
 async fn silent_hosts_are_listed_and_a_missing_base_path_is_named() {
     let broker = Broker::new();
-    let bus = open_bus(shared_broker(), &broker.exchange);
+    let bus = broker.bus();
     let arguments = ["test", "--listen=127.0.0.1:0", "--history=memory", "--base-path=/monitor"];
     let settings = Web::parse_from(arguments).web.settings().expect("settings");
     let server = Server::bind(settings, bus.clone()).await.expect("a free port");

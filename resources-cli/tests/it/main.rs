@@ -9,6 +9,8 @@ mod host;
 mod observability;
 mod pipeline;
 mod rejected;
+#[cfg(unix)]
+mod services;
 mod support;
 mod tools;
 mod usage;

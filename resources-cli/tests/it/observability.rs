@@ -13,10 +13,12 @@ use resources_core::bus::{Message, Source, Start, Subscription};
 use resources_core::contract::{Alert, AlertKind, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::telemetry::TelemetryArgs;
-use resources_core::test_support::{bus_config, eventually, in_time, past_reports, shared_broker};
+use resources_core::test_support::{
+    Nats, bus_config, eventually, in_time, past_reports, shared_broker,
+};
 use resources_observer::Observer;
 
-use crate::support::run;
+use crate::support::{Broker, Running, must_fit_nats, over_both_brokers, run};
 use installation::Installation;
 use sink::{Sink, text};
 
@@ -145,6 +147,22 @@ async fn one_trace_leads_from_a_sample_to_the_notification() {
     telemetry.finish().await;
 }
 
+#[tokio::test]
+async fn spans_over_nats_name_that_broker() {
+    let (sink, broker) = (Sink::start().await, Broker::over(Nats::start()));
+    let endpoint = sink.endpoint();
+    let up = ["up", "--listen=127.0.0.1:0", "--host=web", "--interval=200ms", "--no-observer"];
+    let traces = ["--otlp-sampling-ratio=1", "--otlp-endpoint", endpoint.as_str()];
+    let _running = Running::start(&broker.with(&[&up[..], &traces].concat()));
+    let received = || sink.spans_where(|span| span.name == "process analysis").pop();
+    eventually("a span is exported", async || received().is_some()).await;
+    let span = received().expect("it is there");
+    assert_eq!(text(&span, "messaging.system"), Some("nats"));
+    assert_eq!(text(&span, "messaging.nats.destination.routing_key"), Some("web.analysis"));
+    assert_ne!(span.parent_span_id, Vec::<u8>::new(), "the trace came with the message");
+    must_fit_nats(&format!("{span:?}"));
+}
+
 #[test]
 fn prometheus_scrapes_services_that_serve_metrics() {
     let scraped = names::scraped_in_compose();
@@ -152,10 +170,10 @@ fn prometheus_scrapes_services_that_serve_metrics() {
     assert_eq!(scraped, expected);
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn served_and_documented_metrics_are_the_same() {
-    let config = bus_config(shared_broker(), &resources_core::test_support::unique_exchange());
-    let installation = Installation::start(config).await;
+over_both_brokers! { served_and_documented_metrics_are_the_same }
+
+async fn served_and_documented_metrics_are_the_same(broker: Broker) {
+    let installation = Installation::start(broker.config()).await;
     let documented = names::documented();
     // Metrics of the library, too.
     let library = Observer::over(installation.bus.clone()).on("no.event", async |_| {});

@@ -2,10 +2,8 @@
 
 use resources_core::test_support::{eventually, served_metrics, shared_broker, unique_exchange};
 use serde_json::Value;
-use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
-use tokio::net::TcpStream;
 
-use crate::support::{Broker, Running, errors, resources, run};
+use crate::support::{Broker, Running, body, errors, resources, run};
 
 /// Starts `up` on a free port; gives it and the address of its page.
 async fn up(arguments: &[&str]) -> (Running, String) {
@@ -17,20 +15,9 @@ async fn up(arguments: &[&str]) -> (Running, String) {
     (running, address)
 }
 
-/// The body of `GET path`, when the server answers with 200.
-async fn get(address: &str, path: &str) -> Option<String> {
-    let mut stream = TcpStream::connect(address).await.ok()?;
-    let request = format!("GET {path} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n");
-    stream.write_all(request.as_bytes()).await.ok()?;
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).await.ok()?;
-    let (head, body) = answer.split_once("\r\n\r\n")?;
-    head.starts_with("HTTP/1.1 200").then(|| body.to_owned())
-}
-
 /// The entry of `host` in the API.
 async fn host(address: &str, host: &str) -> Option<Value> {
-    let body = get(address, "/api/v1/hosts").await?;
+    let body = body(address, "/api/v1/hosts").await?;
     let Value::Object(mut answer) = serde_json::from_str(&body).expect("the API answers JSON")
     else {
         panic!("the API answers an object, not {body}");
@@ -56,7 +43,7 @@ async fn up_shows_this_machine_and_stops_on_request() {
     is_live(&address, "here.example.com").await;
     let shown = host(&address, "here.example.com").await.expect("it was there");
     assert_ne!(shown["cpu_result"], "LOW", "the flags reach the analyzer: {shown}");
-    assert!(get(&address, "/").await.expect("the page is served").contains("<html"));
+    assert!(body(&address, "/").await.expect("the page is served").contains("<html"));
     let (status, rest) = running.terminate().await;
     assert_eq!((status.code(), rest), (Some(0), Vec::new()), "one line on standard output");
 }
@@ -67,7 +54,7 @@ async fn up_shows_simulated_hosts_and_this_machine() {
     for name in ["here", "sim-0001", "sim-0040"] {
         is_live(&address, name).await;
     }
-    let body = get(&address, "/api/v1/hosts").await.expect("the API answers");
+    let body = body(&address, "/api/v1/hosts").await.expect("the API answers");
     let answer: Value = serde_json::from_str(&body).expect("the API answers JSON");
     assert_eq!(answer["hosts"].as_array().map(Vec::len), Some(41));
     assert_eq!(running.terminate().await.0.code(), Some(0));

@@ -1,14 +1,21 @@
-//! `resources rejected` over a real broker.
+//! `resources rejected` over real brokers.
 
 use std::num::NonZeroU16;
 
 use resources_core::bus::{Bus, Message, Source};
 use resources_core::contract::{Measure, Topic, TraceParent};
-use resources_core::test_support::{Mode, Proxy, eventually, in_time, open_bus, shared_broker};
+use resources_core::test_support::{Mode, Proxy, eventually, in_time};
 
-use crate::support::{Broker, errors, run};
+use crate::support::{Broker, errors, over_both_brokers, run};
 
 const PREFETCH: NonZeroU16 = NonZeroU16::new(10).unwrap();
+
+over_both_brokers! {
+    rejected_messages_are_listed_shown_put_back_and_dropped
+    notifications_stay_and_all_other_messages_are_put_back
+    all_messages_are_dropped_only_with_yes
+    a_message_that_arrives_slowly_is_not_taken_for_the_end
+}
 
 /// Publishes `body` to `key` and rejects it, as an analyzer does.
 async fn reject(broker: &Broker, bus: &Bus, key: &str, body: &str) {
@@ -40,10 +47,8 @@ async fn list(broker: &Broker) -> Vec<(String, String)> {
         .collect()
 }
 
-#[tokio::test]
-async fn rejected_messages_are_listed_shown_put_back_and_dropped() {
-    let broker = Broker::new();
-    let bus = open_bus(shared_broker(), &broker.exchange);
+async fn rejected_messages_are_listed_shown_put_back_and_dropped(broker: Broker) {
+    let bus = broker.bus();
     for (key, body) in [
         ("one.measure", r#"{"cpu_percentage": 101}"#),
         ("two.measure", r#""no object""#),
@@ -97,10 +102,8 @@ async fn rejected_messages_are_listed_shown_put_back_and_dropped() {
     bus.close().await;
 }
 
-#[tokio::test]
-async fn notifications_stay_and_all_other_messages_are_put_back() {
-    let broker = Broker::new();
-    let bus = open_bus(shared_broker(), &broker.exchange);
+async fn notifications_stay_and_all_other_messages_are_put_back(broker: Broker) {
+    let bus = broker.bus();
     // A notification must not reach this listener either.
     let all = Source::Patterns(vec!["#".parse().expect("a pattern")]);
     let mut listener = bus.subscribe(all, PREFETCH);
@@ -126,10 +129,8 @@ async fn notifications_stay_and_all_other_messages_are_put_back() {
     bus.close().await;
 }
 
-#[tokio::test]
-async fn all_messages_are_dropped_only_with_yes() {
-    let broker = Broker::new();
-    let bus = open_bus(shared_broker(), &broker.exchange);
+async fn all_messages_are_dropped_only_with_yes(broker: Broker) {
+    let bus = broker.bus();
     reject(&broker, &bus, "one.measure", "1").await;
     let (code, _, error) = rejected(&broker, &["drop", "--all"]).await;
     assert!(code == Some(2) && error.contains("--yes"), "{error}");
@@ -140,18 +141,22 @@ async fn all_messages_are_dropped_only_with_yes() {
     bus.close().await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_message_that_arrives_slowly_is_not_taken_for_the_end() {
-    let broker = Broker::new();
-    let bus = open_bus(shared_broker(), &broker.exchange);
+async fn a_message_that_arrives_slowly_is_not_taken_for_the_end(broker: Broker) {
+    let bus = broker.bus();
     // The proxy needs more than a second for it.
     let body = "x".repeat(200_000);
     let topic = Topic::new("large.measure").expect("a key");
     let message = Message::json(topic, &body, 1, TraceParent::begin()).expect("a message");
     bus.publisher().reject_message(&message, "too large").await.expect("the queue stores it");
-    let proxy = Proxy::of_shared_broker().await;
+    let proxy = match &broker.nats {
+        Some(nats) => Proxy::start(nats.port()).await,
+        None => Proxy::of_shared_broker().await,
+    };
     proxy.set(Mode::Slow);
-    let url = proxy.url("");
+    let url = match broker.nats {
+        Some(_) => format!("nats://127.0.0.1:{}", proxy.port()),
+        None => proxy.url(""),
+    };
     let list = ["rejected", "list", "--broker-url", &url, "--exchange", &broker.exchange];
     // A broker that is busy does not always say how long a queue is.
     eventually("it is listed", async || {

@@ -6,9 +6,10 @@ use std::time::Duration;
 use axum::Router;
 use axum::http::Uri;
 use axum::response::Redirect;
-use resources_core::test_support::{shared_broker, unique_exchange};
-use tokio::io::{AsyncBufReadExt as _, BufReader, Lines};
-use tokio::net::TcpListener;
+use resources_core::bus::{Bus, BusConfig};
+use resources_core::test_support::{Nats, bus_config, shared_broker, unique_exchange};
+use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader, Lines};
+use tokio::net::{TcpListener, TcpStream};
 use tokio::process::{Child, ChildStderr, ChildStdout, Command};
 use tokio::time::timeout;
 
@@ -45,6 +46,23 @@ pub(crate) async fn redirecting_page() -> String {
     let address = listener.local_addr().expect("a bound socket");
     tokio::spawn(async move { axum::serve(listener, Router::new().fallback(to_https)).await });
     format!("http://{address}/monitor")
+}
+
+/// The status and the body of the answer to `GET path`; `None` while nothing listens at `address`.
+pub(crate) async fn get(address: &str, path: &str) -> Option<(u16, String)> {
+    let mut stream = TcpStream::connect(address).await.ok()?;
+    // HTTP/1.0, as an answer without chunks is easier to read.
+    let request = format!("GET {path} HTTP/1.0\r\nHost: {address}\r\n\r\n");
+    stream.write_all(request.as_bytes()).await.ok()?;
+    let mut answer = String::new();
+    timeout(LONG, stream.read_to_string(&mut answer)).await.expect("an answer").ok()?;
+    let (head, body) = answer.split_once("\r\n\r\n")?;
+    Some((head.split(' ').nth(1)?.parse().ok()?, body.to_owned()))
+}
+
+/// The body of the answer to `GET path`, when its status is 200.
+pub(crate) async fn body(address: &str, path: &str) -> Option<String> {
+    get(address, path).await.filter(|(status, _)| *status == 200).map(|(_, body)| body)
 }
 
 /// Standard error of an ended program.
@@ -115,18 +133,65 @@ impl Running {
     }
 }
 
-/// An exchange of one test on the shared broker.
+/// Makes two tests of each function that takes a [`Broker`].
+macro_rules! over_both_brokers {
+    ($($name:ident)+) => {
+        mod over_rabbitmq {
+            $(#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+            async fn $name() { super::$name($crate::support::Broker::new()).await; })+
+        }
+        mod over_nats {
+            use resources_core::test_support::Nats;
+
+            $(#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+            async fn $name() { super::$name($crate::support::Broker::over(Nats::start())).await; })+
+        }
+    };
+}
+pub(crate) use over_both_brokers;
+
+/// Panics when `text` has words that mean nothing to a user of NATS.
+pub(crate) fn must_fit_nats(text: &str) {
+    // The setting has its name with both brokers, as a flag and as a field of the log.
+    let plain = text.to_lowercase().replace("--exchange", "").replace(" exchange=", "");
+    for word in ["rabbit", "amqp", "exchange", "virtual host", "vhost", "quorum"] {
+        assert!(!plain.contains(word), "`{word}` in {text}");
+    }
+}
+
+/// The broker of one test.
 pub(crate) struct Broker {
+    pub(crate) url: String,
     pub(crate) exchange: String,
+    /// `None` with RabbitMQ.
+    pub(crate) nats: Option<Nats>,
 }
 
 impl Broker {
+    /// An exchange of its own on the shared RabbitMQ.
     pub(crate) fn new() -> Self {
-        Self { exchange: unique_exchange() }
+        Self { url: shared_broker().to_owned(), exchange: unique_exchange(), nats: None }
+    }
+
+    /// A server of NATS, with the usual names.
+    pub(crate) fn over(nats: Nats) -> Self {
+        Self { url: nats.url(), exchange: "resources".to_owned(), nats: Some(nats) }
+    }
+
+    pub(crate) const fn nats(&self) -> &Nats {
+        self.nats.as_ref().expect("a test over NATS")
+    }
+
+    pub(crate) fn config(&self) -> BusConfig {
+        bus_config(&self.url, &self.exchange)
+    }
+
+    pub(crate) fn bus(&self) -> Bus {
+        Bus::open(self.config())
     }
 
     pub(crate) fn with<'a>(&'a self, arguments: &[&'a str]) -> Vec<&'a str> {
-        let broker = ["--broker-url", shared_broker(), "--exchange", &self.exchange];
+        let broker = ["--broker-url", &self.url, "--exchange", &self.exchange];
         [arguments, &broker].concat()
     }
 

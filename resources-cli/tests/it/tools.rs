@@ -1,22 +1,30 @@
-//! `send`, `listen` and `simulate` over a real broker.
+//! `send`, `listen` and `simulate` over real brokers.
 
 use std::collections::BTreeMap;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
 
-use resources_core::test_support::{RabbitMq, in_time, shared_broker};
+use futures_util::StreamExt as _;
+use resources_core::test_support::{Nats, RabbitMq, in_time, shared_broker};
 use serde_json::Value;
 use tokio::io::AsyncWriteExt as _;
 
-use crate::support::{Broker, Running, ended, errors, resources, run};
+use crate::support::{Broker, Running, ended, errors, over_both_brokers, resources, run};
+
+over_both_brokers! {
+    a_listener_prints_messages_and_ends_with_its_count
+    a_listener_prints_and_counts_only_messages_that_pass_its_filter
+    a_listener_continues_stored_messages_with_new_ones_without_gap_or_repeat
+    a_listener_runs_a_program_for_each_message_and_reports_failures
+    a_listener_ends_without_an_error_when_stopped_or_no_longer_read
+    a_message_without_a_queue_is_an_error
+}
 
 fn parsed(line: &str) -> Value {
     serde_json::from_str(line).expect("a line is JSON")
 }
 
-#[tokio::test]
-async fn a_listener_prints_messages_and_ends_with_its_count() {
-    let broker = Broker::new();
+async fn a_listener_prints_messages_and_ends_with_its_count(broker: Broker) {
     let mut listener = broker.listen(&["#.measure", "terminator_detected", "--count", "4"]).await;
     broker.send(&["web-1.eu.measure", r#"{"cpu_percentage": 80.50}"#]).await;
     broker.send(&["terminator_detected", "Terminator just dropped from the sky"]).await;
@@ -42,9 +50,7 @@ async fn a_listener_prints_messages_and_ends_with_its_count() {
     assert_eq!((status.code(), rest), (Some(0), Vec::new()));
 }
 
-#[tokio::test]
-async fn a_listener_prints_and_counts_only_messages_that_pass_its_filter() {
-    let broker = Broker::new();
+async fn a_listener_prints_and_counts_only_messages_that_pass_its_filter(broker: Broker) {
     let arguments = ["#", "--where", "level=HIGH key=*.alert", "--count", "2", "--format", "text"];
     let mut listener = broker.listen(&arguments).await;
     for (key, body) in [
@@ -63,9 +69,7 @@ async fn a_listener_prints_and_counts_only_messages_that_pass_its_filter() {
     assert_eq!(listener.ended().await.0.code(), Some(0));
 }
 
-#[tokio::test]
-async fn a_listener_continues_stored_messages_with_new_ones_without_gap_or_repeat() {
-    let broker = Broker::new();
+async fn a_listener_continues_stored_messages_with_new_ones_without_gap_or_repeat(broker: Broker) {
     // Declares the streams.
     let first = broker.listen(&["#.alert"]).await;
     assert_eq!(first.terminate().await.0.code(), Some(0));
@@ -93,9 +97,7 @@ async fn a_listener_continues_stored_messages_with_new_ones_without_gap_or_repea
     assert_eq!(listener.ended().await.0.code(), Some(0));
 }
 
-#[tokio::test]
-async fn a_listener_runs_a_program_for_each_message_and_reports_failures() {
-    let broker = Broker::new();
+async fn a_listener_runs_a_program_for_each_message_and_reports_failures(broker: Broker) {
     let script = r#"
         read -r event
         echo "$1 $RESOURCES_KEY host=$RESOURCES_HOST at $RESOURCES_TIMESTAMP_MS $event"
@@ -129,6 +131,37 @@ async fn a_listener_runs_a_program_for_each_message_and_reports_failures() {
     let line = listener.error_line().await;
     assert_eq!(line, "resources: 1 of 3 runs of sh failed");
     assert_eq!(listener.ended().await.0.code(), Some(1));
+}
+
+#[tokio::test]
+async fn a_plain_client_of_nats_reaches_a_listener() {
+    let broker = Broker::over(Nats::start());
+    let mut listener = broker.listen(&["terminator_detected", "--count", "2"]).await;
+    let client = broker.nats().client().await;
+    for body in ["hi", r#"{"model": 800}"#] {
+        client.publish("terminator_detected", body.into()).await.expect("a connection");
+    }
+    assert_eq!(listener.line().await, r#"{"topic":"terminator_detected","body":"hi"}"#);
+    assert_eq!(listener.line().await, r#"{"topic":"terminator_detected","body":{"model": 800}}"#);
+    assert_eq!(listener.ended().await.0.code(), Some(0));
+}
+
+#[tokio::test]
+async fn a_sent_message_reaches_a_plain_client_of_nats() {
+    let broker = Broker::over(Nats::start());
+    let client = broker.nats().client().await;
+    let mut events = client.subscribe("terminator_detected").await.expect("a connection");
+    let mut measures = client.subscribe("resources.measure.>").await.expect("a connection");
+    // An answer proves that the server has both subscriptions.
+    client.request("$JS.API.INFO", "".into()).await.expect("an answer");
+    for (subscriber, key, body, subject) in [
+        (&mut events, "terminator_detected", r#"{"model": 800}"#, "terminator_detected"),
+        (&mut measures, "db.eu.measure", r#"{"cpu_percentage": 80}"#, "resources.measure.db.eu"),
+    ] {
+        broker.send(&[key, body]).await;
+        let message = in_time("it arrives", subscriber.next()).await.expect("a connection");
+        assert_eq!((message.subject.as_str(), &*message.payload), (subject, body.as_bytes()));
+    }
 }
 
 #[tokio::test]
@@ -200,9 +233,7 @@ async fn a_listener_fails_when_fewer_messages_than_its_count_came() {
     assert_eq!(with.ended().await.0.code(), Some(1));
 }
 
-#[tokio::test]
-async fn a_listener_ends_without_an_error_when_stopped_or_no_longer_read() {
-    let broker = Broker::new();
+async fn a_listener_ends_without_an_error_when_stopped_or_no_longer_read(broker: Broker) {
     let listener = broker.listen(&["#"]).await;
     assert_eq!(listener.terminate().await.0.code(), Some(0));
 
@@ -213,22 +244,34 @@ async fn a_listener_ends_without_an_error_when_stopped_or_no_longer_read() {
     assert_eq!(status.expect("it can be waited for").code(), Some(0));
 }
 
-#[tokio::test]
-async fn a_message_without_a_queue_is_an_error() {
-    let broker = Broker::new();
+async fn a_message_without_a_queue_is_an_error(broker: Broker) {
     let output = run(&broker.with(&["send", "no.queue", "{}"])).await;
     let error = errors(&output);
     assert_eq!(output.status.code(), Some(1), "{error}");
-    assert!(error.contains("no queue receives `no.queue`"), "{error}");
+    let receiver = if broker.nats.is_some() { "subscriber or stream" } else { "queue" };
+    assert!(error.contains(&format!("no {receiver} receives `no.queue`")), "{error}");
+    assert!(error.contains("start a listener"), "{error}");
     assert_eq!(error.lines().count(), 1, "{error}");
 }
 
 #[tokio::test]
-async fn refused_credentials_end_every_tool_with_one_line() {
+async fn credentials_that_rabbitmq_refuses_end_every_tool_with_one_line() {
     let url = shared_broker().replace("guest:guest@", "guest:hunter2@");
     assert!(url.contains("hunter2"), "the test broker's user is guest");
-    for command in [&["send", "a"][..], &["listen", "#"], &["simulate", "--hosts", "1"]] {
-        let quiet = ["--broker-url", &url, "--log", "off"];
+    every_tool_is_refused(&url).await;
+}
+
+#[tokio::test]
+async fn credentials_that_nats_refuses_end_every_tool_with_one_line() {
+    let nats = Nats::start_with("authorization { user: ada, password: secret }");
+    every_tool_is_refused(&nats.url_of("ada", "hunter2")).await;
+}
+
+/// `url` has the wrong password `hunter2`.
+async fn every_tool_is_refused(url: &str) {
+    let simulate = ["simulate", "--hosts", "1"];
+    for command in [&["send", "a"][..], &["listen", "#"], &simulate, &["rejected", "list"]] {
+        let quiet = ["--broker-url", url, "--log", "off"];
         let output = run(&[command, &quiet].concat()).await;
         let error = errors(&output);
         assert_eq!(output.status.code(), Some(1), "{command:?}: {error}");

@@ -6,10 +6,10 @@ use resources_core::contract::{Topic, TraceParent};
 use resources_core::service::{Failure, now_ms};
 use resources_core::test_support::{eventually, in_time};
 use resources_web::Server;
-use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
-use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
+
+use crate::support::body;
 
 pub(super) const HOST: &str = "traced";
 
@@ -84,15 +84,7 @@ impl Installation {
 
     /// The metrics of the server and of hosts.
     pub(super) async fn metrics(&self) -> String {
-        let mut stream = TcpStream::connect(self.address).await.expect("it listens");
-        // HTTP/1.0, as an answer without chunks is easier to read.
-        let request = format!("GET /metrics HTTP/1.0\r\nHost: {}\r\n\r\n", self.address);
-        stream.write_all(request.as_bytes()).await.expect("it reads");
-        let mut answer = String::new();
-        in_time("an answer", stream.read_to_string(&mut answer)).await.expect("UTF-8");
-        let (head, body) = answer.split_once("\r\n\r\n").expect("a head");
-        assert!(head.starts_with("HTTP/1.0 200"), "{head}");
-        body.to_owned()
+        body(&self.address.to_string(), "/metrics").await.expect("metrics")
     }
 
     pub(super) async fn stop(mut self) {

@@ -35,9 +35,13 @@ impl Sink {
         self.endpoint.clone()
     }
 
-    pub(super) fn spans_of(&self, trace_id: &[u8]) -> Vec<Span> {
+    pub(super) fn spans_where(&self, is_wanted: impl Fn(&Span) -> bool) -> Vec<Span> {
         let spans = self.spans.lock().expect("no panic");
-        spans.iter().filter(|span| span.trace_id == trace_id).cloned().collect()
+        spans.iter().filter(|span| is_wanted(span)).cloned().collect()
+    }
+
+    pub(super) fn spans_of(&self, trace_id: &[u8]) -> Vec<Span> {
+        self.spans_where(|span| span.trace_id == trace_id)
     }
 }
 
