@@ -37,12 +37,9 @@ describe('the page without a host', () => {
     stage.expect(/Cross-Origin-Opener-Policy header has been ignored/);
     await page.goto(web.url.replace('127.0.0.1', NAME));
     await isShown();
-    assert.equal(
-      await command(),
-      `resources-tracker --broker-url amqp://USER:PASSWORD@${NAME}:5672/%2f`,
-    );
+    await page.getByText(`amqp://USER:PASSWORD@${NAME} for RabbitMQ`).waitFor();
     await page
-      .getByText(`Replace USER and PASSWORD, and ${NAME} if RabbitMQ runs elsewhere.`)
+      .getByText(`Replace USER and PASSWORD, and ${NAME} if the broker runs elsewhere.`)
       .waitFor();
   });
 
@@ -51,14 +48,15 @@ describe('the page without a host', () => {
     await page.goto(web.url);
     await isShown();
     const shown = await command();
-    assert.equal(shown, 'resources-tracker --broker-url amqp://USER:PASSWORD@BROKER:5672/%2f');
-    await page.getByText('Replace USER, PASSWORD and BROKER').waitFor();
+    assert.equal(shown, 'resources-tracker --broker-url URL');
+    const fillIn = await page.getByText('Replace USER, PASSWORD and BROKER').textContent();
     await stage.isAccessible('no-host');
 
     const { username, password, host } = new URL(BROKER);
-    const [program, ...args] = shown
-      .replace('USER:PASSWORD@BROKER:5672', `${username}:${password}@${host}`)
-      .split(' ');
+    const url = /URL is (\S+) for RabbitMQ/
+      .exec(fillIn)[1]
+      .replace('USER:PASSWORD@BROKER', `${username}:${password}@${host}`);
+    const [program, ...args] = shown.replace('URL', url).split(' ');
     stage.use(new Program(program, [...args, '--host', 'first-host']));
     await page.getByRole('heading', { name: 'first-host' }).waitFor();
     // This server has no command of its own for that.

@@ -47,8 +47,8 @@ describe('the page without analyses', () => {
     const expected = {
       notice: [
         /Analyzers are away: [\d,]+ measures? (is|are) waiting\./,
-        /Start one:/,
-        /resources-analyzer --broker-url amqp:\/\/USER:PASSWORD@BROKER:5672\/%2f/,
+        /Start one, with the URL of the broker:/,
+        /resources-analyzer --broker-url URL/,
         LAST_KNOWN,
       ],
       link: ['analyzer', 'away', 'bad'],

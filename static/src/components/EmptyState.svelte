@@ -46,6 +46,7 @@
 
   .after {
     font-size: 0.9rem;
+    overflow-wrap: anywhere;
   }
 
   .command {

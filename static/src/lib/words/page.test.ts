@@ -13,14 +13,15 @@ it('the title counts open alerts and HIGH hosts', () => {
 
 describe('the command that starts a tracker', () => {
   it('names the host of the page as the broker, and says that it may be another', () => {
-    const { command, fillIn } = words.startTracker('monitor.example');
-    expect(command).toContain('amqp://USER:PASSWORD@monitor.example:5672/%2f');
-    expect(fillIn).toMatch(/^Replace USER and PASSWORD, and monitor\.example if/);
+    const { fillIn } = words.startTracker('monitor.example');
+    expect(fillIn).toContain('amqp://USER:PASSWORD@monitor.example for RabbitMQ');
+    expect(fillIn).toContain('nats://USER:PASSWORD@monitor.example for NATS');
+    expect(fillIn).toContain('Replace USER and PASSWORD, and monitor.example if');
   });
 
   it.each(['localhost', '127.0.0.1', '[::1]', ''])('does not lead other machines to %j', (host) => {
-    const { command, fillIn } = words.startTracker(host);
-    expect(command).toContain('@BROKER:5672');
+    const { fillIn } = words.startTracker(host);
+    expect(fillIn).toContain('@BROKER for');
     expect(fillIn).toContain('BROKER, the address');
   });
 });

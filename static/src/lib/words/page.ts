@@ -55,7 +55,7 @@ export const ADD_HOST = {
 
 /** How to add a machine where the server has no command for that. */
 export const ADD_HOST_WITHOUT_HUB = {
-  run: 'Other machines send through RabbitMQ. Install the package “resources”, which brings it, and run this on that server:',
+  run: 'Other machines send through a broker. Install the package “resources”, which brings one, and run this on that server:',
   command: 'sudo resources host add',
 } as const;
 
@@ -98,10 +98,9 @@ const LOOPBACK = /^(localhost|127\..*|\[::1\])$/;
 export function startTracker(pageHost: string): { command: string; fillIn: string } {
   const isUsable = pageHost !== '' && !LOOPBACK.test(pageHost);
   const broker = isUsable ? pageHost : 'BROKER';
-  return {
-    command: `resources-tracker --broker-url amqp://USER:PASSWORD@${broker}:5672/%2f`,
-    fillIn: isUsable
-      ? `Replace USER and PASSWORD, and ${pageHost} if RabbitMQ runs elsewhere.`
-      : 'Replace USER, PASSWORD and BROKER, the address at which that machine reaches RabbitMQ.',
-  };
+  const urls = `amqp://USER:PASSWORD@${broker} for RabbitMQ and nats://USER:PASSWORD@${broker} for NATS`;
+  const replace = isUsable
+    ? `Replace USER and PASSWORD, and ${pageHost} if the broker runs elsewhere.`
+    : 'Replace USER, PASSWORD and BROKER, the address at which that machine reaches the broker.';
+  return { command: 'resources-tracker --broker-url URL', fillIn: `URL is ${urls}. ${replace}` };
 }

@@ -160,11 +160,10 @@ export function brokerNotice(link: Link | undefined): Notice | null {
   };
 }
 
-export const START_ANALYZER =
-  'resources-analyzer --broker-url amqp://USER:PASSWORD@BROKER:5672/%2f';
+export const START_ANALYZER = 'resources-analyzer --broker-url URL';
 
 const HIDDEN_QUEUE =
-  'The server is not allowed to see whether measures are waiting: its broker user needs the right to write to their queue.';
+  'The server is not allowed to see whether measures are waiting: its broker user needs the right to write to their queue (RabbitMQ) or to ask about their consumer (NATS).';
 
 /**
  * About analyses that do not arrive; `null` while they do. The server knows since when, and whether
@@ -178,7 +177,7 @@ export function pipelineNotice(pipeline: Pipeline | undefined, nowMs: number): N
     return {
       mood: 'bad',
       happened: waiting > 0 ? `Analyzers are away: ${measures}.` : 'Analyzers are away.',
-      next: 'Start one:',
+      next: 'Start one, with the URL of the broker:',
       command: START_ANALYZER,
       offers: 'nothing',
     };
