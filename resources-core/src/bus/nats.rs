@@ -18,6 +18,7 @@ mod live;
 mod login;
 mod publisher;
 mod pull;
+mod rewind;
 mod routes;
 mod server;
 mod store;

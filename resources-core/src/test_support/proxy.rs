@@ -70,6 +70,12 @@ impl Proxy {
         self.mode.send_replace(mode);
     }
 
+    /// The port it listens on.
+    #[must_use]
+    pub const fn port(&self) -> u16 {
+        self.port
+    }
+
     /// URL of the broker behind it; `query` such as `?heartbeat=2`.
     #[must_use]
     pub fn url(&self, query: &str) -> String {

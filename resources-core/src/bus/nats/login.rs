@@ -8,11 +8,13 @@ use std::time::Duration;
 
 use async_nats::{Auth, AuthError, Client, ConnectErrorKind, ConnectOptions, Event};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
+use super::store::HEADER_BYTES;
 use crate::bus::broker_url::{Host, ServerUrl};
 use crate::bus::files::Access;
 use crate::bus::session::SessionError;
+use crate::contract::MAX_BODY_BYTES;
 
 /// Time limit for the connection to one address, with TLS and the login.
 const ADDRESS_LIMIT: Duration = Duration::from_secs(5);
@@ -20,8 +22,11 @@ const ADDRESS_LIMIT: Duration = Duration::from_secs(5);
 /// The same for one host, with looking its name up.
 const HOST_LIMIT: Duration = Duration::from_secs(15);
 
-/// The third ping without an answer ends a connection.
-const PING_INTERVAL: Duration = Duration::from_secs(7);
+/// The third ping without an answer ends a connection: within 20 s, as over AMQP.
+const PING_INTERVAL: Duration = Duration::from_millis(6_500);
+
+/// How long a refused login waits for its second attempt.
+const RELOAD_PAUSE: Duration = Duration::from_millis(500);
 
 /// After a kill, 2.9 keeps acknowledged messages permanently.
 const OLDEST_VERSION: (u32, u32) = (2, 10);
@@ -50,15 +55,26 @@ pub(super) async fn log_in(
     let mut hosts: Vec<&Host> = access.url.hosts.iter().collect();
     fastrand::shuffle(&mut hosts);
     let mut reasons = BTreeSet::new();
-    for host in hosts {
+    let mut was_refused = false;
+    while let Some(host) = hosts.pop() {
         let on_event = on_event.clone();
         let options = options(access)?.name(name).event_callback(move |event| {
             on_event(event);
             ready(())
         });
         let reason = match timeout(HOST_LIMIT, options.connect(format!("nats://{host}"))).await {
-            Ok(Ok(client)) => return check_version(&client.server_info().version).map(|()| client),
+            Ok(Ok(client)) => {
+                check_version(&client.server_info().version)?;
+                return check_max_payload(client.max_payload()).map(|()| client);
+            }
             Ok(Err(error)) => match error.kind() {
+                // A server that reloads its settings refuses every login that is under way.
+                ConnectErrorKind::AuthorizationViolation if !was_refused => {
+                    was_refused = true;
+                    hosts.push(host);
+                    sleep(RELOAD_PAUSE).await;
+                    continue;
+                }
                 ConnectErrorKind::AuthorizationViolation => {
                     return Err(refused_login());
                 }
@@ -129,6 +145,16 @@ fn check_version(version: &str) -> Result<(), SessionError> {
         }
         _ => Ok(()),
     }
+}
+
+fn check_max_payload(max_bytes: usize) -> Result<(), SessionError> {
+    let needed_bytes = MAX_BODY_BYTES + HEADER_BYTES;
+    if max_bytes >= needed_bytes {
+        return Ok(());
+    }
+    Err(SessionError::Refused(format!(
+        "the server takes messages of only {max_bytes} bytes; raise its max_payload to {needed_bytes} or more"
+    )))
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@ use crate::bus::nats::consumers::{self, ANALYZERS, REJECTED_READERS};
 use crate::bus::nats::listener::Listener;
 use crate::bus::nats::live::Live;
 use crate::bus::nats::pull::Pull;
+use crate::bus::nats::rewind;
 use crate::bus::nats::stream::{self, Begin};
 use crate::bus::nats::subjects::{Stream, consumer_name};
 use crate::bus::session::SessionError;
@@ -63,6 +64,7 @@ impl Opener {
     ) -> Result<Pull, SessionError> {
         let stream = stream.name(connection.names());
         consumers::declare(connection, &stream, consumer).await?;
+        rewind::repair(connection, &stream, consumer).await?;
         consumers::reject_unreadable(connection, &stream).await?;
         Pull::open(connection, stream, consumer.to_owned(), self.prefetch).await
     }

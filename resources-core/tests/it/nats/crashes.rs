@@ -1,0 +1,59 @@
+//! Faults of the server itself.
+
+use resources_core::bus::Source;
+use resources_core::test_support::{Mode, Nats, Proxy, eventually, in_time, open_bus};
+use serde_json::Value;
+
+use super::{bus, operate};
+use crate::bus_suite::{bodies, next, publish, subscribed};
+
+/// With fewer new measures than the consumer has acknowledged, and with more.
+#[tokio::test]
+async fn no_measure_is_skipped_after_the_server_forgot_its_sequence() {
+    for new in [&["a"][..], &["a", "b", "c"]] {
+        let mut server = Nats::start();
+        let before = bus(&server);
+        let mut measures = subscribed(&before, Source::Measures).await;
+        for _ in 0..2 {
+            publish(&before, "web.measure", "old").await;
+            let receipt = next(&mut measures).await.receipt;
+            measures.acknowledge_through(receipt).await;
+        }
+        eventually("both are acknowledged", async || {
+            let info = operate(&server, "STREAM.INFO.resources_measures", Value::Null).await;
+            info["state"]["messages"] == 0
+        })
+        .await;
+        before.close().await;
+        server.stop();
+        // What a kill leaves between removing the last block of a queue and writing the next.
+        let blocks = server.folder().join("data/jetstream/$G/streams/resources_measures/msgs");
+        std::fs::remove_dir_all(blocks).unwrap();
+        server.start_again();
+
+        let after = bus(&server);
+        for body in new {
+            publish(&after, "web.measure", body).await;
+        }
+        assert_eq!(bodies(&mut subscribed(&after, Source::Measures).await, new.len()).await, new);
+        after.close().await;
+    }
+}
+
+#[tokio::test]
+async fn a_login_outlasts_a_reload_of_the_server() {
+    const LOGIN: &str = "authorization { user: web, password: secret, timeout: 120 }";
+    let server = Nats::start_with(LOGIN);
+    let proxy = Proxy::start(server.port()).await;
+    proxy.set(Mode::Stall);
+    let bus = open_bus(&format!("nats://web:secret@127.0.0.1:{}", proxy.port()), "resources");
+    let _publisher = bus.publisher();
+    eventually("the server refuses a login that is under way", async || {
+        server.reload(LOGIN);
+        server.log().contains("authentication error")
+    })
+    .await;
+    proxy.set(Mode::Pass);
+    in_time("the link is up", bus.link().wait_for(|link| link.state.is_up())).await.unwrap();
+    bus.close().await;
+}
