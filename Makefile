@@ -46,6 +46,7 @@ packages: page ## Build packages and archives into target/packages
 .PHONY: test-packages
 test-packages: packages ## Install the packages on clean Debian machines and check them
 	scripts/test-packages.sh
+	scripts/test-packages-nats.sh
 
 .PHONY: run
 run: page ## Show this machine on http://localhost:8888/ (options: ARGS="--interval 500ms")
@@ -109,14 +110,27 @@ bench: instruments build ## Measure all, or ONLY=fan-out,page, beside bare progr
 # How long faults last, how long the broker is down, and how many hosts sample how often. The seed
 # decides the order of the faults and is printed, so that a run can be repeated. CHAOS_CLUSTER=1 kills
 # nodes of a cluster of three instead; they share the machine, so fewer samples are sent.
+# CHAOS_BROKER=nats runs the tests over NATS.
 IN_CLUSTER := $(filter-out 0,$(CHAOS_CLUSTER))
+CHAOS_BROKER ?= rabbitmq
 CHAOS_MINUTES ?= 10
 CHAOS_OUTAGE_MINUTES ?= $(CHAOS_MINUTES)
 CHAOS_HOSTS ?= $(if $(IN_CLUSTER),100,200)
 CHAOS_INTERVAL ?= $(if $(IN_CLUSTER),500ms,200ms)
 CHAOS_SEED ?= $(shell date +%s)
 
+# Before anything is built.
+ifneq ($(filter chaos,$(MAKECMDGOALS)),)
+ifneq ($(filter-out rabbitmq nats,$(CHAOS_BROKER))$(word 2,$(CHAOS_BROKER)),)
+$(error CHAOS_BROKER=$(CHAOS_BROKER) is no broker: use rabbitmq or nats)
+endif
+ifneq ($(and $(IN_CLUSTER),$(filter nats,$(CHAOS_BROKER))),)
+$(error CHAOS_CLUSTER runs only with RabbitMQ: leave out CHAOS_CLUSTER or CHAOS_BROKER=nats)
+endif
+endif
+
 .PHONY: chaos
+chaos: export CHAOS_BROKER := $(CHAOS_BROKER)
 chaos: export CHAOS_MINUTES := $(CHAOS_MINUTES)
 chaos: export CHAOS_OUTAGE_MINUTES := $(CHAOS_OUTAGE_MINUTES)
 chaos: export CHAOS_HOSTS := $(CHAOS_HOSTS)
@@ -124,7 +138,7 @@ chaos: export CHAOS_INTERVAL := $(CHAOS_INTERVAL)
 chaos: export CHAOS_SEED := $(CHAOS_SEED)
 chaos: instruments build ## Kill and disconnect every part for CHAOS_MINUTES=10; no sample may be missing
 	cargo test --release --locked -p resources-cli --test chaos -- --nocapture --test-threads=1 \
-		$(if $(IN_CLUSTER),--ignored cluster::,--include-ignored --skip cluster::)
+		$(if $(IN_CLUSTER),--ignored cluster::,--include-ignored --skip cluster:: --skip a_short_run)
 
 .PHONY: clean
 clean: ## Remove everything that was built

@@ -1,157 +1,109 @@
-//! The broker of a run, one node or a cluster, and its faults.
+//! The broker of a run, RabbitMQ or NATS, and the faults that both have.
+
+mod nats;
+mod rabbitmq;
 
 use std::time::Duration;
 
-use futures_util::future::join_all;
-use resources_core::test_support::{RabbitMq, in_time};
+use resources_core::test_support::Proxy;
 
-use super::pass;
-
-/// As the node is set by default.
-const USUAL_WATERMARK: &str = "0.4";
-
-/// Queues with a replica on each node.
-const REPLICATED: [&str; 4] =
-    ["resources.measures", "resources.analyses", "resources.alerts", "resources.rejected"];
-
-/// Pause between two looks at the replicas, each of which costs about a second of CPU.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+use self::nats::Server;
+use self::rabbitmq::Nodes;
+use crate::settings::BrokerKind;
 
 #[derive(Debug)]
-pub(crate) struct Broker {
-    /// One is `None` only while a thread uses it.
-    nodes: Vec<Option<RabbitMq>>,
-    /// Names and ports of the nodes.
-    names: Vec<String>,
-    ports: Vec<u16>,
-    pub(crate) kills: u32,
+pub(crate) enum Broker {
+    RabbitMq(Nodes),
+    Nats(Server),
 }
 
 impl Broker {
-    /// Starts a cluster of this many nodes.
-    pub(crate) async fn start(nodes: usize) -> Self {
-        let nodes = on_thread(move || RabbitMq::start_cluster(nodes)).await;
-        Self {
-            names: nodes.iter().map(RabbitMq::node).collect(),
-            ports: nodes.iter().map(RabbitMq::port).collect(),
-            nodes: nodes.into_iter().map(Some).collect(),
-            kills: 0,
+    /// Starts a broker of this many nodes.
+    pub(crate) async fn start(kind: BrokerKind, nodes: usize) -> Self {
+        match kind {
+            BrokerKind::RabbitMq => Self::RabbitMq(Nodes::start(nodes).await),
+            BrokerKind::Nats => {
+                assert_eq!(nodes, 1, "only RabbitMQ runs as a cluster here: unset CHAOS_BROKER");
+                Self::Nats(Server::start().await)
+            }
         }
+    }
+
+    /// For the faults that only RabbitMQ has.
+    pub(crate) fn rabbitmq(&mut self) -> &mut Nodes {
+        let Self::RabbitMq(nodes) = self else { panic!("the broker is not RabbitMQ") };
+        nodes
+    }
+
+    /// For the faults that only NATS has.
+    pub(crate) fn nats(&mut self) -> &mut Server {
+        let Self::Nats(server) = self else { panic!("the broker is not NATS") };
+        server
     }
 
     /// The port of the first node.
     pub(crate) fn port(&self) -> u16 {
-        self.ports[0]
+        match self {
+            Self::RabbitMq(nodes) => nodes.port(),
+            Self::Nats(server) => server.port(),
+        }
     }
 
     /// URL of all nodes, without any proxy.
     pub(crate) fn url(&self) -> String {
-        let hosts: Vec<_> = self.ports.iter().map(|port| format!("127.0.0.1:{port}")).collect();
-        format!("amqp://guest:guest@{}/%2f", hosts.join(","))
+        match self {
+            Self::RabbitMq(nodes) => nodes.url(),
+            Self::Nats(server) => nats::url_at(server.port()),
+        }
     }
 
-    /// Numbers of all nodes, that of the leader of the measures first.
-    pub(crate) async fn leader_first(&mut self) -> Vec<usize> {
-        let leaders = self.list("leader").await;
-        let line = leaders.lines().find(|line| line.starts_with("resources.measures"));
-        let line = line.expect("the queue exists");
-        let leads = |number: &usize| line.contains(&self.names[*number]);
-        let mut numbers: Vec<usize> = (0..self.names.len()).collect();
-        assert!(numbers.iter().any(leads), "no node leads: {line}");
-        numbers.sort_by_key(|number| !leads(number));
-        numbers
+    /// URL of the broker behind `proxy`.
+    pub(crate) fn url_behind(&self, proxy: &Proxy) -> String {
+        match self {
+            Self::RabbitMq(_) => proxy.url(""),
+            Self::Nats(_) => nats::url_at(proxy.port()),
+        }
     }
 
-    /// Waits until its declarations are on disk, so that it may be killed.
+    /// Waits until its declarations are on disk, so that it may be killed. NATS writes them before
+    /// it answers.
     pub(crate) async fn settle(&mut self) {
-        self.on_all(|node| node.settle()).await;
+        if let Self::RabbitMq(nodes) = self {
+            nodes.settle().await;
+        }
     }
 
     /// `kill -9` of every node, and after `time` a start with the same data.
     pub(crate) async fn be_down_for(&mut self, time: Duration) {
-        let all: Vec<usize> = (0..self.nodes.len()).collect();
-        self.lose(&all, time).await;
+        match self {
+            Self::RabbitMq(nodes) => nodes.be_down_for(time).await,
+            Self::Nats(server) => server.be_down_for(time).await,
+        }
     }
 
-    /// `kill -9` of these nodes, and after `time` a start with the same data.
-    pub(crate) async fn lose(&mut self, numbers: &[usize], time: Duration) {
-        self.on(numbers, RabbitMq::kill).await;
-        self.kills += 1;
-        pass(time).await;
-        self.on(numbers, RabbitMq::start_again).await;
-    }
-
-    /// Waits until every queue has a replica on each node again.
-    pub(crate) async fn be_whole(&mut self) {
-        let is_whole = async {
-            loop {
-                let online = self.list("online").await;
-                let has_all = |queue: &&str| {
-                    let line = online.lines().find(|line| line.starts_with(*queue));
-                    line.is_some_and(|line| self.names.iter().all(|name| line.contains(name)))
-                };
-                if REPLICATED.iter().all(has_all) {
-                    return;
-                }
-                pass(LOOK_EVERY).await;
-            }
-        };
-        in_time("every queue has all its replicas", is_whole).await;
+    /// How often it was killed.
+    pub(crate) const fn kills(&self) -> u32 {
+        match self {
+            Self::RabbitMq(nodes) => nodes.kills,
+            Self::Nats(server) => server.kills,
+        }
     }
 
     /// Closes every connection, as an operator would.
     pub(crate) async fn close_connections(&mut self) {
-        self.on_all(|node| drop(node.ctl(&["close_all_connections", "chaos"]))).await;
+        match self {
+            Self::RabbitMq(nodes) => nodes.close_connections().await,
+            Self::Nats(server) => server.close_connections().await,
+        }
     }
 
-    /// Makes it hold messages back for a while, as when its memory is low.
-    pub(crate) async fn raise_memory_alarm(&mut self, time: Duration) {
-        self.on_all(|node| drop(node.ctl(&["set_vm_memory_high_watermark", "0.000001"]))).await;
-        pass(time).await;
-        self.on_all(|node| drop(node.ctl(&["set_vm_memory_high_watermark", USUAL_WATERMARK])))
-            .await;
-    }
-
-    /// Messages in `queue`, also those that are delivered and not acknowledged.
+    /// Messages in the queue of `measures` or of `rejected` ones, also those that are delivered and
+    /// not acknowledged.
     pub(crate) async fn messages(&mut self, queue: &str) -> u64 {
-        let list = self.list("messages").await;
-        let line = list.lines().find_map(|line| line.strip_prefix(queue));
-        line.expect("the queue exists").trim().parse().expect("a number")
-    }
-
-    /// The name of each queue with this column of `rabbitmqctl list_queues`.
-    async fn list(&mut self, column: &'static str) -> String {
-        let list = move |node: &mut RabbitMq| {
-            node.ctl(&["list_queues", "--no-table-headers", "name", column])
-        };
-        self.on(&[0], list).await.remove(0)
-    }
-
-    async fn on_all(&mut self, work: fn(&mut RabbitMq)) {
-        let all: Vec<usize> = (0..self.nodes.len()).collect();
-        self.on(&all, work).await;
-    }
-
-    /// Uses these nodes, each in a thread, as their tools block.
-    async fn on<T: Send + 'static>(
-        &mut self,
-        numbers: &[usize],
-        work: impl Fn(&mut RabbitMq) -> T + Copy + Send + 'static,
-    ) -> Vec<T> {
-        let mut threads = Vec::new();
-        for number in numbers {
-            let mut node = self.nodes[*number].take().expect("no other thread uses it");
-            threads.push(on_thread(move || {
-                let done = work(&mut node);
-                (node, done)
-            }));
+        match self {
+            Self::RabbitMq(nodes) => nodes.messages(&format!("resources.{queue}")).await,
+            Self::Nats(server) => server.messages(&format!("resources_{queue}")).await,
         }
-        let mut all = Vec::new();
-        for (number, (node, done)) in numbers.iter().zip(join_all(threads).await) {
-            self.nodes[*number] = Some(node);
-            all.push(done);
-        }
-        all
     }
 }
 

@@ -41,7 +41,7 @@ async fn a_cluster_that_loses_nodes_loses_no_sample() {
 async fn lose_each(stage: &mut Stage) {
     let mut lost = Vec::new();
     while lost.len() < NODES {
-        let numbers = stage.broker.leader_first().await;
+        let numbers = stage.broker.rabbitmq().leader_first().await;
         let next = numbers.into_iter().find(|number| !lost.contains(number));
         let number = next.expect("one is left");
         lose_one(stage, number).await;
@@ -53,8 +53,8 @@ async fn lose_each(stage: &mut Stage) {
 async fn lose_one(stage: &mut Stage, number: usize) {
     let mut page = OpenPage::up_to_date(stage).await;
     let lose = async {
-        stage.broker.lose(&[number], AWAY).await;
-        stage.broker.be_whole().await;
+        stage.broker.rabbitmq().lose(&[number], AWAY).await;
+        stage.broker.rabbitmq().be_whole().await;
     };
     let (oldest_ms, host) = page.oldest_during(lose).await;
     say(&format_args!(
@@ -66,9 +66,9 @@ async fn lose_one(stage: &mut Stage, number: usize) {
 /// Without a majority the cluster accepts nothing until a node is back.
 async fn lose_two(stage: &mut Stage) {
     let from_ms = now_ms();
-    let numbers = stage.broker.leader_first().await;
-    stage.broker.lose(&numbers[..2], AWAY).await;
-    stage.broker.be_whole().await;
+    let numbers = stage.broker.rabbitmq().leader_first().await;
+    stage.broker.rabbitmq().lose(&numbers[..2], AWAY).await;
+    stage.broker.rabbitmq().be_whole().await;
     stage.faults.push(Span::since(from_ms));
     say(&format_args!("two nodes were killed for {AWAY:?}"));
 }

@@ -22,6 +22,9 @@ enum AtBroker {
     Kill,
     CloseConnections,
     MemoryAlarm,
+    FullStore,
+    Stop,
+    Freeze,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -40,8 +43,17 @@ enum AtObserver {
     Disturb(Mode),
 }
 
-const AT_BROKER: [AtBroker; 3] =
+const AT_RABBITMQ: [AtBroker; 3] =
     [AtBroker::Kill, AtBroker::CloseConnections, AtBroker::MemoryAlarm];
+
+/// NATS has no alarm that holds messages back; it refuses them when its store is full.
+const AT_NATS: [AtBroker; 5] = [
+    AtBroker::Kill,
+    AtBroker::CloseConnections,
+    AtBroker::FullStore,
+    AtBroker::Stop,
+    AtBroker::Freeze,
+];
 
 const ELSEWHERE: [Elsewhere; 12] = [
     Elsewhere::KillAnalyzer(0),
@@ -136,7 +148,11 @@ struct FaultSequence {
 impl FaultSequence {
     async fn at_broker(mut self, broker: &mut Broker) -> Vec<Span> {
         let mut bag = Vec::new();
-        while let Some((fault, time)) = self.next(&mut bag, &AT_BROKER).await {
+        let all = match broker {
+            Broker::RabbitMq(_) => &AT_RABBITMQ[..],
+            Broker::Nats(_) => &AT_NATS[..],
+        };
+        while let Some((fault, time)) = self.next(&mut bag, all).await {
             let from_ms = now_ms();
             match fault {
                 AtBroker::Kill => {
@@ -149,7 +165,19 @@ impl FaultSequence {
                 }
                 AtBroker::MemoryAlarm => {
                     say(&format_args!("broker: memory alarm for {time:.1?}"));
-                    broker.raise_memory_alarm(time).await;
+                    broker.rabbitmq().raise_memory_alarm(time).await;
+                }
+                AtBroker::FullStore => {
+                    say(&format_args!("broker: store full for {time:.1?}"));
+                    broker.nats().be_full_for(time).await;
+                }
+                AtBroker::Stop => {
+                    say(&format_args!("broker: stopped for {time:.1?}"));
+                    broker.nats().be_stopped_for(time).await;
+                }
+                AtBroker::Freeze => {
+                    say(&format_args!("broker: frozen for {time:.1?}"));
+                    broker.nats().be_frozen_for(time).await;
                 }
             }
             self.spans.push(Span::since(from_ms));

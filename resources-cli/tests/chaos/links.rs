@@ -9,6 +9,7 @@ use resources_core::test_support::{
 
 use super::broker::Broker;
 use super::faults::say;
+use super::settings::{BrokerKind, broker_kind};
 
 /// The default of every broker URL.
 const HEARTBEAT: Duration = Duration::from_secs(10);
@@ -37,10 +38,23 @@ async fn until(bus: &Bus, what: &str, wanted: impl Fn(&LinkState) -> bool) -> Du
     begun.elapsed()
 }
 
+/// A proxy, the URL of the broker behind it, and that broker unless tests share it.
+async fn proxy_and_broker() -> (Proxy, String, Option<Broker>) {
+    if broker_kind() == BrokerKind::RabbitMq {
+        let proxy = Proxy::start(shared_broker_port()).await;
+        let url = proxy.url("");
+        return (proxy, url, None);
+    }
+    let broker = Broker::start(broker_kind(), 1).await;
+    let proxy = Proxy::start(broker.port()).await;
+    let url = broker.url_behind(&proxy);
+    (proxy, url, Some(broker))
+}
+
 #[tokio::test]
 async fn a_half_open_connection_is_noticed_within_two_heartbeats() {
-    let proxy = Proxy::start(shared_broker_port()).await;
-    let bus = open_bus(&proxy.url(""), &unique_exchange());
+    let (proxy, url, _broker) = proxy_and_broker().await;
+    let bus = open_bus(&url, &unique_exchange());
     let _publisher = bus.publisher();
     until(&bus, "the link is up", LinkState::is_up).await;
 
@@ -53,7 +67,7 @@ async fn a_half_open_connection_is_noticed_within_two_heartbeats() {
 
 #[tokio::test]
 async fn a_link_is_back_within_5_s_of_the_broker() {
-    let mut broker = Broker::start(1).await;
+    let mut broker = Broker::start(broker_kind(), 1).await;
     let bus = open_bus(&broker.url(), "resources");
     let _publisher = bus.publisher();
     until(&bus, "the link is up", LinkState::is_up).await;
@@ -68,9 +82,9 @@ async fn a_link_is_back_within_5_s_of_the_broker() {
 #[tokio::test(flavor = "multi_thread")]
 async fn many_links_are_back_within_5_s_of_the_broker_and_not_all_at_once() {
     let _alone = super::ALONE.lock().await;
-    let proxy = Proxy::start(shared_broker_port()).await;
+    let (proxy, url, _broker) = proxy_and_broker().await;
     let exchange = unique_exchange();
-    let buses: Vec<Bus> = (0..LINKS).map(|_| open_bus(&proxy.url(""), &exchange)).collect();
+    let buses: Vec<Bus> = (0..LINKS).map(|_| open_bus(&url, &exchange)).collect();
     let publishers: Vec<_> = buses.iter().map(Bus::publisher).collect();
     for bus in &buses {
         until(bus, "every link is up", LinkState::is_up).await;

@@ -20,7 +20,7 @@ use std::time::Duration;
 use tokio::sync::Mutex;
 
 use self::faults::Faults;
-use self::settings::Settings;
+use self::settings::{BrokerKind, Settings};
 use self::stage::Stage;
 
 /// Locked by each test that needs the whole machine.
@@ -30,6 +30,17 @@ static ALONE: Mutex<()> = Mutex::const_new(());
 async fn faults_lose_no_sample_and_each_episode_has_one_alert() {
     let _alone = ALONE.lock().await;
     let settings = Settings::from_environment().with_episodes();
+    let mut stage = Stage::start(&settings).await;
+    Faults::new(&settings).run(&mut stage).await;
+    stage.finish().await;
+}
+
+/// So that `make test` covers NATS, too. Planned episodes would double its time.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_short_run_over_nats_loses_no_sample_and_raises_no_false_alert() {
+    let _alone = ALONE.lock().await;
+    let duration = Duration::from_secs(25);
+    let settings = Settings { broker: BrokerKind::Nats, duration, ..Settings::short() };
     let mut stage = Stage::start(&settings).await;
     Faults::new(&settings).run(&mut stage).await;
     stage.finish().await;

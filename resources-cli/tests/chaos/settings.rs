@@ -3,6 +3,12 @@
 use std::str::FromStr;
 use std::time::Duration;
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum BrokerKind {
+    RabbitMq,
+    Nats,
+}
+
 #[derive(Debug, Clone)]
 pub(crate) struct Settings {
     /// How long faults occur.
@@ -17,12 +23,13 @@ pub(crate) struct Settings {
     pub(crate) interval: String,
     /// For how long simulated hosts have planned episodes, if they have any.
     pub(crate) episodes: Option<Duration>,
+    pub(crate) broker: BrokerKind,
     /// Nodes of the broker. The programs reach those of a cluster directly, by a URL that names all.
     pub(crate) nodes: usize,
 }
 
 impl Settings {
-    /// A short run, regardless of the environment.
+    /// A short run. The environment decides only its broker.
     pub(crate) fn short() -> Self {
         Self {
             duration: Duration::from_secs(45),
@@ -31,6 +38,7 @@ impl Settings {
             hosts: 20,
             interval: "200ms".to_owned(),
             episodes: None,
+            broker: broker_kind(),
             nodes: 1,
         }
     }
@@ -55,6 +63,15 @@ impl Settings {
     pub(crate) fn with_episodes(self) -> Self {
         let after = (self.duration / 3).max(Duration::from_secs(45));
         Self { episodes: Some(self.duration + after), ..self }
+    }
+}
+
+/// The broker that the environment asks for.
+pub(crate) fn broker_kind() -> BrokerKind {
+    match variable("CHAOS_BROKER", "rabbitmq".to_owned()).as_str() {
+        "rabbitmq" => BrokerKind::RabbitMq,
+        "nats" => BrokerKind::Nats,
+        other => panic!("CHAOS_BROKER={other:?} is no broker: use rabbitmq or nats"),
     }
 }
 

@@ -14,12 +14,16 @@ use super::broker::Broker;
 use super::faults::{Span, say};
 use super::hook::Hook;
 use super::ledger::{Stream, sampled};
+use super::pass;
 use super::processes::Program;
 use super::settings::Settings;
 use super::stalls::Stalls;
 
 /// A queue of measures is stuck when it does not get shorter for this long.
 const STUCK: Duration = Duration::from_secs(90);
+
+/// Pause between two looks at the queue of measures.
+const LOOK_EVERY: Duration = Duration::from_millis(100);
 
 /// The list of planned episodes, in the folder of a run.
 const EPISODES: &str = "episodes";
@@ -62,7 +66,7 @@ impl Stage {
             .tempdir_in(env!("CARGO_TARGET_TMPDIR"))
             .expect("a folder")
             .keep();
-        let broker = Broker::start(settings.nodes).await;
+        let broker = Broker::start(settings.broker, settings.nodes).await;
         let mut lines = Vec::new();
         if settings.nodes == 1 {
             for line in [Line::Trackers, Line::Analyzers, Line::Web, Line::Observer] {
@@ -71,7 +75,7 @@ impl Stage {
         }
         let url = |wanted: Line| {
             let found = lines.iter().find(|(line, _)| *line == wanted);
-            found.map_or_else(|| broker.url(), |(_, proxy)| proxy.url(""))
+            found.map_or_else(|| broker.url(), |(_, proxy)| broker.url_behind(proxy))
         };
         let listen = format!("127.0.0.1:{}", free_port());
         let hook = Hook::listen().await;
@@ -115,7 +119,7 @@ impl Stage {
         self.drain().await;
         let ledger = self.ledger();
         let sampled = sampled(&ledger);
-        let rejected = self.broker.messages("resources.rejected").await;
+        let rejected = self.broker.messages("rejected").await;
         assert_eq!(rejected, 0, "messages were rejected");
         let stream = Stream::read(&self.broker.url()).await;
         stream.must_hold(&sampled);
@@ -139,7 +143,9 @@ impl Stage {
         say(&format_args!(
             "{count} simulated samples, all in the stream and in history; of the {} analyses in \
              the stream {} came twice; the broker was killed {} times",
-            stream.read, stream.repeated, self.broker.kills
+            stream.read,
+            stream.repeated,
+            self.broker.kills()
         ));
         for line in resident {
             say(&line);
@@ -185,7 +191,7 @@ impl Stage {
         let mut left = u64::MAX;
         let mut progress = Instant::now();
         loop {
-            let now_left = self.broker.messages("resources.measures").await;
+            let now_left = self.broker.messages("measures").await;
             if now_left == 0 {
                 return;
             }
@@ -193,6 +199,7 @@ impl Stage {
                 (left, progress) = (now_left, Instant::now());
             }
             assert!(progress.elapsed() < STUCK, "{left} measures stay in the queue");
+            pass(LOOK_EVERY).await;
         }
     }
 

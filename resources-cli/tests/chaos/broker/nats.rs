@@ -1,0 +1,136 @@
+//! A NATS server, and its faults.
+
+use std::time::Duration;
+
+use async_nats::{Client, ConnectOptions};
+use resources_core::test_support::{Nats, in_time};
+use serde_json::{Value, json};
+
+use super::on_thread;
+use crate::pass;
+
+/// The account of the programs. Its only user has this name and password, too.
+const PROGRAMS: &str = "programs";
+
+/// The same for the system account, which may close connections.
+const OPERATOR: &str = "operator";
+
+/// The limit of an account's store that leaves it to the server.
+const UNLIMITED: i64 = -1;
+
+#[derive(Debug)]
+pub(crate) struct Server {
+    /// `None` only while a thread uses it.
+    nats: Option<Nats>,
+    port: u16,
+    pub(crate) kills: u32,
+}
+
+impl Server {
+    pub(crate) async fn start() -> Self {
+        let nats = on_thread(|| Nats::start_with(&accounts(UNLIMITED))).await;
+        Self { port: nats.port(), nats: Some(nats), kills: 0 }
+    }
+
+    pub(crate) const fn port(&self) -> u16 {
+        self.port
+    }
+
+    /// `kill -9`, and after `time` a start with the same data.
+    pub(crate) async fn be_down_for(&mut self, time: Duration) {
+        self.interrupt(Nats::kill, time, Nats::start_again).await;
+        self.kills += 1;
+    }
+
+    /// A clean stop, as for an upgrade, and after `time` a start with the same data.
+    pub(crate) async fn be_stopped_for(&mut self, time: Duration) {
+        self.interrupt(Nats::stop, time, Nats::start_again).await;
+    }
+
+    /// Its connections stay open and silent, and afterwards all its timers expire at once.
+    pub(crate) async fn be_frozen_for(&mut self, time: Duration) {
+        self.interrupt(|nats| nats.freeze(), time, |nats| nats.thaw()).await;
+    }
+
+    /// Every stream refuses new messages, as the store is above its limit.
+    pub(crate) async fn be_full_for(&mut self, time: Duration) {
+        let limit = |bytes| move |nats: &mut Nats| nats.reload(&accounts(bytes));
+        self.interrupt(limit(1), time, limit(UNLIMITED)).await;
+    }
+
+    /// Closes every connection of the programs, as an operator would.
+    pub(crate) async fn close_connections(&self) {
+        let operator = self.log_in(OPERATOR).await;
+        let list = ask(&operator, "$SYS.REQ.SERVER.PING.CONNZ", &json!({"acc": PROGRAMS})).await;
+        let server = list["server"]["id"].as_str().expect("the id of the server");
+        let subject = format!("$SYS.REQ.SERVER.{server}.KICK");
+        for connection in list["data"]["connections"].as_array().expect("a list of connections") {
+            let answer = ask(&operator, &subject, &json!({"cid": connection["cid"]})).await;
+            // Another fault may have ended it meanwhile.
+            let error = answer["error"]["description"].as_str();
+            assert!(error.is_none_or(|error| error.starts_with("no such client")), "{answer}");
+        }
+    }
+
+    /// Messages in `stream`. A work queue keeps each until it is acknowledged.
+    pub(crate) async fn messages(&self, stream: &str) -> u64 {
+        let client = self.log_in(PROGRAMS).await;
+        let info = ask(&client, &format!("$JS.API.STREAM.INFO.{stream}"), &json!({})).await;
+        info["state"]["messages"].as_u64().unwrap_or_else(|| panic!("no stream {stream}: {info}"))
+    }
+
+    /// Does `begin`, and after `time` `end`, each in a thread, as they block.
+    async fn interrupt(
+        &mut self,
+        begin: impl FnOnce(&mut Nats) + Send + 'static,
+        time: Duration,
+        end: impl FnOnce(&mut Nats) + Send + 'static,
+    ) {
+        self.on(begin).await;
+        pass(time).await;
+        self.on(end).await;
+    }
+
+    async fn on(&mut self, work: impl FnOnce(&mut Nats) + Send + 'static) {
+        let mut nats = self.nats.take().expect("no other thread uses it");
+        let done = on_thread(move || {
+            work(&mut nats);
+            nats
+        });
+        self.nats = Some(done.await);
+    }
+
+    /// A client without time limits of its own, which a machine that stalls would exceed.
+    async fn log_in(&self, user: &str) -> Client {
+        let options = ConnectOptions::with_user_and_password(user.to_owned(), user.to_owned());
+        let options = options.request_timeout(None).retry_on_initial_connect();
+        let client = options.connect(format!("127.0.0.1:{}", self.port)).await;
+        client.expect("an address")
+    }
+}
+
+/// URL of the programs, for a server or a proxy at `port`.
+pub(super) fn url_at(port: u16) -> String {
+    format!("nats://{PROGRAMS}:{PROGRAMS}@127.0.0.1:{port}")
+}
+
+/// The accounts of the server. The limit of an account's store can change while the server runs, that
+/// of the server's cannot.
+fn accounts(store_bytes: i64) -> String {
+    let users = |name: &str| format!("users: [{{ user: {name}, password: {name} }}]");
+    format!(
+        "accounts {{
+           {PROGRAMS} {{ {}, jetstream {{ max_file: {store_bytes} }} }}
+           {OPERATOR} {{ {} }}
+         }}
+         system_account: {OPERATOR}",
+        users(PROGRAMS),
+        users(OPERATOR),
+    )
+}
+
+async fn ask(client: &Client, subject: &str, body: &Value) -> Value {
+    let answer = client.request(subject.to_owned(), body.to_string().into());
+    let answer = in_time(&format!("an answer to {subject}"), answer).await;
+    serde_json::from_slice(&answer.expect("the server answers").payload).expect("JSON")
+}
