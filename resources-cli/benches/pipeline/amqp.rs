@@ -14,6 +14,7 @@ use resources_core::bus::Names;
 use resources_core::contract::Kind;
 use tokio::time::timeout_at;
 
+use crate::broker::Arrival;
 use crate::context::PATIENCE;
 
 /// Messages the broker delivers ahead to a reader, which acknowledges a tenth at a time.
@@ -126,12 +127,6 @@ pub(crate) struct Reader {
     /// The tag of the message read last.
     newest: u64,
     unacknowledged: u16,
-}
-
-/// A message, and when it arrived.
-pub(crate) struct Arrival {
-    pub(crate) at: Instant,
-    pub(crate) body: Vec<u8>,
 }
 
 impl Reader {

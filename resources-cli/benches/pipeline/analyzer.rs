@@ -8,7 +8,7 @@ use resources_core::contract::Kind;
 use resources_core::test_support::unique_exchange;
 use tokio::time::sleep;
 
-use crate::amqp::{self, Queues, Reader};
+use crate::broker::Broker;
 use crate::context::Context;
 use crate::load::{largest_bytes, messages, number_of, publish_at_once};
 use crate::process::Program;
@@ -74,7 +74,31 @@ struct Drain {
     cpu_microseconds: f64,
 }
 
+/// The targets over one broker, each with its test.
+struct Targets {
+    /// Of the measures per second, and their ratio.
+    rate: (&'static str, fn(f64, f64) -> bool),
+    /// Of the ratio of CPU.
+    cpu: (&'static str, fn(f64) -> bool),
+}
+
+const RABBITMQ: Targets = Targets {
+    rate: ("ratio ≥ 0.9", |_, ratio| ratio >= 0.9),
+    cpu: ("ratio ≤ 1.5", |ratio| ratio <= 1.5),
+};
+
+const NATS: Targets = Targets {
+    rate: ("≥ 25,000 per second", |per_second, _| per_second >= 25_000.0),
+    cpu: ("ratio ≤ 1.2", |ratio| ratio <= 1.2),
+};
+
 pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
+    let (name, targets) = match &context.broker {
+        Broker::RabbitMq(_) => ("analyzer".to_owned(), RABBITMQ),
+        Broker::Nats(server) => {
+            (format!("analyzer over NATS {}", server.client().await.server_info().version), NATS)
+        }
+    };
     let count = context.count(60_000, 5_000);
     let messages = messages(Kind::Measure, HOSTS, count)?;
     let added_bytes = bytes_an_analysis_adds()?;
@@ -96,11 +120,11 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
     // of the levels for all programs.
     let (ours, bare, ratio) = of(|drain| drain.per_second, |round| &round.2);
     report.add(Row {
-        figure: format!("analyzer: {count} measures of {} bytes", largest_bytes(&messages)),
+        figure: format!("{name}: {count} measures of {} bytes", largest_bytes(&messages)),
         ours: format!("{ours:.0} per second"),
         bare: format!("{bare:.0} per second, {added_bytes} bytes added to each"),
         ratio: Some(ratio),
-        target: Some(("ratio ≥ 0.9", ratio >= 0.9)),
+        target: Some((targets.rate.0, targets.rate.1(ours, ratio))),
     });
     let (ours, bare, ratio) = of(|drain| drain.per_second, |round| &round.1);
     report.add(Row {
@@ -116,7 +140,7 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
         ours: format!("{ours:.1} µs"),
         bare: format!("{bare:.1} µs"),
         ratio: Some(ratio),
-        target: Some(("ratio ≤ 1.5", ratio <= 1.5)),
+        target: Some((targets.cpu.0, targets.cpu.1(ratio))),
     });
     burst(context, &messages, report).await
 }
@@ -129,14 +153,15 @@ pub(crate) fn bytes_an_analysis_adds() -> anyhow::Result<usize> {
 
 /// Fills a queue, then starts `worker` to empty it.
 async fn drain(context: &Context, worker: Worker, messages: &[Message]) -> anyhow::Result<Drain> {
-    let (url, exchange, count) = (context.broker.url(), unique_exchange(), messages.len());
+    let (broker, exchange, count) = (&context.broker, unique_exchange(), messages.len());
+    broker.prepare(&exchange).await?;
     let bus = context.bus(&exchange).await?;
     publish_at_once(&bus.publisher(), messages).await?;
     bus.close().await;
-    amqp::holds(&url, &amqp::names(&exchange)?.measures(), count).await?;
+    broker.holds(&exchange, count).await?;
     sleep(SETTLE).await;
 
-    let mut reader = Reader::open(&url, &exchange, Queues::Durable).await?;
+    let reader = broker.reader(&exchange).await?;
     let mut program = worker.start(context, &exchange)?;
     let arrivals = reader.take(count, DRAIN_LIMIT).await?;
     sleep(LAST_ACKNOWLEDGEMENTS).await;
@@ -147,7 +172,7 @@ async fn drain(context: &Context, worker: Worker, messages: &[Message]) -> anyho
     }
     let bodies: Vec<_> = arrivals.iter().map(|arrival| arrival.body.as_slice()).collect();
     all_came(&bodies, count)?;
-    amqp::remove(&url, &exchange).await?;
+    broker.remove(&exchange).await?;
 
     let (first, last) = (arrivals[0].at, arrivals[count - 1].at);
     Ok(Drain {
@@ -172,11 +197,11 @@ fn all_came(bodies: &[&[u8]], count: usize) -> anyhow::Result<()> {
 /// Many measures at once, while the analyzer waits for them.
 async fn burst(context: &Context, messages: &[Message], report: &mut Report) -> anyhow::Result<()> {
     const BURST: usize = 5_000;
-    let (url, exchange) = (context.broker.url(), unique_exchange());
+    let (broker, exchange) = (&context.broker, unique_exchange());
     let bus = context.bus(&exchange).await?;
-    let mut reader = Reader::open(&url, &exchange, Queues::Durable).await?;
+    let reader = broker.reader(&exchange).await?;
     let program = Worker::Analyzer.start(context, &exchange)?;
-    amqp::consumed(&url, &amqp::names(&exchange)?.measures()).await?;
+    broker.consumed(&exchange).await?;
     let begun = Instant::now();
     let publisher = bus.publisher();
     let (published, arrivals) = tokio::join!(
@@ -190,7 +215,7 @@ async fn burst(context: &Context, messages: &[Message], report: &mut Report) -> 
     bus.close().await;
     let bodies: Vec<_> = arrivals.iter().map(|arrival| arrival.body.as_slice()).collect();
     let complete = all_came(&bodies, BURST);
-    amqp::remove(&url, &exchange).await?;
+    broker.remove(&exchange).await?;
     report.add(Row {
         figure: format!("analyzer: a burst of {BURST} measures"),
         ours: match &complete {

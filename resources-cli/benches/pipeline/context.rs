@@ -5,9 +5,11 @@ use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use resources_core::bus::{Bus, LinkState};
-use resources_core::test_support::{RabbitMq, open_bus};
+use resources_core::test_support::open_bus;
 use tokio::process::Command;
 use tokio::time::timeout;
+
+use crate::broker::Broker;
 
 /// The measured programs.
 const PROGRAMS: [&str; 5] =
@@ -17,14 +19,14 @@ const PROGRAMS: [&str; 5] =
 pub(crate) const PATIENCE: Duration = Duration::from_secs(30);
 
 pub(crate) struct Context {
-    pub(crate) broker: RabbitMq,
+    pub(crate) broker: Broker,
     pub(crate) quick: bool,
     programs: PathBuf,
 }
 
 impl Context {
-    /// Finds the programs and starts the broker.
-    pub(crate) fn new(quick: bool) -> anyhow::Result<Self> {
+    /// Finds the programs.
+    pub(crate) fn new(broker: Broker, quick: bool) -> anyhow::Result<Self> {
         // This runs as <target>/<profile>/deps/pipeline-…; the programs are two folders up.
         let own = std::env::current_exe()?;
         let programs = own.ancestors().nth(2).context("this program has no folder")?.to_owned();
@@ -35,12 +37,11 @@ impl Context {
                 programs.display()
             );
         }
-        Ok(Self { broker: RabbitMq::start(), quick, programs })
+        Ok(Self { broker, quick, programs })
     }
 
     /// The same with another broker.
-    pub(crate) fn at(&self, node: &RabbitMq) -> Self {
-        let broker = RabbitMq::attach(node.folder());
+    pub(crate) fn at(&self, broker: Broker) -> Self {
         Self { broker, quick: self.quick, programs: self.programs.clone() }
     }
 

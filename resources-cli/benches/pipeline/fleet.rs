@@ -15,7 +15,7 @@ use crate::statistics::{mebibytes, number};
 
 /// One broker, and hosts that sample every second.
 pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
-    let nodes = slice::from_ref(&context.broker);
+    let nodes = slice::from_ref(context.broker.node()?);
     for (hosts, senders) in [
         (1_000, Senders::Spread),
         (3_000, Senders::Spread),

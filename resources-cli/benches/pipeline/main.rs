@@ -6,6 +6,7 @@
 mod alert;
 mod amqp;
 mod analyzer;
+mod broker;
 mod context;
 mod dashboard;
 mod fan_out;
@@ -13,6 +14,7 @@ mod fleet;
 mod latency;
 mod load;
 mod machine;
+mod nats;
 mod page;
 mod process;
 mod report;
@@ -20,18 +22,21 @@ mod role;
 mod statistics;
 mod tracker;
 
+use std::cell::LazyCell;
 use std::process::ExitCode;
 
 use anyhow::{Context as _, bail};
 use clap::{Parser, ValueEnum};
 use resources_core::service;
+use resources_core::test_support::{Nats, RabbitMq};
 
+use crate::broker::Broker;
 use crate::context::Context;
 use crate::report::Report;
 use crate::role::Role;
 
-/// Measures the programs of this workspace, in their release build, over a RabbitMQ node of its own,
-/// and prints Markdown tables of the figures and their targets.
+/// Measures the programs of this workspace, in their release build, over brokers of its own, and
+/// prints Markdown tables of the figures and their targets.
 ///
 /// A missed target is shown as missed; the exit code is 1 only when a measurement failed.
 #[derive(Debug, Parser)]
@@ -63,6 +68,8 @@ enum Figure {
     Tracker,
     /// Measures per second through an analyzer.
     Analyzer,
+    /// The same over NATS; all others use RabbitMQ.
+    Nats,
     /// From a sample to the browser.
     Latency,
     /// From a measure above its limit to the alert, and a large fleet that becomes silent.
@@ -104,35 +111,41 @@ fn main() -> ExitCode {
 }
 
 fn measure(args: &Args) -> anyhow::Result<()> {
-    let context = Context::new(args.quick)?;
+    // Started for the first figure that needs it.
+    let node: LazyCell<RabbitMq> = LazyCell::new(RabbitMq::start);
     // Two threads, so that publishing does not wait for receiving.
     let runtime =
         tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
     let report = runtime.block_on(async {
         let stop = service::stop_on_signal()?;
         tokio::select! {
-            report = figures(args, &context) => report,
+            report = figures(args, &node) => report,
             () = stop.cancelled() => bail!("asked to stop"),
         }
     })?;
     report.print()?;
     if args.write {
         let names: Vec<_> = Figure::value_variants().iter().map(Figure::name).collect();
-        report.write(&names, &machine::describe(&context.broker), &machine::when())?;
+        report.write(&names, &machine::describe(&node), &machine::when())?;
     }
     Ok(())
 }
 
-async fn figures(args: &Args, context: &Context) -> anyhow::Result<Report> {
+async fn figures(args: &Args, node: &LazyCell<RabbitMq>) -> anyhow::Result<Report> {
     let all = Figure::value_variants();
     let wanted = if args.only.is_empty() { all } else { &args.only };
     let mut report = Report::default();
     for figure in all.iter().filter(|figure| wanted.contains(figure)) {
         report::say(&format!("measuring: {}", figure.name()));
         report.begin(&figure.name());
+        let broker = match figure {
+            Figure::Nats => Broker::Nats(Nats::start()),
+            _ => Broker::of(node),
+        };
+        let context = &Context::new(broker, args.quick)?;
         let outcome = match figure {
             Figure::Tracker => tracker::measure(context, &mut report).await,
-            Figure::Analyzer => analyzer::measure(context, &mut report).await,
+            Figure::Analyzer | Figure::Nats => analyzer::measure(context, &mut report).await,
             Figure::Latency => latency::measure(context, &mut report).await,
             Figure::Alert => alert::measure(context, &mut report).await,
             Figure::Fleet => fleet::measure(context, &mut report).await,

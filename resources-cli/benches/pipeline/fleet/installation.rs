@@ -16,6 +16,7 @@ use tokio::time::{sleep, timeout};
 use super::page_age;
 use crate::amqp;
 use crate::analyzer::{Worker, bytes_an_analysis_adds};
+use crate::broker::Broker;
 use crate::context::{Context, PATIENCE};
 use crate::dashboard::Dashboard;
 use crate::process::{Process, Program};
@@ -85,7 +86,7 @@ pub(super) async fn run(
 ) -> anyhow::Result<Cost> {
     let mut partitions = Vec::new();
     for node in nodes.iter().cycle().take(plan.partitions) {
-        partitions.push(Partition::start(&context.at(node), plan, pipeline).await?);
+        partitions.push(Partition::start(&context.at(Broker::of(node)), plan, pipeline).await?);
     }
     let mut processes = Vec::new();
     for node in nodes {

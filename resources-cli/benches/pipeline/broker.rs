@@ -1,0 +1,105 @@
+//! The broker of a measurement, and what the bench asks of both kinds.
+
+use std::time::{Duration, Instant};
+
+use anyhow::bail;
+use resources_core::test_support::{Nats, RabbitMq};
+
+use crate::amqp::{self, Queues};
+use crate::nats;
+
+pub(crate) enum Broker {
+    RabbitMq(RabbitMq),
+    Nats(Nats),
+}
+
+/// A message, and when it arrived.
+pub(crate) struct Arrival {
+    pub(crate) at: Instant,
+    pub(crate) body: Vec<u8>,
+}
+
+/// Reads the analyses of a new exchange.
+pub(crate) enum Reader {
+    /// Boxed, as it is larger than the other.
+    Amqp(Box<amqp::Reader>),
+    Nats(nats::Reader),
+}
+
+impl Broker {
+    /// A node that its owner keeps running.
+    pub(crate) fn of(node: &RabbitMq) -> Self {
+        Self::RabbitMq(RabbitMq::attach(node.folder()))
+    }
+
+    pub(crate) fn url(&self) -> String {
+        match self {
+            Self::RabbitMq(node) => node.url(),
+            Self::Nats(server) => server.url(),
+        }
+    }
+
+    /// For figures that only RabbitMQ has.
+    pub(crate) fn node(&self) -> anyhow::Result<&RabbitMq> {
+        match self {
+            Self::RabbitMq(node) => Ok(node),
+            Self::Nats(_) => bail!("this figure needs RabbitMQ"),
+        }
+    }
+
+    /// Declares what a bare forwarder needs besides what every bus declares.
+    pub(crate) async fn prepare(&self, exchange: &str) -> anyhow::Result<()> {
+        match self {
+            Self::RabbitMq(_) => Ok(()),
+            Self::Nats(server) => nats::declare_consumer(&server.url(), exchange).await,
+        }
+    }
+
+    /// Waits until a program receives measures.
+    pub(crate) async fn consumed(&self, exchange: &str) -> anyhow::Result<()> {
+        match self {
+            Self::RabbitMq(node) => {
+                amqp::consumed(&node.url(), &amqp::names(exchange)?.measures()).await
+            }
+            Self::Nats(server) => nats::consumed(&server.url(), exchange).await,
+        }
+    }
+
+    /// Waits until `count` measures wait.
+    pub(crate) async fn holds(&self, exchange: &str, count: usize) -> anyhow::Result<()> {
+        match self {
+            Self::RabbitMq(node) => {
+                amqp::holds(&node.url(), &amqp::names(exchange)?.measures(), count).await
+            }
+            Self::Nats(server) => nats::holds(&server.url(), exchange, count).await,
+        }
+    }
+
+    pub(crate) async fn reader(&self, exchange: &str) -> anyhow::Result<Reader> {
+        Ok(match self {
+            Self::RabbitMq(node) => {
+                let reader = amqp::Reader::open(&node.url(), exchange, Queues::Durable).await?;
+                Reader::Amqp(Box::new(reader))
+            }
+            Self::Nats(server) => Reader::Nats(nats::Reader::open(&server.url(), exchange).await?),
+        })
+    }
+
+    /// Deletes the queues and streams of `exchange`.
+    pub(crate) async fn remove(&self, exchange: &str) -> anyhow::Result<()> {
+        match self {
+            Self::RabbitMq(node) => amqp::remove(&node.url(), exchange).await,
+            Self::Nats(server) => nats::remove(&server.url(), exchange).await,
+        }
+    }
+}
+
+impl Reader {
+    /// The first `count` analyses, or fewer after `limit`.
+    pub(crate) async fn take(self, count: usize, limit: Duration) -> anyhow::Result<Vec<Arrival>> {
+        match self {
+            Self::Amqp(mut reader) => reader.take(count, limit).await,
+            Self::Nats(reader) => reader.take(count, limit).await,
+        }
+    }
+}

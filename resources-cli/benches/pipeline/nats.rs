@@ -1,0 +1,155 @@
+//! A plain NATS client, for the bare forwarder and to prepare the server.
+
+use std::num::NonZeroU16;
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+
+use anyhow::{Context as _, ensure};
+use async_nats::{Client, Message};
+use futures_util::StreamExt as _;
+use resources_core::bus::Source;
+use resources_core::test_support::open_bus;
+use serde_json::{Value, json};
+use tokio::time::{sleep, timeout};
+
+use crate::broker::Arrival;
+use crate::context::PATIENCE;
+
+/// The consumer of measures that analyzers share.
+const ANALYZERS: &str = "analyzers";
+
+/// Messages that a reader requests at a time.
+const READ_AHEAD: usize = 2000;
+
+/// How often the state of a stream is requested: it has no event.
+const POLL_EVERY: Duration = Duration::from_millis(50);
+
+/// The subject at which measures are requested.
+pub(crate) fn next_measures(exchange: &str) -> String {
+    format!("$JS.API.CONSUMER.MSG.NEXT.{exchange}_measures.{ANALYZERS}")
+}
+
+/// Lets a bus create the consumer of measures, so that a bare forwarder gets the analyzer's.
+pub(crate) async fn declare_consumer(url: &str, exchange: &str) -> anyhow::Result<()> {
+    let bus = open_bus(url, exchange);
+    let _measures = bus.subscribe(Source::Measures, NonZeroU16::MIN);
+    consumed(url, exchange).await?;
+    bus.close().await;
+    Ok(())
+}
+
+/// Waits until a program has requested measures.
+pub(crate) async fn consumed(url: &str, exchange: &str) -> anyhow::Result<()> {
+    let client = async_nats::connect(url).await?;
+    let request = format!("CONSUMER.INFO.{exchange}_measures.{ANALYZERS}");
+    let waiting = wait_for(&client, &request, "/num_waiting", 1, PATIENCE).await?;
+    ensure!(waiting > 0, "no consumer of measures after {PATIENCE:?}");
+    Ok(())
+}
+
+/// Waits until the stream of measures has `count` messages.
+pub(crate) async fn holds(url: &str, exchange: &str, count: usize) -> anyhow::Result<()> {
+    let client = async_nats::connect(url).await?;
+    let held = stored(&client, &format!("{exchange}_measures"), count, PATIENCE).await?;
+    ensure!(held == count, "the stream has {held} of {count} measures");
+    Ok(())
+}
+
+/// Deletes the streams of `exchange`, which reserve room on the disk.
+pub(crate) async fn remove(url: &str, exchange: &str) -> anyhow::Result<()> {
+    let client = async_nats::connect(url).await?;
+    let list = call(&client, "STREAM.NAMES", &json!({})).await?;
+    let streams = list["streams"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    for stream in streams.filter(|stream| stream.starts_with(&format!("{exchange}_"))) {
+        call(&client, &format!("STREAM.DELETE.{stream}"), &json!({})).await?;
+    }
+    Ok(())
+}
+
+/// Reads a stream of analyses when it is complete, so that it takes no CPU from a measurement. A
+/// message has arrived when the server stored it.
+pub(crate) struct Reader {
+    client: Client,
+    stream: String,
+    /// One moment by the clock of the bench and by that of the server.
+    opened: (Instant, SystemTime),
+}
+
+impl Reader {
+    pub(crate) async fn open(url: &str, exchange: &str) -> anyhow::Result<Self> {
+        let (client, stream) = (async_nats::connect(url).await?, format!("{exchange}_analyses"));
+        Ok(Self { client, stream, opened: (Instant::now(), SystemTime::now()) })
+    }
+
+    /// All messages, once there are `count` or after `limit`.
+    pub(crate) async fn take(&self, count: usize, limit: Duration) -> anyhow::Result<Vec<Arrival>> {
+        let Self { client, stream, .. } = self;
+        let count = stored(client, stream, count, limit).await?;
+        let config = json!({"stream_name": stream, "config": {"ack_policy": "none"}});
+        let consumer = call(client, &format!("CONSUMER.CREATE.{stream}"), &config).await?;
+        let consumer = consumer["name"].as_str().context("a consumer without a name")?;
+        let next = format!("$JS.API.CONSUMER.MSG.NEXT.{stream}.{consumer}");
+        let inbox = client.new_inbox();
+        let mut messages = client.subscribe(inbox.clone()).await?;
+        let mut arrivals = Vec::with_capacity(count);
+        while arrivals.len() < count {
+            if arrivals.len().is_multiple_of(READ_AHEAD) {
+                let batch = READ_AHEAD.to_string().into();
+                client.publish_with_reply(next.clone(), inbox.clone(), batch).await?;
+            }
+            let message = timeout(PATIENCE, messages.next()).await.context("no analysis comes")?;
+            let message = message.context("the connection ended")?;
+            let at = self.stored_at(&message).with_context(|| format!("no time in {message:?}"))?;
+            arrivals.push(Arrival { at, body: message.payload.into() });
+        }
+        Ok(arrivals)
+    }
+
+    /// The subject of a message's acknowledgement ends with its time and the number of those left.
+    fn stored_at(&self, message: &Message) -> Option<Instant> {
+        let nanoseconds = message.reply.as_ref()?.rsplit('.').nth(1)?.parse().ok()?;
+        let stored = UNIX_EPOCH + Duration::from_nanos(nanoseconds);
+        Some(self.opened.0 + stored.duration_since(self.opened.1).ok()?)
+    }
+}
+
+/// Messages in `stream`, once there are `count` or after `limit`.
+async fn stored(
+    client: &Client,
+    stream: &str,
+    count: usize,
+    limit: Duration,
+) -> anyhow::Result<usize> {
+    wait_for(client, &format!("STREAM.INFO.{stream}"), "/state/messages", count, limit).await
+}
+
+/// The number at `pointer` in the answer to `request`, once it reaches `wanted` or after `limit`. It
+/// is 0 while the stream or consumer does not exist.
+async fn wait_for(
+    client: &Client,
+    request: &str,
+    pointer: &str,
+    wanted: usize,
+    limit: Duration,
+) -> anyhow::Result<usize> {
+    let begun = Instant::now();
+    loop {
+        let answer = ask(client, request, String::new()).await?;
+        let number = answer.pointer(pointer).and_then(Value::as_u64).unwrap_or(0).try_into()?;
+        if number >= wanted || begun.elapsed() > limit {
+            return Ok(number);
+        }
+        sleep(POLL_EVERY).await;
+    }
+}
+
+/// A request to JetStream that must succeed.
+async fn call(client: &Client, request: &str, body: &Value) -> anyhow::Result<Value> {
+    let answer = ask(client, request, body.to_string()).await?;
+    ensure!(answer["error"].is_null(), "{request}: {}", answer["error"]);
+    Ok(answer)
+}
+
+async fn ask(client: &Client, request: &str, body: String) -> anyhow::Result<Value> {
+    let answer = client.request(format!("$JS.API.{request}"), body.into()).await;
+    Ok(serde_json::from_slice(&answer.with_context(|| request.to_owned())?.payload)?)
+}
