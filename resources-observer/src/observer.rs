@@ -323,7 +323,7 @@ fn prefetch(handlers: &[Registered]) -> Result<NonZeroU16, ObserverError> {
         if held >= CONSUMER_TIMEOUT {
             return Err(ObserverError::Settings(format!(
                 "events of \"{pattern}\": one may take {longest:?}, and the last of the {prefetch} \
-                 that are sent ahead {held:?}; RabbitMQ waits {CONSUMER_TIMEOUT:?}: lower `time_limit`, \
+                 that are sent ahead {held:?}; the limit is {CONSUMER_TIMEOUT:?}: lower `time_limit`, \
                  `attempts` or `pause`, or raise `concurrency`"
             )));
         }

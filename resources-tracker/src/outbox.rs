@@ -382,8 +382,8 @@ impl Outbox {
             );
         } else {
             tracing::warn!(
-                "the broker does not accept measures: their queue has no leader, because a node was \
-                 lost a moment ago or most nodes are away, or it is full and refuses more. Samples \
+                "the broker does not accept measures: their queue is full and refuses more, or it has no \
+                 leader, because a node was lost a moment ago or most nodes are away. Samples \
                  wait until it does"
             );
         }

@@ -6,8 +6,8 @@
 
 use std::time::SystemTime;
 
-use opentelemetry::trace::SpanKind;
 use opentelemetry::KeyValue;
+use opentelemetry::trace::SpanKind;
 
 use super::Exchanges;
 use super::export::{Exporter, FinishedSpan, exporter};

@@ -6,7 +6,9 @@ use std::process::{Command, Stdio};
 use resources_core::bus::Message;
 use resources_core::contract::{Topic, TraceParent};
 use resources_core::service::now_ms;
-use resources_core::test_support::{eventually, in_time, open_bus, shared_broker, unique_exchange};
+use resources_core::test_support::{
+    Nats, eventually, in_time, open_bus, shared_broker, unique_exchange,
+};
 use tokio::io::{AsyncBufReadExt as _, BufReader};
 
 /// The example, where `cargo test` puts it; built here when only this test was.
@@ -24,20 +26,29 @@ fn example() -> PathBuf {
     example
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn the_terminator_is_seen() {
-    let (url, exchange) = (shared_broker(), unique_exchange());
+/// Runs the example, and has `send` send the event until that says it was received.
+async fn see_terminator(url: &str, exchange: &str, send: impl AsyncFn() -> bool) {
     let mut child = tokio::process::Command::new(example())
         .env_clear()
         .env("RESOURCES_BROKER_URL", url)
-        .env("RESOURCES_EXCHANGE", &exchange)
+        .env("RESOURCES_EXCHANGE", exchange)
         .stdout(Stdio::piped())
         .kill_on_drop(true)
         .spawn()
         .expect("it starts");
     let mut lines = BufReader::new(child.stdout.take().expect("a pipe")).lines();
+    eventually("the example listens", async || send().await).await;
+    let line = in_time("it prints", lines.next_line()).await.expect("a line");
+    assert_eq!(line.as_deref(), Some("Terminator just dropped in our space-time"));
+    let pid = child.id().expect("it runs").to_string();
+    assert!(Command::new("kill").args(["-TERM", &pid]).status().expect("kill runs").success());
+    assert!(in_time("it ends", child.wait()).await.expect("it ended").success());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_terminator_is_seen() {
+    let (url, exchange) = (shared_broker(), unique_exchange());
     let bus = open_bus(url, &exchange);
-    let publisher = bus.publisher();
     let message = Message {
         topic: Topic::new("terminator_detected").expect("a key"),
         body: "\"Somebody without clothes\"".into(),
@@ -45,11 +56,20 @@ async fn the_terminator_is_seen() {
         trace: TraceParent::begin(),
     };
     // Until it listens, the broker gives it back.
-    eventually("the example listens", async || publisher.publish(&message).await.is_ok()).await;
-    let line = in_time("it prints", lines.next_line()).await.expect("a line");
-    assert_eq!(line.as_deref(), Some("Terminator just dropped in our space-time"));
-    let pid = child.id().expect("it runs").to_string();
-    assert!(Command::new("kill").args(["-TERM", &pid]).status().expect("kill runs").success());
-    assert!(in_time("it ends", child.wait()).await.expect("it ended").success());
+    see_terminator(url, &exchange, async || bus.publisher().publish(&message).await.is_ok()).await;
     bus.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn any_client_of_nats_reports_the_terminator() {
+    let server = Nats::start();
+    let client = server.client().await;
+    let send = async || {
+        let list =
+            client.request("$SYS.REQ.ACCOUNT.PING.CONNZ", r#"{"subscriptions":true}"#.into());
+        let list = list.await.expect("the connections").payload;
+        String::from_utf8_lossy(&list).contains("terminator_detected")
+            && client.publish("terminator_detected", "hi".into()).await.is_ok()
+    };
+    see_terminator(&server.url(), "resources", send).await;
 }

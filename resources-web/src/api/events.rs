@@ -104,7 +104,7 @@ pub(super) async fn publish<T: Serialize>(
         Ok(Err(PublishError::Closed)) => "the server is stopping; try again in a moment",
         Ok(Err(_)) | Err(_) => {
             "the broker did not confirm within 5 s, so the change may be lost; try again when the \
-             link is up, and check that this server's login may write to the exchange"
+             link is up, and check that this server's login may publish it"
         }
     };
     Err(ApiError::unavailable(reason))

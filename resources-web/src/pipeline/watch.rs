@@ -147,7 +147,7 @@ impl<'a> QueueObserver<'a> {
                     tracing::warn!(
                         reason,
                         "this login is not allowed to see the queue of measures, so the page cannot \
-                         say whether analyzers are away; give it the right to write to that queue: \
+                         say whether analyzers are away; give it a right to that queue: \
                          {reason}"
                     );
                 }

@@ -16,9 +16,9 @@ pub(super) const PREFETCH: NonZeroU16 = NonZeroU16::MAX;
 const REACH_LIMIT: Duration = Duration::from_secs(10);
 
 /// How long to wait for a message that NATS has counted. It may be with a reader that has ended: the
-/// server sends to its requests for 30 s while somebody subscribes to `>`, and takes a message back
+/// server sends to its requests for 5 s while somebody subscribes to `>`, and takes a message back
 /// after 10 s.
-const HELD_LIMIT: Duration = Duration::from_secs(45);
+const HELD_LIMIT: Duration = Duration::from_secs(25);
 
 /// After the messages that were counted, the queue is empty when nothing comes for this long: no event
 /// marks its end.

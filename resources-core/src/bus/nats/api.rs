@@ -132,7 +132,9 @@ pub(super) async fn call<T: DeserializeOwned>(
 ) -> Result<T, ApiError> {
     let subject = format!("$JS.API.{request}");
     let body = if body.is_null() { Bytes::new() } else { body.to_string().into() };
-    let answer = async { connection.send(subject.as_str().into(), None, body).await?.body().await };
+    let answer = async {
+        connection.send(subject.as_str().into(), None, body, |_| true).await?.body().await
+    };
     let no_jetstream = || SessionError::Refused(NO_JETSTREAM.to_owned()).into();
     let body = match timeout(ANSWER_LIMIT, answer).await {
         Ok(Ok(body)) => body,

@@ -1,6 +1,7 @@
 //! One connection: requests with their answers, and why it ended.
 
 use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 use std::sync::{Arc, Mutex};
 
 use async_nats::client::traits::Publisher as _;
@@ -54,8 +55,18 @@ struct State {
 #[derive(Debug, Default)]
 struct Requests {
     sent: u64,
-    waiting: BTreeMap<u64, (Subject, oneshot::Sender<Result<Bytes, RequestError>>)>,
+    waiting: BTreeMap<u64, Request>,
 }
+
+#[derive(Debug)]
+struct Request {
+    subject: Subject,
+    is_answer: IsAnswer,
+    caller: oneshot::Sender<Result<Bytes, RequestError>>,
+}
+
+/// Whether a body is the answer that a request waits for: every subscriber may send one.
+pub(super) type IsAnswer = fn(&[u8]) -> bool;
 
 /// Why a request has no answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -126,9 +137,10 @@ impl Connection {
         subject: Subject,
         headers: Option<HeaderMap>,
         payload: Bytes,
+        is_answer: IsAnswer,
     ) -> Result<Answer<'_>, RequestError> {
         let Inner { client, inbox, state, .. } = &*self.inner;
-        let answer = state.expect(subject.clone())?;
+        let answer = state.expect(subject.clone(), is_answer)?;
         let reply = Some(format!("{inbox}.{}", answer.number).into());
         match client.publish_message(OutboundMessage { subject, reply, payload, headers }).await {
             Ok(()) => Ok(answer),
@@ -174,7 +186,10 @@ impl Connection {
     /// Number and subject of the oldest request without an answer.
     pub(super) fn oldest_request(&self) -> Option<(u64, Subject)> {
         let requests = lock(&self.inner.state.requests);
-        requests.waiting.first_key_value().map(|(number, (subject, _))| (*number, subject.clone()))
+        requests
+            .waiting
+            .first_key_value()
+            .map(|(number, request)| (*number, request.subject.clone()))
     }
 
     /// Why the connection ended, and a general reason before that.
@@ -215,15 +230,15 @@ impl State {
         format!("{}.{:016x}", self.inbox_prefix, fastrand::u64(..))
     }
 
-    fn expect(&self, subject: Subject) -> Result<Answer<'_>, RequestError> {
+    fn expect(&self, subject: Subject, is_answer: IsAnswer) -> Result<Answer<'_>, RequestError> {
         let mut requests = lock(&self.requests);
         if self.ended.borrow().is_some() {
             return Err(RequestError::Broken);
         }
-        let (sender, receiver) = oneshot::channel();
+        let (caller, receiver) = oneshot::channel();
         requests.sent += 1;
         let number = requests.sent;
-        requests.waiting.insert(number, (subject, sender));
+        requests.waiting.insert(number, Request { subject, is_answer, caller });
         Ok(Answer { state: self, number, receiver })
     }
 
@@ -231,15 +246,16 @@ impl State {
     async fn answer(self: Arc<Self>, mut answers: Subscriber) {
         while let Some(Message { subject, status, payload, .. }) = answers.next().await {
             let number = subject.rsplit('.').next().and_then(|word| word.parse().ok());
-            let request = number.and_then(|number| lock(&self.requests).waiting.remove(&number));
-            let Some((_, request)) = request else { continue };
             let is_unheard = status == Some(StatusCode::NO_RESPONDERS);
-            // Its caller may have gone.
-            drop(request.send(if is_unheard {
-                Err(RequestError::NoResponders)
-            } else {
-                Ok(payload)
-            }));
+            let mut requests = lock(&self.requests);
+            if let Some(Entry::Occupied(request)) =
+                number.map(|number| requests.waiting.entry(number))
+                && (is_unheard || (request.get().is_answer)(&payload))
+            {
+                let answer = if is_unheard { Err(RequestError::NoResponders) } else { Ok(payload) };
+                // Its caller may have gone.
+                drop(request.remove().caller.send(answer));
+            }
         }
         self.end(connection_ended());
     }
@@ -285,11 +301,11 @@ impl State {
             return self.end(SessionError::Refused(self.denial(subject)));
         }
         let mut requests = lock(&self.requests);
-        for (_, (_, request)) in
-            requests.waiting.extract_if(.., |_, (to, _)| to.as_str() == subject)
+        for (_, request) in
+            requests.waiting.extract_if(.., |_, request| *request.subject == *subject)
         {
             // Its caller may have gone.
-            drop(request.send(Err(RequestError::Denied)));
+            drop(request.caller.send(Err(RequestError::Denied)));
         }
     }
 

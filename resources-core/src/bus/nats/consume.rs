@@ -7,6 +7,7 @@ use std::collections::VecDeque;
 use std::convert::Infallible;
 use std::future::poll_fn;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -21,6 +22,7 @@ use tokio::time::{MissedTickBehavior, interval};
 use self::open::{Opened, Opener};
 use super::buffer::Claim;
 use super::connection::{Connection, RequestError};
+use super::consumers::ACK_WAIT;
 use super::listener::Listener;
 use super::live::Published;
 use super::pull::{Pull, Pulled};
@@ -35,6 +37,8 @@ use crate::contract::Kind;
 
 /// How often the server is told that messages are still being processed: well within their `ack_wait`.
 const TICK: Duration = Duration::from_secs(3);
+
+const _: () = assert!(3 * TICK.as_secs() <= ACK_WAIT.as_secs());
 
 /// Most copies and rejections that wait for their confirm. Then no more is copied until some have it.
 const MAX_STORING: usize = 256;
@@ -283,7 +287,7 @@ fn copy<'a>(
         Kind::of_key(key) == Some(Kind::Measure)
     };
     let subject = is_missed.then(|| of_copy(connection.names(), &listener.name, key))?;
-    Some(store(connection, Outgoing::again(subject, &delivery), None))
+    Some(store(connection, Outgoing::again(key.to_owned(), &delivery).copy(subject), None))
 }
 
 fn store(connection: &Connection, outgoing: Outgoing, claim: Option<Claim>) -> Storing<'_> {
@@ -299,9 +303,16 @@ fn store(connection: &Connection, outgoing: Outgoing, claim: Option<Claim>) -> S
         }
         // Ending the session would keep the reader from making room.
         Err(NotStored::NotAccepted(words)) if claim.is_none() => {
-            tracing::warn!(
-                "an event is lost: the stream of `{subject}` does not accept it ({words})"
-            );
+            static LOSSES: AtomicU64 = AtomicU64::new(0);
+            let count = LOSSES.fetch_add(1, Ordering::Relaxed) + 1;
+            // Ever more seldom, as it may be every measure.
+            if count.is_power_of_two() {
+                tracing::warn!(
+                    count,
+                    "{count} events are lost, the last on `{subject}` ({words}); start the named \
+                     listeners that are away, or raise max_bytes of the stream of events"
+                );
+            }
             Ok(None)
         }
         Err(NotStored::NotAccepted(words)) => Err(SessionError::unreachable(format_args!(

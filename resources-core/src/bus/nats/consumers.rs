@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use super::api::{self, ApiError, nanoseconds};
+use super::api::{self, ApiError, Stored, nanoseconds};
 use super::connection::Connection;
 use super::headers::are_readable;
 use super::store::Outgoing;
-use super::subjects::stored_key;
+use super::subjects::{breaks_subject, stored_key};
 use crate::bus::session::SessionError;
 use crate::bus::{Delivery, Receipt};
 
@@ -25,7 +25,7 @@ const MAX_ACK_PENDING: u32 = 100_000;
 /// Open requests of all readers together; each has up to 8.
 const MAX_WAITING: u32 = 4_096;
 
-/// Most messages with unreadable headers that one session rejects.
+/// Most unreadable messages that one session rejects.
 const MAX_UNREADABLE: usize = 1_000;
 
 /// What a consumer is created with. Deliveries have no limit: past it the server would keep a message
@@ -75,7 +75,7 @@ pub(super) fn check(stream: &str, name: &str, config: &Value) -> Result<(), Sess
     )))
 }
 
-/// Rejects the oldest messages of a queue while their headers cannot be read. Such a message ends the
+/// Rejects the oldest messages of a queue while they cannot be read. Such a message ends the
 /// connection of each reader before the reader sees it, so it soon is the oldest.
 pub(super) async fn reject_unreadable(
     connection: &Connection,
@@ -101,9 +101,9 @@ async fn reject_oldest_if_unreadable(
         return Ok(false);
     }
     let oldest = api::message(connection, stream, state.first_seq).await?;
-    let Some(oldest) = oldest.filter(|oldest| !are_readable(&oldest.headers)) else {
-        return Ok(false);
-    };
+    let is_unreadable =
+        |oldest: &Stored| !are_readable(&oldest.headers) || oldest.subject.contains(breaks_subject);
+    let Some(oldest) = oldest.filter(is_unreadable) else { return Ok(false) };
     let delivery = Delivery {
         topic: stored_key(connection.names(), &oldest.subject),
         body: oldest.body,
@@ -114,7 +114,7 @@ async fn reject_oldest_if_unreadable(
         rejection: None,
         receipt: Receipt { session: 0, tag: 0 },
     };
-    let reason = "its headers cannot be read";
+    let reason = "its headers or its subject cannot be read";
     if Outgoing::rejected(connection, &delivery, reason).store(connection).await.is_err() {
         return Ok(false);
     }

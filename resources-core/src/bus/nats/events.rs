@@ -38,7 +38,7 @@ pub(super) async fn publish(
         match copy(connection, &event, &Listener::all_in(stream)).await {
             Ok(copies) => {
                 is_copied = copies > 0;
-                event.headers.insert(COPIED, "true");
+                event.headers.insert(COPIED, connection.names().exchange());
             }
             // Running listeners copy it then.
             Err(NotStored::Unanswered(RequestError::Denied)) => {}
@@ -80,9 +80,10 @@ async fn copy(
 ) -> Result<usize, NotStored> {
     let mut copies = 0;
     for listener in listeners.iter().filter(|listener| listener.needs_copy(&event.subject)) {
-        let subject = of_copy(connection.names(), &listener.name, &event.subject).into();
-        let (headers, body) = (event.headers.clone(), event.body.clone());
-        Outgoing { subject, headers, body }.store(connection).await?;
+        event
+            .copy(of_copy(connection.names(), &listener.name, &event.subject))
+            .store(connection)
+            .await?;
         copies += 1;
     }
     Ok(copies)

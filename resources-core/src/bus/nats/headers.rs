@@ -16,8 +16,11 @@ const TIME: HeaderName = HeaderName::from_static("Resources-Time");
 /// Why a message was rejected.
 pub(super) const REJECTION: HeaderName = HeaderName::from_static("Resources-Rejection");
 
-/// Marks a plain event whose sender has stored the copies for listeners with a name.
+/// The exchange for whose named listeners the sender of a plain event has stored the copies.
 pub(super) const COPIED: HeaderName = HeaderName::from_static("Resources-Copied");
+
+/// Marks such a copy.
+pub(super) const COPY: HeaderName = HeaderName::from_static("Resources-Copy");
 
 pub(super) fn of(timestamp_ms: Option<u64>, trace: Option<TraceParent>) -> HeaderMap {
     let mut headers = HeaderMap::new();

@@ -14,7 +14,7 @@ use super::api::{self, texts};
 use super::connection::Connection;
 use super::subjects::{Stream, consumer_name, of_copy};
 use super::wildcards::{includes, overlap, without_overlaps};
-use super::{consumers, routes};
+use super::{consumers, rewind, routes};
 use crate::bus::session::SessionError;
 use crate::bus::topology::Queue;
 use crate::bus::{ListenerName, Names, Pattern};
@@ -114,9 +114,15 @@ async fn free_subjects(
     // These would take requests to the server, too.
     let subjects = without_overlaps(subjects.filter(|subject| !subject.starts_with(['*', '>'])));
     let (events, mut free) = (Stream::Events.name(names), Vec::new());
+    let stream = api::existing_stream(connection, &events).await?.config;
+    let mut taken: Vec<_> = texts(&stream["subjects"]).map(str::to_owned).collect();
     for subject in subjects {
-        if api::streams_taking(connection, &subject).await?.iter().all(|stream| *stream == events) {
+        // With the subjects of other listeners it may become a wider one.
+        let together = without_overlaps(taken.iter().cloned().chain([subject.clone()]));
+        let widened = together.iter().find(|wide| overlap(wide, &subject)).unwrap_or(&subject);
+        if api::streams_taking(connection, widened).await?.iter().all(|stream| *stream == events) {
             free.push(subject);
+            taken = together;
         }
     }
     Ok(free)
@@ -130,6 +136,7 @@ async fn put_consumer(
     subjects: Vec<String>,
     listener: Option<&Listener>,
 ) -> Result<(), SessionError> {
+    rewind::repair(connection, stream, name).await?;
     let found = api::consumer(connection, stream, name).await?.map(|found| found.config);
     let mut config = found.clone().unwrap_or_else(|| {
         let mut config = consumers::config(name);

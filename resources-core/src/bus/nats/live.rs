@@ -80,11 +80,18 @@ impl Live {
         if message.reply.as_ref().is_some_and(|reply| reply.starts_with("$JS.ACK.")) {
             return None;
         }
+        // Those of another exchange look like plain events, and would be copied back and forth.
+        if [headers::COPY, headers::REJECTION]
+            .into_iter()
+            .any(|name| headers::get(&message, name).is_some())
+        {
+            return None;
+        }
         let key = published_key(names, &message.subject)?;
         self.patterns.iter().find(|pattern| pattern.matches(&key))?;
         // Or it would keep the whole buffer that it was read into.
         message.payload = Bytes::copy_from_slice(&message.payload);
-        let is_copied = headers::get(&message, headers::COPIED).is_some();
+        let is_copied = headers::get(&message, headers::COPIED) == Some(names.exchange());
         Some(Published { delivery: headers::delivery(key, message), is_copied })
     }
 }

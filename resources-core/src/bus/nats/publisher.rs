@@ -230,7 +230,8 @@ impl Worker<Nats> for PublishWorker {
                 Some((number, subject)) if oldest_before == Some(number) => {
                     return SessionError::unreachable(format_args!(
                         "`{subject}` was not confirmed for {CONFIRM_LIMIT:?}: the server is stalled, or \
-                         its stream is missing or without a leader"
+                         its stream is missing or without a leader; if its disk was full, free it and \
+                         restart the server"
                     ));
                 }
                 oldest => oldest_before = oldest.map(|(number, _)| number),

@@ -11,17 +11,16 @@ use super::connection::Connection;
 use super::headers;
 use crate::bus::session::SessionError;
 
-/// How long a request for messages stays open.
-const REQUEST_LIFE: Duration = Duration::from_secs(30);
+/// How long a request for messages stays open; its end shows that the consumer lives. Short, because
+/// the server also serves those of a reader that is gone while somebody subscribes to `>`.
+const REQUEST_LIFE: Duration = Duration::from_secs(5);
 
-/// How often the server shows that it still has a request without messages.
-const HEARTBEAT: Duration = Duration::from_secs(5);
-
-/// Without a heartbeat for this long, the requests are lost.
+/// Without a message or the end of a request for this long, the requests are lost.
 const SILENCE_LIMIT: Duration = Duration::from_secs(18);
 
-/// Most messages on their way at a time. The server cuts a client off that is 64 MB behind.
-const MAX_REQUESTED: usize = 1_024;
+/// Most messages on their way at a time. The server cuts a client off that is 64 MiB behind, and a body
+/// may have 256 KiB.
+const MAX_REQUESTED: usize = 240;
 
 /// In the end of a request: how many of its messages did not come.
 const UNDELIVERED: HeaderName = HeaderName::from_static("Nats-Pending-Messages");
@@ -83,9 +82,7 @@ impl Pull {
             return Ok(());
         }
         self.requested += batch;
-        let (expires, heartbeat) = (nanoseconds(REQUEST_LIFE), nanoseconds(HEARTBEAT));
-        let body =
-            format!(r#"{{"batch":{batch},"expires":{expires},"idle_heartbeat":{heartbeat}}}"#);
+        let body = format!(r#"{{"batch":{batch},"expires":{}}}"#, nanoseconds(REQUEST_LIFE));
         connection
             .publish(self.request_subject.clone(), Some(self.inbox.clone()), body.into())
             .await
@@ -119,7 +116,7 @@ impl Pull {
     fn note(&mut self, news: &Message) -> Result<(), SessionError> {
         let undelivered = headers::get(news, UNDELIVERED).and_then(|text| text.parse().ok());
         match (news.status, undelivered) {
-            (None | Some(StatusCode::IDLE_HEARTBEAT), _) => Ok(()),
+            (None, _) => Ok(()),
             (Some(StatusCode::TIMEOUT), Some(undelivered)) => {
                 self.requested = self.requested.saturating_sub(undelivered);
                 Ok(())

@@ -10,7 +10,7 @@ use serde::Deserialize;
 use serde_json::Value;
 use tokio::time::sleep;
 
-use super::api::{self, ApiError};
+use super::api::{self, ApiError, StreamInfo};
 use super::connection::Connection;
 use crate::bus::session::SessionError;
 
@@ -30,8 +30,8 @@ struct Place {
     stream_seq: u64,
 }
 
-/// Creates the consumer `name` of the work queue `stream` again, with its settings, if it would skip
-/// messages. The queue keeps its messages meanwhile.
+/// Creates the consumer `name` of `stream` again, with its settings, if it would skip messages. A work
+/// queue keeps its messages meanwhile; a listener with a name goes on with new ones.
 pub(super) async fn repair(
     connection: &Connection,
     stream: &str,
@@ -59,8 +59,11 @@ async fn config_if_ahead(
     let request = format!("CONSUMER.INFO.{stream}.{name}");
     let before: Consumer = api::call(connection, &request, &Value::Null).await?;
     let is_ahead_of_stream = async |consumer: &Consumer| {
-        let state = api::existing_stream(connection, stream).await?.state;
-        let has_skipped = state.messages > 0 && state.first_seq <= consumer.ack_floor.stream_seq;
+        let StreamInfo { config, state, .. } = api::existing_stream(connection, stream).await?;
+        // Other streams keep acknowledged messages.
+        let has_skipped = config["retention"] == "workqueue"
+            && state.messages > 0
+            && state.first_seq <= consumer.ack_floor.stream_seq;
         Ok::<_, ApiError>(has_skipped || state.last_seq < consumer.delivered.stream_seq)
     };
     if !is_ahead_of_stream(&before).await? {

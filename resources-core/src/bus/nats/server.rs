@@ -106,7 +106,9 @@ impl NatsServer {
     ) -> Result<Option<T>, InspectError> {
         let subject = format!("$SYS.REQ.SERVER.{}.{name}", self.id());
         let answer = async {
-            let sent = self.connection.send(subject.clone().into(), None, body.to_string().into());
+            let sent =
+                self.connection
+                    .send(subject.clone().into(), None, body.to_string().into(), |_| true);
             sent.await?.body().await
         };
         let answer = timeout(ANSWER_LIMIT, answer).await.map_err(|_| {

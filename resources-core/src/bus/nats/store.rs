@@ -2,10 +2,11 @@
 
 use async_nats::{HeaderMap, Subject};
 use bytes::Bytes;
+use serde_json::Value;
 
 use super::api::Failure;
 use super::connection::{Answer, Connection, RequestError};
-use super::headers::{self, REJECTION};
+use super::headers::{self, COPY, REJECTION};
 use super::subjects::of_rejected;
 use crate::bus::Delivery;
 
@@ -13,7 +14,10 @@ use crate::bus::Delivery;
 const MAX_REASON_CHARS: usize = 2_000;
 
 /// Room for the headers of a rejected message.
-const HEADER_BYTES: usize = 4 * MAX_REASON_CHARS + 512;
+pub(super) const HEADER_BYTES: usize = 4 * MAX_REASON_CHARS + 512;
+
+/// How a confirm begins, which saves parsing it. In a refusal the error comes first.
+const USUAL_CONFIRM: &[u8] = br#"{"stream":"#;
 
 /// Why a message is not stored.
 #[derive(Debug)]
@@ -38,6 +42,13 @@ pub(super) struct Outgoing {
 }
 
 impl Outgoing {
+    /// The same as a copy for a listener with a name, on `subject`.
+    pub(super) fn copy(&self, subject: String) -> Self {
+        let mut headers = self.headers.clone();
+        headers.insert(COPY, "true");
+        Self { subject: subject.into(), headers, body: self.body.clone() }
+    }
+
     /// `delivery` once more, on `subject`.
     pub(super) fn again(subject: String, delivery: &Delivery) -> Self {
         let headers = headers::of(delivery.timestamp_ms, delivery.trace);
@@ -59,7 +70,7 @@ impl Outgoing {
     }
 
     pub(super) async fn send(self, connection: &Connection) -> Result<Answer<'_>, RequestError> {
-        connection.send(self.subject, Some(self.headers), self.body).await
+        connection.send(self.subject, Some(self.headers), self.body, is_of_stream).await
     }
 
     /// Sends it and waits for the confirm.
@@ -68,11 +79,19 @@ impl Outgoing {
     }
 }
 
+/// Whether an answer is a stream's confirm or refusal, and not that of some subscriber.
+fn is_of_stream(body: &[u8]) -> bool {
+    body.starts_with(USUAL_CONFIRM)
+        || serde_json::from_slice::<Value>(body).is_ok_and(|answer| {
+            answer["seq"].is_u64() && answer["stream"].is_string()
+                || answer["error"]["err_code"].is_u64()
+        })
+}
+
 /// Waits for the confirm of a message that was sent.
 pub(super) async fn confirm(answer: Answer<'_>) -> Result<(), NotStored> {
     let body = answer.body().await?;
-    // Saves parsing the usual answer: an error is the first field.
-    if body.starts_with(br#"{"stream":"#) {
+    if body.starts_with(USUAL_CONFIRM) {
         return Ok(());
     }
     Failure::in_answer(&body)

@@ -78,8 +78,15 @@ pub(super) fn of_report(names: &Names) -> String {
     format!("{}.{REPORT}", names.exchange())
 }
 
+/// Whether the client library cannot read a subject with this character: it splits at all white space,
+/// and needs UTF-8.
+pub(super) fn breaks_subject(character: char) -> bool {
+    character.is_whitespace() || character == char::REPLACEMENT_CHARACTER
+}
+
 /// Where a message with this key is rejected to. A client may have published to a wildcard.
 pub(super) fn of_rejected(names: &Names, key: &str) -> String {
+    let key = key.replace(breaks_subject, "_");
     let words = key.split('.').map(|word| if matches!(word, "" | "*" | ">") { "_" } else { word });
     format!("{}.{REJECTED}.{}", names.exchange(), words.collect::<Vec<_>>().join("."))
 }

@@ -5,7 +5,7 @@ use resources_core::test_support::{Mode, Nats, Proxy, eventually, in_time, open_
 use serde_json::Value;
 
 use super::{bus, operate};
-use crate::bus_suite::{bodies, next, publish, subscribed};
+use crate::bus_suite::{bodies, named, next, publish, subscribed};
 
 /// With fewer new measures than the consumer has acknowledged, and with more.
 #[tokio::test]
@@ -41,8 +41,30 @@ async fn no_measure_is_skipped_after_the_server_forgot_its_sequence() {
 }
 
 #[tokio::test]
+async fn a_named_listener_gets_new_events_after_the_server_forgot_its_sequence() {
+    let mut server = Nats::start();
+    let before = bus(&server);
+    let mut listener = subscribed(&before, named("pager", &["event"])).await;
+    publish(&before, "event", "old").await;
+    bodies(&mut listener, 1).await;
+    before.close().await;
+    server.stop();
+    std::fs::remove_dir_all(
+        server.folder().join("data/jetstream/$G/streams/resources_events/msgs"),
+    )
+    .unwrap();
+    server.start_again();
+
+    let after = bus(&server);
+    let mut listener = subscribed(&after, named("pager", &["event"])).await;
+    publish(&after, "event", "new").await;
+    assert_eq!(bodies(&mut listener, 1).await, ["new"]);
+    after.close().await;
+}
+
+#[tokio::test]
 async fn a_login_outlasts_a_reload_of_the_server() {
-    const LOGIN: &str = "authorization { user: web, password: secret, timeout: 120 }";
+    const LOGIN: &str = "authorization { user: web, password: secret, timeout: 60 }";
     let server = Nats::start_with(LOGIN);
     let proxy = Proxy::start(server.port()).await;
     proxy.set(Mode::Stall);

@@ -2,7 +2,7 @@
 
 use futures_util::StreamExt as _;
 use resources_core::bus::{Pattern, PublishError, Source};
-use resources_core::test_support::{Nats, eventually, in_time};
+use resources_core::test_support::{Nats, eventually, in_time, open_bus};
 use serde_json::{Value, json};
 
 use super::{bus, edit_stream, operate};
@@ -141,5 +141,34 @@ async fn a_key_is_no_request_to_the_server() {
         bus.publisher().publish(&message("$JS.API.STREAM.PURGE.resources_measures", "{}")).await;
     assert!(matches!(&outcome, Err(PublishError::Refused(words)) if words.contains("reserved")));
     assert_eq!(bodies(&mut subscribed(&bus, Source::Measures).await, 1).await, ["1"]);
+    bus.close().await;
+}
+
+#[tokio::test]
+async fn listeners_of_every_exchange_get_a_plain_event() {
+    let server = Nats::start();
+    let buses = [bus(&server), open_bus(&server.url(), "other")];
+    let mut listeners = Vec::new();
+    for bus in &buses {
+        listeners.push(subscribed(bus, named("pager", &["event", "#.done"])).await);
+    }
+    for key in ["event", "db.done"] {
+        publish(&buses[0], key, "{}").await;
+        for listener in &mut listeners {
+            assert_eq!(&*next(listener).await.topic, key);
+        }
+    }
+    tokio::join!(buses[0].close(), buses[1].close());
+}
+
+#[tokio::test]
+async fn listeners_whose_subjects_together_overlap_another_stream_both_work() {
+    let server = Nats::start();
+    operate(&server, "STREAM.CREATE.APP", json!({ "name": "APP", "subjects": ["app.q.r"] })).await;
+    let bus = bus(&server);
+    let mut first = subscribed(&bus, named("first", &["app.*.c"])).await;
+    let mut second = subscribed(&bus, named("second", &["app.b.*"])).await;
+    publish(&bus, "app.b.c", "1").await;
+    assert_eq!([bodies(&mut first, 1).await, bodies(&mut second, 1).await], [["1"], ["1"]]);
     bus.close().await;
 }

@@ -116,14 +116,18 @@ async fn a_measure_with_broken_headers_stops_no_analyzer() {
     let sent = b"CONNECT {\"headers\":true}\r\nHPUB resources.measure.web 15 17\r\nNATS/1.0\r\n\xff\r\n\r\n{}\r\n";
     tcp.read_line(&mut String::new()).await.unwrap();
     tcp.write_all(sent).await.unwrap();
-    eventually("it is stored", async || count(&server, "measures").await == 1).await;
+    tcp.write_all("HPUB resources.measure.a\u{a0}b 12 12\r\nNATS/1.0\r\n\r\n\r\n".as_bytes())
+        .await
+        .unwrap();
+    eventually("they are stored", async || count(&server, "measures").await == 2).await;
     publish(&bus, "web.measure", "good").await;
 
     assert_eq!(bodies(&mut subscribed(&bus, Source::Measures).await, 1).await, ["good"]);
     let broken = next(&mut rejected).await;
     assert_eq!(
         (&*broken.topic, broken.rejection.as_deref()),
-        ("web.measure", Some("its headers cannot be read"))
+        ("web.measure", Some("its headers or its subject cannot be read"))
     );
+    assert_eq!(&*next(&mut rejected).await.topic, "a_b.measure");
     bus.close().await;
 }

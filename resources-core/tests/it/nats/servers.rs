@@ -1,5 +1,6 @@
 //! A server that cannot keep the promises says so in one line, with the remedy.
 
+use futures_util::StreamExt as _;
 use resources_core::bus::{PublishError, Source};
 use resources_core::contract::Rejection;
 use resources_core::test_support::{Nats, in_time, open_bus};
@@ -115,13 +116,39 @@ async fn a_consumer_that_would_strand_messages_is_refused() {
 }
 
 #[tokio::test]
+async fn a_server_for_small_messages_is_refused() {
+    refusal(bus(&Nats::start_with("max_payload: 65536")), "raise its max_payload").await;
+}
+
+#[tokio::test]
+async fn the_answer_of_a_subscriber_is_no_confirm() {
+    let server = Nats::start();
+    let (bus, client) = (bus(&server), server.client().await);
+    publish(&bus, "web.measure", "1").await;
+    let mut asked = client.subscribe("resources.measure.>").await.unwrap();
+    client.request("$JS.API.STREAM.DELETE.resources_measures", "".into()).await.unwrap();
+    let answering = async {
+        let reply = asked.next().await.unwrap().reply.unwrap();
+        client.publish(reply.clone(), "ok".into()).await.unwrap();
+        client
+            .publish(reply, r#"{"error":{"err_code":10077},"stream":"S","seq":0}"#.into())
+            .await
+            .unwrap();
+    };
+    let (publisher, sent) = (bus.publisher(), message("web.measure", "2"));
+    let (outcome, ()) = tokio::join!(publisher.publish(&sent), answering);
+    assert!(outcome.is_err());
+    bus.close().await;
+}
+
+#[tokio::test]
 async fn the_largest_message_of_the_server_can_be_rejected() {
-    let server = Nats::start_with("max_payload: 65536");
-    let bus = bus(&server);
-    let outcome = bus.publisher().publish(&message("web.measure", &"x".repeat(65_536))).await;
+    let server = Nats::start();
+    let (bus, max_bytes) = (bus(&server), 1 << 20);
+    let outcome = bus.publisher().publish(&message("web.measure", &"x".repeat(max_bytes))).await;
     assert!(matches!(&outcome, Err(PublishError::Refused(words)) if words.contains("max_payload")));
     let client = server.client().await;
-    client.request("resources.measure.web", vec![b'x'; 65_536].into()).await.unwrap();
+    client.request("resources.measure.web", vec![b'x'; max_bytes].into()).await.unwrap();
     let large = next(&mut subscribed(&bus, Source::Measures).await).await;
     bus.publisher().reject(&large, &Rejection::Malformed("two\nlines".into())).await.unwrap();
     let reason = next(&mut subscribed(&bus, Source::Rejected).await).await.rejection.unwrap();
