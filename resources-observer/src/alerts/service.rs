@@ -179,6 +179,8 @@ impl Worker {
                 }
                 _ = summary.tick() => self.judge.log_summary(),
             }
+            // Timers advance only while this waits: a backlog would hold up ticks, as an absence does.
+            tokio::task::yield_now().await;
             self.writer.alive();
             let due = if self.judge.has_changes() { open_for } else { *BATCH_TIME.end() };
             if self.judge.has_alerts() || stored_at.elapsed() >= due {
