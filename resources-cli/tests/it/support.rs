@@ -152,8 +152,12 @@ pub(crate) use over_both_brokers;
 
 /// Panics when `text` has words that mean nothing to a user of NATS.
 pub(crate) fn must_fit_nats(text: &str) {
-    // The setting has its name with both brokers, as a flag and as a field of the log.
-    let plain = text.to_lowercase().replace("--exchange", "").replace(" exchange=", "");
+    // The setting has its name with both brokers, as a flag and in the first line of the log.
+    let plain = text
+        .to_lowercase()
+        .replace("--exchange", "")
+        .replace(" exchange=", "")
+        .replace("starts on exchange", "");
     for word in ["rabbit", "amqp", "exchange", "virtual host", "vhost", "quorum"] {
         assert!(!plain.contains(word), "`{word}` in {text}");
     }

@@ -66,9 +66,9 @@ impl ServiceArgs {
                 version = env!("CARGO_PKG_VERSION"),
                 broker = %config.url,
                 exchange = config.names.exchange(),
-                "{program} starts at {} with --exchange {}",
-                config.url,
+                "{program} starts on exchange `{}` at {}",
                 config.names.exchange(),
+                config.url,
             );
             let telemetry = self.telemetry.start(program, &config)?;
             let outcome = run_over_bus(config, health_file, stop, work).await;

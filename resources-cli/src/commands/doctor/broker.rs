@@ -103,8 +103,12 @@ async fn inspect(
     if is_there(Part::Analyses) {
         // Receiving measures would declare what is missing.
         let is_whole = faults.is_empty() && parts.iter().all(|seen| is_there(seen.part));
-        let measures =
-            async { if is_whole { measures::receive(config, watch).await } else { None } };
+        // A login of NATS that may not see the streams would be told to subscribe to all measures.
+        let is_confined = config.url.protocol() == Some(Protocol::Nats)
+            && parts.iter().all(|seen| matches!(seen.presence, Presence::Hidden(_)));
+        let measures = async {
+            if is_whole && !is_confined { measures::receive(config, watch).await } else { None }
+        };
         let (measures, analyses) = tokio::join!(measures, inspector.glimpse(watch, MAX_ANALYSES));
         published = measures.as_ref().map_or(0, ReceivedMeasures::count);
         match analyses? {
