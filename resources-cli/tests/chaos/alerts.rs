@@ -113,8 +113,8 @@ impl Alerts {
     }
 }
 
-/// Waits until every alert is cleared.
-pub(crate) async fn all_cleared(url: &str) {
+/// Waits until every alert is cleared; planned episodes go on for the time `left`.
+pub(crate) async fn all_cleared(url: &str, left: Duration) {
     let bus = open_bus(url, "resources");
     let mut stream = bus.subscribe(Source::Alerts(Start::First), NonZeroU16::MAX);
     let mut alerts = Alerts::default();
@@ -132,7 +132,7 @@ pub(crate) async fn all_cleared(url: &str) {
             }
         }
     };
-    let ended = timeout(CLEAR_LIMIT, cleared).await;
+    let ended = timeout(left + CLEAR_LIMIT, cleared).await;
     assert!(ended.is_ok(), "never cleared: {:?}", alerts.active());
     bus.close().await;
 }

@@ -50,6 +50,8 @@ pub(crate) struct Stage {
     stalls: Stalls,
     /// The list of planned episodes, if there are any.
     episodes: Option<PathBuf>,
+    /// When the last of them is over.
+    episodes_end: Option<Instant>,
     /// Receives every alert.
     hook: Hook,
     /// Address of the web server.
@@ -86,10 +88,21 @@ impl Stage {
         programs.push(observer);
         let page = format!("http://{listen}/");
         let episodes = settings.episodes.map(|_| folder.join(EPISODES));
+        let episodes_end = settings.episodes.map(|time| Instant::now() + time);
         let faults = Vec::new();
         let stalls = Stalls::watch();
-        let mut stage =
-            Self { broker, lines, programs, faults, stalls, episodes, hook, page, folder };
+        let mut stage = Self {
+            broker,
+            lines,
+            programs,
+            faults,
+            stalls,
+            episodes,
+            episodes_end,
+            hook,
+            page,
+            folder,
+        };
         stage.receive_analyses_of_all().await;
         stage.broker.settle().await;
         stage.note_resident();
@@ -107,8 +120,9 @@ impl Stage {
     /// match what happened.
     pub(crate) async fn finish(mut self) -> Verdict {
         self.receive_analyses_of_all().await;
-        if self.episodes.is_some() {
-            alerts::all_cleared(&self.broker.url()).await;
+        if let Some(end) = self.episodes_end {
+            let left = end.saturating_duration_since(Instant::now());
+            alerts::all_cleared(&self.broker.url(), left).await;
         }
         let ended_ms = now_ms();
         self.note_resident();
