@@ -20,7 +20,7 @@ async fn the_rules_of_a_host_are_those_of_its_last_report() {
     for history in ["off", "memory"] {
         let dashboard = Dashboard::start(&["--history", history]).await;
         let rules = async |host: &str| dashboard.get(&format!("/api/v1/hosts/{host}/rules")).await;
-        let cpu = async |host: &str| rules(host).await.json()["rules"][0]["text"].take();
+        let cpu = async |host: &str| rules(host).await.json()["rules"][0]["text"].clone();
         assert_eq!(rules("db").await.json(), json!({"rules": [], "notifications": []}));
         report(&dashboard.bus, &["db", "web"], "at 90 %", 1).await;
         report(&dashboard.bus, &["db"], "at 50 %", 1).await;
