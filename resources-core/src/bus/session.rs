@@ -119,7 +119,7 @@ pub(super) trait Worker<C: Connector>: Send + 'static {
         false
     }
 
-    /// Tells the broker that the session ends, over a connection that may be broken. Has a time limit.
+    /// Sends the last messages of a session, over a connection that may be broken. Has a time limit.
     fn finish(&mut self, _connection: &C::Connection) -> impl Future<Output = ()> + Send {
         ready(())
     }

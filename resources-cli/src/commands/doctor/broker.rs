@@ -103,7 +103,7 @@ async fn inspect(
     if is_there(Part::Analyses) {
         // Receiving measures would declare what is missing.
         let is_whole = faults.is_empty() && parts.iter().all(|seen| is_there(seen.part));
-        // A login of NATS that may not see the streams would be told to subscribe to all measures.
+        // A login of NATS that may not see the streams would be advised to subscribe to all measures.
         let is_confined = config.url.protocol() == Some(Protocol::Nats)
             && parts.iter().all(|seen| matches!(seen.presence, Presence::Hidden(_)));
         let measures = async {

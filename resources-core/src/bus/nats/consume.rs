@@ -35,7 +35,7 @@ use crate::bus::topology::{DELIVERED_TOO_OFTEN, MEASURES_DELIVERY_LIMIT};
 use crate::bus::{Pattern, Source};
 use crate::contract::Kind;
 
-/// How often the server is told that messages are still being processed: well within their `ack_wait`.
+/// How often a link reports that messages are still being processed: well within their `ack_wait`.
 const TICK: Duration = Duration::from_secs(3);
 
 const _: () = assert!(3 * TICK.as_secs() <= ACK_WAIT.as_secs());
@@ -43,7 +43,7 @@ const _: () = assert!(3 * TICK.as_secs() <= ACK_WAIT.as_secs());
 /// Most copies and rejections that wait for their confirm. Then no more is copied until some have it.
 const MAX_STORING: usize = 256;
 
-/// What the server is told about a message.
+/// Bodies of the replies to a message.
 const DONE: Bytes = Bytes::new();
 const IN_PROGRESS: Bytes = Bytes::from_static(b"+WPI");
 const GIVEN_BACK: Bytes = Bytes::from_static(b"-NAK");
@@ -56,7 +56,7 @@ pub(super) struct ConsumeWorker {
     shared: Arc<Shared>,
     ready: watch::Sender<bool>,
     pulls: Vec<Pull>,
-    /// What the server is to be told, and where; at most twice the prefetch. Kept here, as a session
+    /// Replies to send, with their subjects; at most twice the prefetch. Kept here, as a session
     /// can end at any wait.
     replies: VecDeque<(Subject, Bytes)>,
     has_dropped: bool,

@@ -22,7 +22,7 @@ pub(super) const ACK_WAIT: Duration = Duration::from_secs(10);
 /// Unacknowledged messages of all readers together; above the largest prefetch of one.
 const MAX_ACK_PENDING: u32 = 100_000;
 
-/// Open requests of all readers together; each has up to 8.
+/// Open requests of all readers together; each has about 8.
 const MAX_WAITING: u32 = 4_096;
 
 /// Most unreadable messages that one session rejects.

@@ -112,7 +112,7 @@ fn options(Access { url, tls }: &Access) -> Result<ConnectOptions, SessionError>
         }
         None => login.token = Some(url.password.clone()).filter(|token| !token.is_empty()),
     }
-    // The library cannot be told not to reconnect. It gives up when it gets no second login.
+    // The library has no setting against reconnecting. It stops when it gets no second login.
     let is_used = AtomicBool::new(false);
     let log_in_once = move |_| {
         let is_first = !is_used.swap(true, Ordering::Relaxed);

@@ -109,7 +109,7 @@ impl Publisher {
         outcome.map_err(|error| self.failed(&connection, key, &subject, target, error))
     }
 
-    /// What the caller is told of `error`. Ends the session where another one may help.
+    /// The error for the caller. Ends the session where another one may help.
     fn failed(
         &self,
         connection: &Connection,
@@ -195,7 +195,7 @@ enum Target {
     /// The stream of its kind.
     Stream,
     Rejected,
-    /// Whoever listens: it is a plain event.
+    /// The subscribers of a plain event.
     Subscribers,
 }
 

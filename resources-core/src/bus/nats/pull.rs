@@ -102,7 +102,7 @@ impl Pull {
             let mut message =
                 message.ok_or_else(|| SessionError::unreachable("the connection ended"))?;
             self.silent_for = Duration::ZERO;
-            // Not told apart by the status, which a sender can put into its message.
+            // Only messages have a reply subject. A status would not do: a sender can set one.
             let Some(reply) = message.reply.take() else {
                 return self.note(&message).map(|()| None);
             };
