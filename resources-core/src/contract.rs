@@ -5,6 +5,7 @@
 
 mod acknowledgement;
 mod alert;
+mod alert_message;
 mod analysis;
 mod decode;
 mod figure;
@@ -20,11 +21,13 @@ mod removal;
 mod report;
 mod routing_key;
 mod sample;
+mod sign_of_life;
 mod silence;
 mod trace;
 
 pub use acknowledgement::Acknowledgement;
 pub use alert::{Alert, AlertDetails, AlertKind, AlertState};
+pub use alert_message::{AlertMessage, EndReason};
 pub use analysis::{Levels, ResourceLevel, ResourceThresholds};
 pub use decode::object as parse_object;
 pub use figure::{FailedService, Figure};
@@ -42,6 +45,7 @@ pub use report::{Report, RuleLimit, RuleText};
 pub(crate) use routing_key::last_word;
 pub use routing_key::{Kind, RoutingKey, Topic, TopicError};
 pub use sample::{Analysis, Measure};
+pub use sign_of_life::{ReportMessage, SignOfLife, TargetStatus};
 pub use silence::Silence;
 pub use trace::{TRACE_HEADER, TraceIdText, TraceParent, TraceParentError};
 

@@ -1,0 +1,123 @@
+//! An alert as it is published: with the reason of its end, and a note.
+
+use std::ops::{Deref, DerefMut};
+
+use serde::{Deserialize, Serialize};
+
+use super::range::written;
+use super::{Alert, AlertState, Rejection, parse_object};
+
+/// The whole message on `<host>.alert`. [`Alert`] reads the same bytes without the other fields.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct AlertMessage {
+    /// The condition that began or ended.
+    #[serde(flatten)]
+    pub alert: Alert,
+    /// Why a cleared alert ended. Read it with [`end_reason`](Self::end_reason).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<EndReason>,
+    /// The cause in words, where no metric explains the alert.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub note: Option<Box<str>>,
+}
+
+/// Why an alert was cleared.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum EndReason {
+    /// The problem was seen to be over.
+    Recovered,
+    /// The problem goes on under another alert of the same host.
+    Replaced,
+    /// A person removed or renamed the host.
+    HostRemoved,
+    /// A person deleted the rule or turned it off.
+    RuleRemoved,
+    /// The observer no longer knows the host or the alert.
+    Forgotten,
+    /// The host no longer reports the disk, sensor or metric.
+    Gone,
+    /// A reason of a newer publisher.
+    #[serde(other)]
+    Unknown,
+}
+
+impl EndReason {
+    /// Whether the end is good news. No other end is worded or coloured as one.
+    #[must_use]
+    pub const fn is_recovery(self) -> bool {
+        matches!(self, Self::Recovered)
+    }
+
+    /// Whether the end may resolve an incident: it is a recovery or the act of a person.
+    #[must_use]
+    pub const fn resolves_incident(self) -> bool {
+        matches!(self, Self::Recovered | Self::HostRemoved | Self::RuleRemoved)
+    }
+}
+
+impl AlertMessage {
+    /// Longest [`note`](Self::note), in characters.
+    pub const MAX_NOTE: usize = 500;
+
+    /// The `resource` of the `failed` alert of a host whose name two machines use.
+    pub const SHARED_NAME: &str = "host-name";
+
+    /// How the `resource` of the `failed` alert of [`Alert::PIPELINE`] begins that is raised for a
+    /// reaction whose notifications keep failing. The name of the reaction follows.
+    pub const FAILING_REACTION: &str = "notification:";
+
+    /// The message that clears `alert` for `reason`.
+    #[must_use]
+    pub fn cleared(alert: Alert, reason: EndReason) -> Self {
+        let alert = Alert { state: AlertState::Cleared, ..alert };
+        Self { alert, reason: Some(reason), note: None }
+    }
+
+    /// Why the alert ended; `None` while it is raised. A publisher that names no reason reports a
+    /// recovery.
+    #[must_use]
+    pub fn end_reason(&self) -> Option<EndReason> {
+        (self.state == AlertState::Cleared).then(|| self.reason.unwrap_or(EndReason::Recovered))
+    }
+
+    /// Reads and checks a message received on routing key `key`.
+    ///
+    /// # Errors
+    /// Says why the message does not follow the contract.
+    pub fn decode(key: &str, body: &[u8]) -> Result<Self, Rejection> {
+        #[derive(Deserialize)]
+        struct OtherFields {
+            reason: Option<EndReason>,
+            note: Option<Box<str>>,
+        }
+        let alert = Alert::decode(key, body)?;
+        // Other publishers may use these names for fields of their own, which must not cost the alert.
+        let Ok(OtherFields { reason, note }) = parse_object(body) else { return Ok(alert.into()) };
+        let note = note.filter(|note| written(note, Self::MAX_NOTE, "", "note").is_ok());
+        Ok(Self { alert, reason, note })
+    }
+}
+
+impl From<Alert> for AlertMessage {
+    fn from(alert: Alert) -> Self {
+        Self { alert, reason: None, note: None }
+    }
+}
+
+impl Deref for AlertMessage {
+    type Target = Alert;
+
+    fn deref(&self) -> &Alert {
+        &self.alert
+    }
+}
+
+impl DerefMut for AlertMessage {
+    fn deref_mut(&mut self) -> &mut Alert {
+        &mut self.alert
+    }
+}

@@ -1,0 +1,97 @@
+//! The observer's sign of life, with the state of its notification targets.
+
+use serde::{Deserialize, Serialize};
+
+use super::{Rejection, Report, parse_object};
+
+/// The whole message on [`Report::KEY`]. [`Report`] reads the same bytes without the sign of life.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ReportMessage {
+    /// The rules of some hosts. A sign of life has no hosts.
+    #[serde(flatten)]
+    pub report: Report,
+    /// Present in the reports that the observer publishes regularly.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sign_of_life: Option<SignOfLife>,
+}
+
+/// The observer judges samples and sends notifications.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct SignOfLife {
+    /// The longest time until the next one.
+    pub every_ms: u64,
+    /// One entry for each reaction.
+    #[serde(default)]
+    pub targets: Vec<TargetStatus>,
+}
+
+/// How the notifications of one reaction fare. Times are milliseconds since the Unix epoch, UTC.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[non_exhaustive]
+pub struct TargetStatus {
+    /// The name of the reaction in the rules file.
+    pub name: Box<str>,
+    /// Its type, such as `ntfy`.
+    pub kind: Box<str>,
+    /// When a notification was last delivered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_success_ms: Option<u64>,
+    /// When an attempt last failed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_failure_ms: Option<u64>,
+    /// The cause of that failure, without secrets.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_failure: Option<Box<str>>,
+    /// Since when it keeps failing; absent while it works, and after a passing failure.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failing_since_ms: Option<u64>,
+}
+
+impl ReportMessage {
+    /// `report` with a sign of life, or without.
+    #[must_use]
+    pub const fn new(report: Report, sign_of_life: Option<SignOfLife>) -> Self {
+        Self { report, sign_of_life }
+    }
+
+    /// Reads and checks a message received on [`Report::KEY`].
+    ///
+    /// # Errors
+    /// Says why the message does not follow the contract.
+    pub fn decode(body: &[u8]) -> Result<Self, Rejection> {
+        #[derive(Deserialize)]
+        struct OtherFields {
+            sign_of_life: Option<SignOfLife>,
+        }
+        let report = Report::decode(body)?;
+        let OtherFields { sign_of_life } = parse_object(body)?;
+        Ok(Self { report, sign_of_life })
+    }
+}
+
+impl SignOfLife {
+    /// The longest period: a longer `every_ms` counts as this one.
+    pub const EVERY_MS: u64 = 15_000;
+
+    /// The sign of an observer that publishes one every `every_ms`.
+    #[must_use]
+    pub const fn new(every_ms: u64, targets: Vec<TargetStatus>) -> Self {
+        Self { every_ms, targets }
+    }
+
+    /// How long after this sign alerting counts as off, when no other follows.
+    #[must_use]
+    pub fn valid_for_ms(&self) -> u64 {
+        3 * self.every_ms.min(Self::EVERY_MS)
+    }
+}
+
+impl TargetStatus {
+    /// A reaction that has not sent anything yet.
+    pub fn new(name: impl Into<Box<str>>, kind: impl Into<Box<str>>) -> Self {
+        Self { name: name.into(), kind: kind.into(), ..Self::default() }
+    }
+}
