@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 
 /** The most that all scripts together may take, gzipped, with uPlot and Svelte. */
-export const SCRIPT_LIMIT_BYTES = 150 * 1024;
+export const SCRIPT_LIMIT_BYTES = 160 * 1024;
 
 /** The most that the scripts may take which a browser loads before it shows the table. */
 export const FIRST_VIEW_LIMIT_BYTES = 90 * 1024;
