@@ -1,4 +1,10 @@
-//! Texts as people type and save them: in variables, lists, files and messages. No I/O.
+//! Texts as people type, save and read them: in variables, lists, files and messages. No I/O.
+
+mod show;
+
+pub use show::{
+    escape_direction_marks, is_direction_mark, number, plain_line, without_direction_marks,
+};
 
 /// The mark that some editors write before the text of a file.
 const BYTE_ORDER_MARK: char = '\u{feff}';
