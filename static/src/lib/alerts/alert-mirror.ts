@@ -19,6 +19,8 @@ export interface ActiveAlerts {
   readonly active: readonly AlertEntry[];
   /** How many active alerts each host has, when that changed; hosts without any are left out. */
   readonly hosts?: ReadonlyMap<string, number>;
+  /** The hosts that the observer calls silent, when they changed. */
+  readonly silent?: ReadonlySet<string>;
 }
 
 export class AlertMirror {

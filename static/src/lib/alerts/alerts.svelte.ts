@@ -12,6 +12,9 @@ export class Alerts {
   /** How many active alerts each host has, listed or not; hosts without any are left out. */
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   #counts: ReadonlyMap<string, number> = $state.raw(new Map());
+  /** Hosts with a raised `silent` or `stopped` alert, listed or not. No other host is silent. */
+  // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
+  silent: ReadonlySet<string> = $state.raw(new Set());
   readonly #byHost: ReadonlyMap<string, readonly AlertEntry[]> = $derived(byHost(this.active));
   readonly #indices: ReadonlySet<number> = $derived(
     // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
@@ -70,6 +73,7 @@ export class Alerts {
   take(newest: ActiveAlerts): void {
     this.#newest = newest;
     if (newest.hosts !== undefined) this.#counts = newest.hosts;
+    if (newest.silent !== undefined) this.silent = newest.silent;
   }
 }
 
