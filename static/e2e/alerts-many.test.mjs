@@ -203,7 +203,12 @@ describe('working with alerts', () => {
     mouse: [
       () => alertsLink().click(),
       () => button('Silence a label…').click(),
-      () => button(/^Silence role=db/).click(),
+      async () => {
+        await button(/^role=db/).click();
+        await button('Silence 3 hosts').waitFor();
+        assert.deepEqual(await observer.silences(), []);
+      },
+      () => button('Silence 3 hosts').click(),
     ],
     keyboard: [
       () => enter(alertsLink()),
@@ -216,7 +221,7 @@ describe('working with alerts', () => {
   };
 
   for (const [device, actions] of Object.entries(ACTIONS)) {
-    it(`silences a label for an hour in 3 actions by ${device}, without a name`, async () => {
+    it(`silences a label for an hour in ${actions.length} actions by ${device}, without a name`, async () => {
       await page.goto(server.url);
       await page.locator('[data-host]').first().waitFor();
       assert.ok(actions.length <= 3);

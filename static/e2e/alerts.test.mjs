@@ -121,6 +121,9 @@ describe('alerts', () => {
     // Its row moved behind the open ones, and the focus with it.
     await until(async () => (await focusedName()).startsWith('Change note: CPU at 96%'));
     await until(async () => (await row(ids[0]).getAttribute('aria-rowindex')) === '12');
+    await page.keyboard.press('Enter');
+    assert.equal(await dialog().getByLabel(/^Note/).inputValue(), 'looking at it');
+    await dialog().getByRole('button', { name: 'Save note' }).waitFor();
     await page.reload();
     await rows()
       .first()

@@ -158,7 +158,7 @@ describe('history on the page of a host', () => {
     await open(host, 'range=5m');
     await until(async () => new Set(await newest(4)).size === 4);
     await lone.stop();
-    await page.locator('[data-freshness="silent"]').waitFor();
+    await page.locator('[data-freshness="late"]').waitFor();
     const [last] = await newest(1);
     // A shorter gap may lie between two roll-ups that both have samples.
     await until(() => Date.now() > last + 2 * ROLL_UP_MS);

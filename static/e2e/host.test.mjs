@@ -415,7 +415,7 @@ describe('the page of a host', () => {
     assert.equal(await page.locator('figure').count(), 1);
     await stage.isAccessible('host-terse');
     await open(SILENT);
-    await page.locator('[data-freshness="silent"]', { hasText: 'no sample for' }).waitFor();
+    await page.locator('[data-freshness="late"]', { hasText: 'one is due every' }).waitFor();
     await page.getByRole('heading', { name: 'Last known figures' }).waitFor();
     await stage.isAccessible('host-silent');
   });

@@ -4,7 +4,7 @@ import { afterEach, before, beforeEach, describe, it } from 'node:test';
 import { Publisher } from './bus.mjs';
 import { brokerUrl, startAnalyzer, startSimulation, startWeb, useStage } from './harness.mjs';
 import { measureOf, stillMeasures } from './hosts.mjs';
-import { LAST_KNOWN, LATE, NO_ANALYSES, SILENT, Signs } from './signs.mjs';
+import { LAST_KNOWN, LATE, NO_ANALYSES, Signs } from './signs.mjs';
 
 const BROKER = brokerUrl('pipeline');
 
@@ -91,26 +91,13 @@ describe('the page without analyses', () => {
     const row = () => stage.page.locator(`[data-host="${HOST}"]`);
 
     it('says that the host is late', async () => {
-      // It is late for half a minute after each of these measures, so that there is time to look.
-      await lastMeasure(5_000);
+      await lastMeasure(1_000);
       await signs.sentence(LATE).waitFor();
       await row().getByText('late').waitFor();
       await stage.isAccessible('late');
-      await lastMeasure(5_000);
       await open(`/hosts/${HOST}`);
       await stage.page.locator('[data-freshness="late"]').waitFor();
       await stage.isAccessible('late-host');
-    });
-
-    it('says that the host is silent', async () => {
-      await lastMeasure(1_000);
-      await signs.sentence(SILENT).waitFor();
-      await row().getByText('silent').waitFor();
-      await stage.isAccessible('silent');
-      await open(`/map?selected=${HOST}`);
-      await stage.page.getByRole('listbox', { name: 'Map of hosts' }).focus();
-      await stage.page.locator('.tip').getByText('silent').waitFor();
-      await stage.isAccessible('silent-on-map');
     });
   });
 });

@@ -89,6 +89,14 @@ describe('the wall display', () => {
     await stage.isAccessible('wall');
   });
 
+  it('shows the alerts of matching hosts that are not in the fleet', async () => {
+    const missing = { kind: 'missing', resource: 'event:backup.done' };
+    await observer.reset(['web-0', 'db-0'].map((host) => ({ host, ...missing })));
+    await open('web-*');
+    await page.getByText('1 open alert').waitFor();
+    await page.locator('[data-alert]').getByText('web-0').waitFor();
+  });
+
   it('says in large letters when its figures are not live', async () => {
     stage.expect(UNREACHABLE);
     const proxy = stage.use(await FaultProxy.start(fleetAddress()));

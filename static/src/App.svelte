@@ -16,6 +16,7 @@
   import { showInTab } from './lib/favicon';
   import { firstScreen } from './lib/first-screen.svelte';
   import { fleet } from './lib/fleet.svelte';
+  import { noCounts } from './lib/levels';
   import { link, route, type View } from './lib/route.svelte';
   import { expectNewView } from './lib/view-focus';
   import { visitor } from './lib/visitor.svelte';
@@ -84,8 +85,8 @@
   const isWall = $derived(name === 'wall' && !visitor.mustSignIn);
 
   $effect(() => {
-    if (visitor.mustSignIn) showInTab(0, 0, true, undefined);
-    else showInTab(fleet.counts.HIGH, alerts.count, connection.isLive, route.host);
+    if (visitor.mustSignIn) showInTab(noCounts(), 0, true, undefined);
+    else showInTab(fleet.counts, alerts.count, connection.isLive, route.host);
   });
 
   // The server closes the connection of somebody who has to sign in, or who may do more or less now.

@@ -3,6 +3,7 @@ import App from './App.svelte';
 import './app.css';
 import { socketAddress } from './lib/address';
 import { connection } from './lib/connection.svelte';
+import { cleanField } from './lib/direction';
 import { route } from './lib/route.svelte';
 import { theme } from './lib/theme.svelte';
 import { visitor } from './lib/visitor.svelte';
@@ -18,6 +19,7 @@ window.addEventListener('hashchange', () => {
   });
 });
 route.start();
+window.addEventListener('input', cleanField, { capture: true });
 
 connection.broken = isBroken;
 worker.onerror = () => {

@@ -41,7 +41,9 @@
     return unknown && words.unknownLabel(unknown);
   });
 
-  const silence = $derived(fleet.isJudging ? words.silentHosts(fleet.late, fleet.silent) : '');
+  const silence = $derived(
+    fleet.isJudging ? words.silentHosts(fleet.late, fleet.counts.SILENT) : '',
+  );
 </script>
 
 <div class="bar" role="search">

@@ -10,7 +10,7 @@
   } from '../lib/columns';
   import { fleet } from '../lib/fleet.svelte';
   import * as format from '../lib/format';
-  import { LEVEL_BY_NUMBER } from '../lib/levels';
+  import { levelOfNumber } from '../lib/levels';
   import type { LiveRows } from '../lib/live-rows';
   import { labelValue, readRow } from '../lib/row-figures';
   import { FRESHNESS_WORDS, LEVEL_WORDS } from '../lib/words/common';
@@ -47,6 +47,8 @@
   const tick = $derived(samples + fleet.membership);
   const row = $derived(readRow(fleet.store, index, tick));
   const freshness = $derived(fleet.store.freshness(index, clock.serverNowMs));
+  /** The columns are not reactive, so this reads `tick`. */
+  const grade = $derived(tick < 0 ? 'UNKNOWN' : fleet.store.grade(index, clock.serverNowMs));
   const silence = $derived(
     words.hostSilence(freshness, clock.serverNowMs - row.receivedMs, row.intervalMs),
   );
@@ -70,12 +72,12 @@
   levelNumber: number,
   total?: number,
 )}
-  {@const level = LEVEL_BY_NUMBER[levelNumber] ?? 'LOW'}
+  {@const level = levelOfNumber(levelNumber)}
   <div role="gridcell" class="usage" data-cell={column}>
     <span class="label">{words.COLUMN_WORDS[column]}</span>
     {#if column === 'cpu' && Number.isNaN(percentage)}
       <span class="missing">{words.UNKNOWN}</span>
-      <span class="unseen">{LEVEL_WORDS[level]}</span>
+      {#if level !== 'UNKNOWN'}<span class="unseen">{LEVEL_WORDS[level]}</span>{/if}
     {:else if Number.isNaN(percentage)}
       {@render missing()}
     {:else}
@@ -108,7 +110,7 @@
   aria-selected={isSelected}
   data-host={row.name}
   data-index={index}
-  data-level={row.level}
+  data-level={grade}
   data-freshness={freshness}
 >
   {#each columns as column (column)}
@@ -123,8 +125,8 @@
       </div>
     {:else if column === 'level'}
       <div role="gridcell" class="level" data-cell="level">
-        <LevelBadge level={row.level} />
-        {#if causes}<small title={causes}>{causes}</small>{/if}
+        <LevelBadge level={grade} />
+        {#if causes && grade !== 'SILENT'}<small title={causes}>{causes}</small>{/if}
       </div>
     {:else if column === 'cpu'}
       {@render usage('cpu', row.cpu, row.cpuLevel)}
@@ -181,6 +183,11 @@
     background: var(--surface-raised);
   }
 
+  .row[data-level='SILENT'] {
+    background: var(--high-soft);
+  }
+
+  .row[data-level='SILENT'],
   .row[data-level='HIGH'] {
     box-shadow: inset 3px 0 var(--high);
   }
@@ -281,7 +288,7 @@
     color: var(--ink-soft);
   }
 
-  .stale .level {
+  .stale:not([data-level='SILENT']) .level {
     filter: grayscale(1);
   }
 

@@ -1,10 +1,10 @@
 <!-- A level as word, shape and colour. -->
 <script lang="ts">
-  import type { Level } from '../lib/generated/Level';
+  import type { Grade } from '../lib/levels';
   import { LEVEL_WORDS } from '../lib/words/common';
   import LevelShape from './LevelShape.svelte';
 
-  const { level }: { level: Level } = $props();
+  const { level }: { level: Grade } = $props();
 </script>
 
 <span class="badge" data-level={level}>
@@ -26,6 +26,7 @@
     white-space: nowrap;
   }
 
+  .badge[data-level='SILENT'],
   .badge[data-level='HIGH'] {
     color: var(--high-ink);
     background: var(--high);
@@ -35,6 +36,11 @@
     color: var(--medium);
     background: var(--medium-soft);
     border-color: color-mix(in srgb, var(--medium) 35%, transparent);
+  }
+
+  .badge[data-level='UNKNOWN'] {
+    color: var(--ink-soft);
+    border: 1px dashed var(--control);
   }
 
   .badge[data-level='LOW'] {

@@ -1,17 +1,21 @@
 <!-- A thin bar under a percentage. Screen readers have the percentage itself. -->
 <script lang="ts">
-  import type { Level } from '../lib/generated/Level';
+  import type { Grade } from '../lib/levels';
 
   interface Props {
-    /** 0–100 */
+    /** 0–100; `NaN` leaves the bar empty. */
     percentage: number;
-    level: Level;
+    /** Without one the bar is grey. */
+    level?: Grade;
   }
-  const { percentage, level }: Props = $props();
+  const { percentage, level = 'UNKNOWN' }: Props = $props();
 </script>
 
 <span class="track" aria-hidden="true">
-  <span class="fill" data-level={level} style:transform="scaleX({(percentage / 100).toFixed(3)})"
+  <span
+    class="fill"
+    data-level={level}
+    style:transform="scaleX({(percentage / 100 || 0).toFixed(3)})"
   ></span>
 </span>
 
@@ -27,8 +31,12 @@
   .fill {
     display: block;
     height: 100%;
-    background: var(--chart-low);
+    background: var(--control);
     transform-origin: left;
+  }
+
+  .fill[data-level='LOW'] {
+    background: var(--chart-low);
   }
 
   .fill[data-level='MEDIUM'] {

@@ -24,7 +24,14 @@
     const rows = Array.from(listed.subarray(0, MAX_ROWS), (index) => {
       const row = readRow(store, index, 0);
       const freshness = store.freshness(index, serverNowMs);
-      const cells = words.printedCells(row, freshness, alerts.countOf(row.name), serverNowMs);
+      const grade = store.grade(index, serverNowMs);
+      const cells = words.printedCells(
+        row,
+        grade,
+        freshness,
+        alerts.countOf(row.name),
+        serverNowMs,
+      );
       return printed.map((column) => cells[column]);
     });
     const caption = words.printedCaption(rows.length, listed.length, route.query.q, serverNowMs);

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { DEFAULT_INTERVAL_MS } from '../lib/figures';
   import { fleet } from '../lib/fleet.svelte';
-  import { LEVEL_BY_NUMBER } from '../lib/levels';
+  import { levelOfNumber } from '../lib/levels';
   import { sparkline } from '../lib/sparkline.svelte';
   import { theme } from '../lib/theme.svelte';
   import { CHART_LABEL } from '../lib/words/table';
@@ -20,7 +20,7 @@
       tick,
       series: fleet.series(index),
       intervalMs: intervalMs[index] ?? DEFAULT_INTERVAL_MS,
-      colours: theme.charts[LEVEL_BY_NUMBER[cpuLevel[index] ?? 0] ?? 'LOW'],
+      colours: theme.charts[levelOfNumber(cpuLevel[index])],
     };
   });
 </script>

@@ -1,38 +1,28 @@
-<!-- Counts hosts by level, those with alerts, and late and silent ones. Each count is also a filter. -->
+<!-- Counts hosts by grade, and those with alerts. Each count is also a filter. -->
 <script lang="ts">
   import { alerts } from '../lib/alerts/alerts.svelte';
   import { withAlerts, withLevels, withStates } from '../lib/filter';
   import { fleet } from '../lib/fleet.svelte';
   import * as format from '../lib/format';
-  import type { Level } from '../lib/generated/Level';
-  import { LEVELS } from '../lib/levels';
+  import { GRADES, type Grade } from '../lib/levels';
   import { route } from '../lib/route.svelte';
   import { selection } from '../lib/selection.svelte';
-  import type { Freshness } from '../lib/store';
   import { LEVEL_WORDS } from '../lib/words/common';
   import * as words from '../lib/words/filter';
   import LevelShape from './LevelShape.svelte';
-
-  const STATES = ['silent', 'late'] as const;
 
   const text = $derived(route.query.q ?? '');
   const levels = $derived(selection.filter.levels);
   const states = $derived(selection.filter.states);
   const hasAlerts = $derived(selection.filter.hasAlerts);
-  const counts = $derived({ ...fleet.counts, silent: fleet.silent, late: fleet.late });
+  const { counts } = $derived(fleet);
 
-  function toggleLevel(level: Level) {
-    const chosen = toggled(levels, level);
-    // All levels are the same as none, which keeps the filter short.
-    route.change({ q: withLevels(text, chosen.length === LEVELS.length ? [] : chosen) });
-  }
-
-  function toggleState(state: Freshness) {
-    route.change({ q: withStates(text, toggled(states, state)) });
-  }
-
-  function toggled<T>(chosen: readonly T[], one: T): T[] {
-    return chosen.includes(one) ? chosen.filter((other) => other !== one) : [...chosen, one];
+  function toggle(grade: Grade) {
+    const chosen = levels.includes(grade)
+      ? levels.filter((one) => one !== grade)
+      : [...levels, grade];
+    // All grades are the same as none, which keeps the filter short.
+    route.change({ q: withLevels(text, chosen.length === GRADES.length ? [] : chosen) });
   }
 
   function showAll() {
@@ -41,21 +31,22 @@
 </script>
 
 <div class="bar" class:stale={!fleet.isJudging} aria-hidden="true">
-  {#each LEVELS as level (level)}
-    <span data-level={level} style:flex-grow={fleet.counts[level]}></span>
+  {#each GRADES as level (level)}
+    <span data-level={level} style:flex-grow={counts[level]}></span>
   {/each}
 </div>
 
 <div class="counts" role="group" aria-label={words.COUNTS_LABEL}>
-  {#each LEVELS as level (level)}
+  {#each GRADES as level (level)}
     <button
       type="button"
       data-level={level}
       data-some={counts[level] > 0}
       class:stale={!fleet.isJudging}
+      title={words.GRADE_EXPLANATIONS[level]}
       aria-pressed={levels.includes(level)}
       onclick={() => {
-        toggleLevel(level);
+        toggle(level);
       }}
     >
       <span class="name"><LevelShape {level} />{LEVEL_WORDS[level]}</span>
@@ -77,24 +68,6 @@
       >{alerts.known ? format.count(alerts.indices.size) : '–'}</span
     >
   </button>
-  {#each STATES as state (state)}
-    <button
-      type="button"
-      data-state={state}
-      data-some={fleet.isJudging && counts[state] > 0}
-      title={words.STATE_EXPLANATIONS[state]}
-      aria-pressed={states.includes(state)}
-      onclick={() => {
-        toggleState(state);
-      }}
-    >
-      <span class="name">{words.STATE_WORDS[state]}</span>
-      <!-- No host can be judged while the way from the hosts is broken elsewhere. -->
-      <span class="number" data-count={state}
-        >{fleet.isJudging ? format.count(counts[state]) : '–'}</span
-      >
-    </button>
-  {/each}
   <button
     type="button"
     aria-pressed={levels.length === 0 && states.length === 0 && !hasAlerts}
@@ -128,6 +101,11 @@
     background: var(--chart-medium);
   }
 
+  .bar [data-level='UNKNOWN'] {
+    background: var(--control);
+  }
+
+  .bar [data-level='SILENT'],
   .bar [data-level='HIGH'] {
     background: var(--chart-high);
   }
@@ -177,7 +155,7 @@
     letter-spacing: -0.02em;
   }
 
-  [data-level='HIGH'][data-some='true'] :is(.name, .number) {
+  :is([data-level='SILENT'], [data-level='HIGH'])[data-some='true'] :is(.name, .number) {
     color: var(--high);
   }
 
@@ -189,7 +167,7 @@
     color: var(--low);
   }
 
-  :is([data-state], [data-alerts])[data-some='true'] .name {
+  :is([data-level='UNKNOWN'], [data-alerts])[data-some='true'] .name {
     color: var(--medium);
   }
 

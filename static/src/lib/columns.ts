@@ -68,10 +68,7 @@ export const WIDTHS: Readonly<Record<Column, { readonly least: number; readonly 
   };
 
 /** Where the store has the figures of a column; the other columns are sorted in their own way. */
-export const SORT_COLUMN: Readonly<Partial<Record<SortKey, keyof Columns>>> = {
-  level: 'level',
-  ...COMPARED,
-};
+export const SORT_COLUMN: Readonly<Partial<Record<SortKey, keyof Columns>>> = COMPARED;
 
 export function isSortKey(text: string | undefined): text is SortKey {
   return isColumn(text) ? text !== 'chart' : isLabelColumn(text ?? '');

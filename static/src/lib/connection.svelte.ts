@@ -3,6 +3,7 @@
 import { alerts } from './alerts/alerts.svelte';
 import { clock, type Clock } from './clock.svelte';
 import { fleet, type Fleet } from './fleet.svelte';
+import * as format from './format';
 import type { History } from './generated/History';
 import type { Link } from './generated/Link';
 import type { Look } from './generated/Look';
@@ -161,7 +162,7 @@ export class Connection {
   settle(): void {
     const { nowMs, serverNowMs } = this.#clock;
     this.isQuiet = this.isOpen && nowMs - this.#receivedAtMs > QUIET_MS;
-    this.updatesPerSecond = this.isReceiving ? Math.round(this.#rate.perSecond) : 0;
+    this.updatesPerSecond = this.isReceiving ? Number(format.number(this.#rate.perSecond, 0)) : 0;
     const judgedFromMs = this.#judgement.fromMs(
       this.isReceiving,
       this.link,
@@ -237,6 +238,7 @@ export class Connection {
     if (batch.pushIntervalMs !== undefined) this.pushIntervalMs = batch.pushIntervalMs;
     if (batch.addHostCommand !== undefined) this.addHostCommand = batch.addHostCommand;
     if (batch.alerts !== undefined) alerts.take(batch.alerts);
+    this.#fleet.takeSilent(alerts.silent);
     const wasKnown = this.#fleet.known;
     this.#fleet.apply(batch);
     // The first list must not wait for the clock's next tick.

@@ -5,6 +5,7 @@
  * fit, so nothing else is checked. Types and fields of a newer server pass, and the page ignores them.
  */
 
+import { parseJson } from './direction';
 import { PROTOCOL } from './generated/constants';
 import type { Message } from './generated/Message';
 
@@ -15,7 +16,7 @@ export class ProtocolError extends Error {
 
 /** Reads one text frame; throws `ProtocolError` when the page does not fit the server. */
 export function parseMessage(text: string): Message {
-  const message = JSON.parse(text) as Message;
+  const message = parseJson(text) as Message;
   if ('protocol' in message && message.protocol !== PROTOCOL) {
     throw new ProtocolError(
       `the server speaks protocol ${message.protocol}, this page speaks ${PROTOCOL}`,

@@ -1,5 +1,6 @@
 /** Shows in the browser's tab how urgent things are: in its title and its icon. */
 
+import type { Counts } from './levels';
 import { title } from './words/page';
 
 const SIZE = 32;
@@ -8,19 +9,19 @@ let usualIcon: string | undefined;
 let shown = '';
 
 /**
- * Shows how many alerts are open, how many hosts are HIGH, and which host is looked at; the icon has
+ * Shows how many alerts are open, how many hosts are silent or HIGH, and which host is looked at; the icon has
  * room only for the number of hosts. Unless `isLive`, both say that the figures are old.
  */
 export function showInTab(
-  high: number,
+  counts: Counts,
   openAlerts: number,
   isLive: boolean,
   host: string | undefined,
 ): void {
-  const text = title(high, openAlerts, isLive, host);
+  const text = title(counts, openAlerts, isLive, host);
   if (document.title !== text) document.title = text;
   const icon = document.querySelector<HTMLLinkElement>('link[rel="icon"]');
-  const sign = iconText(high, isLive);
+  const sign = iconText(counts.SILENT + counts.HIGH, isLive);
   if (icon === null || sign === shown) return;
   shown = sign;
   usualIcon ??= icon.href;
@@ -28,10 +29,10 @@ export function showInTab(
 }
 
 /** The text in the icon; empty for the usual icon. */
-export function iconText(high: number, isLive: boolean): string {
+export function iconText(hosts: number, isLive: boolean): string {
   if (!isLive) return '?';
-  if (high === 0) return '';
-  return high < 100 ? String(high) : '99+';
+  if (hosts === 0) return '';
+  return hosts < 100 ? String(hosts) : '99+';
 }
 
 /** The text on red, or on grey when the figures are old; `undefined` without a canvas. */

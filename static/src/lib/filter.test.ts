@@ -1,15 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import {
+  alertMatcher,
   isEmpty,
   labelTerm,
   matcher,
-  matchesName,
   namedHost,
   parseFilter,
   withAlerts,
   withLabel,
   withLevels,
   withStates,
+  type Filter,
 } from './filter';
 import { storeOf } from './sample';
 
@@ -18,6 +19,7 @@ const store = storeOf(
   { host: 'web-2.ams', level: 0, cpu: 12.3, disk: 81, receivedMs: 95_000 },
   { host: 'db.fra', level: 1, cpu: 30, receivedBps: 12e6, receivedMs: 10_000 },
 );
+store.silent = new Set(['db.fra', 'dead']);
 store.setInfo(0, { host: 'web-1.fra', labels: { role: 'web', place: 'Frankfurt am Main' } });
 
 /** Names of the hosts that match a text. */
@@ -28,6 +30,8 @@ function found(text: string): string {
     .map((index) => store.info(index)?.host)
     .join(' ');
 }
+
+const matchesName = (filter: Filter, host: string) => alertMatcher(filter, storeOf(), 0)({ host });
 
 const everyone = 'web-1.fra web-2.ams db.fra';
 
@@ -43,8 +47,8 @@ describe('a filter', () => {
     ['w.b', ''],
     ['w.b*', ''],
     ['level:high', 'web-1.fra'],
-    ['level:HIGH,medium', 'web-1.fra db.fra'],
-    ['level:high level:medium', 'web-1.fra db.fra'],
+    ['level:HIGH,silent', 'web-1.fra db.fra'],
+    ['level:high level:silent', 'web-1.fra db.fra'],
     ['cpu>80', 'web-1.fra'],
     ['cpu>=12.3 cpu<=12.3', 'web-2.ams'],
     ['cpu=12.3', 'web-2.ams'],
@@ -54,6 +58,9 @@ describe('a filter', () => {
     ['received>10M', 'db.fra'],
     ['received>10MB/s', 'db.fra'],
     ['received>10k cpu>50', ''],
+    ['level:silent', 'db.fra'],
+    ['level:unknown', 'web-2.ams'],
+    ['level:low', ''],
     ['state:silent', 'db.fra'],
     ['state:late', 'web-2.ams'],
     ['state:fresh,late', 'web-1.fra web-2.ams'],
@@ -68,7 +75,7 @@ describe('a filter', () => {
     ['cpu >80 %', 'web-1.fra'],
     ['cpu≥12.3  cpu ≤ 12.3', 'web-2.ams'],
     ['cpu == 30', 'db.fra'],
-    ['level: high, medium', 'web-1.fra db.fra'],
+    ['level: high, silent', 'web-1.fra db.fra'],
     ['web-1,db', 'web-1.fra db.fra'],
     ['web-1, db', 'web-1.fra db.fra'],
     ['web-{1,2}.*', 'web-1.fra web-2.ams'],
@@ -193,4 +200,21 @@ describe('the text of a filter', () => {
     expect(withLevels('level:high web', [])).toBe('web');
     expect(withStates('level:high', ['silent'])).toBe('state:silent level:high');
   });
+});
+
+it.each([
+  ['web-*', 'web-1.fra', true],
+  ['web-*', 'web-9', true],
+  ['web-*', 'db-9', false],
+  ['role:web', 'web-2.ams', false],
+  ['role:web', 'web-9', undefined],
+  ['db role:web', 'web-9', false],
+  ['state:silent', 'dead', true],
+  ['level:silent,high', 'dead', true],
+  ['level:silent', 'web-9', false],
+  ['level:unknown', 'web-9', true],
+  ['level:low', 'web-9', false],
+  ['cpu<50', 'web-9', false],
+])('the filter %s answers an alert of %s with %s', (text, host, answer) => {
+  expect(alertMatcher(parseFilter(text), store, 100_000)({ host })).toBe(answer);
 });

@@ -6,9 +6,9 @@
  * listed in `problems` and ignored, so that the others still filter.
  */
 
+import type { AlertEntry } from './generated/AlertEntry';
 import type { Info } from './generated/Info';
-import type { Level } from './generated/Level';
-import { LEVEL_BY_NUMBER } from './levels';
+import { GRADES, type Grade } from './levels';
 import type { Columns, Freshness, Store } from './store';
 
 /** Figures to compare, by their names in the filter. */
@@ -56,7 +56,7 @@ export interface Filter {
   readonly hosts: readonly string[];
   readonly hasAlerts: boolean;
   /** Any of these; an empty list means all. */
-  readonly levels: readonly Level[];
+  readonly levels: readonly Grade[];
   readonly states: readonly Freshness[];
   readonly comparisons: readonly Comparison[];
   readonly labels: readonly WantedLabel[];
@@ -89,7 +89,7 @@ export function parseFilter(text: string): Filter {
   const names: string[] = [];
   const hosts: string[] = [];
   let hasAlerts = false;
-  const levels = new Set<Level>();
+  const levels = new Set<Grade>();
   const states = new Set<Freshness>();
   const comparisons: Comparison[] = [];
   const labels: WantedLabel[] = [];
@@ -122,7 +122,7 @@ export function parseFilter(text: string): Filter {
       const value = unquoted(quoted);
       switch (key.toLowerCase()) {
         case 'level':
-          if (!addWords(value.toUpperCase(), LEVEL_BY_NUMBER, levels)) complain('level');
+          if (!addWords(value.toUpperCase(), GRADES, levels)) complain('level');
           break;
         case 'state':
           if (!addWords(value.toLowerCase(), STATES, states)) complain('state');
@@ -183,13 +183,12 @@ export function matcher(
   serverNowMs: number,
   alerted?: ReadonlySet<number>,
 ): (index: number) => boolean {
-  const levels = new Set(filter.levels.map((level) => LEVEL_BY_NUMBER.indexOf(level)));
+  const { levels } = filter;
   const hosts = filter.hosts.map(nameTest);
   const names = filter.names.map((wanted) => [nameTest(wanted), valueTest(wanted)] as const);
   const comparisons = filter.comparisons.map((one) => comparisonTest(one, store.columns));
-  const { level } = store.columns;
   return (index) => {
-    if (levels.size > 0 && !levels.has(level[index] ?? 0)) return false;
+    if (levels.length > 0 && !levels.includes(store.grade(index, serverNowMs))) return false;
     if (filter.hasAlerts && alerted?.has(index) === false) return false;
     if (!comparisons.every((holds) => holds(index))) return false;
     if (filter.states.length > 0) {
@@ -209,13 +208,29 @@ export function matcher(
   };
 }
 
-/** Whether a host matches of which only the name is known. */
-export function matchesName(filter: Filter, host: string): boolean {
-  const name = host.toLowerCase();
-  return (
-    isEmpty({ ...filter, names: [], hosts: [], hasAlerts: false }) &&
-    [...filter.names, ...filter.hosts].every((wanted) => nameTest(wanted)(name))
-  );
+/**
+ * Returns a function that matches alerts by their own host, also one that is not in the fleet. Its
+ * answer is `undefined` when that depends on labels, which are not known of such a host.
+ */
+export function alertMatcher(
+  filter: Filter,
+  store: Store,
+  serverNowMs: number,
+): (alert: Pick<AlertEntry, 'host'>) => boolean | undefined {
+  const matches = matcher(filter, store, serverNowMs);
+  const names = [...filter.names, ...filter.hosts].map(nameTest);
+  const allows = <T>(wanted: readonly T[], one: T) => wanted.length === 0 || wanted.includes(one);
+  return ({ host }) => {
+    const index = store.indexOf(host);
+    if (index !== undefined) return matches(index);
+    const isSilent = store.isSilent(host);
+    const mayMatch =
+      names.every((fits) => fits(host.toLowerCase())) &&
+      allows(filter.levels, isSilent ? 'SILENT' : 'UNKNOWN') &&
+      allows(filter.states, isSilent ? 'silent' : 'late') &&
+      filter.comparisons.length === 0;
+    return mayMatch && filter.labels.length > 0 ? undefined : mayMatch;
+  };
 }
 
 /** The host whose name is in the filter: in full, or else up to its first dot. */
@@ -253,7 +268,7 @@ export function withAlerts(text: string, hasAlerts: boolean): string {
 }
 
 /** The filter's text with other levels; all other terms stay as typed. */
-export function withLevels(text: string, levels: readonly Level[]): string {
+export function withLevels(text: string, levels: readonly Grade[]): string {
   return withTerm(
     text,
     'level',

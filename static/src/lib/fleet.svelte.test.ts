@@ -24,18 +24,22 @@ describe('a fleet', () => {
     expect([fleet.known, fleet.total]).toEqual([true, 2]);
   });
 
-  it('counts levels, and late and silent hosts', () => {
+  it('counts each host once, and no silent, late or unrated one as low', () => {
     const fleet = fleetOf(
       batchOf({
-        0: { host: 'a', level: 2, receivedMs: 9_900 },
-        1: { host: 'b', level: 1, receivedMs: 6_000 },
-        2: { host: 'c', receivedMs: -9_000 },
+        0: { host: 'busy', level: 2, receivedMs: 9_900 },
+        1: { host: 'late', receivedMs: 6_000 },
+        2: { host: 'dead', receivedMs: -9_000 },
+        3: { host: 'unrated', level: NaN, receivedMs: 9_900 },
+        4: { host: 'well', receivedMs: 9_900 },
       }),
     );
-    expect(fleet.counts).toEqual({ HIGH: 1, MEDIUM: 1, LOW: 1 });
-    expect([fleet.late, fleet.silent, fleet.isJudging]).toEqual([1, 1, true]);
+    fleet.takeSilent(new Set(['dead']));
+    fleet.settle(10_500, 10_000, -Infinity);
+    expect(fleet.counts).toEqual({ SILENT: 1, HIGH: 1, UNKNOWN: 2, MEDIUM: 0, LOW: 1 });
+    expect([fleet.late, fleet.isJudging]).toEqual([1, true]);
     fleet.settle(11_000, 10_000, Infinity);
-    expect([fleet.late, fleet.silent, fleet.isJudging]).toEqual([0, 0, false]);
+    expect([fleet.late, fleet.counts.SILENT, fleet.isJudging]).toEqual([0, 1, false]);
   });
 
   it('is replaced by a new snapshot once that is complete', () => {
@@ -72,15 +76,16 @@ describe('a fleet', () => {
     expect(fleet.version).toBe(2);
   });
 
-  it('has a new version when hosts fall silent, although nothing arrives', () => {
+  it('has a new version when hosts become late or silent, although nothing arrives', () => {
     const fleet = fleetOf(batchOf({ 0: { host: 'a', receivedMs: 9_900 } }));
     const steps = [11_000, 14_000, 15_000, 30_000, 31_000].map((nowMs) => {
       fleet.settle(nowMs, nowMs, -Infinity);
       return fleet.version;
     });
-    expect(steps).toEqual([1, 2, 2, 3, 3]);
-    fleet.settle(32_000, 32_000, Infinity);
-    expect([fleet.version, fleet.silent]).toEqual([4, 0]);
+    expect(steps).toEqual([1, 2, 2, 2, 2]);
+    fleet.takeSilent(new Set(['a']));
+    fleet.settle(32_000, 32_000, -Infinity);
+    expect([fleet.version, fleet.counts.SILENT]).toEqual([3, 1]);
   });
 
   it('has a new membership only when hosts come, go or get other labels', () => {

@@ -4,13 +4,10 @@ import { untrack } from 'svelte';
 import type { Detail } from './detail';
 import { FIGURES } from './figures';
 import type { Info } from './generated/Info';
-import type { Level } from './generated/Level';
-import { LEVEL_BY_NUMBER } from './levels';
+import { GRADES, noCounts, type Counts } from './levels';
 import { POINT_NUMBERS, type Batch } from './mirror';
 import { Series } from './series';
 import { HostStore, type Store } from './store';
-
-export type Counts = Readonly<Record<Level, number>>;
 
 /** Time between two steps of `version`: rows that move more often cannot be read. */
 const SETTLE_MS = 500;
@@ -32,10 +29,9 @@ export class Fleet {
   /** Whether a whole snapshot has arrived: only then does "no host" mean that there is none. */
   known = $state(false);
   total = $state(0);
-  counts: Counts = $state.raw({ HIGH: 0, MEDIUM: 0, LOW: 0 });
+  counts: Readonly<Counts> = $state.raw(noCounts());
   late = $state(0);
-  silent = $state(0);
-  /** Whether hosts can be called late or silent; otherwise all figures are the last known. */
+  /** Whether hosts can be called late; otherwise all figures are the last known. */
   isJudging = $state(false);
   /**
    * Lists and sorts follow this alone. It grows at most twice a second when a figure or the freshness
@@ -91,6 +87,12 @@ export class Fleet {
     });
   }
 
+  /** Takes the names of all hosts that the observer calls silent. */
+  takeSilent(hosts: ReadonlySet<string>): void {
+    this.#changed ||= hosts !== this.#store.silent;
+    this.#store.silent = hosts;
+  }
+
   apply(batch: Batch): void {
     untrack(() => {
       const store = this.#storeFor(batch);
@@ -136,10 +138,10 @@ export class Fleet {
       this.isJudging = judgedFromMs !== Infinity;
       if (!this.known || nowMs - this.#settledAtMs < SETTLE_MS - 50) return;
       this.#settledAtMs = nowMs;
-      const { late, silent } = this;
+      const { late } = this;
       this.#count(serverNowMs);
-      // Nothing arrives from a host that falls silent, and yet lists by freshness change.
-      this.#changed ||= this.late !== late || this.silent !== silent;
+      // Nothing arrives from a host that becomes late, and yet lists by freshness change.
+      this.#changed ||= this.late !== late;
       if (!this.#changed) return;
       this.#changed = false;
       this.version += 1;
@@ -189,21 +191,14 @@ export class Fleet {
   }
 
   #count(serverNowMs: number): void {
-    const { level } = this.#store.columns;
-    const counts: Record<Level, number> = { HIGH: 0, MEDIUM: 0, LOW: 0 };
+    const counts = noCounts();
     let late = 0;
-    let silent = 0;
     for (const index of this.#store.all()) {
-      counts[LEVEL_BY_NUMBER[level[index] ?? 0] ?? 'LOW'] += 1;
-      const freshness = this.#store.freshness(index, serverNowMs);
-      if (freshness === 'late') late += 1;
-      else if (freshness === 'silent') silent += 1;
+      counts[this.#store.grade(index, serverNowMs)] += 1;
+      if (this.#store.freshness(index, serverNowMs) === 'late') late += 1;
     }
-    const before = this.counts;
-    const isNew = LEVEL_BY_NUMBER.some((one) => before[one] !== counts[one]);
-    if (isNew) this.counts = counts;
+    if (GRADES.some((grade) => this.counts[grade] !== counts[grade])) this.counts = counts;
     this.late = late;
-    this.silent = silent;
   }
 }
 

@@ -18,8 +18,16 @@ describe('count', () => {
 });
 
 describe('percentage', () => {
-  it('always has one decimal', () => {
-    expect([0, 7.26, 100].map(format.percentage)).toEqual(['0.0%', '7.3%', '100.0%']);
+  it('has a decimal, and three significant digits below 10', () => {
+    expect([0, 0.004, 7, 7.264, 17.26, 100, NaN].map(format.percentage)).toEqual([
+      '0.0%',
+      '0.004%',
+      '7.0%',
+      '7.26%',
+      '17.3%',
+      '100.0%',
+      '–',
+    ]);
   });
 });
 
@@ -29,6 +37,7 @@ describe('usedOfTotal', () => {
     [0.5 * GIB, 512 * GIB, '0.5 / 512 GiB'],
     [300 * 1024 ** 2, 512 * 1024 ** 2, '300 / 512 MiB'],
     [99.96 * GIB, 1_000 * GIB, '100 / 1000 GiB'],
+    [12 * 1024 ** 2, 2_048 * GIB, '12.0 MiB / 2.0 TiB'],
     [1, 1_000, '1.0 / 1000 B'],
   ])('%d of %d', (used, total, text) => {
     expect(plain(format.usedOfTotal(used, total))).toBe(text);
@@ -39,7 +48,7 @@ describe('load', () => {
   it('keeps about three digits', () => {
     expect([0, 0.416, 9.99, 12.34, 128.4].map(format.load)).toEqual([
       '0.00',
-      '0.42',
+      '0.416',
       '9.99',
       '12.3',
       '128',
@@ -128,4 +137,24 @@ describe('amount', () => {
   ])('writes %d with the unit %s', (value, symbol, text) => {
     expect(plain(format.amount(value, symbol))).toBe(text);
   });
+});
+
+it('no small value reads as zero or loses a digit', () => {
+  const texts = [
+    format.wholePercentage(0.04),
+    format.load(0.001234),
+    format.perSecond(0.0167),
+    format.rate(0.25),
+    format.bytes(1_290),
+    format.temperature(-0.25),
+    format.amount(1.5e-9, 's'),
+    format.duration(1_250),
+  ];
+  expect(texts.map(plain).join(' | ')).toBe(
+    '0.04% | 0.00123 | 0.0167/s | 0.25 B/s | 1.26 KiB | -0.25 °C | 1.5e-9 s | 1.25 s',
+  );
+});
+
+it('a figure of a 32-bit column gets no digits that it never had', () => {
+  expect(format.percentage(Math.fround(7.3))).toBe('7.3%');
 });

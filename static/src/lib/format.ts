@@ -10,26 +10,43 @@ export function count(value: number): string {
   return String(value).replace(/\B(?=(\d{3})+$)/g, ',');
 }
 
-/** `7.3%`, always with one decimal, so that a column of them lines up. */
+/** Stands for a missing value. */
+const NONE = '–';
+
+/**
+ * A number with `decimals` decimals. Below 10 it gets as many more as three significant digits need,
+ * so that 0.004 does not read as 0.
+ */
+export function number(value: number, decimals: number): string {
+  if (!Number.isFinite(value)) return NONE;
+  if (Math.abs(value) >= 10) return value.toFixed(decimals);
+  const rounded = Number(value.toPrecision(3));
+  const padded = rounded.toFixed(decimals);
+  return Number(padded) === rounded ? padded : String(rounded);
+}
+
+/** A missing value has no unit. */
+const withUnit = (digits: string, unit: string) => (digits === NONE ? NONE : digits + unit);
+
+/** `17.3%`, `7.0%`, `0.004%`: with a decimal, so that a column of them lines up. */
 export function percentage(value: number): string {
-  return `${value.toFixed(1)}%`;
+  return withUnit(number(value, 1), '%');
 }
 
-/** `39%` */
+/** `39%`, `0.4%` */
 export function wholePercentage(value: number): string {
-  return `${Math.round(value)}%`;
+  return withUnit(number(value, 0), '%');
 }
 
-/** `6.2 / 15.6 GiB`: both in the unit that suits the total. */
+/** `6.2 / 15.6 GiB`: both in the unit that suits the total, unless that is far too large. */
 export function usedOfTotal(usedBytes: number, totalBytes: number): string {
-  const power = bytePower(totalBytes);
-  const scale = 1024 ** power;
-  return `${threeDigits(usedBytes / scale)} / ${threeDigits(totalBytes / scale)}${SPACE}${unit(power)}`;
+  const used = usedBytes / 1024 ** bytePower(totalBytes);
+  return `${used > 0 && used < 0.1 ? bytes(usedBytes) : threeDigits(used)} / ${bytes(totalBytes)}`;
 }
 
 /** Load average: `0.42`, `12.3`, `128`. */
 export function load(value: number): string {
-  return value < 10 ? value.toFixed(2) : threeDigits(value);
+  return value < 10 ? number(value, 2) : threeDigits(value);
 }
 
 /** `0.4 s`, `3 s`, `2 min`, `5 h`, `3 d`; a time in the future has the age 0. */
@@ -45,8 +62,8 @@ export function age(milliseconds: number): string {
 
 /** An interval: `250 ms`, `1 s`, `1.5 s`, `2 min`. */
 export function duration(milliseconds: number): string {
-  if (milliseconds < 1_000) return `${Math.round(milliseconds)}${SPACE}ms`;
-  if (milliseconds < 60_000) return `${Number((milliseconds / 1_000).toFixed(1))}${SPACE}s`;
+  if (milliseconds < 1_000) return `${number(milliseconds, 0)}${SPACE}ms`;
+  if (milliseconds < 60_000) return `${Number(number(milliseconds / 1_000, 1))}${SPACE}s`;
   return age(milliseconds);
 }
 
@@ -54,12 +71,12 @@ export function duration(milliseconds: number): string {
 export function bytes(value: number): string {
   const power = bytePower(value);
   const figure = value / 1024 ** power;
-  return `${power === 0 ? figure.toFixed(0) : threeDigits(figure)}${SPACE}${unit(power)}`;
+  return `${power === 0 ? number(figure, 0) : threeDigits(figure)}${SPACE}${unit(power)}`;
 }
 
 /** How often something happens: `0.4/s`, `85.5/s`, `1,234/s`. */
 export function perSecond(value: number): string {
-  return `${value < 99.95 ? value.toFixed(1) : count(Math.round(value))}/s`;
+  return `${value >= 99.95 ? count(Math.round(value)) : number(value, 1)}/s`;
 }
 
 const RATE_UNITS = ['B/s', 'kB/s', 'MB/s', 'GB/s', 'TB/s'] as const;
@@ -72,13 +89,13 @@ export function rate(bytesPerSecond: number): string {
     figure /= 1_000;
     power += 1;
   }
-  const digits = power === 0 ? figure.toFixed(0) : threeDigits(figure);
+  const digits = power === 0 ? number(figure, 0) : threeDigits(figure);
   return `${digits}${SPACE}${RATE_UNITS[power] ?? 'B/s'}`;
 }
 
 /** `54 °C` */
 export function temperature(celsius: number): string {
-  return `${Math.round(celsius)}${SPACE}°C`;
+  return withUnit(number(celsius, 0), `${SPACE}°C`);
 }
 
 /** A figure with any unit, or none: `1,234 jobs`, `0.25 s`, `93%`, and bytes as elsewhere. */
@@ -86,12 +103,11 @@ export function amount(value: number, symbol = ''): string {
   if (value < 0) return `−${amount(-value, symbol)}`;
   if (symbol === 'B') return bytes(value);
   if (symbol === 'B/s') return rate(value);
-  const digits = (value < 1 ? SMALL : DECIMAL).format(value);
+  const digits = value >= 10 ? DECIMAL.format(value) : number(value, 0);
   return symbol === '' || symbol === '%' ? digits + symbol : digits + SPACE + symbol;
 }
 
 const DECIMAL = new Intl.NumberFormat('en', { maximumFractionDigits: 2 });
-const SMALL = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 });
 
 const LOCAL = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
 
@@ -136,5 +152,5 @@ function unit(power: number): string {
 
 /** One decimal below 100, none above. */
 function threeDigits(value: number): string {
-  return value < 99.95 ? value.toFixed(1) : value.toFixed(0);
+  return number(value, value < 99.95 ? 1 : 0);
 }

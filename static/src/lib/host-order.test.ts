@@ -6,7 +6,7 @@ import type { HostStore } from './store';
 const BY_CPU: ListRequest = { sortKey: 'cpu', direction: 'descending', filter: '' };
 
 function listed(order: HostOrder, store: HostStore, isHeld: boolean, request = BY_CPU): string {
-  const hosts = order.next(Uint32Array.from(store.all()), request, isHeld, store);
+  const hosts = order.next(Uint32Array.from(store.all()), request, isHeld, store, 0);
   return Array.from(hosts, (index) => store.info(index)?.host ?? '-').join(' ');
 }
 

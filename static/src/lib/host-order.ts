@@ -24,9 +24,15 @@ export class HostOrder {
   readonly #names = new HoldableList<string>((name) => name);
 
   /** Indices of `hosts` in the order to list them in. */
-  next(hosts: Uint32Array, request: ListRequest, isHeld: boolean, store: Store): Uint32Array {
+  next(
+    hosts: Uint32Array,
+    request: ListRequest,
+    isHeld: boolean,
+    store: Store,
+    serverNowMs: number,
+  ): Uint32Array {
     const { sortKey, direction, filter, first } = request;
-    const order = sorted(hosts, sortKey, direction, store, this.#ranks.of(store));
+    const order = sorted(hosts, sortKey, direction, store, this.#ranks.of(store), serverNowMs);
     if (first !== undefined && order.includes(first)) {
       order.copyWithin(1, 0, order.indexOf(first))[0] = first;
     }

@@ -1,5 +1,5 @@
 /**
- * From when on a host may be called late or silent.
+ * From when on a host may be called late. Only the observer calls a host silent.
  *
  * A host without samples is at fault only while the whole way from hosts to page is open. After the
  * way was closed elsewhere, its silence counts from the reopening.

@@ -1,5 +1,7 @@
 /** Sends a request to the server over HTTP, for everything that the WebSocket does not send. */
 
+import { parseJson, restored } from './direction';
+
 /** The server could not be reached, or it refused the request. */
 export class RequestError extends Error {
   override readonly name = 'RequestError';
@@ -39,8 +41,9 @@ export async function request(
   let response: Response;
   let text: string;
   try {
-    response = await fetch(address, {
+    response = await fetch(restored(address), {
       ...options,
+      ...(typeof options.body === 'string' && { body: restored(options.body) }),
       signal: signal ? AbortSignal.any([signal, timeout]) : timeout,
     });
     text = await response.text();
@@ -60,7 +63,7 @@ export async function request(
 /** `undefined` for text that is not JSON, as an empty answer or that of a proxy. */
 function parsed(text: string): unknown {
   try {
-    return JSON.parse(text);
+    return parseJson(text);
   } catch {
     return undefined;
   }

@@ -1,5 +1,7 @@
 /** Reads and writes the hash in the address, which works under any base path. */
 
+import { disarmed, withoutMarks } from './direction';
+
 export const VIEWS = ['table', 'map', 'alerts', 'compare', 'wall', 'status', 'host'] as const;
 export type View = (typeof VIEWS)[number];
 
@@ -87,13 +89,14 @@ export function parseHash(hash: string): PageAddress {
   const parameters = new URLSearchParams(search);
   const query: { -readonly [K in keyof Query]: string } = {};
   for (const name of QUERY_NAMES) {
-    const value = parameters.get(name);
-    if (value !== null && value !== '') query[name] = value;
+    // Only the name of a resource can really have a mark.
+    const value = (name === 'resource' ? disarmed : withoutMarks)(parameters.get(name) ?? '');
+    if (value !== '') query[name] = value;
   }
   const host = /^\/hosts\/([^/]+)\/?$/.exec(path)?.[1];
   if (host !== undefined) {
     const name = decoded(host);
-    if (name !== undefined) return { view: 'host', host: name, query };
+    if (name !== undefined) return { view: 'host', host: withoutMarks(name), query };
   }
   const view = VIEWS.find((one) => one !== 'host' && path.replace(/\/$/, '') === PATHS[one]);
   return { view: view ?? 'table', host: undefined, query };

@@ -2,8 +2,6 @@
 
 import { DEFAULT_INTERVAL_MS } from './figures';
 import type { Info } from './generated/Info';
-import type { Level } from './generated/Level';
-import { LEVEL_BY_NUMBER } from './levels';
 import type { Store } from './store';
 
 /** A host is back-filling for this long after a late sample; the server reports them every 10 s. */
@@ -14,7 +12,6 @@ export interface RowFigures {
   readonly tick: number;
   readonly name: string;
   readonly info: Info | undefined;
-  readonly level: Level;
   readonly cpu: number;
   readonly memory: number;
   readonly swap: number;
@@ -43,7 +40,6 @@ export function readRow(store: Store, index: number, tick: number): RowFigures {
     tick,
     name: info?.host ?? '',
     info,
-    level: LEVEL_BY_NUMBER[at(columns.level)] ?? 'LOW',
     cpu: at(columns.cpu),
     memory: at(columns.memory),
     swap: at(columns.swap),

@@ -19,7 +19,7 @@ const store = storeOf(
 function order(key: SortKey, direction: Direction): string {
   const all = Uint32Array.from(store.all());
   return Array.from(
-    sorted(all, key, direction, store, new NameRanks().of(store)),
+    sorted(all, key, direction, store, new NameRanks().of(store), 0),
     (index) => store.info(index)?.host,
   ).join(' ');
 }
@@ -56,10 +56,25 @@ it.each(['labels', 'uptime'] as const)('each host is read once to sort by %s', (
   const all = Uint32Array.from(large.all());
   const ranks = new NameRanks().of(large);
   const info = vi.spyOn(large, 'info');
-  sorted(all, key, 'ascending', large, ranks);
+  sorted(all, key, 'ascending', large, ranks, 0);
   expect(info).toHaveBeenCalledTimes(hosts);
 });
 
 it('the host that is silent the longest has the largest age', () => {
   expect(order('age', 'descending')).toBe('web-2 db web-10');
+});
+
+it('a silent host is first, and an unknown one stands before the healthy', () => {
+  const fleet = storeOf(
+    { host: 'a-low' },
+    { host: 'b-medium', level: 1 },
+    { host: 'c-late', receivedMs: -9_000 },
+    { host: 'd-unrated', level: NaN },
+    { host: 'e-high', level: 2 },
+    { host: 'f-dead' },
+  );
+  fleet.silent = new Set(['f-dead']);
+  const all = Uint32Array.from(fleet.all());
+  const indices = sorted(all, 'level', 'descending', fleet, new NameRanks().of(fleet), 0);
+  expect([...indices]).toEqual([5, 4, 2, 3, 1, 0]);
 });

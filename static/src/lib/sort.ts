@@ -8,6 +8,7 @@ import {
   type LabelColumn,
   type SortKey,
 } from './columns';
+import { urgency } from './levels';
 import { labelText, labelValue } from './row-figures';
 import type { Store } from './store';
 
@@ -21,11 +22,12 @@ export function sorted(
   direction: Direction,
   store: Store,
   ranks: Uint32Array,
+  serverNowMs: number,
 ): Uint32Array {
   const sign = direction === 'ascending' ? 1 : -1;
   const rank = (index: number) => ranks[index] ?? 0;
   if (key === 'name') return indices.toSorted((a, b) => sign * (rank(a) - rank(b)));
-  const figures = figuresOf(indices, key, store);
+  const figures = figuresOf(indices, key, store, serverNowMs);
   return indices.toSorted((a, b) => {
     const [left, right] = [figures[a] ?? NaN, figures[b] ?? NaN];
     if (left === right) return rank(a) - rank(b);
@@ -40,6 +42,7 @@ function figuresOf(
   indices: Uint32Array,
   key: Exclude<SortKey, 'name'>,
   store: Store,
+  serverNowMs: number,
 ): Float64Array {
   const figures = new Float64Array(store.columns.level.length);
   if (key === 'labels' || isLabelColumn(key)) {
@@ -52,7 +55,7 @@ function figuresOf(
       figures[index] = text ? (ranks.get(text) ?? NaN) : NaN;
     });
   } else {
-    const figure = figureOf(key, store);
+    const figure = figureOf(key, store, serverNowMs);
     for (const index of indices) figures[index] = figure(index);
   }
   return figures;
@@ -61,11 +64,14 @@ function figuresOf(
 function figureOf(
   key: Exclude<SortKey, 'name' | 'labels' | LabelColumn>,
   store: Store,
+  serverNowMs: number,
 ): (index: number) => number {
   const { columns } = store;
   // The earlier the time, the larger the age or uptime.
   if (key === 'age') return (index) => -(columns.receivedMs[index] ?? NaN);
   if (key === 'uptime') return (index) => -(store.info(index)?.booted_ms ?? NaN);
-  const column = columns[SORT_COLUMN[key] ?? 'level'];
+  const name = SORT_COLUMN[key];
+  if (name === undefined) return (index) => urgency(store.grade(index, serverNowMs));
+  const column = columns[name];
   return (index) => column[index] ?? NaN;
 }

@@ -45,7 +45,7 @@ describe('the store', () => {
 });
 
 describe('freshness', () => {
-  it('ends after three intervals; after ten and at least 15 s a host is silent', () => {
+  it('ends after three intervals, but only the observer calls a host silent', () => {
     const store = storeOf(
       { host: 'a', receivedMs: 0, promisedIntervalMs: 1_000 },
       { host: 'slow', receivedMs: 0, promisedIntervalMs: 5_000 },
@@ -54,8 +54,9 @@ describe('freshness', () => {
     expect(at(3_000)).toEqual(['fresh', 'fresh']);
     expect(at(3_001)).toEqual(['late', 'fresh']);
     expect(at(15_000)).toEqual(['late', 'fresh']);
-    expect(at(15_001)).toEqual(['silent', 'late']);
-    expect(at(50_001)).toEqual(['silent', 'silent']);
+    expect(at(86_400_000)).toEqual(['late', 'late']);
+    store.silent = new Set(['slow']);
+    expect(at(3_001)).toEqual(['late', 'silent']);
   });
 
   it('counts silence only from when hosts can be judged', () => {
@@ -66,4 +67,13 @@ describe('freshness', () => {
     store.judgedFromMs = Infinity;
     expect(store.freshness(0, 104_000)).toBe('fresh');
   });
+});
+
+it('old figures keep a host high, but never low or medium', () => {
+  const store = storeOf(
+    ...[0, 1, 2, NaN].map((level) => ({ host: `h${level}`, level, receivedMs: 0 })),
+  );
+  const at = (ms: number) => [...store.all()].map((index) => store.grade(index, ms));
+  expect(at(0)).toEqual(['LOW', 'MEDIUM', 'HIGH', 'UNKNOWN']);
+  expect(at(4_000)).toEqual(['UNKNOWN', 'UNKNOWN', 'HIGH', 'UNKNOWN']);
 });

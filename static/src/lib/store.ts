@@ -5,12 +5,13 @@
 
 import { DEFAULT_INTERVAL_MS, FIGURE } from './figures';
 import type { Info } from './generated/Info';
+import { levelOfNumber, type Grade } from './levels';
 
 /** All of the same length, which doubles as hosts come: read them from the store each time. */
 export interface Columns {
-  /** 0 LOW, 1 MEDIUM, 2 HIGH. */
-  readonly level: Uint8Array;
-  /** Percentages; `NaN` where there is none, here and below. */
+  /** 0 LOW, 1 MEDIUM, 2 HIGH; `NaN` where there is none, here and below. */
+  readonly level: Float32Array;
+  /** Percentages. */
   readonly cpu: Float32Array;
   readonly memory: Float32Array;
   readonly swap: Float32Array;
@@ -23,10 +24,10 @@ export interface Columns {
   readonly transmittedBps: Float64Array;
   /** The hottest sensor, degrees Celsius. */
   readonly temperature: Float32Array;
-  readonly cpuLevel: Uint8Array;
-  readonly memoryLevel: Uint8Array;
-  readonly swapLevel: Uint8Array;
-  readonly diskLevel: Uint8Array;
+  readonly cpuLevel: Float32Array;
+  readonly memoryLevel: Float32Array;
+  readonly swapLevel: Float32Array;
+  readonly diskLevel: Float32Array;
   /** When the newest sample was taken, by the host's clock. */
   readonly timestampMs: Float64Array;
   /** When the server received it, by the server's clock. */
@@ -40,10 +41,6 @@ export type Freshness = 'fresh' | 'late' | 'silent';
 /** After this many intervals without a sample a host is late. */
 export const LATE_INTERVALS = 3;
 
-/** After this many intervals without a sample, and at least `SILENT_MS`, a host is silent. */
-export const SILENT_INTERVALS = 10;
-export const SILENT_MS = 15_000;
-
 export interface Store {
   readonly columns: Columns;
   /** Number of hosts. */
@@ -54,10 +51,14 @@ export interface Store {
   /** Indices of all hosts. */
   all(): Iterable<number>;
   /**
-   * How fresh the figures of a host are. Always `fresh` while hosts cannot be judged, because the way
-   * from them to this page is broken elsewhere: see `Fleet.isJudging`.
+   * How fresh the figures of a host are. Only the observer calls a host silent. No host is late while
+   * the way from the hosts to this page is broken elsewhere: see `Fleet.isJudging`.
    */
   freshness(index: number, serverNowMs: number): Freshness;
+  /** The level of a host, unless it is silent, or its figures are too old or too few to call it well. */
+  grade(index: number, serverNowMs: number): Grade;
+  /** Whether the observer calls a host silent, be it in the fleet or not. */
+  isSilent(host: string): boolean;
 }
 
 /** The store with its methods to write. */
@@ -70,6 +71,8 @@ export class HostStore implements Store {
   judgedFromMs = -Infinity;
   /** Silence counts up to here, by the server's clock: later samples could not have arrived yet. */
   judgedUntilMs = Infinity;
+  /** Names of the hosts that the observer calls silent. */
+  silent: ReadonlySet<string> = new Set();
 
   get columns(): Columns {
     return this.#columns;
@@ -97,12 +100,24 @@ export class HostStore implements Store {
   }
 
   freshness(index: number, serverNowMs: number): Freshness {
+    if (this.silent.size > 0 && this.isSilent(this.#infos[index]?.host ?? '')) return 'silent';
     const untilMs = Math.min(serverNowMs, this.judgedUntilMs);
     const fromMs = Math.max(this.#columns.receivedMs[index] ?? NaN, this.judgedFromMs);
     const silenceMs = untilMs - fromMs;
     const intervalMs = this.#columns.intervalMs[index] ?? DEFAULT_INTERVAL_MS;
-    if (!(silenceMs > LATE_INTERVALS * intervalMs)) return 'fresh';
-    return silenceMs > Math.max(SILENT_MS, SILENT_INTERVALS * intervalMs) ? 'silent' : 'late';
+    return silenceMs > LATE_INTERVALS * intervalMs ? 'late' : 'fresh';
+  }
+
+  grade(index: number, serverNowMs: number): Grade {
+    const freshness = this.freshness(index, serverNowMs);
+    if (freshness === 'silent') return 'SILENT';
+    const level = levelOfNumber(this.#columns.level[index]);
+    // Old bad news still counts; old good news does not.
+    return freshness === 'late' && level !== 'HIGH' ? 'UNKNOWN' : level;
+  }
+
+  isSilent(host: string): boolean {
+    return this.silent.has(host);
   }
 
   /** Adds a host, or replaces what rarely changes about it. */
@@ -134,7 +149,6 @@ export class HostStore implements Store {
     const at = (figure: number) => figures[start + figure] ?? NaN;
     columns.timestampMs[index] = at(FIGURE.timestampMs);
     columns.receivedMs[index] = at(FIGURE.receivedMs);
-    // An absent level becomes 0, which is LOW.
     columns.level[index] = at(FIGURE.level);
     columns.cpu[index] = at(FIGURE.cpu);
     columns.memory[index] = at(FIGURE.memory);
@@ -175,7 +189,7 @@ export class HostStore implements Store {
 
 function makeColumns(length: number): Columns {
   return {
-    level: new Uint8Array(length),
+    level: new Float32Array(length),
     cpu: new Float32Array(length),
     memory: new Float32Array(length),
     swap: new Float32Array(length),
@@ -184,10 +198,10 @@ function makeColumns(length: number): Columns {
     receivedBps: new Float64Array(length),
     transmittedBps: new Float64Array(length),
     temperature: new Float32Array(length),
-    cpuLevel: new Uint8Array(length),
-    memoryLevel: new Uint8Array(length),
-    swapLevel: new Uint8Array(length),
-    diskLevel: new Uint8Array(length),
+    cpuLevel: new Float32Array(length),
+    memoryLevel: new Float32Array(length),
+    swapLevel: new Float32Array(length),
+    diskLevel: new Float32Array(length),
     timestampMs: new Float64Array(length),
     receivedMs: new Float64Array(length),
     intervalMs: new Float64Array(length),

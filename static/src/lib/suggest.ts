@@ -15,7 +15,7 @@ const MAX_SUGGESTIONS = 8;
 const FIELDS = ['level:', 'state:', HAS_ALERTS, ...Object.keys(COMPARED).map((name) => `${name}>`)];
 
 const VALUES = [
-  ...['high', 'medium', 'low'].map((level) => `level:${level}`),
+  ...['high', 'medium', 'low', 'unknown', 'silent'].map((level) => `level:${level}`),
   ...['silent', 'late', 'fresh'].map((state) => `state:${state}`),
   HAS_ALERTS,
 ];

@@ -20,7 +20,8 @@ class ThemeChoice {
   #system: Theme = $state('light');
   #chosen: Theme | undefined = $state();
   /** For canvases, which cannot use style sheets. */
-  charts: Readonly<Record<Level, ChartColours>> = $state.raw({
+  charts: Readonly<Record<Level | 'UNKNOWN', ChartColours>> = $state.raw({
+    UNKNOWN: { line: '#000', area: '#0000' },
     LOW: { line: '#000', area: '#0000' },
     MEDIUM: { line: '#000', area: '#0000' },
     HIGH: { line: '#000', area: '#0000' },
@@ -70,7 +71,12 @@ class ThemeChoice {
       line: style.getPropertyValue(`--chart-${name}`),
       area: style.getPropertyValue(`--chart-${name}-area`),
     });
-    this.charts = { LOW: colours('low'), MEDIUM: colours('medium'), HIGH: colours('high') };
+    this.charts = {
+      UNKNOWN: { line: '#868f95', area: '#0000' },
+      LOW: colours('low'),
+      MEDIUM: colours('medium'),
+      HIGH: colours('high'),
+    };
   }
 }
 

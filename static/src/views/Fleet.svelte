@@ -1,10 +1,12 @@
 <!-- The fleet as a table. Filter, order, columns and picked hosts are in the address. -->
 <script lang="ts">
+  import { untrack } from 'svelte';
   import FleetTable from '../components/FleetTable.svelte';
   import NoMatch from '../components/NoMatch.svelte';
   import PickedHosts from '../components/PickedHosts.svelte';
   import PrintedTable from '../components/PrintedTable.svelte';
   import { SORT_SHORTCUTS } from '../lib/columns';
+  import { clock } from '../lib/clock.svelte';
   import { fleet } from '../lib/fleet.svelte';
   import { HostOrder } from '../lib/host-order';
   import { parsePicked } from '../lib/picked';
@@ -19,7 +21,8 @@
   const hosts = $derived.by(() => {
     const { sortKey, direction, hold } = table;
     const request = { sortKey, direction, filter: route.query.q ?? '', first: selection.named };
-    return hostOrder.next(selection.indices, request, hold.isHeld, fleet.store);
+    const serverNowMs = untrack(() => clock.serverNowMs);
+    return hostOrder.next(selection.indices, request, hold.isHeld, fleet.store, serverNowMs);
   });
   const picked = $derived(parsePicked(route.query.hosts));
 

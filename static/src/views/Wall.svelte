@@ -10,8 +10,10 @@
   import { isOpen, ordered } from '../lib/alerts/list';
   import { clock } from '../lib/clock.svelte';
   import { connection } from '../lib/connection.svelte';
+  import { alertMatcher } from '../lib/filter';
   import { fleet } from '../lib/fleet.svelte';
   import * as format from '../lib/format';
+  import { GRADES } from '../lib/levels';
   import { route } from '../lib/route.svelte';
   import { selection } from '../lib/selection.svelte';
   import { focusNewView } from '../lib/view-focus';
@@ -44,9 +46,10 @@
 
   const active = $derived.by(() => {
     if (!selection.isFiltered) return alerts.active;
-    const indices = new Set(matching.indices);
+    const matches = alertMatcher(selection.filter, fleet.store, matching.atMs);
+    // An alert that may belong here is shown: nobody stands at a wall to look for it.
     return alerts.active.filter(
-      ({ host }) => host === PIPELINE_HOST || indices.has(fleet.indexOf(host) ?? -1),
+      (alert) => alert.host === PIPELINE_HOST || matches(alert) !== false,
     );
   });
   const open = $derived(
@@ -93,8 +96,10 @@
         <b>{countOfHosts(total)}</b>
         {[route.query.q, tiles < total && words.worstOf(tiles)].filter(Boolean).join(' · ')}
       </span>
-      {#each words.COUNTS as state, i (state)}
-        {#if counts[i]}<span data-count={state}><b>{format.count(counts[i])}</b> {state}</span>{/if}
+      {#each GRADES as grade (grade)}
+        {@const word = grade.toLowerCase()}
+        {#if counts[grade]}<span data-count={word}><b>{format.count(counts[grade])}</b> {word}</span
+          >{/if}
       {/each}
       <span class="alerts" data-count={openCount > 0 ? 'high' : undefined}>
         {#if isCounted}<b>{words.openAlerts(openCount)}</b>{/if}

@@ -1,6 +1,6 @@
 <!-- The dialog to acknowledge alerts, or to silence alerts, a host or a label. -->
 <script lang="ts">
-  import { tick, untrack } from 'svelte';
+  import { untrack } from 'svelte';
   import type { AlertAction } from '../../lib/alerts/action';
   import { acknowledge, silence, silenceLabel } from '../../lib/alerts/api';
   import { sendEach } from '../../lib/alerts/bulk';
@@ -33,12 +33,13 @@
   const MAX_BUTTONS = 12;
 
   const id = $props.id();
-  const texts = $derived(words.DIALOG[action.kind]);
   const { target, alerts } = $derived(action);
   const single = $derived(alerts.length === 1 ? alerts[0] : undefined);
+  const earlier = $derived(action.kind === 'acknowledge' ? single?.acknowledged : undefined);
+  const texts = $derived(words.DIALOG[earlier ? 'changeNote' : action.kind]);
 
   let name = $state(loadChoice('name') ?? '');
-  let note = $state('');
+  let note = $state(untrack(() => earlier?.note) ?? '');
   let typed = $state(untrack(() => action.text) ?? '');
   let isWholeHost = $state(false);
   let length: number | 'custom' = $state(LENGTHS[0]);
@@ -53,6 +54,7 @@
   let isDone = false;
   let dialog: HTMLDialogElement;
   let field: HTMLInputElement | undefined = $state();
+  let confirm: HTMLButtonElement;
   const closing = new AbortController();
 
   /** What one request is about: an alert, or only a name. A label stands in `host`. */
@@ -71,6 +73,19 @@
     const part = named.toLowerCase();
     return known.filter((one) => one.toLowerCase().includes(part));
   });
+
+  /** The choices stay in their places once one of them is chosen. */
+  let choices: readonly string[] = [];
+  let chosen = $state('');
+  const offered = $derived.by(() => {
+    if (chosen === '' || chosen !== typed) choices = fitting.slice(0, MAX_BUTTONS).sort();
+    return choices;
+  });
+  const submitWords = $derived(
+    target === 'label' && countOf(named) > 0
+      ? words.DIALOG.confirmLabel(countOf(named))
+      : texts.submit,
+  );
 
   function subjects(): readonly Subject[] {
     if (target !== undefined) return [{ host: named }];
@@ -243,8 +258,8 @@
       </p>
     {/if}
     <div class="buttons">
-      <button type="submit" class="primary" aria-disabled={isBusy}
-        >{left ? words.DIALOG.retry : texts.submit}</button
+      <button type="submit" class="primary" aria-disabled={isBusy} bind:this={confirm}
+        >{left ? words.DIALOG.retry : submitWords}</button
       >
       <button
         type="button"
@@ -255,20 +270,19 @@
       >
       {#if isBusy && total > 1}<p>{words.BULK.progress(succeeded, total)}</p>{/if}
     </div>
-    {#if target === 'label' && fitting.length > 0}
+    {#if target === 'label' && offered.length > 0}
       <fieldset class="labels">
-        <legend>{words.DIALOG.atOnce}</legend>
-        {#each fitting.slice(0, MAX_BUTTONS).sort() as label (label)}
+        <legend>{words.DIALOG.choose}</legend>
+        {#each offered as label (label)}
           <button
             type="button"
             class="name"
-            aria-label={words.DIALOG.labelAction(label, countOf(label))}
-            onclick={async ({ currentTarget: { form } }) => {
-              typed = label;
-              field?.focus();
-              // The form checks its field, which has the label only after an update.
-              await tick();
-              form?.requestSubmit();
+            aria-label={words.DIALOG.labelChoice(label, countOf(label))}
+            aria-pressed={label === named}
+            onclick={() => {
+              typed = chosen = label;
+              problem = '';
+              confirm.focus();
             }}>{label} <small>{format.count(countOf(label))}</small></button
           >
         {/each}
@@ -400,6 +414,11 @@
     border-radius: 99px;
   }
 
+  .name[aria-pressed='true'] {
+    box-shadow: inset 0 0 0 1px var(--accent);
+  }
+
+  .name[aria-pressed='true'],
   .name:hover {
     border-color: var(--accent);
   }

@@ -11,9 +11,9 @@
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { readAllActive } from '../../lib/alerts/api';
   import { ActiveByRule } from '../../lib/alerts/by-rule.svelte';
-  import { isOpen, ordered, oneOrFirst, ORDERS } from '../../lib/alerts/list';
+  import { gradeOf, isOpen, ordered, oneOrFirst, ORDERS } from '../../lib/alerts/list';
   import { clock } from '../../lib/clock.svelte';
-  import { isEmpty, matcher, matchesName } from '../../lib/filter';
+  import { alertMatcher, isEmpty } from '../../lib/filter';
   import { fleet } from '../../lib/fleet.svelte';
   import type { AlertEntry } from '../../lib/generated/AlertEntry';
   import { HoldableList } from '../../lib/held-order';
@@ -56,22 +56,16 @@
     // The level is that of the alert; all other terms are about its host.
     const { levels } = selection.filter;
     const filter = { ...selection.filter, levels: [] };
-    const hasLevel = ({ level }: AlertEntry) =>
-      levels.length === 0 || levels.some((wanted) => wanted === level);
+    const hasLevel = (alert: AlertEntry) => levels.length === 0 || levels.includes(gradeOf(alert));
     // The filter may depend on the figures of hosts, which change with `fleet.version`.
-    if (isEmpty(filter) || fleet.version < 0) return hasLevel;
-    const byHost = matcher(
+    if (isEmpty(filter) || fleet.version + fleet.membership < 0) return hasLevel;
+    const byHost = alertMatcher(
       filter,
       fleet.store,
       untrack(() => clock.serverNowMs),
     );
-    return (alert: AlertEntry) => {
-      const index = fleet.indexOf(alert.host);
-      // Of a host that left the fleet, only the name is known.
-      return (
-        hasLevel(alert) && (index === undefined ? matchesName(filter, alert.host) : byHost(index))
-      );
-    };
+    // Buttons act on all that is listed, so an alert that only may match is left out.
+    return (alert: AlertEntry) => hasLevel(alert) && byHost(alert) === true;
   });
   /** In whole seconds, so that the list is not sorted with every tick. */
   const nowMs = $derived(Math.floor(clock.serverNowMs / 1_000) * 1_000);

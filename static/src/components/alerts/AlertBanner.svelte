@@ -97,9 +97,12 @@
     text-decoration: underline;
   }
 
+  /* Name and problem share the room: the longer one is cut first. */
   .what {
-    display: flex;
+    display: grid;
+    grid-template-columns: auto repeat(2, minmax(0, max-content));
     grid-column: 1 / -1;
+    justify-content: start;
     gap: 0.35em;
     align-items: center;
     min-width: 0;
@@ -118,10 +121,7 @@
     text-overflow: ellipsis;
   }
 
-  /* The name is cut before the problem is. */
   b {
-    flex-shrink: 1000000;
-    min-width: 2.5em;
     font-weight: 600;
     color: var(--ink);
   }
@@ -172,15 +172,16 @@
 
   @media (max-width: 48rem) {
     section {
-      height: 2.25rem;
+      height: 2.5rem;
       margin-bottom: 0.5rem;
       font-size: 0.85rem;
     }
 
     .alert {
-      display: flex;
-      gap: 0.4rem;
-      padding: 0.45rem 0 0.45rem 0.6rem;
+      grid-template-columns: auto minmax(0, max-content) auto;
+      gap: 0 0.4rem;
+      padding: 0 0 0 0.6rem;
+      line-height: 1.25;
     }
 
     .alert + .alert,
@@ -188,12 +189,22 @@
       display: none;
     }
 
+    /* The name has a line of its own, above the problem and its figure. */
+    .what {
+      display: contents;
+    }
+
     .what :global(svg) {
+      grid-row: 1 / 3;
       align-self: center;
     }
 
-    .what {
-      align-items: baseline;
+    b {
+      grid-column: 2 / -1;
+    }
+
+    small {
+      text-align: left;
     }
 
     .all {

@@ -7,6 +7,7 @@
   import { grouped, type SilenceGroup } from '../../lib/alerts/silence-groups';
   import { targets } from '../../lib/alerts/targets.svelte';
   import { clock } from '../../lib/clock.svelte';
+  import { connection } from '../../lib/connection.svelte';
   import type { Silence } from '../../lib/generated/Silence';
   import { sortByName } from '../../lib/names';
   import { loadChoice } from '../../lib/stored';
@@ -17,12 +18,14 @@
   import Instant from '../host/Instant.svelte';
 
   interface Props {
+    /** Lists only the silences of this host, and shows nothing while it has none. */
+    host?: string;
     /** When a silence was last begun here, by the clock of this machine. */
-    begunMs: number;
+    begunMs?: number;
     /** Called when a row is gone, and the focus with it. */
     ended: () => void;
   }
-  const { begunMs, ended }: Props = $props();
+  const { host, begunMs = 0, ended }: Props = $props();
 
   /** Changes within this time share one request. */
   const REFRESH_MS = 500;
@@ -61,7 +64,7 @@
       const answer = await readSilences(signal);
       // Meanwhile a silence was ended, which this answer may still have; another one follows.
       if (attempt !== attempts || ending !== undefined) return;
-      silences = answer;
+      silences = answer.filter((one) => host === undefined || one.host === host);
       listProblem = undefined;
     } catch (error) {
       listProblem = reason(error) ?? listProblem;
@@ -76,6 +79,8 @@
   $effect(() => {
     const { want, stop } = refresher(refresh, REFRESH_MS);
     $effect(() => {
+      // On the page of a host, the notice about the connection says enough.
+      if (host !== undefined && !connection.isOpen) return;
       if (alerts.active.length + polls + begunMs + attempts >= 0 && !document.hidden) want();
     });
     return stop;
@@ -136,7 +141,8 @@
   />
 {/if}
 {#if running.length > 0}
-  <ul aria-label={words.SILENCES.label}>
+  {#if host !== undefined}<h2>{words.SILENCES.ofHost}</h2>{/if}
+  <ul class:of-host={host !== undefined} aria-label={words.SILENCES.label}>
     {#each running.slice(0, rows) as group (group.silences[0].id)}
       {@const silence = group.silences[0]}
       {@const name = words.silencedTogether(group)}
@@ -173,9 +179,9 @@
     {/each}
   </ul>
   {@render more(running.length)}
-{:else if silences !== undefined}
+{:else if host === undefined && silences !== undefined}
   <EmptyState {...words.NO_SILENCE} />
-{:else if problem === undefined}
+{:else if host === undefined && problem === undefined}
   <EmptyState {...words.LOADING} quiet />
 {/if}
 
@@ -187,6 +193,17 @@
     background: var(--surface);
     border: 1px solid var(--line);
     border-radius: var(--radius);
+  }
+
+  h2 {
+    margin: 0;
+    font-size: 1.1rem;
+    font-weight: 650;
+  }
+
+  .of-host {
+    margin: 0.5rem 0 1.2rem;
+    background: var(--medium-soft);
   }
 
   li {

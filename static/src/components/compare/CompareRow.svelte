@@ -1,5 +1,6 @@
 <!-- One compared host below the chart: its line, its figures, and the button that removes it. -->
 <script lang="ts">
+  import { alerts } from '../../lib/alerts/alerts.svelte';
   import type { HostLine } from '../../lib/compare/line.svelte';
   import { summarised } from '../../lib/host/chart-data';
   import { rangeQuery } from '../../lib/host/range';
@@ -25,7 +26,13 @@
 
   const { host } = $derived(line);
   const summary = $derived(summarised(line.data, 0, navigation.span));
-  const freshness = $derived(fleet.store.freshness(fleet.indexOf(host) ?? -1, clock.serverNowMs));
+  const freshness = $derived.by(() => {
+    const index = fleet.indexOf(host);
+    if (index !== undefined) return fleet.store.freshness(index, clock.serverNowMs);
+    // Only history has this host, so its latest value is not a present one.
+    if (alerts.silent.has(host)) return 'silent';
+    return fleet.known && summary ? 'late' : 'fresh';
+  });
 
   $effect(() => {
     line.follow();
@@ -36,7 +43,7 @@
   <th scope="row">
     <LineSwatch {index} />
     <a href={link({ host }, rangeQuery(navigation.range))}>{host}</a>
-    <small>{FRESHNESS_WORDS[freshness]}</small>
+    <small data-freshness={freshness}>{FRESHNESS_WORDS[freshness]}</small>
   </th>
   {#if summary}
     <td class="main">{atCursor ?? write(summary.latest)}</td>
@@ -77,6 +84,11 @@
   }
 
   small {
+    color: var(--medium);
+  }
+
+  [data-freshness='silent'] {
+    font-weight: 600;
     color: var(--high);
   }
 

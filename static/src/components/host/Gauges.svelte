@@ -17,10 +17,11 @@
   <section class:old={!isFresh}>
     <h2 class:unseen={isFresh}>{isFresh ? words.NOW : words.LAST_KNOWN_FIGURES}</h2>
     <dl>
-      {#each gauges as { id, name, value, note, filled, level = 'LOW' } (id)}
+      {#each gauges as { id, name, value, note, filled, level } (id)}
+        {@const raised = level === 'MEDIUM' || level === 'HIGH' ? level : undefined}
         <div data-gauge={id} data-level={level}>
           <dt title={name}>
-            {#if level !== 'LOW'}<LevelShape {level} />{/if}
+            {#if raised}<LevelShape level={raised} />{/if}
             {name}
           </dt>
           <dd class="dial">
@@ -31,7 +32,7 @@
               </svg>
             {/if}
             <strong>{value}</strong>
-            {#if level !== 'LOW'}<span class="unseen">{LEVEL_WORDS[level]}</span>{/if}
+            {#if raised}<span class="unseen">{LEVEL_WORDS[raised]}</span>{/if}
           </dd>
           <dd class="note">{note}</dd>
         </div>
@@ -66,11 +67,15 @@
   }
 
   div {
-    --arc: var(--chart-low);
+    --arc: var(--control);
     --size: clamp(4.6rem, 7.5vw, 9rem);
     display: grid;
     grid-template: auto 1fr auto / minmax(0, 1fr);
     gap: 0.2rem;
+  }
+
+  [data-level='LOW'] {
+    --arc: var(--chart-low);
   }
 
   [data-level='MEDIUM'] {

@@ -3,6 +3,7 @@
   import type { Snippet } from 'svelte';
   import { clock } from '../../lib/clock.svelte';
   import type { Detail } from '../../lib/detail';
+  import type { Grade } from '../../lib/levels';
   import type { FleetView } from '../../lib/route';
   import type { Freshness } from '../../lib/store';
   import * as words from '../../lib/words/host';
@@ -12,6 +13,7 @@
   interface Props {
     host: string;
     detail: Detail | null;
+    grade: Grade;
     /** `undefined` while the host cannot be judged. */
     freshness: Freshness | undefined;
     /** `undefined` where there is nothing to go back to. */
@@ -20,10 +22,14 @@
     backTo: FleetView;
     actions: Snippet | undefined;
   }
-  const { host, detail, freshness, back, backTo, actions }: Props = $props();
+  const { host, detail, grade, freshness, back, backTo, actions }: Props = $props();
 
   const state = $derived(freshness ?? 'unknown');
-  const causes = $derived(detail === null ? [] : words.causes(detail.analysis));
+  const causes = $derived(
+    detail === null || grade === 'SILENT' || grade === 'UNKNOWN'
+      ? []
+      : words.causes(detail.analysis),
+  );
   const labels = $derived(Object.entries(detail?.labels ?? {}));
 </script>
 
@@ -35,11 +41,11 @@
   {/if}
   <div class="title">
     <h2>{host}</h2>
-    {#if detail}
-      <LevelBadge level={detail.analysis.level} />
-      {#if causes.length > 0}
-        <p class="causes"><span class="unseen">{words.CAUSES}</span> {causes.join(', ')}</p>
-      {/if}
+    <span class:old={freshness === undefined && grade !== 'SILENT'}
+      ><LevelBadge level={grade} /></span
+    >
+    {#if causes.length > 0}
+      <p class="causes"><span class="unseen">{words.CAUSES}</span> {causes.join(', ')}</p>
     {/if}
     {#if labels.length > 0}
       <ul class="labels" aria-label={words.LABELS}>
@@ -121,6 +127,10 @@
     margin: 0;
     font-size: 0.9rem;
     color: var(--ink-soft);
+  }
+
+  .old {
+    filter: grayscale(1);
   }
 
   .actions {

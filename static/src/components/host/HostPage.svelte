@@ -1,6 +1,7 @@
 <!-- The page of one host: gauges, alerts, processes, charts, details and rules. -->
 <script lang="ts">
   import { untrack, type Snippet } from 'svelte';
+  import { alerts } from '../../lib/alerts/alerts.svelte';
   import { Episodes } from '../../lib/alerts/episodes.svelte';
   import { clock } from '../../lib/clock.svelte';
   import { connection } from '../../lib/connection.svelte';
@@ -15,6 +16,7 @@
   import { focusNewView } from '../../lib/view-focus';
   import * as words from '../../lib/words/host';
   import { NO_SERVER } from '../../lib/words/page';
+  import Silences from '../alerts/Silences.svelte';
   import EmptyState from '../EmptyState.svelte';
   import Gauges from './Gauges.svelte';
   import HostAlerts from './HostAlerts.svelte';
@@ -49,6 +51,10 @@
     if (index === undefined || !fleet.isJudging || !connection.isOpen) return undefined;
     return fleet.store.freshness(index, clock.serverNowMs);
   });
+  const grade = $derived.by(() => {
+    if (alerts.silent.has(host)) return 'SILENT';
+    return detail && index !== undefined ? fleet.store.grade(index, clock.serverNowMs) : 'UNKNOWN';
+  });
   const intervalMs = $derived(
     detail?.analysis.interval_ms ??
       (index === undefined ? undefined : fleet.store.columns.intervalMs[index]) ??
@@ -66,8 +72,11 @@
 
   const hasHistory = $derived(connection.history?.state !== 'off');
   const isInHistory = $derived(probe.answer !== undefined);
+  /** A host with only an alert, such as one that never sent a sample, is known by that alert. */
   const isUnknown = $derived(
-    detail === null && (!hasHistory || [...timeline.troubles.values()][0]?.trouble === 'unknown'),
+    detail === null &&
+      alerts.countOf(host) === 0 &&
+      (!hasHistory || [...timeline.troubles.values()][0]?.trouble === 'unknown'),
   );
 
   let page: HTMLElement | undefined = $state();
@@ -128,6 +137,7 @@
     <HostHeader
       {host}
       {detail}
+      {grade}
       {freshness}
       back={isAlone ? undefined : route.fleetLink}
       backTo={route.fleetView}
@@ -139,6 +149,7 @@
     {:else}
       <p class="hint">{words.NO_SAMPLE_SINCE_START}</p>
     {/if}
+    <Silences {host} ended={() => page?.querySelector('h2')?.focus()} />
     <HostAlerts {host} alerts={episodes.active} />
 
     <div class="over-time">

@@ -64,7 +64,7 @@
           <li>
             <span class="soft">{words.PANELS.core(i)}</span>
             <span class="main">{format.wholePercentage(percentage)}</span>
-            <Meter {percentage} level="LOW" />
+            <Meter {percentage} />
           </li>
         {/each}
       </ul>
@@ -128,7 +128,7 @@
             <span class="cut" title={device.name}>{device.name}</span>
             <span class="soft">{words.PANELS.busy}</span>
             <span class="main">{format.percentage(device.busy_percentage)}</span>
-            <Meter percentage={device.busy_percentage} level="LOW" />
+            <Meter percentage={device.busy_percentage} />
             <small>{words.diskTraffic(device)}</small>
           </li>
         {/each}

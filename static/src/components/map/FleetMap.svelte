@@ -140,9 +140,7 @@
     const index = fleet.version === 0 ? undefined : arrangement.order[place];
     const info = index === undefined ? undefined : fleet.store.info(index);
     if (index === undefined || info === undefined) return undefined;
-    const { serverNowMs } = clock;
-    const freshness = fleet.store.freshness(index, serverNowMs);
-    return hostWords(index, info, fleet.store.columns, freshness, serverNowMs, alerts);
+    return hostWords(index, info, fleet.store, clock.serverNowMs, alerts);
   }
 
   const ring = $derived(cellAt(focused));

@@ -1,11 +1,11 @@
 <!-- The heading of a group on the map, with its hosts by level. -->
 <script lang="ts">
   import * as format from '../../lib/format';
-  import { LEVEL_BY_NUMBER } from '../../lib/levels';
+  import { GRADES } from '../../lib/levels';
   import type { Group } from '../../lib/map/grouping';
   import type { Tally } from '../../lib/map/tally';
   import { hosts, LEVEL_WORDS } from '../../lib/words/common';
-  import { groupName, lateWords, silentWords } from '../../lib/words/map';
+  import { groupName } from '../../lib/words/map';
   import LevelShape from '../LevelShape.svelte';
 
   interface Props {
@@ -20,8 +20,6 @@
   }
   const { group, label, tally, left, top, width }: Props = $props();
 
-  const BY_URGENCY = [2, 1, 0] as const;
-
   const name = $derived(groupName(group, label));
 </script>
 
@@ -30,10 +28,9 @@
   <p>
     <span>{hosts(tally.hosts)}</span>
     {#if group.kind !== 'level'}
-      {#each BY_URGENCY as number (number)}
-        {@const count = tally.levels[number]}
-        {@const level = LEVEL_BY_NUMBER[number]}
-        {#if count > 0 && level}
+      {#each GRADES as level (level)}
+        {@const count = tally.counts[level]}
+        {#if count > 0}
           <span class="level" data-level={level} title={LEVEL_WORDS[level]}>
             <LevelShape {level} />{format.count(count)}
             <span class="unseen">{LEVEL_WORDS[level]}</span>
@@ -41,8 +38,6 @@
         {/if}
       {/each}
     {/if}
-    {#if tally.late > 0}<span class="late">{lateWords(tally.late)}</span>{/if}
-    {#if tally.silent > 0}<span>{silentWords(tally.silent)}</span>{/if}
   </p>
 </div>
 
@@ -87,12 +82,12 @@
     font-weight: 550;
   }
 
+  .level[data-level='SILENT'],
   .level[data-level='HIGH'] {
     color: var(--high);
   }
 
-  .level[data-level='MEDIUM'],
-  .late {
+  .level[data-level='MEDIUM'] {
     color: var(--medium);
   }
 

@@ -6,14 +6,12 @@
   import { clock } from '../../lib/clock.svelte';
   import { onPaper } from '../../lib/colours';
   import { fleet } from '../../lib/fleet.svelte';
-  import { LEVEL_BY_NUMBER } from '../../lib/levels';
   import type { Layout } from '../../lib/map/layout';
   import { leadingResource } from '../../lib/map/leading';
   import { Painter, type CellSource } from '../../lib/map/painter';
   import { readPalette, type MapPalette } from '../../lib/map/palette';
   import type { MapScreen } from '../../lib/map/screen.svelte';
   import { theme } from '../../lib/theme.svelte';
-  import { FRESHNESS_WORDS, LEVEL_WORDS } from '../../lib/words/common';
   import { ALERT_SIGN } from '../../lib/words/map';
 
   interface Props {
@@ -35,22 +33,18 @@
   let alertedHosts = alerts.indices;
 
   const source: CellSource = {
-    level: (index) => fleet.store.columns.level[index] ?? 0,
+    grade: (index) => fleet.store.grade(index, clock.serverNowMs),
     cpu: (index) => fleet.store.columns.cpu[index] ?? NaN,
-    freshness: (index) => fleet.store.freshness(index, clock.serverNowMs),
+    isLate: (index) => fleet.store.freshness(index, clock.serverNowMs) === 'late',
     hasAlerts: (index) => alertedHosts.has(index),
     tile: (index) => {
-      const level = source.level(index);
-      const freshness = source.freshness(index);
       const resource = leadingResource(fleet.store.columns, index);
       return {
         name: fleet.store.info(index)?.host.split('.', 1)[0] ?? '',
-        level,
+        grade: source.grade(index),
         resource,
         percentage: fleet.store.columns[resource][index] ?? NaN,
-        freshness,
-        levelWord: LEVEL_WORDS[LEVEL_BY_NUMBER[level] ?? 'LOW'],
-        freshnessWord: FRESHNESS_WORDS[freshness],
+        isLate: source.isLate(index),
         alertSign: alertedHosts.has(index) ? ALERT_SIGN : '',
       };
     },
@@ -77,7 +71,7 @@
       alertedHosts = alerts.indices;
       own.refresh();
     });
-    // Hosts become late and silent with time alone.
+    // Hosts become late with time alone.
     $effect(() => {
       if (clock.serverNowMs > 0) own.refresh();
     });

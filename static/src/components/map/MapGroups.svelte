@@ -25,13 +25,8 @@
   const tallies = $derived.by(() => {
     if (fleet.version === 0) return [];
     const { store } = fleet;
-    const { level } = store.columns;
     const serverNowMs = untrack(() => clock.serverNowMs);
-    return tally(
-      arrangement,
-      (index) => level[index] ?? 0,
-      (index) => store.freshness(index, serverNowMs),
-    );
+    return tally(arrangement, (index) => store.grade(index, serverNowMs));
   });
 
   const summary = $derived(

@@ -23,13 +23,14 @@
   }
 
   const ENTRIES: readonly Entry[] = [
-    { words: LEVEL_WORDS.HIGH, looks: [[2, 90, 'fresh']] },
-    { words: LEVEL_WORDS.MEDIUM, looks: [[1, 50, 'fresh']] },
-    { words: LEVEL_WORDS.LOW, looks: [[0, 60, 'fresh']] },
-    { words: MORE_CPU, looks: [0, 30, 60, 90].map((cpu) => [0, cpu, 'fresh']) },
-    { words: FRESHNESS_WORDS.late, looks: [[0, 60, 'late']] },
-    { words: FRESHNESS_WORDS.silent, looks: [[0, 0, 'silent']] },
-    { words: WITH_ALERTS, looks: [[0, 60, 'fresh', true]] },
+    { words: LEVEL_WORDS.SILENT, looks: [['SILENT', 0]] },
+    { words: LEVEL_WORDS.HIGH, looks: [['HIGH', 90]] },
+    { words: LEVEL_WORDS.UNKNOWN, looks: [['UNKNOWN', 0]] },
+    { words: LEVEL_WORDS.MEDIUM, looks: [['MEDIUM', 50]] },
+    { words: LEVEL_WORDS.LOW, looks: [['LOW', 60]] },
+    { words: MORE_CPU, looks: [0, 30, 60, 90].map((cpu) => ['LOW', cpu]) },
+    { words: FRESHNESS_WORDS.late, looks: [['UNKNOWN', 0, true]] },
+    { words: WITH_ALERTS, looks: [['LOW', 60, false, true]] },
   ];
 
   /** As large as on the map, but not larger than a line of text. */

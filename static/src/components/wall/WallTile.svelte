@@ -3,7 +3,7 @@
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { fleet } from '../../lib/fleet.svelte';
   import * as format from '../../lib/format';
-  import { LEVEL_BY_NUMBER } from '../../lib/levels';
+  import { levelOfNumber } from '../../lib/levels';
   import { alerts as countOfAlerts } from '../../lib/words/alerts';
   import { FRESHNESS_WORDS, LEVEL_WORDS } from '../../lib/words/common';
   import { FIGURES } from '../../lib/words/wall';
@@ -21,21 +21,25 @@
     const index = fleet.indexOf(host) ?? -1;
     const { columns } = fleet.store;
     const freshness = fleet.store.freshness(index, nowMs);
-    const level = LEVEL_BY_NUMBER[columns.level[index] ?? 0] ?? 'LOW';
-    const rank = (name: keyof typeof FIGURES) => columns[`${name}Level`][index] ?? 0;
+    const grade = fleet.store.grade(index, nowMs);
+    const rank = (name: keyof typeof FIGURES) => columns[`${name}Level`][index] ?? NaN;
     // The figure that causes the level of the host must be in sight.
-    const names = ['cpu', rank('swap') > rank('memory') ? 'swap' : 'memory', 'disk'] as const;
+    const names = [
+      'cpu',
+      rank('swap') > (rank('memory') || 0) ? 'swap' : 'memory',
+      'disk',
+    ] as const;
     const count = alerts.countOf(host);
     const age = format.age(nowMs - (columns.receivedMs[index] ?? nowMs));
     const words =
-      freshness === 'fresh' ? LEVEL_WORDS[level] : `${FRESHNESS_WORDS[freshness]} ${age}`;
+      freshness === 'fresh' ? LEVEL_WORDS[grade] : `${FRESHNESS_WORDS[freshness]} ${age}`;
     return {
-      state: freshness === 'silent' ? freshness : level,
+      state: grade,
       words: count > 0 ? `${words} · ${countOfAlerts(count)}` : words,
       figures: names.map((name) => ({
         name,
         percentage: columns[name][index] ?? NaN,
-        level: LEVEL_BY_NUMBER[rank(name)] ?? 'LOW',
+        level: freshness === 'fresh' ? levelOfNumber(rank(name)) : ('UNKNOWN' as const),
       })),
     };
   });
@@ -52,8 +56,8 @@
     <p>{shown.words}</p>
     {#each shown.figures as { name, percentage, level }, i (i)}
       <div data-level={level}>
-        <b>{Number.isNaN(percentage) ? '–' : format.wholePercentage(percentage)}</b>
-        <Meter percentage={percentage || 0} {level} />
+        <b>{format.wholePercentage(percentage)}</b>
+        <Meter {percentage} {level} />
         {FIGURES[name]}
       </div>
     {/each}
@@ -69,6 +73,11 @@
     border-radius: 0.4em;
   }
 
+  [data-state='UNKNOWN'] {
+    background: none;
+    border-color: var(--ink-soft);
+  }
+
   [data-state='MEDIUM'] {
     --state: var(--medium);
     background: var(--medium-soft);
@@ -77,16 +86,18 @@
 
   .alerted,
   [data-state='HIGH'],
-  [data-state='silent'] {
+  [data-state='SILENT'] {
     --state: var(--high);
     border-color: var(--high);
   }
 
+  [data-state='SILENT'],
   [data-state='HIGH'] {
     background: var(--high-soft);
   }
 
-  [data-state='silent'] {
+  [data-state='SILENT'],
+  [data-state='UNKNOWN'] {
     border-style: dashed;
   }
 
@@ -142,7 +153,7 @@
     color: var(--high);
   }
 
-  [data-state='silent'] b {
+  [data-level='UNKNOWN'] b {
     font-weight: 400;
     color: var(--ink-soft);
   }

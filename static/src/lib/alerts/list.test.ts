@@ -110,3 +110,9 @@ it('an alert leads to its chart, and one of the pipeline to its history', () => 
     /^#\/alerts\?show=history/,
   );
 });
+
+it('a dead host is more urgent than a newer high level', () => {
+  const dead: AlertEntry = { id: 'dead', host: 'db', kind: 'silent', since_ms: 1, timestamp_ms: 1 };
+  const list = [alertOf(), dead];
+  expect([ordered(list, 'level', 0)[0], mostUrgent(list, 1)[0]]).toEqual([dead, dead]);
+});

@@ -2,6 +2,7 @@
 
 import type { AlertEntry } from '../generated/AlertEntry';
 import { between, rangeQuery, type RangeQuery } from '../host/range';
+import type { Grade } from '../levels';
 import { compareNames } from '../names';
 import { formatHash } from '../route';
 import { PIPELINE_HOST } from './kinds';
@@ -41,9 +42,19 @@ export function isSilenced({ silenced_until_ms }: AlertEntry, serverNowMs: numbe
   return silenced_until_ms !== undefined && silenced_until_ms > serverNowMs;
 }
 
-const RANK = { HIGH: 0, MEDIUM: 1, LOW: 2 } as const;
+/** What `level:` in a filter compares an alert with. */
+export function gradeOf({ kind, level }: AlertEntry): Grade {
+  return kind === 'silent' || kind === 'stopped' ? 'SILENT' : (level ?? 'UNKNOWN');
+}
 
-const rank = ({ level }: AlertEntry) => (level === undefined ? 0 : RANK[level]);
+const RANK = { SILENT: 0, HIGH: 1, MEDIUM: 2, LOW: 3 } as const;
+
+/** A failure without a level counts as HIGH, and that of all hosts as the worst. */
+function rank(alert: AlertEntry): number {
+  const grade = alert.kind === 'pipeline' ? 'SILENT' : gradeOf(alert);
+  return RANK[grade === 'UNKNOWN' ? 'HIGH' : grade];
+}
+
 const ruleOf = ({ kind, resource = '' }: AlertEntry) => `${kind} ${resource}`;
 const newest = (a: AlertEntry, b: AlertEntry) => b.since_ms - a.since_ms;
 

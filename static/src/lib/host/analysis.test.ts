@@ -93,7 +93,7 @@ describe('the series of an analysis', () => {
   it('of the smallest analysis are its CPU', () => {
     expect([...seriesOf(SMALLEST)]).toEqual([['cpu', 7]]);
     expect(hasOnlyCpu(SMALLEST)).toBe(true);
-    expect(levelOf(SMALLEST, 'memory')).toBe('LOW');
+    expect(levelOf(SMALLEST, 'memory')).toBe('UNKNOWN');
   });
 
   it('without a percentage are none, as it is unknown and not 0', () => {
@@ -139,8 +139,8 @@ describe('a disk', () => {
 });
 
 describe('the used share', () => {
-  it('is 0 without a total', () => {
-    expect(percentageOf({ total_bytes: 0, used_bytes: 0 })).toBe(0);
+  it('is unknown without a total', () => {
+    expect(percentageOf({ total_bytes: 0, used_bytes: 0 })).toBeNaN();
     expect(percentageOf({ total_bytes: 200, used_bytes: 50 })).toBe(25);
   });
 });

@@ -7,7 +7,7 @@ import type { Level } from '../generated/Level';
 import type { Network } from '../generated/Network';
 import type { Usage } from '../generated/Usage';
 
-/** The used share in percent; 0 without a total. */
+/** The used share in percent; `NaN` without a total. */
 export function percentageOf({ used_bytes, total_bytes }: Readonly<Usage>): number {
   return share(used_bytes, total_bytes);
 }
@@ -15,16 +15,20 @@ export function percentageOf({ used_bytes, total_bytes }: Readonly<Usage>): numb
 /** How full a disk is, in percent: by its space or its inodes, whichever is more. */
 export function fullnessOf(disk: Readonly<Disk>): number {
   const { used, total } = disk.inodes ?? { used: 0, total: 0 };
-  return Math.max(percentageOf(disk), share(used, total));
+  const shares = [percentageOf(disk), share(used, total)].filter((one) => !Number.isNaN(one));
+  return shares.length === 0 ? NaN : Math.max(...shares);
 }
 
 function share(used: number, total: number): number {
-  return total > 0 ? Math.min(100, (used / total) * 100) : 0;
+  return total > 0 ? Math.min(100, (used / total) * 100) : NaN;
 }
 
-/** Level of one resource; LOW when the analyzer named none. */
-export function levelOf(analysis: Analysis, resource: string): Level {
-  return analysis.resources.find(({ name }) => name === resource)?.level ?? 'LOW';
+/** Level of one resource; unknown when the analyzer named none. */
+export function levelOf(analysis: Analysis, resource: string): Level | 'UNKNOWN' {
+  const named = analysis.resources.find(({ name }) => name === resource)?.level;
+  // Other clients may send the level of the CPU without a list of resources.
+  const hasCpu = resource === 'cpu' && analysis.cpu_percentage !== undefined;
+  return named ?? (hasCpu ? analysis.cpu_result : 'UNKNOWN');
 }
 
 /** The figures of an analysis by their names in history. */
@@ -59,6 +63,7 @@ export function seriesOf(analysis: Analysis): Map<string, number> {
     series.set(`${name}:received`, network.received_bytes_per_second);
     series.set(`${name}:transmitted`, network.transmitted_bytes_per_second);
   }
+  for (const [name, value] of series) if (!Number.isFinite(value)) series.delete(name);
   return series;
 }
 

@@ -169,3 +169,25 @@ describe('the data of a script', () => {
     expect(averages([null])).toEqual([]);
   });
 });
+
+describe('a host that samples less often than once a column', () => {
+  /** The line of samples in these columns of 10 s. */
+  function lineOf(columns: number[], limitMs: number) {
+    const all = Array.from({ length: 40 }, (_, i) => (columns.includes(i) ? i : null));
+    return joined(CPU, answerOf({ cpu: ofAverages(...all) }), [], limitMs).lines[0]?.average;
+  }
+
+  it('has no gap between two of its samples, nor before the first', () => {
+    expect(lineOf([4, 10], 90_000)).toEqual([4, 10]);
+    expect(lineOf([0, 1, 3, 4, 6], 22_500)).toEqual([0, 1, 3, 4, 6]);
+  });
+
+  it('has a gap where one sample is missing', () => {
+    const gap = Array<null>(11).fill(null);
+    expect(lineOf([0, 6, 18, 24], 90_000)).toEqual([0, 6, ...gap, 18, 24]);
+  });
+
+  it('has no gap either where its interval was another than now', () => {
+    expect(lineOf([0, 6, 12, 18, 19, 20, 22], 1_500)).toEqual([0, 6, 12, 18, 19, 20, null, 22]);
+  });
+});

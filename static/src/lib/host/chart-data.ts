@@ -42,7 +42,7 @@ export function joined(
     maximum: [],
     samples: [],
   }));
-  if (answer !== undefined) addHistory(lines, answer, timesMs, grown);
+  if (answer !== undefined) addHistory(lines, answer, limitMs, timesMs, grown);
   const historyEndMs = timesMs.at(-1);
   const seamMs = Math.max(limitMs, GAP_DISTANCES * (answer?.stepMs ?? 0));
   let beforeMs = historyEndMs;
@@ -69,22 +69,38 @@ export function joined(
 function addHistory(
   lines: readonly (readonly string[])[],
   answer: HistoryAnswer,
+  limitMs: number,
   timesMs: number[],
   grown: GrowingLine[],
 ): void {
   const all = lines.map((parts) => parts.map((part) => answer.series.get(part)));
+  const filled = [...answer.timestampsMs.keys()].filter((column) =>
+    all.some((parts) => parts.some((part) => (part?.average[column] ?? null) !== null)),
+  );
+  const distances = filled.map((column, i) => column - (filled[i - 1] ?? -1));
   // Empty columns at the end are no gap: the live samples may fill them.
-  let end = answer.timestampsMs.length;
-  const isEmpty = (column: number) =>
-    all.every((parts) => parts.every((part) => (part?.average[column] ?? null) === null));
-  while (end > 0 && isEmpty(end - 1)) end -= 1;
-  for (let column = 0; column < end; column += 1) {
-    timesMs.push(middleMs(answer, column));
-    all.forEach((parts, i) => {
-      const line = grown[i];
-      if (line !== undefined) pushColumn(line, parts, column);
-    });
-  }
+  filled.forEach((end, i) => {
+    const distance = distances[i] ?? 1;
+    // Nor are those between two samples of a host that samples less often than once a column.
+    const isDue = (distance - 0.5) * answer.stepMs < limitMs || isRegular(distances, i);
+    for (let column = isDue ? end : end - distance + 1; column <= end; column += 1) {
+      timesMs.push(middleMs(answer, column));
+      all.forEach((parts, line) => {
+        if (grown[line] !== undefined) pushColumn(grown[line], parts, column);
+      });
+    }
+  });
+}
+
+/**
+ * Whether the distance at `place` is one of three similar ones in a row. That shows the interval of a
+ * host that promises none, or had another one then. The first distance is from the edge of the range.
+ */
+function isRegular(distances: readonly number[], place: number): boolean {
+  return [place - 2, place - 1, place].some((first) => {
+    const three = first < 1 ? [] : distances.slice(first, first + 3);
+    return three.length === 3 && Math.max(...three) <= GAP_DISTANCES * Math.min(...three);
+  });
 }
 
 /** A column is drawn in its middle, and the last one in the middle of the part that has passed. */

@@ -14,7 +14,7 @@ export interface Gauge {
   readonly note: string;
   /** How far its arc is filled, 0–100; a figure without a maximum has no arc. */
   readonly filled?: number;
-  readonly level?: Level;
+  readonly level?: Level | 'UNKNOWN';
 }
 
 export function coresOf({ system, analysis }: Detail): number | undefined {
@@ -34,9 +34,11 @@ export function gaugesOf(analysis: Analysis, cores: number | undefined): Gauge[]
   if (cpu !== undefined) gauges.push(share('cpu', GAUGES.cpu, cpu, GAUGES.cores(cores)));
   for (const id of ['memory', 'swap'] as const) {
     const usage = analysis[id];
-    if (usage) gauges.push(share(id, GAUGES[id], percentageOf(usage), size(usage)));
+    if (usage?.total_bytes) gauges.push(share(id, GAUGES[id], percentageOf(usage), size(usage)));
   }
-  const [disk] = (analysis.disks ?? []).toSorted((a, b) => fullnessOf(b) - fullnessOf(a));
+  const [disk] = (analysis.disks ?? [])
+    .filter((one) => fullnessOf(one) >= 0)
+    .toSorted((a, b) => fullnessOf(b) - fullnessOf(a));
   if (disk) {
     const [mount, filled] = [disk.mount_point, fullnessOf(disk)];
     const note = filled > percentageOf(disk) ? GAUGES.ofInodes : size(disk);

@@ -89,7 +89,7 @@ export class Timeline {
 
   #add(analysis: Analysis, limitMs: number): void {
     const values = seriesOf(analysis);
-    const { timestamp_ms, cpu_percentage = 0, processes = [] } = analysis;
+    const { timestamp_ms, cpu_percentage = NaN, processes = [] } = analysis;
     const continuity = this.#tail.add(
       {
         timestampMs: timestamp_ms,

@@ -5,7 +5,7 @@ import type { Unit } from './charts';
 
 /** `54.0 °C` */
 export function celsius(degrees: number): string {
-  return `${degrees.toFixed(1)}\u00a0°C`;
+  return `${format.number(degrees, 1)}\u00a0°C`;
 }
 
 const FORMATS: Readonly<Record<Unit, (value: number, symbol?: string) => string>> = {
@@ -23,15 +23,18 @@ export function figure(unit: Unit, value: number, symbol?: string): string {
 
 const COMPACT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 4 });
 
+/** `2 MB/s` for `2.0 MB/s`; `2.05 MB/s` stays. */
+const round = (text: string) => text.replace(/\.0(?!\d)/, '');
+
 /** For the axis of a chart, which has little room and round figures. */
 const SHORT_FORMATS: Readonly<Record<Unit, (value: number, symbol?: string) => string>> = {
   percentage: (value) => `${value}%`,
   load: (value) => String(value),
-  rate: (value) => format.rate(value).replace('.0', ''),
-  operations: (value) => format.perSecond(value).replace('.0', ''),
+  rate: (value) => round(format.rate(value)),
+  operations: (value) => round(format.perSecond(value)),
   celsius: (value) => `${value}°`,
   script: (value, symbol) =>
-    symbol ? format.amount(value, symbol).replace('.0\u00a0', '\u00a0') : COMPACT.format(value),
+    symbol || Math.abs(value) < 1 ? round(format.amount(value, symbol)) : COMPACT.format(value),
 };
 
 export function axisFigure(unit: Unit, value: number, symbol?: string): string {

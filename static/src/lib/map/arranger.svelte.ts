@@ -65,12 +65,11 @@ export class Arranger {
       if (!isEmpty(request.filter)) {
         hosts = hosts.filter(matcher(request.filter, store, serverNowMs, alerted));
       }
-      const { level } = store.columns;
       const next = arrange(
         hosts,
         request.grouping,
         (index) => store.info(index),
-        (index) => level[index] ?? 0,
+        (index) => store.grade(index, serverNowMs),
       );
       if (!isSameArrangement(next, this.current)) this.current = next;
     });

@@ -2,19 +2,21 @@
  * Draws every look of a cell once, so that drawing a cell is copying a small rectangle.
  *
  * The map can be read without colours: the more urgent a level, the more of its cell is filled (low
- * has a margin, medium lacks a corner), and where there is room each level has its shape.
+ * has a margin, medium lacks a corner), and where there is room each level has its shape. A silent
+ * host always has its cross, and an unknown one is only a frame.
  */
 
-import { decode, LOOKS, STEPS } from './look';
+import type { Grade } from '../levels';
+import { decode, LOOKS } from './look';
 import type { MapPalette } from './palette';
 import { drawShape, drawStripes } from './shapes';
 
 /** Opacity for each step of CPU, by level. */
-export const OPACITY: readonly (readonly number[])[] = [
-  [0.46, 0.62, 0.8, 1],
-  [0.62, 0.74, 0.86, 1],
-  [0.86, 0.92, 0.96, 1],
-];
+export const OPACITY: Readonly<Partial<Record<Grade, readonly number[]>>> = {
+  LOW: [0.46, 0.62, 0.8, 1],
+  MEDIUM: [0.62, 0.74, 0.86, 1],
+  HIGH: [0.86, 0.92, 0.96, 1],
+};
 
 /** Cells of this width, in CSS pixels, have room for the shape of their level. */
 const MIN_SHAPE_CELL_PX = 13;
@@ -63,44 +65,43 @@ function drawHost(
   { pitch, gap, rem }: CellSize,
   palette: MapPalette,
 ): void {
-  const { level, step, freshness } = decode(look);
+  const { grade, step, isLate } = decode(look);
   const side = pitch - gap;
   const hasRoom = side >= (MIN_SHAPE_CELL_PX * rem) / 16;
   const shape = Math.round(side * 0.5);
   const shapeAt = Math.round((side - shape) / 2);
 
-  if (freshness === 'silent') {
+  if (grade === 'UNKNOWN') {
     const line = Math.max(1, Math.round(side * 0.09));
     const inset = Math.max(1, Math.round(side * 0.08));
     context.strokeStyle = palette.inkSoft;
     context.lineWidth = line;
     const [at, length] = [inset + line / 2, side - 2 * inset - line];
     context.strokeRect(x + at, y + at, length, length);
-    if (hasRoom && level > 0) {
-      drawShape(context, level, x + shapeAt, y + shapeAt, shape, palette.inkSoft);
-    }
+    if (isLate) drawStripes(context, x + at, y + at, length, length, side * 0.1, palette.inkSoft);
+    else if (hasRoom) drawShape(context, grade, x + shapeAt, y + shapeAt, shape, palette.inkSoft);
     return;
   }
 
-  const inset = level === 0 ? Math.max(1, Math.round(side * 0.1)) : 0;
-  context.globalAlpha = palette.isStrong ? 1 : (OPACITY[level]?.[Math.min(step, STEPS - 1)] ?? 1);
-  context.fillStyle = palette.levels[level] ?? palette.ink;
+  const inset = grade === 'LOW' ? Math.max(1, Math.round(side * 0.1)) : 0;
+  context.globalAlpha = palette.isStrong ? 1 : (OPACITY[grade]?.[step] ?? 1);
+  context.fillStyle = palette.levels[grade];
   context.fillRect(x + inset, y + inset, side - 2 * inset, side - 2 * inset);
   context.globalAlpha = 1;
-  if (freshness === 'late') {
+  if (isLate) {
     if (hasRoom) drawStripes(context, x, y, side, side, side * 0.13, palette.ground);
     else drawLines(context, x, y, side, palette.ground);
-    if (hasRoom && level > 0) {
+    if (hasRoom) {
       // Without a ground of its own, the stripes would cut through the shape.
       const margin = Math.round(side * 0.08);
       const box = shape + 2 * margin;
       context.fillRect(x + shapeAt - margin, y + shapeAt - margin, box, box);
     }
   }
-  if (hasRoom && level > 0) {
-    const mark = level === 1 ? palette.mediumMark : palette.mark;
-    drawShape(context, level, x + shapeAt, y + shapeAt, shape, mark);
-  } else if (level === 1) {
+  if (grade === 'SILENT' || (hasRoom && grade !== 'LOW')) {
+    const mark = grade === 'MEDIUM' ? palette.mediumMark : palette.mark;
+    drawShape(context, grade, x + shapeAt, y + shapeAt, shape, mark);
+  } else if (grade === 'MEDIUM') {
     cutCorner(context, x, y, side, palette.ground);
   }
 }

@@ -32,10 +32,10 @@ const over = (colour: Colour, ground: Colour, opacity: number) =>
 
 describe.each(['light', 'dark'] as const)('in the %s theme', (theme) => {
   it.each([
-    ['medium', 1, 'chart-medium-ink'],
-    ['high', 2, 'high-ink'],
-  ])('the shape of %s is visible on every strength of its colour', (level, number, ink) => {
-    for (const opacity of OPACITY[number] ?? []) {
+    ['medium', 'MEDIUM', 'chart-medium-ink'],
+    ['high', 'HIGH', 'high-ink'],
+  ] as const)('the shape of %s is visible on every strength of its colour', (level, grade, ink) => {
+    for (const opacity of OPACITY[grade] ?? []) {
       const cell = over(token(`chart-${level}`, theme), token('ground', theme), opacity);
       expect(contrast(token(ink, theme), cell)).toBeGreaterThanOrEqual(3);
     }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { Grade } from '../levels';
 import {
   arrange,
   isSameArrangement,
@@ -10,7 +11,7 @@ import {
 } from './grouping';
 
 interface TestHost extends Described {
-  readonly level?: number;
+  readonly level?: Grade;
 }
 
 function arranged(hosts: readonly TestHost[], grouping: Grouping): Arrangement {
@@ -18,7 +19,7 @@ function arranged(hosts: readonly TestHost[], grouping: Grouping): Arrangement {
     hosts.map((_, index) => index),
     grouping,
     (index) => hosts[index],
-    (index) => hosts[index]?.level ?? 0,
+    (index) => hosts[index]?.level ?? 'LOW',
   );
 }
 
@@ -72,11 +73,12 @@ describe('arrange', () => {
 
   it('puts the most urgent level first and leaves out levels without hosts', () => {
     const hosts = [
-      { host: 'a', level: 0 },
-      { host: 'b', level: 2 },
-      { host: 'c', level: 0 },
-    ];
-    expect(written(arranged(hosts, 'level'))).toBe('HIGH:1 LOW:0,2');
+      { host: 'a', level: 'LOW' },
+      { host: 'b', level: 'HIGH' },
+      { host: 'c', level: 'LOW' },
+      { host: 'd', level: 'SILENT' },
+    ] as const;
+    expect(written(arranged(hosts, 'level'))).toBe('SILENT:3 HIGH:1 LOW:0,2');
   });
 
   it('puts the largest group of names first, and equal ones by name', () => {

@@ -1,5 +1,7 @@
 /** Puts the hosts of the map into groups and in order. Pure. */
 
+import { GRADES, type Grade } from '../levels';
+
 /** As in the address of the page. */
 export type Grouping = 'none' | 'level' | 'name' | `label:${string}`;
 
@@ -40,10 +42,6 @@ export interface Described {
 
 /** With more headings the map is hard to read; the smallest groups are merged instead. */
 const MAX_GROUPS = 60;
-
-/** Levels by urgency, as numbered on the wire. */
-const LEVELS_BY_URGENCY = [2, 1, 0] as const;
-const LEVEL_KEYS = ['LOW', 'MEDIUM', 'HIGH'] as const;
 
 /** Reads the grouping in an address; an invalid one is none. */
 export function parseGrouping(text: string | null | undefined): Grouping {
@@ -86,14 +84,14 @@ export function arrange(
   hosts: readonly number[] | Uint32Array,
   grouping: Grouping,
   describe: (index: number) => Described | undefined,
-  levelOf: (index: number) => number,
+  gradeOf: (index: number) => Grade,
 ): Arrangement {
   if (grouping === 'none') {
     const groups: Group[] =
       hosts.length === 0 ? [] : [{ kind: 'all', key: '', first: 0, end: hosts.length }];
     return { order: Uint32Array.from(hosts), groups };
   }
-  if (grouping === 'level') return inRow(byLevel(hosts, levelOf));
+  if (grouping === 'level') return inRow(byGrade(hosts, gradeOf));
   return inRow(byKey(hosts, grouping, describe));
 }
 
@@ -103,14 +101,10 @@ interface Members {
   readonly hosts: readonly number[];
 }
 
-function byLevel(hosts: Iterable<number>, levelOf: (index: number) => number): Members[] {
-  const members: [number[], number[], number[]] = [[], [], []];
-  for (const index of hosts) members[levelOf(index)]?.push(index);
-  return LEVELS_BY_URGENCY.map((level) => ({
-    kind: 'level' as const,
-    key: LEVEL_KEYS[level],
-    hosts: members[level],
-  })).filter(({ hosts }) => hosts.length > 0);
+function byGrade(hosts: Iterable<number>, gradeOf: (index: number) => Grade): Members[] {
+  const members = GRADES.map((key) => ({ kind: 'level' as const, key, hosts: [] as number[] }));
+  for (const index of hosts) members[GRADES.indexOf(gradeOf(index))]?.hosts.push(index);
+  return members.filter(({ hosts }) => hosts.length > 0);
 }
 
 function byKey(

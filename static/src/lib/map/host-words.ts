@@ -3,9 +3,8 @@
 import type { Alerts } from '../alerts/alerts.svelte';
 import * as format from '../format';
 import type { Info } from '../generated/Info';
-import type { Level } from '../generated/Level';
-import { LEVEL_BY_NUMBER } from '../levels';
-import type { Columns, Freshness } from '../store';
+import type { Grade } from '../levels';
+import type { Store } from '../store';
 import { ofHost } from '../words/alerts';
 import { FRESHNESS_WORDS, LEVEL_WORDS } from '../words/common';
 import * as words from '../words/map';
@@ -13,8 +12,8 @@ import { causes } from '../words/table';
 
 export interface HostWords {
   readonly host: string;
-  readonly level: Level;
-  /** `late`, `silent`, or empty. */
+  readonly level: Grade;
+  /** `late`, or empty. */
   readonly freshness: string;
   /** Which resources have that level, when it is not the CPU alone; else empty. */
   readonly causes: string;
@@ -27,11 +26,11 @@ export interface HostWords {
 export function hostWords(
   index: number,
   info: Info,
-  columns: Columns,
-  freshness: Freshness,
+  store: Store,
   serverNowMs: number,
   alerts: Pick<Alerts, 'of' | 'countOf'>,
 ): HostWords {
+  const { columns } = store;
   const figure = (column: Float32Array, write: (value: number) => string) => {
     const value = column[index] ?? NaN;
     return Number.isNaN(value) ? words.NOT_SENT : write(value);
@@ -39,8 +38,8 @@ export function hostWords(
   const count = alerts.countOf(info.host);
   return {
     host: info.host,
-    level: LEVEL_BY_NUMBER[columns.level[index] ?? 0] ?? 'LOW',
-    freshness: FRESHNESS_WORDS[freshness],
+    level: store.grade(index, serverNowMs),
+    freshness: store.freshness(index, serverNowMs) === 'late' ? FRESHNESS_WORDS.late : '',
     causes: causes(info),
     alerts: count === 0 ? '' : ofHost(count, alerts.of(info.host)),
     figures: [

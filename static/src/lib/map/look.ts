@@ -2,59 +2,48 @@
  * The look of a cell as one small number, so that a cell is drawn again only when that changes. Pure.
  */
 
-import type { Freshness } from '../store';
+import { GRADES, type Grade } from '../levels';
 
 export interface CellLook {
-  /** 0 low, 1 medium, 2 high. */
-  readonly level: number;
-  /** Strength of the colour within the level, from 0. */
+  readonly grade: Grade;
+  /** Strength of the colour within the grade, from 0. */
   readonly step: number;
-  readonly freshness: Freshness;
+  readonly isLate: boolean;
   readonly hasAlerts: boolean;
 }
 
-/** Strengths of colour in each level. */
+/** Strengths of colour in each grade. */
 export const STEPS = 4;
 
-const FRESHNESS: readonly Freshness[] = ['fresh', 'late', 'silent'];
-
-/** Number of looks without alerts; as many more are with alerts. */
-const WITHOUT_ALERTS = 3 * STEPS * FRESHNESS.length;
-
 /** Number of looks; all codes are below it. */
-export const LOOKS = 2 * WITHOUT_ALERTS;
+export const LOOKS = GRADES.length * STEPS * 4;
 
 /**
- * The code of a host's look. `cpu` is in percent, `NaN` without a figure. A silent host always has
- * the weakest colour, as its figures are old.
+ * The code of a host's look. `cpu` is in percent, `NaN` without a figure. A silent or unknown host
+ * has one strength, as its figures are old or missing.
  */
-export function lookOf(
-  level: number,
-  cpu: number,
-  freshness: Freshness,
-  hasAlerts = false,
-): number {
-  const step =
-    freshness === 'silent' || !(cpu > 0) ? 0 : Math.min(STEPS - 1, Math.floor((cpu / 100) * STEPS));
-  const code = (FRESHNESS.indexOf(freshness) * 3 + level) * STEPS + step;
-  return hasAlerts ? WITHOUT_ALERTS + code : code;
+export function lookOf(grade: Grade, cpu: number, isLate = false, hasAlerts = false): number {
+  const isPlain = grade === 'SILENT' || grade === 'UNKNOWN' || !(cpu > 0);
+  const step = isPlain ? 0 : Math.min(STEPS - 1, Math.floor((cpu / 100) * STEPS));
+  return (GRADES.indexOf(grade) * STEPS + step) * 4 + (isLate ? 2 : 0) + (hasAlerts ? 1 : 0);
 }
 
 export function decode(look: number): CellLook {
-  const rest = Math.floor((look % WITHOUT_ALERTS) / STEPS);
+  const rest = look >> 2;
   return {
-    level: rest % 3,
-    step: look % STEPS,
-    freshness: FRESHNESS[Math.floor(rest / 3)] ?? 'fresh',
-    hasAlerts: look >= WITHOUT_ALERTS,
+    grade: GRADES[Math.floor(rest / STEPS)] ?? 'UNKNOWN',
+    step: rest % STEPS,
+    isLate: (look & 2) !== 0,
+    hasAlerts: (look & 1) !== 0,
   };
 }
 
 /** Stands for a missing percentage in the key of a tile. */
-const UNKNOWN_PERCENTAGE = 127;
+const UNKNOWN_TENTHS = 1_023;
 
 /** The look of a tile, its percentage and the number of its resource (below 4), as one number. */
 export function tileKey(look: number, percentage: number, resource = 0): number {
-  const rounded = Number.isNaN(percentage) ? UNKNOWN_PERCENTAGE : Math.round(percentage);
-  return (look * 4 + resource) * 128 + rounded;
+  // A tile shows the tenths of a small percentage only.
+  const tenths = percentage < 10 ? Math.round(percentage * 10) : Math.round(percentage) * 10;
+  return (look * 4 + resource) * 1_024 + (Number.isNaN(tenths) ? UNKNOWN_TENTHS : tenths);
 }

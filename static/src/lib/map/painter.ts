@@ -4,7 +4,7 @@
  */
 
 import { inFrame, notInFrame } from '../frames';
-import type { Freshness } from '../store';
+import type { Grade } from '../levels';
 import { drawAtlas } from './atlas';
 import type { Layout } from './layout';
 import { RESOURCES } from './leading';
@@ -24,10 +24,10 @@ export interface Scene {
 
 /** Reads the state of hosts; called for every cell each time, so it must be fast. */
 export interface CellSource {
-  level(index: number): number;
+  grade(index: number): Grade;
   /** Percent; `NaN` without a figure. */
   cpu(index: number): number;
-  freshness(index: number): Freshness;
+  isLate(index: number): boolean;
   hasAlerts(index: number): boolean;
   /** Only called for tiles, of which there are few. */
   tile(index: number): Tile;
@@ -152,7 +152,7 @@ export class Painter {
     const cpu = this.#source.cpu(index);
     const source = this.#source;
     const hasAlerts = source.hasAlerts(index);
-    const look = lookOf(source.level(index), cpu, source.freshness(index), hasAlerts);
+    const look = lookOf(source.grade(index), cpu, source.isLate(index), hasAlerts);
     const tile = layout.shape === 'tiles' ? source.tile(index) : undefined;
     const key = tile ? tileKey(look, tile.percentage, RESOURCES.indexOf(tile.resource)) : look;
     if (this.#drawn[place] === key) return false;

@@ -1,6 +1,7 @@
 /** The colours and the font of the map. */
 
 import { readColours } from '../colours';
+import type { Grade } from '../levels';
 import type { Theme } from '../theme.svelte';
 
 export interface MapPalette {
@@ -11,10 +12,9 @@ export interface MapPalette {
   readonly ink: string;
   readonly inkSoft: string;
   readonly track: string;
-  /** Low, medium, high. */
-  readonly levels: readonly [string, string, string];
+  readonly levels: Readonly<Record<Grade, string>>;
   /** The same for text on `surface`. */
-  readonly words: readonly [string, string, string];
+  readonly words: Readonly<Record<Grade, string>>;
   readonly mediumSoft: string;
   readonly high: string;
   /** Readable on the colour of high. */
@@ -29,10 +29,11 @@ export interface MapPalette {
 /** While the figures are old, all levels are grey and differ only in shape and strength. */
 export function readPalette(theme: Theme, isStrong: boolean, isStale: boolean): MapPalette {
   return readColours(theme, (colour, fontFamily) => {
-    const levels = (...tokens: readonly [string, string, string]): MapPalette['levels'] =>
-      isStale
-        ? [colour('ink-soft'), colour('ink-soft'), colour('ink-soft')]
-        : [colour(tokens[0]), colour(tokens[1]), colour(tokens[2])];
+    const levels = (prefix: string): MapPalette['levels'] => {
+      const of = (level: string) => colour(isStale ? 'ink-soft' : prefix + level);
+      const [high, grey] = [of('high'), colour('ink-soft')];
+      return { SILENT: high, HIGH: high, UNKNOWN: grey, MEDIUM: of('medium'), LOW: of('low') };
+    };
     return {
       ground: colour('ground'),
       surface: colour('surface'),
@@ -40,8 +41,8 @@ export function readPalette(theme: Theme, isStrong: boolean, isStale: boolean): 
       ink: colour('ink'),
       inkSoft: colour('ink-soft'),
       track: colour('track'),
-      levels: levels('chart-low', 'chart-medium', 'chart-high'),
-      words: levels('low', 'medium', 'high'),
+      levels: levels('chart-'),
+      words: levels(''),
       mediumSoft: colour(isStale ? 'surface' : 'medium-soft'),
       high: colour(isStale ? 'ink-soft' : 'high'),
       mark: colour(isStale ? 'surface' : 'high-ink'),

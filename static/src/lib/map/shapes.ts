@@ -1,20 +1,35 @@
 /** Draws the shapes of levels on a canvas, as `LevelShape.svelte` does elsewhere. */
 
-/** Fills the shape of a level into a square; low is a ring. */
+import type { Grade } from '../levels';
+
+/** Draws the shape of a grade into a square. */
 export function drawShape(
   context: CanvasRenderingContext2D,
-  level: number,
+  grade: Grade,
   x: number,
   y: number,
   size: number,
   colour: string,
 ): void {
   context.beginPath();
-  if (level === 2) {
+  if (grade === 'SILENT') {
+    const [near, far] = [size * 0.1, size * 0.9];
+    context.moveTo(x + near, y + near);
+    context.lineTo(x + far, y + far);
+    context.moveTo(x + far, y + near);
+    context.lineTo(x + near, y + far);
+    context.strokeStyle = colour;
+    context.lineWidth = size * 0.22;
+    context.stroke();
+    return;
+  }
+  if (grade === 'UNKNOWN') {
+    context.rect(x, y + size * 0.4, size, size * 0.2);
+  } else if (grade === 'HIGH') {
     context.moveTo(x + size / 2, y + size * 0.06);
     context.lineTo(x + size, y + size * 0.92);
     context.lineTo(x, y + size * 0.92);
-  } else if (level === 1) {
+  } else if (grade === 'MEDIUM') {
     context.moveTo(x + size / 2, y);
     context.lineTo(x + size, y + size / 2);
     context.lineTo(x + size / 2, y + size);

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
+import { noCounts } from '../levels';
 import { tally } from './tally';
 
 it('each group is counted by itself', () => {
-  const levels = [0, 1, 2, 2, 0];
-  const freshness = ['fresh', 'late', 'silent', 'fresh', 'fresh'] as const;
+  const grades = ['LOW', 'UNKNOWN', 'SILENT', 'HIGH', 'LOW'] as const;
   const tallies = tally(
     {
       order: Uint32Array.of(4, 2, 0, 1, 3),
@@ -12,11 +12,10 @@ it('each group is counted by itself', () => {
         { kind: 'name', key: 'b', first: 2, end: 5 },
       ],
     },
-    (index) => levels[index] ?? 0,
-    (index) => freshness[index] ?? 'fresh',
+    (index) => grades[index] ?? 'LOW',
   );
   expect(tallies).toEqual([
-    { hosts: 2, levels: [1, 0, 1], late: 0, silent: 1 },
-    { hosts: 3, levels: [1, 1, 1], late: 1, silent: 0 },
+    { hosts: 2, counts: { ...noCounts(), LOW: 1, SILENT: 1 } },
+    { hosts: 3, counts: { ...noCounts(), LOW: 1, UNKNOWN: 1, HIGH: 1 } },
   ]);
 });

@@ -1,7 +1,8 @@
 /** Draws a cell of a small fleet, which is large enough for text. */
 
 import * as format from '../format';
-import type { Freshness } from '../store';
+import type { Grade } from '../levels';
+import { FRESHNESS_WORDS, LEVEL_WORDS } from '../words/common';
 import { COLUMN_WORDS } from '../words/table';
 import type { Resource } from './leading';
 import type { MapPalette } from './palette';
@@ -9,16 +10,12 @@ import { drawShape, drawStripes } from './shapes';
 
 export interface Tile {
   readonly name: string;
-  readonly level: number;
+  readonly grade: Grade;
   /** The resource that gives the host its level. */
   readonly resource: Resource;
   /** Its usage; `NaN` without a figure. */
   readonly percentage: number;
-  readonly freshness: Freshness;
-  /** The level in a word. */
-  readonly levelWord: string;
-  /** Replaces the figure when that is old. */
-  readonly freshnessWord: string;
+  readonly isLate: boolean;
   /** Marks active alerts; empty without any. */
   readonly alertSign: string;
 }
@@ -43,26 +40,27 @@ export function drawTile(
   rem: number,
   palette: MapPalette,
 ): void {
-  const { level, freshness } = tile;
-  const isSilent = freshness === 'silent';
-  const isFilled = level === 2 && !isSilent;
+  const { grade, isLate } = tile;
+  const isOld = isLate || grade === 'SILENT';
+  const isUnknown = grade === 'UNKNOWN';
+  const isFilled = grade === 'HIGH' || grade === 'SILENT';
   const line = Math.max(1, Math.round(rem / 16));
-  const ink = isFilled ? palette.mark : isSilent ? palette.inkSoft : palette.ink;
-  const word = isFilled ? palette.mark : isSilent ? palette.inkSoft : (palette.words[level] ?? ink);
+  const ink = isFilled ? palette.mark : palette.ink;
+  const word = isFilled ? palette.mark : palette.words[grade];
 
   context.fillStyle = palette.ground;
   context.fillRect(x, y, width, height);
   context.beginPath();
   context.roundRect(x + line / 2, y + line / 2, width - line, height - line, RADIUS * rem);
-  context.fillStyle = isSilent
+  context.fillStyle = isUnknown
     ? palette.ground
     : isFilled
       ? palette.high
-      : level === 1
+      : grade === 'MEDIUM'
         ? palette.mediumSoft
         : palette.surface;
   context.fill();
-  if (freshness === 'late') {
+  if (isLate) {
     context.globalAlpha = 0.28;
     drawStripes(
       context,
@@ -79,11 +77,11 @@ export function drawTile(
   }
   context.strokeStyle = isFilled
     ? palette.high
-    : level === 1 && !isSilent
-      ? palette.levels[1]
-      : palette.line;
+    : grade === 'LOW'
+      ? palette.line
+      : palette.levels[grade];
   context.lineWidth = line;
-  context.setLineDash(freshness === 'fresh' ? [] : [rem / 4, rem / 5]);
+  context.setLineDash(isLate || isUnknown ? [rem / 4, rem / 5] : []);
   context.stroke();
   context.setLineDash([]);
 
@@ -113,33 +111,35 @@ export function drawTile(
 
   const wordLine = Math.round(y + 2.3 * rem);
   const shape = Math.round(0.62 * rem);
-  drawShape(context, level, left, wordLine - shape, shape, word);
+  drawShape(context, grade, left, wordLine - shape, shape, word);
   context.font = `550 ${WORD_SIZE * rem}px ${palette.fontFamily}`;
   context.fillStyle = word;
   const wordLeft = left + shape + Math.round(0.35 * rem);
   // In a narrow tile, shape and colour alone show the level.
-  if (context.measureText(`${tile.levelWord} ${figure(tile)}`).width <= right - wordLeft) {
-    context.fillText(tile.levelWord, wordLeft, wordLine);
+  if (context.measureText(`${LEVEL_WORDS[grade]} ${figure(tile)}`).width <= right - wordLeft) {
+    context.fillText(LEVEL_WORDS[grade], wordLeft, wordLine);
   }
   context.textAlign = 'right';
   context.fillStyle = ink;
   context.fillText(figure(tile), right, wordLine);
   context.textAlign = 'left';
 
-  if (isSilent || Number.isNaN(tile.percentage)) return;
+  if (isOld || Number.isNaN(tile.percentage)) return;
   const [bar, barTop] = [Math.max(2, Math.round(0.2 * rem)), Math.round(y + height - 0.5 * rem)];
   context.fillStyle = isFilled ? palette.mark : palette.track;
   context.globalAlpha = isFilled ? 0.3 : 1;
   context.fillRect(left, barTop, right - left, bar);
   context.globalAlpha = 1;
-  context.fillStyle = isFilled ? palette.mark : (palette.levels[level] ?? ink);
+  context.fillStyle = isFilled ? palette.mark : palette.levels[grade];
   context.fillRect(left, barTop, Math.round(((right - left) * tile.percentage) / 100), bar);
 }
 
 function figure(tile: Tile): string {
-  if (tile.freshness !== 'fresh') return tile.freshnessWord;
+  if (tile.grade === 'SILENT') return '';
+  if (tile.isLate) return FRESHNESS_WORDS.late;
   const name = COLUMN_WORDS[tile.resource];
-  if (Number.isNaN(tile.percentage)) return tile.level > 0 ? name : '';
+  if (Number.isNaN(tile.percentage))
+    return tile.grade === 'LOW' || tile.grade === 'UNKNOWN' ? '' : name;
   return `${name} ${format.wholePercentage(tile.percentage)}`;
 }
 

@@ -8,6 +8,7 @@ function fleetOf(count: number) {
   const store = new HostStore();
   for (let i = 0; i < count; i += 1) store.setInfo(i, { host: `h-${i}` });
   store.columns.receivedMs.fill(NOW_MS);
+  store.columns.level.fill(0);
   return { store, indices: Uint32Array.from(store.all()) };
 }
 
@@ -15,10 +16,11 @@ it('hosts with alerts come first, then silent ones, then those of a high level',
   const { store, indices } = fleetOf(10_000);
   store.columns.level[7_000] = 1;
   store.columns.level[8_000] = 2;
-  store.columns.receivedMs[9_000] = 0;
-  expect(worst(indices, 5, new Set([9_999]), store, NOW_MS)).toEqual({
-    hosts: ['h-9999', 'h-9000', 'h-8000', 'h-7000', 'h-0'],
-    counts: [1, 1, 1, 9_997],
+  store.columns.receivedMs[6_000] = 0;
+  store.silent = new Set(['h-9000']);
+  expect(worst(indices, 6, new Set([9_999]), store, NOW_MS)).toEqual({
+    hosts: ['h-9999', 'h-9000', 'h-8000', 'h-6000', 'h-7000', 'h-0'],
+    counts: { SILENT: 1, HIGH: 1, UNKNOWN: 1, MEDIUM: 1, LOW: 9_996 },
   });
 });
 

@@ -1,13 +1,14 @@
 /** Chooses and counts the hosts of the wall display. Pure. */
 
+import { GRADES, noCounts, urgency, type Counts } from '../levels';
 import { compareNames } from '../names';
 import type { Store } from '../store';
 
 export interface Worst {
   /** The worst first; equally bad ones by name, so that tiles seldom change places. */
   readonly hosts: readonly string[];
-  /** Of all hosts: silent, high, medium, low. */
-  readonly counts: readonly number[];
+  /** Of all hosts. */
+  readonly counts: Counts;
 }
 
 /** Above any percentage. */
@@ -16,7 +17,7 @@ const GRADE = 128;
 const orZero = (figure = 0) => (Number.isNaN(figure) ? 0 : figure);
 
 /**
- * The worst `most` of these hosts: `alerted` ones, then silent ones, then by level. Where only some
+ * The worst `most` of these hosts: `alerted` ones, then by grade. Where only some
  * of a grade have room, those with the highest percentage are taken.
  */
 export function worst(
@@ -26,14 +27,14 @@ export function worst(
   store: Store,
   serverNowMs: number,
 ): Worst {
-  const { level, cpu, memory, disk } = store.columns;
-  const counts = [0, 0, 0, 0];
+  const { cpu, memory, disk } = store.columns;
+  const counts = noCounts();
   const scores = new Float32Array(indices.length);
   indices.forEach((index, i) => {
-    const state = store.freshness(index, serverNowMs) === 'silent' ? 3 : (level[index] ?? 0);
-    counts[3 - state] = (counts[3 - state] ?? 0) + 1;
+    const grade = store.grade(index, serverNowMs);
+    counts[grade] += 1;
     const percentage = Math.max(orZero(cpu[index]), orZero(memory[index]), orZero(disk[index]));
-    scores[i] = (state + (alerted.has(index) ? 4 : 0)) * GRADE + percentage;
+    scores[i] = (urgency(grade) + (alerted.has(index) ? GRADES.length : 0)) * GRADE + percentage;
   });
   // Sorting bare numbers is cheap; only the few hosts above the limit are sorted by name.
   const limit = scores.toSorted().at(-most) ?? 0;

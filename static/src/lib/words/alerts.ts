@@ -96,7 +96,7 @@ export function cause({ resource, details = {} }: AlertEntry): string {
   const isMemory = resource === 'memory' || resource === 'swap';
   for (const { name, cpu_percentage, memory_bytes } of processes) {
     if (isMemory) parts.push(`${name} ${format.bytes(memory_bytes)}`);
-    // Below half a percent a process would show as 0%.
+    // A process below half a percent explains nothing.
     else if (cpu_percentage > 0.5) parts.push(`${name} ${format.wholePercentage(cpu_percentage)}`);
   }
   return parts.join(', ');
@@ -294,6 +294,7 @@ export const PAGES = { label: 'Pages', newest: 'Newest', older: 'Older' } as con
 
 export const SILENCES = {
   label: 'Silences',
+  ofHost: 'Notifications are silenced',
   add: { host: 'Silence a host…', label: 'Silence a label…' },
   end: 'End',
   endOf: (name: string) => `End the silence of ${name}`,
@@ -347,8 +348,9 @@ export const DIALOG = {
   labelExample: 'name=value',
   labelHint: (count: number) => `${hosts(count)} with this label`,
   noLabels: 'No host has a label. Start trackers with RESOURCES_LABELS=role=db.',
-  atOnce: 'Or silence a label with one click',
-  labelAction: (label: string, count: number) => `Silence ${label}, ${hosts(count)}`,
+  choose: 'Or choose a label',
+  labelChoice: (label: string, count: number) => `${label}, ${hosts(count)}`,
+  confirmLabel: (count: number) => `Silence ${hosts(count)}`,
   unknown: {
     host: (typed: string) => `No host is called “${typed}”. Check the name.`,
     label: (typed: string) => `No host has the label “${typed}”. Check the spelling.`,
@@ -370,6 +372,11 @@ export const DIALOG = {
     text: 'Others see that you are working on it. There are no more reminders.',
     submit: 'Acknowledge',
     done: 'Acknowledged.',
+  },
+  changeNote: {
+    heading: 'Change note',
+    text: 'The alert stays acknowledged, now in your name. An empty note removes the old one.',
+    submit: 'Save note',
   },
   silence: {
     heading: 'Silence',

@@ -1,11 +1,13 @@
 /** Words that several parts of the page share. */
 
 import * as format from '../format';
-import type { Level } from '../generated/Level';
+import type { Grade } from '../levels';
 import type { Freshness } from '../store';
 
-export const LEVEL_WORDS: Readonly<Record<Level, string>> = {
+export const LEVEL_WORDS: Readonly<Record<Grade, string>> = {
+  SILENT: 'Silent',
   HIGH: 'High',
+  UNKNOWN: 'Unknown',
   MEDIUM: 'Medium',
   LOW: 'Low',
 };

@@ -2,15 +2,14 @@
 
 import { COMPARED, type FilterProblem } from '../filter';
 import * as format from '../format';
+import type { Grade } from '../levels';
 import type { UnknownLabel } from '../suggest';
 import { hosts } from './common';
 
-export const STATE_WORDS = { late: 'Late', silent: 'Silent' } as const;
-
-export const STATE_EXPLANATIONS = {
-  late: 'Hosts that missed three samples',
-  silent: 'Hosts that missed ten samples and sent nothing for at least 15 s',
-} as const;
+export const GRADE_EXPLANATIONS: Readonly<Partial<Record<Grade, string>>> = {
+  SILENT: 'Hosts with an alert that they send nothing',
+  UNKNOWN: 'Hosts that missed three samples, or send nothing that has a level',
+};
 
 export const ALL = 'All';
 export const WITH_ALERTS = { name: 'Has alerts', explanation: 'Hosts with active alerts' } as const;
@@ -28,8 +27,8 @@ export const FILTER = {
     ['role:db', 'a label of the host'],
     ['place:"New York"', 'quoted, as it has a blank'],
     ['has:alerts', 'hosts with active alerts'],
-    ['level:high,medium', 'one of these levels'],
-    ['state:silent', 'also late and fresh'],
+    ['level:high,medium', 'one of these; also low, unknown and silent'],
+    ['state:late', 'missed three samples; also fresh and silent'],
     ['cpu>80', 'also >=, <, <= and ='],
     ['received>10M', 'bytes per second; also k and G'],
   ] as readonly (readonly [example: string, meaning: string])[],
@@ -62,7 +61,7 @@ export function silentHosts(late: number, silent: number): string {
 export function filterProblem({ term, kind }: FilterProblem): string {
   switch (kind) {
     case 'level':
-      return `Unknown level in “${term}”. Use high, medium or low.`;
+      return `Unknown level in “${term}”. Use high, medium, low, unknown or silent.`;
     case 'state':
       return `Unknown state in “${term}”. Use fresh, late or silent.`;
     case 'has':

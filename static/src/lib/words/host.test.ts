@@ -41,7 +41,7 @@ describe('what memory and disks are used for', () => {
     expect(plain(words.memoryParts({ ...memory, cached_bytes: 9 * GIB, free_bytes: GIB }))).toBe(
       'cached 9.0 GiB · free 1.0 GiB',
     );
-    expect(words.inodes({ total: 6_553_600, used: 412_340 })).toBe('6% of 6,553,600 inodes');
+    expect(words.inodes({ total: 6_553_600, used: 412_340 })).toBe('6.29% of 6,553,600 inodes');
     const device = {
       name: 'sda',
       reads_per_second: 12,

@@ -214,7 +214,7 @@ export function shortResolution(stepMs: number, isRaw: boolean): string {
 /** An exact duration: `10 s`, `5 min`, `1 h 30 min`. */
 export function wordedDuration(milliseconds: number): string {
   const seconds = milliseconds / 1_000;
-  if (seconds < 60) return `${Number(seconds.toFixed(2))}\u00a0s`;
+  if (seconds < 60) return `${Number(format.number(seconds, 2))}\u00a0s`;
   const parts: [number, string][] = [
     [Math.floor(seconds / 86_400), 'd'],
     [Math.floor(seconds / 3_600) % 24, 'h'],
@@ -358,7 +358,7 @@ export function memoryParts({ cached_bytes, free_bytes }: Memory): string {
 
 /** `6% of 6,553,600 inodes` */
 export function inodes({ used, total }: Inodes): string {
-  const percentage = total > 0 ? (used / total) * 100 : 0;
+  const percentage = total > 0 ? (used / total) * 100 : NaN;
   return `${format.wholePercentage(percentage)} of ${format.count(total)} inodes`;
 }
 

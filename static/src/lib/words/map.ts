@@ -1,6 +1,7 @@
 /** The words of the fleet map. */
 
 import * as format from '../format';
+import { GRADES } from '../levels';
 import type { Group } from '../map/grouping';
 import type { Tally } from '../map/tally';
 import { hosts, LEVEL_WORDS } from './common';
@@ -48,23 +49,10 @@ export function groupName({ kind, key, first, end }: Group, label: string | unde
   }
 }
 
-/** `120 hosts: 3 High, 20 Medium, 97 Low, 2 late.` */
-export function tallyWords(tally: Tally): string {
-  const [low, medium, high] = tally.levels;
-  const parts = [
-    ...(high > 0 ? [`${format.count(high)} ${LEVEL_WORDS.HIGH}`] : []),
-    ...(medium > 0 ? [`${format.count(medium)} ${LEVEL_WORDS.MEDIUM}`] : []),
-    ...(low > 0 ? [`${format.count(low)} ${LEVEL_WORDS.LOW}`] : []),
-    ...(tally.late > 0 ? [lateWords(tally.late)] : []),
-    ...(tally.silent > 0 ? [silentWords(tally.silent)] : []),
-  ];
-  return `${hosts(tally.hosts)}: ${parts.join(', ')}.`;
-}
-
-export function lateWords(count: number): string {
-  return `${format.count(count)} late`;
-}
-
-export function silentWords(count: number): string {
-  return `${format.count(count)} silent`;
+/** `120 hosts: 2 Silent, 3 High, 20 Medium, 95 Low.` */
+export function tallyWords({ hosts: all, counts }: Tally): string {
+  const parts = GRADES.filter((grade) => counts[grade] > 0).map(
+    (grade) => `${format.count(counts[grade])} ${LEVEL_WORDS[grade]}`,
+  );
+  return `${hosts(all)}: ${parts.join(', ')}.`;
 }

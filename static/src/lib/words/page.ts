@@ -1,18 +1,25 @@
 /** The words of the page around its views, and of views without content. */
 
 import * as format from '../format';
+import type { Counts } from '../levels';
 
 /**
- * The title of the tab: how many alerts are open, how many hosts are HIGH, and what is shown; first
+ * The title of the tab: how many alerts are open, how many hosts are silent or HIGH, and what is shown; first
  * of all, when the figures are old.
  */
-export function title(high: number, openAlerts: number, isLive: boolean, host?: string): string {
+export function title(
+  { SILENT: silent, HIGH: high }: Pick<Counts, 'SILENT' | 'HIGH'>,
+  openAlerts: number,
+  isLive: boolean,
+  host?: string,
+): string {
   const subject = host === undefined ? 'Resources' : `${host} · Resources`;
   const parts = [
     ...(isLive ? [] : ['not live']),
     ...(openAlerts > 0
       ? [`${format.count(openAlerts)} ${openAlerts === 1 ? 'alert' : 'alerts'}`]
       : []),
+    ...(silent > 0 ? [`${format.count(silent)} silent`] : []),
     ...(high > 0 ? [`${format.count(high)} HIGH`] : []),
   ];
   return parts.length > 0 ? `(${parts.join(', ')}) ${subject}` : subject;

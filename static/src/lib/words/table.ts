@@ -3,6 +3,7 @@
 import { SORT_SHORTCUTS, isLabelColumn, labelOf, type Column, type LabelColumn } from '../columns';
 import * as format from '../format';
 import type { Info } from '../generated/Info';
+import type { Grade } from '../levels';
 import { MAX_PICKED } from '../picked';
 import type { RowFigures } from '../row-figures';
 import type { Freshness } from '../store';
@@ -28,7 +29,7 @@ export const COLUMN_WORDS: Readonly<Record<Column, string>> = {
 
 export const COLUMN_EXPLANATIONS: Readonly<Record<Column, string>> = {
   name: 'Name of the host',
-  level: 'Highest level of all its resources',
+  level: 'Highest level of all its resources; silent or unknown without news',
   cpu: 'CPU in use, all cores together',
   chart: 'CPU over the last two minutes',
   memory: 'Memory in use',
@@ -134,6 +135,7 @@ export function causes(info: Info): string {
 /** A row on paper. */
 export function printedCells(
   row: RowFigures,
+  grade: Grade,
   freshness: Freshness,
   alerts: number,
   serverNowMs: number,
@@ -141,9 +143,9 @@ export function printedCells(
   const write = (value: number, how = format.percentage) =>
     Number.isNaN(value) ? '–' : how(value);
   const level = [
-    LEVEL_WORDS[row.level],
+    LEVEL_WORDS[grade],
     row.info && causes(row.info),
-    FRESHNESS_WORDS[freshness],
+    freshness === 'late' && FRESHNESS_WORDS.late,
     alerts > 0 && `${alerts} ${alerts === 1 ? 'alert' : 'alerts'}`,
   ];
   return {

@@ -7,8 +7,6 @@ export const NOT_LIVE = 'Not live';
 
 export const FIGURES = { cpu: 'CPU', memory: 'Memory', swap: 'Swap', disk: 'Disk' } as const;
 
-export const COUNTS = ['silent', 'high', 'medium', 'low'] as const;
-
 export const NO_HOST = 'No host to show';
 export const LEAVE = 'Leave the wall display';
 export const FULL_SCREEN = 'Full screen';

@@ -1,0 +1,16 @@
+import { expect, it } from 'vitest';
+import { axisFigure, figure } from './units';
+
+it.each([
+  ['rate', 2_000, '2\u00a0kB/s'],
+  ['rate', 1_050, '1.05\u00a0kB/s'],
+  ['rate', 0.25, '0.25\u00a0B/s'],
+  ['operations', 0.05, '0.05/s'],
+  ['script', 2e-9, '2e-9'],
+] as const)('an axis of %s writes %d as %s', (unit, value, text) => {
+  expect(axisFigure(unit, value)).toBe(text);
+});
+
+it('the table of a chart keeps the digits of a small average', () => {
+  expect(figure('percentage', 0.01234)).toBe('0.0123%');
+});
