@@ -4,7 +4,9 @@ mod text;
 
 use std::ops::Range;
 
-use resources_core::contract::{Alert, AlertKind, AlertState, HostName, Level, TraceParent};
+use resources_core::contract::{
+    Alert, AlertKind, AlertMessage, AlertState, HostName, Level, TraceParent,
+};
 use serde::{Deserialize, Serialize};
 use url::Url;
 
@@ -45,15 +47,15 @@ pub(super) struct Notification {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(super) struct Listed {
     #[serde(flatten)]
-    pub(super) alert: Alert,
+    pub(super) alert: AlertMessage,
     /// The step of its own trace that it follows from.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     traceparent: Option<Box<str>>,
 }
 
 impl Listed {
-    pub(super) fn new(alert: Alert, trace: Option<TraceParent>) -> Self {
-        Self { alert, traceparent: trace.map(|trace| trace.to_string().into()) }
+    pub(super) fn new(alert: impl Into<AlertMessage>, trace: Option<TraceParent>) -> Self {
+        Self { alert: alert.into(), traceparent: trace.map(|trace| trace.to_string().into()) }
     }
 
     pub(super) fn trace(&self) -> Option<TraceParent> {
@@ -166,7 +168,7 @@ impl Notification {
             timestamp_ms: now_ms,
             ..example(&host("example-host"), AlertKind::Level, Some("cpu"))
         };
-        let traced = |alert| Listed::new(alert, Some(TraceParent::begin()));
+        let traced = |alert: Alert| Listed::new(alert, Some(TraceParent::begin()));
         let (mut group, mut alerts) = (Counts::default(), vec![traced(level.clone())]);
         group.add(AlertState::Raised);
         if several {

@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::contract::{
-    Acknowledgement, Alert, AlertState, Kind, Report, RoutingKey, Silence,
+    Acknowledgement, Alert, AlertMessage, AlertState, Kind, Report, RoutingKey, Silence,
 };
 use resources_core::telemetry::{Span, metrics};
 use resources_store::{Location, OpenError};
@@ -141,7 +141,7 @@ impl Notifier {
         let mut routed = Vec::new();
         let received =
             match kind {
-                Ok(Kind::Alert) => Alert::decode(topic, body).map(|alert| {
+                Ok(Kind::Alert) => AlertMessage::decode(topic, body).map(|alert| {
                     self.lag.observe(metrics::seconds_between(alert.timestamp_ms, now_ms));
                     self.router.alert(alert, Some(span.trace()), now_ms, &mut routed);
                 }),
@@ -231,7 +231,7 @@ impl Notifier {
     fn add(&mut self, receiver: usize, entry: Entry, now_ms: u64) {
         let limits = &self.config.reaction_of(receiver).limits;
         let state = &mut self.outboxes[receiver];
-        let Alert { id, state: alert_state, .. } = &entry.listed.alert;
+        let Alert { id, state: alert_state, .. } = &*entry.listed.alert;
         let raised_id = (*alert_state == AlertState::Raised).then(|| id.clone());
         let beginning = if raised_id.is_some() && state.outbox.room(limits) == 0 {
             state.has_all_due = false;
@@ -308,7 +308,7 @@ impl Notifier {
         let window_ms = u64::try_from(retry_for_ms).unwrap_or(u64::MAX).min(LONGEST_PAUSE_MS);
         (state.has_all_due, state.paused_until_ms) = (false, now_ms + window_ms);
         for listed in undelivered.listed.iter().filter_map(|at| notification.alerts.get(*at)) {
-            let Alert { id, state, timestamp_ms, .. } = &listed.alert;
+            let Alert { id, state, timestamp_ms, .. } = &*listed.alert;
             let began_here = notification.alerts.iter().any(|Listed { alert, .. }| {
                 alert.id == *id && alert.state == AlertState::Raised && alert.repeat.is_none()
             });

@@ -7,7 +7,9 @@ mod silences;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use resources_core::alerts::{ActiveAlert, ActiveAlerts, AlertKey, Cleared, MAX_ACTIVE, Raised};
-use resources_core::contract::{Acknowledgement, Alert, AlertState, Report, Silence, TraceParent};
+use resources_core::contract::{
+    Acknowledgement, Alert, AlertMessage, AlertState, EndReason, Report, Silence, TraceParent,
+};
 use serde::{Deserialize, Serialize};
 
 use self::silences::Silences;
@@ -26,7 +28,7 @@ pub(super) type Listeners = BTreeMap<Box<str>, u64>;
 /// An alert of which people are notified.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct NotifiedAlert {
-    pub(super) alert: Alert,
+    pub(super) alert: AlertMessage,
     /// The message that raised it, when it is known and another one.
     pub(super) raised: Option<Alert>,
     /// When it is cleared: who was notified that it was raised.
@@ -39,7 +41,7 @@ pub(super) struct NotifiedAlert {
 /// An alert that is active, or whose end a silence holds back.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(super) struct Episode {
-    raised: Alert,
+    raised: AlertMessage,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     trace: Option<Box<str>>,
     #[serde(rename = "told")]
@@ -55,7 +57,7 @@ pub(super) struct Episode {
     repeat: u64,
     /// The message that cleared it, while a silence holds it back.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    cleared: Option<Alert>,
+    cleared: Option<AlertMessage>,
 }
 
 /// Whether people were notified of an alert.
@@ -126,7 +128,7 @@ impl Router {
     /// Receives an alert, and adds to `notified` what people are notified of.
     pub(super) fn alert(
         &mut self,
-        alert: Alert,
+        alert: AlertMessage,
         trace: Option<TraceParent>,
         now_ms: u64,
         notified: &mut Vec<NotifiedAlert>,
@@ -144,7 +146,7 @@ impl Router {
         match self.active.raise(&alert) {
             Raised::New { superseded } => {
                 if let Some(older) = superseded {
-                    let end = older.end_at(alert.timestamp_ms);
+                    let end = older.end_at(alert.timestamp_ms, EndReason::Replaced);
                     self.end(Some(older), end, context);
                 }
                 self.begin(alert, context);
@@ -172,12 +174,13 @@ impl Router {
             *repeat == 0 && report.has_forgotten(&raised.id, raised.timestamp_ms)
         };
         let forgotten = self.active.values().filter(is_forgotten);
-        let mut ends: Vec<Alert> = forgotten.map(|one| one.end_at(report.timestamp_ms)).collect();
+        let mut ends: Vec<_> =
+            forgotten.map(|one| one.end_at(report.timestamp_ms, EndReason::Forgotten)).collect();
         ends.sort_unstable_by(|one, other| one.id.cmp(&other.id));
         ends.into_iter().for_each(|end| self.alert(end, None, now_ms, notified));
     }
 
-    fn begin(&mut self, alert: Alert, context: &mut Context<'_>) {
+    fn begin(&mut self, alert: AlertMessage, context: &mut Context<'_>) {
         let trace = context.trace;
         let notified = if alert.timestamp_ms < self.since_ms {
             Notified::Never
@@ -203,7 +206,7 @@ impl Router {
         });
     }
 
-    fn repeat(&mut self, alert: Alert, context: &mut Context<'_>) {
+    fn repeat(&mut self, alert: AlertMessage, context: &mut Context<'_>) {
         let is_old = alert.timestamp_ms < self.since_ms;
         let is_skipped = is_old || self.silences.cover(&alert, context.now_ms);
         let Some(episode) = self.active.get_mut(&alert.id) else { return };
@@ -215,14 +218,14 @@ impl Router {
         self.changes.episodes.insert(alert.id.clone());
         if !is_skipped && !episode.acknowledged {
             episode.notified = Notified::Yes;
-            let raised = Some(episode.raised.clone());
+            let raised = Some(episode.raised.alert.clone());
             let notified = NotifiedAlert { raised, ..NotifiedAlert::new(alert, context.trace) };
             context.notified.push(notified);
         }
     }
 
     /// Ends `episode`, which is no longer active, by `alert`.
-    fn end(&mut self, episode: Option<Episode>, alert: Alert, context: &mut Context<'_>) {
+    fn end(&mut self, episode: Option<Episode>, alert: AlertMessage, context: &mut Context<'_>) {
         let (id, trace) = (alert.id.clone(), context.trace);
         self.changes.cleared.push(id.clone());
         let is_silenced = self.silences.cover(&alert, context.now_ms);
@@ -327,28 +330,28 @@ impl Router {
 }
 
 impl NotifiedAlert {
-    fn new(alert: Alert, trace: Option<TraceParent>) -> Self {
+    fn new(alert: AlertMessage, trace: Option<TraceParent>) -> Self {
         let (listeners, beginnings) = Default::default();
         Self { alert, raised: None, listeners, beginnings, trace }
     }
 }
 
 impl Episode {
-    fn ended(self, cleared: Alert, trace: Option<TraceParent>) -> NotifiedAlert {
+    fn ended(self, cleared: AlertMessage, trace: Option<TraceParent>) -> NotifiedAlert {
         let Self { raised, listeners, beginnings, .. } = self;
-        NotifiedAlert { alert: cleared, raised: Some(raised), listeners, beginnings, trace }
+        NotifiedAlert { alert: cleared, raised: Some(raised.alert), listeners, beginnings, trace }
     }
 
     /// The message that ends it, where the observer sends none. Its figures are not known.
-    fn end_at(&self, timestamp_ms: u64) -> Alert {
-        Alert {
-            state: AlertState::Cleared,
+    fn end_at(&self, timestamp_ms: u64, reason: EndReason) -> AlertMessage {
+        let alert = Alert {
             percentage: None,
             details: None,
             repeat: None,
             timestamp_ms,
-            ..self.raised.clone()
-        }
+            ..self.raised.alert.clone()
+        };
+        AlertMessage::cleared(alert, reason)
     }
 
     fn trace(&self) -> Option<TraceParent> {

@@ -225,6 +225,30 @@ impl Sender {
             Self::Log => "the log".to_owned(),
         }
     }
+
+    /// Its `type` in the rules file.
+    pub(super) fn kind(&self) -> &str {
+        match self {
+            Self::Webhook(_) => "webhook",
+            Self::Preset(preset) => &preset.name,
+            Self::Exec(_) => "exec",
+            Self::Email(_) => "email",
+            Self::Publish(_) => "publish",
+            Self::Log => "log",
+        }
+    }
+
+    /// How often the service needs each raised alert again. Alertmanager has them only in memory.
+    #[expect(dead_code, reason = "the notifier does not ask yet")]
+    pub(super) fn resend_every(&self) -> Option<Duration> {
+        (self.kind() == "alertmanager").then_some(Duration::from_secs(60))
+    }
+
+    /// Whether an incident stays open at the service after an end that does not resolve it.
+    #[expect(dead_code, reason = "the notifier does not ask yet")]
+    pub(super) fn keeps_incidents_open(&self) -> bool {
+        matches!(self.kind(), "pagerduty" | "opsgenie")
+    }
 }
 
 /// The beginning of `text` as one line.

@@ -25,7 +25,7 @@ async fn stream(episodes: u64) -> Vec<Delivery> {
     let bus = Bus::open(BusConfig::in_memory("test"));
     let prefetch = 10_000.try_into().unwrap();
     let mut alerts = bus.subscribe(Source::Alerts(Start::First), prefetch);
-    let made_up = Notification::made_up("x", 0, None, false).alerts.remove(0).alert;
+    let made_up = Notification::made_up("x", 0, None, false).alerts.remove(0).alert.alert;
     let count = usize::try_from(episodes * 2).unwrap();
     for number in 0..episodes * 2 {
         let state = if number.is_multiple_of(2) { AlertState::Raised } else { AlertState::Cleared };

@@ -6,7 +6,7 @@ use super::*;
 const NONE: Limits = Limits { rate: None, parallel: 1, listed: 100, per_alert: false };
 
 fn alert(number: u64) -> Alert {
-    let alert = Notification::made_up("x", 0, None, false).alerts.remove(0).alert;
+    let alert = Notification::made_up("x", 0, None, false).alerts.remove(0).alert.alert;
     let state = if number.is_multiple_of(3) { AlertState::Cleared } else { AlertState::Raised };
     Alert { id: format!("alert-{number}").into(), state, ..alert }
 }

@@ -1,7 +1,7 @@
 //! Whether each receiver got the beginning of an alert. One that did not is sent it again, and is not
 //! sent its end.
 
-use resources_core::contract::{Alert, TraceParent};
+use resources_core::contract::{AlertMessage, TraceParent};
 use serde::{Deserialize, Serialize};
 
 use super::{Episode, Router};
@@ -86,7 +86,7 @@ impl Router {
         receiver: &str,
         most: usize,
         now_ms: u64,
-    ) -> Vec<(Alert, Option<TraceParent>)> {
+    ) -> Vec<(AlertMessage, Option<TraceParent>)> {
         let is_due = |episode: &&Episode| {
             episode.beginnings.of(receiver) == Some(Beginning::Due)
                 && !self.silences.cover(&episode.raised, now_ms)

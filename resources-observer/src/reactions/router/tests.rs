@@ -6,7 +6,7 @@ use super::*;
 use crate::reactions::notification::Notification;
 
 fn alert(id: &str, host: &str, state: AlertState, at_ms: u64) -> Alert {
-    let alert = Notification::made_up("x", 0, None, false).alerts.remove(0).alert;
+    let alert = Notification::made_up("x", 0, None, false).alerts.remove(0).alert.alert;
     let host = HostName::new(host).unwrap();
     // Alerts of the same resource would supersede each other.
     let resource = Some(id.into());
@@ -61,7 +61,7 @@ fn notified_at(
     now_ms: u64,
 ) -> Vec<(String, AlertState, Option<u64>)> {
     let mut notified = Vec::new();
-    router.alert(alert, None, now_ms, &mut notified);
+    router.alert(alert.into(), None, now_ms, &mut notified);
     shown(notified)
 }
 
@@ -195,7 +195,7 @@ fn the_ends_of_a_whole_fleet_notify_once_when_they_come_twice() {
         for number in 0..40_000 {
             let mut notified = Vec::new();
             let end = Alert { since_ms: 1, ..cleared(&format!("{number:016x}"), at_ms) };
-            router.alert(end, None, at_ms, &mut notified);
+            router.alert(end.into(), None, at_ms, &mut notified);
             count += notified.len();
         }
     }
@@ -277,6 +277,19 @@ fn a_newer_alert_supersedes_one_that_is_never_cleared() {
     next.restore_episode(router.episode("stopped").unwrap().clone());
     assert_eq!(notified(&mut next, away("again", AlertKind::Stopped, 13)).len(), 2);
     assert_eq!(notified(&mut next, away("later", AlertKind::Silent, 14)).len(), 2);
+}
+
+#[test]
+fn an_end_that_the_router_makes_is_no_recovery() {
+    let of_cpu = |id, at_ms| Alert { resource: Some("cpu".into()), ..raised(id, at_ms) };
+    let (mut router, mut all) = (Router::new(0), Vec::new());
+    router.alert(of_cpu("older", 1).into(), None, 1, &mut all);
+    router.alert(of_cpu("00000000000000aa", 2).into(), None, 2, &mut all);
+    let (hosts, rules, notifications) = Default::default();
+    let report = Report { hosts, rules, notifications, known_since_ms: 3, timestamp_ms: 3 };
+    router.report(&report, 3, &mut all);
+    let reasons: Vec<_> = all.iter().map(|one| one.alert.end_reason()).collect();
+    assert_eq!(reasons, [None, Some(EndReason::Replaced), None, Some(EndReason::Forgotten)]);
 }
 
 #[test]

@@ -31,7 +31,8 @@ impl Stage {
 
     /// An alert of the host `id`.
     fn receive(&mut self, id: &str, state: AlertState) {
-        let alert = Notification::made_up("x", self.now_ms, None, false).alerts.remove(0).alert;
+        let alert =
+            Notification::made_up("x", self.now_ms, None, false).alerts.remove(0).alert.alert;
         let alert = Alert { id: id.into(), host: id.parse().unwrap(), state, ..alert };
         self.publish(&format!("{id}.alert"), &alert);
     }
@@ -99,7 +100,7 @@ async fn a_reminder_is_left_out_with_the_end_of_its_alert() {
     let mut stage = Stage::new("type = 'log'\nper_alert = true").await;
     stage.receive("a", Raised);
     let first = stage.next().unwrap();
-    let alert = first.alerts[0].alert.clone();
+    let alert = first.alerts[0].alert.alert.clone();
     stage.publish("a.alert", &Alert { repeat: Some(1), timestamp_ms: stage.now_ms, ..alert });
     stage.receive("a", Cleared);
     assert_eq!(stage.notifier.outboxes[0].outbox.alert_count(), 3);
@@ -114,7 +115,7 @@ async fn an_end_that_is_sent_again_stands_before_a_new_alert_about_the_same() {
     stage.deliver();
     stage.receive("a", Cleared);
     let end = stage.next().unwrap();
-    let (alert, timestamp_ms) = (end.alerts[0].alert.clone(), stage.now_ms);
+    let (alert, timestamp_ms) = (end.alerts[0].alert.alert.clone(), stage.now_ms);
     stage.publish("a.alert", &Alert { id: "new".into(), state: Raised, timestamp_ms, ..alert });
     stage.fail(&end, true);
     assert_eq!(stage.deliver().0, [of("a", Cleared), of("new", Raised)]);
