@@ -1,6 +1,6 @@
 //! Settings of a bus, checked before it is opened.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 
@@ -8,6 +8,7 @@ use super::broker_url::{BrokerUrl, BrokerUrlError, Protocol};
 use super::files::BusFiles;
 use super::tls::TlsFiles;
 use super::topology::Names;
+use crate::service::Secrets;
 use crate::telemetry::Exchanges;
 
 /// How to reach the broker.
@@ -106,7 +107,7 @@ pub enum BusSettingsError {
     #[error("broker URL: {0}")]
     Url(#[from] BrokerUrlError),
     /// A file cannot be read.
-    #[error("cannot read {path}: {source}")]
+    #[error("cannot read {}: {source}", without_secrets(.path))]
     File {
         /// The file.
         path: PathBuf,
@@ -127,6 +128,12 @@ pub enum BusSettingsError {
     /// The exchange's name cannot be used.
     #[error("exchange name {0:?}: use 1–200 letters, digits, '-', '_', '.' and ':'")]
     Exchange(String),
+}
+
+/// A program that uses the library gets here with a URL or a key in place of its file.
+fn without_secrets(path: &Path) -> String {
+    let path = path.to_string_lossy();
+    Secrets::certain([&*path]).hide(&path)
 }
 
 impl BusArgs {

@@ -3,8 +3,9 @@
 use std::process::ExitCode;
 
 use clap::Parser;
-use clap::error::{ContextValue, ErrorKind};
+use clap::error::{ContextKind, ErrorKind};
 
+use super::secrets::{Secrets, check_options, given_values, without_values_in_help};
 use super::with_clean_variables;
 use crate::telemetry::TelemetryError;
 
@@ -44,22 +45,32 @@ impl From<TelemetryError> for Failure {
 /// with 0; on an error prints one line that names it and exits with 2.
 #[must_use]
 pub fn parse<T: Parser>() -> T {
-    let (command, line) = with_clean_variables(T::command(), std::env::args_os().collect());
-    let parsed = command
-        .try_get_matches_from(line)
-        .and_then(|mut matches| T::from_arg_matches_mut(&mut matches));
-    parsed.unwrap_or_else(|error| {
-        // The bare name of the program shows its help, too.
-        let is_help = error.kind() == ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand;
-        if is_help || !error.use_stderr() {
-            // The same help with every variable: `command` lacks those that are empty.
-            let whole = T::try_parse().err().filter(|whole| whole.kind() == error.kind());
-            whole.unwrap_or(error).exit();
+    let whole = || without_values_in_help(T::command());
+    let (command, line) = with_clean_variables(whole(), std::env::args_os().collect());
+    let parsed = command.try_get_matches_from(line).and_then(|mut matches| {
+        let checked = check_options(&T::command(), &matches);
+        T::from_arg_matches_mut(&mut matches).map(|parsed| checked.map(|()| parsed))
+    });
+    let mistake = match parsed {
+        Ok(Ok(parsed)) => return parsed,
+        Ok(Err(mistake)) => mistake,
+        Err(error) => {
+            // The bare name of the program shows its help, too.
+            let is_help = error.kind() == ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand;
+            if is_help || !error.use_stderr() {
+                // The same help with every variable: `command` lacks those that are empty.
+                let help = whole().try_get_matches().err();
+                help.filter(|help| help.kind() == error.kind()).unwrap_or(error).exit();
+            }
+            // Before its lines are joined, as a secret may have several.
+            let values = given_values();
+            let quoted = error.get(ContextKind::InvalidArg).map(ToString::to_string);
+            let values = values.iter().chain(&quoted).map(String::as_str);
+            one_line(&Secrets::likely(values).hide(&error.to_string()))
         }
-        let mistake = Failure::Settings(one_line(&text_without_logins(&error)));
-        report(T::command().get_name(), Err(mistake));
-        std::process::exit(2);
-    })
+    };
+    report(T::command().get_name(), Err(Failure::Settings(mistake)));
+    std::process::exit(2);
 }
 
 /// Begins of the lines that a parser error has besides its message and useful tips. The last tip leads
@@ -75,23 +86,6 @@ fn one_line(text: &str) -> String {
     format!("{} (see --help)", message.trim_start_matches("error: "))
 }
 
-/// The message of a parser error without the logins in the arguments it quotes: a URL in the wrong
-/// place, or one that lacks its scheme, may hold a password.
-fn text_without_logins(error: &clap::Error) -> String {
-    let quoted = error.context().filter_map(|(_, value)| match value {
-        ContextValue::String(value) => Some(value),
-        _ => None,
-    });
-    quoted.fold(error.to_string(), |text, value| text.replace(value, &hide_login(value)))
-}
-
-/// Hides the text before the last `@`, except for a scheme.
-fn hide_login(value: &str) -> String {
-    let Some(at) = value.rfind('@') else { return value.to_owned() };
-    let scheme = value.find("://").map(|scheme| scheme + 3).filter(|start| *start <= at);
-    format!("{}***{}", &value[..scheme.unwrap_or_default()], &value[at..])
-}
-
 /// Turns the outcome of a program into its exit code, after one line on standard error:
 /// 0 when it was asked to end, 2 for a setting, 1 for anything else.
 #[expect(clippy::print_stderr, reason = "the reason must be seen even when logs are off")]
@@ -99,8 +93,14 @@ pub fn report(program: &str, outcome: Result<(), Failure>) -> ExitCode {
     match outcome {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
-            eprintln!("{program}: {failure}");
-            ExitCode::from(if matches!(failure, Failure::Settings(_)) { 2 } else { 1 })
+            let values = given_values();
+            let values = values.iter().map(String::as_str);
+            let (secrets, code) = match failure {
+                Failure::Settings(_) => (Secrets::likely(values), 2),
+                Failure::Failed(_) => (Secrets::certain(values), 1),
+            };
+            eprintln!("{program}: {}", secrets.hide(&failure.to_string()));
+            ExitCode::from(code)
         }
     }
 }
@@ -115,7 +115,8 @@ mod tests {
         let command = clap::Command::new("tool").arg(number);
         let line = |arguments: &[&str]| {
             let parsed = command.clone().try_get_matches_from([&["tool"][..], arguments].concat());
-            one_line(&text_without_logins(&parsed.unwrap_err()))
+            let secrets = Secrets::certain(arguments.iter().copied());
+            one_line(&secrets.hide(&parsed.unwrap_err().to_string()))
         };
         for password in ["s3cr@t", "s3cr t", "s3'cr/t"] {
             assert_eq!(

@@ -9,6 +9,7 @@ use globset::Glob;
 use serde::{Deserialize, Deserializer};
 use toml::Spanned;
 
+use super::Secrets;
 use crate::text;
 
 /// Reads the text of a file that people write, without a byte-order mark.
@@ -78,6 +79,8 @@ pub fn parse<T>(
     read(text).map_err(|Mistake { at, mut reason }| {
         let line = text::line_at(text.as_bytes(), at.unwrap_or(0));
         let written = text.lines().nth(line - 1).unwrap_or_default();
+        // The quoted texts of the line: one may be a secret under the wrong key.
+        reason = Secrets::likely(written.split(['"', '\'']).skip(1).step_by(2)).hide(&reason);
         if let Some(header) = right_header(written, &reason) {
             reason = format!("{reason}; write {header}");
         } else if let Some(sign) = typographic_sign(written) {
@@ -243,6 +246,13 @@ mod tests {
         for text in ["db-1 ", "{db,web}-?", "[ad]b[!x]"] {
             assert_eq!(parse("s.toml", &format!("hosts = {text:?}"), read), Ok(1), "{text}");
         }
+    }
+
+    #[test]
+    fn a_secret_under_the_wrong_key_is_not_shown() {
+        let text = "hosts = 'https://chat.example.com/hooks/x9Kq2LmPz'";
+        let error = parse("s.toml", text, read).unwrap_err().to_string();
+        assert!(error.contains("chat.example.com/***") && !error.contains("x9Kq"), "{error}");
     }
 
     #[test]
