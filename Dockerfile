@@ -26,7 +26,7 @@ COPY --from=page /resources/static/dist static/dist
 RUN --mount=type=cache,id=resources-registry,target=/usr/local/cargo/registry \
     --mount=type=cache,id=resources-target,target=/resources/target,sharing=locked \
     find resources-* static/dist -type f -exec touch {} + \
-    && cargo build --release --locked --bins \
+    && scripts/build.sh \
     && mkdir /programs \
     && cd target/release \
     && cp resources resources-tracker resources-analyzer resources-observer resources-web \

@@ -35,7 +35,7 @@ page: tools static/dist/index.html ## Build the page into static/dist
 
 .PHONY: build
 build: page ## Build the programs, with the page inside, into target/release
-	cargo build --release --locked
+	scripts/build.sh
 
 # ARCH="amd64 arm64" builds for both; `rustup target add` brings the other one's standard library.
 .PHONY: packages
@@ -105,7 +105,7 @@ test-page: static/node_modules/.installed
 # A thousand trackers need more open files than a shell usually allows.
 .PHONY: bench
 bench: instruments build ## Measure all, or ONLY=fan-out,page, beside bare programs; WRITE=1 writes docs/benchmarks.md
-	ulimit -n $$(ulimit -H -n) && cargo bench --locked -p resources-cli --bench pipeline -- $(if $(ONLY),--only $(ONLY)) $(if $(WRITE),--write)
+	ulimit -n $$(ulimit -H -n) && cargo bench --locked --bench pipeline -- $(if $(ONLY),--only $(ONLY)) $(if $(WRITE),--write)
 
 # How long faults last, how long the broker is down, and how many hosts sample how often. The seed
 # decides the order of the faults and is printed, so that a run can be repeated. CHAOS_CLUSTER=1 kills

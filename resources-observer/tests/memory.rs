@@ -12,7 +12,7 @@ const START_MS: u64 = 1_800_000_000_000;
 const HOST_BYTES: usize = 1_536;
 
 const FULL: &[u8] = include_bytes!("../../resources-core/tests/golden/analysis_full.json");
-const ALL_RULES: &str = include_str!("../benches/all-rules.toml");
+const ALL_RULES: &str = include_str!("all-rules.toml");
 const KEY: &str = "web-1.eu.example.com.analysis";
 
 /// Resident memory of this process, in bytes.

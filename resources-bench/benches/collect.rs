@@ -1,5 +1,5 @@
 //! CPU time of one full sample, compared to reading just `/proc/stat` and `/proc/meminfo` in the
-//! same run: `cargo bench -p resources-tracker`.
+//! same run: `cargo bench --bench collect`.
 
 use std::fs::File;
 use std::hint::black_box;

@@ -8,7 +8,7 @@ use resources_core::contract::Analysis;
 use resources_observer::alerts::{Engine, Rules};
 
 const FULL: &[u8] = include_bytes!("../../resources-core/tests/golden/analysis_full.json");
-const ALL_RULES: &str = include_str!("all-rules.toml");
+const ALL_RULES: &str = include_str!("../../resources-observer/tests/all-rules.toml");
 const KEY: &str = "web-1.eu.example.com.analysis";
 
 fn engine(criterion: &mut Criterion) {

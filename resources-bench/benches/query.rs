@@ -1,6 +1,6 @@
 //! Queries to history over HTTP, with 1,000 hosts and 14 days in the database.
 //!
-//! `cargo bench -p resources-web --bench query`; with `-- --quick` a tenth of the hosts. Makes a
+//! `cargo bench --bench query`; with `-- --quick` a tenth of the hosts. Makes a
 //! database of about 2.5 GB in the folder for temporary files, and 0.25 GB when quick.
 
 #![expect(clippy::print_stdout, reason = "a bench prints its figures")]

@@ -33,7 +33,7 @@ impl Context {
         for program in PROGRAMS {
             ensure!(
                 programs.join(program).is_file(),
-                "no `{program}` in {}: run `cargo build --release` first",
+                "no `{program}` in {}: run `make build` first",
                 programs.display()
             );
         }

@@ -1,7 +1,7 @@
 //! Writes full analyses of 1,000 hosts into history, on one core: decodes, rolls up and inserts
 //! them. For comparison it inserts the same rows into the same tables without any of that.
 //!
-//! `cargo bench -p resources-web --bench history`; with `-- --quick` a tenth of it.
+//! `cargo bench --bench history`; with `-- --quick` a tenth of it.
 
 #![expect(clippy::print_stdout, reason = "a bench prints its figures")]
 
