@@ -53,12 +53,15 @@ run: page ## Show this machine on http://localhost:8888/ (options: ARGS="--inter
 	cargo run --locked -p resources-cli --bin resources -- up $(ARGS)
 
 .PHONY: lint
-lint: tools lint-rust lint-page ## Check format, lints, documentation and types
+lint: tools lint-rust lint-docs lint-page ## Check format, lints, documentation and types
 
 .PHONY: lint-rust
 lint-rust:
 	cargo fmt --all --check
 	cargo clippy --workspace --all-targets --locked -- -D warnings
+
+.PHONY: lint-docs
+lint-docs:
 	RUSTDOCFLAGS=-Dwarnings cargo doc --workspace --no-deps --locked
 
 .PHONY: lint-page
@@ -66,41 +69,47 @@ lint-page: static/node_modules/.installed
 	cd static && npm run lint
 	cd static && npm run check
 
-# Most tests wait for a broker, a browser or a timeout, so many run at the same time. On two cores they
-# can stall each other for seconds, past the timeouts of the programs. CALM=1 runs fewer and takes longer.
-IS_CALM := $(filter-out 0,$(CALM))
-SUITES_AT_A_TIME := $(if $(IS_CALM),1,2)
-RUST_TESTS_AT_A_TIME := $(if $(IS_CALM),4,8)
-export E2E_FILES_AT_A_TIME ?= $(if $(IS_CALM),2,5)
+.PHONY: check
+check: tools ## Check format, lints and types and run the unit tests, without a broker or a browser
+	$(MAKE) --jobs=2 --output-sync=target check-rust check-page
+
+# In the name of each unit test that needs a broker.
+NEEDS_BROKER := real_broker
+
+.PHONY: check-rust
+check-rust: lint-rust
+	scripts/run-tests.sh 2 --lib --bins -- --skip $(NEEDS_BROKER)
+
+.PHONY: check-page
+check-page: lint-page
+	cd static && npm test
+
+# First all that keeps the processors busy. Then the tests that mostly wait, for a broker, a browser or
+# a timeout: those of Rust and of the page at the same time, or with CALM=1 one after the other.
+SUITES_AT_A_TIME := $(if $(filter-out 0,$(CALM)),1,2)
+export E2E_FILES_AT_A_TIME ?= 3
 
 .PHONY: test
 test: setup ## Check and test everything, with a broker and a browser
-	$(MAKE) --jobs=$(SUITES_AT_A_TIME) --output-sync=target checks
+	$(MAKE) --jobs=2 --output-sync=target test-programs page check-page
+	$(MAKE) --jobs=$(SUITES_AT_A_TIME) --output-sync=target --keep-going test-browser test-rust
 
-.PHONY: checks
-checks: test-rust test-browser test-chaos test-page lint-page
-
-# After the lints, as cargo works on one build at a time: tests would wait for it.
+# In a row, as cargo works on one build at a time.
 .PHONY: test-programs
-test-programs: lint-rust
+test-programs: check-rust
+	$(MAKE) lint-docs
 	cargo test --workspace --locked --no-run
-	cargo test --workspace --locked --no-run --test chaos
+	cargo test --workspace --locked --no-run --test "*"
+	cargo test --workspace --locked --doc
 
 .PHONY: test-rust
-test-rust: test-programs static/dist/index.html
-	RUST_TEST_THREADS=$(RUST_TESTS_AT_A_TIME) $(TARGET_DIR)/debug/examples/with_broker cargo test --workspace --locked --no-fail-fast
-
-.PHONY: test-chaos
-test-chaos: test-programs
-	cargo test --workspace --locked --test chaos
+test-rust:
+	RUST_TEST_THREADS=4 $(TARGET_DIR)/debug/examples/with_broker sh -c \
+		'scripts/run-tests.sh 3 --test "*" && scripts/run-tests.sh 1 --lib --bins -- $(NEEDS_BROKER)'
 
 .PHONY: test-browser
-test-browser: test-programs static/dist/index.html
+test-browser:
 	cd static && RESOURCES_BIN=$(TARGET_DIR)/debug/resources node e2e/run.mjs
-
-.PHONY: test-page
-test-page: static/node_modules/.installed
-	cd static && npm test
 
 # A thousand trackers need more open files than a shell usually allows.
 .PHONY: bench

@@ -1,10 +1,10 @@
 //! A RabbitMQ node for tests: free ports, a temporary folder, ended with the process that started it.
 
 use std::fmt::Write as _;
-use std::io::Read as _;
+use std::io::{Read as _, Write as _};
 use std::net::{Ipv4Addr, TcpStream};
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 use super::ports::free_port;
@@ -247,6 +247,18 @@ impl RabbitMq {
         text(&output.stdout)
     }
 
+    /// Evaluates Erlang on the node. Unlike `rabbitmqctl`, this starts no Erlang machine, which takes
+    /// most of a second.
+    pub(super) fn evaluate(&self, expressions: &str) {
+        let mut command = Command::new("erl_call");
+        command.args(["-sname", &self.node(), "-r", "-e"]).env("HOME", &self.folder);
+        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        let mut call = command.spawn().expect("erl_call of RabbitMQ's Erlang is on the PATH");
+        writeln!(call.stdin.take().expect("its input"), "{expressions}.").expect("erl_call reads");
+        let output = call.wait_with_output().expect("erl_call ends");
+        assert!(output.stdout.starts_with(b"{ok,"), "{expressions}: {output:?}");
+    }
+
     /// The name of the node in its cluster.
     #[must_use]
     pub fn node(&self) -> String {
@@ -289,7 +301,7 @@ fn answers(port: u16) -> bool {
     let Ok(mut tcp) = TcpStream::connect((Ipv4Addr::LOCALHOST, port)) else { return false };
     let mut answer = [0; 4];
     tcp.set_read_timeout(Some(Duration::from_secs(5))).is_ok()
-        && std::io::Write::write_all(&mut tcp, b"AMQP\x00\x00\x00\x00").is_ok()
+        && tcp.write_all(b"AMQP\x00\x00\x00\x00").is_ok()
         && tcp.read_exact(&mut answer).is_ok()
         && &answer == b"AMQP"
 }

@@ -7,6 +7,12 @@ use super::{RabbitMq, unique_exchange};
 /// The folder of a node that all test processes share, set by the example `with_broker`.
 pub const SHARED_BROKER_FOLDER: &str = "RESOURCES_TEST_BROKER_FOLDER";
 
+/// RabbitMQ's module for users and rights.
+const LOGINS: &str = "rabbit_auth_backend_internal";
+
+/// The author of a change in the node's log.
+const ACTOR: &str = r#"<<"test">>"#;
+
 /// The node that the tests of this process share, and those of other processes when
 /// [`SHARED_BROKER_FOLDER`] is set.
 pub(super) fn shared_node() -> &'static RabbitMq {
@@ -28,16 +34,10 @@ impl VirtualHost {
     #[expect(clippy::new_without_default, reason = "each call creates another one on the node")]
     pub fn new() -> Self {
         let name = unique_exchange();
-        // One call instead of two: each starts an Erlang machine.
-        shared_node().ctl(&[
-            "eval",
-            &format!(
-                "rabbit_vhost:add(<<\"{name}\">>, <<\"test\">>), \
-                 rabbit_auth_backend_internal:set_permissions(<<\"guest\">>, <<\"{name}\">>, \
-                 <<\".*\">>, <<\".*\">>, <<\".*\">>, <<\"test\">>)."
-            ),
-        ]);
-        Self(name)
+        shared_node().evaluate(&format!("ok = rabbit_vhost:add({}, {ACTOR})", binary(&name)));
+        let this = Self(name);
+        this.set_rights("guest", [".*"; 3]);
+        this
     }
 
     /// Its URL for `guest`.
@@ -55,11 +55,17 @@ impl VirtualHost {
     /// Creates a user whose name no other test has, with the password `secret` and these rights to
     /// configure, write and read. Returns the name.
     #[must_use]
-    pub fn add_user(&self, [configure, write, read]: [&str; 3]) -> String {
+    pub fn add_user(&self, rights: [&str; 3]) -> String {
         let user = unique_exchange();
-        shared_node().ctl(&["add_user", &user, "secret"]);
-        self.ctl(&["set_permissions", &user, configure, write, read]);
+        let [name, password] = [&user, "secret"].map(binary);
+        shared_node().evaluate(&format!("ok = {LOGINS}:add_user({name}, {password}, {ACTOR})"));
+        self.set_rights(&user, rights);
         user
+    }
+
+    fn set_rights(&self, user: &str, [configure, write, read]: [&str; 3]) {
+        let arguments = [user, &self.0, configure, write, read].map(binary).join(", ");
+        shared_node().evaluate(&format!("ok = {LOGINS}:set_permissions({arguments}, {ACTOR})"));
     }
 
     /// Runs `rabbitmqctl` for this virtual host, and returns what it prints.
@@ -69,4 +75,9 @@ impl VirtualHost {
     pub fn ctl(&self, arguments: &[&str]) -> String {
         shared_node().ctl(&[&["-p", &self.0], arguments].concat())
     }
+}
+
+/// `text` as a binary of Erlang.
+fn binary(text: &str) -> String {
+    format!("<<{text:?}>>")
 }

@@ -9,7 +9,7 @@ use resources_core::bus::inspect::{
 use resources_core::bus::{Message, Source};
 use resources_core::contract::{Topic, TraceParent};
 use resources_core::test_support::{
-    RabbitMq, bus_config, in_time, open_bus, shared_broker, unique_exchange,
+    VirtualHost, bus_config, in_time, open_bus, shared_broker, unique_exchange,
 };
 
 const PREFETCH: NonZeroU16 = NonZeroU16::new(10).unwrap();
@@ -95,18 +95,16 @@ async fn declared_queues_show_their_messages_and_consumers() {
 
 #[tokio::test]
 async fn missing_rights_are_reported() {
-    let broker = RabbitMq::start();
+    let broker = VirtualHost::new();
     let bus = open_bus(&broker.url(), "resources");
     let publisher = bus.publisher();
     let mut link = bus.link();
     in_time("it is declared", link.wait_for(|link| link.state.is_up())).await.unwrap();
     drop(publisher);
-    for (user, rights) in [("tracker", ["", "^resources$", ""]), ("powerless", ["", "", ""])] {
-        broker.ctl(&["add_user", user, "secret"]);
-        broker.ctl(&[&["set_permissions", user][..], &rights].concat());
-    }
+    let tracker = broker.add_user(["", "^resources$", ""]);
+    let powerless = broker.add_user(["", "", ""]);
 
-    let mut inspector = look(&broker.url_of("tracker", "secret"), "resources").await;
+    let mut inspector = look(&broker.url_of(&tracker, "secret"), "resources").await;
     for part in inspector.topology().await.unwrap() {
         let found = declaration(part);
         assert!(matches!(found, Declaration::Forbidden(_)), "{found:?}");
@@ -116,14 +114,14 @@ async fn missing_rights_are_reported() {
     assert!(matches!(glimpse, Glimpse::Denied(_)), "{glimpse:?}");
     inspector.close().await;
 
-    let mut inspector = look(&broker.url_of("powerless", "secret"), "resources").await;
+    let mut inspector = look(&broker.url_of(&powerless, "secret"), "resources").await;
     assert!(matches!(inspector.may_publish().await.unwrap(), Right::Denied(_)));
     assert!(matches!(inspector.flow().await.unwrap(), Flow::Denied(_)));
     // The refusal closed only its channel.
     assert!(matches!(inspector.flow().await.unwrap(), Flow::Denied(_)));
     inspector.close().await;
 
-    let wrong = bus_config(&broker.url_of("tracker", "wrong"), "resources");
+    let wrong = bus_config(&broker.url_of(&tracker, "wrong"), "resources");
     let error = Inspector::connect(&wrong).await.unwrap_err();
     assert!(matches!(error, InspectError::Refused(_)), "{error:?}");
     bus.close().await;

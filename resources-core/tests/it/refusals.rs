@@ -5,7 +5,7 @@ use std::num::NonZeroU16;
 use futures_util::future::join_all;
 use resources_core::bus::{LinkState, Message, Pattern, PublishError, Source, Start};
 use resources_core::contract::{Topic, TraceParent};
-use resources_core::test_support::{RabbitMq, VirtualHost, in_time, open_bus};
+use resources_core::test_support::{VirtualHost, in_time, open_bus};
 
 const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).unwrap();
 
@@ -20,19 +20,14 @@ fn message(topic: &str) -> Message {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_refusal_reaches_its_publisher_and_the_link_stays_up() {
-    let broker = RabbitMq::start();
+    let broker = VirtualHost::new();
     let guest = open_bus(&broker.url(), "resources");
     let pattern: Pattern = "#".parse().unwrap();
     let mut all = guest.subscribe(Source::Patterns(vec![pattern]), PREFETCH);
     assert!(in_time("the subscription", all.ready()).await);
-    for command in [
-        &["add_user", "anna", "secret"][..],
-        &["set_permissions", "anna", "^$", "^resources$", "^$"],
-        &["set_topic_permissions", "anna", "resources", r"^good\.", "^$"],
-    ] {
-        broker.ctl(command);
-    }
-    let bus = open_bus(&broker.url_of("anna", "secret"), "resources");
+    let user = broker.add_user(["^$", "^resources$", "^$"]);
+    broker.ctl(&["set_topic_permissions", &user, "resources", r"^good\.", "^$"]);
+    let bus = open_bus(&broker.url_of(&user, "secret"), "resources");
     let publisher = bus.isolated_publisher();
     let mut link = publisher.link();
     in_time("the link", link.wait_for(|link| link.state == LinkState::Up)).await.unwrap();

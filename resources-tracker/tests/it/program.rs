@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use resources_core::bus::Source;
 use resources_core::contract::Measure;
-use resources_core::test_support::{RabbitMq, eventually, in_time, open_bus};
+use resources_core::test_support::{VirtualHost, eventually, in_time, open_bus};
 
 pub(crate) fn tracker(line: &str) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_resources-tracker"));
@@ -137,25 +137,20 @@ fn it_logs_its_settings_and_ends_with_0_when_stopped() {
 #[cfg(unix)]
 #[tokio::test(flavor = "multi_thread")]
 async fn a_login_for_another_host_is_reported_with_the_refused_key() {
-    let broker = RabbitMq::start();
+    let broker = VirtualHost::new();
     let analyzer = open_bus(&broker.url(), "resources");
     let mut measures = analyzer.subscribe(Source::Measures, NonZeroU16::MIN);
     assert!(in_time("the queue is declared", measures.ready()).await);
-    for command in [
-        &["add_user", "tracker-web", "hunter2"][..],
-        &["set_permissions", "tracker-web", "^$", "^resources$", "^$"],
-        &["set_topic_permissions", "tracker-web", "resources", r"^web\.measure$", "^$"],
-    ] {
-        broker.ctl(command);
-    }
+    let user = broker.add_user(["^$", "^resources$", "^$"]);
+    broker.ctl(&["set_topic_permissions", &user, "resources", r"^web\.measure$", "^$"]);
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("health");
-    let url = broker.url_of("tracker-web", "hunter2");
+    let url = broker.url_of(&user, "secret");
     let line = format!("--host db --broker-url {url} --health-file {}", file.display());
     let mut child = tracker(&line).stderr(Stdio::piped()).spawn().unwrap();
     let mut log = BufReader::new(child.stderr.take().unwrap()).lines().map_while(Result::ok);
     let reported = log.find(|line| line.contains("db.measure") && line.contains("--host")).unwrap();
-    assert!(reported.contains("tracker-web") && !reported.contains("hunter2"), "{reported}");
+    assert!(reported.contains(&user) && !reported.contains("secret"), "{reported}");
     eventually("the health check reports it", async || {
         let output = run(&mut tracker(&format!("{line} --health-check")));
         let error = String::from_utf8(output.stderr).unwrap();

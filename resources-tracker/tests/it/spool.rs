@@ -10,7 +10,9 @@ use std::time::{Duration, Instant};
 
 use resources_core::bus::{Message, Source, Subscription};
 use resources_core::contract::{HostName, Measure, Topic, TraceParent};
-use resources_core::test_support::{RabbitMq, eventually, in_time, open_bus, unique_exchange};
+use resources_core::test_support::{
+    Mode, Proxy, eventually, in_time, open_bus, shared_broker, unique_exchange,
+};
 use tempfile::TempDir;
 
 use crate::program::{kill, tracker};
@@ -123,16 +125,15 @@ fn end() -> Message {
     Message::json(topic, &measure, 1, TraceParent::begin()).unwrap()
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread")]
 async fn every_sample_of_trackers_killed_during_an_outage_arrives_after_it() {
-    let mut broker = tokio::task::spawn_blocking(RabbitMq::start).await.unwrap();
-    let (url, exchange) = (broker.url(), unique_exchange());
+    let proxy = Proxy::of_shared_broker().await;
+    let (url, exchange) = (proxy.url(""), unique_exchange());
     let folder = TempDir::new().unwrap();
-    let reader = open_bus(&url, &exchange);
+    let reader = open_bus(shared_broker(), &exchange);
     let mut measures = reader.subscribe(Source::Measures, PREFETCH);
     assert!(in_time("the queue is there", measures.ready()).await);
-    broker.settle();
-    broker.kill();
+    proxy.set(Mode::Cut);
 
     let mut stored = 0;
     for samples in [20, 40] {
@@ -144,12 +145,7 @@ async fn every_sample_of_trackers_killed_during_an_outage_arrives_after_it() {
         stored = now;
     }
 
-    let broker = tokio::task::spawn_blocking(move || {
-        broker.start_again();
-        broker
-    })
-    .await
-    .unwrap();
+    proxy.set(Mode::Pass);
     let mut runs = BTreeMap::new();
     // This one is killed during the replay.
     let tracker = Tracker::start(&url, &exchange, folder.path(), 10);
@@ -177,19 +173,17 @@ async fn every_sample_of_trackers_killed_during_an_outage_arrives_after_it() {
     by_age.sort_by_key(|run| run.newest_ms);
     let of_the_outage: usize = by_age.iter().take(2).map(|run| run.sequences.len()).sum();
     assert_eq!(of_the_outage, stored, "every stored sample arrived once");
-    drop(broker);
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread")]
 async fn with_a_full_disk_samples_stay_in_memory_and_one_line_is_logged() {
     const WARNING: &str = "cannot write samples to";
-    let mut broker = tokio::task::spawn_blocking(RabbitMq::start).await.unwrap();
-    let (url, exchange) = (broker.url(), unique_exchange());
-    let reader = open_bus(&url, &exchange);
+    let proxy = Proxy::of_shared_broker().await;
+    let (url, exchange) = (proxy.url(""), unique_exchange());
+    let reader = open_bus(shared_broker(), &exchange);
     let mut measures = reader.subscribe(Source::Measures, PREFETCH);
     assert!(in_time("the queue is there", measures.ready()).await);
-    broker.settle();
-    broker.kill();
+    proxy.set(Mode::Cut);
 
     // One disk has no room at all, the other has room for some samples and a part of the next.
     let folders = [TempDir::new().unwrap(), TempDir::new().unwrap()];
@@ -208,12 +202,7 @@ async fn with_a_full_disk_samples_stay_in_memory_and_one_line_is_logged() {
     assert_eq!(on_disk(folders[0].path()), 0);
     assert!(on_disk(folders[1].path()) > 0, "samples written before it was full are intact");
 
-    let broker = tokio::task::spawn_blocking(move || {
-        broker.start_again();
-        broker
-    })
-    .await
-    .unwrap();
+    proxy.set(Mode::Pass);
     let mut runs = BTreeMap::new();
     // A tracker that stops has only a few seconds for its backlog.
     let is_whole = |run: &Run| run.is_contiguous() && run.sequences.len() > 20;
@@ -234,7 +223,6 @@ async fn with_a_full_disk_samples_stay_in_memory_and_one_line_is_logged() {
     assert!(runs.values().all(is_whole));
     let warnings = logs[0].iter().filter(|line| line.contains(WARNING)).count();
     assert_eq!(warnings, 1, "{:#?}", logs[0]);
-    drop(broker);
 }
 
 #[test]

@@ -54,7 +54,7 @@ async fn a_slow_host_keeps_it_flowing_for_three_of_its_intervals() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_queue_of_a_broker_shows_whether_analyzers_are_away() {
+async fn the_queue_of_a_real_broker_shows_whether_analyzers_are_away() {
     let url = tokio::task::spawn_blocking(shared_broker).await.unwrap();
     let exchange = unique_exchange();
     let bus = open_bus(url, &exchange);

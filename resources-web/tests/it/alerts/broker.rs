@@ -6,7 +6,7 @@ use std::path::Path;
 use resources_core::bus::{Message, Pattern, Source};
 use resources_core::contract::{Acknowledgement, Silence, Topic, TraceParent};
 use resources_core::test_support::{
-    RabbitMq, VirtualHost, eventually, in_time, open_bus, shared_broker, unique_exchange,
+    Mode, Proxy, VirtualHost, eventually, in_time, open_bus, shared_broker, unique_exchange,
 };
 use resources_web::protocol::AlertEntry;
 use serde_json::json;
@@ -74,28 +74,19 @@ async fn acknowledgements_and_silences_reach_all_servers_and_the_bus() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn without_a_broker_an_acknowledgement_gets_503() {
-    let mut broker = tokio::task::spawn_blocking(RabbitMq::start).await.unwrap();
-    let dashboard = Dashboard::start_over(open_bus(&broker.url(), "resources"), &[]).await;
+    let proxy = Proxy::of_shared_broker().await;
+    let dashboard = Dashboard::start_over(open_bus(&proxy.url(""), &unique_exchange()), &[]).await;
     raise(&dashboard.bus, "a", "web").await;
     let mut browser = dashboard.connect().await;
     browser.until_alerts(|alerts| alerts.count == 1).await;
-    broker = tokio::task::spawn_blocking(move || {
-        broker.ctl(&["stop_app"]);
-        broker
-    })
-    .await
-    .unwrap();
+    proxy.set(Mode::Cut);
+    eventually("the link is down", async || dashboard.get("/readyz").await.status == 503).await;
     let answer = dashboard.post("alerts/a/acknowledgement", &json!({"by": "Ada"})).await;
     assert_eq!(answer.status, 503, "{}", answer.text());
     assert!(answer.text().contains("try again"), "{}", answer.text());
     // Known alerts are still listed.
     assert_eq!(dashboard.alerts("").await.alerts[0].acknowledged, None);
-    broker = tokio::task::spawn_blocking(move || {
-        broker.ctl(&["start_app"]);
-        broker
-    })
-    .await
-    .unwrap();
+    proxy.set(Mode::Pass);
     eventually("the link is up", async || dashboard.get("/readyz").await.status == 200).await;
     let acknowledged = async || {
         dashboard.post("alerts/a/acknowledgement", &json!({"by": "Ada"})).await.status == 200
@@ -105,7 +96,6 @@ async fn without_a_broker_an_acknowledgement_gets_503() {
     dashboard.connect().await.until_alerts(|alerts| alerts.total == 1 && alerts.count == 0).await;
     let bus = dashboard.stop().await;
     in_time("the bus closes", bus.close()).await;
-    tokio::task::spawn_blocking(move || drop(broker)).await.unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread")]
