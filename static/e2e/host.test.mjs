@@ -171,8 +171,8 @@ describe('the page of a host', () => {
       gauges.map((text) => text.replaceAll(/\s+/g, ' ').trim()),
       [
         'CPU 12% 4 cores',
-        'Memory 12% 1.9 / 16.0 GiB',
-        'Swap 5% 0.1 / 2.0 GiB',
+        'Memory 12% 1.92 / 16.0 GiB',
+        'Swap 5% 102 MiB / 2.0 GiB',
         'Disk / 20% 20.0 / 100 GiB',
         'Load 0.50 5/15 min: 0.40 0.30',
         'Network 90.0 kB/s in 30.0 kB/s out',
