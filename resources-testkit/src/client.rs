@@ -141,12 +141,19 @@ impl View {
             Some(_) => BTreeMap::new(),
             None => std::mem::take(&mut self.alerts.hosts).into_iter().collect(),
         };
-        hosts.extend(change.hosts.iter().cloned());
+        let mut silent = std::mem::take(&mut self.alerts.silent);
+        let changed: BTreeMap<_, _> = change.hosts.iter().cloned().collect();
+        silent.retain(|host| change.active.is_none() && !changed.contains_key(host));
+        silent.extend(change.silent.iter().cloned());
+        silent.sort_unstable();
+        hosts.extend(changed);
         hosts.retain(|_, count| *count > 0);
         self.alerts = Alerts {
             active: Some(active),
             changed: Vec::new(),
             cleared: Vec::new(),
+            reasons: Vec::new(),
+            silent,
             hosts: hosts.into_iter().collect(),
             ..change.clone()
         };

@@ -1,5 +1,6 @@
 //! Every address but the page's, as docs/api.md and docs/openapi.json describe them.
 
+mod alerting;
 mod alerts;
 mod events;
 mod export;
@@ -36,7 +37,7 @@ pub(crate) use query::MAX_NAMES;
 pub(crate) use query::Query;
 
 /// Every address with its handler.
-fn routes() -> [(&'static str, MethodRouter<Arc<AppState>>); 19] {
+fn routes() -> [(&'static str, MethodRouter<Arc<AppState>>); 20] {
     [
         ("/ws", get(live::socket)),
         ("/healthz", get(readiness::healthz)),
@@ -51,6 +52,7 @@ fn routes() -> [(&'static str, MethodRouter<Arc<AppState>>); 19] {
         ("/api/v1/hosts/{host}/runs", get(runs::runs)),
         ("/api/v1/export", get(export::export)),
         ("/api/v1/history", get(status::status)),
+        ("/api/v1/alerting", get(alerting::alerting)),
         ("/api/v1/alerts", get(alerts::alerts)),
         ("/api/v1/alerts/{id}/acknowledgement", small(post(alerts::acknowledge))),
         ("/api/v1/silences", small(get(silences::silences).post(silences::begin))),

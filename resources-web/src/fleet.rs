@@ -10,6 +10,7 @@ mod figures;
 mod host;
 mod late;
 mod latest_figures;
+mod levels;
 mod points;
 mod recent;
 mod removed;
@@ -19,7 +20,7 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 
 use bytes::Bytes;
-use resources_core::contract::{Analysis, HostName};
+use resources_core::contract::{Analysis, HostName, Level};
 
 use crate::protocol::{Changes, Detail, Info, LatestFigure, RawAnalysis, Row, Series};
 use entry::Entry;
@@ -61,6 +62,8 @@ pub(crate) enum Applied {
     },
     /// The fleet has it already.
     Duplicate,
+    /// Two machines have its name, and the fleet shows the other one.
+    OtherMachine,
     /// Its host was removed later.
     Removed,
     /// Its host is new, and the fleet is full.
@@ -155,6 +158,32 @@ impl Fleet {
         applied
     }
 
+    /// Applies an analysis of a name that two machines use. The fleet shows the machine with the
+    /// higher level, so that a healthy one hides no problem, and otherwise stays with one of them.
+    pub(crate) fn apply_of_shared_name(
+        &mut self,
+        analysis: Analysis,
+        body: Bytes,
+        time: ReceiveTime,
+    ) -> Applied {
+        let index = self.indices.get(&analysis.host).copied().filter(|_| !time.is_replay());
+        let is_removed = self.removed.ignores(&analysis.host, analysis.timestamp_ms);
+        let revision = self.revision + 1;
+        let shown =
+            index.filter(|_| !is_removed).and_then(|index| Some((index, self.entry_mut(index)?)));
+        let Some((index, entry)) = shown.filter(|(_, entry)| entry.is_of_other_run(&analysis))
+        else {
+            return self.apply(analysis, body, time);
+        };
+        if !entry.latest().yields_to(&analysis, time.received_ms) {
+            return Applied::OtherMachine;
+        }
+        entry.apply_newest(analysis, body, time, revision);
+        self.revision = revision;
+        self.note_change(index);
+        Applied::Newest
+    }
+
     /// Applies an analysis that history has, unless a newer one of its host is known. Returns
     /// whether it was applied.
     pub(crate) fn restore(&mut self, analysis: Analysis, body: Bytes, received_ms: u64) -> bool {
@@ -222,21 +251,29 @@ impl Fleet {
         self.by_name().map(|(_, entry)| entry.latest())
     }
 
-    /// The newest analysis of each host after `after`, sorted by name, as it arrived and when.
+    /// The newest analysis of each host after `after`, sorted by name, as it arrived and when; and
+    /// its level, if that is known.
     pub(crate) fn latest_after(
         &self,
         after: Option<&HostName>,
-    ) -> impl Iterator<Item = (HostName, Bytes, u64)> {
+    ) -> impl Iterator<Item = (HostName, Bytes, u64, Option<Level>)> {
         let from = after.map_or(Bound::Unbounded, Bound::Excluded);
         self.indices.range::<HostName, _>((from, Bound::Unbounded)).filter_map(|(host, index)| {
             let entry = self.entry(*index)?;
-            Some((host.clone(), entry.body().clone(), entry.latest().received_ms))
+            let Host { received_ms, level, .. } = *entry.latest();
+            Some((host.clone(), entry.body().clone(), received_ms, level))
         })
     }
 
-    /// Forgets every host of which nothing was received since `before_ms`, and returns how many.
-    pub(crate) fn forget_unseen_since(&mut self, before_ms: u64) -> usize {
-        let unseen = self.hosts().filter(|host| host.received_ms < before_ms);
+    /// Forgets every host of which nothing was received since `before_ms`, unless it `is_kept`.
+    /// Returns how many.
+    pub(crate) fn forget_unseen_since(
+        &mut self,
+        before_ms: u64,
+        is_kept: impl Fn(&HostName) -> bool,
+    ) -> usize {
+        let unseen =
+            self.hosts().filter(|host| host.received_ms < before_ms && !is_kept(&host.host));
         let unseen: Vec<HostName> = unseen.map(|host| host.host.clone()).collect();
         self.forget(&unseen);
         unseen.len()

@@ -50,6 +50,8 @@ pub(crate) struct Live {
     states: States,
     /// Notified when hosts or alerts changed.
     changed: Notify,
+    /// Notified when a host that the fleet does not have got an alert.
+    alert_without_host: Notify,
     /// The end of the journal, for sessions that have read all of it.
     end: watch::Sender<u64>,
     /// From here on no recent sample of any host is missing, in milliseconds since the epoch.
@@ -103,6 +105,7 @@ impl Live {
             add_host_command: add_host_command.into(),
             states,
             changed: Notify::new(),
+            alert_without_host: Notify::new(),
             end: watch::Sender::new(0),
             recent_complete_since_ms: AtomicU64::new(now_ms()),
         }
@@ -110,7 +113,13 @@ impl Live {
 
     /// Applies an analysis and the body it was read from.
     pub(crate) fn apply(&self, analysis: Analysis, body: Bytes, time: ReceiveTime) -> Applied {
-        let applied = self.state().fleet.apply(analysis, body, time);
+        let mut state = self.state();
+        let applied = if state.alerts.is_name_shared(&analysis.host) {
+            state.fleet.apply_of_shared_name(analysis, body, time)
+        } else {
+            state.fleet.apply(analysis, body, time)
+        };
+        drop(state);
         if applied.has_changes() {
             self.changed.notify_one();
         }
@@ -155,12 +164,19 @@ impl Live {
         #[derive(serde::Serialize)]
         struct Hosts<'a> {
             server_time_ms: u64,
-            hosts: Vec<&'a Host>,
+            hosts: Vec<Judged<'a>>,
         }
-        self.fleet(|fleet| {
-            let hosts = fleet.hosts().collect();
-            serde_json::to_vec(&Hosts { server_time_ms: now_ms(), hosts })
-        })
+        #[derive(serde::Serialize)]
+        struct Judged<'a> {
+            #[serde(flatten)]
+            host: &'a Host,
+            #[serde(skip_serializing_if = "std::ops::Not::not")]
+            silent: bool,
+        }
+        let State { fleet, alerts, .. } = &*self.state();
+        let hosts =
+            fleet.hosts().map(|host| Judged { host, silent: alerts.is_silent(host.name()) });
+        serde_json::to_vec(&Hosts { server_time_ms: now_ms(), hosts: hosts.collect() })
     }
 
     /// Notes from when on no recent sample is missing.
@@ -180,4 +196,4 @@ impl Live {
 }
 
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;

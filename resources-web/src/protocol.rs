@@ -3,6 +3,7 @@
 //! The page's TypeScript types are generated from these types. Tests and benches read messages with
 //! the same types.
 
+mod alerting;
 mod alerts;
 mod figures;
 mod login;
@@ -17,6 +18,7 @@ use resources_core::contract::{Analysis, HostName, Labels, Process, ResourceThre
 use serde::{Deserialize, Serialize, Serializer};
 
 pub use crate::pipeline::{Pipeline, PipelineState};
+pub use alerting::{Alerting, AlertingState};
 pub use alerts::{
     Acknowledged, AlertEntry, AlertList, Alerts, AlertsStatus, HostRules, MAX_ACTIVE,
     NewAcknowledgement, NewLabelSilence, NewSilence, Silence, Silences,

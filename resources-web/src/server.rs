@@ -22,7 +22,7 @@ use tower_http::limit::RequestBodyLimitLayer;
 
 use self::tls::Tls;
 use crate::access::{self, Access, UsersFile};
-use crate::alerts::{AlertsFeed, Board};
+use crate::alerts::{AlertsFeed, Board, watch_signs};
 use crate::assets::Page;
 use crate::base_path::BasePath;
 use crate::config::Settings;
@@ -179,6 +179,7 @@ impl Server {
             parts.spawn(recording.run(bus.clone(), closing.clone()));
         }
         parts.spawn(alerts_feed.run(bus.clone(), Arc::clone(live), closing.clone()));
+        parts.spawn(watch_signs(bus.clone(), Arc::clone(live), closing.clone()));
         let forget_after = state.settings.args.forget_after;
         parts.spawn(Arc::clone(live).broadcast(forget_after, closing.clone()).map(Ok));
         let restoring = feed::restore::run(

@@ -75,7 +75,7 @@ describe('working with alerts', () => {
     await observer.clear([ids[0]]);
     await listed('11 alerts');
     await open(`?show=history&host=${HOST}`);
-    await row(ids[0]).getByText('Cleared').waitFor();
+    await row(ids[0]).getByText('Recovered').waitFor();
     assert.equal(
       await row(ids[0])
         .getByText(/Open|now/)
@@ -132,7 +132,7 @@ describe('working with alerts', () => {
     await observer.clear([id]);
     await listed('12 alerts');
     await open(`?show=history&host=${HOST}&resource=memory`);
-    await row(id).getByText('Cleared').waitFor();
+    await row(id).getByText('Recovered').waitFor();
     await leadsToChart();
   });
 

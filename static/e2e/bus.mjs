@@ -29,6 +29,13 @@ export class Publisher {
     return this.#publish(events.map((event) => [`${event.host}.${kind}`, event]));
   }
 
+  /** Publishes a sign of life of the observer. */
+  signOfLife(sign_of_life) {
+    const report = { hosts: [], rules: [], notifications: [], known_since_ms: 0 };
+    const body = { ...report, timestamp_ms: Date.now(), sign_of_life };
+    return this.#publish([['resources.observer.report', body]]);
+  }
+
   async stop() {
     await this.#connection.close();
   }

@@ -6,6 +6,7 @@ import { startAll, until } from './programs.mjs';
 import { brokerUrl } from './shared.mjs';
 
 const MINUTE_MS = 60_000;
+const SIGN_EVERY_MS = 15_000;
 
 /** What a list of alerts has in turn. */
 const CONDITIONS = [
@@ -31,7 +32,9 @@ export async function startObserved(stage, virtualHost, hosts) {
   const server = stage.keep(await startAll({ brokerUrl: url, args: ['--host', 'this-machine'] }));
   const publisher = stage.keep(await Publisher.connect(url));
   await publisher.measures(stillMeasures(hosts));
-  return { server, observer: new Observer(publisher, server.url) };
+  const observer = stage.keep(new Observer(publisher, server.url));
+  await observer.live();
+  return { server, observer };
 }
 
 /** The most alerts in one answer. */
@@ -42,11 +45,30 @@ export class Observer {
   #server;
   #active = new Map();
   #ids = 0;
+  #signs;
 
   /** Publishes with `publisher`, and asks the web server at `url` what it knows. */
   constructor(publisher, url) {
     this.#publisher = publisher;
     this.#server = url;
+  }
+
+  /** Sends signs of life from now on, with the state of these notification targets. */
+  async live(targets = []) {
+    this.stop();
+    const sign = () => this.#publisher.signOfLife({ every_ms: SIGN_EVERY_MS, targets });
+    this.#signs = setInterval(sign, SIGN_EVERY_MS);
+    await sign();
+  }
+
+  /** Sends a last sign of life, which is valid for a moment only. */
+  async die() {
+    this.stop();
+    await this.#publisher.signOfLife({ every_ms: 1, targets: [] });
+  }
+
+  stop() {
+    clearInterval(this.#signs);
   }
 
   /** Raises alerts; returns their ids. */
@@ -64,8 +86,9 @@ export class Observer {
     return raised.map(({ id }) => id);
   }
 
-  async clear(ids, timestamp_ms = Date.now()) {
-    const cleared = ids.map((id) => ({ ...this.#active.get(id), state: 'cleared', timestamp_ms }));
+  async clear(ids, timestamp_ms = Date.now(), reason = undefined) {
+    const end = { state: 'cleared', timestamp_ms, reason };
+    const cleared = ids.map((id) => ({ ...this.#active.get(id), ...end }));
     for (const id of ids) this.#active.delete(id);
     await this.#publisher.events('alert', cleared);
   }

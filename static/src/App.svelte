@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Component } from 'svelte';
   import AccountMenu from './components/AccountMenu.svelte';
+  import AlertingNotice from './components/AlertingNotice.svelte';
   import EmptyState from './components/EmptyState.svelte';
   import FleetHead from './components/FleetHead.svelte';
   import LinkStatus from './components/LinkStatus.svelte';
@@ -20,6 +21,7 @@
   import { link, route, type View } from './lib/route.svelte';
   import { expectNewView } from './lib/view-focus';
   import { visitor } from './lib/visitor.svelte';
+  import { alertingProblem } from './lib/words/alerting';
   import * as words from './lib/words/page';
   import { LAST_KNOWN, NOTICE_ACTIONS } from './lib/words/status';
   import Fleet from './views/Fleet.svelte';
@@ -40,6 +42,9 @@
   };
 
   const notice = $derived(visitor.mustSignIn ? null : connection.notice);
+  const problem = $derived(
+    visitor.mustSignIn ? null : alertingProblem(connection.alerting, clock.serverNowMs),
+  );
 
   /** A view that fails does not take the other views and the head of the page with it. */
   function report(error: unknown) {
@@ -151,7 +156,7 @@
   {/if}
 
   <!-- Always present, or screen readers would miss it; without the countdown, which they would repeat. -->
-  <p class="unseen" role="status">{notice?.happened}</p>
+  <p class="unseen" role="status">{(notice ?? problem)?.happened}</p>
   <div class="notices">
     {#if notice && !isWall}
       <Notice
@@ -162,6 +167,7 @@
         }}
       />
     {/if}
+    {#if problem && !isWall}<AlertingNotice {problem} />{/if}
   </div>
 
   <main>

@@ -1,5 +1,6 @@
 //! `resources doctor`: finds what is wrong with an installation, and says what to do.
 
+mod alerting;
 mod alerts;
 mod broker;
 mod certificates;
@@ -8,7 +9,9 @@ mod flow;
 mod hosts;
 mod hub;
 mod measures;
+mod recent;
 mod services;
+mod shared_names;
 mod version;
 mod web;
 mod words;
@@ -33,7 +36,7 @@ use crate::output::print;
 #[derive(Debug, Args)]
 pub(crate) struct DoctorArgs {
     /// Also check the web server at this address, its history, and the hosts it knows: lists those
-    /// that are silent.
+    /// that are silent or late.
     #[arg(long, value_name = "URL", value_parser = parse_base)]
     web: Option<Url>,
 

@@ -10,7 +10,7 @@ use lapin::options::QueueDeclareOptions;
 use lapin::types::FieldTable;
 use lapin::{Connection, ConnectionProperties};
 use resources_core::bus::{Message, Source};
-use resources_core::contract::TraceParent;
+use resources_core::contract::{Report, TraceParent};
 use resources_core::test_support::{eventually, full_measure, in_time, shared_broker};
 use resources_web::{Server, WebArgs};
 use serde_json::Value;
@@ -22,6 +22,7 @@ over_both_brokers! {
     an_installation_is_checked_from_its_first_start_on
     a_named_listener_is_checked
     an_analyzer_that_hangs_is_wrong
+    alerting_is_judged_by_when_the_broker_got_the_last_sign_of_life
 }
 
 /// Status and text of the first finding of `check`.
@@ -112,12 +113,8 @@ async fn an_installation_is_checked_from_its_first_start_on(broker: Broker) {
         "timestamp_ms": now_ms,
     });
     broker.send(&["web.silence", &silence.to_string()]).await;
-    diagnose_until(&broker, "the silence is read", |_, report| {
-        let (_, text) = finding(report, "alerts");
-        assert!(!text.contains("none so far"), "{text}");
-        text.contains("silence of web")
-    })
-    .await;
+    let (_, text) = finding(&diagnose(&broker).await.1, "alerts");
+    assert!(text.contains("silent of web raised"), "a silence hides no alert: {text}");
 
     bus.close().await;
     diagnose_until(&broker, "no analyzer is left", |code, report| {
@@ -125,6 +122,37 @@ async fn an_installation_is_checked_from_its_first_start_on(broker: Broker) {
         code == Some(1) && status == "wrong" && text.contains("start resources-analyzer")
     })
     .await;
+}
+
+async fn alerting_is_judged_by_when_the_broker_got_the_last_sign_of_life(broker: Broker) {
+    let bus = broker.bus();
+    let mut measures = bus.subscribe(Source::Measures, NonZeroU16::MIN);
+    assert!(measures.ready().await);
+    let (status, text) = finding(&diagnose(&broker).await.1, "alerting");
+    assert!(status == "warning" && text.contains("is off"), "{text}");
+    let sign = async |timestamp_ms: u64, every_ms: u64| {
+        let target = serde_json::json!({
+            "name": "phone", "kind": "ntfy", "last_failure": "401", "failing_since_ms": 1,
+        });
+        let body = serde_json::json!({
+            "hosts": [], "rules": [], "notifications": [], "known_since_ms": 0,
+            "timestamp_ms": timestamp_ms, "sign_of_life": {"every_ms": every_ms, "targets": [target]},
+        });
+        let topic = Report::KEY.parse().expect("a topic");
+        let message = Message::json(topic, &body, timestamp_ms, TraceParent::begin());
+        bus.publisher().publish_until_confirmed(&message.expect("JSON")).await.expect("a confirm");
+    };
+    let now_ms = resources_core::service::now_ms();
+    sign(now_ms - 3_600_000, 15_000).await;
+    let report =
+        diagnose_until(&broker, "it is on", |_, report| finding(report, "alerting").0 == "ok")
+            .await;
+    let (status, text) = finding(&report, "notification");
+    assert!(status == "wrong" && text.contains("phone") && text.contains("401"), "{text}");
+    sign(now_ms + 3_600_000, 100).await;
+    diagnose_until(&broker, "it is off", |_, report| finding(report, "alerting").0 == "wrong")
+        .await;
+    bus.close().await;
 }
 
 async fn a_named_listener_is_checked(broker: Broker) {
@@ -224,7 +252,7 @@ struct Web {
 }
 
 #[tokio::test]
-async fn silent_hosts_are_listed_and_a_missing_base_path_is_named() {
+async fn silent_hosts_and_shared_names_are_listed_and_a_missing_base_path_is_named() {
     let broker = Broker::new();
     let bus = broker.bus();
     let arguments = ["test", "--listen=127.0.0.1:0", "--history=memory", "--base-path=/monitor"];
@@ -246,6 +274,13 @@ async fn silent_hosts_are_listed_and_a_missing_base_path_is_named() {
         );
         broker.send(&[&format!("{host}.analysis"), &analysis]).await;
     }
+    for (host, kind, resource) in [("db", "stopped", None), ("web", "failed", Some("host-name"))] {
+        let alert = serde_json::json!({
+            "id": host, "host": host, "state": "raised", "kind": kind, "resource": resource,
+            "since_ms": now_ms, "timestamp_ms": now_ms,
+        });
+        broker.send(&[&format!("{host}.alert"), &alert.to_string()]).await;
+    }
     let check = async |path: &str, check: &str| {
         let url = format!("http://{address}{path}");
         let arguments = broker.with(&["doctor", "--json", "--watch", "1s", "--web", &url]);
@@ -259,6 +294,7 @@ async fn silent_hosts_are_listed_and_a_missing_base_path_is_named() {
         status == "warning" && text.contains("db is silent") && text.contains("was stopped")
     })
     .await;
+    assert!(check("/monitor", "names").await.1.contains("two machines send under the name web"));
     stop.cancel();
     in_time("the server stops", serving).await.expect("no panic").expect("no error");
     bus.close().await;

@@ -9,10 +9,12 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 
 use resources_core::alerts::{ActiveAlert, ActiveAlerts, AlertKey, Cleared, Raised};
-use resources_core::contract::{Acknowledgement, Alert, AlertState, HostName, Report, Silence};
+use resources_core::contract::{
+    Acknowledgement, AlertKind, AlertMessage, AlertState, EndReason, HostName, Report, Silence,
+};
 
 use super::Event;
-use crate::protocol::{Acknowledged, AlertEntry, Alerts, AlertsStatus, MAX_ACTIVE};
+use crate::protocol::{Acknowledged, AlertEntry, Alerting, Alerts, AlertsStatus, MAX_ACTIVE};
 pub(crate) use filter::Filter;
 use overview::Overview;
 use silences::Silences;
@@ -36,7 +38,10 @@ pub(crate) struct Board {
     revision: u64,
     /// The revision of each alert that pages have.
     sent: HashMap<Box<str>, u64>,
+    /// Why those of `sent` ended that are no longer active.
+    unsent_reasons: BTreeMap<Box<str>, EndReason>,
     status: AlertsStatus,
+    alerting: Alerting,
     has_update: bool,
     /// Whether it still reads events of the past, which pages do not see.
     is_catching_up: bool,
@@ -112,6 +117,45 @@ impl Board {
         }
     }
 
+    /// Notes whether the observer runs.
+    pub(crate) fn set_alerting(&mut self, alerting: Alerting) {
+        if self.alerting != alerting {
+            self.alerting = alerting;
+            self.has_update = true;
+        }
+    }
+
+    pub(crate) const fn alerting(&self) -> &Alerting {
+        &self.alerting
+    }
+
+    /// The hosts with active alerts, in no order.
+    pub(crate) fn hosts(&self) -> impl Iterator<Item = &HostName> {
+        self.active.hosts()
+    }
+
+    /// The hosts whose alerts changed since the last update of pages.
+    pub(crate) fn changed_hosts(&self) -> impl Iterator<Item = &HostName> {
+        self.overview.changed_hosts.iter()
+    }
+
+    pub(crate) fn has_alert(&self, host: &HostName) -> bool {
+        self.active.of_host(host).next().is_some()
+    }
+
+    /// Whether the observer calls `host` silent. The server has no rule of its own for that.
+    pub(crate) fn is_silent(&self, host: &HostName) -> bool {
+        self.active.of_host(host).any(|active| active.entry.kind.slot() == AlertKind::Silent)
+    }
+
+    /// Whether the observer found two machines under the name `host`.
+    pub(crate) fn is_name_shared(&self, host: &HostName) -> bool {
+        self.active.of_host(host).any(|ActiveEntry { entry, .. }| {
+            entry.kind == AlertKind::Failed
+                && entry.resource.as_deref() == Some(AlertMessage::SHARED_NAME)
+        })
+    }
+
     /// Whether pages see all alerts.
     pub(crate) fn status(&self) -> AlertsStatus {
         if self.is_catching_up { AlertsStatus::Reading } else { self.status.clone() }
@@ -152,7 +196,7 @@ impl Board {
         self.silences.next_change_ms(self.now_ms)
     }
 
-    fn raise(&mut self, alert: Alert) {
+    fn raise(&mut self, alert: AlertMessage) {
         let acknowledged = match self.active.raise(&alert) {
             Raised::Ended => return,
             Raised::Active => {
@@ -162,7 +206,7 @@ impl Board {
             }
             Raised::New { superseded } => {
                 if let Some(older) = superseded {
-                    self.end(older, alert.since_ms, alert.since_ms);
+                    self.end(older, EndReason::Replaced, alert.since_ms, alert.since_ms);
                 }
                 None
             }
@@ -170,9 +214,13 @@ impl Board {
         self.put_and_write(AlertEntry { acknowledged, ..entry_of(alert) });
     }
 
-    fn clear(&mut self, alert: Alert) {
+    fn clear(&mut self, alert: AlertMessage) {
+        let Some(reason) = alert.end_reason() else { return };
         match self.active.clear(&alert.id) {
-            Cleared::Active(ended) => self.end(ended, alert.timestamp_ms, alert.since_ms),
+            Cleared::Active(mut ended) => {
+                ended.entry.note = ended.entry.note.or_else(|| alert.note.clone());
+                self.end(ended, reason, alert.timestamp_ms, alert.since_ms);
+            }
             // The message that raised it was deleted before it could be read. Level and usage of its
             // end say nothing about the alert.
             Cleared::Unknown => {
@@ -183,6 +231,7 @@ impl Board {
                     details: None,
                     repeat: None,
                     cleared_ms,
+                    reason: Some(reason),
                     ..entry_of(alert)
                 };
                 self.unwritten.entries.insert(entry.id.clone(), entry);
@@ -191,12 +240,16 @@ impl Board {
         }
     }
 
-    fn end(&mut self, ended: ActiveEntry, cleared_ms: u64, timestamp_ms: u64) {
+    fn end(&mut self, ended: ActiveEntry, reason: EndReason, cleared_ms: u64, timestamp_ms: u64) {
         let mut entry = ended.entry;
         self.overview.remove(&entry);
         entry.cleared_ms = Some(cleared_ms.max(entry.since_ms));
         entry.timestamp_ms = entry.timestamp_ms.max(timestamp_ms).max(cleared_ms);
         entry.silenced_until_ms = None;
+        entry.reason = Some(reason);
+        if self.sent.contains_key(&entry.id) {
+            self.unsent_reasons.insert(entry.id.clone(), reason);
+        }
         self.unwritten.entries.insert(entry.id.clone(), entry);
         self.has_update = true;
     }
@@ -244,7 +297,7 @@ impl Board {
                 entries.filter(|entry| report.has_forgotten(&entry.id, entry.timestamp_ms));
             for id in forgotten.map(|entry| entry.id.clone()).collect::<Vec<_>>() {
                 if let Cleared::Active(ended) = self.active.clear(&id) {
-                    self.end(ended, report.timestamp_ms, report.timestamp_ms);
+                    self.end(ended, EndReason::Forgotten, report.timestamp_ms, report.timestamp_ms);
                 }
             }
         }
@@ -309,7 +362,10 @@ impl Board {
         cleared.sort_unstable();
         let hosts = std::mem::take(&mut self.overview.changed_hosts);
         let hosts = self.counts_of(hosts);
-        Alerts { number: Some(number), changed, cleared, hosts, ..self.figures(server_time_ms) }
+        let silent = self.silent_among(&hosts);
+        let reasons = std::mem::take(&mut self.unsent_reasons).into_iter().collect();
+        let figures = self.figures(server_time_ms);
+        Alerts { number: Some(number), changed, cleared, reasons, hosts, silent, ..figures }
     }
 
     /// Everything, for a page that has nothing yet.
@@ -320,7 +376,12 @@ impl Board {
         } else {
             self.counts_of(self.active.hosts().cloned())
         };
-        Alerts { active, hosts, ..self.figures(server_time_ms) }
+        let silent = self.silent_among(&hosts);
+        Alerts { active, hosts, silent, ..self.figures(server_time_ms) }
+    }
+
+    fn silent_among(&self, hosts: &[(HostName, u32)]) -> Vec<HostName> {
+        hosts.iter().map(|(host, _)| host).filter(|host| self.is_silent(host)).cloned().collect()
     }
 
     /// How many active alerts each of `hosts` has, sorted by name.
@@ -335,7 +396,8 @@ impl Board {
     }
 
     fn figures(&self, server_time_ms: u64) -> Alerts {
-        let figures = Alerts { server_time_ms, status: self.status(), ..Alerts::default() };
+        let (status, alerting) = (self.status(), self.alerting.clone());
+        let figures = Alerts { server_time_ms, status, alerting, ..Alerts::default() };
         if self.is_catching_up {
             return figures;
         }
@@ -418,7 +480,7 @@ impl Board {
 }
 
 /// An alert as its message shows it.
-fn entry_of(alert: Alert) -> AlertEntry {
+fn entry_of(AlertMessage { alert, note, .. }: AlertMessage) -> AlertEntry {
     AlertEntry {
         id: alert.id,
         host: alert.host,
@@ -427,9 +489,11 @@ fn entry_of(alert: Alert) -> AlertEntry {
         level: alert.level,
         percentage: alert.percentage,
         details: alert.details,
+        note,
         since_ms: alert.since_ms,
         timestamp_ms: alert.timestamp_ms,
         cleared_ms: None,
+        reason: None,
         repeat: alert.repeat,
         acknowledged: None,
         silenced_until_ms: None,

@@ -35,7 +35,7 @@ const LATEST_MS: u64 = i64::MAX.unsigned_abs();
 
 const COLUMNS: &str = "id, host, resource, kind, level, percentage, since_ms, timestamp_ms, \
                        cleared_ms, repeats, acknowledged_by, acknowledged_ms, acknowledged_note, \
-                       details";
+                       details, note, reason";
 
 /// The connection that writes alerts.
 #[derive(Debug)]
@@ -194,13 +194,15 @@ fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::R
         .prepare_cached(&format!(
             "INSERT INTO alert ({COLUMNS})
              VALUES (:id, :host, :resource, :kind, :level, :percentage, :since_ms, :timestamp_ms,
-                     :cleared_ms, :repeats, :by, :at_ms, :note, :details)
+                     :cleared_ms, :repeats, :by, :at_ms, :note, :details, :alert_note,
+                     :reason)
              ON CONFLICT (id) DO UPDATE SET
                  host = excluded.host, level = excluded.level, percentage = excluded.percentage,
                  timestamp_ms = excluded.timestamp_ms, cleared_ms = excluded.cleared_ms,
                  repeats = excluded.repeats, acknowledged_by = excluded.acknowledged_by,
                  acknowledged_ms = excluded.acknowledged_ms,
-                 acknowledged_note = excluded.acknowledged_note, details = excluded.details
+                 acknowledged_note = excluded.acknowledged_note, details = excluded.details,
+                 note = excluded.note, reason = excluded.reason
              WHERE alert.cleared_ms IS NULL"
         ))?
         .execute(named_params! {
@@ -211,6 +213,8 @@ fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::R
             ":level": word(entry.level),
             ":percentage": entry.percentage,
             ":details": entry.details.as_ref().map(Json),
+            ":alert_note": entry.note,
+            ":reason": word(entry.reason),
             ":since_ms": entry.since_ms,
             ":timestamp_ms": entry.timestamp_ms,
             ":cleared_ms": entry.cleared_ms,
@@ -302,9 +306,11 @@ fn entry(row: &Row<'_>) -> rusqlite::Result<AlertEntry> {
         level: of_word(row, 4)?,
         percentage: row.get(5)?,
         details: row.get::<_, Option<_>>(13)?.map(|Json(details)| details),
+        note: row.get(14)?,
         since_ms: row.get(6)?,
         timestamp_ms: row.get(7)?,
         cleared_ms: row.get(8)?,
+        reason: of_word(row, 15)?,
         repeat: row.get(9)?,
         acknowledged: by.zip(at_ms).map(|(by, at_ms)| Acknowledged { by, at_ms, note }),
         silenced_until_ms: None,
@@ -359,6 +365,8 @@ mod tests {
             timestamp_ms: cleared_ms,
             cleared_ms: Some(cleared_ms),
             details: None,
+            note: None,
+            reason: None,
             repeat: None,
             acknowledged: None,
             silenced_until_ms: None,

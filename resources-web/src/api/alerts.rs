@@ -11,8 +11,8 @@ use resources_core::contract::{Acknowledgement, AlertKind, Kind, MAX_TIME_MS};
 use resources_core::service::now_ms;
 
 use super::events::{publish, read_body, user};
-use super::host_name;
 use super::query::Query;
+use super::{alerting, host_name};
 use crate::access::Visitor;
 use crate::alerts::{Filter, Page, read_cleared, read_entry};
 use crate::error::ApiError;
@@ -29,6 +29,7 @@ const MAX_LIMIT: u64 = 1_000;
 
 pub(super) async fn alerts(
     State(state): State<Arc<AppState>>,
+    Extension(visitor): Extension<Visitor>,
     RawQuery(sent): RawQuery,
 ) -> Result<Json<AlertList>, ApiError> {
     let AlertQuery { active, cleared, filter, limit, before } =
@@ -55,7 +56,11 @@ pub(super) async fn alerts(
     found.truncate(limit);
     let last = if has_more { found.last() } else { None };
     let next = last.map(Cursor::after);
-    Ok(Json(AlertList { status, alerts: found, next }))
+    if visitor.is_link {
+        found.iter_mut().for_each(AlertEntry::hide_cause);
+    }
+    let alerting = alerting::shown_to(&visitor, &state);
+    Ok(Json(AlertList { status, alerting, alerts: found, next }))
 }
 
 /// An alert that cleared between the two searches is in both results: this keeps its cleared entry.
@@ -102,7 +107,10 @@ pub(super) async fn acknowledge(
             state.alerts.read(move |connection| read_entry(connection, &id)).await?
         }
     };
-    let entry = entry.ok_or_else(|| ApiError::missing(format!("there is no alert {id:?}")))?;
+    let mut entry = entry.ok_or_else(|| ApiError::missing(format!("there is no alert {id:?}")))?;
+    if visitor.is_link {
+        entry.hide_cause();
+    }
     let event = Acknowledgement {
         id: entry.id.clone(),
         host: entry.host.clone(),
@@ -214,6 +222,8 @@ mod tests {
             timestamp_ms: 1,
             cleared_ms,
             details: None,
+            note: None,
+            reason: None,
             repeat: None,
             acknowledged: None,
             silenced_until_ms: None,

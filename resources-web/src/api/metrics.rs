@@ -17,6 +17,7 @@ use tokio::time::timeout;
 
 use crate::error::ApiError;
 use crate::fleet::Fleet;
+use crate::protocol::{Alerting, AlertingState};
 use crate::server::AppState;
 
 /// Scrapes at a time. Each holds the figures of every host until they are sent, about 500 bytes per
@@ -38,6 +39,20 @@ static UNWRITTEN_ALERTS: LazyLock<Gauge> = LazyLock::new(|| {
     metrics::gauge("resources_web_unwritten_alerts", "Alerts that are not in the database yet")
 });
 
+static ALERTING_ON: LazyLock<Gauge> = LazyLock::new(|| {
+    metrics::gauge(
+        "resources_web_alerting_on",
+        "1 while the observer's signs of life arrive, 0 when alerting is off or that is unknown",
+    )
+});
+
+static FAILING_TARGETS: LazyLock<Gauge> = LazyLock::new(|| {
+    metrics::gauge(
+        "resources_web_failing_notification_targets",
+        "Notification targets that keep failing, by the observer's last sign of life",
+    )
+});
+
 static BEHIND: LazyLock<metrics::Seconds> = LazyLock::new(|| {
     metrics::seconds(
         "resources_history_behind_seconds",
@@ -55,6 +70,10 @@ pub(super) async fn metrics(
     HOSTS.set(count(state.live.fleet(Fleet::len)));
     SOCKETS.set(count(state.sockets.len()));
     UNWRITTEN_ALERTS.set(count(state.live.alerts(|board| board.unwritten_count())));
+    let Alerting { state: alerting, targets, .. } =
+        state.live.alerts(|board| board.alerting().clone());
+    ALERTING_ON.set((alerting == AlertingState::On).into());
+    FAILING_TARGETS.set(count(targets.iter().filter(|one| one.failing_since_ms.is_some()).count()));
     let now_ms = now_ms();
     let behind_ms = state.history.behind_ms(now_ms).unwrap_or_default();
     BEHIND.set(metrics::seconds_between(now_ms.saturating_sub(behind_ms), now_ms));

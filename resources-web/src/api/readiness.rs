@@ -10,7 +10,7 @@ use resources_core::bus::{Link, LinkState};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::protocol::AlertsStatus;
+use crate::protocol::{AlertingState, AlertsStatus};
 use crate::server::AppState;
 
 /// `/healthz`: the process answers.
@@ -21,8 +21,8 @@ pub(crate) async fn healthz() -> impl IntoResponse {
 /// `/readyz`: whether analyses can arrive. Strangers may ask, so it quotes no error: those have names
 /// of users and files.
 pub(crate) async fn readyz(State(state): State<Arc<AppState>>) -> impl IntoResponse {
-    let alerts = state.live.alerts(|board| board.status());
-    let (status, readiness) = judge(&state.bus.link().borrow(), &alerts);
+    let (alerts, alerting) = state.live.alerts(|board| (board.status(), board.alerting().state));
+    let (status, readiness) = judge(&state.bus.link().borrow(), &alerts, alerting);
     (status, Json(readiness))
 }
 
@@ -34,9 +34,11 @@ struct Readiness {
     link: Value,
     /// Does not affect readiness: pages show everything else.
     alerts: Value,
+    /// Neither does this: a server taken out of service could not say that alerting is off.
+    alerting: Value,
 }
 
-fn judge(link: &Link, alerts: &AlertsStatus) -> (StatusCode, Readiness) {
+fn judge(link: &Link, alerts: &AlertsStatus, alerting: AlertingState) -> (StatusCode, Readiness) {
     let reason = match link.state {
         LinkState::Up => None,
         LinkState::Connecting => Some("connecting to the broker"),
@@ -52,7 +54,7 @@ fn judge(link: &Link, alerts: &AlertsStatus) -> (StatusCode, Readiness) {
         Some(_) => (StatusCode::SERVICE_UNAVAILABLE, "not ready"),
     };
     let (link, alerts) = (without_reason(link), without_reason(alerts));
-    (code, Readiness { status, reason, link, alerts })
+    (code, Readiness { status, reason, link, alerts, alerting: json!({ "state": alerting }) })
 }
 
 /// A state without the error that caused it.
@@ -70,7 +72,7 @@ mod tests {
 
     fn judged(state: LinkState) -> (u16, Value) {
         let alerts = AlertsStatus::Lagging { reason: "disk full".into() };
-        let (status, readiness) = judge(&Link { state, since_ms: 7 }, &alerts);
+        let (status, readiness) = judge(&Link { state, since_ms: 7 }, &alerts, AlertingState::Off);
         (status.as_u16(), json!(readiness))
     }
 
@@ -82,6 +84,7 @@ mod tests {
             "status": "ready",
             "link": {"state": "up", "since_ms": 7},
             "alerts": {"state": "lagging"},
+            "alerting": {"state": "off"},
         });
         assert_eq!(body, expected);
     }

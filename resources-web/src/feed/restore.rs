@@ -17,7 +17,11 @@ use crate::protocol::LatestFigure;
 /// Hosts that are read at a time.
 const HOSTS_READ: usize = 200;
 
-/// Shows the hosts that sent something in the last `forget_after`, then waits for `stop`.
+/// Least time between two searches for hosts that got an alert.
+const SEARCH_PAUSE: Duration = Duration::from_secs(1);
+
+/// Shows the hosts that sent something in the last `forget_after`, and until `stop` those that have
+/// an active alert.
 pub(crate) async fn run(
     history: History,
     live: Arc<Live>,
@@ -26,32 +30,67 @@ pub(crate) async fn run(
 ) {
     let shown = async {
         let Some(reader) = history.reader() else { return };
-        let started_ms = now_ms();
-        let mut written_ms = None;
-        loop {
-            // Hosts that died while no server ran are in the stream, which history reads now.
-            let is_last = written_ms >= Some(started_ms);
-            if let Err(error) = restore(reader, &live, forget_after, is_last).await {
-                tracing::warn!(%error, "hosts that were silent before the start may be missing");
+        // An alert may be read after its host was forgotten, or left out at the start.
+        let alerted = async {
+            loop {
+                live.host_is_missing().await;
+                show_alerted(reader, &live, forget_after).await;
+                tokio::time::sleep(SEARCH_PAUSE).await;
             }
-            if written_ms.is_none() || is_last {
-                let restored = restore_figures(reader, &live, forget_after).await;
-                restored.unwrap_or_else(
-                    |error| tracing::warn!(%error, "figures of scripts may be missing"),
-                );
-            }
-            if is_last {
-                return;
-            }
-            written_ms = history.written_after(written_ms).await;
-            if written_ms.is_none() {
-                return;
-            }
-        }
+        };
+        tokio::join!(show_after_start(&history, reader, &live, forget_after), alerted);
     };
     if stop.run_until_cancelled(shown).await.is_some() {
         stop.cancelled().await;
     }
+}
+
+async fn show_after_start(history: &History, reader: &Reader, live: &Live, forget_after: Duration) {
+    let started_ms = now_ms();
+    let mut written_ms = None;
+    loop {
+        // Hosts that died while no server ran are in the stream, which history reads now.
+        let is_last = written_ms >= Some(started_ms);
+        if let Err(error) = restore(reader, live, forget_after, is_last).await {
+            tracing::warn!(%error, "hosts that were silent before the start may be missing");
+        }
+        show_alerted(reader, live, forget_after).await;
+        if written_ms.is_none() || is_last {
+            let restored = restore_figures(reader, live, forget_after).await;
+            restored.unwrap_or_else(
+                |error| tracing::warn!(%error, "figures of scripts may be missing"),
+            );
+        }
+        if is_last {
+            return;
+        }
+        written_ms = history.written_after(written_ms).await;
+        if written_ms.is_none() {
+            return;
+        }
+    }
+}
+
+async fn show_alerted(reader: &Reader, live: &Live, forget_after: Duration) {
+    if let Err(error) = restore_alerted(reader, live, forget_after).await {
+        tracing::warn!(%error, "hosts that have an alert and send nothing may be missing");
+    }
+}
+
+/// Shows the hosts with an active alert that sent nothing for `forget_after`.
+async fn restore_alerted(
+    reader: &Reader,
+    live: &Live,
+    forget_after: Duration,
+) -> Result<(), ReadError> {
+    let forget_after_ms = u64::try_from(forget_after.as_millis()).unwrap_or(u64::MAX);
+    let until_ms = now_ms().saturating_sub(forget_after_ms);
+    let missing = live.missing_hosts();
+    for hosts in missing.chunks(HOSTS_READ).map(<[_]>::to_vec) {
+        let found = reader.read(move |connection| read::latest_of(connection, &hosts, until_ms));
+        found.await?.into_iter().for_each(|latest| show(live, latest));
+    }
+    if missing.is_empty() { Ok(()) } else { restore_figures(reader, live, forget_after).await }
 }
 
 async fn restore(
@@ -81,20 +120,25 @@ async fn restore(
             .await?;
         let Some(last) = page.last() else { return Ok(()) };
         after = last.host_id;
-        for Latest { host, body, facts, .. } in page {
-            if live.fleet(|fleet| fleet.has_received_since(&host, recent_ms)) {
-                continue;
+        for latest in page {
+            if !live.fleet(|fleet| fleet.has_received_since(&latest.host, recent_ms)) {
+                show(live, latest);
             }
-            let key = format!("{host}.{}", Kind::Analysis.as_str());
-            // In this order: the last one seldom has labels, and leaves those that are known.
-            for body in facts.into_iter().chain([body]) {
-                if let Ok(analysis) = Analysis::decode(&key, &body) {
-                    // It must not make the host look alive.
-                    let sampled_ms = analysis.timestamp_ms;
-                    let received_ms = if sampled_ms > now_ms { recent_ms } else { sampled_ms };
-                    live.restore(analysis, body, received_ms);
-                }
-            }
+        }
+    }
+}
+
+fn show(live: &Live, Latest { host, body, facts, .. }: Latest) {
+    let now_ms = now_ms();
+    let key = format!("{host}.{}", Kind::Analysis.as_str());
+    // In this order: the last one seldom has labels, and leaves those that are known.
+    for body in facts.into_iter().chain([body]) {
+        if let Ok(analysis) = Analysis::decode(&key, &body) {
+            // It must not make the host look alive.
+            let sampled_ms = analysis.timestamp_ms;
+            let received_ms =
+                if sampled_ms > now_ms { now_ms.saturating_sub(RECENT_MS) } else { sampled_ms };
+            live.restore(analysis, body, received_ms);
         }
     }
 }
@@ -113,7 +157,9 @@ async fn restore_figures(
         after = *last_id;
         for (_, host, figure) in page {
             let age = Duration::from_millis(now_ms().saturating_sub(figure.timestamp_ms));
-            if age < forget_after && live.fleet(|fleet| fleet.detail(&host, 0).is_none()) {
+            let has_alert = |host| live.alerts(|board| board.has_alert(&host));
+            let is_shown = age < forget_after || HostName::new(&host).is_ok_and(has_alert);
+            if is_shown && !live.fleet(|fleet| fleet.has(&host)) {
                 restore_without_tracker(live, &host, &figure);
             }
             live.restore_figure(&host, figure);

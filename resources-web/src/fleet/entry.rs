@@ -119,7 +119,19 @@ impl Entry {
         }
     }
 
-    fn apply_newest(&mut self, analysis: Analysis, body: Bytes, time: ReceiveTime, revision: u64) {
+    /// Whether `analysis` and the latest one are samples of two runs of trackers.
+    pub(super) fn is_of_other_run(&self, analysis: &Analysis) -> bool {
+        !self.has_only_figures && !analysis.has_only_figures() && analysis.run != self.latest.run
+    }
+
+    /// Makes `analysis` the latest one.
+    pub(super) fn apply_newest(
+        &mut self,
+        analysis: Analysis,
+        body: Bytes,
+        time: ReceiveTime,
+        revision: u64,
+    ) {
         self.points.push_newest(analysis.timestamp_ms, analysis.cpu_percentage);
         self.recent.push_newest(Sample::of(&analysis));
         self.figures = figures(&analysis, time.received_ms);

@@ -2,6 +2,7 @@
 
 use resources_core::contract::Analysis;
 
+use super::levels::{cpu_level, host_level};
 use crate::protocol::{Field, Figures};
 
 /// JavaScript has no exact whole numbers beyond this.
@@ -10,10 +11,10 @@ const LARGEST: f64 = 9_007_199_254_740_991.0;
 /// The figures of `analysis`, received at `received_ms`.
 pub(super) fn figures(analysis: &Analysis, received_ms: u64) -> Figures {
     let mut figures = Figures::new(analysis.timestamp_ms, received_ms);
-    figures.set(Field::Level, Some(analysis.level as i64));
+    figures.set(Field::Level, host_level(analysis).map(|level| level as i64));
     let is_known = !analysis.cpu_percentage.is_nan();
     figures.set(Field::Cpu, is_known.then(|| tenths(analysis.cpu_percentage)));
-    figures.set(Field::CpuLevel, Some(analysis.cpu_result as i64));
+    figures.set(Field::CpuLevel, cpu_level(analysis).map(|level| level as i64));
     for resource in &analysis.resources {
         let fields = match &*resource.name {
             "memory" => (Field::Memory, Field::MemoryLevel),

@@ -4,18 +4,26 @@ use resources_core::contract::{Analysis, HostName, Level, Memory, ResourceLevel}
 use serde::Serialize;
 
 use super::late::LateSamples;
+use super::levels::{cpu_level, host_level};
 
 /// When a host's clock is set back and its tracker restarts, all samples of the new run have older
 /// timestamps than the last one of the old run. When nothing newer arrived for this long, the next
 /// sample counts as the newest, whatever its timestamp.
 const CLOCK_PATIENCE_MS: u64 = 60_000;
 
+/// Of two machines with one name, the shown one is late after this many intervals without a sample,
+/// and at least [`LATE_MS`]. The observer has the same rule for the run that it judges.
+const LATE_INTERVALS: u64 = 3;
+const LATE_MS: u64 = 5_000;
+
 /// `Host` of docs/api.md.
 #[derive(Debug, Serialize)]
 pub(crate) struct Host {
     pub(super) host: HostName,
-    pub(super) level: Level,
-    cpu_result: Level,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) level: Option<Level>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cpu_result: Option<Level>,
     #[serde(skip_serializing_if = "Option::is_none")]
     cpu_percentage: Option<f64>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -33,7 +41,7 @@ pub(crate) struct Host {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     stopping: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
-    run: Option<Box<str>>,
+    pub(super) run: Option<Box<str>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     sequence: Option<u64>,
     #[serde(flatten, skip_serializing_if = "LateSamples::is_none")]
@@ -50,9 +58,9 @@ pub(super) enum Age {
 impl Host {
     pub(super) fn new(analysis: Analysis, received_ms: u64) -> Self {
         Self {
+            level: host_level(&analysis),
+            cpu_result: cpu_level(&analysis),
             host: analysis.host,
-            level: analysis.level,
-            cpu_result: analysis.cpu_result,
             cpu_percentage: Some(analysis.cpu_percentage).filter(|cpu| !cpu.is_nan()),
             // No percentage can be computed of 0 bytes.
             memory: analysis.memory.filter(|memory| memory.total_bytes > 0),
@@ -67,6 +75,17 @@ impl Host {
             sequence: analysis.sequence,
             late: LateSamples::default(),
         }
+    }
+
+    pub(crate) const fn name(&self) -> &HostName {
+        &self.host
+    }
+
+    /// Whether `analysis`, of another machine with the same name, is to be shown instead.
+    pub(super) fn yields_to(&self, analysis: &Analysis, received_ms: u64) -> bool {
+        let late_ms = LATE_MS.max(self.interval_ms.unwrap_or(0).saturating_mul(LATE_INTERVALS));
+        let is_late = received_ms.saturating_sub(self.received_ms) > late_ms;
+        host_level(analysis) > self.level || self.stopping || is_late
     }
 
     /// Takes the values of a newer analysis of the same host.

@@ -3,6 +3,8 @@ mod membership;
 mod order;
 mod properties;
 mod sent;
+mod shared_name;
+mod unknown;
 
 use resources_core::contract::Level;
 use serde_json::{Value, json};

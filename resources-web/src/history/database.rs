@@ -18,6 +18,7 @@ pub(crate) const FORMAT: &Format = &Format {
             include_str!("processes.sql"),
         ),
         include_str!("version_4.sql"),
+        include_str!("version_5.sql"),
     ],
     // A batch adds a row to every series, and so writes a page of each. With small pages the disk
     // does not write far more than was added.

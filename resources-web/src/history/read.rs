@@ -17,7 +17,7 @@ use super::tier::Tier;
 
 pub(crate) use columns::{Cell, Series, from_hundredths};
 pub(crate) use export::{Exporter, Hosts, Row, Wanted};
-pub(crate) use latest::{Latest, figures, latest, removed};
+pub(crate) use latest::{Latest, figures, latest, latest_of, removed};
 pub(crate) use overview::Overview;
 pub(crate) use plan::{Grid, Plan, Range, Recent, Source, tier_name};
 pub(crate) use processes::{Busiest, busiest};

@@ -1,10 +1,12 @@
 //! Changes of alerts as messages to all browsers.
 
+use resources_core::contract::{Alert, HostName};
 use resources_core::service::now_ms;
 
 use super::message::{ServerMessage, text};
 use super::{Live, State, Utf8Bytes};
 use crate::alerts::Board;
+use crate::protocol::Message;
 
 impl Live {
     /// Reads the alerts.
@@ -14,13 +16,28 @@ impl Live {
 
     /// Changes the alerts; browsers are sent the result.
     pub(crate) fn change_alerts(&self, change: impl FnOnce(&mut Board)) {
-        let has_changes = self.alerts(|board| {
-            change(board);
-            board.has_update()
-        });
+        let mut state = self.state();
+        change(&mut state.alerts);
+        let has_changes = state.alerts.has_update();
+        let lacks_host = state.alerts.changed_hosts().any(|host| state.lacks(host));
+        drop(state);
         if has_changes {
             self.changed.notify_one();
         }
+        if has_changes && lacks_host {
+            self.alert_without_host.notify_one();
+        }
+    }
+
+    /// The hosts that have an active alert, and that the fleet does not have.
+    pub(crate) fn missing_hosts(&self) -> Vec<HostName> {
+        let state = self.state();
+        state.alerts.hosts().filter(|host| state.lacks(host)).cloned().collect()
+    }
+
+    /// Resolves when there may be a new one of [`missing_hosts`](Self::missing_hosts).
+    pub(crate) async fn host_is_missing(&self) {
+        self.alert_without_host.notified().await;
     }
 
     /// Sends every browser the changes of alerts since the last call.
@@ -30,6 +47,11 @@ impl Live {
 }
 
 impl State {
+    fn lacks(&self, host: &HostName) -> bool {
+        let name = host.as_str();
+        name != Alert::PIPELINE && !self.fleet.has(name) && self.alerts.has_alert(host)
+    }
+
     /// The changes of alerts since the last call, if there are any.
     pub(super) fn take_alerts(
         &mut self,
@@ -44,6 +66,19 @@ impl State {
 /// The message with all alerts, which follows a snapshot.
 pub(super) fn all(board: &Board) -> Utf8Bytes {
     text(&ServerMessage::Alerts(board.snapshot(now_ms())))
+}
+
+/// A message to all browsers as an access link gets it: without why notifications failed.
+pub(super) fn without_causes(message: Utf8Bytes) -> Utf8Bytes {
+    if !message.starts_with(r#"{"type":"alerts""#) {
+        return message;
+    }
+    let Ok(Message::<()>::Alerts(mut alerts)) = serde_json::from_str(&message) else {
+        // The server wrote it, so this does not happen; the causes must not pass even then.
+        return text(&ServerMessage::Heartbeat { server_time_ms: now_ms() });
+    };
+    alerts.hide_causes();
+    text(&ServerMessage::Alerts(alerts))
 }
 
 #[cfg(test)]

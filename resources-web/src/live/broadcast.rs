@@ -96,11 +96,12 @@ impl Live {
         });
     }
 
-    /// Forgets hosts of which nothing was received since `before_ms`.
+    /// Forgets hosts of which nothing was received since `before_ms`, unless they have an active alert.
     pub(super) fn forget_unseen_since(&self, before_ms: u64) {
         let mut state = self.state();
-        let forgotten = state.fleet.forget_unseen_since(before_ms);
-        let hosts = state.fleet.len();
+        let State { fleet, alerts, .. } = &mut *state;
+        let forgotten = fleet.forget_unseen_since(before_ms, |host| alerts.has_alert(host));
+        let hosts = fleet.len();
         drop(state);
         if forgotten > 0 {
             self.changed.notify_one();

@@ -1,14 +1,17 @@
 //! `/ws`: which requests get a WebSocket, and its limits.
 
+use std::future::ready;
 use std::sync::Arc;
 
 use axum::Extension;
-use axum::extract::ws::WebSocketUpgrade;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
+use axum::extract::ws::{Message, WebSocketUpgrade};
 use axum::extract::{RawQuery, State};
 use axum::response::{IntoResponse as _, Response};
+use futures_util::SinkExt as _;
 use tokio::sync::Semaphore;
 
+use super::alerts::without_causes;
 use super::resume::Resume;
 use super::session::{self, End};
 use crate::access::{Arrival, NoVisitor, Visitor};
@@ -65,6 +68,13 @@ pub(crate) async fn socket(
     let stop = state.closing.clone();
     Ok(upgrade.on_upgrade(async move |socket| {
         let signed_out = state.access.changed(&visitor, arrival);
+        let is_link = visitor.is_link;
+        let socket = socket.with(move |message| {
+            ready(Ok::<_, axum::Error>(match message {
+                Message::Text(text) if is_link => Message::Text(without_causes(text)),
+                message => message,
+            }))
+        });
         let end = session::run(socket, live, resume, stop, signed_out).await;
         tracing::debug!(?end, "a browser's connection ended");
         drop((permit, tracked));

@@ -31,7 +31,7 @@ fn live_with_states(
     (Live::new(10, push_interval, "", Board::default(), states), link, history, pipeline)
 }
 
-pub(super) fn live(push_interval: Duration) -> Live {
+pub(crate) fn live(push_interval: Duration) -> Live {
     live_with_states(push_interval).0
 }
 

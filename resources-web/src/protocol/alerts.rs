@@ -1,7 +1,11 @@
 //! Alerts and silences, as pages receive and send them.
 
-use resources_core::contract::{self, AlertDetails, AlertKind, HostName, Level, RuleText};
+use resources_core::contract::{
+    self, Alert, AlertDetails, AlertKind, EndReason, HostName, Level, RuleText,
+};
 use serde::{Deserialize, Serialize};
+
+use super::Alerting;
 
 /// Most active alerts that a page is sent: the newest.
 pub const MAX_ACTIVE: usize = 1_000;
@@ -21,6 +25,9 @@ pub struct Alerts {
     pub server_time_ms: u64,
     /// Whether the alerts are complete.
     pub status: AlertsStatus,
+    /// Whether new alerts would be raised.
+    #[serde(default)]
+    pub alerting: Alerting,
     /// Active alerts that are neither acknowledged nor silenced.
     pub count: u64,
     /// All active alerts, including acknowledged and silenced ones.
@@ -36,11 +43,27 @@ pub struct Alerts {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<Box<str>>>", optional))]
     pub cleared: Vec<Box<str>>,
+    /// Why each of `cleared` ended.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(test, ts(as = "Option<Vec<(Box<str>, EndReason)>>", optional))]
+    pub reasons: Vec<(Box<str>, EndReason)>,
     /// The number of active alerts for each host: behind a snapshot for every host with any,
     /// otherwise for those where it may have changed, down to 0.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<(HostName, u32)>>", optional))]
     pub hosts: Vec<(HostName, u32)>,
+    /// Those of `hosts` that have an active alert of kind `silent` or `stopped`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(test, ts(as = "Option<Vec<HostName>>", optional))]
+    pub silent: Vec<HostName>,
+}
+
+impl Alerts {
+    /// Removes why notifications failed, for an access link.
+    pub(crate) fn hide_causes(&mut self) {
+        self.alerting.hide_causes();
+        self.active.iter_mut().flatten().chain(&mut self.changed).for_each(AlertEntry::hide_cause);
+    }
 }
 
 /// Whether the alerts are complete.
@@ -90,6 +113,9 @@ pub struct AlertEntry {
     /// Figures that explain it, and its cause, at that moment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub details: Option<Box<AlertDetails>>,
+    /// Its cause in words, where no metric explains it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub note: Option<Box<str>>,
     /// When the condition began.
     pub since_ms: u64,
     /// When its last event was published.
@@ -97,6 +123,9 @@ pub struct AlertEntry {
     /// When it cleared; absent while it is active.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cleared_ms: Option<u64>,
+    /// Why it cleared; absent while it is active, and in entries stored without a reason.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<EndReason>,
     /// How many reminders there were.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub repeat: Option<u64>,
@@ -106,6 +135,15 @@ pub struct AlertEntry {
     /// When its silence ends; absent when it is not silenced now.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub silenced_until_ms: Option<u64>,
+}
+
+impl AlertEntry {
+    /// Removes the note of an alert about a notification target, for an access link.
+    pub(crate) fn hide_cause(&mut self) {
+        if self.host.as_str() == Alert::PIPELINE && self.kind == AlertKind::Failed {
+            self.note = None;
+        }
+    }
 }
 
 /// The acknowledgement of an alert.
@@ -127,6 +165,9 @@ pub struct Acknowledged {
 pub struct AlertList {
     /// Whether the alerts are complete.
     pub status: AlertsStatus,
+    /// Whether new alerts would be raised.
+    #[serde(default)]
+    pub alerting: Alerting,
     /// Active ones first, by when they began; then cleared ones, by when they cleared. Both newest
     /// first.
     pub alerts: Vec<AlertEntry>,

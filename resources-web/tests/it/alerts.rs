@@ -1,6 +1,8 @@
 //! Alerts as pages and the API show them, acknowledgements and silences.
 
+pub(crate) mod alerting;
 mod broker;
+mod hosts;
 pub(crate) mod labels;
 pub(crate) mod reports;
 mod unwritten;
@@ -36,7 +38,7 @@ async fn clear(bus: &Bus, raised: &Value) {
     publish(bus, &alert).await;
 }
 
-async fn publish(bus: &Bus, alert: &Value) {
+pub(crate) async fn publish(bus: &Bus, alert: &Value) {
     let topic = Topic::new(&format!("{}.alert", alert["host"].as_str().unwrap())).unwrap();
     let timestamp_ms = alert["timestamp_ms"].as_u64().unwrap();
     let message = Message::json(topic, alert, timestamp_ms, TraceParent::begin()).unwrap();

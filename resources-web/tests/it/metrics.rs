@@ -57,3 +57,17 @@ async fn the_rules_of_the_api_hold_for_metrics() {
     assert_eq!(dashboard.ask("POST", "/monitor/metrics", &[]).await.status, 405);
     dashboard.stop().await;
 }
+
+#[tokio::test]
+async fn a_host_with_only_figures_has_no_level_and_no_cpu() {
+    let dashboard = Dashboard::start(&[]).await;
+    let body = r#"{"cpu_result":"LOW","figures":[{"name":"queue","value":3}]}"#;
+    crate::dashboard::publish_raw(&dashboard.bus, "script.analysis", body).await;
+    eventually("only its time is there", async || {
+        let samples = scrape(&dashboard).await.samples.into_iter();
+        let of_host = samples.filter(|sample| sample.labels.get("host") == Some("script"));
+        of_host.map(|sample| sample.metric).eq(["resources_host_last_seen_timestamp_seconds"])
+    })
+    .await;
+    dashboard.stop().await;
+}

@@ -117,6 +117,7 @@ async fn every_address_answers_as_the_file_says() {
     archive.fill(1, past_hour_s(), 100);
     let dashboard = Dashboard::start(&["--history", &archive.path()]).await;
     raise(&dashboard.bus, "c1d8a04e92b7", "web-1").await;
+    crate::alerts::alerting::fail_target(&dashboard.bus, 15_000).await;
     report(&dashboard.bus, &["web-1"], "at 90 %", 1).await;
     let rules = async || dashboard.get("/api/v1/hosts/web-1/rules").await.json();
     eventually("its rules are stored", async || rules().await["rules"][0].is_object()).await;

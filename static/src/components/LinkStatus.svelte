@@ -1,11 +1,13 @@
 <!-- The state of the parts between hosts and page. The head of the page has it only during a fault. -->
 <script lang="ts">
   import { alerts } from '../lib/alerts/alerts.svelte';
+  import { clock } from '../lib/clock.svelte';
   import { connection } from '../lib/connection.svelte';
   import { route } from '../lib/route.svelte';
-  import { LINKS, partsOf, UPDATES } from '../lib/words/status';
+  import { targetCondition, targetFacts, TARGETS } from '../lib/words/alerting';
+  import { LINKS, partsOf, UPDATES, type Condition } from '../lib/words/status';
 
-  /** Lists every part with its explanation, also when all is well. */
+  /** Lists every part with its explanation, and the notification targets, also when all is well. */
   const { isFull = false }: { isFull?: boolean } = $props();
 
   const all = $derived(partsOf(connection, alerts.status));
@@ -17,24 +19,28 @@
   const hasFault = $derived(connection.notice !== null || all.some(({ isFaulty }) => isFaulty));
 </script>
 
+{#snippet condition({ mood, words }: Condition)}
+  <dd data-mood={mood}>
+    <svg viewBox="0 0 12 12" aria-hidden="true">
+      {#if mood === 'good'}
+        <circle cx="6" cy="6" r="4" fill="currentColor" />
+      {:else if mood === 'bad'}
+        <path d="M2.5 2.500l7 7m0-7l-7 7" />
+      {:else}
+        <circle cx="6" cy="6" r="3.5" stroke-dasharray="2.75" />
+      {/if}
+    </svg>
+    {words}
+  </dd>
+{/snippet}
+
 {#if isFull || (hasFault && route.view !== 'status')}
   <dl class={isFull ? 'full' : 'short'}>
     {#each parts as { id, mood, words, ...part } (id)}
       {@const explanation = part.explanation ?? LINKS[id].explanation}
       <div title={isFull ? undefined : explanation} data-link={id}>
         <dt>{LINKS[id].name}</dt>
-        <dd data-mood={mood}>
-          <svg viewBox="0 0 12 12" aria-hidden="true">
-            {#if mood === 'good'}
-              <circle cx="6" cy="6" r="4" fill="currentColor" />
-            {:else if mood === 'bad'}
-              <path d="M2.5 2.500l7 7m0-7l-7 7" />
-            {:else}
-              <circle cx="6" cy="6" r="3.5" stroke-dasharray="2.75" />
-            {/if}
-          </svg>
-          {words}
-        </dd>
+        {@render condition({ mood, words })}
         {#if isFull}<dd class="explanation">{explanation}</dd>{/if}
       </div>
     {/each}
@@ -44,6 +50,25 @@
       {#if isFull}<dd class="explanation">{UPDATES.explanation}</dd>{/if}
     </div>
   </dl>
+{/if}
+{#if isFull}
+  {@const { alerting } = connection}
+  <h3>{TARGETS.heading}</h3>
+  {#if alerting.targets.length > 0}
+    <dl class="full">
+      {#each alerting.targets as target, place (place)}
+        <div data-target={target.name}>
+          <dt>{target.name}</dt>
+          {@render condition(targetCondition(target, alerting))}
+          {#each targetFacts(target, clock.serverNowMs) as fact, line (line)}
+            <dd class="explanation">{fact}</dd>
+          {/each}
+        </div>
+      {/each}
+    </dl>
+  {:else}
+    <p>{alerting.state === 'on' ? TARGETS.none : TARGETS.unknown}</p>
+  {/if}
 {/if}
 
 <style>
@@ -61,8 +86,19 @@
     gap: 0.45rem;
   }
 
+  h3 {
+    margin: 0.5rem 0 0;
+    font-size: 1rem;
+  }
+
+  p {
+    margin: 0;
+    color: var(--ink-soft);
+  }
+
   dt {
     color: var(--ink-soft);
+    overflow-wrap: anywhere;
   }
 
   dd {

@@ -4,6 +4,7 @@ import { alerts } from './alerts/alerts.svelte';
 import { clock, type Clock } from './clock.svelte';
 import { fleet, type Fleet } from './fleet.svelte';
 import * as format from './format';
+import type { Alerting } from './generated/Alerting';
 import type { History } from './generated/History';
 import type { Link } from './generated/Link';
 import type { Look } from './generated/Look';
@@ -97,6 +98,12 @@ export class Connection {
   get isLive(): boolean {
     const { isJudging, total, known } = this.#fleet;
     return isJudging || (total === 0 && (known ? this.isOpen : !this.hasNoServer));
+  }
+
+  /** Whether alerts are raised now: unknown while the server cannot say so. */
+  get alerting(): Alerting {
+    const { alerting } = alerts;
+    return this.isReceiving ? alerting : { ...alerting, state: 'unknown' };
   }
 
   /** The problem between hosts and page; `null` when there is none. */

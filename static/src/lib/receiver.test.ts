@@ -35,6 +35,7 @@ const alerts = {
   status: { state: 'on' },
   count: 0,
   total: 0,
+  alerting: { state: 'on', targets: [] },
   active: [],
 };
 const row = (number: number) => ({

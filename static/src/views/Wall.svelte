@@ -19,6 +19,7 @@
   import { focusNewView } from '../lib/view-focus';
   import { layout } from '../lib/wall/layout';
   import { worst } from '../lib/wall/worst';
+  import { alertingProblem } from '../lib/words/alerting';
   import { hosts as countOfHosts } from '../lib/words/common';
   import { CONNECTING, MORE } from '../lib/words/page';
   import { alertsLag } from '../lib/words/status';
@@ -33,9 +34,14 @@
 
   const nowMs = $derived(Math.floor(clock.serverNowMs / 1_000) * 1_000);
   const round = $derived(Math.floor(nowMs / CHOOSE_EVERY_MS));
-  const { notice, isLive } = $derived(connection);
+  const { notice, isLive, alerting } = $derived(connection);
   const problem = $derived(
-    notice?.happened ?? alertsLag(alerts.status, connection.isReceiving)?.explanation,
+    [
+      notice?.happened ?? alertsLag(alerts.status, connection.isReceiving)?.explanation,
+      alertingProblem(alerting, nowMs)?.happened,
+    ]
+      .filter(Boolean)
+      .join(' '),
   );
 
   /** The matching hosts and their time. They follow rounds, and not every figure of every host. */
@@ -57,8 +63,10 @@
   );
   const openCount = $derived(selection.isFiltered ? open.length : alerts.count);
   /** A filter sees only the alerts that the page was sent: older ones may be open. */
+  const areAllSeen = $derived(!selection.isFiltered || alerts.areAllListed);
+  /** "No open alert" is good news only while alerts can be raised. */
   const isCounted = $derived(
-    alerts.known && (openCount > 0 || !selection.isFiltered || alerts.areAllListed),
+    alerts.known && (openCount > 0 || (areAllSeen && alerting.state === 'on')),
   );
   const handled = $derived((selection.isFiltered ? active.length : alerts.total) - openCount);
 

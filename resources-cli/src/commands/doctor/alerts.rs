@@ -2,33 +2,51 @@
 
 use std::time::Duration;
 
-use resources_core::bus::Delivery;
-use resources_core::contract::{Alert, AlertKind, AlertState, Kind, Report, RoutingKey};
+use resources_core::bus::{Bus, BusConfig, Delivery};
+use resources_core::contract::{
+    AlertKind, AlertMessage, AlertState, EndReason, Kind, Report, RoutingKey,
+};
+use resources_core::service::now_ms;
 
 use super::finding::{Findings, in_words};
+use super::{alerting, recent};
 
-/// The alerts among the messages seen: the stream also holds acknowledgements, silences and
-/// reports.
-pub(super) fn alerts(seen: &[(u64, Delivery)]) -> Vec<Alert> {
-    let decode =
-        |(_, delivery): &(u64, Delivery)| Alert::decode(&delivery.topic, &delivery.body).ok();
-    seen.iter().filter_map(decode).collect()
+/// How far back alerts are looked for: the last messages of the stream are mostly signs of life.
+const LOOK_BACK: Duration = Duration::from_hours(1);
+
+/// Judges the stream that ends with `last`, and the observer by its signs of life there.
+pub(super) async fn check(config: &BusConfig, last: Vec<Delivery>, findings: &mut Findings) {
+    let bus = Bus::open(config.clone());
+    let end = last.last().and_then(|delivery| delivery.offset);
+    let (recent, sign) =
+        tokio::join!(recent::read(&bus, LOOK_BACK, end, |_| true), alerting::valid_sign(&bus, end));
+    bus.close().await;
+    let seen = [recent.messages, last].concat();
+    judge_seen(&seen, findings);
+    alerting::judge_sign(sign, alerting::last_sign(&seen).is_some(), findings);
+}
+
+/// Judges the alerts among `seen`: the stream also holds acknowledgements, silences and reports.
+pub(super) fn judge_seen(seen: &[Delivery], findings: &mut Findings) {
+    let decode = |delivery: &Delivery| AlertMessage::decode(&delivery.topic, &delivery.body).ok();
+    let alerts: Vec<_> = seen.iter().filter_map(decode).collect();
+    judge(&alerts, newest_event(seen).as_deref(), now_ms(), findings);
 }
 
 /// The kind and host of the newest message that is no alert, such as `silence of web-1`.
-pub(super) fn newest_event(seen: &[(u64, Delivery)]) -> Option<String> {
-    let keys = seen.iter().rev().filter_map(|(_, delivery)| delivery.topic.parse().ok());
+fn newest_event(seen: &[Delivery]) -> Option<String> {
+    let keys = seen.iter().rev().filter_map(|delivery| delivery.topic.parse().ok());
     let mut events = keys.filter(|key: &RoutingKey| key.kind != Kind::Alert);
     events.next().map(|RoutingKey { host, kind }| format!("{kind} of {host}")).or_else(|| {
-        let is_report = |(_, delivery): &(u64, Delivery)| &*delivery.topic == Report::KEY;
-        seen.iter().any(is_report).then(|| "observer's report of its rules".to_owned())
+        let is_report = |delivery: &Delivery| &*delivery.topic == Report::KEY;
+        seen.iter().any(is_report).then(|| "observer's report".to_owned())
     })
 }
 
-/// Judges the newest alerts, in their order, at `now_ms`. An observer that raises none cannot be seen
-/// at the broker. The last messages of the stream may all be others, such as `newest_event`.
-pub(super) fn judge(
-    alerts: &[Alert],
+/// Judges the newest alerts, in their order, at `now_ms`. The last messages of the stream may all
+/// be others, such as `newest_event`.
+fn judge(
+    alerts: &[AlertMessage],
     newest_event: Option<&str>,
     now_ms: u64,
     findings: &mut Findings,
@@ -38,7 +56,7 @@ pub(super) fn judge(
             Some(event) => {
                 format!("the newest message is the {event}; the page has any alerts before")
             }
-            None => "none so far: all is well, or no resources-observer runs".to_owned(),
+            None => "none so far".to_owned(),
         };
         findings.ok("alerts", text);
         return;
@@ -50,7 +68,7 @@ pub(super) fn judge(
         findings.warning(
             "alerts",
             format!("the observer receives no samples from any host; {text}"),
-            "see the other checks; if all are ok, the observer has stopped: start it",
+            "see the other checks",
         );
     } else {
         findings.ok("alerts", text);
@@ -58,24 +76,33 @@ pub(super) fn judge(
 }
 
 /// Such as `cpu of web-1 raised`.
-fn describe(alert: &Alert) -> String {
-    let state = match alert.state {
-        AlertState::Raised => "raised",
-        AlertState::Cleared => "cleared",
+fn describe(alert: &AlertMessage) -> String {
+    let state = match alert.end_reason() {
+        None => "raised",
+        Some(EndReason::Recovered) => "cleared: it recovered",
+        Some(EndReason::Replaced) => "replaced by another alert",
+        Some(EndReason::HostRemoved) => "ended: the host was removed",
+        Some(EndReason::RuleRemoved) => "ended: its rule was removed",
+        Some(EndReason::Forgotten) => "ended: the observer no longer knows it",
+        Some(EndReason::Gone) => "ended: it is no longer reported",
+        Some(_) => "ended for an unknown reason",
     };
+    let note = alert.note.as_ref().map(|note| format!(" ({note})")).unwrap_or_default();
     let kind = serde_json::to_value(alert.kind).unwrap_or_default();
     let subject = alert.resource.as_deref().or(kind.as_str()).unwrap_or_default();
-    format!("{subject} of {} {state}", alert.host)
+    format!("{subject} of {} {state}{note}", alert.host)
 }
 
 #[cfg(test)]
 mod tests {
+    use resources_core::contract::Alert;
+
     use super::super::finding::Status;
     use super::*;
 
     const NOW_MS: u64 = 1_800_000_000_000;
 
-    fn alert(host: &str, kind: &str, state: &str, age_ms: u64) -> Alert {
+    fn alert(host: &str, kind: &str, state: &str, age_ms: u64) -> AlertMessage {
         let body = serde_json::json!({
             "id": "1", "host": host, "kind": kind, "state": state, "since_ms": 1,
             "timestamp_ms": NOW_MS - age_ms,
@@ -83,7 +110,7 @@ mod tests {
         serde_json::from_value(body).unwrap()
     }
 
-    fn judged(alerts: &[Alert]) -> (Status, String) {
+    fn judged(alerts: &[AlertMessage]) -> (Status, String) {
         let mut findings = Findings::default();
         judge(alerts, None, NOW_MS, &mut findings);
         let finding = &findings.all()[0];
@@ -97,8 +124,15 @@ mod tests {
             alert("web", "silent", "cleared", 93_784_000),
         ]);
         assert_eq!(status, Status::Ok);
-        assert_eq!(text, "the last one is 1day 2h old: silent of web cleared");
+        assert_eq!(text, "the last one is 1day 2h old: silent of web cleared: it recovered");
         assert_eq!(judged(&[]).0, Status::Ok);
+    }
+
+    #[test]
+    fn an_end_that_is_no_recovery_says_why() {
+        let mut ended = alert("nas", "silent", "cleared", 1_000);
+        (ended.reason, ended.note) = (Some(EndReason::HostRemoved), Some("by Ada".into()));
+        assert_eq!(describe(&ended), "silent of nas ended: the host was removed (by Ada)");
     }
 
     #[test]

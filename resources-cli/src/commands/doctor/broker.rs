@@ -13,7 +13,7 @@ use resources_core::service::now_ms;
 use super::finding::Findings;
 use super::measures::ReceivedMeasures;
 use super::words::{Words, cause_and_remedy};
-use super::{alerts, certificates, flow, hub, measures, version};
+use super::{alerts, certificates, flow, hub, measures, shared_names, version};
 
 /// Most analyses that are read.
 const MAX_ANALYSES: usize = 2_000;
@@ -99,10 +99,10 @@ async fn inspect(
     for listener in listeners {
         judge_listeners(&inspector.named(listener).await?, listener, words, findings);
     }
+    // A subscription would declare what is missing.
+    let is_whole = faults.is_empty() && parts.iter().all(|seen| is_there(seen.part));
     let mut published = 0;
     if is_there(Part::Analyses) {
-        // Receiving measures would declare what is missing.
-        let is_whole = faults.is_empty() && parts.iter().all(|seen| is_there(seen.part));
         // A login of NATS that may not see the streams would be advised to subscribe to all measures.
         let is_confined = config.url.protocol() == Some(Protocol::Nats)
             && parts.iter().all(|seen| matches!(seen.presence, Presence::Hidden(_)));
@@ -115,6 +115,7 @@ async fn inspect(
             Glimpse::Seen(seen) => {
                 let analyses = flow::times(&seen);
                 flow::judge(&analyses, now_ms(), findings);
+                shared_names::judge(&seen, findings);
                 // Those of a large fleet reach the limit before their measures are received.
                 let has_analyzers = backlog(&parts).is_some_and(|backlog| backlog.consumers > 0);
                 let is_comparable = has_analyzers && seen.len() < MAX_ANALYSES;
@@ -138,8 +139,12 @@ async fn inspect(
     if is_there(Part::Alerts) {
         match inspector.glimpse_alerts(watch.min(ALERTS_WATCH), MAX_ALERTS).await? {
             Glimpse::Seen(seen) => {
-                let event = alerts::newest_event(&seen);
-                alerts::judge(&alerts::alerts(&seen), event.as_deref(), now_ms(), findings);
+                let last: Vec<_> = seen.into_iter().map(|(_, delivery)| delivery).collect();
+                if is_whole {
+                    alerts::check(config, last, findings).await;
+                } else {
+                    alerts::judge_seen(&last, findings);
+                }
             }
             Glimpse::Denied(reason) => findings.warning(
                 "alerts",

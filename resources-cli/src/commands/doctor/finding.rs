@@ -66,6 +66,10 @@ impl Findings {
         self.0.push(Finding { check, status: Status::Wrong, text: text.into(), advice });
     }
 
+    pub(super) fn has(&self, is_such: impl Fn(&Finding) -> bool) -> bool {
+        self.0.iter().any(is_such)
+    }
+
     pub(super) fn count_wrong(&self) -> usize {
         self.0.iter().filter(|finding| finding.status == Status::Wrong).count()
     }

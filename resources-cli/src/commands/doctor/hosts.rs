@@ -1,4 +1,4 @@
-//! Judges the hosts that the web server knows: which are silent and why, and whose clock is behind.
+//! Judges the hosts that the web server knows: which are silent or late and why, and whose clock is behind.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -9,14 +9,10 @@ use serde::Deserialize;
 use super::finding::{Findings, in_words};
 use super::hub::Connections;
 
-/// A host is silent after this many intervals without a sample, as on the page.
-const SILENT_INTERVALS: u64 = 10;
-
-/// The same in milliseconds, at least.
-const SILENT_MS: u64 = 15_000;
-
-/// With the usual rules, an observer has raised an alert for a host that was silent for so long.
-const ALERTED_MS: u64 = 300_000;
+/// A host is late after this many intervals without a sample, and at least [`LATE_MS`]. Only the
+/// observer calls a host silent.
+const LATE_INTERVALS: u64 = 3;
+const LATE_MS: u64 = 5_000;
 
 /// Two names of one machine have the same start time, apart from this: uptimes are whole seconds.
 const SAME_START_MS: u64 = 2_000;
@@ -41,31 +37,16 @@ struct Host {
     memory: Option<Usage>,
     #[serde(default)]
     stopping: bool,
-}
-
-/// The answer of `GET /api/v1/alerts`, as far as it is used.
-#[derive(Debug, Deserialize)]
-pub(super) struct Alerts {
-    status: Status,
-    alerts: Vec<Alert>,
-}
-
-#[derive(Debug, Deserialize)]
-struct Status {
-    state: String,
-}
-
-#[derive(Debug, Deserialize)]
-struct Alert {
-    host: String,
-    kind: String,
+    /// Whether the observer has raised an alert because it sends nothing.
+    #[serde(default)]
+    silent: bool,
 }
 
 impl Host {
-    /// For how long it has been silent; `None` while it sends, or when it promises no interval.
-    fn silent_ms(&self, now_ms: u64) -> Option<u64> {
-        let limit_ms = SILENT_MS.max(self.interval_ms?.saturating_mul(SILENT_INTERVALS));
-        Some(now_ms.saturating_sub(self.received_ms)).filter(|silent_ms| *silent_ms > limit_ms)
+    /// Whether its next sample is overdue; never when it promises no interval.
+    fn is_late(&self, now_ms: u64) -> bool {
+        let limit_ms = self.interval_ms.map(|ms| LATE_MS.max(ms.saturating_mul(LATE_INTERVALS)));
+        limit_ms.is_some_and(|limit_ms| now_ms.saturating_sub(self.received_ms) > limit_ms)
     }
 
     /// When the machine started, and its memory: together they identify most machines.
@@ -87,13 +68,7 @@ impl Host {
     }
 }
 
-/// Judges `hosts`, and by the active `alerts`, if they are known, whether an observer works.
-pub(super) fn judge(
-    hosts: &Hosts,
-    alerts: Option<&Alerts>,
-    connections: &Connections,
-    findings: &mut Findings,
-) {
+pub(super) fn judge(hosts: &Hosts, connections: &Connections, findings: &mut Findings) {
     let Hosts { server_time_ms, hosts } = hosts;
     let known: BTreeSet<&str> = hosts.iter().map(|host| &*host.host).collect();
     for (host, address) in connections.iter().filter(|(host, _)| !known.contains(host.as_str())) {
@@ -105,32 +80,27 @@ pub(super) fn judge(
         findings.warning("hosts", "the web server knows none", "start a tracker");
         return;
     }
-    let silent_ms = |host: &Host| host.silent_ms(*server_time_ms);
-    let (silent, sending): (Vec<&Host>, Vec<&Host>) =
-        hosts.iter().partition(|host| silent_ms(host).is_some());
+    let (absent, sending): (Vec<&Host>, Vec<&Host>) =
+        hosts.iter().partition(|host| host.silent || host.is_late(*server_time_ms));
     if sending.is_empty() {
         let text = format!("none of {} sends", hosts.len());
         findings.warning("hosts", text, "see the other checks: the fault is on the way they share");
         return;
     }
-    if silent.is_empty() {
-        findings.ok("hosts", format!("none of {} is silent", hosts.len()));
+    if absent.is_empty() {
+        findings.ok("hosts", format!("none of {} is silent or late", hosts.len()));
     }
-    for host in &silent {
-        let time = in_words(Duration::from_secs(silent_ms(host).unwrap_or_default() / 1_000));
+    for host in &absent {
+        let seconds = server_time_ms.saturating_sub(host.received_ms) / 1_000;
+        let time = in_words(Duration::from_secs(seconds));
+        let state = if host.silent { "silent for" } else { "late, without a sample for" };
         let (reason, advice) = reason(host, &sending, connections);
-        findings.warning("hosts", format!("{} is silent for {time}: {reason}", host.host), advice);
+        findings.warning("hosts", format!("{} is {state} {time}: {reason}", host.host), advice);
     }
-    let long_silent: BTreeSet<&str> = silent
-        .iter()
-        .filter(|host| silent_ms(host).is_some_and(|silent_ms| silent_ms > ALERTED_MS))
-        .map(|host| &*host.host)
-        .collect();
-    judge_observer(&long_silent, alerts, findings);
     judge_clocks(&sending, findings);
 }
 
-/// Why `host` is silent, as far as it can be seen from here, and what to do.
+/// Why `host` sends nothing, as far as it can be seen from here, and what to do.
 fn reason(host: &Host, sending: &[&Host], connections: &Connections) -> (String, &'static str) {
     if host.stopping {
         return ("its tracker was stopped".to_owned(), "start it if that was not intended");
@@ -138,7 +108,7 @@ fn reason(host: &Host, sending: &[&Host], connections: &Connections) -> (String,
     let mut same = sending.iter().filter(|other| host.is_same_machine(other));
     if let (Some(other), None) = (same.next(), same.next()) {
         let text = format!("the same machine seems to send as {} now", other.host);
-        return (text, "if it was renamed, nothing is to do: the old name disappears after a day");
+        return (text, "if it was renamed, remove the old name with `resources host remove`");
     }
     match connections.get(&host.host) {
         Some(address) => reason_on_a_hub(address.as_deref()),
@@ -163,27 +133,6 @@ fn reason_on_a_hub(address: Option<&str>) -> (String, &'static str) {
             "see whether that machine is on and reaches this one, then the log of \
              resources-tracker there: the broker may refuse it",
         ),
-    }
-}
-
-/// An observer raises an alert for a silent host. That there is none for any of `long_silent` is
-/// the only sign of a stopped one that a client sees.
-fn judge_observer(long_silent: &BTreeSet<&str>, alerts: Option<&Alerts>, findings: &mut Findings) {
-    let Some(alerts) = alerts.filter(|alerts| alerts.status.state == "on") else { return };
-    if long_silent.is_empty() {
-        return;
-    }
-    let is_about_silence = |alert: &&Alert| matches!(&*alert.kind, "silent" | "stopped");
-    let mut alerted = alerts.alerts.iter().filter(is_about_silence);
-    if alerted.any(|alert| long_silent.contains(&*alert.host)) {
-        findings.ok("observer", "it raised alerts for silent hosts");
-    } else {
-        findings.warning(
-            "observer",
-            format!("no alert says that hosts are silent, and {} are", long_silent.len()),
-            "check resources-observer with its --health-check: it may be stopped, or its disk \
-             full; or its rules leave silence out",
-        );
     }
 }
 

@@ -3,12 +3,14 @@
 
 use reqwest::StatusCode;
 use resources_core::bus::BusConfig;
+use resources_core::contract::AlertMessage;
 use resources_core::service::now_ms;
+use resources_web::protocol::AlertList;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
 use super::finding::Findings;
-use super::{certificates, hosts, hub};
+use super::{alerting, certificates, hosts, hub, shared_names};
 use crate::http::{ApiClient, ApiError};
 
 /// History further behind than this does not keep up.
@@ -61,14 +63,27 @@ pub(super) async fn check(client: &ApiClient, config: &BusConfig, findings: &mut
         return;
     }
     judge(client.get(&["api", "v1", "history"]).await, findings);
+    check_alerts(client, findings).await;
     match known {
         Ok(known) => {
-            let newest = [("limit", "1000")];
-            let alerts = client.get_with(&["api", "v1", "alerts"], &newest).await;
             let connections = hub::connections(config).await;
-            hosts::judge(&known, alerts.ok().as_ref(), &connections, findings);
+            hosts::judge(&known, &connections, findings);
         }
         Err(error) => findings.wrong("hosts", error.to_string(), "check the server's log"),
+    }
+}
+
+/// Judges what the observer found, and the observer itself unless the broker has shown its state.
+async fn check_alerts(client: &ApiClient, findings: &mut Findings) {
+    let shared = [("kind", "failed"), ("resource", AlertMessage::SHARED_NAME), ("limit", "1000")];
+    match client.get_with::<AlertList>(&["api", "v1", "alerts"], &shared).await {
+        Ok(list) => {
+            if !findings.has(|finding| finding.check == alerting::CHECK) {
+                alerting::judge_answer(&list.alerting, findings);
+            }
+            list.alerts.iter().for_each(|alert| shared_names::report(&alert.host, findings));
+        }
+        Err(error) => findings.wrong("alerts", error.to_string(), "check the server's log"),
     }
 }
 

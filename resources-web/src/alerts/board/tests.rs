@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use resources_core::contract::{AlertKind, Level};
+use resources_core::contract::{Alert, Level};
 
 use super::*;
 use crate::client::View;
@@ -28,6 +28,10 @@ fn raised(id: &str, on: &str, since_ms: u64) -> Alert {
 
 fn cleared(alert: &Alert, timestamp_ms: u64) -> Alert {
     Alert { state: AlertState::Cleared, timestamp_ms, ..alert.clone() }
+}
+
+fn event(alert: Alert) -> Event {
+    Event::Alert(alert.into())
 }
 
 fn acknowledged(id: &str, on: &str, by: &str, timestamp_ms: u64) -> Event {
@@ -62,12 +66,12 @@ fn ids(board: &Board) -> Vec<&str> {
 fn an_alert_is_active_from_raised_to_cleared_and_never_again() {
     let mut board = Board::default();
     let alert = raised("a", "web", 5);
-    board.apply(Event::Alert(alert.clone()), 10);
+    board.apply(event(alert.clone()), 10);
     assert_eq!(ids(&board), ["a"]);
     assert_eq!((board.snapshot(0).count, board.snapshot(0).total), (1, 1));
-    board.apply(Event::Alert(cleared(&alert, 20)), 20);
-    board.apply(Event::Alert(alert.clone()), 30);
-    board.apply(Event::Alert(cleared(&alert, 40)), 40);
+    board.apply(event(cleared(&alert, 20)), 20);
+    board.apply(event(alert.clone()), 30);
+    board.apply(event(cleared(&alert, 40)), 40);
     assert_eq!((board.snapshot(0).count, board.snapshot(0).total), (0, 0));
     let ended: Vec<_> = board.unwritten_cleared().collect();
     assert_eq!(
@@ -79,27 +83,27 @@ fn an_alert_is_active_from_raised_to_cleared_and_never_again() {
 #[test]
 fn a_reminder_changes_the_entry_once() {
     let mut board = Board::default();
-    board.apply(Event::Alert(raised("a", "web", 5)), 10);
+    board.apply(event(raised("a", "web", 5)), 10);
     board.take_update(1, 10);
     let again = Alert { repeat: Some(1), timestamp_ms: 50, ..raised("a", "web", 5) };
-    board.apply(Event::Alert(again.clone()), 50);
+    board.apply(event(again.clone()), 50);
     assert_eq!(board.take_update(2, 50).changed[0].repeat, Some(1));
-    board.apply(Event::Alert(again), 60);
-    board.apply(Event::Alert(raised("a", "web", 5)), 60);
+    board.apply(event(again), 60);
+    board.apply(event(raised("a", "web", 5)), 60);
     assert!(!board.has_update());
 }
 
 #[test]
 fn an_alert_may_lack_its_raised_or_its_cleared_message() {
     let mut board = Board::default();
-    board.apply(Event::Alert(cleared(&raised("a", "web", 5), 9)), 10);
+    board.apply(event(cleared(&raised("a", "web", 5), 9)), 10);
     assert_eq!(board.unwritten_cleared().next().unwrap().cleared_ms, Some(9));
-    board.apply(Event::Alert(raised("b", "web", 20)), 20);
-    board.apply(Event::Alert(raised("c", "web", 30)), 30);
+    board.apply(event(raised("b", "web", 20)), 20);
+    board.apply(event(raised("c", "web", 30)), 30);
     assert_eq!(ids(&board), ["c"]);
     assert_eq!(board.entry("b").unwrap().cleared_ms, Some(30));
     // Another resource of the host is another condition.
-    board.apply(Event::Alert(Alert { resource: None, ..raised("d", "web", 40) }), 40);
+    board.apply(event(Alert { resource: None, ..raised("d", "web", 40) }), 40);
     assert_eq!(ids(&board), ["d", "c"]);
 }
 
@@ -118,12 +122,12 @@ fn a_newer_alert_ends_the_one_it_supersedes() {
             Alert { kind, resource, ..raised(id, "web", since_ms) }
         };
         // Beside them and of other places: another resource, host and kind.
-        board.apply(Event::Alert(Alert { resource: Some("swap".into()), ..of("x", kind, 1) }), 1);
-        board.apply(Event::Alert(Alert { host: host("db"), ..of("y", kind, 2) }), 2);
-        board.apply(Event::Alert(of("z", AlertKind::Clock, 3)), 3);
-        board.apply(Event::Alert(of("a", kind, 10)), 10);
+        board.apply(event(Alert { resource: Some("swap".into()), ..of("x", kind, 1) }), 1);
+        board.apply(event(Alert { host: host("db"), ..of("y", kind, 2) }), 2);
+        board.apply(event(of("z", AlertKind::Clock, 3)), 3);
+        board.apply(event(of("a", kind, 10)), 10);
         board.take_update(1, 10);
-        board.apply(Event::Alert(of("b", other, 20)), 20);
+        board.apply(event(of("b", other, 20)), 20);
         assert_eq!(ids(&board), ["b", "z", "y", "x"], "{kind:?} {other:?}");
         let update = board.take_update(2, 20);
         assert_eq!((update.changed.len(), update.cleared), (1, vec!["a".into()]));
@@ -131,7 +135,7 @@ fn a_newer_alert_ends_the_one_it_supersedes() {
         assert_eq!(ended, ["a"]);
         // A repeat by its old observer does not raise it again.
         let reminder = Alert { repeat: Some(1), ..of("a", kind, 10) };
-        board.apply(Event::Alert(reminder), 30);
+        board.apply(event(reminder), 30);
         assert_eq!(ids(&board), ["b", "z", "y", "x"]);
     }
 }
@@ -140,7 +144,7 @@ fn a_newer_alert_ends_the_one_it_supersedes() {
 fn the_latest_acknowledgement_counts_whatever_their_order() {
     for order in [["Ada", "Grace"], ["Grace", "Ada"]] {
         let mut board = Board::default();
-        board.apply(Event::Alert(raised("a", "web", 5)), 10);
+        board.apply(event(raised("a", "web", 5)), 10);
         for by in order {
             let at_ms = if by == "Ada" { 11 } else { 12 };
             board.apply(acknowledged("a", "web", by, at_ms), 20);
@@ -156,7 +160,7 @@ fn the_latest_acknowledgement_counts_whatever_their_order() {
 #[test]
 fn a_silence_holds_for_its_time_and_may_be_ended_early() {
     let mut board = Board::default();
-    board.apply(Event::Alert(raised("a", "web", 5)), 10);
+    board.apply(event(raised("a", "web", 5)), 10);
     board.apply(Event::Silence(silence("s", "web", 20, 100)), 10);
     assert_eq!(board.next_change_ms(), Some(20));
     assert_eq!(board.snapshot(0).count, 1);
@@ -164,8 +168,8 @@ fn a_silence_holds_for_its_time_and_may_be_ended_early() {
     assert_eq!((board.snapshot(0).count, board.next_change_ms()), (0, Some(100)));
     assert_eq!(board.entry("a").unwrap().silenced_until_ms, Some(100));
     // What is raised meanwhile is silenced, too; what is of another host is not.
-    board.apply(Event::Alert(Alert { resource: None, ..raised("b", "web", 30) }), 30);
-    board.apply(Event::Alert(raised("c", "db", 30)), 30);
+    board.apply(event(Alert { resource: None, ..raised("b", "web", 30) }), 30);
+    board.apply(event(raised("c", "db", 30)), 30);
     assert_eq!((board.snapshot(0).count, board.snapshot(0).total), (1, 3));
     board.apply(Event::Silence(silence("s", "web", 20, 50)), 40);
     // The first message once more.
@@ -183,7 +187,7 @@ fn an_ended_silence_is_forgotten_after_a_day() {
     let mut board = Board::default();
     board.apply(Event::Silence(silence("s", "web", 20, 100)), 10);
     let at = |board: &mut Board, now_ms| {
-        board.apply(Event::Alert(raised("a", "web", now_ms)), now_ms);
+        board.apply(event(raised("a", "web", now_ms)), now_ms);
     };
     at(&mut board, 100 + silences::REMEMBERED_MS);
     assert!(board.silences.add(silence("s", "web", 20, 100), 0).is_none());
@@ -195,7 +199,7 @@ fn an_ended_silence_is_forgotten_after_a_day() {
 fn a_clock_years_ahead_does_no_lasting_harm() {
     let wrong_ms = 1_000 * silences::REMEMBERED_MS;
     let mut board = Board::default();
-    board.apply(Event::Alert(raised("a", "web", 5)), 10);
+    board.apply(event(raised("a", "web", 5)), 10);
     board.apply(Event::Silence(silence("s", "web", 10, 100)), 10);
     assert_eq!((board.snapshot(0).count, board.snapshot(0).total), (0, 1));
     board.tick(wrong_ms);
@@ -205,7 +209,7 @@ fn a_clock_years_ahead_does_no_lasting_harm() {
     assert_eq!(board.next_change_ms(), Some(100));
     // One that is new holds at once.
     board.tick(wrong_ms);
-    board.apply(Event::Alert(raised("b", "db", 30)), 30);
+    board.apply(event(raised("b", "db", 30)), 30);
     board.apply(Event::Silence(silence("t", "db", 30, 100)), 30);
     assert_eq!((board.snapshot(0).count, board.snapshot(0).total), (0, 2));
 }
@@ -215,7 +219,7 @@ fn pages_see_no_alert_before_the_whole_past_is_read() {
     let mut board = Board::default();
     board.catch_up();
     let over = raised("a", "web", 5);
-    board.apply(Event::Alert(over.clone()), 10);
+    board.apply(event(over.clone()), 10);
     let nothing = (Some(Vec::new()), 0, 0, AlertsStatus::Reading);
     let page = |board: &Board| {
         let all = board.snapshot(0);
@@ -223,8 +227,8 @@ fn pages_see_no_alert_before_the_whole_past_is_read() {
         (all.active, all.count, all.total, all.status)
     };
     assert_eq!((page(&board), board.has_update()), (nothing, false));
-    board.apply(Event::Alert(raised("b", "db", 6)), 10);
-    board.apply(Event::Alert(cleared(&over, 7)), 10);
+    board.apply(event(raised("b", "db", 6)), 10);
+    board.apply(event(cleared(&over, 7)), 10);
     board.has_caught_up();
     assert!(board.has_update());
     let update = board.take_update(1, 10);
@@ -239,11 +243,11 @@ fn an_alert_that_is_among_the_newest_again_is_published() {
         .map(|number| raised(&format!("{number:04}"), &format!("web-{number}"), number))
         .collect();
     for alert in &alerts {
-        board.apply(Event::Alert(alert.clone()), 10_000);
+        board.apply(event(alert.clone()), 10_000);
     }
     let update = board.take_update(1, 0);
     assert_eq!((update.changed.len(), update.total), (MAX_ACTIVE, 1_001));
-    board.apply(Event::Alert(cleared(&alerts[500], 10_000)), 10_000);
+    board.apply(event(cleared(&alerts[500], 10_000)), 10_000);
     let update = board.take_update(2, 0);
     assert_eq!(update.cleared, ["0500".into()]);
     assert_eq!(update.changed.iter().map(|entry| &*entry.id).collect::<Vec<_>>(), ["0000"]);
@@ -260,7 +264,7 @@ fn alerts_of_one_host_are_paged_without_reading_those_of_others() {
         // Two of a host begin at once.
         let alert = raised(&format!("{number:02}"), on, number / 4);
         let resource = Some(format!("disk:/{number}").into());
-        board.apply(Event::Alert(Alert { resource, ..alert }), 100);
+        board.apply(event(Alert { resource, ..alert }), 100);
     }
     let filter = Filter { host: Some(host("web")), to_ms: Some(4), ..Filter::default() };
     let everything = board.active_after(None, &Filter::default(), usize::MAX);
@@ -298,7 +302,7 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
             let resource = Some(format!("disk:/{number}").into());
             let alert = Alert { resource, ..alert };
             let alert = if is_raised { Alert { repeat, ..alert } } else { cleared(&alert, time) };
-            Step::Take(Event::Alert(alert))
+            Step::Take(event(alert))
         },
     );
     let acknowledgement = (0..6_u64, 0..4_u64).prop_map(move |(number, at_ms)| {
@@ -339,7 +343,7 @@ fn model(events: &[Event], now_ms: u64) -> Entries {
                 over.push(alert.id.clone());
             }
             Event::Alert(alert) if !over.contains(&alert.id) => {
-                active.entry(alert.id.clone()).or_insert_with(|| alert.clone());
+                active.entry(alert.id.clone()).or_insert_with(|| alert.alert.clone());
             }
             Event::Alert(_) | Event::Report(_) => {}
             Event::Acknowledgement(event) if active.contains_key(&event.id) => {
@@ -439,4 +443,55 @@ fn silences_that_have_ended_make_room_for_new_ones() {
     assert_eq!(board.room_for_silences(), 10_000);
     board.apply(Event::Silence(silence("new", "web", 100, 200)), 100);
     assert_eq!(board.running_silences().len(), 1);
+}
+
+#[test]
+fn every_end_has_its_reason_for_pages_and_history() {
+    let mut board = Board::default();
+    let observed = raised("00000000000000aa", "e", 5);
+    for alert in ["a", "b", "c"].map(|name| raised(name, name, 5)).into_iter().chain([observed]) {
+        board.apply(event(alert), 10);
+    }
+    board.take_update(1, 10);
+    board.apply(event(cleared(&raised("a", "a", 5), 20)), 20);
+    board.apply(Event::Alert(AlertMessage::cleared(raised("b", "b", 5), EndReason::Gone)), 20);
+    board.apply(event(raised("newer", "c", 20)), 20);
+    let unseen = AlertMessage::cleared(raised("unseen", "d", 5), EndReason::RuleRemoved);
+    board.apply(Event::Alert(unseen), 20);
+    let report = Report {
+        hosts: vec![],
+        rules: vec![],
+        notifications: vec![],
+        known_since_ms: 6,
+        timestamp_ms: 20,
+    };
+    board.apply(Event::Report(report), 20);
+    let expected = [
+        ("00000000000000aa".into(), EndReason::Forgotten),
+        ("a".into(), EndReason::Recovered),
+        ("b".into(), EndReason::Gone),
+        ("c".into(), EndReason::Replaced),
+    ];
+    assert_eq!(board.take_update(2, 20).reasons, expected);
+    for (id, reason) in expected.into_iter().chain([("unseen".into(), EndReason::RuleRemoved)]) {
+        assert_eq!(board.entry(&id).unwrap().reason, Some(reason), "{id}");
+    }
+    assert_eq!(board.entry("newer").unwrap().reason, None);
+}
+
+#[test]
+fn a_host_is_silent_while_it_has_an_alert_of_kind_silent_or_stopped() {
+    let mut board = Board::default();
+    let of = |name, kind| Alert { kind, resource: None, ..raised(name, name, 5) };
+    for (name, kind) in
+        [("a", AlertKind::Silent), ("b", AlertKind::Stopped), ("c", AlertKind::Clock)]
+    {
+        board.apply(event(of(name, kind)), 10);
+    }
+    board.apply(acknowledged("a", "a", "Ada", 11), 11);
+    assert_eq!(board.take_update(1, 11).silent, [host("a"), host("b")]);
+    board.apply(event(cleared(&of("a", AlertKind::Silent), 20)), 20);
+    let update = board.take_update(2, 20);
+    assert_eq!((update.hosts, update.silent), (vec![(host("a"), 0)], vec![]));
+    assert_eq!(board.snapshot(20).silent, [host("b")]);
 }

@@ -24,13 +24,13 @@ const HOSTS_PER_PAGE: usize = 500;
 pub(super) struct HostFigures {
     host: HostName,
     received_ms: u64,
+    level: Option<Level>,
     values: Values,
 }
 
 /// The part of an analysis that a scrape has.
 #[derive(Debug, Deserialize)]
 struct Values {
-    level: Level,
     cpu_percentage: Option<f64>,
     cpu_modes_percentage: Option<CpuModes>,
     memory: Option<Memory>,
@@ -163,7 +163,7 @@ const FAMILIES: [Family; 21] = [
     Family {
         name: "resources_host_level",
         help: "Highest level of the host's resources: 0 LOW, 1 MEDIUM, 2 HIGH",
-        write: |host, lines| lines.add(host, host.values.level as u8),
+        write: |host, lines| lines.add_some(host, host.level.map(|level| level as u8)),
     },
     Family {
         name: "resources_host_last_seen_timestamp_seconds",
@@ -243,10 +243,10 @@ pub(super) async fn read(live: &Live) -> Vec<HostFigures> {
         let latest: Vec<_> =
             live.fleet(|fleet| fleet.latest_after(after).take(HOSTS_READ).collect());
         let is_last = latest.len() < HOSTS_READ;
-        let read = latest.into_iter().filter_map(|(host, body, received_ms)| {
+        let read = latest.into_iter().filter_map(|(host, body, received_ms, level)| {
             // It was parsed as a whole when it arrived.
             let values = serde_json::from_slice(&body).ok()?;
-            Some(HostFigures { host, received_ms, values })
+            Some(HostFigures { host, received_ms, level, values })
         });
         let before = figures.len();
         figures.extend(read);
@@ -282,8 +282,9 @@ mod tests {
         HostFigures {
             host: HostName::new(&format!("web-{number:04}")).unwrap(),
             received_ms: 1_700_000_000_500,
+            level: Some(Level::High),
             values: serde_json::from_str(
-                r#"{"level": "HIGH", "cpu_percentage": 12.5, "ignored": {},
+                r#"{"cpu_percentage": 12.5, "ignored": {},
                     "cpu_modes_percentage": {"user": 10, "system": 2.5, "iowait": 25, "steal": 0},
                     "memory": {"total_bytes": 1000, "used_bytes": 250, "cached_bytes": 600,
                                "free_bytes": 100},

@@ -16,8 +16,8 @@ fn hosts_unseen_for_long_are_forgotten_and_make_room() {
     let mut fleet = Fleet::new(2);
     fleet.receive(analysis("a", 1, 0.0), 1_000);
     fleet.receive(analysis("b", 1, 0.0), 2_000);
-    assert_eq!(fleet.forget_unseen_since(1_000), 0);
-    assert_eq!(fleet.forget_unseen_since(1_001), 1);
+    assert_eq!(fleet.forget_unseen_since(1_000, |_| false), 0);
+    assert_eq!(fleet.forget_unseen_since(1_001, |_| false), 1);
     assert_eq!(fleet.receive(analysis("c", 1, 0.0), 3_000), Applied::Newest);
     let changes = fleet.changes();
     assert_eq!(changes.get("gone"), None, "the first was never sent");
@@ -76,14 +76,14 @@ fn an_index_is_reused_after_browsers_were_sent_that_its_host_is_gone() {
     fleet.receive(analysis("a", 1, 0.0), 1_000);
     fleet.receive(analysis("b", 1, 0.0), 2_000);
     fleet.changes();
-    fleet.forget_unseen_since(2_000);
+    fleet.forget_unseen_since(2_000, |_| false);
     fleet.receive(analysis("a", 9, 0.0), 3_000);
     assert!(fleet.has_changes());
     let changes = fleet.changes();
     assert_eq!((&changes["gone"], &changes["hosts"][0][0]), (&json!([0]), &json!(2)));
     fleet.receive(analysis("c", 1, 0.0), 3_000);
     assert_eq!(fleet.changes()["hosts"][0][0], 0);
-    fleet.forget_unseen_since(u64::MAX);
+    fleet.forget_unseen_since(u64::MAX, |_| false);
     assert_eq!(fleet.changes(), json!({"number": 1, "server_time_ms": 0, "gone": [2, 1, 0]}));
     assert!(!fleet.has_changes());
 }
@@ -100,7 +100,7 @@ fn points_are_those_of_the_host_that_the_page_knows_by_the_index() {
     assert_eq!(series(&fleet, 0), (vec![], vec![0]), "not sent yet; there is no host 7");
     fleet.take_changes(1, 0);
     assert_eq!(series(&fleet, 1), (vec![0], vec![]));
-    fleet.forget_unseen_since(5);
+    fleet.forget_unseen_since(5, |_| false);
     assert_eq!(series(&fleet, 1), (vec![], vec![]), "it is no more");
     fleet.take_changes(2, 0);
     fleet.receive(analysis("b", 9, 2.0), 9);

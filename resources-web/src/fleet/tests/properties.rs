@@ -76,7 +76,7 @@ proptest! {
                     fleet.apply(analysis, bytes.into(), ReceiveTime::at(now_ms));
                 }
                 Step::Forget(ago_ms) => {
-                    fleet.forget_unseen_since(now_ms - ago_ms);
+                    fleet.forget_unseen_since(now_ms - ago_ms, |_| false);
                 }
                 Step::Send => {
                     number += 1;

@@ -3,7 +3,8 @@
 use std::ops::Range;
 
 use bytes::Bytes;
-use rusqlite::{Connection, params};
+use resources_core::contract::HostName;
+use rusqlite::{Connection, OptionalExtension as _, Row, params};
 
 use super::tables;
 use crate::protocol::LatestFigure;
@@ -28,12 +29,27 @@ pub(crate) fn latest(
     most: usize,
 ) -> rusqlite::Result<Vec<Latest>> {
     let mut statement = connection.prepare_cached(tables::LATEST)?;
-    let rows =
-        statement.query_map(params![after, sampled_ms.start, sampled_ms.end, most], |row| {
-            let (host_id, host, facts, body): (_, _, Option<Vec<u8>>, Vec<u8>) = row.try_into()?;
-            Ok(Latest { host_id, host, body: body.into(), facts: facts.map(Into::into) })
-        })?;
-    rows.collect()
+    statement
+        .query_map(params![after, sampled_ms.start, sampled_ms.end, most], read_latest)?
+        .collect()
+}
+
+/// The last analyses of those of `hosts` that were sampled before `until_ms`.
+pub(crate) fn latest_of(
+    connection: &Connection,
+    hosts: &[HostName],
+    until_ms: u64,
+) -> rusqlite::Result<Vec<Latest>> {
+    let mut statement = connection.prepare_cached(tables::LATEST_OF_HOST)?;
+    let read = |host: &HostName| {
+        statement.query_row(params![host.as_str(), until_ms], read_latest).optional().transpose()
+    };
+    hosts.iter().filter_map(read).collect()
+}
+
+fn read_latest(row: &Row<'_>) -> rusqlite::Result<Latest> {
+    let (host_id, host, facts, body): (_, _, Option<Vec<u8>>, Vec<u8>) = row.try_into()?;
+    Ok(Latest { host_id, host, body: body.into(), facts: facts.map(Into::into) })
 }
 
 /// The last values of scripts, of the first `most` hosts after the one with the id `after` that have

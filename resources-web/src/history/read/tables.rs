@@ -53,6 +53,11 @@ pub(super) const COUNTED: &str =
 /// Hosts that were removed; their number is limited.
 pub(super) const REMOVED: &str = "SELECT host, until_ms FROM removed";
 
+/// The last analysis of the host with a name (1), if it was sampled before (2).
+pub(super) const LATEST_OF_HOST: &str = "SELECT host.id, name, facts.body, latest.body FROM host \
+     JOIN latest ON latest.host_id = id LEFT JOIN facts ON facts.host_id = id \
+     WHERE name = ?1 AND latest.timestamp_ms < ?2";
+
 /// Last analyses of hosts after an id (1) that were sampled from (2) to before (3), at most (4).
 pub(super) const LATEST: &str = "SELECT latest.host_id, name, facts.body, latest.body FROM latest \
      JOIN host ON id = latest.host_id LEFT JOIN facts ON facts.host_id = latest.host_id \

@@ -52,7 +52,7 @@ fn a_foreign_or_newer_file_is_refused_and_not_changed() {
         (b"notes to myself\n".to_vec(), "not a database"),
         (b"SQLite format 3\0 and then nothing".to_vec(), "damaged"),
         (database(7, 1), "another program"),
-        (database(ours, 5), "newer version"),
+        (database(ours, 6), "newer version"),
     ] {
         let folder = Folder::new();
         std::fs::write(folder.file(), &bytes).unwrap();
@@ -129,6 +129,23 @@ fn a_database_of_version_2_keeps_all_of_its_data() {
     let cleared = read_entry(&connection, "cleared").unwrap().unwrap();
     assert_eq!(cleared.cleared_ms, Some((AT_S + 60) * 1_000));
     assert_eq!(cleared.acknowledged.unwrap().note.as_deref(), Some("It restarts."));
+}
+
+#[test]
+fn the_alerts_of_a_database_of_version_4_are_kept_and_get_no_reason() {
+    let folder = Folder::new();
+    let connection = folder.connect();
+    connection.execute_batch(include_str!("version_2.sql")).unwrap();
+    connection.execute_batch(&FORMAT.versions[2..4].concat()).unwrap();
+    connection.execute_batch("PRAGMA user_version = 4").unwrap();
+    drop(connection);
+    drop(folder.recorder());
+    let connection = folder.connect();
+    assert_eq!(number(&connection, "PRAGMA user_version"), 5);
+    let cleared = read_entry(&connection, "cleared").unwrap().unwrap();
+    assert_eq!((cleared.cleared_ms.is_some(), cleared.reason, cleared.note), (true, None, None));
+    assert_eq!(cleared.acknowledged.unwrap().note.as_deref(), Some("It restarts."));
+    assert_eq!(read_entry(&connection, "raised").unwrap().unwrap().repeat, Some(2));
 }
 
 #[test]

@@ -1,9 +1,10 @@
 use proptest::prelude::*;
-use resources_core::contract::{Alert, AlertKind, AlertState, HostName};
+use resources_core::contract::{AlertKind, AlertState, Analysis};
 
 use super::*;
 use crate::alerts::Event;
 use crate::client::View;
+use crate::fleet::ReceiveTime;
 use crate::live::journal::Next;
 
 fn live() -> Live {
@@ -12,7 +13,7 @@ fn live() -> Live {
 
 /// An event of the alert with this number; each alert has a host of its own.
 fn alert(number: u64, state: AlertState) -> Event {
-    Event::Alert(Alert {
+    let alert = Alert {
         id: number.to_string().into(),
         host: HostName::new(&format!("web-{number}")).unwrap(),
         resource: None,
@@ -24,7 +25,8 @@ fn alert(number: u64, state: AlertState) -> Event {
         repeat: None,
         since_ms: number,
         timestamp_ms: number,
-    })
+    };
+    Event::Alert(alert.into())
 }
 
 /// A page that reads a snapshot, and then the journal.
@@ -97,4 +99,21 @@ proptest! {
             prop_assert_eq!(&shown.hosts, &all.hosts);
         }
     }
+}
+
+#[test]
+fn a_host_is_not_forgotten_until_its_alert_is_cleared() {
+    let live = live();
+    for host in ["web-1", "web-2"] {
+        let (key, body) = (format!("{host}.analysis"), r#"{"cpu_result":"LOW"}"#.into());
+        let (analysis, body) = Analysis::decode_received(&key, &body, 5).unwrap();
+        live.apply(analysis, body, ReceiveTime::at(5));
+    }
+    let known_after = |state| {
+        live.change_alerts(|board| board.apply(alert(1, state), 6));
+        live.forget_unseen_since(u64::MAX);
+        live.fleet(|fleet| [fleet.has("web-1"), fleet.has("web-2")])
+    };
+    assert_eq!(known_after(AlertState::Raised), [true, false]);
+    assert_eq!(known_after(AlertState::Cleared), [false, false]);
 }

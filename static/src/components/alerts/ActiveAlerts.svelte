@@ -13,6 +13,7 @@
   import { ActiveByRule } from '../../lib/alerts/by-rule.svelte';
   import { gradeOf, isOpen, ordered, oneOrFirst, ORDERS } from '../../lib/alerts/list';
   import { clock } from '../../lib/clock.svelte';
+  import { connection } from '../../lib/connection.svelte';
   import { alertMatcher, isEmpty } from '../../lib/filter';
   import { fleet } from '../../lib/fleet.svelte';
   import type { AlertEntry } from '../../lib/generated/AlertEntry';
@@ -268,7 +269,7 @@
     </LongList>
   </div>
 {:else if alerts.total === 0}
-  <EmptyState {...words.NONE_ACTIVE} />
+  <EmptyState {...words.NONE_ACTIVE[connection.alerting.state]} />
 {:else if ofRule.isLoading}
   <EmptyState {...words.LOADING} quiet />
 {:else}

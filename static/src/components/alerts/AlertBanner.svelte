@@ -7,6 +7,7 @@
   import { alertLink, mostUrgent } from '../../lib/alerts/list';
   import { presentFigure } from '../../lib/alerts/present';
   import { clock } from '../../lib/clock.svelte';
+  import { connection } from '../../lib/connection.svelte';
   import { fleet } from '../../lib/fleet.svelte';
   import type { AlertEntry } from '../../lib/generated/AlertEntry';
   import { Hold } from '../../lib/hold.svelte';
@@ -53,7 +54,7 @@
         <small>{presentFigure(alert, fleet, nowMs) || words.asOf(alert, nowMs)}</small></a
       >
     {:else}
-      <p>{words.BANNER.calm(alerts.total, alerts.count)}</p>
+      <p>{words.BANNER.calm(alerts.total, alerts.count, connection.alerting.state)}</p>
     {/each}
     <a class="all" href={link('alerts')}>{words.BANNER.all(alerts.count)}</a>
   </section>

@@ -1,6 +1,7 @@
 <!-- One alert: condition, host, time, state and actions. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { alerts } from '../../lib/alerts/alerts.svelte';
   import { PIPELINE_HOST } from '../../lib/alerts/kinds';
   import { alertLink, historyLink, isOpen, isSilenced } from '../../lib/alerts/list';
   import { presentFigure } from '../../lib/alerts/present';
@@ -43,6 +44,7 @@
   const endMs = $derived(alert.cleared_ms);
   const nowMs = $derived(clock.serverNowMs);
   const hasEnded = $derived(isOver || endMs !== undefined);
+  const reason = $derived(hasEnded ? (alert.reason ?? alerts.reasonOf(alert.id)) : undefined);
   const present = $derived(presentFigure(alert, fleet, nowMs));
   /** Rows have room for two lines, and the cause says more than the rule. */
   const explanation = $derived(
@@ -53,7 +55,7 @@
   );
   const [state = words.ROW.open, ...more] = $derived(
     [
-      hasEnded && words.ROW.over,
+      hasEnded && words.end(reason),
       acknowledged && words.ROW.acknowledged(acknowledged.by),
       silencedUntilMs && words.ROW.silencedUntil(silencedUntilMs, nowMs),
       acknowledged?.note,
@@ -62,6 +64,7 @@
   /** There is room for two lines only; the title has the whole text. */
   const stateTitle = $derived(
     [
+      hasEnded && words.end(reason),
       acknowledged &&
         `${words.ROW.acknowledged(acknowledged.by)}, ${format.utcTime(acknowledged.at_ms)}`,
       acknowledged?.note,
@@ -125,7 +128,9 @@
   </div>
   <div role={cell} class="state" title={stateTitle}>
     <span class="unseen">{words.COLUMNS.state}</span>
-    <span class:open={!hasEnded && isOpen(alert, nowMs)}>{state}</span>
+    <span class:open={!hasEnded && isOpen(alert, nowMs)} class:recovered={reason === 'recovered'}
+      >{state}</span
+    >
     {#if more.length > 0}<small>{more.join(' · ')}</small>{/if}
   </div>
   {#if actions && visitor.may('operator')}
@@ -228,6 +233,10 @@
   .state .open {
     font-weight: 600;
     color: var(--high);
+  }
+
+  .state .recovered {
+    color: var(--accent);
   }
 
   time {

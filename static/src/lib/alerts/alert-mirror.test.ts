@@ -9,6 +9,7 @@ const ON = { state: 'on' } as const;
 const message = (more: Partial<Alerts>): Alerts => ({
   server_time_ms: 0,
   status: ON,
+  alerting: { state: 'on', targets: [] },
   count: 1,
   total: 1,
   ...more,
@@ -41,6 +42,32 @@ describe('the mirror of active alerts', () => {
     mirror.take(message({ active: [alertOf()] }));
     mirror.take(message({ active: [], count: 0, total: 0 }));
     expect(mirror.next()).toMatchObject({ status: ON, count: 0, total: 0, active: [] });
+  });
+
+  it('knows the silent hosts, listed or not, and hands them over when they changed', () => {
+    const mirror = new AlertMirror();
+    const after = (more: Partial<Alerts>) => {
+      mirror.take(message(more));
+      return mirror.next()?.silent;
+    };
+    const one = (host: string): Pick<Alerts, 'hosts'> => ({ hosts: [[host, 1]] });
+    expect(after({ active: [], ...one('a'), silent: ['a'] })).toEqual(new Set(['a']));
+    expect(after({ ...one('b'), silent: ['b'] })).toEqual(new Set(['a', 'b']));
+    expect(after({ ...one('b'), silent: ['b'] })).toBeUndefined();
+    expect(after(one('a'))).toEqual(new Set(['b']));
+    expect(after({ active: [] })).toEqual(new Set());
+  });
+
+  it('keeps why the last alerts ended', () => {
+    const mirror = new AlertMirror();
+    for (let id = 0; id <= MAX_ACTIVE; id += 1)
+      mirror.take(message({ reasons: [[`${id}`, 'gone']] }));
+    const reasons = mirror.next()?.reasons;
+    expect([reasons?.size, reasons?.get('0'), reasons?.get('1')]).toEqual([
+      MAX_ACTIVE,
+      undefined,
+      'gone',
+    ]);
   });
 
   it('counts the alerts of each host, listed or not, and hands that over when it changed', () => {

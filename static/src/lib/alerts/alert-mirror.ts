@@ -4,13 +4,19 @@
  */
 
 import type { AlertEntry } from '../generated/AlertEntry';
+import type { Alerting } from '../generated/Alerting';
 import type { Alerts as SentAlerts } from '../generated/Alerts';
 import type { AlertsStatus } from '../generated/AlertsStatus';
 import { MAX_ACTIVE } from '../generated/constants';
+import type { EndReason } from '../generated/EndReason';
+
+/** Until the server says otherwise. */
+export const UNKNOWN_ALERTING: Alerting = { state: 'unknown', targets: [] };
 
 /** The active alerts, as the page is handed them. */
 export interface ActiveAlerts {
   readonly status: AlertsStatus;
+  readonly alerting: Alerting;
   /** Those that are neither acknowledged nor silenced. */
   readonly count: number;
   /** All active ones; there may be more than are listed. */
@@ -21,20 +27,32 @@ export interface ActiveAlerts {
   readonly hosts?: ReadonlyMap<string, number>;
   /** The hosts that the observer calls silent, when they changed. */
   readonly silent?: ReadonlySet<string>;
+  /** Why the last alerts ended, by their id, when another one ended. */
+  readonly reasons?: ReadonlyMap<string, EndReason>;
 }
 
 export class AlertMirror {
   readonly #alerts = new Map<string, AlertEntry>();
   readonly #hosts = new Map<string, number>();
+  readonly #silent = new Set<string>();
+  /** At most `MAX_ACTIVE`; the oldest is dropped. */
+  readonly #reasons = new Map<string, EndReason>();
   #haveHostsChanged = false;
+  #hasSilentChanged = false;
+  #haveReasonsChanged = false;
+  #alerting = UNKNOWN_ALERTING;
   #status: AlertsStatus = { state: 'reading' };
   #count = 0;
   #total = 0;
   #hasChanged = false;
 
   /** With `active`, a message replaces all that came before it. */
-  take({ status, count, total, active, changed, cleared, hosts }: SentAlerts): void {
+  take(message: SentAlerts): void {
+    const { status, alerting, count, total, active, changed, cleared, hosts } = message;
     this.#status = status;
+    this.#alerting = alerting;
+    this.#takeSilent(message);
+    this.#takeReasons(message);
     this.#count = count;
     this.#total = total;
     if (active !== undefined || hosts !== undefined) this.#haveHostsChanged = true;
@@ -61,14 +79,37 @@ export class AlertMirror {
     if (!this.#hasChanged) return undefined;
     this.#hasChanged = false;
     const hosts = this.#haveHostsChanged ? { hosts: this.#hosts } : {};
-    this.#haveHostsChanged = false;
+    const silent = this.#hasSilentChanged ? { silent: new Set(this.#silent) } : {};
+    const reasons = this.#haveReasonsChanged ? { reasons: new Map(this.#reasons) } : {};
+    this.#haveHostsChanged = this.#hasSilentChanged = this.#haveReasonsChanged = false;
     return {
       status: this.#status,
+      alerting: this.#alerting,
       count: this.#count,
       total: this.#total,
       active: this.#newestFirst(),
       ...hosts,
+      ...silent,
+      ...reasons,
     };
+  }
+
+  #takeSilent({ active, hosts = [], silent = [] }: SentAlerts): void {
+    const sizeBefore = this.#silent.size;
+    const hasNew = silent.some((host) => !this.#silent.has(host));
+    if (active !== undefined) this.#silent.clear();
+    for (const [host] of hosts) this.#silent.delete(host);
+    for (const host of silent) this.#silent.add(host);
+    this.#hasSilentChanged ||= hasNew || this.#silent.size !== sizeBefore;
+  }
+
+  #takeReasons({ reasons = [] }: SentAlerts): void {
+    for (const [id, reason] of reasons) this.#reasons.set(id, reason);
+    for (const id of this.#reasons.keys()) {
+      if (this.#reasons.size <= MAX_ACTIVE) break;
+      this.#reasons.delete(id);
+    }
+    this.#haveReasonsChanged ||= reasons.length > 0;
   }
 
   #newestFirst(): AlertEntry[] {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { UNKNOWN_ALERTING } from './alert-mirror';
 import { Alerts } from './alerts.svelte';
 import { alertOf } from './sample';
 
@@ -12,14 +13,27 @@ it('alerts are unknown until the server has read them, and then found by host', 
   ]);
   const [one, other] = [alertOf(), alertOf({ id: 'b', host: 'db-1' })];
   // Unknown is not the same as none.
-  alerts.take({ status: { state: 'reading' }, count: 0, total: 0, active: [] });
+  alerts.take({
+    status: { state: 'reading' },
+    alerting: UNKNOWN_ALERTING,
+    count: 0,
+    total: 0,
+    active: [],
+  });
   expect(alerts.known).toBe(false);
   const hosts = new Map([
     ['web-1', 1],
     ['db-1', 1],
     ['old-1', 2],
   ]);
-  alerts.take({ status: { state: 'on' }, count: 1, total: 4, active: [one, other], hosts });
+  alerts.take({
+    status: { state: 'on' },
+    alerting: UNKNOWN_ALERTING,
+    count: 1,
+    total: 4,
+    active: [one, other],
+    hosts,
+  });
   expect([alerts.known, alerts.count, alerts.total]).toEqual([true, 1, 4]);
   expect(alerts.of('db-1')).toEqual([other]);
   expect(alerts.of('unknown')).toEqual([]);

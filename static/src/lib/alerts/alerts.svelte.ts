@@ -2,10 +2,18 @@
 
 import { fleet } from '../fleet.svelte';
 import type { AlertEntry } from '../generated/AlertEntry';
+import type { Alerting } from '../generated/Alerting';
 import type { AlertsStatus } from '../generated/AlertsStatus';
-import type { ActiveAlerts } from './alert-mirror';
+import type { EndReason } from '../generated/EndReason';
+import { UNKNOWN_ALERTING, type ActiveAlerts } from './alert-mirror';
 
-const NONE: ActiveAlerts = { status: { state: 'reading' }, count: 0, total: 0, active: [] };
+const NONE: ActiveAlerts = {
+  status: { state: 'reading' },
+  alerting: UNKNOWN_ALERTING,
+  count: 0,
+  total: 0,
+  active: [],
+};
 
 export class Alerts {
   #newest: ActiveAlerts = $state.raw(NONE);
@@ -15,6 +23,8 @@ export class Alerts {
   /** Hosts with a raised `silent` or `stopped` alert, listed or not. No other host is silent. */
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   silent: ReadonlySet<string> = $state.raw(new Set());
+  // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
+  #reasons: ReadonlyMap<string, EndReason> = $state.raw(new Map());
   readonly #byHost: ReadonlyMap<string, readonly AlertEntry[]> = $derived(byHost(this.active));
   readonly #indices: ReadonlySet<number> = $derived(
     // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
@@ -29,6 +39,16 @@ export class Alerts {
   /** Whether the server can read and store all alerts. */
   get status(): AlertsStatus {
     return this.#newest.status;
+  }
+
+  /** Whether the observer runs, as the server said last; `connection.alerting` holds for now. */
+  get alerting(): Alerting {
+    return this.#newest.alerting;
+  }
+
+  /** Why an alert ended that this page had listed. */
+  reasonOf(id: string): EndReason | undefined {
+    return this.#reasons.get(id);
   }
 
   /** Open alerts: those that are neither acknowledged nor silenced. */
@@ -74,6 +94,7 @@ export class Alerts {
     this.#newest = newest;
     if (newest.hosts !== undefined) this.#counts = newest.hosts;
     if (newest.silent !== undefined) this.silent = newest.silent;
+    if (newest.reasons !== undefined) this.#reasons = newest.reasons;
   }
 }
 

@@ -24,3 +24,9 @@ export function partsOf(resource: string): [family: string, part: string] {
 
 /** The host of alerts about the way from trackers to the server. */
 export const PIPELINE_HOST = 'resources.pipeline';
+
+/** The resource of the `failed` alert of a host whose name two machines use. */
+export const SHARED_NAME = 'host-name';
+
+/** The family of the resource of the `failed` alert about a notification target. */
+export const NOTIFICATION = 'notification';

@@ -2,6 +2,7 @@
 import type { Acknowledged } from "./Acknowledged";
 import type { AlertDetails } from "./AlertDetails";
 import type { AlertKind } from "./AlertKind";
+import type { EndReason } from "./EndReason";
 import type { HostName } from "./HostName";
 import type { Level } from "./Level";
 
@@ -38,6 +39,10 @@ percentage?: number,
  */
 details?: AlertDetails, 
 /**
+ * Its cause in words, where no metric explains it.
+ */
+note?: string, 
+/**
  * When the condition began.
  */
 since_ms: number, 
@@ -49,6 +54,10 @@ timestamp_ms: number,
  * When it cleared; absent while it is active.
  */
 cleared_ms?: number, 
+/**
+ * Why it cleared; absent while it is active, and in entries stored without a reason.
+ */
+reason?: EndReason, 
 /**
  * How many reminders there were.
  */

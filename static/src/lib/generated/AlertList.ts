@@ -1,5 +1,6 @@
 // Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
 import type { AlertEntry } from "./AlertEntry";
+import type { Alerting } from "./Alerting";
 import type { AlertsStatus } from "./AlertsStatus";
 
 /**
@@ -10,6 +11,10 @@ export type AlertList = {
  * Whether the alerts are complete.
  */
 status: AlertsStatus, 
+/**
+ * Whether new alerts would be raised.
+ */
+alerting: Alerting, 
 /**
  * Active ones first, by when they began; then cleared ones, by when they cleared. Both newest
  * first.

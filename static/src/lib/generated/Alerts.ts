@@ -1,6 +1,8 @@
 // Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
 import type { AlertEntry } from "./AlertEntry";
+import type { Alerting } from "./Alerting";
 import type { AlertsStatus } from "./AlertsStatus";
+import type { EndReason } from "./EndReason";
 import type { HostName } from "./HostName";
 
 /**
@@ -24,6 +26,10 @@ server_time_ms: number,
  */
 status: AlertsStatus, 
 /**
+ * Whether new alerts would be raised.
+ */
+alerting: Alerting, 
+/**
  * Active alerts that are neither acknowledged nor silenced.
  */
 count: number, 
@@ -44,7 +50,15 @@ changed?: Array<AlertEntry>,
  */
 cleared?: Array<string>, 
 /**
+ * Why each of `cleared` ended.
+ */
+reasons?: Array<[string, EndReason]>, 
+/**
  * The number of active alerts for each host: behind a snapshot for every host with any,
  * otherwise for those where it may have changed, down to 0.
  */
-hosts?: Array<[HostName, number]>, };
+hosts?: Array<[HostName, number]>, 
+/**
+ * Those of `hosts` that have an active alert of kind `silent` or `stopped`.
+ */
+silent?: Array<HostName>, };

@@ -115,3 +115,34 @@ it('the figures of an active alert have the time of its last message', () => {
   expect(words.moment(atMs, atMs).length).toBeLessThan(words.moment(atMs, nowMs).length);
   expect(words.moment(9e15, nowMs)).toBe('–');
 });
+
+describe('the alerts about Resources itself', () => {
+  it('name two machines under one name, with the note as the cause', () => {
+    const alert = {
+      ...ofHost,
+      kind: 'failed' as const,
+      resource: 'host-name',
+      note: '8 and 16 GiB',
+    };
+    expect(words.condition(alert)).toBe('Two machines use this name');
+    expect(words.cause(alert)).toBe('8 and 16 GiB');
+  });
+
+  it('name a target that keeps failing, and an observer without the broker', () => {
+    const own = { ...ofHost, host: 'resources.pipeline' };
+    const failing = { ...own, kind: 'failed' as const, resource: 'notification:phone' };
+    expect(words.condition(failing)).toBe('Notifications to phone keep failing');
+    const cutOff = { ...own, kind: 'pipeline' as const, note: 'no connection' };
+    expect(words.condition(cutOff)).toBe('The observer receives nothing');
+  });
+});
+
+describe('the end of an alert', () => {
+  it('is called a recovery only when it is one', () => {
+    const others = ['replaced', 'host_removed', 'rule_removed', 'forgotten', 'gone'] as const;
+    expect(new Set([...others, 'recovered' as const, undefined].map(words.end)).size).toBe(7);
+    expect(words.end('recovered')).toBe('Recovered');
+    expect(words.end('newer' as never)).toBe('Ended');
+    expect(words.mark(alertOf({ cleared_ms: 1, reason: 'gone' }))).toContain('No longer reported');
+  });
+});

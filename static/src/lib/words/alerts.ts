@@ -1,11 +1,13 @@
 /** The words of alerts: the view of them, the dialogs, and the marks on charts. */
 
-import { partsOf, PIPELINE_HOST } from '../alerts/kinds';
+import { NOTIFICATION, partsOf, PIPELINE_HOST, SHARED_NAME } from '../alerts/kinds';
 import type { Order, Tab } from '../alerts/list';
 import type { SilenceGroup } from '../alerts/silence-groups';
 import * as format from '../format';
 import type { AlertEntry } from '../generated/AlertEntry';
+import type { AlertingState } from '../generated/AlertingState';
 import type { AlertKind } from '../generated/AlertKind';
+import type { EndReason } from '../generated/EndReason';
 import type { Silence } from '../generated/Silence';
 import { hosts, withoutStop } from './common';
 
@@ -43,7 +45,9 @@ const CONDITIONS: Readonly<Partial<Record<string, string>>> = {
 export function resourceName(resource: string): string {
   if (resource === 'cpu') return 'CPU';
   if (resource === 'iowait') return 'I/O wait';
+  if (resource === SHARED_NAME) return 'Host name';
   const [family, part] = partsOf(resource);
+  if (family === NOTIFICATION) return `Notifications to ${part}`;
   const word = family.charAt(0).toUpperCase() + family.slice(1);
   if (part === '') return word;
   if (['figure', 'service', 'event'].includes(family)) return part;
@@ -54,6 +58,8 @@ export function resourceName(resource: string): string {
 /** What is wrong: `Disk /var at 93%`. */
 export function condition(alert: AlertEntry): string {
   const { kind, resource, details } = alert;
+  // Samples may well arrive at the broker while the observer cannot receive them.
+  if (kind === 'pipeline' && alert.note !== undefined) return 'The observer receives nothing';
   const fixed = CONDITIONS[kind];
   if (fixed !== undefined) return fixed;
   const name = resource === undefined ? 'Host' : resourceName(resource);
@@ -71,7 +77,8 @@ export function condition(alert: AlertEntry): string {
     case 'missing':
       return `${subject} is missing`;
     case 'failed':
-      return `${subject} failed`;
+      if (resource === SHARED_NAME) return 'Two machines use this name';
+      return `${subject} ${alert.host === PIPELINE_HOST ? 'keep failing' : 'failed'}`;
     default:
       return value === undefined ? `${subject}: ${kind}` : valued;
   }
@@ -83,9 +90,9 @@ function valueOf({ percentage, details }: AlertEntry): string | undefined {
 }
 
 /** What explains an alert: `ffmpeg 81%`, `full in 5 h, grows by 2.0 GiB per hour`; may be empty. */
-export function cause({ resource, details = {} }: AlertEntry): string {
+export function cause({ resource, note, details = {} }: AlertEntry): string {
   const { usual, unit, full_in_ms, growth_bytes_per_hour: growth, processes = [] } = details;
-  const parts: string[] = [];
+  const parts = note === undefined ? [] : [note];
   if (usual !== undefined) {
     parts.push(`usually ${format.amount(usual[0], unit)} to ${format.amount(usual[1], unit)}`);
   }
@@ -100,6 +107,21 @@ export function cause({ resource, details = {} }: AlertEntry): string {
     else if (cpu_percentage > 0.5) parts.push(`${name} ${format.wholePercentage(cpu_percentage)}`);
   }
   return parts.join(', ');
+}
+
+const ENDS: Readonly<Record<EndReason, string>> = {
+  recovered: 'Recovered',
+  replaced: 'Replaced by another alert',
+  host_removed: 'Host removed',
+  rule_removed: 'Rule removed',
+  forgotten: 'No longer watched',
+  gone: 'No longer reported',
+  unknown: 'Ended',
+};
+
+/** How an alert ended. Without a reason that this page knows, it claims none. */
+export function end(reason: EndReason | undefined): string {
+  return (ENDS as Readonly<Partial<Record<string, string>>>)[reason ?? ''] ?? ENDS.unknown;
 }
 
 const CLOCK = { hour: '2-digit', minute: '2-digit' } as const;
@@ -142,9 +164,9 @@ export const BANNER = {
     [`since ${moment(alert.since_ms, nowMs)}`, cause(alert)].filter(Boolean).join(', '),
   ],
   /** Instead of alerts, when none of the listed ones is open. */
-  calm: (total: number, open: number) =>
+  calm: (total: number, open: number, alerting: AlertingState) =>
     total === 0
-      ? NONE_ACTIVE.heading
+      ? NONE_ACTIVE[alerting].heading
       : `${alerts(total)}${open === 0 ? ', acknowledged or silenced' : ''}`,
   all: (open: number) => (open === 0 ? 'Show' : `${format.count(open)} open`),
 } as const;
@@ -180,7 +202,6 @@ export const ROW = {
   history: 'Earlier alerts of this rule on this host',
   choose: 'Select',
   open: 'Open',
-  over: 'Cleared',
   cleared: (lengthMs: number) => `lasted ${format.age(lengthMs)}`,
   acknowledged: (by: string) => `Acknowledged by ${by}`,
   silencedUntil: (untilMs: number, nowMs: number) => `Silenced until ${moment(untilMs, nowMs)}`,
@@ -257,11 +278,23 @@ export const HISTORY_LABEL = 'Past alerts, the newest first';
 export const HOST_ALERTS = 'Active alerts';
 export const PAST_OF_HOST = 'Past alerts of this host';
 
+/** An empty list is good news only while alerting is on. */
 export const NONE_ACTIVE = {
-  heading: 'No active alerts',
-  text: 'resources-observer raises alerts by the rules in a file. To check such a file, run:',
-  command: 'resources observer check rules.toml',
-};
+  on: {
+    heading: 'No active alerts',
+    text: 'resources-observer raises alerts by the rules in a file. To check such a file, run:',
+    command: 'resources observer check rules.toml',
+  },
+  off: {
+    heading: 'No alerts can be raised',
+    text: 'Hosts may have problems that are not listed here. Start resources-observer, or find out why it sends no sign of life:',
+    command: 'resources doctor',
+  },
+  unknown: {
+    heading: 'Alerts may be missing',
+    text: 'None is listed, but this page does not know whether the observer runs.',
+  },
+} as const satisfies Record<AlertingState, object>;
 export const NO_MATCH = {
   heading: 'No alert matches',
   text: 'The filters above hide all alerts.',
@@ -397,7 +430,8 @@ export function failure(sentence: string | undefined): string {
 export function mark(alert: AlertEntry): string {
   const until = alert.cleared_ms === undefined ? 'now' : format.localTime(alert.cleared_ms);
   const time = `${format.localTime(alert.since_ms)} – ${until}`;
-  return [condition(alert), cause(alert), time].filter(Boolean).join(', ');
+  const ended = alert.reason && end(alert.reason);
+  return [condition(alert), cause(alert), time, ended].filter(Boolean).join(', ');
 }
 
 /** A mark that several alerts share. */

@@ -1,11 +1,13 @@
 /** What the head of the page and its notices say about the connections and parts behind it. */
 
 import * as format from '../format';
+import type { Alerting } from '../generated/Alerting';
 import type { AlertsStatus } from '../generated/AlertsStatus';
 import type { History } from '../generated/History';
 import type { Link } from '../generated/Link';
 import type { Pipeline } from '../generated/Pipeline';
 import type { SocketState } from '../socket';
+import { observerCondition } from './alerting';
 import { withoutStop } from './common';
 
 /** How urgent a state is, which decides its colour and sign. */
@@ -21,6 +23,7 @@ export const LINKS = {
   server: { name: 'Server', explanation: 'Connection from this page to the server' },
   broker: { name: 'Broker', explanation: 'Connection from the server to the broker' },
   analyzer: { name: 'Analyzer', explanation: 'Whether analyzers process the measures' },
+  observer: { name: 'Alerting', explanation: 'Whether the observer runs, which raises the alerts' },
   history: { name: 'History', explanation: 'Whether the server stores past figures' },
   alerts: { name: 'Alerts', explanation: 'Whether the server stores alerts' },
 } as const;
@@ -239,6 +242,7 @@ interface Known {
   readonly link: Link | undefined;
   readonly pipeline: Pipeline | undefined;
   readonly history: History | undefined;
+  readonly alerting: Alerting;
 }
 
 /** The states in which a part has no fault, by the names that the server gives them. */
@@ -260,6 +264,8 @@ export function partsOf(known: Known, alerts: AlertsStatus): Part[] {
     { id: 'server', ...pageCondition(state, isQuiet, online) },
     { id: 'broker', ...brokerCondition(link, isReceiving) },
     part('analyzer', 'bad', analyzerCondition(pipeline, isReceiving), pipeline?.state),
+    // It has a notice of its own, so the head of the page does not repeat it.
+    { id: 'observer', ...observerCondition(known.alerting) },
     part('history', 'waiting', historyLag(history, isReceiving), history?.state),
     part('alerts', 'bad', alertsLag(alerts, isReceiving), alerts.state),
   ];

@@ -1,0 +1,71 @@
+//! Names the hosts whose name two machines use.
+
+use std::collections::BTreeMap;
+
+use resources_core::bus::Delivery;
+use resources_core::contract::{Analysis, HostName};
+
+use super::finding::Findings;
+
+/// Reports `host`, once.
+pub(super) fn report(host: &HostName, findings: &mut Findings) {
+    let text = format!("two machines send under the name {host}, so their history is mixed");
+    if !findings.has(|finding| finding.text == text) {
+        let advice = "give one of them another name, with --host or RESOURCES_HOST of its tracker";
+        findings.warning("names", text, advice);
+    }
+}
+
+/// Reports the hosts that have two runs of trackers at the same time among `analyses`. This needs
+/// neither an observer nor a web server. The backlog of an earlier run ends before the next begins.
+pub(super) fn judge(analyses: &[(u64, Delivery)], findings: &mut Findings) {
+    let mut hosts: BTreeMap<HostName, BTreeMap<Box<str>, (u64, u64)>> = BTreeMap::new();
+    for (_, delivery) in analyses {
+        let analysis = Analysis::decode(&delivery.topic, &delivery.body).ok();
+        let analysis = analysis.filter(|analysis| !analysis.has_only_figures());
+        let Some(Analysis { host, run: Some(run), timestamp_ms: at_ms, .. }) = analysis else {
+            continue;
+        };
+        let (first_ms, last_ms) =
+            hosts.entry(host).or_default().entry(run).or_insert((at_ms, at_ms));
+        (*first_ms, *last_ms) = (at_ms.min(*first_ms), at_ms.max(*last_ms));
+    }
+    for (host, runs) in hosts {
+        // One sample alone may have been sent by hand.
+        let mut times: Vec<_> = runs.into_values().filter(|(first, last)| first < last).collect();
+        times.sort_unstable();
+        if times.windows(2).any(|pair| pair[1].0 < pair[0].1) {
+            report(&host, findings);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use resources_core::bus::Message;
+    use resources_core::contract::TraceParent;
+
+    use super::*;
+
+    fn is_shared(samples: &[(&str, u64)]) -> bool {
+        let delivery = |(run, at_ms): &(&str, u64)| {
+            let body = serde_json::json!({
+                "host": "web", "run": run, "sequence": at_ms, "cpu_percentage": 1,
+                "timestamp_ms": 1_800_000_000_000 + at_ms, "cpu_result": "LOW", "level": "LOW",
+            });
+            let message =
+                Message::json("web.analysis".parse().unwrap(), &body, 1, TraceParent::begin());
+            (1, Delivery::from(&message.unwrap()))
+        };
+        let mut findings = Findings::default();
+        judge(&samples.iter().map(delivery).collect::<Vec<_>>(), &mut findings);
+        findings.has(|finding| finding.text.contains("name web"))
+    }
+
+    #[test]
+    fn two_runs_at_a_time_are_two_machines_and_a_backlog_is_not() {
+        assert!(is_shared(&[("a", 10), ("b", 15), ("a", 20), ("b", 25)]));
+        assert!(!is_shared(&[("new", 10), ("old", 1), ("new", 20), ("old", 2)]));
+        assert!(!is_shared(&[("a", 10), ("by-hand", 15), ("a", 20)]));
+    }
+}

@@ -1,0 +1,157 @@
+//! Learns from the observer's signs of life whether alerting is on.
+//!
+//! The clocks of observer and server may differ, so the time in a sign is never used. A sign counts
+//! from its arrival, and the broker selects the recent ones by its own clock. That takes a
+//! subscription beside the one of `feed`, which may begin with a backlog of any age.
+
+use std::num::NonZeroU16;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::future::OptionFuture;
+use resources_core::bus::{Bus, Delivery, LinkState, Receipt, Source, Start, Subscription};
+use resources_core::contract::{Report, ReportMessage, SignOfLife};
+use resources_core::service::{Failure, now_ms};
+use tokio::time::{Instant, sleep_until};
+use tokio_util::sync::CancellationToken;
+
+use crate::live::Live;
+use crate::protocol::{Alerting, AlertingState};
+
+/// Messages that the broker sends ahead of their acknowledgement.
+const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
+
+/// How far back a subscription begins, so that it finds a sign at once. An observer that died just
+/// before counts as alive for this much longer, which is still less than a minute.
+const LOOK_BACK: Duration = Duration::from_secs(14);
+
+/// How long a first sign is waited for: three of the longest periods.
+const FIRST_SIGN: Duration = Duration::from_millis(3 * SignOfLife::EVERY_MS);
+
+/// A timer that is later than this shows that the server itself was frozen.
+const FROZEN: Duration = Duration::from_secs(5);
+
+/// Keeps the state of alerting in the board up to date until `stop`.
+///
+/// # Errors
+/// When the bus is closed before that.
+pub(crate) async fn watch_signs(
+    bus: Bus,
+    live: Arc<Live>,
+    stop: CancellationToken,
+) -> Result<(), Failure> {
+    let mut link = bus.link();
+    let mut messages = subscribe(&bus);
+    let mut last: Option<Receipt> = None;
+    let mut signs = Signs::default();
+    let mut shown = Alerting::default();
+    loop {
+        signs.set_link(link.borrow_and_update().state == LinkState::Up, Instant::now());
+        let alerting = signs.alerting();
+        if alerting != shown {
+            log_change(shown.state, alerting.state);
+            shown.clone_from(&alerting);
+            live.change_alerts(|board| board.set_alerting(alerting));
+        }
+        tokio::select! {
+            biased;
+            () = stop.cancelled() => return Ok(()),
+            Ok(()) = link.changed() => {}
+            Some(()) = OptionFuture::from(signs.due.map(sleep_until)) => signs.expire(Instant::now()),
+            chunk = messages.next_chunk() => {
+                let Some(chunk) = chunk else {
+                    return Err(Failure::failed("the bus was closed while signs of life were read"));
+                };
+                let Some(receipt) = chunk.last().map(|delivery| delivery.receipt) else { continue };
+                if last.replace(receipt).is_some_and(|last| !last.is_same_session(&receipt)) {
+                    // After a break the subscription continues with what it missed, of any age.
+                    (messages, last) = (subscribe(&bus), None);
+                    continue;
+                }
+                if let Some(sign) = chunk.iter().rev().find_map(sign_of_life) {
+                    signs.receive(sign, Instant::now(), now_ms());
+                }
+                messages.acknowledge_through(receipt).await;
+            }
+        }
+    }
+}
+
+fn subscribe(bus: &Bus) -> Subscription {
+    bus.subscribe(Source::Alerts(Start::Ago(LOOK_BACK)), PREFETCH)
+}
+
+/// `feed` rejects the reports that cannot be read.
+fn sign_of_life(delivery: &Delivery) -> Option<SignOfLife> {
+    let body = (&*delivery.topic == Report::KEY).then_some(&delivery.body)?;
+    ReportMessage::decode(body).ok()?.sign_of_life
+}
+
+fn log_change(before: AlertingState, now: AlertingState) {
+    if now == AlertingState::Off && before != now {
+        tracing::warn!(
+            "alerting is off: no observer sends a sign of life; start resources-observer, or see \
+             its log"
+        );
+    } else if (before, now) == (AlertingState::Off, AlertingState::On) {
+        tracing::info!("alerting is on again");
+    }
+}
+
+/// What follows from signs, the link and the time. Pure.
+#[derive(Debug, Default)]
+struct Signs {
+    /// The state while the link is up.
+    state: AlertingState,
+    is_link_up: bool,
+    /// When alerting is off, unless a sign arrives before.
+    due: Option<Instant>,
+    /// The last sign, and when it arrived.
+    last: Option<(SignOfLife, u64)>,
+}
+
+impl Signs {
+    fn set_link(&mut self, is_up: bool, now: Instant) {
+        let has_changed = std::mem::replace(&mut self.is_link_up, is_up) != is_up;
+        // A sign may arrive while other connections of the link are still down.
+        if has_changed && !(is_up && self.state == AlertingState::On) {
+            self.wait_again(now);
+        }
+    }
+
+    /// Signs may have been missed. Only a sign ends `Off`, or a link that keeps breaking would hide it.
+    fn wait_again(&mut self, now: Instant) {
+        if self.state != AlertingState::Off {
+            self.state = AlertingState::Unknown;
+            self.due = self.is_link_up.then(|| now + FIRST_SIGN);
+        }
+    }
+
+    fn receive(&mut self, sign: SignOfLife, now: Instant, now_ms: u64) {
+        self.state = AlertingState::On;
+        self.due = Some(now + Duration::from_millis(sign.valid_for_ms()));
+        self.last = Some((sign, now_ms));
+    }
+
+    fn expire(&mut self, now: Instant) {
+        let was_frozen = self.due.take().is_some_and(|due| now > due + FROZEN);
+        if was_frozen || !self.is_link_up {
+            self.wait_again(now);
+        } else {
+            self.state = AlertingState::Off;
+        }
+    }
+
+    fn alerting(&self) -> Alerting {
+        let state = if self.is_link_up { self.state } else { AlertingState::Unknown };
+        let last = self.last.as_ref();
+        Alerting {
+            state,
+            last_sign_ms: last.filter(|_| state == AlertingState::Off).map(|(_, at_ms)| *at_ms),
+            targets: last.map(|(sign, _)| sign.targets.clone()).unwrap_or_default(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

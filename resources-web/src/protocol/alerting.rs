@@ -1,0 +1,38 @@
+//! Whether alerts are raised and notifications sent.
+
+use resources_core::contract::TargetStatus;
+use serde::{Deserialize, Serialize};
+
+/// `GET /api/v1/alerting`: the state of the observer, by its signs of life.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+pub struct Alerting {
+    /// Whether signs of life arrive.
+    pub state: AlertingState,
+    /// While it is `off`: when the last sign of life arrived, if this server received any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_sign_ms: Option<u64>,
+    /// The notification targets in the last sign of life.
+    pub targets: Vec<TargetStatus>,
+}
+
+/// Whether signs of life arrive.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub enum AlertingState {
+    /// The server has just started, or its link to the broker is not up.
+    #[default]
+    Unknown,
+    /// They do.
+    On,
+    /// They do not, although they could.
+    Off,
+}
+
+impl Alerting {
+    /// Removes why notifications failed, for an access link: causes name servers and receivers.
+    pub(crate) fn hide_causes(&mut self) {
+        self.targets.iter_mut().for_each(|target| target.last_failure = None);
+    }
+}

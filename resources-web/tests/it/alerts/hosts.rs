@@ -1,0 +1,68 @@
+//! What its alerts mean for a host in the list of hosts.
+
+use resources_core::contract::{Analysis, Level};
+
+use super::*;
+use crate::dashboard::analysis;
+
+async fn raise_of(bus: &Bus, host: &str, kind: &str, resource: Option<&str>) {
+    let alert = json!({
+        "id": host, "host": host, "state": "raised", "kind": kind, "resource": resource,
+        "since_ms": now_ms(), "timestamp_ms": now_ms(),
+    });
+    publish(bus, &alert).await;
+}
+
+async fn hosts(dashboard: &Dashboard, field: &str) -> Vec<Value> {
+    let answer = dashboard.get("/api/v1/hosts").await.json();
+    answer["hosts"].as_array().unwrap().iter().map(|host| host[field].clone()).collect()
+}
+
+#[tokio::test]
+async fn a_host_with_an_alert_is_shown_after_a_restart_however_long_it_is_silent() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("history.sqlite");
+    let arguments = ["--history", file.to_str().unwrap(), "--forget-after", "1h"];
+    let dashboard = Dashboard::start(&arguments).await;
+    raise_of(&dashboard.bus, "dead", "silent", None).await;
+    for host in ["dead", "later", "retired"] {
+        let timestamp_ms = now_ms() - 7_200_000;
+        dashboard.publish(&Analysis { timestamp_ms, ..analysis(host, 1, 5.0) }).await;
+    }
+    eventually("all is stored", async || {
+        dashboard.get("/api/v1/history").await.json()["hosts"] == 3
+            && dashboard.alerts("").await.alerts.len() == 1
+    })
+    .await;
+    dashboard.stop().await;
+
+    // Over another bus, so that only the file has the hosts.
+    let dashboard = Dashboard::start(&arguments).await;
+    eventually("it is shown", async || hosts(&dashboard, "host").await == ["dead"]).await;
+    assert_eq!(hosts(&dashboard, "silent").await, [true]);
+    raise_of(&dashboard.bus, "later", "stopped", None).await;
+    eventually("a host returns with its alert", async || {
+        hosts(&dashboard, "host").await == ["dead", "later"]
+    })
+    .await;
+    dashboard.stop().await;
+}
+
+#[tokio::test]
+async fn a_healthy_machine_does_not_hide_the_problem_of_one_with_the_same_name() {
+    let dashboard = Dashboard::start(&[]).await;
+    raise_of(&dashboard.bus, "web", "failed", Some("host-name")).await;
+    dashboard.connect().await.until_alerts(|alerts| alerts.total == 1).await;
+    for (host, run, level, timestamp_ms) in [
+        ("web", "ill", Level::High, now_ms()),
+        ("web", "well", Level::Low, now_ms() + 1),
+        ("z-last", "other", Level::Low, now_ms()),
+    ] {
+        let (run, interval_ms) = (Some(run.into()), Some(60_000));
+        let sample = Analysis { run, level, timestamp_ms, interval_ms, ..analysis(host, 1, 5.0) };
+        dashboard.publish(&sample).await;
+    }
+    eventually("all are read", async || hosts(&dashboard, "host").await.len() == 2).await;
+    assert_eq!(hosts(&dashboard, "level").await, ["HIGH", "LOW"]);
+    dashboard.stop().await;
+}

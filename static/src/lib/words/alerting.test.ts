@@ -1,0 +1,51 @@
+import { describe, expect, it } from 'vitest';
+import type { Alerting } from '../generated/Alerting';
+import type { TargetStatus } from '../generated/TargetStatus';
+import { alertingProblem, observerCondition, targetCondition, targetFacts } from './alerting';
+
+const MAIL: TargetStatus = { name: 'mail', kind: 'email', last_success_ms: 5, last_failure_ms: 2 };
+const PHONE: TargetStatus = {
+  ...{ name: 'phone', kind: 'ntfy' },
+  ...{ last_failure_ms: 9, last_failure: '401 Unauthorized', failing_since_ms: 3 },
+};
+
+const on = (...targets: TargetStatus[]): Alerting => ({ state: 'on', targets });
+
+describe('the notice about alerting', () => {
+  it('says that alerting is off, and since when if that is known', () => {
+    const off: Alerting = { state: 'off', targets: [PHONE] };
+    expect(alertingProblem(off, 9)).toEqual({
+      happened: 'Alerting is off.',
+      why: 'No sign of life from the observer.',
+    });
+    expect(alertingProblem({ ...off, last_sign_ms: 1 }, 9)?.why).toContain('observer since');
+  });
+
+  it('names the targets that keep failing, and says when no other is left', () => {
+    expect(alertingProblem(on(MAIL), 9)).toBeNull();
+    const happened = 'Notifications to phone keep failing.';
+    expect(alertingProblem(on(MAIL, PHONE), 9)).toEqual({ happened, why: '' });
+    expect(alertingProblem(on(PHONE), 9)).toEqual({ happened, why: 'Nobody is notified.' });
+    expect(alertingProblem(on(PHONE, PHONE, PHONE), 9)?.happened).toContain('to 3 targets');
+  });
+});
+
+describe('the status of alerting', () => {
+  it.each(['off', 'unknown'] as const)('shows nothing as good while it is %s', (state) => {
+    const alerting = { state, targets: [MAIL] };
+    expect(observerCondition(alerting).mood).not.toBe('good');
+    expect(targetCondition(MAIL, alerting).mood).toBe('unknown');
+  });
+
+  it('calls a target good only when its last attempt succeeded', () => {
+    const targets = [MAIL, { ...MAIL, last_failure_ms: 6 }, PHONE, { name: 'new', kind: 'ntfy' }];
+    const moods = targets.map((target) => targetCondition(target, on()).mood);
+    expect(moods).toEqual(['good', 'waiting', 'bad', 'unknown']);
+  });
+
+  it('has the last success and the last failure with its cause', () => {
+    const [, success, failure] = targetFacts(PHONE, 9);
+    expect(success).toBe('Last success: none');
+    expect(failure).toMatch(/^Last failure: .*\d.*, 401 Unauthorized$/);
+  });
+});

@@ -1,0 +1,69 @@
+/** What the page says about the observer and its notification targets. */
+
+import * as format from '../format';
+import type { Alerting } from '../generated/Alerting';
+import type { TargetStatus } from '../generated/TargetStatus';
+import type { Condition } from './status';
+
+export interface AlertingProblem {
+  readonly happened: string;
+  readonly why: string;
+}
+
+/** A notice names this many targets, and counts the others. */
+const MOST_NAMED = 2;
+
+export const DETAILS = 'Details';
+
+const isFailing = (target: TargetStatus) => target.failing_since_ms !== undefined;
+
+/** Why people would not be notified of a problem; `null` when they would, or that is unknown. */
+export function alertingProblem(alerting: Alerting, nowMs: number): AlertingProblem | null {
+  const { state, last_sign_ms, targets } = alerting;
+  if (state === 'off') {
+    const since =
+      last_sign_ms === undefined ? '' : ` since ${format.recentTime(last_sign_ms, nowMs)}`;
+    return { happened: 'Alerting is off.', why: `No sign of life from the observer${since}.` };
+  }
+  const failing = state === 'on' ? targets.filter(isFailing) : [];
+  if (failing.length === 0) return null;
+  const names =
+    failing.length > MOST_NAMED
+      ? `${failing.length} targets`
+      : failing.map(({ name }) => name).join(' and ');
+  const why = failing.length === targets.length ? 'Nobody is notified.' : '';
+  return { happened: `Notifications to ${names} keep failing.`, why };
+}
+
+export function observerCondition({ state }: Alerting): Condition {
+  if (state === 'on') return { mood: 'good', words: 'on' };
+  return state === 'off' ? { mood: 'bad', words: 'off' } : { mood: 'unknown', words: 'unknown' };
+}
+
+/** The state of a target is known only while the observer reports it. */
+export function targetCondition(target: TargetStatus, { state }: Alerting): Condition {
+  const { last_success_ms = -1, last_failure_ms = -1 } = target;
+  if (state !== 'on') return { mood: 'unknown', words: 'unknown' };
+  if (isFailing(target)) return { mood: 'bad', words: 'keeps failing' };
+  if (last_failure_ms > last_success_ms) return { mood: 'waiting', words: 'last attempt failed' };
+  return last_success_ms < 0
+    ? { mood: 'unknown', words: 'nothing sent yet' }
+    : { mood: 'good', words: 'delivered' };
+}
+
+/** The lines below a target. */
+export function targetFacts(target: TargetStatus, nowMs: number): string[] {
+  const { kind, last_success_ms, last_failure_ms, last_failure } = target;
+  const time = (atMs?: number) => (atMs === undefined ? 'none' : format.recentTime(atMs, nowMs));
+  return [
+    `Type: ${kind}`,
+    `Last success: ${time(last_success_ms)}`,
+    `Last failure: ${[time(last_failure_ms), last_failure].filter(Boolean).join(', ')}`,
+  ];
+}
+
+export const TARGETS = {
+  heading: 'Notifications',
+  none: 'No target is set up, so alerts are only shown on this page.',
+  unknown: 'The targets are listed once the observer sends a sign of life.',
+} as const;
