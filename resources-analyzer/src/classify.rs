@@ -27,12 +27,15 @@ pub fn classify(measure: &Measure, thresholds: &ThresholdRules) -> Levels {
     Levels { cpu_result, level, resources, thresholds }
 }
 
-/// Every known resource of `measure` with its exact percentage, the CPU first.
+/// Every known resource of `measure` with its exact percentage, the CPU first. The usage of a
+/// resource of size 0 is unknown, not 0 %.
 fn usage(measure: &Measure) -> impl Iterator<Item = (Resource<'_>, f64)> {
-    let memory = measure.memory.iter().map(|memory| (Resource::Memory, memory.percentage()));
-    let swap = measure.swap.iter().map(|swap| (Resource::Swap, swap.percentage()));
-    let disks =
-        measure.disks.iter().map(|disk| (Resource::Disk(&disk.mount_point), disk.percentage()));
+    let memory = measure.memory.iter().filter(|memory| memory.total_bytes > 0);
+    let memory = memory.map(|memory| (Resource::Memory, memory.percentage()));
+    let swap = measure.swap.iter().filter(|swap| swap.total_bytes > 0);
+    let swap = swap.map(|swap| (Resource::Swap, swap.percentage()));
+    let disks = measure.disks.iter().filter(|disk| disk.total_bytes > 0);
+    let disks = disks.map(|disk| (Resource::Disk(&disk.mount_point), disk.percentage()));
     let cpu = Some((Resource::Cpu, measure.cpu_percentage)).filter(|(_, usage)| !usage.is_nan());
     cpu.into_iter().chain(memory).chain(swap).chain(disks)
 }

@@ -38,6 +38,7 @@ pub use measure::NoLevels;
 pub use parts::{
     BlockDevice, CpuModes, Disk, Inodes, Memory, Network, Process, System, Temperature, Usage,
 };
+pub use range::is_in_seconds;
 pub use received::ReceivedMeasure;
 pub use rejection::Rejection;
 pub use removal::Removal;

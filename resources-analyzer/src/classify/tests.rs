@@ -48,11 +48,24 @@ fn a_cpu_without_a_figure_is_low_and_not_listed() {
 }
 
 #[test]
+fn a_resource_of_size_0_has_no_level() {
+    let measure = Measure {
+        memory: Some(memory(0, 0)),
+        swap: Some(Usage { total_bytes: 0, used_bytes: 0 }),
+        disks: vec![disk("/nfs", 0, 0)],
+        ..measure(f64::NAN)
+    };
+    let body = serde_json::to_string(&measure).unwrap();
+    let analysis = analysed("web.measure", &body, &ThresholdRules::default()).unwrap();
+    assert_eq!(Analysis::decode("web.analysis", analysis.as_bytes()).unwrap().resources, []);
+}
+
+#[test]
 fn every_resource_has_its_level_and_the_host_the_highest() {
     let levels = classify(
         &Measure {
             memory: Some(memory(6, 5)),
-            swap: Some(Usage { total_bytes: 0, used_bytes: 0 }),
+            swap: Some(Usage { total_bytes: 8, used_bytes: 0 }),
             disks: vec![disk("/", 100, 90)],
             ..measure(12.345_6)
         },

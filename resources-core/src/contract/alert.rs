@@ -108,8 +108,8 @@ pub enum AlertKind {
     Restarted,
     /// The host's clock is off.
     Clock,
-    /// No analysis arrives from any host, because the broker, the analyzers or the observer were
-    /// away. Its host is [`Alert::PIPELINE`].
+    /// No analysis arrives from any host, because the broker or the analyzers are away. Its host is
+    /// [`Alert::PIPELINE`].
     Pipeline,
     /// A disk will be full soon at its present pace.
     Filling,

@@ -70,7 +70,10 @@ impl Analysis {
     pub fn decode(key: &str, body: &[u8]) -> Result<Self, Rejection> {
         let mut analysis: Self =
             decode::message(Kind::Analysis, key, body, |analysis: &Self| &analysis.host)?;
-        let has_usage = !analysis.cpu_percentage.is_nan() || !analysis.resources.is_empty();
+        let has_usage = !analysis.cpu_percentage.is_nan()
+            || !analysis.resources.is_empty()
+            || analysis.memory.is_some()
+            || !analysis.disks.is_empty();
         if !has_usage && analysis.figures.is_empty() {
             return Err(Rejection::Malformed("missing field `cpu_percentage`".to_owned()));
         }

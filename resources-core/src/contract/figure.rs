@@ -5,7 +5,7 @@ use std::fmt::Display;
 use serde::{Deserialize, Serialize};
 
 use super::Rejection;
-use super::range::{check, text, time};
+use super::range::{check, text, time_of_host};
 
 /// A figure that a script of the user measures.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -91,9 +91,18 @@ impl FailedService {
         list.get(Self::MOST - 1).is_some_and(|last| Self::order(&last.name) < Self::order(name))
     }
 
-    pub(super) fn validate(&self, field: impl Display) -> Result<(), Rejection> {
+    pub(super) fn validate(
+        &self,
+        uptime_seconds: Option<u64>,
+        field: impl Display,
+    ) -> Result<(), Rejection> {
         text(&self.name, 256, "at most 256 bytes", format_args!("{field}.name"))?;
-        time(self.since_ms.unwrap_or_default(), format_args!("{field}.since_ms"))
+        let since_boot = uptime_seconds.map(|now| 0..=now);
+        time_of_host(
+            self.since_ms.unwrap_or_default(),
+            since_boot,
+            format_args!("{field}.since_ms"),
+        )
     }
 }
 

@@ -107,7 +107,7 @@ impl Measure {
         temperatures.retain(|temperature| is_valid(temperature.validate("temperatures")));
         uptime_seconds.take_if(|uptime| !is_valid(integer(*uptime, "uptime_seconds")));
         processes.retain(|process| is_valid(process.validate("processes")));
-        failed_services.retain(|service| is_valid(service.validate("failed_services")));
+        failed_services.retain(|unit| is_valid(unit.validate(*uptime_seconds, "failed_services")));
         figures.retain(|figure| is_valid(figure.validate("figures")));
         system.take_if(|system| !is_valid(system.validate("system")));
         reasons

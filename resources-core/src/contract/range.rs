@@ -74,8 +74,45 @@ pub(super) fn integer(value: u64, field: impl Display) -> Result<(), Rejection> 
     check(value <= MAX_INTEGER, field, value, "an integer below 2^53")
 }
 
+/// Whether `time_ms` looks like seconds since the Unix epoch, as `date +%s` prints them. As
+/// milliseconds it would be early in 1970. Messages with such a time are rejected.
+#[must_use]
+pub const fn is_in_seconds(time_ms: u64) -> bool {
+    matches!(time_ms, 1_000_000_000..10_000_000_000)
+}
+
 pub(super) fn time(value: u64, field: impl Display) -> Result<(), Rejection> {
-    check(value <= MAX_TIME_MS, field, value, "a time before the year 10000")
+    let allowed = if is_in_seconds(value) {
+        "a time in milliseconds: it looks like seconds, so multiply it by 1000"
+    } else if value <= MAX_TIME_MS {
+        return Ok(());
+    } else if is_in_seconds(value / 1_000_000) {
+        "a time in milliseconds: it looks like microseconds, so divide it by 1000"
+    } else if is_in_seconds(value / 1_000_000_000) {
+        "a time in milliseconds: it looks like nanoseconds, so divide it by 1000000"
+    } else {
+        "a time before the year 10000"
+    };
+    out_of_range(&field, &value, allowed)
+}
+
+/// A time by the clock of a host. A board without a clock of its own begins at 1970 when it boots,
+/// and after twelve days its times look like seconds. Its uptime at that time, which is within
+/// `uptime_seconds`, tells them apart.
+pub(super) fn time_of_host(
+    value: u64,
+    uptime_seconds: Option<RangeInclusive<u64>>,
+    field: impl Display,
+) -> Result<(), Rejection> {
+    const SLACK_S: u64 = 3_600;
+    let counts_from_boot = |uptime: RangeInclusive<u64>| {
+        let (from, to) = uptime.into_inner();
+        (from.saturating_sub(SLACK_S)..=to.saturating_add(SLACK_S)).contains(&(value / 1_000))
+    };
+    if is_in_seconds(value) && uptime_seconds.is_some_and(counts_from_boot) {
+        return Ok(());
+    }
+    time(value, field)
 }
 
 pub(super) fn at_most(value: u64, total: u64, field: impl Display) -> Result<(), Rejection> {

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::decode::or_false;
 use super::range::{
-    NOT_NEGATIVE, PERCENTAGE, integer, not_negative, percentage, snap_to_bounds, text, time,
+    NOT_NEGATIVE, PERCENTAGE, integer, not_negative, percentage, snap_to_bounds, text, time_of_host,
 };
 use super::{
     BlockDevice, CpuModes, Disk, FailedService, Figure, HostName, Labels, Level, Memory, Network,
@@ -150,7 +150,8 @@ macro_rules! sample {
                 ] {
                     integer(value.unwrap_or_default(), name)?;
                 }
-                time(self.timestamp_ms, "timestamp_ms")?;
+                let uptime = self.uptime_seconds;
+                time_of_host(self.timestamp_ms, uptime.map(|now| now..=now), "timestamp_ms")?;
                 if !is_unknown(&self.cpu_percentage) {
                     percentage(self.cpu_percentage, "cpu_percentage")?;
                 }
@@ -181,7 +182,7 @@ macro_rules! sample {
                     process.validate(format_args!("processes[{i}]"))?;
                 }
                 for (i, service) in self.failed_services.iter().enumerate() {
-                    service.validate(format_args!("failed_services[{i}]"))?;
+                    service.validate(uptime, format_args!("failed_services[{i}]"))?;
                 }
                 Figure::validate_all(&self.figures)?;
                 self.system.as_ref().map_or(Ok(()), |system| system.validate("system"))

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::range::time;
 use super::{Rejection, Report, parse_object};
 
 /// The whole message on [`Report::KEY`]. [`Report`] reads the same bytes without the sign of life.
@@ -68,6 +69,15 @@ impl ReportMessage {
         }
         let report = Report::decode(body)?;
         let OtherFields { sign_of_life } = parse_object(body)?;
+        for (i, target) in sign_of_life.iter().flat_map(|sign| &sign.targets).enumerate() {
+            for (name, value) in [
+                ("last_success_ms", target.last_success_ms),
+                ("last_failure_ms", target.last_failure_ms),
+                ("failing_since_ms", target.failing_since_ms),
+            ] {
+                time(value.unwrap_or_default(), format_args!("sign_of_life.targets[{i}].{name}"))?;
+            }
+        }
         Ok(Self { report, sign_of_life })
     }
 }

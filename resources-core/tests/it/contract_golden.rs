@@ -6,9 +6,10 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use proptest::prelude::*;
 use resources_core::contract::{
-    Acknowledgement, Alert, Analysis, BlockDevice, CpuModes, Disk, FailedService, Figure, HostName,
-    Inodes, Labels, Level, Levels, MAX_BODY_BYTES, MAX_TIME_MS, Measure, Memory, Network, NoLevels,
-    Process, ReceivedMeasure, Rejection, Removal, Silence, System, Temperature, Usage,
+    Acknowledgement, Alert, AlertMessage, Analysis, BlockDevice, CpuModes, Disk, EndReason,
+    FailedService, Figure, HostName, Inodes, Labels, Level, Levels, MAX_BODY_BYTES, MAX_TIME_MS,
+    Measure, Memory, Network, NoLevels, Process, ReceivedMeasure, Rejection, Removal, Report,
+    ReportMessage, Silence, System, Temperature, Usage, is_in_seconds,
 };
 use serde::Serialize;
 
@@ -114,6 +115,45 @@ fn alerts_are_read_and_written_byte_for_byte() {
 }
 
 #[test]
+fn reasons_and_notes_are_read_and_written_byte_for_byte() {
+    for (key, golden, reason) in [
+        ("web-1.eu.example.com.alert", golden!("alert_cleared"), Some(EndReason::Recovered)),
+        ("web-1.eu.example.com.alert", golden!("alert_gone"), Some(EndReason::Gone)),
+        ("web.alert", golden!("alert_shared_name"), None),
+        ("resources.pipeline.alert", golden!("alert_failing_reaction"), None),
+    ] {
+        let message = AlertMessage::decode(key, golden.as_bytes()).unwrap();
+        assert_eq!((&*encoded(&message), message.end_reason()), (golden, reason));
+        assert_eq!(Alert::decode(key, golden.as_bytes()), Ok(message.alert));
+    }
+}
+
+#[test]
+fn a_reason_of_a_newer_publisher_is_no_recovery() {
+    let newer = golden!("alert_gone").replace("gone", "invented_later");
+    let message = AlertMessage::decode("web-1.eu.example.com.alert", newer.as_bytes()).unwrap();
+    assert_eq!(message.end_reason(), Some(EndReason::Unknown));
+}
+
+#[test]
+fn a_sign_of_life_is_read_and_written_byte_for_byte() {
+    let golden = golden!("report_sign_of_life");
+    let message = ReportMessage::decode(golden.as_bytes()).unwrap();
+    assert_eq!(encoded(&message), golden);
+    assert_eq!(Report::decode(golden.as_bytes()), Ok(message.report));
+    let in_seconds = golden.replace("1767222000000", "1767222000");
+    let rejection = ReportMessage::decode(in_seconds.as_bytes()).unwrap_err().to_string();
+    assert!(rejection.starts_with("sign_of_life.targets[0].last_success_ms"), "{rejection}");
+}
+
+#[test]
+fn a_clock_that_began_at_1970_with_the_boot_is_not_taken_for_seconds() {
+    let body = br#"{"cpu_percentage":1,"timestamp_ms":1767225600,"uptime_seconds":1767220,
+        "failed_services":[{"name":"a","since_ms":1500000000}]}"#;
+    assert_eq!(Measure::decode("web.measure", body, 0).unwrap().timestamp_ms, 1_767_225_600);
+}
+
+#[test]
 fn acknowledgements_are_read_and_written_byte_for_byte() {
     for (key, golden) in [
         ("web-1.eu.example.com.acknowledgement", golden!("acknowledgement_full")),
@@ -162,6 +202,10 @@ fn the_document_shows_exactly_these_examples() {
         golden!("alert_silent"),
         golden!("alert_repeated"),
         golden!("alert_pipeline"),
+        golden!("alert_gone"),
+        golden!("alert_shared_name"),
+        golden!("alert_failing_reaction"),
+        golden!("report_sign_of_life"),
         golden!("acknowledgement_full"),
         golden!("acknowledgement_smallest"),
         golden!("silence_full"),
@@ -471,6 +515,10 @@ fn integer() -> impl Strategy<Value = u64> {
     0..1u64 << 53
 }
 
+fn time() -> impl Strategy<Value = u64> {
+    (0..=MAX_TIME_MS).prop_filter("in milliseconds", |time_ms| !is_in_seconds(*time_ms))
+}
+
 fn percentage() -> impl Strategy<Value = f64> {
     0.0..=100.0f64
 }
@@ -494,7 +542,7 @@ fn maybe<S: Strategy>(value: S) -> impl Strategy<Value = Option<S::Value>> {
 fn any_measure() -> impl Strategy<Value = Measure> {
     let host = "[a-z0-9_-]{1,20}(\\.[a-z0-9_-]{1,20}){0,3}";
     let tracker = (maybe(integer()), maybe(integer()), any::<bool>());
-    let identity = (host, maybe("[ -~]{0,64}"), maybe(integer()), 0..=MAX_TIME_MS, tracker);
+    let identity = (host, maybe("[ -~]{0,64}"), maybe(integer()), time(), tracker);
     let rate = || 0.0..1e15f64;
     let modes = [percentage(), percentage(), percentage(), percentage()]
         .prop_map(|[user, system, iowait, steal]| CpuModes { user, system, iowait, steal });
@@ -565,7 +613,7 @@ fn any_measure() -> impl Strategy<Value = Measure> {
             unit: unit.map(Into::into),
         },
     );
-    let failed = ("[ -~]{0,256}", maybe(0..MAX_TIME_MS))
+    let failed = ("[ -~]{0,256}", maybe(time()))
         .prop_map(|(name, since_ms)| FailedService { name: name.into(), since_ms });
     let own = (prop::collection::vec(figure, 0..2), few(failed));
     (identity, cpu, room, rest, own).prop_map(|(identity, cpu, room, rest, own)| {
