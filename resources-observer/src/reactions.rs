@@ -33,6 +33,7 @@ mod sender;
 mod service;
 mod store;
 mod values;
+mod warnings;
 
 use std::sync::Arc;
 use std::time::Duration;

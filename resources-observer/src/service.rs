@@ -14,6 +14,10 @@ use crate::{Settings, alerts, reactions};
 /// When the state cannot be used, or the bus is closed before `stop`.
 pub async fn run(settings: Settings, bus: Bus, stop: CancellationToken) -> Result<(), Failure> {
     let Settings { rules, reactions, state, dry_run } = settings;
+    let of_bus = bus.inspectable().map_or_else(|| rules.warnings_without_broker(), |_| Vec::new());
+    for warning in [rules.warnings(), of_bus, reactions.warnings()].concat() {
+        tracing::warn!("rules: {warning}");
+    }
     // Alerts of a dry run stay in this process.
     let (mode, alerts_bus) = if dry_run {
         (reactions::Mode::DryRun, Bus::open(BusConfig::in_memory("dry run")))

@@ -2,7 +2,7 @@
 //! not confirmed: each batch in one transaction.
 
 use resources_core::bus::Position;
-use resources_core::contract::{Alert, HostName, TraceParent};
+use resources_core::contract::{AlertMessage, HostName, TraceParent};
 use resources_store::{
     Database, Format, Json, Location, OpenError, begin_write, position_from_columns,
     position_to_columns,
@@ -67,7 +67,7 @@ impl Checkpoint {
         &mut self,
         engine: &mut Engine,
         position: Option<Position>,
-        alerts: &[(Alert, Option<TraceParent>)],
+        alerts: &[(AlertMessage, Option<TraceParent>)],
         confirmed: &[i64],
     ) -> rusqlite::Result<()> {
         let position = position.or(self.position);
@@ -168,7 +168,7 @@ fn write_engine(
 /// last one waits for the broker.
 fn write_alerts(
     connection: &Connection,
-    alerts: &[(Alert, Option<TraceParent>)],
+    alerts: &[(AlertMessage, Option<TraceParent>)],
 ) -> rusqlite::Result<usize> {
     let mut add = connection.prepare_cached(
         "INSERT INTO alerts (host, body, timestamp_ms, trace, reminds_of)

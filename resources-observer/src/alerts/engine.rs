@@ -16,7 +16,9 @@ use std::collections::hash_map::Entry;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-use resources_core::contract::{Alert, Analysis, HostName, Labels, Removal};
+use resources_core::contract::{
+    Alert, AlertKind, AlertMessage, Analysis, EndReason, HostName, Labels, Removal, is_in_seconds,
+};
 
 use self::alert_slot::{Context, RaisedAlert};
 use self::fleet::Fleet;
@@ -82,7 +84,17 @@ impl Engine {
     /// Judges an analysis received at `now_ms` (milliseconds since the Unix epoch), and adds the
     /// alerts that follow to `alerts`.
     pub fn observe(&mut self, analysis: &Analysis, now_ms: u64, alerts: &mut Vec<Alert>) {
-        let name = &analysis.host;
+        without_reasons(alerts, |messages| self.judge_analysis(analysis, now_ms, messages));
+    }
+
+    /// Like [`observe`](Self::observe), with the reasons and notes of the alerts.
+    pub(super) fn judge_analysis(
+        &mut self,
+        analysis: &Analysis,
+        now_ms: u64,
+        alerts: &mut Vec<AlertMessage>,
+    ) {
+        let (name, first) = (&analysis.host, alerts.len());
         // `host_of` clones the name, and its atomic count makes the CPU wait for all loads before it.
         let host = match self.hosts.get_mut(name) {
             None => host_of(&mut self.hosts, name, &self.rules, &mut self.shared_rules),
@@ -99,18 +111,25 @@ impl Engine {
             let context = &mut Context { host: name, now_ms, alerts };
             host.judge_figures(analysis, &mut self.hours, context);
             host.plan(&self.fleet, now_ms);
+            doubt_removed_rules(host, &mut alerts[first..]);
+            // Where only scripts send, nothing else shows that the pipeline works.
+            if self.fleet.received_ms == 0 {
+                self.clear_pipeline(EndReason::Recovered, None, now_ms, alerts);
+            }
             return;
         }
-        let arrival = host.receive(analysis, &self.fleet, now_ms);
-        if arrival == Arrival::Late {
+        let arrival =
+            host.receive(analysis, &self.fleet, &mut Context { host: name, now_ms, alerts });
+        if arrival == Arrival::Late && !host.has_several_runs() {
             return;
         }
         mark_changed(&mut self.changed, name, host);
         match arrival {
             // A backlog says nothing about now: newer samples may be held up behind it.
-            Arrival::OtherRun { is_newest: false } => return,
+            Arrival::Late | Arrival::OtherRun { is_newest: false } => return,
             Arrival::OtherRun { .. } => {}
             _ => {
+                host.awaits_labels &= analysis.system.is_none();
                 if analysis.system.is_some() && host.relabel(&analysis.labels) {
                     let (rules, shared) = (&self.rules, &mut self.shared_rules);
                     host.rules = rules_of(rules, shared, name, &analysis.labels);
@@ -119,6 +138,7 @@ impl Engine {
                 let context = &mut Context { host: name, now_ms, alerts };
                 host.judge(analysis, arrival, &mut self.fleet, &mut self.hours, context);
                 host.plan(&self.fleet, now_ms);
+                doubt_removed_rules(host, &mut alerts[first..]);
             }
         }
         self.pipeline_works(now_ms, alerts);
@@ -127,6 +147,16 @@ impl Engine {
     /// Forgets a host that was removed, as received at `now_ms`, and clears its alerts. A host that
     /// sent something since then was added again, and stays.
     pub fn remove(&mut self, removal: &Removal, now_ms: u64, alerts: &mut Vec<Alert>) {
+        without_reasons(alerts, |messages| self.judge_removal(removal, now_ms, messages));
+    }
+
+    /// Like [`remove`](Self::remove), with the reasons of the alerts.
+    pub(super) fn judge_removal(
+        &mut self,
+        removal: &Removal,
+        now_ms: u64,
+        alerts: &mut Vec<AlertMessage>,
+    ) {
         let (name, until_ms) = (&removal.host, removal.until_ms(now_ms));
         let (rules, shared) = (&self.rules, &mut self.shared_rules);
         let Some(host) = host_of(&mut self.hosts, name, rules, shared) else { return };
@@ -154,7 +184,7 @@ impl Engine {
         name: &str,
         sent_ms: u64,
         now_ms: u64,
-        alerts: &mut Vec<Alert>,
+        alerts: &mut Vec<AlertMessage>,
     ) -> bool {
         let known = self.hosts.get_mut(host).filter(|known| known.rules.events.contains_key(name));
         let Some(known) = known else { return false };
@@ -170,6 +200,16 @@ impl Engine {
 
     /// Judges what changes with time alone; to be called about once a second.
     pub fn tick(&mut self, now_ms: u64, alerts: &mut Vec<Alert>) {
+        without_reasons(alerts, |messages| self.judge_time(now_ms, messages));
+    }
+
+    /// For how long this program was away, if it was until `now_ms`.
+    pub(super) fn absence_ms(&self, now_ms: u64) -> Option<u64> {
+        self.fleet.absence_ms(now_ms)
+    }
+
+    /// Like [`tick`](Self::tick), with the reasons and notes of the alerts.
+    pub(super) fn judge_time(&mut self, now_ms: u64, alerts: &mut Vec<AlertMessage>) {
         if now_ms < self.fleet.ticked_ms {
             self.clock_set_back(now_ms);
         }
@@ -182,16 +222,16 @@ impl Engine {
             }
             let before = alerts.len();
             let context = &mut Context { host: name, now_ms, alerts };
-            let has_changed = if !host.is_forgotten(now_ms) {
+            let has_changed = if !host.is_forgotten(&self.fleet, now_ms) {
                 host.tick(&self.fleet, context)
             } else if self.rules.hosts_with_events().any(|named| named == name) {
-                host.forget_tracker(context);
+                host.forget_tracker();
                 true
             } else {
-                host.end(context);
                 forgotten.push(name.clone());
                 false
             };
+            doubt_removed_rules(host, &mut alerts[before..]);
             if has_changed || alerts.len() > before {
                 mark_changed(&mut self.changed, name, host);
             }
@@ -217,6 +257,9 @@ impl Engine {
     /// one of its own. An alert that no engine raised is skipped.
     pub(super) fn adopt(&mut self, alert: &Alert, now_ms: u64) {
         let Some(raised) = RaisedAlert::read(alert, now_ms) else { return };
+        if alert.host == self.pipeline && alert.kind != AlertKind::Pipeline {
+            return;
+        }
         self.fleet.adopted_ms = self.fleet.adopted_ms.max(raised.message_ms);
         if alert.host == self.pipeline {
             self.fleet.pipeline.adopt(raised);
@@ -226,6 +269,7 @@ impl Engine {
         let name = &alert.host;
         if let Some(host) = host_of(&mut self.hosts, name, &self.rules, &mut self.shared_rules) {
             host.adopt(alert, raised, now_ms);
+            host.awaits_labels = self.rules.depend_on_labels();
             mark_changed(&mut self.changed, name, host);
         }
     }
@@ -238,7 +282,8 @@ impl Engine {
 
     /// Alerts whose last message is older are not known, and will never be cleared.
     pub(super) const fn known_since_ms(&self) -> u64 {
-        self.fleet.known_since_ms
+        // A stored time may be of an alert in seconds, which readers of a report would reject.
+        if is_in_seconds(self.fleet.known_since_ms) { 0 } else { self.fleet.known_since_ms }
     }
 
     pub(super) const fn set_known_since_ms(&mut self, since_ms: u64) {
@@ -334,6 +379,22 @@ impl Engine {
     pub(super) fn restore_host(&mut self, name: HostName, mut host: Box<Host>) {
         host.rules = rules_of(&self.rules, &mut self.shared_rules, &name, &host.labels());
         self.hosts.insert(name, host);
+    }
+}
+
+/// Adds the alerts that `judge` gives to `alerts`.
+fn without_reasons(alerts: &mut Vec<Alert>, judge: impl FnOnce(&mut Vec<AlertMessage>)) {
+    let mut messages = Vec::new();
+    judge(&mut messages);
+    alerts.extend(messages.into_iter().map(|message| message.alert));
+}
+
+/// A rule may only seem to be off while the labels of its host are not known.
+fn doubt_removed_rules(host: &Host, alerts: &mut [AlertMessage]) {
+    for alert in alerts.iter_mut().filter(|_| host.awaits_labels) {
+        if alert.reason == Some(EndReason::RuleRemoved) {
+            alert.reason = Some(EndReason::Forgotten);
+        }
     }
 }
 

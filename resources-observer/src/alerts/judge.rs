@@ -4,7 +4,9 @@ use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
 use resources_core::bus::{Delivery, Position, Start};
-use resources_core::contract::{Alert, AlertState, Analysis, Kind, Removal, TraceParent};
+use resources_core::contract::{
+    Alert, AlertMessage, AlertState, Analysis, Kind, Removal, TraceParent,
+};
 use resources_core::telemetry::{Span, metrics};
 use resources_store::{Location, OpenError};
 
@@ -30,7 +32,7 @@ pub(super) struct Judge {
     /// The last message that is judged and not stored.
     position: Option<Position>,
     /// Alerts that are not stored.
-    alerts: Vec<(Alert, Option<TraceParent>)>,
+    alerts: Vec<(AlertMessage, Option<TraceParent>)>,
     /// Numbers of alerts that are confirmed and still stored.
     confirmed: Vec<i64>,
     /// Messages since the last summary that are malformed or incomplete.
@@ -125,10 +127,10 @@ impl Judge {
         let (topic, body) = (&*delivery.topic, &*delivery.body);
         let judged = match Kind::of_key(topic) {
             Some(Kind::Removal) => Removal::decode(topic, body)
-                .map(|removal| self.engine.remove(&removal, now_ms, &mut alerts)),
+                .map(|removal| self.engine.judge_removal(&removal, now_ms, &mut alerts)),
             _ => Analysis::decode(topic, body).map(|analysis| {
                 self.lag.observe(metrics::seconds_between(analysis.timestamp_ms, now_ms));
-                self.engine.observe(&analysis, now_ms, &mut alerts);
+                self.engine.judge_analysis(&analysis, now_ms, &mut alerts);
             }),
         };
         // `resources-web` rejects it, or shows an analysis that is only incomplete.
@@ -167,7 +169,13 @@ impl Judge {
 
     pub(super) fn tick(&mut self, now_ms: u64) {
         let mut alerts = Vec::new();
-        self.engine.tick(now_ms, &mut alerts);
+        if let Some(away_s) = self.engine.absence_ms(now_ms).map(|away_ms| away_ms / 1_000) {
+            tracing::info!(
+                away_s,
+                "no alerts were raised for {away_s} s, as the observer was away; judging the samples of that time"
+            );
+        }
+        self.engine.judge_time(now_ms, &mut alerts);
         HOSTS.set(as_gauge(self.engine.host_count()));
         self.alerts.extend(alerts.into_iter().map(|alert| (alert, None)));
     }

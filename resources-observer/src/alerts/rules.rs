@@ -6,6 +6,7 @@ mod file;
 mod limits;
 mod quiet;
 mod values;
+mod warnings;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -42,7 +43,8 @@ impl Rules {
     }
 
     fn read(text: &str) -> Result<Self, Mistake> {
-        let file: RulesFile = toml::from_str(text)?;
+        let mut file: RulesFile = toml::from_str(text)?;
+        file.give_zone_to_quiet_hours();
         if let Some(mistake) = file.mistake() {
             return Err(mistake);
         }
@@ -82,6 +84,11 @@ impl Rules {
     /// The hosts whose own table names an event. They need no tracker.
     pub(crate) fn hosts_with_events(&self) -> impl Iterator<Item = &HostName> {
         self.file.host.iter().filter(|(_, table)| !table.events.is_empty()).map(|(host, _)| host)
+    }
+
+    /// Whether the labels of a host may change its rules.
+    pub(crate) fn depend_on_labels(&self) -> bool {
+        self.file.group.iter().any(|group| !group.get_ref().labels.is_empty())
     }
 
     /// When nothing is received from any host.

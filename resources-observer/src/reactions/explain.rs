@@ -39,6 +39,7 @@ impl Reactions {
         for route in routes {
             writeln!(text, "  {}", self.route_words(route)).ok();
         }
+        text.extend(self.unreachable_routes().map(|warning| format!("\nWarning: {warning}\n")));
         text
     }
 

@@ -1,7 +1,7 @@
 use std::path::Path;
 
 use resources_core::bus::{Bus, BusConfig, Delivery, Message, Source, Start};
-use resources_core::contract::{AlertKind, AlertState, Topic};
+use resources_core::contract::{Alert, AlertKind, AlertState, Topic};
 
 use rusqlite::Connection;
 
@@ -147,6 +147,7 @@ async fn a_removed_host_is_ignored_after_a_restart_too() {
     let states: Vec<AlertState> =
         stored.iter().map(|alert| Alert::decode("web.alert", &alert.body).unwrap().state).collect();
     assert_eq!(states, [AlertState::Raised, AlertState::Cleared]);
+    assert!(stored[1].body.ends_with(br#""reason":"host_removed"}"#));
     drop(judge);
 
     let mut judge = open(&path);
@@ -198,7 +199,7 @@ fn of_unconfirmed_reminders_only_the_last_one_is_stored() {
             since_ms: 1,
             timestamp_ms: 2,
         };
-        (raised, None)
+        (raised.into(), None)
     };
     for repeat in [None, Some(1), Some(2), Some(3)] {
         let alerts = [alert("one", repeat), alert("other", repeat)];

@@ -1,7 +1,10 @@
 //! The alert of one condition: raised, repeated, cleared, and never raised twice.
 
 use resources_core::bus::fingerprint;
-use resources_core::contract::{Alert, AlertDetails, AlertKind, AlertState, HostName, Level};
+use resources_core::contract::{
+    Alert, AlertDetails, AlertKind, AlertMessage, AlertState, EndReason, HostName, Level,
+    is_in_seconds,
+};
 use serde::{Deserialize, Serialize};
 
 /// The host that is judged, the time by our clock, and where its alerts go.
@@ -9,7 +12,7 @@ use serde::{Deserialize, Serialize};
 pub(super) struct Context<'a> {
     pub(super) host: &'a HostName,
     pub(super) now_ms: u64,
-    pub(super) alerts: &'a mut Vec<Alert>,
+    pub(super) alerts: &'a mut Vec<AlertMessage>,
 }
 
 /// What an alert is about beside its host; the default is the host as a whole.
@@ -18,11 +21,12 @@ pub(super) struct Subject<'a> {
     pub(super) resource: Option<&'a str>,
     pub(super) level: Option<Level>,
     pub(super) percentage: Option<f64>,
+    pub(super) note: Option<&'a str>,
 }
 
 impl<'a> Subject<'a> {
     pub(super) const fn of(resource: &'a str) -> Self {
-        Self { resource: Some(resource), level: None, percentage: None }
+        Self { resource: Some(resource), level: None, percentage: None, note: None }
     }
 }
 
@@ -61,21 +65,29 @@ impl Context<'_> {
         }
     }
 
-    fn publish(&mut self, raised: &RaisedAlert, state: AlertState, subject: Subject<'_>) {
-        let is_repeat = state == AlertState::Raised && raised.repeats > 0;
-        self.alerts.push(Alert {
+    /// Raises or repeats an alert, or clears it for the reason `end`.
+    fn publish(&mut self, raised: &RaisedAlert, end: Option<EndReason>, subject: Subject<'_>) {
+        let is_repeat = end.is_none() && raised.repeats > 0;
+        let mut message = AlertMessage::from(Alert {
             id: id_text(raised.id).into(),
             host: self.host.clone(),
             resource: subject.resource.map(Into::into),
-            state,
+            state: if end.is_some() { AlertState::Cleared } else { AlertState::Raised },
             kind: raised.kind,
             level: subject.level,
             percentage: subject.percentage,
             details: None,
             repeat: is_repeat.then_some(raised.repeats),
-            since_ms: raised.since_ms,
+            // Readers would reject the time of a host whose clock began at 1970.
+            since_ms: if is_in_seconds(raised.since_ms) {
+                raised.message_ms
+            } else {
+                raised.since_ms
+            },
             timestamp_ms: self.now_ms,
         });
+        (message.reason, message.note) = (end, subject.note.map(Into::into));
+        self.alerts.push(message);
     }
 }
 
@@ -135,14 +147,19 @@ impl AlertSlot {
         }
         let id = new_id(kind, subject, since_ms, context);
         let raised = RaisedAlert { id, kind, since_ms, message_ms: context.now_ms, repeats: 0 };
-        context.publish(&raised, AlertState::Raised, subject);
+        context.publish(&raised, None, subject);
         self.0 = Some(Box::new(raised));
     }
 
     /// Clears the raised alert, if there is one.
-    pub(super) fn clear(&mut self, subject: Subject<'_>, context: &mut Context<'_>) {
+    pub(super) fn clear(
+        &mut self,
+        subject: Subject<'_>,
+        reason: EndReason,
+        context: &mut Context<'_>,
+    ) {
         if let Some(raised) = self.0.take() {
-            context.publish(&raised, AlertState::Cleared, subject);
+            context.publish(&raised, Some(reason), subject);
         }
     }
 
@@ -157,7 +174,7 @@ impl AlertSlot {
         if context.now_ms.saturating_sub(raised.message_ms) >= repeat_ms {
             raised.message_ms = context.now_ms;
             raised.repeats += 1;
-            context.publish(raised, AlertState::Raised, subject);
+            context.publish(raised, None, subject);
         }
     }
 

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use resources_core::contract::AlertKind;
+use resources_core::contract::{AlertKind, EndReason};
 use serde::{Deserialize, Serialize};
 use thin_vec::{ThinVec, thin_vec};
 
@@ -15,6 +15,9 @@ use crate::alerts::rules::{Flapping, HostRules};
 /// flapping is detected.
 const BRIEF_MS: u64 = 5_000;
 
+/// A shorter time between two values is never taken for a gap, in milliseconds.
+pub(super) const SHORTEST_GAP_MS: u64 = 10_000;
+
 /// Whether something holds, and its alert.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -23,8 +26,14 @@ pub(super) struct Condition {
     pub(super) since_ms: u64,
     pub(super) holds: bool,
     flapping: bool,
+    /// Whether its next end is no recovery, unless it is seen to hold before.
+    #[serde(skip_serializing_if = "is_default")]
+    is_recovery_doubtful: bool,
+    /// Since when its value is unknown; 0 while it is known.
+    #[serde(skip_serializing_if = "is_default")]
+    unknown_since_ms: u64,
     /// For how many seconds it held lately, at `since_ms`. Older times count less.
-    #[serde(skip_serializing_if = "is_zero")]
+    #[serde(skip_serializing_if = "is_default")]
     held_s: f32,
     /// Its recent changes, by the same clock. Thin, as a host has a dozen of these, mostly empty.
     #[serde(skip_serializing_if = "ThinVec::is_empty")]
@@ -33,9 +42,8 @@ pub(super) struct Condition {
     pub(super) alert: AlertSlot,
 }
 
-#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde asks with a reference")]
-fn is_zero(seconds: &f32) -> bool {
-    *seconds == 0.0
+pub(super) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }
 
 fn seconds(ms: u64) -> f32 {
@@ -54,6 +62,8 @@ pub(super) struct ConditionRule<'a> {
     pub(super) repeat_ms: Option<u64>,
     /// When it began, where that is not when it was noticed.
     pub(super) since_ms: Option<u64>,
+    /// What it means when it is over.
+    pub(super) end: EndReason,
 }
 
 impl<'a> ConditionRule<'a> {
@@ -67,6 +77,7 @@ impl<'a> ConditionRule<'a> {
             clear_hold_ms: 0,
             repeat_ms: None,
             since_ms: None,
+            end: EndReason::Recovered,
         }
     }
 }
@@ -81,14 +92,64 @@ impl Condition {
         rule: &ConditionRule<'_>,
         context: &mut Context<'_>,
     ) {
+        let unknown_since_ms = std::mem::take(&mut self.unknown_since_ms);
+        if unknown_since_ms > 0 {
+            self.shift(at_ms.saturating_sub(unknown_since_ms).cast_signed());
+            self.timing_set_back(at_ms);
+        }
+        self.is_recovery_doubtful &= !holds;
+        self.decide(holds, at_ms, rule, context);
+    }
+
+    /// Notes that its value is unknown at `at_ms`. Its hold and its clear time stand still.
+    pub(super) const fn judge_unknown(&mut self, at_ms: u64) {
+        if self.unknown_since_ms == 0 && self.is_active() {
+            self.unknown_since_ms = at_ms;
+        }
+    }
+
+    /// Like [`judge_unknown`](Self::judge_unknown). When the value stays away for the clear time,
+    /// the alert ends for the reason `end`.
+    pub(super) fn judge_absent(
+        &mut self,
+        end: EndReason,
+        at_ms: u64,
+        rule: &ConditionRule<'_>,
+        context: &mut Context<'_>,
+    ) {
+        self.judge_unknown(at_ms);
+        let absent_ms = at_ms.saturating_sub(self.unknown_since_ms);
+        if absent_ms >= rule.clear_hold_ms.max(BRIEF_MS) {
+            let rule = ConditionRule { end, clear_hold_ms: 0, ..*rule };
+            self.decide(false, at_ms, &rule, context);
+        }
+    }
+
+    /// The next values may be of another source, which says nothing about the raised alert.
+    pub(super) const fn doubt_recovery(&mut self) {
+        self.is_recovery_doubtful |= self.holds && self.alert.is_raised();
+    }
+
+    /// The source of its values is known to work.
+    pub(super) const fn trust_recovery(&mut self) {
+        self.is_recovery_doubtful = false;
+    }
+
+    fn decide(
+        &mut self,
+        holds: bool,
+        at_ms: u64,
+        rule: &ConditionRule<'_>,
+        context: &mut Context<'_>,
+    ) {
         if self.holds != holds {
             self.held_s = self.held_at(at_ms, rule);
         }
         self.note(holds, &rule.host_rules.flapping, at_ms);
         let lasted_ms = at_ms.saturating_sub(self.since_ms);
         let is_quiet = |context: &Context<'_>| rule.host_rules.is_quiet(context.now_ms);
+        let has_lasted = holds && lasted_ms >= rule.hold_ms;
         let Some(raised_kind) = self.alert.kind() else {
-            let has_lasted = holds && lasted_ms >= rule.hold_ms;
             // Short peaks are no problem, however many there are, unless they add up to the hold.
             let flaps =
                 self.flapping && (has_lasted || self.held_at(at_ms, rule) >= seconds(rule.hold_ms));
@@ -106,11 +167,17 @@ impl Condition {
             return;
         };
         // While it flaps one alert stays raised, whichever kind it began as.
-        let is_over = !self.flapping
-            && (raised_kind == AlertKind::Flapping
-                || (!holds && lasted_ms >= self.clear_after_ms(rule.clear_hold_ms)));
-        if is_over {
-            self.alert.clear(rule.subject, context);
+        if !self.flapping && !holds && lasted_ms >= self.clear_after_ms(rule.clear_hold_ms) {
+            let is_doubtful = std::mem::take(&mut self.is_recovery_doubtful);
+            let end = if is_doubtful { EndReason::Gone } else { rule.end };
+            self.alert.clear(rule.subject, end, context);
+        } else if !self.flapping
+            && raised_kind == AlertKind::Flapping
+            && has_lasted
+            && !is_quiet(context)
+        {
+            self.alert.clear(rule.subject, EndReason::Replaced, context);
+            self.alert.raise(rule.kind, rule.subject, self.since_ms, context);
         } else if rule.repeat_ms.is_some() && !is_quiet(context) {
             self.alert.repeat(rule.subject, rule.repeat_ms, context);
         }
@@ -178,16 +245,32 @@ impl Condition {
         !self.is_active() && self.changes.is_empty()
     }
 
-    /// Clears its alert and forgets it: its rule was disabled, or its host is gone.
-    pub(super) fn end(&mut self, subject: Subject<'_>, context: &mut Context<'_>) {
-        self.alert.clear(subject, context);
+    /// Clears its alert and forgets it.
+    pub(super) fn end(
+        &mut self,
+        subject: Subject<'_>,
+        reason: EndReason,
+        context: &mut Context<'_>,
+    ) {
+        self.alert.clear(subject, reason, context);
         *self = Self::default();
     }
 
-    /// Nothing was known about it for `gap_ms`, which therefore do not count towards its hold.
-    pub(super) const fn skip(&mut self, gap_ms: u64) {
-        if self.holds && !self.alert.is_raised() {
-            self.since_ms = self.since_ms.saturating_add(gap_ms);
+    /// The clock that times it jumped by `by_ms`, or nothing was known for as long. That time does
+    /// not count.
+    pub(super) fn shift(&mut self, by_ms: i64) {
+        let unknown_since_ms = Some(&mut self.unknown_since_ms).filter(|since_ms| **since_ms > 0);
+        for time_ms in self.changes.iter_mut().chain([&mut self.since_ms]).chain(unknown_since_ms) {
+            *time_ms = time_ms.saturating_add_signed(by_ms);
+        }
+    }
+
+    /// Skips a step of the clock of a script. Its values were taken at `sampled_ms`, the earlier one
+    /// first, and received `waited_ms` apart.
+    pub(super) fn skip_step(&mut self, [before_ms, sampled_ms]: [u64; 2], waited_ms: u64) {
+        let expected_ms = before_ms.saturating_add(waited_ms);
+        if sampled_ms < before_ms || sampled_ms > expected_ms.saturating_add(SHORTEST_GAP_MS) {
+            self.shift(sampled_ms.cast_signed().saturating_sub(expected_ms.cast_signed()));
         }
     }
 

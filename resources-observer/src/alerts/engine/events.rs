@@ -1,7 +1,7 @@
 //! Events that must come regularly, such as the end of a backup. Times are by our clock.
 
 use compact_str::CompactString;
-use resources_core::contract::AlertKind;
+use resources_core::contract::{AlertKind, EndReason};
 use serde::{Deserialize, Serialize};
 
 use super::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
@@ -25,6 +25,9 @@ struct Awaited {
     resource: CompactString,
     /// When it came last, or when its rule began.
     last_ms: u64,
+    /// Whether it came since it was judged. Without that, only a more patient rule ends its alert.
+    #[serde(skip)]
+    has_come: bool,
     missing: AlertSlot,
 }
 
@@ -39,6 +42,10 @@ impl Events {
         self.0.is_empty()
     }
 
+    pub(super) fn has_alert(&self) -> bool {
+        self.0.iter().any(|awaited| awaited.missing.is_raised())
+    }
+
     /// Begins to wait for the events that `rules` name, and stops for others. Returns whether there
     /// were any.
     pub(super) fn follow(&mut self, rules: &HostRules, context: &mut Context<'_>) -> bool {
@@ -46,7 +53,11 @@ impl Events {
         self.0.retain_mut(|awaited| {
             let has_rule = rules.events.contains_key(awaited.name());
             if !has_rule {
-                awaited.missing.clear(Subject::of(&awaited.resource), context);
+                awaited.missing.clear(
+                    Subject::of(&awaited.resource),
+                    EndReason::RuleRemoved,
+                    context,
+                );
             }
             has_rule
         });
@@ -61,12 +72,13 @@ impl Events {
 
     fn add(&mut self, resource: &str, last_ms: u64, missing: AlertSlot) {
         self.0.reserve_exact(1);
-        self.0.push(Awaited { resource: resource.into(), last_ms, missing });
+        self.0.push(Awaited { resource: resource.into(), last_ms, has_come: false, missing });
     }
 
     /// Notes that the event `name` was sent at `sent_ms`.
     pub(super) fn receive(&mut self, name: &str, sent_ms: u64) {
         if let Some(awaited) = self.0.iter_mut().find(|awaited| awaited.name() == name) {
+            awaited.has_come |= sent_ms > awaited.last_ms;
             awaited.last_ms = awaited.last_ms.max(sent_ms);
         }
     }
@@ -82,7 +94,12 @@ impl Events {
         let (now_ms, mut next_ms) = (context.now_ms, u64::MAX);
         for awaited in &mut self.0 {
             let Some(rule) = rules.events.get(awaited.name()) else { continue };
-            let Awaited { resource, last_ms, missing } = awaited;
+            let Awaited { resource, last_ms, has_come, missing } = awaited;
+            let end = if std::mem::take(has_come) {
+                EndReason::Recovered
+            } else {
+                EndReason::RuleRemoved
+            };
             // Our clock may have been set back.
             *last_ms = now_ms.min(*last_ms);
             missing.clock_set_back(now_ms);
@@ -90,7 +107,7 @@ impl Events {
             next_ms = next_ms.min(due_ms.max(now_ms + LOOK_EVERY_MS));
             let subject = Subject::of(resource);
             if now_ms < due_ms {
-                missing.clear(subject, context);
+                missing.clear(subject, end, context);
             } else if would_have_arrived && !rules.is_quiet(now_ms) {
                 missing.raise(AlertKind::Missing, subject, *last_ms, context);
                 missing.repeat(subject, rule.repeat_ms, context);
@@ -107,9 +124,9 @@ impl Events {
     }
 
     /// Clears all alerts.
-    pub(super) fn end(&mut self, context: &mut Context<'_>) {
+    pub(super) fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
         for Awaited { resource, mut missing, .. } in self.0.drain(..) {
-            missing.clear(Subject::of(&resource), context);
+            missing.clear(Subject::of(&resource), reason, context);
         }
     }
 }

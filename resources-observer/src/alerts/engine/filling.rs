@@ -1,6 +1,6 @@
 //! How fast a disk fills, and whether it will be full soon.
 
-use resources_core::contract::{AlertDetails, AlertKind, Disk};
+use resources_core::contract::{AlertDetails, AlertKind, Disk, EndReason};
 use serde::{Deserialize, Serialize};
 
 use super::alert_slot::{Context, Subject};
@@ -24,6 +24,9 @@ const GROWTH_OVER_S: u32 = 10 * 60;
 /// … and it has none in this time.
 const LEAST_GROWTH_OVER_S: u32 = 10;
 
+/// From this percentage on a disk is full. File systems refuse writes before the last byte.
+const FULL_PERCENTAGE: f64 = 99.0;
+
 /// A time in seconds since the Unix epoch, and the share of the disk that was used then.
 type Point = (u32, f32);
 
@@ -38,11 +41,13 @@ pub(super) struct Filling {
 }
 
 impl Filling {
-    /// Judges the disk `resource` in a sample; `None` when it is not mounted.
+    /// Judges the disk `resource` in a sample; `None` when it is not mounted. `has_level_alert`
+    /// says whether its usage has an alert of its own.
     pub(super) fn judge(
         &mut self,
         resource: &str,
         disk: Option<&Disk>,
+        has_level_alert: bool,
         sampled_ms: u64,
         host_rules: &HostRules,
         context: &mut Context<'_>,
@@ -53,7 +58,7 @@ impl Filling {
         let (subject, rule) =
             (Subject { percentage, ..Subject::of(resource) }, &host_rules.filling);
         if !rule.enabled {
-            self.condition.end(subject, context);
+            self.condition.end(subject, EndReason::RuleRemoved, context);
             return;
         }
         let pace = pace(self.known());
@@ -61,22 +66,46 @@ impl Filling {
         // Twice the time clears it, so that a pace near the limit is one alert.
         let within_ms = rule.within_ms * if self.condition.is_past_limit() { 2 } else { 1 };
         let above = u8::try_from(rule.above_percentage).map(f64::from).ok();
-        let holds = percentage >= above && full_in_ms.is_some_and(|ms| ms <= within_ms);
+        let is_used = percentage >= above;
+        let is_growing = is_used && full_in_ms.is_some_and(|ms| ms <= within_ms);
+        // A disk that has filled up no longer grows. Its alert stays, unless a worse one replaces it.
+        let is_full = percentage >= Some(FULL_PERCENTAGE) && self.condition.alert.is_raised();
+        let holds = is_growing || (is_full && !has_level_alert);
         let rule = ConditionRule {
             subject,
             hold_ms: rule.hold_ms,
             clear_hold_ms: rule.clear_hold_ms,
             repeat_ms: rule.repeat_ms,
+            end: if has_level_alert { EndReason::Replaced } else { EndReason::Recovered },
             ..ConditionRule::at_once(AlertKind::Filling, host_rules)
         };
+        if disk.is_none() {
+            self.condition.judge_absent(EndReason::Gone, sampled_ms, &rule, context);
+            return;
+        }
+        if is_used && pace.is_none() {
+            self.condition.judge_unknown(sampled_ms);
+            return;
+        }
         context.with_details(
             || AlertDetails {
                 growth_bytes_per_hour: disk.zip(pace).map(|(disk, pace)| bytes(disk, pace)),
-                full_in_ms: full_in_ms.filter(|_| holds),
+                full_in_ms: full_in_ms.filter(|_| is_growing),
                 ..AlertDetails::default()
             },
             |context| self.condition.judge(holds, sampled_ms, &rule, context),
         );
+    }
+
+    /// See [`Condition::shift`]. After a long gap the points are left to be dropped.
+    pub(super) fn shift(&mut self, by_ms: i64) {
+        self.condition.shift(by_ms);
+        let Ok(by_s) = i32::try_from(by_ms / 1_000) else { return };
+        if i64::from(by_s) <= LONGEST_GAP_S.into() {
+            for (time_s, _) in self.points.iter_mut().filter(|(time_s, _)| *time_s > 0) {
+                *time_s = time_s.saturating_add_signed(by_s);
+            }
+        }
     }
 
     /// How fast `disk` grew in the last minutes.
@@ -94,7 +123,6 @@ impl Filling {
         match now.0.checked_sub(last_s) {
             Some(..STEP_S) => return,
             Some(STEP_S..=LONGEST_GAP_S) => self.points.rotate_left(1),
-            // Also when the clock was set back.
             _ => self.points = Default::default(),
         }
         self.points[POINTS - 1] = now;

@@ -8,6 +8,9 @@ use super::alert_slot::AlertSlot;
 /// blamed for what it could not receive.
 const ABSENT_MS: u64 = 10_000;
 
+/// After a shorter pause than that, but at least this one, samples wait to be read.
+const PAUSED_MS: u64 = 2_500;
+
 /// How long the shortest delay of all samples counts, in milliseconds.
 const DELAY_WINDOW_MS: u64 = 10_000;
 
@@ -15,7 +18,7 @@ const DELAY_WINDOW_MS: u64 = 10_000;
 const EVENTS_READ_MS: u64 = 5_000;
 
 /// The same for the analyses in the stream.
-const BACKLOG_READ_MS: u64 = 10_000;
+pub(super) const BACKLOG_READ_MS: u64 = 10_000;
 
 /// The state of the fleet. Times are by our clock.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -37,6 +40,10 @@ pub(in crate::alerts) struct Fleet {
     /// Whether that alert is published: the rule may be disabled.
     #[serde(rename = "is_pipeline_told")]
     pub(super) is_pipeline_published: bool,
+    /// Whether that alert is about our own link.
+    pub(super) is_pipeline_of_link: bool,
+    /// Whether the last tick was the first one after a pause of this program.
+    pub(super) is_catching_up: bool,
     /// When the newest message of the alerts taken over from an earlier engine was made.
     pub(super) adopted_ms: u64,
     /// Alerts whose last message is older were raised by an engine whose state is lost, and were
@@ -64,7 +71,7 @@ struct ShortestDelays {
 impl Fleet {
     /// Whether a host that sends nothing can be blamed for it.
     pub(super) const fn is_listening(&self) -> bool {
-        self.link_down_ms.is_none() && !self.pipeline.is_raised()
+        self.link_down_ms.is_none() && !self.pipeline.is_raised() && !self.is_catching_up
     }
 
     /// Whether a newer sample would have arrived, rather than wait in a backlog.
@@ -74,17 +81,24 @@ impl Fleet {
 
     /// Whether an event that was sent would have arrived.
     pub(super) fn has_all_events(&self, now_ms: u64) -> bool {
-        self.events_up_ms.is_some_and(|since_ms| now_ms.abs_diff(since_ms) >= EVENTS_READ_MS)
+        !self.is_catching_up
+            && self.events_up_ms.is_some_and(|since_ms| now_ms.abs_diff(since_ms) >= EVENTS_READ_MS)
     }
 
-    /// Notes a tick. After an absence of this program it gives the last tick before.
-    pub(super) fn tick(&mut self, now_ms: u64) -> Option<u64> {
-        let before_ms = std::mem::replace(&mut self.ticked_ms, now_ms);
-        if now_ms.saturating_sub(before_ms) <= ABSENT_MS {
-            return None;
+    /// For how long this program was away, if it was until `now_ms`.
+    pub(super) fn absence_ms(&self, now_ms: u64) -> Option<u64> {
+        let away_ms = now_ms.saturating_sub(self.ticked_ms);
+        (self.ticked_ms > 0 && away_ms > ABSENT_MS).then_some(away_ms)
+    }
+
+    pub(super) fn tick(&mut self, now_ms: u64) {
+        let paused_ms = now_ms.saturating_sub(std::mem::replace(&mut self.ticked_ms, now_ms));
+        // Never twice in a row, so that a slow machine still notices silent hosts.
+        self.is_catching_up = paused_ms >= PAUSED_MS && !self.is_catching_up;
+        if paused_ms > ABSENT_MS {
+            self.listening_since_ms = now_ms;
+            self.events_up_ms = self.events_up_ms.map(|_| now_ms);
         }
-        self.listening_since_ms = now_ms;
-        (before_ms > 0).then_some(before_ms)
     }
 
     /// Our clock was set back to `now_ms`.

@@ -3,19 +3,24 @@
 mod adopt;
 mod cause;
 mod clock;
+mod gaps;
 mod presence;
 mod runs;
 mod trends;
+mod twins;
+mod worst;
 
 use std::sync::Arc;
 
 use resources_core::bus::fingerprint;
-use resources_core::contract::{Analysis, Disk, Labels, Process};
+use resources_core::contract::{AlertMessage, Analysis, Disk, EndReason, Labels, Process};
 use serde::{Deserialize, Serialize};
+use thin_vec::ThinVec;
 
 use self::runs::OtherRun;
+use self::twins::Twins;
 use super::alert_slot::{AlertSlot, Context, Subject};
-use super::condition::Condition;
+use super::condition::{Condition, is_default};
 use super::events::Events;
 use super::fleet::Fleet;
 use super::limits::Limits;
@@ -48,6 +53,10 @@ pub(in crate::alerts) struct Host {
     /// Whether the page knows its rules.
     #[serde(skip)]
     pub(super) is_reported: bool,
+    /// Whether its rules may be the wrong ones: it has alerts of an earlier engine, and has not sent
+    /// its labels since.
+    #[serde(skip)]
+    pub(super) awaits_labels: bool,
     /// Whether a figure was unusual when trends were judged.
     #[serde(skip)]
     is_unusual: bool,
@@ -67,8 +76,10 @@ pub(in crate::alerts) struct Host {
     sequence: u64,
     /// Whether that run sent more than one sample.
     is_run_established: bool,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    other_runs: Vec<OtherRun>,
+    #[serde(skip_serializing_if = "ThinVec::is_empty")]
+    other_runs: ThinVec<OtherRun>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    twins: Option<Box<Twins>>,
     /// When its newest sample was taken, by its own clock…
     timestamp_ms: u64,
     /// … and when it was received, by ours.
@@ -80,6 +91,9 @@ pub(in crate::alerts) struct Host {
     delay_since_ms: u64,
     /// How often it promises a sample.
     interval_ms: Option<u64>,
+    /// How often it sent lately, if it promises nothing; 0 while that is not known.
+    #[serde(skip_serializing_if = "is_default")]
+    recent_pace_ms: u32,
     uptime_seconds: Option<u64>,
     /// Since when its tracker is stopped, by its own message.
     stopped_ms: Option<u64>,
@@ -151,15 +165,16 @@ impl Host {
         if let Some(since_ms) = restarted_ms {
             self.raise_restarted(since_ms, context);
         }
+        if arrival != Arrival::Next && !has_booted {
+            self.limits.doubt_services();
+        }
         self.uptime_seconds = analysis.uptime_seconds.or(self.uptime_seconds);
 
         let is_clock_set_back = sampled_ms < self.timestamp_ms;
-        if is_clock_set_back {
-            self.measured_mut().for_each(|condition| condition.timing_set_back(sampled_ms));
-        }
+        self.skip_gap(sampled_ms);
         let was_stopped = arrival != Arrival::Next && self.stopped_ms.is_some();
         let may_clock_differ = has_booted || was_stopped || is_clock_set_back;
-        let is_back = self.note_delay(sampled_ms, may_clock_differ, now_ms) || analysis.stopping;
+        let is_back = self.note_delay(sampled_ms, may_clock_differ, now_ms);
         (self.timestamp_ms, self.received_ms) = (sampled_ms, now_ms);
         self.interval_ms = analysis.interval_ms.filter(|interval| *interval > 0);
         self.stopped_ms = analysis.stopping.then_some(now_ms);
@@ -168,24 +183,25 @@ impl Host {
             fleet.known_until_ms = fleet.known_until_ms.max(taken_ms);
         }
 
+        // The last sample of a run repeats the one before it, and says that the host is away.
+        if analysis.stopping {
+            return;
+        }
         if is_back && !self.silent.is_idle() {
             self.judge_silent(false, fleet, context);
         }
-        self.stopped.clear(Subject::default(), context);
+        self.stopped.clear(Subject::default(), EndReason::Recovered, context);
         if !self.restarted.is_idle() {
             self.judge_restarted(None, context);
         }
-        // The last sample of a run repeats the one before it.
-        if !analysis.stopping {
-            self.judge_clock(fleet, context);
-            let first = context.alerts.len();
-            self.judge_resources(analysis, context);
-            self.note_cores(analysis);
-            self.limits.judge(analysis, self.cores, &self.rules, context);
-            self.judge_trends(analysis, hours, context);
-            self.note_processes(analysis);
-            context.alerts[first..].iter_mut().for_each(|alert| self.add_cause(alert, analysis));
-        }
+        self.judge_clock(fleet, context);
+        let (analysis, first) = (&*self.worst(analysis), context.alerts.len());
+        self.judge_resources(analysis, context);
+        self.note_cores(analysis);
+        self.limits.judge(analysis, self.cores, &self.rules, context);
+        self.judge_trends(analysis, hours, context);
+        self.note_processes(analysis);
+        context.alerts[first..].iter_mut().for_each(|alert| self.add_cause(alert, analysis));
     }
 
     /// Judges a sample of a script. It says nothing about the tracker, which may be dead.
@@ -220,38 +236,69 @@ impl Host {
     }
 
     fn judge_resources(&mut self, analysis: &Analysis, context: &mut Context<'_>) {
-        let (rules, sampled_ms) = (&self.rules, analysis.timestamp_ms);
+        let rules = &self.rules;
         for (at, usage) in analysis.resources.iter().enumerate() {
             // The order only changes when a disk comes or goes.
             let at = match self.resources.get(at) {
                 Some(resource) if *resource.name == *usage.name => at,
                 _ => resource_index(&mut self.resources, &usage.name),
             };
-            self.resources[at].judge(Some(usage), sampled_ms, rules, context);
+            self.resources[at].judge(Some(usage), analysis, rules, context);
         }
         if self.resources.len() > analysis.resources.len() {
             self.resources.retain_mut(|resource| {
                 if analysis.resources.iter().any(|usage| *usage.name == *resource.name) {
                     return true;
                 }
-                resource.judge(None, sampled_ms, rules, context);
+                resource.judge(None, analysis, rules, context);
                 resource.conditions_mut().any(|condition| condition.is_active())
             });
         }
     }
 
-    /// Clears all its alerts: the host is forgotten.
-    pub(super) fn end(&mut self, context: &mut Context<'_>) {
+    /// Whether any of its alerts is raised.
+    fn has_alert(&mut self) -> bool {
+        self.has_absence_alert()
+            || self.restarted.alert.is_raised()
+            || self.clock.alert.is_raised()
+            || self.events.has_alert()
+            || self.twins.as_ref().is_some_and(|twins| twins.alert.is_raised())
+            || self.measured_mut().any(|condition| condition.alert.is_raised())
+    }
+
+    /// Clears the alerts about its samples whose rule is off. A dead host sends no sample that would.
+    fn follow_rules(&mut self, context: &mut Context<'_>) {
+        let rules = &self.rules;
+        self.resources.iter_mut().for_each(|resource| resource.follow(rules, context));
+        self.limits.follow(rules, context);
+        self.unusual.follow(rules, context);
+        if !rules.clock.enabled {
+            self.clock.end(Subject::default(), EndReason::RuleRemoved, context);
+        }
+        if !rules.shared_name.enabled {
+            self.end_shared_name(EndReason::RuleRemoved, context);
+        }
+    }
+
+    fn end_shared_name(&mut self, reason: EndReason, context: &mut Context<'_>) {
+        if let Some(twins) = &mut self.twins {
+            twins.alert.clear(Subject::of(AlertMessage::SHARED_NAME), reason, context);
+        }
+    }
+
+    /// Clears all its alerts.
+    fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
         for condition in [&mut self.silent, &mut self.restarted, &mut self.clock] {
-            condition.end(Subject::default(), context);
+            condition.end(Subject::default(), reason, context);
         }
-        self.stopped.clear(Subject::default(), context);
+        self.stopped.clear(Subject::default(), reason, context);
+        self.end_shared_name(reason, context);
         for resource in &mut self.resources {
-            resource.end(context);
+            resource.end(reason, context);
         }
-        self.limits.end(context);
-        self.unusual.end(context);
-        self.events.end(context);
+        self.limits.end(reason, context);
+        self.unusual.end(reason, context);
+        self.events.end(reason, context);
     }
 
     /// Clears all its alerts, and forgets everything but that samples taken until `until_ms` are
@@ -262,7 +309,7 @@ impl Host {
         rules: Arc<HostRules>,
         context: &mut Context<'_>,
     ) {
-        self.end(context);
+        self.end(EndReason::HostRemoved, context);
         *self = Self {
             changed: self.changed,
             timestamp_ms: until_ms,
@@ -272,9 +319,8 @@ impl Host {
     }
 
     /// Forgets everything but its events: a backup is missing also when the tracker is long dead.
-    pub(super) fn forget_tracker(&mut self, context: &mut Context<'_>) {
+    pub(super) fn forget_tracker(&mut self) {
         let events = std::mem::take(&mut self.events);
-        self.end(context);
         *self = Self { changed: self.changed, events, ..Self::new(Arc::clone(&self.rules)) };
     }
 
@@ -296,10 +342,10 @@ impl Host {
     }
 }
 
-/// The disk that is the resource of this name.
+/// The disk that is the resource of this name, if its size is known.
 fn disk_of<'a>(analysis: &'a Analysis, resource: &str) -> Option<&'a Disk> {
     let mount_point = resource.strip_prefix("disk:")?;
-    analysis.disks.iter().find(|disk| *disk.mount_point == *mount_point)
+    analysis.disks.iter().find(|disk| *disk.mount_point == *mount_point && disk.total_bytes > 0)
 }
 
 /// Where the resource of this name is; a new one is added.

@@ -5,8 +5,11 @@
 
 use std::borrow::Cow;
 
-use resources_core::contract::{AlertDetails, AlertKind, Analysis, FailedService, Network};
+use resources_core::contract::{
+    AlertDetails, AlertKind, Analysis, EndReason, FailedService, Network,
+};
 use serde::{Deserialize, Serialize};
+use thin_vec::ThinVec;
 
 use super::alert_slot::{Context, Subject};
 use super::condition::{Condition, ConditionRule};
@@ -22,7 +25,7 @@ const LATE_MS: u64 = 3_600_000;
 /// The figures and services of one host that have a state.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(transparent)]
-pub(super) struct Limits(Vec<Watched>);
+pub(super) struct Limits(ThinVec<Watched>);
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct Watched {
@@ -34,6 +37,9 @@ struct Watched {
     /// Only a figure of a script has it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     last: Option<Box<LastValue>>,
+    /// The hottest sensor when that was last too hot.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    sensor: Option<Box<str>>,
 }
 
 /// What counts until a script sends again, which may be tomorrow.
@@ -70,7 +76,7 @@ struct Reading<'a> {
 }
 
 impl Limits {
-    pub(super) const fn is_empty(&self) -> bool {
+    pub(super) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
@@ -83,8 +89,9 @@ impl Limits {
         context: &mut Context<'_>,
     ) {
         let sampled_ms = analysis.timestamp_ms;
+        self.follow(rules, context);
         each_reading(analysis, cores, rules, |reading, rule| {
-            self.judge_reading(reading, rule, sampled_ms, rules, context);
+            self.judge_reading(reading, rule, analysis, rules, context);
         });
         let listed = analysis.failed_services.iter().take(FailedService::MOST);
         for service in listed.filter(|service| is_watched(&service.name, rules)) {
@@ -106,22 +113,34 @@ impl Limits {
         &mut self,
         reading: Reading<'_>,
         rule: &LimitRule,
-        sampled_ms: u64,
+        analysis: &Analysis,
         rules: &HostRules,
         context: &mut Context<'_>,
     ) {
         let Reading { name, value, unit, sensor } = reading;
         let Some(watched) = self.state(name, rule.is_exceeded(false, value)) else { return };
-        if (1..LATE_MS).contains(&watched.sampled_ms.saturating_sub(sampled_ms)) {
+        let (sampled_ms, now_ms) = (analysis.timestamp_ms, context.now_ms);
+        let holds = rule.is_exceeded(watched.condition.is_past_limit(), value);
+        if name.0 == "figure" {
+            if (1..LATE_MS).contains(&watched.sampled_ms.saturating_sub(sampled_ms)) {
+                return;
+            }
+            let last = LastValue { value, unit: unit.map(Into::into), received_ms: now_ms };
+            if let Some(before) = watched.last.replace(Box::new(last)) {
+                let waited_ms = now_ms.saturating_sub(before.received_ms);
+                watched.condition.skip_step([watched.sampled_ms, sampled_ms], waited_ms);
+            }
+        }
+        if holds && watched.sensor.as_deref() != sensor {
+            watched.sensor = sensor.map(Into::into);
+        }
+        // Other sensors that are cool say nothing about the hot one.
+        let is_missing = |hot: &str| analysis.temperatures.iter().all(|one| *one.label != *hot);
+        if watched.condition.is_active() && watched.sensor.as_deref().is_some_and(is_missing) {
             return;
         }
         watched.sampled_ms = sampled_ms;
-        if name.0 == "figure" {
-            let (unit, received_ms) = (unit.map(Into::into), context.now_ms);
-            watched.last = Some(Box::new(LastValue { value, unit, received_ms }));
-        }
         let Watched { name, condition, .. } = watched;
-        let holds = rule.is_exceeded(condition.is_past_limit(), value);
         context.with_details(
             || AlertDetails {
                 value: Some(value),
@@ -135,13 +154,18 @@ impl Limits {
 
     /// Judges the last values of scripts again: holds and quiet hours end between two of them.
     pub(super) fn tick(&mut self, rules: &HostRules, context: &mut Context<'_>) {
-        self.0.retain_mut(|Watched { name, sampled_ms, condition, last }| {
-            let Some(LastValue { value, unit, received_ms }) = last.as_deref() else { return true };
-            let age_ms = context.now_ms.saturating_sub(*received_ms);
-            let Some(rule) = rules.limits.of(name).filter(|_| age_ms < FORGET_AFTER_MS) else {
-                condition.end(Subject::of(name), context);
-                return false;
+        self.0.retain_mut(|Watched { name, sampled_ms, condition, last, .. }| {
+            let Some(rule) = rules.limits.of(name).filter(|_| is_of_script(name)) else {
+                return true;
             };
+            // An alert that was taken over has no value.
+            let received_ms = last.as_ref().map_or(*sampled_ms, |last| last.received_ms);
+            let age_ms = context.now_ms.saturating_sub(received_ms);
+            if age_ms >= FORGET_AFTER_MS {
+                condition.end(Subject::of(name), EndReason::Gone, context);
+                return false;
+            }
+            let Some(LastValue { value, unit, .. }) = last.as_deref() else { return true };
             let holds = rule.is_exceeded(condition.is_past_limit(), *value);
             let rule = limit_rule(name, rule, rules);
             context.with_details(
@@ -158,7 +182,39 @@ impl Limits {
 
     /// Whether [`tick`](Self::tick) has something to judge.
     pub(super) fn has_last_values(&self) -> bool {
-        self.0.iter().any(|watched| watched.last.is_some())
+        self.0.iter().any(|watched| is_of_script(&watched.name))
+    }
+
+    /// Drops what has no rule any more, and clears its alert.
+    pub(super) fn follow(&mut self, rules: &HostRules, context: &mut Context<'_>) {
+        self.0.retain_mut(|Watched { name, condition, .. }| {
+            let has_rule = rule_of(name, rules).is_some();
+            if !has_rule {
+                condition.end(Subject::of(name), EndReason::RuleRemoved, context);
+            }
+            has_rule
+        });
+    }
+
+    /// See [`Condition::shift`]. Scripts have clocks of their own.
+    pub(super) fn shift(&mut self, by_ms: i64) {
+        for watched in self.0.iter_mut().filter(|watched| !is_of_script(&watched.name)) {
+            watched.condition.shift(by_ms);
+        }
+    }
+
+    /// The last values of scripts do not age in the `away_ms` before `now_ms`.
+    pub(super) fn resume(&mut self, away_ms: u64, now_ms: u64) {
+        for last in self.0.iter_mut().filter_map(|watched| watched.last.as_mut()) {
+            last.received_ms = last.received_ms.saturating_add(away_ms).min(now_ms);
+        }
+    }
+
+    /// A new tracker runs on the same boot. It lists no service if it cannot read the list.
+    pub(super) fn doubt_services(&mut self) {
+        for watched in self.0.iter_mut().filter(|watched| watched.name.starts_with("service:")) {
+            watched.condition.doubt_recovery();
+        }
     }
 
     /// Whether the figure `name` is beyond its limit, or has an alert.
@@ -185,6 +241,7 @@ impl Limits {
             sampled_ms,
             condition: Condition::default(),
             last: None,
+            sensor: None,
         });
         self.0.last_mut()
     }
@@ -199,9 +256,9 @@ impl Limits {
     }
 
     /// Clears all alerts.
-    pub(super) fn end(&mut self, context: &mut Context<'_>) {
+    pub(super) fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
         for Watched { name, mut condition, .. } in self.0.drain(..) {
-            condition.end(Subject::of(&name), context);
+            condition.end(Subject::of(&name), reason, context);
         }
     }
 }
@@ -211,21 +268,33 @@ impl Watched {
     fn judge_absent(&mut self, analysis: &Analysis, rules: &HostRules, context: &mut Context<'_>) {
         let Self { name, condition, .. } = self;
         let sampled_ms = analysis.timestamp_ms;
-        let is_of_script = name.starts_with("figure:");
-        let rule = match name.strip_prefix("service:") {
-            Some(service) => is_watched(service, rules).then(|| service_rule(name, rules)),
-            None => rules.limits.of(name).map(|rule| limit_rule(name, rule, rules)),
-        };
-        let is_forgotten = sampled_ms.saturating_sub(self.sampled_ms) >= FORGET_AFTER_MS;
-        let is_beyond_list = |name| FailedService::is_beyond(&analysis.failed_services, name);
-        match rule {
-            // The last value of a script counts until its next one, and a script knows no others.
-            Some(_) if is_of_script && !is_forgotten => {}
-            Some(_) if !is_of_script && analysis.has_only_figures() => {}
-            Some(_) if name.strip_prefix("service:").is_some_and(is_beyond_list) => {}
-            Some(rule) if !is_of_script => condition.judge(false, sampled_ms, &rule, context),
-            _ => condition.end(Subject::of(name), context),
+        // The last value of a script counts until its next one, and a script knows no others.
+        let is_expected = !is_of_script(name) && !analysis.has_only_figures();
+        let Some(rule) = rule_of(name, rules).filter(|_| is_expected) else { return };
+        let listed = &analysis.failed_services;
+        match name.strip_prefix("service:") {
+            Some(service) if FailedService::is_beyond(listed, service) => {
+                condition.judge_unknown(sampled_ms);
+            }
+            Some(_) => {
+                if !listed.is_empty() {
+                    condition.trust_recovery();
+                }
+                condition.judge(false, sampled_ms, &rule, context);
+            }
+            None => condition.judge_absent(EndReason::Gone, sampled_ms, &rule, context),
         }
+    }
+}
+
+pub(super) fn is_of_script(name: &str) -> bool {
+    name.starts_with("figure:")
+}
+
+fn rule_of<'a>(name: &'a str, rules: &'a HostRules) -> Option<ConditionRule<'a>> {
+    match name.strip_prefix("service:") {
+        Some(service) => is_watched(service, rules).then(|| service_rule(name, rules)),
+        None => rules.limits.of(name).map(|rule| limit_rule(name, rule, rules)),
     }
 }
 
@@ -273,7 +342,7 @@ fn each_reading(
         read(Name("iowait", ""), modes.iowait, Some("%"), None, &limits.iowait);
     }
     for disk in analysis.disks.iter().take_while(|_| limits.inodes.is_on()) {
-        if let Some(inodes) = &disk.inodes {
+        if let Some(inodes) = disk.inodes.filter(|inodes| inodes.total > 0) {
             let name = Name("inodes", &disk.mount_point);
             read(name, inodes.percentage(), Some("%"), None, &limits.inodes);
         }

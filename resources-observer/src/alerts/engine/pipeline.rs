@@ -1,6 +1,6 @@
 //! One alert for all hosts while nothing can be received from any of them.
 
-use resources_core::contract::{Alert, AlertKind};
+use resources_core::contract::{AlertKind, AlertMessage, EndReason};
 
 use super::Engine;
 use super::alert_slot::{Context, Subject};
@@ -8,40 +8,77 @@ use super::alert_slot::{Context, Subject};
 /// Hosts are only counted once nothing was received for this long, in milliseconds.
 const STALLED_MS: u64 = 5_000;
 
+/// Without a link nobody knows whether hosts send, so these replace the usual words of the alert.
+const LINK_LOST: &str = "the observer lost its connection to the broker";
+const LINK_BACK: &str = "the observer is connected to the broker again";
+
 impl Engine {
     /// A host sent something new at `now_ms`.
-    pub(super) fn pipeline_works(&mut self, now_ms: u64, alerts: &mut Vec<Alert>) {
+    pub(super) fn pipeline_works(&mut self, now_ms: u64, alerts: &mut Vec<AlertMessage>) {
         self.fleet.received_ms = self.fleet.received_ms.max(now_ms);
         if self.fleet.pipeline.is_raised() && self.fleet.link_down_ms.is_none() {
             self.fleet.listening_since_ms = now_ms;
-            self.clear_pipeline(now_ms, alerts);
+            self.clear_pipeline(EndReason::Recovered, None, now_ms, alerts);
         }
     }
 
-    /// Raises the alert when the link is down, when this program was away, or when nothing was
-    /// received for a while and most of several hosts are late.
-    pub(super) fn judge_pipeline(&mut self, now_ms: u64, alerts: &mut Vec<Alert>) {
+    /// Raises the alert when the link is down, or when nothing was received for a while and most of
+    /// several hosts are late. An absence of this program raises none: the samples wait in the stream.
+    pub(super) fn judge_pipeline(&mut self, now_ms: u64, alerts: &mut Vec<AlertMessage>) {
         let after_ms = self.rules.pipeline().after_ms;
         let is_long_ago = |since_ms: &u64| now_ms.saturating_sub(*since_ms) >= after_ms;
-        let away_since_ms = self.fleet.tick(now_ms);
-        if away_since_ms.is_some() {
-            self.hosts.values_mut().for_each(|host| host.clock_set_forward());
+        if let Some(away_ms) = self.fleet.absence_ms(now_ms) {
+            self.hosts.values_mut().for_each(|host| host.resume(away_ms, now_ms));
         }
-        let stalled_since_ms = self.stalled_since_ms(now_ms);
+        self.fleet.tick(now_ms);
+        if self.fleet.is_pipeline_published && !self.rules.pipeline().enabled {
+            // It goes on unpublished, so that no host is called silent in its place.
+            let raised = self.fleet.pipeline.clone();
+            self.clear_pipeline(EndReason::RuleRemoved, None, now_ms, alerts);
+            (self.fleet.pipeline, self.fleet.is_pipeline_published) = (raised, false);
+        }
+        let stalled_since_ms = self.stalled_since_ms(now_ms).filter(|_| !self.fleet.is_catching_up);
         let fleet = &self.fleet;
-        // One host alone may be silent itself: it is judged again.
-        if fleet.live <= 1 && fleet.link_down_ms.is_none() && is_long_ago(&fleet.listening_since_ms)
+        if fleet.pipeline.is_raised()
+            && fleet.live <= 1
+            && fleet.link_down_ms.is_none()
+            && !fleet.is_catching_up
+            && is_long_ago(&fleet.listening_since_ms)
+            && let Some(reason) = self.end_without_samples(now_ms)
         {
-            self.clear_pipeline(now_ms, alerts);
+            self.clear_pipeline(reason, reason.is_recovery().then_some(LINK_BACK), now_ms, alerts);
         }
-        let since_ms = away_since_ms
-            .filter(is_long_ago)
-            .or(self.fleet.link_down_ms.filter(is_long_ago))
-            .or(stalled_since_ms.filter(is_long_ago));
-        if let Some(since_ms) = since_ms
+        if let Some(since_ms) = self.fleet.link_down_ms.or(stalled_since_ms).filter(is_long_ago)
             && self.hosts.values().any(|host| !host.is_removed() && !host.rules.may_be_off(now_ms))
         {
             self.raise_pipeline(since_ms, now_ms, alerts);
+        }
+    }
+
+    /// Why the alert ends although nothing arrives, while at most one host should send; `None` when
+    /// it stays.
+    fn end_without_samples(&self, now_ms: u64) -> Option<EndReason> {
+        let hosts = || self.hosts.values();
+        let mut expected = hosts().filter(|host| host.is_live() && !host.rules.expected_offline);
+        if let Some(host) = expected.clone().find(|host| !host.rules.is_quiet(now_ms)) {
+            // One host alone may be silent itself. Its alert follows in the same tick.
+            let is_replaced = host.may_be_called_silent();
+            let reason = if is_replaced { EndReason::Replaced } else { EndReason::RuleRemoved };
+            return host.is_overdue(&self.fleet, now_ms).then_some(reason);
+        }
+        if self.fleet.is_pipeline_of_link {
+            Some(EndReason::Recovered)
+        } else if expected.next().is_some() || self.fleet.received_ms == 0 {
+            // Quiet hours began, or the alert was taken over and no host is known yet.
+            None
+        } else if hosts().any(|host| host.is_live()) {
+            Some(EndReason::RuleRemoved)
+        } else if hosts().any(|host| host.is_removed()) {
+            Some(EndReason::HostRemoved)
+        } else if hosts().any(|host| host.has_absence_alert()) {
+            Some(EndReason::Replaced)
+        } else {
+            Some(EndReason::Forgotten)
         }
     }
 
@@ -63,21 +100,29 @@ impl Engine {
         (late_count >= 2 && late_count * 2 >= live_count).then_some(since_ms)
     }
 
-    fn raise_pipeline(&mut self, since_ms: u64, now_ms: u64, alerts: &mut Vec<Alert>) {
+    fn raise_pipeline(&mut self, since_ms: u64, now_ms: u64, alerts: &mut Vec<AlertMessage>) {
         if !self.fleet.pipeline.is_raised() {
             self.fleet.is_pipeline_published = self.rules.pipeline().enabled;
+            self.fleet.is_pipeline_of_link = self.fleet.link_down_ms.is_some();
         }
         let mut unpublished = Vec::new();
         let alerts = if self.fleet.is_pipeline_published { alerts } else { &mut unpublished };
         let context = &mut Context { host: &self.pipeline, now_ms, alerts };
-        let subject = Subject::default();
+        let note = self.fleet.is_pipeline_of_link.then_some(LINK_LOST);
+        let subject = Subject { note, ..Subject::default() };
         self.fleet.pipeline.raise(AlertKind::Pipeline, subject, since_ms, context);
     }
 
-    fn clear_pipeline(&mut self, now_ms: u64, alerts: &mut Vec<Alert>) {
+    pub(super) fn clear_pipeline(
+        &mut self,
+        reason: EndReason,
+        note: Option<&str>,
+        now_ms: u64,
+        alerts: &mut Vec<AlertMessage>,
+    ) {
         let mut unpublished = Vec::new();
         let alerts = if self.fleet.is_pipeline_published { alerts } else { &mut unpublished };
         let context = &mut Context { host: &self.pipeline, now_ms, alerts };
-        self.fleet.pipeline.clear(Subject::default(), context);
+        self.fleet.pipeline.clear(Subject { note, ..Subject::default() }, reason, context);
     }
 }

@@ -1,7 +1,7 @@
 //! One resource of one host, and its level.
 
 use compact_str::CompactString;
-use resources_core::contract::{AlertKind, ResourceLevel};
+use resources_core::contract::{AlertKind, Analysis, EndReason, ResourceLevel};
 use serde::{Deserialize, Serialize};
 
 use super::alert_slot::{Context, Subject};
@@ -26,12 +26,12 @@ impl Resource {
         Self { name: name.into(), too_high: Condition::default(), filling: None }
     }
 
-    /// Judges its `usage` in a sample taken at `sampled_ms`; `None` when the sample does not name
+    /// Judges its `usage` in `analysis`; `None` when the sample does not name
     /// it, as after a disk was unmounted.
     pub(super) fn judge(
         &mut self,
         usage: Option<&ResourceLevel>,
-        sampled_ms: u64,
+        analysis: &Analysis,
         host_rules: &HostRules,
         context: &mut Context<'_>,
     ) {
@@ -39,29 +39,58 @@ impl Resource {
             resource: Some(&self.name),
             level: usage.map(|usage| usage.level),
             percentage: usage.map(|usage| usage.percentage),
+            note: None,
         };
         let Some(level) = host_rules.level(&self.name).filter(|level| level.enabled) else {
-            self.too_high.end(subject, context);
+            self.too_high.end(subject, EndReason::RuleRemoved, context);
             return;
         };
-        let was_too_high = self.too_high.is_past_limit();
-        let is_too_high = usage.is_some_and(|usage| level.is_too_high(was_too_high, usage));
-        let rule = ConditionRule {
+        let mut rule = ConditionRule {
             subject,
             hold_ms: level.hold_ms,
             clear_hold_ms: level.clear_hold_ms,
             repeat_ms: level.repeat_ms,
             ..ConditionRule::at_once(AlertKind::Level, host_rules)
         };
-        self.too_high.judge(is_too_high, sampled_ms, &rule, context);
+        let Some(usage) = usage else {
+            self.too_high.judge_absent(EndReason::Gone, analysis.timestamp_ms, &rule, context);
+            return;
+        };
+        let was_too_high = self.too_high.is_past_limit();
+        let mut is_too_high = level.is_too_high(was_too_high, usage);
+        if is_too_high && level.is_memory_plenty(was_too_high, &analysis.resources) {
+            is_too_high = false;
+            rule.subject.note =
+                Some("memory is plenty again").filter(|_| self.too_high.alert.is_raised());
+        }
+        self.too_high.judge(is_too_high, analysis.timestamp_ms, &rule, context);
     }
 
-    /// Clears its alert: the host is forgotten.
-    pub(super) fn end(&mut self, context: &mut Context<'_>) {
+    /// Clears the alerts whose rule is off.
+    pub(super) fn follow(&mut self, rules: &HostRules, context: &mut Context<'_>) {
         let subject = Subject::of(&self.name);
-        self.too_high.end(subject, context);
+        if !rules.level(&self.name).is_some_and(|level| level.enabled) {
+            self.too_high.end(subject, EndReason::RuleRemoved, context);
+        }
+        if let Some(filling) = self.filling.as_mut().filter(|_| !rules.filling.enabled) {
+            filling.condition.end(subject, EndReason::RuleRemoved, context);
+        }
+    }
+
+    /// Clears its alerts.
+    pub(super) fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
+        let subject = Subject::of(&self.name);
+        self.too_high.end(subject, reason, context);
         if let Some(filling) = &mut self.filling {
-            filling.condition.end(subject, context);
+            filling.condition.end(subject, reason, context);
+        }
+    }
+
+    /// See [`Condition::shift`].
+    pub(super) fn shift(&mut self, by_ms: i64) {
+        self.too_high.shift(by_ms);
+        if let Some(filling) = &mut self.filling {
+            filling.shift(by_ms);
         }
     }
 

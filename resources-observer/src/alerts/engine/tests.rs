@@ -1,8 +1,10 @@
 mod adopted;
 mod clock;
+mod ends;
 mod events;
 mod figures;
 mod flapping;
+mod gaps;
 mod month;
 mod other_runs;
 mod properties;
@@ -10,16 +12,18 @@ mod removal;
 mod silence;
 mod stored;
 mod trends;
+mod twins;
 
 use std::collections::{BTreeMap, HashSet};
 
-use resources_core::contract::{AlertKind, AlertState, Level, Measure, ResourceLevel};
+use resources_core::contract::{AlertState, Level, Measure, ResourceLevel};
 
 use super::*;
 
 const START_MS: u64 = 1_800_000_000_000;
 const SECOND_MS: u64 = 1_000;
 const MINUTE_MS: u64 = 60 * SECOND_MS;
+const WEEK_MS: u64 = 7 * 24 * 60 * MINUTE_MS;
 
 /// A sample of `host` at `at_ms` after the start.
 fn sample(host: &str, sequence: u64, at_ms: u64, cpu: f64) -> Analysis {
@@ -45,20 +49,22 @@ fn analysis_of(measure: &Measure, resources: Vec<ResourceLevel>) -> Analysis {
 /// An engine and its alerts. Times are in milliseconds after the start.
 struct Stage {
     engine: Engine,
-    alerts: Vec<Alert>,
+    alerts: Vec<AlertMessage>,
+    /// Numbers samples whose clock may be set back.
+    sent: u64,
 }
 
 impl Stage {
     fn new(rules: &str) -> Self {
         let mut engine = Engine::new(Rules::parse("r.toml", rules).unwrap());
         engine.keep_new_hours();
-        let mut this = Self { engine, alerts: Vec::new() };
+        let mut this = Self { engine, alerts: Vec::new(), sent: 0 };
         this.tick(0);
         this
     }
 
     fn observe(&mut self, analysis: &Analysis, at_ms: u64) {
-        self.engine.observe(analysis, START_MS + at_ms, &mut self.alerts);
+        self.engine.judge_analysis(analysis, START_MS + at_ms, &mut self.alerts);
     }
 
     fn adopt(&mut self, raised: &[Alert], at_ms: u64) {
@@ -66,7 +72,7 @@ impl Stage {
     }
 
     fn tick(&mut self, at_ms: u64) {
-        self.engine.tick(START_MS + at_ms, &mut self.alerts);
+        self.engine.judge_time(START_MS + at_ms, &mut self.alerts);
     }
 
     /// Ticks each second, not at `from_s`.
@@ -78,10 +84,21 @@ impl Stage {
 
     /// The alerts since the last call: host, kind, whether raised.
     fn take(&mut self) -> Vec<(String, AlertKind, bool)> {
-        let of =
-            |alert: Alert| (alert.host.to_string(), alert.kind, alert.state == AlertState::Raised);
+        let of = |alert: AlertMessage| {
+            (alert.host.to_string(), alert.kind, alert.state == AlertState::Raised)
+        };
         self.alerts.drain(..).map(of).collect()
     }
+
+    /// The alerts since the last call: kind, and why it ended.
+    fn take_ends(&mut self) -> Vec<(AlertKind, Option<EndReason>)> {
+        self.alerts.drain(..).map(|alert| (alert.kind, alert.reason)).collect()
+    }
+}
+
+/// An alert that is raised, and then ends for `reason`.
+fn episode(kind: AlertKind, reason: EndReason) -> Vec<(AlertKind, Option<EndReason>)> {
+    vec![(kind, None), (kind, Some(reason))]
 }
 
 fn one(kind: AlertKind, raised: bool) -> Vec<(String, AlertKind, bool)> {
@@ -179,10 +196,7 @@ fn setting_our_clock_back_hides_no_silence() {
     stage.observe(&sample("web", 0, 3_600_000, 1.0), 3_600_000);
     stage.tick(3_600_000);
     stage.wait(10, 60);
-    assert_eq!(
-        stage.take(),
-        [pipeline(true), pipeline(false), one(AlertKind::Silent, true).remove(0)]
-    );
+    assert_eq!(stage.take(), one(AlertKind::Silent, true));
 }
 
 #[test]
@@ -331,25 +345,6 @@ fn an_outage_of_the_broker_is_one_alert() {
 }
 
 #[test]
-fn no_host_is_silent_because_the_observer_was_away() {
-    let mut stage = Stage::new("");
-    for host in ["a", "b"] {
-        stage.observe(&sample(host, 0, 0, 1.0), 0);
-    }
-    stage.tick(1_000);
-    // Stopped for ten minutes, then looks at the time before it reads on.
-    stage.tick(600_000);
-    assert_eq!(stage.take(), [pipeline(true)]);
-    for second in 600..=650 {
-        for host in ["a", "b"] {
-            stage.observe(&sample(host, second, second * SECOND_MS, 1.0), second * SECOND_MS);
-        }
-        stage.tick(second * SECOND_MS);
-    }
-    assert_eq!(stage.take(), [pipeline(false)]);
-}
-
-#[test]
 fn a_large_fleet_is_silent_and_returns() {
     const HOSTS: usize = 40_000;
     let mut stage = Stage::new("");
@@ -376,15 +371,26 @@ fn a_large_fleet_is_silent_and_returns() {
 }
 
 #[test]
-fn a_host_is_forgotten_after_a_week_and_its_alerts_are_cleared() {
-    let mut stage = Stage::new("");
-    stage.observe(&sample("web", 0, 0, 1.0), 0);
-    stage.wait(0, 30);
-    assert_eq!(stage.take(), one(AlertKind::Silent, true));
-    let week = 7 * 24 * 60 * MINUTE_MS;
-    stage.tick(week + 1);
-    assert!(stage.take().contains(&one(AlertKind::Silent, false)[0]));
-    assert_eq!(stage.engine.host_count(), 0);
+fn a_host_is_forgotten_after_a_week_unless_it_has_an_alert() {
+    for (rules, cpu, alerts) in [
+        ("", 1.0, one(AlertKind::Silent, true)),
+        (
+            "default = { expected_offline = true, cpu.hold = '0s' }",
+            99.0,
+            one(AlertKind::Level, true),
+        ),
+        ("default.expected_offline = true", 1.0, Vec::new()),
+    ] {
+        // Also when the observer was away for that week.
+        for watched_s in [1, 30] {
+            let mut stage = Stage::new(rules);
+            stage.observe(&sample("web", 0, 0, cpu), 0);
+            stage.wait(0, watched_s);
+            stage.wait(WEEK_MS / SECOND_MS, WEEK_MS / SECOND_MS + 60);
+            assert_eq!(stage.take(), alerts, "{rules}");
+            assert_eq!(stage.engine.host_count(), alerts.len(), "{rules}");
+        }
+    }
 }
 
 #[test]

@@ -6,14 +6,15 @@
 use std::ops::RangeInclusive;
 
 use compact_str::CompactString;
-use resources_core::contract::{AlertDetails, AlertKind, Analysis, HostName};
+use resources_core::contract::{AlertDetails, AlertKind, Analysis, EndReason, HostName};
 use resources_core::usual::HOUR_MS;
 use serde::{Deserialize, Serialize};
+use thin_vec::ThinVec;
 
 use super::alert_slot::{Context, Subject};
-use super::condition::{Condition, ConditionRule};
+use super::condition::{Condition, ConditionRule, is_default};
 use super::host::FORGET_AFTER_MS;
-use super::limits::traffic;
+use super::limits::{is_of_script, traffic};
 use crate::alerts::rules::HostRules;
 
 /// The band is one of hourly means, so a figure is averaged over about this time before it is compared.
@@ -33,7 +34,7 @@ pub(in crate::alerts) struct NewHour {
 /// The figures of one host that are compared with earlier weeks.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(transparent)]
-pub(super) struct Unusual(Vec<Compared>);
+pub(super) struct Unusual(ThinVec<Compared>);
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -41,6 +42,9 @@ struct Compared {
     name: CompactString,
     /// When its last value was taken; 0 before the first.
     sampled_ms: u64,
+    /// When the last value of a script was received, by our clock; else 0.
+    #[serde(skip_serializing_if = "is_default")]
+    received_ms: u64,
     /// Of the values in that hour.
     mean: f32,
     count: u16,
@@ -51,41 +55,60 @@ struct Compared {
 }
 
 impl Unusual {
-    pub(super) const fn is_empty(&self) -> bool {
+    pub(super) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
     /// Judges the figures of a sample whose names `is_wanted`, and adds each hour that begins to
-    /// `hours`.
+    /// `hours`. A tracker's value counts for at most `longest_ms`.
     pub(super) fn judge(
         &mut self,
         analysis: &Analysis,
         is_wanted: impl Fn(&str) -> bool,
+        longest_ms: u64,
         rules: &HostRules,
         hours: &mut Vec<NewHour>,
         context: &mut Context<'_>,
     ) {
-        let names = if rules.unusual.enabled { &*rules.unusual.figures } else { &[] };
-        self.0.retain_mut(|compared| {
-            let has_rule = names.iter().any(|name| **name == *compared.name);
-            if !has_rule {
-                compared.condition.end(Subject::of(&compared.name), context);
-            }
-            has_rule
-        });
-        for name in names.iter().filter(|name| is_wanted(name)) {
+        self.follow(rules, context);
+        for name in names(rules).iter().filter(|name| is_wanted(name)) {
             let Some((value, unit)) = value_of(analysis, name) else {
                 let known = self.0.iter_mut().find(|compared| *compared.name == **name);
                 known.into_iter().for_each(|known| known.judge_absent(analysis, rules, context));
                 continue;
             };
             let compared = self.state(name);
-            let Some(ended) = compared.add(value, analysis.timestamp_ms) else { continue };
+            let mut longest_ms = longest_ms;
+            if is_of_script(name) {
+                if !compared.receive_of_script(analysis.timestamp_ms, context.now_ms) {
+                    continue;
+                }
+                longest_ms = u64::MAX;
+            }
+            let ended = compared.add(value, analysis.timestamp_ms, longest_ms);
             if compared.count == 1 {
                 let (host, hour) = (context.host.clone(), analysis.timestamp_ms / HOUR_MS);
                 hours.push(NewHour { host, figure: name.clone(), hour, ended });
             }
             compared.judge(unit, rules, context);
+        }
+    }
+
+    /// Drops the figures that have no rule any more, and clears their alerts.
+    pub(super) fn follow(&mut self, rules: &HostRules, context: &mut Context<'_>) {
+        self.0.retain_mut(|Compared { name, condition, .. }| {
+            let has_rule = names(rules).iter().any(|wanted| **wanted == **name);
+            if !has_rule {
+                condition.end(Subject::of(name), EndReason::RuleRemoved, context);
+            }
+            has_rule
+        });
+    }
+
+    /// See [`Condition::shift`]. Scripts have clocks of their own.
+    pub(super) fn shift(&mut self, by_ms: i64) {
+        for compared in self.0.iter_mut().filter(|compared| !is_of_script(&compared.name)) {
+            compared.condition.shift(by_ms);
         }
     }
 
@@ -115,28 +138,40 @@ impl Unusual {
     }
 
     /// Clears all alerts.
-    pub(super) fn end(&mut self, context: &mut Context<'_>) {
+    pub(super) fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
         for Compared { name, mut condition, .. } in self.0.drain(..) {
-            condition.end(Subject::of(&name), context);
+            condition.end(Subject::of(&name), reason, context);
         }
     }
 }
 
 impl Compared {
-    /// Adds a value, unless it came late. Returns the hour that it ends, if any, with its mean.
+    /// Notes that a script sent a value. Returns whether it is newer than the last one.
+    fn receive_of_script(&mut self, sampled_ms: u64, now_ms: u64) -> bool {
+        if self.sampled_ms.checked_sub(sampled_ms).is_some_and(|late_ms| late_ms < HOUR_MS) {
+            return false;
+        }
+        let before_ms = std::mem::replace(&mut self.received_ms, now_ms);
+        if before_ms > 0 && self.sampled_ms > 0 {
+            self.condition
+                .skip_step([self.sampled_ms, sampled_ms], now_ms.saturating_sub(before_ms));
+        }
+        true
+    }
+
+    /// Adds a value that counts for at most `longest_ms`. Returns the hour that it ends, if any, with its mean.
     #[expect(
         clippy::cast_possible_truncation,
         clippy::cast_precision_loss,
         reason = "seven digits suffice"
     )]
-    fn add(&mut self, value: f64, sampled_ms: u64) -> Option<Option<(u64, f64)>> {
-        if self.sampled_ms.checked_sub(sampled_ms).is_some_and(|late_ms| late_ms < HOUR_MS) {
-            return None;
-        }
+    fn add(&mut self, value: f64, sampled_ms: u64, longest_ms: u64) -> Option<(u64, f64)> {
         // JSON has no number for what is beyond an `f32`.
         let value = (value as f32).clamp(-1e30, 1e30);
         let before_ms = std::mem::replace(&mut self.sampled_ms, sampled_ms);
-        let passed_s = sampled_ms.abs_diff(before_ms) as f32 / 1_000.0;
+        let passed_ms =
+            if before_ms == 0 { u64::MAX } else { sampled_ms.abs_diff(before_ms).min(longest_ms) };
+        let passed_s = passed_ms as f32 / 1_000.0;
         self.smoothed = value + (self.smoothed - value) * (-passed_s / SMOOTHING_S).exp();
         let mut ended = None;
         if sampled_ms / HOUR_MS != before_ms / HOUR_MS {
@@ -145,13 +180,17 @@ impl Compared {
         }
         self.count = self.count.saturating_add(1);
         self.mean += (value - self.mean) / f32::from(self.count);
-        Some(ended)
+        ended
     }
 
     fn judge(&mut self, unit: Option<&str>, rules: &HostRules, context: &mut Context<'_>) {
         let Self { name, sampled_ms, smoothed, band, condition, .. } = self;
-        let holds = band.is_some_and(|[low, high]| !(low..=high).contains(smoothed));
         let rule = rule(name, rules);
+        let Some([low, high]) = *band else {
+            condition.judge_absent(EndReason::Forgotten, *sampled_ms, &rule, context);
+            return;
+        };
+        let holds = !(low..=high).contains(smoothed);
         let rounded = |value: f32| (f64::from(value) * 100.0).round() / 100.0;
         context.with_details(
             || AlertDetails {
@@ -166,12 +205,25 @@ impl Compared {
 
     /// Judges a sample that does not have it. The last value of a script counts for a while.
     fn judge_absent(&mut self, analysis: &Analysis, rules: &HostRules, context: &mut Context<'_>) {
-        let Self { name, sampled_ms, condition, .. } = self;
-        let age_ms = analysis.timestamp_ms.saturating_sub(*sampled_ms);
-        if !name.starts_with("figure:") || age_ms >= FORGET_AFTER_MS {
-            condition.judge(false, analysis.timestamp_ms, &rule(name, rules), context);
+        let Self { name, received_ms, condition, .. } = self;
+        if !is_of_script(name) {
+            condition.judge_absent(
+                EndReason::Gone,
+                analysis.timestamp_ms,
+                &rule(name, rules),
+                context,
+            );
+        } else if *received_ms == 0 {
+            *received_ms = context.now_ms;
+        } else if context.now_ms.saturating_sub(*received_ms) >= FORGET_AFTER_MS {
+            condition.end(Subject::of(name), EndReason::Gone, context);
         }
     }
+}
+
+/// The figures that `rules` compare.
+fn names(rules: &HostRules) -> &[Box<str>] {
+    if rules.unusual.enabled { &rules.unusual.figures } else { &[] }
 }
 
 fn rule<'a>(name: &'a str, rules: &'a HostRules) -> ConditionRule<'a> {

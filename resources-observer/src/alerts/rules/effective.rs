@@ -17,6 +17,9 @@ const SECOND_MS: u64 = 1000;
 pub(super) const MINUTE_MS: u64 = 60 * SECOND_MS;
 const HOUR_MS: u64 = 60 * MINUTE_MS;
 
+/// How many points below `memory_above` memory is plenty again.
+const MEMORY_CLEARS_BELOW: u8 = 10;
+
 /// All rules of one host. Times are in milliseconds.
 #[derive(Debug, Clone)]
 pub(crate) struct HostRules {
@@ -37,6 +40,7 @@ pub(crate) struct HostRules {
     pub(crate) stopped: StoppedRule,
     pub(crate) restarted: RestartedRule,
     pub(crate) clock: ClockRule,
+    pub(crate) shared_name: SharedNameRule,
     pub(crate) quiet: Vec<QuietHours>,
     /// Whether it may be off at any time, without an alert.
     pub(crate) expected_offline: bool,
@@ -55,6 +59,8 @@ pub(crate) struct LevelRule {
     /// … and how long it must be over before the alert is cleared.
     pub(crate) clear_hold_ms: u64,
     pub(crate) repeat_ms: Option<u64>,
+    /// The usage only counts while memory is used to this percentage.
+    pub(crate) memory_above: u8,
 }
 
 /// Declares a rule with its keys in the rules file: `key: Value => field: Type = DEFAULT`. The table
@@ -77,7 +83,7 @@ macro_rules! rule {
         #[derive(Debug, Default, Deserialize)]
         #[serde(default, deny_unknown_fields, expecting = "settings such as { enabled = false }")]
         pub(super) struct $Table {
-            enabled: Option<bool>,
+            pub(super) enabled: Option<bool>,
             $($key: Option<$Value>,)*
         }
 
@@ -146,6 +152,13 @@ rule! {
 }
 
 rule! {
+    /// When several machines send under one name.
+    SharedNameRule, SharedNameTable, enabled = true {
+        repeat: Repeat => repeat_ms: Option<u64> = None,
+    }
+}
+
+rule! {
     /// When nothing is received from any host.
     PipelineRule, PipelineTable, enabled = true {
         after: Time => after_ms: u64 = 15 * SECOND_MS,
@@ -193,6 +206,13 @@ rule! {
     }
 }
 
+impl UnusualTable {
+    /// Whether it says how the rule works, beside whether it is on.
+    pub(super) const fn has_keys(&self) -> bool {
+        self.figures.is_some() || self.hold.is_some() || self.clear_hold.is_some()
+    }
+}
+
 impl EventRule {
     /// How late the event may be. A job that begins every 24 hours does not end every 24 hours.
     pub(crate) fn grace_ms(&self) -> u64 {
@@ -224,10 +244,13 @@ impl LevelRule {
             hold_ms,
             clear_hold_ms: MINUTE_MS,
             repeat_ms: None,
+            memory_above: 0,
         }
     }
 
     fn apply(&mut self, table: &LevelTable) {
+        let memory_above = table.memory_above.as_ref();
+        set(&mut self.memory_above, memory_above.and_then(|key| key.get_ref().0.try_into().ok()));
         set(&mut self.enabled, table.enabled);
         // A file with wrong thresholds is an error.
         if let Ok(Some((raise, clear))) = table.thresholds() {
@@ -236,6 +259,14 @@ impl LevelRule {
         set(&mut self.hold_ms, table.hold.map(|hold| hold.0));
         set(&mut self.clear_hold_ms, table.clear_hold.map(|hold| hold.0));
         set(&mut self.repeat_ms, table.repeat.map(|Repeat(ms)| ms));
+    }
+
+    /// Whether the usage does no harm, as programs have enough memory: the system keeps what it
+    /// once swapped out. Unknown memory is not plenty.
+    pub(crate) fn is_memory_plenty(&self, was_too_high: bool, resources: &[ResourceLevel]) -> bool {
+        let limit =
+            self.memory_above.saturating_sub(if was_too_high { MEMORY_CLEARS_BELOW } else { 0 });
+        resources.iter().any(|usage| usage.percentage < limit.into() && &*usage.name == "memory")
     }
 
     /// Whether the usage is too high: it stays so down to the clear threshold.
@@ -264,7 +295,10 @@ impl Default for HostRules {
         Self {
             cpu: LevelRule::from_percentage(90.0, 80.0, 5 * MINUTE_MS),
             memory: LevelRule::from_percentage(90.0, 85.0, 2 * MINUTE_MS),
-            swap: LevelRule::from_percentage(80.0, 70.0, 5 * MINUTE_MS),
+            swap: LevelRule {
+                memory_above: 80,
+                ..LevelRule::from_percentage(80.0, 70.0, 5 * MINUTE_MS)
+            },
             disk: LevelRule::from_percentage(90.0, 88.0, MINUTE_MS),
             disks: BTreeMap::new(),
             limits: LimitRules::default(),
@@ -277,6 +311,7 @@ impl Default for HostRules {
             stopped: StoppedRule::default(),
             restarted: RestartedRule::default(),
             clock: ClockRule::default(),
+            shared_name: SharedNameRule::default(),
             quiet: Vec::new(),
             expected_offline: false,
             repeat_ms: None,
@@ -324,6 +359,7 @@ impl HostRules {
         self.stopped.apply(&table.stopped);
         self.restarted.apply(&table.restarted);
         self.clock.apply(&table.clock);
+        self.shared_name.apply(&table.shared_name);
         set(&mut self.quiet, table.quiet.clone());
         set(&mut self.expected_offline, table.expected_offline);
     }
@@ -344,6 +380,7 @@ impl HostRules {
         self.silent.repeat_ms = repeat;
         self.stopped.repeat_ms = repeat;
         self.clock.repeat_ms = repeat;
+        self.shared_name.repeat_ms = repeat;
     }
 
     /// The rule of a resource, named as in an analysis; `None` for one that no rule is for.

@@ -3,7 +3,7 @@
 use std::fmt::{Display, Write as _};
 use std::time::Duration;
 
-use resources_core::contract::{AlertKind, HostName, Labels, RuleLimit, RuleText};
+use resources_core::contract::{AlertKind, AlertMessage, HostName, Labels, RuleLimit, RuleText};
 
 use super::effective::{HostRules, LevelRule};
 use super::file::Table;
@@ -41,6 +41,16 @@ impl Rules {
         for (host, table) in &self.file.host {
             add(&format!("Host {host}"), table);
         }
+        text + &self.explain_warnings(!self.event_names().is_empty())
+    }
+
+    fn explain_warnings(&self, has_events: bool) -> String {
+        let mut text: String =
+            self.warnings().iter().map(|warning| format!("\nWarning: {warning}\n")).collect();
+        if has_events {
+            text +=
+                "\nEvents need a broker: `resources up` receives them only with --broker-url.\n";
+        }
         text
     }
 
@@ -53,7 +63,8 @@ impl Rules {
         let groups = membership.groups.iter().map(|number| format!("group {}", number + 1));
         let own = membership.own.then(|| format!("host.{host}"));
         let tables = join(["default".to_owned()].into_iter().chain(groups).chain(own), ", ");
-        let rules = self.for_host(host, labels).explain();
+        let rules = self.for_host(host, labels);
+        let rules = rules.explain() + &self.explain_warnings(!rules.events.is_empty());
         format!("Host {host}{with}{labels_text} (from {tables}):\n{rules}")
     }
 }
@@ -110,6 +121,7 @@ impl HostRules {
             ("stopped", Stopped, "", self.stopped.enabled && !expected_offline),
             ("restarted", Restarted, "", self.restarted.enabled),
             ("clock", Clock, "", self.clock.enabled),
+            ("name", Failed, AlertMessage::SHARED_NAME, self.shared_name.enabled),
         ];
         let fixed =
             fixed.into_iter().filter(|(.., is_on)| *is_on).map(|(name, kind, resource, _)| {
@@ -175,8 +187,8 @@ impl HostRules {
         std::iter::once(rule_text("services", services.enabled, has_failed)).chain(events)
     }
 
-    fn lines_of_presence(&self) -> [RuleText; 5] {
-        let Self { flapping, silent, stopped, restarted, clock, .. } = self;
+    fn lines_of_presence(&self) -> [RuleText; 6] {
+        let Self { flapping, silent, stopped, restarted, clock, shared_name, .. } = self;
         let flaps = if flapping.enabled {
             format!(
                 "{} changes within {} are one alert, until there is none for {}",
@@ -214,12 +226,17 @@ impl HostRules {
             time(clock.clear_hold_ms),
             repeated(clock.repeat_ms)
         );
+        let is_shared = format!(
+            "raised when several machines send under its name{}",
+            repeated(shared_name.repeat_ms)
+        );
         [
             RuleText::new("flapping", flaps),
             absent("silent", silent.enabled, is_silent),
             absent("stopped", stopped.enabled, is_stopped),
             rule_text("restarted", restarted.enabled, has_restarted),
             rule_text("clock", clock.enabled, is_off),
+            rule_text("name", shared_name.enabled, is_shared),
         ]
     }
 }
@@ -299,8 +316,12 @@ impl LevelRule {
             Threshold::Percentage(_) => [format!("from {raise}"), format!("below {clear}")],
             Threshold::Level(_) => [format!("at {raise}"), format!("at {clear} or lower")],
         };
+        let only = match self.memory_above {
+            0 => String::new(),
+            above => format!(" while memory is at {above} % or more"),
+        };
         format!(
-            "raised {} {}, cleared {} {}{}",
+            "raised {} {}{only}, cleared {} {}{}",
             limits[0],
             held(self.hold_ms),
             limits[1],

@@ -10,11 +10,13 @@ use toml::Spanned;
 
 use super::effective::{
     ClockTable, EventTable, FillingTable, FlappingTable, PipelineTable, RestartedTable,
-    ServicesTable, SilentTable, StoppedTable, UnusualTable,
+    ServicesTable, SharedNameTable, SilentTable, StoppedTable, UnusualTable,
 };
 use super::limits::{FigureName, LimitTable, Number, Percentage, Positive, Traffic};
 use super::quiet::QuietHours;
 use super::values::{EventName, Repeat, Threshold, Time};
+use crate::bounded::NumberWithin;
+use crate::zone::Zone;
 
 /// The whole file.
 #[derive(Debug, Default, Deserialize)]
@@ -24,9 +26,9 @@ pub(super) struct RulesFile {
     pub(super) group: Vec<Spanned<Group>>,
     pub(super) host: BTreeMap<HostName, Table>,
     pub(super) pipeline: PipelineTable,
+    time_zone: Option<Zone>,
     // `reactions` reads these.
     page_url: Option<IgnoredAny>,
-    time_zone: Option<IgnoredAny>,
     heartbeat: Option<IgnoredAny>,
     reaction: Option<IgnoredAny>,
     route: Option<IgnoredAny>,
@@ -70,6 +72,7 @@ pub(super) struct Table {
     pub(super) stopped: StoppedTable,
     pub(super) restarted: RestartedTable,
     pub(super) clock: ClockTable,
+    pub(super) shared_name: SharedNameTable,
     pub(super) flapping: FlappingTable,
     pub(super) repeat: Option<Repeat>,
     pub(super) quiet: Option<Vec<QuietHours>>,
@@ -86,6 +89,8 @@ pub(super) struct LevelTable {
     pub(super) hold: Option<Time>,
     pub(super) clear_hold: Option<Time>,
     pub(super) repeat: Option<Repeat>,
+    /// Only swap has it.
+    pub(super) memory_above: Option<Spanned<NumberWithin<0, 100>>>,
 }
 
 impl LevelTable {
@@ -114,7 +119,12 @@ impl Table {
             .into_iter()
             .chain(numbers.chain([&self.temperature]).map(LimitTable::limit))
             .chain(self.networks.values().chain([&self.network]).map(LimitTable::limit));
-        levels.filter_map(|level| level.thresholds().err()).chain(limits.filter_map(Result::err))
+        let not_swap = [&self.cpu, &self.memory, &self.disk].into_iter().chain(self.disks.values());
+        let misplaced = not_swap.filter_map(|level| level.memory_above.as_ref());
+        levels
+            .filter_map(|level| level.thresholds().err())
+            .chain(limits.filter_map(Result::err))
+            .chain(misplaced.map(|key| Mistake::of(key, "only swap has memory_above")))
     }
 }
 
@@ -123,6 +133,16 @@ impl RulesFile {
         std::iter::once(&self.default)
             .chain(self.group.iter().map(|group| &group.get_ref().rules))
             .chain(self.host.values())
+    }
+
+    /// Has the quiet hours that name no zone follow `time_zone`.
+    pub(super) fn give_zone_to_quiet_hours(&mut self) {
+        let Some(zone) = &self.time_zone else { return };
+        let groups = self.group.iter_mut().map(|group| &mut group.get_mut().rules);
+        let tables = groups.chain(self.host.values_mut()).chain([&mut self.default]);
+        tables
+            .flat_map(|table| table.quiet.iter_mut().flatten())
+            .for_each(|quiet| quiet.follow(zone));
     }
 
     /// The first pair of thresholds that does not fit.

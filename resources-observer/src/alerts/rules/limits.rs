@@ -59,6 +59,10 @@ impl LimitRule {
         self.enabled && self.limit.is_some()
     }
 
+    pub(crate) const fn is_for_low_values(&self) -> bool {
+        matches!(self.limit, Some(Limit::Below { .. }))
+    }
+
     /// Whether `value` is beyond the limit: it stays so until the limit that clears.
     pub(crate) fn is_exceeded(&self, was_exceeded: bool, value: f64) -> bool {
         match self.limit {
@@ -159,6 +163,20 @@ pub(super) struct LimitTable<T> {
 }
 
 impl<T: Amount> LimitTable<T> {
+    pub(super) const fn has_limit(&self) -> bool {
+        self.raise.is_some() || self.raise_below.is_some()
+    }
+
+    pub(super) fn is_turned_off(&self) -> bool {
+        self.enabled == Some(false)
+    }
+
+    /// Whether it has keys that do nothing without a limit.
+    pub(super) fn needs_limit(&self) -> bool {
+        let has_times = self.hold.is_some() || self.clear_hold.is_some() || self.repeat.is_some();
+        self.enabled.unwrap_or(has_times)
+    }
+
     /// `None` as in an earlier table.
     pub(super) fn limit(&self) -> Result<Option<Limit>, Mistake> {
         let (given, is_above) = match (&self.raise, &self.raise_below) {
@@ -291,7 +309,7 @@ impl TryFrom<Written> for Traffic {
 /// The name of a figure of a script.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(try_from = "String")]
-pub(super) struct FigureName(Box<str>);
+pub(super) struct FigureName(pub(super) Box<str>);
 
 impl TryFrom<String> for FigureName {
     type Error = String;

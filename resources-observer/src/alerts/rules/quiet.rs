@@ -16,6 +16,8 @@ pub(crate) struct QuietHours {
     /// Days on which they begin, Monday first.
     days: [bool; 7],
     zone: Zone,
+    /// Whether they name their zone themselves.
+    has_own_zone: bool,
 }
 
 #[derive(Deserialize)]
@@ -24,8 +26,7 @@ struct QuietHoursText {
     from: String,
     to: String,
     days: Option<Vec<String>>,
-    #[serde(default)]
-    zone: Zone,
+    zone: Option<Zone>,
 }
 
 const DAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
@@ -44,11 +45,47 @@ impl TryFrom<QuietHoursText> for QuietHours {
             let unknown = || format!("{day:?} is no day; write {}", DAYS.join(", "));
             days[at.ok_or_else(unknown)?] = true;
         }
-        Ok(Self { from: time(&text.from)?, to: time(&text.to)?, days, zone: text.zone })
+        Ok(Self {
+            from: time(&text.from)?,
+            to: time(&text.to)?,
+            days,
+            has_own_zone: text.zone.is_some(),
+            zone: text.zone.unwrap_or_default(),
+        })
     }
 }
 
 impl QuietHours {
+    /// Takes the zone of the file, unless they name one.
+    pub(super) fn follow(&mut self, zone: &Zone) {
+        if !self.has_own_zone {
+            self.zone = zone.clone();
+        }
+    }
+
+    /// What their writer may not expect of them.
+    pub(super) fn warning(&self) -> Option<String> {
+        // A day in January and one in July of 2026: some zones are UTC only in winter.
+        let differs = [1_768_000_000_000, 1_784_000_000_000]
+            .into_iter()
+            .any(|time_ms| !self.zone.at(time_ms).offset().is_zero());
+        if self.days == [false; 7] {
+            Some("quiet hours with days = [] never apply; name days, or leave the key out".into())
+        } else if self.from == self.to && self.days == [true; 7] {
+            Some(format!(
+                "the quiet hours {self} never end, so no alert is raised; write another `to`, or days"
+            ))
+        } else if differs && !self.has_own_zone {
+            Some(format!(
+                "the quiet hours {self} follow time_zone, while earlier versions read them as UTC; \
+                 add zone = \"{}\" to confirm that, or zone = \"UTC\" to keep the old hours",
+                self.zone.name
+            ))
+        } else {
+            None
+        }
+    }
+
     /// Whether they include this moment.
     pub(crate) fn holds(&self, now_ms: u64) -> bool {
         let local = self.zone.at(now_ms);

@@ -124,6 +124,7 @@ fn an_error_names_file_line_and_remedy() {
         ("[host.a.events.backup.done]\nevery = \"1h\"", 1, "events.\"backup.done\""),
         ("[host.a.events.\"backup.*\"]", 1, "\"backup.done\""),
         ("[host.a.events.measure]", 1, "for Resources itself"),
+        ("[default.cpu]\nmemory_above = 5", 2, "only swap"),
         ("[default\n", 1, ""),
     ] {
         let error = Rules::parse("r.toml", text).expect_err(text).to_string();
@@ -162,6 +163,63 @@ fn quiet_hours_follow_their_zone_over_midnight() {
     let only_wednesday = rules("UTC", ", days = [\"wed\"]");
     assert!(only_wednesday.is_quiet(midnight + hour), "Wednesday's night is not over");
     assert!(!only_wednesday.is_quiet(midnight + 23 * hour));
+}
+
+#[test]
+fn quiet_hours_without_a_zone_follow_time_zone_with_a_warning() {
+    // 2026-01-01, 00:30 UTC.
+    let now_ms = 1_767_227_400_000;
+    for (top, own, is_quiet, warnings) in [
+        ("", "", false, 0),
+        ("time_zone = 'UTC'", "", false, 0),
+        ("time_zone = 'Europe/Berlin'", "", true, 1),
+        ("time_zone = 'Europe/Berlin'", ", zone = 'Europe/Berlin'", true, 0),
+        ("time_zone = 'Europe/Berlin'", ", zone = 'UTC'", false, 0),
+    ] {
+        for table in ["[default]\n", "[host.web]\n", "[[group]]\nhosts = 'w*'\nrules."] {
+            let text = format!("{top}\n{table}quiet = [{{ from = '01:00', to = '02:00'{own} }}]");
+            assert_eq!(rules_of(&text, "web", &[]).is_quiet(now_ms), is_quiet, "{text}");
+            assert_eq!(Rules::parse("r", &text).unwrap().warnings().len(), warnings, "{text}");
+        }
+    }
+}
+
+#[test]
+fn a_rule_that_can_never_be_met_is_one_warning() {
+    for (text, wanted) in [
+        ("default.figures.queue.hold = '1m'", "[default]: figures.queue has no limit"),
+        ("host.a.networks.eth0.hold = '1m'", "[host.a]: networks.eth0 has no limit"),
+        ("default.network.enabled = true", "network has no limit"),
+        ("default.inodes.hold = '1m'", "inodes has no limit"),
+        ("default.networks.'eth*'.raise = '1MB/s'\nhost.a.cpu.raise = 9", "not a pattern"),
+        ("[[group]]\nhosts = 'a'\nrules.temperatures.'nvme*'.raise = 70", "[[group]] 1: temp"),
+        ("default.temperature.raise = 90000", "never reaches"),
+        ("default.figures.a.raise = 1e14", "never reaches"),
+        ("default.unusual.figures = ['load']", "enabled = true"),
+        ("host.a.events.'a.backup.done'.every = '1h'", "events.\"backup.done\""),
+        ("default.services.ignore = ['*']", "every unit"),
+        ("default.restarted.clear_after = '0s'", "never raised"),
+        ("default.flapping.window = '0s'", "never noticed"),
+        ("default.quiet = [{ from = '01:00', to = '02:00', days = [] }]", "never apply"),
+        ("default.quiet = [{ from = '01:00', to = '01:00' }]", "never end"),
+    ] {
+        let rules = Rules::parse("r.toml", text).unwrap();
+        let warnings = rules.warnings();
+        assert!(matches!(&warnings[..], [one] if one.contains(wanted)), "{text}: {warnings:?}");
+        assert!(rules.explain().contains(&warnings[0]));
+        assert!(rules.explain_host(&host("a"), &Labels::default()).contains(&warnings[0]));
+    }
+    for text in [EXAMPLE, "default.figures.a.hold = '1m'\nhost.b.figures.a.raise = 1"] {
+        assert_eq!(Rules::parse("r.toml", text).unwrap().warnings(), [""; 0]);
+    }
+}
+
+#[test]
+fn events_and_figures_need_a_broker() {
+    let text = "host.a.events.done.every = '1h'\ndefault.figures.queue.raise = 1";
+    let warnings = Rules::parse("r.toml", text).unwrap().warnings_without_broker();
+    assert!(warnings[0].contains("event done") && warnings[1].contains("figure queue"));
+    assert_eq!(Rules::default().warnings_without_broker(), [""; 0]);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Alerts that a host takes over from an earlier engine.
 
-use resources_core::contract::{Alert, AlertKind};
+use resources_core::contract::{Alert, AlertKind, AlertMessage};
 
 use super::{Host, resource_index};
 use crate::alerts::engine::alert_slot::RaisedAlert;
@@ -12,6 +12,9 @@ impl Host {
         self.received_ms = now_ms;
         self.due_ms = 0;
         match (alert.kind, &alert.resource) {
+            (AlertKind::Failed, Some(name)) if **name == *AlertMessage::SHARED_NAME => {
+                self.twins.get_or_insert_default().adopt(raised);
+            }
             (AlertKind::Level | AlertKind::Flapping, Some(name))
                 if self.rules.level(name).is_some() =>
             {

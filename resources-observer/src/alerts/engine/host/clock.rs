@@ -1,10 +1,10 @@
 //! The clock of a host compared with ours, and steps of our own.
 
-use resources_core::contract::AlertKind;
+use resources_core::contract::{AlertKind, EndReason};
 
 use super::Host;
 use super::presence::ASSUMED_INTERVAL_MS;
-use crate::alerts::engine::alert_slot::Context;
+use crate::alerts::engine::alert_slot::{Context, Subject};
 use crate::alerts::engine::condition::ConditionRule;
 use crate::alerts::engine::fleet::Fleet;
 
@@ -29,7 +29,7 @@ impl Host {
         let longest_step_ms = self.interval_ms.unwrap_or(ASSUMED_INTERVAL_MS).saturating_mul(2);
         let passed_ms = waited_ms.min(longest_step_ms);
         // Two samples that were held up, with an outage between them, are no wrong clock.
-        self.clock.skip(waited_ms - passed_ms);
+        self.clock.shift((waited_ms - passed_ms).cast_signed());
         let known_ms = self.delay_ms.filter(|_| !may_clock_differ);
         let usual_ms = known_ms.unwrap_or(delay_ms);
         let is_back = sampled_ms.saturating_add_signed(usual_ms) > self.silent.since_ms;
@@ -67,7 +67,11 @@ impl Host {
         let ahead_ms = delay_ms.min(0).unsigned_abs();
         let behind_ms = delay_ms.max(0).unsigned_abs();
         let behind_ms = behind_ms.saturating_sub(fleet.usual_delay_ms(late_ms, now_ms));
-        let is_off = clock.enabled && ahead_ms.max(behind_ms) > clock.tolerance_ms;
+        if !clock.enabled {
+            self.clock.end(Subject::default(), EndReason::RuleRemoved, context);
+            return;
+        }
+        let is_off = ahead_ms.max(behind_ms) > clock.tolerance_ms;
         if !is_off && self.clock.is_idle() {
             return;
         }
@@ -93,15 +97,8 @@ impl Host {
             condition.alert.clock_set_back(now_ms);
         }
         self.stopped.clock_set_back(now_ms);
+        self.twins.iter_mut().for_each(|twins| twins.alert.clock_set_back(now_ms));
         self.events_due_ms = 0;
         self.measured_mut().for_each(|condition| condition.alert.clock_set_back(now_ms));
-    }
-
-    /// Our clock may have been set forward, so the delay of samples is not known any more. While the
-    /// host is silent it stays: both are by the clock as it was.
-    pub(in super::super) const fn clock_set_forward(&mut self) {
-        if !self.silent.holds {
-            self.delay_ms = None;
-        }
     }
 }

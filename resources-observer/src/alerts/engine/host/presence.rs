@@ -1,13 +1,13 @@
 //! Whether a host is there: silent, stopped or restarted, and what time alone changes.
 
-use resources_core::contract::AlertKind;
+use resources_core::contract::{AlertKind, EndReason};
 
 use super::Host;
 use crate::alerts::engine::alert_slot::{Context, Subject};
 use crate::alerts::engine::condition::ConditionRule;
-use crate::alerts::engine::fleet::Fleet;
+use crate::alerts::engine::fleet::{BACKLOG_READ_MS, Fleet};
 
-/// A host that sends nothing for this long is forgotten, and its alerts are cleared.
+/// A host that sends nothing for this long is forgotten, unless it has an alert.
 pub(in super::super) const FORGET_AFTER_MS: u64 = 7 * 24 * 60 * 60 * 1000;
 
 /// The interval assumed of a host that promises none.
@@ -33,19 +33,23 @@ impl Host {
     /// Clears a restart that is no longer of interest. `since_ms` is the time of a new one.
     pub(super) fn judge_restarted(&mut self, since_ms: Option<u64>, context: &mut Context<'_>) {
         if !self.rules.restarted.enabled {
-            self.restarted.end(Subject::default(), context);
+            self.restarted.end(Subject::default(), EndReason::RuleRemoved, context);
             return;
         }
         let now_ms = context.now_ms;
-        let rule =
-            ConditionRule { since_ms, ..ConditionRule::at_once(AlertKind::Restarted, &self.rules) };
+        let end = if self.has_absence_alert() { EndReason::Replaced } else { EndReason::Recovered };
+        let rule = ConditionRule {
+            since_ms,
+            end,
+            ..ConditionRule::at_once(AlertKind::Restarted, &self.rules)
+        };
         self.restarted.judge(now_ms < self.restarted_until_ms, now_ms, &rule, context);
     }
 
     pub(super) fn judge_silent(&mut self, holds: bool, fleet: &Fleet, context: &mut Context<'_>) {
         let silent = &self.rules.silent;
-        if !silent.enabled || self.rules.expected_offline {
-            self.silent.end(Subject::default(), context);
+        if !self.may_be_called_silent() {
+            self.silent.end(Subject::default(), EndReason::RuleRemoved, context);
             return;
         }
         let rule = ConditionRule {
@@ -57,20 +61,47 @@ impl Host {
         self.silent.judge(holds, context.now_ms, &rule, context);
     }
 
+    pub(in super::super) fn may_be_called_silent(&self) -> bool {
+        self.rules.silent.enabled && !self.rules.expected_offline
+    }
+
+    /// Whether an alert says that it is silent or stopped.
+    pub(in super::super) const fn has_absence_alert(&self) -> bool {
+        self.silent.alert.is_raised() || self.stopped.is_raised()
+    }
+
+    /// When its stopped tracker raises an alert. It may have started again while nobody listened.
+    fn stopped_due_ms(&self, fleet: &Fleet) -> Option<u64> {
+        let (since_ms, rule) = (self.stopped_ms?, &self.rules.stopped);
+        // A host that was silent has been away for long enough.
+        let hold_ms = if self.silent.holds { 0 } else { rule.hold_ms };
+        let due_ms = if since_ms < fleet.listening_since_ms {
+            fleet.listening_since_ms.saturating_add(hold_ms.max(BACKLOG_READ_MS))
+        } else {
+            since_ms.saturating_add(hold_ms)
+        };
+        (rule.enabled && !self.rules.expected_offline && !self.stopped.is_raised())
+            .then_some(due_ms)
+    }
+
     fn judge_stopped(&mut self, fleet: &Fleet, context: &mut Context<'_>) {
         let (subject, rule, now_ms) = (Subject::default(), &self.rules.stopped, context.now_ms);
         if !rule.enabled || self.rules.expected_offline {
-            self.stopped.clear(subject, context);
+            self.stopped.clear(subject, EndReason::RuleRemoved, context);
+            if self.stopped_ms.is_some() {
+                self.silent.end(subject, EndReason::RuleRemoved, context);
+            }
             return;
         }
         let is_stopped = self.stopped_ms.is_some() || self.stopped.is_raised();
         if !is_stopped || self.rules.is_quiet(now_ms) {
             return;
         }
-        if let Some(since_ms) = self.stopped_ms
-            && now_ms.saturating_sub(since_ms) >= rule.hold_ms
-            && !self.silent.alert.is_raised()
+        if let Some((since_ms, due_ms)) = self.stopped_ms.zip(self.stopped_due_ms(fleet))
+            && now_ms >= due_ms
+            && fleet.is_listening()
         {
+            self.silent.end(subject, EndReason::Replaced, context);
             self.stopped.raise(AlertKind::Stopped, subject, since_ms, context);
         }
         let repeat_ms = rule.repeat_ms.filter(|_| fleet.link_down_ms.is_none());
@@ -104,10 +135,15 @@ impl Host {
         has_changed
     }
 
-    /// Whether it has sent nothing for so long that it is forgotten. One that never had a tracker
-    /// and must send events stays.
-    pub(in super::super) fn is_forgotten(&self, now_ms: u64) -> bool {
-        now_ms.saturating_sub(self.received_ms) >= FORGET_AFTER_MS && !self.needs_no_tracker()
+    /// Whether it has sent nothing for so long that it is forgotten. A host stays while it has an
+    /// alert or is about to get one, and so does one that never had a tracker and must send events.
+    pub(in super::super) fn is_forgotten(&mut self, fleet: &Fleet, now_ms: u64) -> bool {
+        if now_ms.saturating_sub(self.received_ms) < FORGET_AFTER_MS || self.needs_no_tracker() {
+            return false;
+        }
+        let gets_alert = (self.is_live() && self.may_be_called_silent())
+            || (self.stopped_due_ms(fleet).is_some() && !self.rules.is_quiet(now_ms));
+        self.is_removed() || (fleet.has_all_samples(now_ms) && !gets_alert && !self.has_alert())
     }
 
     fn needs_no_tracker(&self) -> bool {
@@ -120,9 +156,13 @@ impl Host {
         if !self.restarted.is_idle() {
             self.judge_restarted(None, context);
         }
-        // Only a sample ends a silence.
+        if !self.awaits_labels {
+            self.follow_rules(context);
+        }
+        // Only a sample ends a silence, or its alert.
         let is_silent = self.silent.holds || self.is_silent(fleet, context.now_ms);
-        if is_silent || !self.silent.is_idle() {
+        let is_calming = !self.silent.is_idle() && !self.silent.alert.is_raised();
+        if is_silent || is_calming || !self.may_be_called_silent() {
             self.judge_silent(is_silent, fleet, context);
         }
         self.judge_stopped(fleet, context);
@@ -135,23 +175,18 @@ impl Host {
 
     /// Works out when the next tick has something to do.
     pub(in super::super) fn plan(&mut self, fleet: &Fleet, now_ms: u64) {
-        let rules = &self.rules;
         let mut due_ms = self.events_due_ms;
         let mut at = |ms: u64| due_ms = due_ms.min(ms);
         if !self.needs_no_tracker() {
-            at(self.received_ms.saturating_add(FORGET_AFTER_MS));
+            at(self.received_ms.saturating_add(FORGET_AFTER_MS).max(now_ms + LOOK_EVERY_MS));
         }
         if self.restarted.holds {
             at(self.restarted_until_ms);
         }
-        if let Some(since_ms) = self.stopped_ms
-            && !self.stopped.is_raised()
-            && rules.stopped.enabled
-            && !rules.expected_offline
-        {
-            at(since_ms.saturating_add(rules.stopped.hold_ms));
+        if let Some(stopped_ms) = self.stopped_due_ms(fleet) {
+            at(stopped_ms);
         }
-        if self.is_live() && rules.silent.enabled && !rules.expected_offline {
+        if self.is_live() && self.may_be_called_silent() {
             at(self.quiet_since_ms(fleet).saturating_add(self.silent_after_ms(0)));
         }
         if self.silent.is_active()
@@ -195,11 +230,15 @@ impl Host {
         now_ms.saturating_sub(self.quiet_since_ms(fleet)) >= self.late_after_ms()
     }
 
+    /// Whether it has sent nothing for as long as its rule allows.
+    pub(in super::super) fn is_overdue(&self, fleet: &Fleet, now_ms: u64) -> bool {
+        now_ms.saturating_sub(self.quiet_since_ms(fleet)) >= self.silent_after_ms(0)
+    }
+
     /// Whether it is silent, and nothing else explains it: samples of others arrived that were taken
     /// long enough after its last one, or there is no other host.
     fn is_silent(&self, fleet: &Fleet, now_ms: u64) -> bool {
         let known_until_ms = if fleet.live <= 1 { now_ms } else { fleet.known_until_ms };
-        let silent_ms = known_until_ms.saturating_sub(self.quiet_since_ms(fleet));
-        fleet.is_listening() && self.is_live() && silent_ms >= self.silent_after_ms(0)
+        fleet.is_listening() && self.is_live() && self.is_overdue(fleet, known_until_ms)
     }
 }

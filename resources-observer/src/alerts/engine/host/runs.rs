@@ -9,6 +9,8 @@ use resources_core::contract::Analysis;
 use serde::{Deserialize, Serialize};
 
 use super::Host;
+use super::twins::Uptime;
+use crate::alerts::engine::alert_slot::Context;
 use crate::alerts::engine::fleet::Fleet;
 
 /// The run of samples that name none.
@@ -43,7 +45,8 @@ pub(in super::super) enum Arrival {
     Next,
     /// Of a run that is judged from now on, because its tracker was started at this time.
     NewRun { since_ms: u64 },
-    /// Of a run that is judged from now on, but is no restart: it was judged before, or has no name.
+    /// Of a run that is judged from now on, but is no restart: it was judged before, has no name,
+    /// or is of a twin.
     Replacement,
 }
 
@@ -53,8 +56,9 @@ impl Host {
         &mut self,
         analysis: &Analysis,
         fleet: &Fleet,
-        now_ms: u64,
+        context: &mut Context<'_>,
     ) -> Arrival {
+        let now_ms = context.now_ms;
         let fingerprint_of = |run: &str| fingerprint(run.as_bytes()).max(UNNAMED + 1);
         let run = analysis.run.as_deref().map_or(UNNAMED, fingerprint_of);
         let sequence = analysis.sequence.unwrap_or(analysis.timestamp_ms);
@@ -64,6 +68,10 @@ impl Host {
         if self.run == 0 {
             (self.run, self.sequence) = (run, sequence);
             return Arrival::Next;
+        }
+        if (run != self.run || self.twins.is_some()) && run != UNNAMED && self.is_new(run, sequence)
+        {
+            self.follow_run(run, sequence, analysis, context);
         }
         if run == self.run {
             if !self.follows(self.sequence, run, sequence, now_ms) {
@@ -76,7 +84,13 @@ impl Host {
         self.receive_other(run, sequence, analysis, fleet, now_ms)
     }
 
-    /// The same for a sample of another run than the judged one.
+    /// Whether a sample of a named run is newer than all that are known of that run.
+    fn is_new(&self, run: u64, sequence: u64) -> bool {
+        let others = self.other_runs.iter().map(|other| (other.run, other.sequence));
+        others.chain([(self.run, self.sequence)]).all(|known| known.0 != run || known.1 < sequence)
+    }
+
+    /// Like [`receive`](Self::receive), for a sample of another run than the judged one.
     fn receive_other(
         &mut self,
         run: u64,
@@ -96,9 +110,11 @@ impl Host {
         };
         other.sequence = sequence;
         // A new run may begin with its clock set back; one that was judged before may send what its
-        // tracker had stored.
-        let is_newest =
-            sampled_ms > self.timestamp_ms || (!other.was_judged && self.is_gone(now_ms));
+        // tracker had stored. A twin has a clock of its own.
+        let is_twin = self.is_twin(run);
+        let is_newest = is_twin
+            || sampled_ms > self.timestamp_ms
+            || (!other.was_judged && self.is_gone(now_ms));
         if !is_newest {
             if known.is_none() {
                 return Arrival::Late;
@@ -113,12 +129,23 @@ impl Host {
             && self.is_gone(now_ms)
             && sampled_ms.saturating_sub(self.timestamp_ms) >= self.late_after_ms();
         let has_ended = ended_meanwhile || self.stopped_ms.is_some() || self.is_late(fleet, now_ms);
+        let uptimes = Uptime::new(self.timestamp_ms, self.uptime_seconds)
+            .zip(Uptime::new(sampled_ms, analysis.uptime_seconds));
+        let age_ms = analysis
+            .sequence
+            .zip(analysis.interval_ms)
+            .map_or(0, |(count, ms)| count.saturating_mul(ms));
+        let ran_before = sampled_ms.saturating_sub(age_ms) < self.timestamp_ms;
+        let is_other_machine =
+            is_twin || ran_before || uptimes.is_some_and(|(own, other)| own.excludes(other));
+        // A run with one sample so far may have crashed at its start.
+        let has_ended = has_ended || (!self.is_run_established && !is_other_machine);
         if !self.is_replaced(has_ended, has_interval, sampled_ms - since_ms) {
             self.remember(OtherRun { alone_since_ms: Some(since_ms), ..other });
             return Arrival::OtherRun { is_newest };
         }
 
-        let is_restart = !other.was_judged && run != UNNAMED && self.run != UNNAMED;
+        let is_restart = !is_twin && !other.was_judged && run != UNNAMED && self.run != UNNAMED;
         self.remember(OtherRun {
             run: self.run,
             sequence: self.sequence,
@@ -145,7 +172,7 @@ impl Host {
             // tracker that may be dead.
             (true, false) => is_alone,
             (false, true) => true,
-            _ => has_ended || is_alone || !self.is_run_established,
+            _ => has_ended || is_alone,
         }
     }
 

@@ -25,14 +25,23 @@ impl Host {
                 let disk = disk_of(analysis, &resource.name);
                 if disk.is_some() || resource.filling.is_some() {
                     let filling = resource.filling.get_or_insert_default();
-                    filling.judge(&resource.name, disk, sampled_ms, rules, context);
+                    let has_level_alert = resource.too_high.alert.is_raised();
+                    filling.judge(
+                        &resource.name,
+                        disk,
+                        has_level_alert,
+                        sampled_ms,
+                        rules,
+                        context,
+                    );
                 }
             }
         }
         // A script may send a figure once an hour, so none of them is skipped.
         if is_due || !analysis.figures.is_empty() {
             let is_wanted = |name: &str| is_due || name.starts_with("figure:");
-            self.unusual.judge(analysis, is_wanted, rules, hours, context);
+            let longest_ms = self.longest_pause_ms().saturating_add(EVERY_MS);
+            self.unusual.judge(analysis, is_wanted, longest_ms, rules, hours, context);
             self.is_unusual = self.unusual.conditions_mut().any(|condition| condition.is_active());
         }
     }

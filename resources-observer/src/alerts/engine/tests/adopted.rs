@@ -29,12 +29,12 @@ fn lost() -> (Vec<Alert>, u64) {
     let kinds: HashSet<_> = stage.alerts.iter().map(|alert| alert.kind).collect();
     assert_eq!(kinds.len(), 6, "{kinds:?}");
     assert!(stage.alerts.iter().all(|alert| alert.state == AlertState::Raised));
-    (stage.alerts, 230 * SECOND_MS)
+    (stage.alerts.into_iter().map(|message| message.alert).collect(), 230 * SECOND_MS)
 }
 
 /// The id of each alert.
-fn ids(alerts: &[Alert]) -> HashSet<Box<str>> {
-    alerts.iter().map(|alert| alert.id.clone()).collect()
+fn ids<'a>(alerts: impl IntoIterator<Item = &'a Alert>) -> HashSet<Box<str>> {
+    alerts.into_iter().map(|alert| alert.id.clone()).collect()
 }
 
 #[test]
@@ -56,7 +56,7 @@ fn an_adopted_alert_that_is_over_is_cleared_when_its_host_sends() {
     }
     assert!(stage.alerts.iter().all(|alert| alert.state == AlertState::Cleared));
     assert_eq!(stage.alerts.len(), raised.len());
-    assert_eq!(ids(&stage.alerts), ids(&raised));
+    assert_eq!(ids(stage.alerts.iter().map(|message| &message.alert)), ids(&raised));
 }
 
 #[test]
@@ -76,17 +76,14 @@ fn an_adopted_alert_that_still_holds_is_not_raised_again() {
 }
 
 #[test]
-fn an_adopted_alert_of_a_host_that_never_returns_ends_after_a_week() {
+fn an_adopted_alert_of_a_host_that_never_returns_stays() {
     let (raised, at_ms) = lost();
     let mut stage = Stage::new("");
     stage.adopt(&raised, at_ms);
-    stage.tick(at_ms);
-    let week_ms = 7 * 24 * 60 * MINUTE_MS;
-    stage.tick(at_ms + week_ms);
-    let ended = ids(&stage.alerts);
-    let expected = raised.iter().filter(|alert| alert.kind != AlertKind::Pipeline);
-    assert!(expected.map(|alert| &alert.id).all(|id| ended.contains(id)), "{:?}", stage.alerts);
-    assert_eq!(stage.engine.host_count(), 0);
+    let week_s = (at_ms + WEEK_MS) / SECOND_MS;
+    stage.wait(week_s, week_s + 60);
+    // But for what is over by itself.
+    assert_eq!(stage.take(), [("restarted".to_owned(), AlertKind::Restarted, false)]);
 }
 
 #[test]

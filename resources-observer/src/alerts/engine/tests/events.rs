@@ -46,17 +46,15 @@ fn an_event_is_not_missing_while_it_may_wait_in_its_queue() {
 }
 
 #[test]
-fn an_event_stays_missing_when_the_tracker_is_forgotten() {
-    let mut stage = Stage::new(RULES);
+fn an_event_stays_missing_when_the_tracker_is_long_dead() {
+    let mut stage = Stage::new(&format!("default.expected_offline = true\n{RULES}"));
     stage.engine.events_link(true, START_MS);
     stage.observe(&sample("web", 0, 0, 1.0), 0);
     stage.wait(0, 200);
     stage.take();
     let week_s = 7 * 24 * 3_600;
     stage.wait(week_s, week_s + 20);
-    let mut alerts = stage.take();
-    alerts.retain(|(_, kind, _)| *kind != AlertKind::Pipeline);
-    assert_eq!(alerts, one(AlertKind::Silent, false));
+    assert_eq!(stage.take(), []);
     stage.event("backup.done", week_s + 20, week_s + 20);
-    assert_eq!(stage.take(), one(AlertKind::Missing, false));
+    assert_eq!(stage.take_ends(), [(AlertKind::Missing, Some(EndReason::Recovered))]);
 }

@@ -11,7 +11,7 @@ pub(super) fn sample_with(second: u64, fields: &Value) -> Analysis {
     serde_json::from_value(value).unwrap()
 }
 
-fn of_script(second: u64, value: f64) -> Analysis {
+pub(super) fn of_script(second: u64, value: f64) -> Analysis {
     let analysis = json!({
         "host": "web", "timestamp_ms": START_MS + second * SECOND_MS, "cpu_result": "LOW",
         "level": "LOW", "figures": [{"name": "queue", "value": value, "unit": "jobs"}],
@@ -21,7 +21,7 @@ fn of_script(second: u64, value: f64) -> Analysis {
 
 impl Stage {
     /// Observes a sample with these fields in each of these seconds.
-    fn observe_all(&mut self, seconds: std::ops::Range<u64>, fields: &Value) {
+    pub(super) fn observe_all(&mut self, seconds: std::ops::Range<u64>, fields: &Value) {
         for second in seconds {
             self.observe(&sample_with(second, fields), second * SECOND_MS);
         }
@@ -29,8 +29,9 @@ impl Stage {
 
     /// The alerts since the last call: resource, and whether raised.
     pub(super) fn take_resources(&mut self) -> Vec<(String, bool)> {
-        let of =
-            |it: Alert| (it.resource.unwrap_or_default().into(), it.state == AlertState::Raised);
+        let of = |it: AlertMessage| {
+            (it.resource.clone().unwrap_or_default().into(), it.state == AlertState::Raised)
+        };
         self.alerts.drain(..).map(of).collect()
     }
 }
@@ -156,7 +157,7 @@ fn an_alert_names_the_processes_that_were_listed_last() {
     stage.observe_all(0..1, &fields);
     fields["processes"] = json!([]);
     stage.observe_all(1..9, &fields);
-    let names = |alert: &Alert| -> Vec<String> {
+    let names = |alert: &AlertMessage| -> Vec<String> {
         alert.details.as_ref().unwrap().processes.iter().map(|one| one.name.to_string()).collect()
     };
     let named: Vec<_> = stage.alerts.iter().map(names).collect();

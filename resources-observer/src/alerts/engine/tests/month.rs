@@ -106,7 +106,7 @@ impl Model {
 }
 
 /// The alerts that are raised for this many hosts, each with one sample per minute.
-fn raised(hosts: u64) -> Vec<Alert> {
+fn raised(hosts: u64) -> Vec<AlertMessage> {
     let (mut stage, table) = (Stage::new(RULES), hours_table());
     let mut models: Vec<Model> = (0..hosts).map(Model::new).collect();
     for minute in 0..DAYS * DAY_MINUTES {

@@ -50,7 +50,7 @@ fn a_stray_sample_neither_hides_a_silence_nor_raises_an_alert() {
 
 #[test]
 fn a_short_run_beside_a_live_tracker_changes_nothing() {
-    for samples in [1, 2, 30] {
+    for samples in [1, 2, 15] {
         let strays: Vec<_> = (50..50 + samples)
             .map(|second| (second * SECOND_MS + 500, of_run("short", second)))
             .collect();

@@ -86,7 +86,7 @@ fn stored<T: Serialize + DeserializeOwned>(state: &T) -> T {
 }
 
 /// An engine restored from the state of `engine`.
-fn restored(engine: &Engine, rules: &str) -> Engine {
+pub(super) fn restored(engine: &Engine, rules: &str) -> Engine {
     let mut copy = Engine::new(Rules::parse("r.toml", rules).unwrap());
     copy.restore_fleet(stored(engine.stored_fleet()));
     for (name, host) in engine.stored_hosts() {
@@ -166,7 +166,7 @@ impl Play {
 }
 
 /// The alerts of a new engine that is given `inputs`.
-fn play<'a>(inputs: impl IntoIterator<Item = &'a Input>, again: bool) -> Vec<Alert> {
+fn play<'a>(inputs: impl IntoIterator<Item = &'a Input>, again: bool) -> Vec<AlertMessage> {
     let (mut stage, mut play) = (Stage::new(TOUCHY), Play::default());
     for input in inputs {
         play.give(input, again, &mut [&mut stage]);
@@ -181,7 +181,8 @@ proptest! {
     fn raised_and_cleared_alternate_whatever_is_received(inputs in inputs()) {
         let mut open = BTreeMap::new();
         let mut ids = HashSet::new();
-        for alert in play(&inputs, true) {
+        for AlertMessage { alert, reason, .. } in play(&inputs, true) {
+            prop_assert_eq!(reason.is_some(), alert.state == AlertState::Cleared);
             // Of kinds that exclude each other there is one at a time.
             let kind = format!("{:?}", alert.kind.slot());
             let key = (alert.host.to_string(), alert.resource.clone(), kind);
@@ -219,7 +220,7 @@ proptest! {
         stage.engine.link(true, START_MS + play.at_ms);
         stage.alerts.clear();
         stage.engine.hosts.values_mut().for_each(|host| (host.due_ms, host.events_due_ms) = (0, 0));
-        let mut other = Stage { engine: restored(&stage.engine, TOUCHY), alerts: Vec::new() };
+        let mut other = Stage { engine: restored(&stage.engine, TOUCHY), alerts: Vec::new(), sent: 0 };
         for input in after.iter().filter(goes_on).filter(is_link) {
             play.give(input, true, &mut [&mut stage, &mut other]);
         }

@@ -8,7 +8,7 @@ const AT_ONCE: &str = "default.cpu = { raise = 90, hold = \"0s\" }";
 fn remove(stage: &mut Stage, removed_ms: u64, at_ms: u64) {
     let host = HostName::new("web").unwrap();
     let removal = Removal { host, successor: None, timestamp_ms: START_MS + removed_ms };
-    stage.engine.remove(&removal, START_MS + at_ms, &mut stage.alerts);
+    stage.engine.judge_removal(&removal, START_MS + at_ms, &mut stage.alerts);
 }
 
 #[test]
@@ -24,6 +24,7 @@ fn alerts_of_a_removed_host_are_cleared_and_late_samples_raise_none() {
     witness(&mut stage, 0..60);
     assert_eq!(stage.take(), [one(AlertKind::Level, true), one(AlertKind::Silent, true)].concat());
     remove(&mut stage, 60_000, 60_100);
+    assert!(stage.alerts.iter().all(|alert| alert.reason == Some(EndReason::HostRemoved)));
     let cleared = [one(AlertKind::Silent, false), one(AlertKind::Level, false)].concat();
     assert_eq!(stage.take(), cleared);
 

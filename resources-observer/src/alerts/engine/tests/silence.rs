@@ -45,6 +45,7 @@ fn a_second_tracker_with_the_same_name_leaves_the_first_one_judged() {
             stage.observe(&sent("first", second, if second < 300 { 1.0 } else { 99.0 }), at_ms);
             stage.tick(at_ms);
         }
+        stage.alerts.retain(|alert| alert.resource.as_deref() != Some(AlertMessage::SHARED_NAME));
         assert_eq!(stage.take(), one(AlertKind::Level, true), "only the first is judged");
     }
 }
@@ -112,9 +113,9 @@ fn a_late_stop_message_replaces_silent_by_stopped() {
     stage.wait(0, 60);
     assert_eq!(stage.take(), one(AlertKind::Silent, true));
     stage.observe(&Analysis { stopping: true, ..sample("web", 1, 500, 1.0) }, 60_500);
-    assert_eq!(stage.take(), one(AlertKind::Silent, false));
-    stage.wait(60, 125);
-    assert_eq!(stage.take(), one(AlertKind::Stopped, true));
+    stage.wait(60, 61);
+    let replaced = (AlertKind::Silent, Some(EndReason::Replaced));
+    assert_eq!(stage.take_ends(), [replaced, (AlertKind::Stopped, None)]);
 }
 
 #[test]

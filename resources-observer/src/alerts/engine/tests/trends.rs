@@ -20,10 +20,13 @@ fn fill(stage: &mut Stage, minutes: std::ops::Range<u32>, percentage: impl Fn(f6
         let (percentage, second) = (percentage(f64::from(minute) / 60.0), u64::from(minute) * 60);
         let used_bytes: u64 = format!("{:.0}", percentage * 1e10).parse().unwrap();
         let fields = json!({
+            "interval_ms": MINUTE_MS,
             "resources": [{"name": "disk:/var", "percentage": percentage, "level": "LOW"}],
             "disks": [{"mount_point": "/var", "total_bytes": 1_000_000_000_000_u64, "used_bytes": used_bytes}],
         });
-        stage.observe(&sample_with(second, &fields), second * SECOND_MS);
+        stage.sent += 1;
+        let sequence = Some(stage.sent);
+        stage.observe(&Analysis { sequence, ..sample_with(second, &fields) }, second * SECOND_MS);
     }
 }
 
@@ -39,7 +42,42 @@ fn a_disk_that_is_full_soon_is_an_alert_hours_before_and_until_the_clean_up() {
     assert_eq!(details.growth_bytes_per_hour.map(|bytes| (bytes / 1e9).round()), Some(20.0));
     assert_eq!(stage.take(), one(AlertKind::Filling, true));
     fill(&mut stage, 13 * 60..20 * 60, |hours| growing(hours) - 40.0);
-    assert_eq!(stage.take(), one(AlertKind::Filling, false));
+    assert_eq!(stage.take_ends(), [(AlertKind::Filling, Some(EndReason::Recovered))]);
+}
+
+#[test]
+fn a_disk_that_has_filled_up_has_not_stopped_filling() {
+    let filling = (AlertKind::Filling, None);
+    let replaced =
+        [filling, (AlertKind::Level, None), (AlertKind::Filling, Some(EndReason::Replaced))];
+    for (rules, expected) in [("", &replaced[..]), ("default.disk.enabled = false", &[filling])] {
+        let mut stage = Stage::new(rules);
+        fill(&mut stage, 0..15 * 60, |hours| (72.0 + 4.5 * hours).min(100.0));
+        assert_eq!(stage.take_ends(), expected, "{rules}");
+    }
+}
+
+#[test]
+fn a_disk_whose_pace_is_unknown_after_a_gap_has_not_stopped_filling() {
+    let mut stage = Stage::new("");
+    fill(&mut stage, 0..120, |hours| 72.0 + 3.0 * hours);
+    fill(&mut stage, 600..720, |hours| 48.0 + 3.0 * hours);
+    assert_eq!(stage.take_ends(), [(AlertKind::Filling, None)]);
+}
+
+#[test]
+fn a_step_of_the_clock_changes_no_pace() {
+    for step_minutes in [-100, 100] {
+        let mut stage = Stage::new("default = { filling.hold = '0s', clock.enabled = false }");
+        fill(&mut stage, 200..230, |hours| 62.0 + 4.0 * hours);
+        let from = 230_u32.saturating_add_signed(step_minutes);
+        let used = |hours| 62.0 + 4.0 * (hours - f64::from(step_minutes) / 60.0);
+        fill(&mut stage, from..from + 29, used);
+        assert_eq!(stage.take(), [], "a pace needs an hour");
+        fill(&mut stage, from + 29..from + 35, used);
+        let growth = stage.alerts[0].details.as_ref().unwrap().growth_bytes_per_hour;
+        assert_eq!(growth.map(|bytes| (bytes / 1e9).round()), Some(40.0));
+    }
 }
 
 #[test]
@@ -61,7 +99,8 @@ fn a_figure_is_unusual_by_the_hour_of_the_week_if_the_rule_is_on() {
             let (week, hour) = (at_ms / HOUR_MS / WEEK_HOURS, at_ms / HOUR_MS % WEEK_HOURS);
             // A weekly job, and the same load at another time of the last week.
             let is_busy = (10..14).contains(&hour) || (week == 4 && (50..54).contains(&hour));
-            stage.observe(&sample("web", step, at_ms, if is_busy { 70.0 } else { 10.0 }), at_ms);
+            let sample = sample("web", step, at_ms, if is_busy { 70.0 } else { 10.0 });
+            stage.observe(&Analysis { interval_ms: Some(10 * MINUTE_MS), ..sample }, at_ms);
             hours::exchange(&table, &mut stage.engine).unwrap();
             stage.engine.stored();
         }

@@ -1,0 +1,273 @@
+//! Notices several machines that send under one name.
+//!
+//! Their runs take turns, and each goes on at the pace of our clock. A restart does not look like
+//! that, as the old run ends. Nor does a spool that is replayed: it comes faster, and its samples are
+//! from before the new run.
+
+use resources_core::contract::{AlertKind, AlertMessage, Analysis, EndReason};
+use serde::{Deserialize, Serialize};
+
+use super::Host;
+use super::presence::ASSUMED_INTERVAL_MS;
+use crate::alerts::engine::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
+use crate::amount::amount;
+
+/// Runs that are followed. A further one replaces one that is no twin, or else is not followed.
+const MAX_RUNS: usize = 4;
+
+/// How long a run must keep the pace of our clock before it counts as live.
+const LIVE_AFTER_MS: u64 = 20_000;
+
+/// A run has ended when others sent for four of its intervals, and at least for this time.
+const ENDED_AFTER_MS: u64 = 15_000;
+
+/// The alert stays for this long after a twin has ended, as that may only have restarted.
+const CLEAR_AFTER_MS: u64 = 10_000;
+
+/// By how much two samples may disagree about the time of one boot, in milliseconds.
+const BOOT_ERROR_MS: u64 = 60_000;
+
+/// The runs of one host while there is more than one, and the alert about them.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Twins {
+    runs: Vec<Run>,
+    /// When any of them last sent, by our clock.
+    received_ms: u64,
+    /// For how long one machine must still send alone before the alert is cleared.
+    clear_in_ms: u64,
+    pub(super) alert: AlertSlot,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+struct Run {
+    fingerprint: u64,
+    sequence: u64,
+    interval_ms: u64,
+    /// The sample since which it keeps the pace of our clock, and its newest one.
+    first: Moment,
+    last: Moment,
+    /// For how long only other runs have sent. An outage of all of them does not count.
+    quiet_ms: u64,
+    is_twin: bool,
+    /// Its newest sample, once it is live.
+    sample: Option<Box<Analysis>>,
+}
+
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+struct Moment {
+    sampled_ms: u64,
+    received_ms: u64,
+}
+
+/// When the host of a sample booted, and when the sample was taken, by the clock of that host.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Uptime {
+    booted_ms: i64,
+    sampled_ms: i64,
+}
+
+impl Uptime {
+    pub(super) fn new(sampled_ms: u64, uptime_seconds: Option<u64>) -> Option<Self> {
+        let sampled_ms = sampled_ms.cast_signed();
+        let uptime_ms = uptime_seconds?.cast_signed().saturating_mul(1_000);
+        Some(Self { booted_ms: sampled_ms.saturating_sub(uptime_ms), sampled_ms })
+    }
+
+    /// Whether `later` is of another machine: neither of the same boot nor of a later one.
+    pub(super) const fn excludes(self, later: Self) -> bool {
+        self.booted_ms.abs_diff(later.booted_ms) > BOOT_ERROR_MS
+            && later.booted_ms.saturating_add_unsigned(BOOT_ERROR_MS) < self.sampled_ms
+    }
+}
+
+impl Host {
+    /// Follows the named `run` of a sample, and raises or clears the alert about the name.
+    pub(super) fn follow_run(
+        &mut self,
+        run: u64,
+        sequence: u64,
+        analysis: &Analysis,
+        context: &mut Context<'_>,
+    ) {
+        let twins = self.twins.get_or_insert_default();
+        if twins.runs.iter().any(|known| known.fingerprint == run && known.sequence >= sequence) {
+            return;
+        }
+        let has_twin_ended = twins.drop_ended(run, analysis, context.now_ms);
+        twins.add(run, sequence, analysis, context.now_ms);
+        let subject = Subject::of(AlertMessage::SHARED_NAME);
+        let live = twins.runs.iter().filter(|run| run.is_twin);
+        let rule = &self.rules.shared_name;
+        if !rule.enabled {
+            twins.alert.clear(subject, EndReason::RuleRemoved, context);
+        }
+        if live.clone().count() >= 2 {
+            let longest_ms = live.clone().map(|run| run.interval_ms).max().unwrap_or_default();
+            twins.clear_in_ms = CLEAR_AFTER_MS.max(longest_ms.saturating_mul(2));
+            if rule.enabled && !self.rules.is_quiet(context.now_ms) {
+                let since_ms = live.map(|run| run.first.received_ms).max().unwrap_or_default();
+                let first = context.alerts.len();
+                twins.alert.raise(AlertKind::Failed, subject, since_ms, context);
+                twins.alert.repeat(subject, rule.repeat_ms, context);
+                for alert in &mut context.alerts[first..] {
+                    alert.note = Some(twins.note().into());
+                }
+            }
+        } else if twins.clear_in_ms == 0 {
+            twins.alert.clear(subject, EndReason::Recovered, context);
+        }
+        if !twins.alert.is_raised() && twins.runs.iter().all(|run| run.fingerprint == self.run) {
+            self.twins = None;
+        }
+        if has_twin_ended {
+            // The machine that remains says nothing about the problems of the one that left.
+            self.measured_mut().for_each(|condition| condition.doubt_recovery());
+        }
+    }
+
+    /// Whether samples of several runs are followed.
+    pub(in super::super) const fn has_several_runs(&self) -> bool {
+        self.twins.is_some()
+    }
+
+    /// Whether `run` is of a machine that shares its name.
+    pub(super) fn is_twin(&self, run: u64) -> bool {
+        self.twins_runs().any(|twin| twin.fingerprint == run)
+    }
+
+    /// The newest samples of the machines that send beside the judged run.
+    pub(super) fn samples_of_twins(&self) -> impl Iterator<Item = &Analysis> {
+        let others = self.twins_runs().filter(|twin| twin.fingerprint != self.run);
+        others.filter_map(|twin| twin.sample.as_deref())
+    }
+
+    fn twins_runs(&self) -> impl Iterator<Item = &Run> {
+        self.twins.iter().flat_map(|twins| &twins.runs).filter(|run| run.is_twin)
+    }
+}
+
+impl Twins {
+    /// Takes over the alert of an earlier engine. It stays until the twins would have been noticed.
+    pub(super) fn adopt(&mut self, raised: RaisedAlert) {
+        self.clear_in_ms = 3 * LIVE_AFTER_MS;
+        self.alert.adopt(raised);
+    }
+
+    /// Drops the runs that have ended, now that `run` sent `analysis`. Returns whether one of them
+    /// was a twin.
+    fn drop_ended(&mut self, run: u64, analysis: &Analysis, now_ms: u64) -> bool {
+        let before_ms = std::mem::replace(&mut self.received_ms, now_ms);
+        let longest_ms = if before_ms == 0 { 0 } else { interval_ms(analysis).saturating_mul(2) };
+        let passed_ms = now_ms.saturating_sub(before_ms).min(longest_ms);
+        self.clear_in_ms = self.clear_in_ms.saturating_sub(passed_ms);
+        let mut has_twin_ended = false;
+        self.runs.retain_mut(|other| {
+            other.quiet_ms = if other.fingerprint == run { 0 } else { other.quiet_ms + passed_ms };
+            let goes_on = other.quiet_ms < ENDED_AFTER_MS.max(other.interval_ms.saturating_mul(4));
+            has_twin_ended |= other.is_twin && !goes_on;
+            goes_on
+        });
+        has_twin_ended
+    }
+
+    fn add(&mut self, fingerprint: u64, sequence: u64, analysis: &Analysis, now_ms: u64) {
+        let now = Moment { sampled_ms: analysis.timestamp_ms, received_ms: now_ms };
+        let known = self.runs.iter().position(|run| run.fingerprint == fingerprint);
+        let new = || Run {
+            fingerprint,
+            sequence,
+            interval_ms: interval_ms(analysis),
+            first: now,
+            last: now,
+            quiet_ms: 0,
+            is_twin: false,
+            sample: None,
+        };
+        let mut run = known.map_or_else(new, |at| self.runs.remove(at));
+        if self.runs.len() >= MAX_RUNS {
+            let Some(oldest) = self.runs.iter().position(|other| !other.is_twin) else { return };
+            self.runs.remove(oldest);
+        }
+        (run.sequence, run.last) = (sequence, now);
+        if !run.is_twin && !run.keeps_pace() {
+            (run.first, run.sample) = (now, None);
+        }
+        // The last sample of a run has only some of its metrics.
+        let is_live = run.is_twin || now_ms.saturating_sub(run.first.received_ms) >= LIVE_AFTER_MS;
+        if is_live && !analysis.stopping {
+            run.sample = Some(Box::new(analysis.clone()));
+        }
+        for other in &mut self.runs {
+            if run.is_beside(other) {
+                (run.is_twin, other.is_twin) = (true, true);
+            }
+        }
+        self.runs.push(run);
+    }
+
+    /// Tells the machines apart, as far as their samples can.
+    fn note(&self) -> String {
+        let twins = self.runs.iter().filter(|run| run.is_twin);
+        let samples = twins.filter_map(|run| run.sample.as_deref()).take(3);
+        let sentences = ["One", "Another", "A third"].into_iter().zip(samples);
+        let mut note: String =
+            sentences.map(|(which, sample)| format!("{which} has {}. ", facts(sample))).collect();
+        note += "Give each tracker its own name with --host, or stop one of them.";
+        note.chars().filter(|c| !c.is_control()).take(AlertMessage::MAX_NOTE).collect()
+    }
+}
+
+impl Run {
+    /// Whether as much time passed between its samples as between their arrivals.
+    fn keeps_pace(&self) -> bool {
+        let ours_ms = self.last.received_ms.saturating_sub(self.first.received_ms);
+        let theirs_ms = self.last.sampled_ms.saturating_sub(self.first.sampled_ms);
+        ours_ms.abs_diff(theirs_ms) <= (ours_ms / 4).clamp(3_000, 10_000)
+    }
+
+    /// Whether both are live at the same time, and cannot be one tracker before and after a restart.
+    fn is_beside(&self, other: &Self) -> bool {
+        let (Some(one), Some(another)) = (&self.sample, &other.sample) else { return false };
+        let take_turns = self.first.received_ms < other.last.received_ms
+            && other.first.received_ms < self.last.received_ms;
+        let (earlier, later, first) = if one.timestamp_ms <= another.timestamp_ms {
+            (one, another, other.first)
+        } else {
+            (another, one, self.first)
+        };
+        // A spool may be replayed at exactly the pace at which it was written.
+        let age_ms = later.sequence.unwrap_or(0).saturating_mul(later.interval_ms.unwrap_or(0));
+        let started_ms = later.timestamp_ms.saturating_sub(age_ms).min(first.sampled_ms);
+        let ran_together = earlier.timestamp_ms > started_ms;
+        let uptime = |sample: &Analysis| Uptime::new(sample.timestamp_ms, sample.uptime_seconds);
+        let uptimes = uptime(earlier).zip(uptime(later));
+        let memories = earlier.memory.zip(later.memory);
+        take_turns
+            && (ran_together
+                || uptimes.is_some_and(|(earlier, later)| earlier.excludes(later))
+                || memories.is_some_and(|(a, b)| a.total_bytes.abs_diff(b.total_bytes) > 64 << 20))
+    }
+}
+
+fn interval_ms(analysis: &Analysis) -> u64 {
+    analysis.interval_ms.filter(|interval| *interval > 0).unwrap_or(ASSUMED_INTERVAL_MS)
+}
+
+/// `an uptime of 10 d, 8.6 GB of memory, 4 cores, the run a1`.
+#[expect(clippy::cast_precision_loss, reason = "sizes are below 2^53")]
+fn facts(sample: &Analysis) -> String {
+    let uptime = sample.uptime_seconds.map(|seconds| match seconds {
+        ..7_200 => format!("an uptime of {} min", seconds / 60),
+        7_200..172_800 => format!("an uptime of {} h", seconds / 3_600),
+        _ => format!("an uptime of {} d", seconds / 86_400),
+    });
+    let memory = sample.memory.map(|memory| amount(memory.total_bytes as f64, "B") + " of memory");
+    let cores = match sample.cores_percentage.len() {
+        0 => None,
+        1 => Some("1 core".to_owned()),
+        cores => Some(format!("{cores} cores")),
+    };
+    let run = sample.run.as_ref().map(|run| format!("the run {run}"));
+    [uptime, memory, cores, run].into_iter().flatten().collect::<Vec<_>>().join(", ")
+}

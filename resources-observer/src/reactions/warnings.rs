@@ -1,0 +1,44 @@
+//! Reactions and routes that can never notify anybody.
+
+use super::Reactions;
+use super::config::Config;
+
+impl Reactions {
+    /// One line for each route that no alert reaches.
+    pub(super) fn unreachable_routes(&self) -> impl Iterator<Item = String> {
+        let routes = &self.0.routes;
+        let last = routes.iter().position(|route| route.stop && route.filter.takes_everything());
+        let reached = last.map_or(routes.len(), |at| at + 1);
+        (reached + 1..=routes.len()).map(move |number| {
+            format!("[[route]] {number} is never reached, as route {reached} takes every alert and stops; move it up")
+        })
+    }
+
+    /// The same, and one line for each reaction without a route.
+    pub(crate) fn warnings(&self) -> Vec<String> {
+        let Config { reactions, routes, .. } = &*self.0;
+        let is_unused =
+            |(index, _): &(usize, _)| !routes.iter().any(|route| route.to.contains(index));
+        let unused = reactions.iter().enumerate().filter(is_unused).map(|(_, reaction)| {
+            let name = &reaction.name;
+            format!("[reaction.{name}] is never used; add a [[route]] with to = [\"{name}\"]")
+        });
+        unused.chain(self.unreachable_routes()).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_unused_reaction_and_a_route_behind_a_stop_are_warnings() {
+        let text = "reaction.a.type = 'log'\nreaction.b.type = 'log'\n\
+                    route = [{ to = ['a'], stop = true }, { to = ['a'], where = 'kind=silent' }]";
+        let reactions = Reactions::parse("r.toml", text).unwrap();
+        let warnings = reactions.warnings();
+        assert_eq!(warnings.len(), 2);
+        assert!(warnings[0].starts_with("[reaction.b] is never used"));
+        assert!(reactions.explain().contains("[[route]] 2 is never reached"));
+    }
+}
