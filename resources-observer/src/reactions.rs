@@ -89,7 +89,7 @@ impl Reactions {
                 let sent =
                     format!("  sent: {}", sender.shown(&notification).replace('\n', "\n        "));
                 match sender.send(&notification, receiver.address, publisher).await {
-                    Ok(Sent { how, answer }) => {
+                    Ok(Sent { how, answer, .. }) => {
                         lines.extend([how, sent]);
                         lines.extend((!answer.is_empty()).then(|| format!("  answer: {answer}")));
                     }

@@ -56,9 +56,7 @@ impl Config {
 
     /// `notification` for an attempt that is made now.
     pub(super) fn timed(&self, notification: &Notification) -> Notification {
-        let mut timed = notification.clone();
-        timed.clock = Clock { zone: self.zone.clone(), now_ms: now_ms() };
-        timed
+        notification.for_attempt(Clock { zone: self.zone.clone(), now_ms: now_ms() })
     }
 }
 
@@ -264,9 +262,13 @@ fn reaction(
         given => needs_each || given.as_ref().is_some_and(|given| *given.get_ref()),
     };
     let listed = common.list.as_ref().map_or(LISTED, |list| list.get_ref().0);
+    let most_parallel = match &sender {
+        Sender::Preset(preset) => preset.most_parallel(),
+        _ => MAX_PARALLEL,
+    };
     let limits = Limits {
         rate: common.rate.map_or(rate, |rate| rate.0),
-        parallel: common.parallel.map_or(1, |parallel| parallel.0),
+        parallel: common.parallel.map_or(1, |parallel| parallel.0.min(most_parallel)),
         listed: if per_alert { 1 } else { listed },
         per_alert,
     };

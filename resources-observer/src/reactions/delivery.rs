@@ -191,6 +191,9 @@ impl DeliveryWorker {
             let error = match sender.send(&timed, address, &self.publisher).await {
                 Ok(sent) => {
                     self.metrics.sent.inc();
+                    if let Some(pause) = sent.pause {
+                        *not_before() = Some(Instant::now() + pause);
+                    }
                     tracing::info!(
                         reaction = &**name,
                         notification = &*notification.id,

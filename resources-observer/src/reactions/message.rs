@@ -4,8 +4,9 @@ use resources_core::bus::Message;
 use resources_core::contract::{MAX_BODY_BYTES, Topic};
 use resources_core::service::now_ms;
 use resources_core::telemetry::{begin_trace, next_of};
+use serde::Serialize;
 
-use super::notification::Notification;
+use super::notification::{Notification, Outcome};
 
 /// The message in the trace of the notification, with the body that `write` makes of it. Lists
 /// fewer alerts when the body would be larger than receivers accept.
@@ -22,9 +23,16 @@ pub(super) fn message(
     })
 }
 
-/// The notification as it is.
+/// The fields of the notification, and its outcome.
 pub(super) fn as_json(notification: &Notification) -> Result<String, String> {
-    serde_json::to_string(notification).map_err(|error| error.to_string())
+    #[derive(Serialize)]
+    struct Body<'a> {
+        #[serde(flatten)]
+        notification: &'a Notification,
+        outcome: Outcome,
+    }
+    let body = Body { notification, outcome: notification.outcome() };
+    serde_json::to_string(&body).map_err(|error| error.to_string())
 }
 
 fn fitting(

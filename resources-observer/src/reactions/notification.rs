@@ -5,8 +5,9 @@ mod text;
 use std::ops::Range;
 
 use resources_core::contract::{
-    Alert, AlertKind, AlertMessage, AlertState, HostName, Level, TraceParent,
+    Alert, AlertKind, AlertMessage, AlertState, EndReason, HostName, Level, TraceParent,
 };
+use resources_core::text::without_direction_marks;
 use serde::{Deserialize, Serialize};
 use url::Url;
 
@@ -63,6 +64,17 @@ impl Listed {
     }
 }
 
+/// What a notification means as a whole, which decides its colour.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Outcome {
+    /// At least one alert is raised.
+    Raised,
+    /// All alerts ended, but not all are known to have recovered.
+    Ended,
+    Recovered,
+}
+
 /// How many alerts a notification is about.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Counts {
@@ -115,6 +127,43 @@ impl Notification {
         self.traceparent.as_deref().and_then(|trace| trace.parse().ok())
     }
 
+    /// Ends that are only counted have no known reason, so they are no recoveries.
+    pub(super) fn outcome(&self) -> Outcome {
+        if self.group.raised > 0 {
+            Outcome::Raised
+        } else if self.ends(EndReason::is_recovery) == self.group.cleared {
+            Outcome::Recovered
+        } else {
+            Outcome::Ended
+        }
+    }
+
+    /// How many listed alerts ended for such a reason.
+    fn ends(&self, is_wanted: impl Fn(EndReason) -> bool) -> u64 {
+        self.alerts.iter().filter(|one| one.alert.end_reason().is_some_and(&is_wanted)).count()
+            as u64
+    }
+
+    /// The notification as receivers get it: each end names its reason, and no text of a host can
+    /// change the direction of the text around it.
+    pub(super) fn for_attempt(&self, clock: Clock) -> Self {
+        let mut sent = Self { clock, ..self.clone() };
+        for Listed { alert: message, .. } in &mut sent.alerts {
+            message.reason = message.end_reason();
+            let Alert { resource, details, .. } = &mut message.alert;
+            let mut texts: Vec<&mut Box<str>> =
+                resource.iter_mut().chain(&mut message.note).collect();
+            if let Some(details) = details.as_deref_mut() {
+                texts.extend(details.unit.iter_mut().chain(&mut details.sensor));
+                texts.extend(details.processes.iter_mut().map(|process| &mut process.name));
+            }
+            for text in texts {
+                *text = without_direction_marks(text).into();
+            }
+        }
+        sent
+    }
+
     /// The trace, for logs; empty when there is none.
     pub(super) fn trace_id(&self) -> String {
         self.trace().map(|trace| trace.trace_id_text().to_string()).unwrap_or_default()
@@ -155,6 +204,17 @@ impl Notification {
         alerts.iter_mut().for_each(|one| one.alert.state = AlertState::Cleared);
         let count = self.group.count;
         Self::new(&self.reaction, Counts { count, raised: 0, cleared: count }, alerts, page)
+    }
+
+    /// An example with the ends of as many alerts as there are reasons.
+    #[cfg(test)]
+    pub(super) fn of_ends(reasons: &[EndReason]) -> Self {
+        let alert = Self::made_up("test", 0, None, false).alerts.remove(0).alert.alert;
+        let end =
+            |reason: &EndReason| Listed::new(AlertMessage::cleared(alert.clone(), *reason), None);
+        let count = reasons.len() as u64;
+        let group = Counts { count, raised: 0, cleared: count };
+        Self::new("test", group, reasons.iter().map(end).collect(), None)
     }
 
     /// An example to test a reaction with: one alert, or several of which some are not listed.
@@ -232,6 +292,10 @@ fn id_of(reaction: &str, group: Counts, alerts: &[Listed]) -> Box<str> {
             digest.update(&[0]);
             digest.update(part.as_bytes());
         }
+        // The incident of a replaced alert gets a second end, which is no repeat of the first.
+        if alert.end_reason() == Some(EndReason::Replaced) {
+            digest.update(b"\0replaced");
+        }
     }
     hex(&digest.finish().as_ref()[..16]).into()
 }
@@ -259,6 +323,23 @@ fn page_of(page: &Url, alerts: &[Listed]) -> Box<str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn no_field_of_an_attempt_changes_the_direction_of_text() {
+        let odd = "a\u{202e}b\u{2067}";
+        let process =
+            serde_json::json!({"pid": 1, "name": odd, "cpu_percentage": 9, "memory_bytes": 1});
+        let alert = serde_json::json!({
+            "id": "a", "host": "db-1", "state": "raised", "kind": "level", "since_ms": 0,
+            "timestamp_ms": 0, "resource": odd, "note": odd,
+            "details": {"unit": odd, "sensor": odd, "processes": [process]},
+        });
+        let mut notification = Notification::made_up("chat", 5, None, false);
+        notification.alerts[0].alert = serde_json::from_value(alert).unwrap();
+        let sent = serde_json::to_string(&notification.for_attempt(Clock::default())).unwrap();
+        assert!(sent.is_ascii() && sent.matches("\"ab\"").count() == 5, "{sent}");
+        assert!(notification.text().is_ascii());
+    }
 
     #[test]
     fn the_id_covers_all_alerts_and_the_reaction() {

@@ -3,6 +3,7 @@
 mod email;
 mod endpoint;
 mod exec;
+mod headers;
 mod preset;
 mod publish;
 mod template;
@@ -16,6 +17,7 @@ use std::time::{Duration, Instant};
 use resources_core::bus::Publisher;
 use resources_core::service::settings_file::Mistake;
 use resources_core::telemetry::{Span, StepError, metrics};
+use resources_core::text::plain_line;
 use serde::Deserialize;
 use toml::Spanned;
 use toml::de::DeValue;
@@ -37,8 +39,8 @@ pub(super) static FAILED: LazyLock<metrics::Counter> = LazyLock::new(|| {
 
 /// The types of reactions, as a rules file names them.
 pub(super) const TYPES: &str = "\"ntfy\", \"telegram\", \"discord\", \"slack\", \"teams\", \"matrix\", \
-    \"gotify\", \"pushover\", \"pagerduty\", \"opsgenie\", \"alertmanager\", \"webhook\", \"exec\", \
-    \"email\", \"publish\" or \"log\"";
+    \"gotify\", \"pushover\", \"pagerduty\", \"opsgenie\", \"jsm\", \"alertmanager\", \"webhook\", \
+    \"exec\", \"email\", \"publish\" or \"log\"";
 
 /// Shortest timeout of an attempt, in milliseconds.
 const SHORTEST_TIMEOUT_MS: u64 = 100;
@@ -72,11 +74,13 @@ pub(super) struct Sent {
     pub(super) how: String,
     /// The beginning of the answer, if there is one; likewise.
     pub(super) answer: String,
+    /// The receiver asks not to be called again for this long.
+    pub(super) pause: Option<Duration>,
 }
 
 impl From<String> for Sent {
     fn from(how: String) -> Self {
-        Self { how, answer: String::new() }
+        Self { how, answer: String::new(), pause: None }
     }
 }
 
@@ -247,14 +251,13 @@ impl Sender {
     /// Whether an incident stays open at the service after an end that does not resolve it.
     #[expect(dead_code, reason = "the notifier does not ask yet")]
     pub(super) fn keeps_incidents_open(&self) -> bool {
-        matches!(self.kind(), "pagerduty" | "opsgenie")
+        matches!(self.kind(), "pagerduty" | "opsgenie" | "jsm")
     }
 }
 
 /// The beginning of `text` as one line.
 fn one_line(text: &str, most_characters: usize) -> String {
-    let printable = |c: char| if c.is_control() { ' ' } else { c };
-    text.trim().chars().map(printable).take(most_characters).collect()
+    plain_line(text.trim()).chars().take(most_characters).collect()
 }
 
 fn log(notification: &Notification) -> String {

@@ -1,12 +1,14 @@
 //! Each preset against a server that refuses what breaks the rules of its service.
 
 use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
 
 use axum::http::StatusCode;
 use axum::response::IntoResponse as _;
 use resources_core::bus::{Bus, BusConfig};
 use resources_core::contract::AlertState::{Cleared, Raised};
 use resources_core::contract::{Alert, AlertState};
+use resources_core::test_support::in_time;
 use resources_observer::reactions::Reactions;
 use serde_json::{Value, json};
 
@@ -78,6 +80,7 @@ fn telegram(call: &Call) -> Result<Understood, &'static str> {
 
 fn discord(call: &Call) -> Result<Understood, &'static str> {
     let body = json_at(call, "POST", "/api/webhooks/1/T0ken")?;
+    check(call.query == "wait=true", "errors are reported only with wait")?;
     check(body["allowed_mentions"]["parse"] == json!([]), "no mentions")?;
     let understood = text(&body["content"], 2_000)?;
     check(!understood.text.replace("\\*", "").contains('*'), "no formatting")?;
@@ -172,7 +175,7 @@ fn alertmanager(call: &Call) -> Result<Understood, &'static str> {
 }
 
 /// Each type with the path of its URL, its other keys, and the rules of its service.
-const SERVICES: [(&str, &str, &str, Rules); 11] = [
+const SERVICES: [(&str, &str, &str, Rules); 12] = [
     ("ntfy", "/topic", "token = 'T0ken'", ntfy),
     ("telegram", "", "token = '1:T0ken'\nchat = -100", telegram),
     ("discord", "/api/webhooks/1/T0ken", "", discord),
@@ -183,13 +186,15 @@ const SERVICES: [(&str, &str, &str, Rules); 11] = [
     ("pushover", "", "token = 'T0ken'\nuser = 'Us3r'", pushover),
     ("pagerduty", "/v2/enqueue", "key = 'T0ken'", pagerduty),
     ("opsgenie", "", "key = 'T0ken'", opsgenie),
+    ("jsm", "/v2/alerts", "key = 'GenieKey T0ken'", opsgenie),
     ("alertmanager", "", "", alertmanager),
 ];
 
 fn file(web: &Web, name: &str, path: &str, keys: &str) -> String {
     format!(
         "page_url = 'https://monitor.example.com/'\n[reaction.it]\ntype = '{name}'\n\
-         url = 'http://{}{path}'\n{keys}\nrate = 'off'\n[[route]]\nto = ['it']\ngroup = '1s'",
+         url = 'http://{}{path}'\n{keys}\nrate = 'off'\nheaders.CF-Access-Client-Secret = 'Pr0xy'\n\
+         [[route]]\nto = ['it']\ngroup = '1s'",
         web.address
     )
 }
@@ -246,16 +251,39 @@ async fn a_test_says_what_was_sent_and_answered_and_leaves_no_incident_open() {
             "{said}"
         );
         assert!(!said.contains("T0ken") && !said.contains("Us3r"), "{said}");
-        let last = rules(&web.calls().pop().expect("a call")).expect(name);
+        let call = web.calls().pop().expect("a call");
+        assert_eq!(call.header("cf-access-client-secret"), "Pr0xy");
+        let last = rules(&call).expect(name);
         assert!(last.incident.is_none_or(|(_, opens)| !opens), "{name}");
 
-        let refusal = || (StatusCode::UNAUTHORIZED, "who are you?").into_response();
+        let refusal = || (StatusCode::UNAUTHORIZED, "who are you, Pr0xy?").into_response();
         let web = Web::refusing(move |_| Some(refusal())).await;
         let reactions = Reactions::parse("r.toml", &file(&web, name, path, keys)).expect(name);
         let said = reactions.test("it", &bus.publisher()).await.expect_err(name).to_string();
         assert!(
-            said.contains("401 Unauthorized: who are you?") && !said.contains("T0ken"),
+            said.contains("401 Unauthorized: who are you, ***") && !said.contains("T0ken"),
             "{said}"
         );
     }
+}
+
+#[tokio::test]
+async fn discord_is_not_called_while_it_has_no_requests_left() {
+    const PAUSE: Duration = Duration::from_millis(300);
+    let (called, mut calls) = tokio::sync::mpsc::channel(2);
+    let web = Web::refusing(move |_| {
+        called.try_send(Instant::now()).ok();
+        let seconds = PAUSE.as_secs_f64().to_string();
+        let limit = [("x-ratelimit-remaining", "0"), ("x-ratelimit-reset-after", &seconds)];
+        Some((limit, "{}").into_response())
+    })
+    .await;
+    let running = Running::start(&file(&web, "discord", "/hook", "per_alert = true")).await;
+    for id in ["a", "b"] {
+        running.publish(&alert(id, id, Raised)).await;
+    }
+    let first = in_time("a call", calls.recv()).await.expect("the server runs");
+    let second = in_time("another call", calls.recv()).await.expect("the server runs");
+    assert!(second - first >= PAUSE);
+    running.end().await;
 }

@@ -481,7 +481,7 @@ async fn a_secret_in_an_answer_does_not_reach_the_rejected_queue() {
     running.publish(&raised("a")).await;
     let rejected = running.rejected().await;
     let cause = rejected.rejection.expect("a cause").to_string();
-    assert!(cause.contains("answered 404") && cause.contains("is not shown"), "{cause}");
+    assert!(cause.contains("answered 404") && cause.contains("there is nothing at ***"), "{cause}");
     for secret in [token, "in-the-query", "in-the-header", "schl"] {
         assert!(!cause.contains(secret), "{cause}");
     }

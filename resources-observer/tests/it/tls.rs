@@ -5,8 +5,12 @@ use std::collections::BTreeMap;
 use std::io::{Read, Write as _};
 use std::net::{TcpListener, TcpStream};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
+use axum::response::IntoResponse as _;
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair};
 use resources_core::contract::{AlertState, TraceParent};
 use resources_core::test_support::in_time;
@@ -15,6 +19,7 @@ use rustls::{ServerConfig, ServerConnection, StreamOwned};
 use tokio::sync::mpsc;
 
 use crate::react::alert;
+use crate::receivers::Web;
 use crate::started::Started;
 
 /// Most that a test looks at.
@@ -112,6 +117,12 @@ fn begin_tls(socket: &mut TcpStream) -> Option<()> {
     socket.write_all(b"220 go on\r\n").ok()
 }
 
+/// The command by which `oauth@example.com` signs in with `token`.
+fn xoauth2(token: &str) -> String {
+    let login = format!("user=oauth@example.com\x01auth=Bearer {token}\x01\x01");
+    format!("AUTH XOAUTH2 {}\r\n", STANDARD.encode(login))
+}
+
 /// Takes one e-mail, and gives all that was said.
 fn take_mail(mut stream: Secure) -> Option<String> {
     let (mut said, mut in_data) = (String::new(), false);
@@ -124,7 +135,9 @@ fn take_mail(mut stream: Secure) -> Option<String> {
                 return Some(said);
             }
             _ if in_data => continue,
-            Some("EHLO") => b"250-sink\r\n250 AUTH PLAIN\r\n",
+            Some("EHLO") => b"250-sink\r\n250 AUTH PLAIN XOAUTH2\r\n",
+            _ if line == xoauth2("revoked") => b"334 eyJzdGF0dXMiOiI0MDEifQ==\r\n",
+            _ if line == "\r\n" => b"535 5.7.8 the token is not accepted\r\n",
             Some("AUTH") => b"235 welcome\r\n",
             Some("DATA") => {
                 in_data = true;
@@ -218,4 +231,38 @@ async fn a_private_authority_is_trusted_for_the_names_it_certified() {
     // The login as it is sent: both parts of it, a zero byte before each.
     assert_eq!(all.matches("AUTH PLAIN AG1vbml0b3IAczNjcmV0\r\n").count(), 2, "{all}");
     assert!(served.try_recv().is_err(), "a server without trust got a notification");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_e_mail_signs_in_with_a_token_and_replaces_one_that_is_refused() {
+    let asked = AtomicUsize::new(0);
+    let provider = Web::refusing(move |_| {
+        let token = ["revoked", "valid", "needless"][asked.fetch_add(1, Ordering::Relaxed)];
+        Some(format!(r#"{{"access_token": "{token}", "expires_in": 3600}}"#).into_response())
+    })
+    .await;
+    let ours = authority("ours");
+    let (config, (kept, mut served)) = (server(&ours, "localhost"), mpsc::channel(MAX_KEPT));
+    let port = listen(&kept, move |mut socket| {
+        begin_tls(&mut socket)?;
+        take_mail(secure(&config, socket))
+    });
+    let rules = format!(
+        "[reaction.mail]\ntype = 'email'\nserver = 'localhost'\nport = {port}\n\
+         from = 'oauth@example.com'\nto = ['ops@example.com']\n\
+         oauth = {{ token_url = 'http://{}/token', client_id = 'app', client_secret = 's3cret' }}\n\
+         [[route]]\nto = ['mail']\ngroup = '0s'\n",
+        provider.address
+    );
+    let file = tempfile::NamedTempFile::new().expect("a file");
+    std::fs::write(&file, ours.pem()).expect("a file");
+    let variables = [("SSL_CERT_FILE", file.path().to_str().expect("UTF-8"))];
+    let observer = Started::start(&rules, &["--log", "warn"], &variables).await;
+    for id in ["a", "b"] {
+        observer.publish(&alert(id, id, AlertState::Raised), TraceParent::begin()).await;
+        let said = in_time("an e-mail arrives", served.recv()).await.expect("the server runs");
+        assert!(said.contains(&xoauth2("valid")), "{said}");
+    }
+    let log = observer.log();
+    assert!(log.contains("the token is not accepted") && !log.contains("revoked"), "{log}");
 }

@@ -52,6 +52,7 @@ fn a_mistake_is_reported_with_its_file_and_line_and_what_is_allowed() {
     let mail = "[reaction.mail]\ntype = \"email\"\nserver = \"smtp.example.com\"\nfrom = \"a@b.c\"\n\
                 to = [\"a@b.c\"]\n";
     let run = "[reaction.run]\ntype = \"exec\"\n";
+    let oauth = "oauth.client_id = 'a'\noauth.client_secret = 'b'\noauth.token_url = ";
     let preset = "[reaction.p]\ntype = ";
     let publish = "[reaction.p]\ntype = \"publish\"\n";
     for (text, line, wanted) in [
@@ -150,6 +151,24 @@ fn a_mistake_is_reported_with_its_file_and_line_and_what_is_allowed() {
         (format!("{mail}hello = \"a b\""), 6, "monitor.example.com"),
         (format!("{preset}'ntfy'\nurl = 'https://a.example/'"), 3, "ends in the topic"),
         (format!("{preset}'slack'\nurl = 'https://a.example'\ntoken = 'a'"), 4, "expected `url`"),
+        (format!("{preset}'slack'\nurl = 'https://a.example'\npriority = 1"), 4, "no priority"),
+        (format!("{preset}'ntfy'\nurl = 'https://a.example/t'\npriority = 6"), 4, "1 to 5"),
+        (format!("{preset}'jsm'\nkey = 'a'\npriority = 'high'"), 4, "\"P1\" to \"P5\""),
+        (format!("{preset}'jsm'\nkey = 'a'\nprio = 1"), 4, "every preset takes `priority`"),
+        (format!("{preset}'jsm'\nkey = 'a'\nheaders.Authorization = 'b'"), 1, "remove it from"),
+        (
+            format!("{preset}'telegram'\ntoken = 'a'\nchat = 1\ntopic = 'Ops'"),
+            5,
+            "number of the topic",
+        ),
+        (
+            format!("{preset}'discord'\nurl = 'https://discord.com/channels/1/2'"),
+            1,
+            "link of a channel",
+        ),
+        (format!("{mail}{oauth}'http://a.example'"), 8, "https://"),
+        (format!("{mail}{oauth}'https://a.example'\npassword = 'a'"), 9, "oauth replaces password"),
+        (format!("{mail}{oauth}'https://a.example'\ntls = 'none'"), 6, "over TLS only"),
         (format!("{preset}'telegram'\ntoken = 'a'"), 1, "`chat`"),
         (format!("{preset}'gotify'\nurl = 'https://a.example'\ntoken = 'a b'"), 4, "one word"),
         (format!("{preset}'matrix'\nroom = '#ops:a.example'"), 3, "the id of the room"),

@@ -1,6 +1,7 @@
 //! Notifications in words, for people.
 
-use resources_core::contract::{Alert, AlertDetails, AlertKind, AlertState, Process};
+use resources_core::contract::{Alert, AlertDetails, AlertKind, AlertMessage, EndReason, Process};
+use resources_core::text::{number, plain_line};
 
 use super::{Counts, Notification};
 use crate::amount::amount;
@@ -39,85 +40,198 @@ impl Notification {
         }
     }
 
-    pub(in crate::reactions) fn counts_text(&self) -> String {
+    /// The host and what happened, or how many alerts there are. Only ASCII, for headers.
+    pub(in crate::reactions) fn title(&self) -> String {
+        let ([only], 1) = (&*self.alerts, self.group.count) else { return self.counts_text() };
+        format!("{}: {}", only.alert.host, only.alert.end_reason().map_or("alert", end_word))
+    }
+
+    /// Only recoveries count as cleared. Ends that are not listed have no known reason.
+    fn counts_text(&self) -> String {
         let Counts { count, raised, cleared } = self.group;
-        format!("{count} alerts: {raised} raised, {cleared} cleared")
+        let mut ends = END_WORDS.map(|word| (self.ends(|reason| end_word(reason) == word), word));
+        let listed: u64 = ends.iter().map(|(count, _)| count).sum();
+        ends[END_WORDS.len() - 1].0 += cleared.saturating_sub(listed);
+        let shown = ends
+            .into_iter()
+            .filter(|(count, word)| *count > 0 || (cleared == 0 && *word == CLEARED));
+        let ends: String = shown.map(|(count, word)| format!(", {count} {word}")).collect();
+        format!("{count} alerts: {raised} raised{ends}")
     }
 
     /// A line for each listed alert, and how many more there are.
-    pub(in crate::reactions) fn lines(&self) -> Vec<String> {
-        let lines = self.alerts.iter().map(|one| line_of(&one.alert, &self.clock));
+    pub(in crate::reactions) fn lines(&self, tells_delay: bool) -> Vec<String> {
+        let line = if tells_delay { line_of } else { line_without_delay };
+        let lines = self.alerts.iter().map(|one| line(&one.alert, &self.clock));
         lines.chain(self.truncated.map(|truncated| format!("… and {truncated} more"))).collect()
     }
 
     /// The lines, and the address of the page.
     pub(in crate::reactions) fn text(&self) -> String {
-        let mut lines = self.lines();
+        let mut lines = self.lines(true);
         lines.extend(self.page_url.as_deref().map(str::to_owned));
         lines.join("\n")
     }
 }
 
-fn line_of(alert: &Alert, clock: &Clock) -> String {
+const CLEARED: &str = "cleared";
+
+/// What titles call the ends, in the order in which they are counted.
+const END_WORDS: [&str; 5] = [CLEARED, "replaced", "no longer watched", "not reported", "ended"];
+
+const fn end_word(reason: EndReason) -> &'static str {
+    let [cleared, replaced, unwatched, gone, other] = END_WORDS;
+    match reason {
+        EndReason::Recovered => cleared,
+        EndReason::Replaced => replaced,
+        EndReason::HostRemoved | EndReason::RuleRemoved | EndReason::Forgotten => unwatched,
+        EndReason::Gone => gone,
+        _ => other,
+    }
+}
+
+fn line_of(alert: &AlertMessage, clock: &Clock) -> String {
+    let line = line_without_delay(alert, clock);
+    match clock.now_ms.saturating_sub(alert.timestamp_ms) {
+        ..LATE_MS => line,
+        late_ms => format!("{line} (sent {} late)", duration(late_ms)),
+    }
+}
+
+fn line_without_delay(alert: &AlertMessage, clock: &Clock) -> String {
     let details = alert.details.as_deref().cloned().unwrap_or_default();
-    let mut line = match alert.state {
-        AlertState::Raised => {
-            let cause = causes(alert, &details).into_iter().map(|cause| format!(", {cause}"));
-            raised(alert, &details, &clock.time(alert.since_ms)) + &cause.collect::<String>()
+    let lasted = duration(alert.timestamp_ms.saturating_sub(alert.since_ms));
+    let ended = clock.time(alert.timestamp_ms);
+    let note = alert.note.as_ref().map(|note| format!(": {note}")).unwrap_or_default();
+    let line = match alert.end_reason() {
+        None => {
+            let reminder = if alert.repeat.is_some() { "reminder: " } else { "" };
+            let problem = raised(alert, &details, &clock.time(alert.since_ms));
+            let causes = causes(alert, &details).into_iter().map(|cause| format!(", {cause}"));
+            format!("{reminder}{problem}{}{note}", causes.collect::<String>())
         }
-        AlertState::Cleared => {
-            let lasted = duration(alert.timestamp_ms.saturating_sub(alert.since_ms));
-            let since = clock.time(alert.timestamp_ms);
-            format!("{} since {since}, after {lasted}", cleared(alert, &details))
+        // The value may still be beyond its limit, and the note says why that does no harm.
+        Some(EndReason::Recovered) if alert.kind == AlertKind::Level && alert.note.is_some() => {
+            let (host, name, at) =
+                (&alert.host, name_of(alert, &details), value_of(alert, &details));
+            format!("{host}: {name}{at} is harmless since {ended}, after {lasted}{note}")
+        }
+        Some(EndReason::Recovered) => {
+            format!("{} since {ended}, after {lasted}", recovered(alert, &details))
+        }
+        Some(reason) => {
+            let name = name_of(alert, &details);
+            let (why, problem) = (why_ended(reason, &name), problem(alert, &name));
+            let host = match alert.host.as_str() {
+                Alert::PIPELINE => String::new(),
+                host => format!("{host}: "),
+            };
+            format!("{host}{why}; the alert \"{problem}\" ended at {ended}, after {lasted}{note}")
         }
     };
-    if alert.repeat.is_some() {
-        line.insert_str(0, "reminder: ");
-    }
-    let late_ms = clock.now_ms.saturating_sub(alert.timestamp_ms);
-    if late_ms >= LATE_MS {
-        line += &format!(" (sent {} late)", duration(late_ms));
-    }
     // The name of a process or a folder must not forge a line.
-    line.replace(|c: char| c.is_control() || matches!(c, '\u{2028}' | '\u{2029}'), " ")
+    plain_line(&line)
 }
 
-fn raised(alert: &Alert, details: &AlertDetails, since: &str) -> String {
-    let (host, name, at) = (&alert.host, name_of(alert, details), value_of(alert, details));
-    match alert.kind {
-        AlertKind::Level if at.is_empty() => {
-            format!("{host}: {name} is at its limit since {since}")
+/// Why an alert ended that is not known to have recovered.
+fn why_ended(reason: EndReason, name: &str) -> String {
+    match reason {
+        EndReason::Replaced => "the problem goes on, replaced by another alert".to_owned(),
+        EndReason::HostRemoved => {
+            "no longer watched, as the host was removed or renamed".to_owned()
         }
-        AlertKind::Level => format!("{host}: {name}{at} since {since}"),
+        EndReason::RuleRemoved => "no longer watched, as the rule was removed".to_owned(),
+        EndReason::Forgotten => "forgotten and no longer watched, its state is unknown".to_owned(),
+        EndReason::Gone => format!("{name} is gone, its state is unknown"),
+        _ => "its state is unknown".to_owned(),
+    }
+}
+
+/// What a `failed` alert is about.
+enum Failed<'a> {
+    Service,
+    SharedName,
+    Reaction(&'a str),
+}
+
+impl<'a> Failed<'a> {
+    fn of(alert: &'a Alert) -> Self {
+        let resource = alert.resource.as_deref().unwrap_or_default();
+        match resource.strip_prefix(AlertMessage::FAILING_REACTION) {
+            Some(reaction) => Self::Reaction(reaction),
+            None if resource == AlertMessage::SHARED_NAME => Self::SharedName,
+            None => Self::Service,
+        }
+    }
+}
+
+/// The problem without a value or a time, which may be out of date at its end.
+fn problem(alert: &Alert, name: &str) -> String {
+    match alert.kind {
+        AlertKind::Level => format!("{name} is at its limit"),
         AlertKind::Flapping if alert.resource.is_none() => {
+            "the same alert keeps returning".to_owned()
+        }
+        AlertKind::Flapping => format!("{name} keeps crossing its limit"),
+        AlertKind::Filling => format!("{name} is filling"),
+        AlertKind::Unusual => format!("{name} is unusual"),
+        AlertKind::Missing => format!("no {name}"),
+        AlertKind::Failed => match Failed::of(alert) {
+            Failed::Service => format!("{name} failed"),
+            Failed::SharedName => "two machines use this name".to_owned(),
+            Failed::Reaction(reaction) => format!("notifications to {reaction} keep failing"),
+        },
+        AlertKind::Silent => "no samples".to_owned(),
+        AlertKind::Stopped => "the tracker was stopped".to_owned(),
+        AlertKind::Restarted => "restarted".to_owned(),
+        AlertKind::Clock => "the clock is wrong".to_owned(),
+        AlertKind::Pipeline => "no samples arrive from any host".to_owned(),
+    }
+}
+
+fn raised(alert: &AlertMessage, details: &AlertDetails, since: &str) -> String {
+    let (host, name, at) = (&alert.host, name_of(alert, details), value_of(alert, details));
+    let problem = problem(alert, &name);
+    match (alert.kind, Failed::of(alert)) {
+        (AlertKind::Level, _) if !at.is_empty() => format!("{host}: {name}{at} since {since}"),
+        (AlertKind::Flapping, _) if alert.resource.is_none() => {
             format!("{host} keeps raising and clearing the same alert since {since}")
         }
-        AlertKind::Flapping => format!("{host}: {name} keeps crossing its limit since {since}"),
-        AlertKind::Filling => format!("{host}: {name}{at} is filling since {since}"),
-        AlertKind::Unusual => format!("{host}: {name}{at} is unusual since {since}"),
-        AlertKind::Missing => format!("{host}: no {name} since {since}"),
-        AlertKind::Failed => format!("{host}: {name} failed at {since}"),
-        AlertKind::Silent => format!("{host} sends no samples since {since}"),
-        AlertKind::Stopped => format!("{host}: the tracker was stopped at {since}"),
-        AlertKind::Restarted => format!("{host} restarted at {since}"),
-        AlertKind::Clock => format!("{host}: the clock is wrong since {since}"),
-        AlertKind::Pipeline => format!("no samples arrive from any host since {since}"),
+        (AlertKind::Filling, _) => format!("{host}: {name}{at} is filling since {since}"),
+        (AlertKind::Unusual, _) => format!("{host}: {name}{at} is unusual since {since}"),
+        (AlertKind::Failed, Failed::Service) | (AlertKind::Stopped, _) => {
+            format!("{host}: {problem} at {since}")
+        }
+        // The note says what failed; samples may well arrive at the broker.
+        (AlertKind::Pipeline, _) if alert.note.is_some() => {
+            format!("no host can be watched since {since}")
+        }
+        (AlertKind::Failed, Failed::Reaction(_)) | (AlertKind::Pipeline, _) => {
+            format!("{problem} since {since}")
+        }
+        (AlertKind::Silent, _) => format!("{host} sends no samples since {since}"),
+        (AlertKind::Restarted, _) => format!("{host} restarted at {since}"),
+        _ => format!("{host}: {problem} since {since}"),
     }
 }
 
-fn cleared(alert: &Alert, details: &AlertDetails) -> String {
+fn recovered(alert: &AlertMessage, details: &AlertDetails) -> String {
     let (host, name, at) = (&alert.host, name_of(alert, details), value_of(alert, details));
     match alert.kind {
         AlertKind::Level | AlertKind::Unusual => format!("{host}: {name} is back to normal{at}"),
         AlertKind::Flapping => format!("{host}: {name} is stable again"),
         AlertKind::Filling => format!("{host}: {name}{at} is no longer filling fast"),
         AlertKind::Missing => format!("{host}: {name} is no longer missing"),
-        AlertKind::Failed => format!("{host}: {name} is no longer failed"),
+        AlertKind::Failed => match Failed::of(alert) {
+            Failed::Service => format!("{host}: {name} is no longer failed"),
+            Failed::SharedName => format!("{host}: only one machine uses this name"),
+            Failed::Reaction(reaction) => format!("notifications to {reaction} arrive again"),
+        },
         AlertKind::Silent => format!("{host} sends samples again"),
         AlertKind::Stopped => format!("{host}: the tracker runs again"),
         AlertKind::Restarted => format!("{host} is up without another restart"),
         AlertKind::Clock => format!("{host}: the clock is right again"),
-        AlertKind::Pipeline => "samples arrive again".to_owned(),
+        AlertKind::Pipeline => alert.note.as_deref().unwrap_or("samples arrive again").to_owned(),
     }
 }
 
@@ -139,7 +253,7 @@ fn name_of(alert: &Alert, details: &AlertDetails) -> String {
 fn value_of(alert: &Alert, details: &AlertDetails) -> String {
     match (details.value, alert.percentage) {
         (Some(value), _) => format!(" at {}", amount(value, details.unit.as_deref().unwrap_or(""))),
-        (None, Some(percentage)) => format!(" at {percentage:.0} %"),
+        (None, Some(percentage)) => format!(" at {} %", number(percentage, 0)),
         (None, None) => String::new(),
     }
 }
@@ -159,9 +273,9 @@ fn causes(alert: &Alert, details: &AlertDetails) -> Vec<String> {
     #[expect(clippy::cast_precision_loss, reason = "sizes are below 2^53")]
     let used = |process: &Process| match is_memory {
         true => amount(process.memory_bytes as f64, "B"),
-        false => format!("{:.0} %", process.cpu_percentage),
+        false => format!("{} %", number(process.cpu_percentage, 0)),
     };
-    // Below half a percent a process would show as 0 %.
+    // A process below half a percent explains nothing.
     let named = details.processes.iter().filter(|one| is_memory || one.cpu_percentage > 0.5);
     causes.extend(named.map(|process| format!("{} {}", process.name, used(process))));
     causes

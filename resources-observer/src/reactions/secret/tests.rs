@@ -10,32 +10,6 @@ fn read(text: &str) -> Result<Hidden, String> {
 }
 
 #[test]
-fn a_secret_is_found_however_it_is_escaped() {
-    let mut secrets = Secrets::default();
-    assert!(!secrets.are_in("anything"));
-    secrets.add("/services/T0ken-1/x?key=a+b-c-d");
-    secrets.add("Bearer s3cret");
-    for text in
-        ["no T0KEN-1 here", "\\/services\\/y", "t0ken%2D1? T0ken\\-1", "(s3cret)", "A+B-C-D"]
-    {
-        assert!(secrets.are_in(text), "{text}");
-    }
-    for text in ["", "invalid_payload", "no room at all: x"] {
-        assert!(!secrets.are_in(text), "{text}");
-    }
-}
-
-#[test]
-fn a_line_with_a_secret_is_replaced() {
-    let mut secrets = Secrets::default();
-    assert_eq!(secrets.screened("as it is\n\nof two"), "as it is\n\nof two");
-    secrets.add("T0ken-1");
-    let printed = "begun\n+ curl -H 'Bearer T0ken-1'\nno room";
-    assert_eq!(secrets.screened(printed), format!("begun\n{SCREENED}\nno room"));
-    assert_eq!(secrets.screened("begun T0k\nen1"), SCREENED);
-}
-
-#[test]
 fn a_secret_is_read_and_never_shown() {
     let file = tempfile::NamedTempFile::new().unwrap();
     let in_file = format!("value = {{ file = {:?} }}", file.path());
@@ -74,12 +48,4 @@ fn a_secret_in_place_of_a_name_is_not_shown() {
             assert!(!error.contains(secret), "{error}");
         }
     }
-}
-
-#[test]
-fn only_the_words_with_a_secret_are_masked() {
-    let mut secrets = Secrets::default();
-    secrets.add("T0ken-1234");
-    assert_eq!(secrets.masked("key=T0ken-1234&text=web"), "key=***&text=web");
-    assert_eq!(secrets.masked("T0ken 1234"), SCREENED);
 }

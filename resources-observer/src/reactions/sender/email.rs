@@ -1,5 +1,6 @@
 //! Sends an e-mail, to each receiver apart.
 
+mod oauth;
 mod smtp;
 
 use std::net::IpAddr;
@@ -8,18 +9,17 @@ use std::time::Duration;
 use lettre::Message;
 use lettre::message::header::{ContentType, HeaderName, HeaderValue, MIME_VERSION_1_0};
 use lettre::message::{Mailbox, Mailboxes};
-use lettre::transport::smtp::authentication::{Credentials, Mechanism};
-use lettre::transport::smtp::commands::Auth;
 use resources_core::service::settings_file::Mistake;
 use serde::Deserialize;
 use toml::Spanned;
 
-use self::smtp::{Server, TlsMode};
+use self::oauth::{OAuth, OAuthTable};
+use self::smtp::{LOGIN_REFUSED, Login, Server, TlsMode};
 use super::template::{Form, Template};
 use super::{Retry, SHORTEST_TIMEOUT_MS, SendError, Sent, one_line};
 use crate::bounded::DurationWithin;
 use crate::reactions::notification::Notification;
-use crate::reactions::secret::{Hidden, Secrets};
+use crate::reactions::secret::Hidden;
 
 /// How long the server may take for one receiver by default.
 const TIMEOUT: Duration = Duration::from_secs(30);
@@ -44,6 +44,7 @@ pub(super) struct EmailTable {
     hello: Option<Spanned<String>>,
     user: Option<Spanned<Hidden>>,
     password: Option<Spanned<Hidden>>,
+    oauth: Option<Spanned<OAuthTable>>,
     from: Address,
     to: Spanned<Vec<Address>>,
     subject: Option<Spanned<String>>,
@@ -67,15 +68,31 @@ impl TryFrom<String> for Address {
     }
 }
 
+/// How the sender signs in.
+enum Account {
+    None,
+    Password { user: String, password: Hidden },
+    OAuth { user: String, tokens: Box<OAuth> },
+}
+
+impl Account {
+    async fn login(&self) -> Result<Option<Login>, SendError> {
+        Ok(match self {
+            Self::None => None,
+            Self::Password { user, password } => Some(Login::password(user, password.reveal())),
+            Self::OAuth { user, tokens } => Some(Login::token(user, &tokens.token().await?)),
+        })
+    }
+}
+
 /// An e-mail to people.
 pub(in crate::reactions) struct Email {
     server: Server,
+    account: Account,
     from: Mailbox,
     to: Vec<Mailbox>,
     subject: Template,
     body: Template,
-    /// Kept out of logs and errors, also when the server repeats them.
-    secrets: Secrets,
     timeout: Duration,
 }
 
@@ -88,6 +105,7 @@ impl Email {
             hello,
             user,
             password,
+            oauth,
             from,
             to,
             subject,
@@ -111,13 +129,8 @@ impl Email {
         // A server on this port waits for TLS, while STARTTLS would wait for its greeting.
         let tls =
             tls.unwrap_or(if port == Some(465) { TlsMode::Implicit } else { TlsMode::Starttls });
-        let mut secrets = Secrets::default();
-        if let Some(password) = &password {
-            secrets.add(password.get_ref().reveal());
-        }
-        let login = login(tls, user, password)?;
-        login.iter().flat_map(encoded).for_each(|password| secrets.add(&password));
-        let server = Server::new(&name, port, tls, hello.map(Spanned::into_inner), login)
+        let account = account(tls, user, password, oauth, &from.0)?;
+        let server = Server::new(&name, port, tls, hello.map(Spanned::into_inner))
             .map_err(|error| Mistake::of(&server, format!("server: {error}")))?;
         let mut receivers: Vec<Mailbox> = Vec::new();
         for Address(receiver) in to.into_inner() {
@@ -131,11 +144,11 @@ impl Email {
         };
         Ok(Self {
             server,
+            account,
             from: from.0,
             to: receivers,
             subject: template(subject, SUBJECT)?,
             body: template(body, BODY)?,
-            secrets,
             timeout,
         })
     }
@@ -150,7 +163,11 @@ impl Email {
 
     /// How long an attempt may take: the timeout is for each receiver.
     pub(super) fn longest_attempt(&self) -> Duration {
-        self.timeout.saturating_mul(u32::try_from(self.to.len()).unwrap_or(u32::MAX))
+        let each = match &self.account {
+            Account::OAuth { tokens, .. } => self.timeout + tokens.longest_request(),
+            _ => self.timeout,
+        };
+        each.saturating_mul(u32::try_from(self.to.len()).unwrap_or(u32::MAX))
     }
 
     /// Sends an e-mail to the receiver with this index.
@@ -161,13 +178,19 @@ impl Email {
     ) -> Result<Sent, SendError> {
         let message = self.message(notification)?.formatted();
         let (server, address) = (&self.server.name, &self.to[receiver].email);
-        match self.server.send((&self.from.email, address), &message, self.timeout).await {
-            Ok(answer) => Ok(Sent {
-                how: format!("{server} accepted the e-mail for {address}"),
-                answer: self.secrets.screened(&answer),
-            }),
+        let login = self.account.login().await?;
+        match self.server.send(login, (&self.from.email, address), &message, self.timeout).await {
+            Ok(answer) => {
+                Ok(Sent { answer, ..format!("{server} accepted the e-mail for {address}").into() })
+            }
             Err(error) => {
-                let (causes, hint) = (self.secrets.screened(&error.cause), self.server.hint());
+                // The token may be revoked, or lack a right that was granted since.
+                if let Account::OAuth { tokens, .. } = &self.account
+                    && error.class == LOGIN_REFUSED
+                {
+                    tokens.forget().await;
+                }
+                let (causes, hint) = (&error.cause, self.server.hint());
                 // The only receiver is retried even then: its account gets fixed.
                 let can_be_split =
                     error.retry == Retry::WithFewerAlerts && notification.alerts.len() > 1;
@@ -208,39 +231,39 @@ impl Email {
 
 fn is_host(name: &str) -> bool {
     let is_name = !name.is_empty()
-        && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-'));
+        && name
+            .bytes()
+            .all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-' | b'_'));
     is_name || name.trim_matches(['[', ']']).parse::<IpAddr>().is_ok()
 }
 
-fn login(
+fn account(
     tls: TlsMode,
     user: Option<Spanned<Hidden>>,
     password: Option<Spanned<Hidden>>,
-) -> Result<Option<Credentials>, Mistake> {
-    match (user, password) {
-        (None, None) => Ok(None),
-        (Some(user), Some(_)) if tls == TlsMode::None => {
-            Err(Mistake::of(&user, "a login is sent over TLS only; remove it, or tls = \"none\""))
+    oauth: Option<Spanned<OAuthTable>>,
+    from: &Mailbox,
+) -> Result<Account, Mistake> {
+    const NEEDS_TLS: &str = "a login is sent over TLS only; remove it, or tls = \"none\"";
+    let name = |user: Spanned<Hidden>| user.get_ref().reveal().to_owned();
+    match (user, password, oauth) {
+        (None, None, None) => Ok(Account::None),
+        (_, Some(password), Some(_)) => {
+            Err(Mistake::of(&password, "oauth replaces password; remove one of them"))
         }
-        (Some(user), Some(password)) => {
-            let [user, password] =
-                [user, password].map(|value| value.get_ref().reveal().to_owned());
-            Ok(Some(Credentials::new(user, password)))
+        (_, None, Some(oauth)) if tls == TlsMode::None => Err(Mistake::of(&oauth, NEEDS_TLS)),
+        (user, None, Some(oauth)) => Ok(Account::OAuth {
+            user: user.map_or_else(|| from.email.to_string(), name),
+            tokens: OAuth::new(oauth.into_inner())?.into(),
+        }),
+        (Some(user), Some(_), None) if tls == TlsMode::None => Err(Mistake::of(&user, NEEDS_TLS)),
+        (Some(user), Some(password), None) => {
+            Ok(Account::Password { user: name(user), password: password.into_inner() })
         }
-        (Some(one), None) | (None, Some(one)) => {
+        (Some(one), None, None) | (None, Some(one), None) => {
             Err(Mistake::of(&one, "user and password go together"))
         }
     }
-}
-
-/// The password as it is sent: a server that does not know a command may repeat all of it.
-fn encoded(login: &Credentials) -> impl Iterator<Item = String> {
-    [(Mechanism::Plain, None), (Mechanism::Login, Some("Password"))].into_iter().filter_map(
-        |(mechanism, challenge)| {
-            let command = Auth::new(mechanism, login.clone(), challenge.map(str::to_owned)).ok()?;
-            command.to_string().split_whitespace().next_back().map(str::to_owned)
-        },
-    )
 }
 
 #[cfg(test)]
@@ -259,13 +282,9 @@ mod tests {
     }
 
     #[test]
-    fn a_password_that_the_server_repeats_is_found_in_every_form() {
-        let table = "server = 'smtp.example.com'\nuser = 'monitor'\npassword = 's3cret'\n\
-                     from = 'a@example.com'\nto = ['b@example.com']";
+    fn the_name_of_a_server_may_have_an_underscore() {
+        let table = "server = 'mail_relay'\nfrom = 'a@b.c'\nto = ['b@b.c']";
         let email = Email::new(toml::from_str(table).unwrap()).unwrap();
-        for answer in ["AUTH PLAIN AG1vbml0b3IAczNjcmV0", "czNjcmV0", "no user with s3cret"] {
-            assert!(email.secrets.are_in(&format!("500 unknown command: {answer}")), "{answer}");
-        }
-        assert!(!email.secrets.are_in("535 authentication of monitor failed"));
+        assert_eq!(email.target(), "e-mail to b@b.c by mail_relay:587 with STARTTLS");
     }
 }

@@ -1,13 +1,12 @@
 //! Calls a web server, for web hooks, presets and the heartbeat.
 
-use std::borrow::Cow;
 use std::fmt;
 use std::time::Duration;
 
 use jiff::Timestamp;
 use jiff::fmt::rfc2822::DateTimeParser;
-use reqwest::header::{HeaderMap, RETRY_AFTER};
-use reqwest::{Client, Method, Proxy, RequestBuilder, Response};
+use reqwest::header::{DATE, HeaderMap, RETRY_AFTER};
+use reqwest::{Client, Method, Proxy, RequestBuilder, Response, StatusCode};
 use resources_core::service::settings_file::Mistake;
 use serde::Deserialize;
 use serde_json::Value;
@@ -30,7 +29,7 @@ const LONGEST_RETRY_AFTER: Duration = Duration::from_secs(60 * 60);
 const MAX_ANSWER_BYTES: usize = 64 * 1024;
 
 /// How much of an answer is quoted, in characters.
-const QUOTED_CHARACTERS: usize = 200;
+const QUOTED_CHARACTERS: usize = 300;
 
 pub(super) type Timeout = DurationWithin<SHORTEST_TIMEOUT_MS, { 5 * 60 * 1000 }>;
 
@@ -39,6 +38,39 @@ pub(super) type Timeout = DurationWithin<SHORTEST_TIMEOUT_MS, { 5 * 60 * 1000 }>
 pub(in crate::reactions) struct Access {
     pub(in crate::reactions) timeout: Option<Timeout>,
     pub(in crate::reactions) proxy: Option<Spanned<HttpUrl>>,
+}
+
+/// What a web server answered. It may hold secrets.
+pub(super) struct HttpAnswer {
+    pub(super) status: StatusCode,
+    pub(super) headers: HeaderMap,
+    pub(super) body: String,
+}
+
+impl HttpAnswer {
+    /// What the status and a wait in the answer mean for any web server.
+    pub(super) fn retry(&self) -> Retry {
+        match self.status.as_u16() {
+            400 | 413 | 414 | 422 => Retry::WithFewerAlerts,
+            405 | 410 | 411 | 415 => Retry::Never,
+            _ => retry_after(&self.headers, &self.body, self.date().unwrap_or_else(Timestamp::now))
+                .map_or(Retry::Later, Retry::After),
+        }
+    }
+
+    pub(super) fn header(&self, name: &str) -> Option<&str> {
+        Some(self.headers.get(name)?.to_str().ok()?.trim())
+    }
+
+    /// The wait of a header that counts seconds.
+    pub(super) fn wait_in(&self, header: &str) -> Option<Duration> {
+        bounded_wait(self.header(header)?.parse().ok()?)
+    }
+
+    /// The time by the server's clock.
+    pub(super) fn date(&self) -> Option<Timestamp> {
+        DateTimeParser::new().parse_timestamp(self.header(DATE.as_str())?).ok()
+    }
 }
 
 /// A web server.
@@ -91,31 +123,38 @@ impl Endpoint {
         &self,
         request: RequestBuilder,
     ) -> Result<Sent, SendError> {
-        let mut response = request.send().await.map_err(|error| self.no_answer(error))?;
-        let (status, body) = (response.status(), read_some(&mut response).await);
-        let answer = if self.secrets.are_in(&body) {
-            "(the answer holds a part of the URL or a secret, and is not shown)".to_owned()
+        let answer = self.fetch(request).await?;
+        if answer.status.is_success() {
+            Ok(self.sent(&answer))
         } else {
-            one_line(&body, QUOTED_CHARACTERS)
-        };
-        let how = format!("{} answered {status}", self.server());
-        if status.is_success() {
-            return Ok(Sent { how, answer });
+            Err(self.refusal(&answer, answer.retry()))
         }
-        let (class, cause) = if status.is_redirection() {
-            let hint = "a redirect, which is not followed; give the URL it leads to";
-            (Cow::Borrowed("redirect"), format!("{how}, {hint}"))
-        } else {
-            let quoted = if answer.is_empty() { answer } else { format!(": {answer}") };
-            (Cow::Owned(format!("http_{}", status.as_u16())), how + &quoted)
-        };
-        let retry = match status.as_u16() {
-            400 | 413 | 414 | 422 => Retry::WithFewerAlerts,
-            405 | 410 | 411 | 415 => Retry::Never,
-            _ => retry_after(response.headers(), &body, Timestamp::now())
-                .map_or(Retry::Later, Retry::After),
-        };
-        Err(SendError { class, cause, retry })
+    }
+
+    /// Fails only when there is no answer.
+    pub(super) async fn fetch(&self, request: RequestBuilder) -> Result<HttpAnswer, SendError> {
+        let mut response = request.send().await.map_err(|error| self.no_answer(error))?;
+        let body = read_some(&mut response).await;
+        let headers = std::mem::take(response.headers_mut());
+        Ok(HttpAnswer { status: response.status(), headers, body })
+    }
+
+    pub(super) fn sent(&self, HttpAnswer { status, body, .. }: &HttpAnswer) -> Sent {
+        let how = format!("{} answered {status}", self.server());
+        let words = self.secrets.masked(body).split_whitespace().collect::<Vec<_>>().join(" ");
+        Sent { answer: one_line(&words, QUOTED_CHARACTERS), ..how.into() }
+    }
+
+    /// The error for an answer that is no success, with the reason that the server gives.
+    pub(super) fn refusal(&self, answer: &HttpAnswer, retry: Retry) -> SendError {
+        let Sent { how, answer: quoted, .. } = self.sent(answer);
+        if answer.status.is_redirection() {
+            let cause =
+                format!("{how}, a redirect, which is not followed; give the URL it leads to");
+            return SendError { class: "redirect".into(), cause, retry };
+        }
+        let cause = if quoted.is_empty() { how } else { format!("{how}: {quoted}") };
+        SendError { class: format!("http_{}", answer.status.as_u16()).into(), cause, retry }
     }
 
     fn no_answer(&self, error: reqwest::Error) -> SendError {
@@ -156,8 +195,11 @@ fn retry_after(headers: &HeaderMap, body: &str, now: Timestamp) -> Option<Durati
             [("/retry_after", 1.0), ("/parameters/retry_after", 1.0), ("/retry_after_ms", 1e-3)];
         fields.into_iter().find_map(|(path, unit)| Some(body.pointer(path)?.as_f64()? * unit))
     };
-    let seconds = of_header().or_else(of_body).filter(|seconds: &f64| *seconds > 0.0)?;
-    Some(Duration::from_secs_f64(seconds.min(LONGEST_RETRY_AFTER.as_secs_f64())))
+    bounded_wait(of_header().or_else(of_body)?)
+}
+
+fn bounded_wait(seconds: f64) -> Option<Duration> {
+    (seconds > 0.0).then(|| Duration::from_secs_f64(seconds.min(LONGEST_RETRY_AFTER.as_secs_f64())))
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@ use toml::Spanned;
 use super::{SHORTEST_TIMEOUT_MS, SendError, one_line};
 use crate::bounded::DurationWithin;
 use crate::program::{MAX_OUTPUT_BYTES, Program, ProgramError};
+use crate::reactions::message::as_json;
 use crate::reactions::notification::{Listed, Notification};
 use crate::reactions::secret::{Hidden, Secrets};
 
@@ -88,13 +89,13 @@ impl Exec {
     }
 
     pub(super) async fn send(&self, notification: &Notification) -> Result<String, SendError> {
-        let body = serde_json::to_vec(notification).map_err(SendError::template)?;
+        let body = as_json(notification).map_err(SendError::template)?;
         let own = self.environment.iter();
         let own = own.map(|(VariableName(name), value)| (&**name, value.reveal().to_owned()));
         let variables = variables(notification).into_iter().chain(own);
-        let (printed, outcome) = self.program.run(&body, variables).await;
+        let (printed, outcome) = self.program.run(body.as_bytes(), variables).await;
         let program = self.program();
-        let (output, errors) = (self.screened(&printed.output), self.screened(&printed.errors));
+        let (output, errors) = (self.masked(&printed.output), self.masked(&printed.errors));
         log(notification, &program, &output, &errors);
         match outcome {
             Ok(()) => Ok(format!("{program} ended with exit code 0")),
@@ -106,12 +107,12 @@ impl Exec {
     }
 
     /// What a program printed, without its secrets.
-    fn screened(&self, printed: &[u8]) -> String {
+    fn masked(&self, printed: &[u8]) -> String {
         let text = String::from_utf8_lossy(printed);
         let is_cut_off = printed.len() >= MAX_OUTPUT_BYTES;
         // The last line may end within a secret.
         let whole = if is_cut_off { text.rsplit_once('\n').unwrap_or_default().0 } else { &text };
-        self.secrets.screened(whole)
+        self.secrets.masked(whole)
     }
 }
 
@@ -149,6 +150,7 @@ fn variables(notification: &Notification) -> Vec<(&'static str, String)> {
         ("RESOURCES_COUNT", Some(counts.count.to_string())),
         ("RESOURCES_RAISED", Some(counts.raised.to_string())),
         ("RESOURCES_CLEARED", Some(counts.cleared.to_string())),
+        ("RESOURCES_OUTCOME", word(notification.outcome())),
         ("RESOURCES_SUBJECT", Some(notification.subject())),
         ("RESOURCES_PAGE_URL", text(&notification.page_url)),
         ("TRACEPARENT", text(&notification.traceparent)),
@@ -158,6 +160,8 @@ fn variables(notification: &Notification) -> Vec<(&'static str, String)> {
             ("RESOURCES_ALERT", Some(first.id.to_string())),
             ("RESOURCES_HOST", Some(first.host.to_string())),
             ("RESOURCES_STATE", word(first.state)),
+            ("RESOURCES_REASON", word(first.end_reason())),
+            ("RESOURCES_NOTE", text(&first.note)),
             ("RESOURCES_KIND", word(first.kind)),
             ("RESOURCES_RESOURCE", text(&first.resource)),
             ("RESOURCES_LEVEL", first.level.map(|level| level.to_string())),
@@ -199,6 +203,18 @@ fn last_line(text: &str) -> String {
 mod tests {
     use super::*;
 
+    #[test]
+    fn a_program_knows_why_an_alert_ended() {
+        let gone = Notification::of_ends(&[resources_core::contract::EndReason::Gone]);
+        let variables = BTreeMap::from_iter(variables(&gone));
+        assert_eq!(
+            [&variables["RESOURCES_OUTCOME"], &variables["RESOURCES_REASON"]],
+            ["ended", "gone"]
+        );
+        let input: serde_json::Value = serde_json::from_str(&as_json(&gone).unwrap()).unwrap();
+        assert_eq!([&input["outcome"], &input["alerts"][0]["reason"]], ["ended", "gone"]);
+    }
+
     #[tokio::test]
     async fn a_program_knows_the_kind_and_its_secrets_are_kept_out_of_errors() {
         let text = "env.TOKEN = 'T0ken-1'\ncommand = ['sh', '-c', '''\
@@ -207,14 +223,11 @@ mod tests {
         let mut notification = Notification::made_up("page", 0, None, true);
         notification.alerts.remove(0);
         let SendError { class, cause, .. } = exec.send(&notification).await.unwrap_err();
-        assert!(cause.ends_with("exit status: 3: (a line with a secret is not shown)"), "{cause}");
+        assert!(cause.ends_with("exit status: 3: no: ***"), "{cause}");
         assert_eq!(class, "exit_code");
-        assert_eq!(
-            exec.screened(b"begun\n+ curl -H T0ken-1\n"),
-            "begun\n(a line with a secret is not shown)"
-        );
+        assert_eq!(exec.masked(b"begun\n+ curl -H T0ken-1\n"), "begun\n+ curl -H ***\n");
         let mut cut_off = vec![b'\n'; MAX_OUTPUT_BYTES - 5];
         cut_off.extend(b"T0ken");
-        assert!(!exec.screened(&cut_off).contains("T0k"));
+        assert!(!exec.masked(&cut_off).contains("T0k"));
     }
 }

@@ -1,9 +1,13 @@
 //! Texts with the fields of a notification in them.
 
+mod size;
+
 use std::collections::BTreeMap;
 
 use minijinja::value::{Object, Serde, Value};
-use minijinja::{AutoEscape, Environment, Error, ErrorKind, State, UndefinedBehavior, context};
+use minijinja::{
+    AutoEscape, Environment, Error, ErrorKind, State, UndefinedBehavior, context, escape_formatter,
+};
 use resources_core::service::settings_file::Mistake;
 use toml::Spanned;
 use url::form_urlencoded::byte_serialize;
@@ -18,14 +22,12 @@ const NAME: &str = "template";
 /// Steps after which a template is ended: enough for a thousand alerts.
 const FUEL: u64 = 1_000_000;
 
-/// Longest text a template may make, in bytes.
-const MAX_BYTES: usize = 1 << 20;
-
 /// The variables of a template.
-const VARIABLES: [&str; 9] = [
+const VARIABLES: [&str; 10] = [
     "alerts",
     "group",
     "id",
+    "outcome",
     "page_url",
     "reaction",
     "subject",
@@ -97,13 +99,16 @@ impl Template {
             Form::Html => AutoEscape::Html,
             Form::UrlEncoded | Form::Plain => AutoEscape::None,
         });
+        environment.set_formatter(move |output, state, value| {
+            size::count_written(state, value)?;
+            if form == Form::UrlEncoded && !value.is_safe() {
+                let text: String = byte_serialize(value.to_string().as_bytes()).collect();
+                return Ok(output.write_str(&text)?);
+            }
+            escape_formatter(output, state, value)
+        });
+        size::bound_filters(&mut environment);
         if form == Form::UrlEncoded {
-            environment.set_formatter(|output, _, value| {
-                let text = value.to_string();
-                let text =
-                    if value.is_safe() { text } else { byte_serialize(text.as_bytes()).collect() };
-                Ok(output.write_str(&text)?)
-            });
             // The built-in one marks its result as escaped.
             environment.add_filter("tojson", |value: Value| {
                 serde_json::to_string(&value)
@@ -187,17 +192,13 @@ impl Template {
         let fields = Value::from(Serde(notification));
         let zone = Value::from_object(notification.clock.zone.clone().unwrap_or_default());
         let (subject, text) = (notification.subject(), notification.text());
-        let texts = context! { subject, text, __zone => zone };
+        let outcome = Value::from(Serde(notification.outcome()));
+        let texts = context! { subject, text, outcome, __zone => zone };
         let context = context! { ..texts, ..fields };
-        let text = self
-            .environment
+        self.environment
             .get_template(NAME)
-            .and_then(|template| template.render(context))
-            .map_err(|error| self.secrets.screened(&one_line(&error)))?;
-        if text.len() > MAX_BYTES {
-            return Err(format!("the template made {} bytes, more than {MAX_BYTES}", text.len()));
-        }
-        Ok(text)
+            .and_then(|template| size::render(&template, context))
+            .map_err(|error| self.secrets.masked(&one_line(&error)))
     }
 }
 
@@ -226,6 +227,19 @@ mod tests {
     fn render(source: &str, form: Form) -> Result<String, String> {
         let notification = Notification::made_up("chat", 0, None, true);
         Template::new(source.to_owned(), form, None)?.render(&notification)
+    }
+
+    #[test]
+    fn a_template_knows_why_an_alert_ended() {
+        use crate::reactions::notification::Clock;
+
+        let source = "{{ outcome }} {{ alerts[0].reason }}";
+        let template = Template::new(source.to_owned(), Form::Plain, None).unwrap();
+        let gone = Notification::of_ends(&[resources_core::contract::EndReason::Gone]);
+        assert_eq!(template.render(&gone).unwrap(), "ended gone");
+        let without_reason = Notification::made_up("chat", 0, None, false).cleared(None);
+        let sent = without_reason.for_attempt(Clock::default());
+        assert_eq!(template.render(&sent).unwrap(), "recovered recovered");
     }
 
     #[test]
@@ -300,6 +314,29 @@ mod tests {
             assert!(read(source).is_err_and(|error| error.contains(words)), "{source}");
         }
         assert!(render("{{ env.PATH }}", Form::Plain).is_err(), "an e-mail would show it");
+    }
+
+    #[test]
+    fn a_template_ends_as_soon_as_it_makes_too_much_text() {
+        let many = "{% for a in range(99999) %}{{ text * 1000 }}{% endfor %}";
+        for source in [
+            many,
+            &format!("{{% for a in range(99999) %}}{}{{% endfor %}}", "x".repeat(100_000)),
+            &format!("{{% set all %}}{many}{{% endset %}}"),
+            &format!("{{% macro all() %}}{many}{{% endmacro %}}{{{{ all() | length }}}}"),
+            "{{ [text * 1000] * 99999 }}",
+            "{{ range(99999) | join(text * 1000) | length }}",
+            "{{ ([text * 1000] * 99999) | join | length }}",
+            "{{ (text * 1000) | replace('e', text * 1000) | length }}",
+            "{{ text | indent(width=9999999999) | length }}",
+        ] {
+            for form in [Form::Plain, Form::Json, Form::UrlEncoded] {
+                let error = render(source, form).unwrap_err();
+                assert!(error.contains("more than 1 MiB"), "{error}");
+            }
+        }
+        let usual = "{{ alerts | map(attribute='host') | join('\n') | replace('-', ' ') | indent(width=2) }}";
+        assert_eq!(render(usual, Form::Plain).unwrap(), "example host\n  other host");
     }
 
     #[test]

@@ -1,9 +1,9 @@
 //! Calls a web hook.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 
 use reqwest::Method;
-use reqwest::header::{CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue};
+use reqwest::header::{CONTENT_TYPE, HeaderMap, HeaderValue};
 use resources_core::service::now_ms;
 use resources_core::service::settings_file::Mistake;
 use ring::hmac;
@@ -11,25 +11,13 @@ use serde::Deserialize;
 use toml::Spanned;
 
 use super::endpoint::{Access, Endpoint, Timeout};
+use super::headers::{Headers, IDEMPOTENCY, SIGNATURE, TRACE};
 use super::template::{Form, Template};
 use super::{SendError, Sent};
 use crate::reactions::message::as_json;
 use crate::reactions::notification::{Notification, hex};
 use crate::reactions::secret::{Hidden, Secrets};
 use crate::reactions::values::HttpUrl;
-
-/// The id of the notification, the same in each attempt: a receiver that drops an id it knows gets
-/// no notification twice.
-const IDEMPOTENCY: &str = "idempotency-key";
-
-/// Time and HMAC-SHA256 of time and body.
-const SIGNATURE: &str = "x-resources-signature";
-
-const TRACE: &str = "traceparent";
-
-/// Headers that the settings cannot change.
-const OWN_HEADERS: [&str; 6] =
-    ["content-length", "content-type", "host", IDEMPOTENCY, SIGNATURE, TRACE];
 
 /// `type = "webhook"`, as it is written in a rules file.
 #[derive(Deserialize)]
@@ -38,7 +26,7 @@ pub(super) struct WebhookTable {
     url: HttpUrl,
     method: Option<Spanned<HttpMethod>>,
     #[serde(default)]
-    headers: HashMap<SettableHeader, SecretHeader>,
+    headers: Headers,
     template: Option<Spanned<String>>,
     content_type: Option<Spanned<String>>,
     /// For the template, by name.
@@ -58,40 +46,6 @@ enum HttpMethod {
     Get,
 }
 
-#[derive(PartialEq, Eq, Hash, Deserialize)]
-#[serde(try_from = "String")]
-struct SettableHeader(HeaderName);
-
-impl TryFrom<String> for SettableHeader {
-    type Error = String;
-
-    fn try_from(name: String) -> Result<Self, String> {
-        match HeaderName::try_from(&name) {
-            Ok(name) if OWN_HEADERS.contains(&name.as_str()) => {
-                Err(format!("the header {name} is set by the reaction itself"))
-            }
-            Ok(name) => Ok(Self(name)),
-            // Not shown: people write `"Authorization: Bearer …"` there.
-            Err(_) => Err("this is no name of a header; write headers.NAME = \"…\"".to_owned()),
-        }
-    }
-}
-
-#[derive(Deserialize)]
-#[serde(try_from = "Hidden")]
-struct SecretHeader(HeaderValue);
-
-impl TryFrom<Hidden> for SecretHeader {
-    type Error = &'static str;
-
-    fn try_from(value: Hidden) -> Result<Self, Self::Error> {
-        let mut value = HeaderValue::try_from(value.reveal())
-            .map_err(|_| "a header cannot hold a line end or another control character")?;
-        value.set_sensitive(true);
-        Ok(Self(value))
-    }
-}
-
 /// A web hook.
 pub(in crate::reactions) struct Webhook {
     pub(super) endpoint: Endpoint,
@@ -104,11 +58,7 @@ pub(in crate::reactions) struct Webhook {
 impl Webhook {
     pub(super) fn new(table: WebhookTable) -> Result<Self, Mistake> {
         let mut secrets = Secrets::default();
-        let mut headers = HeaderMap::new();
-        for (SettableHeader(name), SecretHeader(value)) in table.headers {
-            secrets.add(&String::from_utf8_lossy(value.as_bytes()));
-            headers.insert(name, value);
-        }
+        let mut headers = table.headers.into_map(&mut secrets);
         let has_template = table.template.is_some();
         let method = match table.method.as_ref().map(|method| (method, method.get_ref())) {
             None | Some((_, HttpMethod::Post)) => Method::POST,

@@ -59,6 +59,10 @@ fn a_line_has_the_figure_the_time_and_the_cause() {
             json!({"resource": "cpu", "state": "cleared", "percentage": 12}),
             "db-1: CPU is back to normal at 12 % since 03:17, after 5 min",
         ),
+        (
+            json!({"resource": "swap", "state": "cleared", "percentage": 100, "note": "memory is plenty"}),
+            "db-1: swap at 100 % is harmless since 03:17, after 5 min: memory is plenty",
+        ),
     ] {
         assert_eq!(line(fields, 0), expected);
     }
@@ -93,4 +97,90 @@ fn one_alert_is_a_line_and_several_are_counted() {
          https://monitor.example.com/page/"
     );
     assert_eq!(three.truncated, Some(1));
+}
+
+#[test]
+fn an_end_without_a_recovery_says_why_and_brings_no_good_news() {
+    let end = |kind: &str, reason: &str| {
+        let fields =
+            json!({"resource": "disk:/var", "kind": kind, "state": "cleared", "reason": reason});
+        line(fields, 0)
+    };
+    for (reason, why) in [
+        ("replaced", "the problem goes on, replaced by another alert"),
+        ("host_removed", "no longer watched, as the host was removed or renamed"),
+        ("rule_removed", "no longer watched, as the rule was removed"),
+        ("forgotten", "forgotten and no longer watched, its state is unknown"),
+        ("gone", "disk /var is gone, its state is unknown"),
+        ("of_a_newer_version", "its state is unknown"),
+    ] {
+        let rest = "the alert \"disk /var is filling\" ended at 03:17, after 5 min";
+        assert_eq!(end("filling", reason), format!("db-1: {why}; {rest}"));
+        for kind in
+            "level flapping unusual missing failed silent stopped restarted clock".split(' ')
+        {
+            let line = end(kind, reason);
+            assert!(
+                line.contains(why) && !line.contains("again") && !line.contains("normal"),
+                "{line}"
+            );
+        }
+    }
+}
+
+#[test]
+fn only_recoveries_are_counted_as_cleared() {
+    use EndReason::{Forgotten, Gone, HostRemoved, Recovered, Replaced};
+
+    use crate::reactions::notification::Outcome;
+
+    let mixed = Notification::of_ends(&[Recovered, Gone, Forgotten, HostRemoved, Replaced]);
+    let counts = "5 alerts: 0 raised, 1 cleared, 1 replaced, 2 no longer watched, 1 not reported";
+    assert_eq!((&*mixed.subject(), mixed.outcome()), (counts, Outcome::Ended));
+    let cut = mixed.listing(1);
+    let counts = "5 alerts: 0 raised, 1 cleared, 4 ended";
+    assert_eq!((&*cut.title(), cut.outcome()), (counts, Outcome::Ended));
+    assert_eq!(Notification::of_ends(&[Recovered; 2]).outcome(), Outcome::Recovered);
+    assert_eq!(Notification::of_ends(&[Forgotten]).title(), "example-host: no longer watched");
+    assert_ne!(Notification::of_ends(&[Replaced]).id, Notification::of_ends(&[Recovered]).id);
+}
+
+#[test]
+fn a_shared_name_and_a_failing_reaction_have_words_of_their_own() {
+    for (host, resource, raised, recovered) in [
+        (
+            "db-1",
+            "host-name",
+            "db-1: two machines use this name",
+            "db-1: only one machine uses this name",
+        ),
+        (
+            Alert::PIPELINE,
+            "notification:chat",
+            "notifications to chat keep failing",
+            "notifications to chat arrive again",
+        ),
+    ] {
+        let mut fields =
+            json!({"host": host, "kind": "failed", "resource": resource, "note": "a\nb"});
+        assert_eq!(line(fields.clone(), 0), format!("{raised} since 03:12: a b"));
+        fields["state"] = "cleared".into();
+        assert_eq!(line(fields, 0), format!("{recovered} since 03:17, after 5 min"));
+    }
+}
+
+#[test]
+fn small_values_keep_three_significant_digits() {
+    let swap = line(json!({"resource": "swap", "percentage": 0.04321}), 0);
+    assert_eq!(swap, "db-1: swap at 0.0432 % since 03:12");
+    let errors = line(json!({"resource": "figure:errors", "details": {"value": 0.004}}), 0);
+    assert_eq!(errors, "db-1: errors at 0.004 since 03:12");
+}
+
+#[test]
+fn a_pipeline_alert_with_a_cause_does_not_claim_that_no_samples_arrive() {
+    let fields = json!({"host": Alert::PIPELINE, "kind": "pipeline", "note": "the broker is away"});
+    assert_eq!(line(fields, 0), "no host can be watched since 03:12: the broker is away");
+    let fields = json!({"kind": "pipeline", "state": "cleared", "note": "the broker is back"});
+    assert_eq!(line(fields, 0), "the broker is back since 03:17, after 5 min");
 }

@@ -6,21 +6,28 @@ use std::time::Duration;
 
 use lettre::Address;
 use lettre::transport::smtp::Error;
-use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS};
+use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS, Mechanism};
 use lettre::transport::smtp::client::{AsyncSmtpConnection, CertificateStore, TlsParameters};
-use lettre::transport::smtp::commands::{Data, Mail, Rcpt};
+use lettre::transport::smtp::commands::{Auth, Data, Mail, Rcpt};
 use lettre::transport::smtp::extension::{ClientId, MailParameter};
 use rustls::client::danger::ServerCertVerifier as _;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use serde::Deserialize;
 use tokio::time::timeout;
 
-use crate::reactions::sender::{Retry, SendError};
+use crate::reactions::secret::Secrets;
+use crate::reactions::sender::{Retry, SendError, one_line};
 use crate::trust::Trust;
 
 /// Answers to `RCPT` that refuse the address itself. Others are about the login or the server, which
 /// may be mended.
 const ABOUT_ADDRESS: [&str; 4] = ["501", "550", "551", "553"];
+
+/// The class of the error of a server that does not accept the login.
+pub(super) const LOGIN_REFUSED: &str = "login";
+
+/// How much of an answer is quoted, in characters.
+const QUOTED_CHARACTERS: usize = 400;
 
 /// How long the answer to `QUIT` is waited for.
 const QUIT_LIMIT: Duration = Duration::from_secs(1);
@@ -35,6 +42,62 @@ pub(super) enum TlsMode {
     None,
 }
 
+/// A user with a password, or with a token of OAuth 2.
+pub(super) struct Login {
+    credentials: Credentials,
+    is_token: bool,
+    /// In each form in which they are sent: a server may repeat a command that it does not know.
+    secrets: Secrets,
+}
+
+impl Login {
+    pub(super) fn password(user: &str, password: &str) -> Self {
+        Self::new(user, password, false)
+    }
+
+    pub(super) fn token(user: &str, token: &str) -> Self {
+        Self::new(user, token, true)
+    }
+
+    fn new(user: &str, secret: &str, is_token: bool) -> Self {
+        let credentials = Credentials::new(user.to_owned(), secret.to_owned());
+        let mut secrets = Secrets::default();
+        secrets.add(secret);
+        for (mechanism, challenge) in [
+            (Mechanism::Plain, None),
+            (Mechanism::Login, Some("Password")),
+            (Mechanism::Xoauth2, None),
+        ] {
+            if let Ok(response) = mechanism.response(&credentials, challenge) {
+                secrets.add_base64(&response);
+            }
+        }
+        Self { credentials, is_token, secrets }
+    }
+
+    async fn sign_in(&self, connection: &mut AsyncSmtpConnection) -> Result<(), SendError> {
+        let refused = |error: Error| match error.is_permanent() {
+            true => SendError::temporary(LOGIN_REFUSED, causes(&error)),
+            false => about_server(error),
+        };
+        if !self.is_token {
+            let signing_in = connection.auth(DEFAULT_MECHANISMS, &self.credentials);
+            return signing_in.await.map(drop).map_err(refused);
+        }
+        if !connection.server_info().supports_auth_mechanism(Mechanism::Xoauth2) {
+            let cause = "it offers no XOAUTH2; sign in with user and password";
+            return Err(SendError::temporary(LOGIN_REFUSED, cause));
+        }
+        let auth =
+            Auth::new(Mechanism::Xoauth2, self.credentials.clone(), None).map_err(refused)?;
+        // Some servers refuse with a challenge, and give their reason after an empty line.
+        if connection.command(auth).await.map_err(refused)?.has_code(334) {
+            connection.command("\r\n").await.map_err(refused)?;
+        }
+        Ok(())
+    }
+}
+
 /// A mail server.
 pub(super) struct Server {
     pub(super) name: String,
@@ -45,7 +108,6 @@ pub(super) struct Server {
     parameters: TlsParameters,
     trust: Trust,
     hello: ClientId,
-    login: Option<Credentials>,
 }
 
 impl fmt::Display for Server {
@@ -65,7 +127,6 @@ impl Server {
         port: Option<u16>,
         mode: TlsMode,
         hello: Option<String>,
-        login: Option<Credentials>,
     ) -> Result<Self, Error> {
         let name = name.trim_matches(['[', ']']).to_owned();
         let parameters = TlsParameters::builder(name.clone())
@@ -79,7 +140,7 @@ impl Server {
             TlsMode::None => 25,
         });
         let hello = hello.map_or_else(|| strict_id(ClientId::default()), given_id);
-        Ok(Self { name, port, mode, parameters, trust: Trust::of_system(), hello, login })
+        Ok(Self { name, port, mode, parameters, trust: Trust::of_system(), hello })
     }
 
     /// What to add to an error when the port is for another kind of TLS.
@@ -91,15 +152,34 @@ impl Server {
         }
     }
 
-    /// Returns the answer of the server. An error may hold a secret that the server repeats.
+    /// Returns the answer of the server. Neither it nor an error holds a secret.
     pub(super) async fn send(
         &self,
+        login: Option<Login>,
+        envelope: (&Address, &Address),
+        message: &[u8],
+        limit: Duration,
+    ) -> Result<String, SendError> {
+        let outcome = self.converse(login.as_ref(), envelope, message, limit).await;
+        let secrets = login.map(|login| login.secrets).unwrap_or_default();
+        let shown = |text: &str| one_line(&secrets.masked(text), QUOTED_CHARACTERS);
+        outcome
+            .map(|answer| shown(&answer))
+            .map_err(|error| SendError { cause: shown(&error.cause), ..error })
+    }
+
+    async fn converse(
+        &self,
+        login: Option<&Login>,
         (from, to): (&Address, &Address),
         message: &[u8],
         limit: Duration,
     ) -> Result<String, SendError> {
         let sending = async {
             let mut connection = self.connect().await?;
+            if let Some(login) = login {
+                login.sign_in(&mut connection).await?;
+            }
             // Command by command, to know whether a refusal is about the recipient.
             let is_ascii = from.to_string().is_ascii() && to.to_string().is_ascii();
             let parameters = if is_ascii { vec![] } else { vec![MailParameter::SmtpUtfEight] };
@@ -128,9 +208,6 @@ impl Server {
         }
         if self.mode != TlsMode::None {
             self.verify(&connection)?;
-        }
-        if let Some(login) = &self.login {
-            connection.auth(DEFAULT_MECHANISMS, login).await.map_err(about_server)?;
         }
         Ok(connection)
     }
@@ -203,6 +280,16 @@ fn causes(error: &dyn std::error::Error) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_password_or_token_that_the_server_repeats_is_masked_in_every_form() {
+        let Login { secrets, .. } = Login::password("monitor", "s3cret");
+        let xoauth2 = "dXNlcj1tb25pdG9yAWF1dGg9QmVhcmVyIHMzY3JldAEB";
+        for sent in ["AG1vbml0b3IAczNjcmV0", "czNjcmV0", "s3cret", xoauth2] {
+            assert_eq!(secrets.masked(&format!("500 unknown: {sent}")), "500 unknown: ***");
+        }
+        assert!(!secrets.are_in("535 authentication of monitor failed"));
+    }
 
     #[test]
     fn the_greeting_has_a_full_name_or_an_address() {

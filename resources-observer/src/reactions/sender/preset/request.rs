@@ -1,17 +1,24 @@
 //! The request by which each service is notified. Pure.
 
 use reqwest::Method;
-use resources_core::contract::{Alert, AlertKind, AlertState};
+use resources_core::contract::{AlertKind, AlertMessage, EndReason};
 use serde_json::{Value, json};
 use url::Url;
 
-use super::{Chat, Service};
-use crate::reactions::notification::Notification;
+use super::Service;
+use super::priority::Priority;
+use crate::reactions::notification::{Notification, Outcome};
 use crate::zone::timestamp;
 
 /// Alertmanager resolves an alert that is not sent again within minutes, unless it has an end. So a
 /// raised one ends this much later.
 const FAR_END_MS: u64 = 365 * 24 * 60 * 60 * 1_000;
+
+/// Alertmanager ignores an end that is in its future. So ends are this much earlier than our clock.
+pub(super) const CLOCK_MARGIN_MS: u64 = 5 * 60 * 1_000;
+
+/// Discord's flag for a message without a sound.
+const SUPPRESS_NOTIFICATIONS: u32 = 1 << 12;
 
 pub(super) struct Request {
     pub(super) method: Method,
@@ -80,7 +87,8 @@ impl Service {
 
     /// The text of `notification`, in which no name can format anything or mention anybody.
     fn text(&self, notification: &Notification) -> String {
-        let lines = notification.lines().join("\n");
+        // Alertmanager gets a raised alert again and again, which is no delay.
+        let lines = notification.lines(!matches!(self, Self::Alertmanager)).join("\n");
         let escaped = match self {
             Self::Discord => lines.chars().fold(String::new(), |mut text, character| {
                 text.extend("\\*_~`|<[".contains(character).then_some('\\'));
@@ -105,55 +113,66 @@ impl Service {
             && self.longest().allows(&self.text(notification))
     }
 
-    /// `None` for a service that opens incidents when no alert is listed.
-    pub(super) fn request(&self, url: &Url, notification: &Notification) -> Option<Request> {
+    /// `None` when the service has to be told nothing.
+    pub(super) fn request(
+        &self,
+        url: &Url,
+        priority: Priority,
+        notification: &Notification,
+    ) -> Option<Request> {
         let text = self.longest().cut(self.text(notification));
-        let (title, page) = (title(notification), notification.page_url.as_deref());
-        let is_raised = notification.group.raised > 0;
+        let (title, page) = (notification.title(), notification.page_url.as_deref());
+        let outcome = notification.outcome();
         let first = notification.alerts.first().map(|first| &first.alert);
         let own = url.clone();
         Some(match self {
-            Self::Ntfy { token } => {
-                let (priority, tag) =
-                    if is_raised { (4, "warning") } else { (3, "white_check_mark") };
+            Self::Ntfy { .. } => {
+                let tag = match outcome {
+                    Outcome::Raised => "warning",
+                    Outcome::Ended => "grey_question",
+                    Outcome::Recovered => "white_check_mark",
+                };
                 Request { method: Method::POST, url: own, headers: Vec::new(), body: text }
                     .with("content-type", "text/plain; charset=utf-8".to_owned())
                     .with("title", title)
-                    .with("priority", priority.to_string())
+                    .with("priority", priority.number(outcome, 4, 3).to_string())
                     .with("tags", tag.to_owned())
                     .with("click", page.map(str::to_owned))
-                    .with(
-                        "authorization",
-                        token.as_ref().map(|it| format!("Bearer {}", it.reveal())),
-                    )
             }
-            Self::Telegram { token, chat } => {
-                let chat = match chat {
-                    Chat::Number(number) => json!(number),
-                    Chat::Name(name) => json!(name.reveal()),
-                };
+            Self::Telegram { token, chat, topic } => {
                 let preview = json!({"is_disabled": true});
-                let body = json!({"chat_id": chat, "text": text, "link_preview_options": preview});
+                let mut body =
+                    json!({"chat_id": chat.id(), "text": text, "link_preview_options": preview});
+                if let Some(topic) = topic.and_then(|topic| topic.thread()) {
+                    body["message_thread_id"] = topic.into();
+                }
+                if priority.is_quiet() {
+                    body["disable_notification"] = true.into();
+                }
                 Request::json(
                     below(url, &[&format!("bot{}", token.reveal()), "sendMessage"]),
                     &body,
                 )
             }
             Self::Discord => {
-                Request::json(own, &json!({"content": text, "allowed_mentions": {"parse": []}}))
+                let mut body = json!({"content": text, "allowed_mentions": {"parse": []}});
+                if priority.is_quiet() {
+                    body["flags"] = SUPPRESS_NOTIFICATIONS.into();
+                }
+                Request::json(waiting(url), &body)
             }
             Self::Slack => Request::json(own, &json!({"text": text, "mrkdwn": false})),
-            Self::Teams => Request::json(own, &card(&title, &text, is_raised, page)),
-            Self::Matrix { token, room } => {
+            Self::Teams => Request::json(own, &card(&title, &text, outcome, page)),
+            Self::Matrix { room, .. } => {
                 // The server drops a second message with the same id.
                 let (room, id) = (&*room.0, &*notification.id);
                 let path = ["_matrix", "client", "v3", "rooms", room, "send", "m.room.message", id];
-                let body = json!({"msgtype": "m.text", "body": text, "m.mentions": {}});
+                let kind = if priority.is_quiet() { "m.notice" } else { "m.text" };
+                let body = json!({"msgtype": kind, "body": text, "m.mentions": {}});
                 Request { method: Method::PUT, ..Request::json(below(url, &path), &body) }
-                    .with("authorization", format!("Bearer {}", token.reveal()))
             }
             Self::Gotify { token } => {
-                let priority = if is_raised { 8 } else { 4 };
+                let priority = priority.number(outcome, 8, 4);
                 let mut body = json!({"title": title, "message": text, "priority": priority});
                 if let Some(page) = page {
                     body["extras"] = json!({"client::notification": {"click": {"url": page}}});
@@ -162,31 +181,26 @@ impl Service {
                     .with("x-gotify-key", token.reveal().to_owned())
             }
             Self::Pushover { token, user } => {
+                let priority = priority.number(outcome, 1, 0);
                 let mut body = json!({
                     "token": token.reveal(), "user": user.reveal(), "title": title, "message": text,
-                    "priority": u8::from(is_raised),
+                    "priority": priority,
                 });
+                if priority == 2 {
+                    // An emergency is refused without its repeats, in seconds.
+                    (body["retry"], body["expire"]) = (120.into(), 3_600.into());
+                }
                 if let Some(page) = page.filter(|page| page.len() <= 512) {
                     body["url"] = page.into();
                 }
                 Request::json(below(url, &["1", "messages.json"]), &body)
             }
-            Self::PagerDuty { key } => pagerduty(url, key.reveal(), first?, &text, page),
-            Self::Opsgenie { key } => opsgenie(url, first?, text, page)
-                .with("authorization", format!("GenieKey {}", key.reveal())),
-            Self::Alertmanager => alertmanager(url, first?, &text, page),
+            Self::PagerDuty { key } => pagerduty(url, key.reveal(), priority, first?, &text, page)?,
+            Self::Opsgenie { .. } => opsgenie(url, priority, first?, text, page),
+            Self::Alertmanager => {
+                alertmanager(url, priority, first?, &text, page, notification.clock.now_ms)
+            }
         })
-    }
-}
-
-/// Only ASCII, so that it can be a header.
-fn title(notification: &Notification) -> String {
-    match (&*notification.alerts, notification.group.count) {
-        ([only], 1) if only.alert.state == AlertState::Raised => {
-            format!("{}: alert", only.alert.host)
-        }
-        ([only], 1) => format!("{}: cleared", only.alert.host),
-        _ => notification.counts_text(),
     }
 }
 
@@ -194,20 +208,31 @@ fn without_markup(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
-/// `url` with these words added to its path, unless it ends in them: people copy either address.
-fn below(url: &Url, words: &[&str]) -> Url {
+/// `url` with these segments added to its path.
+fn below(url: &Url, segments: &[&str]) -> Url {
     let mut url = url.clone();
-    let has_them = url.path().trim_end_matches('/').ends_with(&format!("/{}", words.join("/")));
     if let Ok(mut path) = url.path_segments_mut() {
-        path.pop_if_empty().extend(if has_them { &[] } else { words });
+        path.pop_if_empty().extend(segments);
     }
     url
 }
 
+/// Without `wait=true` Discord answers with success also for a message that it does not save.
+fn waiting(url: &Url) -> Url {
+    let mut waiting = url.clone();
+    let others = url.query_pairs().filter(|(name, _)| name != "wait");
+    waiting.query_pairs_mut().clear().extend_pairs(others).append_pair("wait", "true");
+    waiting
+}
+
 /// An Adaptive Card. Unlike a `TextBlock`, a `TextRun` is not read as Markdown.
-fn card(title: &str, text: &str, is_raised: bool, page: Option<&str>) -> Value {
+fn card(title: &str, text: &str, outcome: Outcome, page: Option<&str>) -> Value {
     let block = |run: Value| json!({"type": "RichTextBlock", "inlines": [run]});
-    let color = if is_raised { "Attention" } else { "Good" };
+    let color = match outcome {
+        Outcome::Raised => "Attention",
+        Outcome::Ended => "Warning",
+        Outcome::Recovered => "Good",
+    };
     let heading = json!({"type": "TextRun", "text": title, "weight": "Bolder", "color": color});
     let lines = text.lines().map(|line| json!({"type": "TextRun", "text": line}));
     let body: Vec<Value> = [heading].into_iter().chain(lines).map(block).collect();
@@ -225,34 +250,50 @@ const fn is_critical(kind: AlertKind) -> bool {
     !matches!(kind, Clock | Filling | Flapping | Restarted | Unusual)
 }
 
-const fn severity(kind: AlertKind) -> &'static str {
-    if is_critical(kind) { "critical" } else { "warning" }
-}
-
-fn pagerduty(url: &Url, key: &str, alert: &Alert, text: &str, page: Option<&str>) -> Request {
-    let mut body = json!({"routing_key": key, "dedup_key": alert.id, "event_action": "resolve"});
-    if alert.state == AlertState::Raised {
-        body["event_action"] = "trigger".into();
-        body["payload"] = json!({
-            "summary": text, "source": alert.host, "severity": severity(alert.kind),
-            "timestamp": timestamp(alert.since_ms).to_string(), "class": alert.kind,
-            "custom_details": alert,
-        });
-        body["links"] = page.map(|page| json!({"href": page})).into_iter().collect();
+fn pagerduty(
+    url: &Url,
+    key: &str,
+    priority: Priority,
+    alert: &AlertMessage,
+    text: &str,
+    page: Option<&str>,
+) -> Option<Request> {
+    let mut body = json!({"routing_key": key, "dedup_key": alert.id});
+    match alert.end_reason() {
+        Some(reason) if reason.resolves_incident() => body["event_action"] = "resolve".into(),
+        // There is no event for a note, and a trigger would open an incident that a person closed.
+        Some(_) => return None,
+        None => {
+            body["event_action"] = "trigger".into();
+            body["payload"] = json!({
+                "summary": text, "source": alert.host,
+                "severity": priority.severity(is_critical(alert.kind)),
+                "timestamp": timestamp(alert.since_ms).to_string(), "class": alert.kind,
+                "custom_details": alert,
+            });
+            body["links"] = page.map(|page| json!({"href": page})).into_iter().collect();
+        }
     }
-    Request::json(below(url, &["v2", "enqueue"]), &body)
+    Some(Request::json(below(url, &["v2", "enqueue"]), &body))
 }
 
-fn opsgenie(url: &Url, alert: &Alert, text: String, page: Option<&str>) -> Request {
+fn opsgenie(
+    url: &Url,
+    priority: Priority,
+    alert: &AlertMessage,
+    text: String,
+    page: Option<&str>,
+) -> Request {
     let alerts = below(url, &["v2", "alerts"]);
-    if alert.state == AlertState::Cleared {
-        let mut url = below(&alerts, &[&alert.id, "close"]);
+    if let Some(resolves) = alert.end_reason().map(EndReason::resolves_incident) {
+        let mut url = below(&alerts, &[&alert.id, if resolves { "close" } else { "notes" }]);
         url.set_query(Some("identifierType=alias"));
         return Request::json(url, &json!({"source": "Resources", "note": text}));
     }
+    let priority = priority.or(if is_critical(alert.kind) { 2 } else { 3 });
     let mut body = json!({
         "alias": alert.id, "description": text, "entity": alert.host, "source": "Resources",
-        "priority": if is_critical(alert.kind) { "P2" } else { "P3" },
+        "priority": format!("P{priority}"),
     });
     body["message"] = Longest::Characters(130).cut(text).into();
     if let Some(page) = page {
@@ -261,24 +302,35 @@ fn opsgenie(url: &Url, alert: &Alert, text: String, page: Option<&str>) -> Reque
     Request::json(alerts, &body)
 }
 
-fn alertmanager(url: &Url, alert: &Alert, text: &str, page: Option<&str>) -> Request {
-    let ends_ms = match alert.state {
-        AlertState::Raised => alert.timestamp_ms + FAR_END_MS,
-        AlertState::Cleared => alert.timestamp_ms,
+fn alertmanager(
+    url: &Url,
+    priority: Priority,
+    alert: &AlertMessage,
+    text: &str,
+    page: Option<&str>,
+    now_ms: u64,
+) -> Request {
+    let mut annotations = json!({"summary": text});
+    let ends_ms = match alert.end_reason() {
+        None => now_ms + FAR_END_MS,
+        Some(reason) => {
+            annotations["reason"] = json!(reason);
+            alert.timestamp_ms.min(now_ms.saturating_sub(CLOCK_MARGIN_MS))
+        }
     };
     // The labels identify an alert, so its end must have the same.
     let mut labels = json!({
-        "alertname": alert.kind, "instance": alert.host, "severity": severity(alert.kind),
-        "id": alert.id,
+        "alertname": alert.kind, "instance": alert.host, "id": alert.id,
+        "severity": priority.severity(is_critical(alert.kind)),
     });
     if let Some(resource) = &alert.resource {
         labels["resource"] = json!(resource);
     }
+    // The clock of the host may be ahead, and an end before the start is refused.
+    let starts_ms = alert.since_ms.min(alert.timestamp_ms).min(ends_ms);
     let mut body = json!({
-        "labels": labels, "annotations": {"summary": text},
-        // The clock of the host may be ahead, and an end before the start is refused.
-        "startsAt": timestamp(alert.since_ms.min(alert.timestamp_ms)).to_string(),
-        "endsAt": timestamp(ends_ms).to_string(),
+        "labels": labels, "annotations": annotations,
+        "startsAt": timestamp(starts_ms).to_string(), "endsAt": timestamp(ends_ms).to_string(),
     });
     if let Some(page) = page {
         body["generatorURL"] = page.into();

@@ -1,0 +1,120 @@
+//! The `priority` of a preset, on the scale of its service.
+
+use std::ops::RangeInclusive;
+
+use resources_core::service::settings_file::Mistake;
+use serde::Deserialize;
+use toml::Spanned;
+
+use super::Service;
+use crate::reactions::notification::Outcome;
+
+/// The severities of PagerDuty, which Alertmanager is sent too.
+const SEVERITIES: [&str; 4] = ["info", "warning", "error", "critical"];
+
+/// `priority`, as it is written in a rules file.
+#[derive(Deserialize)]
+#[serde(untagged, expecting = "write a whole number or a word, such as 4 or \"high\"")]
+pub(super) enum GivenPriority {
+    Number(i64),
+    Word(String),
+}
+
+/// The priority of raised alerts, as a number on the scale of the service; `None` for the default.
+#[derive(Clone, Copy)]
+pub(super) struct Priority(Option<i64>);
+
+/// The priorities of a service.
+struct Scale {
+    /// The numbers that may be written.
+    numbers: Option<RangeInclusive<i64>>,
+    /// The words for the numbers, from the first of them or from 0.
+    words: &'static [&'static str],
+    allowed: &'static str,
+}
+
+impl Scale {
+    const fn of(service: &Service) -> Option<Self> {
+        let (numbers, words, allowed): (_, &[&str], _) = match service {
+            Service::Ntfy { .. } => (
+                Some(1..=5),
+                &["min", "low", "default", "high", "max"],
+                "1 to 5, or \"min\", \"low\", \"default\", \"high\" or \"max\"",
+            ),
+            Service::Gotify { .. } => (Some(0..=10), &[], "0 to 10"),
+            Service::Pushover { .. } => (
+                Some(-2..=2),
+                &["lowest", "low", "normal", "high", "emergency"],
+                "-2 to 2, or \"lowest\", \"low\", \"normal\", \"high\" or \"emergency\"",
+            ),
+            Service::Opsgenie { .. } => {
+                (Some(1..=5), &["p1", "p2", "p3", "p4", "p5"], "\"P1\" to \"P5\"")
+            }
+            Service::PagerDuty { .. } | Service::Alertmanager => {
+                (None, &SEVERITIES, "\"info\", \"warning\", \"error\" or \"critical\"")
+            }
+            Service::Telegram { .. } | Service::Discord | Service::Matrix { .. } => {
+                (None, &["low", "normal"], "\"low\", which makes no sound, or \"normal\"")
+            }
+            Service::Slack | Service::Teams => return None,
+        };
+        Some(Self { numbers, words, allowed })
+    }
+
+    fn number(&self, given: &GivenPriority) -> Option<i64> {
+        let checked = |number| self.numbers.as_ref()?.contains(&number).then_some(number);
+        let word = match given {
+            GivenPriority::Number(number) => return checked(*number),
+            GivenPriority::Word(word) => word.trim().to_lowercase(),
+        };
+        // ntfy has two words for its highest priority.
+        let word = if word == "urgent" { "max" } else { &word };
+        let first = self.numbers.as_ref().map_or(0, |numbers| *numbers.start());
+        let named = (first..).zip(self.words).find(|(_, known)| **known == word);
+        named.map(|(number, _)| number).or_else(|| checked(word.parse().ok()?))
+    }
+}
+
+impl Priority {
+    pub(super) fn new(
+        given: Option<Spanned<GivenPriority>>,
+        service: &Service,
+    ) -> Result<Self, Mistake> {
+        let Some(given) = given else { return Ok(Self(None)) };
+        let Some(scale) = Scale::of(service) else {
+            return Err(Mistake::of(
+                &given,
+                "messages of this service have no priority; remove it",
+            ));
+        };
+        match scale.number(given.get_ref()) {
+            None => Err(Mistake::of(&given, format!("priority is {}", scale.allowed))),
+            number => Ok(Self(number)),
+        }
+    }
+
+    pub(super) fn or(self, default: i64) -> i64 {
+        self.0.unwrap_or(default)
+    }
+
+    /// The number for a notification, by the defaults for alerts and for recoveries. An end is
+    /// never more urgent than its default or than the alert, and only a recovery is calm.
+    pub(super) fn number(self, outcome: Outcome, raised: i64, recovered: i64) -> i64 {
+        let given = self.or(raised);
+        match outcome {
+            Outcome::Raised => given,
+            Outcome::Ended => given.min(raised),
+            Outcome::Recovered => given.min(recovered),
+        }
+    }
+
+    /// Whether a chat shows the message without a sound.
+    pub(super) fn is_quiet(self) -> bool {
+        self.0 == Some(0)
+    }
+
+    pub(super) fn severity(self, is_critical: bool) -> &'static str {
+        let given = self.0.and_then(|number| SEVERITIES.get(usize::try_from(number).ok()?));
+        given.copied().unwrap_or(if is_critical { "critical" } else { "warning" })
+    }
+}
