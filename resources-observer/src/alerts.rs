@@ -22,5 +22,5 @@ pub use rules::{Rules, RulesError};
 pub use service::run;
 pub(crate) use {
     rules::HostRules,
-    service::{Options, run_with},
+    service::{Wiring, run_with},
 };

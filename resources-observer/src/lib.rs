@@ -10,7 +10,9 @@
 pub mod alerts;
 mod amount;
 mod bounded;
+mod broker;
 mod config;
+mod direct;
 pub mod filter;
 #[doc(hidden)]
 pub mod http;
@@ -18,6 +20,7 @@ pub mod observer;
 pub mod program;
 pub mod reactions;
 mod service;
+mod sign_of_life;
 mod state_writer;
 mod trust;
 mod zone;

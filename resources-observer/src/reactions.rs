@@ -8,8 +8,8 @@
 //! 3. `store` writes it to disk, in one transaction with the position in the stream of alerts.
 //! 4. `delivery` sends it and retries. What cannot be sent is rejected: it goes to the queue
 //!    `resources.rejected`. `sender` makes one attempt: a web hook, a program, an e-mail.
-//! 5. The outbox deletes it. If the receiver was away, its alerts that are still raised go to step 2
-//!    again.
+//! 5. The outbox deletes it. If it was not delivered, its alerts that are still raised go to step 2
+//!    again (`notifier/resend`).
 //!
 //! `notifier` runs the steps 1 to 3 and 5 on a thread of its own.
 //!
@@ -48,6 +48,7 @@ use self::config::{Config, Reaction, position};
 use self::notification::Notification;
 use self::sender::{Sender, Sent};
 pub use self::service::run;
+pub(crate) use self::service::{Wiring, run_with};
 
 /// The reactions and routes of a rules file.
 #[derive(Debug, Clone, Default)]

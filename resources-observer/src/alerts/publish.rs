@@ -13,15 +13,17 @@ use tokio::sync::mpsc;
 use tokio::time::sleep;
 
 use super::checkpoint::StoredAlert;
+use crate::broker::Broker;
 
 /// Publishes what comes, and sends the number of each alert that the broker confirmed. The sender
 /// bounds how many there are at a time. Ends when the other side is gone, or the bus is closed.
 pub(super) async fn publish(
     publisher: Publisher,
+    broker: Broker,
     mut alerts: mpsc::Receiver<StoredAlert>,
     confirmed: mpsc::Sender<i64>,
 ) {
-    let publisher = AlertPublisher { publisher, is_unroutable: AtomicBool::new(false) };
+    let publisher = AlertPublisher { publisher, broker, is_unroutable: AtomicBool::new(false) };
     // For each host with an alert that is being published: those that follow it.
     let mut queues: HashMap<Box<str>, VecDeque<StoredAlert>> = HashMap::new();
     let mut publishing = FuturesUnordered::new();
@@ -55,6 +57,7 @@ pub(super) async fn publish(
 
 struct AlertPublisher {
     publisher: Publisher,
+    broker: Broker,
     /// Whether the broker has no stream of alerts at the moment.
     is_unroutable: AtomicBool,
 }
@@ -73,7 +76,7 @@ impl AlertPublisher {
         };
         let mut backoff = Backoff::default();
         loop {
-            match self.publisher.publish_until_confirmed(&message).await {
+            match self.broker.publish(&self.publisher, &message).await {
                 Ok(()) => {
                     if self.is_unroutable.swap(false, Ordering::Relaxed) {
                         tracing::info!("alerts are published again");
@@ -91,7 +94,7 @@ impl AlertPublisher {
                     }
                     sleep(backoff.next_wait()).await;
                 }
-                // `publish_until_confirmed` retries everything else but a closed bus.
+                // Everything else but a closed bus is retried.
                 Err(_) => return None,
             }
         }

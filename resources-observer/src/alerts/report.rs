@@ -53,7 +53,7 @@ pub(super) async fn publish(
     }
 }
 
-/// One report for all hosts with the same rules and notifications, and one if there is no host.
+/// One report for all hosts with the same rules and notifications.
 fn reports(hosts: Hosts, reactions: &Reactions, known_since_ms: u64) -> Vec<Report> {
     let report = |rules, notifications| Report {
         hosts: Vec::new(),
@@ -62,9 +62,6 @@ fn reports(hosts: Hosts, reactions: &Reactions, known_since_ms: u64) -> Vec<Repo
         known_since_ms,
         timestamp_ms: now_ms(),
     };
-    if hosts.is_empty() {
-        return vec![report(Vec::new(), Vec::new())];
-    }
     let mut lines: HashMap<*const HostRules, Vec<RuleText>> = HashMap::new();
     let mut reports: Vec<Report> = Vec::new();
     for (host, rules) in &hosts {

@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
-use resources_core::bus::{Bus, Source};
+use resources_core::bus::{Bus, Publisher, Source};
 use resources_core::service::{Failure, now_ms};
 use resources_store::{Chunk, Location, Stopped, StreamReader, batch_time};
 use tokio::sync::mpsc;
@@ -18,7 +18,10 @@ use super::publish::publish;
 use super::raised;
 use super::report;
 use super::rules::Rules;
+use crate::broker::Broker;
+use crate::direct::DirectSender;
 use crate::reactions::Reactions;
+use crate::sign_of_life::Questions;
 use crate::state_writer::StateWriter;
 
 /// Alerts that are published at a time; further ones wait in the database.
@@ -51,29 +54,35 @@ pub async fn run(
     alerts_bus: Bus,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
-    run_with(rules, Options::default(), state, bus, alerts_bus, stop).await
+    run_with(rules, None, state, bus, alerts_bus, stop).await
 }
 
-/// What only a whole observer knows.
-#[derive(Debug, Default)]
-pub(crate) struct Options {
-    /// With them the rules of each host are reported to the page.
-    pub(crate) reactions: Option<Reactions>,
+/// What connects the judge to the other parts of a whole observer.
+#[derive(Debug)]
+pub(crate) struct Wiring {
+    /// With them the rules of each host are reported to the page, over the isolated `reports`.
+    pub(crate) reactions: Reactions,
+    pub(crate) reports: Publisher,
     pub(crate) is_dry_run: bool,
+    pub(crate) broker: Broker,
+    pub(crate) direct: DirectSender,
+    /// Of the sign of life: since when alerts are known.
+    pub(crate) questions: Questions<u64>,
 }
 
 /// Like [`run`].
 pub(crate) async fn run_with(
     rules: Rules,
-    options: Options,
+    wiring: Option<Wiring>,
     state: Location,
     bus: Bus,
     alerts_bus: Bus,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
     let mut judge = Judge::open(rules, &state).map_err(Failure::settings)?;
+    let is_dry_run = wiring.as_ref().is_some_and(|wiring| wiring.is_dry_run);
     // Before any link is up, so that a login without the rights for events is refused at each start.
-    let subscription = events::subscribe(&bus, &judge.event_names, options.is_dry_run);
+    let subscription = events::subscribe(&bus, &judge.event_names, is_dry_run);
     if judge.checkpoint.is_new {
         // Stored with the first batch. A process that ends before that reads it again.
         let Some(past) = raised::read(&alerts_bus, &stop).await? else { return Ok(()) };
@@ -86,7 +95,9 @@ pub(crate) async fn run_with(
     // Both have room for all alerts that are published at a time, so neither side waits.
     let (to_publish, alerts) = mpsc::channel(MAX_PUBLISHING);
     let (confirmed, confirms) = mpsc::channel(MAX_PUBLISHING);
-    let mut publishing = tokio::spawn(publish(alerts_bus.publisher(), alerts, confirmed));
+    let broker = wiring.as_ref().map(|wiring| wiring.broker.clone());
+    let broker = broker.unwrap_or_else(|| Broker::new(alerts_bus.link(), None));
+    let mut publishing = tokio::spawn(publish(alerts_bus.publisher(), broker, alerts, confirmed));
     // These end when the set is dropped.
     let mut helpers = JoinSet::new();
     let (to_judge, events) = mpsc::channel(1);
@@ -94,13 +105,14 @@ pub(crate) async fn run_with(
         helpers.spawn(events::read(subscription, to_judge));
     }
     let (to_report, hosts) = mpsc::channel(1);
-    if let Some(reactions) = options.reactions {
-        // Also without any host, the page learns which alerts are forgotten.
-        to_report.try_send(Vec::new()).ok();
-        let (since_ms, publisher) =
-            (judge.engine.known_since_ms(), alerts_bus.isolated_publisher());
-        helpers.spawn(report::publish(hosts, reactions, since_ms, publisher));
-    }
+    let (direct, questions) = match wiring {
+        Some(Wiring { reactions, reports, direct, questions, .. }) => {
+            let since_ms = judge.engine.known_since_ms();
+            helpers.spawn(report::publish(hosts, reactions, since_ms, reports));
+            (Some(direct), questions)
+        }
+        None => (None, mpsc::channel(1).1),
+    };
     let worker = Worker {
         judge,
         events,
@@ -109,8 +121,11 @@ pub(crate) async fn run_with(
         to_publish,
         confirms,
         unconfirmed: 0,
-        last_number: 0,
-        may_have_more: true,
+        published: Cursor::START,
+        direct,
+        handed_over: Cursor::START,
+        questions,
+        is_reading: false,
     };
     let analyses = StreamReader::new(&bus, Source::Analyses(start));
     let judging = analyses.run_worker("alerts", |chunks| worker.run(chunks), stop.clone());
@@ -145,10 +160,34 @@ struct Worker {
     confirms: mpsc::Receiver<i64>,
     /// Alerts that are being published.
     unconfirmed: usize,
-    /// Number of the last alert that was given to be published.
+    published: Cursor,
+    direct: Option<DirectSender>,
+    handed_over: Cursor,
+    questions: Questions<u64>,
+    /// Whether the link to the stream of analyses is up.
+    is_reading: bool,
+}
+
+/// How far the stored alerts were read for one purpose.
+struct Cursor {
     last_number: i64,
     /// Whether the database may hold alerts after that one.
     may_have_more: bool,
+}
+
+impl Cursor {
+    const START: Self = Self { last_number: 0, may_have_more: true };
+
+    /// The next stored alerts, at most `room`.
+    fn read(&mut self, judge: &Judge, room: usize) -> rusqlite::Result<Vec<StoredAlert>> {
+        if !self.may_have_more || room == 0 {
+            return Ok(Vec::new());
+        }
+        let alerts = judge.checkpoint.alerts(self.last_number, room)?;
+        self.may_have_more = alerts.len() == room;
+        self.last_number = alerts.last().map_or(self.last_number, |alert| alert.number);
+        Ok(alerts)
+    }
 }
 
 impl Worker {
@@ -172,6 +211,9 @@ impl Worker {
                 },
                 Some(number) = self.confirms.recv() => self.confirm(number),
                 Some(events) = self.events.recv() => self.judge_events(events).await?,
+                Some(question) = self.questions.recv(), if self.is_reading => {
+                    question.send(self.judge.engine.known_since_ms()).ok();
+                }
                 _ = report_all.tick() => self.judge.engine.report_all(),
                 _ = ticks.tick() => {
                     self.judge.tick(now_ms());
@@ -190,6 +232,7 @@ impl Worker {
                 open_for = batch_time(begun.elapsed(), &BATCH_TIME);
             }
             self.publish_stored().await?;
+            self.hand_over().await?;
         }
         self.store().await?;
         self.publish_stored().await?;
@@ -207,6 +250,7 @@ impl Worker {
 
     fn judge_chunk(&mut self, chunk: &Chunk) {
         let now_ms = now_ms();
+        self.is_reading = chunk.link_is_up;
         self.judge.set_link(chunk.link_is_up, now_ms);
         chunk.deliveries.iter().for_each(|delivery| self.judge.judge(delivery, now_ms));
     }
@@ -232,7 +276,8 @@ impl Worker {
     }
 
     async fn store(&mut self) -> Result<(), Stopped> {
-        self.may_have_more |= self.judge.has_alerts();
+        self.published.may_have_more |= self.judge.has_alerts();
+        self.handed_over.may_have_more |= self.judge.has_alerts();
         self.writer.write(|| self.judge.store()).await
     }
 
@@ -246,16 +291,22 @@ impl Worker {
     /// Gives stored alerts to be published, as many as there is room for.
     async fn publish_stored(&mut self) -> Result<(), Stopped> {
         let room = MAX_PUBLISHING - self.unconfirmed;
-        if !self.may_have_more || room == 0 {
-            return Ok(());
-        }
-        let alerts =
-            self.writer.write(|| self.judge.checkpoint.alerts(self.last_number, room)).await?;
-        self.may_have_more = alerts.len() == room;
-        for alert in alerts {
-            self.last_number = alert.number;
+        for alert in self.writer.write(|| self.published.read(&self.judge, room)).await? {
             // There is room. It fails only when publishing ended, which stops the service.
             self.unconfirmed += usize::from(self.to_publish.try_send(alert).is_ok());
+        }
+        Ok(())
+    }
+
+    /// Gives stored alerts to the notifier, as many as there is room for. One that is confirmed and
+    /// deleted before its turn is in the stream.
+    async fn hand_over(&mut self) -> Result<(), Stopped> {
+        let Some(direct) = &self.direct else { return Ok(()) };
+        let room = direct.room();
+        for stored in self.writer.write(|| self.handed_over.read(&self.judge, room)).await? {
+            if let Ok(alert) = serde_json::from_slice(&stored.body) {
+                direct.send((alert, stored.trace));
+            }
         }
         Ok(())
     }

@@ -8,7 +8,7 @@ use futures_util::{StreamExt as _, stream};
 use resources_core::bus::{Backoff, PublishError, Publisher};
 use resources_core::contract::Topic;
 use tokio::sync::mpsc;
-use tokio::time::{Instant, sleep, sleep_until};
+use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
 
 use super::message::{as_json, message};
@@ -25,6 +25,31 @@ const LONGEST_WAIT: Duration = Duration::from_secs(60);
 /// How long an attempt may go on when the service stops.
 const STOP_LIMIT: Duration = Duration::from_secs(3);
 
+/// A receiver keeps failing when attempts have failed for this long.
+const LASTING: Duration = Duration::from_secs(20);
+
+/// It also does when it asks for a pause of this length, during which nobody is notified.
+const LASTING_PAUSE: Duration = Duration::from_secs(5 * 60);
+
+/// How long rejecting a notification may hold up the next one. The broker may be away.
+const REJECT_LIMIT: Duration = Duration::from_secs(10);
+
+/// What a worker tells the notifier.
+pub(super) enum Outcome {
+    /// The notification is retried.
+    Failed(FailedAttempt),
+    Settled(Settled),
+}
+
+/// An attempt to send that failed.
+pub(super) struct FailedAttempt {
+    pub(super) receiver: usize,
+    /// Without any secret.
+    pub(super) cause: String,
+    /// Whether the receiver keeps failing, rather than for a moment.
+    pub(super) is_lasting: bool,
+}
+
 /// A notification that was sent or rejected. Its outbox deletes it, so that it is not sent twice.
 pub(super) struct Settled {
     pub(super) receiver: usize,
@@ -40,8 +65,24 @@ pub(super) struct Undelivered {
     pub(super) listed: BTreeSet<usize>,
     /// Whether those that it only counts are among them.
     pub(super) not_listed: bool,
-    /// Whether the receiver was away, rather than refusing them.
-    pub(super) is_sent_again: bool,
+    pub(super) again: Again,
+    /// Why the last of them was rejected.
+    pub(super) cause: String,
+}
+
+/// When rejected alerts are sent again, if they are still raised.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Again {
+    /// The receiver was away.
+    Soon,
+    /// It refused them.
+    #[default]
+    AfterPause,
+    /// Its service or the rules file wants no retry.
+    Seldom,
+    /// A program that fails may have done its work, such as a restart: it is not run for as long as
+    /// an alert lasts, and it is run for the end.
+    Never,
 }
 
 /// The service stops before a notification is settled. It is sent again at the next start.
@@ -57,7 +98,7 @@ pub(super) struct DeliveryWorker {
     /// For reactions that publish, and for rejecting. Isolated from the publisher of alerts, which
     /// must not wait when the broker refuses either.
     pub(super) publisher: Publisher,
-    pub(super) settled: mpsc::Sender<Settled>,
+    pub(super) outcomes: mpsc::Sender<Outcome>,
     pub(super) metrics: ReactionMetrics,
     /// The receiver asked not to be called before this.
     pub(super) not_before: Mutex<Option<Instant>>,
@@ -99,7 +140,7 @@ impl DeliveryWorker {
         if let Ok(undelivered) = outcome {
             let settled = Settled { receiver: self.receiver, id: notification.id, undelivered };
             // The receiver outlives all workers.
-            self.settled.send(settled).await.ok();
+            self.outcomes.send(Outcome::Settled(settled)).await.ok();
         }
     }
 
@@ -144,12 +185,16 @@ impl DeliveryWorker {
                     self.reject(&part(listed.clone()), &error.cause, attempts).await?;
                     undelivered.listed.extend(listed.clone());
                     undelivered.not_listed = listed.end == total;
-                    // A program that fails may have done its work, such as a restart: it is not run
-                    // for as long as an alert lasts, and it is run for the end.
-                    if matches!(sender, Sender::Exec(_)) && error.class != CANNOT_START {
-                        return Ok(None);
-                    }
-                    undelivered.is_sent_again = error.is_temporary() && !retry_for.is_zero();
+                    undelivered.again = match error.retry {
+                        _ if matches!(sender, Sender::Exec(_)) && error.class != CANNOT_START => {
+                            Again::Never
+                        }
+                        _ if retry_for.is_zero() => Again::Seldom,
+                        Retry::Later | Retry::After(_) => Again::Soon,
+                        Retry::WithFewerAlerts => Again::AfterPause,
+                        Retry::Never => Again::Seldom,
+                    };
+                    undelivered.cause = error.cause;
                 }
             }
             from = listed.end;
@@ -215,6 +260,9 @@ impl DeliveryWorker {
             if !error.is_temporary() || elapsed >= *retry_for {
                 return Ok(Err((error, attempts)));
             }
+            let (receiver, is_lasting) = (self.receiver, is_lasting(&error, elapsed));
+            let attempt = FailedAttempt { receiver, cause: error.cause.clone(), is_lasting };
+            self.outcomes.send(Outcome::Failed(attempt)).await.ok();
             if attempts == 1 {
                 tracing::warn!(
                     reaction = &**name,
@@ -243,19 +291,23 @@ impl DeliveryWorker {
             .map_err(|error| error.to_string())
             .and_then(|topic| message(topic, notification, as_json));
         let rejected = match message {
-            Ok(message) => match self.publisher.reject_message(&message, &reason).await {
-                Err(PublishError::Closed) => {
-                    tracing::warn!(
-                        reaction = &**name,
-                        notification = &*notification.id,
-                        trace_id = notification.trace_id(),
-                        "{reason}; the notification is sent again at the next start, as the bus was \
+            Ok(message) => {
+                match timeout(REJECT_LIMIT, self.publisher.reject_message(&message, &reason)).await
+                {
+                    Ok(Err(PublishError::Closed)) => {
+                        tracing::warn!(
+                            reaction = &**name,
+                            notification = &*notification.id,
+                            trace_id = notification.trace_id(),
+                            "{reason}; the notification is sent again at the next start, as the bus was \
                          closed before it could be rejected"
-                    );
-                    return Err(Stopped);
+                        );
+                        return Err(Stopped);
+                    }
+                    Ok(outcome) => outcome.map_err(|error| error.to_string()),
+                    Err(_) => Err("the broker does not confirm it".to_owned()),
                 }
-                outcome => outcome.map_err(|error| error.to_string()),
-            },
+            }
             Err(error) => Err(error),
         };
         self.metrics.rejected.inc();
@@ -272,6 +324,20 @@ impl DeliveryWorker {
         );
         Ok(())
     }
+}
+
+/// Whether a receiver keeps failing that has answered with `error` after failing for `elapsed`. A
+/// refused login or address does not mend itself.
+fn is_lasting(error: &SendError, elapsed: Duration) -> bool {
+    let is_refusal = match &*error.class {
+        "http_408" | "http_429" => false,
+        class => {
+            class.starts_with("http_4") || matches!(class, "login" | "redirect" | CANNOT_START)
+        }
+    };
+    is_refusal
+        || elapsed >= LASTING
+        || matches!(error.retry, Retry::After(pause) if pause >= LASTING_PAUSE)
 }
 
 #[cfg(test)]

@@ -1,31 +1,33 @@
 //! Router, outboxes and store together: decides which notifications follow from alerts, and stores
 //! them, one step at a time.
 
-use std::collections::HashMap;
+mod own_alerts;
+mod resend;
+mod status;
+
 use std::sync::{Arc, LazyLock};
 use std::time::Instant;
 
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::contract::{
     Acknowledgement, Alert, AlertMessage, AlertState, Kind, Report, RoutingKey, Silence,
+    TraceParent,
 };
 use resources_core::telemetry::{Span, metrics};
 use resources_store::{Location, OpenError};
 
+pub(super) use self::own_alerts::OwnAlerts;
+use self::own_alerts::failing_reaction;
+use self::resend::Resend;
+pub(super) use self::status::Status;
 use super::Config;
-use super::delivery::Undelivered;
 use super::metrics::{ReactionMetrics, SKIPPED_SILENCES};
 use super::notification::Listed;
 use super::outbox::{Entry, Formed, Outbox};
 use super::route::{Target, listeners, targets};
-use super::router::{Beginning, MAX_SILENCES, NotifiedAlert, Router};
-use super::store::{Restored, Store};
-
-/// Longest pause before alerts that could not be delivered are sent again, in milliseconds.
-const LONGEST_PAUSE_MS: u64 = 60_000;
-
-/// An end that cannot be delivered for this long is given up, in milliseconds.
-const OLDEST_END_MS: u64 = 7 * 24 * 60 * 60 * 1_000;
+use super::router::{Beginning, Listeners, MAX_SILENCES, NotifiedAlert, Router};
+use super::store::{Restored, Store, StoredReceiver};
+use crate::direct::Traced;
 
 /// Decides which reactions are notified of an alert, and stores that before anything is sent.
 #[derive(Debug)]
@@ -34,7 +36,12 @@ pub(super) struct Notifier {
     router: Router,
     store: Store,
     /// One for each receiver, in the order of the configuration.
-    outboxes: Vec<ReceiverOutbox>,
+    receivers: Vec<ReceiverState>,
+    own: OwnAlerts,
+    /// Since when the broker has a problem, and which.
+    broker_problem: Option<(u64, Box<str>)>,
+    /// Whether a target began or stopped to fail or to work.
+    has_news: bool,
     /// One for each reaction.
     metrics: Vec<ReactionMetrics>,
     /// The last message that was received.
@@ -52,13 +59,12 @@ pub(super) struct Notifier {
 }
 
 #[derive(Debug, Default)]
-struct ReceiverOutbox {
+struct ReceiverState {
     outbox: Outbox,
+    status: Status,
+    /// Whether one of these two is to be stored.
     has_changes: bool,
-    /// Whether the router is known to have no alerts that are due for it.
-    has_all_due: bool,
-    /// Those wait until then.
-    paused_until_ms: u64,
+    resend: Resend,
 }
 
 impl Notifier {
@@ -69,9 +75,12 @@ impl Notifier {
     ) -> Result<Self, OpenError> {
         // Registered before there is anything to count.
         LazyLock::force(&SKIPPED_SILENCES);
-        let (store, Restored { router, outboxes, position }) = Store::open(location, now_ms)?;
+        let (store, Restored { router, receivers, own, position }) = Store::open(location, now_ms)?;
         let mut notifier = Self {
-            outboxes: config.receivers.iter().map(|_| ReceiverOutbox::default()).collect(),
+            receivers: config.receivers.iter().map(|_| ReceiverState::default()).collect(),
+            own,
+            broker_problem: None,
+            has_news: false,
             metrics: config.reactions.iter().map(|one| ReactionMetrics::of(&one.name)).collect(),
             config,
             router,
@@ -84,11 +93,22 @@ impl Notifier {
             lag: metrics::alert_lag(),
             has_changes: true,
         };
-        for (name, outbox) in outboxes {
-            notifier.restore(&name, &outbox);
+        let mut upgraded = Vec::new();
+        for (key, stored) in receivers {
+            notifier.restore(&key, &stored, &mut upgraded);
         }
+        for (index, receiver) in notifier.config.receivers.iter().enumerate() {
+            // Its settings may have been mended.
+            notifier.router.retry_refused(&receiver.key, |_| true);
+            if notifier.config.reaction_of(index).sender.keeps_incidents_open() {
+                notifier.router.incidents.receivers.push(receiver.key.clone());
+            }
+        }
+        // A reaction that is gone or has no route is no longer a failure to tell new receivers of.
+        notifier.judge_reactions(now_ms);
+        notifier.offer(notifier.router.all_raised(), &upgraded);
         // These are sent again: whether they were delivered is not known.
-        for (index, state) in notifier.outboxes.iter().enumerate() {
+        for (index, state) in notifier.receivers.iter().enumerate() {
             let unsettled = state.outbox.under_way().iter().cloned();
             notifier.notifications.extend(unsettled.map(|notification| (index, notification)));
         }
@@ -99,15 +119,20 @@ impl Notifier {
         Ok(notifier)
     }
 
-    /// Takes the outbox that is stored under `key`. Format 1 had one for all receivers of a reaction.
-    fn restore(&mut self, key: &str, outbox: &Outbox) {
+    /// Takes what is stored under `key`, and notes the receivers that are `upgraded` from an older
+    /// format. Format 1 had one outbox for all receivers of a reaction.
+    fn restore(&mut self, key: &str, stored: &StoredReceiver, upgraded: &mut Vec<usize>) {
+        let StoredReceiver { outbox, status } = stored;
         let (mut is_used, mut is_kept) = (false, false);
         for (index, receiver) in self.config.receivers.iter().enumerate() {
-            let state = &mut self.outboxes[index];
+            let state = &mut self.receivers[index];
             let is_own = *receiver.key == *key;
-            let is_former = *self.config.reactions[receiver.reaction].name == *key;
+            let is_former =
+                status.is_none() && *self.config.reactions[receiver.reaction].name == *key;
             if is_own || is_former {
                 (state.outbox, state.has_changes) = (outbox.clone(), true);
+                state.status = status.clone().unwrap_or_default();
+                upgraded.extend(status.is_none().then_some(index));
                 is_used = true;
                 is_kept |= is_own;
             }
@@ -122,6 +147,10 @@ impl Notifier {
             );
         }
         if !is_kept {
+            // A later receiver with this key lacks these alerts.
+            for number in outbox.unsettled() {
+                self.router.not_delivered(key, number, |_| true, Beginning::Due);
+            }
             self.store.delete_outbox(key);
         }
     }
@@ -165,19 +194,35 @@ impl Notifier {
         self.route.observe(begun.elapsed().as_secs_f64());
     }
 
+    /// Receives an alert from the judge, which may not have come through the stream.
+    pub(super) fn receive_direct(&mut self, (mut alert, trace): Traced, now_ms: u64) {
+        self.add_broker_problem(&mut alert);
+        self.receive_alert(alert, trace, now_ms);
+    }
+
+    fn receive_alert(&mut self, alert: AlertMessage, trace: Option<TraceParent>, now_ms: u64) {
+        let mut routed = Vec::new();
+        self.router.alert(alert, trace, now_ms, &mut routed);
+        let changes = &self.router.changes;
+        self.has_changes |= !changes.episodes.is_empty() || !changes.cleared.is_empty();
+        self.add_routed(routed, now_ms);
+    }
+
     /// Does what is due at `now_ms`: ends silences, makes notifications of groups.
     pub(super) fn tick(&mut self, now_ms: u64) {
         self.has_changes |= self.router.follow_clock(now_ms);
         if self.router.silences.due_ms().is_some_and(|due_ms| due_ms <= now_ms) {
-            self.outboxes.iter_mut().for_each(|state| state.has_all_due = false);
+            self.receivers.iter_mut().for_each(|state| state.resend.has_all_due = false);
         }
         let mut routed = Vec::new();
         self.router.tick(now_ms, &mut routed);
         self.add_routed(routed, now_ms);
+        self.judge_reactions(now_ms);
         let config = Arc::clone(&self.config);
         for (index, receiver) in config.receivers.iter().enumerate() {
             self.add_due(index, now_ms);
-            let (reaction, state) = (config.reaction_of(index), &mut self.outboxes[index]);
+            self.add_regular(index, now_ms);
+            let (reaction, state) = (config.reaction_of(index), &mut self.receivers[index]);
             while let Some(formed) =
                 state.outbox.form(&reaction.name, now_ms, &reaction.limits, config.page.as_ref())
             {
@@ -192,9 +237,10 @@ impl Notifier {
     /// Adds what the router decided to the outboxes of the reactions it is for.
     fn add_routed(&mut self, routed: Vec<NotifiedAlert>, now_ms: u64) {
         let config = Arc::clone(&self.config);
-        let Config { reactions, receivers, routes, .. } = &*config;
-        for NotifiedAlert { alert, raised, listeners: notified, beginnings, trace } in routed {
-            let mut found = targets(routes, &alert, raised.as_ref());
+        let Config { reactions, receivers, .. } = &*config;
+        for one in routed {
+            let NotifiedAlert { alert, raised, listeners: notified, beginnings, trace, .. } = one;
+            let mut found = self.targets_of(&alert, raised.as_ref());
             for (name, &group_ms) in &notified {
                 let index = reactions.iter().position(|reaction| reaction.name == *name);
                 if let Some(reaction) = index
@@ -203,10 +249,11 @@ impl Notifier {
                     found.push(Target { reaction, group_ms });
                 }
             }
+            if one.is_only_for_incidents {
+                found.retain(|target| reactions[target.reaction].sender.keeps_incidents_open());
+            }
             if alert.state == AlertState::Raised {
-                let named = listeners(routes, &alert, &found).into_iter();
-                let named = named.map(|one| (reactions[one.reaction].name.clone(), one.group_ms));
-                self.router.add_listeners(&alert.id, named.collect());
+                self.router.add_listeners(&alert.id, self.listeners_of(&alert, &found));
             }
             for (index, receiver) in receivers.iter().enumerate() {
                 let Some(target) = found.iter().find(|one| one.reaction == receiver.reaction)
@@ -214,7 +261,7 @@ impl Notifier {
                     continue;
                 };
                 let began_in = match beginnings.of(&receiver.key) {
-                    Some(Beginning::Due | Beginning::Lost) => continue,
+                    Some(Beginning::Due | Beginning::Refused) => continue,
                     Some(Beginning::In(number)) => Some(number),
                     None => None,
                 };
@@ -227,14 +274,25 @@ impl Notifier {
         }
     }
 
+    /// Of the reactions that were `notified` of a raised alert, those that notify of its end.
+    fn listeners_of(&self, alert: &Alert, notified: &[Target]) -> Listeners {
+        let Config { reactions, routes, .. } = &*self.config;
+        let mut found = listeners(routes, alert, notified);
+        if failing_reaction(alert).is_some() {
+            let routed = targets(routes, alert, None);
+            found.extend(notified.iter().filter(|target| !routed.contains(target)));
+        }
+        found.iter().map(|one| (reactions[one.reaction].name.clone(), one.group_ms)).collect()
+    }
+
     /// Adds an alert to the outbox of a receiver. A raised one that finds no room is added later.
     fn add(&mut self, receiver: usize, entry: Entry, now_ms: u64) {
         let limits = &self.config.reaction_of(receiver).limits;
-        let state = &mut self.outboxes[receiver];
+        let state = &mut self.receivers[receiver];
         let Alert { id, state: alert_state, .. } = &*entry.listed.alert;
         let raised_id = (*alert_state == AlertState::Raised).then(|| id.clone());
         let beginning = if raised_id.is_some() && state.outbox.room(limits) == 0 {
-            state.has_all_due = false;
+            state.resend.has_all_due = false;
             Beginning::Due
         } else {
             Beginning::In(state.outbox.add(entry, now_ms, limits))
@@ -245,87 +303,9 @@ impl Notifier {
         (state.has_changes, self.has_changes) = (true, true);
     }
 
-    /// Adds the raised alerts that a receiver still lacks to its outbox.
-    fn add_due(&mut self, receiver: usize, now_ms: u64) {
-        let state = &mut self.outboxes[receiver];
-        let room = state.outbox.room(&self.config.reaction_of(receiver).limits);
-        if state.has_all_due || room == 0 {
-            return;
-        }
-        let due = self.router.due(&self.config.receivers[receiver].key, room, now_ms);
-        state.has_all_due = due.len() < room;
-        let window_ms = state.paused_until_ms.saturating_sub(now_ms).min(LONGEST_PAUSE_MS);
-        for (alert, trace) in due {
-            let listed = Listed::new(alert, trace);
-            self.add(receiver, Entry { listed, window_ms, began_in: None }, now_ms);
-        }
-    }
-
-    /// Notes that a notification was delivered, or rejected with what is `undelivered`.
-    pub(super) fn settle(
-        &mut self,
-        receiver: usize,
-        id: &str,
-        undelivered: Option<&Undelivered>,
-        now_ms: u64,
-    ) {
-        let state = &mut self.outboxes[receiver];
-        let Some(formed) = state.outbox.settle(id) else { return };
-        (state.has_changes, self.has_changes) = (true, true);
-        if let Some(undelivered) = undelivered {
-            self.not_delivered(receiver, &formed, undelivered, now_ms);
-        }
-    }
-
-    /// Has what still matters of a rejected notification sent again: raised alerts, and the ends of
-    /// those that the receiver knows. Other ends are dropped.
-    fn not_delivered(
-        &mut self,
-        receiver: usize,
-        Formed { notification, number }: &Formed,
-        undelivered: &Undelivered,
-        now_ms: u64,
-    ) {
-        // Whether a beginning is lost, by the id of its alert. One of its messages suffices.
-        let mut lost: HashMap<&str, bool> = HashMap::new();
-        for (index, Listed { alert, .. }) in notification.alerts.iter().enumerate() {
-            if alert.state == AlertState::Raised {
-                *lost.entry(&alert.id).or_insert(true) &= undelivered.listed.contains(&index);
-            }
-        }
-        let is_lost = |id: Option<&str>| {
-            id.and_then(|id| lost.get(id)).copied().unwrap_or(undelivered.not_listed)
-        };
-        let instead = if undelivered.is_sent_again { Beginning::Due } else { Beginning::Lost };
-        let key = &self.config.receivers[receiver].key;
-        let raised = self.router.not_delivered(key, *number, |id| is_lost(Some(id)), instead);
-        let state = &mut self.outboxes[receiver];
-        state.outbox.drop_followers(*number, raised, is_lost);
-        if !undelivered.is_sent_again {
-            return;
-        }
-        let retry_for_ms = self.config.reaction_of(receiver).retry_for.as_millis();
-        let window_ms = u64::try_from(retry_for_ms).unwrap_or(u64::MAX).min(LONGEST_PAUSE_MS);
-        (state.has_all_due, state.paused_until_ms) = (false, now_ms + window_ms);
-        for listed in undelivered.listed.iter().filter_map(|at| notification.alerts.get(*at)) {
-            let Alert { id, state, timestamp_ms, .. } = &*listed.alert;
-            let began_here = notification.alerts.iter().any(|Listed { alert, .. }| {
-                alert.id == *id && alert.state == AlertState::Raised && alert.repeat.is_none()
-            });
-            let is_recent = now_ms.saturating_sub(*timestamp_ms) < OLDEST_END_MS;
-            if *state == AlertState::Cleared && is_recent && !(began_here && is_lost(Some(id))) {
-                self.add(
-                    receiver,
-                    Entry { listed: listed.clone(), window_ms, began_in: None },
-                    now_ms,
-                );
-            }
-        }
-    }
-
     /// When [`tick`](Self::tick) will have something to do, without another message.
     pub(super) fn due_ms(&self) -> Option<u64> {
-        let outboxes = self.outboxes.iter().enumerate();
+        let outboxes = self.receivers.iter().enumerate();
         let due = outboxes.filter_map(|(index, state)| {
             state.outbox.due_ms(&self.config.reaction_of(index).limits)
         });
@@ -337,17 +317,17 @@ impl Notifier {
         if !self.has_changes {
             return Ok(());
         }
-        let outboxes = || self.config.receivers.iter().zip(&self.outboxes);
+        let outboxes = || self.config.receivers.iter().zip(&self.receivers);
         let changed = outboxes()
             .filter(|(_, state)| state.has_changes)
-            .map(|(receiver, state)| (&*receiver.key, &state.outbox));
-        self.store.write(&mut self.router, changed, self.position)?;
+            .map(|(receiver, state)| (&*receiver.key, &state.outbox, &state.status));
+        self.store.write(&mut self.router, changed, &mut self.own, self.position)?;
         for (reaction, metrics) in self.metrics.iter().enumerate() {
             let own = outboxes().filter(|(receiver, _)| receiver.reaction == reaction);
             let waiting = own.map(|(_, state)| state.outbox.alert_count()).max().unwrap_or(0);
             metrics.waiting.set(i64::try_from(waiting).unwrap_or(i64::MAX));
         }
-        self.outboxes.iter_mut().for_each(|state| state.has_changes = false);
+        self.receivers.iter_mut().for_each(|state| state.has_changes = false);
         self.has_changes = false;
         Ok(())
     }

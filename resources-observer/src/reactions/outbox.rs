@@ -196,10 +196,17 @@ impl Outbox {
     }
 
     /// The group to form next, with its place in the queue. An end in the queue waits until its
-    /// beginning is settled, so that it cannot overtake it.
+    /// beginning is settled, and any message until no other of its alert is in flight, so that it
+    /// overtakes none.
     fn next_group(&self) -> Option<(Option<usize>, &Group)> {
-        let is_free =
-            |group: &Group| !group.ends.iter().any(|ends| self.is_unsettled(ends.began_in));
+        let is_in_flight = |listed: &Listed| {
+            let mut firsts = self.under_way.iter().filter_map(|it| it.notification.alerts.first());
+            firsts.any(|first| first.alert.id == listed.alert.id)
+        };
+        let is_free = |group: &Group| {
+            !group.ends.iter().any(|ends| self.is_unsettled(ends.began_in))
+                && !group.alerts.first().is_some_and(is_in_flight)
+        };
         let queued = self.queue.iter().enumerate().filter(|(_, group)| is_free(group));
         let groups = queued.map(|(at, group)| (Some(at), group));
         groups
@@ -287,6 +294,12 @@ impl Outbox {
         }
         self.queue.retain_mut(|group| group.drop_alerts(&ids));
         self.group.take_if(|group| !group.drop_alerts(&ids));
+    }
+
+    /// The numbers of the groups that are not settled.
+    pub(super) fn unsettled(&self) -> impl Iterator<Item = u64> {
+        let waiting = self.queue.iter().chain(&self.group).map(|group| group.number);
+        self.under_way.iter().map(|formed| formed.number).chain(waiting)
     }
 
     /// Notifications that were formed and are not settled.

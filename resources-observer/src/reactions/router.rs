@@ -2,16 +2,19 @@
 //! Pure: events and the time in, alerts out.
 
 mod beginnings;
+mod incidents;
 mod silences;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use resources_core::alerts::{ActiveAlert, ActiveAlerts, AlertKey, Cleared, MAX_ACTIVE, Raised};
 use resources_core::contract::{
-    Acknowledgement, Alert, AlertMessage, AlertState, EndReason, Report, Silence, TraceParent,
+    Acknowledgement, Alert, AlertMessage, AlertState, EndReason, HostName, Report, Silence,
+    TraceParent,
 };
 use serde::{Deserialize, Serialize};
 
+use self::incidents::Incidents;
 use self::silences::Silences;
 
 pub(super) use self::beginnings::{Beginning, Beginnings};
@@ -36,6 +39,8 @@ pub(super) struct NotifiedAlert {
     /// When it is cleared: who received that.
     pub(super) beginnings: Beginnings,
     pub(super) trace: Option<TraceParent>,
+    /// Whether it is a second end, which only resolves the incidents that the first left open.
+    pub(super) is_only_for_incidents: bool,
 }
 
 /// An alert that is active, or whose end a silence holds back.
@@ -47,9 +52,9 @@ pub(super) struct Episode {
     #[serde(rename = "told")]
     notified: Notified,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    listeners: Listeners,
+    pub(super) listeners: Listeners,
     #[serde(default, skip_serializing_if = "Beginnings::is_empty")]
-    beginnings: Beginnings,
+    pub(super) beginnings: Beginnings,
     #[serde(default)]
     acknowledged: bool,
     /// Number of its newest repeat.
@@ -97,6 +102,7 @@ pub(super) struct Router {
     /// Cleared alerts whose end a silence holds back.
     held_back: HashMap<Box<str>, Episode>,
     pub(super) silences: Silences,
+    pub(super) incidents: Incidents,
     pub(super) changes: Changes,
 }
 
@@ -105,6 +111,7 @@ pub(super) struct Router {
 pub(super) struct Changes {
     pub(super) episodes: BTreeSet<Box<str>>,
     pub(super) silences: BTreeSet<Box<str>>,
+    pub(super) incidents: BTreeSet<HostName>,
     /// Alerts that ended, in their order.
     pub(super) cleared: Vec<Box<str>>,
 }
@@ -228,6 +235,7 @@ impl Router {
     fn end(&mut self, episode: Option<Episode>, alert: AlertMessage, context: &mut Context<'_>) {
         let (id, trace) = (alert.id.clone(), context.trace);
         self.changes.cleared.push(id.clone());
+        self.follow_incidents(episode.as_ref(), &alert, context);
         let is_silenced = self.silences.cover(&alert, context.now_ms);
         let Some(mut episode) = episode else {
             // There was no room for it, and so people were notified that it was raised.
@@ -314,6 +322,26 @@ impl Router {
         self.active.get(id).or_else(|| self.held_back.get(id))
     }
 
+    /// The message that raised the active alert `id`.
+    pub(super) fn raised(&self, id: &str) -> Option<&AlertMessage> {
+        self.active.get(id).map(|episode| &episode.raised)
+    }
+
+    /// The messages that raised the active alerts of `host`.
+    pub(super) fn raised_of(&self, host: &HostName) -> impl Iterator<Item = &AlertMessage> {
+        self.active.of_host(host).map(|episode| &episode.raised)
+    }
+
+    /// The messages that raised all active alerts.
+    pub(super) fn all_raised(&self) -> Vec<AlertMessage> {
+        self.active.values().map(|episode| episode.raised.clone()).collect()
+    }
+
+    /// The active alert `id`, unless it is held back or from before the first start.
+    pub(super) fn notified(&self, id: &str) -> Option<&Episode> {
+        self.active.get(id).filter(|episode| episode.notified == Notified::Yes)
+    }
+
     /// Takes an episode from the store.
     pub(super) fn restore_episode(&mut self, episode: Episode) {
         if episode.cleared.is_some() {
@@ -332,14 +360,19 @@ impl Router {
 impl NotifiedAlert {
     fn new(alert: AlertMessage, trace: Option<TraceParent>) -> Self {
         let (listeners, beginnings) = Default::default();
-        Self { alert, raised: None, listeners, beginnings, trace }
+        Self { alert, raised: None, listeners, beginnings, trace, is_only_for_incidents: false }
     }
 }
 
 impl Episode {
     fn ended(self, cleared: AlertMessage, trace: Option<TraceParent>) -> NotifiedAlert {
         let Self { raised, listeners, beginnings, .. } = self;
-        NotifiedAlert { alert: cleared, raised: Some(raised.alert), listeners, beginnings, trace }
+        NotifiedAlert {
+            raised: Some(raised.alert),
+            listeners,
+            beginnings,
+            ..NotifiedAlert::new(cleared, trace)
+        }
     }
 
     /// The message that ends it, where the observer sends none. Its figures are not known.

@@ -243,13 +243,11 @@ impl Sender {
     }
 
     /// How often the service needs each raised alert again. Alertmanager has them only in memory.
-    #[expect(dead_code, reason = "the notifier does not ask yet")]
     pub(super) fn resend_every(&self) -> Option<Duration> {
         (self.kind() == "alertmanager").then_some(Duration::from_secs(60))
     }
 
     /// Whether an incident stays open at the service after an end that does not resolve it.
-    #[expect(dead_code, reason = "the notifier does not ask yet")]
     pub(super) fn keeps_incidents_open(&self) -> bool {
         matches!(self.kind(), "pagerduty" | "opsgenie" | "jsm")
     }

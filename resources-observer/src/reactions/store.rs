@@ -8,9 +8,10 @@ use resources_store::{
     position_to_columns,
 };
 use rusqlite::{Connection, OptionalExtension as _, params};
-use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 
+use super::notifier::{OwnAlerts, Status};
 use super::outbox::Outbox;
 use super::router::{Changes, Router};
 
@@ -19,18 +20,28 @@ const FORMAT: &Format = &Format {
     // "Rrea"
     application_id: 0x5272_6561,
     // Version 2 has more fields in its JSON, of which a program for version 1 would lose alerts.
-    versions: &[include_str!("schema.sql"), ""],
+    versions: &[include_str!("schema.sql"), "", include_str!("format3.sql")],
     page_bytes: 4_096,
     cache_bytes: 2 << 20,
     log_bytes: 16 << 20,
 };
 
+/// The row of a receiver.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct StoredReceiver<O = Outbox, S = Status> {
+    #[serde(flatten)]
+    pub(super) outbox: O,
+    /// Absent before format 3.
+    pub(super) status: Option<S>,
+}
+
 /// What was stored before the start.
 #[derive(Debug)]
 pub(super) struct Restored {
     pub(super) router: Router,
-    /// The outbox of each receiver, by its key.
-    pub(super) outboxes: Vec<(Box<str>, Outbox)>,
+    /// Each receiver, by its key.
+    pub(super) receivers: Vec<(Box<str>, StoredReceiver)>,
+    pub(super) own: OwnAlerts,
     pub(super) position: Option<Position>,
 }
 
@@ -59,7 +70,8 @@ impl Store {
     pub(super) fn write<'a>(
         &mut self,
         router: &mut Router,
-        outboxes: impl Iterator<Item = (&'a str, &'a Outbox)>,
+        receivers: impl Iterator<Item = (&'a str, &'a Outbox, &'a Status)>,
+        own: &mut OwnAlerts,
         position: Option<Position>,
     ) -> rusqlite::Result<()> {
         let transaction = begin_write(&mut self.connection)?;
@@ -69,6 +81,15 @@ impl Store {
         }
         for id in &changes.silences {
             write_row(&transaction, "silences", "id", id, router.silences.get(id))?;
+        }
+        for host in &changes.incidents {
+            let open = router.incidents.open.get(host);
+            write_row(&transaction, "incidents", "host", host.as_str(), open)?;
+        }
+        if own.has_changes {
+            transaction
+                .prepare_cached("REPLACE INTO own_alerts VALUES (1, ?1)")?
+                .execute([Json(&*own)])?;
         }
         for id in &changes.cleared {
             transaction.prepare_cached("INSERT INTO cleared (id) VALUES (?1)")?.execute([id])?;
@@ -80,8 +101,9 @@ impl Store {
                 )?
                 .execute([i64::try_from(MAX_ENDED).unwrap_or(i64::MAX)])?;
         }
-        for (reaction, outbox) in outboxes {
-            write_row(&transaction, "outboxes", "reaction", reaction, Some(outbox))?;
+        for (key, outbox, status) in receivers {
+            let row = StoredReceiver { outbox, status: Some(status) };
+            write_row(&transaction, "outboxes", "reaction", key, Some(&row))?;
         }
         for key in &self.unused {
             write_row::<Outbox>(&transaction, "outboxes", "reaction", key, None)?;
@@ -94,6 +116,7 @@ impl Store {
             .execute(params![offset, fingerprint, router.since_ms])?;
         transaction.commit()?;
         router.changes = Changes::default();
+        own.has_changes = false;
         self.unused.clear();
         Ok(())
     }
@@ -123,11 +146,16 @@ fn restore(connection: &Connection, now_ms: u64) -> rusqlite::Result<Restored> {
     while let Some(row) = rows.next()? {
         router.restore_cleared(&row.get::<_, String>(0)?);
     }
-    let mut outboxes = Vec::new();
-    read_each(connection, "SELECT reaction, state FROM outboxes", |reaction, outbox| {
-        outboxes.push((reaction, outbox));
+    read_each(connection, "SELECT host, state FROM incidents", |host, open| {
+        router.incidents.open.extend(host.parse().ok().map(|host| (host, open)));
     })?;
-    Ok(Restored { router, outboxes, position })
+    let mut receivers = Vec::new();
+    read_each(connection, "SELECT reaction, state FROM outboxes", |key, receiver| {
+        receivers.push((key, receiver));
+    })?;
+    let own = connection.query_row("SELECT state FROM own_alerts", [], |row| row.get(0));
+    let own = own.optional()?.map(|Json(own)| own).unwrap_or_default();
+    Ok(Restored { router, receivers, own, position })
 }
 
 /// Reads rows of a key and a value in JSON.

@@ -20,3 +20,4 @@ mod started;
 mod terminator;
 mod tls;
 mod traces;
+mod watched;

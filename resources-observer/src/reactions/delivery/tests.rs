@@ -12,7 +12,7 @@ use crate::reactions::notification::{Counts, Listed};
 /// Whether the reaction of `rules` settles `formed`.
 async fn is_settled(rules: &str, bus: &Bus, formed: Formed) -> bool {
     let config = Reactions::parse("r.toml", rules).unwrap().0;
-    let (settled, mut events) = mpsc::channel(1);
+    let (outcomes, mut events) = mpsc::channel(16);
     let (sender, notifications) = mpsc::channel(1);
     let worker = DeliveryWorker {
         config,
@@ -20,14 +20,14 @@ async fn is_settled(rules: &str, bus: &Bus, formed: Formed) -> bool {
         not_before: Mutex::default(),
         mode: Mode::Act,
         publisher: bus.publisher(),
-        settled,
+        outcomes,
         metrics: ReactionMetrics::of("hook"),
         stop: CancellationToken::new(),
     };
     sender.send(formed).await.unwrap();
     drop(sender);
     in_time("the worker ends", worker.run(notifications)).await;
-    events.recv().await.is_some()
+    std::iter::from_fn(|| events.try_recv().ok()).any(|it| matches!(it, Outcome::Settled(_)))
 }
 
 #[tokio::test]
@@ -96,4 +96,28 @@ async fn a_message_that_grows_while_it_is_retried_loses_no_alert() {
     let accepted = bodies.lock().unwrap()[1..].concat();
     assert!(accepted.contains("late"), "{accepted}");
     assert!(hosts.iter().all(|host| accepted.matches(host).count() == 1), "{accepted}");
+}
+
+#[test]
+fn a_refused_login_keeps_failing_at_once_and_a_busy_server_only_after_a_while() {
+    let lasts =
+        |class: &'static str, elapsed| is_lasting(&SendError::temporary(class, ""), elapsed);
+    assert!(lasts("http_401", Duration::ZERO));
+    for class in ["http_429", "http_503", "timeout"] {
+        assert!(!lasts(class, LASTING / 2) && lasts(class, LASTING), "{class}");
+    }
+    let retry = Retry::After(LASTING_PAUSE);
+    assert!(is_lasting(
+        &SendError { retry, ..SendError::temporary("http_429", "") },
+        Duration::ZERO
+    ));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_broker_that_is_away_does_not_hold_up_a_receiver() {
+    let rules = "[reaction.hook]\ntype = 'exec'\ncommand = ['false']\nretry_for = '0s'";
+    let url = format!("nats://127.0.0.1:{}", resources_core::test_support::free_port());
+    let bus = resources_core::test_support::open_bus(&url, "test");
+    let notification = Notification::made_up("hook", 0, None, false);
+    assert!(is_settled(rules, &bus, Formed { notification, number: 1 }).await);
 }

@@ -1,3 +1,4 @@
+mod resend;
 mod undelivered;
 
 use std::path::Path;

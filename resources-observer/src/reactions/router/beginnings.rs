@@ -14,8 +14,9 @@ pub(in crate::reactions) enum Beginning {
     In(u64),
     /// To be added to the outbox, which had no room or could not deliver it.
     Due,
-    /// Refused, and not sent again.
-    Lost,
+    /// Refused by the receiver. It becomes due when the receiver may work again.
+    #[serde(rename = "lost")]
+    Refused,
 }
 
 /// The beginnings of one alert, by the key of the receiver.
@@ -24,7 +25,7 @@ pub(in crate::reactions) enum Beginning {
 pub(in crate::reactions) struct Beginnings(Vec<(Box<str>, Beginning)>);
 
 impl Beginnings {
-    pub(super) const fn is_empty(&self) -> bool {
+    pub(in crate::reactions) const fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
@@ -78,6 +79,27 @@ impl Router {
             self.changes.episodes.insert(id.clone());
         }
         ids
+    }
+
+    /// Makes the alerts due that a receiver refused, and that `is_retried` selects by their id.
+    pub(in crate::reactions) fn retry_refused(
+        &mut self,
+        receiver: &str,
+        mut is_retried: impl FnMut(&str) -> bool,
+    ) {
+        let refused = self.active.values().filter(|episode| {
+            episode.beginnings.of(receiver) == Some(Beginning::Refused)
+                && is_retried(&episode.raised.id)
+        });
+        let ids: Vec<_> = refused.map(|episode| episode.raised.id.clone()).collect();
+        ids.iter().for_each(|id| self.note_beginning(id, receiver, Beginning::Due));
+    }
+
+    /// The ids of the raised alerts that a receiver has or is being sent.
+    pub(in crate::reactions) fn begun_at(&self, receiver: &str) -> Vec<Box<str>> {
+        let has_begun =
+            |episode: &&Episode| matches!(episode.beginnings.of(receiver), Some(Beginning::In(_)));
+        self.active.values().filter(has_begun).map(|episode| episode.raised.id.clone()).collect()
     }
 
     /// The oldest raised alerts that are due for a receiver and not silenced, at most `most`.

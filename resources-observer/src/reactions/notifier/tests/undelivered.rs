@@ -3,6 +3,7 @@
 use AlertState::{Cleared, Raised};
 
 use super::*;
+use crate::reactions::delivery::{Again, Undelivered};
 
 const MINUTE_MS: u64 = 60_000;
 
@@ -48,9 +49,9 @@ impl Stage {
         self.notifier.take_notifications().pop().map(|(_, formed)| formed.notification)
     }
 
-    fn fail(&mut self, notification: &Notification, is_sent_again: bool) {
+    fn fail(&mut self, notification: &Notification, again: Again) {
         let listed = (0..notification.alerts.len()).collect();
-        let undelivered = Undelivered { listed, not_listed: true, is_sent_again };
+        let undelivered = Undelivered { listed, not_listed: true, again, cause: "no".into() };
         self.notifier.settle(0, &notification.id, Some(&undelivered), self.now_ms);
     }
 
@@ -87,9 +88,9 @@ async fn after_an_outage_what_is_raised_is_sent_and_ends_without_a_beginning_are
     }
     let first = stage.next().unwrap();
     stage.receive("over", Cleared);
-    stage.fail(&first, true);
+    stage.fail(&first, Again::Soon);
     let second = stage.next().unwrap();
-    stage.fail(&second, true);
+    stage.fail(&second, Again::Soon);
     assert_eq!(stage.deliver(), (vec![of("known", Cleared), of("stays", Raised)], 0));
     stage.receive("stays", Cleared);
     assert_eq!(stage.deliver().0, [of("stays", Cleared)]);
@@ -103,8 +104,8 @@ async fn a_reminder_is_left_out_with_the_end_of_its_alert() {
     let alert = first.alerts[0].alert.alert.clone();
     stage.publish("a.alert", &Alert { repeat: Some(1), timestamp_ms: stage.now_ms, ..alert });
     stage.receive("a", Cleared);
-    assert_eq!(stage.notifier.outboxes[0].outbox.alert_count(), 3);
-    stage.fail(&first, true);
+    assert_eq!(stage.notifier.receivers[0].outbox.alert_count(), 3);
+    stage.fail(&first, Again::Soon);
     assert_eq!(stage.deliver(), (vec![], 0));
 }
 
@@ -117,7 +118,7 @@ async fn an_end_that_is_sent_again_stands_before_a_new_alert_about_the_same() {
     let end = stage.next().unwrap();
     let (alert, timestamp_ms) = (end.alerts[0].alert.alert.clone(), stage.now_ms);
     stage.publish("a.alert", &Alert { id: "new".into(), state: Raised, timestamp_ms, ..alert });
-    stage.fail(&end, true);
+    stage.fail(&end, Again::Soon);
     assert_eq!(stage.deliver().0, [of("a", Cleared), of("new", Raised)]);
 }
 
@@ -131,17 +132,16 @@ async fn alerts_that_were_only_counted_are_sent_after_an_outage_too() {
     for id in ["a", "b"] {
         stage.receive(id, Cleared);
     }
-    stage.fail(&first, true);
+    stage.fail(&first, Again::Soon);
     assert_eq!(stage.deliver(), (vec![of("c", Raised)], 2));
 }
 
 #[tokio::test]
-async fn a_refused_alert_is_not_sent_again_and_has_no_end() {
+async fn a_refused_alert_that_ends_is_not_sent_again_and_has_no_end() {
     let mut stage = Stage::new("type = 'log'").await;
     stage.receive("a", Raised);
     let first = stage.next().unwrap();
-    stage.fail(&first, false);
-    assert_eq!(stage.deliver(), (vec![], 0));
+    stage.fail(&first, Again::AfterPause);
     stage.receive("a", Cleared);
     assert_eq!(stage.deliver(), (vec![], 0));
 }
@@ -150,7 +150,7 @@ async fn a_refused_alert_is_not_sent_again_and_has_no_end() {
 async fn each_alert_of_a_large_outage_has_a_notification_of_its_own() {
     let mut stage = Stage::new("type = 'log'\nper_alert = true").await;
     (0..300).for_each(|host| stage.receive(&format!("host-{host:03}"), Raised));
-    assert!(stage.notifier.outboxes[0].outbox.alert_count() < 300, "the outbox is bounded");
+    assert!(stage.notifier.receivers[0].outbox.alert_count() < 300, "the outbox is bounded");
     let mut ids = Vec::new();
     loop {
         stage.notifier.tick(stage.now_ms);
@@ -191,6 +191,7 @@ fn each_address_gets_the_outbox_that_format_1_had_for_all() {
     stored
         .execute("INSERT INTO outboxes VALUES ('mail', ?1)", [resources_store::Json(outbox)])
         .unwrap();
+    stored.execute_batch("DROP TABLE incidents; DROP TABLE own_alerts").unwrap();
     stored.pragma_update(None, "user_version", 1).unwrap();
     drop(stored);
     let rules = "[reaction.mail]\ntype = 'email'\nserver = 'a.example'\nfrom = 'a@b.c'\n\

@@ -1,0 +1,124 @@
+//! Whether the broker takes messages, and if not, why.
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use resources_core::bus::{Backoff, Link, LinkState, Message, PublishError, Publisher};
+use tokio::sync::watch;
+use tokio::time::{Instant, sleep};
+
+/// A broker that has not confirmed a message for this long has a problem.
+const CONFIRM_LIMIT: Duration = Duration::from_secs(5);
+
+/// What is known of the broker.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum BrokerState {
+    /// It has not answered any message yet.
+    Unknown,
+    Works,
+    /// The cause, in words for people.
+    Problem(String),
+}
+
+/// Learns the state of the broker from links, and from the messages that are published through it.
+/// All clones share what they learn.
+#[derive(Debug, Clone)]
+pub(crate) struct Broker {
+    bus: watch::Receiver<Link>,
+    /// RabbitMQ reports an alarm only to links that publish, and this one does so regularly.
+    reports: Option<watch::Receiver<Link>>,
+    answers: Arc<Mutex<Answers>>,
+}
+
+#[derive(Debug, Default)]
+struct Answers {
+    has_answered: bool,
+    /// Whether the last answer was that it cannot store the message.
+    is_full: bool,
+    waiting_since: Option<Instant>,
+}
+
+impl Broker {
+    pub(crate) fn new(bus: watch::Receiver<Link>, reports: Option<watch::Receiver<Link>>) -> Self {
+        Self { bus, reports, answers: Arc::default() }
+    }
+
+    /// Like [`Publisher::publish_until_confirmed`].
+    pub(crate) async fn publish(
+        &self,
+        publisher: &Publisher,
+        message: &Message,
+    ) -> Result<(), PublishError> {
+        let mut backoff = Backoff::default();
+        loop {
+            self.answers().waiting_since.get_or_insert_with(Instant::now);
+            match publisher.publish(message).await {
+                // The next attempt waits for the link.
+                Err(PublishError::LinkDown) => {}
+                Err(PublishError::NotAccepted) => {
+                    self.answers().is_full = true;
+                    sleep(backoff.next_wait()).await;
+                }
+                answer => {
+                    *self.answers() = Answers { has_answered: true, ..Answers::default() };
+                    return answer;
+                }
+            }
+        }
+    }
+
+    pub(crate) fn state(&self) -> BrokerState {
+        let bus = self.bus.borrow().state.clone();
+        let reports = self.reports.as_ref().map(|link| link.borrow().state.clone());
+        let answers = self.answers();
+        BrokerState::Problem(match (bus, reports) {
+            (LinkState::Blocked { reason }, _) | (_, Some(LinkState::Blocked { reason })) => {
+                format!("the broker accepts no messages: {reason}")
+            }
+            (LinkState::Down { reason } | LinkState::Refused { reason }, _) => {
+                format!("the broker is away: {reason}")
+            }
+            (LinkState::Connecting, _) => "the broker is away: it does not answer".to_owned(),
+            _ if answers.is_full => {
+                "the broker accepts no messages: its store is full, or its stream has no leader"
+                    .to_owned()
+            }
+            _ if answers.waiting_since.is_some_and(|since| since.elapsed() >= CONFIRM_LIMIT) => {
+                "the broker confirms no messages: it hangs, or its disk is full".to_owned()
+            }
+            _ if answers.has_answered => return BrokerState::Works,
+            _ => return BrokerState::Unknown,
+        })
+    }
+
+    fn answers(&self) -> MutexGuard<'_, Answers> {
+        self.answers.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn the_cause_tells_an_absent_broker_from_one_that_blocks() {
+        let link = || watch::channel(Link::since_now(LinkState::Up));
+        let ((bus, of_bus), (reports, of_reports)) = (link(), link());
+        let broker = Broker::new(of_bus, Some(of_reports));
+        let says = |words: &str| {
+            let state = broker.state();
+            assert!(matches!(&state, BrokerState::Problem(it) if it.contains(words)), "{state:?}");
+        };
+        assert_eq!(broker.state(), BrokerState::Unknown, "a link that is up may yet be blocked");
+        broker.answers().waiting_since = Some(Instant::now());
+        sleep(CONFIRM_LIMIT).await;
+        says("confirms no messages");
+        broker.answers().is_full = true;
+        says("its store is full");
+        bus.send_replace(Link::since_now(LinkState::Down { reason: "refused".into() }));
+        says("is away: refused");
+        bus.send_replace(Link::since_now(LinkState::Up));
+        reports.send_replace(Link::since_now(LinkState::Blocked { reason: "low on disk".into() }));
+        says("accepts no messages: low on disk");
+    }
+}

@@ -1,0 +1,203 @@
+//! Alerts about alerting itself: a reaction that keeps failing, and a broker that is away while the
+//! engine has no host to miss. They go to the router at once, and to the stream when that is possible.
+
+use std::collections::VecDeque;
+
+use resources_core::contract::{
+    Alert, AlertKind, AlertMessage, AlertState, EndReason, HostName, TraceParent,
+};
+use serde::{Deserialize, Serialize};
+
+use super::Notifier;
+use super::status::{Status, note_of};
+use crate::broker::BrokerState;
+use crate::reactions::route::{Target, targets};
+use crate::reactions::sender::Sender;
+
+/// How their ids begin. The engine adopts no alert with such an id.
+const ID_PREFIX: &str = "reactions-";
+
+/// Most messages that wait for the broker. The oldest is dropped; people were notified of it.
+const MAX_UNPUBLISHED: usize = 256;
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(in crate::reactions) struct OwnAlerts {
+    raised: Vec<AlertMessage>,
+    unpublished: VecDeque<AlertMessage>,
+    #[serde(skip)]
+    pub(in crate::reactions) has_changes: bool,
+}
+
+/// The name of the reaction whose failure `alert` is about.
+pub(super) fn failing_reaction(alert: &Alert) -> Option<&str> {
+    let is_own = alert.host.as_str() == Alert::PIPELINE && alert.kind == AlertKind::Failed;
+    alert.resource.as_deref().filter(|_| is_own)?.strip_prefix(AlertMessage::FAILING_REACTION)
+}
+
+fn pipeline() -> HostName {
+    HostName::new(Alert::PIPELINE).unwrap_or_else(|_| unreachable!("it is a host name"))
+}
+
+impl Notifier {
+    /// Raises an alert for each reaction that keeps failing, and clears the others.
+    pub(super) fn judge_reactions(&mut self, now_ms: u64) {
+        let end_of = |alert: &AlertMessage| {
+            let name = failing_reaction(alert)?;
+            let reason = match self.config.reactions.iter().position(|it| *it.name == *name) {
+                Some(index) if self.failing_since_ms(index).is_some() => return None,
+                Some(index) if self.statuses_of(index).any(Status::works) => EndReason::Recovered,
+                _ => EndReason::RuleRemoved,
+            };
+            Some((alert.alert.clone(), reason))
+        };
+        let ends: Vec<_> = self.own.raised.iter().filter_map(end_of).collect();
+        ends.into_iter().for_each(|(alert, reason)| self.clear_own(alert, reason, now_ms));
+        for index in 0..self.config.reactions.len() {
+            let name = &*self.config.reactions[index].name;
+            if let Some(since_ms) = self.failing_since_ms(index)
+                && !self.own.raised.iter().any(|alert| failing_reaction(alert) == Some(name))
+            {
+                let resource = format!("{}{name}", AlertMessage::FAILING_REACTION).into();
+                let cause = self.status_of(index).last_failure;
+                self.raise_own(AlertKind::Failed, Some(resource), cause, since_ms, now_ms);
+                // An earlier alert may have gone only to the reaction that has now failed.
+                self.offer(self.own.raised.clone(), &[]);
+            }
+        }
+    }
+
+    /// Notes the state of the broker. When it has had a problem for `limit_ms` and the engine has
+    /// raised no `pipeline` alert, raises one.
+    pub(in crate::reactions) fn judge_broker(
+        &mut self,
+        state: BrokerState,
+        limit_ms: Option<u64>,
+        now_ms: u64,
+    ) {
+        let own = self.own.raised.iter().find(|alert| alert.kind == AlertKind::Pipeline);
+        match (state, own) {
+            (BrokerState::Problem(cause), own) => {
+                let since_ms =
+                    self.broker_problem.as_ref().map_or(now_ms, |(ms, _)| now_ms.min(*ms));
+                let cause = note_of(&cause);
+                self.broker_problem = Some((since_ms, cause.clone()));
+                if own.is_none()
+                    && limit_ms.is_some_and(|limit_ms| now_ms - since_ms >= limit_ms)
+                    && !self.router.raised_of(&pipeline()).any(|it| it.kind == AlertKind::Pipeline)
+                {
+                    self.raise_own(AlertKind::Pipeline, None, Some(cause), since_ms, now_ms);
+                }
+            }
+            (BrokerState::Works, Some(own)) => {
+                let is_active = self.router.raised(&own.id).is_some();
+                let reason = if is_active { EndReason::Recovered } else { EndReason::Replaced };
+                self.broker_problem = None;
+                self.clear_own(own.alert.clone(), reason, now_ms);
+            }
+            (BrokerState::Works | BrokerState::Unknown, _) => self.broker_problem = None,
+        }
+    }
+
+    /// Gives an alert about missing samples the problem of the broker as its cause.
+    pub(super) fn add_broker_problem(&self, alert: &mut AlertMessage) {
+        if let Some((_, cause)) = &self.broker_problem
+            && alert.state == AlertState::Raised
+            && matches!(alert.kind, AlertKind::Pipeline | AlertKind::Silent)
+        {
+            alert.note = Some(cause.clone());
+        }
+    }
+
+    /// Clears the alerts that were raised with an earlier state, as nobody else will.
+    pub(in crate::reactions) fn clear_orphans(&mut self, now_ms: u64) {
+        let is_orphan = |alert: &&AlertMessage| {
+            alert.id.starts_with(ID_PREFIX)
+                && alert.timestamp_ms < self.router.since_ms
+                && !self.own.raised.iter().any(|own| own.id == alert.id)
+        };
+        let host = pipeline();
+        let orphans: Vec<_> = self.router.raised_of(&host).filter(is_orphan).cloned().collect();
+        orphans.into_iter().for_each(|it| self.clear_own(it.alert, EndReason::Forgotten, now_ms));
+    }
+
+    /// The reactions that notify of `alert`. The failure of a reaction is never sent through that
+    /// reaction, and when the routes lead it to no working reaction for people, it goes to all of those.
+    pub(super) fn targets_of(&self, alert: &Alert, raised: Option<&Alert>) -> Vec<Target> {
+        let (reactions, routes) = (&self.config.reactions, &self.config.routes);
+        let mut found = targets(routes, alert, raised);
+        let Some(failing) = failing_reaction(alert) else { return found };
+        found.retain(|target| *reactions[target.reaction].name != *failing);
+        let is_heard = found.iter().any(|&Target { reaction, .. }| {
+            !matches!(reactions[reaction].sender, Sender::Log)
+                && self.failing_since_ms(reaction).is_none()
+        });
+        if is_heard || alert.state == AlertState::Cleared {
+            return found;
+        }
+        for (reaction, other) in reactions.iter().enumerate() {
+            // A program or a subscriber may act on whatever it gets, such as restart a service.
+            let is_for_people = !matches!(other.sender, Sender::Exec(_) | Sender::Publish(_));
+            let own_routes = routes.iter().filter(|route| route.to.contains(&reaction));
+            if let Some(group_ms) = own_routes.map(|route| route.group_ms).min()
+                && is_for_people
+                && *other.name != *failing
+                && !found.iter().any(|target| target.reaction == reaction)
+            {
+                found.push(Target { reaction, group_ms });
+            }
+        }
+        found
+    }
+
+    /// The next of these alerts for the stream.
+    pub(in crate::reactions) fn unpublished(&self) -> Option<&AlertMessage> {
+        self.own.unpublished.front()
+    }
+
+    /// The broker has confirmed `alert`.
+    pub(in crate::reactions) fn published(&mut self, alert: &AlertMessage) {
+        self.own.unpublished.retain(|other| other != alert);
+        (self.own.has_changes, self.has_changes) = (true, true);
+    }
+
+    fn raise_own(
+        &mut self,
+        kind: AlertKind,
+        resource: Option<Box<str>>,
+        note: Option<Box<str>>,
+        since_ms: u64,
+        now_ms: u64,
+    ) {
+        let mut alert = AlertMessage::from(Alert {
+            id: format!("{ID_PREFIX}{}", TraceParent::begin().trace_id_text()).into(),
+            host: pipeline(),
+            resource,
+            state: AlertState::Raised,
+            kind,
+            level: None,
+            percentage: None,
+            details: None,
+            repeat: None,
+            since_ms: since_ms.min(now_ms),
+            timestamp_ms: now_ms,
+        });
+        alert.note = note;
+        self.own.raised.push(alert.clone());
+        self.announce(alert, now_ms);
+    }
+
+    fn clear_own(&mut self, raised: Alert, reason: EndReason, now_ms: u64) {
+        self.own.raised.retain(|alert| alert.id != raised.id);
+        let end = AlertMessage::cleared(Alert { timestamp_ms: now_ms, ..raised }, reason);
+        self.announce(end, now_ms);
+    }
+
+    fn announce(&mut self, alert: AlertMessage, now_ms: u64) {
+        if self.own.unpublished.len() >= MAX_UNPUBLISHED {
+            self.own.unpublished.pop_front();
+        }
+        self.own.unpublished.push_back(alert.clone());
+        (self.own.has_changes, self.has_changes) = (true, true);
+        self.receive_alert(alert, None, now_ms);
+    }
+}

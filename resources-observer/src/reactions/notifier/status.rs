@@ -1,0 +1,96 @@
+//! How the notifications of each receiver fare, and of each reaction as a whole.
+
+use resources_core::contract::{AlertMessage, TargetStatus};
+use resources_core::text::plain_line;
+use serde::{Deserialize, Serialize};
+
+use super::Notifier;
+use crate::reactions::delivery::FailedAttempt;
+
+/// How the notifications of one receiver fare.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(in crate::reactions) struct Status {
+    last_success_ms: Option<u64>,
+    /// When, and the cause.
+    last_failure: Option<(u64, Box<str>)>,
+    /// The first failure since the last success.
+    first_failure_ms: Option<u64>,
+    keeps_failing: bool,
+}
+
+/// `cause` as the note of an alert.
+pub(super) fn note_of(cause: &str) -> Box<str> {
+    plain_line(cause).trim().chars().take(AlertMessage::MAX_NOTE).collect()
+}
+
+impl Notifier {
+    pub(super) fn succeeded(&mut self, receiver: usize, now_ms: u64) {
+        let state = &mut self.receivers[receiver];
+        let status = &mut state.status;
+        self.has_news |= status.first_failure_ms.take().is_some();
+        self.has_news |= status.last_success_ms.replace(now_ms).is_none();
+        status.keeps_failing = false;
+        (state.has_changes, self.has_changes) = (true, true);
+    }
+
+    pub(in crate::reactions) fn failed(&mut self, attempt: &FailedAttempt, now_ms: u64) {
+        let FailedAttempt { receiver, cause, is_lasting } = attempt;
+        let key = &self.config.receivers[*receiver].key;
+        let cause = match key.split_once(" to ") {
+            Some((_, address)) if !cause.contains(address) => {
+                note_of(&format!("{address}: {cause}"))
+            }
+            _ => note_of(cause),
+        };
+        let state = &mut self.receivers[*receiver];
+        let status = &mut state.status;
+        self.has_news |= status.first_failure_ms.is_none() || *is_lasting && !status.keeps_failing;
+        status.first_failure_ms.get_or_insert(now_ms);
+        status.last_failure = Some((now_ms, cause));
+        status.keeps_failing |= is_lasting;
+        (state.has_changes, self.has_changes) = (true, true);
+    }
+
+    /// Whether a target began or stopped to fail or to work since the last call.
+    pub(in crate::reactions) fn take_news(&mut self) -> bool {
+        std::mem::take(&mut self.has_news)
+    }
+
+    /// The status of each reaction.
+    pub(in crate::reactions) fn statuses(&self) -> Vec<TargetStatus> {
+        (0..self.config.reactions.len()).map(|reaction| self.status_of(reaction)).collect()
+    }
+
+    /// A reaction keeps failing when one of its receivers does, as somebody is not notified then.
+    pub(super) fn status_of(&self, index: usize) -> TargetStatus {
+        let reaction = &self.config.reactions[index];
+        let mut target = TargetStatus::new(reaction.name.clone(), reaction.sender.kind());
+        let own = || self.statuses_of(index);
+        target.last_success_ms = own().filter_map(|status| status.last_success_ms).max();
+        let failures = own().filter_map(|it| Some((it.keeps_failing, it.last_failure.as_ref()?)));
+        (target.last_failure_ms, target.last_failure) =
+            failures.max().map(|(_, failure)| failure.clone()).unzip();
+        target.failing_since_ms = self.failing_since_ms(index);
+        target
+    }
+
+    /// A reaction without a route sends nothing more, and could never be seen to work again.
+    pub(super) fn failing_since_ms(&self, reaction: usize) -> Option<u64> {
+        let failing = self.statuses_of(reaction).filter(|status| status.keeps_failing);
+        let since_ms = failing.filter_map(|status| status.first_failure_ms).min()?;
+        self.config.routes.iter().any(|route| route.to.contains(&reaction)).then_some(since_ms)
+    }
+
+    pub(super) fn statuses_of(&self, reaction: usize) -> impl Iterator<Item = &Status> {
+        let all = self.config.receivers.iter().zip(&self.receivers);
+        all.filter(move |(receiver, _)| receiver.reaction == reaction).map(|(_, it)| &it.status)
+    }
+}
+
+impl Status {
+    /// Whether the last attempt succeeded.
+    pub(super) const fn works(&self) -> bool {
+        self.last_success_ms.is_some() && self.first_failure_ms.is_none()
+    }
+}
