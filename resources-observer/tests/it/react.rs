@@ -51,6 +51,7 @@ impl Running {
         // There are no notifications of alerts from before the start.
         let kept = folder.path().join("state.reactions");
         eventually("it has started", async || has_started(&kept)).await;
+        silence_failing_reactions(&bus).await;
         Self { bus, stop, work, _folder: folder }
     }
 
@@ -96,6 +97,16 @@ pub(crate) async fn publish<T: Serialize>(
     let topic = Topic::from(RoutingKey::new(host.clone(), kind));
     let message = Message::json(topic, value, now_ms(), trace).expect("JSON");
     in_time("it is published", publisher.publish_until_confirmed(&message)).await.expect("a queue");
+}
+
+/// Keeps the alerts about reactions that fail from the other reactions of a test.
+pub(crate) async fn silence_failing_reactions(bus: &Bus) {
+    let silence = serde_json::json!({
+        "id": "failing", "host": Alert::PIPELINE, "kind": "failed", "by": "test",
+        "from_ms": now_ms(), "until_ms": now_ms() + 3_600_000, "timestamp_ms": now_ms(),
+    });
+    let host = host(Alert::PIPELINE);
+    publish(&bus.publisher(), &host, Kind::Silence, &silence, TraceParent::begin()).await;
 }
 
 fn host(name: &str) -> HostName {

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::{Child, Command};
 use std::time::{Duration, Instant};
 
-use resources_core::bus::{Message, Publisher, Source, Start};
+use resources_core::bus::{Delivery, Message, Publisher, Source, Start, Subscription};
 use resources_core::contract::{Alert, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::{VirtualHost, in_time, open_bus, past_reports};
@@ -71,6 +71,16 @@ async fn publish(publisher: &Publisher, topic: &str) {
     in_time(topic, publisher.publish_until_confirmed(&message)).await.expect("a queue");
 }
 
+/// Skips the alert about the reaction that fails.
+async fn alert_of_host(alerts: &mut Subscription) -> Delivery {
+    loop {
+        let delivery = in_time("an alert", past_reports(alerts)).await.expect("the bus is up");
+        if !delivery.topic.starts_with(Alert::PIPELINE) {
+            return delivery;
+        }
+    }
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn an_observer_may_read_analyses_and_publish_alerts_and_nothing_else() {
     let broker = VirtualHost::new();
@@ -83,7 +93,7 @@ async fn an_observer_may_read_analyses_and_publish_alerts_and_nothing_else() {
     let url = broker.url_of(&user, "secret");
     let program = start(folder.path(), &url);
     let mut alerts = analyzer.subscribe(Source::Alerts(Start::First), PREFETCH);
-    let delivery = in_time("an alert", past_reports(&mut alerts)).await.expect("the bus is up");
+    let delivery = alert_of_host(&mut alerts).await;
     assert!(Alert::decode(&delivery.topic, &delivery.body).is_ok(), "{delivery:?}");
 
     // A reaction that may not publish to its key says so at once, and holds up no alert.
@@ -97,7 +107,7 @@ async fn an_observer_may_read_analyses_and_publish_alerts_and_nothing_else() {
         rejected.acknowledge_through(rejection.receipt).await;
         let begun = Instant::now();
         publish(&analyzer.publisher(), &format!("{host}.analysis")).await;
-        let delivery = in_time("an alert", past_reports(&mut alerts)).await.expect("the bus is up");
+        let delivery = alert_of_host(&mut alerts).await;
         assert_eq!(&*delivery.topic, format!("{host}.alert"));
         assert!(begun.elapsed() < HELD_UP, "{:?}", begun.elapsed());
     }
@@ -108,7 +118,7 @@ async fn an_observer_may_read_analyses_and_publish_alerts_and_nothing_else() {
     for host in ["proxy", "store", "queue"] {
         let begun = Instant::now();
         publish(&analyzer.publisher(), &format!("{host}.analysis")).await;
-        let delivery = in_time("an alert", past_reports(&mut alerts)).await.expect("the bus is up");
+        let delivery = alert_of_host(&mut alerts).await;
         assert_eq!(&*delivery.topic, format!("{host}.alert"));
         assert!(begun.elapsed() < HELD_UP, "{:?}", begun.elapsed());
     }
