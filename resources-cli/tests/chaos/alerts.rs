@@ -84,6 +84,10 @@ impl Alerts {
             self.repeated += 1;
             return;
         }
+        // It says that a stall turned out to be a lost link.
+        if alert.repeat.is_some() && alert.host.as_str() == Alert::PIPELINE {
+            return;
+        }
         assert_eq!(alert.repeat, None, "the rules have no reminders: {alert:?}");
         let resource = alert.resource.as_deref().unwrap_or_default().to_owned();
         let key = (alert.host.to_string(), resource, format!("{:?}", alert.kind));

@@ -114,7 +114,7 @@ impl Engine {
             doubt_removed_rules(host, &mut alerts[first..]);
             // Where only scripts send, nothing else shows that the pipeline works.
             if self.fleet.received_ms == 0 {
-                self.clear_pipeline(EndReason::Recovered, None, now_ms, alerts);
+                self.clear_pipeline(EndReason::Recovered, now_ms, alerts);
             }
             return;
         }

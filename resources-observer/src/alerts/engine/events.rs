@@ -25,9 +25,6 @@ struct Awaited {
     resource: CompactString,
     /// When it came last, or when its rule began.
     last_ms: u64,
-    /// Whether it came since it was judged. Without that, only a more patient rule ends its alert.
-    #[serde(skip)]
-    has_come: bool,
     missing: AlertSlot,
 }
 
@@ -72,14 +69,22 @@ impl Events {
 
     fn add(&mut self, resource: &str, last_ms: u64, missing: AlertSlot) {
         self.0.reserve_exact(1);
-        self.0.push(Awaited { resource: resource.into(), last_ms, has_come: false, missing });
+        self.0.push(Awaited { resource: resource.into(), last_ms, missing });
     }
 
-    /// Notes that the event `name` was sent at `sent_ms`.
-    pub(super) fn receive(&mut self, name: &str, sent_ms: u64) {
-        if let Some(awaited) = self.0.iter_mut().find(|awaited| awaited.name() == name) {
-            awaited.has_come |= sent_ms > awaited.last_ms;
-            awaited.last_ms = awaited.last_ms.max(sent_ms);
+    /// Notes that the event `name` was sent at `sent_ms`, and clears its alert if that is recent.
+    pub(super) fn receive(
+        &mut self,
+        name: &str,
+        sent_ms: u64,
+        rules: &HostRules,
+        context: &mut Context<'_>,
+    ) {
+        let awaited = self.0.iter_mut().find(|awaited| awaited.name() == name);
+        let Some((awaited, rule)) = awaited.zip(rules.events.get(name)) else { return };
+        awaited.last_ms = awaited.last_ms.max(sent_ms);
+        if context.now_ms < sent_ms.saturating_add(rule.every_ms + rule.grace_ms()) {
+            awaited.missing.clear(Subject::of(&awaited.resource), EndReason::Recovered, context);
         }
     }
 
@@ -94,12 +99,7 @@ impl Events {
         let (now_ms, mut next_ms) = (context.now_ms, u64::MAX);
         for awaited in &mut self.0 {
             let Some(rule) = rules.events.get(awaited.name()) else { continue };
-            let Awaited { resource, last_ms, has_come, missing } = awaited;
-            let end = if std::mem::take(has_come) {
-                EndReason::Recovered
-            } else {
-                EndReason::RuleRemoved
-            };
+            let Awaited { resource, last_ms, missing } = awaited;
             // Our clock may have been set back.
             *last_ms = now_ms.min(*last_ms);
             missing.clock_set_back(now_ms);
@@ -107,7 +107,8 @@ impl Events {
             next_ms = next_ms.min(due_ms.max(now_ms + LOOK_EVERY_MS));
             let subject = Subject::of(resource);
             if now_ms < due_ms {
-                missing.clear(subject, end, context);
+                // The event has not come, so its rule has become more patient.
+                missing.clear(subject, EndReason::RuleRemoved, context);
             } else if would_have_arrived && !rules.is_quiet(now_ms) {
                 missing.raise(AlertKind::Missing, subject, *last_ms, context);
                 missing.repeat(subject, rule.repeat_ms, context);

@@ -47,9 +47,9 @@ pub(in crate::alerts) struct Host {
     /// When an event is overdue next; 0 when its rules may have changed.
     #[serde(skip)]
     pub(super) events_due_ms: u64,
-    /// When the last sample was taken by which trends were judged.
+    /// When the last sample was taken by which trends were judged, in seconds.
     #[serde(skip)]
-    trends_ms: u64,
+    trends_s: u32,
     /// Whether the page knows its rules.
     #[serde(skip)]
     pub(super) is_reported: bool,
@@ -61,7 +61,7 @@ pub(in crate::alerts) struct Host {
     #[serde(skip)]
     is_unusual: bool,
     #[serde(skip)]
-    busiest: Box<[Process]>,
+    busiest: ThinVec<Process>,
     /// 0 while it is not known.
     cores: u16,
     /// Its labels as JSON, which takes less memory; empty when it has none.

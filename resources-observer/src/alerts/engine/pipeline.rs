@@ -18,7 +18,7 @@ impl Engine {
         self.fleet.received_ms = self.fleet.received_ms.max(now_ms);
         if self.fleet.pipeline.is_raised() && self.fleet.link_down_ms.is_none() {
             self.fleet.listening_since_ms = now_ms;
-            self.clear_pipeline(EndReason::Recovered, None, now_ms, alerts);
+            self.clear_pipeline(EndReason::Recovered, now_ms, alerts);
         }
     }
 
@@ -34,7 +34,7 @@ impl Engine {
         if self.fleet.is_pipeline_published && !self.rules.pipeline().enabled {
             // It goes on unpublished, so that no host is called silent in its place.
             let raised = self.fleet.pipeline.clone();
-            self.clear_pipeline(EndReason::RuleRemoved, None, now_ms, alerts);
+            self.clear_pipeline(EndReason::RuleRemoved, now_ms, alerts);
             (self.fleet.pipeline, self.fleet.is_pipeline_published) = (raised, false);
         }
         let stalled_since_ms = self.stalled_since_ms(now_ms).filter(|_| !self.fleet.is_catching_up);
@@ -46,7 +46,7 @@ impl Engine {
             && is_long_ago(&fleet.listening_since_ms)
             && let Some(reason) = self.end_without_samples(now_ms)
         {
-            self.clear_pipeline(reason, reason.is_recovery().then_some(LINK_BACK), now_ms, alerts);
+            self.clear_pipeline(reason, now_ms, alerts);
         }
         if let Some(since_ms) = self.fleet.link_down_ms.or(stalled_since_ms).filter(is_long_ago)
             && self.hosts.values().any(|host| !host.is_removed() && !host.rules.may_be_off(now_ms))
@@ -101,9 +101,13 @@ impl Engine {
     }
 
     fn raise_pipeline(&mut self, since_ms: u64, now_ms: u64, alerts: &mut Vec<AlertMessage>) {
+        let is_of_link = self.fleet.link_down_ms.is_some();
+        let was_of_link = self.fleet.is_pipeline_of_link && self.fleet.pipeline.is_raised();
+        // A link that is cut without a reset looks like a stall until its heartbeat fails.
+        let is_corrected = is_of_link && !was_of_link && self.fleet.pipeline.is_raised();
+        self.fleet.is_pipeline_of_link = is_of_link || was_of_link;
         if !self.fleet.pipeline.is_raised() {
             self.fleet.is_pipeline_published = self.rules.pipeline().enabled;
-            self.fleet.is_pipeline_of_link = self.fleet.link_down_ms.is_some();
         }
         let mut unpublished = Vec::new();
         let alerts = if self.fleet.is_pipeline_published { alerts } else { &mut unpublished };
@@ -111,18 +115,19 @@ impl Engine {
         let note = self.fleet.is_pipeline_of_link.then_some(LINK_LOST);
         let subject = Subject { note, ..Subject::default() };
         self.fleet.pipeline.raise(AlertKind::Pipeline, subject, since_ms, context);
+        self.fleet.pipeline.repeat(subject, is_corrected.then_some(0), context);
     }
 
     pub(super) fn clear_pipeline(
         &mut self,
         reason: EndReason,
-        note: Option<&str>,
         now_ms: u64,
         alerts: &mut Vec<AlertMessage>,
     ) {
         let mut unpublished = Vec::new();
         let alerts = if self.fleet.is_pipeline_published { alerts } else { &mut unpublished };
         let context = &mut Context { host: &self.pipeline, now_ms, alerts };
+        let note = (self.fleet.is_pipeline_of_link && reason.is_recovery()).then_some(LINK_BACK);
         self.fleet.pipeline.clear(Subject { note, ..Subject::default() }, reason, context);
     }
 }

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use resources_core::contract::{Alert, AlertDetails, AlertState, Analysis, Process, Usage};
+use thin_vec::ThinVec;
 
 use super::Host;
 
@@ -28,7 +29,7 @@ impl Host {
             largest.retain(|process| !busiest.contains(process));
             busiest.into_iter().chain(largest).collect()
         } else {
-            Box::default()
+            ThinVec::new()
         };
     }
 

@@ -117,7 +117,7 @@ impl Host {
         context: &mut Context<'_>,
     ) {
         self.events.follow(&self.rules, context);
-        self.events.receive(name, sent_ms);
+        self.events.receive(name, sent_ms, &self.rules, context);
         self.judge_events(fleet, context);
         self.plan(fleet, context.now_ms);
     }

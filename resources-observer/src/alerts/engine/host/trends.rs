@@ -7,7 +7,7 @@ use crate::alerts::engine::alert_slot::Context;
 use crate::alerts::engine::unusual::NewHour;
 
 /// Trends are judged this seldom, as their state is mostly not in the cache of the CPU.
-const EVERY_MS: u64 = 10_000;
+const EVERY_S: u32 = 10;
 
 impl Host {
     pub(super) fn judge_trends(
@@ -17,10 +17,10 @@ impl Host {
         context: &mut Context<'_>,
     ) {
         let (rules, sampled_ms) = (&self.rules, analysis.timestamp_ms);
-        let is_due =
-            !analysis.has_only_figures() && sampled_ms.abs_diff(self.trends_ms) >= EVERY_MS;
+        let sampled_s = u32::try_from(sampled_ms / 1_000).unwrap_or(u32::MAX);
+        let is_due = !analysis.has_only_figures() && sampled_s.abs_diff(self.trends_s) >= EVERY_S;
         if is_due {
-            self.trends_ms = sampled_ms;
+            self.trends_s = sampled_s;
             for resource in &mut self.resources {
                 let disk = disk_of(analysis, &resource.name);
                 if disk.is_some() || resource.filling.is_some() {
@@ -40,7 +40,7 @@ impl Host {
         // A script may send a figure once an hour, so none of them is skipped.
         if is_due || !analysis.figures.is_empty() {
             let is_wanted = |name: &str| is_due || name.starts_with("figure:");
-            let longest_ms = self.longest_pause_ms().saturating_add(EVERY_MS);
+            let longest_ms = self.longest_pause_ms().saturating_add(u64::from(EVERY_S) * 1_000);
             self.unusual.judge(analysis, is_wanted, longest_ms, rules, hours, context);
             self.is_unusual = self.unusual.conditions_mut().any(|condition| condition.is_active());
         }

@@ -150,6 +150,28 @@ fn a_lost_link_is_named_and_the_only_host_then_replaces_it() {
 }
 
 #[test]
+fn a_stall_that_turns_out_to_be_a_lost_link_is_corrected_once() {
+    let mut stage = Stage::new("");
+    for host in ["a", "b"] {
+        stage.observe(&sample(host, 0, 0, 1.0), 0);
+    }
+    stage.wait(0, 20);
+    stage.engine.link(false, START_MS + 20_000);
+    stage.wait(20, 100);
+    stage.engine.link(true, START_MS + 100_000);
+    stage.observe(&sample("a", 1, 1_000, 1.0), 100_000);
+    let seen: Vec<_> = stage
+        .alerts
+        .iter()
+        .map(|alert| (alert.repeat, alert.note.is_some(), alert.reason))
+        .collect();
+    assert_eq!(
+        seen,
+        [(None, false, None), (Some(1), true, None), (None, true, Some(EndReason::Recovered))]
+    );
+}
+
+#[test]
 fn a_stalled_pipeline_ends_with_its_rule_and_not_with_quiet_hours() {
     let mut stage = Stage::new("default.quiet = [{ from = '08:01', to = '09:00' }]");
     for host in ["a", "b"] {
