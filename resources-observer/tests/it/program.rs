@@ -60,6 +60,27 @@ fn it_checks_settings_rules_and_secrets_without_a_broker() {
 }
 
 #[tokio::test]
+async fn it_warns_at_the_start_of_rules_that_cannot_be_met() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let (rules, log) = (folder.path().join("rules.toml"), folder.path().join("log"));
+    let text = "host.db.events.done.every = '1h'\ndefault.inodes.hold = '1m'";
+    std::fs::write(&rules, text).expect("a file");
+    let _running = tokio::process::Command::new(env!("CARGO_BIN_EXE_resources-observer"))
+        .args(["--broker-url", "memory:", "--state", "memory", "--log", "warn", "--rules"])
+        .arg(&rules)
+        .env_clear()
+        .stderr(std::fs::File::create(&log).expect("a file"))
+        .kill_on_drop(true)
+        .spawn()
+        .expect("the program starts");
+    eventually("both are logged", async || {
+        let log = std::fs::read_to_string(&log).expect("a file");
+        log.contains("inodes has no limit") && log.contains("cannot arrive without a broker")
+    })
+    .await;
+}
+
+#[tokio::test]
 async fn it_reports_its_health_and_stops_when_asked() {
     let folder = tempfile::tempdir().expect("a folder");
     let file = folder.path().join("health");
