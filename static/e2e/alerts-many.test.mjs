@@ -224,7 +224,8 @@ describe('working with alerts', () => {
     it(`silences a label for an hour in ${actions.length} actions by ${device}, without a name`, async () => {
       await page.goto(server.url);
       await page.locator('[data-host]').first().waitFor();
-      assert.ok(actions.length <= 3);
+      // A label that is clicked needs a confirmation.
+      assert.ok(actions.length <= (device === 'mouse' ? 4 : 3));
       for (const action of actions) await action();
       await page.locator('[data-silence]').getByText('role=db, 3 hosts').waitFor();
       assert.deepEqual(

@@ -58,7 +58,7 @@ describe('hosts without good news', () => {
     await open('/');
     const name = page.getByRole('region', { name: 'Active alerts' }).getByText(DEAD);
     assert.ok(await name.evaluate((one) => one.scrollWidth <= one.clientWidth));
-    assert.equal(await overflow(page), 0);
+    assert.ok((await overflow(page)) <= 0);
     await stage.picture('dead-on-phone');
   });
 

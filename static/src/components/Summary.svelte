@@ -208,5 +208,10 @@
     .counts {
       margin-top: 0;
     }
+
+    /* The words say the same, and all counts need room. */
+    .name :global(svg) {
+      display: none;
+    }
   }
 </style>

@@ -69,3 +69,7 @@ describe('isolated', () => {
     expect(isolated([])).toEqual([]);
   });
 });
+
+it('a line that is too short to be seen gets a dot', () => {
+  expect(isolated([1, 2, null, 3, 4, 5], (first, last) => last - first < 2)).toEqual([1]);
+});

@@ -70,11 +70,19 @@ export class Series {
   }
 }
 
-/** Indices of values without a neighbour, which a line would not show. */
-export function isolated(values: readonly (number | null | undefined)[]): number[] {
+/**
+ * Indices of values that a line would not show: those without a neighbour, and the last of each run
+ * from `first` to `last` that `isTiny`.
+ */
+export function isolated(
+  values: readonly (number | null | undefined)[],
+  isTiny = (first: number, last: number) => first === last,
+): number[] {
   const found: number[] = [];
+  let first = 0;
   values.forEach((value, i) => {
-    if (value != null && values[i - 1] == null && values[i + 1] == null) found.push(i);
+    if (value == null) first = i + 1;
+    else if (values[i + 1] == null && isTiny(first, i)) found.push(i);
   });
   return found;
 }

@@ -179,7 +179,7 @@
     }
 
     .alert {
-      grid-template-columns: auto minmax(0, max-content) auto;
+      grid-template-columns: auto minmax(0, max-content) minmax(0, 1fr);
       gap: 0 0.4rem;
       padding: 0 0 0 0.6rem;
       line-height: 1.25;
@@ -205,7 +205,9 @@
     }
 
     small {
+      overflow: hidden;
       text-align: left;
+      text-overflow: ellipsis;
     }
 
     .all {

@@ -39,6 +39,9 @@ export interface Gestures {
 /** uPlot series for each line: maximum and minimum, with the band between them, and average. */
 const SERIES_PER_LINE = 3;
 
+/** A line that is shorter than this is drawn as a dot. */
+const DOT_PX = 4;
+
 /** Room at the right of the lines, in CSS pixels. */
 export const RIGHT_PX = 26;
 
@@ -188,10 +191,14 @@ function lineSeries(picture: () => Picture, index: number): uPlot.Series[] {
       dash: [...(DASHES[index % DASHES.length] ?? [])],
       points: {
         show: true,
-        size: 4,
+        size: DOT_PX,
         width: 0,
         fill: colour,
-        filter: (plot, seriesIndex) => isolated(Array.from(plot.data[seriesIndex] ?? [])),
+        filter: (plot, seriesIndex) => {
+          const px = (column: number) => plot.valToPos(plot.data[0][column] ?? NaN, 'x');
+          const isTiny = (first: number, last: number) => px(last) - px(first) < DOT_PX;
+          return isolated(Array.from(plot.data[seriesIndex] ?? []), isTiny);
+        },
       },
     },
   ];
