@@ -1,12 +1,14 @@
 //! Reads the machine: one file per resource.
 //!
-//! A figure that is not finite or out of its range is skipped, never changed to look real.
+//! A metric that is not finite or out of its range is skipped, and costs no other one. Where the
+//! contract has several in one entry, an odd counter counts as not moved.
 //! Percentages and rates are rounded to two decimals, which keeps messages small.
 
 #[cfg(target_os = "linux")]
 mod background;
 #[cfg(target_os = "linux")]
 mod block_device;
+mod counter;
 #[cfg(target_os = "linux")]
 mod cpu;
 #[cfg(target_os = "linux")]
@@ -70,7 +72,7 @@ pub struct CollectSettings {
 /// CPU in use between two readings.
 #[derive(Debug, Clone, Default, PartialEq)]
 struct CpuUse {
-    /// All cores together, 0–100.
+    /// All cores together, 0–100; NaN when it is unknown.
     percentage: f64,
     /// What for; `None` where the system does not say.
     modes: Option<CpuModes>,
@@ -78,8 +80,8 @@ struct CpuUse {
     cores_percentage: Vec<f64>,
     /// Number of logical cores.
     cores: usize,
-    /// Ticks of all cores together since the host started, idle ones included; 0 where the
-    /// system has no such count.
+    /// Ticks of all cores together since the first reading, by the clock; 0 where the system has
+    /// no ticks.
     total_ticks: u64,
 }
 
@@ -134,7 +136,7 @@ impl Collector {
         // The first reading of counters gives no figures.
         drop(cpu.read());
         let mut collector = Self {
-            processes: Processes::new(settings.processes, cpu.total_ticks()),
+            processes: Processes::new(settings.processes, cpu.unknown().total_ticks),
             cpu,
             cpu_read: Instant::now(),
             cpu_gap_logged: false,
@@ -155,8 +157,8 @@ impl Collector {
     }
 
     /// Reads the machine into a measure of `host`. `None` when the counters of the CPU have not
-    /// moved since the last reading, or were reset. A machine that does not count its CPU has
-    /// measures without that figure.
+    /// moved since the last reading. A machine that does not count its CPU, or whose counters were
+    /// reset, has measures without that metric.
     pub fn read(&mut self, host: &HostName, timestamp_ms: u64) -> Option<Measure> {
         self.read_at(host, timestamp_ms, Instant::now())
     }
@@ -201,16 +203,11 @@ impl Collector {
             }
             if !std::mem::replace(&mut self.cpu_gap_logged, true) {
                 tracing::warn!(
-                    "the counters of the CPU stand still or were reset; samples lack its use until \
-                     they move"
+                    "the counters of the CPU stand still; samples lack its use until they move"
                 );
             }
         }
-        Some(CpuUse {
-            percentage: f64::NAN,
-            total_ticks: self.cpu.total_ticks(),
-            ..CpuUse::default()
-        })
+        Some(self.cpu.unknown())
     }
 
     /// The description of this machine, which hardly ever changes.
@@ -315,6 +312,20 @@ mod tests {
         assert!(collector.read_at(&host, 1, begun).is_none(), "it may be a short moment");
         let measure = collector.read_at(&host, 1, begun + LONGEST_CPU_GAP).unwrap();
         assert!(measure.cpu_percentage.is_nan() && measure.has_usage());
+    }
+
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn counters_that_were_reset_cost_only_the_use_of_the_cpu() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(file.path(), "cpu 900 0 0 900\ncpu0 900 0 0 900\n").unwrap();
+        let mut collector = Collector::new(&CollectSettings::default());
+        collector.cpu = Cpu::from_file(file.path().to_str().unwrap().to_owned().leak());
+        collector.cpu.read();
+        std::fs::write(file.path(), "cpu 1 0 0 1\ncpu0 1 0 0 1\n").unwrap();
+        let measure = collector.read(&HostName::new("me").unwrap(), 1).unwrap();
+        assert!(measure.cpu_percentage.is_nan() && measure.memory.is_some());
+        assert_eq!(collector.system().cores, Some(1), "the rule for the load needs them");
     }
 
     #[cfg(target_os = "linux")]

@@ -311,6 +311,7 @@ pub fn measure_once(settings: &Settings) -> Option<Measure> {
     identity.mark(&mut measure, 0);
     measure.system = Some(collector.system().clone());
     measure.labels = identity.labels;
+    measure.remove_invalid();
     Some(measure).filter(Measure::has_usage)
 }
 

@@ -6,15 +6,10 @@ use std::time::Instant;
 use resources_core::contract::BlockDevice;
 
 use super::proc_file::ProcFile;
-use super::{MOST_LISTED, round, usable};
+use super::{MOST_LISTED, counter, round, usable};
 
 /// The kernel counts sectors of this size, whatever the device has.
-const SECTOR_BYTES: u64 = 512;
-
-/// By how much a device may seem to work longer than the time that has passed: the kernel counts its
-/// work in ticks of some milliseconds, and a busy machine reads the counters a moment late.
-const TICK_MS: f64 = 20.0;
-const LATE_PART: f64 = 0.1;
+const SECTOR_BYTES: f64 = 512.0;
 
 /// Devices without a disk of their own. What is on others, such as volumes of LVM and arrays, would
 /// count twice.
@@ -109,7 +104,7 @@ fn is_partition(name: &str, disk: &str) -> bool {
 
 /// By the numbers of the kernel's `iostats.rst`, from the first field after the name.
 fn parse_counters<'a>(mut fields: impl Iterator<Item = &'a str>) -> Option<Counters> {
-    let mut field = |skipped| fields.nth(skipped)?.parse::<u64>().ok();
+    let mut field = |skipped| Some(fields.nth(skipped)?.parse().unwrap_or(counter::UNREADABLE));
     Some(Counters {
         reads: field(0)?,
         read_sectors: field(1)?,
@@ -120,22 +115,17 @@ fn parse_counters<'a>(mut fields: impl Iterator<Item = &'a str>) -> Option<Count
 }
 
 fn between(name: &str, before: &Counters, now: &Counters, seconds: f64) -> Option<BlockDevice> {
-    #[expect(clippy::cast_precision_loss, reason = "no disk does 2^53 of anything an interval")]
-    let moved = |before: u64, now: u64| now.checked_sub(before).map(|moved| moved as f64);
-    let rate = |before, now| usable(name, round(moved(before, now)? / seconds), 0.0..=f64::MAX);
-    let bytes = |before: u64, now: u64| {
-        rate(before.saturating_mul(SECTOR_BYTES), now.saturating_mul(SECTOR_BYTES))
-    };
-    let (busy_ms, passed_ms) = (moved(before.busy_ms, now.busy_ms)?, seconds * 1_000.0);
-    let longest_ms = passed_ms * (1.0 + LATE_PART) + TICK_MS;
-    let busy_ms = if busy_ms <= longest_ms { busy_ms.min(passed_ms) } else { busy_ms };
+    let all = |c: &Counters| [c.reads, c.writes, c.read_sectors, c.written_sectors, c.busy_ms];
+    let [reads, writes, read, written, busy_ms] = counter::moved(all(before), all(now))?;
+    let rate = |moved: f64| usable(name, round(moved / seconds), 0.0..=f64::MAX);
     Some(BlockDevice {
         name: name.into(),
-        reads_per_second: rate(before.reads, now.reads)?,
-        writes_per_second: rate(before.writes, now.writes)?,
-        read_bytes_per_second: bytes(before.read_sectors, now.read_sectors)?,
-        written_bytes_per_second: bytes(before.written_sectors, now.written_sectors)?,
-        busy_percentage: usable(name, round(busy_ms / passed_ms * 100.0), 0.0..=100.0)?,
+        reads_per_second: rate(reads)?,
+        writes_per_second: rate(writes)?,
+        read_bytes_per_second: rate(read * SECTOR_BYTES)?,
+        written_bytes_per_second: rate(written * SECTOR_BYTES)?,
+        // The kernel adds the time of a long request at its end, so it may be more than has passed.
+        busy_percentage: rate(busy_ms / 10.0)?.min(100.0),
     })
 }
 

@@ -3,8 +3,11 @@
 //! sysinfo reuses a reading for 200 ms, longer than our shortest interval, and does not notice an
 //! added core.
 
+use std::time::{Duration, Instant};
+
 use resources_core::contract::CpuModes;
 
+use super::counter::UNREADABLE;
 use super::proc_file::ProcFile;
 use super::{CpuUse, round, usable};
 
@@ -18,6 +21,13 @@ type Ticks = [u64; COUNTERS];
 const IDLE: usize = 3;
 const IO_WAIT: usize = 4;
 
+/// User, system and idle: without one of them the use of the CPU is unknown. Any other counter that
+/// is odd counts as not moved, as steal is after some migrations of a virtual machine.
+const ESSENTIAL: [usize; 3] = [0, 2, IDLE];
+
+/// How late a counter may get its ticks, such as the stolen ones of a machine that was paused.
+const LATE: Duration = Duration::from_secs(10);
+
 /// More ticks than all cores together have between two readings. Some kernels let a counter fall
 /// below 0, which is then a very large number.
 const TOO_MANY_TICKS: u64 = 1 << 40;
@@ -30,48 +40,55 @@ struct Snapshot {
     cores: Vec<(u32, Ticks)>,
 }
 
-impl Snapshot {
-    fn total_ticks(&self) -> u64 {
-        // Only differences matter.
-        self.all.iter().copied().fold(0, u64::wrapping_add)
-    }
-
-    /// The ticks of those cores together that `other` lists, too.
-    fn of_cores_in(&self, other: &Self) -> Ticks {
-        let mut all = Ticks::default();
-        let is_in_other = |number: u32| other.cores.iter().any(|core| core.0 == number);
-        for (_, ticks) in self.cores.iter().filter(|core| is_in_other(core.0)) {
-            for (all, ticks) in all.iter_mut().zip(ticks) {
-                *all = all.saturating_add(*ticks);
-            }
-        }
-        all
-    }
-}
-
 /// Reads the CPU in use between one reading and the next.
 #[derive(Debug)]
 pub(super) struct Cpu {
     file: ProcFile,
     before: Option<Snapshot>,
+    read: Option<Instant>,
+    /// The time since the first reading, times the cores. Processes are measured against it, so
+    /// that odd counters do not touch them.
+    cores_time: Duration,
+    /// The cores that this program may use, for a machine without counters.
+    own_cores: usize,
+    odd_logged: bool,
 }
 
 impl Cpu {
-    pub(super) const fn new() -> Self {
+    pub(super) fn new() -> Self {
         Self::from_file("/proc/stat")
     }
 
     /// Reads counters from another file.
-    pub(super) const fn from_file(path: &'static str) -> Self {
-        Self { file: ProcFile::new(path), before: None }
+    pub(super) fn from_file(path: &'static str) -> Self {
+        Self {
+            file: ProcFile::new(path),
+            before: None,
+            read: None,
+            cores_time: Duration::ZERO,
+            own_cores: std::thread::available_parallelism().map_or(1, usize::from),
+            odd_logged: false,
+        }
     }
 
     /// CPU in use since the last call; `None` at the first call, and when the counters did not
-    /// move, were reset or cannot be read.
+    /// move or cannot be read. After a reset it is [`unknown`](Self::unknown).
     pub(super) fn read(&mut self) -> Option<CpuUse> {
         let now = self.file.figures("the use of the CPU", parse);
         let before = std::mem::replace(&mut self.before, now);
-        between(&before?, self.before.as_ref()?)
+        let read = Instant::now();
+        let elapsed = self.read.replace(read).map_or(Duration::ZERO, |before| read - before);
+        let cores = u32::try_from(self.cores()).unwrap_or(u32::MAX);
+        self.cores_time = self.cores_time.saturating_add(elapsed.saturating_mul(cores));
+        let (before, now) =
+            before.zip(self.before.as_ref()).filter(|(before, now)| before != *now)?;
+        let Some(used) = between(&before, now, ticks(elapsed * 2 + LATE)) else {
+            if !std::mem::replace(&mut self.odd_logged, true) {
+                tracing::warn!("the counters of the CPU fell or jumped; such samples lack its use");
+            }
+            return Some(self.unknown());
+        };
+        Some(CpuUse { cores: self.cores(), total_ticks: ticks(self.cores_time), ..used })
     }
 
     /// Whether the last reading had counters.
@@ -79,96 +96,109 @@ impl Cpu {
         self.before.is_some()
     }
 
-    /// Ticks of all cores together at the last reading, as in [`CpuUse`].
-    pub(super) fn total_ticks(&self) -> u64 {
-        self.before.as_ref().map_or(0, Snapshot::total_ticks)
+    /// What is known at the last reading without the use of the CPU.
+    pub(super) fn unknown(&self) -> CpuUse {
+        let (cores, total_ticks) = (self.cores(), ticks(self.cores_time));
+        CpuUse { percentage: f64::NAN, cores, total_ticks, ..CpuUse::default() }
     }
+
+    fn cores(&self) -> usize {
+        let listed = self.before.as_ref().map(|snapshot| snapshot.cores.len());
+        listed.filter(|cores| *cores > 0).unwrap_or(self.own_cores)
+    }
+}
+
+fn ticks(time: Duration) -> u64 {
+    let ticks = time.as_millis() * u128::from(rustix::param::clock_ticks_per_second()) / 1_000;
+    u64::try_from(ticks).unwrap_or(u64::MAX)
 }
 
 /// `None` also when all counters are 0, as in some sandboxes.
 fn parse(text: &str) -> Option<Snapshot> {
-    let mut all = None;
-    let mut cores = Vec::new();
-    for line in text.lines() {
-        let Some(rest) = line.strip_prefix("cpu") else { break };
-        let (number, counters) = rest.split_once(' ')?;
-        let ticks = parse_ticks(counters)?;
+    let mut snapshot = Snapshot { all: [UNREADABLE; COUNTERS], cores: Vec::new() };
+    for line in text.lines().map_while(|line| line.strip_prefix("cpu")) {
+        let (number, counters) = line.split_once(' ').unwrap_or((line, ""));
         if number.is_empty() {
-            all = Some(ticks);
-        } else {
-            cores.push((number.parse().ok()?, ticks));
+            snapshot.all = parse_ticks(counters);
+        } else if let Ok(number) = number.parse() {
+            snapshot.cores.push((number, parse_ticks(counters)));
         }
     }
-    let all = all.filter(|all: &Ticks| all.iter().any(|ticks| *ticks > 0))?;
-    Some(Snapshot { all, cores })
+    let is_counted = |ticks: &Ticks| is_readable(ticks) && ticks.iter().any(|ticks| *ticks > 0);
+    let mut cores = snapshot.cores.iter();
+    (is_counted(&snapshot.all) || cores.any(|core| is_counted(&core.1))).then_some(snapshot)
 }
 
-/// The counters of one line; those that an old kernel lacks stay 0.
-fn parse_ticks(counters: &str) -> Option<Ticks> {
-    let mut ticks = Ticks::default();
+/// The counters of one line; those that an old kernel lacks are 0.
+fn parse_ticks(counters: &str) -> Ticks {
     let mut fields = counters.split_ascii_whitespace();
-    for (i, tick) in ticks.iter_mut().enumerate() {
-        match fields.next() {
-            Some(field) => *tick = field.parse().ok()?,
-            None if i > IDLE => break,
-            None => return None,
-        }
-    }
-    Some(ticks)
+    std::array::from_fn(|at| match fields.next() {
+        Some(field) => field.parse().unwrap_or(UNREADABLE),
+        None if at > IDLE => 0,
+        None => UNREADABLE,
+    })
 }
 
-fn between(before: &Snapshot, now: &Snapshot) -> Option<CpuUse> {
+fn is_readable(ticks: &Ticks) -> bool {
+    ESSENTIAL.iter().all(|at| ticks[*at] != UNREADABLE)
+}
+
+/// The percentages between two readings, in which one core had at most `most_ticks`.
+fn between(before: &Snapshot, now: &Snapshot, most_ticks: u64) -> Option<CpuUse> {
     let number = |core: &(u32, Ticks)| core.0;
     let has_same_cores = before.cores.iter().map(number).eq(now.cores.iter().map(number));
-    let (all_before, all_now) = if has_same_cores {
-        (before.all, now.all)
-    } else {
-        // The counters of a core jump when it is switched on or off.
-        (before.of_cores_in(now), now.of_cores_in(before))
+    let cores = || {
+        now.cores.iter().map(|(core, now)| {
+            let at = before.cores.binary_search_by_key(core, number).ok()?;
+            moved(&before.cores[at].1, now, most_ticks)
+        })
     };
-    // If a core was added or removed, or its counters did not move, this sample lists no cores.
-    let cores = before.cores.iter().zip(&now.cores).map(|(before, now)| share(&before.1, &now.1));
-    let cores = has_same_cores.then(|| cores.collect()).flatten();
+    // The counters of all cores jump when one is switched on or off, or is odd. The others then
+    // stand for all.
+    let most_of_all = most_ticks.saturating_mul(now.cores.len().max(1) as u64);
+    let all =
+        moved(&before.all, &now.all, most_of_all).filter(|_| has_same_cores).or_else(|| {
+            let add = |sum: Ticks, core: Ticks| std::array::from_fn(|at| sum[at] + core[at]);
+            cores().flatten().reduce(add)
+        })?;
+    // The list has no place for a core that is unknown.
+    let each = has_same_cores.then(|| cores().map(|core| share(&core?)).collect()).flatten();
     Some(CpuUse {
-        percentage: share(&all_before, &all_now)?,
-        modes: modes(&all_before, &all_now),
-        cores_percentage: cores.unwrap_or_default(),
-        cores: now.cores.len(),
-        total_ticks: now.total_ticks(),
+        percentage: share(&all)?,
+        modes: modes(&all),
+        cores_percentage: each.unwrap_or_default(),
+        ..CpuUse::default()
     })
 }
 
 /// The share of ticks that were neither idle nor waiting for a disk, 0–100.
-fn share(before: &Ticks, now: &Ticks) -> Option<f64> {
-    let (moved, total) = moved(before, now)?;
+fn share(moved: &Ticks) -> Option<f64> {
+    let total: u64 = moved.iter().sum();
     percentage(total - moved[IDLE] - moved[IO_WAIT], total)
 }
 
 /// The share of ticks of each kind.
-fn modes(before: &Ticks, now: &Ticks) -> Option<CpuModes> {
-    let ([user, nice, system, _, iowait, irq, softirq, steal], total) = moved(before, now)?;
+fn modes(moved: &Ticks) -> Option<CpuModes> {
+    let ([user, nice, system, _, iowait, irq, softirq, steal], total) = (moved, moved.iter().sum());
     Some(CpuModes {
         user: percentage(user + nice, total)?,
         system: percentage(system + irq + softirq, total)?,
-        iowait: percentage(iowait, total)?,
-        steal: percentage(steal, total)?,
+        iowait: percentage(*iowait, total)?,
+        steal: percentage(*steal, total)?,
     })
 }
 
-/// How far each counter moved, and all together; `None` when none did, or when they were reset.
-fn moved(before: &Ticks, now: &Ticks) -> Option<(Ticks, u64)> {
-    let mut moved = Ticks::default();
-    let mut fallen = 0_u64;
-    for (at, (before, now)) in before.iter().zip(now).enumerate() {
-        moved[at] = now.saturating_sub(*before);
-        // It decreases at times. Others do so by a tick at most, unless they were reset.
-        if at != IO_WAIT {
-            fallen = fallen.saturating_add(before.saturating_sub(*now));
-        }
-    }
+/// How far each counter moved; `None` when none did, or when an essential one is odd.
+fn moved(before: &Ticks, now: &Ticks, most_ticks: u64) -> Option<Ticks> {
+    let moved: Ticks = std::array::from_fn(|at| {
+        let ticks = now[at].saturating_sub(before[at]);
+        if ticks <= most_ticks || ESSENTIAL.contains(&at) { ticks } else { 0 }
+    });
     let total = moved.iter().copied().fold(0, u64::saturating_add);
-    let is_possible = (1..TOO_MANY_TICKS).contains(&total) && fallen <= total / 10;
-    is_possible.then_some((moved, total))
+    // They fall by a tick at most, unless they were reset.
+    let fallen = ESSENTIAL.map(|at| before[at].saturating_sub(now[at]));
+    let is_reset = fallen.into_iter().fold(0, u64::saturating_add) > total / 10;
+    ((1..TOO_MANY_TICKS).contains(&total) && is_readable(now) && !is_reset).then_some(moved)
 }
 
 fn percentage(ticks: u64, total: u64) -> Option<f64> {

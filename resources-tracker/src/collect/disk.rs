@@ -154,6 +154,8 @@ fn inodes(total: u64, free: u64) -> Option<Inodes> {
 /// ordinary users can write no more.
 fn usage(block_bytes: u64, blocks: u64, free: u64, available: u64) -> Option<Usage> {
     let used = blocks.checked_sub(free)?;
+    // Some file systems count below 0 once root has used its reserve.
+    let available = if i64::try_from(available).is_ok() { available } else { 0 };
     let total = used.checked_add(available)?;
     let total_bytes = total.checked_mul(block_bytes).filter(|bytes| *bytes <= MAX_INTEGER)?;
     (total > 0).then(|| Usage { total_bytes, used_bytes: used * block_bytes })
@@ -169,13 +171,14 @@ mod tests {
         let half = usage(100, 50, 45).unwrap();
         assert_eq!(half, Usage { total_bytes: 95 * 4096, used_bytes: 50 * 4096 });
         assert!((usage(100, 5, 0).unwrap().percentage() - 100.0).abs() < 1e-9);
+        assert_eq!(usage(100, 3, u64::MAX - 1), usage(100, 3, 0), "less than nothing is left");
     }
 
     #[test]
     fn sizes_that_are_zero_or_impossible_are_skipped() {
         assert_eq!(usage(4096, 0, 0, 0), None);
         assert_eq!(usage(4096, 10, 11, 0), None, "more free than there is");
-        assert_eq!(usage(4096, 10, 5, u64::MAX - 1), None, "more available than can be");
+        assert_eq!(usage(4096, 10, 5, 1 << 62), None, "more available than can be");
         assert_eq!(usage(u64::MAX, 10, 5, 5), None);
     }
 

@@ -1,11 +1,14 @@
 //! Main memory and swap, from `/proc/meminfo`.
 
+mod huge_pages;
+
 use std::io;
 use std::os::unix::fs::MetadataExt as _;
 use std::time::{Duration, Instant};
 
 use resources_core::contract::Memory;
 
+use self::huge_pages::{HugePages, POOLS};
 use super::proc_file::ProcFile;
 use super::{MemoryUse, due, usage};
 
@@ -33,8 +36,13 @@ impl MemoryReader {
 
     pub(super) fn read(&mut self, now: Instant) -> MemoryUse {
         let zfs = self.zfs_cache(now);
-        let parse = |text: &str| Some(parse(text, zfs)).filter(|memory| memory.main.is_some());
-        self.file.figures("the use of memory", parse).unwrap_or_default()
+        let mut memory = MemoryUse::default();
+        // Swap stays when the main memory is missing.
+        self.file.figures("the use of memory", |text| {
+            memory = parse(text, zfs);
+            memory.main
+        });
+        memory
     }
 
     fn zfs_cache(&mut self, now: Instant) -> ZfsCache {
@@ -80,17 +88,16 @@ impl ZfsCache {
 
 /// Reads `<name>: <number> kB` lines.
 fn parse(text: &str, zfs: ZfsCache) -> MemoryUse {
-    let [mut total, mut free, mut cached, mut shared, mut swap_total, mut swap_free] = [0_u64; 6];
-    let mut available = None;
+    let [mut total, mut cached, mut shared, mut swap_total] = [0_u64; 4];
+    let [mut free, mut available, mut swap_free] = [None; 3];
+    let mut huge = HugePages::default();
     for line in text.lines() {
         let Some((name, value)) = line.split_once(':') else { continue };
-        let bytes = || {
-            let kibibytes = value.split_ascii_whitespace().next()?.parse::<u64>().ok()?;
-            Some(kibibytes.saturating_mul(1024))
-        };
+        let number = || value.split_ascii_whitespace().next()?.parse::<u64>().ok();
+        let bytes = || Some(number()?.saturating_mul(1024));
         match name {
             "MemTotal" => total = bytes().unwrap_or(0),
-            "MemFree" => free = bytes().unwrap_or(0),
+            "MemFree" => free = bytes(),
             "MemAvailable" => available = bytes(),
             // As `free` adds up its column "buff/cache".
             "Buffers" | "Cached" | "SReclaimable" => {
@@ -98,25 +105,33 @@ fn parse(text: &str, zfs: ZfsCache) -> MemoryUse {
             }
             "Shmem" => shared = bytes().unwrap_or(0),
             "SwapTotal" => swap_total = bytes().unwrap_or(0),
-            "SwapFree" => swap_free = bytes().unwrap_or(0),
+            "SwapFree" => swap_free = bytes(),
+            "HugePages_Total" => huge.total = number().unwrap_or(0),
+            "HugePages_Free" => huge.free = number().unwrap_or(0),
+            "HugePages_Rsvd" => huge.reserved = number().unwrap_or(0),
+            "Hugepagesize" => huge.page_bytes = bytes().unwrap_or(0),
+            "Hugetlb" => huge.all_bytes = bytes().unwrap_or(0),
             _ => {}
         }
     }
     // Old kernels do not say what is available. In a container it may be that of the host, and the
     // cache, too.
-    let with_cache = free.saturating_add(cached.saturating_sub(shared));
-    let mut available = [available, Some(with_cache), Some(free)].into_iter().flatten();
+    let with_cache = free.map(|free| free.saturating_add(cached.saturating_sub(shared)));
+    let mut available = [available, with_cache, free].into_iter().flatten();
     let available = available.find(|bytes| *bytes <= total).map(|available| {
         available.saturating_add(zfs.bytes.saturating_sub(zfs.least_bytes)).min(total)
     });
+    // Other programs cannot have free huge pages. As available memory they would hide a shortage,
+    // so they are no part of the total.
+    total -= available.map_or(0, |available| huge.unused_bytes(total - available, POOLS.as_ref()));
     let possible = |bytes: u64| Some(bytes).filter(|bytes| *bytes <= total);
     let main = available.and_then(|available| usage(total, available)).map(|usage| Memory {
         total_bytes: usage.total_bytes,
         used_bytes: usage.used_bytes,
         cached_bytes: possible(cached.saturating_add(zfs.bytes)),
-        free_bytes: possible(free),
+        free_bytes: free.and_then(possible),
     });
-    MemoryUse { main, swap: usage(swap_total, swap_free) }
+    MemoryUse { main, swap: swap_free.and_then(|free| usage(swap_total, free)) }
 }
 
 #[cfg(test)]
@@ -195,5 +210,35 @@ HugePages_Total:       0
         let main = MemoryReader::new().read(Instant::now()).main.unwrap();
         assert!(main.used_bytes > 0 && main.used_bytes < main.total_bytes, "{main:?}");
         assert!(main.free_bytes < Some(main.total_bytes), "{main:?}");
+    }
+
+    #[test]
+    fn huge_pages_count_once_a_program_has_them() {
+        let memory = |free, reserved| {
+            let text = format!(
+                "MemTotal: 6400 kB\nMemAvailable: 400 kB\nHugePages_Total: 58\n\
+                 HugePages_Free: {free}\nHugePages_Rsvd: {reserved}\nHugepagesize: 100 kB\n"
+            );
+            let main = parse(&text, ZfsCache::default()).main.unwrap();
+            (main.used_bytes / KIB, main.total_bytes / KIB)
+        };
+        assert_eq!(memory(58, 0), (200, 600));
+        assert_eq!(memory(50, 2), (1_200, 1_600));
+        assert_eq!(memory(0, 0), (6_000, 6_400));
+    }
+
+    #[test]
+    fn a_line_that_is_no_number_costs_only_its_own_metric() {
+        let whole = parse(HOST, ZfsCache::default());
+        let read = |name: &str| {
+            let file = tempfile::NamedTempFile::new().unwrap();
+            std::fs::write(&file, HOST.replace(name, &format!("{name} -"))).unwrap();
+            let file_of_test = ProcFile::new(file.path().to_str().unwrap().to_owned().leak());
+            MemoryReader { file: file_of_test, ..MemoryReader::new() }.read(Instant::now())
+        };
+        assert_eq!(read("SwapFree:"), MemoryUse { swap: None, ..whole });
+        assert_eq!(read("MemTotal:"), MemoryUse { main: None, ..whole });
+        let main = whole.main.map(|main| Memory { free_bytes: None, ..main });
+        assert_eq!(read("MemFree:"), MemoryUse { main, ..whole });
     }
 }

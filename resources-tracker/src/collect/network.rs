@@ -15,7 +15,7 @@ use resources_core::contract::Network;
 use self::links::Links;
 #[cfg(target_os = "linux")]
 use super::proc_file::ProcFile;
-use super::{MOST_LISTED, round, usable};
+use super::{MOST_LISTED, counter, round, usable};
 use crate::filter::NameFilter;
 
 /// Bytes of an interface since it came up.
@@ -121,15 +121,13 @@ impl Rates {
 }
 
 fn rates(name: &str, before: Counters, now: Counters, seconds: f64) -> Option<Network> {
-    let rate = |before: u64, now: u64| {
-        #[expect(clippy::cast_precision_loss, reason = "no link carries 2^53 bytes an interval")]
-        let bytes = now.checked_sub(before)? as f64;
-        usable(name, round(bytes / seconds), 0.0..=f64::MAX)
-    };
+    let both = |counters: Counters| [counters.received_bytes, counters.transmitted_bytes];
+    let [received, transmitted] = counter::moved(both(before), both(now))?;
+    let rate = |bytes: f64| usable(name, round(bytes / seconds), 0.0..=f64::MAX);
     Some(Network {
         interface: name.into(),
-        received_bytes_per_second: rate(before.received_bytes, now.received_bytes)?,
-        transmitted_bytes_per_second: rate(before.transmitted_bytes, now.transmitted_bytes)?,
+        received_bytes_per_second: rate(received)?,
+        transmitted_bytes_per_second: rate(transmitted)?,
         duplicate: false,
     })
 }
@@ -186,8 +184,8 @@ fn parse(text: &str) -> impl Iterator<Item = (&str, Counters)> {
         // The name may contain a colon too (an old-style alias).
         let (name, fields) = line.rsplit_once(':')?;
         let mut fields = fields.split_ascii_whitespace();
-        let received_bytes = fields.next()?.parse().ok()?;
-        let transmitted_bytes = fields.nth(7)?.parse().ok()?;
+        let received_bytes = fields.next()?.parse().unwrap_or(counter::UNREADABLE);
+        let transmitted_bytes = fields.nth(7)?.parse().unwrap_or(counter::UNREADABLE);
         Some((name.trim(), Counters { received_bytes, transmitted_bytes }))
     })
 }

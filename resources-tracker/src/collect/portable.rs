@@ -56,9 +56,10 @@ impl Cpu {
         self.system.is_some()
     }
 
-    /// sysinfo has no such count.
-    pub(super) const fn total_ticks(&self) -> u64 {
-        0
+    /// What is known without the use of the CPU.
+    pub(super) fn unknown(&self) -> CpuUse {
+        let cores = self.system.as_ref().map_or(0, |system| system.cpus().len());
+        CpuUse { percentage: f64::NAN, cores, ..CpuUse::default() }
     }
 }
 
@@ -272,7 +273,7 @@ mod tests {
         assert_eq!(BlockDevices::new().read(Instant::now()), []);
 
         let one_core = CpuUse { cores: 1, ..CpuUse::default() };
-        let mut table = Table::prime(cpu.total_ticks()).unwrap();
+        let mut table = Table::prime(cpu.unknown().total_ticks).unwrap();
         let processes = table.read(&one_core);
         let me = processes.iter().find(|p| p.pid == u64::from(std::process::id())).unwrap();
         assert!(me.memory_bytes > 0 && processes.len() == table.count());

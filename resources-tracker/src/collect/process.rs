@@ -5,6 +5,8 @@
 //! read every few minutes, and those on the list in between.
 
 #[cfg(target_os = "linux")]
+mod children;
+#[cfg(target_os = "linux")]
 mod table;
 
 use std::time::{Duration, Instant};
@@ -110,7 +112,7 @@ fn busiest(processes: Vec<ProcessUse>, count: usize) -> Vec<Process> {
             cpu_percentage: usable(&used.name, round(used.percentage), 0.0..=100.0)?,
             pid: used.pid,
             name: used.name,
-            memory_bytes: Some(used.memory_bytes).filter(|bytes| *bytes <= MAX_INTEGER)?,
+            memory_bytes: if used.memory_bytes <= MAX_INTEGER { used.memory_bytes } else { 0 },
         })
     };
     let mut busiest: Vec<Process> = processes.into_iter().filter_map(process).collect();

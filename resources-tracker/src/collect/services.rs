@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;
 
-use resources_core::contract::FailedService;
+use resources_core::contract::{FailedService, MAX_TIME_MS};
 
 use self::dbus::{Argument, Call, Connection, Message};
 
@@ -140,7 +140,7 @@ fn changed_ms(bus: &mut Connection, path: &str) -> io::Result<Option<u64>> {
     let Ok(answer) = bus.call(&call)? else { return Ok(None) };
     let mut body = answer.body();
     body.signature()?;
-    Ok(Some(body.u64()? / 1_000).filter(|ms| *ms > 0))
+    Ok(Some(body.u64()? / 1_000).filter(|ms| (1..=MAX_TIME_MS).contains(ms)))
 }
 
 #[cfg(test)]

@@ -69,15 +69,25 @@ fn a_disk_that_works_all_the_time_is_busy_for_at_most_all_of_it() {
     };
     assert_eq!(busy(990), Some(99.0));
     assert_eq!(busy(1_100), Some(100.0), "read a moment late");
-    assert_eq!(busy(1_500), None, "not changed to look real");
+    assert_eq!(busy(1_500), Some(100.0), "a long request has ended");
 }
 
 #[test]
 fn counters_that_fall_and_readings_at_the_same_moment_give_no_figure() {
     let before = parse(SERVER)["sda"];
-    let reset = Counters { reads: before.reads - 1, ..before };
+    let reset = Counters { reads: 1, read_sectors: 8, ..before };
     assert_eq!(between("sda", &before, &reset, 1.0), None);
     assert_eq!(between("sda", &before, &before, 0.0), None);
+}
+
+#[test]
+fn one_odd_counter_leaves_the_others_of_its_disk() {
+    let counters = |reads, busy| parse(&format!("8 0 sda {reads} 0 8 1 0 0 0 0 0 {busy} 1"))["sda"];
+    for (busy, percentage) in [("4000000000", 0.0), ("-1", 0.0), ("204", 50.0)] {
+        let device = between("sda", &counters(10, "4294967000"), &counters(40, busy), 1.0).unwrap();
+        assert_eq!(device.reads_per_second, 30.0, "{busy}");
+        assert_eq!(device.busy_percentage, percentage, "{busy}");
+    }
 }
 
 #[test]

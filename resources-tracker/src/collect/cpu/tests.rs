@@ -21,6 +21,11 @@ fn snapshot(text: &str) -> Snapshot {
     parse(text).unwrap()
 }
 
+/// With a second between them.
+fn between(before: &Snapshot, now: &Snapshot) -> Option<CpuUse> {
+    super::between(before, now, 1_200)
+}
+
 #[test]
 fn reads_all_cores_together_and_each() {
     let snapshot = snapshot(BEFORE);
@@ -35,7 +40,6 @@ fn idle_time_and_waiting_for_a_disk_are_not_cpu_use() {
     let used = between(&snapshot(BEFORE), &snapshot(AFTER)).unwrap();
     assert!((used.percentage - 32.5).abs() < 1e-9, "{used:?}");
     assert_eq!(used.cores_percentage, [63.16, 4.76]);
-    assert_eq!((used.cores, used.total_ticks), (2, 10_060));
 }
 
 #[test]
@@ -63,7 +67,7 @@ fn after_a_core_was_removed_one_sample_lists_no_cores() {
         });
     let used = between(&snapshot(BEFORE), &snapshot(&one_less)).unwrap();
     assert!(used.cores_percentage.is_empty());
-    assert_eq!((used.cores, used.percentage), (1, 63.16), "that of the other core");
+    assert_eq!(used.percentage, 63.16, "that of the other core");
 }
 
 #[test]
@@ -93,13 +97,50 @@ fn counters_that_fall_give_no_figure_instead_of_a_full_cpu() {
         "cpu 1050 0 520 0 300 0 0 0",
         "cpu 1100 0 500 89900 200 0 0 0",
         // Below 0, in ticks and in nanoseconds.
-        "cpu 1050 0 500 90050 200 0 0 18446744073709551600",
-        "cpu 1050 0 500 90050 200 0 0 1844674407370",
+        "cpu 1050 0 500 18446744073709551600 200 0 0 0",
+        "cpu 1050 0 500 1844674407370 200 0 0 0",
     ] {
         assert!(between(&before, &parse(after).unwrap()).is_none(), "{after}");
     }
     let after = parse("cpu 1100 0 500 89999 200 0 0 0\n").unwrap();
     assert!((between(&before, &after).unwrap().percentage - 100.0).abs() < 1e-9, "by one tick");
+}
+
+#[test]
+fn one_odd_counter_leaves_the_use_of_the_cpu_and_the_other_modes() {
+    let lines = |counters: &[String]| snapshot(&format!("cpu {0}\ncpu0 {0}\n", counters.join(" ")));
+    let before = [1_000, 5_000, 500, 9_000, 5_000, 5_000, 5_000, 5_000].map(|n| n.to_string());
+    for at in [1, 4, 5, 6, 7] {
+        for odd in ["7", "600000000", "18446744073709551600", "-5", "x"] {
+            let mut after = before.clone();
+            (after[0], after[3], after[at]) = ("1095".into(), "9005".into(), odd.into());
+            let used = between(&lines(&before), &lines(&after)).unwrap();
+            let modes = CpuModes { user: 95.0, ..CpuModes::default() };
+            assert_eq!((used.percentage, used.modes), (95.0, Some(modes)), "{after:?}");
+            assert_eq!(used.cores_percentage, [95.0]);
+        }
+    }
+}
+
+#[test]
+fn one_odd_line_leaves_the_use_of_the_cpu() {
+    let before = snapshot("cpu 200 0 0 9000\ncpu0 100 0 0 4500\ncpu1 100 0 0 4500\n");
+    for after in [
+        "cpu 240 0 0 4600\ncpu0 130 0 0 4570\ncpu1 110 0 0 30\n",
+        "cpu 260 0 0 9140\ncpu0 130 0 0 4570\ncpu1 garbage\n",
+        "cpu garbage\ncpu0 130 0 0 4570\ncpu1 130 0 0 4570\n",
+    ] {
+        assert_eq!(between(&before, &snapshot(after)).unwrap().percentage, 30.0, "{after}");
+    }
+}
+
+#[test]
+fn the_ticks_for_processes_go_by_the_clock() {
+    let mut cpu = Cpu::from_file("/proc/no-such-file");
+    cpu.read = Instant::now().checked_sub(Duration::from_secs(2));
+    cpu.read();
+    let unknown = cpu.unknown();
+    assert!(unknown.cores > 0 && unknown.total_ticks >= 200 * unknown.cores as u64, "{unknown:?}");
 }
 
 #[test]
@@ -129,10 +170,10 @@ fn the_first_reading_of_this_machine_is_discarded() {
 proptest! {
     #[test]
     fn any_two_snapshots_give_a_percentage_or_nothing(
-        before in prop::array::uniform8(0u64..1 << 40),
-        now in prop::array::uniform8(0u64..1 << 40),
+        before in prop::array::uniform8(0u64..1 << 37),
+        now in prop::array::uniform8(0u64..1 << 37),
     ) {
-        if let Some(share) = share(&before, &now) {
+        if let Some(share) = moved(&before, &now, 1 << 36).and_then(|moved| share(&moved)) {
             prop_assert!((0.0..=100.0).contains(&share));
         }
     }

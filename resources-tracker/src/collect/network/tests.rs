@@ -57,9 +57,15 @@ fn a_rate_is_per_second_of_the_time_between_readings() {
 fn a_reset_counter_skips_one_rate() {
     let mut rates = rates();
     let second = |n| Instant::now() + Duration::from_secs(n);
-    rates.update([("eth0", at(1_000_000, 5))].into_iter(), second(0));
+    rates.update([("eth0", at(1_000_000, 500))].into_iter(), second(0));
     assert!(rates.update([("eth0", at(10, 6))].into_iter(), second(1)).is_empty());
     assert_eq!(rates.update([("eth0", at(20, 7))].into_iter(), second(2)).len(), 1);
+}
+
+#[test]
+fn one_odd_counter_leaves_the_other_direction() {
+    let network = super::rates("eth0", at(1_000, 5), at(900, 25), 2.0).unwrap();
+    assert_eq!(network.transmitted_bytes_per_second, 10.0);
 }
 
 #[test]

@@ -1,14 +1,16 @@
-//! CPU and memory of every process, from `/proc/<pid>/stat`.
+//! CPU and memory of every process, from `/proc/<pid>/stat`. The CPU of children that ended between
+//! two readings counts for their parent.
 //!
 //! sysinfo opens four files per process; this one has everything.
 
 use std::collections::HashMap;
 use std::fs::File;
 use std::io::{self, Read as _};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use resources_core::contract::Process;
 
+use super::children::keep_unseen;
 use crate::collect::{CpuUse, ProcessUse};
 
 /// Most bytes read of a line: enough for its first 24 fields, as a name has at most 64 bytes and a
@@ -18,24 +20,35 @@ const LINE_BYTES: usize = 1024;
 /// A share up to this counts as 100 %: the processes are read a moment after the CPU.
 const READ_APART_PERCENTAGE: f64 = 105.0;
 
+/// From this percentage on, the children of a listed process are worth a look at each of them.
+const WORTH_A_LOOK: f64 = 0.5;
+
 /// The fields of one process.
 #[derive(Debug, PartialEq, Eq)]
 struct Line<'a> {
     name: &'a [u8],
     /// CPU used since it started.
     ticks: u64,
+    /// CPU used by its children that have ended.
+    children_ticks: u64,
+    parent: u32,
     /// When it started, in ticks; distinguishes it from a later process with the same id.
     started: u64,
     resident_pages: u64,
 }
 
 /// What a process had used when it was read last.
-#[derive(Debug, Clone, Copy)]
-struct LastReading {
-    started: u64,
-    ticks: u64,
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct LastReading {
+    pub(super) parent: u32,
+    pub(super) started: u64,
+    pub(super) ticks: u64,
     /// Ticks of all cores at that time.
-    total_ticks: u64,
+    pub(super) total_ticks: u64,
+    /// Of its ended children, when all processes were read: only then are its other children known.
+    pub(super) children_ticks: u64,
+    /// The same at the last reading.
+    pub(super) last_children_ticks: u64,
 }
 
 /// The CPU each process had used at its last reading.
@@ -63,51 +76,67 @@ impl Table {
     /// Reads all processes: what each used since its last reading, or since its start if that was
     /// later.
     pub(in crate::collect) fn read(&mut self, cpu: &CpuUse) -> Vec<ProcessUse> {
-        let mut now = HashMap::with_capacity(self.before.len());
-        let processes = self.read_each(pids(), cpu, &mut now);
-        self.before = now;
+        let mut reading = self.read_each(pids(), self.before.len(), cpu);
+        keep_unseen(&mut reading.gained, &self.before, |pid, before| {
+            reading.now.get(&pid).is_none_or(|now| now.started != before.started)
+        });
+        let processes = reading.take_processes(cpu.total_ticks.saturating_sub(self.total_ticks));
+        reading.now.values_mut().for_each(|now| now.children_ticks = now.last_children_ticks);
+        self.before = reading.now;
         self.total_ticks = cpu.total_ticks;
         processes
     }
 
-    /// Reads only these processes.
+    /// Reads only these processes. While children of one keep ending, their CPU is the average since
+    /// all were read.
     pub(in crate::collect) fn read_listed(
         &mut self,
         listed: &[Process],
         cpu: &CpuUse,
     ) -> Vec<ProcessUse> {
-        let mut now = HashMap::with_capacity(listed.len());
         let pids = listed.iter().filter_map(|process| u32::try_from(process.pid).ok());
-        let processes = self.read_each(pids, cpu, &mut now);
-        self.before.extend(now);
+        let mut reading = self.read_each(pids, listed.len(), cpu);
+        let elapsed_ticks = cpu.total_ticks.saturating_sub(self.total_ticks);
+        reading.gained.retain(|pid, ticks| {
+            let last =
+                |all: &HashMap<u32, LastReading>| all.get(pid).map(|p| p.last_children_ticks);
+            last(&reading.now) != last(&self.before) && share(*ticks, elapsed_ticks) >= WORTH_A_LOOK
+        });
+        keep_unseen(&mut reading.gained, &self.before, |pid, _| !exists(pid));
+        let processes = reading.take_processes(elapsed_ticks);
+        self.before.extend(reading.now);
         processes
     }
 
     fn read_each(
         &self,
         pids: impl IntoIterator<Item = u32>,
+        count: usize,
         cpu: &CpuUse,
-        now: &mut HashMap<u32, LastReading>,
-    ) -> Vec<ProcessUse> {
-        let mut processes = Vec::new();
+    ) -> Reading {
+        let mut reading = Reading { now: HashMap::with_capacity(count), ..Reading::default() };
         let mut buffer = [0; LINE_BYTES];
         let page_bytes = rustix::param::page_size() as u64;
         for pid in pids {
             // It may have ended since it was listed.
             let Ok(text) = read_line(pid, &mut buffer) else { continue };
             let Some(line) = parse(text) else { continue };
-            let Line { started, ticks, .. } = line;
-            now.insert(pid, LastReading { started, ticks, total_ticks: cpu.total_ticks });
-            let before = self.before.get(&pid).filter(|before| before.started == started);
-            let (before_ticks, since_ticks) =
-                before.map_or((0, self.total_ticks), |before| (before.ticks, before.total_ticks));
+            let Line { started, ticks, parent, children_ticks, .. } = line;
+            let new = LastReading { started, total_ticks: self.total_ticks, ..Default::default() };
+            let before = *self.before.get(&pid).filter(|it| it.started == started).unwrap_or(&new);
+            let (total_ticks, last_children_ticks) = (cpu.total_ticks, children_ticks);
+            let now = LastReading { parent, ticks, total_ticks, last_children_ticks, ..before };
+            reading.now.insert(pid, now);
+            if children_ticks > before.children_ticks {
+                reading.gained.insert(pid, children_ticks - before.children_ticks);
+            }
             let percentage = share(
-                ticks.saturating_sub(before_ticks),
-                cpu.total_ticks.saturating_sub(since_ticks),
+                ticks.saturating_sub(before.ticks),
+                total_ticks.saturating_sub(before.total_ticks),
             );
             // Threads of the kernel have no memory, and most of them are idle.
             if percentage > 0.0 || line.resident_pages > 0 {
-                processes.push(ProcessUse {
+                reading.processes.push(ProcessUse {
                     pid: u64::from(pid),
                     name: String::from_utf8_lossy(line.name).into(),
                     percentage,
@@ -115,8 +144,37 @@ impl Table {
                 });
             }
         }
-        processes
+        reading
     }
+}
+
+/// One reading of some processes.
+#[derive(Debug, Default)]
+struct Reading {
+    /// With their own CPU only.
+    processes: Vec<ProcessUse>,
+    now: HashMap<u32, LastReading>,
+    /// The ticks that parents got from ended children since all processes were read.
+    gained: HashMap<u32, u64>,
+}
+
+impl Reading {
+    /// The processes, each with what its children used in `elapsed_ticks`.
+    fn take_processes(&mut self, elapsed_ticks: u64) -> Vec<ProcessUse> {
+        for process in &mut self.processes {
+            let gained = u32::try_from(process.pid).ok().and_then(|pid| self.gained.get(&pid));
+            let children = share(gained.copied().unwrap_or(0), elapsed_ticks);
+            // More than all cores have is the whole life of a child that no reading could see.
+            if children <= 100.0 && process.percentage <= 100.0 {
+                process.percentage = (process.percentage + children).min(100.0);
+            }
+        }
+        std::mem::take(&mut self.processes)
+    }
+}
+
+fn exists(pid: u32) -> bool {
+    Path::new(&format!("/proc/{pid}")).exists()
 }
 
 /// Percentage of all cores.
@@ -126,7 +184,12 @@ fn share(used_ticks: u64, elapsed_ticks: u64) -> f64 {
     }
     #[expect(clippy::cast_precision_loss, reason = "ticks between readings are far below 2^53")]
     let percentage = used_ticks as f64 / elapsed_ticks as f64 * 100.0;
-    if percentage <= READ_APART_PERCENTAGE { percentage.min(100.0) } else { percentage }
+    // Both numbers are whole ticks.
+    if percentage <= READ_APART_PERCENTAGE || used_ticks <= elapsed_ticks + 2 {
+        percentage.min(100.0)
+    } else {
+        percentage
+    }
 }
 
 fn pids() -> Vec<u32> {
@@ -153,101 +216,16 @@ fn parse(line: &[u8]) -> Option<Line<'_>> {
     let name = line.get(open + 1..close)?;
     let mut fields = line.get(close + 2..)?.split(|byte| *byte == b' ');
     let number = |field: Option<&[u8]>| std::str::from_utf8(field?).ok()?.parse::<u64>().ok();
-    // By the numbers of proc_pid_stat(5): the state is 3, so 14 is the twelfth from there.
-    let user = number(fields.nth(14 - 3))?;
-    let system = number(fields.next())?;
-    let started = number(fields.nth(22 - 16))?;
-    let resident_pages = number(fields.nth(24 - 23))?;
-    Some(Line { name, ticks: user.saturating_add(system), started, resident_pages })
-}
-
-/// Uses CPU until the counters of this process have moved.
-#[cfg(test)]
-fn work() {
-    let used = || -> u64 {
-        let stat = std::fs::read_to_string("/proc/self/stat").unwrap();
-        // Behind the name, from the state on.
-        let (_, fields) = stat.rsplit_once(") ").unwrap();
-        fields.split(' ').skip(11).take(2).map(|ticks| ticks.parse::<u64>().unwrap()).sum()
-    };
-    let before = used();
-    while used() < before + 5 {}
+    // By the numbers of proc_pid_stat(5): the state is 3.
+    let parent = u32::try_from(number(fields.nth(4 - 3))?).ok()?;
+    let ticks = number(fields.nth(14 - 5))?.saturating_add(number(fields.next())?);
+    // These have a sign, and some kernels let them fall below 0.
+    let mut signed = |skipped| Some(number(Some(fields.nth(skipped)?)).unwrap_or(0));
+    let children_ticks = signed(0)?.saturating_add(signed(0)?);
+    let started = signed(22 - 18)?;
+    let resident_pages = signed(24 - 23)?;
+    Some(Line { name, ticks, children_ticks, parent, started, resident_pages })
 }
 
 #[cfg(test)]
-mod tests {
-    use proptest::prelude::*;
-
-    use super::*;
-
-    const LINE: &[u8] = b"4242 (my (odd) name) S 1 4242 4242 0 -1 4194560 27 0 1 0 150 50 3 4 \
-        20 0 1 0 987654 123456789 321 18446744073709551615 1 1 0 0 0 0 0 0 0 0 0 0 17 1 0 0 0 0\n";
-
-    #[test]
-    fn reads_name_cpu_start_and_memory() {
-        let line = parse(LINE).unwrap();
-        assert_eq!(line.name, b"my (odd) name");
-        assert_eq!((line.ticks, line.started, line.resident_pages), (200, 987_654, 321));
-    }
-
-    #[test]
-    fn a_line_that_is_cut_short_is_no_process() {
-        for length in 0..70 {
-            assert_eq!(parse(&LINE[..length]), None, "{length}");
-        }
-    }
-
-    #[test]
-    fn a_share_is_of_all_cores() {
-        assert_eq!(share(50, 200), 25.0);
-        assert_eq!(share(0, 200), 0.0);
-        assert_eq!(share(10, 0), 0.0);
-        assert_eq!(share(202, 200), 100.0, "read a moment later than the CPU");
-        assert_eq!(share(400, 200), 200.0, "not changed to look real");
-    }
-
-    #[test]
-    fn this_process_is_found_with_its_memory_among_all_and_alone() {
-        let cpu = |total_ticks| CpuUse { total_ticks, ..CpuUse::default() };
-        let mut table = Table::prime(100).unwrap();
-        let me = std::process::id();
-        let is_me = |process: &&ProcessUse| process.pid == u64::from(me);
-        work();
-        let processes = table.read(&cpu(1_000_000));
-        let mine = processes.iter().find(is_me).unwrap();
-        assert!(mine.percentage > 0.0 && mine.memory_bytes > 100_000, "{mine:?}");
-        assert_eq!(table.before[&me].total_ticks, 1_000_000);
-        assert!(processes.len() <= table.count());
-
-        work();
-        let listed = Process {
-            pid: u64::from(me),
-            name: mine.name.clone(),
-            cpu_percentage: 0.0,
-            memory_bytes: 0,
-        };
-        let ended = Process { pid: u64::from(u32::MAX), ..listed.clone() };
-        let alone = table.read_listed(&[ended, listed], &cpu(2_000_000));
-        assert!(alone.len() == 1 && alone[0].percentage > 0.0, "{alone:?}");
-        assert!(table.count() > 1, "the others are still known");
-    }
-
-    #[test]
-    fn a_process_that_is_new_counts_since_all_were_read() {
-        let mut table = Table::prime(100).unwrap();
-        // As if it had started after that.
-        table.before.clear();
-        work();
-        let processes = table.read(&CpuUse { total_ticks: 1_000_100, ..CpuUse::default() });
-        let me = u64::from(std::process::id());
-        let mine = processes.iter().find(|process| process.pid == me).unwrap();
-        assert!(mine.percentage > 0.0, "{mine:?}");
-    }
-
-    proptest! {
-        #[test]
-        fn any_line_is_read_without_panic(line in prop::collection::vec(any::<u8>(), 0..100)) {
-            let _: Option<Line<'_>> = parse(&line);
-        }
-    }
-}
+mod tests;

@@ -1,0 +1,68 @@
+//! Huge pages: memory that is put aside for programs that ask for it, such as virtual machines.
+
+use std::path::Path;
+
+/// The folder with a pool for each size of pages.
+pub(super) const POOLS: &str = "/sys/kernel/mm/hugepages";
+
+/// The huge pages of `/proc/meminfo`, which counts only those of the default size.
+#[derive(Debug, Default)]
+pub(super) struct HugePages {
+    pub(super) total: u64,
+    pub(super) free: u64,
+    /// Free, but promised to a program.
+    pub(super) reserved: u64,
+    pub(super) page_bytes: u64,
+    /// The pages of all sizes together; 0 before Linux 4.16.
+    pub(super) all_bytes: u64,
+}
+
+impl HugePages {
+    /// The part of `used_bytes` that is huge pages which no program has. `pools` is read only when
+    /// there are pages of other sizes.
+    pub(super) fn unused_bytes(&self, used_bytes: u64, pools: &Path) -> u64 {
+        let default_bytes = self.total.saturating_mul(self.page_bytes);
+        let all_bytes = self.all_bytes.max(default_bytes);
+        // A container with memory of its own is shown the pages of its host.
+        if all_bytes > used_bytes {
+            return 0;
+        }
+        let of_default = self.free.saturating_sub(self.reserved).saturating_mul(self.page_bytes);
+        let of_all = (all_bytes > default_bytes).then(|| unused_in(pools)).flatten();
+        of_all.unwrap_or(of_default).min(all_bytes)
+    }
+}
+
+/// Each pool is a folder such as `hugepages-2048kB`.
+fn unused_in(pools: &Path) -> Option<u64> {
+    let unused = |pool: &Path| {
+        let size = pool.file_name()?.to_str()?.strip_prefix("hugepages-")?.strip_suffix("kB")?;
+        let count =
+            |name| std::fs::read_to_string(pool.join(name)).ok()?.trim().parse::<u64>().ok();
+        let pages = count("free_hugepages")?.saturating_sub(count("resv_hugepages")?);
+        pages.checked_mul(size.parse().ok()?)?.checked_mul(1024)
+    };
+    let pools = std::fs::read_dir(pools).ok()?.filter_map(|pool| unused(&pool.ok()?.path()));
+    pools.reduce(u64::saturating_add)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pages_of_every_size_count() {
+        let pools = tempfile::tempdir().unwrap();
+        for (pool, free, reserved) in [("2048kB", "10\n", "0\n"), ("1048576kB", "5\n", "1\n")] {
+            let pool = pools.path().join(format!("hugepages-{pool}"));
+            std::fs::create_dir(&pool).unwrap();
+            std::fs::write(pool.join("free_hugepages"), free).unwrap();
+            std::fs::write(pool.join("resv_hugepages"), reserved).unwrap();
+        }
+        let (page_bytes, all_bytes) = (2 << 20, (8 << 30) + (20 << 20));
+        let pages = HugePages { total: 10, free: 10, reserved: 0, page_bytes, all_bytes };
+        assert_eq!(pages.unused_bytes(9 << 30, pools.path()), (4 << 30) + (20 << 20));
+        assert_eq!(pages.unused_bytes(9 << 30, &pools.path().join("none")), 20 << 20);
+        assert_eq!(pages.unused_bytes(1 << 30, pools.path()), 0, "they are those of the host");
+    }
+}
