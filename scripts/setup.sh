@@ -85,6 +85,7 @@ look() {
     has curl || { missing+=(curl); packages+=(curl); }
     has_nginx || { left_out+=('nginx'); packages+=(nginx-light); }
     has caddy || { left_out+=('Caddy'); packages+=(caddy); }
+    has promtool || { left_out+=('promtool'); packages+=(prometheus); }
   fi
 }
 

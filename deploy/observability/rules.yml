@@ -8,6 +8,28 @@ groups:
         for: 1m
         annotations: { summary: "{{ $labels.job }} at {{ $labels.instance }} does not answer" }
 
+      - alert: ResourcesPartGone
+        # The name of a stopped container does not resolve, so its target and its `up` vanish. One that
+        # keeps restarting is down and gone in turn.
+        expr: >-
+          (absent(up{job="resources-web"})
+          or absent(up{job="resources-analyzer"})
+          or absent(up{job="resources-observer"})
+          or max by (job) (up{job=~"resources-(web|analyzer|observer)"}) == 0)
+          unless on (job) ALERTS{alertname="ResourcesPartDown", alertstate="firing"}
+        for: 1m
+        annotations: { summary: "No {{ $labels.job }} runs, or Prometheus cannot find it" }
+
+      - alert: ResourcesAlertingOff
+        expr: resources_web_alerting_on == 0
+        for: 1m
+        annotations: { summary: "{{ $labels.instance }} gets no sign of life of the observer: alerting is off" }
+
+      - alert: ResourcesNotificationsFail
+        expr: resources_web_failing_notification_targets > 0
+        for: 1m
+        annotations: { summary: "{{ $value }} notification targets keep failing; the page shows why" }
+
       - alert: ResourcesLinkDown
         expr: sum by (job, instance, link) (resources_links - resources_links_up) > 0
         for: 1m

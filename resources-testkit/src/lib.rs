@@ -1,5 +1,7 @@
 //! Instruments of tests and benches. No program that users run depends on this crate.
 
 pub mod client;
+mod programs;
 
+pub use programs::installed;
 pub use resources_web::protocol;

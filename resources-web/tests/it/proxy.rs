@@ -1,13 +1,13 @@
 //! The dashboard under a base path, behind nginx and Caddy with the configurations of `deploy/`.
 
-use std::io::Write as _;
 use std::net::{Ipv4Addr, SocketAddr};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use resources_core::test_support::{eventually, free_port, in_time};
 use resources_testkit::client::View;
+use resources_testkit::installed;
 use tempfile::TempDir;
 use tokio::net::TcpStream;
 
@@ -132,24 +132,6 @@ fn without_lines(text: &str, word: &str) -> String {
     let rest: String = text.split_inclusive('\n').filter(is_other).collect();
     assert!(rest.len() < text.len(), "no line of {text} begins with {word}");
     rest
-}
-
-/// The path of `program`. Without it the test is skipped with a note, as some systems have no package
-/// of it; on Debian and in CI the test fails.
-fn installed(program: &str) -> Option<PathBuf> {
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    let mut folders = std::env::split_paths(&path).chain(["/usr/sbin".into()]);
-    let found = folders.find_map(|f| Some(f.join(program)).filter(|file| file.is_file()));
-    if found.is_none() {
-        let missing = format!("no {program} on this machine: run `make setup`, or install it");
-        let system = std::fs::read_to_string("/etc/os-release").unwrap_or_default();
-        let has_package = system.lines().any(|line| line == "ID=debian");
-        assert!(!has_package && std::env::var_os("CI").is_none(), "{missing}");
-        // The test harness hides what `eprintln!` of a passed test prints.
-        let mut errors = std::io::stderr();
-        writeln!(errors, "NOT TESTED: the configuration of {program}; {missing}").unwrap();
-    }
-    found
 }
 
 /// A page to serve.

@@ -85,3 +85,16 @@ fn used(text: &str) -> Names {
     };
     words.filter(|word| is_ours(word)).map(base).collect()
 }
+
+#[test]
+fn the_rules_for_prometheus_fire_when_a_part_fails() {
+    let Some(promtool) = resources_testkit::installed("promtool") else { return };
+    let tests = in_repository("deploy/observability/rules.test.yml");
+    let run = std::process::Command::new(promtool).args(["test", "rules"]).arg(tests).output();
+    let run = run.expect("promtool runs");
+    assert!(
+        run.status.success(),
+        "{}",
+        String::from_utf8_lossy(&[run.stdout, run.stderr].concat())
+    );
+}

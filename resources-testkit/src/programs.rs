@@ -1,0 +1,24 @@
+//! Programs of others that tests run.
+
+use std::io::Write as _;
+use std::path::PathBuf;
+
+/// The path of `program`. Without it the test is skipped with a note, as some systems have no package
+/// of it; on Debian and in CI the test fails.
+#[must_use]
+pub fn installed(program: &str) -> Option<PathBuf> {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    let mut folders = std::env::split_paths(&path).chain(["/usr/sbin".into()]);
+    let found = folders.find_map(|f| Some(f.join(program)).filter(|file| file.is_file()));
+    if found.is_none() {
+        let missing = format!("no {program} on this machine: run `make setup`, or install it");
+        let system = std::fs::read_to_string("/etc/os-release").unwrap_or_default();
+        let has_package = system.lines().any(|line| line == "ID=debian");
+        assert!(!has_package && std::env::var_os("CI").is_none(), "{missing}");
+        // The test harness hides what `eprintln!` of a passed test prints.
+        let mut errors = std::io::stderr();
+        writeln!(errors, "NOT TESTED: the configuration of {program}; {missing}")
+            .expect("an open stderr");
+    }
+    found
+}
