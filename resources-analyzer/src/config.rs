@@ -7,6 +7,7 @@ use clap::Args;
 use clap::builder::TypedValueParser as _;
 use resources_core::contract::Thresholds;
 use resources_core::service::{Failure, read_text};
+use resources_core::text::parse_percentage;
 
 use crate::thresholds::{Resource, ThresholdRules};
 
@@ -59,35 +60,35 @@ pub struct ThresholdArgs {
     pub file: Option<PathBuf>,
 
     /// CPU is MEDIUM from this percentage [default: 25]
-    #[arg(long, value_name = "PERCENT", env = "RESOURCES_CPU_MEDIUM", value_parser = percentage)]
+    #[arg(long, value_name = "PERCENT", env = "RESOURCES_CPU_MEDIUM", value_parser = parse_percentage)]
     pub cpu_medium: Option<f64>,
 
     /// CPU is HIGH from this percentage [default: 75]
-    #[arg(long, value_name = "PERCENT", env = "RESOURCES_CPU_HIGH", value_parser = percentage)]
+    #[arg(long, value_name = "PERCENT", env = "RESOURCES_CPU_HIGH", value_parser = parse_percentage)]
     pub cpu_high: Option<f64>,
 
     /// Memory is MEDIUM from this percentage [default: 80]
-    #[arg(long, value_name = "PERCENT", env = "RESOURCES_MEMORY_MEDIUM", value_parser = percentage)]
+    #[arg(long, value_name = "PERCENT", env = "RESOURCES_MEMORY_MEDIUM", value_parser = parse_percentage)]
     pub memory_medium: Option<f64>,
 
     /// Memory is HIGH from this percentage [default: 90]
-    #[arg(long, value_name = "PERCENT", env = "RESOURCES_MEMORY_HIGH", value_parser = percentage)]
+    #[arg(long, value_name = "PERCENT", env = "RESOURCES_MEMORY_HIGH", value_parser = parse_percentage)]
     pub memory_high: Option<f64>,
 
     /// Swap is MEDIUM from this percentage [default: 80]
-    #[arg(long, value_name = "PERCENT", env = "RESOURCES_SWAP_MEDIUM", value_parser = percentage)]
+    #[arg(long, value_name = "PERCENT", env = "RESOURCES_SWAP_MEDIUM", value_parser = parse_percentage)]
     pub swap_medium: Option<f64>,
 
     /// Swap is HIGH from this percentage [default: 90]
-    #[arg(long, value_name = "PERCENT", env = "RESOURCES_SWAP_HIGH", value_parser = percentage)]
+    #[arg(long, value_name = "PERCENT", env = "RESOURCES_SWAP_HIGH", value_parser = parse_percentage)]
     pub swap_high: Option<f64>,
 
     /// A disk is MEDIUM from this percentage [default: 80]
-    #[arg(long, value_name = "PERCENT", env = "RESOURCES_DISK_MEDIUM", value_parser = percentage)]
+    #[arg(long, value_name = "PERCENT", env = "RESOURCES_DISK_MEDIUM", value_parser = parse_percentage)]
     pub disk_medium: Option<f64>,
 
     /// A disk is HIGH from this percentage [default: 90]
-    #[arg(long, value_name = "PERCENT", env = "RESOURCES_DISK_HIGH", value_parser = percentage)]
+    #[arg(long, value_name = "PERCENT", env = "RESOURCES_DISK_HIGH", value_parser = parse_percentage)]
     pub disk_high: Option<f64>,
 }
 
@@ -154,13 +155,6 @@ impl Settings {
     pub const fn new(rules: ThresholdRules) -> Self {
         Self { rules, prefetch: PREFETCH, window: WINDOW }
     }
-}
-
-fn percentage(text: &str) -> Result<f64, String> {
-    text.parse()
-        .ok()
-        .filter(|number| (0.0..=100.0).contains(number))
-        .ok_or_else(|| "write a percentage from 0 to 100, such as 75".to_owned())
 }
 
 #[cfg(test)]

@@ -5,10 +5,13 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use resources_core::contract::MAX_TIME_MS;
 use resources_core::service::Failure;
+use resources_core::text::{escape_direction_marks, is_direction_mark};
 use serde::Serialize;
 
-/// Prints `text` on standard output. A reader that closed its end is no failure.
+/// Prints `text` on standard output, where it cannot change the direction of a line. A reader that
+/// closed its end is no failure.
 pub(crate) fn print(text: &str) -> Result<(), Failure> {
+    let text = escape_direction_marks(text);
     let mut output = std::io::stdout().lock();
     match output.write_all(text.as_bytes()).and_then(|()| output.flush()) {
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
@@ -19,14 +22,15 @@ pub(crate) fn print(text: &str) -> Result<(), Failure> {
 /// `value` as one line of JSON, with its line end.
 pub(crate) fn json_line(value: &impl Serialize) -> String {
     // Only maps with keys that are no text could fail.
-    serde_json::to_string(value).unwrap_or_default() + "\n"
+    escape_direction_marks(&serde_json::to_string(value).unwrap_or_default()).into_owned() + "\n"
 }
 
-/// `text` with its control characters escaped: a message must not control the terminal.
+/// `text` with its control characters and direction marks escaped: a message must not control the
+/// terminal.
 pub(crate) fn printable(text: &str) -> String {
     let mut printable = String::with_capacity(text.len());
     for character in text.chars() {
-        if character.is_control() {
+        if character.is_control() || is_direction_mark(character) {
             printable.extend(character.escape_default());
         } else {
             printable.push(character);
@@ -42,5 +46,16 @@ pub(crate) fn time(timestamp_ms: Option<u64>) -> String {
             humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_millis(ms)).to_string()
         }
         _ => "-".to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn direction_marks_are_escaped_in_text_and_in_json() {
+        assert_eq!(printable("a\u{61c}\u{202e}ש"), "a\\u{61c}\\u{202e}ש");
+        assert_eq!(json_line(&"a\u{202e}"), "\"a\\u202e\"\n");
     }
 }

@@ -19,6 +19,7 @@ use clap::builder::{PathBufValueParser, TypedValueParser};
 use crate::text::Word;
 
 pub use crate::clock::now_ms;
+pub use crate::text::parse_duration;
 pub use exit::{Failure, parse, report};
 pub use file_lock::FileLock;
 pub use health::{HealthArgs, check_health};
@@ -34,25 +35,6 @@ pub use variables::with_clean_variables;
 /// How long a service may take to finish its work once it is asked to stop: less than the 10 s
 /// after which container engines kill it.
 pub const GRACE: std::time::Duration = std::time::Duration::from_secs(8);
-
-/// Reads a duration such as `500ms`, `2s`, `1m 30s`, `1h` or `30d`; a bare number counts seconds.
-///
-/// # Errors
-/// Says how to write one.
-pub fn parse_duration(text: &str) -> Result<std::time::Duration, String> {
-    let seconds = text.parse::<f64>().ok().filter(|seconds| seconds.is_finite() && *seconds >= 0.0);
-    if let Some(seconds) = seconds {
-        return std::time::Duration::try_from_secs_f64(seconds)
-            .map_err(|_| format!("{text:?} is too long"));
-    }
-    // The library takes `M` for months, and who writes 5M means minutes.
-    let mut units = text.split(|c: char| !c.is_alphabetic());
-    if units.any(|unit| unit == "M") {
-        return Err(format!("{text:?} has the unknown unit M; a minute is 1m, a month 30d"));
-    }
-    humantime::parse_duration(text)
-        .map_err(|_| format!("{text:?} is no duration; write 500ms, 2s, 1m 30s, 1h or 30d"))
-}
 
 /// The parser of a setting that names a file to write. It refuses words such as `off` and `none`,
 /// which would become the name of a file.
@@ -71,29 +53,7 @@ pub fn file_parser() -> impl TypedValueParser<Value = PathBuf> {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use super::*;
-
-    #[test]
-    fn durations_have_units_or_count_seconds() {
-        assert_eq!(parse_duration("500ms"), Ok(Duration::from_millis(500)));
-        assert_eq!(parse_duration("1m 30s"), Ok(Duration::from_secs(90)));
-        assert_eq!(parse_duration("2"), Ok(Duration::from_secs(2)));
-        assert_eq!(parse_duration("0.5"), Ok(Duration::from_millis(500)));
-        assert_eq!(parse_duration("5 min"), Ok(Duration::from_secs(300)));
-        for text in ["", "-1", "x", "5 parsecs", "nan", "inf", "1e300", "1,5s", "5S"] {
-            assert!(parse_duration(text).is_err(), "{text:?}");
-        }
-    }
-
-    #[test]
-    fn a_capital_m_is_no_month() {
-        for text in ["5M", "1h 5M", "5 M"] {
-            let error = parse_duration(text).unwrap_err();
-            assert!(error.contains("a minute is 1m"), "{error}");
-        }
-    }
 
     #[test]
     fn a_word_is_no_file() {

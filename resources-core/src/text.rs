@@ -1,9 +1,13 @@
 //! Texts as people type, save and read them: in variables, lists, files and messages. No I/O.
 
 mod show;
+mod values;
 
 pub use show::{
     escape_direction_marks, is_direction_mark, number, plain_line, without_direction_marks,
+};
+pub use values::{
+    parse_duration, parse_listen_address, parse_percentage, parse_size, parse_switch, parse_traffic,
 };
 
 /// The mark that some editors write before the text of a file.

@@ -1,15 +1,16 @@
 //! Figures with their units, for people.
 
-/// `1.5 GB` of the unit `B`, and likewise `B/s`. Others have at most two decimals.
+use resources_core::text::number;
+
+/// `1.5 GB` of the unit `B`, and likewise `B/s`. Others have two decimals, and small ones more.
 pub(crate) fn amount(value: f64, unit: &str) -> String {
     if !matches!(unit, "B" | "B/s") {
-        let rounded = (value * 100.0).round() / 100.0;
-        return format!("{rounded} {unit}").trim_end().to_owned();
+        return format!("{} {unit}", number(value, 2)).trim_end().to_owned();
     }
     let prefixes = [(1e12, "T"), (1e9, "G"), (1e6, "M"), (1e3, "k")];
     let (size, prefix) =
         prefixes.into_iter().find(|(size, _)| value.abs() >= *size).unwrap_or((1.0, ""));
-    format!("{} {prefix}{unit}", (value / size * 10.0).round() / 10.0)
+    format!("{} {prefix}{unit}", number(value / size, 1))
 }
 
 #[cfg(test)]
@@ -18,7 +19,8 @@ mod tests {
 
     #[test]
     fn bytes_have_a_prefix_and_other_units_none() {
-        assert_eq!(amount(1_540_000_000.0, "B"), "1.5 GB");
+        assert_eq!(amount(1_540_000_000.0, "B"), "1.54 GB");
+        assert_eq!(amount(0.004, "s"), "0.004 s");
         assert_eq!(amount(1e8, "B/s"), "100 MB/s");
         assert_eq!(amount(12.0, "B/s"), "12 B/s");
         assert_eq!(amount(25_000.0, "jobs"), "25000 jobs");

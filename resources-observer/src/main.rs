@@ -6,6 +6,7 @@ use std::process::ExitCode;
 
 use clap::Parser;
 use resources_core::service::{self, Failure, ServiceArgs};
+use resources_core::text::escape_direction_marks;
 use resources_observer::ObserverArgs;
 
 /// An analysis is some 40 allocations, made on one thread and freed on another, which the
@@ -56,5 +57,5 @@ fn check(args: &Args) -> Result<(), Failure> {
     let settings = args.observer.settings()?;
     args.service.bus.config(NAME).map_err(Failure::settings)?;
     let text = settings.rules.explain() + &settings.reactions.explain();
-    std::io::stdout().write_all(text.as_bytes()).map_err(Failure::failed)
+    std::io::stdout().write_all(escape_direction_marks(&text).as_bytes()).map_err(Failure::failed)
 }

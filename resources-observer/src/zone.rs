@@ -29,13 +29,18 @@ impl TryFrom<String> for Zone {
     }
 }
 
+/// `+02:00`, `+0200`, `+02`, or one of them behind `UTC` or `GMT`.
 fn offset(name: &str) -> Option<TimeZone> {
-    let (sign, rest) = match name.split_at_checked(1)? {
+    let name = name.to_ascii_uppercase();
+    let name = ["UTC", "GMT"].iter().find_map(|base| name.strip_prefix(base)).unwrap_or(&name);
+    let (sign, rest) = match name.trim_start().split_at_checked(1)? {
         ("+", rest) => (1, rest),
         ("-", rest) => (-1, rest),
+        ("Z", "") => return Some(TimeZone::UTC),
         _ => return None,
     };
-    let (hours, minutes) = rest.split_once(':')?;
+    let without_colon = || rest.split_at_checked(2).filter(|_| rest.len() == 4);
+    let (hours, minutes) = rest.split_once(':').or_else(without_colon).unwrap_or((rest, "0"));
     let hours = hours.parse::<i32>().ok().filter(|hours| (0..=14).contains(hours))?;
     let minutes = minutes.parse::<i32>().ok().filter(|minutes| (0..60).contains(minutes))?;
     Offset::from_seconds(sign * (hours * 3600 + minutes * 60)).ok().map(TimeZone::fixed)
@@ -52,4 +57,20 @@ impl Zone {
 pub(crate) fn timestamp(time_ms: u64) -> Timestamp {
     let exact = i64::try_from(time_ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
     exact.unwrap_or(Timestamp::MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_offset_has_its_usual_spellings() {
+        let seconds =
+            |name: &str| Zone::try_from(name.to_owned()).map(|it| it.at(0).offset().seconds());
+        for name in ["+02:00", "+0200", "+02", "UTC+2", "gmt +02:00"] {
+            assert_eq!(seconds(name), Ok(7_200), "{name}");
+        }
+        assert_eq!((seconds("-0330"), seconds("Z")), (Ok(-12_600), Ok(0)));
+        assert!(["+", "+15", "+200", "+02:60"].iter().all(|name| seconds(name).is_err()));
+    }
 }

@@ -7,12 +7,11 @@ use std::time::Duration;
 use clap::Args;
 use resources_core::contract::{HostName, Labels};
 use resources_core::service::{Failure, parse_duration};
-use resources_core::text::list;
+use resources_core::text::{list, parse_percentage, parse_size};
 
 use crate::collect::{CollectSettings, ProcessSettings};
 use crate::filter::NameFilter;
 use crate::outbox::OutboxSettings;
-use crate::size;
 use crate::spool::SpoolSettings;
 
 /// Allowed times between two samples.
@@ -105,7 +104,7 @@ pub struct TrackerArgs {
         value_name = "PERCENT",
         env = "RESOURCES_PROCESSES_ABOVE",
         default_value_t = 75.0,
-        value_parser = percentage
+        value_parser = parse_percentage
     )]
     pub processes_above: f64,
 
@@ -294,22 +293,17 @@ fn host_name(
 }
 
 fn replay_rate(text: &str) -> Result<NonZeroU32, String> {
-    let rate = text.parse::<u32>().ok().filter(|rate| *rate <= 10_000);
+    let rate = text.trim_end_matches("/s").parse::<u32>().ok().filter(|rate| *rate <= 10_000);
     rate.and_then(NonZeroU32::new).ok_or_else(|| "use 1–10000 samples per second".to_owned())
 }
 
 fn spool_bytes(text: &str) -> Result<u64, String> {
-    let bytes = size::parse(text)?;
+    let bytes = parse_size(text)?;
     if (SpoolSettings::LEAST_BYTES..=SpoolSettings::MOST_BYTES).contains(&bytes) {
         Ok(bytes)
     } else {
         Err("use 1MiB to 1GiB".to_owned())
     }
-}
-
-fn percentage(text: &str) -> Result<f64, String> {
-    let value = text.parse::<f64>().ok().filter(|value| (0.0..=100.0).contains(value));
-    value.ok_or_else(|| "use a percentage, 0–100".to_owned())
 }
 
 #[cfg(test)]

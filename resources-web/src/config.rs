@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use axum::http::HeaderName;
 use clap::Args;
-use clap::builder::BoolishValueParser;
 use resources_core::service::{Failure, parse_duration};
+use resources_core::text::{parse_listen_address, parse_switch};
 
 use crate::access::Network;
 use crate::base_path::BasePath;
@@ -45,7 +45,7 @@ pub struct WebArgs {
 
     /// Serve other machines too. Until there is a user (`resources user add`), everyone who reaches
     /// the address sees every host.
-    #[arg(long, env = "RESOURCES_ALLOW_REMOTE", value_parser = BoolishValueParser::new())]
+    #[arg(long, env = "RESOURCES_ALLOW_REMOTE", value_parser = parse_switch)]
     pub allow_remote: bool,
 
     /// A name of this server, besides the loopback names; may be given several times, or as a list
@@ -177,7 +177,7 @@ pub struct WebArgs {
         env = "RESOURCES_HOST_METRICS",
         default_value_t = true,
         action = clap::ArgAction::Set,
-        value_parser = BoolishValueParser::new()
+        value_parser = parse_switch
     )]
     pub host_metrics: bool,
 
@@ -267,7 +267,5 @@ fn parse_header(text: &str) -> Result<HeaderName, String> {
 }
 
 fn parse_address(text: &str) -> Result<SocketAddr, String> {
-    text.parse().map_err(|_| {
-        "write an IP address and a port, such as 127.0.0.1:8888 or [::1]:8888".to_owned()
-    })
+    parse_listen_address(text, 8888)
 }

@@ -75,12 +75,3 @@ fn a_file_that_is_not_there_is_named() {
     let error = args.rules().unwrap_err().to_string();
     assert!(error.contains("/nonexistent/t.toml"), "{error}");
 }
-
-#[test]
-fn a_percentage_is_a_number_from_0_to_100() {
-    assert_eq!(percentage("0"), Ok(0.0));
-    assert_eq!(percentage("99.5"), Ok(99.5));
-    for text in ["", "-1", "101", "nan", "inf", "x", "50%"] {
-        assert!(percentage(text).is_err(), "{text:?}");
-    }
-}

@@ -123,7 +123,7 @@ mod tests {
             ("[default]\ncpu = { medium = 8 }", 2, "{ medium = 25, high = 75 }"),
             ("[default]\ncpu = 8", 2, "{ medium = 25, high = 75 }"),
             ("[default]\ncpu = { medium = 8, hihg = 9 }", 2, "`hihg`, expected `medium` or `high`"),
-            ("[default]\ncpu = { medium = \"a\", high = 9 }", 2, "a number from 0 to 100"),
+            ("[default]\ncpu = { medium = \"a\", high = 9 }", 2, "from 0 to 100"),
             (
                 "[default]\ngpu = { medium = 8, high = 9 }",
                 2,

@@ -1,5 +1,7 @@
 //! `resources send`: publishes one message and waits until the broker has it.
 
+mod hints;
+
 use std::fmt::Display;
 use std::io::Read as _;
 use std::time::Duration;
@@ -90,7 +92,15 @@ pub(crate) async fn run(args: SendArgs, stop: CancellationToken) -> Result<(), F
 
 /// Checks a message of a known kind as its receivers do.
 fn check(key: &str, body: &str) -> Result<(), String> {
-    let Some(kind) = Kind::of_key(key) else { return Ok(()) };
+    // A text that was not JSON became a JSON string.
+    let text: Option<String> = serde_json::from_str(body).ok();
+    let broken = text.as_deref().and_then(hints::broken_object);
+    let Some(kind) = Kind::of_key(key) else {
+        if let Some(broken) = broken {
+            tracing::warn!("{broken}; it is sent as a text");
+        }
+        return Ok(());
+    };
     let bytes = body.as_bytes();
     let checked = match kind {
         Kind::Measure => Measure::decode(key, bytes, now_ms()).err(),
@@ -100,23 +110,24 @@ fn check(key: &str, body: &str) -> Result<(), String> {
         Kind::Silence => Silence::decode(key, bytes).err(),
         Kind::Removal => Removal::decode(key, bytes).err(),
     };
-    let Some(rejection) = checked else { return Ok(()) };
-    // A text that was not JSON became a JSON string.
-    let text: Option<String> = serde_json::from_str(body).ok();
-    let hint = match text.as_deref().map(str::trim_start) {
-        Some(text) if text.starts_with('{') => {
-            // Read as a value, as then a trailing comma is called one.
-            let error = serde_json::from_str::<serde_json::Value>(text).err();
-            let error = error.map(|error| format!(" ({error})")).unwrap_or_default();
-            format!("; the body is no JSON{error}: names and texts stand in double quotes")
-        }
-        Some(text) if text.starts_with('@') => {
-            format!("; to send a file, write `resources send {key} - < {}`", &text[1..])
-        }
-        _ => String::new(),
+    let misspelt = match kind {
+        Kind::Measure => hints::misspelt_fields::<Measure>(body),
+        Kind::Analysis => hints::misspelt_fields::<Analysis>(body),
+        Kind::Alert => hints::misspelt_fields::<Alert>(body),
+        Kind::Acknowledgement => hints::misspelt_fields::<Acknowledgement>(body),
+        Kind::Silence => hints::misspelt_fields::<Silence>(body),
+        Kind::Removal => hints::misspelt_fields::<Removal>(body),
     };
+    let Some(rejection) = checked else {
+        misspelt.iter().for_each(|hint| tracing::warn!("{hint}"));
+        return Ok(());
+    };
+    let file = text.as_deref().and_then(|text| text.trim_start().strip_prefix('@'));
+    let file = file.map(|file| format!("to send a file, write `resources send {key} - < {file}`"));
+    let reason = broken.unwrap_or_else(|| rejection.to_string());
+    let reasons = [reason].into_iter().chain(file).chain(misspelt).collect::<Vec<_>>().join("; ");
     Err(format!(
-        "receivers of `{key}` would reject it: {rejection}{hint}; --unchecked sends it all the same"
+        "receivers of `{key}` would reject it: {reasons}; --unchecked sends it all the same"
     ))
 }
 
@@ -178,6 +189,8 @@ mod tests {
             ("web.measure", "{cpu_percentage: 80}", "in double quotes"),
             ("web.measure", "{'cpu_percentage': 80}", "in double quotes"),
             ("web.measure", r#"{"cpu_percentage": 80,}"#, "trailing comma"),
+            ("web.measure", r#"{"figure": []}"#, r#"a similar one is "figures""#),
+            ("web.measure", r#"{"cpu_percentage": .5}"#, "write 0.5"),
             ("web.measure", "80", "not a JSON object"),
             ("web.measure", "@measure.json", "send web.measure - < measure.json"),
             ("web.alert", r#"{"host": "web"}"#, "missing field"),

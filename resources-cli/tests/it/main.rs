@@ -11,6 +11,7 @@ mod pipeline;
 mod rejected;
 #[cfg(unix)]
 mod services;
+mod spellings;
 mod support;
 mod tools;
 mod usage;

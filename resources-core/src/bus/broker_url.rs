@@ -106,11 +106,13 @@ impl BrokerUrl {
             return refuse("it holds a line break or another control character; write one line");
         }
         let mut whole: Option<ServerUrl> = None;
-        for text in one_host_each(text)? {
-            match (Self::parse_one_host(&text)?, &mut whole) {
-                (Self::Memory, _) => return Ok(Self::Memory),
-                (Self::Amqp(url), Some(whole)) => whole.hosts.extend(url.hosts),
-                (Self::Amqp(url), whole) => *whole = Some(url),
+        for one_url in one_url_each(text) {
+            for text in one_host_each(&one_url)? {
+                match (Self::parse_one_host(&text)?, &mut whole) {
+                    (Self::Memory, _) => return Ok(Self::Memory),
+                    (Self::Amqp(url), Some(whole)) => whole.add_hosts(url)?,
+                    (Self::Amqp(url), whole) => *whole = Some(url),
+                }
             }
         }
         whole.map(Self::Amqp).ok_or_else(|| malformed("it names no host"))
@@ -239,6 +241,19 @@ impl ServerUrl {
         Ok(this)
     }
 
+    /// Adds the hosts of another URL of the same cluster.
+    fn add_hosts(&mut self, mut other: Self) -> Result<(), BrokerUrlError> {
+        let hosts = std::mem::replace(&mut other.hosts, self.hosts.clone());
+        if *self != other {
+            return refuse(
+                "its URLs differ in scheme, login, virtual host or parameters; write them alike, or \
+                 name all hosts in one: …://user:password@host-1,host-2",
+            );
+        }
+        self.hosts.extend(hosts);
+        Ok(())
+    }
+
     /// Whether `other` is the same broker, with the same settings of the connection.
     pub(super) fn differs_only_in_login(&self, other: &Self) -> bool {
         let Self { username, password, .. } = self.clone();
@@ -302,13 +317,29 @@ impl ServerUrl {
     }
 }
 
+/// Splits a list such as `nats://one,nats://two?replicas=3`. The parameters at its end are for each
+/// URL without its own.
+fn one_url_each(text: &str) -> Vec<String> {
+    let begins_url = |rest: &str| {
+        let scheme = rest.trim_start().split_once("://").map(|(scheme, _)| scheme);
+        SCHEMES.iter().any(|known| scheme == Some(known.0))
+    };
+    let commas = text.match_indices(',').map(|(at, _)| at).filter(|at| begins_url(&text[at + 1..]));
+    let (mut urls, mut start) = (Vec::new(), 0);
+    for end in commas.chain([text.len()]) {
+        urls.push(text[start..end].trim());
+        start = end + 1;
+    }
+    let query = urls.last().and_then(|last| last.find('?').map(|at| &last[at..])).unwrap_or("");
+    let whole = |url: &&str| format!("{url}{}", if url.contains('?') { "" } else { query });
+    urls.iter().map(whole).collect()
+}
+
 /// Splits the URL of several hosts, as in `amqp://user:password@one,two:5673/%2f`, into one for each.
 fn one_host_each(text: &str) -> Result<Vec<String>, BrokerUrlError> {
     let Some(start) = text.find("://").map(|at| at + 3) else { return Ok(vec![text.to_owned()]) };
     if SCHEMES.iter().any(|(scheme, ..)| text[start..].contains(&format!("{scheme}://"))) {
-        return refuse(
-            "it holds several URLs; name all hosts in one: …://user:password@host-1,host-2",
-        );
+        return refuse("it holds several URLs; write commas between them");
     }
     // As the parser finds them: a user name or password may hold commas and '@'.
     let end = text[start..].find(['/', '?', '#']).map_or(text.len(), |at| start + at);

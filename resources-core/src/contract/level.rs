@@ -45,22 +45,31 @@ struct Pair {
     high: Option<Number>,
 }
 
-/// A number. Only for its error an enum: it names what to write.
+/// A percentage: `75` or `"75%"`.
 #[derive(Deserialize)]
 #[serde(untagged, expecting = "a threshold is a number from 0 to 100")]
 enum Number {
     Number(f64),
+    Text(String),
+}
+
+impl Number {
+    fn value(self) -> Result<f64, String> {
+        match self {
+            Self::Number(number) => Ok(number),
+            Self::Text(text) => crate::text::parse_percentage(&text),
+        }
+    }
 }
 
 impl TryFrom<Pair> for Thresholds {
     type Error = String;
 
     fn try_from(pair: Pair) -> Result<Self, String> {
-        let Pair { medium: Some(Number::Number(medium)), high: Some(Number::Number(high)) } = pair
-        else {
+        let Pair { medium: Some(medium), high: Some(high) } = pair else {
             return Err("thresholds need both, such as { medium = 25, high = 75 }".to_owned());
         };
-        Self::new(medium, high).map_err(|error| error.to_string())
+        Self::new(medium.value()?, high.value()?).map_err(|error| error.to_string())
     }
 }
 

@@ -36,7 +36,7 @@ impl<'a> ReceivedMeasure<'a> {
         };
         if !measure.has_usage() && measure.figures.is_empty() {
             // The error names the field that is missing.
-            object::<Outline>(&body)?;
+            outline(&body)?;
         }
         same_host(&measure.host, &host)?;
         let is_corrected = measure.snap_to_bounds();
@@ -82,6 +82,16 @@ struct Outline {
     _cpu_percentage: f64,
 }
 
+/// Reads what every measure but that of a script needs.
+fn outline(body: &[u8]) -> Result<Outline, Rejection> {
+    object(body).map_err(|rejection| match rejection {
+        Rejection::Malformed(reason) if reason.starts_with("missing field") => {
+            Rejection::Malformed(format!("{reason}; a measure has that, or a list `figures`"))
+        }
+        other => other,
+    })
+}
+
 /// The same for the measure of a script.
 #[derive(Deserialize)]
 struct OutlineOfScript {
@@ -97,7 +107,7 @@ struct OutlineOfScript {
 fn completed(body: &[u8], host: &HostName, received_ms: u64) -> Result<Vec<u8>, Rejection> {
     let (given_host, given_ms) = match object(body) {
         Ok(OutlineOfScript { host, timestamp_ms, .. }) => (host, timestamp_ms),
-        Err(_) => object(body).map(|Outline { host, timestamp_ms, .. }| (host, timestamp_ms))?,
+        Err(_) => outline(body).map(|Outline { host, timestamp_ms, .. }| (host, timestamp_ms))?,
     };
     let mut missing = Map::new();
     if given_host.is_none() {

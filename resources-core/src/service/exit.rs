@@ -8,6 +8,7 @@ use clap::error::{ContextKind, ErrorKind};
 use super::secrets::{Secrets, check_options, given_values, without_values_in_help};
 use super::with_clean_variables;
 use crate::telemetry::TelemetryError;
+use crate::text::escape_direction_marks;
 
 /// Why a program ended although it was not asked to.
 #[derive(Debug, thiserror::Error)]
@@ -83,7 +84,28 @@ fn one_line(text: &str) -> String {
         |line: &&str| !line.is_empty() && !LEFT_OUT.iter().any(|begin| line.starts_with(begin));
     let parts: Vec<&str> = text.lines().map(str::trim).filter(is_wanted).collect();
     let message = parts.join(" ").replace(" tip: ", "; ");
-    format!("{} (see --help)", message.trim_start_matches("error: "))
+    format!("{} (see --help)", in_plain_words(message.trim_start_matches("error: ")))
+}
+
+/// Why Rust cannot read a whole number, and what people do about it.
+const NUMBER_ERRORS: [(&str, &str); 4] = [
+    ("invalid digit found in string", "write a whole number, in digits only"),
+    ("cannot parse integer from empty string", "write a whole number"),
+    ("number too large to fit in target type", "the number is too large"),
+    ("number too small to fit in target type", "the number is too small"),
+];
+
+/// `message` without Rust's words for numbers and their ranges.
+fn in_plain_words(message: &str) -> String {
+    let range = message.rsplit_once(" is not in ").and_then(|(start, range)| {
+        let (least, most) = range.split_once("..")?;
+        Some(match most.strip_prefix('=') {
+            Some(most) => format!("{start} is not from {least} to {most}"),
+            None => format!("{start} is not {least} or more"),
+        })
+    });
+    let plain = |message: String, (rust, plain): (&str, &str)| message.replace(rust, plain);
+    range.unwrap_or_else(|| NUMBER_ERRORS.into_iter().fold(message.to_owned(), plain))
 }
 
 /// Turns the outcome of a program into its exit code, after one line on standard error:
@@ -99,7 +121,7 @@ pub fn report(program: &str, outcome: Result<(), Failure>) -> ExitCode {
                 Failure::Settings(_) => (Secrets::likely(values), 2),
                 Failure::Failed(_) => (Secrets::certain(values), 1),
             };
-            eprintln!("{program}: {}", secrets.hide(&failure.to_string()));
+            eprintln!("{program}: {}", escape_direction_marks(&secrets.hide(&failure.to_string())));
             ExitCode::from(code)
         }
     }
@@ -154,6 +176,17 @@ mod tests {
             let error = command.clone().try_get_matches_from(arguments).unwrap_err();
             let line = one_line(&error.to_string());
             assert!(line.contains(&format!("exists: {meant} (see")), "{line}");
+        }
+    }
+
+    #[test]
+    fn a_wrong_number_is_refused_in_plain_words() {
+        let count = clap::Arg::new("count").value_parser(clap::value_parser!(u16).range(1..=100));
+        let command = clap::Command::new("tool").arg(count);
+        for (value, words) in [("10k", "in digits only"), ("0", "0 is not from 1 to 100")] {
+            let error = command.clone().try_get_matches_from(["tool", value]).unwrap_err();
+            let line = one_line(&error.to_string());
+            assert!(line.contains(words), "{line}");
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Logs: to standard error, as text for people or JSON for machines.
 
-use std::io::IsTerminal as _;
+use std::io::{self, IsTerminal as _, Write};
 use std::str::FromStr as _;
 
 use clap::{Args, ValueEnum};
@@ -10,7 +10,7 @@ use tracing_subscriber::util::SubscriberInitExt as _;
 use tracing_subscriber::{Layer as _, fmt};
 
 use super::Failure;
-use crate::text::list;
+use crate::text::{Word, escape_direction_marks, list};
 
 /// What to log and how.
 #[derive(Debug, Clone, Args)]
@@ -48,14 +48,29 @@ impl LogArgs {
             .filter(|target| !self.log.contains(target))
             .fold(filter, |filter, target| filter.with_target(target, LevelFilter::OFF));
         let is_plain = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
-        let colours = std::io::stderr().is_terminal() && !is_plain;
-        let lines = fmt::layer().with_ansi(colours).with_writer(std::io::stderr);
+        let colours = io::stderr().is_terminal() && !is_plain;
+        let lines = fmt::layer().with_ansi(colours).with_writer(|| Escaping(io::stderr()));
         let lines = match self.log_format {
             LogFormat::Text => lines.boxed(),
             LogFormat::Json => lines.json().flatten_event(true).boxed(),
         };
         let registry = tracing_subscriber::registry().with(lines.with_filter(quiet));
         registry.try_init().map_err(Failure::failed)
+    }
+}
+
+/// Writes lines of the log without the characters that change the direction of text. Each write is a
+/// whole line.
+struct Escaping<W>(W);
+
+impl<W: Write> Write for Escaping<W> {
+    fn write(&mut self, line: &[u8]) -> io::Result<usize> {
+        self.0.write_all(escape_direction_marks(&String::from_utf8_lossy(line)).as_bytes())?;
+        Ok(line.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.0.flush()
     }
 }
 
@@ -71,17 +86,25 @@ fn parse_filter(text: &str) -> Result<Targets, Failure> {
     if parts.is_empty() {
         return Err(unusable(&"it has no level"));
     }
-    for &part in &parts {
-        let level = match part.split_once('=') {
+    let mut directives = Vec::new();
+    for part in parts {
+        let (target, level) = match part.split_once('=') {
             Some(("", _)) => return Err(unusable(&"a target has a name before the `=`")),
-            Some((_, level)) => level,
-            None => part,
+            Some((target, level)) => (format!("{}=", target.trim()), level.trim()),
+            None => (String::new(), part),
         };
-        if LevelFilter::from_str(level.trim()).is_err() || level.trim().is_empty() {
-            return Err(unusable(&format_args!("{level:?} is no level")));
+        let level = match Word::of(level) {
+            Some(Word::Off) => "off",
+            _ if level.eq_ignore_ascii_case("warning") => "warn",
+            _ => level,
+        };
+        if LevelFilter::from_str(level).is_err() || level.is_empty() {
+            let levels = "off, error, warn, info, debug and trace";
+            return Err(unusable(&format_args!("{level:?} is no level (there are {levels})")));
         }
+        directives.push(target + level);
     }
-    Targets::from_str(&parts.join(",")).map_err(|error| unusable(&error))
+    Targets::from_str(&directives.join(",")).map_err(|error| unusable(&error))
 }
 
 #[cfg(test)]
@@ -90,7 +113,15 @@ mod tests {
 
     #[test]
     fn a_filter_is_a_level_or_a_level_for_each_target() {
-        for text in ["info", "OFF", "warn,resources_core=debug", "resources_core::bus=trace"] {
+        for text in [
+            "info",
+            "OFF",
+            "none",
+            "WARNING",
+            "a = warning",
+            "warn,resources_core=debug",
+            "resources_core::bus=trace",
+        ] {
             assert!(parse_filter(text).is_ok(), "{text:?}");
         }
         let with_blank = parse_filter("warn, resources_core=debug,").unwrap();
@@ -99,5 +130,12 @@ mod tests {
             let error = parse_filter(text).unwrap_err().to_string();
             assert!(error.contains(&format!("--log {text:?}")), "{error}");
         }
+    }
+
+    #[test]
+    fn a_line_of_the_log_cannot_change_its_direction() {
+        let mut log = Escaping(Vec::new());
+        log.write_all("disk /a\u{202e}b\u{61c}\n".as_bytes()).unwrap();
+        assert_eq!(log.0, b"disk /a\\u202eb\\u061c\n");
     }
 }

@@ -3,10 +3,9 @@
 
 use std::ffi::{OsStr, OsString};
 
-use clap::builder::{BoolishValueParser, TypedValueParser as _};
 use clap::{Arg, Command};
 
-use crate::text::{clean, list};
+use crate::text::{clean, list, parse_switch};
 
 /// Corrects what the variables of `command` hold. `line` is the command line, which begins with the
 /// name of the program. Returns both, to be parsed.
@@ -15,7 +14,17 @@ use crate::text::{clean, list};
 /// from `command`, and `line` has their right values as flags.
 #[must_use]
 pub fn with_clean_variables(command: Command, line: Vec<OsString>) -> (Command, Vec<OsString>) {
-    corrected(command, line, &|name| std::env::var_os(name))
+    corrected(in_any_case(command), line, &|name| std::env::var_os(name))
+}
+
+/// Lets each choice of words, such as `--role admin`, be written in upper or lower case.
+fn in_any_case(command: Command) -> Command {
+    let command = command.mut_args(|argument| {
+        let takes_value = argument.get_action().takes_values();
+        let is_choice = takes_value && !argument.get_possible_values().is_empty();
+        argument.ignore_case(is_choice)
+    });
+    command.mut_subcommands(in_any_case)
 }
 
 fn corrected(
@@ -70,8 +79,7 @@ fn is_given(argument: &Arg, line: &[OsString]) -> bool {
 fn flag(argument: &Arg, value: &str) -> Option<OsString> {
     let name = argument.get_long()?;
     if !argument.get_action().takes_values() {
-        let is_on = BoolishValueParser::new().parse_ref(&Command::new(""), None, value.as_ref());
-        match is_on {
+        match parse_switch(value) {
             Ok(true) => return Some(format!("--{name}").into()),
             Ok(false) => return None,
             // The error about the value names the flag.
@@ -157,5 +165,17 @@ mod tests {
             let matches = parsed(&[("NO_LOG", "'info'")], line).unwrap();
             assert_eq!(text(&matches, "log"), Some("debug"), "{line:?}");
         }
+    }
+
+    #[test]
+    fn a_choice_is_taken_in_any_case() {
+        let format = Arg::new("format").long("format");
+        let format = format.value_parser(clap::value_parser!(crate::service::LogFormat));
+        let command = Command::new("tool").subcommand(Command::new("send").arg(format));
+        let line = ["tool", "send", "--format", "JSON"].map(OsString::from).into();
+        let (command, line) = with_clean_variables(command, line);
+        let matches = command.try_get_matches_from(line).unwrap();
+        let format = matches.subcommand().unwrap().1.get_one("format");
+        assert_eq!(format, Some(&crate::service::LogFormat::Json));
     }
 }

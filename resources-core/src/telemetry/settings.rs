@@ -9,7 +9,7 @@ use clap::error::ErrorKind;
 use url::Url;
 
 use super::TelemetryError;
-use crate::text::clean;
+use crate::text::{clean, parse_listen_address, parse_percentage};
 
 /// The variable that sets an endpoint for every program that exports spans; ours has precedence.
 const STANDARD_ENDPOINT: &str = "OTEL_EXPORTER_OTLP_ENDPOINT";
@@ -70,9 +70,7 @@ impl TelemetryArgs {
 }
 
 fn parse_address(text: &str) -> Result<SocketAddr, String> {
-    text.parse().map_err(|_| {
-        "write an IP address and a port, such as 127.0.0.1:9464 or [::1]:9464".to_owned()
-    })
+    parse_listen_address(text, 9464)
 }
 
 /// Reads `--otlp-endpoint`. Not a plain function, because clap quotes the value that one refuses,
@@ -116,7 +114,10 @@ fn parse_standard(text: &str) -> Result<Url, TelemetryError> {
 }
 
 fn parse_ratio(text: &str) -> Result<f64, String> {
-    let ratio = text.parse::<f64>().ok().filter(|ratio| (0.0..=1.0).contains(ratio));
+    let ratio = match text.ends_with('%') {
+        true => parse_percentage(text).ok().map(|percentage| percentage / 100.0),
+        false => text.parse::<f64>().ok().filter(|ratio| (0.0..=1.0).contains(ratio)),
+    };
     ratio.ok_or_else(|| "write a number from 0 (no trace) to 1 (every trace)".to_owned())
 }
 

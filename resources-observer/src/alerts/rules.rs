@@ -7,6 +7,7 @@ mod limits;
 mod quiet;
 mod values;
 mod warnings;
+mod week;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -6,6 +6,7 @@ use std::time::Duration;
 use resources_core::contract::Kind;
 use resources_core::service::now_ms;
 use resources_core::service::settings_file::Mistake;
+use resources_core::text::{Word, parse_duration};
 use serde::Deserialize;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
@@ -147,12 +148,16 @@ impl TryFrom<String> for RateLimit {
     type Error = String;
 
     fn try_from(text: String) -> Result<Self, String> {
-        if text.eq_ignore_ascii_case("off") {
+        if Word::of(&text) == Some(Word::Off) {
             return Ok(Self(None));
         }
-        let rate = text.split_once('/').and_then(|(count, period)| {
-            let count = count.parse().ok().filter(|count| (1..=1_000).contains(count))?;
-            let (_, period_ms, _) = PERIODS.into_iter().find(|(name, ..)| *name == period)?;
+        let parts = text.split_once('/').or_else(|| text.split_once(" per "));
+        let parts = parts.filter(|(_, period)| period.contains(char::is_alphabetic));
+        let rate = parts.and_then(|(count, period)| {
+            let count = count.trim().parse().ok().filter(|count| (1..=1_000).contains(count))?;
+            let one = if period.contains(char::is_numeric) { "" } else { "1" };
+            let period = parse_duration(&format!("{one}{period}")).ok()?.as_millis();
+            let (_, period_ms, _) = PERIODS.into_iter().find(|it| u128::from(it.1) == period)?;
             Some(Rate { count, period_ms })
         });
         let allowed = "\"off\" or 1 to 1000 per s, min, h or day, such as \"20/min\"";

@@ -134,10 +134,10 @@ impl Sender {
         kind: &Spanned<String>,
         table: Spanned<DeValue<'_>>,
     ) -> Result<Self, Mistake> {
-        Ok(match kind.get_ref().as_str() {
+        Ok(match kind.get_ref().to_ascii_lowercase().as_str() {
             "webhook" => Self::Webhook(Webhook::new(read(table)?)?.into()),
             "exec" => Self::Exec(Exec::new(read(table)?)?),
-            "email" => Self::Email(Email::new(read(table)?)?.into()),
+            "email" | "e-mail" | "mail" | "smtp" => Self::Email(Email::new(read(table)?)?.into()),
             "publish" => Self::Publish(PublishTo::new(read(table)?)?.into()),
             "log" => {
                 let LogTable {} = read(table)?;

@@ -99,7 +99,7 @@ fn the_error_names_an_invalid_setting_and_its_allowed_values() {
         ("--host me --replay-rate 10001", "--replay-rate", "1–10000"),
         ("--host me --spool-bytes 64XB", "--spool-bytes", "64MiB"),
         ("--host me --spool-bytes 1KiB", "--spool-bytes", "1MiB to 1GiB"),
-        ("--host me --processes-above 101", "--processes-above", "0–100"),
+        ("--host me --processes-above 101", "--processes-above", "0 to 100"),
         ("--host me --disks-include [a", "--disks-include", "[a"),
         ("--host me --host-root relative", "--host-root relative", "absolute path"),
         ("--host me --host-root /no/such/folder", "--host-root /no", "exists"),

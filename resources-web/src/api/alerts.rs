@@ -165,11 +165,11 @@ impl AlertQuery {
 }
 
 fn alert_kind(word: &str) -> Result<AlertKind, ApiError> {
-    serde_json::from_value(word.into()).map_err(|_| {
-        ApiError::bad_request(format!(
-            "kind must be level, silent, flapping, stopped, restarted, clock or pipeline, not \
-             {word:?}"
-        ))
+    serde_json::from_value(word.into()).map_err(|error| {
+        // Its error lists the kinds, also those that are added later.
+        let error = error.to_string().replace('`', "");
+        let kinds = error.rsplit_once(", expected ").map_or(&*error, |(_, kinds)| kinds);
+        ApiError::bad_request(format!("kind must be {kinds}, not {word:?}"))
     })
 }
 
@@ -248,5 +248,14 @@ mod tests {
         let (active, cleared) = (entry("b", None), entry("a", Some(2)));
         let found = vec![entry("a", None), active.clone(), cleared.clone()];
         assert_eq!(without_duplicates(found), [active, cleared]);
+    }
+
+    #[test]
+    fn a_wrong_kind_is_refused_with_all_kinds() {
+        let error = format!("{:?}", alert_kind("event").unwrap_err());
+        assert!(
+            error.contains("one of level, silent, ") && error.contains("missing, failed"),
+            "{error}"
+        );
     }
 }

@@ -18,6 +18,10 @@ const LEAST_KEPT: Duration = Duration::from_secs(3_600);
 /// Longest time a tier may be kept: 100 years.
 const MOST_KEPT: Duration = Duration::from_secs(36_525 * 24 * 3_600);
 
+/// The flag of each tier, finest first, and for how many days it is kept by default.
+const TIERS: [(&str, u64); 3] =
+    [("--history-keep-10s", 1), ("--history-keep-1m", 14), ("--history-keep-1h", 730)];
+
 /// Name of the database in the default folder.
 const FILE_NAME: &str = "history.sqlite";
 
@@ -33,35 +37,34 @@ pub struct HistoryArgs {
     #[arg(long, value_name = "off|memory|PATH", env = "RESOURCES_HISTORY")]
     pub history: Option<HistoryStorage>,
 
-    /// How long to keep buckets of 10 seconds, at least 1h.
+    /// How long to keep buckets of 10 seconds, at least 1h. By default 24h, or as the others need.
     #[arg(
         long,
         value_name = "DURATION",
         env = "RESOURCES_HISTORY_KEEP_10S",
-        default_value = "24h",
         value_parser = parse_duration
     )]
-    pub history_keep_10s: Duration,
+    pub history_keep_10s: Option<Duration>,
 
-    /// How long to keep buckets of a minute; at least as long as those of 10 seconds.
+    /// How long to keep buckets of a minute; at least as long as those of 10 seconds. By default
+    /// 14d, or as the others need.
     #[arg(
         long,
         value_name = "DURATION",
         env = "RESOURCES_HISTORY_KEEP_1M",
-        default_value = "14d",
         value_parser = parse_duration
     )]
-    pub history_keep_1m: Duration,
+    pub history_keep_1m: Option<Duration>,
 
-    /// How long to keep buckets of an hour; at least as long as those of a minute.
+    /// How long to keep buckets of an hour; at least as long as those of a minute. By default
+    /// 730d, or as the others need.
     #[arg(
         long,
         value_name = "DURATION",
         env = "RESOURCES_HISTORY_KEEP_1H",
-        default_value = "730d",
         value_parser = parse_duration
     )]
-    pub history_keep_1h: Duration,
+    pub history_keep_1h: Option<Duration>,
 }
 
 /// The value of `--history`.
@@ -105,28 +108,33 @@ impl HistoryArgs {
 
     pub(super) fn retention(&self) -> Result<Retention, Failure> {
         let show = humantime::format_duration;
-        let mut least = LEAST_KEPT;
-        for (name, kept) in [
-            ("--history-keep-10s", self.history_keep_10s),
-            ("--history-keep-1m", self.history_keep_1m),
-            ("--history-keep-1h", self.history_keep_1h),
-        ] {
-            if !(least..=MOST_KEPT).contains(&kept) {
-                return Err(Failure::settings(format!(
-                    "{name} {} cannot be used; at least {}, and at most {}",
-                    show(kept),
-                    show(least),
+        let given = [self.history_keep_10s, self.history_keep_1m, self.history_keep_1h];
+        let mut finer: Option<(&str, Duration)> = None;
+        for ((name, _), kept) in TIERS.into_iter().zip(given) {
+            let Some(kept) = kept else { continue };
+            let refuse = |reason| Err(Failure::settings(format!("{name} {} {reason}", show(kept))));
+            if !(LEAST_KEPT..=MOST_KEPT).contains(&kept) {
+                return refuse(format!(
+                    "cannot be used; write {} to {}",
+                    show(LEAST_KEPT),
                     show(MOST_KEPT)
-                )));
+                ));
             }
-            // Coarser buckets are kept at least as long.
-            least = kept;
+            if let Some((finer, longer)) = finer.filter(|(_, finer)| *finer > kept) {
+                let longer = show(longer);
+                return refuse(format!(
+                    "is shorter than {finer} {longer}; keep coarser buckets at least as long"
+                ));
+            }
+            finer = Some((name, kept));
         }
-        Ok(Retention {
-            ten_seconds: self.history_keep_10s,
-            minute: self.history_keep_1m,
-            hour: self.history_keep_1h,
-        })
+        // A default gives way to what is set: coarser buckets are kept at least as long.
+        let [ten_seconds, minute, hour] = std::array::from_fn(|tier| {
+            let default = Duration::from_secs(TIERS[tier].1 * 24 * 3_600);
+            let long_enough = given[..=tier].iter().flatten().copied().fold(default, Duration::max);
+            given[tier..].iter().flatten().copied().fold(long_enough, Duration::min)
+        });
+        Ok(Retention { ten_seconds, minute, hour })
     }
 }
 
@@ -202,5 +210,27 @@ mod tests {
         ] {
             assert_eq!(text.parse(), Ok(storage));
         }
+    }
+
+    #[test]
+    fn defaults_of_retention_give_way_to_what_is_set() {
+        let days = |given: [Option<u64>; 3]| {
+            let [history_keep_10s, history_keep_1m, history_keep_1h] =
+                given.map(|days| days.map(|days| Duration::from_secs(days * 86_400)));
+            let args =
+                HistoryArgs { history: None, history_keep_10s, history_keep_1m, history_keep_1h };
+            let kept = args.retention().map_err(|error| error.to_string())?;
+            Ok::<_, String>(
+                [kept.ten_seconds, kept.minute, kept.hour].map(|it| it.as_secs() / 86_400),
+            )
+        };
+        assert_eq!(days([None; 3]), Ok([1, 14, 730]));
+        assert_eq!(days([Some(30), None, None]), Ok([30, 30, 730]));
+        assert_eq!(days([None, None, Some(7)]), Ok([1, 7, 7]));
+        let error = days([Some(20), None, Some(7)]).unwrap_err();
+        assert!(
+            error.starts_with("--history-keep-1h 7days is shorter than --history-keep-10s"),
+            "{error}"
+        );
     }
 }

@@ -43,7 +43,7 @@ struct Line<'a> {
 #[derive(Serialize)]
 #[serde(untagged)]
 enum Body<'a> {
-    /// JSON, byte for byte as it came.
+    /// JSON as it came.
     Raw(&'a RawValue),
     /// JSON that had line ends in it.
     Value(Value),
@@ -69,7 +69,7 @@ fn text(topic: &str, timestamp_ms: Option<u64>, body: &[u8]) -> String {
             fields.iter().map(field).collect::<Vec<_>>().join(" ")
         }
         Ok(Value::String(text)) => printable(&text),
-        Ok(value) => value.to_string(),
+        Ok(value) => printable(&value.to_string()),
         Err(_) => printable(&String::from_utf8_lossy(body)),
     };
     format!("{} {} {body}\n", time(timestamp_ms), printable(topic))
@@ -78,7 +78,7 @@ fn text(topic: &str, timestamp_ms: Option<u64>, body: &[u8]) -> String {
 fn field_text(value: &Value) -> String {
     match value {
         Value::String(text) => word(text),
-        value => value.to_string(),
+        value => printable(&value.to_string()),
     }
 }
 
@@ -86,7 +86,7 @@ fn field_text(value: &Value) -> String {
 fn word(text: &str) -> String {
     let is_plain = |c: char| !c.is_whitespace() && !c.is_control() && !"\"=".contains(c);
     if !text.is_empty() && text.chars().all(is_plain) {
-        text.to_owned()
+        printable(text)
     } else {
         printable(&Value::from(text).to_string())
     }
@@ -118,6 +118,7 @@ mod tests {
             ("\"\\u001b[2J\\n\"", "\\u{1b}[2J\\n"),
             (r#"{"": "", "a": "b\u0007"}"#, r#"""="" a="b\u0007""#),
             ("[1, 2]", "[1,2]"),
+            (r#"{"a": "\u202e", "b": ["\u061c"]}"#, r#"a=\u{202e} b=["\u{61c}"]"#),
             ("no json\r", "no json\\r"),
         ] {
             let line = text("web.alert", Some(1_767_268_800_123), body.as_bytes());

@@ -3,6 +3,7 @@
 use std::io::{IsTerminal as _, Write as _};
 use std::time::Duration;
 
+use resources_core::text::number;
 use resources_tracker::OutboxCounts;
 use tokio::time::{Instant, Interval, MissedTickBehavior};
 
@@ -39,9 +40,8 @@ impl Progress {
         let rate = rate(confirmed - confirmed_before, now - before);
         let behind = due.max(sampled).saturating_sub(confirmed + dropped);
         let dropped = if dropped > 0 { format!("  dropped {dropped}") } else { String::new() };
-        let line = format!(
-            "sampled {sampled}  confirmed {confirmed}  {rate:.0}/s  behind {behind}{dropped}"
-        );
+        let line =
+            format!("sampled {sampled}  confirmed {confirmed}  {rate}/s  behind {behind}{dropped}");
         // The spaces cover the end of a longer line before.
         let (start, end) = if self.terminal { ("\r", "      ") } else { ("", "\n") };
         write(&format!("{start}{line}{end}"));
@@ -56,15 +56,15 @@ impl Progress {
         let start = if self.terminal { "\n" } else { "" };
         write(&format!(
             "{start}sampled {sampled} measures of {hosts} hosts in {:.1} s, {confirmed} confirmed \
-             ({rate:.0}/s)\n",
+             ({rate}/s)\n",
             elapsed.as_secs_f64(),
         ));
     }
 }
 
 #[expect(clippy::cast_precision_loss, reason = "a rate for people to read")]
-fn rate(count: u64, time: Duration) -> f64 {
-    count as f64 / time.as_secs_f64().max(0.001)
+fn rate(count: u64, time: Duration) -> String {
+    number(count as f64 / time.as_secs_f64().max(0.001), 0)
 }
 
 fn write(text: &str) {

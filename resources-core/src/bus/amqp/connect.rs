@@ -38,8 +38,15 @@ const PROTOCOL_HEADER: &[u8] = b"AMQP\x00\x00\x09\x01";
 /// Bytes in a frame before its payload: type, channel and the size of the payload.
 const FRAME_HEAD_BYTES: usize = 7;
 
+/// The type of the frame that a greeting is in.
+const METHOD_FRAME: u8 = 1;
+
 /// Largest greeting that is read; that of RabbitMQ has about 500 bytes.
 const MAX_GREETING_BYTES: u32 = 65_536;
+
+/// The reason when something else answers at the broker's port.
+const NO_AMQP: &str = "the server does not answer in AMQP 0-9-1; check the port (RabbitMQ has 5672, \
+                       its page 15672), and write amqps:// for TLS or nats:// for NATS";
 
 impl From<lapin::Error> for SessionError {
     /// Sorts an error by whether waiting may help.
@@ -73,6 +80,7 @@ pub(super) fn reason(error: &lapin::Error) -> String {
             }
         }
         ErrorKind::IOError(io) => io.to_string(),
+        ErrorKind::ParsingError(_) | ErrorKind::InvalidProtocolVersion(_) => NO_AMQP.to_owned(),
         _ => error.to_string(),
     }
 }
@@ -108,6 +116,16 @@ fn unreachable(step: &str, error: &dyn Display) -> SessionError {
     SessionError::unreachable(format_args!("{step}: {error}"))
 }
 
+/// The words of the TLS library, unless they only mean that the server speaks no TLS.
+fn explain_tls(words: &str) -> &str {
+    if words.contains("corrupt message") {
+        "the server does not answer in TLS; check the port (RabbitMQ has 5671 for TLS), or write \
+         amqp://. For NATS write tls://"
+    } else {
+        words
+    }
+}
+
 /// What the broker says of itself, which lapin keeps to itself. Does not log in.
 pub(in crate::bus) async fn greet(access: &Access) -> Result<Greeting, SessionError> {
     let (stream, _) = open(access, &mut None).await?;
@@ -130,7 +148,7 @@ async fn read_product(
         .map_err(|error| unreachable("no greeting", &error))?;
     // It begins with the numbers of class and method.
     let Ok((_, start)) = parse_start(greeting.get(4..).unwrap_or_default()) else {
-        return Err(SessionError::unreachable("the broker's greeting cannot be read"));
+        return Err(SessionError::unreachable(NO_AMQP));
     };
     let text = |name: &str| match start.server_properties.inner().get(name)? {
         AMQPValue::LongString(text) => Some(String::from_utf8_lossy(text.as_bytes()).into_owned()),
@@ -145,7 +163,10 @@ async fn read_greeting(mut stream: impl AsyncRead + AsyncWrite + Unpin) -> io::R
     let mut head = [0; FRAME_HEAD_BYTES];
     stream.read_exact(&mut head).await?;
     let size = u32::from_be_bytes([head[3], head[4], head[5], head[6]]);
-    let mut greeting = vec![0; size.min(MAX_GREETING_BYTES) as usize];
+    if head[0] != METHOD_FRAME || size > MAX_GREETING_BYTES {
+        return Err(io::Error::other(NO_AMQP));
+    }
+    let mut greeting = vec![0; size as usize];
     stream.read_exact(&mut greeting).await?;
     Ok(greeting)
 }
@@ -166,7 +187,7 @@ async fn open(
         timeout(HANDSHAKE_LIMIT, stream.into_rustls(&tls.into(), &host.name))
             .await
             .map_err(|_| unreachable("no TLS handshake", &format!("{HANDSHAKE_LIMIT:?} are over")))?
-            .map_err(|error| unreachable("TLS", &error))?
+            .map_err(|error| unreachable("TLS", &explain_tls(&error.to_string())))?
     } else {
         stream
     };

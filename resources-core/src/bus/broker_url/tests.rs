@@ -46,7 +46,8 @@ fn a_url_names_the_hosts_of_a_cluster_with_commas() {
     for (text, expected) in [
         ("amqp://one,,two", "names no host"),
         ("amqp://one:5672,two:x", "does not parse"),
-        ("amqp://me:secret@one/,amqp://me:secret@two/", "name all hosts in one"),
+        ("amqp://me:secret@one/a,amqp://me:secret@two/b", "name all hosts in one"),
+        ("amqp://me:secret@one;amqp://me:secret@two", "commas between them"),
     ] {
         let error = BrokerUrl::parse(text).unwrap_err().to_string();
         assert!(error.contains(expected) && !error.contains("secret"), "{text}: {error}");
@@ -145,10 +146,22 @@ fn nats_is_chosen_by_the_scheme_and_shown_without_its_secret() {
         ("nats://hunter2@hub?heartbeat=5", "inbox and replicas"),
         ("nats://hub?inbox=_INBOX.>", "without wildcards"),
         ("nats://hub?replicas=0", "from 1 to 5"),
-        ("nats://hunter2@one,nats://hunter2@two", "name all hosts in one"),
+        ("nats://hunter2@one,nats://two", "name all hosts in one"),
+        ("tls://hunter2@one,nats://hunter2@two", "differ in scheme"),
         ("nats://hunter2/x@hub", "'@' behind its host"),
     ] {
         let error = BrokerUrl::parse(text).unwrap_err().to_string();
         assert!(error.contains(expected) && !error.contains("hunter2"), "{text}: {error}");
+    }
+}
+
+#[test]
+fn a_list_of_urls_names_the_hosts_of_a_cluster() {
+    for (list, one) in [
+        ("nats://a,nats://b:1", "nats://a,b:1"),
+        ("tls://me:x,y@a, tls://me:x,y@b,c?replicas=3", "tls://me:x,y@a,b,c?replicas=3"),
+        ("amqp://me:x@a/%2f,amqp://me:x@b", "amqp://me:x@a,b"),
+    ] {
+        assert_eq!(amqp(list), amqp(one), "{list}");
     }
 }

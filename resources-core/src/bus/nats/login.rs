@@ -28,6 +28,9 @@ const PING_INTERVAL: Duration = Duration::from_millis(6_500);
 /// How long a refused login waits for its second attempt.
 const RELOAD_PAUSE: Duration = Duration::from_millis(500);
 
+/// RabbitMQ and web servers wait for the client, which waits for the greeting of NATS.
+const IS_IT_NATS: &str = "check the port (NATS has 4222), and write amqp:// for RabbitMQ";
+
 /// After a kill, 2.9 keeps acknowledged messages permanently.
 const OLDEST_VERSION: (u32, u32) = (2, 10);
 
@@ -78,7 +81,9 @@ pub(super) async fn log_in(
                 ConnectErrorKind::AuthorizationViolation => {
                     return Err(refused_login());
                 }
-                ConnectErrorKind::TimedOut => format!("no answer in {ADDRESS_LIMIT:?}"),
+                ConnectErrorKind::TimedOut => {
+                    format!("no answer in {ADDRESS_LIMIT:?}; {IS_IT_NATS}")
+                }
                 _ => explain(&error.source().map_or(error.to_string(), ToString::to_string)),
             },
             Err(_) => format!("no answer in {HOST_LIMIT:?}"),
@@ -99,6 +104,10 @@ pub(super) fn refused_login() -> SessionError {
 fn explain(words: &str) -> String {
     if words.contains("does not offer it") {
         "the server does not offer TLS; give it a certificate, or write nats://".to_owned()
+    } else if words.contains("expected INFO, got nothing") {
+        "the server closed the connection before its greeting".to_owned()
+    } else if words.contains("expected INFO") || words.contains("invalid server operation") {
+        format!("the server does not greet as NATS does; {IS_IT_NATS}")
     } else {
         words.split_once("; tls_").map_or(words, |(cause, _)| cause).to_owned()
     }

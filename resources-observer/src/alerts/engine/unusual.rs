@@ -7,6 +7,7 @@ use std::ops::RangeInclusive;
 
 use compact_str::CompactString;
 use resources_core::contract::{AlertDetails, AlertKind, Analysis, EndReason, HostName};
+use resources_core::text::number;
 use resources_core::usual::HOUR_MS;
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
@@ -191,7 +192,7 @@ impl Compared {
             return;
         };
         let holds = !(low..=high).contains(smoothed);
-        let rounded = |value: f32| (f64::from(value) * 100.0).round() / 100.0;
+        let rounded = |value: f32| number(value.into(), 2).parse().unwrap_or(f64::from(value));
         context.with_details(
             || AlertDetails {
                 value: Some(rounded(*smoothed)),

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use resources_core::contract::Figure;
 use resources_core::service::settings_file::Mistake;
+use resources_core::text::{parse_percentage, parse_traffic};
 use serde::Deserialize;
 use toml::Spanned;
 
@@ -229,6 +230,7 @@ pub(super) struct Number(f64);
 pub(super) struct Positive(Number);
 
 #[derive(Debug, Clone, Copy, Default, Deserialize)]
+#[serde(try_from = "Written")]
 pub(super) struct Percentage(Number);
 
 /// Bytes per second, written with a unit.
@@ -284,25 +286,25 @@ impl TryFrom<Written> for Number {
 }
 
 impl TryFrom<Written> for Traffic {
-    type Error = &'static str;
+    type Error = String;
 
-    fn try_from(written: Written) -> Result<Self, Self::Error> {
-        // Without a unit nobody knows whether bits or bytes are meant.
-        const ALLOWED: &str = "write traffic with its unit, such as \"100MB/s\" or \"800Mbit/s\"";
-        let Written::Text(text) = written else { return Err(ALLOWED) };
-        let unit_at = text.find(char::is_alphabetic).ok_or(ALLOWED)?;
-        let (number, unit) = text.split_at(unit_at);
-        let bytes = match unit.trim_end() {
-            "B/s" => 1.0,
-            "kB/s" | "KB/s" => 1e3,
-            "MB/s" => 1e6,
-            "GB/s" => 1e9,
-            "kbit/s" | "kbps" => 1e3 / 8.0,
-            "Mbit/s" | "Mbps" => 1e6 / 8.0,
-            "Gbit/s" | "Gbps" => 1e9 / 8.0,
-            _ => return Err(ALLOWED),
-        };
-        number.trim().parse().map(|number: f64| Self(number * bytes)).map_err(|_| ALLOWED)
+    fn try_from(written: Written) -> Result<Self, String> {
+        match written {
+            Written::Number(number) => parse_traffic(&number.to_string()),
+            Written::Text(text) => parse_traffic(&text),
+        }
+        .map(Self)
+    }
+}
+
+impl TryFrom<Written> for Percentage {
+    type Error = String;
+
+    fn try_from(written: Written) -> Result<Self, String> {
+        match written {
+            Written::Text(text) => Ok(Self(Number(parse_percentage(&text)?))),
+            number => Ok(Self(number.try_into()?)),
+        }
     }
 }
 

@@ -5,11 +5,12 @@ use std::fmt;
 use jiff::civil::{Time, Weekday};
 use serde::Deserialize;
 
+use super::week::{Days, TimeOfDay};
 use crate::zone::Zone;
 
 /// Hours of each day, or of some days of the week.
 #[derive(Debug, Clone, Deserialize)]
-#[serde(try_from = "QuietHoursText")]
+#[serde(from = "QuietHoursText")]
 pub(crate) struct QuietHours {
     from: Time,
     to: Time,
@@ -23,35 +24,25 @@ pub(crate) struct QuietHours {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct QuietHoursText {
-    from: String,
-    to: String,
-    days: Option<Vec<String>>,
+    from: TimeOfDay,
+    to: TimeOfDay,
+    days: Option<Days>,
     zone: Option<Zone>,
 }
 
 const DAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
-impl TryFrom<QuietHoursText> for QuietHours {
-    type Error = String;
-
-    fn try_from(text: QuietHoursText) -> Result<Self, String> {
-        let time = |text: &str| {
-            Time::strptime("%H:%M", text)
-                .map_err(|_| format!("{text:?} is no time of day; write 22:00"))
-        };
-        let mut days = [text.days.is_none(); 7];
-        for day in text.days.iter().flatten() {
-            let at = DAYS.iter().position(|name| name == day);
-            let unknown = || format!("{day:?} is no day; write {}", DAYS.join(", "));
-            days[at.ok_or_else(unknown)?] = true;
-        }
-        Ok(Self {
-            from: time(&text.from)?,
-            to: time(&text.to)?,
+impl From<QuietHoursText> for QuietHours {
+    fn from(text: QuietHoursText) -> Self {
+        let mut days = text.days.map_or([true; 7], |days| days.0);
+        days.rotate_right(usize::from(text.from.is_end_of_day));
+        Self {
+            from: text.from.time,
+            to: text.to.time,
             days,
             has_own_zone: text.zone.is_some(),
             zone: text.zone.unwrap_or_default(),
-        })
+        }
     }
 }
 
@@ -102,7 +93,8 @@ impl QuietHours {
 
 impl fmt::Display for QuietHours {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let [from, to] = [self.from, self.to].map(|time| time.strftime("%H:%M"));
+        let [from, to] = [self.from, self.to].map(|time| time.strftime("%H:%M").to_string());
+        let to = if to == "00:00" { "24:00" } else { &to };
         write!(f, "{from}–{to} ({}", self.zone.name)?;
         if self.days != [true; 7] {
             for (day, _) in DAYS.iter().zip(self.days).filter(|(_, holds)| *holds) {

@@ -79,7 +79,7 @@ fn an_error_names_file_line_and_remedy() {
         ("[default]\n\ncpu = { raise = 50, clear = 60 }", 3, "clear is at most raise"),
         ("[default.cpu]\nclear = 60", 2, "clear goes with raise"),
         ("[default.cpu]\nraise = 150", 2, "0 to 100"),
-        ("[default.cpu]\nraise = \"high\"", 2, "\"HIGH\""),
+        ("[default.cpu]\nraise = \"hot\"", 2, "\"HIGH\""),
         ("[default.cpu]\nraise = \"LOW\"", 2, "everything is LOW"),
         ("[default.cpu]\nraise = \"HIGH\"\nclear = 10", 3, "both"),
         ("[default.cpu]\nrise = 50", 2, "`raise`"),

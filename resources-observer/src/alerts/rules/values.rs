@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use globset::{Glob, GlobSet};
 use resources_core::contract::{Figure, Kind, Level, Topic};
-use serde::de::Error as _;
-use serde::{Deserialize, Deserializer};
+use resources_core::text::{Word, parse_percentage};
+use serde::Deserialize;
 
 use crate::bounded::{DurationText, DurationWithin};
 
@@ -26,7 +26,7 @@ impl TryFrom<DurationText> for Repeat {
 
     fn try_from(text: DurationText) -> Result<Self, String> {
         let text = text.text()?;
-        if text.eq_ignore_ascii_case("off") {
+        if Word::of(&text) == Some(Word::Off) {
             return Ok(Self(None));
         }
         DurationWithin::<60_000, LONGEST_MS>::try_from(DurationText::Text(text.clone()))
@@ -37,20 +37,30 @@ impl TryFrom<DurationText> for Repeat {
 
 /// A limit of usage: a percentage, or a level of the analysis.
 #[derive(Debug, Clone, Copy, PartialEq, Deserialize)]
-#[serde(
-    untagged,
-    expecting = "write a percentage from 0 to 100, or \"LOW\", \"MEDIUM\" or \"HIGH\""
-)]
+#[serde(try_from = "toml::Value")]
 pub(crate) enum Threshold {
     /// 0–100.
-    Percentage(#[serde(deserialize_with = "percentage")] f64),
+    Percentage(f64),
     /// By the thresholds of the analyzer.
     Level(Level),
 }
 
-fn percentage<'de, D: Deserializer<'de>>(value: D) -> Result<f64, D::Error> {
-    let number = f64::deserialize(value)?;
-    if (0.0..=100.0).contains(&number) { Ok(number) } else { Err(D::Error::custom("out of range")) }
+impl TryFrom<toml::Value> for Threshold {
+    type Error = &'static str;
+
+    fn try_from(value: toml::Value) -> Result<Self, Self::Error> {
+        let text = match value {
+            toml::Value::String(text) => text,
+            toml::Value::Integer(number) => number.to_string(),
+            toml::Value::Float(number) => number.to_string(),
+            _ => String::new(),
+        };
+        let mut levels = [Level::Low, Level::Medium, Level::High].into_iter();
+        let level = levels.find(|level| text.eq_ignore_ascii_case(&level.to_string()));
+        let threshold =
+            level.map(Self::Level).or(parse_percentage(&text).ok().map(Self::Percentage));
+        threshold.ok_or("write a percentage from 0 to 100, or \"LOW\", \"MEDIUM\" or \"HIGH\"")
+    }
 }
 
 impl fmt::Display for Threshold {

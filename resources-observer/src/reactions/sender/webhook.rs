@@ -40,9 +40,12 @@ pub(super) struct WebhookTable {
 #[derive(Deserialize)]
 #[serde(rename_all = "UPPERCASE")]
 enum HttpMethod {
+    #[serde(alias = "post")]
     Post,
+    #[serde(alias = "put")]
     Put,
     /// The template is the query, as gateways for SMS want it.
+    #[serde(alias = "get")]
     Get,
 }
 

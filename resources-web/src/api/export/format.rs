@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::io;
 use std::net::Ipv4Addr;
 
+use resources_core::text::escape_direction_marks;
 use serde::Serialize;
 
 use crate::error::ApiError;
@@ -96,9 +97,11 @@ impl RowWriter {
     pub(super) fn write(&mut self, row: &Row<'_>) -> io::Result<()> {
         let is_csv = matches!(self, Self::Csv(_));
         let name = |name| if is_csv { as_text(name) } else { Cow::Borrowed(name) };
+        let resource =
+            if is_csv { escape_direction_marks(row.resource) } else { row.resource.into() };
         let line = Line {
             host: name(row.host),
-            resource: name(row.resource),
+            resource: name(&resource),
             timestamp_ms: row.bucket_s.saturating_mul(1000),
             minimum: from_hundredths(row.cell.minimum),
             average: row.cell.average(),
@@ -109,7 +112,7 @@ impl RowWriter {
         match self {
             Self::Csv(csv) => csv.serialize(line).map_err(io::Error::other),
             Self::JsonLines(text) => {
-                serde_json::to_writer(&mut *text, &line)?;
+                text.extend(escape_direction_marks(&serde_json::to_string(&line)?).as_bytes());
                 text.push(b'\n');
                 Ok(())
             }
@@ -211,5 +214,12 @@ mod tests {
         let expected = "{\"host\":\"web-1\",\"resource\":\"cpu\",\"timestamp_ms\":60000,\
                         \"minimum\":0.0,\"average\":61.73,\"maximum\":100.0,\"samples\":2}\n";
         assert_eq!(written(Format::JsonLines, "cpu"), expected);
+    }
+
+    #[test]
+    fn a_name_cannot_change_the_direction_of_its_row() {
+        for format in [Format::Csv, Format::JsonLines] {
+            assert!(written(format, "disk:/a\u{202e}b").contains("disk:/a\\u202eb"));
+        }
     }
 }

@@ -36,9 +36,12 @@ const QUIT_LIMIT: Duration = Duration::from_secs(1);
 #[serde(rename_all = "lowercase")]
 pub(super) enum TlsMode {
     /// The connection begins in plain text, and nothing is sent before TLS is on.
+    #[serde(alias = "STARTTLS", alias = "StartTLS")]
     Starttls,
     /// TLS from the first byte.
+    #[serde(alias = "ssl", alias = "SSL")]
     Implicit,
+    #[serde(alias = "off")]
     None,
 }
 

@@ -1,0 +1,149 @@
+//! What is wrong with a body that a person or a shell script wrote, and what to write instead.
+
+use std::cell::Cell;
+
+use serde::de::value::Error;
+use serde::de::{DeserializeOwned, Error as _, Visitor};
+use serde::{Deserializer, forward_to_deserialize_any};
+use serde_json::{Map, Value};
+
+/// Why `text`, which begins as an object does, is no JSON. `None` for any other text.
+pub(super) fn broken_object(text: &str) -> Option<String> {
+    if !text.trim_start().starts_with('{') {
+        return None;
+    }
+    // Read as a value, as then a trailing comma is called one.
+    let error = serde_json::from_str::<Value>(text).err()?;
+    let line = text.lines().nth(error.line().saturating_sub(1)).unwrap_or_default();
+    // The column counts bytes, and may be inside a character.
+    let at = (0..error.column()).rev().find(|at| line.is_char_boundary(*at)).unwrap_or(0);
+    let (before, rest) = line.split_at(at);
+    let remedy = match error.is_eof() {
+        true => Some("it ends too early; in a shell, put single quotes around the whole body"),
+        false => remedy(before, rest),
+    };
+    let remedy = remedy.map(|remedy| format!(": {remedy}")).unwrap_or_default();
+    Some(format!("the body is no JSON ({error}){remedy}"))
+}
+
+/// What helps against a mistake at the start of `rest`.
+fn remedy(before: &str, rest: &str) -> Option<&'static str> {
+    let is_digit = |c: char| c.is_ascii_digit();
+    // The parser stops inside of a word that begins as `null` or `true` does.
+    let start = before.trim_end_matches(|c: char| c.is_ascii_alphabetic()).len();
+    let word = format!("{}{rest}", &before[start..]).to_ascii_lowercase();
+    let begins = |words: &[&str]| words.iter().any(|begin| word.starts_with(begin));
+    let last = before.trim_end();
+    let follows_number = last.ends_with(is_digit);
+    Some(match rest.chars().next()? {
+        '.' if !follows_number => "a number has a digit before its point; write 0.5 for .5",
+        '0'..='9' if before.strip_suffix(',').is_some_and(|it| it.ends_with(is_digit)) => {
+            "a number has a point, not a comma; LC_ALL=C makes programs print it so"
+        }
+        '+' | '0'..='9' if rest.starts_with('+') || before.ends_with('0') => {
+            "a number begins without + and without further zeros"
+        }
+        ',' | '}' if last.ends_with(':') => "a value is missing; is a variable of the shell empty?",
+        '}' | ']' if last.ends_with(',') => "leave the last comma out",
+        _ if begins(&["nan", "inf"]) => "a number is finite; leave an unknown value out",
+        _ if begins(&["true", "false", "none", "null"]) => "write true, false and null so",
+        '"' if !last.ends_with([':', ',', '{', '[']) => "a comma or a colon is missing",
+        c if follows_number && (c == '%' || c.is_alphabetic()) => "a number has no unit",
+        c if c.is_alphabetic() || "'“„\\".contains(c) => {
+            "names and texts stand in double quotes"
+        }
+        _ => return None,
+    })
+}
+
+/// Names each field of `body` that a `T` lacks, but that is nearly one of its fields.
+pub(super) fn misspelt_fields<T: DeserializeOwned>(body: &str) -> Vec<String> {
+    let known = Cell::default();
+    // Always an error, as there is no value to read.
+    drop(T::deserialize(FieldNames(&known)));
+    let known = known.get();
+    let given: Map<String, Value> = serde_json::from_str(body).unwrap_or_default();
+    let misspelt = |name: &String| {
+        let absent = known.iter().filter(|known| !given.contains_key(**known));
+        let alike = absent.map(|known| (strsim::jaro_winkler(&name.to_lowercase(), known), known));
+        let (_, meant) = alike.filter(|it| it.0 >= ALIKE).max_by(|a, b| a.0.total_cmp(&b.0))?;
+        Some(format!("the field {name:?} is unknown, a similar one is {meant:?}"))
+    };
+    given.keys().filter(|name| !known.contains(&name.as_str())).filter_map(misspelt).collect()
+}
+
+/// From this similarity on, 0–1, one name is taken for a misspelling of another.
+const ALIKE: f64 = 0.88;
+
+/// Notes the fields that a type asks for, and reads no value.
+struct FieldNames<'a>(&'a Cell<&'static [&'static str]>);
+
+impl<'de> Deserializer<'de> for FieldNames<'_> {
+    type Error = Error;
+
+    fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, Error> {
+        Err(Error::custom("there is no value"))
+    }
+
+    fn deserialize_struct<V: Visitor<'de>>(
+        self,
+        _: &'static str,
+        fields: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, Error> {
+        self.0.set(fields);
+        self.deserialize_any(visitor)
+    }
+
+    forward_to_deserialize_any! {
+        bool i8 i16 i32 i64 u8 u16 u32 u64 f32 f64 char str string bytes byte_buf option unit
+        unit_struct newtype_struct seq tuple tuple_struct map enum identifier ignored_any
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use resources_core::contract::Measure;
+
+    use super::*;
+
+    #[test]
+    fn each_mistake_in_json_has_its_own_remedy() {
+        for (value, words) in [
+            (".5", "write 0.5"),
+            ("-.5", "write 0.5"),
+            ("1,5", "not a comma"),
+            ("+5", "without +"),
+            ("08", "further zeros"),
+            ("", "variable of the shell"),
+            ("1,", "last comma"),
+            ("nan", "finite"),
+            ("-Infinity", "finite"),
+            ("True", "true, false"),
+            ("80%", "no unit"),
+            ("1 \"b\": 2", "comma or a colon"),
+            ("text", "double quotes"),
+            ("“ä”", "double quotes"),
+            ("\"open", "ends too early"),
+        ] {
+            let hint = broken_object(&format!("{{\n\"ä\": {value}}}")).unwrap();
+            assert!(hint.contains(words), "{value}: {hint}");
+        }
+        assert_eq!((broken_object("{}"), broken_object("a text")), (None, None));
+    }
+
+    #[test]
+    fn a_misspelt_field_is_named_with_the_one_that_was_meant() {
+        let hints = misspelt_fields::<Measure>(r#"{"figure": [], "host": "a", "gpu": 1}"#);
+        assert_eq!(hints, [r#"the field "figure" is unknown, a similar one is "figures""#]);
+    }
+
+    proptest! {
+        #[test]
+        fn any_text_gets_its_hint_without_panic(text in "\\{[\"ä“a:,.0 \r\n}]{0,12}") {
+            let is_json = serde_json::from_str::<Value>(&text).is_ok();
+            prop_assert_eq!(broken_object(&text).is_none(), is_json);
+        }
+    }
+}
