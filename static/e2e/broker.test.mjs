@@ -37,7 +37,7 @@ describe('the page of a server without its broker', () => {
     const { page } = stage;
     const publisher = await Publisher.connect(broker.url);
     const observer = new Observer(publisher, web.url);
-    const [id] = await observer.raise([{ host: HOST, kind: 'silent' }]);
+    const [id] = await observer.raise([{ host: HOST, kind: 'clock' }]);
     await observer.isKnown();
     await publisher.stop();
     broker.settle();
