@@ -1,14 +1,19 @@
 #!/usr/bin/env bash
-# Builds the five programs into target/release: `build.sh`. For another target, into
-# target/TARGET/release: `build.sh zigbuild TARGET GLIBC`.
+# Builds the programs into target/release: `build.sh`. With another command of cargo, and its options:
+# `build.sh zigbuild --target TARGET`.
+#
+# Most of a tracker's resident memory is its code, which link-time optimisation makes smaller. For the
+# other programs it would take minutes and gain little. Cargo can only turn it on for all, so this script
+# also stands between cargo and rustc.
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-folder=${CARGO_TARGET_DIR:-target}${2:+/$2}
-cargo=(cargo "${1:-build}" --locked --bins ${2:+--target "$2.$3"})
+if [[ ${1-} == *rustc ]]; then
+  [ "${CARGO_BIN_NAME-}" != resources-tracker ] || set -- "$@" -C lto=fat
+  exec "$@"
+fi
 
-# The tracker has a profile of its own, which cargo applies to a whole build only.
-"${cargo[@]}" --profile tracker -p resources-tracker
-"${cargo[@]}" --release -p resources-cli -p resources-analyzer -p resources-observer -p resources-web
-# Replaced, not written to: the old program may be running.
-install "$folder/tracker/resources-tracker" "$folder/release/"
+export RUSTC_WORKSPACE_WRAPPER
+RUSTC_WORKSPACE_WRAPPER=$(realpath "${BASH_SOURCE[0]}")
+# The libraries are compiled once, for both ways of linking.
+export RUSTFLAGS="${RUSTFLAGS-} -C embed-bitcode=yes"
+exec cargo "${@:-build}" --release --locked --bins

@@ -69,7 +69,7 @@ build() {
   esac
   # Without the paths of this machine.
   RUSTFLAGS="${RUSTFLAGS-} --remap-path-prefix=${CARGO_HOME:-$HOME/.cargo}=/cargo --remap-path-prefix=$PWD=/resources" \
-    scripts/build.sh zigbuild "$target" "$glibc"
+    scripts/build.sh zigbuild --target "$target.$glibc"
   programs=$target_dir/$target/release
   work=$target_dir/package-files/$arch
   rm -rf "$work"
