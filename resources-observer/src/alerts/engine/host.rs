@@ -10,6 +10,7 @@ mod trends;
 mod twins;
 mod worst;
 
+use std::num::NonZeroU64;
 use std::sync::Arc;
 
 use resources_core::bus::fingerprint;
@@ -90,13 +91,13 @@ pub(in crate::alerts) struct Host {
     /// Since when the delay is known, by our clock.
     delay_since_ms: u64,
     /// How often it promises a sample.
-    interval_ms: Option<u64>,
+    interval_ms: Option<NonZeroU64>,
     /// How often it sent lately, if it promises nothing; 0 while that is not known.
     #[serde(skip_serializing_if = "is_default")]
     recent_pace_ms: u32,
     uptime_seconds: Option<u64>,
     /// Since when its tracker is stopped, by its own message.
-    stopped_ms: Option<u64>,
+    stopped_ms: Option<NonZeroU64>,
     resources: Vec<Resource>,
     #[serde(skip_serializing_if = "Limits::is_empty")]
     limits: Limits,
@@ -135,6 +136,11 @@ impl Host {
         self.labels = json.into();
         (self.events_due_ms, self.is_reported) = (0, false);
         true
+    }
+
+    /// The interval that it promises, or else `assumed_ms`.
+    fn interval_or(&self, assumed_ms: u64) -> u64 {
+        self.interval_ms.map_or(assumed_ms, NonZeroU64::get)
     }
 
     pub(super) fn labels(&self) -> Labels {
@@ -176,8 +182,8 @@ impl Host {
         let may_clock_differ = has_booted || was_stopped || is_clock_set_back;
         let is_back = self.note_delay(sampled_ms, may_clock_differ, now_ms);
         (self.timestamp_ms, self.received_ms) = (sampled_ms, now_ms);
-        self.interval_ms = analysis.interval_ms.filter(|interval| *interval > 0);
-        self.stopped_ms = analysis.stopping.then_some(now_ms);
+        self.interval_ms = analysis.interval_ms.and_then(NonZeroU64::new);
+        self.stopped_ms = analysis.stopping.then_some(non_zero(now_ms));
         if let Some(delay_ms) = self.trusted_delay_ms(now_ms) {
             let taken_ms = sampled_ms.saturating_add_signed(delay_ms);
             fleet.known_until_ms = fleet.known_until_ms.max(taken_ms);
@@ -340,6 +346,11 @@ impl Host {
             + self.resources.capacity() * size_of::<Resource>()
             + resources
     }
+}
+
+/// An `Option` of the result takes half the room.
+fn non_zero(time_ms: u64) -> NonZeroU64 {
+    NonZeroU64::new(time_ms).unwrap_or(NonZeroU64::MIN)
 }
 
 /// The disk that is the resource of this name, if its size is known.

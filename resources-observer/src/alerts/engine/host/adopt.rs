@@ -2,7 +2,7 @@
 
 use resources_core::contract::{Alert, AlertKind, AlertMessage};
 
-use super::{Host, resource_index};
+use super::{Host, non_zero, resource_index};
 use crate::alerts::engine::alert_slot::RaisedAlert;
 
 impl Host {
@@ -34,7 +34,7 @@ impl Host {
             (AlertKind::Missing, Some(name)) => self.events.adopt(name, alert.since_ms, raised),
             (AlertKind::Silent, None) => self.silent.adopt(raised),
             (AlertKind::Stopped, None) => {
-                self.stopped_ms = Some(alert.since_ms);
+                self.stopped_ms = Some(non_zero(alert.since_ms));
                 self.stopped.adopt(raised);
             }
             (AlertKind::Restarted, None) => {

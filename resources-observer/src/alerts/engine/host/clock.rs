@@ -2,8 +2,8 @@
 
 use resources_core::contract::{AlertKind, EndReason};
 
-use super::Host;
 use super::presence::ASSUMED_INTERVAL_MS;
+use super::{Host, non_zero};
 use crate::alerts::engine::alert_slot::{Context, Subject};
 use crate::alerts::engine::condition::ConditionRule;
 use crate::alerts::engine::fleet::Fleet;
@@ -26,7 +26,7 @@ impl Host {
     ) -> bool {
         let delay_ms = now_ms.cast_signed().saturating_sub(sampled_ms.cast_signed());
         let waited_ms = now_ms.saturating_sub(self.received_ms);
-        let longest_step_ms = self.interval_ms.unwrap_or(ASSUMED_INTERVAL_MS).saturating_mul(2);
+        let longest_step_ms = self.interval_or(ASSUMED_INTERVAL_MS).saturating_mul(2);
         let passed_ms = waited_ms.min(longest_step_ms);
         // Two samples that were held up, with an outage between them, are no wrong clock.
         self.clock.shift((waited_ms - passed_ms).cast_signed());
@@ -89,7 +89,7 @@ impl Host {
         self.received_ms = self.received_ms.min(now_ms);
         self.delay_since_ms = self.delay_since_ms.min(now_ms);
         self.due_ms = 0;
-        self.stopped_ms = self.stopped_ms.map(|since_ms| since_ms.min(now_ms));
+        self.stopped_ms = self.stopped_ms.map(|since_ms| since_ms.min(non_zero(now_ms)));
         let restarted_until_ms = now_ms.saturating_add(self.rules.restarted.clear_after_ms);
         self.restarted_until_ms = self.restarted_until_ms.min(restarted_until_ms);
         for condition in [&mut self.silent, &mut self.restarted, &mut self.clock] {

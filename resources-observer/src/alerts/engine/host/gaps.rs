@@ -9,7 +9,7 @@ impl Host {
     /// The usual time between its samples: the promised one, or else the recent one.
     const fn pace_ms(&self) -> u64 {
         match (self.interval_ms, self.recent_pace_ms) {
-            (Some(interval_ms), _) => interval_ms,
+            (Some(interval_ms), _) => interval_ms.get(),
             (None, 0) => ASSUMED_INTERVAL_MS,
             (None, recent_ms) => recent_ms as u64,
         }

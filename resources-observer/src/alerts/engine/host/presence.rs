@@ -72,7 +72,7 @@ impl Host {
 
     /// When its stopped tracker raises an alert. It may have started again while nobody listened.
     fn stopped_due_ms(&self, fleet: &Fleet) -> Option<u64> {
-        let (since_ms, rule) = (self.stopped_ms?, &self.rules.stopped);
+        let (since_ms, rule) = (self.stopped_ms?.get(), &self.rules.stopped);
         // A host that was silent has been away for long enough.
         let hold_ms = if self.silent.holds { 0 } else { rule.hold_ms };
         let due_ms = if since_ms < fleet.listening_since_ms {
@@ -102,7 +102,7 @@ impl Host {
             && fleet.is_listening()
         {
             self.silent.end(subject, EndReason::Replaced, context);
-            self.stopped.raise(AlertKind::Stopped, subject, since_ms, context);
+            self.stopped.raise(AlertKind::Stopped, subject, since_ms.get(), context);
         }
         let repeat_ms = rule.repeat_ms.filter(|_| fleet.link_down_ms.is_none());
         self.stopped.repeat(subject, repeat_ms, context);
@@ -201,7 +201,7 @@ impl Host {
 
     /// How long it may send nothing; `assumed_interval_ms` counts where it promises none.
     fn silent_after_ms(&self, assumed_interval_ms: u64) -> u64 {
-        self.rules.silent.after_ms(self.interval_ms.unwrap_or(assumed_interval_ms))
+        self.rules.silent.after_ms(self.interval_or(assumed_interval_ms))
     }
 
     /// Whether it has sent nothing for so long that the sender of its newest sample is gone.
@@ -221,7 +221,7 @@ impl Host {
     }
 
     pub(super) fn late_after_ms(&self) -> u64 {
-        let late_ms = self.interval_ms.unwrap_or(0).saturating_mul(3).max(LATE_AT_LEAST_MS);
+        let late_ms = self.interval_or(0).saturating_mul(3).max(LATE_AT_LEAST_MS);
         late_ms.min(self.silent_after_ms(0) / 2)
     }
 
