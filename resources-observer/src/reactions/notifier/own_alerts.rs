@@ -77,14 +77,14 @@ impl Notifier {
         let own = self.own.raised.iter().find(|alert| alert.kind == AlertKind::Pipeline);
         match (state, own) {
             (BrokerState::Problem(cause), own) => {
-                let since_ms =
-                    self.broker_problem.as_ref().map_or(now_ms, |(ms, _)| now_ms.min(*ms));
+                // The wait begins after an alert of the engine, which may end before all links are up.
+                let is_raised =
+                    self.router.raised_of(&pipeline()).any(|it| it.kind == AlertKind::Pipeline);
+                let before = self.broker_problem.as_ref().filter(|_| !is_raised);
+                let since_ms = before.map_or(now_ms, |(ms, _)| now_ms.min(*ms));
                 let cause = note_of(&cause);
                 self.broker_problem = Some((since_ms, cause.clone()));
-                if own.is_none()
-                    && limit_ms.is_some_and(|limit_ms| now_ms - since_ms >= limit_ms)
-                    && !self.router.raised_of(&pipeline()).any(|it| it.kind == AlertKind::Pipeline)
-                {
+                if own.is_none() && limit_ms.is_some_and(|limit_ms| now_ms - since_ms >= limit_ms) {
                     self.raise_own(AlertKind::Pipeline, None, Some(cause), since_ms, now_ms);
                 }
             }
@@ -188,7 +188,11 @@ impl Notifier {
 
     fn clear_own(&mut self, raised: Alert, reason: EndReason, now_ms: u64) {
         self.own.raised.retain(|alert| alert.id != raised.id);
-        let end = AlertMessage::cleared(Alert { timestamp_ms: now_ms, ..raised }, reason);
+        let mut end = AlertMessage::cleared(Alert { timestamp_ms: now_ms, ..raised }, reason);
+        // Whether samples arrive is not known here.
+        if end.kind == AlertKind::Pipeline && reason.is_recovery() {
+            end.note = Some("the broker works again".into());
+        }
         self.announce(end, now_ms);
     }
 

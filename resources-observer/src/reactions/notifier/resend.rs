@@ -148,7 +148,16 @@ impl Notifier {
         let Some(undelivered) = undelivered else {
             let suspects = &mut self.receivers[receiver].resend.suspects;
             alerts.iter().for_each(|listed| _ = suspects.remove(&listed.alert.id));
-            return self.works(receiver, now_ms);
+            // Such an end counts as sent without a call, and proves nothing.
+            let is_skipped = |listed: &Listed| {
+                self.config.reaction_of(receiver).sender.keeps_incidents_open()
+                    && listed.alert.end_reason().is_some_and(|reason| !reason.resolves_incident())
+            };
+            if !alerts.first().is_some_and(is_skipped) {
+                self.works(receiver, now_ms);
+            }
+            (self.receivers[receiver].has_changes, self.has_changes) = (true, true);
+            return;
         };
         let is_refusal = matches!(undelivered.again, Again::AfterPause | Again::Seldom);
         let took_others =

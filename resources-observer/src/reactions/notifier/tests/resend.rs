@@ -282,6 +282,10 @@ fn a_broker_that_is_away_is_one_alert_with_its_cause() {
     stage.receive("engine", json!({"host": Alert::PIPELINE, "resource": null, "kind": kind}));
     away(&mut stage, 100);
     assert_eq!(stage.calls(), ["one engine (away)"]);
+    let end = json!({"host": Alert::PIPELINE, "resource": null, "kind": kind, "state": "cleared"});
+    stage.receive("engine", end);
+    away(&mut stage, 1);
+    assert_eq!(stage.calls(), ["one engine Recovered"], "one link may return later");
 
     // An engine without hosts raises none.
     let mut stage = Stage::new(&hook("one"));
@@ -296,7 +300,7 @@ fn a_broker_that_is_away_is_one_alert_with_its_cause() {
     stage.notifier.judge_broker(BrokerState::Unknown, Some(40), stage.now_ms);
     assert_eq!(stage.calls(), NONE);
     stage.notifier.judge_broker(BrokerState::Works, Some(40), stage.now_ms);
-    assert_eq!(stage.calls(), ["one pipeline Recovered"]);
+    assert_eq!(stage.calls(), ["one pipeline Recovered (the broker works again)"]);
 }
 
 #[test]
@@ -358,4 +362,16 @@ fn the_incident_of_the_pipeline_is_resolved_with_the_silent_host_that_replaced_i
         stage.receive(id, alert);
     }
     assert!(stage.calls().contains(&"duty all Recovered".to_owned()));
+}
+
+#[test]
+fn an_end_for_which_pagerduty_is_not_called_does_not_show_that_it_works() {
+    let mut stage = Stage::new(&reaction("duty", "pagerduty", ""));
+    stage.raise("a");
+    stage.calls();
+    stage.refused = vec!["b"];
+    stage.raise("b");
+    stage.receive("a", json!({"state": "cleared", "reason": "gone"}));
+    assert_eq!(stage.calls(), ["duty b refused", "duty a Gone"]);
+    assert!(stage.notifier.statuses()[0].failing_since_ms.is_some());
 }
