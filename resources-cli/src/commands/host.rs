@@ -1,6 +1,7 @@
 //! `resources host`: adds, lists, renames and removes the machines of this hub.
 
 mod add;
+mod in_use;
 
 use std::path::PathBuf;
 
@@ -40,6 +41,7 @@ enum Action {
     /// Print a command that installs the tracker on another machine, and wait until it sends.
     ///
     /// The command works once, and for an hour. A machine that was added before gets a new login.
+    /// The name of the hub, and that of a host which sends without such a login, are refused.
     Add {
         /// The name of the machine; by default what it calls itself.
         #[arg(value_name = "HOST")]
@@ -52,6 +54,10 @@ enum Action {
         /// cloud-init and the like.
         #[arg(long, requires = "host")]
         print: bool,
+
+        /// Take a name that is in use: this is the machine that sends under it, or replaces it.
+        #[arg(long, requires = "host")]
+        replace: bool,
     },
 
     /// List the machines that have a login, and where they are connected from.
@@ -113,12 +119,13 @@ pub(crate) async fn run(args: HostArgs, stop: CancellationToken) -> Result<(), F
     let logins = Logins::beside(certificates, &config);
     let hub = |args| Hub { config: &config, logins: &logins, certificates, args };
     match &args.action {
-        Action::Add { host: Some(host), offer, print: true } => {
-            hub(offer).print_installer(host).await
-        }
-        Action::Add { host, offer, .. } => {
-            let wanted = Wanted { host: host.clone(), before: None, is_live: false };
-            hub(offer).add(&wanted, stop).await
+        Action::Add { host, offer, print, replace } => {
+            let wanted =
+                Wanted { host: host.clone(), before: None, is_live: false, replaces: *replace };
+            match host {
+                Some(host) if *print => hub(offer).print_installer(host, &wanted).await,
+                _ => hub(offer).add(&wanted, stop).await,
+            }
         }
         Action::List { json } => {
             let all = logins.list().await?;
@@ -129,7 +136,7 @@ pub(crate) async fn run(args: HostArgs, stop: CancellationToken) -> Result<(), F
         }
         Action::Rename { from, to, merge, offer } => {
             let (host, before) = (Some(to.clone()), Some(from.clone()));
-            hub(offer).add(&Wanted { host, before, is_live: *merge }, stop).await
+            hub(offer).add(&Wanted { host, before, is_live: *merge, replaces: false }, stop).await
         }
         Action::Remove { host } => {
             let broker = Broker::open(config.clone());

@@ -272,6 +272,17 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
     send_until_live(merging, &tracker, "mail-01").await;
     assert_eq!(successor(&mut removals).await, "mail-01");
 
+    // As the hub's own tracker does, with the login of the services.
+    let analyses = vec!["nas.analysis".parse().expect("a pattern")];
+    let mut analyses = services.subscribe(Source::Patterns(analyses), NonZeroU16::MIN);
+    assert!(in_time("the subscription", analyses.ready()).await);
+    publish(&services.publisher(), "nas", 0).await.expect("a confirm");
+    in_time("its analysis", analyses.next()).await;
+    for arguments in [&["add", "nas", "--print"][..], &["rename", "mail-01", "NAS"]] {
+        let refusal = hub.refusal(arguments, &certificates).await;
+        assert!(refusal.contains("a machine called nas has sent to this hub"), "{refusal}");
+    }
+
     let missing = hub.run(&["remove", "mial-01"]).await;
     assert!(missing.contains("no machine called mial-01 has a login"), "{missing}");
     let removed = hub.run(&["remove", "mail-01"]).await;

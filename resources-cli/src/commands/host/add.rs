@@ -14,12 +14,13 @@ use tokio::process::Command;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
+use super::in_use::NamesInUse;
 use super::{OfferArgs, remove};
 use crate::broker::Broker;
 use crate::hub::address;
 use crate::hub::authority::{Authority, BROKER};
 use crate::hub::installer::{Installer, Program, Runner, refusal, tracker};
-use crate::hub::logins::{Login, Logins};
+use crate::hub::logins::Logins;
 use crate::hub::offer::{Asked, Offer};
 use crate::output::print;
 
@@ -44,16 +45,34 @@ pub(super) struct Wanted {
     pub(super) before: Option<HostName>,
     /// Whether it sends under its new name already, so that only its history is missing there.
     pub(super) is_live: bool,
+    /// Whether it may take a name that is in use.
+    pub(super) replaces: bool,
 }
 
 impl Wanted {
-    /// Checks that a new name does not mix two of the machines that were `added` before.
+    /// Checks that the name does not mix two machines.
     ///
     /// # Errors
     /// Says what to do.
-    fn check(&self, added: &[Login]) -> Result<(), String> {
-        let (Some(before), Some(host)) = (&self.before, &self.host) else { return Ok(()) };
-        let login = |name: &HostName| added.iter().find(|login| login.host == name.as_str());
+    fn check(&self, names: &NamesInUse) -> Result<(), String> {
+        let Some(host) = &self.host else { return Ok(()) };
+        let Some(before) = &self.before else {
+            return names.other_user(host).filter(|_| !self.replaces).map_or(Ok(()), |user| {
+                Err(format!(
+                    "{user}, and two machines under one name hide each other's problems; take \
+                     another name, or add --replace if it is that machine"
+                ))
+            });
+        };
+        // A machine that has its new name already, or gets another case of it, uses that name itself.
+        let is_own = self.is_live || before.as_str().eq_ignore_ascii_case(host.as_str());
+        if let Some(user) = names.other_user(host).filter(|_| !is_own || names.is_hub(host)) {
+            return Err(format!(
+                "{user}; take another name, or run `resources host remove` first for a machine \
+                 that is gone"
+            ));
+        }
+        let login = |name: &HostName| names.added.iter().find(|login| login.host == name.as_str());
         if !self.is_live && login(host).is_some() {
             return Err(format!(
                 "{host} was added before; if it is {before}, which has its new name already, run this \
@@ -83,20 +102,26 @@ impl Wanted {
         Failure::failed(format_args!("{reason}; run this again{merge}"))
     }
 
-    /// The name of a machine that calls itself `name`, beside those that were `added` before.
+    /// The name of a machine that calls itself `name`, beside the `names` in use.
     ///
     /// # Errors
     /// When it is probably another machine; says what to do.
-    fn judge(&self, name: &str, added: &[Login]) -> Result<HostName, String> {
+    fn judge(&self, name: &str, names: &NamesInUse) -> Result<HostName, String> {
         let Some(host) = &self.host else {
             let host = HostName::new(name).map_err(|error| {
                 format!("{error}; run `resources host add NAME` on the hub with another name")
             })?;
             // It would take the login of that machine away, as many are called `localhost` or `debian`.
-            if added.iter().any(|login| login.host == name) {
+            if names.has_login(&host) {
                 return Err(format!(
                     "a machine called {name} was added before; run `resources host add {name}` on the \
                      hub if it is this one, and with another name if not"
+                ));
+            }
+            if let Some(user) = names.other_user(&host) {
+                return Err(format!(
+                    "{user}; run `resources host add NAME` on the hub with another name, or \
+                     `resources host add {name} --replace` if it is that machine"
                 ));
             }
             return Ok(host);
@@ -132,13 +157,18 @@ pub(super) struct Hub<'a> {
 
 impl Hub<'_> {
     /// Prints the installer for `host`.
-    pub(super) async fn print_installer(&self, host: &HostName) -> Result<(), Failure> {
+    pub(super) async fn print_installer(
+        &self,
+        host: &HostName,
+        wanted: &Wanted,
+    ) -> Result<(), Failure> {
         let hub = self.address().ok_or_else(|| {
             Failure::settings(
                 "this machine does not know its address for others; give it with --address",
             )
         })?;
         self.open_broker().await?;
+        wanted.check(&self.names_in_use(wanted).await?).map_err(Failure::failed)?;
         print(&self.script(host, &hub, Runner::Systemd).await?)
     }
 
@@ -152,8 +182,8 @@ impl Hub<'_> {
         let work = async {
             // What cannot work shows before anybody has run the line.
             self.logins.between_reloads(broker.reach()).await?;
-            let added = self.logins.list().await?;
-            wanted.check(&added).map_err(Failure::failed)?;
+            let names = self.names_in_use(wanted).await?;
+            wanted.check(&names).map_err(Failure::failed)?;
             if let (Some(host), true) = (&wanted.host, wanted.is_live) {
                 return self.finish(host, wanted, &broker).await;
             }
@@ -161,7 +191,7 @@ impl Hub<'_> {
             self.open_broker().await?;
             let mut offer = Offer::open(self.args.port).await?;
             self.print_lines(wanted, &offer)?;
-            let host = self.hand_out(wanted, &added, &mut offer).await?;
+            let host = self.hand_out(wanted, &names, &mut offer).await?;
             offer.end().await;
             self.finish(&host, wanted, &broker).await
         };
@@ -174,6 +204,16 @@ impl Hub<'_> {
         };
         broker.close().await;
         outcome
+    }
+
+    async fn names_in_use(&self, wanted: &Wanted) -> Result<NamesInUse, Failure> {
+        let mut names = NamesInUse::new(self.logins.list().await?);
+        // Reading the stream takes seconds, and changes nothing for these.
+        let has_login = wanted.host.as_ref().is_some_and(|host| names.has_login(host));
+        if !has_login && !wanted.replaces && !wanted.is_live {
+            names.read_senders(self.config, self.logins).await?;
+        }
+        Ok(names)
     }
 
     fn print_lines(&self, wanted: &Wanted, offer: &Offer) -> Result<(), Failure> {
@@ -211,12 +251,12 @@ impl Hub<'_> {
     async fn hand_out(
         &self,
         wanted: &Wanted,
-        added: &[Login],
+        names: &NamesInUse,
         offer: &mut Offer,
     ) -> Result<HostName, Failure> {
         loop {
             let asked = offer.next().await;
-            let host = match self.judge(wanted, added, &asked) {
+            let host = match self.judge(wanted, names, &asked) {
                 Ok(host) => host,
                 Err(reason) => {
                     tracing::warn!("{} was refused: {reason}", asked.name);
@@ -242,7 +282,12 @@ impl Hub<'_> {
         }
     }
 
-    fn judge(&self, wanted: &Wanted, added: &[Login], asked: &Asked) -> Result<HostName, String> {
+    fn judge(
+        &self,
+        wanted: &Wanted,
+        names: &NamesInUse,
+        asked: &Asked,
+    ) -> Result<HostName, String> {
         // As `uname -m` has it on Linux.
         let own = std::env::consts::ARCH;
         if asked.processor != own && self.args.tracker.is_none() {
@@ -252,7 +297,7 @@ impl Hub<'_> {
                 asked.processor
             ));
         }
-        wanted.judge(&asked.name, added)
+        wanted.judge(&asked.name, names)
     }
 
     /// Makes the login of `host` and its installer, for a machine that reaches this one by `hub`.
@@ -371,57 +416,4 @@ fn closed() -> Failure {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn host(name: &str) -> HostName {
-        HostName::new(name).unwrap()
-    }
-
-    fn login(host: &str, connected_from: Option<&str>) -> Login {
-        Login { host: host.into(), connected_from: connected_from.map(Into::into) }
-    }
-
-    fn renamed(is_live: bool) -> Wanted {
-        Wanted { host: Some(host("store-01")), before: Some(host("shop-01")), is_live }
-    }
-
-    #[test]
-    fn the_wrong_machine_is_refused_with_a_way_out() {
-        let wanted = renamed(false);
-        for name in ["store-01", "store-01.example.com", "STORE-01", "shop-01"] {
-            assert_eq!(wanted.judge(name, &[]), Ok(host("store-01")), "{name}");
-        }
-        let reason = wanted.judge("store-011", &[]).unwrap_err();
-        assert!(reason.contains("write store-01 in place of $(uname -n)"), "{reason}");
-    }
-
-    #[test]
-    fn a_new_name_does_not_mix_two_machines() {
-        let connected = [login("shop-01", Some("192.0.2.7")), login("store-01", None)];
-        let away = [login("shop-01", None), login("store-01", None)];
-        assert_eq!(renamed(false).check(&connected[..1]), Ok(()));
-        let reason = renamed(false).check(&away).unwrap_err();
-        assert!(reason.contains("--merge"), "{reason}");
-        let reason = renamed(true).check(&connected).unwrap_err();
-        assert!(reason.contains("still connected from 192.0.2.7"), "{reason}");
-        assert_eq!(renamed(true).check(&away), Ok(()));
-    }
-
-    #[test]
-    fn an_interrupted_rename_says_how_to_finish() {
-        let text = renamed(false).unfinished("stopped").to_string();
-        assert!(text.contains("`resources host rename shop-01 store-01 --merge`"), "{text}");
-    }
-
-    #[test]
-    fn without_a_name_the_machine_has_its_own() {
-        let wanted = Wanted { host: None, before: None, is_live: false };
-        let added = [login("localhost", None)];
-        assert_eq!(wanted.judge("web-01", &added), Ok(host("web-01")));
-        for name in ["my machine", "localhost"] {
-            let reason = wanted.judge(name, &added).unwrap_err();
-            assert!(reason.contains("another name"), "{reason}");
-        }
-    }
-}
+mod tests;

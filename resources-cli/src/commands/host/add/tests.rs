@@ -1,0 +1,71 @@
+use super::*;
+use crate::hub::logins::Login;
+
+fn host(name: &str) -> HostName {
+    HostName::new(name).unwrap()
+}
+
+fn login(host: &str, connected_from: Option<&str>) -> Login {
+    Login { host: host.into(), connected_from: connected_from.map(Into::into) }
+}
+
+fn renamed(is_live: bool) -> Wanted {
+    Wanted { host: Some(host("store-01")), before: Some(host("shop-01")), is_live, replaces: false }
+}
+
+fn names(added: &[Login]) -> NamesInUse {
+    NamesInUse::new(
+        added.iter().map(|one| login(&one.host, one.connected_from.as_deref())).collect(),
+    )
+}
+
+#[test]
+fn the_wrong_machine_is_refused_with_a_way_out() {
+    let wanted = renamed(false);
+    for name in ["store-01", "store-01.example.com", "STORE-01", "shop-01"] {
+        assert_eq!(wanted.judge(name, &names(&[])), Ok(host("store-01")), "{name}");
+    }
+    let reason = wanted.judge("store-011", &names(&[])).unwrap_err();
+    assert!(reason.contains("write store-01 in place of $(uname -n)"), "{reason}");
+}
+
+#[test]
+fn a_new_name_does_not_mix_two_machines() {
+    let connected = [login("shop-01", Some("192.0.2.7")), login("store-01", None)];
+    let away = [login("shop-01", None), login("store-01", None)];
+    assert_eq!(renamed(false).check(&names(&connected[..1])), Ok(()));
+    let reason = renamed(false).check(&names(&away)).unwrap_err();
+    assert!(reason.contains("--merge"), "{reason}");
+    let reason = renamed(true).check(&names(&connected)).unwrap_err();
+    assert!(reason.contains("still connected from 192.0.2.7"), "{reason}");
+    assert_eq!(renamed(true).check(&names(&away)), Ok(()));
+}
+
+#[test]
+fn an_interrupted_rename_says_how_to_finish() {
+    let text = renamed(false).unfinished("stopped").to_string();
+    assert!(text.contains("`resources host rename shop-01 store-01 --merge`"), "{text}");
+}
+
+#[test]
+fn without_a_name_the_machine_has_its_own() {
+    let wanted = Wanted { host: None, before: None, is_live: false, replaces: false };
+    let added = [login("localhost", None)];
+    assert_eq!(wanted.judge("web-01", &names(&added)), Ok(host("web-01")));
+    for name in ["my machine", "localhost"] {
+        let reason = wanted.judge(name, &names(&added)).unwrap_err();
+        assert!(reason.contains("another name"), "{reason}");
+    }
+}
+
+#[test]
+fn a_name_in_use_is_refused_unless_it_is_the_same_machine() {
+    let names = names(&[login("Store-01", None)]);
+    let add =
+        |host: Option<HostName>, replaces| Wanted { host, before: None, is_live: false, replaces };
+    assert!(add(Some(host("store-01")), false).check(&names).unwrap_err().contains("--replace"));
+    assert!(add(None, false).judge("store-01", &names).unwrap_err().contains("--replace"));
+    assert!(renamed(false).check(&names).unwrap_err().contains("take another name"));
+    assert_eq!(add(Some(host("store-01")), true).check(&names), Ok(()));
+    assert_eq!(add(Some(host("Store-01")), false).check(&names), Ok(()));
+}

@@ -1,0 +1,202 @@
+//! The names that a new machine must not get, as two machines would send under one name.
+
+use std::collections::BTreeMap;
+use std::num::NonZeroU16;
+use std::time::Duration;
+
+use resources_core::bus::inspect::{Glimpse, Inspector};
+use resources_core::bus::{Bus, BusConfig, CatchUp, Delivery, Source, Start};
+use resources_core::contract::{Alert, HostName, Kind, RoutingKey};
+use resources_core::service::{Failure, now_ms};
+use tokio::time::timeout;
+
+use crate::hub::logins::{Login, Logins};
+
+/// The time in which most trackers send at least once.
+const RECENT: Duration = Duration::from_secs(15);
+
+/// The page shows a silent host for this long by default.
+const LONGEST: Duration = Duration::from_secs(24 * 3_600);
+
+/// About how many older analyses are read, so that a large fleet does not delay the command.
+const MOST_ANALYSES: u32 = 100_000;
+
+/// Longest time for reading older analyses.
+const READ_LIMIT: Duration = Duration::from_secs(10);
+
+const PREFETCH: NonZeroU16 = NonZeroU16::new(2_000).expect("it is not 0");
+
+/// The names of the containers in which Compose runs this command. They are not the hub's.
+const CONTAINERS: [&str; 2] = ["rabbitmq", "nats"];
+
+/// The names of the hub and its hosts.
+#[derive(Debug, Default)]
+pub(super) struct NamesInUse {
+    /// What this machine calls itself.
+    hub: Option<String>,
+    /// The hosts that have a login.
+    pub(super) added: Vec<Login>,
+    /// The hosts whose samples are in the stream of analyses.
+    senders: Senders,
+}
+
+/// For each host the times of its newest sample and of its removal.
+#[derive(Debug, Default)]
+struct Senders(BTreeMap<HostName, [Option<u64>; 2]>);
+
+impl NamesInUse {
+    /// Only the hub and the hosts that have a login.
+    pub(super) fn new(added: Vec<Login>) -> Self {
+        let hub = rustix::system::uname().nodename().to_string_lossy().into_owned();
+        let hub = Some(hub).filter(|hub| !CONTAINERS.contains(&&**hub));
+        Self { hub, added, senders: Senders::default() }
+    }
+
+    /// Adds the hosts that sent lately.
+    pub(super) async fn read_senders(
+        &mut self,
+        config: &BusConfig,
+        logins: &Logins,
+    ) -> Result<(), Failure> {
+        let unknown = |error| Failure::failed(format_args!("cannot see which hosts send: {error}"));
+        // A subscription would create the stream. Without one, no host has sent.
+        let glimpse = logins.between_reloads(async {
+            let mut inspector = Inspector::connect(config).await?;
+            let glimpse = inspector.glimpse(Duration::ZERO, 1).await;
+            inspector.close().await;
+            glimpse
+        });
+        let glimpse = glimpse.await.map_err(unknown)?;
+        if let Glimpse::Denied(reason) = glimpse {
+            tracing::info!("cannot see which hosts send: {reason}");
+            return Ok(());
+        }
+        let bus = Bus::open(config.clone());
+        self.senders.read_all(&bus).await;
+        bus.close().await;
+        Ok(())
+    }
+
+    pub(super) fn has_login(&self, host: &HostName) -> bool {
+        self.added.iter().any(|login| login.host == host.as_str())
+    }
+
+    /// Whether `host` is the name of this machine, with or without its domain.
+    pub(super) fn is_hub(&self, host: &HostName) -> bool {
+        self.hub.as_deref().is_some_and(|hub| {
+            let short = hub.split('.').next().unwrap_or(hub);
+            [hub, short].iter().any(|name| name.eq_ignore_ascii_case(host.as_str()))
+        })
+    }
+
+    /// Who uses the name `host`, other than a machine that has the login of exactly that name.
+    pub(super) fn other_user(&self, host: &HostName) -> Option<String> {
+        if host.as_str() == Alert::PIPELINE {
+            return Some(format!("{host} is the name of alerts about the hub"));
+        }
+        if self.is_hub(host) {
+            return Some(format!("{host} is the name of this hub"));
+        }
+        if self.has_login(host) {
+            return None;
+        }
+        let is_same = |name: &&str| name.eq_ignore_ascii_case(host.as_str());
+        let added = self.added.iter().map(|login| &*login.host).find(is_same);
+        let sender = || self.senders.names().find(is_same);
+        added.map(|name| format!("a machine called {name} was added before")).or_else(|| {
+            sender().map(|name| format!("a machine called {name} has sent to this hub lately"))
+        })
+    }
+}
+
+impl Senders {
+    /// Reads the last seconds, then as far back as the size of the fleet allows.
+    async fn read_all(&mut self, bus: &Bus) {
+        let mut count = 0;
+        // Also an unfinished reading of the last seconds is the best that is known.
+        let _unfinished = timeout(READ_LIMIT, self.read(bus, RECENT, &mut count)).await;
+        let reach = (RECENT * (MOST_ANALYSES / count.max(1))).min(LONGEST);
+        let mut older = Self::default();
+        // An unfinished one would lack removals.
+        if reach > RECENT && timeout(READ_LIMIT, older.read(bus, reach, &mut count)).await.is_ok() {
+            older.0.append(&mut self.0);
+            *self = older;
+        }
+    }
+
+    async fn read(&mut self, bus: &Bus, reach: Duration, count: &mut u32) {
+        let mut analyses = bus.subscribe(Source::Analyses(Start::Ago(reach)), PREFETCH);
+        if !analyses.ready().await {
+            return;
+        }
+        let (mut catch_up, started_ms) = (CatchUp::start(), now_ms());
+        loop {
+            let chunk = tokio::select! {
+                biased;
+                chunk = analyses.next_chunk() => chunk.unwrap_or_default(),
+                () = catch_up.until_quiet() => return,
+            };
+            let Some(last) = chunk.last() else { return };
+            analyses.acknowledge_through(last.receipt).await;
+            for delivery in &chunk {
+                self.note(delivery);
+                *count = count.saturating_add(1);
+            }
+            // A time in the future is that of a wrong clock, and says nothing about the end.
+            let is_new =
+                last.timestamp_ms.is_some_and(|at_ms| (started_ms..=now_ms()).contains(&at_ms));
+            if !catch_up.received() || is_new {
+                return;
+            }
+        }
+    }
+
+    fn note(&mut self, delivery: &Delivery) {
+        let Ok(key) = delivery.topic.parse::<RoutingKey>() else { return };
+        let times = self.0.entry(key.host).or_default();
+        let time = &mut times[usize::from(key.kind == Kind::Removal)];
+        *time = (*time).max(Some(delivery.timestamp_ms.unwrap_or_default()));
+    }
+
+    /// A sample that was taken before its host was removed does not count.
+    fn names(&self) -> impl Iterator<Item = &str> {
+        let sending = self.0.iter().filter(|(_, [sample, removal])| sample > removal);
+        sending.map(|(host, _)| host.as_str())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use resources_core::bus::Message;
+    use resources_core::contract::TraceParent;
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn the_names_of_the_hub_and_of_senders_are_in_use_until_a_removal() {
+        let bus = Bus::open(BusConfig::in_memory("test"));
+        for (key, at_ms) in [
+            ("nas.analysis", 1),
+            ("web.analysis", 1),
+            ("old.analysis", 1),
+            ("old.removal", 3),
+            ("old.analysis", 2),
+        ] {
+            let at_ms = now_ms() - 600_000 + at_ms * 1_000;
+            let message = Message::json(key.parse().unwrap(), &0, at_ms, TraceParent::begin());
+            bus.publisher().publish_until_confirmed(&message.unwrap()).await.unwrap();
+        }
+        let added = vec![Login { host: "web".into(), connected_from: None }];
+        let mut names =
+            NamesInUse { hub: Some("hub.example.com".into()), added, ..NamesInUse::default() };
+        names.senders.read_all(&bus).await;
+        let is_used = |name| names.other_user(&HostName::new(name).unwrap()).is_some();
+        for name in ["hub", "HUB.example.com", "nas", "NAS", "Web", Alert::PIPELINE] {
+            assert!(is_used(name), "{name}");
+        }
+        for name in ["web", "old", "nas.eu", "new"] {
+            assert!(!is_used(name), "{name}");
+        }
+        bus.close().await;
+    }
+}
