@@ -91,7 +91,8 @@ COPY --from=programs /programs/resources-web /programs/resources /usr/local/bin/
 USER root
 RUN install -d -o 10001 -g 10001 -m 700 /var/lib/resources
 USER 10001:10001
-ENV RESOURCES_HISTORY=/var/lib/resources/history.sqlite \
+ENV STATE_DIRECTORY=/var/lib/resources \
+    RESOURCES_HISTORY=/var/lib/resources/history.sqlite \
     RESOURCES_USERS=/var/lib/resources/users.sqlite
 VOLUME /var/lib/resources
 # Inside a container loopback is of no use. Nobody has to sign in until there is a user, so serving

@@ -13,6 +13,8 @@
 #   RESOURCES_WEB_PORT          8888       the page
 #   RESOURCES_WEB_BIND          127.0.0.1  address the page is published on; add a user before you
 #                                          change it: docs/users.md
+#   RESOURCES_LOGIN             auto       `required` keeps the page closed without a user, also
+#                                          after `down -v`; `optional` opens it without a warning
 #   RESOURCES_ALLOWED_HOST      localhost  names browsers call this machine by, with commas; those
 #                                          of the loopback are always allowed
 #   RESOURCES_TRUSTED_PROXY                addresses of proxies with HTTPS: docs/users.md
@@ -130,6 +132,8 @@ services:
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
       # Everybody is remote to a container. Who reaches the page is decided by the address below.
       RESOURCES_ALLOW_REMOTE: "true"
+      RESOURCES_PUBLISHED_ON: ${RESOURCES_WEB_BIND:-127.0.0.1}
+      RESOURCES_LOGIN:
       # The last is what Prometheus calls it.
       RESOURCES_ALLOWED_HOST: ${RESOURCES_ALLOWED_HOST:-localhost},resources-web
       RESOURCES_TRUSTED_PROXY:

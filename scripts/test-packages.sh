@@ -146,7 +146,13 @@ left=$(files | grep -v '^etc/resources$\|^var/lib/private\|^var/lib/resources-' 
 [ -e "$machines/hub$certificate" ] || fail 'the certificate is gone'
 ! on hub rabbitmqctl list_users --silent | grep resources || fail 'the login is still there'
 on hub rabbitmqctl list_vhosts --silent | grep -x resources >/dev/null || fail 'the queues are gone'
+# A page that had users and keeps its settings must not open after a new install.
+state=/var/lib/private/resources-web
+on hub touch "$state/login-required" /etc/resources/web.env
 quiet on hub apt-get purge -y resources
+[ "$(ls "$machines/hub$state")" = login-required ] || fail 'a purge must keep only the record of the login'
+on hub rm -r "$state" /var/lib/resources-web /etc/resources/web.env
+on hub rmdir /etc/resources
 [ -z "$(files)" ] || fail "still there: $(files)"
 ! on hub rabbitmqctl list_vhosts --silent | grep resources || fail 'the queues are still there'
 ! on hub rabbitmqctl list_users --silent | grep tracker- || fail 'logins of machines are still there'

@@ -1,10 +1,13 @@
 //! Who may do what: every request and every WebSocket is checked in [`check`].
 //!
 //! `arrival` finds out where a request comes from, `rules` what it needs, and `users_file` who sent
-//! it. `attempts` limits guesses at passwords, and `hashing` how many are hashed at a time.
+//! it. `gate` decides whether a server without users is open. `attempts` limits guesses at passwords,
+//! and `hashing` how many are hashed at a time.
 
 mod arrival;
 mod attempts;
+mod forwarded;
+mod gate;
 mod hashing;
 mod rules;
 mod users_file;
@@ -29,6 +32,7 @@ use crate::users::{Digest, Holder, Role, Users, digest};
 pub use arrival::Network;
 pub(crate) use arrival::{Arrival, Peer, Way};
 use attempts::Attempts;
+pub(crate) use gate::{Gate, Served};
 pub(crate) use hashing::hash;
 use rules::is_read;
 pub(crate) use rules::{Needed, needed};
@@ -76,6 +80,8 @@ pub(crate) enum NoVisitor {
     SignIn,
     /// Others could read a password or a session on this way.
     NeedsHttps,
+    /// There is no user, and there should be one.
+    NoUsers,
     /// The file of users cannot be read.
     Unknown(ApiError),
 }
@@ -83,8 +89,11 @@ pub(crate) enum NoVisitor {
 /// Knows every visitor.
 #[derive(Debug)]
 pub(crate) struct Access {
-    /// `None` for a server without one: then nobody has to sign in.
+    /// `None` for a server without one.
     pub(crate) users: Option<Arc<UsersFile>>,
+    gate: Arc<Gate>,
+    /// Who was served at the start. Without a file of users that never changes.
+    pub(crate) served_at_start: Served,
     attempts: Mutex<Attempts>,
 }
 
@@ -143,17 +152,20 @@ impl Visitor {
     /// Finds out who presents `credential`.
     fn find(
         users: &Users,
+        gate: &Gate,
         credential: Credential,
         arrival: Arrival,
         now_ms: u64,
     ) -> rusqlite::Result<Result<Self, NoVisitor>> {
-        if !users.has_user()? {
-            return Ok(Ok(Self::without_login(credential)));
+        match gate.served(users.has_user()?) {
+            Served::Users => {}
+            Served::Everybody => return Ok(Ok(Self::without_login(credential))),
+            Served::Nobody => return Ok(Err(NoVisitor::NoUsers)),
         }
         let holder = match &credential {
             // From elsewhere, anybody could name an admin.
             Credential::Proxy(name) if arrival.is_trusted => {
-                let role = users.role(name)?.unwrap_or(Role::Operator);
+                let role = users.role_by_proxy(name)?;
                 Some(Holder { name: name.clone(), role, ends_ms: None, is_link: false })
             }
             // Its owner decides where a program sends it, such as in a private network.
@@ -172,8 +184,16 @@ impl Visitor {
 }
 
 impl Access {
-    pub(crate) fn new(users: Option<UsersFile>) -> Self {
-        Self { users: users.map(Arc::new), attempts: Mutex::default() }
+    /// # Errors
+    /// When the file of users cannot be read.
+    pub(crate) async fn new(users: Option<UsersFile>, gate: Gate) -> Result<Self, ApiError> {
+        let users = users.map(Arc::new);
+        let has_user = match &users {
+            Some(users) => users.with(|users| users.has_user()).await?,
+            None => false,
+        };
+        let served_at_start = gate.served(has_user);
+        Ok(Self { users, gate: Arc::new(gate), served_at_start, attempts: Mutex::default() })
     }
 
     /// Who sends a request with these headers. A proxy names the user in `user_header`.
@@ -201,8 +221,13 @@ impl Access {
         credential: Credential,
         arrival: Arrival,
     ) -> Result<Visitor, NoVisitor> {
-        let Some(users) = &self.users else { return Ok(Visitor::without_login(credential)) };
-        let found = users.with(move |users| Visitor::find(users, credential, arrival, now_ms()));
+        let Some(users) = &self.users else {
+            let is_open = self.served_at_start == Served::Everybody;
+            return is_open.then(|| Visitor::without_login(credential)).ok_or(NoVisitor::NoUsers);
+        };
+        let gate = Arc::clone(&self.gate);
+        let found =
+            users.with(move |users| Visitor::find(users, &gate, credential, arrival, now_ms()));
         found.await.unwrap_or_else(|error| Err(NoVisitor::Unknown(error)))
     }
 
@@ -249,6 +274,11 @@ impl From<NoVisitor> for ApiError {
                  --tls-certificate or behind a proxy that is trusted (--trusted-proxy) and sends \
                  X-Forwarded-Proto; only a token may come without it",
             ),
+            NoVisitor::NoUsers => Self::new(
+                StatusCode::UNAUTHORIZED,
+                "this server needs a login, but finds no user, so it serves nobody; its log says \
+                 why and what to do",
+            ),
             NoVisitor::Unknown(error) => error,
         }
     }
@@ -277,7 +307,8 @@ async fn admit(state: &AppState, request: &mut Request) -> Result<(), ApiError> 
     let arrival = arrival(state, request);
     if needed == Needed::Socket || !is_read(request.method()) {
         let is_https = arrival.way == Way::Https;
-        state.settings.guard.check_origin(request.headers(), is_https)?;
+        let checked = state.settings.guard.check_origin(request.headers(), is_https);
+        checked.map_err(|sentence| ApiError::new(StatusCode::FORBIDDEN, sentence))?;
     }
     request.extensions_mut().insert(arrival);
     if needed == Needed::Nothing {
@@ -286,7 +317,11 @@ async fn admit(state: &AppState, request: &mut Request) -> Result<(), ApiError> 
     let (headers, user_header) = (request.headers(), state.settings.args.user_header.as_ref());
     let visitor = match state.access.sender(headers, user_header, arrival).await {
         Ok(visitor) => Some(visitor),
-        Err(NoVisitor::SignIn | NoVisitor::NeedsHttps) if needed == Needed::Socket => None,
+        Err(NoVisitor::SignIn | NoVisitor::NeedsHttps | NoVisitor::NoUsers)
+            if needed == Needed::Socket =>
+        {
+            None
+        }
         Err(reason) => return Err(reason.into()),
     };
     if let (Needed::Role(role), Some(visitor)) = (needed, &visitor)
@@ -337,108 +372,4 @@ pub(crate) async fn to_https(
 }
 
 #[cfg(test)]
-mod tests {
-    use std::pin::pin;
-
-    use resources_core::test_support::in_time;
-
-    use super::*;
-    use crate::users::{AccountKind, HashedPassword, Secret};
-
-    fn headers(pairs: &[(HeaderName, &str)]) -> HeaderMap {
-        pairs.iter().map(|(name, value)| (name.clone(), value.parse().unwrap())).collect()
-    }
-
-    fn arrival(way: Way, is_trusted: bool) -> Arrival {
-        let address = Ipv4Addr::LOCALHOST.into();
-        Arrival { way, peer: address, client: address, is_trusted }
-    }
-
-    #[test]
-    fn a_request_presents_a_name_a_token_or_a_session() {
-        let user = HeaderName::from_static("x-forwarded-user");
-        let cookie = (COOKIE, "theme=dark; resources_session=abc; resources_session_8888=ghi");
-        let token = (AUTHORIZATION, "bearer def");
-        let name = (user.clone(), " Ada ");
-        let of = |pairs: &[(HeaderName, &str)]| Credential::of(&headers(pairs), Some(&user));
-        assert_eq!(of(&[]), Credential::None);
-        assert_eq!(of(std::slice::from_ref(&cookie)), Credential::Session(digest("abc")));
-        let host = (HOST, "dashboard.example.com:8888");
-        assert_eq!(of(&[cookie.clone(), host]), Credential::Session(digest("ghi")));
-        assert_eq!(of(&[cookie.clone(), token.clone()]), Credential::Token(digest("def")));
-        assert_eq!(of(&[cookie, token, name.clone()]), Credential::Proxy("Ada".into()));
-        assert_eq!(of(&[(AUTHORIZATION, "Basic abc")]), Credential::None);
-        assert_eq!(of(&[(user.clone(), " ")]), Credential::None);
-        assert_eq!(Credential::of(&headers(&[name]), None), Credential::None);
-    }
-
-    #[tokio::test]
-    async fn a_name_from_a_proxy_that_is_not_trusted_hides_no_login() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("users.sqlite");
-        let access = Access::new(Some(UsersFile::open(&path).unwrap()));
-        let user = HeaderName::from_static("x-forwarded-user");
-        let token = Secret::random().unwrap();
-        let bearer = format!("Bearer {}", token.reveal());
-        let headers = headers(&[(user.clone(), "Eve"), (AUTHORIZATION, &bearer)]);
-        let arrival = arrival(Way::Https, false);
-        let name = async || {
-            let sender = access.sender(&headers, Some(&user), arrival).await;
-            sender.unwrap().name.unwrap()
-        };
-        assert_eq!(&*name().await, "Eve");
-        let users = Users::open(&path).unwrap();
-        let password = HashedPassword::new("correct horse").unwrap();
-        assert!(users.add_user("ada", Role::Viewer, &password, 1).unwrap());
-        let account = (AccountKind::Token, Role::Viewer);
-        assert!(users.add_secret("script", account, &token, 1, None).unwrap());
-        assert_eq!(&*name().await, "script");
-    }
-
-    #[tokio::test]
-    async fn a_file_that_cannot_be_read_for_a_moment_signs_nobody_out() {
-        let folder = tempfile::tempdir().unwrap();
-        let [path, away] = ["users.sqlite", "away"].map(|name| folder.path().join(name));
-        let access = Access::new(Some(UsersFile::open(&path).unwrap()));
-        let mut users = Users::open(&path).unwrap();
-        let password = HashedPassword::new("correct horse").unwrap();
-        assert!(users.add_user("ada", Role::Viewer, &password, 1).unwrap());
-        let token = Secret::random().unwrap();
-        let account = (AccountKind::Token, Role::Viewer);
-        assert!(users.add_secret("script", account, &token, 1, None).unwrap());
-        let arrival = arrival(Way::Local, true);
-        let find = || access.visitor(Credential::Token(token.digest()), arrival);
-        let visitor = find().await.unwrap();
-
-        std::fs::rename(&path, &away).unwrap();
-        let mut changed = pin!(access.changed(&visitor, arrival));
-        tokio::select! {
-            biased;
-            () = &mut changed => panic!("signed out"),
-            // It waits for the file behind the other.
-            found = find() => assert!(matches!(found, Err(NoVisitor::Unknown(_)))),
-        }
-        std::fs::rename(&away, &path).unwrap();
-        users.remove("script", false).unwrap();
-        in_time("the token ends", changed).await;
-    }
-
-    #[test]
-    fn once_there_are_users_only_a_trusted_proxy_names_one() {
-        let folder = tempfile::tempdir().unwrap();
-        let users = Users::open(&folder.path().join("users.sqlite")).unwrap();
-        let role_of_ada = |way, is_trusted| {
-            let (ada, arrival) = (Credential::Proxy("ada".into()), arrival(way, is_trusted));
-            let found = Visitor::find(&users, ada, arrival, 1).unwrap();
-            found.map(|visitor| (visitor.name, visitor.role))
-        };
-        let ada: Option<Box<str>> = Some("ada".into());
-        // Without users, her name is only shown.
-        assert_eq!(role_of_ada(Way::Plain, false).unwrap(), (ada.clone(), Role::Admin));
-        let password = HashedPassword::new("correct horse").unwrap();
-        assert!(users.add_user("ada", Role::Viewer, &password, 1).unwrap());
-        assert_eq!(role_of_ada(Way::Plain, true).unwrap(), (ada, Role::Viewer));
-        assert!(matches!(role_of_ada(Way::Https, false), Err(NoVisitor::SignIn)));
-        assert!(matches!(role_of_ada(Way::Plain, false), Err(NoVisitor::NeedsHttps)));
-    }
-}
+mod tests;

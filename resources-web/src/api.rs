@@ -28,6 +28,7 @@ use resources_core::contract::HostName;
 use crate::error::ApiError;
 use crate::history::{History, Reader};
 use crate::live;
+use crate::security::proxy;
 use crate::server::AppState;
 
 #[cfg(test)]
@@ -37,7 +38,7 @@ pub(crate) use query::MAX_NAMES;
 pub(crate) use query::Query;
 
 /// Every address with its handler.
-fn routes() -> [(&'static str, MethodRouter<Arc<AppState>>); 20] {
+fn routes() -> [(&'static str, MethodRouter<Arc<AppState>>); 21] {
     [
         ("/ws", get(live::socket)),
         ("/healthz", get(readiness::healthz)),
@@ -59,6 +60,7 @@ fn routes() -> [(&'static str, MethodRouter<Arc<AppState>>); 20] {
         ("/api/v1/silences/{id}", small(delete(silences::end))),
         ("/api/v1/label-silences", small(post(silences::begin_for_label))),
         ("/api/v1/session", small(get(session::show).post(session::begin).delete(session::end))),
+        ("/api/v1/socket-problem", get(proxy::socket_problem)),
     ]
 }
 

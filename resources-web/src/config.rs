@@ -15,11 +15,12 @@ use resources_core::text::{parse_listen_address, parse_switch};
 use crate::access::Network;
 use crate::base_path::BasePath;
 use crate::history::{Location, Retention};
-use crate::security::{Guard, HostRule, OriginRule};
+use crate::security::{Guard, HostRule, OriginRule, is_loopback};
 
 pub use history::{HistoryArgs, HistoryStorage};
+use login::Places;
 pub(crate) use login::TlsPaths;
-pub use login::{LoginArgs, default_users};
+pub use login::{LoginArgs, LoginMode, check_users_path, default_users};
 
 /// With a longer interval a browser would take the connection for lost between two batches.
 const MAX_PUSH_INTERVAL: Duration = Duration::from_secs(5);
@@ -44,9 +45,14 @@ pub struct WebArgs {
     pub listen: SocketAddr,
 
     /// Serve other machines too. Until there is a user (`resources user add`), everyone who reaches
-    /// the address sees every host.
+    /// the address sees every host; see `--login`.
     #[arg(long, env = "RESOURCES_ALLOW_REMOTE", value_parser = parse_switch)]
     pub allow_remote: bool,
+
+    /// In a container: the address on which the port is published. With a loopback address the page
+    /// does not warn that it is open to others.
+    #[arg(long, value_name = "ADDRESS", env = "RESOURCES_PUBLISHED_ON")]
+    pub published_on: Option<String>,
 
     /// A name of this server, besides the loopback names; may be given several times, or as a list
     /// with commas.
@@ -200,6 +206,10 @@ pub struct Settings {
     pub(crate) retention: Retention,
     /// The file of users; `None` when nobody can have a login.
     pub(crate) users: Option<PathBuf>,
+    /// Whether `--users` names another file than the default one.
+    pub(crate) has_own_users_path: bool,
+    /// The files in which the server records that it had users.
+    pub(crate) login_records: Vec<PathBuf>,
     /// The certificate and its key; `None` for plain HTTP.
     pub(crate) tls: Option<TlsPaths>,
 }
@@ -210,6 +220,11 @@ impl Settings {
         !self.args.listen.ip().to_canonical().is_loopback()
     }
 
+    /// Whether the settings are those of a server for other machines, directly or through a proxy.
+    pub(crate) fn serves_others(&self) -> bool {
+        self.args.serves_others()
+    }
+
     /// Whether the server speaks HTTPS.
     pub(crate) const fn has_tls(&self) -> bool {
         self.tls.is_some()
@@ -217,6 +232,21 @@ impl Settings {
 }
 
 impl WebArgs {
+    fn serves_others(&self) -> bool {
+        let has_proxy = !self.trusted_proxy.is_empty()
+            || !self.allowed_origin.is_empty()
+            || self.user_header.is_some();
+        let is_reached = match &self.published_on {
+            // Its address and its names are also those for other containers.
+            Some(address) => !is_loopback(address) && address != "::1",
+            None => {
+                !self.listen.ip().to_canonical().is_loopback()
+                    || self.allowed_host.iter().any(|name| !name.is_loopback())
+            }
+        };
+        has_proxy || is_reached
+    }
+
     /// Checks every setting.
     ///
     /// # Errors
@@ -251,11 +281,15 @@ impl WebArgs {
             )));
         }
         let history = self.history.location()?;
+        let places = Places::of_this_process(history.as_ref());
+        let users = self.login.users(&places)?;
         Ok(Settings {
             args: self.clone(),
             guard: Guard::new(loopback, self.allowed_host.clone(), self.allowed_origin.clone()),
             retention: self.history.retention()?,
-            users: self.login.users(history.as_ref()),
+            has_own_users_path: users != places.default_users(),
+            login_records: places.records(self.serves_others().then(|| listen.port())),
+            users,
             tls: self.login.tls(),
             history,
         })

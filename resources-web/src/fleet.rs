@@ -322,6 +322,12 @@ impl Fleet {
         self.named(host).is_some()
     }
 
+    /// The host whose name is `host` in any case of its letters.
+    pub(crate) fn in_any_case(&self, host: &str) -> Option<HostName> {
+        let mut names = self.hosts().map(|known| &known.host);
+        names.find(|name| name.as_str().eq_ignore_ascii_case(host)).cloned()
+    }
+
     /// The number of hosts.
     pub(crate) fn len(&self) -> usize {
         self.indices.len()

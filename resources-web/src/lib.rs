@@ -41,10 +41,13 @@ use tokio_util::sync::CancellationToken;
 
 pub use access::Network;
 pub use base_path::BasePath;
-pub use config::{HistoryArgs, HistoryStorage, LoginArgs, Settings, WebArgs, default_users};
+pub use config::{
+    HistoryArgs, HistoryStorage, LoginArgs, LoginMode, Settings, WebArgs, check_users_path,
+    default_users,
+};
 pub use security::{HostRule, OriginRule};
 pub use server::Server;
-pub use time_text::parse_time;
+pub use time_text::{is_date, parse_time};
 
 /// Binds and serves until `stop`; see [`Server`]. The bus stays open.
 ///

@@ -1,6 +1,7 @@
 //! Which requests are served: by the name of the server in them, and by the page they come from.
 
 mod headers;
+pub(crate) mod proxy;
 mod rules;
 
 use std::sync::Arc;
@@ -15,6 +16,7 @@ use axum::response::{IntoResponse as _, Response};
 use crate::error::ApiError;
 use crate::server::AppState;
 pub(crate) use headers::add_headers;
+use proxy::RefusalLog;
 pub(crate) use rules::is_loopback;
 pub use rules::{HostRule, OriginRule};
 
@@ -25,16 +27,13 @@ pub(crate) struct Guard {
     loopback: bool,
     hosts: Vec<HostRule>,
     origins: Vec<OriginRule>,
+    pub(crate) refusals: Arc<RefusalLog>,
 }
 
 impl Guard {
     /// `hosts` and `origins` are allowed besides the server's own.
-    pub(crate) const fn new(
-        loopback: bool,
-        hosts: Vec<HostRule>,
-        origins: Vec<OriginRule>,
-    ) -> Self {
-        Self { loopback, hosts, origins }
+    pub(crate) fn new(loopback: bool, hosts: Vec<HostRule>, origins: Vec<OriginRule>) -> Self {
+        Self { loopback, hosts, origins, refusals: Arc::default() }
     }
 
     /// Checks the name by which the request addresses the server. A foreign page can resolve its own
@@ -61,25 +60,39 @@ impl Guard {
     /// whether the request came over HTTPS.
     ///
     /// # Errors
-    /// 403 for a foreign page.
-    pub(crate) fn check_origin(&self, headers: &HeaderMap, is_https: bool) -> Result<(), ApiError> {
+    /// For a foreign page; the sentence is also logged.
+    pub(crate) fn check_origin(&self, headers: &HeaderMap, is_https: bool) -> Result<(), String> {
         if !headers.contains_key(ORIGIN) {
             return Ok(());
         }
-        let allowed = single(headers, &ORIGIN)
-            .and_then(|origin| origin.to_str().ok())
-            .and_then(|origin| OriginRule::parse(origin).ok())
-            .is_some_and(|origin| {
-                let own = single(headers, &HOST).and_then(|host| host.to_str().ok());
-                own.is_some_and(|host| origin.is_of(host, is_https))
-                    || self.origins.contains(&origin)
-            });
-        if allowed {
+        let text = |name| single(headers, name).and_then(|value| value.to_str().ok());
+        let Some(origin) = text(&ORIGIN).and_then(|origin| OriginRule::parse(origin).ok()) else {
+            return Err(
+                "pages without a valid origin may not connect; allow the origin of a page \
+                        with --allowed-origin"
+                    .to_owned(),
+            );
+        };
+        let host = text(&HOST).unwrap_or_default();
+        if origin.is_of(host, is_https) || self.origins.contains(&origin) {
             return Ok(());
         }
-        let sentence = "pages of another origin may not connect; their operator can allow one \
-                        with --allowed-origin";
-        Err(ApiError::new(StatusCode::FORBIDDEN, sentence))
+        let cause = if origin.is_of(host, false) {
+            "the proxy says that the request came over HTTPS, but the page came over HTTP: correct \
+             its X-Forwarded-Proto"
+        } else if origin.has_name_of(host) {
+            "a proxy that drops or changes the port must pass Host on as the browser sent it \
+             (nginx: proxy_set_header Host $http_host)"
+        } else {
+            "a proxy must pass Host on as the browser sent it (nginx: proxy_set_header Host \
+             $http_host)"
+        };
+        let sentence = format!(
+            "the page has the origin {origin}, but its request arrives with the Host {host}; \
+             {cause}, or allow this origin with --allowed-origin if the page is yours"
+        );
+        self.refusals.foreign_origin(&sentence);
+        Err(sentence)
     }
 }
 

@@ -21,7 +21,7 @@ use tower_http::compression::CompressionLayer;
 use tower_http::limit::RequestBodyLimitLayer;
 
 use self::tls::Tls;
-use crate::access::{self, Access, UsersFile};
+use crate::access::{self, Access, Gate, Served, UsersFile};
 use crate::alerts::{AlertsFeed, Board, watch_signs};
 use crate::assets::Page;
 use crate::base_path::BasePath;
@@ -228,31 +228,21 @@ fn open_history(settings: &Settings) -> Result<(Option<Recording>, History), Fai
     Ok((Some(recording), history))
 }
 
-/// Opens the file of users, and warns when strangers can look or others cannot sign in.
+/// Opens the file of users, and warns when others cannot sign in.
 async fn open_users(settings: &Settings) -> Result<Access, Failure> {
+    let gate = Gate::new(settings);
     let users = settings.users.as_deref().map(UsersFile::open).transpose();
     let users = users.map_err(|error| Failure::settings(format!("--users {error}")))?;
-    let access = Access::new(users);
     if let Some(path) = &settings.users {
         tracing::info!("users are in {}", path.display());
     }
-    if settings.is_remote() {
-        let has_user = match &access.users {
-            Some(users) => users.with(|users| users.has_user()).await.unwrap_or(true),
-            None => false,
-        };
-        if !has_user {
-            tracing::warn!(
-                "nobody has to sign in, so everyone who reaches {} sees every host; add a user \
-                 with `resources user add NAME --role admin`",
-                settings.args.listen
-            );
-        } else if !settings.has_tls() {
-            tracing::warn!(
-                "other machines can sign in only through a proxy with HTTPS; --tls-certificate \
-                 serves it without one"
-            );
-        }
+    let unreadable = |_| Failure::failed("the file of users cannot be read; the log says why");
+    let access = Access::new(users, gate).await.map_err(unreadable)?;
+    if access.served_at_start == Served::Users && settings.is_remote() && !settings.has_tls() {
+        tracing::warn!(
+            "other machines can sign in only through a proxy with HTTPS; --tls-certificate \
+             serves it without one"
+        );
     }
     Ok(access)
 }

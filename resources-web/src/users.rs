@@ -2,6 +2,7 @@
 //!
 //! They are in one SQLite file, which the server reads while `resources user` changes it.
 
+mod marks;
 mod password;
 mod secret;
 mod store;
@@ -12,6 +13,7 @@ use rusqlite::ToSql;
 use rusqlite::types::{FromSql, FromSqlError, FromSqlResult, ToSqlOutput, ValueRef};
 use serde::{Deserialize, Serialize};
 
+pub(crate) use marks::Mark;
 pub use password::{HashedPassword, PasswordError};
 pub use secret::Secret;
 pub(crate) use secret::{Digest, digest};
@@ -132,6 +134,14 @@ pub fn check_name(name: &str) -> Result<(), &'static str> {
     } else {
         Err("a name has 1–64 characters, without control characters and without spaces at its ends")
     }
+}
+
+/// Whether two names differ at most in the case of their letters.
+#[must_use]
+pub fn is_same_name(one: &str, other: &str) -> bool {
+    // Through upper case, so that `ß` is `ss`. A Turkish `İ` leaves a combining dot behind.
+    let folded = |name: &str| name.to_lowercase().to_uppercase().replace('\u{307}', "");
+    folded(one) == folded(other)
 }
 
 #[cfg(test)]

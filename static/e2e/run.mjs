@@ -29,7 +29,7 @@ const SUFFIX = '.test.mjs';
 const FLEET_ARGS = [
   ...['--host', 'this-machine', '--no-observer'],
   // Tests go through the proxies of deploy/, too.
-  ...['--base-path', '/monitor', '--allowed-host', NAME],
+  ...['--base-path', '/monitor', '--allowed-host', NAME, '--login', 'optional'],
   // Fewer updates leave more of the machine to the tests.
   ...['--push-interval', '500ms'],
 ];

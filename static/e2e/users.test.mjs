@@ -228,3 +228,20 @@ describe('a page with users', () => {
     }
   });
 });
+
+describe('a page for others without users', () => {
+  const stage = useStage();
+
+  it('warns that it is open, or is closed when its file of users is missing', async (test) => {
+    const { page } = stage;
+    const folder = mkdtempSync(join(tmpdir(), 'resources-users-'));
+    test.after(() => rmSync(folder, { recursive: true }));
+    const args = ['--allowed-host', NAME];
+    await page.goto(stage.use(await startAll({ args })).url);
+    await page.getByText('This page has no login.').waitFor();
+    await stage.isAccessible('open-to-others');
+    const mistyped = [...args, '--users', join(folder, 'user.sqlite')];
+    await page.goto(stage.use(await startAll({ args: mistyped })).url);
+    await page.getByRole('heading', { name: 'Nobody can sign in' }).waitFor();
+  });
+});

@@ -7,6 +7,7 @@
   import LinkStatus from './components/LinkStatus.svelte';
   import MoreMenu from './components/MoreMenu.svelte';
   import Notice from './components/Notice.svelte';
+  import OpenWarning from './components/OpenWarning.svelte';
   import SignIn from './components/SignIn.svelte';
   import ThemeToggle from './components/ThemeToggle.svelte';
   import ViewSwitch from './components/ViewSwitch.svelte';
@@ -19,6 +20,7 @@
   import { fleet } from './lib/fleet.svelte';
   import { noCounts } from './lib/levels';
   import { link, route, type View } from './lib/route.svelte';
+  import { SocketProblem } from './lib/socket-problem';
   import { expectNewView } from './lib/view-focus';
   import { visitor } from './lib/visitor.svelte';
   import { alertingProblem } from './lib/words/alerting';
@@ -104,6 +106,13 @@
     });
   });
 
+  const socketProblem = new SocketProblem((problem) => {
+    connection.socketProblem = problem;
+  }, fetch);
+  $effect(() => {
+    void socketProblem.follow(connection.state);
+  });
+
   let shown: string | undefined;
   $effect(() => {
     // By the address: the only machine replaces the table without anybody's doing.
@@ -168,6 +177,7 @@
       />
     {/if}
     {#if problem && !isWall}<AlertingNotice {problem} />{/if}
+    {#if visitor.isOpenToOthers && !isWall}<OpenWarning />{/if}
   </div>
 
   <main>

@@ -8,6 +8,7 @@ mod finding;
 mod flow;
 mod hosts;
 mod hub;
+mod login;
 mod measures;
 mod recent;
 mod services;
@@ -71,7 +72,9 @@ pub(crate) async fn run(args: DoctorArgs, stop: CancellationToken) -> Result<(),
     let checks = async {
         let mut findings = Findings::default();
         broker::check(&config, &args.listener, args.watch, &mut findings).await;
-        if let Some(web) = web {
+        if let Some(web) = web
+            && login::check(&web, &mut findings).await
+        {
             web::check(&web, &config, &mut findings).await;
         }
         services::check(&args.health_file, &mut findings);

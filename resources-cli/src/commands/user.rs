@@ -9,10 +9,11 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use resources_core::service::{Failure, file_parser, now_ms};
-use resources_web::default_users;
 use resources_web::users::{
     Account, AccountKind, HashedPassword, PasswordError, Removal, Role, Secret, Users, check_name,
+    is_same_name,
 };
+use resources_web::{check_users_path, default_users};
 use tokio_util::sync::CancellationToken;
 use url::Url;
 
@@ -52,7 +53,7 @@ enum Action {
 
         /// What the user may do: a viewer looks, an operator also acknowledges alerts and silences
         /// hosts, an admin also sees how to add machines.
-        #[arg(long)]
+        #[arg(long, ignore_case = true)]
         role: Role,
 
         #[command(flatten)]
@@ -90,6 +91,7 @@ enum Action {
         #[arg(value_name = "NAME")]
         name: String,
 
+        #[arg(ignore_case = true)]
         role: Role,
     },
 
@@ -133,7 +135,7 @@ enum Action {
         name: String,
 
         /// What the program may do.
-        #[arg(long, default_value = "viewer")]
+        #[arg(long, default_value = "viewer", ignore_case = true)]
         role: Role,
 
         /// When it ends, as for a link; without it, when it is removed.
@@ -151,6 +153,7 @@ pub(crate) async fn run(args: UserArgs, stop: CancellationToken) -> Result<(), F
         Some(path) => path,
         None => default_users()?,
     };
+    check_users_path(&path)?;
     let exists = path.try_exists().map_err(|error| {
         let remedy = match error.kind() {
             ErrorKind::PermissionDenied => "; run this as root",
@@ -170,7 +173,9 @@ pub(crate) async fn run(args: UserArgs, stop: CancellationToken) -> Result<(), F
     match args.action {
         Action::Add { name, role, password } => {
             let hashed = hash(&password.read(&name, &stop).await?)?;
-            if !open()?.add_user(&name, role, &hashed, now_ms()).map_err(unusable)? {
+            let users = open()?;
+            check_free(&users, &name)?;
+            if !users.add_user(&name, role, &hashed, now_ms()).map_err(unusable)? {
                 return Err(taken(&name));
             }
             print(&format!(
@@ -184,29 +189,25 @@ pub(crate) async fn run(args: UserArgs, stop: CancellationToken) -> Result<(), F
             let lines = || accounts.iter().map(json_line).collect::<String>();
             print(&if json { lines() } else { table(&accounts) })
         }
-        Action::Remove { name, last } => match open()?.remove(&name, last).map_err(unusable)? {
-            Removal::Removed => print(&format!("{name} was removed.\n")),
-            Removal::Missing => Err(missing(&name)),
-            Removal::LastUser => Err(Failure::failed(format_args!(
-                "{name} is the last user: nobody would have to sign in. Add --last to do it"
-            ))),
-        },
+        Action::Remove { name, last } => remove(&mut open()?, &name, last),
         Action::Password { name, password } => {
+            let mut users = open()?;
+            check_user(&users, &name, "has no password")?;
             let hashed = hash(&password.read(&name, &stop).await?)?;
-            match open()?.set_password(&name, &hashed).map_err(unusable)? {
+            match users.set_password(&name, &hashed).map_err(unusable)? {
                 true => print(&format!("{name} has a new password, and is signed out.\n")),
                 false => Err(missing(&name)),
             }
         }
-        Action::Role { name, role } => match open()?.set_role(&name, role).map_err(unusable)? {
-            true => print(&format!("{name} is {} now.\n", role.name())),
-            false => Err(missing(&name)),
-        },
-        Action::SignOut { name } => match open()?.sign_out(&name).map_err(unusable)? {
-            Some(1) => print(&format!("{name} was signed out in 1 browser.\n")),
-            Some(count) => print(&format!("{name} was signed out in {count} browsers.\n")),
-            None => Err(missing(&name)),
-        },
+        Action::Role { name, role } => {
+            let users = open()?;
+            check_user(&users, &name, "keeps its role")?;
+            match users.set_role(&name, role).map_err(unusable)? {
+                true => print(&format!("{name} is {} now.\n", role.name())),
+                false => Err(missing(&name)),
+            }
+        }
+        Action::SignOut { name } => sign_out(&mut open()?, &name),
         Action::Link { name, until, mut web, wall } => {
             let account = (AccountKind::Link, Role::Viewer);
             let secret = make(&open()?, &name, account, Some(until))?;
@@ -222,6 +223,63 @@ pub(crate) async fn run(args: UserArgs, stop: CancellationToken) -> Result<(), F
     }
 }
 
+fn remove(users: &mut Users, name: &str, even_last: bool) -> Result<(), Failure> {
+    let kind = kind_of(users, name)?;
+    match users.remove(name, even_last).map_err(unusable)? {
+        Removal::Removed => print(&format!("The {} {name} was removed.\n", kind.name())),
+        Removal::Missing => Err(missing(name)),
+        Removal::LastUser => Err(Failure::failed(format_args!(
+            "{name} is the last user: nobody would have to sign in. Add --last to do it"
+        ))),
+    }
+}
+
+fn sign_out(users: &mut Users, name: &str) -> Result<(), Failure> {
+    let end = format!("end it with `resources user remove {name}`");
+    let rest = match kind_of(users, name)? {
+        AccountKind::User => String::new(),
+        AccountKind::Link => format!(" It is a link, which still works; {end}."),
+        AccountKind::Token => {
+            return Err(Failure::failed(format_args!(
+                "{name} is a token, which cannot be signed out and still works; {end}"
+            )));
+        }
+    };
+    let count = users.sign_out(name).map_err(unusable)?.ok_or_else(|| missing(name))?;
+    let browsers = if count == 1 { "browser" } else { "browsers" };
+    print(&format!("{name} was signed out in {count} {browsers}.{rest}\n"))
+}
+
+fn kind_of(users: &Users, name: &str) -> Result<AccountKind, Failure> {
+    let accounts = users.accounts(now_ms()).map_err(unusable)?;
+    let account = accounts.iter().find(|account| &*account.name == name);
+    account.map(|account| account.kind).ok_or_else(|| missing(name))
+}
+
+/// Checks that `name` is a user. `lack` says why the command is not for a link or a token.
+fn check_user(users: &Users, name: &str, lack: &str) -> Result<(), Failure> {
+    match kind_of(users, name)? {
+        AccountKind::User => Ok(()),
+        kind => Err(Failure::failed(format_args!(
+            "{name} is a {kind}, which {lack}; run `resources user remove {name}`, then make a new \
+             one with `resources user {kind}`",
+            kind = kind.name()
+        ))),
+    }
+}
+
+/// Checks that no account has `name` in any case: a proxy may not tell such names apart.
+fn check_free(users: &Users, name: &str) -> Result<(), Failure> {
+    let accounts = users.accounts(now_ms()).map_err(unusable)?;
+    accounts.iter().find(|account| is_same_name(&account.name, name)).map_or(Ok(()), |account| {
+        Err(Failure::failed(format_args!(
+            "the name {name:?} is taken by the {} {}; take another one, or remove that first",
+            account.kind.name(),
+            account.name
+        )))
+    })
+}
+
 /// Adds a link or a token.
 fn make(
     users: &Users,
@@ -230,10 +288,9 @@ fn make(
     ends_ms: Option<u64>,
 ) -> Result<Secret, Failure> {
     if !users.has_user().map_err(unusable)? {
-        return Err(Failure::failed(
-            "there is no user, so nobody has to sign in: first run `resources user add`",
-        ));
+        return Err(Failure::failed("there is no user yet: first run `resources user add`"));
     }
+    check_free(users, name)?;
     let secret = Secret::random().map_err(Failure::failed)?;
     match users.add_secret(name, account, &secret, now_ms(), ends_ms).map_err(unusable)? {
         true => Ok(secret),
@@ -263,7 +320,7 @@ fn missing(name: &str) -> Failure {
 /// One line for each account.
 fn table(accounts: &[Account]) -> String {
     if accounts.is_empty() {
-        return "there is no user: nobody has to sign in\n".to_owned();
+        return "there is no user: nobody has to sign in, unless the server had users or requires a login\n".to_owned();
     }
     let width = accounts.iter().map(|one| one.name.chars().count()).max().unwrap_or(0).max(4);
     let mut text = format!("{:width$}  kind   role      browsers  until\n", "name");

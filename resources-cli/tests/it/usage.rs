@@ -181,3 +181,16 @@ async fn reactions_are_explained_and_tested_one_by_one() {
     assert!(errors(&output).contains("exit status: 3"), "{}", errors(&output));
     refused(&["observer", "test-reaction", "mail", "--rules", path], &["there is page"]).await;
 }
+
+#[tokio::test]
+async fn a_url_in_a_wrong_variable_is_in_no_error_and_no_help() {
+    for name in ["USERS", "HISTORY", "HOST", "LOG", "INTERVAL", "BROKER_CA_FILE", "ALLOWED_HOST"] {
+        for arguments in [&["up", "--listen", "127.0.0.1:0"][..], &["up", "--help"]] {
+            let mut command = resources(arguments);
+            command.env(format!("RESOURCES_{name}"), "amqp://hub:gold,fish@broker/%2f");
+            let output = ended(command.spawn().expect("it starts")).await;
+            let text = errors(&output) + &String::from_utf8_lossy(&output.stdout);
+            assert!(!text.is_empty() && !text.contains("gold") && !text.contains("fish"), "{text}");
+        }
+    }
+}

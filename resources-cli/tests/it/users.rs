@@ -95,3 +95,26 @@ async fn what_cannot_be_done_is_one_line_without_the_password() {
     refused(&["link", "lobby", "--until", "2020-01-31"], "", 2, "is over").await;
     refused(&["link", "lobby", "--until", "soon"], "", 2, "write 2027-01-31").await;
 }
+
+#[tokio::test]
+async fn commands_on_a_token_or_a_link_say_that_it_is_one() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let path = folder.path().join("users.sqlite");
+    let file = path.to_str().expect("UTF-8");
+    user(file, &["add", "ada", "--role", "Admin"], PASSWORD).await;
+    user(file, &["token", "script"], "").await;
+    user(file, &["link", "lobby", "--until", "1d"], "").await;
+    for (arguments, code, words) in [
+        (&["role", "script", "operator"][..], 1, "script is a token"),
+        (&["password", "script"], 1, "script is a token"),
+        (&["sign-out", "script"], 1, "still works; end it with `resources user remove script`"),
+        (&["token", "Script"], 1, "taken by the token script"),
+        (&["add", "ADA", "--role", "viewer"], 1, "taken by the user ada"),
+        (&["role", "lobby", "admin"], 1, "lobby is a link"),
+        (&["sign-out", "lobby"], 0, "a link, which still works"),
+        (&["remove", "script"], 0, "The token script was removed"),
+    ] {
+        let (found, text, error) = user(file, arguments, PASSWORD).await;
+        assert!(found == Some(code) && (text + &error).contains(words), "{arguments:?}: {error}");
+    }
+}

@@ -3,15 +3,12 @@
 use std::net::{IpAddr, Ipv6Addr};
 
 use axum::http::header::ORIGIN;
-use axum::http::{HeaderMap, HeaderName, HeaderValue};
+use axum::http::{HeaderMap, HeaderValue};
 use resources_core::text::clean;
 use url::Url;
 
-use crate::security::{is_loopback, single};
-
-const FORWARDED: HeaderName = HeaderName::from_static("forwarded");
-const FORWARDED_FOR: HeaderName = HeaderName::from_static("x-forwarded-for");
-const FORWARDED_PROTO: HeaderName = HeaderName::from_static("x-forwarded-proto");
+use super::forwarded::{self, FORWARDED, FORWARDED_FOR, FORWARDED_PROTO, REAL_IP};
+use crate::security::is_loopback;
 
 /// The other end of a connection.
 #[derive(Debug, Clone, Copy)]
@@ -49,20 +46,19 @@ impl Arrival {
     /// and in the `trusted` networks are believed.
     pub(crate) fn new(peer: Peer, host: &str, headers: &HeaderMap, trusted: &[Network]) -> Self {
         let address = peer.address.to_canonical();
-        let is_trusted =
-            address.is_loopback() || trusted.iter().any(|network| network.contains(address));
-        let client = if is_trusted { forwarded_for(headers) } else { None }.unwrap_or(address);
-        let text = |name| single(headers, name).and_then(|value| value.to_str().ok());
-        // Some proxies name the scheme of a WebSocket.
-        let is_https = text(&FORWARDED_PROTO)
-            .is_some_and(|one| ["https", "wss"].iter().any(|tls| one.eq_ignore_ascii_case(tls)));
+        let is_proxy = |address: IpAddr| {
+            address.is_loopback() || trusted.iter().any(|network| network.contains(address))
+        };
+        let is_trusted = is_proxy(address);
+        let client =
+            if is_trusted { forwarded::client(address, headers, is_proxy) } else { address };
         // A proxy speaks for others. One that sets none of these headers is only noticed when it
         // passes on their `Host`, or when a browser names its page, as it does with a password.
-        let is_forwarded = [FORWARDED, FORWARDED_FOR, FORWARDED_PROTO]
+        let is_forwarded = [FORWARDED, FORWARDED_FOR, FORWARDED_PROTO, REAL_IP]
             .iter()
             .any(|name| headers.contains_key(name));
         let is_page_local = headers.get(ORIGIN).is_none_or(is_local);
-        let way = if peer.is_tls || (is_trusted && is_https) {
+        let way = if peer.is_tls || (is_trusted && forwarded::is_https(headers)) {
             Way::Https
         } else if is_loopback(host) && is_page_local && !is_forwarded {
             Way::Local
@@ -77,14 +73,6 @@ impl Arrival {
 fn is_local(page: &HeaderValue) -> bool {
     let page = page.to_str().ok().and_then(|page| Url::parse(page).ok());
     page.is_some_and(|page| page.host_str().is_some_and(is_loopback))
-}
-
-/// The client as the nearest proxy saw it: the last one in the list.
-fn forwarded_for(headers: &HeaderMap) -> Option<IpAddr> {
-    let list = headers.get_all(FORWARDED_FOR).iter().next_back()?.to_str().ok()?;
-    let client: IpAddr = list.rsplit(',').next()?.trim().parse().ok()?;
-    // A proxy that listens on IPv6 writes all of IPv4 as one network there.
-    Some(client.to_canonical())
 }
 
 /// The addresses of a network.
@@ -138,6 +126,8 @@ pub(super) fn connection_of(address: IpAddr) -> IpAddr {
 
 #[cfg(test)]
 mod tests {
+    use axum::http::HeaderName;
+
     use super::*;
 
     const LOOPBACK: &str = "127.0.0.1";

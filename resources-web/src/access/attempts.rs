@@ -3,6 +3,9 @@
 //! Attempts are counted by the address they come from, and by the name. Nobody can keep a user out
 //! by guessing from elsewhere: the first attempts from each address do not count for the name. Those
 //! through one proxy have a wide limit of their own, as its clients may invent addresses.
+//!
+//! Many people may share an address, as behind a proxy that is not trusted. So the tight limit of an
+//! address counts names: the typos of one person use up little of it.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -20,6 +23,8 @@ enum Key {
     /// The other end of the connection.
     Peer(IpAddr),
     Address(IpAddr),
+    /// The first attempt at each name from an address.
+    NewName(IpAddr),
     Name(Digest),
     NameFromAddress(Digest, IpAddr),
 }
@@ -29,7 +34,8 @@ impl Key {
     const fn limit(&self) -> (u32, Duration) {
         match self {
             Self::Peer(_) => (1_000, Duration::from_secs(10)),
-            Self::Address(_) => (20, Duration::from_secs(15)),
+            Self::Address(_) => (100, Duration::from_secs(15)),
+            Self::NewName(_) => (20, Duration::from_secs(15)),
             Self::Name(_) => (10, Duration::from_secs(30)),
             Self::NameFromAddress(..) => (5, Duration::from_secs(5 * 3_600)),
         }
@@ -46,7 +52,7 @@ pub(crate) struct Attempts {
 
 /// What an attempt was counted by.
 #[derive(Debug)]
-pub(crate) struct Counted([Key; 3]);
+pub(crate) struct Counted(Vec<Key>);
 
 impl Attempts {
     /// Counts an attempt of `client`, which came from `peer`.
@@ -63,12 +69,15 @@ impl Attempts {
         let (client, name) = (connection_of(client), digest(name));
         let own = Key::NameFromAddress(name, client);
         let by_name = if self.wait(&own, now).is_zero() { own } else { Key::Name(name) };
-        let keys = [Key::Peer(connection_of(peer)), Key::Address(client), by_name];
+        let mut keys = vec![Key::Peer(connection_of(peer)), Key::Address(client), by_name];
+        if self.counted_until.get(&own).is_none_or(|until| *until <= now) {
+            keys.push(Key::NewName(client));
+        }
         let wait = keys.iter().map(|key| self.wait(key, now)).max().unwrap_or_default();
         if !wait.is_zero() {
             return Err(wait);
         }
-        for key in keys {
+        for &key in &keys {
             self.make_room(now);
             let until = self.counted_until.entry(key).or_insert(now);
             *until = now.max(*until) + key.limit().1;
@@ -149,6 +158,17 @@ mod tests {
     }
 
     #[test]
+    fn typos_keep_nobody_out_who_has_the_same_address() {
+        let (mut attempts, now) = (Attempts::default(), Instant::now());
+        for name in ["anna", "Anna", "ana"] {
+            assert_eq!(until_limit(&mut attempts, 1, name, now).0, 15);
+        }
+        assert!(attempts.begin(address(1), address(1), "ben", now).is_ok());
+        let more = (0..10).map(|name| until_limit(&mut attempts, 1, &name.to_string(), now).0);
+        assert_eq!(more.sum::<u32>(), 100 - 46);
+    }
+
+    #[test]
     fn guesses_through_one_proxy_are_limited_whatever_address_they_name() {
         let (mut attempts, now) = (Attempts::default(), Instant::now());
         let clients = (0_u32..).map(|number| IpAddr::from(number.to_be_bytes()));
@@ -180,8 +200,8 @@ mod tests {
     #[test]
     fn counts_are_bounded() {
         let (mut attempts, now) = (Attempts::default(), Instant::now());
-        // Each adds three.
-        for number in 0..u32::try_from(MAX_COUNTS / 3).unwrap() + 100 {
+        // Each adds four.
+        for number in 0..u32::try_from(MAX_COUNTS / 4).unwrap() + 100 {
             let client = IpAddr::from(number.to_be_bytes());
             attempts.begin(client, client, "ada", now).ok();
         }

@@ -19,7 +19,7 @@ pub(crate) enum Needed {
 /// What a request for `path`, without the base path, needs.
 pub(crate) fn needed(method: &Method, path: &str) -> Needed {
     match path {
-        "/healthz" | "/readyz" | "/api/v1/session" => Needed::Nothing,
+        "/healthz" | "/readyz" | "/api/v1/session" | "/api/v1/socket-problem" => Needed::Nothing,
         "/ws" => Needed::Socket,
         "/metrics" => Needed::Role(Role::Viewer),
         _ if path.starts_with("/api/") && is_read(method) => Needed::Role(Role::Viewer),

@@ -39,7 +39,9 @@ enum FileError {
     #[error("{0}")]
     Sqlite(#[from] rusqlite::Error),
     /// Without the file nobody would have to sign in, so this lets nobody in.
-    #[error("the file cannot be found: {0}; bring it back, or restart the server without users")]
+    #[error(
+        "the file cannot be found: {0}; bring it back, or add a user with `resources user add`"
+    )]
     Gone(#[from] std::io::Error),
 }
 

@@ -71,8 +71,13 @@ impl Query {
                  1000"
             )));
         }
-        // First as a date: `20260131` is one, too.
-        let time = parse_time(value).or_else(|| value.parse().ok());
+        let time = match value.parse() {
+            Ok(_) if is_like_date(value) => parse_time(value),
+            // Also a date of another century, such as 99991231.
+            Ok(time_ms) if value.len() == 8 => parse_time(value).or(Some(time_ms)),
+            Ok(time_ms) => Some(time_ms),
+            Err(_) => parse_time(value),
+        };
         time.filter(|time| *time <= MAX_TIME_MS).map(Some).ok_or_else(|| {
             ApiError::bad_request(format!(
                 "{name} must be milliseconds since 1970 or a time such as 2026-01-31 or \
@@ -141,5 +146,34 @@ impl Query {
         tier.map(Some).ok_or_else(|| {
             ApiError::bad_request(format!("tier must be 10s, 1m or 1h, not {value:?}"))
         })
+    }
+}
+
+/// Whether digits look like a year, a month, a day or a time of these decades, such as `2026`,
+/// `2026031` or `202601311800`. As milliseconds they would be a time that nobody asks for.
+fn is_like_date(digits: &str) -> bool {
+    let year = digits.get(..4).and_then(|year| year.parse::<u16>().ok());
+    year.is_some_and(|year| (2010..2100).contains(&year))
+        && matches!(digits.len(), 4 | 6 | 7 | 8 | 12 | 14)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_time_is_read_right_or_refused() {
+        let time = |text: &str| {
+            Query::parse(Some(&format!("from={text}")), &["from"]).unwrap().time("from").ok()?
+        };
+        for text in
+            ["1769817600000", "20260131", "2026031", "2026-W05-6", "20260131T0100+01", "2026-031"]
+        {
+            assert_eq!(time(text), Some(1_769_817_600_000), "{text}");
+        }
+        for text in ["2026", "202601", "20260231", "202601311800", "20260131180000", "1769817600"] {
+            assert_eq!(time(text), None, "{text}");
+        }
+        assert_eq!(["0", "2000", "3600001"].map(time), [0, 2_000, 3_600_001].map(Some));
     }
 }

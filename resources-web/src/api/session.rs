@@ -15,7 +15,8 @@ use serde::Deserialize;
 
 use super::events::read_secret_body;
 use super::query::Query;
-use crate::access::{Arrival, Credential, NoVisitor, UsersFile, Way, cookie_name, hash};
+use crate::access::{Arrival, Credential, NoVisitor, UsersFile, Visitor, Way, cookie_name, hash};
+use crate::config::{LoginMode, Settings};
 use crate::error::ApiError;
 use crate::protocol::{Login, LoginState};
 use crate::server::AppState;
@@ -51,6 +52,8 @@ pub(super) async fn show(
                 state: if visitor.is_open { LoginState::Off } else { LoginState::On },
                 can_sign_out,
                 can_sign_out_everywhere: can_sign_out && !visitor.is_link,
+                open_to_others: is_open_to_others(&state.settings, &visitor, arrival)
+                    .then_some(true),
                 name: visitor.name,
                 role: Some(visitor.role),
                 ends_ms: visitor.ends_ms,
@@ -58,9 +61,21 @@ pub(super) async fn show(
         }
         Err(NoVisitor::SignIn) => Login::without_visitor(LoginState::Needed),
         Err(NoVisitor::NeedsHttps) => Login::without_visitor(LoginState::NeedsHttps),
+        Err(NoVisitor::NoUsers) => Login::without_visitor(LoginState::NoUsers),
         Err(NoVisitor::Unknown(error)) => return Err(error),
     };
     Ok(Json(login))
+}
+
+/// Whether the page has to warn that strangers can use it.
+fn is_open_to_others(settings: &Settings, visitor: &Visitor, arrival: Arrival) -> bool {
+    let args = &settings.args;
+    // A proxy that names its users has asked them to sign in.
+    let is_guarded = args.user_header.is_some()
+        && !settings.is_remote()
+        && (visitor.name.is_some() || arrival.way == Way::Local);
+    let is_shared = settings.serves_others() || arrival.way != Way::Local;
+    visitor.is_open && args.login.login == LoginMode::Auto && is_shared && !is_guarded
 }
 
 /// Signs a browser in. The answer has the cookie of its session.
@@ -109,6 +124,7 @@ pub(super) async fn begin(
         name: Some(holder.name),
         role: Some(holder.role),
         ends_ms: holder.ends_ms,
+        open_to_others: None,
     };
     let cookie = cookie(&state, &headers, secret.reveal(), length_ms / 1_000, way);
     Ok(([(SET_COOKIE, cookie)], Json(login)).into_response())

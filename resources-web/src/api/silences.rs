@@ -1,5 +1,8 @@
 //! `/api/v1/silences`: times without notifications.
 
+mod subject;
+
+use std::slice;
 use std::sync::Arc;
 
 use axum::body::Bytes;
@@ -8,12 +11,13 @@ use axum::extract::{Path, RawQuery, State};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
 use futures_util::stream::{self, StreamExt as _, TryStreamExt as _};
-use resources_core::contract::{Kind, Labels, Silence};
+use resources_core::contract::{HostName, Kind, Labels, Silence};
 use resources_core::service::now_ms;
 
 use super::events::{self, known_user, read_body, user};
 use super::query::Query;
 use crate::access::Visitor;
+use crate::alerts::Filter;
 use crate::error::ApiError;
 use crate::protocol::{self, NewLabelSilence, NewSilence, Silences};
 use crate::server::AppState;
@@ -43,6 +47,7 @@ pub(super) async fn begin(
 ) -> Result<(StatusCode, Json<protocol::Silence>), ApiError> {
     let asked: NewSilence = read_body(body)?;
     let silence = new_silence(&state, &visitor, asked)?;
+    check_match(&state, &silence, slice::from_ref(&silence.host))?;
     check_room(&state, 1)?;
     Ok((StatusCode::CREATED, publish(&state, silence).await?))
 }
@@ -65,6 +70,7 @@ pub(super) async fn begin_for_label(
     };
     let asked = NewSilence { host, resource, kind, for_ms, by, reason };
     let first = new_silence(&state, &visitor, asked)?;
+    check_match(&state, &first, &hosts)?;
     check_room(&state, hosts.len())?;
     let silences = hosts.into_iter().map(|host| Silence { id: new_id(), host, ..first.clone() });
     let publishing = stream::iter(silences).map(|silence| publish(&state, silence));
@@ -95,6 +101,30 @@ fn new_silence(
         by: user(state, visitor, by)?,
         reason,
         timestamp_ms: now_ms,
+    })
+}
+
+/// Checks that `silence` can cover an alert of one of `hosts`. A host need not have sent yet.
+fn check_match(state: &AppState, silence: &Silence, hosts: &[HostName]) -> Result<(), ApiError> {
+    let Silence { host, resource, kind, .. } = silence;
+    let checked = subject::check(host.as_str(), resource.as_deref(), *kind);
+    let Err(sentence) = checked.and_then(|()| check_spelling(state, host)) else { return Ok(()) };
+    // Other programs publish alerts with resources of their own.
+    let has_alert = |host: &HostName| {
+        let filter = Filter { host: Some(host.clone()), ..Filter::default() };
+        let active = state.live.alerts(|board| board.active_after(None, &filter, usize::MAX));
+        active
+            .iter()
+            .any(|alert| silence.covers(&silence.host, alert.resource.as_deref(), alert.kind))
+    };
+    if hosts.iter().any(has_alert) { Ok(()) } else { Err(ApiError::bad_request(sentence)) }
+}
+
+fn check_spelling(state: &AppState, host: &HostName) -> Result<(), String> {
+    let name = host.as_str();
+    let meant = state.live.fleet(|fleet| fleet.in_any_case(name).filter(|_| !fleet.has(name)));
+    meant.map_or(Ok(()), |meant| {
+        Err(format!("no host is called {host}, and the case of letters counts; write {meant}"))
     })
 }
 

@@ -47,6 +47,7 @@ fn the_openapi_file_has_every_parameter_and_no_other() {
             "/api/v1/alerts" => alerts::PARAMETERS,
             "/api/v1/silences/{id}" => silences::END_PARAMETERS,
             "/api/v1/session" => session::END_PARAMETERS,
+            "/api/v1/socket-problem" => proxy::PARAMETERS,
             _ => &[],
         };
         assert_eq!(documented, known, "{path}");
@@ -70,7 +71,10 @@ fn the_openapi_file_says_what_needs_a_login() {
 fn all_but_health_checks_and_signing_in_needs_a_visitor() {
     let paths = routes().into_iter().map(|(path, _)| path);
     let open = paths.filter(|path| needed(&Method::GET, path) == Needed::Nothing);
-    assert_eq!(open.collect::<Vec<_>>(), ["/healthz", "/readyz", "/api/v1/session"]);
+    assert_eq!(
+        open.collect::<Vec<_>>(),
+        ["/healthz", "/readyz", "/api/v1/session", "/api/v1/socket-problem"]
+    );
 }
 
 const KNOWN: &[&str] = &["from", "to", "points", "resource", "tier"];

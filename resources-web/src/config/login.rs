@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use clap::Args;
+use clap::{Args, ValueEnum};
 use resources_core::service::{Failure, file_parser};
 
 use super::history::{in_state_folder, service_folder};
@@ -11,6 +11,21 @@ use crate::users::FILE_NAME;
 
 /// Where `deploy/resources-web.service` keeps its state.
 const FOLDER_OF_SERVICE: &str = "/var/lib/resources-web";
+
+/// The name of the file in which a server records that it had users. The package keeps it on a purge.
+const RECORD: &str = "login-required";
+
+/// What a server does while it has no user.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, ValueEnum)]
+pub enum LoginMode {
+    /// Serve everybody, unless there were users or their file is lost.
+    #[default]
+    Auto,
+    /// Serve nobody.
+    Required,
+    /// Serve everybody, also other machines, without a warning.
+    Optional,
+}
 
 /// Settings of the login as given on the command line or in the environment.
 #[derive(Debug, Clone, Args)]
@@ -23,6 +38,16 @@ pub struct LoginArgs {
     /// file of history; without such a file nobody has to sign in.
     #[arg(long, value_name = "PATH", env = "RESOURCES_USERS", value_parser = file_parser())]
     pub users: Option<PathBuf>,
+
+    /// What to do while there is no user. With a user, everybody has to sign in.
+    #[arg(
+        long,
+        value_name = "MODE",
+        env = "RESOURCES_LOGIN",
+        default_value = "auto",
+        ignore_case = true
+    )]
+    pub login: LoginMode,
 
     /// Serve HTTPS with the certificate chain in this PEM file. This machine may still use HTTP.
     ///
@@ -42,27 +67,74 @@ pub(crate) struct TlsPaths {
     pub(crate) key: PathBuf,
 }
 
-impl LoginArgs {
-    /// The file of users.
-    pub(super) fn users(&self, history: Option<&Location>) -> Option<PathBuf> {
-        self.users_of(service_folder(|name| std::env::var_os(name)), history)
-    }
+/// Where a server keeps its state.
+pub(super) struct Places {
+    /// The folder that systemd or the container gives it.
+    service: Option<PathBuf>,
+    history: Option<PathBuf>,
+}
 
-    /// That of a service stays where it is when its history moves or is turned off: with another
-    /// file, nobody would have to sign in any more.
-    fn users_of(&self, service: Option<PathBuf>, history: Option<&Location>) -> Option<PathBuf> {
-        let of_service = service.map(|folder| folder.join(FILE_NAME));
-        let beside_history = || match history {
-            Some(Location::File(path)) => Some(path.with_file_name(FILE_NAME)),
+impl Places {
+    pub(super) fn of_this_process(history: Option<&Location>) -> Self {
+        let history = match history {
+            Some(Location::File(path)) => Some(path.clone()),
             _ => None,
         };
-        self.users.clone().or(of_service).or_else(beside_history)
+        Self { service: service_folder(|name| std::env::var_os(name)), history }
+    }
+
+    /// The file of a service stays where it is when its history moves or is turned off.
+    pub(super) fn default_users(&self) -> Option<PathBuf> {
+        let of_service = self.service.as_ref().map(|folder| folder.join(FILE_NAME));
+        of_service.or_else(|| self.history.as_ref().map(|path| path.with_file_name(FILE_NAME)))
+    }
+
+    /// Where the server records that it had users. `port` is that of a server for other machines.
+    pub(super) fn records(&self, port: Option<u16>) -> Vec<PathBuf> {
+        if let Some(folder) = &self.service {
+            return vec![folder.join(RECORD)];
+        }
+        let of_history = self.history.as_ref().map(|path| path.with_added_extension(RECORD));
+        // With a typo in --history, or without any file, only its port identifies the server.
+        let of_port = port.filter(|port| *port != 0);
+        let of_port =
+            of_port.and_then(|port| in_state_folder(&format!("port-{port}.{RECORD}")).ok());
+        of_history.into_iter().chain(of_port).collect()
+    }
+}
+
+impl LoginArgs {
+    /// The file of users.
+    pub(super) fn users(&self, places: &Places) -> Result<Option<PathBuf>, Failure> {
+        self.users.as_deref().map(check_users_path).transpose()?;
+        let users = self.users.clone().or_else(|| places.default_users());
+        if users.is_none() && self.login == LoginMode::Required {
+            return Err(Failure::settings(
+                "--login required needs a file of users; name one with --users (RESOURCES_USERS)",
+            ));
+        }
+        Ok(users)
     }
 
     pub(super) fn tls(&self) -> Option<TlsPaths> {
         let (certificate, key) = self.tls_certificate.clone().zip(self.tls_key.clone())?;
         Some(TlsPaths { certificate, key })
     }
+}
+
+/// Checks the value of `--users`.
+///
+/// # Errors
+/// When it begins with a `~` that no shell replaced, as in a file of variables.
+pub fn check_users_path(path: &Path) -> Result<(), Failure> {
+    if path.to_string_lossy().starts_with('~') {
+        return Err(Failure::settings(format!(
+            "--users {0}: only a shell replaces `~`; write the whole path, or ./{0} for a folder \
+             of that name",
+            path.display()
+        )));
+    }
+    Ok(())
 }
 
 /// The file of users that `resources user` changes unless one is named: that of the service on this
@@ -87,21 +159,29 @@ mod tests {
 
     #[test]
     fn users_are_in_their_own_file_that_of_the_service_or_beside_history() {
-        let file = Location::File("/var/lib/a/history.sqlite".into());
+        let file = Some("/var/lib/a/history.sqlite");
         let (own, service) = (Some("/b"), Some("/var/lib/s"));
         for (users, service, history, expected) in [
-            (own, service, Some(&file), Some("/b")),
+            (own, service, file, Some("/b")),
             (own, None, None, Some("/b")),
-            (None, service, Some(&file), Some("/var/lib/s/users.sqlite")),
+            (None, service, file, Some("/var/lib/s/users.sqlite")),
             (None, service, None, Some("/var/lib/s/users.sqlite")),
-            (None, None, Some(&file), Some("/var/lib/a/users.sqlite")),
-            (None, None, Some(&Location::Memory), None),
+            (None, None, file, Some("/var/lib/a/users.sqlite")),
             (None, None, None, None),
         ] {
-            let users = users.map(PathBuf::from);
-            let args = LoginArgs { users, tls_certificate: None, tls_key: None };
-            let found = args.users_of(service.map(PathBuf::from), history);
-            assert_eq!(found, expected.map(PathBuf::from));
+            let [users, service, history, expected] =
+                [users, service, history, expected].map(|path| path.map(PathBuf::from));
+            let args =
+                LoginArgs { users, login: LoginMode::Auto, tls_certificate: None, tls_key: None };
+            assert_eq!(args.users(&Places { service, history }).unwrap(), expected);
         }
+    }
+
+    #[test]
+    fn a_service_has_its_record_where_the_package_keeps_it() {
+        let places = Places { service: Some(FOLDER_OF_SERVICE.into()), history: None };
+        let records = places.records(Some(8888));
+        assert_eq!(records, [Path::new("/var/lib/resources-web/login-required")]);
+        assert!(include_str!("../../../deploy/packages/resources.postrm").contains(RECORD));
     }
 }

@@ -7,6 +7,7 @@ use axum::Extension;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
 use axum::extract::ws::{Message, WebSocketUpgrade};
 use axum::extract::{RawQuery, State};
+use axum::http::HeaderMap;
 use axum::response::{IntoResponse as _, Response};
 use futures_util::SinkExt as _;
 use tokio::sync::Semaphore;
@@ -38,11 +39,14 @@ pub(crate) async fn socket(
     State(state): State<Arc<AppState>>,
     Extension(arrival): Extension<Arrival>,
     Extension(visitor): Extension<Option<Visitor>>,
+    headers: HeaderMap,
     RawQuery(sent): RawQuery,
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
 ) -> Result<Response, ApiError> {
     let upgrade = upgrade.map_err(|rejection| {
-        ApiError::new(rejection.status(), format!("a WebSocket is expected: {rejection}"))
+        let cause = state.settings.guard.refusals.no_upgrade(&headers);
+        let cause = cause.map_or_else(|| rejection.to_string(), str::to_owned);
+        ApiError::new(rejection.status(), format!("a WebSocket is expected: {cause}"))
     })?;
     // Also before somebody signs in: long messages of strangers would fill the memory.
     let upgrade = upgrade

@@ -24,6 +24,10 @@ pub struct Login {
     /// When they have to sign in again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ends_ms: Option<u64>,
+    /// `true` when other machines are served without a login, and no setting says that this is
+    /// intended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub open_to_others: Option<bool>,
 }
 
 /// Whether somebody has to sign in.
@@ -39,6 +43,8 @@ pub enum LoginState {
     Needed,
     /// This visitor has to use HTTPS, and to sign in there.
     NeedsHttps,
+    /// There is no user, and there should be one, so nobody is served.
+    NoUsers,
 }
 
 impl Login {
@@ -51,6 +57,7 @@ impl Login {
             name: None,
             role: None,
             ends_ms: None,
+            open_to_others: None,
         }
     }
 }

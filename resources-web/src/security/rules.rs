@@ -1,5 +1,6 @@
 //! Names and origins, compared as browsers compare them.
 
+use std::fmt;
 use std::net::IpAddr;
 
 use resources_core::text::clean;
@@ -27,6 +28,10 @@ impl HostRule {
             "write a host name or address without scheme and port, such as dashboard.example.com"
                 .to_owned()
         })
+    }
+
+    pub(crate) fn is_loopback(&self) -> bool {
+        is_loopback(&self.0.to_string())
     }
 
     pub(super) fn allows(&self, host: &str) -> bool {
@@ -68,6 +73,17 @@ impl OriginRule {
     pub(super) fn is_of(&self, authority: &str, is_https: bool) -> bool {
         let scheme = if is_https { "https" } else { self.scheme.as_str() };
         Self::read(&format!("{scheme}://{authority}")).is_some_and(|own| own == *self)
+    }
+
+    /// Whether `authority` has the name of this origin, whatever its port.
+    pub(super) fn has_name_of(&self, authority: &str) -> bool {
+        Self::read(&format!("http://{authority}")).is_some_and(|own| own.host == self.host)
+    }
+}
+
+impl fmt::Display for OriginRule {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}://{}:{}", self.scheme, self.host, self.port)
     }
 }
 

@@ -1,11 +1,11 @@
 //! The file of users, links, tokens and sessions.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use resources_store::{OpenError, SharedFormat, begin_write, open_shared};
 use rusqlite::{Connection, OptionalExtension as _, Row};
 
-use super::{Account, AccountKind, Digest, HashedPassword, Role, Secret};
+use super::{Account, AccountKind, Digest, HashedPassword, Mark, Role, Secret, is_same_name};
 
 const FORMAT: SharedFormat = SharedFormat {
     // "RUse"
@@ -20,6 +20,7 @@ const MAX_BROWSERS: u32 = 1_000;
 #[derive(Debug)]
 pub struct Users {
     connection: Connection,
+    path: PathBuf,
 }
 
 /// What became of an account that was to be removed.
@@ -59,7 +60,7 @@ impl Users {
     /// # Errors
     /// See [`OpenError`].
     pub fn open(path: &Path) -> Result<Self, OpenError> {
-        open_shared(path, &FORMAT).map(|connection| Self { connection })
+        open_shared(path, &FORMAT).map(|connection| Self { connection, path: path.to_owned() })
     }
 
     /// Whether anybody has to sign in.
@@ -110,6 +111,9 @@ impl Users {
              VALUES (?1, 'user', ?2, ?3, ?4) ON CONFLICT (name) DO NOTHING",
             (name, role, password.as_str(), now_ms),
         )?;
+        if added > 0 {
+            Mark::Required.set(&self.path);
+        }
         Ok(added > 0)
     }
 
@@ -181,8 +185,12 @@ impl Users {
         let removal = match is_last {
             None => Removal::Missing,
             Some(true) if !even_last => Removal::LastUser,
-            Some(_) => {
+            Some(is_last) => {
                 transaction.execute("DELETE FROM account WHERE name = ?1", [name])?;
+                // Before the commit, or a server would take the empty file for an accident.
+                if is_last {
+                    Mark::Off.set(&self.path);
+                }
                 Removal::Removed
             }
         };
@@ -214,10 +222,19 @@ impl Users {
         Ok(password.map(HashedPassword::stored))
     }
 
-    /// The role of a user; `None` for an unknown name.
-    pub(crate) fn role(&self, name: &str) -> rusqlite::Result<Option<Role>> {
-        let role = "SELECT role FROM account WHERE name = ?1 AND kind = 'user'";
-        self.connection.prepare_cached(role)?.query_row([name], |row| row.get(0)).optional()
+    /// The role of a person whom a proxy names: that of the user with this name, or else operator.
+    ///
+    /// Many proxies accept a name in any case and pass it on as it was typed; others tell `Ada` from
+    /// `ada`. So the lowest role counts among those that the name could stand for.
+    pub(crate) fn role_by_proxy(&self, name: &str) -> rusqlite::Result<Role> {
+        let mut users =
+            self.connection.prepare_cached("SELECT name, role FROM account WHERE kind = 'user'")?;
+        let users = users.query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?;
+        let users: Vec<(String, Role)> = users.collect::<Result<_, _>>()?;
+        let is_known = users.iter().any(|(user, _)| user == name);
+        let highest = if is_known { Role::Admin } else { Role::Operator };
+        let alike = users.iter().filter(|(user, _)| is_same_name(user, name));
+        Ok(alike.map(|(_, role)| *role).fold(highest, Role::min))
     }
 
     /// Signs a browser in until `ends_ms`, or until the end of its link. Returns `None` when the

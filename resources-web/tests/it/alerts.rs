@@ -289,3 +289,21 @@ async fn acknowledgements_and_silences_are_in_the_stream_of_alerts() {
     }
     dashboard.stop().await;
 }
+
+#[tokio::test]
+async fn a_silence_that_can_never_match_is_refused() {
+    let dashboard = Dashboard::start(&[]).await;
+    let mut browser = dashboard.connect().await;
+    dashboard.publish(&crate::dashboard::analysis("web", 1, 1.0)).await;
+    browser.until("web", crate::dashboard::sampled_ms(1)).await;
+    for (host, resource, status, words) in [
+        ("web", "mem", 400, "write one of cpu, memory"),
+        ("Web", "memory", 400, "write web"),
+        ("not-yet-added", "memory", 201, "until_ms"),
+    ] {
+        let body = json!({"host": host, "resource": resource, "for_ms": 60_000, "by": "Ada"});
+        let answer = dashboard.send("POST", "/api/v1/silences", &[], &body.to_string()).await;
+        assert!(answer.status == status && answer.text().contains(words), "{}", answer.text());
+    }
+    dashboard.stop().await;
+}

@@ -1,6 +1,6 @@
 //! The program itself: its errors and exit codes.
 
-use std::io::{BufRead as _, BufReader};
+use std::io::{BufRead as _, BufReader, Write as _};
 use std::path::Path;
 use std::process::{Child, Command, Output, Stdio};
 
@@ -128,6 +128,35 @@ fn the_log_names_the_file_of_users() {
     let start = log.by_ref().take_while(|line| !line.contains("serving the dashboard"));
     let start: Vec<String> = start.collect();
     assert!(start.iter().any(|line| line.contains(file.to_str().unwrap())), "{start:?}");
+}
+
+#[test]
+fn the_log_warns_of_an_open_page_and_of_a_proxy_that_drops_websockets() {
+    let mut child = Command::new(env!("CARGO_BIN_EXE_resources-web"))
+        .args(["--broker-url", "memory:", "--history", "off", "--listen", "127.0.0.1:0"])
+        .args(["--log", "info", "--allowed-host", "dashboard.example.com"])
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap();
+    let mut log = BufReader::new(child.stderr.take().unwrap()).lines().map(Result::unwrap);
+    let program = Program(child);
+    let mut lines = Vec::new();
+    let address = log.find_map(|line| {
+        lines.push(line.clone());
+        Some(line.split_once("dashboard on http://")?.1.split_once('/')?.0.to_owned())
+    });
+    let mut stream = std::net::TcpStream::connect(address.unwrap()).unwrap();
+    // As nginx passes it on by default.
+    stream
+        .write_all(b"GET /ws HTTP/1.0\r\nhost: localhost\r\nsec-websocket-key: a\r\n\r\n")
+        .unwrap();
+    BufReader::new(stream).read_line(&mut String::new()).unwrap();
+    drop(program);
+    lines.extend(log);
+    for words in ["nobody has to sign in", "does not pass WebSockets on"] {
+        let is_warned = lines.iter().any(|line| line.contains("WARN") && line.contains(words));
+        assert!(is_warned, "{words}: {lines:?}");
+    }
 }
 
 #[cfg(unix)]

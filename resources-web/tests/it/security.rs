@@ -126,3 +126,22 @@ fn serving_other_machines_needs_allow_remote() {
     assert!(settings(&["--listen", "127.0.0.2:0"]).is_ok());
     assert!(settings(&["--listen", "[::1]:0"]).is_ok());
 }
+
+#[tokio::test]
+async fn a_proxy_that_drops_websockets_or_the_port_is_named() {
+    let dashboard = Dashboard::start(&[]).await;
+    let without_port = [("host", "localhost"), ("origin", "http://localhost:8080")];
+    let without_upgrade = [("sec-websocket-key", "dGhlIHNhbXBsZSBub25jZQ==")];
+    let problem = "/api/v1/socket-problem?origin=http://localhost:8080";
+    for (path, headers, status, words) in [
+        ("/ws", &without_port[..], 403, "drops or changes the port"),
+        ("/ws", &without_upgrade, 400, "does not pass WebSockets on"),
+        (problem, &[("host", "localhost")], 200, "drops or changes the port"),
+        (problem, &[], 200, "must pass Host on"),
+        (problem, &[("host", "localhost:8080")], 200, "does not pass WebSockets on"),
+    ] {
+        let answer = dashboard.ask("GET", path, headers).await;
+        assert!(answer.status == status && answer.text().contains(words), "{}", answer.text());
+    }
+    dashboard.stop().await;
+}

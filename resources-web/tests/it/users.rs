@@ -1,5 +1,7 @@
 //! The login: what each role may do, what is refused, and what ends it.
 
+mod lost;
+
 use std::path::PathBuf;
 use std::sync::LazyLock;
 
@@ -465,13 +467,17 @@ async fn whom_a_proxy_names_has_their_own_role_or_is_an_operator() {
     let team = Team::new();
     let dashboard = team.dashboard(&["--user-header", "X-Forwarded-User"]).await;
     let silence = r#"{"host":"web","for_ms":60000}"#;
-    for (name, silenced) in [("vera", 403), ("oscar", 201), ("Grace", 201), ("", 401)] {
+    for (name, silenced) in
+        [("vera", 403), ("VERA", 403), ("oscar", 201), ("Grace", 201), ("", 401)]
+    {
         let headers = [("x-forwarded-user", name)];
         let answer = dashboard.send("POST", "/api/v1/silences", &headers, silence).await;
         assert_eq!(answer.status, silenced, "{name}: {}", answer.text());
         let looks = if name.is_empty() { 401 } else { 200 };
         assert_eq!(status(&dashboard, "/api/v1/hosts", &headers).await, looks, "{name}");
     }
+    let role = async |name| login(&dashboard, &[("x-forwarded-user", name)]).await["role"].clone();
+    assert_eq!([role("ada").await, role("Ada").await], ["admin", "operator"]);
     dashboard.stop().await;
 }
 

@@ -34,6 +34,8 @@
 
 {#if visitor.needsHttps}
   <EmptyState {...words.NEEDS_HTTPS} />
+{:else if visitor.hasNoUsers}
+  <EmptyState {...words.NO_USERS} />
 {:else}
   <form aria-labelledby="{id}-heading" onsubmit={submit}>
     <h2 id="{id}-heading">{words.SIGN_IN.heading}</h2>

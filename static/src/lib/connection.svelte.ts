@@ -57,6 +57,8 @@ export class Connection {
   wasOpen = $state(false);
   /** Whether the last completed attempt to connect failed. */
   #hasFailed = $state(false);
+  /** Why a server that answers gives this page no WebSocket; empty when that is unknown. */
+  socketProblem = $state('');
   /** Whether this browser has a network at all, as far as it knows. */
   online = $state(true);
   /** Whether the connection is open, but without a message for longer than the server ever waits. */
@@ -108,10 +110,21 @@ export class Connection {
 
   /** The problem between hosts and page; `null` when there is none. */
   get notice(): Notice | null {
-    const { online, broken, state, isQuiet, wasOpen, link, pipeline } = this;
+    const { online, broken, state, isQuiet, wasOpen, socketProblem, link, pipeline } = this;
     const hasHosts = this.#fleet.total > 0;
     const { nowMs } = this.#clock;
-    return noticeOf({ online, broken, state, isQuiet, wasOpen, link, pipeline, hasHosts, nowMs });
+    return noticeOf({
+      online,
+      broken,
+      state,
+      isQuiet,
+      wasOpen,
+      socketProblem,
+      link,
+      pipeline,
+      hasHosts,
+      nowMs,
+    });
   }
 
   start(port: Port, address: string): void {

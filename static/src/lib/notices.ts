@@ -3,6 +3,7 @@
 import type { Link } from './generated/Link';
 import type { Pipeline } from './generated/Pipeline';
 import type { SocketState } from './socket';
+import { refusedNotice } from './words/login';
 import * as words from './words/status';
 
 export interface PageState {
@@ -14,6 +15,8 @@ export interface PageState {
   /** Whether the connection is open, but without a message for too long. */
   readonly isQuiet: boolean;
   readonly wasOpen: boolean;
+  /** Why a server that answers gives this page no WebSocket; empty or absent when that is unknown. */
+  readonly socketProblem?: string;
   readonly link: Link | undefined;
   readonly pipeline: Pipeline | undefined;
   /** Whether the fleet has any host. */
@@ -28,6 +31,7 @@ export function noticeOf(page: PageState): words.Notice | null {
   const isOpen = state.phase === 'open';
   // A network may be gone long before a connection over it counts as broken.
   if (!online && (!isOpen || isQuiet)) return words.OFFLINE;
+  if (!isOpen && page.socketProblem) return refusedNotice(page.socketProblem);
   if (!isOpen) return words.pageNotice(state, wasOpen, nowMs);
   if (isQuiet) return words.QUIET;
   const brokerNotice = words.brokerNotice(link);

@@ -47,7 +47,17 @@ export class Visitor {
   }
 
   get mustSignIn(): boolean {
-    return this.#login?.state === 'needed' || this.needsHttps;
+    return this.#login?.state === 'needed' || this.needsHttps || this.hasNoUsers;
+  }
+
+  /** Whether the server needs a login and has no user, so that it serves nobody. */
+  get hasNoUsers(): boolean {
+    return this.#login?.state === 'no_users';
+  }
+
+  /** Whether strangers can use the page, and no setting says that this is intended. */
+  get isOpenToOthers(): boolean {
+    return this.#login?.open_to_others === true;
   }
 
   /** Whether a password typed here could be read on its way. */

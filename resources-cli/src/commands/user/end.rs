@@ -2,7 +2,7 @@
 
 use resources_core::contract::MAX_TIME_MS;
 use resources_core::service::{now_ms, parse_duration};
-use resources_web::parse_time;
+use resources_web::{is_date, parse_time};
 
 const DAY_MS: u64 = 24 * 3_600 * 1_000;
 
@@ -29,8 +29,7 @@ fn read(text: &str, now_ms: u64) -> Option<u64> {
     }
     let time_ms = parse_time(text)?;
     // Of a date alone, the day is included.
-    let is_day = !text.contains(':');
-    Some(if is_day { time_ms + DAY_MS } else { time_ms })
+    Some(if is_date(text) { time_ms + DAY_MS } else { time_ms })
 }
 
 #[cfg(test)]
@@ -44,6 +43,9 @@ mod tests {
             ("2027-01-31", Some(1_801_440_000_000)),
             ("2027-01-31T18:00:00Z", Some(1_801_418_400_000)),
             ("2027-01-31 20:00+02:00", Some(1_801_418_400_000)),
+            ("20270131T180000Z", Some(1_801_418_400_000)),
+            ("2027-01-31T18", Some(1_801_418_400_000)),
+            ("2027-W04-7", Some(1_801_440_000_000)),
             ("5M", None),
             ("2027", None),
             ("tomorrow", None),

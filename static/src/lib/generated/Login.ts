@@ -30,4 +30,9 @@ role?: Role,
 /**
  * When they have to sign in again.
  */
-ends_ms?: number, };
+ends_ms?: number, 
+/**
+ * `true` when other machines are served without a login, and no setting says that this is
+ * intended.
+ */
+open_to_others?: boolean, };

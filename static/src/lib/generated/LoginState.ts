@@ -2,4 +2,4 @@
 /**
  * Whether somebody has to sign in.
  */
-export type LoginState = "off" | "on" | "needed" | "needs_https";
+export type LoginState = "off" | "on" | "needed" | "needs_https" | "no_users";

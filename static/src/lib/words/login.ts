@@ -1,7 +1,8 @@
-/** What the page says about signing in. */
+/** What the page says about signing in, and about a connection that is refused. */
 
 import type { Role } from '../generated/Role';
 import { withoutStop } from './common';
+import type { Notice } from './status';
 
 export const SIGN_IN = {
   heading: 'Sign in',
@@ -14,6 +15,26 @@ export const NEEDS_HTTPS = {
   heading: 'Signing in needs HTTPS',
   text: 'Others could read a password on its way to this server. Set up HTTPS there: with --tls-certificate, or with a proxy that sends X-Forwarded-Proto and, on another machine, is named in --trusted-proxy.',
 } as const;
+
+const ADD_USER = 'resources user add NAME --role admin';
+
+export const NO_USERS = {
+  heading: 'Nobody can sign in',
+  text: 'This server needs a login, but finds no user. Its log names the file that it reads: correct RESOURCES_USERS, restore that file, or add a user on the server:',
+  command: ADD_USER,
+} as const;
+
+export const OPEN_TO_OTHERS = {
+  happened: 'This page has no login.',
+  text: 'Everyone who reaches it sees every host and can silence alerts. Set RESOURCES_LOGIN=optional if that is intended, or add a user:',
+  command: ADD_USER,
+} as const;
+
+/** The server answers, but this page gets no WebSocket; `problem` is the server's sentence. */
+export function refusedNotice(problem: string): Notice {
+  const happened = 'The server answers, but the WebSocket for live data cannot be opened.';
+  return { mood: 'bad', happened, why: asSentence(problem), next: '', offers: 'retry' };
+}
 
 export const ROLE_WORDS: Readonly<Record<Role, string>> = {
   viewer: 'Viewer: sees everything',
@@ -30,6 +51,10 @@ export const ACCOUNT = {
 /** Why signing in or out failed, by the answer of the server, if there was one. */
 export function failure(status: number | undefined, sentence: string | undefined): string {
   if (status === undefined) return 'The server cannot be reached. Try again when it is back.';
-  const reason = withoutStop(sentence ?? `status ${status}`);
+  return asSentence(sentence ?? `status ${status}`);
+}
+
+function asSentence(text: string): string {
+  const reason = withoutStop(text);
   return `${reason.charAt(0).toUpperCase()}${reason.slice(1)}.`;
 }

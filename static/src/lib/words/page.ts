@@ -87,7 +87,7 @@ export const CONNECTING = { heading: 'Connecting to the server…', text: '' };
 
 export const NO_SERVER = {
   heading: 'Nothing to show yet',
-  text: 'Hosts appear here as soon as the server answers.',
+  text: 'Hosts appear here as soon as the page is connected to the server.',
 };
 
 export const NO_HOST = {

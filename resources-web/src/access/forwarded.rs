@@ -1,0 +1,127 @@
+//! What proxies say about the client of a request. Pure.
+
+use std::net::{IpAddr, SocketAddr};
+
+use axum::http::{HeaderMap, HeaderName};
+
+pub(super) const FORWARDED: HeaderName = HeaderName::from_static("forwarded");
+pub(super) const FORWARDED_FOR: HeaderName = HeaderName::from_static("x-forwarded-for");
+pub(super) const FORWARDED_PROTO: HeaderName = HeaderName::from_static("x-forwarded-proto");
+pub(super) const REAL_IP: HeaderName = HeaderName::from_static("x-real-ip");
+
+/// The client of a request that came from the trusted proxy `peer`.
+///
+/// Each proxy appends the address that it saw. So the list is read from its end, up to the first
+/// address that is no trusted proxy: the client may have invented everything before it.
+pub(super) fn client(
+    peer: IpAddr,
+    headers: &HeaderMap,
+    is_trusted: impl Fn(IpAddr) -> bool,
+) -> IpAddr {
+    let lists = [
+        elements(headers, &FORWARDED_FOR),
+        parameters(headers, "for"),
+        elements(headers, &REAL_IP),
+    ];
+    let hops = lists.into_iter().find(|list| !list.is_empty()).unwrap_or_default();
+    let mut client = peer;
+    // nginx writes `unix:` for a proxy on its own machine.
+    for hop in hops.iter().rev().filter(|hop| *hop != "unix:") {
+        let Some(address) = address(hop) else { break };
+        client = address;
+        if !is_trusted(address) {
+            break;
+        }
+    }
+    client
+}
+
+/// Whether the browser used HTTPS. In a list, the first proxy says that.
+pub(super) fn is_https(headers: &HeaderMap) -> bool {
+    let schemes =
+        elements(headers, &FORWARDED_PROTO).into_iter().chain(parameters(headers, "proto"));
+    // Some proxies name the scheme of a WebSocket.
+    schemes
+        .take(1)
+        .any(|scheme| ["https", "wss"].iter().any(|tls| scheme.eq_ignore_ascii_case(tls)))
+}
+
+/// The elements of all lines of a header.
+fn elements(headers: &HeaderMap, name: &HeaderName) -> Vec<String> {
+    // Lossy: a client's odd bytes must not hide what the proxy appended to the same line.
+    let lines = headers.get_all(name).iter().map(|line| String::from_utf8_lossy(line.as_bytes()));
+    let list = lines.collect::<Vec<_>>().join(",");
+    list.split(',').map(str::trim).filter(|one| !one.is_empty()).map(str::to_owned).collect()
+}
+
+/// The values of one parameter in `Forwarded` (RFC 7239).
+fn parameters(headers: &HeaderMap, name: &str) -> Vec<String> {
+    let elements = elements(headers, &FORWARDED);
+    let pairs =
+        elements.iter().flat_map(|one| one.split(';')).filter_map(|one| one.split_once('='));
+    let named = pairs.filter(|(given, _)| given.trim().eq_ignore_ascii_case(name));
+    named.map(|(_, value)| value.trim().trim_matches('"').to_owned()).collect()
+}
+
+/// An address, with or without brackets and a port.
+fn address(text: &str) -> Option<IpAddr> {
+    let bare = text.trim_matches(['[', ']']).parse::<IpAddr>();
+    let address = bare.or_else(|_| text.parse::<SocketAddr>().map(|address| address.ip())).ok()?;
+    // A proxy that listens on IPv6 writes all of IPv4 as one network there.
+    Some(address.to_canonical())
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::http::HeaderValue;
+    use proptest::prelude::*;
+    use proptest::test_runner::{Config, RngSeed};
+
+    use super::*;
+
+    fn headers(lines: &[(HeaderName, &str)]) -> HeaderMap {
+        let value = |text: &str| HeaderValue::from_bytes(text.as_bytes()).unwrap();
+        lines.iter().map(|(name, text)| (name.clone(), value(text))).collect()
+    }
+
+    /// Proxies are in 10.0.0.0/8.
+    fn client_of(lines: &[(HeaderName, &str)]) -> String {
+        let is_trusted = |address: IpAddr| address.to_string().starts_with("10.");
+        client([10, 0, 0, 1].into(), &headers(lines), is_trusted).to_string()
+    }
+
+    #[test]
+    fn the_client_is_the_last_address_that_is_no_trusted_proxy() {
+        for (name, list, expected) in [
+            (FORWARDED_FOR, "198.51.100.1, 192.0.2.7, 10.0.0.3,10.0.0.2", "192.0.2.7"),
+            (FORWARDED_FOR, "192.0.2.7:51234, 10.0.0.2:80, unix:", "192.0.2.7"),
+            (FORWARDED_FOR, "[2001:db8::7]:51234", "2001:db8::7"),
+            (FORWARDED_FOR, "10.0.0.3, 10.0.0.2", "10.0.0.3"),
+            (FORWARDED_FOR, "192.0.2.7, unknown, 10.0.0.2", "10.0.0.2"),
+            (FORWARDED, "For=\"[2001:db8::7]\";proto=https, for=10.0.0.2", "2001:db8::7"),
+            (REAL_IP, "192.0.2.7", "192.0.2.7"),
+        ] {
+            assert_eq!(client_of(&[(name, list)]), expected, "{list}");
+        }
+        let lines = [(FORWARDED_FOR, "192.0.2.7"), (FORWARDED_FOR, "10.0.0.2"), (REAL_IP, "::2")];
+        assert_eq!(client_of(&lines), "192.0.2.7");
+    }
+
+    #[test]
+    fn the_first_proxy_says_whether_the_browser_used_https() {
+        assert!(is_https(&headers(&[(FORWARDED_PROTO, "https, http")])));
+        assert!(is_https(&headers(&[(FORWARDED, "for=192.0.2.7;proto=https")])));
+        assert!(!is_https(&headers(&[(FORWARDED_PROTO, "http,https")])));
+        assert!(!is_https(&headers(&[(FORWARDED_PROTO, "http"), (FORWARDED, "proto=https")])));
+    }
+
+    proptest! {
+        #![proptest_config(Config { rng_seed: RngSeed::Fixed(1), ..Config::default() })]
+
+        #[test]
+        fn nothing_that_a_client_sends_changes_its_address(sent in "\\PC{0,40}") {
+            let list = format!("{sent}, 192.0.2.7, 10.0.0.2");
+            prop_assert_eq!(client_of(&[(FORWARDED_FOR, &list), (FORWARDED, &sent)]), "192.0.2.7");
+        }
+    }
+}

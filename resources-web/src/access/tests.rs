@@ -1,0 +1,107 @@
+use std::pin::pin;
+
+use resources_core::test_support::in_time;
+
+use super::*;
+use crate::users::{AccountKind, HashedPassword, Secret};
+
+fn headers(pairs: &[(HeaderName, &str)]) -> HeaderMap {
+    pairs.iter().map(|(name, value)| (name.clone(), value.parse().unwrap())).collect()
+}
+
+async fn access(path: &std::path::Path) -> Access {
+    Access::new(Some(UsersFile::open(path).unwrap()), Gate::default()).await.unwrap()
+}
+
+fn arrival(way: Way, is_trusted: bool) -> Arrival {
+    let address = Ipv4Addr::LOCALHOST.into();
+    Arrival { way, peer: address, client: address, is_trusted }
+}
+
+#[test]
+fn a_request_presents_a_name_a_token_or_a_session() {
+    let user = HeaderName::from_static("x-forwarded-user");
+    let cookie = (COOKIE, "theme=dark; resources_session=abc; resources_session_8888=ghi");
+    let token = (AUTHORIZATION, "bearer def");
+    let name = (user.clone(), " Ada ");
+    let of = |pairs: &[(HeaderName, &str)]| Credential::of(&headers(pairs), Some(&user));
+    assert_eq!(of(&[]), Credential::None);
+    assert_eq!(of(std::slice::from_ref(&cookie)), Credential::Session(digest("abc")));
+    let host = (HOST, "dashboard.example.com:8888");
+    assert_eq!(of(&[cookie.clone(), host]), Credential::Session(digest("ghi")));
+    assert_eq!(of(&[cookie.clone(), token.clone()]), Credential::Token(digest("def")));
+    assert_eq!(of(&[cookie, token, name.clone()]), Credential::Proxy("Ada".into()));
+    assert_eq!(of(&[(AUTHORIZATION, "Basic abc")]), Credential::None);
+    assert_eq!(of(&[(user.clone(), " ")]), Credential::None);
+    assert_eq!(Credential::of(&headers(&[name]), None), Credential::None);
+}
+
+#[tokio::test]
+async fn a_name_from_a_proxy_that_is_not_trusted_hides_no_login() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("users.sqlite");
+    let access = access(&path).await;
+    let user = HeaderName::from_static("x-forwarded-user");
+    let token = Secret::random().unwrap();
+    let bearer = format!("Bearer {}", token.reveal());
+    let headers = headers(&[(user.clone(), "Eve"), (AUTHORIZATION, &bearer)]);
+    let arrival = arrival(Way::Https, false);
+    let name = async || {
+        let sender = access.sender(&headers, Some(&user), arrival).await;
+        sender.unwrap().name.unwrap()
+    };
+    assert_eq!(&*name().await, "Eve");
+    let users = Users::open(&path).unwrap();
+    let password = HashedPassword::new("correct horse").unwrap();
+    assert!(users.add_user("ada", Role::Viewer, &password, 1).unwrap());
+    let account = (AccountKind::Token, Role::Viewer);
+    assert!(users.add_secret("script", account, &token, 1, None).unwrap());
+    assert_eq!(&*name().await, "script");
+}
+
+#[tokio::test]
+async fn a_file_that_cannot_be_read_for_a_moment_signs_nobody_out() {
+    let folder = tempfile::tempdir().unwrap();
+    let [path, away] = ["users.sqlite", "away"].map(|name| folder.path().join(name));
+    let access = access(&path).await;
+    let mut users = Users::open(&path).unwrap();
+    let password = HashedPassword::new("correct horse").unwrap();
+    assert!(users.add_user("ada", Role::Viewer, &password, 1).unwrap());
+    let token = Secret::random().unwrap();
+    let account = (AccountKind::Token, Role::Viewer);
+    assert!(users.add_secret("script", account, &token, 1, None).unwrap());
+    let arrival = arrival(Way::Local, true);
+    let find = || access.visitor(Credential::Token(token.digest()), arrival);
+    let visitor = find().await.unwrap();
+
+    std::fs::rename(&path, &away).unwrap();
+    let mut changed = pin!(access.changed(&visitor, arrival));
+    tokio::select! {
+        biased;
+        () = &mut changed => panic!("signed out"),
+        // It waits for the file behind the other.
+        found = find() => assert!(matches!(found, Err(NoVisitor::Unknown(_)))),
+    }
+    std::fs::rename(&away, &path).unwrap();
+    users.remove("script", false).unwrap();
+    in_time("the token ends", changed).await;
+}
+
+#[test]
+fn once_there_are_users_only_a_trusted_proxy_names_one() {
+    let folder = tempfile::tempdir().unwrap();
+    let users = Users::open(&folder.path().join("users.sqlite")).unwrap();
+    let role_of_ada = |way, is_trusted| {
+        let (ada, arrival) = (Credential::Proxy("ada".into()), arrival(way, is_trusted));
+        let found = Visitor::find(&users, &Gate::default(), ada, arrival, 1).unwrap();
+        found.map(|visitor| (visitor.name, visitor.role))
+    };
+    let ada: Option<Box<str>> = Some("ada".into());
+    // Without users, her name is only shown.
+    assert_eq!(role_of_ada(Way::Plain, false).unwrap(), (ada.clone(), Role::Admin));
+    let password = HashedPassword::new("correct horse").unwrap();
+    assert!(users.add_user("ada", Role::Viewer, &password, 1).unwrap());
+    assert_eq!(role_of_ada(Way::Plain, true).unwrap(), (ada, Role::Viewer));
+    assert!(matches!(role_of_ada(Way::Https, false), Err(NoVisitor::SignIn)));
+    assert!(matches!(role_of_ada(Way::Plain, false), Err(NoVisitor::NeedsHttps)));
+}

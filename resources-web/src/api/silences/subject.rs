@@ -1,0 +1,143 @@
+//! Whether any alert can have the host, resource and kind of a silence. Pure.
+
+use resources_core::contract::{Alert, AlertKind, AlertMessage};
+use resources_core::service::settings_file::is_mount_point;
+
+/// The kinds of alerts about a host as a whole.
+const OF_HOST: [AlertKind; 4] =
+    [AlertKind::Silent, AlertKind::Stopped, AlertKind::Restarted, AlertKind::Clock];
+
+const OF_LIMIT: &[AlertKind] = &[AlertKind::Level, AlertKind::Flapping];
+const OF_TREND: &[AlertKind] = &[AlertKind::Level, AlertKind::Flapping, AlertKind::Unusual];
+
+/// Each resource of the observer's alerts with their kinds. The part behind a colon stands for a name.
+const RESOURCES: [(&str, &[AlertKind]); 14] = [
+    ("cpu", OF_TREND),
+    ("memory", OF_TREND),
+    ("swap", OF_TREND),
+    ("load", OF_TREND),
+    ("iowait", OF_TREND),
+    ("temperature", OF_LIMIT),
+    ("temperature:SENSOR", OF_LIMIT),
+    ("disk:/MOUNT", &[AlertKind::Level, AlertKind::Flapping, AlertKind::Filling]),
+    ("inodes:/MOUNT", OF_LIMIT),
+    ("network:INTERFACE", OF_TREND),
+    ("figure:NAME", OF_TREND),
+    ("service:UNIT.service", &[AlertKind::Failed]),
+    ("event:NAME", &[AlertKind::Missing]),
+    (AlertMessage::SHARED_NAME, &[AlertKind::Failed]),
+];
+
+/// Checks that the observer can raise an alert that such a silence covers.
+///
+/// # Errors
+/// Says why it cannot, and what to write instead.
+pub(super) fn check(
+    host: &str,
+    resource: Option<&str>,
+    kind: Option<AlertKind>,
+) -> Result<(), String> {
+    let kinds = match (host == Alert::PIPELINE, resource) {
+        (true, None) => &[AlertKind::Pipeline, AlertKind::Failed][..],
+        (true, Some(resource)) => {
+            let prefix = AlertMessage::FAILING_REACTION;
+            if !resource.strip_prefix(prefix).is_some_and(is_name) {
+                return Err(format!(
+                    "no alert of {host} has the resource {resource:?}; write {prefix}NAME with the \
+                     name of a reaction, or leave the resource out"
+                ));
+            }
+            &[AlertKind::Failed]
+        }
+        (false, None) if kind == Some(AlertKind::Pipeline) => {
+            return Err(format!(
+                "{host} has no alerts of the kind pipeline; silence the host {}",
+                Alert::PIPELINE
+            ));
+        }
+        (false, None) => return Ok(()),
+        (false, Some(resource)) => kinds_of(resource)?,
+    };
+    let Some(kind) = kind.filter(|kind| !kinds.contains(kind)) else { return Ok(()) };
+    let remedy = if OF_HOST.contains(&kind) && host != Alert::PIPELINE {
+        "that kind is about the whole host, so leave the resource out".to_owned()
+    } else {
+        let kinds: Vec<String> = kinds.iter().copied().map(word).collect();
+        format!("write {}, or leave the kind out", kinds.join(" or "))
+    };
+    Err(format!("{} has no alerts of the kind {}; {remedy}", resource.unwrap_or(host), word(kind)))
+}
+
+fn kinds_of(resource: &str) -> Result<&'static [AlertKind], String> {
+    let is_it = |form: &str| match (form.split_once(':'), resource.split_once(':')) {
+        (Some((wanted, _)), Some((prefix, name))) if wanted == prefix => match prefix {
+            "disk" | "inodes" => is_mount_point(name),
+            // systemd names a unit with its type.
+            "service" => is_name(name) && name.contains('.'),
+            _ => is_name(name),
+        },
+        _ => form == resource,
+    };
+    RESOURCES.iter().find(|(form, _)| is_it(form)).map(|(_, kinds)| *kinds).ok_or_else(|| {
+        format!(
+            "no alert has the resource {resource:?}; write one of {}, without patterns, or leave \
+             the resource out to silence the whole host",
+            RESOURCES.map(|(form, _)| form).join(", ")
+        )
+    })
+}
+
+fn is_name(name: &str) -> bool {
+    !name.is_empty() && name.trim() == name && !name.contains(['*', '|'])
+}
+
+fn word(kind: AlertKind) -> String {
+    format!("{kind:?}").to_lowercase()
+}
+
+#[cfg(test)]
+mod tests {
+    use AlertKind::{Failed, Filling, Flapping, Level, Missing, Pipeline, Silent};
+
+    use super::*;
+
+    #[test]
+    fn a_silence_for_a_possible_alert_is_accepted() {
+        for (host, resource, kind) in [
+            ("web", None, None),
+            ("web", None, Some(Level)),
+            ("web", Some("cpu"), Some(Flapping)),
+            ("web", Some("disk:/var"), Some(Filling)),
+            ("web", Some("disk:C:\\"), None),
+            ("web", Some("temperature:Package id 0"), None),
+            ("web", Some("service:getty@tty1.service"), Some(Failed)),
+            ("web", Some("event:backup.done"), Some(Missing)),
+            ("web", Some("host-name"), Some(Failed)),
+            (Alert::PIPELINE, None, Some(Pipeline)),
+            (Alert::PIPELINE, Some("notification:chat"), Some(Failed)),
+        ] {
+            assert_eq!(check(host, resource, kind), Ok(()));
+        }
+    }
+
+    #[test]
+    fn a_silence_that_can_never_match_is_refused_with_a_remedy() {
+        for resource in
+            ["", "mem", "Memory", "cpu ", "disk", "/var", "disk:/var/", "disk:*", "service:nginx"]
+        {
+            let error = check("web", Some(resource), None).unwrap_err();
+            assert!(error.contains("write one of cpu, memory"), "{error}");
+        }
+        for (host, resource, kind, remedy) in [
+            ("web", Some("cpu"), Some(Silent), "leave the resource out"),
+            ("web", Some("cpu"), Some(Filling), "write level or flapping or unusual"),
+            ("web", None, Some(Pipeline), "the host resources.pipeline"),
+            ("web", Some("notification:chat"), None, "write one of"),
+            (Alert::PIPELINE, Some("cpu"), None, "notification:NAME"),
+            (Alert::PIPELINE, None, Some(Silent), "write pipeline or failed"),
+        ] {
+            let error = check(host, resource, kind).unwrap_err();
+            assert!(error.contains(remedy), "{error}");
+        }
+    }
+}

@@ -1,0 +1,81 @@
+//! A server without a user: when it is open, when it warns, and when it serves nobody.
+
+use std::fs;
+
+use super::*;
+use crate::dashboard::settings;
+
+const FOR_OTHERS: [&str; 2] = ["--allowed-host", "dashboard.example.com"];
+
+async fn is_closed(dashboard: &Dashboard) -> bool {
+    let is_closed = login(dashboard, &[]).await["state"] == "no_users";
+    assert_eq!(status(dashboard, "/api/v1/hosts", &[]).await, if is_closed { 401 } else { 200 });
+    is_closed
+}
+
+async fn starts_closed(team: &Team, args: &[&str]) -> bool {
+    let dashboard = team.dashboard(args).await;
+    let is_closed = is_closed(&dashboard).await;
+    dashboard.stop().await;
+    is_closed
+}
+
+#[tokio::test]
+async fn a_mistyped_path_opens_no_page_for_others() {
+    let team = Team::empty();
+    assert!(starts_closed(&team, &FOR_OTHERS).await);
+    let dashboard = team.dashboard(&FOR_OTHERS).await;
+    assert!(is_closed(&dashboard).await, "also at the second start");
+    assert_eq!(close_code(&mut dashboard.connect().await).await, Some(SIGN_IN));
+    team.users().add_user("ada", Role::Admin, &HASHED, now_ms()).unwrap();
+    sign_in(&dashboard, "ada").await;
+    dashboard.stop().await;
+    let error = settings(&["--users", "~/users.sqlite"]).unwrap_err().to_string();
+    assert!(error.contains("only a shell replaces `~`"), "{error}");
+}
+
+#[tokio::test]
+async fn a_lost_file_closes_the_page_until_a_person_opens_it() {
+    let team = Team::new();
+    let dashboard = team.dashboard(&[]).await;
+    // Its last user was removed on purpose, but not for this server.
+    let other = Team::empty();
+    other.users().add_user("eve", Role::Admin, &HASHED, now_ms()).unwrap();
+    other.users().remove("eve", true).unwrap();
+    fs::rename(&other.path, &team.path).unwrap();
+    assert!(is_closed(&dashboard).await);
+    dashboard.stop().await;
+    fs::write(&team.path, "").unwrap();
+    assert!(starts_closed(&team, &[]).await);
+    fs::remove_file(&team.path).unwrap();
+    assert!(starts_closed(&team, &[]).await);
+    assert!(!starts_closed(&team, &["--login", "optional"]).await);
+    team.users().add_user("ada", Role::Admin, &HASHED, now_ms()).unwrap();
+    team.users().remove("ada", true).unwrap();
+    assert!(!starts_closed(&team, &[]).await);
+    assert!(starts_closed(&team, &["--login", "required"]).await);
+}
+
+#[tokio::test]
+async fn a_page_for_others_that_never_had_a_user_works_and_warns() {
+    let team = Team::empty();
+    // As an earlier version left it.
+    drop(team.users());
+    let in_container = [&FOR_OTHERS[..], &["--published-on", "127.0.0.1"]].concat();
+    let intended = [&FOR_OTHERS[..], &["--login", "optional"]].concat();
+    for (args, headers, warns) in [
+        (&FOR_OTHERS[..], &[][..], true),
+        (&[], &[], false),
+        (&intended, &PROXY, false),
+        (&in_container, &[], false),
+        (&in_container, &PROXY, true),
+        (&["--published-on", "0.0.0.0"], &[], true),
+        (&["--user-header", "X-User"], &[("x-user", "ada"), PROXY[0]], false),
+        (&["--user-header", "X-User"], &PROXY, true),
+    ] {
+        let dashboard = team.dashboard(args).await;
+        assert!(!is_closed(&dashboard).await, "{args:?}");
+        assert_eq!(login(&dashboard, headers).await["open_to_others"] == true, warns, "{args:?}");
+        dashboard.stop().await;
+    }
+}

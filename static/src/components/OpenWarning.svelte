@@ -1,0 +1,20 @@
+<!-- Says that others can use the page without a login. -->
+<script lang="ts">
+  import { OPEN_TO_OTHERS } from '../lib/words/login';
+</script>
+
+<p data-warning="open">
+  <strong>{OPEN_TO_OTHERS.happened}</strong>
+  {OPEN_TO_OTHERS.text}
+  <code>{OPEN_TO_OTHERS.command}</code>
+</p>
+
+<style>
+  p {
+    margin: 0;
+    padding: 0.4rem 1rem;
+    font-size: 0.85rem;
+    background: var(--medium-soft);
+    border-radius: var(--radius);
+  }
+</style>
