@@ -29,6 +29,7 @@ use crate::config::Settings;
 use crate::history::{History, Limits, OpenError, Reader, Recording};
 use crate::live::{Live, States};
 use crate::pipeline::PipelineWatch;
+use crate::protocol::{Alerting, AlertingState};
 use crate::{api, assets, feed, security};
 
 /// Most bytes of the body of a request.
@@ -163,6 +164,13 @@ impl Server {
     #[must_use]
     pub fn history(&self) -> &History {
         &self.state.history
+    }
+
+    /// Says from the start that alerting is off, where no observer can join the bus. Otherwise the
+    /// server first waits for a sign of life.
+    pub fn expect_no_observer(&self) {
+        let off = Alerting { state: AlertingState::Off, ..Alerting::default() };
+        self.state.live.change_alerts(|board| board.set_alerting(off));
     }
 
     /// Serves until `stop`, then closes every connection within

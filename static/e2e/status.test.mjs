@@ -40,6 +40,8 @@ describe('the status', () => {
     for (const part of ['server', 'broker', 'analyzer', 'history']) {
       await page.locator(`[data-link="${part}"] [data-mood="good"]`).waitFor();
     }
+    // This fleet has no observer, and none can join it.
+    await page.locator('[data-link="observer"] [data-mood="bad"]').waitFor();
     await page.getByRole('button', { name: 'More views' }).click();
     await stage.isAccessible('status');
     assert.ok((await overflow(page)) <= 0);

@@ -104,7 +104,8 @@ fn state_in_memory(state: Arg) -> Arg {
 /// Runs all parts until `stop`, or until one of them ends.
 pub(crate) async fn run(args: UpArgs, stop: CancellationToken) -> Result<(), Failure> {
     let config = args.bus.config(crate::NAME).map_err(Failure::settings)?;
-    if args.simulate_hosts.is_some() && !matches!(config.url, BrokerUrl::Memory) {
+    let is_alone = matches!(config.url, BrokerUrl::Memory);
+    if args.simulate_hosts.is_some() && !is_alone {
         return Err(Failure::settings(
             "--simulate-hosts stays inside this process and does not go with --broker-url; to \
              send simulated measures to a broker use `resources simulate`",
@@ -120,6 +121,9 @@ pub(crate) async fn run(args: UpArgs, stop: CancellationToken) -> Result<(), Fai
     let bus = &broker.bus;
     // First of all parts, so that a port in use is reported at once.
     let server = Server::bind(web, bus.clone()).await?;
+    if is_alone && observer.is_none() {
+        server.expect_no_observer();
+    }
     let page = format!("http://{}{}", reachable(server.address()), server.base_path());
 
     let stop_parts = stop.child_token();

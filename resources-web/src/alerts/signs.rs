@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::OptionFuture;
-use resources_core::bus::{Bus, Delivery, LinkState, Receipt, Source, Start, Subscription};
+use resources_core::bus::{Bus, Delivery, LinkState, Receipt, Source, Start};
 use resources_core::contract::{Report, ReportMessage, SignOfLife};
 use resources_core::service::{Failure, now_ms};
 use tokio::time::{Instant, sleep_until};
@@ -40,11 +40,21 @@ pub(crate) async fn watch_signs(
     live: Arc<Live>,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
+    watch(bus, live, LOOK_BACK, stop).await
+}
+
+async fn watch(
+    bus: Bus,
+    live: Arc<Live>,
+    look_back: Duration,
+    stop: CancellationToken,
+) -> Result<(), Failure> {
+    let subscribe = || bus.subscribe(Source::Alerts(Start::Ago(look_back)), PREFETCH);
     let mut link = bus.link();
-    let mut messages = subscribe(&bus);
+    let mut messages = subscribe();
     let mut last: Option<Receipt> = None;
-    let mut signs = Signs::default();
-    let mut shown = Alerting::default();
+    let mut shown = live.alerts(|board| board.alerting().clone());
+    let mut signs = Signs { state: shown.state, ..Signs::default() };
     loop {
         signs.set_link(link.borrow_and_update().state == LinkState::Up, Instant::now());
         let alerting = signs.alerting();
@@ -65,7 +75,7 @@ pub(crate) async fn watch_signs(
                 let Some(receipt) = chunk.last().map(|delivery| delivery.receipt) else { continue };
                 if last.replace(receipt).is_some_and(|last| !last.is_same_session(&receipt)) {
                     // After a break the subscription continues with what it missed, of any age.
-                    (messages, last) = (subscribe(&bus), None);
+                    (messages, last) = (subscribe(), None);
                     continue;
                 }
                 if let Some(sign) = chunk.iter().rev().find_map(sign_of_life) {
@@ -75,10 +85,6 @@ pub(crate) async fn watch_signs(
             }
         }
     }
-}
-
-fn subscribe(bus: &Bus) -> Subscription {
-    bus.subscribe(Source::Alerts(Start::Ago(LOOK_BACK)), PREFETCH)
 }
 
 /// `feed` rejects the reports that cannot be read.

@@ -12,6 +12,16 @@ fn sign() -> SignOfLife {
     SignOfLife::new(SignOfLife::EVERY_MS, vec![TargetStatus::new("phone", "ntfy")])
 }
 
+async fn publish_sign(bus: &Bus, timestamp_ms: u64) {
+    let body = json!({
+        "hosts": [], "rules": [], "notifications": [], "known_since_ms": 0,
+        "timestamp_ms": timestamp_ms, "sign_of_life": sign(),
+    });
+    let topic = Topic::new(Report::KEY).unwrap();
+    let message = Message::json(topic, &body, timestamp_ms, TraceParent::begin()).unwrap();
+    bus.publisher().publish_until_confirmed(&message).await.unwrap();
+}
+
 fn linked(now: Instant) -> Signs {
     let mut signs = Signs::default();
     signs.set_link(true, now);
@@ -82,15 +92,23 @@ async fn alerting_is_off_within_a_minute_without_a_sign_whatever_the_clock_of_th
     };
     assert_eq!([after(44).await, after(2).await], [Unknown, Off], "it never started");
     for timestamp_ms in [now_ms() - 3_600_000, now_ms() + 3_600_000] {
-        let body = json!({
-            "hosts": [], "rules": [], "notifications": [], "known_since_ms": 0,
-            "timestamp_ms": timestamp_ms, "sign_of_life": sign(),
-        });
-        let topic = Topic::new(Report::KEY).unwrap();
-        let message = Message::json(topic, &body, timestamp_ms, TraceParent::begin()).unwrap();
-        bus.publisher().publish_until_confirmed(&message).await.unwrap();
+        publish_sign(&bus, timestamp_ms).await;
         assert_eq!([after(1).await, after(43).await, after(2).await], [On, On, Off]);
     }
+    stop.cancel();
+    watching.await.unwrap().unwrap();
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_old_sign_in_the_stream_does_not_count_although_its_time_is_new() {
+    let (bus, stop) = (Bus::open(BusConfig::in_memory("test")), CancellationToken::new());
+    let live = Arc::new(crate::live::tests::live(Duration::ZERO));
+    publish_sign(&bus, now_ms() + 2_000).await;
+    // The age of a message in the stream follows the real clock.
+    std::thread::sleep(SECOND + SECOND / 20);
+    let watching = tokio::spawn(watch(bus, Arc::clone(&live), SECOND, stop.clone()));
+    sleep(SECOND).await;
+    assert_eq!(live.alerts(|board| board.alerting().state), Unknown);
     stop.cancel();
     watching.await.unwrap().unwrap();
 }
