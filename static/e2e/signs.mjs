@@ -3,6 +3,9 @@
 import assert from 'node:assert/strict';
 import { until } from './programs.mjs';
 
+/** What the page announces while the way from hosts to page is open: many tests run no observer. */
+const CALM = ['', 'Alerting is off.'];
+
 export const LAST_KNOWN = /Figures below are the last known\./;
 
 /** The notice when analyses stop and the queue of measures does not say why. */
@@ -44,8 +47,8 @@ export class Signs {
     await until(() => none(this.notice));
     for (const text of [LATE, SILENT]) await until(() => none(this.sentence(text)));
     // A screen reader reads changes of an element that exists already.
-    await until(
-      async () => (await this.#page.locator('.page > [role=status]').textContent()) === '',
+    await until(async () =>
+      CALM.includes(await this.#page.locator('.page > [role=status]').textContent()),
     );
     await until(async () => !(await this.#page.title()).includes('not live'));
     await this.#stage.changes(() => {
