@@ -150,6 +150,14 @@ impl Router {
             }
             return;
         }
+        // A first start reads the past of the stream late when the broker was away.
+        let is_newer = |other: &AlertMessage| {
+            other.timestamp_ms >= self.since_ms
+                && (&other.resource, other.kind.slot()) == (&alert.resource, alert.kind.slot())
+        };
+        if alert.timestamp_ms < self.since_ms && self.raised_of(&alert.host).any(is_newer) {
+            return;
+        }
         match self.active.raise(&alert) {
             Raised::New { superseded } => {
                 if let Some(older) = superseded {

@@ -293,6 +293,17 @@ fn an_end_that_the_router_makes_is_no_recovery() {
 }
 
 #[test]
+fn an_alert_from_before_the_first_start_supersedes_no_later_one() {
+    let of_cpu = |alert| Alert { resource: Some("cpu".into()), ..alert };
+    let mut router = Router::new(100);
+    assert_eq!(notified(&mut router, of_cpu(raised("new", 150))).len(), 1);
+    for old in [raised("old", 50), cleared("old", 60)] {
+        assert_eq!(notified_at(&mut router, of_cpu(old), 200), []);
+    }
+    assert_eq!(notified(&mut router, of_cpu(cleared("new", 210))).len(), 1);
+}
+
+#[test]
 fn episodes_stored_by_version_0_1_are_read() {
     let raised = serde_json::to_value(raised("a", 1)).unwrap();
     let cleared = serde_json::to_value(cleared("a", 2)).unwrap();
