@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::iter::once;
 
 use resources_core::contract::{
-    Acknowledgement, Alert, Analysis, Kind, Levels, Measure, Removal, Silence,
+    Acknowledgement, Alert, AlertMessage, Analysis, Kind, Levels, Measure, Removal, Silence,
 };
 use resources_core::service::settings_file::is_mount_point;
 use serde::de::value::{Error, MapDeserializer, SeqDeserializer};
@@ -250,10 +250,17 @@ fn is_resource(text: &Text) -> bool {
     }
 }
 
-/// What an alert can be about beside a resource: these figures, and names that begin so.
-const FIGURES: [&str; 3] = ["load", "iowait", "temperature"];
-const PREFIXES: [&str; 6] =
-    ["inodes:", "temperature:", "network:", "figure:", "service:", "event:"];
+/// What an alert can be about beside a resource: these names, and names that begin so.
+const FIGURES: [&str; 4] = ["load", "iowait", "temperature", AlertMessage::SHARED_NAME];
+const PREFIXES: [&str; 7] = [
+    "inodes:",
+    "temperature:",
+    "network:",
+    "figure:",
+    "service:",
+    "event:",
+    AlertMessage::FAILING_REACTION,
+];
 
 fn is_other_subject(text: &Text) -> bool {
     let beginning = text.beginning();
@@ -434,5 +441,11 @@ mod tests {
             let error = check(text).unwrap_err();
             assert!(error.contains(expected), "{text}: {error}");
         }
+    }
+
+    #[test]
+    fn alerts_about_a_shared_name_and_a_failing_reaction_can_be_selected() {
+        let filter: Filter = "resource=host-name|notification:*|notification:chat".parse().unwrap();
+        assert_eq!(filter.check_for(Kind::Alert), Ok(()));
     }
 }
