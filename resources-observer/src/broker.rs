@@ -7,8 +7,9 @@ use resources_core::bus::{Backoff, Link, LinkState, Message, PublishError, Publi
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
 
-/// A broker that has not confirmed a message for this long has a problem.
-const CONFIRM_LIMIT: Duration = Duration::from_secs(5);
+/// A broker that has not confirmed a message for this long has a problem. Less than
+/// [`DELAY`](crate::direct::DELAY), so that an alert which it does not confirm has that as its cause.
+const CONFIRM_LIMIT: Duration = Duration::from_secs(2);
 
 /// What is known of the broker.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -111,7 +112,7 @@ mod tests {
         };
         assert_eq!(broker.state(), BrokerState::Unknown, "a link that is up may yet be blocked");
         broker.answers().waiting_since = Some(Instant::now());
-        sleep(CONFIRM_LIMIT).await;
+        sleep(crate::direct::DELAY).await;
         says("confirms no messages");
         broker.answers().is_full = true;
         says("its store is full");

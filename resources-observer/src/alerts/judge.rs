@@ -170,7 +170,7 @@ impl Judge {
     pub(super) fn tick(&mut self, now_ms: u64) {
         let mut alerts = Vec::new();
         if let Some(away_s) = self.engine.absence_ms(now_ms).map(|away_ms| away_ms / 1_000) {
-            tracing::info!(
+            tracing::warn!(
                 away_s,
                 "no alerts were raised for {away_s} s, as the observer was away; judging the samples of that time"
             );

@@ -130,6 +130,11 @@ impl AlertSlot {
         self.0.as_ref().map(|raised| raised.kind)
     }
 
+    /// When the newest message of the raised alert was made.
+    pub(super) fn message_ms(&self) -> Option<u64> {
+        self.0.as_ref().map(|raised| raised.message_ms)
+    }
+
     pub(super) const fn is_raised(&self) -> bool {
         self.0.is_some()
     }

@@ -26,9 +26,9 @@ pub(super) struct Condition {
     pub(super) since_ms: u64,
     pub(super) holds: bool,
     flapping: bool,
-    /// Whether its next end is no recovery, unless it is seen to hold before.
+    /// Why its next end is no recovery, unless it is seen to hold before.
     #[serde(skip_serializing_if = "is_default")]
-    is_recovery_doubtful: bool,
+    doubt: Option<Doubt>,
     /// Since when its value is unknown; 0 while it is known.
     #[serde(skip_serializing_if = "is_default")]
     unknown_since_ms: u64,
@@ -40,6 +40,16 @@ pub(super) struct Condition {
     changes: ThinVec<u64>,
     #[serde(rename = "raised")]
     pub(super) alert: AlertSlot,
+}
+
+/// Why the next values may say nothing about a raised alert. The later one outweighs the earlier.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Doubt {
+    /// A new tracker may be unable to read them.
+    Tracker,
+    /// They may be of another machine with the same name.
+    Machine,
 }
 
 pub(super) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
@@ -97,7 +107,7 @@ impl Condition {
             self.shift(at_ms.saturating_sub(unknown_since_ms).cast_signed());
             self.timing_set_back(at_ms);
         }
-        self.is_recovery_doubtful &= !holds;
+        self.doubt.take_if(|_| holds);
         self.decide(holds, at_ms, rule, context);
     }
 
@@ -126,13 +136,15 @@ impl Condition {
     }
 
     /// The next values may be of another source, which says nothing about the raised alert.
-    pub(super) const fn doubt_recovery(&mut self) {
-        self.is_recovery_doubtful |= self.holds && self.alert.is_raised();
+    pub(super) fn doubt_recovery(&mut self, doubt: Doubt) {
+        if self.holds && self.alert.is_raised() {
+            self.doubt = self.doubt.max(Some(doubt));
+        }
     }
 
-    /// The source of its values is known to work.
-    pub(super) const fn trust_recovery(&mut self) {
-        self.is_recovery_doubtful = false;
+    /// The tracker is known to read its values.
+    pub(super) fn trust_tracker(&mut self) {
+        self.doubt.take_if(|doubt| *doubt == Doubt::Tracker);
     }
 
     fn decide(
@@ -168,8 +180,7 @@ impl Condition {
         };
         // While it flaps one alert stays raised, whichever kind it began as.
         if !self.flapping && !holds && lasted_ms >= self.clear_after_ms(rule.clear_hold_ms) {
-            let is_doubtful = std::mem::take(&mut self.is_recovery_doubtful);
-            let end = if is_doubtful { EndReason::Gone } else { rule.end };
+            let end = if self.doubt.take().is_some() { EndReason::Gone } else { rule.end };
             self.alert.clear(rule.subject, end, context);
         } else if !self.flapping
             && raised_kind == AlertKind::Flapping

@@ -82,9 +82,11 @@ impl Events {
     ) {
         let awaited = self.0.iter_mut().find(|awaited| awaited.name() == name);
         let Some((awaited, rule)) = awaited.zip(rules.events.get(name)) else { return };
-        awaited.last_ms = awaited.last_ms.max(sent_ms);
         if context.now_ms < sent_ms.saturating_add(rule.every_ms + rule.grace_ms()) {
             awaited.missing.clear(Subject::of(&awaited.resource), EndReason::Recovered, context);
+        }
+        if !awaited.missing.is_raised() {
+            awaited.last_ms = awaited.last_ms.max(sent_ms);
         }
     }
 
@@ -100,13 +102,15 @@ impl Events {
         for awaited in &mut self.0 {
             let Some(rule) = rules.events.get(awaited.name()) else { continue };
             let Awaited { resource, last_ms, missing } = awaited;
-            // Our clock may have been set back.
-            *last_ms = now_ms.min(*last_ms);
+            // Our clock may have been set back. What was missing stays as overdue as it was.
+            let back_ms = missing.message_ms().map_or(0, |ms| ms.saturating_sub(now_ms));
+            *last_ms = last_ms.saturating_sub(back_ms).min(now_ms);
             missing.clock_set_back(now_ms);
             let due_ms = last_ms.saturating_add(rule.every_ms + rule.grace_ms());
             next_ms = next_ms.min(due_ms.max(now_ms + LOOK_EVERY_MS));
             let subject = Subject::of(resource);
-            if now_ms < due_ms {
+            // A clock that was set back to 1970 has no time that is early enough.
+            if now_ms < due_ms && *last_ms > 0 {
                 // The event has not come, so its rule has become more patient.
                 missing.clear(subject, EndReason::RuleRemoved, context);
             } else if would_have_arrived && !rules.is_quiet(now_ms) {

@@ -198,7 +198,7 @@ impl Host {
         }
         self.stopped.clear(Subject::default(), EndReason::Recovered, context);
         if !self.restarted.is_idle() {
-            self.judge_restarted(None, context);
+            self.judge_restarted(None, EndReason::Recovered, context);
         }
         self.judge_clock(fleet, context);
         let (analysis, first) = (&*self.worst(analysis), context.alerts.len());

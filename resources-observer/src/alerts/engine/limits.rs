@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
 use super::alert_slot::{Context, Subject};
-use super::condition::{Condition, ConditionRule};
+use super::condition::{Condition, ConditionRule, Doubt};
 use super::host::FORGET_AFTER_MS;
 use crate::alerts::rules::{HostRules, LimitRule};
 
@@ -213,7 +213,7 @@ impl Limits {
     /// A new tracker runs on the same boot. It lists no service if it cannot read the list.
     pub(super) fn doubt_services(&mut self) {
         for watched in self.0.iter_mut().filter(|watched| watched.name.starts_with("service:")) {
-            watched.condition.doubt_recovery();
+            watched.condition.doubt_recovery(Doubt::Tracker);
         }
     }
 
@@ -278,7 +278,7 @@ impl Watched {
             }
             Some(_) => {
                 if !listed.is_empty() {
-                    condition.trust_recovery();
+                    condition.trust_tracker();
                 }
                 condition.judge(false, sampled_ms, &rule, context);
             }

@@ -102,10 +102,10 @@ impl Engine {
 
     fn raise_pipeline(&mut self, since_ms: u64, now_ms: u64, alerts: &mut Vec<AlertMessage>) {
         let is_of_link = self.fleet.link_down_ms.is_some();
-        let was_of_link = self.fleet.is_pipeline_of_link && self.fleet.pipeline.is_raised();
-        // A link that is cut without a reset looks like a stall until its heartbeat fails.
-        let is_corrected = is_of_link && !was_of_link && self.fleet.pipeline.is_raised();
-        self.fleet.is_pipeline_of_link = is_of_link || was_of_link;
+        let was_of_link = std::mem::replace(&mut self.fleet.is_pipeline_of_link, is_of_link);
+        // A link that is cut without a reset looks like a stall until its heartbeat fails, and a
+        // stall may outlast a lost link.
+        let is_corrected = is_of_link != was_of_link && self.fleet.pipeline.is_raised();
         if !self.fleet.pipeline.is_raised() {
             self.fleet.is_pipeline_published = self.rules.pipeline().enabled;
         }

@@ -323,8 +323,14 @@ impl HostRules {
     /// Applies tables, each over those before it.
     pub(super) fn of<'a>(tables: impl Iterator<Item = &'a Table>) -> Self {
         let mut rules = Self::default();
+        let (usual_raise, mut names_memory) = (rules.swap.raise, false);
         for table in tables {
             rules.apply(table);
+            names_memory |= table.swap.memory_above.is_some();
+        }
+        // Whoever chose a limit for swap, and none for memory, wants an alert at that limit.
+        if rules.swap.raise != usual_raise && !names_memory {
+            rules.swap.memory_above = 0;
         }
         rules
     }

@@ -304,10 +304,10 @@ impl LevelRule {
             Threshold::Percentage(raise) => limit.from = Some(raise),
             Threshold::Level(raise) => limit.from_level = Some(raise),
         }
-        RuleText { limit: Some(limit), ..RuleText::new(name, self.explain()) }
+        RuleText { limit: Some(limit), ..RuleText::new(name, self.explain(resource)) }
     }
 
-    fn explain(&self) -> String {
+    fn explain(&self, resource: &str) -> String {
         if !self.enabled {
             return "no alert".to_owned();
         }
@@ -317,6 +317,7 @@ impl LevelRule {
             Threshold::Level(_) => [format!("at {raise}"), format!("at {clear} or lower")],
         };
         let only = match self.memory_above {
+            0 if resource == "swap" => " however much memory is free".to_owned(),
             0 => String::new(),
             above => format!(" while memory is at {above} % or more"),
         };

@@ -135,6 +135,23 @@ fn an_error_names_file_line_and_remedy() {
 }
 
 #[test]
+fn a_chosen_limit_of_swap_counts_alone_unless_memory_above_is_set() {
+    for (text, memory_above) in [
+        ("default.swap = { raise = 80, clear = 70, hold = '1m' }", 80),
+        ("default.swap.raise = 20", 0),
+        ("host.web.swap.raise = 'HIGH'", 0),
+        ("host.db.swap.raise = 20", 80),
+        ("default.swap.raise = 20\nhost.web.swap.memory_above = 80", 80),
+        ("default.swap.memory_above = 60\nhost.web.swap.raise = 20", 60),
+    ] {
+        assert_eq!(rules_of(text, "web", &[]).swap.memory_above, memory_above, "{text}");
+        let rules = Rules::parse("r.toml", text).unwrap();
+        let words = rules.explain_host(&host("web"), &Labels::default());
+        assert_eq!(words.contains("however much memory is free"), memory_above == 0, "{words}");
+    }
+}
+
+#[test]
 fn an_alert_always_clears_at_a_usage_that_exists() {
     for (raise, clear) in [(90.0, 85.0), (8.0, 4.0), (3.0, 1.5)] {
         let text = format!("default.cpu.raise = {raise}");

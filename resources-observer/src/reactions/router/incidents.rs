@@ -75,7 +75,7 @@ impl Router {
         context: &mut Context<'_>,
     ) {
         let Some(open) = self.incidents.open.get_mut(host) else { return };
-        let goes_on = self.active.of_host(&end.host).any(|it| it.raised.resource == end.resource);
+        let goes_on = self.active.of_host(host).any(|it| it.raised.resource == end.resource);
         let is_over = |Episode { raised, cleared, .. }: &mut Episode| {
             let was_replaced =
                 cleared.as_ref().is_some_and(|it| it.reason == Some(EndReason::Replaced));

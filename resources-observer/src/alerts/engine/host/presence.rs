@@ -26,24 +26,42 @@ impl Host {
         if self.rules.restarted.enabled {
             let clear_after_ms = self.rules.restarted.clear_after_ms;
             self.restarted_until_ms = context.now_ms.saturating_add(clear_after_ms);
-            self.judge_restarted(Some(since_ms), context);
+            self.judge_restarted(Some(since_ms), EndReason::Recovered, context);
         }
     }
 
-    /// Clears a restart that is no longer of interest. `since_ms` is the time of a new one.
-    pub(super) fn judge_restarted(&mut self, since_ms: Option<u64>, context: &mut Context<'_>) {
+    /// Clears a restart that is no longer of interest, for the reason `end` unless an alert about
+    /// the absence of the host replaces it. `since_ms` is the time of a new one.
+    pub(super) fn judge_restarted(
+        &mut self,
+        since_ms: Option<u64>,
+        end: EndReason,
+        context: &mut Context<'_>,
+    ) {
         if !self.rules.restarted.enabled {
             self.restarted.end(Subject::default(), EndReason::RuleRemoved, context);
             return;
         }
         let now_ms = context.now_ms;
-        let end = if self.has_absence_alert() { EndReason::Replaced } else { EndReason::Recovered };
+        let end = if self.has_absence_alert() { EndReason::Replaced } else { end };
         let rule = ConditionRule {
             since_ms,
             end,
             ..ConditionRule::at_once(AlertKind::Restarted, &self.rules)
         };
         self.restarted.judge(now_ms < self.restarted_until_ms, now_ms, &rule, context);
+    }
+
+    /// Whether the alert of a restart waits: for a sample, as only that shows that the host stayed
+    /// up, or for the alert about its absence.
+    fn is_restart_undecided(&self, fleet: &Fleet, now_ms: u64) -> bool {
+        let gets_alert = (self.may_be_called_silent() && (self.is_live() || self.silent.holds))
+            || self.stopped_due_ms(fleet).is_some();
+        let is_lost = !gets_alert && self.is_gone(now_ms) && fleet.has_all_samples(now_ms);
+        self.rules.restarted.enabled
+            && self.restarted.alert.is_raised()
+            && !self.has_absence_alert()
+            && !is_lost
     }
 
     pub(super) fn judge_silent(&mut self, holds: bool, fleet: &Fleet, context: &mut Context<'_>) {
@@ -153,8 +171,8 @@ impl Host {
     /// Judges what changes with time alone. Returns whether its state changed without an alert.
     pub(in super::super) fn tick(&mut self, fleet: &Fleet, context: &mut Context<'_>) -> bool {
         let has_changed = context.now_ms >= self.events_due_ms && self.judge_events(fleet, context);
-        if !self.restarted.is_idle() {
-            self.judge_restarted(None, context);
+        if !self.restarted.is_idle() && !self.is_restart_undecided(fleet, context.now_ms) {
+            self.judge_restarted(None, EndReason::Forgotten, context);
         }
         if !self.awaits_labels {
             self.follow_rules(context);

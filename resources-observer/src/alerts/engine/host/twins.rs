@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::Host;
 use super::presence::ASSUMED_INTERVAL_MS;
 use crate::alerts::engine::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
+use crate::alerts::engine::condition::Doubt;
 use crate::amount::amount;
 
 /// Runs that are followed. A further one replaces one that is no twin, or else is not followed.
@@ -122,7 +123,7 @@ impl Host {
         }
         if has_twin_ended {
             // The machine that remains says nothing about the problems of the one that left.
-            self.measured_mut().for_each(|condition| condition.doubt_recovery());
+            self.measured_mut().for_each(|condition| condition.doubt_recovery(Doubt::Machine));
         }
     }
 

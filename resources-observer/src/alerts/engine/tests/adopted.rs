@@ -82,8 +82,7 @@ fn an_adopted_alert_of_a_host_that_never_returns_stays() {
     stage.adopt(&raised, at_ms);
     let week_s = (at_ms + WEEK_MS) / SECOND_MS;
     stage.wait(week_s, week_s + 60);
-    // But for what is over by itself.
-    assert_eq!(stage.take(), [("restarted".to_owned(), AlertKind::Restarted, false)]);
+    assert_eq!(stage.take(), []);
 }
 
 #[test]
@@ -100,8 +99,7 @@ fn the_week_of_an_adopted_alert_begins_with_the_start() {
     for at_ms in [started_ms, started_ms + SECOND_MS] {
         stage.tick(at_ms);
     }
-    // But for what is over by itself.
-    assert_eq!(stage.take(), [("restarted".to_owned(), AlertKind::Restarted, false)]);
+    assert_eq!(stage.take(), []);
     let silent = sample("silent", 0, started_ms + 2 * SECOND_MS, 1.0);
     stage.observe(&silent, started_ms + 2 * SECOND_MS);
     assert_eq!(stage.take(), [("silent".to_owned(), AlertKind::Silent, false)]);

@@ -162,6 +162,48 @@ fn a_host_that_died_after_its_restart_has_not_recovered_from_it() {
 }
 
 #[test]
+fn a_restart_has_not_recovered_when_its_host_died_without_an_alert() {
+    let died = |rules: &str, has_link: bool| {
+        let mut stage = Stage::new(rules);
+        stage.observe_all(0..5, &json!({"uptime_seconds": 900}));
+        stage.observe_all(5..10, &json!({"uptime_seconds": 9}));
+        stage.engine.link(has_link, START_MS + 10_000);
+        stage.wait(9, 400);
+        stage
+    };
+    let ends = |mut stage: Stage| {
+        stage.alerts.retain(|alert| alert.kind == AlertKind::Restarted);
+        stage.take_ends()
+    };
+    for rules in ["default.expected_offline = true", "default.silent.enabled = false"] {
+        let expected = episode(AlertKind::Restarted, EndReason::Forgotten);
+        assert_eq!(ends(died(rules, true)), expected, "{rules}");
+    }
+    for (is_back, reason) in [(true, EndReason::Recovered), (false, EndReason::Replaced)] {
+        let mut stage = died("", false);
+        assert!(stage.alerts.iter().all(|alert| alert.state == AlertState::Raised));
+        stage.engine.link(true, START_MS + 400_000);
+        if is_back {
+            stage.observe_all(400..401, &json!({"uptime_seconds": 404}));
+        }
+        stage.wait(400, 440);
+        assert_eq!(ends(stage), episode(AlertKind::Restarted, reason));
+    }
+}
+
+#[test]
+fn a_restart_stays_while_quiet_hours_hold_back_the_silence_of_its_host() {
+    let mut stage = Stage::new("default.quiet = [{ from = '08:01', to = '08:10' }]");
+    stage.observe_all(0..5, &json!({"uptime_seconds": 900}));
+    stage.observe_all(5..70, &json!({"uptime_seconds": 9}));
+    stage.wait(69, 599);
+    assert_eq!(stage.take_ends(), [(AlertKind::Restarted, None)]);
+    stage.wait(599, 630);
+    let replaced = (AlertKind::Restarted, Some(EndReason::Replaced));
+    assert_eq!(stage.take_ends(), [(AlertKind::Silent, None), replaced]);
+}
+
+#[test]
 fn the_clear_hold_of_a_silence_does_not_end_without_samples() {
     let mut stage = Stage::new("default.silent.clear_hold = '5s'");
     stage.observe_all(0..1, &json!({}));

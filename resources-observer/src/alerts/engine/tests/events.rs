@@ -58,3 +58,30 @@ fn an_event_stays_missing_when_the_tracker_is_long_dead() {
     stage.event("backup.done", week_s + 20, week_s + 20);
     assert_eq!(stage.take_ends(), [(AlertKind::Missing, Some(EndReason::Recovered))]);
 }
+
+#[test]
+fn an_event_stays_missing_when_our_clock_is_set_back_and_not_with_a_more_patient_rule() {
+    let missing = || {
+        let mut stage = Stage::new(RULES);
+        stage.engine.events_link(true, START_MS);
+        stage.wait(0, 200);
+        stage.event("backup.done", 50, 200);
+        assert_eq!(stage.take_ends(), [(AlertKind::Missing, None)]);
+        stage
+    };
+    for back_to_ms in [START_MS + 150_000, START_MS + 50_000, START_MS - WEEK_MS, 5_000] {
+        let mut stage = missing();
+        for now_ms in (back_to_ms..back_to_ms + 20_000).step_by(1_000) {
+            stage.engine.judge_time(now_ms, &mut stage.alerts);
+            stage.engine = properties::restored(&stage.engine, RULES);
+        }
+        assert_eq!(stage.take_ends(), [], "{back_to_ms}");
+        let (web, now_ms) = ("web".parse().unwrap(), back_to_ms + 20_000);
+        stage.engine.receive_event(&web, "backup.done", now_ms, now_ms, &mut stage.alerts);
+        assert_eq!(stage.take_ends(), [(AlertKind::Missing, Some(EndReason::Recovered))]);
+    }
+    let mut stage = missing();
+    stage.engine = properties::restored(&stage.engine, &RULES.replace("100s", "1h"));
+    stage.wait(200, 202);
+    assert_eq!(stage.take_ends(), [(AlertKind::Missing, Some(EndReason::RuleRemoved))]);
+}

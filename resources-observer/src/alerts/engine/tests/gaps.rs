@@ -172,6 +172,29 @@ fn a_stall_that_turns_out_to_be_a_lost_link_is_corrected_once() {
 }
 
 #[test]
+fn a_stall_that_outlasts_a_lost_link_is_corrected_once() {
+    let mut stage = Stage::new("");
+    for host in ["a", "b"] {
+        stage.observe(&sample(host, 0, 0, 1.0), 0);
+    }
+    stage.engine.link(false, START_MS + 500);
+    stage.wait(0, 60);
+    stage.engine.link(true, START_MS + 60_000);
+    stage.wait(60, 200);
+    stage.observe(&sample("a", 200, 200_000, 1.0), 200_000);
+    let seen: Vec<_> = stage
+        .alerts
+        .iter()
+        .map(|alert| (alert.repeat, alert.note.is_some(), alert.reason))
+        .collect();
+    assert_eq!(
+        seen,
+        [(None, true, None), (Some(1), false, None), (None, false, Some(EndReason::Recovered))]
+    );
+    assert_eq!(stage.alerts[1].timestamp_ms, START_MS + 75_000);
+}
+
+#[test]
 fn a_stalled_pipeline_ends_with_its_rule_and_not_with_quiet_hours() {
     let mut stage = Stage::new("default.quiet = [{ from = '08:01', to = '09:00' }]");
     for host in ["a", "b"] {

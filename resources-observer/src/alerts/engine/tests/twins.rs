@@ -81,6 +81,27 @@ fn a_healthy_twin_hides_no_problem_and_ends_none_as_recovered() {
 }
 
 #[test]
+fn the_failed_service_of_a_twin_that_left_is_gone_although_the_other_lists_one() {
+    for remains in [0, 1] {
+        let both = |second| {
+            let failed = |name| json!({"failed_services": [{"name": name}]});
+            vec![
+                of_run("a", second, 0, 90_000, &failed("0")),
+                of_run("b", second, 0, 300, &failed("1")),
+            ]
+        };
+        let mut stage = Stage::new(QUICK);
+        play(&mut stage, 0..200, both);
+        play(&mut stage, 200..230, |second| vec![both(second).remove(remains)]);
+        stage.engine = properties::restored(&stage.engine, QUICK);
+        play(&mut stage, 230..300, |second| vec![both(second).remove(remains)]);
+        let left = format!("service:{}", 1 - remains);
+        stage.alerts.retain(|alert| alert.resource.as_deref() == Some(&left));
+        assert_eq!(stage.take_ends(), episode(AlertKind::Failed, EndReason::Gone), "{remains}");
+    }
+}
+
+#[test]
 fn a_twin_that_gets_well_has_recovered() {
     let mut stage = Stage::new(QUICK);
     play(&mut stage, 0..120, |second| {

@@ -365,6 +365,25 @@ fn the_incident_of_the_pipeline_is_resolved_with_the_silent_host_that_replaced_i
 }
 
 #[test]
+fn the_incident_of_the_pipeline_is_resolved_when_its_silent_host_returns_by_a_reboot() {
+    let mut stage = Stage::new(&reaction("duty", "pagerduty", ""));
+    for (id, host, kind, reason) in [
+        ("all", Alert::PIPELINE, "pipeline", None),
+        ("all", Alert::PIPELINE, "pipeline", Some("replaced")),
+        ("one", "db", "silent", None),
+        ("boot", "db", "restarted", None),
+        ("one", "db", "silent", Some("recovered")),
+    ] {
+        let state = if reason.is_some() { "cleared" } else { "raised" };
+        stage.receive(
+            id,
+            json!({"host": host, "resource": null, "kind": kind, "state": state, "reason": reason}),
+        );
+    }
+    assert!(stage.calls().contains(&"duty all Recovered".to_owned()));
+}
+
+#[test]
 fn an_end_for_which_pagerduty_is_not_called_does_not_show_that_it_works() {
     let mut stage = Stage::new(&reaction("duty", "pagerduty", ""));
     stage.raise("a");
