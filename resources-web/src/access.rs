@@ -255,6 +255,11 @@ impl Access {
         }
     }
 
+    /// Whether the page has to warn `visitor` that strangers can use it.
+    pub(crate) fn is_open_to_others(&self, visitor: &Visitor, arrival: Arrival) -> bool {
+        visitor.is_open && self.gate.warns(visitor.name.is_some(), arrival.way)
+    }
+
     pub(crate) fn attempts(&self) -> MutexGuard<'_, Attempts> {
         self.attempts.lock().unwrap_or_else(PoisonError::into_inner)
     }

@@ -19,14 +19,17 @@ use crate::security::{Guard, HostRule, OriginRule, is_loopback};
 
 pub use history::{HistoryArgs, HistoryStorage};
 use login::Places;
-pub(crate) use login::TlsPaths;
 pub use login::{LoginArgs, LoginMode, check_users_path, default_users};
+pub(crate) use login::{Records, TlsPaths};
 
 /// With a longer interval a browser would take the connection for lost between two batches.
 const MAX_PUSH_INTERVAL: Duration = Duration::from_secs(5);
 
 /// With a shorter time a host would be forgotten between two of its samples.
 const MIN_FORGET_AFTER: Duration = Duration::from_secs(10);
+
+/// What the other containers of Docker Compose call the server.
+const NAME_IN_COMPOSE: &str = "resources-web";
 
 /// Settings of the dashboard as given on the command line or in the environment.
 #[derive(Debug, Clone, Args)]
@@ -49,8 +52,8 @@ pub struct WebArgs {
     #[arg(long, env = "RESOURCES_ALLOW_REMOTE", value_parser = parse_switch)]
     pub allow_remote: bool,
 
-    /// In a container: the address on which the port is published. With a loopback address the page
-    /// does not warn that it is open to others.
+    /// In a container: the address on which the port is published. With a loopback address,
+    /// `--listen` does not count as open to other machines.
     #[arg(long, value_name = "ADDRESS", env = "RESOURCES_PUBLISHED_ON")]
     pub published_on: Option<String>,
 
@@ -208,8 +211,7 @@ pub struct Settings {
     pub(crate) users: Option<PathBuf>,
     /// Whether `--users` names another file than the default one.
     pub(crate) has_own_users_path: bool,
-    /// The files in which the server records that it had users.
-    pub(crate) login_records: Vec<PathBuf>,
+    pub(crate) login_records: Records,
     /// The certificate and its key; `None` for plain HTTP.
     pub(crate) tls: Option<TlsPaths>,
 }
@@ -232,19 +234,24 @@ impl Settings {
 }
 
 impl WebArgs {
-    fn serves_others(&self) -> bool {
-        let has_proxy = !self.trusted_proxy.is_empty()
-            || !self.allowed_origin.is_empty()
-            || self.user_header.is_some();
-        let is_reached = match &self.published_on {
-            // Its address and its names are also those for other containers.
+    /// Whether other machines can reach the port itself.
+    pub(crate) fn is_exposed(&self) -> bool {
+        match &self.published_on {
             Some(address) => !is_loopback(address) && address != "::1",
-            None => {
-                !self.listen.ip().to_canonical().is_loopback()
-                    || self.allowed_host.iter().any(|name| !name.is_loopback())
-            }
+            None => !self.listen.ip().to_canonical().is_loopback(),
+        }
+    }
+
+    fn serves_others(&self) -> bool {
+        let is_for_others = |name: &HostRule| {
+            let is_for_containers = self.published_on.is_some() && name.allows(NAME_IN_COMPOSE);
+            !name.is_loopback() && !is_for_containers
         };
-        has_proxy || is_reached
+        self.is_exposed()
+            || self.allowed_host.iter().any(is_for_others)
+            || !self.trusted_proxy.is_empty()
+            || !self.allowed_origin.is_empty()
+            || self.user_header.is_some()
     }
 
     /// Checks every setting.

@@ -240,6 +240,8 @@ describe('a page for others without users', () => {
     await page.goto(stage.use(await startAll({ args })).url);
     await page.getByText('This page has no login.').waitFor();
     await stage.isAccessible('open-to-others');
+    await page.goto(new URL('#/wall', page.url()).href);
+    await page.locator('.wall').getByText('This page has no login.').waitFor();
     const mistyped = [...args, '--users', join(folder, 'user.sqlite')];
     await page.goto(stage.use(await startAll({ args: mistyped })).url);
     await page.getByRole('heading', { name: 'Nobody can sign in' }).waitFor();

@@ -41,7 +41,8 @@ enum Action {
     /// Print a command that installs the tracker on another machine, and wait until it sends.
     ///
     /// The command works once, and for an hour. A machine that was added before gets a new login.
-    /// The name of the hub, and that of a host which sends without such a login, are refused.
+    /// Without --replace these names are refused: that of the hub, of a host which sends without such
+    /// a login, and, except with --print, of a machine that is connected now.
     Add {
         /// The name of the machine; by default what it calls itself.
         #[arg(value_name = "HOST")]

@@ -1,7 +1,8 @@
 //! Keeps a secret out of errors and logs when somebody typed it into the wrong setting.
 //!
-//! A setting that would use such a value is refused before the program starts. Every other error may
-//! quote a value, so the last line of a program is searched for the secrets in its settings.
+//! A value that is certainly misplaced is refused before the program starts. Every other error may
+//! quote a value, so the last line of a program is searched for what looks like a secret in its
+//! settings. Looks alone never refuse a value: names and paths have hashes, too.
 
 use std::path::Path;
 
@@ -17,6 +18,11 @@ const SHORTEST_PASSWORD: usize = 8;
 
 /// Shortest run of letters and digits that counts as a token.
 const SHORTEST_TOKEN: usize = 20;
+
+const BROKER_SCHEMES: [&str; 4] = ["amqp", "amqps", "nats", "tls"];
+
+/// Kinds of values that may be a URL with a login.
+const TAKES_URL: [&str; 2] = ["URL", "COMMAND"];
 
 /// The secrets in some values.
 #[derive(Default)]
@@ -197,11 +203,16 @@ pub(super) fn check_options(command: &Command, matches: &ArgMatches) -> Result<(
 fn mistake(argument: &Arg, value: &str) -> Option<&'static str> {
     let name = argument.get_long().unwrap_or_default();
     let kind = argument.get_value_names().and_then(<[_]>::first).map_or("", |kind| kind.as_str());
-    let is_url = value.split_once("://").is_some_and(|(scheme, _)| {
+    let url = value.split_once("://").filter(|(scheme, _)| {
         !scheme.is_empty() && scheme.chars().all(|c| c.is_ascii_alphanumeric() || c == '+')
     });
-    if !["FILE", "PATH", "DIR"].iter().any(|path| kind.contains(path)) {
-        let is_misplaced = kind != "URL" && is_url && !secrets_in(value).is_empty();
+    let (scheme, address) = url.unwrap_or_default();
+    let is_broker = BROKER_SCHEMES.contains(&scheme);
+    // The password of a broker may have a slash that nobody escaped.
+    let authority = if is_broker { address } else { address.split('/').next().unwrap_or(address) };
+    let has_login = authority.contains('@');
+    if !["FILE", "PATH", "DIR", "FOLDER"].iter().any(|path| kind.contains(path)) {
+        let is_misplaced = has_login && !TAKES_URL.contains(&kind);
         return is_misplaced.then_some(
             "has a URL with a secret, which is not shown; the URL of the broker belongs in \
              --broker-url (RESOURCES_BROKER_URL), that of a notification in the rules file",
@@ -211,15 +222,17 @@ fn mistake(argument: &Arg, value: &str) -> Option<&'static str> {
     if Path::new(value).try_exists().unwrap_or_else(|_| is_like_path(value)) {
         return None;
     }
-    if is_url {
+    if has_login || is_broker || matches!(scheme, "http" | "https") {
         return Some(
             "takes a path, but has a URL, which is not shown; give the path of a file, or move \
              the URL to its own setting, such as --broker-url (RESOURCES_BROKER_URL)",
         );
     }
+    // These files are only read, so the program could not use the value anyway. Others are created.
     let holds_secret = ["password", "token", "key", "url"].iter().any(|word| name.contains(word));
-    let is_secret = login(value).is_some() && !value.starts_with('/')
-        || !is_like_path(value) && (holds_secret || !secrets_in(value).is_empty());
+    let is_secret = value.contains("PRIVATE KEY-----")
+        || holds_secret
+            && (!is_like_path(value) || login(value).is_some() && !value.starts_with('/'));
     is_secret.then_some(
         "names no file that exists; its value is not shown, as it may be a secret: write the \
          secret into a file, and give the path of that file",

@@ -5,12 +5,17 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
 
-use crate::config::{LoginMode, Settings};
+use super::Way;
+use crate::config::{LoginMode, Records, Settings};
 use crate::users::Mark;
 
 const ADD_USER: &str = "add a user with `resources user add NAME --role admin`";
+
+const REQUIRE_LOGIN: &str =
+    "set --login required, so that the login stays on if the file of users is lost";
 
 /// Who is served.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -29,10 +34,14 @@ pub(crate) struct Gate {
     mode: LoginMode,
     /// The file of users.
     users: Option<PathBuf>,
-    /// Files in which the server records where its users were. They outlast a wrong `--users`.
-    records: Vec<PathBuf>,
-    /// Whether the settings let other machines reach the server.
+    records: Records,
+    /// Whether the settings let other machines reach the server, directly or through a proxy.
     serves_others: bool,
+    /// Whether they can reach it directly.
+    is_exposed: bool,
+    /// Whether a proxy is to sign people in.
+    has_user_header: bool,
+    has_warned: AtomicBool,
     seen: Mutex<Seen>,
 }
 
@@ -48,20 +57,46 @@ impl Gate {
     pub(crate) fn new(settings: &Settings) -> Self {
         let users = settings.users.as_deref();
         let users = users.map(|path| std::path::absolute(path).unwrap_or_else(|_| path.to_owned()));
-        let serves_others = settings.serves_others();
+        let (mode, serves_others) = (settings.args.login.login, settings.serves_others());
         if let Some(path) = &users {
             let size = fs::metadata(path).map(|file| file.len()).ok();
             // No program leaves an empty file. A missing one that has a path of its own is a typo
             // more often than a first start.
             let is_lost = size == Some(0) || (size.is_none() && settings.has_own_users_path);
-            if is_lost && serves_others {
+            if is_lost && serves_others && mode != LoginMode::Optional {
                 // A failure shows when the mark is written, and when the file is opened.
                 let _created = path.parent().map(fs::create_dir_all);
                 Mark::Required.set(path);
             }
         }
-        let (mode, records) = (settings.args.login.login, settings.login_records.clone());
-        Self { mode, users, records, serves_others, seen: Mutex::default() }
+        Self {
+            mode,
+            users,
+            records: settings.login_records.clone(),
+            serves_others,
+            is_exposed: settings.args.is_exposed(),
+            has_user_header: settings.args.user_header.is_some(),
+            ..Self::default()
+        }
+    }
+
+    /// Whether a server that serves everybody has to warn of that, judging by its settings and a
+    /// request. The log warns the first time. `is_named`: a proxy named the sender.
+    pub(super) fn warns(&self, is_named: bool, way: Way) -> bool {
+        let is_open = if self.has_user_header {
+            !is_named && (self.is_exposed || way != Way::Local)
+        } else {
+            self.serves_others || way != Way::Local
+        };
+        let warns = is_open && self.mode == LoginMode::Auto;
+        if warns && !self.has_warned.swap(true, Ordering::Relaxed) {
+            tracing::warn!(
+                "there is no user, so nobody has to sign in: everyone who reaches this server sees \
+                 every host and can silence alerts; {ADD_USER}, or set --login optional \
+                 (RESOURCES_LOGIN) if that is intended"
+            );
+        }
+        warns
     }
 
     /// Who is served now. Reads and writes files.
@@ -90,59 +125,65 @@ impl Gate {
 
     /// Why a server without a user serves nobody; `None` when it serves everybody.
     fn why_closed(&self, had_users: bool) -> Option<String> {
-        match self.mode {
-            LoginMode::Optional => return None,
-            LoginMode::Required => return Some("--login is `required`".to_owned()),
-            LoginMode::Auto => {}
+        if self.mode == LoginMode::Required {
+            return Some("--login is `required`".to_owned());
         }
-        let records = self.records.iter().filter(|record| record.exists());
-        let former: Vec<String> =
-            records.map(|record| fs::read_to_string(record).unwrap_or_default()).collect();
+        let records = self.records.files.iter().filter(|record| record.exists());
+        let former: Vec<_> = records
+            .map(|record| (record, fs::read_to_string(record).unwrap_or_default()))
+            .collect();
         let own = self.users.as_deref().map(Path::to_string_lossy);
-        if let Some(other) = former.iter().find(|path| Some(path.as_str()) != own.as_deref()) {
-            return Some(format!("this server had its users in {other:?}"));
+        let other = former.iter().find(|(_, path)| Some(path.as_str()) != own.as_deref());
+        if let Some((record, other)) = other {
+            return Some(format!(
+                "this server had its users in {other:?} (delete {} if they are gone for good)",
+                record.display()
+            ));
         }
-        let mark = self.users.as_deref().and_then(Mark::of);
-        if mark == Some(Mark::Off) {
-            None
-        } else if had_users || !former.is_empty() {
-            Some("this server had users".to_owned())
-        } else {
-            mark.map(|_| "the file had users, or was missing or empty at a start".to_owned())
+        let meant = self.records.meant_users.as_deref();
+        match self.users.as_deref().and_then(Mark::of) {
+            Some(Mark::Off) => None,
+            _ if had_users || !former.is_empty() => Some("this server had users".to_owned()),
+            Some(Mark::Required) => {
+                Some("the file had users, or was missing or empty at a start".to_owned())
+            }
+            None => meant.filter(|meant| Mark::of(meant) == Some(Mark::Required)).map(|meant| {
+                format!(
+                    "{} had users, and only a shell replaces the `~` in --history \
+                     (RESOURCES_HISTORY)",
+                    meant.display()
+                )
+            }),
         }
     }
 
     fn record(&self) {
         let Some(users) = &self.users else { return };
         Mark::Required.set(users);
-        for record in &self.records {
+        if self.records.lacks_folder && self.mode != LoginMode::Required {
+            tracing::warn!(
+                "there is no folder to record that this server has users; set HOME or \
+                 STATE_DIRECTORY, or {REQUIRE_LOGIN}"
+            );
+        }
+        for record in &self.records.files {
             let created = record.parent().map_or(Ok(()), fs::create_dir_all);
             if let Err(error) = created.and_then(|()| fs::write(record, &*users.to_string_lossy()))
             {
-                tracing::warn!(
-                    "cannot write {}: {error}; set --login required, so that the login stays on \
-                     if the file of users is lost",
-                    record.display()
-                );
+                tracing::warn!("cannot write {}: {error}; {REQUIRE_LOGIN}", record.display());
             }
         }
     }
 
     fn open(&self) {
-        if self.mode == LoginMode::Optional {
-            tracing::info!("there is no user and --login is `optional`: nobody has to sign in");
-            return;
-        }
-        for record in &self.records {
+        for record in &self.records.files {
             // One that stays names this file, whose mark counts first.
             let _removed = fs::remove_file(record);
         }
-        if self.serves_others {
-            tracing::warn!(
-                "there is no user, so nobody has to sign in: everyone who reaches this server sees \
-                 every host and can silence alerts; {ADD_USER}, or set --login optional \
-                 (RESOURCES_LOGIN) if that is intended"
-            );
+        self.has_warned.store(false, Ordering::Relaxed);
+        // By the settings alone: as for a request that gives no cause.
+        if !self.warns(true, Way::Local) {
+            tracing::info!("there is no user, so this server asks nobody to sign in");
         }
     }
 
@@ -151,10 +192,14 @@ impl Gate {
             Some(path) => format!("{} has no user", path.display()),
             None => "there is no file of users".to_owned(),
         };
+        let to_open = if self.mode == LoginMode::Required {
+            ""
+        } else {
+            ". To serve without a login, then run `resources user remove NAME --last`"
+        };
         tracing::error!(
             "the page is closed to everybody: {lack}, but {cause}; correct --users \
-             (RESOURCES_USERS), restore the file, or {ADD_USER}. To serve without a login, set \
-             --login optional (RESOURCES_LOGIN)"
+             (RESOURCES_USERS), restore the file, or {ADD_USER}{to_open}"
         );
     }
 }
@@ -165,11 +210,40 @@ mod tests {
 
     #[test]
     fn a_record_keeps_a_server_closed_when_its_users_are_looked_for_elsewhere() {
+        [LoginMode::Auto, LoginMode::Optional].into_iter().for_each(stays_closed);
+    }
+
+    #[test]
+    fn a_tilde_in_history_hides_no_users() {
+        let folder = tempfile::tempdir().unwrap();
+        let (users, meant) = (folder.path().join("users"), folder.path().join("meant"));
+        let records = Records { meant_users: Some(meant.clone()), ..Records::default() };
+        let gate = Gate { users: Some(users.clone()), records, ..Gate::default() };
+        assert_eq!(gate.served(false), Served::Everybody);
+        Mark::Required.set(&meant);
+        assert_eq!(gate.served(false), Served::Nobody);
+        Mark::Off.set(&users);
+        assert_eq!(gate.served(false), Served::Everybody);
+    }
+
+    #[test]
+    fn the_log_warns_when_the_page_does() {
+        for has_user_header in [false, true] {
+            let gate = Gate { serves_others: true, has_user_header, ..Gate::default() };
+            gate.served(false);
+            assert_eq!(gate.has_warned.load(Ordering::Relaxed), !has_user_header);
+            assert_eq!(gate.warns(has_user_header, Way::Https), !has_user_header);
+            assert!(gate.warns(false, Way::Https) && gate.has_warned.load(Ordering::Relaxed));
+        }
+    }
+
+    fn stays_closed(mode: LoginMode) {
         let folder = tempfile::tempdir().unwrap();
         let path = |name: &str| folder.path().join(name);
         let gate = |users: Option<&str>| Gate {
             users: users.map(path),
-            records: vec![path("state/login-required")],
+            mode,
+            records: Records { files: vec![path("state/login-required")], ..Records::default() },
             ..Gate::default()
         };
         assert_eq!(gate(Some("users")).served(false), Served::Everybody);

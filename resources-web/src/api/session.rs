@@ -15,8 +15,7 @@ use serde::Deserialize;
 
 use super::events::read_secret_body;
 use super::query::Query;
-use crate::access::{Arrival, Credential, NoVisitor, UsersFile, Visitor, Way, cookie_name, hash};
-use crate::config::{LoginMode, Settings};
+use crate::access::{Arrival, Credential, NoVisitor, UsersFile, Way, cookie_name, hash};
 use crate::error::ApiError;
 use crate::protocol::{Login, LoginState};
 use crate::server::AppState;
@@ -52,8 +51,7 @@ pub(super) async fn show(
                 state: if visitor.is_open { LoginState::Off } else { LoginState::On },
                 can_sign_out,
                 can_sign_out_everywhere: can_sign_out && !visitor.is_link,
-                open_to_others: is_open_to_others(&state.settings, &visitor, arrival)
-                    .then_some(true),
+                open_to_others: state.access.is_open_to_others(&visitor, arrival).then_some(true),
                 name: visitor.name,
                 role: Some(visitor.role),
                 ends_ms: visitor.ends_ms,
@@ -65,17 +63,6 @@ pub(super) async fn show(
         Err(NoVisitor::Unknown(error)) => return Err(error),
     };
     Ok(Json(login))
-}
-
-/// Whether the page has to warn that strangers can use it.
-fn is_open_to_others(settings: &Settings, visitor: &Visitor, arrival: Arrival) -> bool {
-    let args = &settings.args;
-    // A proxy that names its users has asked them to sign in.
-    let is_guarded = args.user_header.is_some()
-        && !settings.is_remote()
-        && (visitor.name.is_some() || arrival.way == Way::Local);
-    let is_shared = settings.serves_others() || arrival.way != Way::Local;
-    visitor.is_open && args.login.login == LoginMode::Auto && is_shared && !is_guarded
 }
 
 /// Signs a browser in. The answer has the cookie of its session.

@@ -153,7 +153,7 @@ pub(super) fn in_state_folder(file: &str) -> Result<PathBuf, Failure> {
 }
 
 /// Where a service or a user keeps state, by the `variable`s of the environment.
-fn state_folder(variable: impl Fn(&str) -> Option<OsString>) -> Option<PathBuf> {
+pub(super) fn state_folder(variable: impl Fn(&str) -> Option<OsString>) -> Option<PathBuf> {
     let folder = |name| variable(name).map(PathBuf::from).filter(|path| path.is_absolute());
     let of_user = || {
         folder("XDG_STATE_HOME")

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use clap::{Args, ValueEnum};
 use resources_core::service::{Failure, file_parser};
 
-use super::history::{in_state_folder, service_folder};
+use super::history::{in_state_folder, service_folder, state_folder};
 use crate::history::Location;
 use crate::users::FILE_NAME;
 
@@ -23,7 +23,7 @@ pub enum LoginMode {
     Auto,
     /// Serve nobody.
     Required,
-    /// Serve everybody, also other machines, without a warning.
+    /// Serve everybody without a warning, unless there were users.
     Optional,
 }
 
@@ -67,11 +67,26 @@ pub(crate) struct TlsPaths {
     pub(crate) key: PathBuf,
 }
 
+/// What tells a server that it had users.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Records {
+    /// The files in which it records where its users were. They outlast a wrong `--users`.
+    pub(crate) files: Vec<PathBuf>,
+    /// Whether there is no folder for the record of its port.
+    pub(crate) lacks_folder: bool,
+    /// Where its users would be if a shell had replaced the `~` of `--history`.
+    pub(crate) meant_users: Option<PathBuf>,
+}
+
 /// Where a server keeps its state.
+#[derive(Default)]
 pub(super) struct Places {
     /// The folder that systemd or the container gives it.
     service: Option<PathBuf>,
     history: Option<PathBuf>,
+    /// The folder for the state of the person who runs it.
+    state: Option<PathBuf>,
+    home: Option<PathBuf>,
 }
 
 impl Places {
@@ -80,7 +95,9 @@ impl Places {
             Some(Location::File(path)) => Some(path.clone()),
             _ => None,
         };
-        Self { service: service_folder(|name| std::env::var_os(name)), history }
+        let variable = |name: &str| std::env::var_os(name);
+        let home = variable("HOME").map(PathBuf::from);
+        Self { service: service_folder(variable), history, state: state_folder(variable), home }
     }
 
     /// The file of a service stays where it is when its history moves or is turned off.
@@ -90,16 +107,22 @@ impl Places {
     }
 
     /// Where the server records that it had users. `port` is that of a server for other machines.
-    pub(super) fn records(&self, port: Option<u16>) -> Vec<PathBuf> {
+    pub(super) fn records(&self, port: Option<u16>) -> Records {
         if let Some(folder) = &self.service {
-            return vec![folder.join(RECORD)];
+            return Records { files: vec![folder.join(RECORD)], ..Records::default() };
         }
         let of_history = self.history.as_ref().map(|path| path.with_added_extension(RECORD));
         // With a typo in --history, or without any file, only its port identifies the server.
-        let of_port = port.filter(|port| *port != 0);
-        let of_port =
-            of_port.and_then(|port| in_state_folder(&format!("port-{port}.{RECORD}")).ok());
-        of_history.into_iter().chain(of_port).collect()
+        let port = port.filter(|port| *port != 0);
+        let of_port = self.state.as_ref().zip(port);
+        let of_port = of_port.map(|(folder, port)| folder.join(format!("port-{port}.{RECORD}")));
+        let in_home = self.history.as_ref().and_then(|path| path.strip_prefix("~").ok());
+        let meant = self.home.as_ref().zip(in_home).map(|(home, path)| home.join(path));
+        Records {
+            files: of_history.into_iter().chain(of_port).collect(),
+            lacks_folder: port.is_some() && self.state.is_none(),
+            meant_users: meant.map(|history| history.with_file_name(FILE_NAME)),
+        }
     }
 }
 
@@ -173,14 +196,28 @@ mod tests {
                 [users, service, history, expected].map(|path| path.map(PathBuf::from));
             let args =
                 LoginArgs { users, login: LoginMode::Auto, tls_certificate: None, tls_key: None };
-            assert_eq!(args.users(&Places { service, history }).unwrap(), expected);
+            assert_eq!(
+                args.users(&Places { service, history, ..Places::default() }).unwrap(),
+                expected
+            );
         }
     }
 
     #[test]
+    fn a_tilde_in_history_and_a_missing_home_are_noticed() {
+        let history = Some("~/data/history.sqlite".into());
+        let places = Places { history, home: Some("/home/me".into()), ..Places::default() };
+        assert_eq!(places.records(None).meant_users, Some("/home/me/data/users.sqlite".into()));
+        assert!(places.records(Some(8888)).lacks_folder && !places.records(None).lacks_folder);
+        let records = Places { state: Some("/s".into()), ..Places::default() }.records(Some(8888));
+        assert_eq!(records.files, [Path::new("/s/port-8888.login-required")]);
+        assert!(!records.lacks_folder);
+    }
+
+    #[test]
     fn a_service_has_its_record_where_the_package_keeps_it() {
-        let places = Places { service: Some(FOLDER_OF_SERVICE.into()), history: None };
-        let records = places.records(Some(8888));
+        let places = Places { service: Some(FOLDER_OF_SERVICE.into()), ..Places::default() };
+        let records = places.records(Some(8888)).files;
         assert_eq!(records, [Path::new("/var/lib/resources-web/login-required")]);
         assert!(include_str!("../../../deploy/packages/resources.postrm").contains(RECORD));
     }

@@ -34,7 +34,7 @@ impl HostRule {
         is_loopback(&self.0.to_string())
     }
 
-    pub(super) fn allows(&self, host: &str) -> bool {
+    pub(crate) fn allows(&self, host: &str) -> bool {
         Host::parse(host).is_ok_and(|host| host == self.0)
     }
 }

@@ -58,16 +58,39 @@ async fn the_rules_of_the_api_hold_for_metrics() {
     dashboard.stop().await;
 }
 
+/// Whether all that is known of `host` is its time, and that it is `silent` or not.
+async fn has_no_values(dashboard: &Dashboard, host: &str, silent: f64) -> bool {
+    let mut samples = scrape(dashboard).await.samples;
+    samples.retain(|sample| sample.labels.get("host") == Some(host));
+    let names = ["resources_host_silent", "resources_host_last_seen_timestamp_seconds"];
+    samples.iter().map(|sample| &sample.metric).eq(names)
+        && samples[0].value == prometheus_parse::Value::Gauge(silent)
+}
+
+#[tokio::test]
+async fn a_silent_host_has_no_level_and_no_values() {
+    let dashboard = Dashboard::start(&[]).await;
+    dashboard.publish(&analysis("nas", 1, 5.0)).await;
+    eventually("it is there", async || hosts(&dashboard).await == ["nas"]).await;
+    let now_ms = resources_core::service::now_ms();
+    let mut alert = serde_json::json!({
+        "id": "a", "host": "nas", "state": "raised", "kind": "silent",
+        "since_ms": now_ms, "timestamp_ms": now_ms,
+    });
+    crate::alerts::publish(&dashboard.bus, &alert).await;
+    eventually("it is silent", async || has_no_values(&dashboard, "nas", 1.0).await).await;
+    alert["state"] = "cleared".into();
+    alert["timestamp_ms"] = (now_ms + 1).into();
+    crate::alerts::publish(&dashboard.bus, &alert).await;
+    eventually("it is back", async || hosts(&dashboard).await == ["nas"]).await;
+    dashboard.stop().await;
+}
+
 #[tokio::test]
 async fn a_host_with_only_figures_has_no_level_and_no_cpu() {
     let dashboard = Dashboard::start(&[]).await;
     let body = r#"{"cpu_result":"LOW","figures":[{"name":"queue","value":3}]}"#;
     crate::dashboard::publish_raw(&dashboard.bus, "script.analysis", body).await;
-    eventually("only its time is there", async || {
-        let samples = scrape(&dashboard).await.samples.into_iter();
-        let of_host = samples.filter(|sample| sample.labels.get("host") == Some("script"));
-        of_host.map(|sample| sample.metric).eq(["resources_host_last_seen_timestamp_seconds"])
-    })
-    .await;
+    eventually("it is there", async || has_no_values(&dashboard, "script", 0.0).await).await;
     dashboard.stop().await;
 }

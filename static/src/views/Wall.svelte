@@ -17,10 +17,12 @@
   import { route } from '../lib/route.svelte';
   import { selection } from '../lib/selection.svelte';
   import { focusNewView } from '../lib/view-focus';
+  import { visitor } from '../lib/visitor.svelte';
   import { layout } from '../lib/wall/layout';
   import { worst } from '../lib/wall/worst';
   import { alertingProblem } from '../lib/words/alerting';
   import { hosts as countOfHosts } from '../lib/words/common';
+  import { OPEN_TO_OTHERS } from '../lib/words/login';
   import { CONNECTING, MORE } from '../lib/words/page';
   import { alertsLag } from '../lib/words/status';
   import * as words from '../lib/words/wall';
@@ -98,6 +100,9 @@
       {#if !isLive && newestMs > 0}{words.lastKnown(format.recentTime(newestMs, nowMs))}{/if}
     </p>
   {/if}
+  {#if visitor.isOpenToOthers}
+    <p data-warning="open">{OPEN_TO_OTHERS.happened} {OPEN_TO_OTHERS.brief}</p>
+  {/if}
   {#if fleet.known}
     <div class="counts">
       <span>
@@ -159,6 +164,13 @@
     margin-right: 0.3em;
     font-size: 2.2em;
     text-transform: uppercase;
+  }
+
+  [data-warning] {
+    margin: 0;
+    padding: 0.1em 0.7em;
+    background: var(--medium-soft);
+    border-radius: 0.3em;
   }
 
   /* Old figures have no colour: nobody must take them for good or bad news. */

@@ -72,16 +72,14 @@ impl Wanted {
                  that is gone"
             ));
         }
-        let login = |name: &HostName| names.added.iter().find(|login| login.host == name.as_str());
-        if !self.is_live && login(host).is_some() {
+        if !self.is_live && names.has_login(host) {
             return Err(format!(
                 "{host} was added before; if it is {before}, which has its new name already, run this \
                  again with --merge; if not, take another name or remove {host} first"
             ));
         }
-        let address = login(before).and_then(|login| login.connected_from.as_ref());
         if self.is_live
-            && let Some(address) = address
+            && let Some(address) = names.connected_from(before)
         {
             return Err(format!(
                 "{before} is still connected from {address}, so it is not {host}; stop its tracker first \
@@ -89,6 +87,21 @@ impl Wanted {
             ));
         }
         Ok(())
+    }
+
+    /// Checks that no machine that is connected now would lose its login by accident.
+    ///
+    /// # Errors
+    /// Says what to do.
+    fn check_connected(&self, names: &NamesInUse) -> Result<(), String> {
+        let host = self.host.as_ref().filter(|_| self.before.is_none() && !self.replaces);
+        let Some(host) = host else { return Ok(()) };
+        names.connected_from(host).map_or(Ok(()), |address| {
+            Err(format!(
+                "{host} is connected from {address}, and would lose its login; take another name, or \
+                 add --replace if it is that machine"
+            ))
+        })
     }
 
     /// The failure of a command that ended too early, for this `reason`. Says how to go on.
@@ -114,8 +127,8 @@ impl Wanted {
             // It would take the login of that machine away, as many are called `localhost` or `debian`.
             if names.has_login(&host) {
                 return Err(format!(
-                    "a machine called {name} was added before; run `resources host add {name}` on the \
-                     hub if it is this one, and with another name if not"
+                    "a machine called {name} was added before; on the hub, run `resources host add \
+                     {name} --replace` if it is this one, and take another name if not"
                 ));
             }
             if let Some(user) = names.other_user(&host) {
@@ -156,7 +169,8 @@ pub(super) struct Hub<'a> {
 }
 
 impl Hub<'_> {
-    /// Prints the installer for `host`.
+    /// Prints the installer for `host`. It renews the login of a connected machine, too: scripts rely
+    /// on that.
     pub(super) async fn print_installer(
         &self,
         host: &HostName,
@@ -184,6 +198,7 @@ impl Hub<'_> {
             self.logins.between_reloads(broker.reach()).await?;
             let names = self.names_in_use(wanted).await?;
             wanted.check(&names).map_err(Failure::failed)?;
+            wanted.check_connected(&names).map_err(Failure::failed)?;
             if let (Some(host), true) = (&wanted.host, wanted.is_live) {
                 return self.finish(host, wanted, &broker).await;
             }

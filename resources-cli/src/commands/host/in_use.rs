@@ -35,7 +35,7 @@ pub(super) struct NamesInUse {
     /// What this machine calls itself.
     hub: Option<String>,
     /// The hosts that have a login.
-    pub(super) added: Vec<Login>,
+    added: Vec<Login>,
     /// The hosts whose samples are in the stream of analyses.
     senders: Senders,
 }
@@ -79,6 +79,11 @@ impl NamesInUse {
 
     pub(super) fn has_login(&self, host: &HostName) -> bool {
         self.added.iter().any(|login| login.host == host.as_str())
+    }
+
+    /// The address from which the login of `host` is connected now.
+    pub(super) fn connected_from(&self, host: &HostName) -> Option<&str> {
+        self.added.iter().find(|login| login.host == host.as_str())?.connected_from.as_deref()
     }
 
     /// Whether `host` is the name of this machine, with or without its domain.

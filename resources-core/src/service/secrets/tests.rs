@@ -59,9 +59,11 @@ fn a_password_is_hidden_where_an_error_quotes_one_element_of_a_list() {
 fn an_option_with_a_misplaced_secret_is_refused_without_it() {
     for (flag, kind, value) in [
         ("broker-url-file", "FILE", "amqp://hub:swordfish@broker"),
-        ("history", "off|memory|PATH", "hub:swordfish@broker.example.com"),
+        ("broker-url-file", "FILE", "hub:swordfish@broker.example.com"),
+        ("history", "off|memory|PATH", "amqp://hub:sword/fish@broker"),
         ("rules", "FILE", "https://ntfy.example.com/swordfish"),
-        ("spool-dir", "DIR", TOKEN),
+        ("spool-dir", "FOLDER", KEY),
+        ("token-file", "PATH", TOKEN),
         ("tls-key", "PATH", KEY),
         ("password-file", "PATH", "swordfish"),
         ("disks-include", "PATTERN", "nats://swordfish@broker"),
@@ -69,7 +71,26 @@ fn an_option_with_a_misplaced_secret_is_refused_without_it() {
         let error = checked(flag, kind, value).unwrap_err();
         assert!(error.starts_with(&format!("--{flag} ")) && !error.contains(value), "{error}");
     }
+}
+
+#[test]
+fn a_value_that_only_looks_like_a_secret_is_not_refused() {
+    let balancer = "https://a1b2c3d4e5f6a7b8c9d0e1f2a3b4c5d6-123456789.eu-west-1.elb.amazonaws.com";
     for (flag, kind, value) in [
+        ("allowed-origin", "ORIGIN", balancer),
+        ("allowed-origin", "ORIGIN", "https://monitoringdashboard01.example.com"),
+        ("allowed-origin", "ORIGIN", "https://a.example.com,https://Dashboard01.example.com"),
+        ("host", "NAME", TOKEN),
+        ("label", "NAME=VALUE", "runbook=https://ada@wiki.example.com/x9Kq2LmPz?page=1"),
+        ("add-host-command", "COMMAND", "ssh://root@hub"),
+        ("otlp-endpoint", "URL", balancer),
+        ("base-path", "PATH", "/0b1e8f6a-52c4-4d0e-9a77-3f2b6c1d9e05"),
+        ("spool-dir", "FOLDER", TOKEN),
+        ("state", "FILE", "pods/0b1e8f6a-52c4-4d0e-9a77-3f2b6c1d9e05/state"),
+        ("health-file", "FILE", "tmp.4c1f09aa4c1f09aa4c1f09aa/healthy"),
+        ("history", "off|memory|PATH", "pool@2027-01-31T18:00/history.sqlite"),
+        ("history", "off|memory|PATH", "file:///var/lib/missing/history.sqlite"),
+        ("rules", "FILE", "/nix/store/b6gvzjyb2pg0kjfwrjmg1vfhh54ad73z-rules"),
         ("broker-url", "URL", "amqp://hub:swordfish@broker"),
         ("token-file", "PATH", "/run/missing/token"),
         ("tls-key", "PATH", "key.pem"),

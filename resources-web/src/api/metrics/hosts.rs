@@ -24,12 +24,14 @@ const HOSTS_PER_PAGE: usize = 500;
 pub(super) struct HostFigures {
     host: HostName,
     received_ms: u64,
+    /// Then its level and values are unknown, and left out.
+    is_silent: bool,
     level: Option<Level>,
     values: Values,
 }
 
 /// The part of an analysis that a scrape has.
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Default, Deserialize)]
 struct Values {
     cpu_percentage: Option<f64>,
     cpu_modes_percentage: Option<CpuModes>,
@@ -51,7 +53,7 @@ struct Family {
 }
 
 /// Every figure of a host.
-const FAMILIES: [Family; 21] = [
+const FAMILIES: [Family; 22] = [
     Family {
         name: "resources_host_cpu_ratio",
         help: "CPU of the host in use, all cores together, 0-1",
@@ -166,6 +168,11 @@ const FAMILIES: [Family; 21] = [
         write: |host, lines| lines.add_some(host, host.level.map(|level| level as u8)),
     },
     Family {
+        name: "resources_host_silent",
+        help: "1 while the observer calls the host silent or stopped, else 0",
+        write: |host, lines| lines.add(host, u8::from(host.is_silent)),
+    },
+    Family {
         name: "resources_host_last_seen_timestamp_seconds",
         help: "When the last sample of the host arrived, in seconds since the Unix epoch",
         write: |host, lines| lines.add(host, seconds_between(0, host.received_ms)),
@@ -244,9 +251,12 @@ pub(super) async fn read(live: &Live) -> Vec<HostFigures> {
             live.fleet(|fleet| fleet.latest_after(after).take(HOSTS_READ).collect());
         let is_last = latest.len() < HOSTS_READ;
         let read = latest.into_iter().filter_map(|(host, body, received_ms, level)| {
+            let is_silent = live.alerts(|board| board.is_silent(&host));
             // It was parsed as a whole when it arrived.
-            let values = serde_json::from_slice(&body).ok()?;
-            Some(HostFigures { host, received_ms, level, values })
+            let values =
+                if is_silent { Values::default() } else { serde_json::from_slice(&body).ok()? };
+            let level = level.filter(|_| !is_silent);
+            Some(HostFigures { host, received_ms, is_silent, level, values })
         });
         let before = figures.len();
         figures.extend(read);
@@ -282,6 +292,7 @@ mod tests {
         HostFigures {
             host: HostName::new(&format!("web-{number:04}")).unwrap(),
             received_ms: 1_700_000_000_500,
+            is_silent: false,
             level: Some(Level::High),
             values: serde_json::from_str(
                 r#"{"cpu_percentage": 12.5, "ignored": {},

@@ -35,6 +35,16 @@ async fn a_mistyped_path_opens_no_page_for_others() {
 }
 
 #[tokio::test]
+async fn an_optional_login_opens_a_new_server_until_it_has_had_a_user() {
+    let team = Team::empty();
+    let optional = [&FOR_OTHERS[..], &["--login", "optional"]].concat();
+    assert!(!starts_closed(&team, &optional).await);
+    team.users().add_user("ada", Role::Admin, &HASHED, now_ms()).unwrap();
+    fs::remove_file(&team.path).unwrap();
+    assert!(starts_closed(&team, &optional).await);
+}
+
+#[tokio::test]
 async fn a_lost_file_closes_the_page_until_a_person_opens_it() {
     let team = Team::new();
     let dashboard = team.dashboard(&[]).await;
@@ -49,10 +59,11 @@ async fn a_lost_file_closes_the_page_until_a_person_opens_it() {
     assert!(starts_closed(&team, &[]).await);
     fs::remove_file(&team.path).unwrap();
     assert!(starts_closed(&team, &[]).await);
-    assert!(!starts_closed(&team, &["--login", "optional"]).await);
+    assert!(starts_closed(&team, &["--login", "optional"]).await);
     team.users().add_user("ada", Role::Admin, &HASHED, now_ms()).unwrap();
     team.users().remove("ada", true).unwrap();
     assert!(!starts_closed(&team, &[]).await);
+    assert!(!starts_closed(&team, &["--login", "optional"]).await);
     assert!(starts_closed(&team, &["--login", "required"]).await);
 }
 
@@ -61,7 +72,9 @@ async fn a_page_for_others_that_never_had_a_user_works_and_warns() {
     let team = Team::empty();
     // As an earlier version left it.
     drop(team.users());
-    let in_container = [&FOR_OTHERS[..], &["--published-on", "127.0.0.1"]].concat();
+    let in_container = ["--published-on", "127.0.0.1", "--allowed-host", "localhost,resources-web"];
+    let with_name = [&in_container[..], &FOR_OTHERS].concat();
+    let exposed = ["--published-on", "0.0.0.0", "--user-header", "X-User"];
     let intended = [&FOR_OTHERS[..], &["--login", "optional"]].concat();
     for (args, headers, warns) in [
         (&FOR_OTHERS[..], &[][..], true),
@@ -69,6 +82,9 @@ async fn a_page_for_others_that_never_had_a_user_works_and_warns() {
         (&intended, &PROXY, false),
         (&in_container, &[], false),
         (&in_container, &PROXY, true),
+        (&with_name, &[], true),
+        (&exposed, &[("x-user", "ada"), PROXY[0]], false),
+        (&exposed, &[], true),
         (&["--published-on", "0.0.0.0"], &[], true),
         (&["--user-header", "X-User"], &[("x-user", "ada"), PROXY[0]], false),
         (&["--user-header", "X-User"], &PROXY, true),

@@ -26,6 +26,7 @@ export const NO_USERS = {
 
 export const OPEN_TO_OTHERS = {
   happened: 'This page has no login.',
+  brief: 'Everyone who reaches it can use it.',
   text: 'Everyone who reaches it sees every host and can silence alerts. Set RESOURCES_LOGIN=optional if that is intended, or add a user:',
   command: ADD_USER,
 } as const;

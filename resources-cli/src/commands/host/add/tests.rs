@@ -69,3 +69,15 @@ fn a_name_in_use_is_refused_unless_it_is_the_same_machine() {
     assert_eq!(add(Some(host("store-01")), true).check(&names), Ok(()));
     assert_eq!(add(Some(host("Store-01")), false).check(&names), Ok(()));
 }
+
+#[test]
+fn a_connected_machine_keeps_its_login_unless_it_is_replaced() {
+    let names = names(&[login("web-1", Some("192.0.2.7")), login("away", None)]);
+    let add =
+        |name, replaces| Wanted { host: Some(host(name)), before: None, is_live: false, replaces };
+    let reason = add("web-1", false).check_connected(&names).unwrap_err();
+    assert!(reason.contains("192.0.2.7") && reason.contains("--replace"), "{reason}");
+    assert_eq!(add("web-1", true).check_connected(&names), Ok(()));
+    assert_eq!(add("away", false).check_connected(&names), Ok(()));
+    assert_eq!(add("web-1", false).check(&names), Ok(()), "all that --print checks");
+}
