@@ -60,9 +60,10 @@ lint-rust:
 	cargo fmt --all --check
 	cargo clippy --workspace --all-targets --locked -- -D warnings
 
+# With the examples, the libraries have the features with which clippy has checked them already.
 .PHONY: lint-docs
 lint-docs:
-	RUSTDOCFLAGS=-Dwarnings cargo doc --workspace --no-deps --locked
+	RUSTDOCFLAGS=-Dwarnings cargo doc --workspace --no-deps --locked --lib --bin resources --examples
 
 .PHONY: lint-page
 lint-page: static/node_modules/.installed
@@ -84,31 +85,30 @@ check-rust: lint-rust
 check-page: lint-page
 	cd static && npm test
 
-# First all that keeps the processors busy. Then the tests that mostly wait, for a broker, a browser or
-# a timeout: those of Rust and of the page at the same time, or with CALM=1 one after the other.
-SUITES_AT_A_TIME := $(if $(filter-out 0,$(CALM)),1,2)
-export E2E_FILES_AT_A_TIME ?= 3
-
+# One suite after the other: each keeps two cores busy, and together they only stall each other.
 .PHONY: test
 test: setup ## Check and test everything, with a broker and a browser
-	$(MAKE) --jobs=2 --output-sync=target test-programs page check-page
-	$(MAKE) --jobs=$(SUITES_AT_A_TIME) --output-sync=target --keep-going test-browser test-rust
+	$(MAKE) --jobs=2 --output-sync=target page check-page test-build
+	$(MAKE) --jobs=1 --keep-going test-rust test-browser
 
 # In a row, as cargo works on one build at a time.
-.PHONY: test-programs
-test-programs: check-rust
-	$(MAKE) lint-docs
-	cargo test --workspace --locked --no-run
-	cargo test --workspace --locked --no-run --test "*"
+.PHONY: test-build
+test-build: check-rust
+	$(MAKE) lint-docs test-programs
 	cargo test --workspace --locked --doc
 
+.PHONY: test-programs
+test-programs:
+	cargo test --workspace --locked --no-run --test '*'
+	cargo build --workspace --locked --bins --example with_broker
+
 .PHONY: test-rust
-test-rust:
+test-rust: test-programs static/dist/index.html
 	RUST_TEST_THREADS=4 $(TARGET_DIR)/debug/examples/with_broker sh -c \
-		'scripts/run-tests.sh 3 --test "*" && scripts/run-tests.sh 1 --lib --bins -- $(NEEDS_BROKER)'
+		'scripts/run-tests.sh 4 --test "*" && scripts/run-tests.sh 1 --lib --bins -- $(NEEDS_BROKER)'
 
 .PHONY: test-browser
-test-browser:
+test-browser: test-programs static/dist/index.html
 	cd static && RESOURCES_BIN=$(TARGET_DIR)/debug/resources node e2e/run.mjs
 
 # A thousand trackers need more open files than a shell usually allows.

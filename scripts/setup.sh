@@ -33,7 +33,7 @@ node_fits() {
   have=$(node --version) && is_at_least "${have#v}" "$node_oldest"
 }
 
-has_browser() { [ -n "${CHROMIUM:-}" ] || has chromium || has chromium-browser; }
+has_browser() { [ -n "${CHROMIUM:-}" ] || has chromium-headless-shell || has chromium || has chromium-browser; }
 
 has_broker() { [ -x /usr/lib/rabbitmq/bin/rabbitmq-server ] || has rabbitmq-server; }
 
@@ -79,7 +79,7 @@ look() {
   elif [ "$what" != build ]; then
     has_broker || { missing+=('RabbitMQ (rabbitmq-server)'); packages+=(rabbitmq-server); }
     has_nats || { missing+=("$(name_missing_nats)"); lacks_nats=1; }
-    has_browser || { missing+=('Chromium'); packages+=(chromium fonts-dejavu-core); }
+    has_browser || { missing+=('Chromium'); packages+=(chromium chromium-headless-shell fonts-dejavu-core); }
   fi
   if [ "$what" = test ]; then
     has curl || { missing+=(curl); packages+=(curl); }

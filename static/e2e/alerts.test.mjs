@@ -434,9 +434,13 @@ describe('alerts', () => {
   });
 
   it('are explained when there is none', async () => {
-    await page.goto(`${fleetAddress()}#/alerts`);
+    await observer.reset([]);
+    await open();
     await page.getByRole('heading', { name: 'No active alerts' }).waitFor();
     await page.getByText('resources observer check rules.toml').waitFor();
+    // The shared fleet has no observer, and so no past.
+    await page.goto(`${fleetAddress()}#/alerts`);
+    await page.getByRole('heading', { name: 'No alerts can be raised' }).waitFor();
     await page.getByRole('link', { name: 'History' }).click();
     await page.getByRole('heading', { name: 'No past alerts' }).waitFor();
     await page.getByRole('link', { name: 'Silences' }).click();

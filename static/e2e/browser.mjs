@@ -5,12 +5,13 @@ import { delimiter, join } from 'node:path';
 import { chromium } from 'playwright-core';
 
 /**
- * Playwright disables the first two, and this option replaces its list. The others load pages of
- * the browser itself with every window, which takes more time than most tests.
+ * Playwright disables the first two, and this option replaces its list. The others start processes
+ * with every window, which takes more time than most tests.
  */
 const DISABLED_FEATURES = [
   'HttpsUpgrades',
   'HttpsFirstBalancedModeAutoEnable',
+  'SpareRendererForSitePerProcess',
   'WebUIOmniboxPopup',
   'WebUIOmniboxAimPopup',
 ];
@@ -28,14 +29,16 @@ const ARGUMENTS = [
   '--disable-sync',
 ];
 
+/** The first one draws no window around the page, and takes less than half the CPU to open one. */
+const BROWSERS = ['chromium-headless-shell', 'chromium', 'chromium-browser'];
+
 const options = () => ({ executablePath: browserPath(), headless: true, args: ARGUMENTS });
 
 function browserPath() {
   if (process.env.CHROMIUM) return process.env.CHROMIUM;
-  const onPath = (process.env.PATH ?? '')
-    .split(delimiter)
-    .flatMap((folder) => ['chromium', 'chromium-browser'].map((name) => join(folder, name)));
-  const found = ['/usr/bin/chromium', ...onPath].find(isExecutable);
+  const folders = ['/usr/bin', ...(process.env.PATH ?? '').split(delimiter)];
+  const paths = BROWSERS.flatMap((name) => folders.map((folder) => join(folder, name)));
+  const found = paths.find(isExecutable);
   if (found) return found;
   throw new Error(
     'No browser found. Install Chromium (Debian: apt install chromium), or set CHROMIUM to the ' +

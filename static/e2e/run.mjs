@@ -17,7 +17,7 @@ import { startAll } from './programs.mjs';
 import { NAME } from './proxies.mjs';
 import { share, SIMULATED } from './shared.mjs';
 
-const FILES_AT_A_TIME = Number(process.env.E2E_FILES_AT_A_TIME ?? 5);
+const FILES_AT_A_TIME = Number(process.env.E2E_FILES_AT_A_TIME ?? 4);
 
 const TIMEOUT_MS = 1_800_000;
 

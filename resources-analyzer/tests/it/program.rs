@@ -52,9 +52,9 @@ fn an_error_in_the_thresholds_file_names_file_and_line() {
 #[test]
 fn unknown_flags_and_counts_out_of_range_are_errors() {
     unusable(&["--colour"], &["--colour", "--help"]);
-    unusable(&["--prefetch", "0"], &["--prefetch", "1..=65535"]);
+    unusable(&["--prefetch", "0"], &["--prefetch", "from 1 to 65535"]);
     unusable(&["--batch-interval", "25"], &["--batch-interval", "at most 50ms"]);
-    unusable(&["--window", "65536"], &["--window", "1..=65535"]);
+    unusable(&["--window", "65536"], &["--window", "from 1 to 65535"]);
 }
 
 #[test]

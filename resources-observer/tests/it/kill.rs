@@ -156,7 +156,8 @@ async fn a_broker_outage_is_one_alert_and_no_host_is_silent() {
     bus.close().await;
 }
 
-/// The first so many alerts, and whatever comes within a moment more.
+/// The first so many alerts, and whatever comes within a moment more. Reminders, which correct the
+/// cause of an outage, are left out.
 async fn alerts_until(bus: &Bus, count: usize) -> Vec<Alert> {
     let mut stream = bus.subscribe(Source::Alerts(Start::First), PREFETCH);
     let mut alerts: Vec<Alert> = Vec::new();
@@ -164,7 +165,7 @@ async fn alerts_until(bus: &Bus, count: usize) -> Vec<Alert> {
         let delivery = in_time("an alert", past_reports(&mut stream)).await.expect("the bus is up");
         let alert = Alert::decode(&delivery.topic, &delivery.body).expect("an alert");
         stream.acknowledge_through(delivery.receipt).await;
-        if !alerts.contains(&alert) {
+        if alert.repeat.is_none() && !alerts.contains(&alert) {
             alerts.push(alert);
         }
     }
@@ -172,7 +173,7 @@ async fn alerts_until(bus: &Bus, count: usize) -> Vec<Alert> {
     while let Ok(Some(delivery)) = timeout(Duration::from_secs(2), past_reports(&mut stream)).await
     {
         let alert = Alert::decode(&delivery.topic, &delivery.body).expect("an alert");
-        if !alerts.contains(&alert) {
+        if alert.repeat.is_none() && !alerts.contains(&alert) {
             alerts.push(alert);
         }
     }

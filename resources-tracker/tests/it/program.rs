@@ -72,7 +72,7 @@ fn an_invalid_setting_is_one_line_and_exit_code_2() {
         ("--host me --spool-bytes 1", "--spool-bytes"),
         ("--host me --spool-dir /no/such/folder", "--spool-dir /no/such/folder"),
         ("--host me --spool-dir /proc", "--spool-dir /proc"),
-        ("--host me --metrics-listen 9464", "write an IP address and a port"),
+        ("--host me --metrics-listen 9464x", "write an IP address and a port"),
         ("--host me --otlp-endpoint localhost:4318", "such as http://localhost:4318"),
         ("--host me --otlp-endpoint anna:hunter2@collector:4318", "--otlp-endpoint: write http://"),
         ("--host me --otlp-endpoint http://a/?token=hunter2", "--otlp-endpoint: write http://"),
