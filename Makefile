@@ -95,7 +95,7 @@ test: setup ## Check and test everything, with a broker and a browser
 .PHONY: test-build
 test-build: check-rust
 	$(MAKE) lint-docs test-programs
-	cargo test --workspace --locked --doc
+	MAKEFLAGS= cargo test --workspace --locked --doc
 
 .PHONY: test-programs
 test-programs:

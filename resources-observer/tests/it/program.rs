@@ -94,6 +94,9 @@ async fn it_reports_its_health_and_stops_when_asked() {
         .spawn()
         .expect("the program starts");
     eventually("it is healthy", async || check() == Some(0)).await;
+    // Until then the second observer could be the one that gets the state.
+    let reactions = folder.path().join("state.sqlite.reactions");
+    eventually("it has its state", async || crate::react::has_started(&reactions)).await;
     let state = state.to_str().expect("UTF-8");
     refused(&["--broker-url", "memory:", "--log", "off", "--state", state], &["another observer"]);
     let pid = running.id().to_string();
