@@ -34,7 +34,7 @@ const LASTING_PAUSE: Duration = Duration::from_secs(5 * 60);
 /// How long rejecting a notification may hold up the next one. The broker may be away.
 const REJECT_LIMIT: Duration = Duration::from_secs(10);
 
-/// What a worker tells the notifier.
+/// The report of a worker to the notifier.
 pub(super) enum Outcome {
     /// The notification is retried.
     Failed(FailedAttempt),

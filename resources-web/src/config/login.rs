@@ -67,7 +67,7 @@ pub(crate) struct TlsPaths {
     pub(crate) key: PathBuf,
 }
 
-/// What tells a server that it had users.
+/// The evidence that a server had users.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Records {
     /// The files in which it records where its users were. They outlast a wrong `--users`.

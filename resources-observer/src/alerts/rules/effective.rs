@@ -328,7 +328,7 @@ impl HostRules {
             rules.apply(table);
             names_memory |= table.swap.memory_above.is_some();
         }
-        // Whoever chose a limit for swap, and none for memory, wants an alert at that limit.
+        // A file with a limit for swap, and none for memory, asks for an alert at that limit.
         if rules.swap.raise != usual_raise && !names_memory {
             rules.swap.memory_above = 0;
         }

@@ -212,7 +212,7 @@ impl Preset {
         Some(self.service.tokens().into_iter().fold(body, hide))
     }
 
-    /// `None` when the service has to be told nothing.
+    /// `None` when the service is sent nothing.
     fn request(&self, notification: &Notification) -> Option<Request> {
         self.service.request(&self.endpoint.url, self.priority, notification)
     }

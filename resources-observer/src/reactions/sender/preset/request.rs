@@ -113,7 +113,7 @@ impl Service {
             && self.longest().allows(&self.text(notification))
     }
 
-    /// `None` when the service has to be told nothing.
+    /// `None` when the service is sent nothing.
     pub(super) fn request(
         &self,
         url: &Url,
