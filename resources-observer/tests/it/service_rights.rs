@@ -99,10 +99,13 @@ async fn an_observer_may_read_analyses_and_publish_alerts_and_nothing_else() {
     // A reaction that may not publish to its key says so at once, and holds up no alert.
     let mut rejected = analyzer.subscribe(Source::Rejected, PREFETCH);
     for host in ["db", "mail", "cache"] {
+        let begun = Instant::now();
         let rejection = in_time("a notification", rejected.next()).await.expect("the bus is up");
+        assert!(begun.elapsed() < HELD_UP, "{:?}", begun.elapsed());
         assert_eq!(&*rejection.topic, "chat.notification");
         let reason = rejection.rejection.expect("a reason");
-        assert!(reason.contains("after 1 try: ") && reason.contains("refused: "), "{reason}");
+        // The refused sign of life shares the link, and may break it during a try.
+        assert!(reason.contains("refused: ACCESS_REFUSED"), "{reason}");
         assert!(reason.contains("chat.alerts"), "{reason}");
         rejected.acknowledge_through(rejection.receipt).await;
         let begun = Instant::now();
