@@ -35,6 +35,8 @@ use serde::{Deserialize, Deserializer, de};
 use serde_json::Value;
 
 #[cfg(test)]
+#[doc(hidden)]
+pub use fields::field_names;
 pub(crate) use fields::{ALERT, Values};
 pub use parse::FilterError;
 use value::{Operand, Order, Text};

@@ -274,17 +274,34 @@ fn is_other_subject(text: &Text) -> bool {
 
 /// Whether messages of type `T` have a field at `path`, such as `disks.mount_point`.
 fn has_field<T: DeserializeOwned>(path: &str) -> bool {
-    let is_found = Cell::new(false);
+    search::<T>(path).is_found.get()
+}
+
+/// The names of the fields of messages of type `T`.
+#[must_use]
+pub fn field_names<T: DeserializeOwned>() -> &'static [&'static str] {
+    search::<T>("").names.get()
+}
+
+fn search<T: DeserializeOwned>(path: &str) -> SearchResult {
+    let result = SearchResult::default();
     // Always an error, as there is no value to read.
-    drop(T::deserialize(FieldSearch { path, is_found: &is_found }));
-    is_found.get()
+    drop(T::deserialize(FieldSearch { path, result: &result }));
+    result
+}
+
+#[derive(Default)]
+struct SearchResult {
+    is_found: Cell<bool>,
+    /// The fields of the struct in which the path ends.
+    names: Cell<&'static [&'static str]>,
 }
 
 /// Follows a path through the fields that types ask for, and reads no value.
 #[derive(Clone, Copy)]
 struct FieldSearch<'a> {
     path: &'a str,
-    is_found: &'a Cell<bool>,
+    result: &'a SearchResult,
 }
 
 impl<'de> IntoDeserializer<'de, Error> for FieldSearch<'_> {
@@ -313,13 +330,14 @@ impl<'de> Deserializer<'de> for FieldSearch<'_> {
             let below = Self { path, ..self };
             return visitor.visit_map(MapDeserializer::<_, Error>::new(once((name, below))));
         }
-        self.is_found.set(fields.contains(&name));
+        self.result.is_found.set(fields.contains(&name));
+        self.result.names.set(fields);
         self.deserialize_any(visitor)
     }
 
     /// Any name may be in a map.
     fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
-        self.is_found.set(true);
+        self.result.is_found.set(true);
         self.deserialize_any(visitor)
     }
 

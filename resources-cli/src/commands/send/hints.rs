@@ -1,10 +1,7 @@
 //! What is wrong with a body that a person or a shell script wrote, and what to write instead.
 
-use std::cell::Cell;
-
-use serde::de::value::Error;
-use serde::de::{DeserializeOwned, Error as _, Visitor};
-use serde::{Deserializer, forward_to_deserialize_any};
+use resources_observer::filter::field_names;
+use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
 /// Why `text`, which begins as an object does, is no JSON. `None` for any other text.
@@ -58,10 +55,7 @@ fn remedy(before: &str, rest: &str) -> Option<&'static str> {
 
 /// Names each field of `body` that a `T` lacks, but that is nearly one of its fields.
 pub(super) fn misspelt_fields<T: DeserializeOwned>(body: &str) -> Vec<String> {
-    let known = Cell::default();
-    // Always an error, as there is no value to read.
-    drop(T::deserialize(FieldNames(&known)));
-    let known = known.get();
+    let known = field_names::<T>();
     let given: Map<String, Value> = serde_json::from_str(body).unwrap_or_default();
     let misspelt = |name: &String| {
         let absent = known.iter().filter(|known| !given.contains_key(**known));
@@ -74,32 +68,6 @@ pub(super) fn misspelt_fields<T: DeserializeOwned>(body: &str) -> Vec<String> {
 
 /// From this similarity on, 0–1, one name is taken for a misspelling of another.
 const ALIKE: f64 = 0.88;
-
-/// Notes the fields that a type asks for, and reads no value.
-struct FieldNames<'a>(&'a Cell<&'static [&'static str]>);
-
-impl<'de> Deserializer<'de> for FieldNames<'_> {
-    type Error = Error;
-
-    fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, Error> {
-        Err(Error::custom("there is no value"))
-    }
-
-    fn deserialize_struct<V: Visitor<'de>>(
-        self,
-        _: &'static str,
-        fields: &'static [&'static str],
-        visitor: V,
-    ) -> Result<V::Value, Error> {
-        self.0.set(fields);
-        self.deserialize_any(visitor)
-    }
-
-    forward_to_deserialize_any! {
-        bool i8 i16 i32 i64 u8 u16 u32 u64 f32 f64 char str string bytes byte_buf option unit
-        unit_struct newtype_struct seq tuple tuple_struct map enum identifier ignored_any
-    }
-}
 
 #[cfg(test)]
 mod tests {
