@@ -34,9 +34,9 @@ use std::fmt;
 use serde::{Deserialize, Deserializer, de};
 use serde_json::Value;
 
-#[cfg(test)]
 #[doc(hidden)]
 pub use fields::field_names;
+#[cfg(test)]
 pub(crate) use fields::{ALERT, Values};
 pub use parse::FilterError;
 use value::{Operand, Order, Text};
