@@ -43,6 +43,7 @@ pub async fn run(settings: Settings, bus: Bus, stop: CancellationToken) -> Resul
         is_dry_run: dry_run,
         reports: publisher.clone(),
         broker: broker.clone(),
+        probe: Arc::clone(&status_changed),
         direct: to_notifier,
         questions: judge_questions,
     };

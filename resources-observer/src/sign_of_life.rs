@@ -30,6 +30,7 @@ pub(crate) struct Signs {
     /// Answers since when it knows alerts.
     pub(crate) judge: mpsc::Sender<oneshot::Sender<u64>>,
     pub(crate) notifier: mpsc::Sender<oneshot::Sender<Vec<TargetStatus>>>,
+    /// Asks for a sign at once: the status of a target changed, or the judge probes the broker.
     pub(crate) status_changed: Arc<Notify>,
     /// Isolated: a login may lack the right to publish reports, and must go on with alerts.
     pub(crate) publisher: Publisher,

@@ -1,12 +1,13 @@
 //! Reads analyses, judges them on a thread of its own, and publishes the alerts that follow.
 
 use std::ops::RangeInclusive;
+use std::sync::Arc;
 use std::time::Duration;
 
 use resources_core::bus::{Bus, Publisher, Source};
 use resources_core::service::{Failure, now_ms};
 use resources_store::{Chunk, Location, Stopped, StreamReader, batch_time};
-use tokio::sync::mpsc;
+use tokio::sync::{Notify, mpsc};
 use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 use tokio_util::sync::CancellationToken;
@@ -18,7 +19,7 @@ use super::publish::publish;
 use super::raised;
 use super::report;
 use super::rules::Rules;
-use crate::broker::Broker;
+use crate::broker::{Broker, BrokerState};
 use crate::direct::DirectSender;
 use crate::reactions::Reactions;
 use crate::sign_of_life::Questions;
@@ -65,6 +66,8 @@ pub(crate) struct Wiring {
     pub(crate) reports: Publisher,
     pub(crate) is_dry_run: bool,
     pub(crate) broker: Broker,
+    /// Has a sign of life published at once, which shows whether the broker takes messages.
+    pub(crate) probe: Arc<Notify>,
     pub(crate) direct: DirectSender,
     /// Of the sign of life: since when alerts are known.
     pub(crate) questions: Questions<u64>,
@@ -97,7 +100,9 @@ pub(crate) async fn run_with(
     let (confirmed, confirms) = mpsc::channel(MAX_PUBLISHING);
     let broker = wiring.as_ref().map(|wiring| wiring.broker.clone());
     let broker = broker.unwrap_or_else(|| Broker::new(alerts_bus.link(), None));
-    let mut publishing = tokio::spawn(publish(alerts_bus.publisher(), broker, alerts, confirmed));
+    let probe = wiring.as_ref().map(|wiring| Arc::clone(&wiring.probe)).unwrap_or_default();
+    let mut publishing =
+        tokio::spawn(publish(alerts_bus.publisher(), broker.clone(), alerts, confirmed));
     // These end when the set is dropped.
     let mut helpers = JoinSet::new();
     let (to_judge, events) = mpsc::channel(1);
@@ -126,6 +131,9 @@ pub(crate) async fn run_with(
         handed_over: Cursor::START,
         questions,
         is_reading: false,
+        broker,
+        probe,
+        has_probed: false,
     };
     let analyses = StreamReader::new(&bus, Source::Analyses(start));
     let judging = analyses.run_worker("alerts", |chunks| worker.run(chunks), stop.clone());
@@ -166,6 +174,10 @@ struct Worker {
     questions: Questions<u64>,
     /// Whether the link to the stream of analyses is up.
     is_reading: bool,
+    broker: Broker,
+    probe: Arc<Notify>,
+    /// Whether the broker was probed since hosts became late.
+    has_probed: bool,
 }
 
 /// How far the stored alerts were read for one purpose.
@@ -215,10 +227,7 @@ impl Worker {
                     question.send(self.judge.engine.known_since_ms()).ok();
                 }
                 _ = report_all.tick() => self.judge.engine.report_all(),
-                _ = ticks.tick() => {
-                    self.judge.tick(now_ms());
-                    self.report();
-                }
+                _ = ticks.tick() => self.tick(now_ms()),
                 _ = summary.tick() => self.judge.log_summary(),
             }
             // Timers advance only while this waits: a backlog would hold up ticks, as an absence does.
@@ -246,6 +255,17 @@ impl Worker {
         // Alerts without a confirm are published again at the next start.
         timeout(LAST_CONFIRMS_LIMIT, last_confirms).await.ok();
         self.store().await
+    }
+
+    fn tick(&mut self, now_ms: u64) {
+        self.judge.engine.broker(matches!(self.broker.state(), BrokerState::Problem(_)), now_ms);
+        self.judge.tick(now_ms);
+        self.report();
+        // Only a publisher learns that the broker blocks, and the next regular sign may come too late.
+        let is_suspected = self.judge.engine.suspects_broker(now_ms);
+        if !std::mem::replace(&mut self.has_probed, is_suspected) && is_suspected {
+            self.probe.notify_one();
+        }
     }
 
     fn judge_chunk(&mut self, chunk: &Chunk) {

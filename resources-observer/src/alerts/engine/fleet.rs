@@ -52,6 +52,9 @@ pub(in crate::alerts) struct Fleet {
     /// Since when the link for events is up.
     #[serde(skip)]
     pub(super) events_up_ms: Option<u64>,
+    /// Whether the broker takes no messages of this program, and so probably none of hosts.
+    #[serde(skip)]
+    pub(super) is_broker_failing: bool,
     /// Hosts that should send, counted while nothing is received.
     #[serde(skip)]
     pub(super) live: usize,
@@ -72,6 +75,11 @@ impl Fleet {
     /// Whether a host that sends nothing can be blamed for it.
     pub(super) const fn is_listening(&self) -> bool {
         self.link_down_ms.is_none() && !self.pipeline.is_raised() && !self.is_catching_up
+    }
+
+    /// For how long nothing was received, without the time in which nothing could be.
+    pub(super) fn quiet_ms(&self, now_ms: u64) -> u64 {
+        now_ms.saturating_sub(self.received_ms.max(self.listening_since_ms))
     }
 
     /// Whether a newer sample would have arrived, rather than wait in a backlog.

@@ -8,11 +8,34 @@ use super::alert_slot::{Context, Subject};
 /// Hosts are only counted once nothing was received for this long, in milliseconds.
 const STALLED_MS: u64 = 5_000;
 
+/// The broker is probed once nothing was received for this long, before a host can be called silent.
+const PROBE_AFTER_MS: u64 = 2_000;
+
 /// Without a link nobody knows whether hosts send, so these replace the usual words of the alert.
 const LINK_LOST: &str = "the observer lost its connection to the broker";
 const LINK_BACK: &str = "the observer is connected to the broker again";
 
 impl Engine {
+    /// Whether a host is late while no other one sends, so that the broker may be the cause.
+    pub(in crate::alerts) fn suspects_broker(&self, now_ms: u64) -> bool {
+        self.fleet.quiet_ms(now_ms) >= PROBE_AFTER_MS
+            && self.hosts.values().any(|host| host.is_live() && host.is_late(&self.fleet, now_ms))
+    }
+
+    /// Notes whether the broker takes no messages, as under a disk or memory alarm.
+    pub(in crate::alerts) fn broker(&mut self, is_failing: bool, now_ms: u64) {
+        let has_recovered =
+            std::mem::replace(&mut self.fleet.is_broker_failing, is_failing) && !is_failing;
+        // Hosts get time to send again. Without an alert only once, or a broker that often fails for a
+        // moment would hide a dead host.
+        let is_first = self.fleet.listening_since_ms <= self.fleet.received_ms;
+        if has_recovered
+            && (self.fleet.pipeline.is_raised() || (is_first && self.suspects_broker(now_ms)))
+        {
+            self.fleet.listening_since_ms = now_ms;
+        }
+    }
+
     /// A host sent something new at `now_ms`.
     pub(super) fn pipeline_works(&mut self, now_ms: u64, alerts: &mut Vec<AlertMessage>) {
         self.fleet.received_ms = self.fleet.received_ms.max(now_ms);
@@ -42,6 +65,7 @@ impl Engine {
         if fleet.pipeline.is_raised()
             && fleet.live <= 1
             && fleet.link_down_ms.is_none()
+            && !fleet.is_broker_failing
             && !fleet.is_catching_up
             && is_long_ago(&fleet.listening_since_ms)
             && let Some(reason) = self.end_without_samples(now_ms)
@@ -82,7 +106,8 @@ impl Engine {
         }
     }
 
-    /// Since when nothing is received although most of several hosts should have sent.
+    /// Since when nothing is received although most of several hosts should have sent, or the only
+    /// one while the broker fails.
     fn stalled_since_ms(&mut self, now_ms: u64) -> Option<u64> {
         let since_ms = self.fleet.received_ms.max(self.fleet.listening_since_ms);
         if now_ms.saturating_sub(since_ms) < STALLED_MS {
@@ -97,7 +122,8 @@ impl Engine {
             late_count += usize::from(host.is_late(&self.fleet, now_ms));
         }
         self.fleet.live = live_count;
-        (late_count >= 2 && late_count * 2 >= live_count).then_some(since_ms)
+        let is_held_up = live_count == 1 && late_count == 1 && self.fleet.is_broker_failing;
+        (is_held_up || (late_count >= 2 && late_count * 2 >= live_count)).then_some(since_ms)
     }
 
     fn raise_pipeline(&mut self, since_ms: u64, now_ms: u64, alerts: &mut Vec<AlertMessage>) {

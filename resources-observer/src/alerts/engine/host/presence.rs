@@ -254,9 +254,10 @@ impl Host {
     }
 
     /// Whether it is silent, and nothing else explains it: samples of others arrived that were taken
-    /// long enough after its last one, or there is no other host.
+    /// long enough after its last one, or there is no other host and the broker works.
     fn is_silent(&self, fleet: &Fleet, now_ms: u64) -> bool {
-        let known_until_ms = if fleet.live <= 1 { now_ms } else { fleet.known_until_ms };
+        let is_only_cause = fleet.live <= 1 && !fleet.is_broker_failing;
+        let known_until_ms = if is_only_cause { now_ms } else { fleet.known_until_ms };
         fleet.is_listening() && self.is_live() && self.is_overdue(fleet, known_until_ms)
     }
 }

@@ -234,6 +234,45 @@ fn the_only_host_is_silent_however_old_its_last_samples_were() {
     );
 }
 
+/// The alerts about one host that sends until second 10 and again from `back`. The broker fails in the
+/// seconds that `fails`, which the observer learns only after it has asked for a probe.
+fn alone(
+    rules: &str,
+    fails: impl Fn(u64) -> bool,
+    back: u64,
+) -> Vec<(AlertKind, Option<EndReason>)> {
+    let (mut stage, mut has_probed) = (Stage::new(rules), false);
+    for second in 0..200 {
+        let at_ms = second * SECOND_MS;
+        if second <= 10 || second >= back {
+            stage.observe(&sent("r", second, 1.0), at_ms);
+        }
+        stage.engine.broker(has_probed && fails(second), START_MS + at_ms);
+        stage.tick(at_ms);
+        has_probed |= stage.engine.suspects_broker(START_MS + at_ms);
+    }
+    stage.take_ends()
+}
+
+#[test]
+fn the_only_host_is_not_silent_while_the_broker_blocks() {
+    for rules in
+        ["", "pipeline.after = '1m'", "default.silent = { intervals = 4, at_least = '5s' }"]
+    {
+        let alerts = alone(rules, |second| second < 100, 102);
+        assert_eq!(alerts, episode(AlertKind::Pipeline, EndReason::Recovered), "{rules}");
+    }
+    assert_eq!(alone("", |second| second < 24, 28), [], "its samples follow a short block");
+}
+
+#[test]
+fn the_only_host_is_silent_when_it_sends_nothing_to_a_broker_that_works_again() {
+    let silent = (AlertKind::Silent, None);
+    let replaced = episode(AlertKind::Pipeline, EndReason::Replaced);
+    assert_eq!(alone("", |second| second < 100, u64::MAX), [replaced, vec![silent]].concat());
+    assert_eq!(alone("", |second| second % 7 == 0, u64::MAX), [silent], "short failures");
+}
+
 #[test]
 fn hosts_that_may_be_off_do_not_count_for_the_pipeline() {
     let all_day = "quiet = [{ from = \"00:00\", to = \"00:00\" }]";
