@@ -102,7 +102,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn the_cause_tells_an_absent_broker_from_one_that_blocks() {
+    async fn the_cause_distinguishes_an_absent_broker_from_one_that_blocks() {
         let link = || watch::channel(Link::since_now(LinkState::Up));
         let ((bus, of_bus), (reports, of_reports)) = (link(), link());
         let broker = Broker::new(of_bus, Some(of_reports));

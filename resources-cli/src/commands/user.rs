@@ -268,7 +268,7 @@ fn check_user(users: &Users, name: &str, lack: &str) -> Result<(), Failure> {
     }
 }
 
-/// Checks that no account has `name` in any case: a proxy may not tell such names apart.
+/// Checks that no account has `name` in any case: a proxy may not distinguish such names.
 fn check_free(users: &Users, name: &str) -> Result<(), Failure> {
     let accounts = users.accounts(now_ms()).map_err(unusable)?;
     accounts.iter().find(|account| is_same_name(&account.name, name)).map_or(Ok(()), |account| {

@@ -104,7 +104,7 @@ impl Notifier {
                 notifier.router.incidents.receivers.push(receiver.key.clone());
             }
         }
-        // A reaction that is gone or has no route is no longer a failure to tell new receivers of.
+        // New receivers are not notified of the failure of a reaction that is gone or has no route.
         notifier.judge_reactions(now_ms);
         notifier.offer(notifier.router.all_raised(), &upgraded);
         // These are sent again: whether they were delivered is not known.

@@ -60,8 +60,8 @@ impl Notification {
     }
 
     /// A line for each listed alert, and how many more there are.
-    pub(in crate::reactions) fn lines(&self, tells_delay: bool) -> Vec<String> {
-        let line = if tells_delay { line_of } else { line_without_delay };
+    pub(in crate::reactions) fn lines(&self, shows_delay: bool) -> Vec<String> {
+        let line = if shows_delay { line_of } else { line_without_delay };
         let lines = self.alerts.iter().map(|one| line(&one.alert, &self.clock));
         lines.chain(self.truncated.map(|truncated| format!("… and {truncated} more"))).collect()
     }

@@ -207,7 +207,7 @@ impl Twins {
         self.runs.push(run);
     }
 
-    /// Tells the machines apart, as far as their samples can.
+    /// Describes each machine by its samples, so that people can identify it.
     fn note(&self) -> String {
         let twins = self.runs.iter().filter(|run| run.is_twin);
         let samples = twins.filter_map(|run| run.sample.as_deref()).take(3);
