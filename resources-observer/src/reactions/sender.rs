@@ -122,7 +122,10 @@ impl SendError {
 
     /// The text of the notification cannot be made.
     fn template(cause: impl ToString) -> Self {
-        Self::permanent("template", cause)
+        let cause = cause.to_string();
+        let retry =
+            if template::is_about_size(&cause) { Retry::WithFewerAlerts } else { Retry::Never };
+        Self { class: "template".into(), cause, retry }
     }
 }
 

@@ -203,9 +203,20 @@ impl Email {
         }
     }
 
+    /// The subject and the body. When a template fails, people get the usual words and the cause.
+    fn words(&self, notification: &Notification) -> (String, String) {
+        let subject = self.subject.render(notification);
+        let words = subject.and_then(|subject| Ok((subject, self.body.render(notification)?)));
+        words.unwrap_or_else(|cause| {
+            let reaction = &*notification.reaction;
+            tracing::warn!(reaction, "reaction {reaction} sends the default text, as {cause}");
+            let body = format!("{}\n\nThis is the default text, as {cause}\n", notification.text());
+            (format!("[resources] {}", notification.subject()), body)
+        })
+    }
+
     fn message(&self, notification: &Notification) -> Result<Message, SendError> {
-        let subject = self.subject.render(notification).map_err(SendError::template)?;
-        let body = self.body.render(notification).map_err(SendError::template)?;
+        let (subject, body) = self.words(notification);
         let domain = self.from.email.domain();
         let mut message = Message::builder()
             .from(self.from.clone())
@@ -279,6 +290,17 @@ mod tests {
         };
         assert_eq!(target("port = 465"), "e-mail to b@b.c by a.example:465 with TLS");
         assert_eq!(target(""), "e-mail to b@b.c by a.example:587 with STARTTLS");
+    }
+
+    #[test]
+    fn a_template_that_fails_costs_only_the_wording() {
+        let table = "server = 'a.example'\nfrom = 'a@b.c'\nto = ['b@b.c']\n\
+            body = '{{ text * 9999999 if reaction == \"mail\" }}'";
+        let email = Email::new(toml::from_str(table).unwrap()).unwrap();
+        let notification = Notification::made_up("mail", 0, None, false);
+        let (subject, body) = email.words(&notification);
+        assert!(subject.ends_with(&notification.subject()), "{subject}");
+        assert!(body.starts_with(&notification.text()) && body.contains("1 MiB"), "{body}");
     }
 
     #[test]

@@ -1,8 +1,9 @@
 //! Texts with the fields of a notification in them.
 
-mod size;
+mod limits;
+mod meter;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 
 use minijinja::value::{Object, Serde, Value};
 use minijinja::{
@@ -16,11 +17,8 @@ use crate::reactions::notification::Notification;
 use crate::reactions::secret::{Hidden, MASK, Secrets};
 use crate::zone::Zone;
 
-/// Name of the one template of an environment.
+/// What the engine calls every template.
 const NAME: &str = "template";
-
-/// Steps after which a template is ended: enough for a thousand alerts.
-const FUEL: u64 = 1_000_000;
 
 /// The variables of a template.
 const VARIABLES: [&str; 10] = [
@@ -56,9 +54,21 @@ pub(super) enum Form {
     Plain,
 }
 
+impl Form {
+    const fn escape(self) -> AutoEscape {
+        match self {
+            Self::Json => AutoEscape::Json,
+            Self::Html => AutoEscape::Html,
+            Self::UrlEncoded | Self::Plain => AutoEscape::None,
+        }
+    }
+}
+
 /// A template that works: it was tried with example notifications.
 pub(super) struct Template {
     environment: Environment<'static>,
+    source: String,
+    form: Form,
     /// Those that it writes, to keep them out of its errors.
     secrets: Secrets,
 }
@@ -90,24 +100,16 @@ impl Template {
         form: Form,
         named: Option<BTreeMap<String, Hidden>>,
     ) -> Result<Self, String> {
-        let mut environment = Environment::new();
-        environment.set_fuel(Some(FUEL));
+        let mut environment = limits::environment();
         // Some alerts have no resource or no level: nothing is written for it.
         environment.set_undefined_behavior(UndefinedBehavior::Chainable);
-        environment.set_auto_escape_callback(move |_| match form {
-            Form::Json => AutoEscape::Json,
-            Form::Html => AutoEscape::Html,
-            Form::UrlEncoded | Form::Plain => AutoEscape::None,
-        });
         environment.set_formatter(move |output, state, value| {
-            size::count_written(state, value)?;
             if form == Form::UrlEncoded && !value.is_safe() {
                 let text: String = byte_serialize(value.to_string().as_bytes()).collect();
                 return Ok(output.write_str(&text)?);
             }
             escape_formatter(output, state, value)
         });
-        size::bound_filters(&mut environment);
         if form == Form::UrlEncoded {
             // The built-in one marks its result as escaped.
             environment.add_filter("tojson", |value: Value| {
@@ -115,9 +117,8 @@ impl Template {
                     .map_err(|error| Error::new(ErrorKind::InvalidOperation, error.to_string()))
             });
         }
-        environment.add_filter("datetimeformat", datetimeformat);
-        environment.add_template_owned(NAME, source).map_err(|error| one_line(&error))?;
-        let mut template = Self { environment, secrets: Secrets::default() };
+        let source = limits::without_constant_products(&source);
+        let mut template = Self { environment, source, form, secrets: Secrets::default() };
         if let Some(named) = named {
             template.add_secrets(&named)?;
         }
@@ -135,11 +136,17 @@ impl Template {
         Ok(template)
     }
 
+    /// The variables that it reads; `with_fields` as paths such as `secrets.key`.
+    fn variables(&self, with_fields: bool) -> Result<HashSet<String>, String> {
+        let environment = Environment::empty();
+        let template = environment.template_from_named_str(NAME, &self.source);
+        Ok(template.map_err(|error| one_line(&error))?.undeclared_variables(with_fields))
+    }
+
     /// Reads the secrets that it names. It gets no others.
     fn add_secrets(&mut self, named: &BTreeMap<String, Hidden>) -> Result<(), String> {
-        let template = self.environment.get_template(NAME).map_err(|error| one_line(&error))?;
         let mut values: BTreeMap<&str, BTreeMap<String, String>> = BTreeMap::new();
-        for path in template.undeclared_variables(true) {
+        for path in self.variables(true)? {
             let mut words = path.split('.');
             let (variable, name) = (words.next().unwrap_or_default(), words.next());
             let (variable, name, value) = match (variable, name) {
@@ -162,9 +169,8 @@ impl Template {
     }
 
     fn check_variables(&self) -> Result<(), String> {
-        let template = self.environment.get_template(NAME).map_err(|error| one_line(&error))?;
-        let unknown = template
-            .undeclared_variables(false)
+        let unknown = self
+            .variables(false)?
             .into_iter()
             .filter(|name| !VARIABLES.contains(&name.as_str()))
             .filter(|name| !self.environment.globals().any(|(global, _)| global == name));
@@ -184,22 +190,33 @@ impl Template {
                 names.map(|name| (name.to_string(), MASK)).collect();
             environment.add_global(variable.to_owned(), Value::from(Serde(masks)));
         }
-        Self { environment, secrets: self.secrets.clone() }.render(notification)
+        self.render_in(&environment, notification)
     }
 
     /// The text for one notification, or what failed in which line of the template.
     pub(super) fn render(&self, notification: &Notification) -> Result<String, String> {
+        self.render_in(&self.environment, notification)
+    }
+
+    fn render_in(
+        &self,
+        environment: &Environment<'_>,
+        notification: &Notification,
+    ) -> Result<String, String> {
         let fields = Value::from(Serde(notification));
         let zone = Value::from_object(notification.clock.zone.clone().unwrap_or_default());
         let (subject, text) = (notification.subject(), notification.text());
         let outcome = Value::from(Serde(notification.outcome()));
         let texts = context! { subject, text, outcome, __zone => zone };
         let context = context! { ..texts, ..fields };
-        self.environment
-            .get_template(NAME)
-            .and_then(|template| size::render(&template, context))
+        limits::render(environment, &self.source, self.form.escape(), context)
             .map_err(|error| self.secrets.masked(&one_line(&error)))
     }
+}
+
+/// Whether this error of [`Template::render`] may not occur with fewer alerts.
+pub(super) fn is_about_size(error: &str) -> bool {
+    error.ends_with(meter::TOO_MUCH)
 }
 
 /// The filter that writes a time in milliseconds, by default as `2026-01-31 18:00 CET`.
@@ -222,6 +239,7 @@ fn one_line(error: &Error) -> String {
 
 #[cfg(test)]
 mod tests {
+    use super::super::{Retry, SendError};
     use super::*;
 
     fn render(source: &str, form: Form) -> Result<String, String> {
@@ -340,16 +358,107 @@ mod tests {
     }
 
     #[test]
+    fn a_template_ends_before_its_variables_fill_the_memory() {
+        let grown = |first: &str, next: &str| {
+            format!(
+                "{{% set n = namespace(a={first}) %}}{{% for _ in range(40) %}}\
+                 {{% set a = n.a %}}{{% set n.a = {next} %}}{{% endfor %}}"
+            )
+        };
+        let unwritten = |value: &str| format!("{{% set a = {value} %}}");
+        let big = "'x' * 1000000";
+        for source in [
+            grown("text", "a ~ a"),
+            grown("text", "a + a"),
+            grown("text", "a * 2"),
+            grown("text", "'%s%s' | format(a, a)"),
+            grown("text", "[a, a] | join"),
+            grown("text", "[a, a] | string"),
+            grown(big, "{'a': a, 'b': a}"),
+            grown(big, "dict(a=a, b=a)"),
+            grown(&format!("[{big}]"), "a + a"),
+            grown(&format!("({big},)"), "a + a"),
+            grown(&format!("[{big}]"), "a | chain(a) | list"),
+            unwritten("'x' * 99999999 ~ 'x' * 99999999"),
+            unwritten("(1,) * 99999999"),
+            unwritten("'%999999999s' | format(1)"),
+            unwritten(&format!("('%(a)s' * 9999) | format({{'a': {big}}})")),
+            unwritten("[1] | batch(999999999, 0)"),
+            unwritten("[1] | slice(999999999)"),
+            unwritten("[1] | tojson(indent=999999999)"),
+            unwritten("text | indent(*[999999999])"),
+            unwritten("range(9999) | map('indent', 999999, true)"),
+            unwritten(&format!("([none] * 9999) | map(attribute='a', default={big})")),
+            format!(
+                "{{% set a %}}{{% for _ in range(99999) %}}{:9999}{{% endfor %}}{{% endset %}}",
+                1
+            ),
+            "{% macro m(a) %}{{ m(a ~ a) }}{% endmacro %}{{ m(text) }}".to_owned(),
+            format!("{{% macro m(a) %}}{{{{ m(a ~ 1) }}}}{{% endmacro %}}{{{{ m({big} * 3) }}}}"),
+            format!("{{% block b %}}{}{{% endblock %}}", grown("text", "a ~ a")),
+        ] {
+            let error = render(&source, Form::Plain).unwrap_err();
+            let retry = SendError::template(&error).retry;
+            assert_eq!(retry, Retry::WithFewerAlerts, "{source:.200}: {error}");
+        }
+    }
+
+    #[test]
+    fn a_template_may_collect_a_thousand_alerts_in_a_variable() {
+        let source = "{% set n = namespace(all='') %}{% for alert in alerts %}\
+            {% set n.all = n.all ~ alert.host ~ ' ' * 200 ~ loop.index ~ '/' ~ alerts | length %}\
+            {% endfor %}{{ n.all }}";
+        let mut notification = Notification::made_up("chat", 0, None, false);
+        notification.alerts = vec![notification.alerts[0].clone(); 1_000];
+        let template = Template::new(source.to_owned(), Form::Plain, None).unwrap();
+        let text = template.render(&notification).unwrap();
+        assert!(text.len() > 200_000 && text.ends_with(" 1000/1000"));
+    }
+
+    #[test]
+    fn the_limits_change_no_text() {
+        for source in [
+            "{{ 7 - 2 * 3 }} {{ -2 * 2 ** 3 * 1.5 }} {{ 'a' ~ 1 ~ none ~ [].x }} {{ '* ' * 2 }} 1 * 2",
+            "{{ [1] + [2] * 2 }} {{ (1, 2) + (3,) }} {{ 'abc'[1:] }} {{ 1 < 2 < 3 }} {{ 1 in [1] }}",
+            "{% macro m(a, b=2) %}<{{ a }}{{ b }}{{ caller() if caller }}>{% endmacro %}\
+             {{ m(1) }}{{ m(*[3], **{'b': 4}) }}{% call m('<', b=6) %}&{% endcall %}",
+            "{% for a in [[1, [2]], 3] recursive %}{{ loop.cycle('a', 'b') }}\
+             {{ '(' ~ loop(a) ~ ')' if a is sequence else a }}{% else %}-{% endfor %}",
+            "{% for a, b in {'x': 1, 'y': 1 + 1} | items if b is ge 1 %}{{ loop.changed(a) }}\
+             {{ loop.nextitem }}{% endfor %}",
+            "{% set a | upper %}<b>{% endset %}{{ a }}{% filter indent(2, first=true) %}a{% endfilter %}",
+            "{% block b %}{{ '%5.1f %% %s' | format(1, '<') }}{% endblock %}{{ self.b() }}\n",
+            "{{ 'a,b' | split(',') | reverse | map('upper') | batch(3, 0) | list | tojson(2) }}",
+        ] {
+            for form in [Form::Plain, Form::Html] {
+                let mut unlimited = Environment::new();
+                unlimited.set_auto_escape_callback(move |_| form.escape());
+                let expected = unlimited.render_str(source, context! {}).unwrap();
+                let (environment, escape) = (limits::environment(), form.escape());
+                let prepared = limits::without_constant_products(source);
+                let text = limits::render(&environment, &prepared, escape, context! {});
+                assert_eq!(text.unwrap(), expected, "{source}");
+            }
+        }
+    }
+
+    #[test]
     fn a_template_that_cannot_work_is_refused() {
         for (source, form, words) in [
             ("a\n{% if %}", Form::Plain, "in its line 2"),
             ("{{ txet }}", Form::Plain, "names txet, but there is only alerts, group"),
             ("{\"text\": \"{{ text }}\"}", Form::Json, "no JSON"),
-            ("{{ text | no_such }}", Form::Plain, "no_such"),
+            ("\n{{ text | no_such }}\n{{ 1 }}", Form::Plain, "line 2: filter no_such"),
+            ("{% set n = namespace() %}{% set n.a = [n] %}{{ n }}", Form::Plain, "in itself"),
+            (
+                "{% set n = namespace() %}{% for _ in range(99999) %}{% set n.a = [n.a] %}{% endfor %}",
+                Form::Plain,
+                "nested too deeply",
+            ),
             (
                 "{% for a in range(9999) %}{% for b in range(9999) %}{% endfor %}{% endfor %}",
                 Form::Plain,
-                "fuel",
+                "runs for too long",
             ),
         ] {
             let error = render(source, form).unwrap_err();

@@ -1,0 +1,145 @@
+//! Runs a template within limits of memory and time.
+//!
+//! The engine only counts steps, and one step such as `a ~ a` can double the memory in use. So every
+//! instruction that reads or makes whole values gets a check of [`meter`] before and behind it.
+
+use std::borrow::Cow;
+use std::thread;
+
+use minijinja::machinery::{
+    CodeGenerator, Instruction, Instructions, Token, eval, make_string_output, parse, tokenize,
+};
+use minijinja::syntax::SyntaxConfig;
+use minijinja::{AutoEscape, Environment, Error, ErrorKind, Value};
+
+use super::NAME;
+use super::meter::{self, MAX_TEXT_BYTES, too_long, too_much};
+
+/// A million steps of a template, enough for a thousand alerts, and the steps that measure them.
+const FUEL: u64 = 5_000_000;
+
+/// The engine frees nested values recursively. Only the part in use takes memory.
+const STACK_BYTES: usize = 128 << 20;
+
+/// Makes the engine look a filter up by its name.
+const NOT_CACHED: u8 = u8::MAX;
+
+/// An environment for [`render`]. It holds no template, as an included one would not be measured.
+pub(super) fn environment() -> Environment<'static> {
+    let mut environment = Environment::new();
+    environment.set_fuel(Some(FUEL));
+    meter::add_filters(&mut environment);
+    environment
+}
+
+/// The same template, in which the compiler computes no product such as `'x' * 99999999`. It would
+/// do so without a limit.
+pub(super) fn without_constant_products(source: &str) -> String {
+    let (mut text, mut copied, mut may_be_constant) = (String::new(), 0, false);
+    // The parser reports a mistake.
+    for (token, span) in tokenize(source, false, SyntaxConfig::default()).map_while(Result::ok) {
+        if may_be_constant && matches!(token, Token::Mul) {
+            let at = span.start_offset as usize;
+            text.extend([&source[copied..at], "|", meter::RESULT]);
+            copied = at;
+        }
+        may_be_constant = matches!(
+            token,
+            Token::Str(_)
+                | Token::String(_)
+                | Token::Int(_)
+                | Token::Int128(_)
+                | Token::Float(_)
+                | Token::ParenClose
+                | Token::BracketClose
+        );
+    }
+    text + &source[copied..]
+}
+
+/// The text of `source`, which [`without_constant_products`] has prepared. It is made on a thread of
+/// its own, so that a panic of the engine is an error.
+pub(super) fn render(
+    environment: &Environment<'_>,
+    source: &str,
+    escape: AutoEscape,
+    context: Value,
+) -> Result<String, Error> {
+    let failed = |cause: Cow<'static, str>| Error::new(ErrorKind::InvalidOperation, cause);
+    thread::scope(|scope| {
+        let thread = thread::Builder::new().name(NAME.to_owned()).stack_size(STACK_BYTES);
+        thread
+            .spawn_scoped(scope, || run(environment, source, escape, context))
+            .map_err(|error| failed(format!("no thread can be started for it: {error}").into()))?
+            .join()
+            .map_err(|_| failed("the template engine failed on it; write it otherwise".into()))?
+    })
+}
+
+fn run(
+    environment: &Environment<'_>,
+    source: &str,
+    escape: AutoEscape,
+    context: Value,
+) -> Result<String, Error> {
+    let mut generator = CodeGenerator::new(NAME, source);
+    generator.compile_stmt(&parse(source, NAME, SyntaxConfig::default())?);
+    let (mut program, mut blocks) = generator.finish();
+    blocks.values_mut().chain([&mut program]).for_each(add_meters);
+    let mut text = String::new();
+    eval(environment, &program, context, &blocks, &mut make_string_output(&mut text), escape)
+        .map_err(|error| if error.kind() == ErrorKind::OutOfFuel { too_long() } else { error })?;
+    if text.len() > MAX_TEXT_BYTES { Err(too_much()) } else { Ok(text) }
+}
+
+/// Replaces instructions by jumps to their measured forms behind the end. Inserting those would move
+/// the targets of other jumps.
+fn add_meters(program: &mut Instructions<'_>) {
+    let end = program.add(Instruction::Jump(u32::MAX));
+    for at in 0..end {
+        let Some(steps) = program.get(at).and_then(measured) else { continue };
+        let line = program.get_line(at).and_then(|line| line.try_into().ok()).unwrap_or(1);
+        let steps = steps.into_iter().chain([Instruction::Jump(at + 1)]);
+        let places: Vec<u32> = steps.map(|step| program.add_with_line(step, line)).collect();
+        if let Some(original) = program.get_mut(at) {
+            *original = Instruction::Jump(places[0]);
+        }
+    }
+}
+
+/// `instruction` with its checks; `None` when it needs none.
+fn measured<'a>(instruction: &Instruction<'a>) -> Option<Vec<Instruction<'a>>> {
+    use Instruction as I;
+    use meter::{FACTORS, OPERANDS, RESULT, STORED, SUMMANDS, WRITTEN};
+
+    let filter = |name, count| I::ApplyFilter(name, Some(count), NOT_CACHED);
+    let (check, operands) = match *instruction {
+        I::Emit => return Some(vec![filter(WRITTEN, 1), I::Emit]),
+        I::EmitRaw(text) => {
+            let count = [I::LoadConst(text.into()), filter(WRITTEN, 1), I::DiscardTop];
+            return Some(count.into_iter().chain([I::EmitRaw(text)]).collect());
+        }
+        I::SetAttr(name) => {
+            return Some(vec![filter(STORED, 2), I::UnpackList(2), I::SetAttr(name)]);
+        }
+        I::UnpackLists(count) => {
+            let check = filter(OPERANDS, count.try_into().ok()?);
+            return Some(vec![check, I::UnpackList(count), I::UnpackLists(count)]);
+        }
+        I::ApplyFilter(RESULT | "length" | "count", ..) => return None,
+        I::Add => (SUMMANDS, 2),
+        I::Mul => (FACTORS, 2),
+        I::StringConcat | I::In | I::CompareAndPreserve(_) => (OPERANDS, 2),
+        I::PerformTest(_, Some(count @ 2..), _) => (OPERANDS, count),
+        // Without a count the arguments are those that `UnpackLists` has checked.
+        I::ApplyFilter(_, count, _)
+        | I::CallFunction(_, count)
+        | I::CallMethod(_, count)
+        | I::CallObject(count) => (OPERANDS, count.unwrap_or(0)),
+        I::Slice | I::BuildList(_) | I::BuildTuple(_) | I::BuildMap(_) => (OPERANDS, 0),
+        _ => return None,
+    };
+    let before = [filter(check, operands), I::UnpackList(operands.into())];
+    let before = before.into_iter().filter(|_| operands > 0);
+    Some(before.chain([instruction.clone(), filter(RESULT, 1)]).collect())
+}

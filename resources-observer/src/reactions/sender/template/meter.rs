@@ -1,0 +1,284 @@
+//! Measures the values of a running template, and ends it before they take too much memory.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use minijinja::tests::is_sameas;
+use minijinja::value::{Rest, Value, ValueKind, ValueOrKwargs};
+use minijinja::{Environment, Error, ErrorKind, State, filters};
+
+/// Longest text a template may make.
+pub(super) const MAX_TEXT_BYTES: usize = 1 << 20;
+
+/// Most that one instruction may read or make. A thousand alerts have about a quarter of it.
+const MAX_VALUE_BYTES: usize = 4 << 20;
+
+/// Most that a template writes in all. Text of a macro or a `set` block is written more than once.
+const MAX_WRITTEN_BYTES: usize = 8 << 20;
+
+/// Most that all texts in use and all lists ever made may take together.
+const MAX_HELD_BYTES: usize = 64 << 20;
+
+/// What an item of a list or map counts for, beside its text.
+const ITEM_BYTES: usize = 16;
+
+/// What each list or map that is made counts for. It also limits how deeply namespaces can be chained,
+/// which no walk sees when they are changed after they were stored.
+const OBJECT_BYTES: usize = 512;
+
+/// Shorter texts are not counted as held: the steps of a template limit their number.
+const LONG_TEXT_BYTES: usize = 256;
+
+const MAX_DEPTH: usize = 64;
+
+/// One step may read megabytes, so the number of steps does not limit the time.
+const TIME_LIMIT: Duration = Duration::from_secs(5);
+
+/// The filters that check the operands of an instruction, and return them for `UnpackList`.
+pub(super) const OPERANDS: &str = "__operands";
+pub(super) const SUMMANDS: &str = "__summands";
+pub(super) const FACTORS: &str = "__factors";
+pub(super) const STORED: &str = "__stored";
+
+/// The filters that count one value, and return it.
+pub(super) const RESULT: &str = "__result";
+pub(super) const WRITTEN: &str = "__written";
+
+pub(super) const TOO_MUCH: &str = "it makes more than 1 MiB of text; make it shorter";
+
+fn refused(cause: &'static str) -> Error {
+    Error::new(ErrorKind::InvalidOperation, cause)
+}
+
+pub(super) fn too_much() -> Error {
+    refused(TOO_MUCH)
+}
+
+pub(super) fn too_long() -> Error {
+    refused("it runs for too long; make its loops shorter")
+}
+
+fn within(bytes: usize, limit: usize) -> Result<usize, Error> {
+    if bytes > limit { Err(too_much()) } else { Ok(bytes) }
+}
+
+/// What one run of a template has used.
+struct Meter {
+    begun: Instant,
+    written_bytes: usize,
+    /// What filters have added in the current instruction; `map` calls one for each item.
+    growth_bytes: usize,
+    /// The long texts that were seen, by address. A text that only this map has is no longer in use.
+    texts: HashMap<usize, Arc<str>>,
+    text_bytes: usize,
+    list_bytes: usize,
+}
+
+impl Meter {
+    fn of<'a>(state: &'a mut State<'_, '_>) -> Result<&'a mut Self, Error> {
+        let meter = state.get_or_insert_extension_with(|| Self {
+            begun: Instant::now(),
+            written_bytes: 0,
+            growth_bytes: 0,
+            texts: HashMap::new(),
+            text_bytes: 0,
+            list_bytes: 0,
+        });
+        if meter.begun.elapsed() > TIME_LIMIT { Err(too_long()) } else { Ok(meter) }
+    }
+
+    fn operands(&mut self, values: &[Value]) -> Result<usize, Error> {
+        self.growth_bytes = 0;
+        values.iter().try_fold(0, |before, value| walk(value, before, 0, &mut |_| Ok(())))
+    }
+
+    /// Only the lengths count, as the sum of lists reads no item.
+    fn summands(&mut self, values: &[Value]) -> Result<usize, Error> {
+        within(values.iter().map(length_bytes).sum(), MAX_VALUE_BYTES)
+    }
+
+    fn factors(&mut self, values: &[Value]) -> Result<usize, Error> {
+        let times = values.iter().filter_map(Value::as_usize).max().unwrap_or(0);
+        within(self.summands(values)?.saturating_mul(times), MAX_VALUE_BYTES)
+    }
+
+    /// A namespace that holds itself would never be freed.
+    fn stored(&mut self, values: &[Value]) -> Result<usize, Error> {
+        let [value, namespace] = values else { return Ok(0) };
+        walk(value, 0, 0, &mut |part| {
+            if part.kind() == ValueKind::Map && is_sameas(part, namespace) {
+                return Err(refused("it stores a namespace in itself; store a copy of its fields"));
+            }
+            Ok(())
+        })
+    }
+
+    fn result(&mut self, value: &Value) -> Result<(), Error> {
+        self.list_bytes += value.as_object().map_or(0, |_| OBJECT_BYTES);
+        match value.kind() {
+            // It makes its items when they are read.
+            ValueKind::Iterable => return Ok(()),
+            ValueKind::Seq => self.list_bytes += length_bytes(value),
+            _ => {}
+        }
+        walk(value, 0, 0, &mut |part| {
+            let is_long = part.as_str().is_some_and(|text| text.len() >= LONG_TEXT_BYTES);
+            if is_long && let Some(text) = part.to_str() {
+                self.texts.entry(text.as_ptr().addr()).or_insert_with(|| {
+                    self.text_bytes += text.len();
+                    text
+                });
+            }
+            Ok(())
+        })?;
+        if self.text_bytes + self.list_bytes > MAX_HELD_BYTES {
+            self.texts.retain(|_, text| Arc::strong_count(text) > 1);
+            self.text_bytes = self.texts.values().map(|text| text.len()).sum();
+        }
+        within(self.text_bytes + self.list_bytes, MAX_HELD_BYTES).map(drop)
+    }
+
+    fn written(&mut self, value: &Value) -> Result<(), Error> {
+        self.written_bytes += size(value);
+        within(self.written_bytes, MAX_WRITTEN_BYTES).map(drop)
+    }
+}
+
+/// Calls `visit` with `value` and all its parts, and adds their size to `before`. A part counts each
+/// time it occurs, as it does in a text.
+fn walk(
+    value: &Value,
+    before: usize,
+    depth: usize,
+    visit: &mut dyn FnMut(&Value) -> Result<(), Error>,
+) -> Result<usize, Error> {
+    if depth > MAX_DEPTH {
+        return Err(refused("its lists or maps are nested too deeply; make them flatter"));
+    }
+    visit(value)?;
+    let bytes = within(before + value.as_str().map_or(0, str::len), MAX_VALUE_BYTES)?;
+    let Some(object) = value.as_object() else { return Ok(bytes) };
+    let mut add = |bytes, part: Value| walk(&part, bytes + ITEM_BYTES, depth + 1, visit);
+    if value.kind() == ValueKind::Map {
+        let pairs = object.try_iter_pairs().into_iter().flatten();
+        pairs.flat_map(<[Value; 2]>::from).try_fold(bytes, &mut add)
+    } else {
+        object.try_iter().into_iter().flatten().try_fold(bytes, &mut add)
+    }
+}
+
+/// Beyond every limit when `value` is too large to measure.
+fn size(value: &Value) -> usize {
+    walk(value, 0, 0, &mut |_| Ok(())).unwrap_or(MAX_HELD_BYTES)
+}
+
+/// The size of a text, or of a list without what is in its items.
+fn length_bytes(value: &Value) -> usize {
+    match (value.as_str(), value.len()) {
+        (Some(text), _) => text.len(),
+        (None, Some(items)) => items.saturating_mul(ITEM_BYTES).min(MAX_HELD_BYTES),
+        (None, None) => size(value),
+    }
+}
+
+/// Adds the checks, and makes the filters that multiply their input estimate their result first.
+pub(super) fn add_filters(environment: &mut Environment<'static>) {
+    type Check = fn(&mut Meter, &[Value]) -> Result<usize, Error>;
+    type Count = fn(&mut Meter, &Value) -> Result<(), Error>;
+    for (name, check) in [
+        (OPERANDS, Meter::operands as Check),
+        (SUMMANDS, Meter::summands),
+        (FACTORS, Meter::factors),
+        (STORED, Meter::stored),
+    ] {
+        let filter = move |state: &mut State<'_, '_>, values: Rest<ValueOrKwargs>| {
+            let mut values = values.into_values();
+            check(Meter::of(state)?, &values)?;
+            // `UnpackList` leaves the first item on top of the stack.
+            values.reverse();
+            Ok::<_, Error>(Value::from(values))
+        };
+        environment.add_filter(name, filter);
+    }
+    for (name, count) in [(RESULT, Meter::result as Count), (WRITTEN, Meter::written)] {
+        let filter = move |state: &mut State<'_, '_>, values: Rest<ValueOrKwargs>| {
+            let value = values.into_values().pop().unwrap_or_default();
+            count(Meter::of(state)?, &value).map(|()| value)
+        };
+        environment.add_filter(name, filter);
+    }
+    for (name, filter) in [
+        ("batch", Value::from_function(filters::batch)),
+        ("datetimeformat", Value::from_function(super::datetimeformat)),
+        ("format", Value::from_function(filters::format)),
+        ("indent", Value::from_function(filters::indent)),
+        ("join", Value::from_function(filters::join)),
+        ("replace", Value::from_function(filters::replace)),
+        ("slice", Value::from_function(filters::slice)),
+        ("tojson", Value::from_function(filters::tojson)),
+    ] {
+        let bounded = move |state: &mut State<'_, '_>, values: Rest<ValueOrKwargs>| {
+            let (values, meter) = (values.into_values(), Meter::of(state)?);
+            let added = growth(name, &values).unwrap_or(0);
+            meter.growth_bytes = within(meter.growth_bytes.saturating_add(added), MAX_VALUE_BYTES)?;
+            filter.call(state, &values)
+        };
+        environment.add_filter(name, bounded);
+    }
+}
+
+/// About how many bytes `filter` adds to its input; `None` when it lacks an argument for that.
+fn growth(filter: &str, values: &[Value]) -> Option<usize> {
+    let (input, arguments) = values.split_first()?;
+    let (times, bytes) = match filter {
+        "batch" => (largest_number(arguments)?, arguments.get(1).map(|_| ITEM_BYTES)?),
+        "slice" => (largest_number(arguments)?, ITEM_BYTES),
+        "indent" => (input.to_string().lines().count().max(1), largest_number(arguments)?),
+        "tojson" => (largest_number(arguments)?, size(input).div_ceil(ITEM_BYTES)),
+        "join" => (length_items(input), size(arguments.first()?)),
+        "replace" => {
+            let matches = input.to_string().matches(&arguments.first()?.to_string()).count();
+            (matches, size(arguments.get(1)?))
+        }
+        // A field of a time is at most 255 characters wide.
+        "datetimeformat" => (arguments.first()?.as_str()?.matches('%').count(), 255),
+        _ => return Some(format_growth(input.as_str()?, arguments)),
+    };
+    Some(times.saturating_mul(bytes))
+}
+
+fn length_items(value: &Value) -> usize {
+    value.len().unwrap_or_else(|| value.try_iter().map_or(0, Iterator::count))
+}
+
+/// Also among the arguments that are given by name.
+fn largest_number(arguments: &[Value]) -> Option<usize> {
+    let maps = arguments.iter().filter_map(|value| value.as_object()?.try_iter_pairs());
+    let named = maps.flatten().map(|(_, value)| value);
+    arguments.iter().cloned().chain(named).filter_map(|value| value.as_usize()).max()
+}
+
+/// The widths and precisions in `format`, and the values of `%(name)s`, which may be repeated.
+fn format_growth(format: &str, arguments: &[Value]) -> usize {
+    let of_field = |field: &str| {
+        let (value_bytes, rest) = match field.strip_prefix('(').and_then(|it| it.split_once(')')) {
+            Some((name, rest)) => {
+                let value = arguments.first().and_then(|values| values.get_attr(name).ok());
+                (value.as_ref().map_or(0, size), rest)
+            }
+            None => (0, field),
+        };
+        let numbers = rest.split(char::is_alphabetic).next().unwrap_or_default();
+        let numbers = numbers.split(|c: char| !c.is_ascii_digit()).filter_map(|it| it.parse().ok());
+        numbers.fold(value_bytes, usize::saturating_add)
+    };
+    let mut bytes = 0_usize;
+    for field in format.replace("%%", "").split('%').skip(1) {
+        bytes = bytes.saturating_add(of_field(field));
+        if bytes > MAX_VALUE_BYTES {
+            break;
+        }
+    }
+    bytes
+}
