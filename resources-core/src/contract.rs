@@ -6,6 +6,7 @@
 mod acknowledgement;
 mod alert;
 mod alert_message;
+mod alert_resource;
 mod analysis;
 mod decode;
 mod figure;
@@ -28,6 +29,7 @@ mod trace;
 pub use acknowledgement::Acknowledgement;
 pub use alert::{Alert, AlertDetails, AlertKind, AlertState};
 pub use alert_message::{AlertMessage, EndReason};
+pub use alert_resource::{AlertResource, ResourceScope};
 pub use analysis::{Levels, ResourceLevel, ResourceThresholds};
 pub use decode::object as parse_object;
 pub use figure::{FailedService, Figure};

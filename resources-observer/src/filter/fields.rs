@@ -4,7 +4,8 @@ use std::cell::Cell;
 use std::iter::once;
 
 use resources_core::contract::{
-    Acknowledgement, Alert, AlertMessage, Analysis, Kind, Levels, Measure, Removal, Silence,
+    Acknowledgement, Alert, AlertResource, Analysis, Kind, Levels, Measure, Removal, ResourceScope,
+    Silence,
 };
 use resources_core::service::settings_file::is_mount_point;
 use serde::de::value::{Error, MapDeserializer, SeqDeserializer};
@@ -196,19 +197,19 @@ impl Term {
                         ),
                     ),
                     Values::Resource => (
-                        all(&is_resource),
+                        all(&|text| resources(true).any(|form| can_be(text, form))),
                         format!(
                             "{field} is cpu, memory, swap or a disk such as disk:/var; disk:* is every \
                              disk"
                         ),
                     ),
                     Values::Subject => (
-                        all(&|text| is_resource(text) || is_other_subject(text)),
+                        all(&|text| AlertResource::ALL.iter().any(|form| can_be(text, form))),
                         format!(
                             "{field} is cpu, memory, swap or a disk such as disk:/var; disk:* is every \
                              disk. Others are {}, and names that begin with {}",
-                            FIGURES.join(", "),
-                            PREFIXES.join(", ")
+                            other_prefixes(false),
+                            other_prefixes(true)
                         ),
                     ),
                     Values::Key(end) => (
@@ -235,41 +236,28 @@ fn is_in_host_names(character: char) -> bool {
     character.is_ascii_alphanumeric() || "-_.".contains(character)
 }
 
-/// Whether a resource can have this name: `cpu`, `memory`, `swap` or `disk:<mount point>`.
-fn is_resource(text: &Text) -> bool {
-    const DISK: &str = "disk:";
-    let beginning = text.beginning();
-    let is_disk = beginning.len() > DISK.len() && beginning.starts_with(DISK);
-    let names = ["cpu", "memory", "swap", DISK];
-    match text.literal() {
-        Some(name) => match name.strip_prefix(DISK) {
-            Some(mount_point) => is_mount_point(mount_point),
-            None => names.contains(&&*name),
-        },
-        None => is_disk || names.iter().any(|name| name.starts_with(&beginning)),
-    }
+/// The resources that analyses have, or those that only alerts have.
+fn resources(are_analysed: bool) -> impl Iterator<Item = &'static AlertResource> {
+    let all = AlertResource::ALL.iter();
+    all.filter(move |form| (form.scope == ResourceScope::Analysis) == are_analysed)
 }
 
-/// What an alert can be about beside a resource: these names, and names that begin so.
-const FIGURES: [&str; 4] = ["load", "iowait", "temperature", AlertMessage::SHARED_NAME];
-const PREFIXES: [&str; 7] = [
-    "inodes:",
-    "temperature:",
-    "network:",
-    "figure:",
-    "service:",
-    "event:",
-    AlertMessage::FAILING_REACTION,
-];
+/// Lists the resources that only alerts have: those with a name behind them, or those without.
+fn other_prefixes(have_name: bool) -> String {
+    let forms = resources(false).filter(|form| form.has_name() == have_name);
+    forms.map(|form| form.prefix).collect::<Vec<_>>().join(", ")
+}
 
-fn is_other_subject(text: &Text) -> bool {
+/// Whether `text` can match a resource of this form.
+fn can_be(text: &Text, form: &AlertResource) -> bool {
     let beginning = text.beginning();
-    let has_part = |prefix: &&str| beginning.len() > prefix.len() && beginning.starts_with(prefix);
-    PREFIXES.iter().any(has_part)
-        || match text.literal() {
-            Some(name) => FIGURES.contains(&&*name),
-            None => FIGURES.iter().chain(&PREFIXES).any(|name| name.starts_with(&beginning)),
-        }
+    let name = beginning.strip_prefix(form.prefix);
+    let has_name = form.has_name() && name.is_some_and(|name| !name.is_empty());
+    match text.literal() {
+        None => has_name || form.prefix.starts_with(&beginning),
+        Some(_) if form.prefix == "disk:" => name.is_some_and(is_mount_point),
+        Some(literal) => has_name || (!form.has_name() && *literal == *form.prefix),
+    }
 }
 
 /// Whether messages of type `T` have a field at `path`, such as `disks.mount_point`.
@@ -458,6 +446,18 @@ mod tests {
         ] {
             let error = check(text).unwrap_err();
             assert!(error.contains(expected), "{text}: {error}");
+        }
+    }
+
+    #[test]
+    fn every_resource_of_the_contract_can_be_selected() {
+        for form in AlertResource::ALL {
+            let check = |field: &str, kind| {
+                format!("{field}={}", form.example()).parse::<Filter>().unwrap().check_for(kind)
+            };
+            assert_eq!(check("resource", Kind::Alert), Ok(()));
+            let is_analysed = form.scope == ResourceScope::Analysis;
+            assert_eq!(check("resources.name", Kind::Analysis).is_ok(), is_analysed, "{form:?}");
         }
     }
 

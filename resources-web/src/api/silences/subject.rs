@@ -1,32 +1,11 @@
 //! Whether any alert can have the host, resource and kind of a silence. Pure.
 
-use resources_core::contract::{Alert, AlertKind, AlertMessage};
+use resources_core::contract::{Alert, AlertKind, AlertResource, ResourceScope};
 use resources_core::service::settings_file::is_mount_point;
 
 /// The kinds of alerts about a host as a whole.
 const OF_HOST: [AlertKind; 4] =
     [AlertKind::Silent, AlertKind::Stopped, AlertKind::Restarted, AlertKind::Clock];
-
-const OF_LIMIT: &[AlertKind] = &[AlertKind::Level, AlertKind::Flapping];
-const OF_TREND: &[AlertKind] = &[AlertKind::Level, AlertKind::Flapping, AlertKind::Unusual];
-
-/// Each resource of the observer's alerts with their kinds. The part behind a colon stands for a name.
-const RESOURCES: [(&str, &[AlertKind]); 14] = [
-    ("cpu", OF_TREND),
-    ("memory", OF_TREND),
-    ("swap", OF_TREND),
-    ("load", OF_TREND),
-    ("iowait", OF_TREND),
-    ("temperature", OF_LIMIT),
-    ("temperature:SENSOR", OF_LIMIT),
-    ("disk:/MOUNT", &[AlertKind::Level, AlertKind::Flapping, AlertKind::Filling]),
-    ("inodes:/MOUNT", OF_LIMIT),
-    ("network:INTERFACE", OF_TREND),
-    ("figure:NAME", OF_TREND),
-    ("service:UNIT.service", &[AlertKind::Failed]),
-    ("event:NAME", &[AlertKind::Missing]),
-    (AlertMessage::SHARED_NAME, &[AlertKind::Failed]),
-];
 
 /// Checks that the observer can raise an alert that such a silence covers.
 ///
@@ -39,16 +18,12 @@ pub(super) fn check(
 ) -> Result<(), String> {
     let kinds = match (host == Alert::PIPELINE, resource) {
         (true, None) => &[AlertKind::Pipeline, AlertKind::Failed][..],
-        (true, Some(resource)) => {
-            let prefix = AlertMessage::FAILING_REACTION;
-            if !resource.strip_prefix(prefix).is_some_and(is_name) {
-                return Err(format!(
-                    "no alert of {host} has the resource {resource:?}; write {prefix}NAME with the \
-                     name of a reaction, or leave the resource out"
-                ));
-            }
-            &[AlertKind::Failed]
-        }
+        (true, Some(resource)) => kinds_of(resource, true).map_err(|forms| {
+            format!(
+                "no alert of {host} has the resource {resource:?}; write {forms} with the name of \
+                 a reaction, or leave the resource out"
+            )
+        })?,
         (false, None) if kind == Some(AlertKind::Pipeline) => {
             return Err(format!(
                 "{host} has no alerts of the kind pipeline; silence the host {}",
@@ -56,7 +31,12 @@ pub(super) fn check(
             ));
         }
         (false, None) => return Ok(()),
-        (false, Some(resource)) => kinds_of(resource)?,
+        (false, Some(resource)) => kinds_of(resource, false).map_err(|forms| {
+            format!(
+                "no alert has the resource {resource:?}; write one of {forms}, without patterns, \
+                 or leave the resource out to silence the whole host"
+            )
+        })?,
     };
     let Some(kind) = kind.filter(|kind| !kinds.contains(kind)) else { return Ok(()) };
     let remedy = if OF_HOST.contains(&kind) && host != Alert::PIPELINE {
@@ -68,23 +48,21 @@ pub(super) fn check(
     Err(format!("{} has no alerts of the kind {}; {remedy}", resource.unwrap_or(host), word(kind)))
 }
 
-fn kinds_of(resource: &str) -> Result<&'static [AlertKind], String> {
-    let is_it = |form: &str| match (form.split_once(':'), resource.split_once(':')) {
-        (Some((wanted, _)), Some((prefix, name))) if wanted == prefix => match prefix {
-            "disk" | "inodes" => is_mount_point(name),
+/// The kinds of the alerts of `resource`, or else a list of the resources that there are.
+fn kinds_of(resource: &str, is_pipeline: bool) -> Result<&'static [AlertKind], String> {
+    let is_it = |form: &&AlertResource| {
+        resource.strip_prefix(form.prefix).is_some_and(|name| match form.prefix {
+            _ if !form.has_name() => name.is_empty(),
+            "disk:" | "inodes:" => is_mount_point(name),
             // systemd names a unit with its type.
-            "service" => is_name(name) && name.contains('.'),
+            "service:" => is_name(name) && name.contains('.'),
             _ => is_name(name),
-        },
-        _ => form == resource,
+        })
     };
-    RESOURCES.iter().find(|(form, _)| is_it(form)).map(|(_, kinds)| *kinds).ok_or_else(|| {
-        format!(
-            "no alert has the resource {resource:?}; write one of {}, without patterns, or leave \
-             the resource out to silence the whole host",
-            RESOURCES.map(|(form, _)| form).join(", ")
-        )
-    })
+    let forms = AlertResource::ALL.iter();
+    let forms = forms.filter(|form| (form.scope == ResourceScope::Pipeline) == is_pipeline);
+    let kinds = forms.clone().find(is_it).map(|form| form.kinds);
+    kinds.ok_or_else(|| forms.map(AlertResource::example).collect::<Vec<_>>().join(", "))
 }
 
 fn is_name(name: &str) -> bool {
@@ -117,6 +95,16 @@ mod tests {
             (Alert::PIPELINE, Some("notification:chat"), Some(Failed)),
         ] {
             assert_eq!(check(host, resource, kind), Ok(()));
+        }
+    }
+
+    #[test]
+    fn every_resource_of_the_contract_can_be_silenced() {
+        for form in AlertResource::ALL {
+            let host = if form.scope == ResourceScope::Pipeline { Alert::PIPELINE } else { "web" };
+            for kind in form.kinds {
+                assert_eq!(check(host, Some(&form.example()), Some(*kind)), Ok(()));
+            }
         }
     }
 

@@ -1,0 +1,78 @@
+//! The resources that the observer's alerts can have.
+
+use super::AlertKind::{Failed, Filling, Flapping, Level, Missing, Unusual};
+use super::{AlertKind, AlertMessage};
+
+const OF_LIMIT: &[AlertKind] = &[Level, Flapping];
+const OF_TREND: &[AlertKind] = &[Level, Flapping, Unusual];
+
+/// One form of the `resource` of an alert. Filters and silences are checked against [`Self::ALL`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct AlertResource {
+    /// The whole resource, such as `cpu`, or the part before a name, such as `disk:`.
+    pub prefix: &'static str,
+    /// Stands for the name in messages to users, such as `/MOUNT`; empty when no name follows.
+    pub placeholder: &'static str,
+    /// The kinds of its alerts.
+    pub kinds: &'static [AlertKind],
+    /// Where it occurs.
+    pub scope: ResourceScope,
+}
+
+/// Where a resource occurs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ResourceScope {
+    /// In analyses, and in alerts of hosts.
+    Analysis,
+    /// Only in alerts of hosts.
+    Host,
+    /// Only in alerts of [`Alert::PIPELINE`](super::Alert::PIPELINE).
+    Pipeline,
+}
+
+impl AlertResource {
+    /// Every form.
+    pub const ALL: &[Self] = {
+        use ResourceScope::{Analysis, Host, Pipeline};
+        &[
+            Self::new("cpu", "", OF_TREND, Analysis),
+            Self::new("memory", "", OF_TREND, Analysis),
+            Self::new("swap", "", OF_TREND, Analysis),
+            Self::new("disk:", "/MOUNT", &[Level, Flapping, Filling], Analysis),
+            Self::new("load", "", OF_TREND, Host),
+            Self::new("iowait", "", OF_TREND, Host),
+            Self::new("temperature", "", OF_LIMIT, Host),
+            Self::new("inodes:", "/MOUNT", OF_LIMIT, Host),
+            Self::new("temperature:", "SENSOR", OF_LIMIT, Host),
+            Self::new("network:", "INTERFACE", OF_TREND, Host),
+            Self::new("figure:", "NAME", OF_TREND, Host),
+            Self::new("service:", "UNIT.service", &[Failed], Host),
+            Self::new("event:", "NAME", &[Missing], Host),
+            Self::new(AlertMessage::SHARED_NAME, "", &[Failed], Host),
+            Self::new(AlertMessage::FAILING_REACTION, "NAME", &[Failed], Pipeline),
+        ]
+    };
+
+    const fn new(
+        prefix: &'static str,
+        placeholder: &'static str,
+        kinds: &'static [AlertKind],
+        scope: ResourceScope,
+    ) -> Self {
+        Self { prefix, placeholder, kinds, scope }
+    }
+
+    /// Whether a name follows the prefix.
+    #[must_use]
+    pub const fn has_name(&self) -> bool {
+        !self.placeholder.is_empty()
+    }
+
+    /// The form as users read it, such as `disk:/MOUNT`.
+    #[must_use]
+    pub fn example(&self) -> String {
+        format!("{}{}", self.prefix, self.placeholder)
+    }
+}
