@@ -20,7 +20,7 @@ use crate::security::{Guard, HostRule, OriginRule, is_loopback};
 pub use history::{HistoryArgs, HistoryStorage};
 use login::Places;
 pub use login::{LoginArgs, LoginMode, check_users_path, default_users};
-pub(crate) use login::{Records, TlsPaths};
+pub(crate) use login::{Records, TlsPaths, UsersPath};
 
 /// With a longer interval a browser would take the connection for lost between two batches.
 const MAX_PUSH_INTERVAL: Duration = Duration::from_secs(5);
@@ -209,8 +209,7 @@ pub struct Settings {
     pub(crate) retention: Retention,
     /// The file of users; `None` when nobody can have a login.
     pub(crate) users: Option<PathBuf>,
-    /// Whether `--users` names another file than the default one.
-    pub(crate) has_own_users_path: bool,
+    pub(crate) users_path: UsersPath,
     pub(crate) login_records: Records,
     /// The certificate and its key; `None` for plain HTTP.
     pub(crate) tls: Option<TlsPaths>,
@@ -294,7 +293,7 @@ impl WebArgs {
             args: self.clone(),
             guard: Guard::new(loopback, self.allowed_host.clone(), self.allowed_origin.clone()),
             retention: self.history.retention()?,
-            has_own_users_path: users != places.default_users(),
+            users_path: places.judge(users.as_deref()),
             login_records: places.records(self.serves_others().then(|| listen.port())),
             users,
             tls: self.login.tls(),

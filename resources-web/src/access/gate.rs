@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use super::Way;
-use crate::config::{LoginMode, Records, Settings};
+use crate::config::{LoginMode, Records, Settings, UsersPath};
 use crate::users::Mark;
 
 const ADD_USER: &str = "add a user with `resources user add NAME --role admin`";
@@ -58,15 +58,26 @@ impl Gate {
         let users = settings.users.as_deref();
         let users = users.map(|path| std::path::absolute(path).unwrap_or_else(|_| path.to_owned()));
         let (mode, serves_others) = (settings.args.login.login, settings.serves_others());
-        if let Some(path) = &users {
-            let size = fs::metadata(path).map(|file| file.len()).ok();
-            // No program leaves an empty file. A missing one that has a path of its own is a typo
-            // more often than a first start.
-            let is_lost = size == Some(0) || (size.is_none() && settings.has_own_users_path);
-            if is_lost && serves_others && mode != LoginMode::Optional {
+        if let Some(path) = users.as_deref().filter(|_| mode != LoginMode::Optional) {
+            let is_lost = match settings.users_path {
+                UsersPath::Mistyped => true,
+                // For others, a missing file is a typo more often than a first start.
+                UsersPath::New => serves_others,
+                // No program leaves an empty file.
+                UsersPath::Expected => {
+                    serves_others && fs::metadata(path).is_ok_and(|file| file.len() == 0)
+                }
+            };
+            if is_lost {
                 // A failure shows when the mark is written, and when the file is opened.
                 let _created = path.parent().map(fs::create_dir_all);
                 Mark::Required.set(path);
+            } else if settings.users_path == UsersPath::New {
+                tracing::warn!(
+                    "{} does not exist, and is created without a user; if your users are in \
+                     another file, correct --users (RESOURCES_USERS)",
+                    path.display()
+                );
             }
         }
         Self {

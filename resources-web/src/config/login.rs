@@ -7,7 +7,7 @@ use resources_core::service::{Failure, file_parser};
 
 use super::history::{in_state_folder, service_folder, state_folder};
 use crate::history::Location;
-use crate::users::FILE_NAME;
+use crate::users::{FILE_NAME, Mark};
 
 /// Where `deploy/resources-web.service` keeps its state.
 const FOLDER_OF_SERVICE: &str = "/var/lib/resources-web";
@@ -78,6 +78,17 @@ pub(crate) struct Records {
     pub(crate) meant_users: Option<PathBuf>,
 }
 
+/// What the path of the file of users looks like at a start.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum UsersPath {
+    /// The default path, or a file that exists.
+    Expected,
+    /// `--users` names a file that does not exist: a first start, or a typo.
+    New,
+    /// The same with a sign of a typo: its folder is missing too, or a file nearby had users.
+    Mistyped,
+}
+
 /// Where a server keeps its state.
 #[derive(Default)]
 pub(super) struct Places {
@@ -104,6 +115,26 @@ impl Places {
     pub(super) fn default_users(&self) -> Option<PathBuf> {
         let of_service = self.service.as_ref().map(|folder| folder.join(FILE_NAME));
         of_service.or_else(|| self.history.as_ref().map(|path| path.with_file_name(FILE_NAME)))
+    }
+
+    /// Judges the path of the file of users. Call this before any part creates its folders.
+    pub(super) fn judge(&self, users: Option<&Path>) -> UsersPath {
+        let default = self.default_users();
+        let missing = users.filter(|path| Some(*path) != default.as_deref() && !path.exists());
+        let Some(users) = missing else { return UsersPath::Expected };
+        let absolute = |path: &Path| std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
+        let users = absolute(users);
+        let folder = users.parent().unwrap_or(&users);
+        // A first start creates the folders of its other state, too.
+        let mut state = [&self.history, &self.service, &self.state].into_iter().flatten();
+        let lacks_folder = !folder.exists() && !state.any(|own| absolute(own).starts_with(folder));
+        let has_users_nearby = Mark::is_required_in(folder)
+            || default.is_some_and(|default| Mark::of(&default) == Some(Mark::Required));
+        if (lacks_folder || has_users_nearby) && Mark::of(&users) != Some(Mark::Off) {
+            UsersPath::Mistyped
+        } else {
+            UsersPath::New
+        }
     }
 
     /// Where the server records that it had users. `port` is that of a server for other machines.
@@ -201,6 +232,30 @@ mod tests {
                 expected
             );
         }
+    }
+
+    #[test]
+    fn a_missing_folder_and_users_nearby_are_signs_of_a_typo() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = |name: &str| folder.path().join(name);
+        let places = Places { history: Some(path("data/history.sqlite")), ..Places::default() };
+        let judge = |name: &str| places.judge(Some(&path(name)));
+        assert_eq!(judge("data/users.sqlite"), UsersPath::Expected);
+        assert_eq!(judge("data/team.sqlite"), UsersPath::New);
+        assert_eq!(judge("team.sqlite"), UsersPath::New);
+        assert_eq!(judge("dta/users.sqlite"), UsersPath::Mistyped);
+        for name in ["data", "other"] {
+            std::fs::create_dir(path(name)).unwrap();
+        }
+        Mark::Required.set(&path("other/team.sqlite"));
+        assert_eq!(judge("other/taem.sqlite"), UsersPath::Mistyped);
+        assert_eq!(judge("team.sqlite"), UsersPath::New);
+        Mark::Required.set(&path("data/users.sqlite"));
+        assert_eq!(judge("team.sqlite"), UsersPath::Mistyped);
+        Mark::Off.set(&path("team.sqlite"));
+        assert_eq!(judge("team.sqlite"), UsersPath::New);
+        std::fs::write(path("other/second.sqlite"), "").unwrap();
+        assert_eq!(judge("other/second.sqlite"), UsersPath::Expected);
     }
 
     #[test]

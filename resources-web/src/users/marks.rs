@@ -23,6 +23,12 @@ impl Mark {
         Self::Off.path(users).exists().then_some(Self::Off)
     }
 
+    /// Whether any file in `folder` has the mark `Required`.
+    pub(crate) fn is_required_in(folder: &Path) -> bool {
+        let mut files = fs::read_dir(folder).into_iter().flatten().flatten();
+        files.any(|file| file.path().extension() == Some(Self::Required.extension().as_ref()))
+    }
+
     /// Gives the file `users` this mark in place of the other one. A failure is logged.
     pub(crate) fn set(self, users: &Path) {
         let other = if self == Self::Off { Self::Required } else { Self::Off };
@@ -39,10 +45,14 @@ impl Mark {
     fn path(self, users: &Path) -> PathBuf {
         // The server and `resources user` may reach the file by different links.
         let users = fs::canonicalize(users).unwrap_or_else(|_| users.to_owned());
-        users.with_added_extension(match self {
+        users.with_added_extension(self.extension())
+    }
+
+    const fn extension(self) -> &'static str {
+        match self {
             Self::Required => "login-required",
             Self::Off => "login-off",
-        })
+        }
     }
 }
 

@@ -35,6 +35,20 @@ async fn a_mistyped_path_opens_no_page_for_others() {
 }
 
 #[tokio::test]
+async fn a_mistyped_path_opens_no_page_for_this_machine() {
+    let team = Team::new();
+    for typo in ["user.sqlite", "missing/users.sqlite"] {
+        let path = team.path.with_file_name(typo);
+        for _start in 0..2 {
+            let dashboard = Dashboard::start(&["--users", path.to_str().unwrap()]).await;
+            assert!(is_closed(&dashboard).await, "{typo}");
+            dashboard.stop().await;
+        }
+    }
+    assert!(!starts_closed(&Team::empty(), &[]).await, "a first start stays open");
+}
+
+#[tokio::test]
 async fn an_optional_login_opens_a_new_server_until_it_has_had_a_user() {
     let team = Team::empty();
     let optional = [&FOR_OTHERS[..], &["--login", "optional"]].concat();
