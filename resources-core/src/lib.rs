@@ -20,3 +20,13 @@ pub mod telemetry;
 pub mod test_support;
 pub mod text;
 pub mod usual;
+
+/// For fuzzing only; may change at any time.
+#[doc(hidden)]
+pub mod fuzz {
+    /// `text` without the secrets that the setting `value` seems to have.
+    #[must_use]
+    pub fn hide_secrets(value: &str, text: &str) -> String {
+        crate::service::Secrets::likely([value]).hide(text)
+    }
+}

@@ -30,6 +30,12 @@ pub use observer::{Event, Events, Observer, ObserverError, Reject, SendError, Se
 pub use resources_store::{Location, OpenError};
 pub use service::run;
 
+/// For fuzzing only; may change at any time.
+#[doc(hidden)]
+pub mod fuzz {
+    pub use crate::reactions::secret::mask_answer;
+}
+
 /// Compiles the examples of the documentation.
 #[cfg(doctest)]
 #[doc = include_str!("../../docs/observer.md")]

@@ -28,7 +28,7 @@ mod notifier;
 mod outbox;
 mod route;
 mod router;
-mod secret;
+pub(crate) mod secret;
 mod sender;
 mod service;
 mod store;

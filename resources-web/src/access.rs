@@ -6,7 +6,7 @@
 
 mod arrival;
 mod attempts;
-mod forwarded;
+pub(crate) mod forwarded;
 mod gate;
 mod hashing;
 mod rules;

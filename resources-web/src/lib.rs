@@ -49,6 +49,29 @@ pub use security::{HostRule, OriginRule};
 pub use server::Server;
 pub use time_text::{is_date, parse_time};
 
+/// For fuzzing only; may change at any time.
+#[doc(hidden)]
+pub mod fuzz {
+    use std::net::IpAddr;
+
+    use axum::http::{HeaderMap, HeaderName};
+
+    use crate::access::forwarded;
+
+    /// The client of a request with these headers, and whether it used HTTPS. Proxies are in
+    /// 10.0.0.0/8. `None` when HTTP does not allow one of the headers.
+    #[must_use]
+    pub fn proxy_headers(lines: &[(&str, &[u8])]) -> Option<(IpAddr, bool)> {
+        let mut headers = HeaderMap::new();
+        for &(name, value) in lines {
+            headers.append(name.parse::<HeaderName>().ok()?, value.try_into().ok()?);
+        }
+        let is_trusted = |address| matches!(address, IpAddr::V4(v4) if v4.octets()[0] == 10);
+        let client = forwarded::client([10, 0, 0, 1].into(), &headers, is_trusted);
+        Some((client, forwarded::is_https(&headers)))
+    }
+}
+
 /// Binds and serves until `stop`; see [`Server`]. The bus stays open.
 ///
 /// # Errors

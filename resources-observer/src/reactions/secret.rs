@@ -14,6 +14,18 @@ pub(super) use self::mask::{MASK, Secrets, unescaped};
 /// Longest secret, in bytes.
 const MAX_BYTES: usize = 16 * 1024;
 
+/// `answer` without the secrets of a reaction that has `setting` as its key, template and URL.
+#[must_use]
+pub fn mask_answer(setting: &str, answer: &str) -> String {
+    let mut secrets = Secrets::default();
+    secrets.add_escaped(setting);
+    secrets.add_written(setting);
+    if let Ok(url) = setting.parse() {
+        secrets.add_url(&url);
+    }
+    secrets.masked(answer)
+}
+
 /// A value that is sent and never shown.
 #[derive(Clone, PartialEq, Eq, Deserialize)]
 #[serde(try_from = "Origin")]

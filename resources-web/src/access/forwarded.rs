@@ -13,7 +13,7 @@ pub(super) const REAL_IP: HeaderName = HeaderName::from_static("x-real-ip");
 ///
 /// Each proxy appends the address that it saw. So the list is read from its end, up to the first
 /// address that is no trusted proxy: the client may have invented everything before it.
-pub(super) fn client(
+pub(crate) fn client(
     peer: IpAddr,
     headers: &HeaderMap,
     is_trusted: impl Fn(IpAddr) -> bool,
@@ -37,7 +37,7 @@ pub(super) fn client(
 }
 
 /// Whether the browser used HTTPS. In a list, the first proxy says that.
-pub(super) fn is_https(headers: &HeaderMap) -> bool {
+pub(crate) fn is_https(headers: &HeaderMap) -> bool {
     let schemes =
         elements(headers, &FORWARDED_PROTO).into_iter().chain(parameters(headers, "proto"));
     // Some proxies name the scheme of a WebSocket.
@@ -115,6 +115,28 @@ mod tests {
         assert!(!is_https(&headers(&[(FORWARDED_PROTO, "http"), (FORWARDED, "proto=https")])));
     }
 
+    /// The syntax of the headers, and bytes that are no UTF-8.
+    const PIECES: &[&[u8]] = &[
+        b"for=",
+        b"proto=https",
+        b"10.0.0.9",
+        b"198.51.100.1",
+        b"::1",
+        b"unix:",
+        b":80",
+        b"[",
+        b"]",
+        b"\"",
+        b"\\",
+        b",",
+        b";",
+        b"=",
+        b" ",
+        b"\t",
+        b"\xff",
+        b"\xe2\x80",
+    ];
+
     proptest! {
         #![proptest_config(Config { rng_seed: RngSeed::Fixed(1), ..Config::default() })]
 
@@ -122,6 +144,23 @@ mod tests {
         fn nothing_that_a_client_sends_changes_its_address(sent in "\\PC{0,40}") {
             let list = format!("{sent}, 192.0.2.7, 10.0.0.2");
             prop_assert_eq!(client_of(&[(FORWARDED_FOR, &list), (FORWARDED, &sent)]), "192.0.2.7");
+        }
+
+        #[test]
+        fn no_bytes_hide_what_a_proxy_appends_to_any_header(
+            pieces in prop::collection::vec(prop::sample::select(PIECES), 0..12),
+        ) {
+            let sent = pieces.concat();
+            for (name, appended) in [
+                (FORWARDED_FOR, ", 192.0.2.7"),
+                (FORWARDED, ", for=192.0.2.7;proto=http"),
+                (REAL_IP, ", 192.0.2.7"),
+            ] {
+                let line = [&sent, appended.as_bytes()].concat();
+                let lines = [(name.as_str(), &*line), ("x-forwarded-proto", b"http")];
+                let read = crate::fuzz::proxy_headers(&lines);
+                prop_assert_eq!(read, Some(([192, 0, 2, 7].into(), false)));
+            }
         }
     }
 }
