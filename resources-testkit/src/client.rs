@@ -148,12 +148,19 @@ impl View {
         silent.sort_unstable();
         hosts.extend(changed);
         hosts.retain(|_, count| *count > 0);
+        let mut silences: BTreeMap<_, _> = match change.active {
+            Some(_) => BTreeMap::new(),
+            None => std::mem::take(&mut self.alerts.silences).into_iter().collect(),
+        };
+        silences.extend(change.silences.iter().cloned());
+        silences.retain(|_, current| !current.is_empty());
         self.alerts = Alerts {
             active: Some(active),
             changed: Vec::new(),
             cleared: Vec::new(),
             reasons: Vec::new(),
             silent,
+            silences: silences.into_iter().collect(),
             hosts: hosts.into_iter().collect(),
             ..change.clone()
         };

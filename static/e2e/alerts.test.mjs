@@ -222,7 +222,7 @@ describe('alerts', () => {
     await row(ids[0]).getByText('Open').waitFor();
   });
 
-  it('say why a silence could not be ended, and do not list an ended one again', async () => {
+  it('say why a silence could not be ended, and try again', async () => {
     await open();
     await button(ids[0], /^Silence/).click();
     await submit('Grace');
@@ -238,40 +238,22 @@ describe('alerts', () => {
     await end.click();
     const sentence = page.getByText('The server answered: the broker is away.');
     await sentence.waitFor();
-    const listAnswer = () =>
-      page.waitForResponse((answer) => answer.url().endsWith('/api/v1/silences'));
-    // The next list of silences leaves the sentence there.
-    const next = listAnswer();
-    await observer.raise([{ host: 'db-9', kind: 'silent' }]);
-    await (await next).finished();
-    await someFrames();
-    assert.ok(await sentence.isVisible());
-
     await page.unroute('**/api/v1/silences/*');
-    const answers = [];
-    await page.route('**/api/v1/silences', async (route) => {
-      const response = await route.fetch();
-      answers.push(() => route.fulfill({ response }));
-    });
-    await observer.raise([{ host: 'db-8', kind: 'silent' }]);
-    await until(() => answers.length === 1);
-    await end.click();
+    await page.getByRole('button', { name: 'Try again' }).click();
     await silence.waitFor({ state: 'detached' });
     await sentence.waitFor({ state: 'detached' });
-    await answers[0]();
-    await until(() => answers.length === 2);
-    assert.equal(await silence.count(), 0);
-    await answers[1]();
-    // Another request may be in the handler, which throws when the page closes.
-    await page.unrouteAll({ behavior: 'ignoreErrors' });
+    assert.deepEqual(await observer.silences(), []);
   });
 
   it('show silences that others make, also of hosts without an alert', async () => {
+    const asked = [];
+    page.on('request', (request) => asked.push(request.url()));
     await open('?show=silences');
     await page.getByRole('heading', { name: 'Nothing is silenced' }).waitFor();
     const body = JSON.stringify({ host: 'quiet-1', for_ms: 3_600_000, by: 'Grace' });
     await fetch(new URL('api/v1/silences', server.url), { method: 'POST', body });
     await page.getByText('quiet-1').waitFor();
+    assert.ok(!asked.some((url) => url.endsWith('/api/v1/silences')), 'the WebSocket has them');
   });
 
   it('say what the server answers when something cannot be done', async () => {

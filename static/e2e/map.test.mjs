@@ -49,7 +49,7 @@ describe('the map', () => {
     await open(`?selected=${HOST}`);
     assert.match(
       await focused().getAttribute('aria-label'),
-      /^\S+, (High|Medium|Low), .*CPU \d+\.\d%, Memory \d+\.\d%, .*Age /,
+      /^\S+, (High|Medium|Low), .*CPU \d+\.\d+%, Memory \d+\.\d+%, .*Age /,
     );
   });
 

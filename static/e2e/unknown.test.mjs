@@ -21,7 +21,7 @@ describe('hosts without good news', () => {
     const disks = [{ mount_point: '/mnt/\u202egpj.exe', total_bytes: 100, used_bytes: 37 }];
     await publisher.measures([
       [LATE, measureOf(LATE, { interval_ms: 200 })],
-      [ODD, measureOf(ODD, { interval_ms: 3_600_000, disks })],
+      [ODD, measureOf(ODD, { interval_ms: 3_600_000, cpu_percentage: 0.0412, disks })],
     ]);
     await observer.reset([{ host: DEAD, kind: 'silent' }]);
   });
@@ -39,6 +39,7 @@ describe('hosts without good news', () => {
     for (const grade of ['SILENT', 'UNKNOWN']) {
       await page.locator(`[data-count="${grade}"]`, { hasText: /^1$/ }).waitFor();
     }
+    await page.locator(`[data-host="${ODD}"]`).getByText('0.0412%').waitFor();
     await stage.isAccessible('dead-in-table');
     await open('/map?q=backup&group=name');
     await page.getByText('4 hosts: 1 Silent, 1 Unknown, 2 Low.').waitFor();
@@ -49,6 +50,8 @@ describe('hosts without good news', () => {
     await open('/wall?q=backup');
     await page.getByText(/1 silent\s*1 unknown\s*2 low/).waitFor();
     await until(isOrdered);
+    const small = page.locator(`[data-host="${ODD}"]`).getByText('0.0412%');
+    assert.ok(await small.evaluate((one) => one.scrollWidth <= one.clientWidth));
     await stage.isAccessible('dead-on-wall');
   });
 
@@ -62,10 +65,27 @@ describe('hosts without good news', () => {
     await stage.picture('dead-on-phone');
   });
 
-  it('say on their page that they are silenced, also without an alert', async () => {
+  it('say in every view that they are silenced, also without an alert', async () => {
     const { page } = stage;
     const body = JSON.stringify({ host: WELL, for_ms: 3_600_000, by: 'Ada', reason: 'new rack' });
-    await fetch(`${server.url}api/v1/silences`, { method: 'POST', body });
+    const silence = (body) => fetch(`${server.url}api/v1/silences`, { method: 'POST', body });
+    const marked = (host, level, mark) =>
+      page
+        .locator(`[data-host="${host}"]:is([data-level=${level}], [data-state=${level}])`)
+        .getByText(mark, { exact: true });
+    await open('/?q=backup');
+    await until(async () => (await listed()).length === 4);
+    await silence(body);
+    await silence(JSON.stringify({ host: DEAD, kind: 'silent', for_ms: 3_600_000, by: 'Ada' }));
+    for (const view of ['', 'wall']) {
+      await open(`/${view}?q=backup`);
+      await marked(WELL, 'LOW', 'silenced').waitFor();
+      await marked(DEAD, 'SILENT', 'partly silenced').waitFor();
+      await stage.isAccessible(`silenced-${view || 'table'}`);
+    }
+    await open(`/map?q=backup&selected=${DEAD}`);
+    await page.getByRole('option', { name: /Silent, .*partly silenced/ }).waitFor();
+    await stage.picture('silenced-map');
     await open(`/hosts/${WELL}`);
     const heading = page.getByRole('heading', { name: 'Notifications are silenced' });
     await heading.waitFor();

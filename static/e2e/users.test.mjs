@@ -88,8 +88,6 @@ describe('a page with users', () => {
   for (const [name, role] of Object.entries(ROLES)) {
     it(`offers a ${role} what the role may do`, async () => {
       const { page } = stage;
-      // The view may ask for silences before the page knows that somebody has to sign in.
-      stage.expect(/status of 401/);
       await page.goto(`${server.url}#/alerts?show=silences`);
       await signIn(name);
       await account(name).click();

@@ -1,23 +1,29 @@
 //! The active alerts with their acknowledgements and silences, as pages show them. Pure: events and
 //! the time in, state out.
+//!
+//! This file applies events. `updates` makes the messages to pages, `unwritten` has the changes for
+//! the database, and `lookup` answers requests.
 
 mod filter;
+mod lookup;
 mod overview;
 mod silences;
+mod unwritten;
+mod updates;
 
-use std::cmp::Reverse;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use resources_core::alerts::{ActiveAlert, ActiveAlerts, AlertKey, Cleared, Raised};
 use resources_core::contract::{
-    Acknowledgement, AlertKind, AlertMessage, AlertState, EndReason, HostName, Report, Silence,
+    Acknowledgement, AlertMessage, AlertState, EndReason, HostName, Report, Silence,
 };
 
 use super::Event;
-use crate::protocol::{Acknowledged, AlertEntry, Alerting, Alerts, AlertsStatus, MAX_ACTIVE};
+use crate::protocol::{Acknowledged, AlertEntry, Alerting, AlertsStatus};
 pub(crate) use filter::Filter;
 use overview::Overview;
 use silences::Silences;
+pub(crate) use unwritten::Unwritten;
 
 /// Old silences are forgotten by this machine's clock, unless it is further ahead of the newest
 /// event than this, in milliseconds: then the clock may be wrong.
@@ -40,6 +46,8 @@ pub(crate) struct Board {
     sent: HashMap<Box<str>, u64>,
     /// Why those of `sent` ended that are no longer active.
     unsent_reasons: BTreeMap<Box<str>, EndReason>,
+    /// Hosts whose silences changed since the last update of pages.
+    unsent_silences: BTreeSet<HostName>,
     status: AlertsStatus,
     alerting: Alerting,
     has_update: bool,
@@ -63,17 +71,6 @@ impl ActiveAlert for ActiveEntry {
     }
 }
 
-/// Changes that are not in the database yet.
-#[derive(Debug, Clone, Default, PartialEq)]
-pub(crate) struct Unwritten {
-    /// Alerts, as they are now.
-    pub(super) entries: BTreeMap<Box<str>, AlertEntry>,
-    /// Acknowledgements of alerts that ended before.
-    pub(super) acknowledged: BTreeMap<Box<str>, (HostName, Acknowledged)>,
-    pub(super) silences: BTreeMap<Box<str>, Silence>,
-    pub(super) reports: Vec<Report>,
-}
-
 impl Board {
     /// Takes what the database has: active alerts, the ids of those that ended last, oldest first,
     /// and silences.
@@ -89,6 +86,7 @@ impl Board {
             self.newest_ms = self.newest_ms.max(silence.timestamp_ms);
             self.silences.add(silence, now_ms);
         }
+        self.unsent_silences.extend(self.silences.hosts(now_ms));
         ended.iter().for_each(|id| self.active.insert_ended(id));
         for entry in active {
             self.newest_ms = self.newest_ms.max(entry.timestamp_ms);
@@ -106,6 +104,7 @@ impl Board {
     pub(super) fn has_caught_up(&mut self) {
         self.is_catching_up = false;
         self.overview.changed_hosts = self.active.hosts().cloned().collect();
+        self.unsent_silences.extend(self.silences.hosts(self.now_ms));
         self.has_update = true;
     }
 
@@ -127,33 +126,6 @@ impl Board {
 
     pub(crate) const fn alerting(&self) -> &Alerting {
         &self.alerting
-    }
-
-    /// The hosts with active alerts, in no order.
-    pub(crate) fn hosts(&self) -> impl Iterator<Item = &HostName> {
-        self.active.hosts()
-    }
-
-    /// The hosts whose alerts changed since the last update of pages.
-    pub(crate) fn changed_hosts(&self) -> impl Iterator<Item = &HostName> {
-        self.overview.changed_hosts.iter()
-    }
-
-    pub(crate) fn has_alert(&self, host: &HostName) -> bool {
-        self.active.of_host(host).next().is_some()
-    }
-
-    /// Whether the observer calls `host` silent. The server has no rule of its own for that.
-    pub(crate) fn is_silent(&self, host: &HostName) -> bool {
-        self.active.of_host(host).any(|active| active.entry.kind.slot() == AlertKind::Silent)
-    }
-
-    /// Whether the observer found two machines under the name `host`.
-    pub(crate) fn is_name_shared(&self, host: &HostName) -> bool {
-        self.active.of_host(host).any(|ActiveEntry { entry, .. }| {
-            entry.kind == AlertKind::Failed
-                && entry.resource.as_deref() == Some(AlertMessage::SHARED_NAME)
-        })
     }
 
     /// Whether pages see all alerts.
@@ -306,8 +278,10 @@ impl Board {
         }
     }
 
-    /// Finds out which alerts of `host` are silenced.
+    /// Notes that the silences of `host` changed, and finds out which of its alerts are silenced.
     fn update_silenced(&mut self, host: &HostName) {
+        self.unsent_silences.insert(host.clone());
+        self.has_update = true;
         let is_changed = |entry: &&AlertEntry| {
             self.silences.covering_until_ms(entry, self.now_ms) != entry.silenced_until_ms
         };
@@ -340,137 +314,6 @@ impl Board {
         self.revision += 1;
         self.has_update = true;
         self.active.insert(ActiveEntry { entry, revision: self.revision })
-    }
-
-    /// Whether pages lack something.
-    pub(crate) const fn has_update(&self) -> bool {
-        self.has_update && !self.is_catching_up
-    }
-
-    /// What changed since the last update, for pages that have all before it.
-    pub(crate) fn take_update(&mut self, number: u64, server_time_ms: u64) -> Alerts {
-        self.has_update = false;
-        let newest = self.overview.newest_after(None).take(MAX_ACTIVE);
-        let newest: Vec<&ActiveEntry> = newest.filter_map(|id| self.active.get(id)).collect();
-        let is_changed =
-            |active: &&&ActiveEntry| self.sent.get(&active.entry.id) != Some(&active.revision);
-        let changed = newest.iter().filter(is_changed).map(|active| active.entry.clone()).collect();
-        let sent = newest.iter().map(|active| (active.entry.id.clone(), active.revision));
-        let before = std::mem::replace(&mut self.sent, sent.collect());
-        let mut cleared: Vec<Box<str>> = before.into_keys().collect();
-        cleared.retain(|id| self.active.get(id).is_none());
-        cleared.sort_unstable();
-        let hosts = std::mem::take(&mut self.overview.changed_hosts);
-        let hosts = self.counts_of(hosts);
-        let silent = self.silent_among(&hosts);
-        let reasons = std::mem::take(&mut self.unsent_reasons).into_iter().collect();
-        let figures = self.figures(server_time_ms);
-        Alerts { number: Some(number), changed, cleared, reasons, hosts, silent, ..figures }
-    }
-
-    /// Everything, for a page that has nothing yet.
-    pub(crate) fn snapshot(&self, server_time_ms: u64) -> Alerts {
-        let active = Some(self.active_after(None, &Filter::default(), MAX_ACTIVE));
-        let hosts = if self.is_catching_up {
-            Vec::new()
-        } else {
-            self.counts_of(self.active.hosts().cloned())
-        };
-        let silent = self.silent_among(&hosts);
-        Alerts { active, hosts, silent, ..self.figures(server_time_ms) }
-    }
-
-    fn silent_among(&self, hosts: &[(HostName, u32)]) -> Vec<HostName> {
-        hosts.iter().map(|(host, _)| host).filter(|host| self.is_silent(host)).cloned().collect()
-    }
-
-    /// How many active alerts each of `hosts` has, sorted by name.
-    fn counts_of(&self, hosts: impl IntoIterator<Item = HostName>) -> Vec<(HostName, u32)> {
-        let count = |host: HostName| {
-            let count = self.active.of_host(&host).count();
-            (host, u32::try_from(count).unwrap_or(u32::MAX))
-        };
-        let mut counts: Vec<_> = hosts.into_iter().map(count).collect();
-        counts.sort_unstable();
-        counts
-    }
-
-    fn figures(&self, server_time_ms: u64) -> Alerts {
-        let (status, alerting) = (self.status(), self.alerting.clone());
-        let figures = Alerts { server_time_ms, status, alerting, ..Alerts::default() };
-        if self.is_catching_up {
-            return figures;
-        }
-        let (count, total) = (self.overview.open, self.active.len() as u64);
-        Alerts { count, total, ..figures }
-    }
-
-    /// At most `limit` of the active alerts that match `filter`, newest first, behind the one that
-    /// began at a time and has an id.
-    pub(crate) fn active_after(
-        &self,
-        after: Option<(u64, &str)>,
-        filter: &Filter,
-        limit: usize,
-    ) -> Vec<AlertEntry> {
-        if self.is_catching_up {
-            return Vec::new();
-        }
-        let matches = |entry: &&AlertEntry| filter.matches(entry);
-        if let Some(host) = &filter.host {
-            // Those of one host are few among all.
-            let entries = self.active.of_host(host).map(|active| &active.entry);
-            let is_behind = |entry: &&AlertEntry| {
-                after.is_none_or(|after| (entry.since_ms, &*entry.id) < after)
-            };
-            let mut found: Vec<&AlertEntry> = entries.filter(matches).filter(is_behind).collect();
-            found.sort_unstable_by_key(|entry| Reverse((entry.since_ms, &*entry.id)));
-            return found.into_iter().take(limit).cloned().collect();
-        }
-        let ids = self.overview.newest_after(after);
-        let entries = ids.filter_map(|id| self.active.get(id)).map(|active| &active.entry);
-        entries.filter(matches).take(limit).cloned().collect()
-    }
-
-    /// How many alerts, silences and rules of hosts are not in the database yet.
-    pub(crate) fn unwritten_count(&self) -> usize {
-        let Unwritten { entries, acknowledged, silences, reports } = &self.unwritten;
-        let hosts: usize = reports.iter().map(|report| report.hosts.len()).sum();
-        entries.len() + acknowledged.len() + silences.len() + hosts
-    }
-
-    /// Ended alerts that are not in the database yet.
-    pub(crate) fn unwritten_cleared(&self) -> impl Iterator<Item = &AlertEntry> {
-        self.unwritten.entries.values().filter(|entry| entry.cleared_ms.is_some())
-    }
-
-    /// An alert that is active, or not in the database yet.
-    pub(crate) fn entry(&self, id: &str) -> Option<&AlertEntry> {
-        let active = self.active.get(id).map(|active| &active.entry);
-        active.or_else(|| self.unwritten.entries.get(id))
-    }
-
-    /// The silences that hold now, the one that ends first at the front.
-    pub(crate) fn running_silences(&self) -> Vec<Silence> {
-        self.silences.running(self.now_ms)
-    }
-
-    pub(crate) fn running_silence(&self, id: &str) -> Option<Silence> {
-        self.silences.all().find(|one| *one.id == *id && one.runs_at(self.now_ms)).cloned()
-    }
-
-    /// For how many more silences there is room.
-    pub(crate) fn room_for_silences(&self) -> usize {
-        self.silences.room(self.now_ms)
-    }
-
-    pub(super) const fn unwritten(&self) -> &Unwritten {
-        &self.unwritten
-    }
-
-    /// All changes are in the database.
-    pub(super) fn written(&mut self) {
-        self.unwritten = Unwritten::default();
     }
 
     /// Alerts and silences that found no room since the last call.

@@ -32,10 +32,8 @@ pub(super) async fn silences(
     RawQuery(sent): RawQuery,
 ) -> Result<Json<Silences>, ApiError> {
     Query::parse(sent.as_deref(), &[])?;
-    let running = state.live.alerts(|board| {
-        board.tick(now_ms());
-        board.running_silences()
-    });
+    state.live.change_alerts(|board| board.tick(now_ms()));
+    let running = state.live.alerts(|board| board.running_silences());
     let silences = running.into_iter().map(Into::into).collect();
     Ok(Json(Silences { silences }))
 }

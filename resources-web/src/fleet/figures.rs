@@ -8,42 +8,59 @@ use crate::protocol::{Field, Figures};
 /// JavaScript has no exact whole numbers beyond this.
 const LARGEST: f64 = 9_007_199_254_740_991.0;
 
+/// The units of a fine field in one unit of its metric.
+const MILLION: f64 = 1e6;
+
 /// The figures of `analysis`, received at `received_ms`.
 pub(super) fn figures(analysis: &Analysis, received_ms: u64) -> Figures {
     let mut figures = Figures::new(analysis.timestamp_ms, received_ms);
     figures.set(Field::Level, host_level(analysis).map(|level| level as i64));
-    let is_known = !analysis.cpu_percentage.is_nan();
-    figures.set(Field::Cpu, is_known.then(|| tenths(analysis.cpu_percentage)));
     figures.set(Field::CpuLevel, cpu_level(analysis).map(|level| level as i64));
+    let [mut memory, mut swap, mut disk] = [f64::NAN; 3];
     for resource in &analysis.resources {
-        let fields = match &*resource.name {
-            "memory" => (Field::Memory, Field::MemoryLevel),
-            "swap" => (Field::Swap, Field::SwapLevel),
-            name if name.starts_with("disk:") => (Field::Disk, Field::DiskLevel),
+        let (usage, level) = match &*resource.name {
+            "memory" => (&mut memory, Field::MemoryLevel),
+            "swap" => (&mut swap, Field::SwapLevel),
+            name if name.starts_with("disk:") => (&mut disk, Field::DiskLevel),
             _ => continue,
         };
         // Of several disks the fullest counts, and the highest level.
-        let usage = Some(tenths(resource.percentage));
-        figures.set(fields.0, figures.get(fields.0).max(usage));
-        figures.set(fields.1, figures.get(fields.1).max(Some(resource.level as i64)));
+        *usage = usage.max(resource.percentage);
+        figures.set(level, figures.get(level).max(Some(resource.level as i64)));
     }
-    let load = analysis.load_average.map(|load| rounded(load[0] * 100.0));
-    figures.set(Field::Load, load);
+    let (mut received, mut sent) = (f64::NAN, f64::NAN);
     if !analysis.networks.is_empty() {
         let networks = || analysis.networks.iter().filter(|network| !network.duplicate);
-        let received = networks().map(|network| network.received_bytes_per_second);
-        let sent = networks().map(|network| network.transmitted_bytes_per_second);
-        figures.set(Field::ReceivedBytesPerSecond, Some(rounded(received.sum())));
-        figures.set(Field::TransmittedBytesPerSecond, Some(rounded(sent.sum())));
+        received = networks().map(|network| network.received_bytes_per_second).sum();
+        sent = networks().map(|network| network.transmitted_bytes_per_second).sum();
     }
-    let sensors = analysis.temperatures.iter().map(|sensor| sensor.celsius);
-    figures.set(Field::Temperature, sensors.reduce(f64::max).map(rounded));
+    let load = analysis.load_average.map_or(f64::NAN, |load| load[0]);
+    let hottest = analysis.temperatures.iter().map(|one| one.celsius).fold(f64::NAN, f64::max);
+    for (value, units, field, fine_field) in [
+        (analysis.cpu_percentage, 10.0, Field::Cpu, Field::FineCpu),
+        (memory, 10.0, Field::Memory, Field::FineMemory),
+        (swap, 10.0, Field::Swap, Field::FineSwap),
+        (disk, 10.0, Field::Disk, Field::FineDisk),
+        (load, 100.0, Field::Load, Field::FineLoad),
+        (received, 1.0, Field::ReceivedBytesPerSecond, Field::FineReceived),
+        (sent, 1.0, Field::TransmittedBytesPerSecond, Field::FineTransmitted),
+        (hottest, 1.0, Field::Temperature, Field::FineTemperature),
+    ] {
+        if !value.is_nan() {
+            figures.set(field, Some(rounded(value * units)));
+            figures.set(fine_field, fine(value, units));
+        }
+    }
     figures
 }
 
-/// Tenths of a percent.
-fn tenths(percentage: f64) -> i64 {
-    rounded(percentage * 10.0)
+/// Three significant digits of a value below 10, in millionths. `None` when a field with `units` in
+/// one unit of the metric has them already.
+fn fine(value: f64, units: f64) -> Option<i64> {
+    let millionths = value * MILLION;
+    let step = [1.0, 1e1, 1e2, 1e3, 1e4].into_iter().find(|step| millionths.abs() < step * 1e3)?;
+    let fine = rounded((millionths / step).round() * step);
+    (fine != rounded((value * units).round() * MILLION / units)).then_some(fine)
 }
 
 fn rounded(value: f64) -> i64 {
@@ -85,7 +102,33 @@ mod tests {
         let figures = figures(&analysis.unwrap(), 6);
         let values = Field::ALL.map(|field| figures.get(field));
         let expected = [5, 6, 2, 253, 300, 0, 800, 42, 1_200_000_010, 3, 42, 1, 1, 0, 2];
-        assert_eq!(values, expected.map(Some));
+        assert_eq!(values[..expected.len()], expected.map(Some));
+        let fine = [None, None, None, None, Some(416_000), None, None, None];
+        assert_eq!(values[expected.len()..], fine);
+    }
+
+    #[test]
+    fn small_values_keep_three_significant_digits() {
+        let analysis = serde_json::from_value(json!({
+            "host": "a", "timestamp_ms": 5, "cpu_percentage": 0.04, "cpu_result": "LOW",
+            "level": "LOW",
+            "resources": [
+                {"name": "memory", "percentage": 7.264, "level": "LOW"},
+                {"name": "swap", "percentage": 0.000_123_4, "level": "LOW"},
+                {"name": "disk:/", "percentage": 0.031, "level": "LOW"},
+                {"name": "disk:/var", "percentage": 0.012, "level": "LOW"},
+            ],
+            "load_average": [0.004, 1, 2],
+            "networks": [{"interface": "a", "received_bytes_per_second": 0.25,
+                          "transmitted_bytes_per_second": 9.5}],
+            "temperatures": [{"label": "a", "celsius": -0.4}],
+        }));
+        let figures = figures(&analysis.unwrap(), 6);
+        let values = Field::ALL.map(|field| figures.get(field));
+        let expected = [40_000, 7_260_000, 123, 31_000, 4_000, 250_000, 9_500_000, -400_000];
+        assert_eq!(values[Field::FineCpu as usize..], expected.map(Some));
+        assert_eq!(figures.get(Field::Cpu), Some(0), "released readers get their tenths");
+        assert_eq!([0.0, 7.3, 9.999, 10.04].map(|value| fine(value, 10.0)), [None; 4]);
     }
 
     #[test]

@@ -56,6 +56,11 @@ pub struct Alerts {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<HostName>>", optional))]
     pub silent: Vec<HostName>,
+    /// The current silences of each host: behind a snapshot for every host with any, otherwise for
+    /// those where they may have changed, down to none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(test, ts(as = "Option<Vec<(HostName, Vec<Silence>)>>", optional))]
+    pub silences: Vec<(HostName, Vec<Silence>)>,
 }
 
 impl Alerts {

@@ -42,11 +42,28 @@ pub enum Field {
     SwapLevel,
     /// The highest level of all disks.
     DiskLevel,
+    /// A small [`Cpu`](Self::Cpu) with three significant digits, in millionths of a percent.
+    /// Like each fine field, it is absent from 10 on, and where the other field is exact.
+    FineCpu,
+    /// A small [`Memory`](Self::Memory), in millionths of a percent.
+    FineMemory,
+    /// A small [`Swap`](Self::Swap), in millionths of a percent.
+    FineSwap,
+    /// A small [`Disk`](Self::Disk), in millionths of a percent.
+    FineDisk,
+    /// A small [`Load`](Self::Load), in millionths.
+    FineLoad,
+    /// A small received rate, in millionths of a byte a second.
+    FineReceived,
+    /// A small transmitted rate, in millionths of a byte a second.
+    FineTransmitted,
+    /// A small [`Temperature`](Self::Temperature), in millionths of a degree.
+    FineTemperature,
 }
 
 impl Field {
     /// Every field, in the order of the bits.
-    pub const ALL: [Self; 15] = [
+    pub const ALL: [Self; 23] = [
         Self::Timestamp,
         Self::Received,
         Self::Level,
@@ -62,6 +79,14 @@ impl Field {
         Self::MemoryLevel,
         Self::SwapLevel,
         Self::DiskLevel,
+        Self::FineCpu,
+        Self::FineMemory,
+        Self::FineSwap,
+        Self::FineDisk,
+        Self::FineLoad,
+        Self::FineReceived,
+        Self::FineTransmitted,
+        Self::FineTemperature,
     ];
 
     pub(super) const fn bit(self) -> u32 {

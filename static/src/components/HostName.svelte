@@ -27,6 +27,7 @@
   );
   const isPicked = $derived(picked.includes(name));
   const alertCount = $derived(alerts.countOf(name));
+  const silences = $derived(alerts.silencesOf(name));
   const backFills = $derived(fleet.isJudging && isBackFilling(info?.late_ms, clock.serverNowMs));
 </script>
 
@@ -44,11 +45,16 @@
   <a href={link({ host: name })} title={name} tabindex="-1"
     ><b>{label}</b>{name.slice(label.length)}</a
   >
-  {#if alertCount > 0 || backFills || labels.length > 0}
+  {#if alertCount > 0 || silences.length > 0 || backFills || labels.length > 0}
     <span class="badges">
       {#if alertCount > 0}
         <small class="alerts" title={alertWords.ofHost(alertCount, alerts.of(name))}
           >{alertWords.alerts(alertCount)}</small
+        >
+      {/if}
+      {#if silences.length > 0}
+        <small title={alertWords.silenceLines(silences, clock.serverNowMs)}
+          >{alertWords.silenceMark(silences)}</small
         >
       {/if}
       {#if backFills}

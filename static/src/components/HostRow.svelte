@@ -81,7 +81,11 @@
     {:else if Number.isNaN(percentage)}
       {@render missing()}
     {:else}
-      <span class="figure">{format.percentage(percentage)}</span>
+      {@const text = format.percentage(percentage)}
+      <!-- The column has room for 100.0%, so a value such as 0.0412% gets smaller type. -->
+      <span class="figure" style:font-size={text.length > 6 ? `${5.6 / text.length}em` : undefined}
+        >{text}</span
+      >
       <span class="unseen">{LEVEL_WORDS[level]}</span>
       <Meter {percentage} {level} />
     {/if}

@@ -7,6 +7,7 @@
   import { fleet } from '../lib/fleet.svelte';
   import { route } from '../lib/route.svelte';
   import { readRow } from '../lib/row-figures';
+  import { silenceMark } from '../lib/words/alerts';
   import * as words from '../lib/words/table';
 
   const { hosts, columns }: { hosts: Uint32Array; columns: readonly Column[] } = $props();
@@ -30,6 +31,7 @@
         grade,
         freshness,
         alerts.countOf(row.name),
+        silenceMark(alerts.silencesOf(row.name)),
         serverNowMs,
       );
       return printed.map((column) => cells[column]);

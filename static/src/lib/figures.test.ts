@@ -12,6 +12,14 @@ const NAMES: Readonly<Record<string, string>> = {
   memory_level: 'memoryLevel',
   swap_level: 'swapLevel',
   disk_level: 'diskLevel',
+  fine_cpu: 'fineCpu',
+  fine_memory: 'fineMemory',
+  fine_swap: 'fineSwap',
+  fine_disk: 'fineDisk',
+  fine_load: 'fineLoad',
+  fine_received: 'fineReceived',
+  fine_transmitted: 'fineTransmitted',
+  fine_temperature: 'fineTemperature',
 };
 
 it('figures are in the order in which the server sends them', () => {

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { FIGURE, FIGURES } from './figures';
+import * as format from './format';
 import type { Row } from './generated/Row';
 import { readPoints, readRow } from './rows';
+import { HostStore } from './store';
 
 const bit = (figure: number) => 1 << figure;
 
@@ -41,10 +43,24 @@ describe('a row', () => {
 
   it('may hold figures that only a newer server knows', () => {
     const figures = host();
-    const mask = bit(FIGURE.cpu) + 2 ** 15 + 2 ** 40;
+    const mask = bit(FIGURE.cpu) + 2 ** 30 + 2 ** 40;
     readRow([0, mask, 125, 'anything', { at: 'all' }] as unknown as Row, figures, 0, 0);
     expect(figures[FIGURE.cpu]).toBe(12.5);
     expect(figures[FIGURE.memory]).toBeNaN();
+  });
+
+  it('gives a small value its three digits, until the server withdraws them', () => {
+    const [figures, store] = [host(), new HostStore()];
+    store.setInfo(0, { host: 'web-1' });
+    const shownAfter = (row: Row) => {
+      readRow(row, figures, 0, 0);
+      store.setFigures(0, figures, 0);
+      return format.percentage(store.columns.cpu[0] ?? NaN);
+    };
+    expect(shownAfter([0, bit(FIGURE.cpu) + bit(FIGURE.fineCpu), 0, 40_000])).toBe('0.04%');
+    expect(shownAfter([0, bit(FIGURE.fineCpu), 12_300])).toBe('0.0123%');
+    expect(shownAfter([0, 0])).toBe('0.0123%');
+    expect(shownAfter([0, bit(FIGURE.fineCpu), null])).toBe('0.0%');
   });
 
   it('removes a figure with null', () => {

@@ -22,7 +22,6 @@
 
   let action: AlertAction | undefined = $state.raw();
   let done = $state('');
-  let begunMs = $state(0);
   let active: { untickAll: () => void } | undefined = $state();
   let addHost: HTMLButtonElement | undefined = $state();
 
@@ -48,7 +47,6 @@
     if (askedLabel !== undefined) route.change({ label: undefined }, 'replace');
     if (isDone && action) {
       done = words.DIALOG[action.kind].done;
-      if (action.kind === 'silence') begunMs = Date.now();
       if (action.target !== undefined) route.change({ show: 'silences', before: undefined });
       else if (action.isBulk) active?.untickAll();
     }
@@ -106,7 +104,7 @@
 {#if tab === 'history'}
   <PastAlerts />
 {:else if tab === 'silences'}
-  <Silences {begunMs} ended={() => addHost?.focus()} />
+  <Silences ended={() => addHost?.focus()} />
 {:else if alerts.known}
   <ActiveAlerts bind:this={active} {openDialog} />
 {:else}

@@ -76,7 +76,7 @@
   const { tiles, columns } = $derived(layout(total, width, height));
   const alerted = $derived(new Set(open.map(({ host }) => fleet.indexOf(host))));
   const { hosts, counts } = $derived(
-    worst(matching.indices, tiles, alerted, fleet.store, matching.atMs),
+    worst(matching.indices, tiles, alerted, fleet.store, matching.atMs, alerts.indices),
   );
 
   /** When the newest figure arrived. */

@@ -54,14 +54,24 @@ impl Silences {
 
     /// Until when this alert is silenced; `None` when it is not.
     pub(super) fn covering_until_ms(&self, entry: &AlertEntry, now_ms: u64) -> Option<u64> {
-        let silences = self.of_host.get(&entry.host)?.iter();
-        silences
-            .filter(|silence| {
-                silence.runs_at(now_ms)
-                    && silence.covers(&entry.host, entry.resource.as_deref(), entry.kind)
-            })
+        self.running_of(&entry.host, now_ms)
+            .filter(|silence| silence.covers(&entry.host, entry.resource.as_deref(), entry.kind))
             .map(|silence| silence.until_ms)
             .max()
+    }
+
+    /// The silences of `host` that hold now.
+    pub(super) fn running_of(
+        &self,
+        host: &HostName,
+        now_ms: u64,
+    ) -> impl Iterator<Item = &Silence> + use<'_> {
+        self.of_host.get(host).into_iter().flatten().filter(move |one| one.runs_at(now_ms))
+    }
+
+    /// Hosts with a silence that holds now.
+    pub(super) fn hosts(&self, now_ms: u64) -> BTreeSet<HostName> {
+        self.all().filter(|one| one.runs_at(now_ms)).map(|one| one.host.clone()).collect()
     }
 
     /// Hosts with a silence that begins or ends between the two times.

@@ -1,10 +1,11 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use resources_core::contract::{Alert, Level};
+use resources_core::contract::{Alert, AlertKind, Level};
 
 use super::*;
 use crate::client::View;
+use crate::protocol::{Alerts, MAX_ACTIVE};
 
 fn host(name: &str) -> HostName {
     HostName::new(name).unwrap()
@@ -180,6 +181,31 @@ fn a_silence_holds_for_its_time_and_may_be_ended_early() {
     assert_eq!((board.snapshot(0).count, board.running_silences().len()), (3, 0));
     assert_eq!(board.take_update(2, 50).changed.len(), 2);
     assert_eq!(board.next_change_ms(), None);
+}
+
+#[test]
+fn pages_are_sent_the_silences_of_hosts_without_alerts() {
+    let listed = |alerts: Alerts| {
+        let hosts = alerts.silences.iter();
+        hosts.map(|(host, silences)| format!("{host} {}", silences.len())).collect::<Vec<_>>()
+    };
+    let mut board = Board::default();
+    board.catch_up();
+    board.restore(vec![], vec![], vec![silence("stored", "db", 0, 200)], 10);
+    assert!(board.snapshot(10).silences.is_empty());
+    board.has_caught_up();
+    assert_eq!(listed(board.take_update(1, 10)), ["db 1"]);
+    board.apply(Event::Silence(silence("s", "web", 10, 100)), 10);
+    board.apply(Event::Silence(silence("t", "web", 10, 100)), 10);
+    assert!(board.has_update());
+    assert_eq!(listed(board.take_update(2, 10)), ["web 2"]);
+    assert_eq!(listed(board.snapshot(10)), ["db 1", "web 2"]);
+    board.apply(Event::Silence(silence("s", "web", 10, 20)), 20);
+    assert_eq!(listed(board.take_update(3, 20)), ["web 1"]);
+    board.tick(100);
+    assert!(board.has_update());
+    assert_eq!(listed(board.take_update(4, 100)), ["web 0"]);
+    assert_eq!(listed(board.snapshot(100)), ["db 1"]);
 }
 
 #[test]
@@ -422,6 +448,7 @@ proptest! {
         let of_early = early.alerts();
         prop_assert_eq!((of_early.count, of_early.total), (all.count, all.total));
         prop_assert_eq!(&of_early.active, &all.active);
+        prop_assert_eq!(&of_early.silences, &all.silences);
         let (ended, active): (Vec<_>, Vec<_>) =
             written.into_values().partition(|entry| entry.cleared_ms.is_some());
         let ended = ended.into_iter().map(|entry| entry.id).collect();

@@ -36,7 +36,7 @@ fn a_further_row_has_what_changed_and_may_be_empty() {
 
 #[test]
 fn unknown_bits_are_ignored() {
-    let row: Row = serde_json::from_str("[7,32776,253,1]").unwrap();
+    let row: Row = serde_json::from_str("[7,1073741832,253,1]").unwrap();
     assert_eq!(row.index, 7);
     assert!(row.values().eq([(Field::Cpu, Some(253))]));
     for bad in ["[]", "[1]", "[1,8]", "[1,8,\"x\"]", "[-1,0]", "{}"] {

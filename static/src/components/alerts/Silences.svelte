@@ -1,13 +1,11 @@
 <!-- The current silences, with buttons to end them. Those of one action share a row. -->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
-  import { AlertsError, endSilence, readSilences } from '../../lib/alerts/api';
+  import { endSilence } from '../../lib/alerts/api';
   import { sendEach } from '../../lib/alerts/bulk';
-  import { refresher } from '../../lib/alerts/refresher';
   import { grouped, type SilenceGroup } from '../../lib/alerts/silence-groups';
   import { targets } from '../../lib/alerts/targets.svelte';
   import { clock } from '../../lib/clock.svelte';
-  import { connection } from '../../lib/connection.svelte';
   import type { Silence } from '../../lib/generated/Silence';
   import { sortByName } from '../../lib/names';
   import { loadChoice } from '../../lib/stored';
@@ -20,27 +18,20 @@
   interface Props {
     /** Lists only the silences of this host, and shows nothing while it has none. */
     host?: string;
-    /** When a silence was last begun here, by the clock of this machine. */
-    begunMs?: number;
     /** Called when a row is gone, and the focus with it. */
     ended: () => void;
   }
-  const { host, begunMs = 0, ended }: Props = $props();
+  const { host, ended }: Props = $props();
 
-  /** Changes within this time share one request. */
-  const REFRESH_MS = 500;
-  /** Silences of hosts without alerts arrive only this way. */
-  const POLL_MS = 10_000;
-  /** The server lists a silence a moment after it has accepted it. */
-  const ARRIVAL_MS = 3_000;
   /** There may be 10,000 silences. */
   const ROWS_AT_A_TIME = 100;
 
-  let silences: readonly Silence[] | undefined = $state.raw();
-  /** Two problems, because the success of one request says nothing about the other. */
-  let listProblem: string | undefined = $state();
-  let endProblem: string | undefined = $state();
-  let attempts = $state(0);
+  /** The list stands still while a row is being ended, so that its button keeps the focus. */
+  let held: readonly Silence[] | undefined = $state.raw();
+  /** Those that were ended last; the server reports that a moment later. */
+  let endedIds: ReadonlySet<string> = $state.raw(new Set());
+  /** The silences that could not be ended, and why. */
+  let failure: { sentence: string; ids: ReadonlySet<string> } | undefined = $state.raw();
   let done = $state('');
   let rows = $state(ROWS_AT_A_TIME);
   /** The begin of the group whose hosts are shown. */
@@ -48,46 +39,23 @@
   /** The first silence of the row that is being ended, and how many of that row have ended. */
   let ending: { id: string; done: number } | undefined = $state();
 
-  const groups = $derived(silences?.length ? grouped(silences, targets.labels) : []);
+  const silences = $derived(
+    held ??
+      alerts
+        .silencesOf(host)
+        .filter(({ id }) => !endedIds.has(id))
+        .sort((a, b) => a.until_ms - b.until_ms || (a.id < b.id ? -1 : 1)),
+  );
+  const failed = $derived(silences.filter(({ id }) => failure?.ids.has(id)));
+  const groups = $derived(silences.length > 0 ? grouped(silences, targets.labels) : []);
   const endOf = ({ silences }: SilenceGroup) => silences.at(-1)?.until_ms ?? 0;
   const running = $derived(groups.filter((group) => endOf(group) > clock.serverNowMs));
 
-  const problem = $derived(endProblem ?? listProblem);
-
-  function reason(error: unknown) {
-    return error instanceof AlertsError ? words.failure(error.sentence) : undefined;
-  }
-
-  async function refresh(signal: AbortSignal) {
-    try {
-      const attempt = attempts;
-      const answer = await readSilences(signal);
-      // Meanwhile a silence was ended, which this answer may still have; another one follows.
-      if (attempt !== attempts || ending !== undefined) return;
-      silences = answer.filter((one) => host === undefined || one.host === host);
-      listProblem = undefined;
-    } catch (error) {
-      listProblem = reason(error) ?? listProblem;
-    }
-  }
-
-  const polls = $derived(
-    Math.floor(clock.nowMs / (clock.nowMs - begunMs < ARRIVAL_MS ? REFRESH_MS : POLL_MS)),
-  );
-
-  // Alerts change when a silence of them begins or ends, here or elsewhere.
-  $effect(() => {
-    const { want, stop } = refresher(refresh, REFRESH_MS);
-    $effect(() => {
-      // On the page of a host, the notice about the connection says enough.
-      if (host !== undefined && !connection.isOpen) return;
-      if (alerts.active.length + polls + begunMs + attempts >= 0 && !document.hidden) want();
-    });
-    return stop;
-  });
+  const idsOf = (list: readonly Silence[]) => new Set(list.map(({ id }) => id));
 
   async function end(group: SilenceGroup) {
     if (ending !== undefined) return;
+    held = silences;
     ending = { id: group.silences[0].id, done: 0 };
     const progress = ending;
     const by = visitor.name ?? loadChoice('name') ?? '';
@@ -96,11 +64,13 @@
       ({ id }) => endSilence(id, by),
       () => (progress.done += 1),
     );
-    ending = undefined;
-    attempts += 1;
-    const [tried, kept] = [new Set(group.silences), new Set(left)];
-    silences = silences?.filter((one) => !tried.has(one) || kept.has(one));
-    endProblem = error && words.BULK.failure(left.length, group.silences.length, error.sentence);
+    ending = held = undefined;
+    const ids = idsOf(left);
+    endedIds = idsOf(group.silences.filter(({ id }) => !ids.has(id)));
+    failure = error && {
+      sentence: words.BULK.failure(left.length, group.silences.length, error.sentence),
+      ids,
+    };
     if (error) return;
     done = words.SILENCES.ended(words.silencedTogether(group));
     ended();
@@ -131,13 +101,11 @@
 {/snippet}
 
 <p class="unseen" role="status">{done}</p>
-{#if problem !== undefined}
+{#if failure && failed[0]}
+  {@const first = failed[0]}
   <HistoryNotice
-    sentence={problem}
-    retry={() => {
-      endProblem = undefined;
-      attempts += 1;
-    }}
+    sentence={failure.sentence}
+    retry={() => void end({ silences: [first, ...failed.slice(1)] })}
   />
 {/if}
 {#if running.length > 0}
@@ -179,10 +147,10 @@
     {/each}
   </ul>
   {@render more(running.length)}
-{:else if host === undefined && silences !== undefined}
+{:else if host === undefined && alerts.known}
   <EmptyState {...words.NO_SILENCE} />
-{:else if host === undefined && problem === undefined}
-  <EmptyState {...words.LOADING} quiet />
+{:else if host === undefined}
+  <EmptyState {...words.NOT_LOADED} quiet />
 {/if}
 
 <style>

@@ -31,12 +31,14 @@
 
   /** Kept here, because the painter asks for every cell each time. */
   let alertedHosts = alerts.indices;
+  let silencedHosts = alerts.silencedIndices;
 
   const source: CellSource = {
     grade: (index) => fleet.store.grade(index, clock.serverNowMs),
     cpu: (index) => fleet.store.columns.cpu[index] ?? NaN,
     isLate: (index) => fleet.store.freshness(index, clock.serverNowMs) === 'late',
     hasAlerts: (index) => alertedHosts.has(index),
+    isSilenced: (index) => silencedHosts.has(index),
     tile: (index) => {
       const resource = leadingResource(fleet.store.columns, index);
       return {
@@ -46,6 +48,7 @@
         percentage: fleet.store.columns[resource][index] ?? NaN,
         isLate: source.isLate(index),
         alertSign: alertedHosts.has(index) ? ALERT_SIGN : '',
+        isSilenced: source.isSilenced(index),
       };
     },
   };
@@ -69,6 +72,7 @@
     );
     $effect(() => {
       alertedHosts = alerts.indices;
+      silencedHosts = alerts.silencedIndices;
       own.refresh();
     });
     // Hosts become late with time alone.

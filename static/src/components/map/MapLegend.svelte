@@ -4,7 +4,7 @@
   import { lookOf } from '../../lib/map/look';
   import type { MapPalette } from '../../lib/map/palette';
   import { FRESHNESS_WORDS, LEVEL_WORDS } from '../../lib/words/common';
-  import { LEGEND, MORE_CPU, WITH_ALERTS } from '../../lib/words/map';
+  import { LEGEND, MORE_CPU, WITH_ALERTS, WITH_SILENCE } from '../../lib/words/map';
 
   interface Props {
     palette: MapPalette;
@@ -31,6 +31,7 @@
     { words: MORE_CPU, looks: [0, 30, 60, 90].map((cpu) => ['LOW', cpu]) },
     { words: FRESHNESS_WORDS.late, looks: [['UNKNOWN', 0, true]] },
     { words: WITH_ALERTS, looks: [['LOW', 60, false, true]] },
+    { words: WITH_SILENCE, looks: [['LOW', 60, false, false, true]] },
   ];
 
   /** As large as on the map, but not larger than a line of text. */

@@ -63,6 +63,7 @@
     {#if host.causes}<span class="causes">{host.causes}</span>{/if}
   </p>
   {#if host.alerts}<p class="alerts">{host.alerts}</p>{/if}
+  {#if host.silence}<p>{host.silence}</p>{/if}
   <dl>
     {#each host.figures as [name, value] (name)}
       <div>

@@ -4,7 +4,7 @@
   import { fleet } from '../../lib/fleet.svelte';
   import * as format from '../../lib/format';
   import { levelOfNumber } from '../../lib/levels';
-  import { alerts as countOfAlerts } from '../../lib/words/alerts';
+  import { alerts as countOfAlerts, silenceMark } from '../../lib/words/alerts';
   import { FRESHNESS_WORDS, LEVEL_WORDS } from '../../lib/words/common';
   import { FIGURES } from '../../lib/words/wall';
   import Meter from '../Meter.svelte';
@@ -33,8 +33,12 @@
     const age = format.age(nowMs - (columns.receivedMs[index] ?? nowMs));
     const words =
       freshness === 'fresh' ? LEVEL_WORDS[grade] : `${FRESHNESS_WORDS[freshness]} ${age}`;
+    const silence = silenceMark(alerts.silencesOf(host));
     return {
       state: grade,
+      silence,
+      // A silence stops notifications; the problem remains.
+      isAlerted: hasOpenAlert || (count > 0 && silence !== ''),
       words: count > 0 ? `${words} · ${countOfAlerts(count)}` : words,
       figures: names.map((name) => ({
         name,
@@ -48,15 +52,17 @@
 <li
   data-host={host}
   data-state={shown.state}
-  class:alerted={hasOpenAlert}
+  class:alerted={shown.isAlerted}
   style:--letters={host.length}
 >
   <div class="tile">
     <h3>{host}</h3>
     <p>{shown.words}</p>
+    {#if shown.silence}<small>{shown.silence}</small>{/if}
     {#each shown.figures as { name, percentage, level }, i (i)}
+      {@const text = format.wholePercentage(percentage)}
       <div data-level={level}>
-        <b>{format.wholePercentage(percentage)}</b>
+        <b style:--characters={text.length}>{text}</b>
         <Meter {percentage} {level} />
         {FIGURES[name]}
       </div>
@@ -102,6 +108,7 @@
   }
 
   .tile {
+    position: relative;
     display: grid;
     grid-template-columns: repeat(3, minmax(0, 1fr));
     gap: 0 0.7em;
@@ -111,6 +118,18 @@
     font-size: min(5.6cqw, 11cqh);
     line-height: 1.2;
     color: var(--ink-soft);
+  }
+
+  /* In the margin of the tile, so that it hides no word about the problem. */
+  small {
+    position: absolute;
+    inset: 0 0 auto auto;
+    padding-inline: 0.6em;
+    font-size: 0.7em;
+    font-weight: 600;
+    color: var(--ground);
+    background: var(--ink-soft);
+    border-bottom-left-radius: 0.4em;
   }
 
   h3,
@@ -139,8 +158,12 @@
     text-transform: uppercase;
   }
 
+  /* A small value has more digits, and gets smaller type in a line of the same height. */
   b {
-    font-size: 1.65em;
+    --size: min(1.65, 7.2 / var(--characters));
+    display: block;
+    font-size: calc(var(--size) * 1em);
+    line-height: calc(2 / var(--size));
     letter-spacing: -0.04em;
     color: var(--ink);
   }

@@ -25,6 +25,21 @@ describe('the mirror of active alerts', () => {
     expect(mirror.next()).toBeUndefined();
   });
 
+  it('replaces the silences of a host, and all of them after a snapshot', () => {
+    const mirror = new AlertMirror();
+    const of = (host: string) => [{ id: host, host, from_ms: 1, until_ms: 2, by: 'Ada' }];
+    const hostsAfter = (more: Partial<Alerts>) => {
+      mirror.take(message(more));
+      const silences = mirror.next()?.silences;
+      return silences && [...silences.keys()];
+    };
+    expect(hostsAfter({ active: [], silences: [['a', of('a')]] })).toEqual(['a']);
+    expect(hostsAfter({ silences: [['b', of('b')]] })).toEqual(['a', 'b']);
+    expect(hostsAfter({})).toBeUndefined();
+    expect(hostsAfter({ silences: [['a', []]] })).toEqual(['b']);
+    expect(hostsAfter({ active: [] })).toEqual([]);
+  });
+
   it('takes changes and ends in any order, as often as they come', () => {
     const mirror = new AlertMirror();
     mirror.take(message({ active: [alertOf(), alertOf({ id: 'b' })] }));

@@ -9,6 +9,7 @@ import type { Alerts as SentAlerts } from '../generated/Alerts';
 import type { AlertsStatus } from '../generated/AlertsStatus';
 import { MAX_ACTIVE } from '../generated/constants';
 import type { EndReason } from '../generated/EndReason';
+import type { Silence } from '../generated/Silence';
 
 /** Until the server says otherwise. */
 export const UNKNOWN_ALERTING: Alerting = { state: 'unknown', targets: [] };
@@ -29,6 +30,8 @@ export interface ActiveAlerts {
   readonly silent?: ReadonlySet<string>;
   /** Why the last alerts ended, by their id, when another one ended. */
   readonly reasons?: ReadonlyMap<string, EndReason>;
+  /** The current silences of each host that has any, when they changed. */
+  readonly silences?: ReadonlyMap<string, readonly Silence[]>;
 }
 
 export class AlertMirror {
@@ -37,6 +40,8 @@ export class AlertMirror {
   readonly #silent = new Set<string>();
   /** At most `MAX_ACTIVE`; the oldest is dropped. */
   readonly #reasons = new Map<string, EndReason>();
+  readonly #silences = new Map<string, readonly Silence[]>();
+  #haveSilencesChanged = false;
   #haveHostsChanged = false;
   #hasSilentChanged = false;
   #haveReasonsChanged = false;
@@ -53,6 +58,7 @@ export class AlertMirror {
     this.#alerting = alerting;
     this.#takeSilent(message);
     this.#takeReasons(message);
+    this.#takeSilences(message);
     this.#count = count;
     this.#total = total;
     if (active !== undefined || hosts !== undefined) this.#haveHostsChanged = true;
@@ -81,6 +87,8 @@ export class AlertMirror {
     const hosts = this.#haveHostsChanged ? { hosts: this.#hosts } : {};
     const silent = this.#hasSilentChanged ? { silent: new Set(this.#silent) } : {};
     const reasons = this.#haveReasonsChanged ? { reasons: new Map(this.#reasons) } : {};
+    const silences = this.#haveSilencesChanged ? { silences: new Map(this.#silences) } : {};
+    this.#haveSilencesChanged = false;
     this.#haveHostsChanged = this.#hasSilentChanged = this.#haveReasonsChanged = false;
     return {
       status: this.#status,
@@ -91,6 +99,7 @@ export class AlertMirror {
       ...hosts,
       ...silent,
       ...reasons,
+      ...silences,
     };
   }
 
@@ -101,6 +110,15 @@ export class AlertMirror {
     for (const [host] of hosts) this.#silent.delete(host);
     for (const host of silent) this.#silent.add(host);
     this.#hasSilentChanged ||= hasNew || this.#silent.size !== sizeBefore;
+  }
+
+  #takeSilences({ active, silences = [] }: SentAlerts): void {
+    if (active !== undefined) this.#silences.clear();
+    for (const [host, current] of silences) {
+      if (current.length > 0) this.#silences.set(host, current);
+      else this.#silences.delete(host);
+    }
+    this.#haveSilencesChanged ||= active !== undefined || silences.length > 0;
   }
 
   #takeReasons({ reasons = [] }: SentAlerts): void {

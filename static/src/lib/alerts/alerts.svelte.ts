@@ -5,6 +5,7 @@ import type { AlertEntry } from '../generated/AlertEntry';
 import type { Alerting } from '../generated/Alerting';
 import type { AlertsStatus } from '../generated/AlertsStatus';
 import type { EndReason } from '../generated/EndReason';
+import type { Silence } from '../generated/Silence';
 import { UNKNOWN_ALERTING, type ActiveAlerts } from './alert-mirror';
 
 const NONE: ActiveAlerts = {
@@ -26,10 +27,11 @@ export class Alerts {
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   #reasons: ReadonlyMap<string, EndReason> = $state.raw(new Map());
   readonly #byHost: ReadonlyMap<string, readonly AlertEntry[]> = $derived(byHost(this.active));
-  readonly #indices: ReadonlySet<number> = $derived(
-    // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
-    new Set([...this.#counts.keys()].flatMap((host) => fleet.indexOf(host) ?? [])),
-  );
+  // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
+  #silences: ReadonlyMap<string, readonly Silence[]> = $state.raw(new Map());
+  readonly #indices = $derived(indicesOf(this.#counts.keys()));
+  /** Indices in the fleet of all hosts with a silence. */
+  readonly silencedIndices = $derived(indicesOf(this.#silences.keys()));
 
   /** Whether the server has sent its alerts, be it none. */
   get known(): boolean {
@@ -90,12 +92,24 @@ export class Alerts {
     return this.#indices;
   }
 
+  /** The current silences of a host, or of all hosts; in no order. */
+  silencesOf(host?: string): readonly Silence[] {
+    return host === undefined
+      ? [...this.#silences.values()].flat()
+      : (this.#silences.get(host) ?? []);
+  }
+
   take(newest: ActiveAlerts): void {
     this.#newest = newest;
     if (newest.hosts !== undefined) this.#counts = newest.hosts;
     if (newest.silent !== undefined) this.silent = newest.silent;
     if (newest.reasons !== undefined) this.#reasons = newest.reasons;
+    if (newest.silences !== undefined) this.#silences = newest.silences;
   }
+}
+
+function indicesOf(hosts: Iterable<string>): ReadonlySet<number> {
+  return new Set([...hosts].flatMap((host) => fleet.indexOf(host) ?? []));
 }
 
 function byHost(active: readonly AlertEntry[]): Map<string, AlertEntry[]> {

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { acknowledge, endSilence, readAlerts, readSilences, silence } from './api';
+import { acknowledge, endSilence, readAlerts, silence } from './api';
 import { alertOf } from './sample';
 
 let sent: { address: string; method: string; body: unknown }[];
@@ -28,12 +28,6 @@ describe('a request for alerts', () => {
     const question = { state: 'cleared', host: 'web 1', kind: undefined, limit: 50 } as const;
     expect(await readAlerts(question)).toEqual({ alerts: [alertOf()], next: 'n' });
     expect(sent[0]?.address).toBe(`${API}alerts?state=cleared&host=web+1&limit=50`);
-  });
-
-  it('also exists for silences', async () => {
-    const one = { id: 's', host: 'web-1', from_ms: 1, until_ms: 2, by: 'Ada' };
-    answer = () => Response.json({ silences: [one] });
-    expect(await readSilences()).toEqual([one]);
   });
 
   it('fails with an answer that is no JSON', async () => {
@@ -94,6 +88,6 @@ describe('an action on alerts', () => {
     const control = new AbortController();
     control.abort(new Error('gone'));
     answer = () => Promise.reject(new TypeError('aborted'));
-    await expect(readSilences(control.signal)).rejects.toThrow('gone');
+    await expect(readAlerts({ state: 'all' }, control.signal)).rejects.toThrow('gone');
   });
 });

@@ -3,8 +3,6 @@
 import type { AlertEntry } from '../generated/AlertEntry';
 import type { AlertList } from '../generated/AlertList';
 import type { NewLabelSilence } from '../generated/NewLabelSilence';
-import type { Silence } from '../generated/Silence';
-import type { Silences } from '../generated/Silences';
 import { apiAddress, request, RequestError } from '../request';
 import type { Rule } from './list';
 
@@ -54,10 +52,6 @@ export async function readAllActive(rule: Rule): Promise<AlertEntry[]> {
     before = answer.next;
   } while (before !== undefined);
   return all;
-}
-
-export async function readSilences(signal?: AbortSignal): Promise<readonly Silence[]> {
-  return ((await send('GET', 'silences', undefined, signal)) as Silences).silences;
 }
 
 export async function acknowledge(id: string, by: string, note?: string): Promise<void> {

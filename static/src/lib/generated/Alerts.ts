@@ -4,6 +4,7 @@ import type { Alerting } from "./Alerting";
 import type { AlertsStatus } from "./AlertsStatus";
 import type { EndReason } from "./EndReason";
 import type { HostName } from "./HostName";
+import type { Silence } from "./Silence";
 
 /**
  * `{"type":"alerts"}`: how many alerts are active, and the newest of them.
@@ -61,4 +62,9 @@ hosts?: Array<[HostName, number]>,
 /**
  * Those of `hosts` that have an active alert of kind `silent` or `stopped`.
  */
-silent?: Array<HostName>, };
+silent?: Array<HostName>, 
+/**
+ * The current silences of each host: behind a snapshot for every host with any, otherwise for
+ * those where they may have changed, down to none.
+ */
+silences?: Array<[HostName, Array<Silence>]>, };

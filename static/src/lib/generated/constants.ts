@@ -56,6 +56,14 @@ export const ROW_FIELDS = [
   'memory_level',
   'swap_level',
   'disk_level',
+  'fine_cpu',
+  'fine_memory',
+  'fine_swap',
+  'fine_disk',
+  'fine_load',
+  'fine_received',
+  'fine_transmitted',
+  'fine_temperature',
 ] as const;
 
 export type RowField = (typeof ROW_FIELDS)[number];

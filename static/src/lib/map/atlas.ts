@@ -54,7 +54,9 @@ export function drawCell(
   palette: MapPalette,
 ): void {
   drawHost(context, x, y, look, size, palette);
-  if (decode(look).hasAlerts) drawAlertMark(context, x, y, size.pitch - size.gap, palette);
+  const { hasAlerts, isSilenced } = decode(look);
+  if (hasAlerts) drawAlertMark(context, x, y, size.pitch - size.gap, palette);
+  if (isSilenced) drawSilenceMark(context, x, y, size.pitch - size.gap, palette);
 }
 
 function drawHost(
@@ -135,6 +137,22 @@ function drawAlertMark(
   context.fillRect(x + side - mark - edge, y + side - mark - edge, mark + edge, mark + edge);
   context.fillStyle = palette.ink;
   context.fillRect(x + side - mark, y + side - mark, mark, mark);
+}
+
+/** A bar at the upper left. It is not in the atlas, which would be twice as wide. */
+export function drawSilenceMark(
+  context: CanvasRenderingContext2D,
+  x: number,
+  y: number,
+  side: number,
+  palette: MapPalette,
+): void {
+  const [width, height] = [Math.round(side * 0.5), Math.max(1, Math.round(side * 0.14))];
+  const edge = Math.max(1, Math.round(side * 0.08));
+  context.fillStyle = palette.ground;
+  context.fillRect(x, y, width + edge, height + edge);
+  context.fillStyle = palette.ink;
+  context.fillRect(x, y, width, height);
 }
 
 function cutCorner(

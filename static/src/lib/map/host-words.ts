@@ -5,7 +5,7 @@ import * as format from '../format';
 import type { Info } from '../generated/Info';
 import type { Grade } from '../levels';
 import type { Store } from '../store';
-import { ofHost } from '../words/alerts';
+import { ofHost, silenceMark } from '../words/alerts';
 import { FRESHNESS_WORDS, LEVEL_WORDS } from '../words/common';
 import * as words from '../words/map';
 import { causes } from '../words/table';
@@ -19,6 +19,8 @@ export interface HostWords {
   readonly causes: string;
   /** Its active alerts; empty without any. */
   readonly alerts: string;
+  /** Whether it is silenced; empty without a silence. */
+  readonly silence: string;
   readonly figures: readonly (readonly [name: string, value: string])[];
   readonly labels: readonly string[];
 }
@@ -28,7 +30,7 @@ export function hostWords(
   info: Info,
   store: Store,
   serverNowMs: number,
-  alerts: Pick<Alerts, 'of' | 'countOf'>,
+  alerts: Pick<Alerts, 'of' | 'countOf' | 'silencesOf'>,
 ): HostWords {
   const { columns } = store;
   const figure = (column: Float32Array, write: (value: number) => string) => {
@@ -42,6 +44,7 @@ export function hostWords(
     freshness: store.freshness(index, serverNowMs) === 'late' ? FRESHNESS_WORDS.late : '',
     causes: causes(info),
     alerts: count === 0 ? '' : ofHost(count, alerts.of(info.host)),
+    silence: silenceMark(alerts.silencesOf(info.host)),
     figures: [
       [words.CPU, figure(columns.cpu, format.percentage)],
       [words.MEMORY, figure(columns.memory, format.percentage)],
@@ -59,7 +62,7 @@ export function sentence(one: HostWords): string {
   return [
     one.host,
     LEVEL_WORDS[one.level],
-    ...[one.freshness, one.causes, one.alerts].filter((text) => text !== ''),
+    ...[one.freshness, one.causes, one.alerts, one.silence].filter((text) => text !== ''),
     ...figures.map(([name, value]) => `${name} ${value}`),
     ...one.labels,
   ].join(', ');

@@ -13,6 +13,8 @@ describe('lookOf', () => {
             expect(look).toBeGreaterThanOrEqual(0);
             expect(look).toBeLessThan(LOOKS);
             expect(decode(look)).toMatchObject({ grade, isLate, hasAlerts });
+            const silenced = decode(lookOf(grade, cpu, isLate, hasAlerts, true));
+            expect(silenced).toEqual({ ...decode(look), isSilenced: true });
             codes.add(look);
           }
         }
@@ -35,7 +37,7 @@ describe('tileKey', () => {
   it('changes only when the tile looks different', () => {
     const look = lookOf('LOW', 10);
     expect(tileKey(look, 10.2)).toBe(tileKey(look, 10.4));
-    expect(tileKey(look, 0.2)).not.toBe(tileKey(look, 0.3));
+    expect(tileKey(look, 0.02)).not.toBe(tileKey(look, 0.03));
     expect(tileKey(look, 10.2)).not.toBe(tileKey(look, 11));
     expect(tileKey(look, NaN)).not.toBe(tileKey(look, 0));
     expect(tileKey(look, 10)).not.toBe(tileKey(lookOf('LOW', 10, true), 10));

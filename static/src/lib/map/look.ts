@@ -10,40 +10,49 @@ export interface CellLook {
   readonly step: number;
   readonly isLate: boolean;
   readonly hasAlerts: boolean;
+  readonly isSilenced: boolean;
 }
 
 /** Strengths of colour in each grade. */
 export const STEPS = 4;
 
-/** Number of looks; all codes are below it. */
+/** Number of looks without a silence. A silence adds this number to the code. */
 export const LOOKS = GRADES.length * STEPS * 4;
 
 /**
  * The code of a host's look. `cpu` is in percent, `NaN` without a figure. A silent or unknown host
  * has one strength, as its figures are old or missing.
  */
-export function lookOf(grade: Grade, cpu: number, isLate = false, hasAlerts = false): number {
+export function lookOf(
+  grade: Grade,
+  cpu: number,
+  isLate = false,
+  hasAlerts = false,
+  isSilenced = false,
+): number {
   const isPlain = grade === 'SILENT' || grade === 'UNKNOWN' || !(cpu > 0);
   const step = isPlain ? 0 : Math.min(STEPS - 1, Math.floor((cpu / 100) * STEPS));
-  return (GRADES.indexOf(grade) * STEPS + step) * 4 + (isLate ? 2 : 0) + (hasAlerts ? 1 : 0);
+  const marks = (isLate ? 2 : 0) + (hasAlerts ? 1 : 0) + (isSilenced ? LOOKS : 0);
+  return (GRADES.indexOf(grade) * STEPS + step) * 4 + marks;
 }
 
 export function decode(look: number): CellLook {
-  const rest = look >> 2;
+  const rest = (look % LOOKS) >> 2;
   return {
     grade: GRADES[Math.floor(rest / STEPS)] ?? 'UNKNOWN',
     step: rest % STEPS,
     isLate: (look & 2) !== 0,
     hasAlerts: (look & 1) !== 0,
+    isSilenced: look >= LOOKS,
   };
 }
 
-/** Stands for a missing percentage in the key of a tile. */
-const UNKNOWN_TENTHS = 1_023;
+/** Stands for a missing percentage in the key of a tile; above every percentage in millionths. */
+const UNKNOWN_MILLIONTHS = 2 ** 27 - 1;
 
 /** The look of a tile, its percentage and the number of its resource (below 4), as one number. */
 export function tileKey(look: number, percentage: number, resource = 0): number {
-  // A tile shows the tenths of a small percentage only.
-  const tenths = percentage < 10 ? Math.round(percentage * 10) : Math.round(percentage) * 10;
-  return (look * 4 + resource) * 1_024 + (Number.isNaN(tenths) ? UNKNOWN_TENTHS : tenths);
+  // A tile shows the decimals of a small percentage only.
+  const shown = percentage < 10 ? Math.round(percentage * 1e6) : Math.round(percentage) * 1e6;
+  return (look * 4 + resource) * 2 ** 27 + (Number.isNaN(shown) ? UNKNOWN_MILLIONTHS : shown);
 }

@@ -5,10 +5,10 @@
 
 import { inFrame, notInFrame } from '../frames';
 import type { Grade } from '../levels';
-import { drawAtlas } from './atlas';
+import { drawAtlas, drawSilenceMark } from './atlas';
 import type { Layout } from './layout';
 import { RESOURCES } from './leading';
-import { lookOf, tileKey } from './look';
+import { lookOf, LOOKS, tileKey } from './look';
 import type { MapPalette } from './palette';
 import { drawTile, type Tile } from './tile';
 
@@ -29,6 +29,7 @@ export interface CellSource {
   cpu(index: number): number;
   isLate(index: number): boolean;
   hasAlerts(index: number): boolean;
+  isSilenced(index: number): boolean;
   /** Only called for tiles, of which there are few. */
   tile(index: number): Tile;
 }
@@ -48,7 +49,7 @@ export class Painter {
   #scene: Scene | undefined;
   #atlas: HTMLCanvasElement | undefined;
   /** The look of each cell as it was drawn, by place. */
-  #drawn = new Int32Array(0);
+  #drawn = new Float64Array(0);
   /** Where this round continues in the next frame. */
   #cursor = { block: 0, within: 0 };
   /** Whether something changed since this round began. */
@@ -81,7 +82,7 @@ export class Painter {
     // Cells of two hosts may look the same; tiles have a name.
     else if (isTiles) this.#drawn.fill(NOT_DRAWN);
     if (this.#drawn.length !== order.length) {
-      this.#drawn = new Int32Array(order.length).fill(NOT_DRAWN);
+      this.#drawn = new Float64Array(order.length).fill(NOT_DRAWN);
     }
     this.refresh();
   }
@@ -106,7 +107,7 @@ export class Painter {
     // Setting a size allocates new memory, even if it is the same.
     if (this.#canvas.width !== layout.width) this.#canvas.width = layout.width;
     if (this.#canvas.height !== layout.height) this.#canvas.height = layout.height;
-    this.#drawn = new Int32Array(order.length).fill(NOT_DRAWN);
+    this.#drawn = new Float64Array(order.length).fill(NOT_DRAWN);
     this.#cursor = { block: 0, within: 0 };
     if (this.#context === null) return;
     this.#context.fillStyle = palette.ground;
@@ -152,7 +153,8 @@ export class Painter {
     const cpu = this.#source.cpu(index);
     const source = this.#source;
     const hasAlerts = source.hasAlerts(index);
-    const look = lookOf(source.grade(index), cpu, source.isLate(index), hasAlerts);
+    const isSilenced = source.isSilenced(index);
+    const look = lookOf(source.grade(index), cpu, source.isLate(index), hasAlerts, isSilenced);
     const tile = layout.shape === 'tiles' ? source.tile(index) : undefined;
     const key = tile ? tileKey(look, tile.percentage, RESOURCES.indexOf(tile.resource)) : look;
     if (this.#drawn[place] === key) return false;
@@ -161,7 +163,9 @@ export class Painter {
     const x = block.x + (within % block.columns) * pitchX;
     const y = block.y + Math.floor(within / block.columns) * pitchY;
     if (this.#atlas !== undefined) {
-      context.drawImage(this.#atlas, look * pitchX, 0, pitchX, pitchY, x, y, pitchX, pitchY);
+      const left = (look % LOOKS) * pitchX;
+      context.drawImage(this.#atlas, left, 0, pitchX, pitchY, x, y, pitchX, pitchY);
+      if (isSilenced) drawSilenceMark(context, x, y, pitchX - gap, palette);
       return true;
     }
     const rectangle = { x, y, width: pitchX - gap, height: pitchY - gap };

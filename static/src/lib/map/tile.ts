@@ -18,6 +18,7 @@ export interface Tile {
   readonly isLate: boolean;
   /** Marks active alerts; empty without any. */
   readonly alertSign: string;
+  readonly isSilenced: boolean;
 }
 
 interface Rectangle {
@@ -32,6 +33,10 @@ const PADDING = 0.65;
 const NAME_SIZE = 0.875;
 const WORD_SIZE = 0.78;
 const RADIUS = 0.4;
+const BELL_SIZE = 0.85;
+
+/** A bell that is crossed out, in a square of 12. */
+const BELL = 'M2 9h8L9 7V5a3 3 0 0 0-6 0v2zM5 11h2M1 1l10 10';
 
 export function drawTile(
   context: CanvasRenderingContext2D,
@@ -107,6 +112,16 @@ export function drawTile(
     context.font = `600 ${NAME_SIZE * rem}px ${palette.fontFamily}`;
     nameRight -= width + 0.3 * rem;
   }
+  if (tile.isSilenced) {
+    const scale = (BELL_SIZE * rem) / 12;
+    context.save();
+    context.transform(scale, 0, 0, scale, nameRight - BELL_SIZE * rem, y + 0.48 * rem);
+    context.strokeStyle = ink;
+    context.lineWidth = 1.2;
+    context.stroke(new Path2D(BELL));
+    context.restore();
+    nameRight -= (BELL_SIZE + 0.3) * rem;
+  }
   context.fillText(shorten(context, tile.name, nameRight - left), left, Math.round(y + 1.25 * rem));
 
   const wordLine = Math.round(y + 2.3 * rem);
@@ -121,7 +136,7 @@ export function drawTile(
   }
   context.textAlign = 'right';
   context.fillStyle = ink;
-  context.fillText(figure(tile), right, wordLine);
+  context.fillText(figure(tile), right, wordLine, right - wordLeft);
   context.textAlign = 'left';
 
   if (isOld || Number.isNaN(tile.percentage)) return;

@@ -30,3 +30,10 @@ it('the fullest hosts of a level are chosen, and listed by name', () => {
   store.columns.cpu[2] = 30;
   expect(worst(indices, 2, new Set(), store, NOW_MS).hosts).toEqual(['h-2', 'h-10']);
 });
+
+it('a host whose alert is silenced stays ahead of healthy ones', () => {
+  const { store, indices } = fleetOf(20);
+  store.columns.level[5] = 1;
+  store.columns.cpu[2] = 20;
+  expect(worst(indices, 2, new Set(), store, NOW_MS, new Set([19])).hosts).toEqual(['h-5', 'h-19']);
+});

@@ -17,8 +17,8 @@ const GRADE = 128;
 const orZero = (figure = 0) => (Number.isNaN(figure) ? 0 : figure);
 
 /**
- * The worst `most` of these hosts: `alerted` ones, then by grade. Where only some
- * of a grade have room, those with the highest percentage are taken.
+ * The worst `most` of these hosts: `alerted` ones, then by grade. Within a grade, hosts `withAlerts`
+ * come first, also silenced ones. Where only some have room, those with the highest percentage are taken.
  */
 export function worst(
   indices: Uint32Array,
@@ -26,6 +26,7 @@ export function worst(
   alerted: ReadonlySet<number | undefined>,
   store: Store,
   serverNowMs: number,
+  withAlerts?: ReadonlySet<number>,
 ): Worst {
   const { cpu, memory, disk } = store.columns;
   const counts = noCounts();
@@ -34,7 +35,8 @@ export function worst(
     const grade = store.grade(index, serverNowMs);
     counts[grade] += 1;
     const percentage = Math.max(orZero(cpu[index]), orZero(memory[index]), orZero(disk[index]));
-    scores[i] = (urgency(grade) + (alerted.has(index) ? GRADES.length : 0)) * GRADE + percentage;
+    const rank = urgency(grade) + (alerted.has(index) ? GRADES.length : 0);
+    scores[i] = (2 * rank + (withAlerts?.has(index) ? 1 : 0)) * GRADE + percentage;
   });
   // Sorting bare numbers is cheap; only the few hosts above the limit are sorted by name.
   const limit = scores.toSorted().at(-most) ?? 0;

@@ -346,6 +346,20 @@ export function silenced({ host, kind, resource }: Silence): string {
   return resource === undefined ? name : `${name}, ${resourceName(resource)}`;
 }
 
+/** Marks a host with these silences; empty without any. A rule or resource alone is a part. */
+export function silenceMark(silences: readonly Silence[]): string {
+  if (silences.length === 0) return '';
+  const isWhole = silences.some(({ kind, resource }) => (kind ?? resource) === undefined);
+  return isWhole ? 'silenced' : 'partly silenced';
+}
+
+/** Explains that mark, a line for each of the first silences: `web-1, CPU: until 14:00, by Ada`. */
+export function silenceLines(silences: readonly Silence[], nowMs: number): string {
+  const line = (one: Silence) =>
+    `${silenced(one)}: until ${moment(one.until_ms, nowMs)}, ${SILENCES.by(one.by)}`;
+  return silences.slice(0, 5).map(line).join('\n');
+}
+
 /** `role=db, 12 hosts`, `3 hosts, 5 silences`, or the name of a single silence. */
 export function silencedTogether({ silences, label }: SilenceGroup): string {
   if (silences.length === 1) return silenced(silences[0]);

@@ -21,6 +21,7 @@ export const LEGEND = 'Legend';
 export const MORE_CPU = 'stronger: more CPU';
 
 export const WITH_ALERTS = 'active alerts';
+export const WITH_SILENCE = 'silenced';
 /** In the corner of a tile. */
 export const ALERT_SIGN = '!';
 

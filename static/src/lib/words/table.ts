@@ -138,6 +138,7 @@ export function printedCells(
   grade: Grade,
   freshness: Freshness,
   alerts: number,
+  silenceMark: string,
   serverNowMs: number,
 ): Record<Column, string> {
   const write = (value: number, how = format.percentage) =>
@@ -147,6 +148,7 @@ export function printedCells(
     row.info && causes(row.info),
     freshness === 'late' && FRESHNESS_WORDS.late,
     alerts > 0 && `${alerts} ${alerts === 1 ? 'alert' : 'alerts'}`,
+    silenceMark,
   ];
   return {
     name: row.name,

@@ -1,0 +1,79 @@
+//! Finds alerts and silences on the board, for the API and the fleet.
+
+use std::cmp::Reverse;
+
+use resources_core::contract::{AlertKind, AlertMessage, HostName, Silence};
+
+use super::{ActiveEntry, Board, Filter};
+use crate::protocol::AlertEntry;
+
+impl Board {
+    /// The hosts with active alerts, in no order.
+    pub(crate) fn hosts(&self) -> impl Iterator<Item = &HostName> {
+        self.active.hosts()
+    }
+
+    pub(crate) fn has_alert(&self, host: &HostName) -> bool {
+        self.active.of_host(host).next().is_some()
+    }
+
+    /// Whether the observer calls `host` silent. The server has no rule of its own for that.
+    pub(crate) fn is_silent(&self, host: &HostName) -> bool {
+        self.active.of_host(host).any(|active| active.entry.kind.slot() == AlertKind::Silent)
+    }
+
+    /// Whether the observer found two machines under the name `host`.
+    pub(crate) fn is_name_shared(&self, host: &HostName) -> bool {
+        self.active.of_host(host).any(|ActiveEntry { entry, .. }| {
+            entry.kind == AlertKind::Failed
+                && entry.resource.as_deref() == Some(AlertMessage::SHARED_NAME)
+        })
+    }
+
+    /// At most `limit` of the active alerts that match `filter`, newest first, behind the one that
+    /// began at a time and has an id.
+    pub(crate) fn active_after(
+        &self,
+        after: Option<(u64, &str)>,
+        filter: &Filter,
+        limit: usize,
+    ) -> Vec<AlertEntry> {
+        if self.is_catching_up {
+            return Vec::new();
+        }
+        let matches = |entry: &&AlertEntry| filter.matches(entry);
+        if let Some(host) = &filter.host {
+            // Those of one host are few among all.
+            let entries = self.active.of_host(host).map(|active| &active.entry);
+            let is_behind = |entry: &&AlertEntry| {
+                after.is_none_or(|after| (entry.since_ms, &*entry.id) < after)
+            };
+            let mut found: Vec<&AlertEntry> = entries.filter(matches).filter(is_behind).collect();
+            found.sort_unstable_by_key(|entry| Reverse((entry.since_ms, &*entry.id)));
+            return found.into_iter().take(limit).cloned().collect();
+        }
+        let ids = self.overview.newest_after(after);
+        let entries = ids.filter_map(|id| self.active.get(id)).map(|active| &active.entry);
+        entries.filter(matches).take(limit).cloned().collect()
+    }
+
+    /// An alert that is active, or not in the database yet.
+    pub(crate) fn entry(&self, id: &str) -> Option<&AlertEntry> {
+        let active = self.active.get(id).map(|active| &active.entry);
+        active.or_else(|| self.unwritten.entries.get(id))
+    }
+
+    /// The silences that hold now, the one that ends first at the front.
+    pub(crate) fn running_silences(&self) -> Vec<Silence> {
+        self.silences.running(self.now_ms)
+    }
+
+    pub(crate) fn running_silence(&self, id: &str) -> Option<Silence> {
+        self.silences.all().find(|one| *one.id == *id && one.runs_at(self.now_ms)).cloned()
+    }
+
+    /// For how many more silences there is room.
+    pub(crate) fn room_for_silences(&self) -> usize {
+        self.silences.room(self.now_ms)
+    }
+}

@@ -1,0 +1,42 @@
+//! The changes of the board that the database lacks.
+
+use std::collections::BTreeMap;
+
+use resources_core::contract::{HostName, Report, Silence};
+
+use super::Board;
+use crate::protocol::{Acknowledged, AlertEntry};
+
+/// Changes that are not in the database yet.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub(crate) struct Unwritten {
+    /// Alerts, as they are now.
+    pub(in crate::alerts) entries: BTreeMap<Box<str>, AlertEntry>,
+    /// Acknowledgements of alerts that ended before.
+    pub(in crate::alerts) acknowledged: BTreeMap<Box<str>, (HostName, Acknowledged)>,
+    pub(in crate::alerts) silences: BTreeMap<Box<str>, Silence>,
+    pub(in crate::alerts) reports: Vec<Report>,
+}
+
+impl Board {
+    /// How many alerts, silences and rules of hosts are not in the database yet.
+    pub(crate) fn unwritten_count(&self) -> usize {
+        let Unwritten { entries, acknowledged, silences, reports } = &self.unwritten;
+        let hosts: usize = reports.iter().map(|report| report.hosts.len()).sum();
+        entries.len() + acknowledged.len() + silences.len() + hosts
+    }
+
+    /// Ended alerts that are not in the database yet.
+    pub(crate) fn unwritten_cleared(&self) -> impl Iterator<Item = &AlertEntry> {
+        self.unwritten.entries.values().filter(|entry| entry.cleared_ms.is_some())
+    }
+
+    pub(in crate::alerts) const fn unwritten(&self) -> &Unwritten {
+        &self.unwritten
+    }
+
+    /// All changes are in the database.
+    pub(in crate::alerts) fn written(&mut self) {
+        self.unwritten = Unwritten::default();
+    }
+}
