@@ -1,5 +1,6 @@
 //! Whether the broker takes messages, and if not, why.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -29,6 +30,9 @@ pub(crate) struct Broker {
     /// RabbitMQ reports an alarm only to links that publish, and this one does so regularly.
     reports: Option<watch::Receiver<Link>>,
     answers: Arc<Mutex<Answers>>,
+    /// Whether the engine has a `pipeline` alert. The notifier gets that alert seconds later, and must
+    /// not raise a second one meanwhile.
+    has_alert: Arc<AtomicBool>,
 }
 
 #[derive(Debug, Default)]
@@ -41,7 +45,15 @@ struct Answers {
 
 impl Broker {
     pub(crate) fn new(bus: watch::Receiver<Link>, reports: Option<watch::Receiver<Link>>) -> Self {
-        Self { bus, reports, answers: Arc::default() }
+        Self { bus, reports, answers: Arc::default(), has_alert: Arc::default() }
+    }
+
+    pub(crate) fn set_has_alert(&self, has_alert: bool) {
+        self.has_alert.store(has_alert, Ordering::Relaxed);
+    }
+
+    pub(crate) fn has_alert(&self) -> bool {
+        self.has_alert.load(Ordering::Relaxed)
     }
 
     /// Like [`Publisher::publish_until_confirmed`].

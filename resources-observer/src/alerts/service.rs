@@ -260,6 +260,7 @@ impl Worker {
     fn tick(&mut self, now_ms: u64) {
         self.judge.engine.broker(matches!(self.broker.state(), BrokerState::Problem(_)), now_ms);
         self.judge.tick(now_ms);
+        self.broker.set_has_alert(self.judge.engine.has_pipeline_alert());
         self.report();
         // Only a publisher learns that the broker blocks, and the next regular sign may come too late.
         let is_suspected = self.judge.engine.suspects_broker(now_ms);

@@ -294,7 +294,8 @@ impl Worker {
 
     fn tick(&mut self, direct: Vec<direct::Traced>) {
         let now_ms = now_ms();
-        let limit_ms = self.wiring.pipeline_after_ms.map(|ms| ms.saturating_add(AFTER_ENGINE_MS));
+        let after_ms = self.wiring.pipeline_after_ms.filter(|_| !self.wiring.broker.has_alert());
+        let limit_ms = after_ms.map(|ms| ms.saturating_add(AFTER_ENGINE_MS));
         self.notifier.judge_broker(self.wiring.broker.state(), limit_ms, now_ms);
         direct.into_iter().for_each(|alert| self.notifier.receive_direct(alert, now_ms));
         if self.backlog_until <= Instant::now() {

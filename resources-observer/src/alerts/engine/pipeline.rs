@@ -22,6 +22,10 @@ impl Engine {
             && self.hosts.values().any(|host| host.is_live() && host.is_late(&self.fleet, now_ms))
     }
 
+    pub(in crate::alerts) const fn has_pipeline_alert(&self) -> bool {
+        self.fleet.pipeline.is_raised()
+    }
+
     /// Notes whether the broker takes no messages, as under a disk or memory alarm.
     pub(in crate::alerts) fn broker(&mut self, is_failing: bool, now_ms: u64) {
         let has_recovered =
