@@ -59,6 +59,10 @@ const CLEAR_LIMIT: Duration = Duration::from_secs(180);
 /// The host whose alert marks the end of the stream.
 const END: &str = "end-of-alerts";
 
+/// How the ids of the notifier's alerts begin. The engine's alert about the pipeline may replace one,
+/// and either may be published first.
+const OF_NOTIFIER: &str = "reactions-";
+
 /// One alert, from raised to cleared.
 #[derive(Debug, Clone)]
 struct AlertEpisode {
@@ -89,7 +93,8 @@ impl Alerts {
             return;
         }
         assert_eq!(alert.repeat, None, "the rules have no reminders: {alert:?}");
-        let resource = alert.resource.as_deref().unwrap_or_default().to_owned();
+        let own = alert.id.starts_with(OF_NOTIFIER).then_some(OF_NOTIFIER);
+        let resource = alert.resource.as_deref().or(own).unwrap_or_default().to_owned();
         let key = (alert.host.to_string(), resource, format!("{:?}", alert.kind));
         let episodes = self.episodes.entry(key).or_default();
         let active = episodes.last_mut().filter(|episode| episode.cleared.is_none());
@@ -117,8 +122,8 @@ impl Alerts {
     }
 }
 
-/// Waits until every alert is cleared; planned episodes go on for the time `left`.
-pub(crate) async fn all_cleared(url: &str, left: Duration) {
+/// Waits until every alert is cleared.
+pub(crate) async fn all_cleared(url: &str) {
     let bus = open_bus(url, "resources");
     let mut stream = bus.subscribe(Source::Alerts(Start::First), NonZeroU16::MAX);
     let mut alerts = Alerts::default();
@@ -136,7 +141,7 @@ pub(crate) async fn all_cleared(url: &str, left: Duration) {
             }
         }
     };
-    let ended = timeout(left + CLEAR_LIMIT, cleared).await;
+    let ended = timeout(CLEAR_LIMIT, cleared).await;
     assert!(ended.is_ok(), "never cleared: {:?}", alerts.active());
     bus.close().await;
 }

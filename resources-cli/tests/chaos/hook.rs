@@ -56,7 +56,8 @@ impl Received {
     /// Each alert; panics when one is in two notifications, as receivers cannot recognise that.
     pub(crate) fn alerts(&self) -> BTreeMap<Key, &Alert> {
         let mut all = BTreeMap::new();
-        for alert in self.notifications.values().flatten() {
+        // A reminder corrects the cause of an alert about the pipeline.
+        for alert in self.notifications.values().flatten().filter(|alert| alert.repeat.is_none()) {
             assert_eq!(all.insert(key(alert), alert), None, "{alert:?} is in two notifications");
         }
         all

@@ -22,9 +22,10 @@ struct Sample {
 
 /// Other fields of an analysis.
 #[derive(Debug, Deserialize)]
-struct Reading {
-    timestamp_ms: u64,
-    cpu_percentage: f64,
+pub(crate) struct Reading {
+    pub(crate) timestamp_ms: u64,
+    pub(crate) interval_ms: u64,
+    pub(crate) cpu_percentage: f64,
 }
 
 /// Sequences by host and run.
@@ -87,9 +88,8 @@ impl Stream {
     fn add(&mut self, body: &[u8]) {
         let Sample { host, run, sequence } =
             serde_json::from_slice(body).expect("an analysis of a numbered sample");
-        let Reading { timestamp_ms, cpu_percentage } =
-            serde_json::from_slice(body).expect("an analysis with a CPU");
-        self.levels.add(&host, sequence, timestamp_ms, cpu_percentage);
+        let reading = serde_json::from_slice(body).expect("an analysis with a CPU");
+        self.levels.add(&host, sequence, &reading);
         self.read += 1;
         if !self.samples.entry((host, run)).or_default().insert(sequence) {
             self.repeated += 1;

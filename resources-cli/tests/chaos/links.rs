@@ -11,8 +11,11 @@ use super::broker::Broker;
 use super::faults::say;
 use super::settings::{BrokerKind, broker_kind};
 
-/// The default of every broker URL.
+/// That of NATS, and the default for RabbitMQ.
 const HEARTBEAT: Duration = Duration::from_secs(10);
+
+/// Set for RabbitMQ, so that a test need not wait for the default.
+const SHORT_HEARTBEAT: Duration = Duration::from_secs(2);
 
 /// How much longer a busy machine may take; `make chaos` runs alone, in a release build.
 const SLACK: Duration = Duration::from_secs(if cfg!(debug_assertions) { 10 } else { 1 });
@@ -54,6 +57,12 @@ async fn proxy_and_broker() -> (Proxy, String, Option<Broker>) {
 #[tokio::test]
 async fn a_half_open_connection_is_noticed_within_two_heartbeats() {
     let (proxy, url, _broker) = proxy_and_broker().await;
+    let (url, heartbeat) = match broker_kind() {
+        BrokerKind::RabbitMq => {
+            (format!("{url}?heartbeat={}", SHORT_HEARTBEAT.as_secs()), SHORT_HEARTBEAT)
+        }
+        BrokerKind::Nats => (url, HEARTBEAT),
+    };
     let bus = open_bus(&url, &unique_exchange());
     let _publisher = bus.publisher();
     until(&bus, "the link is up", LinkState::is_up).await;
@@ -61,7 +70,7 @@ async fn a_half_open_connection_is_noticed_within_two_heartbeats() {
     proxy.set(Mode::Stall);
     let noticed = until(&bus, "the dead connection is noticed", |state| !state.is_up()).await;
     say(&format_args!("a half-open connection was noticed after {noticed:.1?}"));
-    assert!(noticed <= 2 * HEARTBEAT + SLACK, "{noticed:?}");
+    assert!(noticed <= 2 * heartbeat + SLACK, "{noticed:?}");
     bus.close().await;
 }
 

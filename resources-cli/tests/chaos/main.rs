@@ -2,6 +2,7 @@
 //! episode of a host must have one alert, in the stream and at a web hook. `make chaos` runs this for
 //! minutes; see `docs/reliability.md`.
 
+mod aftermath;
 mod alerts;
 mod broker;
 mod cluster;

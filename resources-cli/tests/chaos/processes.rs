@@ -57,12 +57,16 @@ impl Program {
         self.started = Instant::now();
     }
 
-    /// Asks it to stop and waits for its end; panics unless it succeeds.
-    pub(crate) async fn end(&mut self) {
+    pub(crate) async fn signal(&mut self, name: &str) {
         self.must_run();
         let id = self.child.id().expect("it runs").to_string();
-        let asked = Command::new("kill").args(["-TERM", &id]).status().await.expect("kill runs");
-        assert!(asked.success(), "kill -TERM {id}");
+        let sent = Command::new("kill").args(["-s", name, &id]).status().await.expect("kill runs");
+        assert!(sent.success(), "kill -s {name} {id}");
+    }
+
+    /// Asks it to stop and waits for its end; panics unless it succeeds.
+    pub(crate) async fn end(&mut self) {
+        self.signal("TERM").await;
         let status = timeout(END_LIMIT, self.child.wait()).await;
         let status = status.expect("it ends when asked").expect("it can be waited for");
         assert!(status.success(), "{} ended with {status}: see {}", self.name, self.log.display());

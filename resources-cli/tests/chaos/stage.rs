@@ -1,5 +1,7 @@
 //! An installation: the broker, the programs, and the connections between them.
 
+use std::fs::File;
+use std::io::Write as _;
 use std::num::NonZeroU16;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -7,8 +9,10 @@ use std::time::{Duration, Instant};
 use resources_core::bus::{Pattern, Source};
 use resources_core::service::now_ms;
 use resources_core::test_support::{Proxy, free_port, in_time, open_bus};
+use serde_json::json;
 use tokio::process::Command;
 
+use super::aftermath;
 use super::alerts::{self, Verdict};
 use super::broker::Broker;
 use super::faults::{Span, say};
@@ -119,10 +123,9 @@ impl Stage {
     /// Stops everything in order. Panics unless every sample arrived and counts once, and the alerts
     /// match what happened.
     pub(crate) async fn finish(mut self) -> Verdict {
-        self.receive_analyses_of_all().await;
-        if let Some(end) = self.episodes_end {
-            let left = end.saturating_duration_since(Instant::now());
-            alerts::all_cleared(&self.broker.url(), left).await;
+        match self.episodes_end {
+            Some(end) => self.end_episodes(end).await,
+            None => self.receive_analyses_of_all().await,
         }
         let ended_ms = now_ms();
         self.note_resident();
@@ -166,6 +169,20 @@ impl Stage {
         }
         std::fs::remove_dir_all(&self.folder).expect("its own folder");
         verdict
+    }
+
+    /// Adds an absence that no fault can hide, and waits until all episodes and their alerts are over.
+    async fn end_episodes(&mut self, end: Instant) {
+        let (url, host) = (self.broker.url(), "tracker-1");
+        self.faults.push(aftermath::backlog(&url).await);
+        let Span { from_ms, until_ms, .. } = aftermath::absence(&url, self.program(host)).await;
+        let line = json!({"host": host, "kind": "away", "from_ms": from_ms, "until_ms": until_ms});
+        let mut list =
+            File::options().append(true).open(self.folder.join(EPISODES)).expect("a list");
+        writeln!(list, "{line}").expect("room on the disk");
+        pass(end.saturating_duration_since(Instant::now())).await;
+        self.receive_analyses_of_all().await;
+        alerts::all_cleared(&url).await;
     }
 
     fn ledger(&self) -> PathBuf {

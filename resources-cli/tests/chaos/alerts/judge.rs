@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use resources_core::contract::{Alert, AlertKind};
+use resources_core::contract::AlertKind;
 use serde::Deserialize;
 
-use super::{AlertEpisode, Alerts, Levels};
+use super::levels::BusyTime;
+use super::{AlertEpisode, Alerts, Levels, OF_NOTIFIER};
 use crate::faults::{Span, say};
 
 /// As in [`RULES`](super::RULES).
@@ -15,6 +16,9 @@ const SILENT_AFTER_MS: u64 = 8_000;
 /// After this long without a fault an absence must have its alert: links are back within 5 s, older
 /// samples may arrive after them, and the observer looks for silent hosts once a second.
 const NOTICED_AFTER_MS: u64 = SILENT_AFTER_MS + 12_000;
+
+/// Engine and notifier may both raise an alert about the pipeline within this time.
+const SAME_TICK_MS: u64 = 1_000;
 
 /// A fault has effects for this much longer: links come back, and waiting messages are read.
 const AFTERMATH_MS: u64 = 30_000;
@@ -99,11 +103,11 @@ fn judge_levels(
     let busy: Vec<&Planned> = planned.iter().filter(|planned| planned.kind == "busy").collect();
     let mut seen = 0;
     for planned in &busy {
-        let is_within = |episode: &&AlertEpisode| {
-            (planned.from_ms..planned.until_ms).contains(&episode.raised.since_ms)
-        };
+        // Its beginning may be counted from before a gap in the samples.
+        let is_within =
+            |busy: &&BusyTime| (planned.from_ms..planned.until_ms).contains(&busy.raised_ms);
+        let alert_count = levels.busy_times(&planned.host).iter().filter(is_within).count();
         let all = alerts.of(&planned.host, AlertKind::Level);
-        let alert_count = all.iter().filter(is_within).count();
         assert!(alert_count <= 1, "{planned:?} has {alert_count} alerts");
         // An earlier alert stays active when no sample of the calm time arrived.
         let is_still_active = |episode: &AlertEpisode| {
@@ -206,14 +210,23 @@ fn longest_time_without_fault(planned: &Planned, faults: &[Span]) -> u64 {
 
 /// One alert for all hosts needs a fault between all of them and the observer.
 fn judge_pipeline(alerts: &Alerts, faults: &[Span], ended_ms: u64) -> usize {
-    let episodes = alerts.of(Alert::PIPELINE, AlertKind::Pipeline);
-    let is_before_end = |episode: &&AlertEpisode| episode.raised.timestamp_ms < ended_ms;
-    for episode in episodes.iter().filter(is_before_end) {
+    let all = alerts.episodes.values().flatten();
+    let episodes: Vec<_> = all
+        .filter(|AlertEpisode { raised, .. }| raised.kind == AlertKind::Pipeline)
+        .filter(|AlertEpisode { raised, .. }| raised.timestamp_ms < ended_ms)
+        .collect();
+    for episode in &episodes {
         let raised = &episode.raised;
         let (from_ms, until_ms) = (raised.since_ms - AFTERMATH_MS, raised.timestamp_ms);
         let has_cause = faults.iter().any(|fault| fault.touches(from_ms, until_ms));
         assert!(has_cause, "no fault explains {episode:?}");
-        assert!(episode.cleared.is_some(), "not cleared: {episode:?}");
+        let cleared =
+            episode.cleared.as_ref().unwrap_or_else(|| panic!("not cleared: {episode:?}"));
+        if !raised.id.starts_with(OF_NOTIFIER) {
+            let during = raised.timestamp_ms + SAME_TICK_MS..cleared.timestamp_ms;
+            let second = episodes.iter().find(|other| during.contains(&other.raised.timestamp_ms));
+            assert!(second.is_none(), "{second:?} during {episode:?}");
+        }
     }
-    episodes.iter().filter(is_before_end).count()
+    episodes.len()
 }

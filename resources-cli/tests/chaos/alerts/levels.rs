@@ -3,17 +3,23 @@
 
 use std::collections::BTreeMap;
 
+use crate::ledger::Reading;
+
 /// As in [`RULES`](super::RULES).
 const RAISE: f64 = 90.0;
 const CLEAR: f64 = 80.0;
 const HOLD_MS: u64 = 2_000;
+
+/// A longer time between two samples counts as one interval towards a hold.
+const LONGEST_PAUSE_MS: u64 = 10_000;
 
 #[derive(Debug, Default)]
 pub(crate) struct Levels(BTreeMap<String, HostLevel>);
 
 #[derive(Debug, Default)]
 struct HostLevel {
-    newest: Option<u64>,
+    /// The sequence and the time of its newest sample.
+    newest: Option<(u64, u64)>,
     is_above: bool,
     since_ms: u64,
     /// Each must have an alert; only the last may have no end.
@@ -24,6 +30,8 @@ struct HostLevel {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct BusyTime {
     pub(super) since_ms: u64,
+    /// When it had been above the limit for long enough.
+    pub(super) raised_ms: u64,
     /// When the CPU had been below the limit for long enough.
     pub(super) ended_ms: Option<u64>,
 }
@@ -36,16 +44,21 @@ impl HostLevel {
 
 impl Levels {
     /// Adds the next analysis of the stream.
-    pub(crate) fn add(&mut self, host: &str, sequence: u64, at_ms: u64, cpu: f64) {
+    pub(crate) fn add(&mut self, host: &str, sequence: u64, reading: &Reading) {
+        let Reading { timestamp_ms: at_ms, interval_ms, cpu_percentage: cpu } = *reading;
         if host.starts_with("tracker-") {
             return;
         }
         let level = self.0.entry(host.to_owned()).or_default();
-        // Late samples change no alert.
-        if level.newest.is_some_and(|newest| sequence <= newest) {
-            return;
+        match level.newest {
+            // Late samples change no alert.
+            Some((newest, _)) if sequence <= newest => return,
+            Some((_, before_ms)) if at_ms > before_ms + LONGEST_PAUSE_MS => {
+                level.since_ms += at_ms - before_ms - interval_ms;
+            }
+            _ => {}
         }
-        level.newest = Some(sequence);
+        level.newest = Some((sequence, at_ms));
         let is_raised = level.current().is_some();
         let is_above = cpu >= if level.is_above || is_raised { CLEAR } else { RAISE };
         if level.is_above != is_above {
@@ -54,7 +67,9 @@ impl Levels {
         let held = at_ms.saturating_sub(level.since_ms) >= HOLD_MS;
         let since_ms = level.since_ms;
         match (level.current(), is_above) {
-            (None, true) if held => level.busy_times.push(BusyTime { since_ms, ended_ms: None }),
+            (None, true) if held => {
+                level.busy_times.push(BusyTime { since_ms, raised_ms: at_ms, ended_ms: None });
+            }
             (Some(busy), false) if held => busy.ended_ms = Some(at_ms),
             _ => {}
         }

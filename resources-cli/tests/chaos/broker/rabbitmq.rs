@@ -8,9 +8,6 @@ use resources_core::test_support::{RabbitMq, in_time};
 use super::on_thread;
 use crate::pass;
 
-/// As the node is set by default.
-const USUAL_WATERMARK: &str = "0.4";
-
 /// Queues with a replica on each node.
 const REPLICATED: [&str; 4] =
     ["resources.measures", "resources.analyses", "resources.alerts", "resources.rejected"];
@@ -102,15 +99,14 @@ impl Nodes {
 
     /// Closes every connection, as an operator would.
     pub(crate) async fn close_connections(&mut self) {
-        self.on_all(|node| drop(node.ctl(&["close_all_connections", "chaos"]))).await;
+        self.on_all(|node| node.close_connections("chaos")).await;
     }
 
     /// Makes it hold messages back for a while, as when its memory is low.
     pub(crate) async fn raise_memory_alarm(&mut self, time: Duration) {
-        self.on_all(|node| drop(node.ctl(&["set_vm_memory_high_watermark", "0.000001"]))).await;
+        self.on_all(|node| node.set_memory_alarm(true)).await;
         pass(time).await;
-        self.on_all(|node| drop(node.ctl(&["set_vm_memory_high_watermark", USUAL_WATERMARK])))
-            .await;
+        self.on_all(|node| node.set_memory_alarm(false)).await;
     }
 
     /// Messages in `queue`, also those that are delivered and not acknowledged.

@@ -1,0 +1,75 @@
+//! The time after the last fault. On a busy machine the backlog may outlast all planned absences.
+
+use std::num::NonZeroU16;
+
+use resources_core::bus::{Bus, Pattern, Source, Subscription};
+use resources_core::contract::{Alert, AlertKind, AlertState};
+use resources_core::service::now_ms;
+use resources_core::test_support::{in_time, open_bus};
+
+use super::faults::Span;
+use super::ledger::Reading;
+use super::processes::Program;
+
+/// An older analysis, or a longer pause between two, shows a backlog.
+const FRESH_MS: u64 = 2_000;
+
+/// Analyses must be fresh for this long: all links are back within that time.
+const STEADY_MS: u64 = 5_000;
+
+/// Waits until all backlogs are sent and analysed. Returns the time until then, in which the
+/// connection of the simulation may be too slow for all its hosts.
+pub(crate) async fn backlog(url: &str) -> Span {
+    let mut span = Span { starves: true, ..Span::since(now_ms()) };
+    let bus = open_bus(url, "resources");
+    let mut analyses = subscribe(&bus, "*.analysis").await;
+    let steady = async {
+        let mut received_ms = 0;
+        loop {
+            let delivery = analyses.next().await.expect("the bus is open");
+            analyses.acknowledge_through(delivery.receipt).await;
+            let reading: Reading = serde_json::from_slice(&delivery.body).expect("an analysis");
+            let before_ms = std::mem::replace(&mut received_ms, now_ms());
+            if before_ms.min(reading.timestamp_ms) + FRESH_MS < received_ms {
+                span.until_ms = received_ms;
+            } else if received_ms >= span.until_ms + STEADY_MS {
+                return;
+            }
+        }
+    };
+    in_time("the backlog is over", steady).await;
+    bus.close().await;
+    span
+}
+
+/// Freezes `tracker` until its host is called silent. Returns the time of that absence.
+pub(crate) async fn absence(url: &str, tracker: &mut Program) -> Span {
+    let bus = open_bus(url, "resources");
+    let mut alerts = subscribe(&bus, &format!("{}.alert", tracker.name)).await;
+    let frozen_ms = now_ms();
+    tracker.signal("STOP").await;
+    let silent = async {
+        loop {
+            let delivery = alerts.next().await.expect("the bus is open");
+            alerts.acknowledge_through(delivery.receipt).await;
+            let alert = Alert::decode(&delivery.topic, &delivery.body).expect("an alert");
+            if (alert.kind, alert.state) == (AlertKind::Silent, AlertState::Raised)
+                && alert.timestamp_ms >= frozen_ms
+            {
+                return alert;
+            }
+        }
+    };
+    let alert = in_time("the frozen tracker is called silent", silent).await;
+    let span = Span::since(alert.since_ms.min(frozen_ms));
+    tracker.signal("CONT").await;
+    bus.close().await;
+    span
+}
+
+async fn subscribe(bus: &Bus, key: &str) -> Subscription {
+    let pattern = Pattern::new(key).expect("a pattern");
+    let mut subscription = bus.subscribe(Source::Patterns(vec![pattern]), NonZeroU16::MAX);
+    assert!(in_time("the subscription", subscription.ready()).await);
+    subscription
+}
