@@ -19,7 +19,6 @@ const SLACK: Duration = Duration::from_secs(20);
 
 /// An analyzer with unacknowledged measures, while the broker accepts no message.
 struct Stuck {
-    broker: RabbitMq,
     bus: Bus,
     results: Subscription,
     analyzer: Analyzer,
@@ -27,28 +26,28 @@ struct Stuck {
 }
 
 impl Stuck {
-    async fn new() -> Self {
-        let broker = RabbitMq::start();
-        let bus = open_bus(&broker.url(), "resources");
+    async fn new(broker: &RabbitMq, exchange: &str) -> Self {
+        let bus = open_bus(&broker.url(), exchange);
         let results = analyses(&bus).await;
         for sequence in 0..COUNT {
             publish_sample(&bus, "web", sequence).await;
         }
         // Under a memory alarm the broker delivers messages, but accepts none.
-        broker.ctl(&["set_vm_memory_high_watermark", "0.00001"]);
-        let analyzer_bus = open_bus(&broker.url(), "resources");
+        broker.set_memory_alarm(true);
+        let analyzer_bus = open_bus(&broker.url(), exchange);
         let analyzer = Analyzer::start(&analyzer_bus);
+        let queue = format!("{exchange}.measures");
         eventually("the analyzer holds every measure", async || {
-            measures(&broker, "messages_unacknowledged") == Some(COUNT)
+            broker.count(&queue, "messages_unacknowledged") == Some(COUNT)
         })
         .await;
-        Self { broker, bus, results, analyzer, analyzer_bus }
+        Self { bus, results, analyzer, analyzer_bus }
     }
 }
 
 /// The alarm ends: another analyzer processes all measures of the first one.
 async fn another_analyzer_takes_over(broker: &RabbitMq, bus: Bus, mut results: Subscription) {
-    broker.ctl(&["set_vm_memory_high_watermark", "0.8"]);
+    broker.set_memory_alarm(false);
     let other = Analyzer::start(&bus);
     let mut analysed = BTreeSet::new();
     while analysed.len() < COUNT as usize {
@@ -59,32 +58,30 @@ async fn another_analyzer_takes_over(broker: &RabbitMq, bus: Bus, mut results: S
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn no_measure_is_acknowledged_without_a_confirm() {
-    let Stuck { broker, bus, results, analyzer, analyzer_bus } = Stuck::new().await;
+async fn no_measure_is_lost_while_the_broker_confirms_nothing() {
+    let broker = RabbitMq::start();
+    no_measure_is_acknowledged_without_a_confirm(&broker).await;
+    a_stop_still_ends_in_time(&broker).await;
+}
+
+async fn no_measure_is_acknowledged_without_a_confirm(broker: &RabbitMq) {
+    let Stuck { bus, results, analyzer, analyzer_bus } = Stuck::new(broker, "killed").await;
     analyzer.kill().await;
     eventually("every measure is back in the queue", async || {
-        measures(&broker, "messages_ready") == Some(COUNT)
+        broker.count("killed.measures", "messages_ready") == Some(COUNT)
     })
     .await;
-    another_analyzer_takes_over(&broker, bus, results).await;
+    another_analyzer_takes_over(broker, bus, results).await;
     analyzer_bus.close().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn without_confirms_a_stop_still_ends_in_time_and_loses_no_measure() {
-    let Stuck { broker, bus, results, analyzer, analyzer_bus } = Stuck::new().await;
+async fn a_stop_still_ends_in_time(broker: &RabbitMq) {
+    let Stuck { bus, results, analyzer, analyzer_bus } = Stuck::new(broker, "stopped").await;
     let ended = async {
         analyzer.stop().await;
         analyzer_bus.close().await;
     };
     let limit = KILLED_AFTER + SLACK;
     timeout(limit, ended).await.expect("it ends before an engine would kill it");
-    another_analyzer_takes_over(&broker, bus, results).await;
-}
-
-/// How many measures the broker counts in `column`.
-fn measures(broker: &RabbitMq, column: &str) -> Option<u64> {
-    let listed = broker.ctl(&["list_queues", "name", column]);
-    let line = listed.lines().find_map(|line| line.strip_prefix("resources.measures"));
-    line.and_then(|count| count.trim().parse().ok())
+    another_analyzer_takes_over(broker, bus, results).await;
 }

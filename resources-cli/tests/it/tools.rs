@@ -183,8 +183,8 @@ async fn messages_for_a_slow_program_outlast_the_time_limit_of_the_broker() {
     let broker = RabbitMq::start();
     // Less than all eight runs take, and far more than one.
     let impatient = "application:set_env(rabbit, consumer_timeout, 12000), \
-                     application:set_env(rabbit, channel_tick_interval, 500).";
-    broker.ctl(&["eval", impatient]);
+                     application:set_env(rabbit, channel_tick_interval, 500)";
+    broker.evaluate(impatient);
     let url = broker.url();
     let script = "/bin/sleep 2; echo \"$RESOURCES_KEY\"";
     let arguments = ["listen", "job.*", "--broker-url", &url, "--count", "8", "--exec", "/bin/sh"];

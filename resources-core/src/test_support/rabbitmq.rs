@@ -5,6 +5,7 @@ use std::io::{Read as _, Write as _};
 use std::net::{Ipv4Addr, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
 use super::ports::free_port;
@@ -20,9 +21,9 @@ const OTHER_SCRIPTS: &str = "RESOURCES_TEST_RABBITMQ";
 /// Longest wait for a node to answer.
 const START_LIMIT: Duration = Duration::from_secs(180);
 
-/// Schedulers that wait for work sleep at once. Otherwise `rabbitmqctl` takes several times as long on a
-/// busy machine.
-const IDLE_WITHOUT_CPU: &str = "+sbwt none +sbwtdcpu none +sbwtdio none";
+/// Schedulers that wait for work sleep at once, or `rabbitmqctl` takes several times as long on a busy
+/// machine. There a connection to the node may also take longer than the usual limit of 7 s.
+const ERLANG_FLAGS: &str = "+sbwt none +sbwtdcpu none +sbwtdio none -kernel net_setuptime 120";
 
 /// PEM texts of a broker that listens for TLS.
 #[derive(Debug)]
@@ -95,6 +96,12 @@ impl RabbitMq {
         this.ctl(&["start_app"]);
         this.wait_until_it_answers();
         this
+    }
+
+    /// A node that [`start_again`](Self::start_again) starts for the first time.
+    #[must_use]
+    pub fn not_started() -> Self {
+        Self::prepare(None)
     }
 
     fn start_with(tls: Option<&ServerTls>) -> Self {
@@ -195,11 +202,33 @@ impl RabbitMq {
     /// only about a second after the first declaration; killed before, a stream does not come
     /// back and a quorum queue comes back empty.
     pub fn settle(&self) {
-        self.ctl(&[
-            "eval",
+        self.evaluate(
             "[dets:sync(maps:get(directory_rev, maps:get(names, ra_system:fetch(S)))) \
-             || S <- [coordination, quorum_queues]].",
-        ]);
+             || S <- [coordination, quorum_queues]]",
+        );
+    }
+
+    /// Raises or clears the alarm for lack of memory, under which the node accepts no message.
+    pub fn set_memory_alarm(&self, is_raised: bool) {
+        let share = if is_raised { "0.000001" } else { "0.8" };
+        self.evaluate(&format!("ok = vm_memory_monitor:set_vm_memory_high_watermark({share})"));
+    }
+
+    /// Closes every connection, as an operator would.
+    pub fn close_connections(&self, reason: &str) {
+        self.evaluate(&format!("rabbit_networking:close_all_connections({reason:?})"));
+    }
+
+    /// The number that `rabbitmqctl list_queues` shows for `queue` in `column`, if it shows one.
+    #[must_use]
+    pub fn count(&self, queue: &str, column: &str) -> Option<u64> {
+        let count = self.evaluate(&format!(
+            "case rabbit_amqqueue:lookup(rabbit_misc:r(<<\"/\">>, queue, <<{queue:?}>>)) of \
+               {{ok, Q}} -> proplists:get_value({column}, rabbit_amqqueue:info(Q, [{column}])); \
+               _ -> none \
+             end"
+        ));
+        count.parse().ok()
     }
 
     /// Ends the node at once, as a power cut would; its data stays.
@@ -247,16 +276,24 @@ impl RabbitMq {
         text(&output.stdout)
     }
 
-    /// Evaluates Erlang on the node. Unlike `rabbitmqctl`, this starts no Erlang machine, which takes
-    /// most of a second.
-    pub(super) fn evaluate(&self, expressions: &str) {
+    /// Evaluates Erlang on the node, and returns the last value. Unlike `rabbitmqctl`, this starts no
+    /// Erlang machine, which takes most of a second.
+    ///
+    /// # Panics
+    /// When the node cannot be reached, or an expression fails.
+    pub fn evaluate(&self, expressions: &str) -> String {
+        // The node refuses a second caller with the same name, and random names are too few.
+        static CALLS: AtomicU32 = AtomicU32::new(0);
+        let name = format!("call-{}-{}", std::process::id(), CALLS.fetch_add(1, Ordering::Relaxed));
         let mut command = Command::new("erl_call");
-        command.args(["-sname", &self.node(), "-r", "-e"]).env("HOME", &self.folder);
+        command.args(["-sname", &self.node(), "-h", &name, "-e"]).env("HOME", &self.folder);
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut call = command.spawn().expect("erl_call of RabbitMQ's Erlang is on the PATH");
         writeln!(call.stdin.take().expect("its input"), "{expressions}.").expect("erl_call reads");
         let output = call.wait_with_output().expect("erl_call ends");
-        assert!(output.stdout.starts_with(b"{ok,"), "{expressions}: {output:?}");
+        let text = String::from_utf8_lossy(&output.stdout);
+        let value = text.trim().strip_prefix("{ok,").and_then(|rest| rest.strip_suffix('}'));
+        value.unwrap_or_else(|| panic!("{expressions}: {output:?}")).trim().to_owned()
     }
 
     /// The name of the node in its cluster.
@@ -271,7 +308,7 @@ impl RabbitMq {
             .env("HOME", &self.folder)
             .env("RABBITMQ_NODENAME", self.node())
             .env("RABBITMQ_DIST_PORT", self.dist_port.to_string())
-            .env("ERL_AFLAGS", IDLE_WITHOUT_CPU)
+            .env("ERL_AFLAGS", ERLANG_FLAGS)
             .env("RABBITMQ_MNESIA_BASE", file("data"))
             .env("RABBITMQ_LOG_BASE", file("log"))
             .env("RABBITMQ_CONFIG_FILE", file("rabbitmq.conf"))

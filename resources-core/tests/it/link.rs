@@ -32,8 +32,13 @@ fn is_down(state: &LinkState) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nothing_confirmed_is_lost_when_the_broker_is_killed() {
-    let mut broker = RabbitMq::start();
+async fn links_survive_a_late_start_and_a_kill() {
+    let mut broker = RabbitMq::not_started();
+    a_link_waits_for_a_broker_that_starts_later(&mut broker).await;
+    nothing_confirmed_is_lost_when_the_broker_is_killed(&mut broker).await;
+}
+
+async fn nothing_confirmed_is_lost_when_the_broker_is_killed(broker: &mut RabbitMq) {
     let bus = open_bus(&broker.url(), "resources");
     let mut analyses = bus.subscribe(Source::Analyses(Start::First), PREFETCH);
     let publisher = bus.publisher();
@@ -67,10 +72,7 @@ async fn nothing_confirmed_is_lost_when_the_broker_is_killed() {
     bus.close().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_link_waits_for_a_broker_that_starts_later() {
-    let mut broker = RabbitMq::start();
-    broker.kill();
+async fn a_link_waits_for_a_broker_that_starts_later(broker: &mut RabbitMq) {
     let bus = open_bus(&broker.url(), "resources");
     let publisher = bus.publisher();
     let publishing =
@@ -159,8 +161,8 @@ async fn a_tracker_can_publish_only_its_own_measures(broker: &RabbitMq) {
 async fn a_queue_with_other_arguments_is_used_as_it_is(broker: &RabbitMq) {
     // Declared by an operator without our bounds, through the definitions of a running node.
     let declare = "rabbit_amqqueue:declare(rabbit_misc:r(<<\"/\">>, queue, <<\"own.measures\">>), \
-                   true, false, [], none, <<\"operator\">>).";
-    broker.ctl(&["eval", declare]);
+                   true, false, [], none, <<\"operator\">>)";
+    broker.evaluate(declare);
     let bus = open_bus(&broker.url(), "own");
     let mut measures = bus.subscribe(Source::Measures, PREFETCH);
     let published =
@@ -181,7 +183,7 @@ async fn an_alarm_stops_publishing_until_it_is_over(broker: &RabbitMq) {
     in_time("the subscription", everything.ready()).await;
     let mut inspector = Inspector::connect(&bus_config(&broker.url(), "resources")).await.unwrap();
     assert_eq!(in_time("an answer", inspector.flow()).await.unwrap(), Flow::Free);
-    broker.ctl(&["set_vm_memory_high_watermark", "0.00001"]);
+    broker.set_memory_alarm(true);
     // The broker reports the alarm only to connections that publish.
     let flow = in_time("an answer", inspector.flow()).await.unwrap();
     assert!(matches!(&flow, Flow::HeldBack(why) if why.contains("memory")), "{flow:?}");
@@ -194,7 +196,7 @@ async fn an_alarm_stops_publishing_until_it_is_over(broker: &RabbitMq) {
     let state = until(&bus, "the alarm", |state| matches!(state, LinkState::Blocked { .. })).await;
     assert!(format!("{state:?}").contains("memory"), "{state:?}");
     assert!(!publishing.is_finished());
-    broker.ctl(&["set_vm_memory_high_watermark", "0.8"]);
+    broker.set_memory_alarm(false);
     until(&bus, "the end of the alarm", LinkState::is_up).await;
     assert_eq!(in_time("an answer", inspector.flow()).await.unwrap(), Flow::Free);
     inspector.close().await;
@@ -205,7 +207,7 @@ async fn an_alarm_stops_publishing_until_it_is_over(broker: &RabbitMq) {
 }
 
 async fn a_link_made_during_an_alarm_outlasts_it(broker: &RabbitMq) {
-    broker.ctl(&["set_vm_memory_high_watermark", "0.00001"]);
+    broker.set_memory_alarm(true);
     let bus = open_bus(&format!("{}?heartbeat=2", broker.url()), "resources");
     let publisher = bus.publisher();
     // More than the buffers of the sockets hold, so that a part of it stays unsent.
@@ -220,7 +222,7 @@ async fn a_link_made_during_an_alarm_outlasts_it(broker: &RabbitMq) {
     let changed = until(&bus, "a change", |state| !is_blocked(state));
     let changed = timeout(Duration::from_secs(8), changed).await;
     assert!(changed.is_err(), "{changed:?}");
-    broker.ctl(&["set_vm_memory_high_watermark", "0.8"]);
+    broker.set_memory_alarm(false);
     let confirms = in_time("the confirms", publishing).await.unwrap();
     assert!(confirms.iter().all(Result::is_ok), "the link broke: {confirms:?}");
     bus.close().await;
@@ -234,10 +236,10 @@ async fn a_link_that_the_broker_closes_comes_back(broker: &RabbitMq) {
     in_time("a confirm", publisher.publish_until_confirmed(&message("web.measure", 1)))
         .await
         .unwrap();
-    // The link is up again before `rabbitmqctl` has ended.
+    // The link may be up again before the call has ended.
     let watching = bus.clone();
     let seen = tokio::spawn(async move { until(&watching, "the link is down", is_down).await });
-    broker.ctl(&["close_all_connections", "maintenance"]);
+    broker.close_connections("maintenance");
     let state = seen.await.unwrap();
     assert!(format!("{state:?}").contains("maintenance"), "{state:?}");
     until(&bus, "the link is up", LinkState::is_up).await;
@@ -271,7 +273,7 @@ async fn a_new_password_needs_no_restart(broker: &RabbitMq) {
     let publisher = bus.publisher();
     until(&bus, "the link is up", LinkState::is_up).await;
     broker.ctl(&["change_password", "anna", "new"]);
-    broker.ctl(&["close_all_connections", "maintenance"]);
+    broker.close_connections("maintenance");
     until(&bus, "the refusal", |state| format!("{state:?}").contains("ACCESS_REFUSED")).await;
     std::fs::write(&file, broker.url_of("anna", "new")).unwrap();
     in_time("a confirm", publisher.publish_until_confirmed(&message("web.measure", 1)))

@@ -5,7 +5,7 @@ use std::num::NonZeroU16;
 use std::time::Duration;
 
 use resources_core::bus::inspect::{Glimpse, InspectError, Inspector, Presence, Right};
-use resources_core::bus::{Bus, LinkState, Message, Position, Source, Start};
+use resources_core::bus::{Bus, LinkState, Message, Position, PublishError, Source, Start};
 use resources_core::contract::{Topic, TraceParent};
 use resources_core::test_support::{RabbitMq, bus_config, in_time, open_bus};
 
@@ -89,8 +89,15 @@ async fn a_tracker_waits_for_the_exchange_and_publishes(analyzer: &Bus, url: &st
     let tracker = open_bus(url, "resources");
     let publisher = tracker.publisher();
     let key = "web-01.example.com.measure";
-    let publishing =
-        tokio::spawn(async move { publisher.publish_until_confirmed(&message(key)).await });
+    // The analyzer declares the exchange before the queue. A tracker tries again in between.
+    let publishing = tokio::spawn(async move {
+        loop {
+            match publisher.publish_until_confirmed(&message(key)).await {
+                Err(PublishError::Unroutable(_)) => {}
+                outcome => return outcome,
+            }
+        }
+    });
     let mut link = tracker.link();
     let is_missing = |state: &LinkState| matches!(state, LinkState::Down { reason } if reason.contains("start an analyzer"));
     in_time("the link says what is missing", link.wait_for(|link| is_missing(&link.state)))

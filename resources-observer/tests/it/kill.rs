@@ -10,22 +10,39 @@ use resources_core::bus::{Bus, Message, Publisher, Source, Start};
 use resources_core::contract::{Alert, AlertKind, AlertState, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::{
-    RabbitMq, in_time, open_bus, past_reports, shared_broker, unique_exchange,
+    Mode, Proxy, eventually, in_time, open_bus, past_reports, shared_broker, unique_exchange,
 };
 use tokio::time::timeout;
 
 const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).unwrap();
 
-const RULES: &str = "[default]\n\
-    cpu = { raise = 90, clear = 50, hold = \"0s\", clear_hold = \"0s\" }\n\
-    flapping = { enabled = false }\nclock = { enabled = false }\n[pipeline]\nafter = \"10s\"\n";
+/// The alert about the pipeline comes after the 15 s that make a host silent, and creates a file.
+const RULES: &str = r#"
+[default]
+cpu = { raise = 90, clear = 50, hold = "0s", clear_hold = "0s" }
+flapping = { enabled = false }
+clock = { enabled = false }
+
+[pipeline]
+after = "16s"
+
+[reaction.note]
+type = "exec"
+command = ["/bin/touch", "FOLDER/notified"]
+
+[[route]]
+where = "kind=pipeline"
+to = ["note"]
+group = "0s"
+"#;
 
 /// The program under test.
 struct Program(Child);
 
 impl Program {
     fn start(folder: &Path, url: &str, exchange: &str) -> Self {
-        std::fs::write(folder.join("rules.toml"), RULES).expect("a file");
+        let rules = RULES.replace("FOLDER", folder.to_str().expect("UTF-8"));
+        std::fs::write(folder.join("rules.toml"), rules).expect("a file");
         let file = |name: &str| folder.join(name).display().to_string();
         let child = Command::new(env!("CARGO_BIN_EXE_resources-observer"))
             .args(["--broker-url", url, "--exchange", exchange])
@@ -121,22 +138,19 @@ async fn an_observer_killed_at_any_time_raises_each_alert_once() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_broker_outage_is_one_alert_and_no_host_is_silent() {
-    let mut broker = RabbitMq::start();
-    let (url, exchange) = (broker.url(), unique_exchange());
-    let bus = open_bus(&url, &exchange);
+    let (proxy, exchange) = (Proxy::of_shared_broker().await, unique_exchange());
+    let bus = open_bus(shared_broker(), &exchange);
     let publisher = bus.publisher();
     let folder = tempfile::tempdir().expect("a folder");
-    let program = Program::start(folder.path(), &url, &exchange);
+    let program = Program::start(folder.path(), &proxy.url(""), &exchange);
     for host in ["a", "b", "c"] {
         publish(&publisher, host, 0, 99).await;
     }
     assert_eq!(alerts_until(&bus, 3).await.len(), 3, "they are judged");
-    broker.settle();
-    broker.kill();
-    // Twice the time after which the pipeline alert is raised, so that a slow machine does not
-    // raise a second one.
-    tokio::time::sleep(Duration::from_secs(20)).await;
-    broker.start_again();
+    proxy.set(Mode::Cut);
+    let notified = folder.path().join("notified");
+    eventually("people are notified without the broker", async || notified.exists()).await;
+    proxy.set(Mode::Pass);
     for sequence in 1..=30 {
         for host in ["a", "b", "c"] {
             publish(&publisher, host, sequence, 99).await;

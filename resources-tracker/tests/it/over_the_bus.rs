@@ -8,7 +8,9 @@ use clap::Parser;
 use resources_core::bus::{Bus, BusConfig, Delivery, Pattern, Source, Subscription};
 use resources_core::contract::Measure;
 use resources_core::service::{GRACE, now_ms};
-use resources_core::test_support::{RabbitMq, in_time, open_bus, shared_broker, unique_exchange};
+use resources_core::test_support::{
+    Mode, Proxy, in_time, open_bus, shared_broker, unique_exchange,
+};
 use resources_tracker::{Settings, TrackerArgs};
 use tokio_util::sync::CancellationToken;
 
@@ -153,34 +155,31 @@ async fn measures_arrive_in_order_over_rabbitmq() {
 
 #[tokio::test]
 async fn a_broker_that_was_away_has_every_sample() {
-    let broker = tokio::task::spawn_blocking(RabbitMq::start).await.unwrap();
+    let proxy = Proxy::of_shared_broker().await;
     let exchange = unique_exchange();
-    let bus = open_bus(&broker.url(), &exchange);
+    let bus = open_bus(&proxy.url(""), &exchange);
     let stop = CancellationToken::new();
     let settings = settings("--host me --interval 100ms --replay-rate 25");
     let tracker = tokio::spawn(resources_tracker::run(settings, bus.clone(), stop.clone()));
 
     // Samples taken before the outage are in the queue, those of the outage wait in the tracker.
-    let reader = open_bus(&broker.url(), &exchange);
+    let reader = open_bus(shared_broker(), &exchange);
     let everything = Source::Patterns(vec![Pattern::new("#").unwrap()]);
     let mut received = reader.subscribe(everything, PREFETCH);
     for _ in 0..3 {
         next(&mut received).await;
     }
-    let broker = tokio::task::spawn_blocking(move || {
-        broker.ctl(&["stop_app"]);
-        broker.ctl(&["start_app"]);
-        broker
-    })
-    .await
-    .unwrap();
+    proxy.set(Mode::Cut);
+    let mut link = bus.link();
+    in_time("the link is down", link.wait_for(|link| !link.state.is_up())).await.unwrap();
+    // The outage is a time, in which twenty samples are taken.
+    tokio::time::sleep(Duration::from_secs(2)).await;
+    proxy.set(Mode::Pass);
 
     let mut measures = reader.subscribe(Source::Measures, PREFETCH);
     let mut sequences = BTreeSet::new();
     let mut live_before_backlog = 0;
-    // Both links need some time to connect again.
     assert!(in_time("the queue is there", measures.ready()).await);
-    let mut link = bus.link();
     in_time("the tracker is back", link.wait_for(|link| link.state.is_up())).await.unwrap();
     let came_back_ms = now_ms();
     loop {
@@ -205,5 +204,4 @@ async fn a_broker_that_was_away_has_every_sample() {
     in_time("the tracker ends", tracker).await.unwrap().unwrap();
     bus.close().await;
     reader.close().await;
-    drop(broker);
 }
