@@ -39,7 +39,7 @@ impl BlockDevices {
     }
 
     /// What each device did since the last call, by name. Skips one that is new, or whose counters
-    /// are odd or were reset.
+    /// were reset.
     pub(super) fn read(&mut self, now: Instant) -> Vec<BlockDevice> {
         let devices = match self.file.text() {
             Ok(text) => parse(&text),
@@ -116,7 +116,7 @@ fn parse_counters<'a>(mut fields: impl Iterator<Item = &'a str>) -> Option<Count
 
 fn between(name: &str, before: &Counters, now: &Counters, seconds: f64) -> Option<BlockDevice> {
     let all = |c: &Counters| [c.reads, c.writes, c.read_sectors, c.written_sectors, c.busy_ms];
-    let [reads, writes, read, written, busy_ms] = counter::moved(name, all(before), all(now))?;
+    let [reads, writes, read, written, busy_ms] = counter::moved(all(before), all(now))?;
     let rate = |moved: f64| usable(name, round(moved / seconds), 0.0..=f64::MAX);
     Some(BlockDevice {
         name: name.into(),

@@ -21,8 +21,8 @@ type Ticks = [u64; COUNTERS];
 const IDLE: usize = 3;
 const IO_WAIT: usize = 4;
 
-/// User, system and idle: without one of them the use of the CPU is unknown. When another counter
-/// is odd, as steal is after some migrations of a virtual machine, the use is that of the remaining time.
+/// User, system and idle: without one of them the use of the CPU is unknown. Any other counter that
+/// is odd counts as not moved, as steal is after some migrations of a virtual machine.
 const ESSENTIAL: [usize; 3] = [0, 2, IDLE];
 
 /// How late a counter may get its ticks, such as the stolen ones of a machine that was paused.
@@ -82,7 +82,7 @@ impl Cpu {
         self.cores_time = self.cores_time.saturating_add(elapsed.saturating_mul(cores));
         let (before, now) =
             before.zip(self.before.as_ref()).filter(|(before, now)| before != *now)?;
-        let Some(used) = between(&before, now, elapsed) else {
+        let Some(used) = between(&before, now, ticks(elapsed * 2 + LATE)) else {
             if !std::mem::replace(&mut self.odd_logged, true) {
                 tracing::warn!("the counters of the CPU fell or jumped; such samples lack its use");
             }
@@ -143,9 +143,8 @@ fn is_readable(ticks: &Ticks) -> bool {
     ESSENTIAL.iter().all(|at| ticks[*at] != UNREADABLE)
 }
 
-/// The percentages between two readings that are `elapsed` apart.
-fn between(before: &Snapshot, now: &Snapshot, elapsed: Duration) -> Option<CpuUse> {
-    let most_ticks = ticks(elapsed * 2 + LATE);
+/// The percentages between two readings, in which one core had at most `most_ticks`.
+fn between(before: &Snapshot, now: &Snapshot, most_ticks: u64) -> Option<CpuUse> {
     let number = |core: &(u32, Ticks)| core.0;
     let has_same_cores = before.cores.iter().map(number).eq(now.cores.iter().map(number));
     let cores = || {
@@ -156,8 +155,7 @@ fn between(before: &Snapshot, now: &Snapshot, elapsed: Duration) -> Option<CpuUs
     };
     // The counters of all cores jump when one is switched on or off, or is odd. The others then
     // stand for all.
-    let core_count = now.cores.len().max(1) as u64;
-    let most_of_all = most_ticks.saturating_mul(core_count);
+    let most_of_all = most_ticks.saturating_mul(now.cores.len().max(1) as u64);
     let all =
         moved(&before.all, &now.all, most_of_all).filter(|_| has_same_cores).or_else(|| {
             let add = |sum: Ticks, core: Ticks| std::array::from_fn(|at| sum[at] + core[at]);
@@ -165,16 +163,9 @@ fn between(before: &Snapshot, now: &Snapshot, elapsed: Duration) -> Option<CpuUs
         })?;
     // The list has no place for a core that is unknown.
     let each = has_same_cores.then(|| cores().map(|core| share(&core?)).collect()).flatten();
-    // The contract has all modes or none. An odd counter is known to be 0 only when the others account
-    // for the elapsed time, apart from rounding.
-    let has_odd = before.all.iter().zip(now.all).any(|(before, now)| {
-        now == UNREADABLE || now.checked_sub(*before).is_none_or(|ticks| ticks > most_of_all)
-    });
-    let least_ticks = ticks(elapsed - elapsed / 50).saturating_sub(1).saturating_mul(core_count);
-    let are_modes_known = !has_odd || all.iter().sum::<u64>() >= least_ticks;
     Some(CpuUse {
         percentage: share(&all)?,
-        modes: modes(&all).filter(|_| are_modes_known),
+        modes: modes(&all),
         cores_percentage: each.unwrap_or_default(),
         ..CpuUse::default()
     })

@@ -60,8 +60,8 @@ impl Rates {
         }
     }
 
-    /// The rates since the last call, by name. Skips an interface that is new, or whose counters are
-    /// odd or were reset.
+    /// The rates since the last call, by name. Skips an interface that is new, or whose counters were
+    /// reset.
     pub(super) fn update<'a>(
         &mut self,
         counters: impl Iterator<Item = (&'a str, Counters)>,
@@ -122,7 +122,7 @@ impl Rates {
 
 fn rates(name: &str, before: Counters, now: Counters, seconds: f64) -> Option<Network> {
     let both = |counters: Counters| [counters.received_bytes, counters.transmitted_bytes];
-    let [received, transmitted] = counter::moved(name, both(before), both(now))?;
+    let [received, transmitted] = counter::moved(both(before), both(now))?;
     let rate = |bytes: f64| usable(name, round(bytes / seconds), 0.0..=f64::MAX);
     Some(Network {
         interface: name.into(),

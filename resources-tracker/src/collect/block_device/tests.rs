@@ -81,11 +81,12 @@ fn counters_that_fall_and_readings_at_the_same_moment_give_no_figure() {
 }
 
 #[test]
-fn a_disk_with_an_odd_counter_is_not_reported_as_idle() {
+fn one_odd_counter_leaves_the_others_of_its_disk() {
     let counters = |reads, busy| parse(&format!("8 0 sda {reads} 0 8 1 0 0 0 0 0 {busy} 1"))["sda"];
-    for (busy, percentage) in [("4000000000", None), ("-1", None), ("204", Some(50.0))] {
-        let device = between("sda", &counters(10, "4294967000"), &counters(40, busy), 1.0);
-        assert_eq!(device.map(|device| device.busy_percentage), percentage, "{busy}");
+    for (busy, percentage) in [("4000000000", 0.0), ("-1", 0.0), ("204", 50.0)] {
+        let device = between("sda", &counters(10, "4294967000"), &counters(40, busy), 1.0).unwrap();
+        assert_eq!(device.reads_per_second, 30.0, "{busy}");
+        assert_eq!(device.busy_percentage, percentage, "{busy}");
     }
 }
 

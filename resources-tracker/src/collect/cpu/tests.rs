@@ -23,7 +23,7 @@ fn snapshot(text: &str) -> Snapshot {
 
 /// With a second between them.
 fn between(before: &Snapshot, now: &Snapshot) -> Option<CpuUse> {
-    super::between(before, now, Duration::from_secs(1))
+    super::between(before, now, 1_200)
 }
 
 #[test]
@@ -107,7 +107,7 @@ fn counters_that_fall_give_no_figure_instead_of_a_full_cpu() {
 }
 
 #[test]
-fn an_odd_counter_leaves_the_use_of_the_cpu_and_is_0_only_if_no_time_is_missing() {
+fn one_odd_counter_leaves_the_use_of_the_cpu_and_the_other_modes() {
     let lines = |counters: &[String]| snapshot(&format!("cpu {0}\ncpu0 {0}\n", counters.join(" ")));
     let before = [1_000, 5_000, 500, 9_000, 5_000, 5_000, 5_000, 5_000].map(|n| n.to_string());
     for at in [1, 4, 5, 6, 7] {
@@ -118,9 +118,6 @@ fn an_odd_counter_leaves_the_use_of_the_cpu_and_is_0_only_if_no_time_is_missing(
             let modes = CpuModes { user: 95.0, ..CpuModes::default() };
             assert_eq!((used.percentage, used.modes), (95.0, Some(modes)), "{after:?}");
             assert_eq!(used.cores_percentage, [95.0]);
-            (after[0], after[3]) = ("1057".into(), "9003".into());
-            let used = between(&lines(&before), &lines(&after)).unwrap();
-            assert_eq!((used.percentage, used.modes), (95.0, None), "{after:?}");
         }
     }
 }

@@ -63,16 +63,9 @@ fn a_reset_counter_skips_one_rate() {
 }
 
 #[test]
-fn an_odd_counter_costs_one_sample_of_its_interface() {
-    let (mut rates, begun) = (rates(), Instant::now());
-    let mut names = |second, received_bytes| {
-        let both = [("eth0", at(received_bytes, second)), ("eth1", at(second, second))];
-        let networks = rates.update(both.into_iter(), begun + Duration::from_secs(second));
-        networks.into_iter().map(|network| String::from(network.interface)).collect::<Vec<_>>()
-    };
-    names(0, 1_000);
-    assert_eq!(names(1, 900), ["eth1"]);
-    assert_eq!(names(2, 950), ["eth0", "eth1"]);
+fn one_odd_counter_leaves_the_other_direction() {
+    let network = super::rates("eth0", at(1_000, 5), at(900, 25), 2.0).unwrap();
+    assert_eq!(network.transmitted_bytes_per_second, 10.0);
 }
 
 #[test]
