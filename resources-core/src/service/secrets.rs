@@ -222,7 +222,9 @@ fn mistake(argument: &Arg, value: &str) -> Option<&'static str> {
     if Path::new(value).try_exists().unwrap_or_else(|_| is_like_path(value)) {
         return None;
     }
-    if has_login || is_broker || matches!(scheme, "http" | "https") {
+    let lacks_only_scheme =
+        !value.contains(['/', '\\']) && login(value).is_some_and(|login| login.contains(':'));
+    if has_login || lacks_only_scheme || !matches!(scheme, "" | "file") {
         return Some(
             "takes a path, but has a URL, which is not shown; give the path of a file, or move \
              the URL to its own setting, such as --broker-url (RESOURCES_BROKER_URL)",
@@ -231,6 +233,8 @@ fn mistake(argument: &Arg, value: &str) -> Option<&'static str> {
     // These files are only read, so the program could not use the value anyway. Others are created.
     let holds_secret = ["password", "token", "key", "url"].iter().any(|word| name.contains(word));
     let is_secret = value.contains("PRIVATE KEY-----")
+        // People take it for the place of a user's token.
+        || name == "users" && !value.contains(['/', '\\', '.']) && is_like_token(value)
         || holds_secret
             && (!is_like_path(value) || login(value).is_some() && !value.starts_with('/'));
     is_secret.then_some(
