@@ -68,6 +68,14 @@ impl Gate {
                     serves_others && fs::metadata(path).is_ok_and(|file| file.len() == 0)
                 }
             };
+            if settings.users_path == UsersPath::Mistyped {
+                tracing::warn!(
+                    "{} does not exist, and either its folder is missing too or a file nearby had \
+                     users; for a first start without a login, set --login optional \
+                     (RESOURCES_LOGIN) and name a new file",
+                    path.display()
+                );
+            }
             if is_lost {
                 // A failure shows when the mark is written, and when the file is opened.
                 let _created = path.parent().map(fs::create_dir_all);

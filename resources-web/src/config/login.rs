@@ -7,7 +7,7 @@ use resources_core::service::{Failure, file_parser};
 
 use super::history::{in_state_folder, service_folder, state_folder};
 use crate::history::Location;
-use crate::users::{FILE_NAME, Mark};
+use crate::users::{FILE_NAME, Mark, Users};
 
 /// Where `deploy/resources-web.service` keeps its state.
 const FOLDER_OF_SERVICE: &str = "/var/lib/resources-web";
@@ -129,7 +129,8 @@ impl Places {
         let mut state = [&self.history, &self.service, &self.state].into_iter().flatten();
         let lacks_folder = !folder.exists() && !state.any(|own| absolute(own).starts_with(folder));
         let has_users_nearby = Mark::is_required_in(folder)
-            || default.is_some_and(|default| Mark::of(&default) == Some(Mark::Required));
+            || has_or_had_users(&folder.join(FILE_NAME))
+            || default.is_some_and(|default| has_or_had_users(&default));
         if (lacks_folder || has_users_nearby) && Mark::of(&users) != Some(Mark::Off) {
             UsersPath::Mistyped
         } else {
@@ -155,6 +156,12 @@ impl Places {
             meant_users: meant.map(|history| history.with_file_name(FILE_NAME)),
         }
     }
+}
+
+/// A file of an earlier version has no mark.
+fn has_or_had_users(path: &Path) -> bool {
+    let has_user = || Users::open(path).is_ok_and(|users| users.has_user().unwrap_or(true));
+    Mark::of(path) == Some(Mark::Required) || (path.exists() && has_user())
 }
 
 impl LoginArgs {

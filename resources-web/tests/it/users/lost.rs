@@ -35,6 +35,18 @@ async fn a_mistyped_path_opens_no_page_for_others() {
 }
 
 #[tokio::test]
+async fn a_mistyped_path_opens_no_page_at_the_first_start_after_an_upgrade() {
+    let team = Team::new();
+    // Earlier versions wrote no marks.
+    let folder = tempfile::tempdir().unwrap();
+    fs::copy(&team.path, folder.path().join("users.sqlite")).unwrap();
+    let typo = folder.path().join("user.sqlite");
+    let dashboard = Dashboard::start(&["--users", typo.to_str().unwrap()]).await;
+    assert!(is_closed(&dashboard).await);
+    dashboard.stop().await;
+}
+
+#[tokio::test]
 async fn a_mistyped_path_opens_no_page_for_this_machine() {
     let team = Team::new();
     for typo in ["user.sqlite", "missing/users.sqlite"] {
