@@ -216,7 +216,7 @@ impl Template {
 
 /// Whether this error of [`Template::render`] may not occur with fewer alerts.
 pub(super) fn is_about_size(error: &str) -> bool {
-    error.ends_with(meter::TOO_MUCH)
+    error.ends_with(meter::TOO_MUCH) || error.ends_with(meter::TOO_LONG)
 }
 
 /// The filter that writes a time in milliseconds, by default as `2026-01-31 18:00 CET`.
@@ -381,6 +381,9 @@ mod tests {
             grown(&format!("[{big}]"), "a | chain(a) | list"),
             unwritten("'x' * 99999999 ~ 'x' * 99999999"),
             unwritten("(1,) * 99999999"),
+            unwritten(&format!("({big}) | map('upper')")),
+            unwritten(&format!("({big}) | batch(1)")),
+            unwritten(&format!("[{big}] * 100")) + "{{ debug() | length }}",
             unwritten("'%999999999s' | format(1)"),
             unwritten(&format!("('%(a)s' * 9999) | format({{'a': {big}}})")),
             unwritten("[1] | batch(999999999, 0)"),

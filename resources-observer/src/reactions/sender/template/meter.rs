@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use minijinja::tests::is_sameas;
 use minijinja::value::{Rest, Value, ValueKind, ValueOrKwargs};
-use minijinja::{Environment, Error, ErrorKind, State, filters};
+use minijinja::{Environment, Error, ErrorKind, State, filters, functions};
 
 /// Longest text a template may make.
 pub(super) const MAX_TEXT_BYTES: usize = 1 << 20;
@@ -46,6 +46,7 @@ pub(super) const RESULT: &str = "__result";
 pub(super) const WRITTEN: &str = "__written";
 
 pub(super) const TOO_MUCH: &str = "it makes more than 1 MiB of text; make it shorter";
+pub(super) const TOO_LONG: &str = "it runs for too long; make its loops shorter";
 
 fn refused(cause: &'static str) -> Error {
     Error::new(ErrorKind::InvalidOperation, cause)
@@ -56,7 +57,7 @@ pub(super) fn too_much() -> Error {
 }
 
 pub(super) fn too_long() -> Error {
-    refused("it runs for too long; make its loops shorter")
+    refused(TOO_LONG)
 }
 
 fn within(bytes: usize, limit: usize) -> Result<usize, Error> {
@@ -214,18 +215,40 @@ pub(super) fn add_filters(environment: &mut Environment<'static>) {
         ("format", Value::from_function(filters::format)),
         ("indent", Value::from_function(filters::indent)),
         ("join", Value::from_function(filters::join)),
+        ("list", Value::from_function(filters::list)),
+        ("map", Value::from_function(filters::map)),
         ("replace", Value::from_function(filters::replace)),
         ("slice", Value::from_function(filters::slice)),
+        ("sort", Value::from_function(filters::sort)),
         ("tojson", Value::from_function(filters::tojson)),
     ] {
         let bounded = move |state: &mut State<'_, '_>, values: Rest<ValueOrKwargs>| {
             let (values, meter) = (values.into_values(), Meter::of(state)?);
-            let added = growth(name, &values).unwrap_or(0);
+            let added =
+                growth(name, &values).unwrap_or(0).saturating_add(characters(name, &values));
             meter.growth_bytes = within(meter.growth_bytes.saturating_add(added), MAX_VALUE_BYTES)?;
             filter.call(state, &values)
         };
         environment.add_filter(name, bounded);
     }
+    environment.add_function("debug", debug);
+}
+
+/// Without arguments the engine's function prints all variables, which no instruction has measured.
+fn debug(state: &mut State<'_, '_>, arguments: Rest<Value>) -> Result<String, Error> {
+    if arguments.is_empty() {
+        let names = state.known_variables();
+        let variables: Vec<_> = names.iter().filter_map(|name| state.lookup(name)).collect();
+        Meter::of(state)?.operands(&variables)?;
+    }
+    Ok(functions::debug(state, arguments))
+}
+
+/// What `filter` takes when it makes an item of each character of a text.
+fn characters(filter: &str, values: &[Value]) -> usize {
+    let makes_items = matches!(filter, "batch" | "list" | "map" | "slice" | "sort");
+    let text = values.first().and_then(Value::as_str).filter(|_| makes_items);
+    text.map_or(0, |text| text.len() * ITEM_BYTES)
 }
 
 /// About how many bytes `filter` adds to its input; `None` when it lacks an argument for that.
@@ -243,7 +266,8 @@ fn growth(filter: &str, values: &[Value]) -> Option<usize> {
         }
         // A field of a time is at most 255 characters wide.
         "datetimeformat" => (arguments.first()?.as_str()?.matches('%').count(), 255),
-        _ => return Some(format_growth(input.as_str()?, arguments)),
+        "format" => return Some(format_growth(input.as_str()?, arguments)),
+        _ => return None,
     };
     Some(times.saturating_mul(bytes))
 }
