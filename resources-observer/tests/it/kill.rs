@@ -10,7 +10,8 @@ use resources_core::bus::{Bus, Message, Publisher, Source, Start};
 use resources_core::contract::{Alert, AlertKind, AlertState, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::{
-    Mode, Proxy, eventually, in_time, open_bus, past_reports, shared_broker, unique_exchange,
+    Mode, Proxy, RabbitMq, eventually, in_time, open_bus, past_reports, shared_broker,
+    unique_exchange,
 };
 use tokio::time::timeout;
 
@@ -166,6 +167,28 @@ async fn a_broker_outage_is_one_alert_and_no_host_is_silent() {
     let expected =
         [AlertState::Raised, AlertState::Cleared].map(|state| (AlertKind::Pipeline, state));
     assert_eq!(others, expected);
+    program.kill();
+    bus.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_only_host_is_not_called_silent_while_the_broker_blocks() {
+    let broker = RabbitMq::start();
+    let bus = open_bus(&broker.url(), "resources");
+    let publisher = bus.publisher();
+    let folder = tempfile::tempdir().expect("a folder");
+    let program = Program::start(folder.path(), &broker.url(), "resources");
+    publish(&publisher, "only", 0, 99).await;
+    alerts_until(&bus, 1).await;
+    publish(&publisher, "only", 1, 99).await;
+    broker.set_memory_alarm(true);
+    let notified = folder.path().join("notified");
+    eventually("people are notified without the broker", async || notified.exists()).await;
+    broker.set_memory_alarm(false);
+    let kinds: Vec<_> = alerts_until(&bus, 2).await.iter().map(|alert| alert.kind).collect();
+    // The host sends no more, so it is called silent later.
+    let mut before_it = kinds.iter().take_while(|kind| **kind != AlertKind::Silent);
+    assert!(before_it.any(|kind| *kind == AlertKind::Pipeline), "{kinds:?}");
     program.kill();
     bus.close().await;
 }
