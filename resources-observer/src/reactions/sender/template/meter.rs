@@ -64,6 +64,18 @@ fn within(bytes: usize, limit: usize) -> Result<usize, Error> {
     if bytes > limit { Err(too_much()) } else { Ok(bytes) }
 }
 
+/// Each run of a template has a thread of its own.
+#[cfg(unix)]
+fn thread_cpu_time() -> Duration {
+    use rustix::time::{ClockId, clock_gettime};
+    clock_gettime(ClockId::ThreadCPUTime).try_into().unwrap_or(Duration::MAX)
+}
+
+#[cfg(not(unix))]
+const fn thread_cpu_time() -> Duration {
+    Duration::MAX
+}
+
 /// What one run of a template has used.
 struct Meter {
     begun: Instant,
@@ -86,7 +98,9 @@ impl Meter {
             text_bytes: 0,
             list_bytes: 0,
         });
-        if meter.begun.elapsed() > TIME_LIMIT { Err(too_long()) } else { Ok(meter) }
+        // A machine that stalls must not cost a notification.
+        let is_over = meter.begun.elapsed() > TIME_LIMIT && thread_cpu_time() > TIME_LIMIT;
+        if is_over { Err(too_long()) } else { Ok(meter) }
     }
 
     fn operands(&mut self, values: &[Value]) -> Result<usize, Error> {
