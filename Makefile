@@ -100,12 +100,13 @@ test-build: check-rust
 .PHONY: test-programs
 test-programs:
 	cargo test --workspace --locked --no-run --test '*'
-	cargo build --workspace --locked --bins --example with_broker
+	cargo build --workspace --locked --bins --examples
 
 .PHONY: test-rust
 test-rust: test-programs static/dist/index.html
 	RUST_TEST_THREADS=4 $(TARGET_DIR)/debug/examples/with_broker sh -c \
-		'scripts/run-tests.sh 4 --test "*" && scripts/run-tests.sh 1 --lib --bins -- $(NEEDS_BROKER)'
+		'scripts/run-tests.sh 1 --lib --bins -- $(NEEDS_BROKER) & \
+		scripts/run-tests.sh 4 --test "*"; status=$$?; wait $$! && exit $$status'
 
 .PHONY: test-browser
 test-browser: test-programs static/dist/index.html
