@@ -218,14 +218,25 @@ describe('the page of a host', () => {
 
   it('zooms all charts to what is drawn with the pointer, and back', async () => {
     const { page } = stage;
-    await open(FULL, '?range=6h');
-    await hasAverage('cpu');
-    const box = await chart('cpu').locator('.u-over').boundingBox();
+    const area = chart('cpu').locator('.u-over');
+    let box;
     const at = (share) => [box.x + box.width * share, box.y + box.height / 3];
-    await page.mouse.move(...at(0.4));
-    await page.mouse.down();
-    await page.mouse.move(...at(0.9), { steps: 5 });
-    await page.mouse.up();
+    // A notice may push the chart away under the pointer, which extends a selection to the edge.
+    await until(async () => {
+      await open(FULL, '?range=6h');
+      await hasAverage('cpu');
+      box = await area.boundingBox();
+      await page.mouse.move(...at(0.4));
+      const watched = await area.evaluateHandle((one) => {
+        const pointer = { hasStayed: one.matches(':hover') };
+        one.addEventListener('mouseleave', () => (pointer.hasStayed = false), { once: true });
+        return pointer;
+      });
+      await page.mouse.down();
+      await page.mouse.move(...at(0.9), { steps: 5 });
+      await page.mouse.up();
+      return (await watched.jsonValue()).hasStayed;
+    });
     await hashHas('from=');
     const [from, to] = [query().get('from'), query().get('to')];
     const length = Number(to) - Number(from);
