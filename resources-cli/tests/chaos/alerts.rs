@@ -10,14 +10,14 @@ use std::time::Duration;
 use resources_core::bus::{Message, Source, Start};
 use resources_core::contract::{Alert, AlertKind, AlertState, Topic, TraceParent};
 use resources_core::service::now_ms;
-use resources_core::test_support::{eventually, open_bus, past_reports};
+use resources_core::test_support::{eventually, in_time, open_bus, past_reports};
 use serde_json::json;
 use tokio::time::timeout;
 
 use super::faults::say;
 use super::hook::{self, Hook};
 
-pub(crate) use judge::{Verdict, judge};
+pub(crate) use judge::{LONG_RUN, Verdict, judge};
 pub(crate) use levels::Levels;
 
 /// The rules of a run: short holds, and no alert that depends on chance.
@@ -120,6 +120,23 @@ impl Alerts {
         let last = self.episodes.values().filter_map(|episodes| episodes.last());
         last.filter(|episode| episode.cleared.is_none()).collect()
     }
+}
+
+/// Waits until a simulated host has an alert for being busy.
+pub(crate) async fn first_busy(url: &str) {
+    let bus = open_bus(url, "resources");
+    let mut stream = bus.subscribe(Source::Alerts(Start::First), NonZeroU16::MAX);
+    let raised = async {
+        loop {
+            let delivery = past_reports(&mut stream).await.expect("the bus is open");
+            stream.acknowledge_through(delivery.receipt).await;
+            if decode(&delivery.topic, &delivery.body).kind == AlertKind::Level {
+                return;
+            }
+        }
+    };
+    in_time("a busy host has an alert", raised).await;
+    bus.close().await;
 }
 
 /// Waits until every alert is cleared.

@@ -109,6 +109,11 @@ impl Stage {
         };
         stage.receive_analyses_of_all().await;
         stage.broker.settle().await;
+        // A slow machine may take all the time of a short run to restart the broker twice. Samples
+        // that arrive late raise no alert, so the faults wait for the first one.
+        if settings.episodes.is_some_and(|time| time < alerts::LONG_RUN) {
+            alerts::first_busy(&stage.broker.url()).await;
+        }
         stage.note_resident();
         stage
     }

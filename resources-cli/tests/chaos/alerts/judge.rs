@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::path::Path;
+use std::time::Duration;
 
 use resources_core::contract::AlertKind;
 use serde::Deserialize;
@@ -25,7 +26,7 @@ const AFTERMATH_MS: u64 = 30_000;
 
 /// In a run of this length a part of all planned episodes must have an alert, in a shorter one at
 /// least one.
-const LONG_RUN_MS: u64 = 5 * 60 * 1_000;
+pub(crate) const LONG_RUN: Duration = Duration::from_secs(5 * 60);
 
 /// One in this many.
 const SEEN_OF: usize = 4;
@@ -191,7 +192,7 @@ fn assert_enough(kind: &str, seen: usize, planned: &[&Planned]) {
     let from_ms = planned.iter().map(|planned| planned.from_ms).min();
     let until_ms = planned.iter().map(|planned| planned.until_ms).max();
     let (Some(from_ms), Some(until_ms)) = (from_ms, until_ms) else { return };
-    let is_long = until_ms - from_ms >= LONG_RUN_MS;
+    let is_long = Duration::from_millis(until_ms - from_ms) >= LONG_RUN;
     let floor = if is_long { planned.len().div_ceil(SEEN_OF) } else { 1 };
     assert!(seen >= floor, "only {seen} of {} {kind} episodes have an alert", planned.len());
 }
