@@ -79,13 +79,13 @@ build() {
 
   local name=resources-$VERSION-linux-$arch
   put 755 "${all[@]}" deploy/add-tracker-user.sh "$work/$name"
-  put 644 deploy/*.service "${examples[@]}" LICENSE* CHANGELOG.md "$work/$name"
+  put 644 deploy/*.{service,sysusers} "${examples[@]}" LICENSE* CHANGELOG.md "$work/$name"
   put 755 deploy/nats/nats-setup "$work/$name/nats"
   put 644 deploy/nats/server.conf "$work/$name/nats"
   archive "$name"
   name=resources-tracker-$VERSION-linux-$arch
   put 755 "$programs/resources-tracker" "$work/$name"
-  put 644 deploy/resources-tracker.service LICENSE* "$work/$name"
+  put 644 deploy/resources-tracker.{service,sysusers} LICENSE* "$work/$name"
   archive "$name"
 
   local root=$work/resources units=usr/lib/systemd/system
@@ -101,6 +101,8 @@ build() {
   put 644 deploy/resources-tracker.service "$root/$units"
   for name in resources resources-tracker; do
     sed -i 's,/usr/local/bin/,/usr/bin/,' "$work/$name/$units"/*.service
+    install -D -m 644 deploy/resources-tracker.sysusers \
+      "$work/$name/usr/lib/sysusers.d/resources-tracker.conf"
     install -d "$work/$name"/{etc/resources,"usr/share/doc/$name"}
     cat LICENSE LICENSE-MIT LICENSE-APACHE >"$work/$name/usr/share/doc/$name/copyright"
     deb "$name"

@@ -27,6 +27,7 @@ find %{buildroot} -exec touch --date="@$SOURCE_DATE_EPOCH" {} +
 %dir /etc/resources
 /usr/bin/resources-tracker
 /usr/lib/systemd/system/resources-tracker.service
+/usr/lib/sysusers.d/resources-tracker.conf
 /usr/share/doc/resources-tracker
 
 %post
@@ -34,6 +35,8 @@ find %{buildroot} -exec touch --date="@$SOURCE_DATE_EPOCH" {} +
 unit=resources-tracker.service
 url_file=/etc/resources/tracker-broker-url
 
+# Without the variable, the dynamic user of a running older tracker would count as this user.
+SYSTEMD_NSS_DYNAMIC_BYPASS=1 systemd-sysusers resources-tracker.conf
 [ ! -f "/etc/systemd/system/$unit" ] ||
   echo "resources-tracker: /etc/systemd/system/$unit is used instead of the unit of this package;" \
     'unless you need it, delete it and install this package again'

@@ -15,6 +15,7 @@ use self::add::{Hub, Wanted};
 use crate::broker::{self, Broker};
 use crate::hub::address;
 use crate::hub::authority::FOLDER;
+use crate::hub::installer::UNINSTALLER_PATH;
 use crate::hub::logins::{Login, Logins};
 use crate::output::{json_line, print};
 
@@ -153,7 +154,10 @@ pub(crate) async fn run(args: HostArgs, stop: CancellationToken) -> Result<(), F
             };
             broker.close().await;
             print(&if removed? {
-                format!("{host} was removed; its tracker can no longer connect\n")
+                format!(
+                    "{host} was removed; its tracker can no longer connect\n\
+                     To take the tracker off, run this on {host}: sudo {UNINSTALLER_PATH}\n"
+                )
             } else {
                 format!(
                     "no machine called {host} has a login here; if the page had one, its history and \

@@ -20,6 +20,11 @@ const COMMON: &str = include_str!("installer/common.sh");
 const SYSTEMD: &str = include_str!("installer/systemd.sh");
 const DOCKER: &str = include_str!("installer/docker.sh");
 const UNIT: &str = include_str!("../../../deploy/resources-tracker.service");
+const USER: &str = include_str!("../../../deploy/resources-tracker.sysusers");
+const UNINSTALLER: &str = include_str!("installer/uninstall.sh");
+
+/// Where an installer leaves the script that removes the tracker again.
+pub(crate) const UNINSTALLER_PATH: &str = "/etc/resources/uninstall-tracker";
 
 /// What starts the tracker on the other machine.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -70,6 +75,9 @@ impl Installer<'_> {
             .replace("@BROKER_URL@", self.broker_url)
             .replace("@AUTHORITY@", self.authority.trim_end())
             .replace("@UNIT@", UNIT.trim_end())
+            .replace("@USER@", USER.trim_end())
+            .replace("@UNINSTALLER@", UNINSTALLER.trim_end())
+            .replace("@UNINSTALLER_PATH@", UNINSTALLER_PATH)
             .replace("@PROGRAM_PATH@", &self.program.path.to_string_lossy())
             // The last one, as it is long.
             .replace("@PROGRAM@", &STANDARD.encode(&self.program.archive))

@@ -41,6 +41,12 @@ remove_container() {
   docker rm resources-tracker >/dev/null 2>&1 || true
 }
 
+write_uninstaller() {
+  write 755 '@UNINSTALLER_PATH@' <<'END_OF_UNINSTALLER'
+@UNINSTALLER@
+END_OF_UNINSTALLER
+}
+
 write_login() {
   mkdir -p "$folder"
   printf '%s\n' "$broker_url" | write 600 "$folder/tracker-broker-url"

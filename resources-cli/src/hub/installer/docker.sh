@@ -11,6 +11,7 @@ END
 main() {
   image | docker import --change 'ENTRYPOINT ["@PROGRAM_PATH@"]' - resources-tracker >/dev/null
   write_login
+  write_uninstaller
   # Settings of this machine, as for systemd.
   [ -e "$folder/tracker.env" ] || write 644 "$folder/tracker.env" </dev/null
   # What a tracker could not send, such as after its login was replaced, is sent by the next one.

@@ -4,6 +4,7 @@ check_machine() {
   version=$(systemctl --version | sed -n '1s/^systemd \([0-9]*\).*/\1/p')
   [ "${version:-0}" -ge 247 ] ||
     fail "systemd ${version:-} is too old, 247 is needed; the hub also prints a line for Docker"
+  check systemd-sysusers
 }
 
 # Before the program: the hub's lines work until it has sent all of this.
@@ -21,6 +22,14 @@ unit() {
 END
 }
 
+# Without the variable, the dynamic user of a running older tracker would count as this user.
+add_user() {
+  output=$(SYSTEMD_NSS_DYNAMIC_BYPASS=1 systemd-sysusers - 2>&1 <<'END'
+@USER@
+END
+  ) || fail "cannot create the user resources-tracker: $output"
+}
+
 install_program() {
   path=/usr/local/bin/resources-tracker
   program | write 755 "$path.next"
@@ -35,9 +44,11 @@ install_program() {
 }
 
 main() {
+  add_user
   # A package has its own program and unit.
   [ -e /usr/lib/systemd/system/resources-tracker.service ] || install_program
   write_login
+  write_uninstaller
   # A file of its own, as variables in the unit would lose to those in tracker.env.
   write 644 "$folder/hub.env" <<END
 RESOURCES_HOST=$host
