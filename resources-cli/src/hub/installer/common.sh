@@ -41,6 +41,14 @@ remove_container() {
   docker rm resources-tracker >/dev/null 2>&1 || true
 }
 
+# Without the variable, the dynamic user of a running older tracker would count as this user.
+add_user() {
+  output=$(SYSTEMD_NSS_DYNAMIC_BYPASS=1 systemd-sysusers - 2>&1 <<'END'
+@USER@
+END
+  ) || fail "cannot create the user resources-tracker: $output"
+}
+
 write_uninstaller() {
   write 755 '@UNINSTALLER_PATH@' <<'END_OF_UNINSTALLER'
 @UNINSTALLER@

@@ -9,6 +9,12 @@ END
 }
 
 main() {
+  user=10001:10001
+  # D-Bus names failed units only to a user that this machine knows.
+  if [ -d /run/systemd/system ] && command -v systemd-sysusers >/dev/null; then
+    add_user
+    user=$(id -u resources-tracker):$(id -g resources-tracker)
+  fi
   image | docker import --change 'ENTRYPOINT ["@PROGRAM_PATH@"]' - resources-tracker >/dev/null
   write_login
   write_uninstaller
@@ -18,11 +24,10 @@ main() {
   spool=/var/lib/resources/tracker
   mkdir -p "$spool"
   chmod 700 "$spool"
-  # The user of the container.
-  chown 10001:10001 "$folder/tracker-broker-url" "$spool"
   systemctl disable --now resources-tracker.service >/dev/null 2>&1 || true
   remove_container
-  docker run --detach --name resources-tracker --restart unless-stopped --user 10001:10001 \
+  chown -hR "$user" "$folder/tracker-broker-url" "$spool"
+  docker run --detach --name resources-tracker --restart unless-stopped --user "$user" \
     --network host --uts host --pid host --volume /:/host:ro --volume "$folder:$folder:ro" \
     --volume "$spool:$spool" --read-only --tmpfs /tmp --cap-drop ALL \
     --security-opt no-new-privileges --env-file "$folder/tracker.env" \

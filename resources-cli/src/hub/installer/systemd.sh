@@ -22,14 +22,6 @@ unit() {
 END
 }
 
-# Without the variable, the dynamic user of a running older tracker would count as this user.
-add_user() {
-  output=$(SYSTEMD_NSS_DYNAMIC_BYPASS=1 systemd-sysusers - 2>&1 <<'END'
-@USER@
-END
-  ) || fail "cannot create the user resources-tracker: $output"
-}
-
 install_program() {
   path=/usr/local/bin/resources-tracker
   program | write 755 "$path.next"
