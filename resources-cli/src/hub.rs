@@ -11,3 +11,4 @@ mod image;
 pub(crate) mod installer;
 pub(crate) mod logins;
 pub(crate) mod offer;
+pub(crate) mod record;

@@ -1,35 +1,69 @@
 //! The logins of trackers at the broker of this machine.
 //!
-//! The user `tracker-<host>` may publish `<host>.measure` and do nothing else.
+//! The user `tracker-<host>` may publish `<host>.measure` and do nothing else. The hub's record is the
+//! list of logins, and the broker is made to agree with it. The broker's copies have a mark. A login
+//! without it was made by hand or by an older version, and is taken over into the record.
 
 mod nats;
 mod rabbitmq;
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use resources_core::bus::{BusConfig, Protocol};
 use resources_core::contract::HostName;
 use resources_core::service::Failure;
 use resources_web::users::Secret;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 pub(crate) use self::nats::reload_nats;
 pub(crate) use self::rabbitmq::free_bytes;
 use super::authority::FOLDER;
+use super::record::{Editor, Record};
 
 const PREFIX: &str = "tracker-";
 
 /// The address from which each user is connected.
 type Connections = BTreeMap<String, String>;
 
+/// The logins that a broker has, by host.
+type Held = BTreeMap<String, Found>;
+
+/// The login that each of some hosts is to have at the broker, if any.
+type Wanted<'a> = BTreeMap<&'a str, Option<&'a Stored>>;
+
 #[derive(Debug)]
-pub(crate) struct Logins(Broker);
+pub(crate) struct Logins {
+    broker: Broker,
+    certificates: PathBuf,
+}
 
 #[derive(Debug)]
 enum Broker {
     RabbitMq(Box<rabbitmq::Users>),
     Nats(Box<nats::Accounts>),
+}
+
+/// A login as the record has it: the hash of its password, and its rights.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "broker", rename_all = "lowercase")]
+pub(crate) enum Stored {
+    RabbitMq(rabbitmq::Login),
+    Nats(nats::Login),
+}
+
+#[derive(Debug)]
+struct Found {
+    /// `None` for a user without rights, which an interrupted command left.
+    login: Option<Stored>,
+    is_marked: bool,
+}
+
+/// A new login, which nobody accepts yet.
+pub(crate) struct Draft {
+    host: HostName,
+    password: String,
+    stored: Stored,
 }
 
 /// The login of a host, and where its tracker is connected from.
@@ -48,50 +82,129 @@ impl Logins {
 
     /// The same for a hub that has its `certificates` in this folder.
     pub(crate) fn beside(certificates: &Path, config: &BusConfig) -> Self {
-        Self(if config.url.protocol() == Some(Protocol::Nats) {
+        let broker = if config.url.protocol() == Some(Protocol::Nats) {
             Broker::Nats(Box::new(nats::Accounts::new(certificates, config)))
         } else {
             Broker::RabbitMq(Box::new(rabbitmq::Users::new(config)))
-        })
+        };
+        Self { broker, certificates: certificates.to_owned() }
     }
 
-    /// Makes the login of `host`, and returns the URL for its tracker, which reaches the broker at
-    /// `address`. A login that exists gets another password, and its connections end.
-    pub(crate) async fn make(&self, host: &HostName, address: &str) -> Result<String, Failure> {
-        let password = Secret::random().map_err(Failure::failed)?;
-        let path = match &self.0 {
-            Broker::RabbitMq(users) => {
-                users.make(host, &password).await?;
-                users.url_path()
-            }
-            Broker::Nats(accounts) => {
-                accounts.make(host, &password).await?;
-                String::new()
-            }
+    /// A login for `host` with a random password. Changes nothing.
+    pub(crate) fn draft(&self, host: &HostName) -> Result<Draft, Failure> {
+        self.draft_with(host, Secret::random().map_err(Failure::failed)?.reveal())
+    }
+
+    /// The same with this `password`, which must be random and fit into a URL.
+    pub(crate) fn draft_with(&self, host: &HostName, password: &str) -> Result<Draft, Failure> {
+        let stored = match &self.broker {
+            Broker::RabbitMq(users) => Stored::RabbitMq(users.draft(host, password)?),
+            Broker::Nats(accounts) => Stored::Nats(accounts.draft(host, password)?),
         };
-        Ok(format!("{}://{}:{}@{address}{path}", self.tls_scheme(), user(host), password.reveal()))
+        Ok(Draft { host: host.clone(), password: password.to_owned(), stored })
+    }
+
+    /// The URL for a tracker that has `login` and reaches the broker at `address`.
+    pub(crate) fn url(&self, login: &Draft, address: &str) -> String {
+        let path = match &self.broker {
+            Broker::RabbitMq(users) => users.url_path(),
+            Broker::Nats(_) => String::new(),
+        };
+        let (scheme, user) = (self.tls_scheme(), user(login.host.as_str()));
+        format!("{scheme}://{user}:{}@{address}{path}", login.password)
+    }
+
+    /// Gives `login` to the broker alone, which ends the connections of the host's former login. The
+    /// hub's next start undoes that.
+    pub(crate) async fn try_out(&self, login: &Draft) -> Result<(), Failure> {
+        let (_editor, held) = self.open().await?;
+        self.apply(&held, &[(login.host.as_str(), Some(&login.stored))].into()).await
+    }
+
+    /// Gives `login` to the broker and stores it.
+    pub(crate) async fn keep(&self, login: &Draft) -> Result<(), Failure> {
+        let (mut editor, held) = self.open().await?;
+        self.apply(&held, &[(login.host.as_str(), Some(&login.stored))].into()).await?;
+        editor.record.logins.insert(login.host.to_string(), login.stored.clone());
+        editor.store()
+    }
+
+    /// Gives the broker the stored login of `host` again, or none.
+    pub(crate) async fn revert(&self, host: &HostName) -> Result<(), Failure> {
+        let (editor, held) = self.open().await?;
+        self.apply(&held, &[(host.as_str(), editor.record.logins.get(host.as_str()))].into()).await
     }
 
     /// Removes the login of `host`, which ends its connections. Returns whether there was one.
     pub(crate) async fn remove(&self, host: &HostName) -> Result<bool, Failure> {
-        match &self.0 {
-            Broker::RabbitMq(_) => rabbitmq::remove(host).await,
-            Broker::Nats(accounts) => accounts.remove(host).await,
+        let (mut editor, held) = self.open().await?;
+        let was_held = self.users().await?.contains(&user(host.as_str()));
+        if was_held || matches!(self.broker, Broker::Nats(_)) {
+            self.apply(&held, &[(host.as_str(), None)].into()).await?;
         }
+        let was_stored = editor.record.logins.remove(host.as_str()).is_some();
+        editor.store()?;
+        Ok(was_held || was_stored)
+    }
+
+    /// Gives the broker the stored logins and no others. NATS need not run. Returns how many it lacked.
+    pub(crate) async fn agree(&self) -> Result<usize, Failure> {
+        let (editor, held) = self.open().await?;
+        let wanted = differences(&editor.record, &held);
+        match &self.broker {
+            _ if wanted.is_empty() => {}
+            Broker::RabbitMq(users) => users.apply(&held, &wanted).await?,
+            Broker::Nats(accounts) => accounts.apply_if_running(&wanted).await?,
+        }
+        Ok(wanted.keys().filter(|host| !held.contains_key(**host)).count())
+    }
+
+    /// Has the broker refuse all machines, until it is made to agree again.
+    pub(crate) async fn refuse_all(&self) -> Result<(), Failure> {
+        let (_editor, held) = self.open().await?;
+        self.apply(&held, &held.keys().map(|host| (host.as_str(), None)).collect()).await
     }
 
     /// All logins, in the order of their hosts.
     pub(crate) async fn list(&self) -> Result<Vec<Login>, Failure> {
-        let (users, connections) = match &self.0 {
-            Broker::RabbitMq(_) => (rabbitmq::users().await?, rabbitmq::connections().await?),
-            Broker::Nats(accounts) => (accounts.users()?, accounts.connections().await?),
+        let mut users = self.users().await?;
+        let connections = match &self.broker {
+            Broker::RabbitMq(_) => rabbitmq::connections().await?,
+            Broker::Nats(accounts) => accounts.connections().await?,
         };
+        users.extend(Record::read(&self.certificates)?.logins.keys().map(|host| user(host)));
         Ok(logins(&users, &connections))
+    }
+
+    async fn users(&self) -> Result<Vec<String>, Failure> {
+        match &self.broker {
+            Broker::RabbitMq(_) => rabbitmq::users().await,
+            Broker::Nats(accounts) => accounts.users(),
+        }
+    }
+
+    /// Locks the record, reads the broker's logins, and takes over those that others made.
+    async fn open(&self) -> Result<(Editor, Held), Failure> {
+        let mut editor = Editor::open(&self.certificates)?;
+        let held = match &self.broker {
+            Broker::RabbitMq(users) => users.held().await?,
+            Broker::Nats(accounts) => accounts.held()?,
+        };
+        take_over(&mut editor.record, &held);
+        editor.store()?;
+        Ok((editor, held))
+    }
+
+    async fn apply(&self, held: &Held, wanted: &Wanted<'_>) -> Result<(), Failure> {
+        match &self.broker {
+            Broker::RabbitMq(users) => users.apply(held, wanted).await,
+            Broker::Nats(accounts) => accounts.apply(wanted).await,
+        }
     }
 
     /// Checks that the services use the broker of this machine, which gets the logins.
     pub(crate) async fn check_broker(&self) -> Result<(), Failure> {
-        match &self.0 {
+        match &self.broker {
             Broker::RabbitMq(users) => users.check().await,
             Broker::Nats(accounts) => accounts.check().await,
         }
@@ -99,7 +212,7 @@ impl Logins {
 
     /// Has the broker read renewed certificates at once.
     pub(crate) async fn use_new_certificates(&self) -> Result<(), Failure> {
-        match &self.0 {
+        match &self.broker {
             Broker::RabbitMq(_) => rabbitmq::use_new_certificates().await,
             Broker::Nats(accounts) => accounts.reload().await,
         }
@@ -107,7 +220,7 @@ impl Logins {
 
     /// Awaits `connecting` while no other command reloads the broker, which would end the attempt.
     pub(crate) async fn between_reloads<T>(&self, connecting: impl Future<Output = T>) -> T {
-        let _lock = match &self.0 {
+        let _lock = match &self.broker {
             Broker::RabbitMq(_) => None,
             Broker::Nats(accounts) => accounts.lock(),
         };
@@ -116,7 +229,7 @@ impl Logins {
 
     /// The scheme of URLs that require TLS.
     pub(crate) const fn tls_scheme(&self) -> &'static str {
-        match self.0 {
+        match self.broker {
             Broker::RabbitMq(_) => "amqps",
             Broker::Nats(_) => "tls",
         }
@@ -124,14 +237,49 @@ impl Logins {
 
     /// The port on which the broker accepts TLS on this machine.
     pub(crate) fn tls_port(&self) -> u16 {
-        match &self.0 {
+        match &self.broker {
             Broker::RabbitMq(_) => rabbitmq::TLS_PORT,
             Broker::Nats(accounts) => accounts.port(),
         }
     }
 }
 
-fn user(host: &HostName) -> String {
+impl Stored {
+    fn has_password_of(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::RabbitMq(one), Self::RabbitMq(other)) => one.has_password_of(other),
+            (one, other) => one == other,
+        }
+    }
+}
+
+/// Stores the logins without a mark, and the rights that an operator gave to stored ones.
+fn take_over(record: &mut Record, held: &Held) {
+    for (host, Found { login, is_marked }) in held {
+        let Some(login) = login else { continue };
+        let is_stored = record.logins.get(host).is_some_and(|one| one.has_password_of(login));
+        if is_stored || !is_marked {
+            record.logins.insert(host.clone(), login.clone());
+        }
+    }
+}
+
+/// The changes after which the broker agrees with `record`.
+fn differences<'a>(record: &'a Record, held: &'a Held) -> Wanted<'a> {
+    let hosts = record.logins.keys().chain(held.keys());
+    let wanted = hosts.map(|host| (host.as_str(), record.logins.get(host)));
+    wanted.filter(|(host, login)| !has(held, host, *login)).collect()
+}
+
+/// Whether the broker has this marked `login` for `host`, or no login.
+fn has(held: &Held, host: &str, login: Option<&Stored>) -> bool {
+    match (held.get(host), login) {
+        (Some(found), Some(_)) => found.is_marked && found.login.as_ref() == login,
+        (found, login) => found.is_none() && login.is_none(),
+    }
+}
+
+fn user(host: &str) -> String {
     format!("{PREFIX}{host}")
 }
 
@@ -142,12 +290,46 @@ fn logins(users: &[String], connections: &Connections) -> Vec<Login> {
     };
     let mut logins: Vec<_> = users.iter().filter_map(login).collect();
     logins.sort_unstable_by(|one, other| one.host.cmp(&other.host));
+    logins.dedup();
     logins
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn stored(hash: &str) -> Stored {
+        Stored::Nats(nats::Login { password_hash: hash.to_owned(), subject: "a".to_owned() })
+    }
+
+    #[test]
+    fn the_record_decides_about_marked_logins_and_takes_over_the_others() {
+        let mut record = Record::default();
+        for host in ["same", "lost", "tried", "renewed-by-hand"] {
+            record.logins.insert(host.to_owned(), stored("old"));
+        }
+        let held = [
+            ("same", "old", true),
+            ("tried", "new", true),
+            ("removed", "old", true),
+            ("renewed-by-hand", "new", false),
+            ("made-by-hand", "new", false),
+        ];
+        let found = |(host, hash, is_marked): (&str, &str, bool)| {
+            (host.to_owned(), Found { login: Some(stored(hash)), is_marked })
+        };
+        let held: Held = held.map(found).into();
+        take_over(&mut record, &held);
+        let (old, new) = (stored("old"), stored("new"));
+        let expected = [
+            ("lost", Some(&old)),
+            ("tried", Some(&old)),
+            ("removed", None),
+            ("renewed-by-hand", Some(&new)),
+            ("made-by-hand", Some(&new)),
+        ];
+        assert_eq!(differences(&record, &held), expected.into());
+    }
 
     #[test]
     fn only_trackers_are_listed_with_their_connection() {

@@ -322,7 +322,9 @@ impl Hub<'_> {
         let authority = self.authority(hub).await?;
         // Last, as it ends the login that the machine may have.
         let address = format!("{}:{}", address::in_url(hub), self.broker_port());
-        let broker_url = logins.make(host, &address).await?;
+        let login = logins.draft(host)?;
+        logins.keep(&login).await?;
+        let broker_url = logins.url(&login, &address);
         let (broker_url, authority) = (&broker_url, &authority);
         Ok(Installer { host, broker_url, authority, program: &program }.script())
     }

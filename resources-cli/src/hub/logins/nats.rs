@@ -1,7 +1,7 @@
 //! The trackers' accounts at NATS: lines in a file that its configuration includes.
 //!
 //! The server reads the file, and its certificate, when the login of its system account asks it to.
-//! `deploy/nats/nats-setup` makes both, in the folder `nats` beside that of the certificates.
+//! `prepare/nats` makes both, in the folder `nats` beside that of the certificates.
 //!
 //! A reload refuses every connection that is logging in at that moment. So commands take one lock, both
 //! to reload and to connect.
@@ -15,9 +15,9 @@ use resources_core::bus::inspect::InspectError;
 use resources_core::bus::{BrokerUrl, BusConfig, NatsServer, TlsFiles};
 use resources_core::contract::{HostName, Kind, RoutingKey};
 use resources_core::service::{Failure, read_text};
-use resources_web::users::Secret;
 
-use super::{Connections, user};
+pub(crate) use self::trackers::Login;
+use super::{Connections, Held, Stored, Wanted, user};
 use crate::hub::authority::AUTHORITY;
 use crate::hub::files::{cannot_read, lock, read, write};
 
@@ -45,18 +45,17 @@ impl Accounts {
         Self { folder: certificates.with_file_name(FOLDER), services: services.clone() }
     }
 
-    pub(super) async fn make(&self, host: &HostName, password: &Secret) -> Result<(), Failure> {
+    pub(super) fn draft(&self, host: &HostName, password: &str) -> Result<Login, Failure> {
         let key = RoutingKey::new(host.clone(), Kind::Measure).to_string();
         let subject = self.services.names.subject(&key);
         let subject = subject
             .ok_or_else(|| Failure::failed(format_args!("NATS has no subject for {key}")))?;
-        let hash = bcrypt::hash(password.reveal(), HASH_COST).map_err(Failure::failed)?;
-        let user = user(host);
-        self.replace(&user, Some(&trackers::line(&user, &hash, &subject))).await.map(drop)
+        let password_hash = bcrypt::hash(password, HASH_COST).map_err(Failure::failed)?;
+        Ok(Login { password_hash, subject })
     }
 
-    pub(super) async fn remove(&self, host: &HostName) -> Result<bool, Failure> {
-        self.replace(&user(host), None).await
+    pub(super) fn held(&self) -> Result<Held, Failure> {
+        Ok(trackers::held(&self.read(TRACKERS)?))
     }
 
     pub(super) fn users(&self) -> Result<Vec<String>, Failure> {
@@ -102,8 +101,8 @@ impl Accounts {
         self.services.url.port().unwrap_or_default()
     }
 
-    /// Gives `user` this line, or none, and has the server follow. Returns whether it had one.
-    async fn replace(&self, user: &str, line: Option<&str>) -> Result<bool, Failure> {
+    /// Changes the file, and has the server follow.
+    pub(super) async fn apply(&self, wanted: &Wanted<'_>) -> Result<(), Failure> {
         let (server, _lock) = self.system().await?;
         if let Some(cluster) = server.cluster() {
             return Err(Failure::failed(format_args!(
@@ -111,30 +110,62 @@ impl Accounts {
                  change the accounts on all of them by hand: {MANUAL}"
             )));
         }
+        self.replace(Some(&server), wanted).await
+    }
+
+    /// The same before the server starts, or while it runs. A cluster is left to its operator.
+    pub(super) async fn apply_if_running(&self, wanted: &Wanted<'_>) -> Result<(), Failure> {
+        let config = system_config(&self.folder, self.services.tls.clone())?;
+        let _lock = lock(&self.folder.join(LOCK))?;
+        match NatsServer::connect(&config).await {
+            Ok(server) if server.cluster().is_some() => Ok(()),
+            Ok(server) => self.replace(Some(&server), wanted).await,
+            Err(InspectError::Unreachable(_)) => self.replace(None, wanted).await,
+            Err(error) => Err(unusable(&self.folder, &error)),
+        }
+    }
+
+    async fn replace(
+        &self,
+        server: Option<&NatsServer>,
+        wanted: &Wanted<'_>,
+    ) -> Result<(), Failure> {
+        let logins = wanted.iter().filter_map(|(host, stored)| match stored {
+            Some(Stored::Nats(login)) => Some((user(host), Some(login))),
+            Some(Stored::RabbitMq(_)) => None,
+            None => Some((user(host), None)),
+        });
+        let logins: trackers::Changes<'_> = logins.collect();
         let (path, before) = (self.folder.join(TRACKERS), self.read(TRACKERS)?);
-        write(&path, &(trackers::without(&before, user) + line.unwrap_or_default()), 0o640)?;
+        write(&path, &trackers::changed(&before, &logins), 0o640)?;
+        let Some(server) = server else { return Ok(()) };
         // Also when the text is the same: an earlier command may have been stopped at this point.
-        if let Err(failure) = self.apply(&server, user, line.is_some()).await {
+        if let Err(failure) = self.follow(server, &logins).await {
             // The server would not start again with a file that it refuses.
             write(&path, &before, 0o640)?;
             return Err(failure);
         }
-        Ok(trackers::users(&before).iter().any(|known| known == user))
+        Ok(())
     }
 
-    /// Has the server read the file, and checks that the account of `user` then `exists` or not.
-    async fn apply(&self, server: &NatsServer, user: &str, exists: bool) -> Result<(), Failure> {
+    /// Has the server read the file, and checks that it then has the accounts of `logins` or not.
+    async fn follow(
+        &self,
+        server: &NatsServer,
+        logins: &trackers::Changes<'_>,
+    ) -> Result<(), Failure> {
         reload(server).await?;
-        if exists {
+        if logins.values().any(Option::is_some) {
             // The imports of a new account work only after the next reload (seen with 2.10 and 2.15).
             reload(server).await?;
         }
         let accounts = server.accounts().await.map_err(|error| {
             Failure::failed(format_args!("NATS does not show its accounts: {error}"))
         })?;
-        if accounts.contains(&trackers::account(user)) == exists {
-            return Ok(());
-        }
+        let differs = |(user, login): &(&String, &Option<&Login>)| {
+            accounts.contains(&trackers::account(user)) != login.is_some()
+        };
+        let Some((user, _)) = logins.iter().find(differs) else { return Ok(()) };
         Err(Failure::failed(format_args!(
             "NATS does not take the account of {user} from {}; include that file among its \
              accounts: {MANUAL}",

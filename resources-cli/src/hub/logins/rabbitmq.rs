@@ -1,34 +1,23 @@
 //! The trackers' users at RabbitMQ, through `rabbitmqctl`.
 
+mod control;
+mod definitions;
+
 use std::fmt;
 use std::net::IpAddr;
-use std::process::Stdio;
-use std::time::Duration;
 
 use resources_core::bus::{BrokerUrl, BusConfig};
 use resources_core::contract::HostName;
 use resources_core::service::Failure;
-use resources_core::text::clean;
-use resources_web::users::Secret;
 use serde::Deserialize;
-use tokio::io::AsyncWriteExt as _;
-use tokio::process::Command;
-use tokio::time::timeout;
 
-use super::{Connections, user};
+use self::control::{parse, run, run_json};
+pub(crate) use self::definitions::Login;
+use self::definitions::{Definitions, Password, Rights, TopicRights};
+use super::{Connections, Held, Stored, Wanted, has, user};
 
 /// Where RabbitMQ listens for TLS.
 pub(super) const TLS_PORT: u16 = 5671;
-
-/// Runs instead of `rabbitmqctl`, as in `docker compose exec -T rabbitmq rabbitmqctl`.
-const COMMAND: &str = "RABBITMQCTL";
-
-/// Time limit for each run of it, which takes about a second, and longer on a busy machine.
-const LIMIT: Duration = Duration::from_secs(60);
-
-/// Flags of Erlang: threads without work sleep at once. By default they spin and yield, which makes
-/// each run several times slower on a busy machine.
-const NO_BUSY_WAIT: &str = "+sbwt none +sbwtdcpu none +sbwtdio none";
 
 #[derive(Debug)]
 pub(super) struct Users {
@@ -83,24 +72,49 @@ impl Users {
         }
     }
 
-    pub(super) async fn make(&self, host: &HostName, password: &Secret) -> Result<(), Failure> {
-        let user = user(host);
-        // Not as an argument, which every list of processes shows.
-        let input = format!("{}\n", password.reveal());
-        if users().await?.contains(&user) {
-            run(&["change_password", &user], &input).await?;
-            run(&["close_all_user_connections", &user, "its login was replaced"], "").await?;
-        } else {
-            run(&["add_user", &user], &input).await?;
+    pub(super) fn draft(&self, host: &HostName, password: &str) -> Result<Login, Failure> {
+        let (exchange, nothing) = (self.exchange.clone(), || "^$".to_owned());
+        Ok(Login {
+            password: Password::hash(password)?,
+            rights: Rights { configure: nothing(), write: only(&exchange), read: nothing() },
+            topics: vec![TopicRights {
+                exchange,
+                write: only(&format!("{host}.measure")),
+                read: nothing(),
+            }],
+        })
+    }
+
+    pub(super) async fn held(&self) -> Result<Held, Failure> {
+        Ok(export().await?.trackers(&self.virtual_host))
+    }
+
+    pub(super) async fn apply(&self, held: &Held, wanted: &Wanted<'_>) -> Result<(), Failure> {
+        let (mut added, mut replaced, mut removed) = (Definitions::default(), vec![], vec![]);
+        for (host, stored) in wanted {
+            match stored {
+                Some(stored @ Stored::RabbitMq(login)) if !has(held, host, Some(stored)) => {
+                    added.add_tracker(&user(host), &self.virtual_host, login);
+                    let before = held.get(*host).and_then(|found| found.login.as_ref());
+                    if before.is_some_and(|before| !before.has_password_of(stored)) {
+                        replaced.push(user(host));
+                    }
+                }
+                // The broker has it, or it is a login for NATS.
+                Some(_) => {}
+                None => removed.push(user(host)),
+            }
         }
-        let (key, exchange) = (only(&format!("{host}.measure")), only(&self.exchange));
-        let virtual_host = ["-p", &self.virtual_host, &user];
-        // The topic first: without it the user could publish to all.
-        let topic = [&["set_topic_permissions"], &virtual_host[..], &[&self.exchange, &key, "^$"]];
-        run(&topic.concat(), "").await?;
-        let rights = [&["set_permissions"], &virtual_host[..], &["^$", &exchange, "^$"]];
-        run(&rights.concat(), "").await?;
-        Ok(())
+        if !added.users.is_empty() {
+            // The topics first: without them a user could publish to all.
+            let permissions = std::mem::take(&mut added.permissions);
+            import(&added).await?;
+            import(&Definitions { permissions, ..Definitions::default() }).await?;
+        }
+        for user in replaced {
+            run(&["close_all_user_connections", &user, "its login was replaced"], "").await?;
+        }
+        delete(&removed).await
     }
 
     /// The end of a tracker's URL.
@@ -122,13 +136,38 @@ impl Users {
     }
 }
 
-pub(super) async fn remove(host: &HostName) -> Result<bool, Failure> {
-    let user = user(host);
-    let exists = users().await?.contains(&user);
-    if exists {
-        run(&["delete_user", &user], "").await?;
+impl Login {
+    pub(super) fn has_password_of(&self, other: &Self) -> bool {
+        self.password == other.password
     }
-    Ok(exists)
+}
+
+async fn export() -> Result<Definitions, Failure> {
+    parse("export_definitions", &run(&["export_definitions", "-"], "").await?)
+}
+
+async fn import(definitions: &Definitions) -> Result<(), Failure> {
+    // Not as an argument, which every list of processes shows.
+    let input = serde_json::to_string(definitions).map_err(Failure::failed)?;
+    run(&["import_definitions"], &input).await.map(drop)
+}
+
+/// Deletes those of `users` that exist, which ends their connections. One run of `rabbitmqctl` for
+/// each would take a second.
+async fn delete(users: &[String]) -> Result<(), Failure> {
+    // An argument may have 128 KiB.
+    for users in users.chunks(100) {
+        // As numbers, so that no name is read as code.
+        let bytes = |user: &String| user.bytes().map(|byte| byte.to_string()).collect::<Vec<_>>();
+        let names = users.iter().map(|user| format!("<<{}>>", bytes(user).join(",")));
+        let code = format!(
+            "[ok = rabbit_auth_backend_internal:delete_user(U, <<\"resources\">>) || U <- [{}], \
+             rabbit_auth_backend_internal:lookup_user(U) =/= {{error, not_found}}].",
+            names.collect::<Vec<_>>().join(",")
+        );
+        run(&["eval", &code], "").await?;
+    }
+    Ok(())
 }
 
 /// All users of the broker.
@@ -173,60 +212,6 @@ pub(super) async fn use_new_certificates() -> Result<(), Failure> {
 pub(crate) async fn free_bytes() -> Result<u64, Failure> {
     let disk: Disk = run_json(&["status"]).await?;
     Ok(disk.disk_free.saturating_sub(disk.disk_free_limit))
-}
-
-async fn run_json<T: for<'de> Deserialize<'de>>(arguments: &[&str]) -> Result<T, Failure> {
-    let text = run(&[arguments, &["--formatter", "json"]].concat(), "").await?;
-    serde_json::from_str(&text).map_err(|error| {
-        Failure::failed(format_args!(
-            "cannot read what `rabbitmqctl {}` says: {error}",
-            arguments[0]
-        ))
-    })
-}
-
-/// Runs `rabbitmqctl`, and returns what it prints.
-async fn run(arguments: &[&str], input: &str) -> Result<String, Failure> {
-    let text = std::env::var(COMMAND).unwrap_or_default();
-    let mut words = clean(&text).split_whitespace();
-    let program = words.next().unwrap_or("rabbitmqctl");
-    let failed = |reason: String| {
-        Failure::failed(format_args!(
-            "`{program} {}` failed: {reason}; run this as root beside the broker",
-            arguments[0]
-        ))
-    };
-    let mut child = Command::new(program)
-        .args(words)
-        // With more arguments than the user's name, newer versions do not read the password.
-        .args(input.is_empty().then_some("--quiet"))
-        .args(arguments)
-        // Erlang would leave a file in this folder when it is interrupted.
-        .env("ERL_CRASH_DUMP_BYTES", "0")
-        .env("ERL_AFLAGS", std::env::var_os("ERL_AFLAGS").unwrap_or_else(|| NO_BUSY_WAIT.into()))
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .kill_on_drop(true)
-        .spawn()
-        .map_err(|error| failed(error.to_string()))?;
-    if let Some(mut stdin) = child.stdin.take() {
-        // It may end without reading.
-        stdin.write_all(input.as_bytes()).await.ok();
-    }
-    let output = timeout(LIMIT, child.wait_with_output())
-        .await
-        .map_err(|_| failed(format!("it does not end within {LIMIT:?}")))?
-        .map_err(|error| failed(error.to_string()))?;
-    if output.status.success() {
-        return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
-    }
-    let text = [output.stderr, output.stdout].concat();
-    let text = String::from_utf8_lossy(&text);
-    // Warnings, such as one of a missing locale, come before it.
-    let text = text.split_once("Error:").map_or(&*text, |(_, reason)| reason);
-    let reason = text.lines().map(str::trim).find(|line| !line.is_empty());
-    Err(failed(reason.unwrap_or("it gives no reason").to_owned()))
 }
 
 #[cfg(test)]

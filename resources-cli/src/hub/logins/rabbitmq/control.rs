@@ -1,0 +1,82 @@
+//! Runs `rabbitmqctl`.
+
+use std::process::Stdio;
+use std::time::Duration;
+
+use resources_core::service::Failure;
+use resources_core::text::clean;
+use serde::Deserialize;
+use tokio::io::AsyncWriteExt as _;
+use tokio::process::Command;
+use tokio::time::timeout;
+
+/// Runs instead of `rabbitmqctl`, as in `docker compose exec -T rabbitmq rabbitmqctl`.
+const COMMAND: &str = "RABBITMQCTL";
+
+/// Time limit for each run of it, which takes about a second, and longer on a busy machine.
+const LIMIT: Duration = Duration::from_secs(60);
+
+/// Flags of Erlang: threads without work sleep at once. By default they spin and yield, which makes
+/// each run several times slower on a busy machine.
+const NO_BUSY_WAIT: &str = "+sbwt none +sbwtdcpu none +sbwtdio none";
+
+pub(super) async fn run_json<T: for<'de> Deserialize<'de>>(
+    arguments: &[&str],
+) -> Result<T, Failure> {
+    let text = run(&[arguments, &["--formatter", "json"]].concat(), "").await?;
+    parse(arguments[0], &text)
+}
+
+/// Reads the JSON that `command` printed. The error quotes none of it, as it may have hashes.
+pub(super) fn parse<T: for<'de> Deserialize<'de>>(command: &str, text: &str) -> Result<T, Failure> {
+    serde_json::from_str(text).map_err(|error| {
+        Failure::failed(format_args!(
+            "cannot read what `rabbitmqctl {command}` says, in line {}, column {}",
+            error.line(),
+            error.column()
+        ))
+    })
+}
+
+/// Runs `rabbitmqctl`, and returns what it prints.
+pub(super) async fn run(arguments: &[&str], input: &str) -> Result<String, Failure> {
+    let text = std::env::var(COMMAND).unwrap_or_default();
+    let mut words = clean(&text).split_whitespace();
+    let program = words.next().unwrap_or("rabbitmqctl");
+    let failed = |reason: String| {
+        Failure::failed(format_args!(
+            "`{program} {}` failed: {reason}; run this as root beside the broker",
+            arguments[0]
+        ))
+    };
+    let mut child = Command::new(program)
+        .args(words)
+        .arg("--quiet")
+        .args(arguments)
+        // Erlang would leave a file in this folder when it is interrupted.
+        .env("ERL_CRASH_DUMP_BYTES", "0")
+        .env("ERL_AFLAGS", std::env::var_os("ERL_AFLAGS").unwrap_or_else(|| NO_BUSY_WAIT.into()))
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .kill_on_drop(true)
+        .spawn()
+        .map_err(|error| failed(error.to_string()))?;
+    if let Some(mut stdin) = child.stdin.take() {
+        // It may end without reading.
+        stdin.write_all(input.as_bytes()).await.ok();
+    }
+    let output = timeout(LIMIT, child.wait_with_output())
+        .await
+        .map_err(|_| failed(format!("it does not end within {LIMIT:?}")))?
+        .map_err(|error| failed(error.to_string()))?;
+    if output.status.success() {
+        return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
+    }
+    let text = [output.stderr, output.stdout].concat();
+    let text = String::from_utf8_lossy(&text);
+    // Warnings, such as one of a missing locale, come before it.
+    let text = text.split_once("Error:").map_or(&*text, |(_, reason)| reason);
+    let reason = text.lines().map(str::trim).find(|line| !line.is_empty());
+    Err(failed(reason.unwrap_or("it gives no reason").to_owned()))
+}

@@ -1,0 +1,135 @@
+//! The hub's own file: its address, and the list of its machines with their logins.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+
+use resources_core::service::Failure;
+use serde::{Deserialize, Serialize};
+
+use super::files::{cannot_write, lock, read, write};
+use super::logins::Stored;
+
+/// Beside the folder of the certificates.
+const FOLDER: &str = "hub";
+const FILE: &str = "hub.json";
+const LOCK: &str = "lock";
+
+const FORMAT: u32 = 1;
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Record {
+    /// The name or address by which others reach the hub.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) address: Option<String>,
+    /// Whether the web server relays connections to the broker.
+    #[serde(default)]
+    pub(crate) relay: bool,
+    /// The operator's own certificate and key, of which the page has a copy.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) page_files: Option<PageFiles>,
+    /// By host.
+    #[serde(default)]
+    pub(crate) logins: BTreeMap<String, Stored>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct PageFiles {
+    pub(crate) certificate: PathBuf,
+    pub(crate) key: PathBuf,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Versioned<T> {
+    format: u32,
+    #[serde(flatten)]
+    content: T,
+}
+
+impl Record {
+    /// The record of the hub that has its `certificates` in this folder; empty before the first change.
+    pub(crate) fn read(certificates: &Path) -> Result<Self, Failure> {
+        let path = certificates.with_file_name(FOLDER).join(FILE);
+        let Some(text) = read(&path)? else { return Ok(Self::default()) };
+        let path = path.display();
+        // The error of the parser could quote a hash.
+        let damaged = |error: serde_json::Error| {
+            Failure::failed(format_args!(
+                "{path} is damaged in line {}; correct it, or restore a backup",
+                error.line()
+            ))
+        };
+        let head: Versioned<BTreeMap<String, serde_json::Value>> =
+            serde_json::from_str(&text).map_err(damaged)?;
+        if head.format > FORMAT {
+            return Err(Failure::failed(format_args!(
+                "{path} was written by a newer version of Resources; upgrade this one"
+            )));
+        }
+        serde_json::from_str(&text).map_err(damaged)
+    }
+}
+
+/// A record that no other process changes meanwhile.
+#[derive(Debug)]
+pub(crate) struct Editor {
+    pub(crate) record: Record,
+    stored: Record,
+    path: PathBuf,
+    _lock: File,
+}
+
+impl Editor {
+    /// Waits until no other process edits the record.
+    pub(crate) fn open(certificates: &Path) -> Result<Self, Failure> {
+        let folder = certificates.with_file_name(FOLDER);
+        fs::create_dir_all(&folder).map_err(|error| cannot_write(&folder, &error))?;
+        let lock = lock(&folder.join(LOCK))?;
+        let record = Record::read(certificates)?;
+        Ok(Self { stored: record.clone(), record, path: folder.join(FILE), _lock: lock })
+    }
+
+    /// Stores the changes. Without any it writes nothing, so a hub with a full disk still starts.
+    pub(crate) fn store(&mut self) -> Result<(), Failure> {
+        if self.record != self.stored {
+            let versioned = Versioned { format: FORMAT, content: &self.record };
+            let text = serde_json::to_string_pretty(&versioned).map_err(Failure::failed)?;
+            write(&self.path, &(text + "\n"), 0o600)?;
+            self.stored = self.record.clone();
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_stored_record_is_read_again() {
+        let folder = tempfile::tempdir().unwrap();
+        let certificates = folder.path().join("tls");
+        let mut editor = Editor::open(&certificates).unwrap();
+        editor.store().unwrap();
+        assert!(!editor.path.exists(), "nothing has changed");
+        editor.record.address = Some("hub.example.com".to_owned());
+        editor.store().unwrap();
+        assert_eq!(Record::read(&certificates).unwrap(), editor.record);
+    }
+
+    #[test]
+    fn a_damaged_or_newer_record_is_not_taken_for_an_empty_one() {
+        let folder = tempfile::tempdir().unwrap();
+        let certificates = folder.path().join("tls");
+        let path = Editor::open(&certificates).unwrap().path;
+        for (text, cause) in [
+            ("", "damaged in line 1"),
+            ("{\"format\": 1,\n\"logins\": \"secret\"}", "damaged in line 2"),
+            (r#"{"format": 2, "logins": 7}"#, "newer version"),
+        ] {
+            fs::write(&path, text).unwrap();
+            let error = Record::read(&certificates).unwrap_err().to_string();
+            assert!(error.contains(cause) && !error.contains("secret"), "{error}");
+        }
+    }
+}
