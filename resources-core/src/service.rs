@@ -2,14 +2,18 @@
 
 mod exit;
 mod file_lock;
+mod file_watch;
 mod health;
 mod logs;
+mod mistakes;
 mod parts;
 mod rejections;
+pub mod reload;
 mod run;
 mod secrets;
 pub mod settings_file;
 mod stop;
+mod unit;
 mod variables;
 
 use std::path::PathBuf;
@@ -22,14 +26,17 @@ pub use crate::clock::now_ms;
 pub use crate::text::parse_duration;
 pub use exit::{Failure, parse, report};
 pub use file_lock::FileLock;
-pub use health::{HealthArgs, check_health};
+pub use file_watch::{FileChanges, FileWatch};
+pub use health::{HealthArgs, check_health, read_mistakes};
 pub use logs::{LogArgs, LogFormat};
+pub use mistakes::mistakes;
 pub use parts::{PartHealth, problems};
 pub use rejections::RejectionLog;
 pub use run::{EXIT_CODES, ServiceArgs};
 pub(crate) use secrets::Secrets;
 pub use settings_file::read_text;
-pub use stop::{stop_on_signal, within};
+pub use stop::{stop_on_signal, survive_hangup_signal, within};
+pub use unit::{Unit, fuzz_unit_syntax};
 pub use variables::with_clean_variables;
 
 /// How long a service may take to finish its work once it is asked to stop: less than the 10 s

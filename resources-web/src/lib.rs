@@ -22,7 +22,6 @@ pub mod client;
 mod config;
 mod error;
 mod feed;
-mod file_watch;
 mod fleet;
 pub mod health;
 pub mod history;

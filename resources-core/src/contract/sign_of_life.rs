@@ -26,6 +26,35 @@ pub struct SignOfLife {
     /// One entry for each reaction.
     #[serde(default)]
     pub targets: Vec<TargetStatus>,
+    /// The settings files of the observer's process that cannot be used as they are now.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub mistakes: Vec<FileMistake>,
+}
+
+/// A mistake in a settings file, which a service works without.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[non_exhaustive]
+pub struct FileMistake {
+    /// What the file holds: `rules` or `thresholds`.
+    pub settings: Box<str>,
+    /// The file, the line and what is wrong there, without secrets.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cause: Option<Box<str>>,
+    /// What is in force meanwhile, as a sentence without a full stop.
+    pub effect: Box<str>,
+}
+
+impl FileMistake {
+    /// Most characters of a cause, which may quote a value of any length.
+    const MAX_CAUSE: usize = 1_000;
+
+    /// A mistake in the file of `settings`.
+    #[must_use]
+    pub fn new(settings: &str, cause: &str, effect: &str) -> Self {
+        let cause = Some(cause.chars().take(Self::MAX_CAUSE).collect());
+        Self { settings: settings.into(), cause, effect: effect.into() }
+    }
 }
 
 /// How the notifications of one reaction fare. Times are milliseconds since the Unix epoch, UTC.
@@ -89,7 +118,7 @@ impl SignOfLife {
     /// The sign of an observer that publishes one every `every_ms`.
     #[must_use]
     pub const fn new(every_ms: u64, targets: Vec<TargetStatus>) -> Self {
-        Self { every_ms, targets }
+        Self { every_ms, targets, mistakes: Vec::new() }
     }
 
     /// How long after this sign alerting counts as off, when no other follows.

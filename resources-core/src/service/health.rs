@@ -12,8 +12,9 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
-use super::{Failure, file_parser, now_ms, parts};
+use super::{Failure, file_parser, mistakes, now_ms, parts};
 use crate::bus::Link;
+use crate::contract::FileMistake;
 
 /// How often the file is written while nothing changes.
 const REFRESH: Duration = Duration::from_secs(5);
@@ -50,11 +51,13 @@ pub(super) fn keep_file(
     let path = path.to_owned();
     write(&path, &link.borrow_and_update())
         .map_err(|error| Failure::settings(format!("--health-file {}: {error}", path.display())))?;
+    let mut mistakes = mistakes();
     Ok(tokio::spawn(async move {
         loop {
             tokio::select! {
                 () = stop.cancelled() => break,
                 changed = link.changed() => if changed.is_err() { break },
+                Ok(()) = mistakes.changed() => {}
                 () = tokio::time::sleep(REFRESH) => {}
             }
             // A copy, so that no change of the state waits for the disk.
@@ -72,7 +75,10 @@ pub(super) fn keep_file(
 /// Replaces the file in one step, so that no reader sees half of it.
 fn write(path: &Path, link: &Link) -> std::io::Result<()> {
     let problems = parts::problems();
-    let health = serde_json::json!({ "written_ms": now_ms(), "link": link, "troubles": problems });
+    let mistakes = mistakes().borrow().clone();
+    let health = serde_json::json!({
+        "written_ms": now_ms(), "link": link, "troubles": problems, "mistakes": mistakes,
+    });
     let next = path.with_extension("next");
     std::fs::write(&next, health.to_string())?;
     std::fs::rename(&next, path)
@@ -86,6 +92,17 @@ pub fn check_health(path: &Path) -> Result<(), Failure> {
     let text = std::fs::read_to_string(path)
         .map_err(|error| Failure::failed(format!("{}: {error}", path.display())))?;
     judge(&text, now_ms()).map_err(Failure::failed)
+}
+
+/// The mistakes in the settings files of a running service, by its health file.
+#[must_use]
+pub fn read_mistakes(path: &Path) -> Vec<FileMistake> {
+    let read = || {
+        let mut health: serde_json::Value =
+            serde_json::from_slice(&std::fs::read(path).ok()?).ok()?;
+        serde_json::from_value(health.get_mut("mistakes")?.take()).ok()
+    };
+    read().unwrap_or_default()
 }
 
 fn judge(text: &str, now_ms: u64) -> Result<(), String> {

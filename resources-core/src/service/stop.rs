@@ -1,6 +1,7 @@
 //! The signal to stop, and a limit for what must still be finished.
 
 use std::future::Future;
+use std::io::IsTerminal as _;
 use std::time::Duration;
 
 use tokio_util::sync::CancellationToken;
@@ -65,6 +66,43 @@ impl Signals {
             std::future::pending::<()>().await;
         }
         "Ctrl-C"
+    }
+}
+
+/// Keeps SIGHUP, the signal to reload, from ending the process. A terminal that is closed sends the
+/// same signal, and then `stop` is cancelled.
+///
+/// # Errors
+/// When the system refuses the signal handler.
+pub fn survive_hangup_signal(stop: CancellationToken) -> std::io::Result<()> {
+    let has_terminal = || std::io::stdout().is_terminal() || std::io::stderr().is_terminal();
+    let (mut hangups, had_terminal) = (Hangups::new()?, has_terminal());
+    tokio::spawn(async move {
+        while has_terminal() == had_terminal {
+            hangups.next().await;
+        }
+        stop.cancel();
+    });
+    Ok(())
+}
+
+/// Receives SIGHUP, on systems that have it.
+pub(super) struct Hangups(#[cfg(unix)] tokio::signal::unix::Signal);
+
+impl Hangups {
+    pub(super) fn new() -> std::io::Result<Self> {
+        Ok(Self(
+            #[cfg(unix)]
+            tokio::signal::unix::signal(tokio::signal::unix::SignalKind::hangup())?,
+        ))
+    }
+
+    pub(super) async fn next(&mut self) {
+        #[cfg(unix)]
+        if self.0.recv().await.is_some() {
+            return;
+        }
+        std::future::pending::<()>().await;
     }
 }
 

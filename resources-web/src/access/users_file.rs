@@ -4,12 +4,12 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use resources_core::service::FileWatch;
 use resources_store::OpenError;
 use tokio::sync::{Mutex, watch};
 use tokio::task::spawn_blocking;
 
 use crate::error::ApiError;
-use crate::file_watch::FileWatch;
 use crate::users::Users;
 
 /// Reads and changes the file of users. What other processes change is seen at once.

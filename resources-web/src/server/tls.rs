@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use resources_core::service::Failure;
+use resources_core::service::{Failure, FileWatch};
 use resources_core::text::without_mark;
 use rustls::ServerConfig;
 use rustls::pki_types::pem::PemObject as _;
@@ -16,7 +16,6 @@ use tokio_rustls::TlsAcceptor;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::TlsPaths;
-use crate::file_watch::FileWatch;
 use crate::users::{Digest, digest};
 
 /// Certificate and key are replaced one after the other: they are read this long after a change.

@@ -1,0 +1,167 @@
+//! Events when files change.
+
+use std::collections::BTreeSet;
+use std::path::{Component, Path, PathBuf};
+use std::time::Duration;
+
+use notify::event::{AccessKind, AccessMode, ModifyKind};
+use notify::{Event, EventKind, RecommendedWatcher, RecursiveMode, Watcher as _};
+use tokio::sync::watch;
+use tokio::time::timeout;
+
+/// Files are read when they have not changed for this long: an editor saves in several steps.
+const SETTLED_AFTER: Duration = Duration::from_millis(300);
+
+/// The same while a program that wrote to one of them still has it open. Half a file may be valid.
+const SETTLED_WHILE_OPEN_AFTER: Duration = Duration::from_secs(60);
+
+/// Most symbolic links on the way to a file, as in Linux.
+const MAX_LINKS: usize = 40;
+
+/// Reports changes of files until it is dropped.
+#[derive(Debug)]
+pub struct FileWatch {
+    watcher: RecommendedWatcher,
+}
+
+impl FileWatch {
+    /// Calls `changed` on a thread of its own after each change of one of `paths`. For a folder,
+    /// changes of the files in it count.
+    ///
+    /// # Errors
+    /// When the system cannot watch them.
+    pub fn new(paths: &[&Path], changed: impl Fn() + Send + 'static) -> std::io::Result<Self> {
+        // Reading is no change. An error may hide one.
+        let mut watch = Self::with_events(move |event| {
+            if !event.is_some_and(|event| event.kind.is_access()) {
+                changed();
+            }
+        })?;
+        paths.iter().try_for_each(|path| watch.add(path))?;
+        Ok(watch)
+    }
+
+    /// `receive` gets `None` in place of events that may be lost.
+    fn with_events(receive: impl Fn(Option<Event>) + Send + 'static) -> std::io::Result<Self> {
+        let watcher = notify::recommended_watcher(move |event: notify::Result<Event>| {
+            receive(event.ok().filter(|event| !event.need_rescan()));
+        });
+        Ok(Self { watcher: watcher.map_err(std::io::Error::other)? })
+    }
+
+    fn add(&mut self, path: &Path) -> std::io::Result<()> {
+        self.watcher.watch(path, RecursiveMode::NonRecursive).map_err(std::io::Error::other)
+    }
+}
+
+/// Waits for changes of files that people edit. It also notices a file that appears, one that is
+/// replaced by another, and a symbolic link on the way that leads elsewhere.
+#[derive(Debug, Default)]
+pub struct FileChanges {
+    /// Marked as changed at each change. Holds the files that were written to and are still open.
+    unfinished: watch::Sender<BTreeSet<PathBuf>>,
+    seen: Option<watch::Receiver<BTreeSet<PathBuf>>>,
+    watch: Option<FileWatch>,
+}
+
+impl FileChanges {
+    /// Watches `files` in place of those before. Call this before each reading of them, as a name may
+    /// lead to another file by then.
+    ///
+    /// # Errors
+    /// When a part of the way to a file cannot be watched. The other parts are.
+    pub fn watch(&mut self, files: &[PathBuf]) -> std::io::Result<()> {
+        let names: BTreeSet<PathBuf> = files.iter().flat_map(|file| way_to(file)).collect();
+        let folders = names.iter().filter_map(|name| name.parent());
+        // The file too: its folder has no events when it is mounted alone, as into a container.
+        let existing = names.iter().map(PathBuf::as_path).filter(|name| name.is_file());
+        let watched: BTreeSet<PathBuf> = folders.chain(existing).map(Path::to_owned).collect();
+        let relevant: BTreeSet<PathBuf> = names.union(&watched).cloned().collect();
+        self.seen.get_or_insert_with(|| self.unfinished.subscribe());
+        let unfinished = self.unfinished.clone();
+        let mut watch = FileWatch::with_events(move |event| {
+            unfinished.send_if_modified(|unfinished| note(event, &relevant, unfinished));
+        })?;
+        let failures: Vec<_> = watched.iter().filter_map(|path| watch.add(path).err()).collect();
+        self.watch = Some(watch);
+        failures.into_iter().next().map_or(Ok(()), Err)
+    }
+
+    /// Returns when a file has changed, and its writer seems to be done. Loses no change when it is
+    /// cancelled.
+    pub async fn settled(&mut self) {
+        let Some(seen) = &mut self.seen else { return std::future::pending().await };
+        let mut changes = seen.clone();
+        // Neither wait fails, as `self` holds a sender.
+        changes.changed().await.ok();
+        loop {
+            let is_open = !changes.borrow_and_update().is_empty();
+            let quiet = if is_open { SETTLED_WHILE_OPEN_AFTER } else { SETTLED_AFTER };
+            if timeout(quiet, changes.changed()).await.is_err() {
+                break;
+            }
+        }
+        self.unfinished.send_if_modified(|unfinished| {
+            unfinished.clear();
+            false
+        });
+        *seen = changes;
+    }
+
+    /// Whether a change is waiting for [`settled`](Self::settled).
+    #[must_use]
+    pub fn is_changing(&self) -> bool {
+        self.seen.as_ref().is_some_and(|seen| seen.has_changed().unwrap_or(false))
+    }
+}
+
+/// Notes in `unfinished` which files are being written. Returns whether `event` is a change.
+fn note(
+    event: Option<Event>,
+    relevant: &BTreeSet<PathBuf>,
+    unfinished: &mut BTreeSet<PathBuf>,
+) -> bool {
+    let Some(Event { kind, paths, .. }) = event else { return true };
+    let mut is_change = false;
+    for path in paths.into_iter().filter(|path| relevant.contains(path)) {
+        match kind {
+            // Other systems do not report that a file is closed.
+            EventKind::Modify(ModifyKind::Data(_)) if cfg!(target_os = "linux") => {
+                unfinished.insert(path);
+            }
+            EventKind::Access(AccessKind::Close(AccessMode::Write))
+            | EventKind::Modify(ModifyKind::Name(_))
+            | EventKind::Remove(_) => drop(unfinished.remove(&path)),
+            EventKind::Access(_) => continue,
+            _ => {}
+        }
+        is_change = true;
+    }
+    is_change
+}
+
+/// The names that decide which file `file` is: each symbolic link on the way, and then the file, or
+/// else the first name that does not exist.
+fn way_to(file: &Path) -> Vec<PathBuf> {
+    let mut rest = std::path::absolute(file).unwrap_or_else(|_| file.to_owned());
+    let (mut way, mut reached) = (Vec::new(), PathBuf::new());
+    while way.len() < MAX_LINKS {
+        let mut components = rest.components();
+        match components.next() {
+            None => break,
+            Some(Component::ParentDir) => drop(reached.pop()),
+            Some(Component::CurDir) => {}
+            Some(next) => reached.push(next),
+        }
+        rest = components.as_path().to_owned();
+        if let Ok(target) = reached.read_link() {
+            way.push(reached.clone());
+            reached.pop();
+            rest = target.join(rest);
+        } else if !reached.exists() {
+            break;
+        }
+    }
+    way.push(reached);
+    way
+}
