@@ -42,11 +42,12 @@ build: page ## Build the programs, with the page inside, into target/release
 packages: page ## Build packages and archives into target/packages
 	scripts/packages.sh $(ARCH)
 
-# Apart from `make test`, as it needs a mirror of Debian and root.
+# Apart from `make test`, as it needs a mirror of Debian and root. PREVIOUS_PACKAGES=FOLDER adds an
+# upgrade from the packages there.
 .PHONY: test-packages
-test-packages: packages ## Install the packages on clean Debian machines and check them
-	scripts/test-packages.sh
-	scripts/test-packages-nats.sh
+test-packages: packages ## Use the packages on booted Debian machines, with both brokers
+	scripts/test-packages.sh rabbitmq
+	scripts/test-packages.sh nats
 
 .PHONY: run
 run: page ## Show this machine on http://localhost:8888/ (options: ARGS="--interval 500ms")

@@ -1,143 +1,213 @@
 # shellcheck shell=bash
-# Machines to test on, for scripts that source this: folders with a clean Debian, each with a host name
-# and a network of its own. They belong to namespaces that end with the script.
+# Debian machines with systemd as PID 1, for scripts that source this. Each is a container of
+# systemd-nspawn with a disk of its own. The machines reach each other and nothing else.
 #
-#   in_namespaces "$@"            first: runs the script again in such namespaces
-#   debian bookworm               installs what every machine begins with
-#   boot hub 192.0.2.1            makes a machine; the first is `hub`, which connects the others
-#   on hub hostname               runs a command there
-#   start hub web, stop hub web   runs a service as its unit says, as systemd cannot run there
+#   make_image FILE RELEASE PACKAGE…   makes the disk that all machines begin with
+#   with_machines FILE SCRIPT          runs a script whose machines vanish when it ends
+#
+# In that script:
+#
+#   boot hub 192.0.2.1                 makes and starts a machine
+#   on hub systemctl status            runs a command there as root
+#   $machines/hub/etc/hostname         a file on its disk
+#   resolve hub.example.com 192.0.2.1  tells all machines the address of a name
+#   reboot hub, destroy hub
 
 machines=${TEST_MACHINES-}
-# Output of the last command that ran quietly.
+# The output of the last command that ran quietly.
 output=$machines/output
-clean_environment=(env -i HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
+# A sparse file. A broker wants some gigabytes to be free.
+disk_size=12G
+clean_environment=(env -i HOME=/root PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LANG=C.UTF-8
   DEBIAN_FRONTEND=noninteractive)
-# Process of each machine's network, and of each service as MACHINE/SERVICE.
-declare -A network started
 
-in_namespaces() {
-  [ -z "$machines" ] || return 0
-  [ "$(id -u)" = 0 ] || { echo "$0: only root can install packages" >&2; exit 2; }
-  command -v debootstrap >/dev/null || { echo "$0: missing: apt install debootstrap" >&2; exit 2; }
-  machines=$(mktemp -d)
-  trap 'rm -rf --one-file-system "$machines"' EXIT
-  chmod 755 "$machines"
-  TEST_MACHINES=$machines unshare --mount --pid --fork --kill-child --mount-proc \
-    "scripts/${0##*/}" "$@"
-  exit
-}
+step() { printf '%s %3d s: %s\n' "${0##*/}" $SECONDS "$*"; }
 
-step() { echo "${0##*/}: $*"; }
 fail() {
-  tail -n 5 "$machines"/*.log >&2 2>/dev/null || true
   echo "${0##*/}: failed: $*" >&2
   exit 1
 }
-quiet() { "$@" >"$output" 2>&1 || { tail -n 30 "$output" >&2; fail "$*"; }; }
+
+quiet() { "$@" >"$output" 2>&1 || fail "$*"$'\n'"$(tail -n 30 "$output")"; }
+
+# printed PATTERN: whether the output of the last quiet command has it.
+printed() { grep -q -- "$1" "$output"; }
 
 # wait_for SECONDS COMMAND…
 wait_for() {
   local end=$((SECONDS + $1))
-  shift
-  until "$@"; do
-    ((SECONDS < end)) || fail "$* is not true in time"
-    sleep 0.5
+  until "${@:2}" >"$output" 2>&1; do
+    ((SECONDS < end)) || fail "not true after $1 s: ${*:2}"$'\n'"$(tail -n 30 "$output")"
+    sleep 1
   done
 }
 
-# debian RELEASE
-debian() {
-  quiet debootstrap --variant=minbase --include=curl,iproute2,sudo,systemd "$1" "$machines/clean"
-  # As in images of containers: nothing starts while packages are installed.
-  printf '#!/bin/sh\nexit 101\n' >"$machines/clean/usr/sbin/policy-rc.d"
-  chmod 755 "$machines/clean/usr/sbin/policy-rc.d"
+check_tools() {
+  local tool
+  [ "$(id -u)" = 0 ] || fail 'only root can start machines'
+  for tool in debootstrap systemd-nspawn ip mkfs.ext4 jq openssl; do
+    command -v $tool >/dev/null || fail "$tool is missing; run:" \
+      'apt install debootstrap systemd-container iproute2 e2fsprogs jq openssl'
+  done
 }
 
-# boot MACHINE ADDRESS
-boot() {
-  local machine=$1 root=$machines/$1
-  cp -a --reflink=auto "$machines/clean" "$root"
-  mount -t proc proc "$root/proc"
-  echo "$machine" >"$root/etc/hostname"
-  echo "127.0.0.1 localhost $machine" >"$root/etc/hosts"
-  # shellcheck disable=SC2016
-  unshare --net --uts sh -c 'hostname "$0" && exec sleep infinity' "$machine" &
-  network[$machine]=$!
-  wait_for 5 has_network "$machine"
-  # Shows the interfaces of the network in which it is mounted.
-  nsenter --target "${network[$machine]}" --net mount -t sysfs -o ro sysfs "$root/sys"
-  on "$machine" ip link set lo up
-  if [ "$machine" = hub ]; then
-    on hub ip link add eth0 type bridge
-  else
-    on hub ip link add "$machine" type veth peer name eth0 netns "${network[$machine]}"
-    on hub ip link set "$machine" master eth0 up
-  fi
-  on "$machine" ip address add "$2/24" dev eth0
-  on "$machine" ip link set eth0 up
-  on "$machine" ip route add default dev eth0
+# make_image FILE RELEASE PACKAGE…: the machines reach no mirror, so the PACKAGEs are put into the cache
+# of apt, from where a test can install them. The image is kept until its recipe changes.
+make_image() {
+  local image=$1 release=$2 root=$1.root output=$1.log recipe
+  recipe="$disk_size ${*:2} $(declare -f make_image)"
+  [ "$(cat "$image.recipe" 2>/dev/null)" != "$recipe" ] || return 0
+  step "making the disk of a clean Debian $release"
+  rm -rf --one-file-system "$root" "$image" "$image.recipe"
+  quiet unshare --mount debootstrap --variant=minbase \
+    --include=ca-certificates,curl,dbus,iproute2,procps,sudo,systemd-sysv "$release" "$root"
+  quiet chroot "$root" apt-get clean
+  quiet chroot "$root" apt-get update
+  quiet chroot "$root" apt-get install --yes --download-only --no-install-recommends "${@:3}"
+  # Each machine then makes an id of its own.
+  truncate --size 0 "$root/etc/machine-id"
+  echo 'nameserver 127.0.0.1' >"$root/etc/resolv.conf"
+  quiet mkfs.ext4 -m 0 -d "$root" "$image" $disk_size
+  rm -rf --one-file-system "$root"
+  echo "$recipe" >"$image.recipe"
 }
-has_network() { [ "$(cat "/proc/${network[$1]}/comm")" = sleep ]; }
+
+# with_machines IMAGE SCRIPT: processes, mounts and networks end with the namespaces of the script.
+with_machines() (
+  folder=$(mktemp -d "${1%/*}/run-XXXXXX")
+  cgroups=$(findmnt --noheadings --first-only --types cgroup2 --output TARGET) ||
+    fail 'the machines need cgroups of version 2; mount them'
+  cgroups+=/resources-${folder##*/}
+  # shellcheck disable=SC2317
+  clean_up() {
+    local cgroup
+    for cgroup in "$cgroups"-*; do delete_cgroup "$cgroup"; done
+    rm -rf --one-file-system "$folder"
+  }
+  trap clean_up EXIT
+  output=$folder/output
+  TEST_MACHINES=$folder TEST_IMAGE=$1 TEST_CGROUPS=$cgroups \
+    unshare --mount --net --pid --mount-proc --kill-child "$2"
+)
+
+# delete_cgroup FOLDER: kills its processes first.
+delete_cgroup() {
+  [ -d "$1" ] || return 0
+  echo 1 >"$1/cgroup.kill"
+  wait_for 60 grep -qx 'populated 0' "$1/cgroup.events"
+  find "$1" -depth -type d -delete
+}
+
+# resolve NAME ADDRESS: all machines share one /etc/hosts, which stands in for the DNS.
+resolve() {
+  local others
+  others=$(grep -v " $1\$" "$machines/hosts")
+  # In place, as the file is mounted.
+  printf '%s\n%s %s\n' "$others" "$2" "$1" >"$machines/hosts"
+}
+
+# make_machine MACHINE ADDRESS…: addresses that differ only in their last number share a network.
+make_machine() {
+  local machine=$1 address network count=0
+  cp --reflink=auto --sparse=always "$TEST_IMAGE" "$machines/$machine.disk"
+  mkdir "$machines/$machine"
+  mount -o loop "$machines/$machine.disk" "$machines/$machine"
+  rm "$machines/$machine.disk"
+  echo "$machine" >"$machines/$machine/etc/hostname"
+  resolve "$machine" 127.0.1.1
+  ip netns add "$machine"
+  ip -n "$machine" link set lo up
+  for address in "${@:2}"; do
+    network=${address%.*}
+    ip link show dev "$network" >/dev/null 2>&1 || ip link add name "$network" up type bridge
+    ip link add name "$address" master "$network" up type veth peer name eth$count netns "$machine"
+    ip -n "$machine" address add "$address/24" dev eth$count
+    ip -n "$machine" link set eth$((count++)) up
+  done
+  ip -n "$machine" route add default dev eth0
+}
+
+# power_on MACHINE
+power_on() {
+  local cgroup=$TEST_CGROUPS-$1
+  mkdir "$cgroup"
+  # This machine may have cgroups of version 1, which a new systemd refuses. In namespaces of its own,
+  # nspawn sees only the machine's cgroup of version 2.
+  # shellcheck disable=SC2016
+  setsid --fork sh -ec 'echo 0 >"$0/cgroup.procs"; exec "$@"' "$cgroup" \
+    unshare --cgroup --mount --pid --mount-proc --fork \
+    sh -ec 'umount --lazy /sys/fs/cgroup; mount -t cgroup2 cgroup2 /sys/fs/cgroup; exec "$@"' - \
+    env SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 systemd-nspawn --boot --machine="$1" \
+    --directory="$machines/$1" --network-namespace-path="/run/netns/$1" \
+    --bind-ro="$machines/hosts:/etc/hosts" --resolv-conf=off --timezone=off \
+    --register=no --keep-unit --link-journal=no --console=read-only \
+    </dev/null >>"$machines/$1.console" 2>&1
+  wait_for 180 has_booted "$1"
+}
+
+has_booted() {
+  tail -n 20 "$machines/$1.console"
+  [[ $(on "$1" systemctl is-system-running) =~ running|degraded ]]
+}
+
+# boot MACHINE ADDRESS…
+boot() {
+  make_machine "$@"
+  power_on "$1"
+}
+
+reboot() {
+  on "$1" systemctl poweroff --no-block || true
+  wait_for 180 grep -qx 'populated 0' "$TEST_CGROUPS-$1/cgroup.events"
+  delete_cgroup "$TEST_CGROUPS-$1"
+  power_on "$1"
+}
+
+# destroy MACHINE: cuts its power and deletes its disk.
+destroy() {
+  save_journal "$1"
+  delete_cgroup "$TEST_CGROUPS-$1"
+  ip netns delete "$1"
+  umount "$machines/$1"
+}
 
 # on MACHINE COMMAND…
-on() {
-  nsenter --target "${network[$1]}" --net --uts \
+on() (
+  cgroup=$TEST_CGROUPS-$1/payload
+  read -r init <"$cgroup/init.scope/cgroup.procs" || exit
+  # A command outside the machine's cgroups would be a stranger to its systemd.
+  mkdir -p "$cgroup/commands"
+  echo 0 >"$cgroup/commands/cgroup.procs"
+  exec nsenter --target "$init" --all --wdns=/root "${clean_environment[@]}" "${@:2}"
+)
+
+# offline MACHINE COMMAND…: runs it on the disk of a machine that is off, as a builder of images does.
+offline() {
+  unshare --mount --pid --fork --mount-proc="$machines/$1/proc" \
     chroot "$machines/$1" "${clean_environment[@]}" "${@:2}"
 }
 
-# online MACHINE COMMAND…: with the network of this script, for downloads.
-online() { chroot "$machines/$1" "${clean_environment[@]}" "${@:2}"; }
-
-# setting MACHINE UNIT NAME: what a unit and its drop-ins set, with systemd's specifiers replaced.
-setting() {
-  (
-    shopt -s nullglob
-    cd "$machines/$1"
-    unit=etc/systemd/system/$2
-    [ -e "$unit" ] || unit=usr/lib/systemd/system/$2
-    cat "$unit" {usr/lib,etc}/systemd/system/"$2".d/*.conf
-  ) | sed -n "s/^$3=//p" | sed "s,%n,$2,g; s,%S,/var/lib,g"
+save_journal() {
+  on "$1" journalctl --no-pager --output short-precise >"$journals/$1.log" 2>&1 || true
 }
 
-# start MACHINE SERVICE: runs its program with the user, login, folders and environment that the unit
-# asks for.
-start() {
-  local machine=$1 service=$2 unit=resources-$2.service root=$machines/$1 nobody=65534
-  local name file state runtime environment credentials=/run/credentials/$unit
-  install -d -o $nobody -m 500 "$root$credentials"
-  IFS=: read -r name file < <(setting "$machine" "$unit" LoadCredential)
-  on "$machine" install -o $nobody -m 400 "$file" "$credentials/$name"
-  state=$(setting "$machine" "$unit" StateDirectory)
-  if [ -n "$state" ]; then
-    # With systemd it is open to root alone, and each service sees its own folder.
-    install -d -m 711 "$root/var/lib/private"
-    install -d -o $nobody -m 700 "$root/var/lib/private/$state"
-    ln -sfn "private/$state" "$root/var/lib/$state"
-  fi
-  runtime=$(setting "$machine" "$unit" RuntimeDirectory)
-  [ -z "$runtime" ] || install -d -o $nobody -m 700 "$root/run/$runtime"
-  # A line may have several variables, with quotes. Those in files win, the last ones most.
-  mapfile -t environment < <(
-    {
-      setting "$machine" "$unit" Environment
-      setting "$machine" "$unit" EnvironmentFile |
-        while read -r file; do cat "$root${file#-}" 2>/dev/null || true; done
-    } | xargs -r -n 1
-  )
-  nsenter --target "${network[$machine]}" --net --uts \
-    chroot --userspec=$nobody:$nobody "$root" env -i PATH=/usr/bin:/bin \
-    ${state:+"STATE_DIRECTORY=/var/lib/$state"} "${environment[@]}" \
-    "$(setting "$machine" "$unit" ExecStart)" >>"$machines/$machine-$service.log" 2>&1 &
-  started[$machine/$service]=$!
+# Saves the journals. After a failure it runs ON_FAILURE, such as `on hub bash`.
+finish() {
+  local status=$? machine
+  for machine in $(ip netns list | cut -d ' ' -f 1); do save_journal "$machine"; done
+  [ $status != 0 ] || { step ok; return; }
+  echo "${0##*/}: the journals of the machines are in $journals" >&2
+  eval "${ON_FAILURE-}"
 }
 
-# stop MACHINE SERVICE…
-stop() {
-  local machine=$1 service
-  for service in "${@:2}"; do
-    kill "${started[$machine/$service]}"
-    wait "${started[$machine/$service]}" || fail "$service on $machine did not end well"
-    unset "started[$machine/$service]"
-  done
-}
+if [ -n "$machines" ]; then
+  journals=${TEST_IMAGE%.*}-journals/$(basename "$0" .sh)
+  rm -rf "$journals"
+  mkdir -p "$journals"
+  # Hides this machine's systemd from nspawn, and keeps the names of the networks private.
+  mount -t tmpfs tmpfs /run
+  echo '127.0.0.1 localhost' >"$machines/hosts"
+  set -E
+  trap 'echo "${BASH_SOURCE[0]}:$LINENO: failed: $BASH_COMMAND" >&2' ERR
+  trap finish EXIT
+fi

@@ -33,10 +33,21 @@ jobs:
       - run: rustup toolchain install stable --profile minimal && rustup default stable
       - run: >-
           sudo apt-get update &&
-          sudo apt-get install -y debian-archive-keyring debootstrap python3-venv rpm
+          sudo apt-get install -y debian-archive-keyring debootstrap python3-venv rpm systemd-container
       - run: make packages
-      - name: The packages work on clean Debian machines
-        run: sudo scripts/test-packages.sh && sudo scripts/test-packages-nats.sh
+      - name: Get the packages of the latest release, if there is one
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          tag=$(gh release list --exclude-drafts --exclude-pre-releases --json tagName \
+            --jq 'map(.tagName | select(. != env.GITHUB_REF_NAME))[0] // empty')
+          [ -n "$tag" ] || exit 0
+          gh release download "$tag" --pattern '*_${{ matrix.arch }}.deb' --dir "$RUNNER_TEMP/previous"
+          echo "PREVIOUS_PACKAGES=$RUNNER_TEMP/previous" >>"$GITHUB_ENV"
+      - name: The packages work on booted Debian machines
+        run: |
+          sudo --preserve-env=PREVIOUS_PACKAGES scripts/test-packages.sh rabbitmq
+          sudo --preserve-env=PREVIOUS_PACKAGES scripts/test-packages.sh nats
       - name: Images
         run: |
           images=()

@@ -1,0 +1,10 @@
+#!/usr/bin/env bash
+# The programs need no newer glibc than that of Debian 10 and RHEL 8.
+set -euo pipefail
+. scripts/machines.sh
+
+dpkg-deb --extract "$PACKAGES"/resources_*_"$(dpkg --print-architecture)".deb "$machines/package"
+for program in "$machines"/package/usr/bin/*; do
+  newest=$(grep -ao 'GLIBC_2\.[0-9]*' "$program" | sort -uV | tail -n 1)
+  printf '%s\nGLIBC_2.28\n' "$newest" | sort -VC || fail "${program##*/} needs $newest"
+done
