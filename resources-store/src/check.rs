@@ -13,7 +13,7 @@ use crate::{Format, Location, OpenError};
 /// Files up to this size are checked as a whole, which takes less than a second.
 const FULL_CHECK_BYTES: u64 = 64 << 20;
 
-const MAGIC: &[u8] = b"SQLite format 3\0";
+pub(crate) const MAGIC: &[u8] = b"SQLite format 3\0";
 const HEADER_BYTES: usize = 100;
 
 /// Refuses a file of another program or of a newer version. Returns whether the file has content.

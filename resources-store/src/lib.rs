@@ -10,6 +10,7 @@
 //!   the messages.
 
 mod check;
+mod copy;
 mod database;
 mod error;
 mod json;
@@ -19,6 +20,7 @@ mod retry;
 mod shared;
 mod stream;
 
+pub use copy::{copy_database, is_database, open_beside};
 pub use database::{Database, Format, begin_write};
 pub use error::OpenError;
 pub use json::Json;

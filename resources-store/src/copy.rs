@@ -1,0 +1,93 @@
+//! Reads a database that a service writes meanwhile, from another process.
+
+use std::fs::File;
+use std::io::Read as _;
+use std::path::Path;
+use std::time::Duration;
+
+use rusqlite::config::DbConfig;
+use rusqlite::{Connection, OpenFlags};
+
+use crate::check::MAGIC;
+
+/// A reader waits only while the service opens or closes the file.
+const BUSY_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// Whether the file begins as a database does. No connection of this process may have it open.
+#[must_use]
+pub fn is_database(path: &Path) -> bool {
+    let mut head = [0; MAGIC.len()];
+    File::open(path).and_then(|mut file| file.read_exact(&mut head)).is_ok() && head == MAGIC
+}
+
+/// Opens the database of a running service, to read it.
+///
+/// # Errors
+/// When SQLite refuses.
+pub fn open_beside(path: &Path) -> rusqlite::Result<Connection> {
+    // A connection that only reads could not use the log that a killed service left.
+    let connection = Connection::open_with_flags(path, OpenFlags::SQLITE_OPEN_READ_WRITE)?;
+    connection.set_db_config(DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, true)?;
+    connection.busy_timeout(BUSY_TIMEOUT)?;
+    Ok(connection)
+}
+
+/// Writes the database at `path`, as it is at this moment, to the new file `copy`.
+///
+/// It reads in one transaction, so it ends however much is written meanwhile. SQLite's own backup would
+/// start again at each write.
+///
+/// # Errors
+/// When the database is damaged, or the copy cannot be written.
+pub fn copy_database(path: &Path, copy: &Path) -> rusqlite::Result<()> {
+    let copy = copy.to_str().ok_or_else(|| rusqlite::Error::InvalidPath(copy.to_owned()))?;
+    open_beside(path)?.execute("VACUUM INTO ?1", [copy]).map(drop)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::atomic::{AtomicBool, Ordering};
+
+    use super::*;
+    use crate::{Database, Format, Location};
+
+    const FORMAT: Format = Format {
+        program: "test",
+        application_id: 7,
+        versions: &["CREATE TABLE a (b INTEGER); CREATE TABLE c (d INTEGER);"],
+        page_bytes: 1_024,
+        cache_bytes: 65_536,
+        log_bytes: 65_536,
+    };
+
+    #[test]
+    fn a_copy_has_whole_transactions_of_a_busy_database() {
+        let folder = tempfile::tempdir().unwrap();
+        let [path, copy] = ["busy", "copy"].map(|name| folder.path().join(name));
+        let (_database, writer) = Database::open(&Location::File(path.clone()), &FORMAT).unwrap();
+        let write = move || {
+            writer
+                .execute_batch("BEGIN; INSERT INTO a VALUES (1); INSERT INTO c VALUES (1); COMMIT")
+        };
+        (0..1_000).for_each(|_| write().unwrap());
+        let is_copied = &AtomicBool::new(false);
+        std::thread::scope(|scope| {
+            scope.spawn(move || {
+                while !is_copied.load(Ordering::Relaxed) {
+                    write().unwrap();
+                }
+            });
+            let copied = copy_database(&path, &copy);
+            is_copied.store(true, Ordering::Relaxed);
+            copied.unwrap();
+        });
+
+        assert!(is_database(&copy) && !is_database(folder.path()));
+        let (_copy, reader) = Database::open(&Location::File(copy), &FORMAT).unwrap();
+        let sql = "SELECT (SELECT count(*) FROM a), (SELECT count(*) FROM c), auto_vacuum
+                   FROM pragma_auto_vacuum";
+        let found: (u32, u32, u32) = reader.query_row(sql, [], |row| row.try_into()).unwrap();
+        assert!(found.0 >= 1_000 && found.0 == found.1, "{found:?}");
+        assert_eq!(found.2, 2, "the service can still return free pages");
+    }
+}
