@@ -1,4 +1,4 @@
-# All programs of Resources, one target each: tracker, analyzer, observer, web, broker, nats, cli.
+# All programs of Resources, one target each: tracker, analyzer, observer, web, broker, nats, hub, cli.
 #
 #   docker build --target tracker --tag resources-tracker .
 
@@ -109,10 +109,9 @@ LABEL org.opencontainers.image.title="resources-broker" \
     org.opencontainers.image.description="RabbitMQ with TLS, and the command that adds machines"
 # `resources host add` gives the tracker to the machines.
 COPY --from=programs /programs/resources /programs/resources-tracker /usr/bin/
-COPY deploy/broker/entrypoint.sh deploy/broker/broker-tls deploy/broker/15-resources-tls.conf \
-    deploy/broker/15-resources-disk.conf /usr/lib/resources/
+ENV RESOURCES_HUB_IN_COMPOSE=true
 EXPOSE 5670
-ENTRYPOINT ["/usr/lib/resources/entrypoint.sh"]
+ENTRYPOINT ["resources", "hub", "run", "--", "docker-entrypoint.sh"]
 CMD ["rabbitmq-server"]
 
 
@@ -125,7 +124,6 @@ LABEL org.opencontainers.image.title="resources-nats" \
 COPY --from=nats-program /nats-server /usr/local/bin/
 # `resources host add` gives the tracker to the machines.
 COPY --from=programs /programs/resources /programs/resources-tracker /usr/bin/
-COPY deploy/nats /usr/lib/resources/
 # Root keeps the key of the authority; the server runs as a user of its own.
 USER root
 RUN groupadd --gid 10002 nats \
@@ -133,14 +131,26 @@ RUN groupadd --gid 10002 nats \
         --shell /usr/sbin/nologin nats \
     && install -d -o nats -g nats -m 700 /var/lib/resources-nats \
     && install -d /etc/resources/broker
-ENV RESOURCES_BROKER_URL_FILE=/etc/resources/nats/services-url
+ENV RESOURCES_HUB_IN_COMPOSE=true \
+    RESOURCES_BROKER_URL_FILE=/etc/resources/nats/services-url
 EXPOSE 4222 5670
 STOPSIGNAL SIGINT
 # The server greets clients once it has read its streams.
 HEALTHCHECK --interval=5s --timeout=5s --start-period=60s --retries=5 \
     CMD ["bash", "-c", "read -rt 3 line </dev/tcp/127.0.0.1/4222 && [[ $line == INFO* ]]"]
-ENTRYPOINT ["/usr/lib/resources/entrypoint.sh"]
+ENTRYPOINT ["resources", "hub", "run", "--"]
 CMD ["nats-server", "-c", "/etc/resources/nats/server.conf"]
+
+
+FROM runtime AS hub
+LABEL org.opencontainers.image.title="resources-hub" \
+    org.opencontainers.image.description="Backs up and restores the volumes of Docker Compose"
+COPY --from=programs /programs/resources /usr/local/bin/
+# Root reads the key of the authority. New volumes take their owner from these folders.
+USER root
+RUN install -d -o 10001 -g 10001 -m 700 /var/lib/resources-observer /var/lib/resources-web
+ENV RESOURCES_HUB_IN_COMPOSE=true
+ENTRYPOINT ["resources"]
 
 
 FROM runtime AS cli

@@ -37,6 +37,7 @@ services:
       - nats-logins:/etc/resources/nats
       - nats-url:/etc/resources/broker
       - certificates:/etc/resources/tls
+      - machines:/etc/resources/hub
     logging:
       driver: json-file
       options: { max-size: 10m, max-file: "3" }
@@ -70,7 +71,12 @@ services:
       RESOURCES_BROKER_URL: !reset null
       RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url-of-machine
 
+  hub:
+    <<: *client
+    environment:
+      RESOURCES_BROKER_URL: !reset null
+      RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
+
 volumes:
   nats:
-  nats-logins:
   nats-url:

@@ -4,6 +4,7 @@
 #   docker compose up -d --scale resources-analyzer=3
 #   docker compose exec rabbitmq resources host add web-01      another machine, once
 #                                            RABBITMQ_PASSWORD is set: docs/add-machines.md
+#   docker compose run --rm -T hub backup - > FILE      and `restore`: docs/backup.md
 #   docker compose down                      (with -v the broker's data, its certificates,
 #                                             history and what is raised go too)
 #
@@ -18,6 +19,8 @@
 #   RESOURCES_ALLOWED_HOST      localhost  names browsers call this machine by, with commas; those
 #                                          of the loopback are always allowed
 #   RESOURCES_TRUSTED_PROXY                addresses of proxies with HTTPS: docs/users.md
+#   RESOURCES_RELAY                        rabbitmq:5671 lets machines send through the port of the
+#                                          page: docs/add-machines.md
 #   RABBITMQ_TLS_PORT           5671       the broker for other machines, with TLS; closed while
 #                                          the password is the default
 #   RABBITMQ_TLS_BIND           0.0.0.0    address it is published on, and port 5670, which
@@ -79,6 +82,7 @@ services:
     volumes:
       - rabbitmq:/var/lib/rabbitmq
       - certificates:/etc/resources/tls
+      - machines:/etc/resources/hub
     # Both listeners are there and the broker answers. rabbitmq-diagnostics would say as much, but
     # takes half a second of CPU each time, which the page would show.
     healthcheck:
@@ -137,7 +141,11 @@ services:
       # The last is what Prometheus calls it.
       RESOURCES_ALLOWED_HOST: ${RESOURCES_ALLOWED_HOST:-localhost},resources-web
       RESOURCES_TRUSTED_PROXY:
+      RESOURCES_RELAY:
+      RESOURCES_RELAY_MAX_CONNECTIONS:
+      RESOURCES_RELAY_MAX_PER_ADDRESS:
       RESOURCES_ADD_HOST_COMMAND: ${RESOURCES_ADD_HOST_COMMAND-docker compose exec rabbitmq resources host add}
+    ulimits: { nofile: 16384 }
     volumes:
       - history:/var/lib/resources
     ports:
@@ -165,6 +173,26 @@ services:
     volumes:
       # Docker sees to it that disks mounted later show up too, where the system allows it.
       - /:/host:ro
+
+  # Runs only for `backup` and `restore`: docs/backup.md.
+  hub:
+    image: resources-hub
+    build: { context: ., target: hub }
+    profiles: [tools]
+    security_opt: ["no-new-privileges:true"]
+    environment:
+      RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@rabbitmq:5672/%2f
+      RESOURCES_RULES_FILE: ${RESOURCES_RULES_FILE:-./deploy/rules.toml}
+    volumes:
+      - .:/compose
+      - certificates:/etc/resources/tls
+      - machines:/etc/resources/hub
+      # Also here, as a restore comes before the .env that chooses NATS.
+      - nats-logins:/etc/resources/nats
+      - history:/var/lib/resources-web
+      - alerts:/var/lib/resources-observer
+    # Docker would keep a copy of a backup that goes to standard output.
+    logging: { driver: none }
 
   # Metrics and traces: docs/observability.md.
   prometheus:
@@ -204,5 +232,7 @@ volumes:
   prometheus:
   rabbitmq:
   certificates:
+  machines:
+  nats-logins:
   history:
   alerts:

@@ -39,6 +39,8 @@ exact() { printf '^%s$' "${1//./\\.}"; }
 if "${ctl[@]}" list_users --silent </dev/null | cut -f 1 | grep -xF "$user" >/dev/null; then
   "${ctl[@]}" change_password "$user" <<<"$password" >&2
   "${ctl[@]}" close_all_user_connections "$user" 'its login was replaced' >&2 </dev/null
+  # Without its tag, a hub takes the new password over instead of putting its own back.
+  "${ctl[@]}" set_user_tags "$user" >&2 </dev/null
 else
   "${ctl[@]}" add_user "$user" <<<"$password" >&2
 fi

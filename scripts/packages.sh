@@ -90,9 +90,10 @@ build() {
 
   local root=$work/resources units=usr/lib/systemd/system
   put 755 "${all[@]}" "$root/usr/bin"
-  put 755 deploy/packages/broker-{login,tls} deploy/nats/nats-setup deploy/add-tracker-user.sh \
+  put 755 deploy/packages/broker-tls deploy/nats/nats-setup deploy/add-tracker-user.sh \
     "$root/usr/lib/resources"
-  put 644 deploy/{broker,nats}/*.conf "$root/usr/lib/resources"
+  put 644 deploy/nats/server.conf "$root/usr/lib/resources"
+  install -D -m 644 deploy/packages/resources.sysusers "$root/usr/lib/sysusers.d/resources.conf"
   put 644 deploy/*.service deploy/packages/*.{service,timer} "$root/$units"
   put 644 deploy/packages/hub.conf "$root/$units/resources-web.service.d"
   put 644 "${examples[@]}" "$root/usr/share/doc/resources/examples"

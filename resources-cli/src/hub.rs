@@ -1,14 +1,23 @@
 //! The hub: the machine with the broker, from where others are added.
 //!
-//! `authority` signs certificates, `logins` manages the trackers' users at the broker, `address`
-//! finds out how others reach this machine, `installer` makes the script that installs a tracker, and
-//! `offer` hands it to one machine.
+//! - `prepare` makes a broker that of a hub, at each start. `record` is the hub's own file.
+//! - `authority` signs certificates and `renewal` keeps them valid; `logins` manages the trackers' users.
+//! - `address` finds out how others reach this machine, `installer` makes the script that installs a
+//!   tracker, and `offer` hands it to one machine.
+//! - `backup` saves and restores a hub; `closure` ends its flow of samples before a move.
 
 pub(crate) mod address;
 pub(crate) mod authority;
-mod files;
+pub(crate) mod backup;
+pub(crate) mod closure;
+pub(crate) mod files;
 mod image;
 pub(crate) mod installer;
 pub(crate) mod logins;
 pub(crate) mod offer;
+pub(crate) mod place;
+pub(crate) mod prepare;
 pub(crate) mod record;
+pub(crate) mod renewal;
+pub(crate) mod system;
+pub(crate) mod variables;

@@ -15,7 +15,7 @@ use resources_core::service::{self, Failure, LogArgs};
 
 use crate::commands::{audit, doctor, listen, observer, rejected, send, simulate, up, user};
 #[cfg(unix)]
-use crate::commands::{certificate, host};
+use crate::commands::{backup, certificate, host, restore, setup};
 
 const NAME: &str = "resources";
 
@@ -28,8 +28,8 @@ Exit codes:
   2  a flag, setting or input cannot be used";
 
 /// Monitors machines: everything in one process with `up`, and tools to send messages, to listen to
-/// them, to simulate many machines, to find what is lost or wrong, to add machines, and to manage users of
-/// the page.
+/// them, to simulate many machines, to find what is lost or wrong, to set up, back up and restore a hub,
+/// to add machines, and to manage users of the page.
 #[derive(Debug, Parser)]
 #[command(
     name = NAME,
@@ -61,9 +61,17 @@ enum Command {
     Observer(observer::ObserverArgs),
     User(user::UserArgs),
     #[cfg(unix)]
+    Setup(setup::SetupArgs),
+    #[cfg(unix)]
     Host(host::HostArgs),
     #[cfg(unix)]
     Certificate(certificate::CertificateArgs),
+    #[cfg(unix)]
+    Backup(backup::BackupArgs),
+    #[cfg(unix)]
+    Restore(restore::RestoreArgs),
+    #[cfg(unix)]
+    Hub(commands::hub::HubArgs),
 }
 
 fn main() -> ExitCode {
@@ -93,6 +101,14 @@ fn run(Arguments { log, command }: Arguments) -> Result<(), Failure> {
             Command::Host(args) => host::run(args, stop).await,
             #[cfg(unix)]
             Command::Certificate(args) => certificate::run(&args).await,
+            #[cfg(unix)]
+            Command::Setup(args) => setup::run(args, stop).await,
+            #[cfg(unix)]
+            Command::Backup(args) => backup::run(args, stop).await,
+            #[cfg(unix)]
+            Command::Restore(args) => restore::run(args, stop).await,
+            #[cfg(unix)]
+            Command::Hub(args) => commands::hub::run(args, stop).await,
         }
     });
     // Not waited for: a thread that reads a terminal or writes to a full pipe may never end.

@@ -41,6 +41,20 @@ pub use tier::{Retention, Tier};
 
 use writer::{WAITING, Writer};
 
+/// The offset of the last analysis that the history in this file has, while its server runs.
+///
+/// # Errors
+/// When the file cannot be read.
+pub fn stored_offset(file: &std::path::Path) -> Result<Option<u64>, OpenError> {
+    let position = resources_store::open_beside(file)
+        .and_then(|connection| read_position(&connection, "position"))
+        .map_err(|source| OpenError::Sqlite {
+            location: Location::File(file.to_owned()),
+            source,
+        })?;
+    Ok(position.map(|position| position.offset))
+}
+
 /// History as the rest of the server sees it. Cloning is cheap.
 #[derive(Debug, Clone)]
 pub struct History {

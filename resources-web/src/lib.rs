@@ -45,7 +45,7 @@ pub use config::{
     default_users,
 };
 pub use security::{HostRule, OriginRule};
-pub use server::Server;
+pub use server::{Server, check_certificate};
 pub use time_text::{is_date, parse_time};
 
 /// For fuzzing only; may change at any time.

@@ -3,6 +3,8 @@
 mod accept;
 mod tls;
 
+pub use tls::check_certificate;
+
 use std::net::SocketAddr;
 use std::sync::Arc;
 

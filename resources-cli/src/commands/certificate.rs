@@ -8,6 +8,7 @@ use resources_core::service::Failure;
 use crate::hub::address;
 use crate::hub::authority::{Authority, BROKER, Certificate, FOLDER, certificates};
 use crate::hub::logins::reload_nats;
+use crate::hub::renewal::{Renew, renew};
 use crate::output::{print, time};
 
 /// List, renew and extend the certificates of this hub.
@@ -30,7 +31,7 @@ enum Action {
 
     /// Renew all certificates. Makes the authority and the broker's certificate if there are none.
     Renew {
-        /// Only those that are missing or end within 30 days.
+        /// Only those that are missing, end within 30 days or lack an address of this hub.
         #[arg(long)]
         due: bool,
     },
@@ -60,7 +61,15 @@ pub(crate) async fn run(args: &CertificateArgs) -> Result<(), Failure> {
     match args.action {
         Action::List => Ok(()),
         // Also when nothing was due: the reload after the last renewal may have failed.
-        Action::Renew { .. } | Action::Add { .. } => reload_nats(&args.folder).await,
+        Action::Renew { .. } | Action::Add { .. } => {
+            if let Some(reason) = reload_nats(&args.folder).await? {
+                tracing::warn!(
+                    "NATS cannot be reached, so it reads its certificate at its next start or reload: \
+                     {reason}"
+                );
+            }
+            Ok(())
+        }
     }
 }
 
@@ -69,21 +78,7 @@ fn act(args: &CertificateArgs) -> Result<(), Failure> {
         // Makes no authority, unlike the others.
         Action::List => print(&table(&certificates(&args.folder)?)),
         Action::Renew { due } => {
-            let authority = Authority::open(&args.folder)?;
-            let mut certificates = certificates(&args.folder)?;
-            if !certificates.iter().any(|certificate| certificate.name() == BROKER) {
-                certificates.push(authority.certificate(BROKER)?);
-            }
-            let mut renewed = Vec::new();
-            for mut certificate in certificates {
-                if certificate.names.is_empty() {
-                    certificate.names.extend(own_names());
-                }
-                if !due || certificate.is_due() {
-                    authority.renew(&mut certificate)?;
-                    renewed.push(certificate);
-                }
-            }
+            let renewed = renew(&args.folder, if *due { Renew::Due } else { Renew::All })?;
             print(&if renewed.is_empty() { "nothing is due\n".to_owned() } else { table(&renewed) })
         }
         Action::Add { names, name } => {
@@ -94,14 +89,6 @@ fn act(args: &CertificateArgs) -> Result<(), Failure> {
             print(&table(&[certificate]))
         }
     }
-}
-
-/// What this machine is called, by itself and by others.
-fn own_names() -> Vec<String> {
-    let host = sysinfo::System::host_name().unwrap_or_default();
-    let names = ["localhost", "127.0.0.1", "::1"].map(str::to_owned);
-    let own = [address::parse(&host).ok(), address::own().map(|address| address.to_string())];
-    names.into_iter().chain(own.into_iter().flatten()).collect()
 }
 
 fn table(certificates: &[Certificate]) -> String {

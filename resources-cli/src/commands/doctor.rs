@@ -1,5 +1,7 @@
 //! `resources doctor`: finds what is wrong with an installation, and says what to do.
 
+#[cfg(unix)]
+mod addresses;
 mod alerting;
 mod alerts;
 mod broker;

@@ -1,7 +1,7 @@
 //! `resources user`: adds and removes users, links and tokens of the page.
 
 mod end;
-mod password;
+pub(super) mod password;
 
 use std::fmt::Write as _;
 use std::io::ErrorKind;
@@ -144,7 +144,7 @@ enum Action {
     },
 }
 
-fn parse_name(text: &str) -> Result<String, &'static str> {
+pub(super) fn parse_name(text: &str) -> Result<String, &'static str> {
     check_name(text).map(|()| text.to_owned())
 }
 
@@ -269,7 +269,7 @@ fn check_user(users: &Users, name: &str, lack: &str) -> Result<(), Failure> {
 }
 
 /// Checks that no account has `name` in any case: a proxy may not distinguish such names.
-fn check_free(users: &Users, name: &str) -> Result<(), Failure> {
+pub(super) fn check_free(users: &Users, name: &str) -> Result<(), Failure> {
     let accounts = users.accounts(now_ms()).map_err(unusable)?;
     accounts.iter().find(|account| is_same_name(&account.name, name)).map_or(Ok(()), |account| {
         Err(Failure::failed(format_args!(
@@ -298,14 +298,14 @@ fn make(
     }
 }
 
-fn hash(password: &str) -> Result<HashedPassword, Failure> {
+pub(super) fn hash(password: &str) -> Result<HashedPassword, Failure> {
     HashedPassword::new(password).map_err(|error| match error {
         PasswordError::TooShort | PasswordError::TooLong => Failure::settings(error),
         PasswordError::Failed(_) => Failure::failed(error),
     })
 }
 
-fn unusable(error: impl std::fmt::Display) -> Failure {
+pub(super) fn unusable(error: impl std::fmt::Display) -> Failure {
     Failure::failed(format_args!("the file of users cannot be used: {error}"))
 }
 

@@ -15,8 +15,13 @@ use rcgen::{
 };
 use resources_core::bus::inspect::certificate_ends_ms;
 use resources_core::service::{Failure, now_ms};
+use ring::digest::{SHA256, digest};
+use rustls::client::verify_server_name;
+use rustls::pki_types::pem::PemObject as _;
+use rustls::pki_types::{CertificateDer, ServerName};
+use rustls::server::ParsedCertificate;
 
-use super::files::{cannot_read, cannot_write, lock, read, write};
+use super::files::{cannot_read, cannot_write, lock, name, read, write};
 
 /// Where the hub has them.
 pub(crate) const FOLDER: &str = "/etc/resources/tls";
@@ -24,7 +29,7 @@ pub(crate) const FOLDER: &str = "/etc/resources/tls";
 /// The broker's certificate, which every hub has.
 pub(crate) const BROKER: &str = "broker";
 
-pub(super) const AUTHORITY: &str = "authority.pem";
+pub(crate) const AUTHORITY: &str = "authority.pem";
 const AUTHORITY_KEY: &str = "authority-key.pem";
 const CERTIFICATE: &str = "certificate.pem";
 const KEY: &str = "key.pem";
@@ -60,6 +65,7 @@ pub(crate) struct Certificate {
     pub(crate) names: BTreeSet<String>,
     /// When it ends; `None` before it is made, or when its file is damaged.
     pub(crate) ends_ms: Option<u64>,
+    pem: String,
 }
 
 impl Authority {
@@ -106,7 +112,17 @@ impl Authority {
         let names: String = certificate.names.iter().map(|name| format!("{name}\n")).collect();
         write(&folder.join(NAMES), &names, 0o644)?;
         certificate.ends_ms = certificate_ends_ms(signed.pem().as_bytes()).first().copied();
+        certificate.pem = signed.pem();
         Ok(())
+    }
+
+    /// The SHA-256 of its certificate, as browsers show it.
+    pub(crate) fn fingerprint(&self) -> Result<String, Failure> {
+        let certificate = CertificateDer::from_pem_slice(self.pem.as_bytes()).map_err(|_| {
+            Failure::failed(format_args!("{} is damaged", self.folder.join(AUTHORITY).display()))
+        })?;
+        let hash = digest(&SHA256, &certificate);
+        Ok(hash.as_ref().iter().map(|byte| format!("{byte:02X}")).collect::<Vec<_>>().join(":"))
     }
 }
 
@@ -118,20 +134,37 @@ impl Certificate {
         Ok(Self {
             names: names.map(str::to_owned).collect(),
             ends_ms: certificate_ends_ms(pem.as_bytes()).first().copied(),
+            pem,
             folder,
         })
     }
 
     /// The name of its folder.
     pub(crate) fn name(&self) -> String {
-        self.folder.file_name().unwrap_or_default().to_string_lossy().into_owned()
+        name(&self.folder).into_owned()
     }
 
-    /// Whether it is missing, or ends soon.
+    /// Whether it is missing, ends soon, or lacks one of its names.
     pub(crate) fn is_due(&self) -> bool {
         let left_ms = self.ends_ms.unwrap_or_default().saturating_sub(now_ms());
         Duration::from_millis(left_ms) < RENEWED_BEFORE
+            || self.names.iter().any(|name| is_server(name) && !is_for(self.pem.as_bytes(), name))
     }
+}
+
+/// Whether a client could ask for `name` at all. Others would be missing after each renewal.
+fn is_server(name: &str) -> bool {
+    ServerName::try_from(name).is_ok()
+}
+
+/// Whether clients accept the first certificate in `pem` for this name or address.
+pub(crate) fn is_for(pem: &[u8], name: &str) -> bool {
+    let accepted = || {
+        let certificate = CertificateDer::from_pem_slice(pem).ok()?;
+        let certificate = ParsedCertificate::try_from(&certificate).ok()?;
+        verify_server_name(&certificate, &ServerName::try_from(name).ok()?).ok()
+    };
+    accepted().is_some()
 }
 
 /// The certificates in `folder`, in the order of their names.
@@ -140,7 +173,8 @@ pub(crate) fn certificates(folder: &Path) -> Result<Vec<Certificate>, Failure> {
     let mut found = Vec::new();
     for entry in fs::read_dir(folder).map_err(unreadable)? {
         let folder = entry.map_err(unreadable)?.path();
-        if folder.is_dir() {
+        // A restore leaves a hidden folder.
+        if folder.is_dir() && !name(&folder).starts_with('.') {
             found.push(Certificate::open(folder)?);
         }
     }

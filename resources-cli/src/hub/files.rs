@@ -1,14 +1,15 @@
 //! Reads, replaces and locks the files of the hub, with errors that name them.
 
+use std::borrow::Cow;
 use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::{self, ErrorKind, Write as _};
-use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _};
-use std::path::Path;
+use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _, lchown};
+use std::path::{Path, PathBuf};
 
 use resources_core::service::Failure;
 
 /// Waits until no other process has locked the file `path`, and locks it.
-pub(super) fn lock(path: &Path) -> Result<File, Failure> {
+pub(crate) fn lock(path: &Path) -> Result<File, Failure> {
     // Anybody who may read a file may lock it.
     let file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(path);
     let locked = file.and_then(|file| file.lock().map(|()| file));
@@ -16,7 +17,7 @@ pub(super) fn lock(path: &Path) -> Result<File, Failure> {
 }
 
 /// The text of a file; `None` when it does not exist.
-pub(super) fn read(path: &Path) -> Result<Option<String>, Failure> {
+pub(crate) fn read(path: &Path) -> Result<Option<String>, Failure> {
     match fs::read_to_string(path) {
         Ok(text) => Ok(Some(text)),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
@@ -25,7 +26,7 @@ pub(super) fn read(path: &Path) -> Result<Option<String>, Failure> {
 }
 
 /// Replaces a file as a whole. It belongs to the group of its folder.
-pub(super) fn write(path: &Path, text: &str, mode: u32) -> Result<(), Failure> {
+pub(crate) fn write(path: &Path, text: &str, mode: u32) -> Result<(), Failure> {
     let next = path.with_extension("new");
     let written = || -> io::Result<()> {
         let mut file =
@@ -39,10 +40,69 @@ pub(super) fn write(path: &Path, text: &str, mode: u32) -> Result<(), Failure> {
     written().map_err(|error| cannot_write(path, &error))
 }
 
-pub(super) fn cannot_read(path: &Path, error: &io::Error) -> Failure {
+pub(crate) fn cannot_read(path: &Path, error: &io::Error) -> Failure {
     Failure::failed(format_args!("cannot read {}: {error}", path.display()))
 }
 
-pub(super) fn cannot_write(path: &Path, error: &io::Error) -> Failure {
+pub(crate) fn cannot_write(path: &Path, error: &io::Error) -> Failure {
     Failure::failed(format_args!("cannot write {}: {error}", path.display()))
+}
+
+/// The same unless the file has this text, so that a hub with a full disk still starts. Returns whether
+/// it was written.
+pub(crate) fn update(path: &Path, text: &str, mode: u32) -> Result<bool, Failure> {
+    if read(path)?.as_deref() == Some(text) {
+        return Ok(false);
+    }
+    write(path, text, mode).map(|()| true)
+}
+
+pub(crate) fn make_folder(path: &Path) -> Result<(), Failure> {
+    if path.is_dir() {
+        return Ok(());
+    }
+    path.parent().map_or(Ok(()), make_folder)?;
+    // Whatever mask this process has: the services must reach their files.
+    let made = fs::create_dir_all(path);
+    let made = made.and_then(|()| fs::set_permissions(path, Permissions::from_mode(0o755)));
+    made.map_err(|error| cannot_write(path, &error))
+}
+
+/// Makes a folder that only `group` may enter, and gives its present and future files to that group.
+pub(crate) fn share_folder(path: &Path, group: u32) -> Result<(), Failure> {
+    make_folder(path)?;
+    let shared = || -> io::Result<()> {
+        lchown(path, None, Some(group))?;
+        fs::set_permissions(path, Permissions::from_mode(0o2750))?;
+        fs::read_dir(path)?.try_for_each(|entry| lchown(entry?.path(), None, Some(group)))
+    };
+    shared().map_err(|error| cannot_write(path, &error))
+}
+
+/// Deletes a file, a link or a whole folder, if it exists.
+pub(crate) fn delete(path: &Path) -> Result<(), Failure> {
+    let deleted = path.symlink_metadata().and_then(|found| match found.is_dir() {
+        true => fs::remove_dir_all(path),
+        false => fs::remove_file(path),
+    });
+    match deleted {
+        Err(error) if error.kind() != ErrorKind::NotFound => Err(cannot_write(path, &error)),
+        _ => Ok(()),
+    }
+}
+
+/// The paths in a folder, in order; none when it does not exist.
+pub(crate) fn list(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
+    let paths = fs::read_dir(folder).and_then(|all| all.map(|one| Ok(one?.path())).collect());
+    let mut paths: Vec<PathBuf> = match paths {
+        Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),
+        paths => paths.map_err(|error| cannot_read(folder, &error))?,
+    };
+    paths.sort_unstable();
+    Ok(paths)
+}
+
+/// The last part of `path`, as text.
+pub(crate) fn name(path: &Path) -> Cow<'_, str> {
+    path.file_name().unwrap_or_default().to_string_lossy()
 }

@@ -5,7 +5,7 @@
 //! without it was made by hand or by an older version, and is taken over into the record.
 
 mod nats;
-mod rabbitmq;
+pub(crate) mod rabbitmq;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

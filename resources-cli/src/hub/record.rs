@@ -11,7 +11,7 @@ use super::files::{cannot_write, lock, read, write};
 use super::logins::Stored;
 
 /// Beside the folder of the certificates.
-const FOLDER: &str = "hub";
+pub(super) const FOLDER: &str = "hub";
 const FILE: &str = "hub.json";
 const LOCK: &str = "lock";
 

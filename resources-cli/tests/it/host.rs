@@ -2,6 +2,7 @@
 //! and removed.
 
 mod nats;
+mod record;
 
 use std::fs;
 use std::num::NonZeroU16;
@@ -302,6 +303,7 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
 async fn a_machine_is_added_renamed_and_removed() {
     let hub = Hub::with_rabbitmq().await;
     add_rename_and_remove(&hub).await;
+    record::the_broker_is_made_to_agree(&hub).await;
 
     let certificates = hub.path("tls");
     let print = ["add", "db-01", "--print"];

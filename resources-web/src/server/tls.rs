@@ -105,6 +105,15 @@ struct Files {
     key: Vec<u8>,
 }
 
+/// Checks that a server could serve HTTPS with this `certificate` and `key`.
+///
+/// # Errors
+/// Names the file that cannot be used.
+pub fn check_certificate(certificate: &Path, key: &Path) -> Result<(), Failure> {
+    let paths = TlsPaths { certificate: certificate.to_owned(), key: key.to_owned() };
+    Files::read(&paths).and_then(|files| files.config(&paths)).map(drop).map_err(Failure::settings)
+}
+
 impl Files {
     fn read(paths: &TlsPaths) -> Result<Self, String> {
         let read = |path: &Path| {

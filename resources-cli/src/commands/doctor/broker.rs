@@ -70,6 +70,8 @@ pub(super) async fn check(
     certificates::check_broker(config, now_ms(), findings).await;
     certificates::judge_files(config, now_ms(), findings);
     certificates::judge_hub(Path::new(certificates::HUB_CERTIFICATE), now_ms(), findings);
+    #[cfg(unix)]
+    super::addresses::check(findings);
     if let Err(error) = inspect(config, &mut inspector, listeners, watch, findings).await {
         findings.wrong(
             "broker",

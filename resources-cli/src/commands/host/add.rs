@@ -10,7 +10,6 @@ use resources_core::bus::{BrokerUrl, BusConfig, Protocol, Source, Subscription, 
 use resources_core::contract::{HostName, Kind, RoutingKey};
 use resources_core::service::Failure;
 use tokio::net::TcpStream;
-use tokio::process::Command;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
@@ -32,9 +31,6 @@ const FIRST_SAMPLE_LIMIT: Duration = Duration::from_secs(60);
 
 /// How long this machine may take to reach itself.
 const CONNECT_LIMIT: Duration = Duration::from_secs(3);
-
-/// Opens RabbitMQ of a package or a container to other machines.
-const OPEN_BROKER: &str = "/usr/lib/resources/broker-tls";
 
 /// The machine that is to be added.
 #[derive(Debug)]
@@ -361,12 +357,8 @@ impl Hub<'_> {
         self.logins.check_broker().await?;
         let mut way = self.way_to_broker().await;
         if way.is_none() && self.config.url.protocol() == Some(Protocol::Amqp) {
-            // Its messages must not get into an installer that is printed.
-            let opened =
-                Command::new(OPEN_BROKER).arg("make").stdout(std::io::stderr()).status().await;
-            if opened.is_ok_and(|status| status.success()) {
-                way = self.way_to_broker().await;
-            }
+            crate::hub::prepare::open_rabbitmq(self.certificates).await?;
+            way = self.way_to_broker().await;
         }
         let (host, port) = way.ok_or_else(|| {
             Failure::failed(format_args!(

@@ -13,7 +13,7 @@ const MAX_INPUT_BYTES: u64 = 8 * 1024;
 
 /// Where the password comes from. It is never an argument, which others on this machine could see.
 #[derive(Debug, Args)]
-pub(super) struct PasswordArgs {
+pub(crate) struct PasswordArgs {
     /// Read the password from the first line of this file.
     ///
     /// Without it, it is asked for, or read from standard input when that is no terminal.
@@ -23,7 +23,7 @@ pub(super) struct PasswordArgs {
 
 impl PasswordArgs {
     /// The new password for `name`.
-    pub(super) async fn read(
+    pub(crate) async fn read(
         &self,
         name: &str,
         stop: &CancellationToken,
@@ -34,11 +34,12 @@ impl PasswordArgs {
             })?;
             return Ok(text.lines().next().unwrap_or_default().to_owned());
         }
-        let input = tokio::io::stdin().take(MAX_INPUT_BYTES);
-        let mut input = Input { lines: BufReader::new(input).lines(), stop };
+        let mut input = Input::new(stop);
         if !std::io::stdin().is_terminal() {
+            let line = input.line().await?;
+            let line = line.ok_or_else(|| Failure::settings("standard input has no password"))?;
             // PowerShell begins what it pipes with a byte-order mark.
-            return Ok(input.line().await?.trim_start_matches('\u{feff}').to_owned());
+            return Ok(line.trim_start_matches('\u{feff}').to_owned());
         }
         // Shown again when it is dropped, also after Ctrl-C.
         let _hidden = HiddenInput::begin()?;
@@ -51,25 +52,29 @@ impl PasswordArgs {
     }
 }
 
-struct Input<'a> {
+/// Lines of standard input.
+pub(crate) struct Input<'a> {
     lines: Lines<BufReader<Take<Stdin>>>,
     stop: &'a CancellationToken,
 }
 
-impl Input<'_> {
-    async fn ask(&mut self, question: &str) -> Result<String, Failure> {
+impl<'a> Input<'a> {
+    pub(crate) fn new(stop: &'a CancellationToken) -> Self {
+        Self { lines: BufReader::new(tokio::io::stdin().take(MAX_INPUT_BYTES)).lines(), stop }
+    }
+
+    pub(crate) async fn ask(&mut self, question: &str) -> Result<String, Failure> {
         let mut terminal = std::io::stderr();
         let asked = terminal.write_all(question.as_bytes()).and_then(|()| terminal.flush());
         asked.map_err(Failure::failed)?;
-        self.line().await
+        let ended = || Failure::settings("there was no answer; nothing was changed");
+        self.line().await?.ok_or_else(ended)
     }
 
-    async fn line(&mut self) -> Result<String, Failure> {
+    async fn line(&mut self) -> Result<Option<String>, Failure> {
         let line = self.stop.run_until_cancelled(self.lines.next_line()).await;
         let line = line.ok_or_else(|| Failure::failed("stopped; nothing was changed"))?;
-        let line = line
-            .map_err(|error| Failure::failed(format_args!("cannot read the password: {error}")))?;
-        line.ok_or_else(|| Failure::settings("standard input has no password"))
+        line.map_err(|error| Failure::failed(format_args!("cannot read standard input: {error}")))
     }
 }
 

@@ -188,23 +188,18 @@ impl Accounts {
 }
 
 /// Has the NATS of this hub, if there is one, read its certificate again. It does not by itself.
-pub(crate) async fn reload_nats(certificates: &Path) -> Result<(), Failure> {
+/// Returns why it cannot be reached, if so.
+pub(crate) async fn reload_nats(certificates: &Path) -> Result<Option<String>, Failure> {
     let folder = certificates.with_file_name(FOLDER);
     if !folder.join(SYSTEM_URL).exists() {
-        return Ok(());
+        return Ok(None);
     }
     let tls = TlsFiles { authorities: read(&certificates.join(AUTHORITY))?, identity: None };
     let config = system_config(&folder, tls)?;
     let _lock = lock(&folder.join(LOCK))?;
     match NatsServer::connect(&config).await {
-        Ok(server) => reload(&server).await,
-        Err(InspectError::Unreachable(reason)) => {
-            tracing::warn!(
-                "NATS cannot be reached, so it reads its certificate at its next start or reload: \
-                 {reason}"
-            );
-            Ok(())
-        }
+        Ok(server) => reload(&server).await.map(|()| None),
+        Err(InspectError::Unreachable(reason)) => Ok(Some(reason)),
         Err(error) => Err(unusable(&folder, &error)),
     }
 }

@@ -2,6 +2,7 @@
 
 mod control;
 mod definitions;
+pub(crate) mod services;
 
 use std::fmt;
 use std::net::IpAddr;

@@ -1,6 +1,7 @@
-//! A hub with NATS, set up by the script and the configuration that the package and Compose use.
+//! A hub with NATS, set up by the command and the configuration that the package and Compose use.
 
 use std::fs;
+use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
 use async_nats::{Client, ConnectOptions, RequestErrorKind};
@@ -9,7 +10,6 @@ use futures_util::future::join_all;
 use resources_core::bus::inspect::Inspector;
 use resources_core::bus::{TlsFiles, inbox_prefix};
 use resources_core::test_support::{Nats, bus_config, in_time, open_bus};
-use tokio::process::Command;
 use url::Url;
 
 use super::{Broker, Hub, add_rename_and_remove, in_installer, printed, publish};
@@ -45,12 +45,9 @@ impl Hub<Server> {
     async fn with_nats() -> Self {
         let folder = tempfile::tempdir().expect("a folder");
         let root = folder.path().to_str().expect("UTF-8");
-        let programs = Path::new(env!("CARGO_BIN_EXE_resources")).parent().expect("a folder");
-        let path = format!("{}:{}", programs.display(), std::env::var("PATH").expect("a path"));
+        let group = folder.path().metadata().expect("a folder").gid().to_string();
         // The port is known only when the server runs.
-        let setup = format!(r#"NATS_GROUP=$(id -g) "{DEPLOY}/nats-setup" 1 "{root}""#);
-        let output = Command::new("sh").args(["-c", &setup]).env("PATH", path).output().await;
-        let output = output.expect("sh runs");
+        let output = run(&["hub", "nats", "1", root, "--group", &group]).await;
         assert!(output.status.success(), "{}", errors(&output));
 
         // NATS takes every included path as relative to the including file.
@@ -111,6 +108,11 @@ async fn measure(client: &Client, host: &str) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_machine_is_added_renamed_and_removed() {
     add_rename_and_remove(&Hub::with_nats().await).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_server_is_made_to_agree_with_the_record() {
+    super::record::the_broker_is_made_to_agree(&Hub::with_nats().await).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -1,0 +1,219 @@
+//! `resources backup`: saves a running hub in one file.
+
+use std::fs::{File, Permissions};
+use std::io::{self, BufWriter, IsTerminal as _};
+use std::os::fd::AsFd as _;
+use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _};
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use resources_core::bus::BusArgs;
+use resources_core::service::{Failure, Unit, now_ms};
+use tempfile::TempDir;
+use tokio_util::sync::CancellationToken;
+
+use crate::broker;
+use crate::hub::authority::{AUTHORITY, FOLDER};
+use crate::hub::backup::progress::{self, Counter, megabytes, say};
+use crate::hub::backup::{BrokerKind, Manifest, archive, contents};
+use crate::hub::closure;
+use crate::hub::files::{cannot_write, list, read};
+use crate::hub::place::{Place, SERVICES, WEB_STATE};
+use crate::hub::prepare::{self, Owned};
+use crate::hub::system::{enabled, systemctl};
+
+/// Save history, users, rules, settings, alerts, certificates and the logins of machines in one file.
+///
+/// The hub goes on meanwhile. The file has its keys, so only its owner may read it. Run it as root.
+#[derive(Debug, Args)]
+pub(crate) struct BackupArgs {
+    /// The file to write, or `-` for standard output.
+    #[arg(value_name = "FILE")]
+    file: PathBuf,
+
+    /// Make the last backup before a move: refuse all machines, which then keep their samples, wait
+    /// until history has the others, and leave the hub stopped.
+    #[arg(long = "move")]
+    moves: bool,
+
+    #[command(flatten)]
+    bus: BusArgs,
+}
+
+pub(crate) async fn run(args: BackupArgs, stop: CancellationToken) -> Result<(), Failure> {
+    let place = Place::for_root()?;
+    let target = Target::new(&args.file)?;
+    let work = async {
+        if args.moves {
+            // Not only after the hub was closed.
+            target.check_room(&manifest(place)?)?;
+            close(place, &args.bus).await?;
+        }
+        save(manifest(place)?, &target).await
+    };
+    let stopped = || Err(Failure::failed("stopped; no backup was made"));
+    let saved = stop.run_until_cancelled(work).await.unwrap_or_else(stopped);
+    if args.moves && place == Place::Package {
+        match saved {
+            Ok(()) => say("This hub is stopped and refuses its machines until it is restarted.\n"),
+            Err(_) => reopen().await.unwrap_or_else(|failure| {
+                tracing::error!("this hub stays closed until it is restarted: {failure}");
+            }),
+        }
+    }
+    saved
+}
+
+/// Where the backup goes.
+struct Target {
+    /// `None` for standard output.
+    file: Option<PathBuf>,
+    /// Has the copies of the files. Only root may enter it.
+    work: TempDir,
+}
+
+impl Target {
+    fn new(file: &Path) -> Result<Self, Failure> {
+        let file = (file != Path::new("-")).then(|| std::path::absolute(file));
+        let file = file.transpose().map_err(Failure::settings)?;
+        let folder = match &file {
+            Some(file) if file.symlink_metadata().is_ok_and(|found| !found.is_file()) => {
+                return Err(Failure::settings(format_args!(
+                    "{} is no plain file; name one, or `-` for standard output",
+                    file.display()
+                )));
+            }
+            Some(file) => file.parent().unwrap_or(file).to_owned(),
+            None if io::stdout().is_terminal() => {
+                return Err(Failure::settings("standard output is a terminal; name a file"));
+            }
+            // `/tmp` is often in memory.
+            None => std::env::var_os("TMPDIR").map_or_else(|| "/var/tmp".into(), PathBuf::from),
+        };
+        Ok(Self { file, work: work_folder(&folder)? })
+    }
+
+    fn check_room(&self, manifest: &Manifest) -> Result<(), Failure> {
+        // Compressed, history takes less than half of its room.
+        let copies = contents::bytes(manifest);
+        let needed = copies + if self.file.is_some() { copies / 2 } else { 0 };
+        let folder = self.work.path().parent().unwrap_or(self.work.path());
+        let disk =
+            rustix::fs::statvfs(folder).map_err(|error| cannot_write(folder, &error.into()))?;
+        let free = disk.f_bavail.saturating_mul(disk.f_frsize);
+        if needed <= free {
+            return Ok(());
+        }
+        let remedy = if self.file.is_some() { "name a file" } else { "set TMPDIR to a folder" };
+        Err(Failure::failed(format_args!(
+            "the backup needs {} in {}, which has {}; {remedy} on another disk",
+            megabytes(needed),
+            folder.display(),
+            megabytes(free)
+        )))
+    }
+
+    fn open(&self, partial: &Path) -> io::Result<File> {
+        if self.file.is_some() {
+            return File::options().write(true).create_new(true).mode(0o600).open(partial);
+        }
+        let output = File::from(io::stdout().as_fd().try_clone_to_owned()?);
+        if output.metadata()?.is_file() {
+            // The shell made it for everybody. Some file systems have no modes.
+            output.set_permissions(Permissions::from_mode(0o600)).ok();
+        }
+        Ok(output)
+    }
+}
+
+/// A new folder in `parent` that only root may enter, and that no backup includes.
+pub(super) fn work_folder(parent: &Path) -> Result<TempDir, Failure> {
+    let mut builder = tempfile::Builder::new();
+    builder.prefix(".resources-").suffix(".new").permissions(Permissions::from_mode(0o700));
+    builder.tempdir_in(parent).map_err(|error| cannot_write(parent, &error.kind().into()))
+}
+
+fn manifest(place: Place) -> Result<Manifest, Failure> {
+    let broker = match Owned::read()? {
+        Owned::RabbitMq(_) => Some(BrokerKind::RabbitMq),
+        Owned::Nats => Some(BrokerKind::Nats),
+        Owned::No => None,
+    };
+    Ok(Manifest {
+        made_ms: now_ms(),
+        place,
+        broker,
+        host: if place == Place::Package { own_host()? } else { None },
+        authority: read(&Path::new(FOLDER).join(AUTHORITY))?,
+        entries: contents::entries(&contents::roots(place), &contents::named_files(place)?)?,
+    })
+}
+
+/// The name under which the tracker of this machine sends.
+pub(super) fn own_host() -> Result<Option<String>, Failure> {
+    let unit = Unit::read("resources-tracker")?;
+    let named = unit.and_then(|unit| unit.variable("RESOURCES_HOST").map(str::to_owned));
+    Ok(named.or_else(|| sysinfo::System::host_name().ok()))
+}
+
+async fn save(manifest: Manifest, target: &Target) -> Result<(), Failure> {
+    target.check_room(&manifest)?;
+    let work = target.work.path();
+    let copied = || {
+        let files = list(work).unwrap_or_default();
+        files.iter().filter_map(|file| file.metadata().ok()).map(|one| one.len()).sum()
+    };
+    let (folder, total) = (work.to_owned(), contents::bytes(&manifest));
+    let copy = move || contents::copy(&manifest, &folder).map(|()| manifest);
+    let manifest = progress::show("copied", (copied, Some(total)), copy).await?;
+
+    let (total, partial) = (copied(), work.join("backup"));
+    let shown = target.file.clone().unwrap_or_else(|| "to standard output".into());
+    let output = target.open(&partial).map_err(|error| cannot_write(&shown, &error))?;
+    let (folder, counter, file) = (work.to_owned(), Counter::default(), target.file.clone());
+    let counted = counter.clone();
+    let write = move || {
+        let written = || {
+            archive::write(&manifest, &folder, BufWriter::new(&output), &counter)?;
+            let Some(file) = &file else { return Ok(()) };
+            // An older backup of that name stays until this one is whole.
+            output.sync_all()?;
+            std::fs::rename(partial, file)?;
+            File::open(file.parent().unwrap_or(file))?.sync_all()
+        };
+        written().map_err(|error| cannot_write(&shown, &error))
+    };
+    progress::show("packed", (|| counted.bytes(), Some(total)), write).await?;
+    if let Some(file) = &target.file {
+        let bytes = file.metadata().map_or(0, |found| found.len());
+        say(&format!("{} has the hub, in {}. Keep it secret.\n", file.display(), megabytes(bytes)));
+    }
+    Ok(())
+}
+
+/// Stops the flow of samples, and waits until history has the last one.
+async fn close(place: Place, bus: &BusArgs) -> Result<(), Failure> {
+    let config = broker::config(bus)?;
+    let mut history = Path::new(WEB_STATE).join("history.sqlite");
+    if place == Place::Package {
+        let unit = Unit::read("resources-web")?;
+        history = unit.and_then(|unit| unit.path("RESOURCES_HISTORY")).unwrap_or(history);
+        // The observer would notify people of every machine that falls silent.
+        systemctl("stop", &["resources-observer", "resources-tracker"]).await?;
+        closure::begin(Path::new(FOLDER), &config).await?;
+    } else if !closure::is_closed(Path::new(FOLDER)) {
+        return Err(Failure::failed(
+            "the broker still accepts machines; first run `resources hub close` in its container",
+        ));
+    }
+    say("Machines keep their samples from now on. Waiting for history …\n");
+    if history.is_file() {
+        closure::drain(&config, &history).await?;
+    }
+    if place == Place::Package { systemctl("stop", &SERVICES).await } else { Ok(()) }
+}
+
+async fn reopen() -> Result<(), Failure> {
+    let prepared = prepare::package().await;
+    systemctl("start", &enabled(&SERVICES).await).await.and(prepared)
+}

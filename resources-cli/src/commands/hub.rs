@@ -1,0 +1,117 @@
+//! `resources hub`: the steps that the package and Docker Compose run on the broker.
+
+use std::path::{Path, PathBuf};
+
+use clap::{Args, Subcommand};
+use resources_core::bus::BusArgs;
+use resources_core::service::Failure;
+use tokio_util::sync::CancellationToken;
+
+use crate::broker;
+use crate::hub::authority::FOLDER;
+use crate::hub::closure;
+use crate::hub::place::{Place, SETTINGS};
+use crate::hub::prepare::rabbitmq::{self, Opening};
+use crate::hub::prepare::{self, container, nats};
+use crate::output::print;
+
+/// Prepare the broker of this hub. The package and Docker Compose do that by themselves.
+#[derive(Debug, Args)]
+// The settings of the broker may stand behind each action.
+#[command(mut_args(|arg| arg.global(true)))]
+pub(crate) struct HubArgs {
+    #[command(subcommand)]
+    action: Action,
+
+    #[command(flatten)]
+    bus: BusArgs,
+
+    /// The folder with the hub's certificates.
+    #[arg(long, value_name = "PATH", default_value = FOLDER, hide = true)]
+    certificates: PathBuf,
+}
+
+#[derive(Debug, Subcommand)]
+enum Action {
+    /// Give the broker the logins of the services and of all machines, as at each start.
+    Prepare,
+
+    /// Open a RabbitMQ that other programs use, too, to other machines over TLS. Restarts it.
+    Open,
+
+    /// Refuse all machines until the broker's next start, before a move with Docker Compose.
+    Close,
+
+    /// Take the login of the services and the settings for TLS away from RabbitMQ. Its data stays.
+    Withdraw,
+
+    /// Make the certificate and the accounts for a NATS server of your own. Files that exist stay.
+    Nats {
+        /// The port of the server.
+        port: u16,
+
+        /// Where the folders `nats` and `tls` are made.
+        #[arg(default_value = SETTINGS)]
+        folder: PathBuf,
+
+        /// The group of the server.
+        #[arg(long, env = "NATS_GROUP", default_value = nats::GROUP)]
+        group: String,
+    },
+
+    /// The entry point of a broker's container.
+    #[command(hide = true)]
+    Run {
+        program: String,
+
+        #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
+        arguments: Vec<String>,
+    },
+
+    /// Runs beside the broker in its container.
+    #[command(hide = true)]
+    Maintain,
+}
+
+pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Failure> {
+    let config = || broker::config(&args.bus);
+    let (certificates, is_package) = (&args.certificates, Place::find() == Some(Place::Package));
+    let work = async {
+        match &args.action {
+            Action::Prepare if is_package && certificates == Path::new(FOLDER) => {
+                Place::for_root()?;
+                prepare::package().await
+            }
+            Action::Prepare => prepare::agree(certificates, &config()?).await,
+            Action::Open => {
+                let _alone = in_package()?;
+                rabbitmq::open(Opening::Always).await
+            }
+            Action::Close => {
+                closure::begin(certificates, &config()?).await?;
+                print(
+                    "The broker refuses all machines until its next start, or `resources hub prepare`.\n",
+                )
+            }
+            Action::Withdraw => {
+                let _alone = in_package()?;
+                prepare::withdraw().await
+            }
+            Action::Nats { port, folder, group } => nats::make(folder, *port, group),
+            Action::Run { program, arguments } => container::start(program, arguments).await,
+            Action::Maintain => {
+                container::maintain(&config()?).await;
+                Ok(())
+            }
+        }
+    };
+    stop.run_until_cancelled(work).await.unwrap_or_else(|| Err(Failure::failed("stopped")))
+}
+
+/// Checks that this is the hub of the package, and keeps other commands from preparing it.
+fn in_package() -> Result<std::fs::File, Failure> {
+    match Place::for_root()? {
+        Place::Package => prepare::alone(),
+        Place::Compose => Err(Failure::failed("with Docker Compose, .env configures the broker")),
+    }
+}

@@ -1,0 +1,202 @@
+//! `resources restore`: makes this machine the hub of a backup.
+
+use std::fs::{File, TryLockError};
+use std::io::{self, BufReader, IsTerminal as _, Read};
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use resources_core::contract::HostName;
+use resources_core::service::{Failure, FileLock, Unit};
+use resources_web::users::Users;
+use tokio_util::sync::CancellationToken;
+
+use super::backup::{own_host, work_folder};
+use crate::hub::authority::{AUTHORITY, FOLDER};
+use crate::hub::backup::placing::{OLD, Placed};
+use crate::hub::backup::progress::{self, Counter};
+use crate::hub::backup::{BrokerKind, Manifest, archive, contents};
+use crate::hub::files::{cannot_read, delete, list, name, read};
+use crate::hub::logins::Logins;
+use crate::hub::logins::rabbitmq::services::Contents;
+use crate::hub::place::{BROKER_URL, OBSERVER_STATE, Place, SERVICES, SETTINGS, WEB_STATE, bus_in};
+use crate::hub::prepare::rabbitmq::{self, Opening};
+use crate::hub::prepare::{self, Owned, nats};
+use crate::hub::record::Record;
+use crate::hub::system::{enabled, has_program, systemctl};
+use crate::hub::variables::set_variables;
+use crate::output::{print, time};
+
+const NATS: &str = "resources-nats";
+
+const TRACKER_SPOOL: &str = "/var/lib/resources-tracker";
+
+/// Make this machine the hub of a backup. Its machines return by themselves.
+///
+/// The whole backup is checked before anything changes. Run it as root.
+#[derive(Debug, Args)]
+pub(crate) struct RestoreArgs {
+    /// The file that `resources backup` wrote, or `-` for standard input.
+    #[arg(value_name = "FILE")]
+    file: PathBuf,
+
+    /// Restore although this hub has machines or users of its own.
+    #[arg(long)]
+    replace: bool,
+}
+
+pub(crate) async fn run(args: RestoreArgs, stop: CancellationToken) -> Result<(), Failure> {
+    let place = Place::for_root()?;
+    if place == Place::Package && Unit::read("resources-web")?.is_none() {
+        return Err(Failure::failed("systemd does not run here; run this when it does"));
+    }
+    let _stopped = if place == Place::Compose { lock_databases()? } else { Vec::new() };
+    let unchanged = |failure| Failure::failed(format_args!("{failure}. Nothing was changed"));
+    let unpacked = stop.run_until_cancelled(unpack(&args, place)).await;
+    let (manifest, placed) =
+        unpacked.unwrap_or(Err(Failure::failed("stopped"))).map_err(unchanged)?;
+
+    // From here on it does not stop half way.
+    let next = match place {
+        Place::Package => replace_hub(&manifest, placed).await.map_err(|failure| {
+            Failure::failed(format_args!("{failure}; then run this again with --replace"))
+        })?,
+        Place::Compose => {
+            placed.swap_in()?;
+            "Start it with: docker compose up -d --wait\n".to_owned()
+        }
+    };
+    let record = Record::read(Path::new(FOLDER))?;
+    let address = record.address.as_deref().unwrap_or("the address of the old hub");
+    print(&format!(
+        "This is the hub as it was at {}. Its former files are kept as {OLD}.\n{next}\
+         Machines with a login: {}. They return when {address} leads to this machine.\n",
+        time(Some(manifest.made_ms)),
+        record.logins.len()
+    ))
+}
+
+/// Checks the backup, and puts its files beside their places.
+async fn unpack(args: &RestoreArgs, place: Place) -> Result<(Manifest, Placed), Failure> {
+    let (input, total): (Box<dyn Read + Send>, _) = if args.file != Path::new("-") {
+        let file = File::open(&args.file).map_err(|error| cannot_read(&args.file, &error))?;
+        let bytes = file.metadata().ok().map(|found| found.len());
+        (Box::new(file), bytes)
+    } else if io::stdin().is_terminal() {
+        return Err(Failure::settings("standard input is a terminal; name a file"));
+    } else {
+        (Box::new(io::stdin()), None)
+    };
+    // On the disk of history, so that it is moved and not copied.
+    let work =
+        work_folder(Path::new(if place == Place::Package { "/var/lib" } else { WEB_STATE }))?;
+    let (folder, counter) = (work.path().to_owned(), Counter::default());
+    let input = BufReader::new(counter.counting(input));
+    let read = move || archive::read(input, &folder, |manifest| check_fit(manifest, place));
+    let manifest = progress::show("checked", (|| counter.bytes(), total), read).await?;
+    if !args.replace && is_in_use() {
+        return Err(Failure::failed(
+            "this hub has machines or users of its own; add --replace to put the backup in their place",
+        ));
+    }
+    if manifest.broker == Some(BrokerKind::RabbitMq) {
+        // It must answer later.
+        Contents::read().await?;
+    }
+    let placed = Placed::new(&manifest, work.path(), &contents::roots(place))?;
+    Ok((manifest, placed))
+}
+
+fn check_fit(manifest: &Manifest, place: Place) -> Result<(), Failure> {
+    if manifest.place != place {
+        let made = manifest.place.name();
+        return Err(Failure::failed(format_args!(
+            "this backup is of a hub with {made}, and this one has {}; restore it with {made}",
+            place.name()
+        )));
+    }
+    let (program, package) = match manifest.broker {
+        Some(BrokerKind::RabbitMq) => ("rabbitmqctl", "rabbitmq-server"),
+        Some(BrokerKind::Nats) => ("nats-server", "nats-server"),
+        None => return Ok(()),
+    };
+    has_program(program).then_some(()).ok_or_else(|| {
+        Failure::failed(format_args!(
+            "the machines of this backup need its kind of broker; first run `apt install {package}`"
+        ))
+    })
+}
+
+/// Whether this hub has more than a new installation. Files that cannot be read may have.
+fn is_in_use() -> bool {
+    let users = Path::new(WEB_STATE).join("users.sqlite");
+    let has_user = || Users::open(&users).map_or(true, |users| users.has_user().unwrap_or(true));
+    Record::read(Path::new(FOLDER)).map_or(true, |record| !record.logins.is_empty())
+        || (users.exists() && has_user())
+}
+
+/// Takes the locks of the services' databases, which shows that the services have stopped.
+fn lock_databases() -> Result<Vec<FileLock>, Failure> {
+    let files = [list(Path::new(WEB_STATE))?, list(Path::new(OBSERVER_STATE))?].concat();
+    let take = |file: &PathBuf| {
+        FileLock::take(file).map_err(|error| match error {
+            TryLockError::WouldBlock => {
+                Failure::failed("the hub runs; first run `docker compose down`")
+            }
+            TryLockError::Error(error) => cannot_read(file, &error),
+        })
+    };
+    files.iter().filter(|file| name(file).ends_with(".lock")).map(take).collect()
+}
+
+/// Stops the hub of the package, and starts that of the backup. Returns a note for the operator.
+async fn replace_hub(manifest: &Manifest, placed: Placed) -> Result<String, Failure> {
+    systemctl("stop", &SERVICES).await?;
+    systemctl("stop", &[NATS]).await?;
+    {
+        let _alone = prepare::alone()?;
+        let before = Owned::read()?;
+        // The streams of the same hub let history catch up; those of another one have foreign hosts.
+        if read(&Path::new(FOLDER).join(AUTHORITY))? != manifest.authority {
+            delete_messages(&before).await?;
+        }
+        placed.swap_in()?;
+        match Owned::read()? {
+            Owned::RabbitMq(_) => rabbitmq::open(Opening::IfAlone).await?,
+            // It could not read the key of its certificate any more.
+            _ if matches!(before, Owned::RabbitMq(_)) => rabbitmq::unconfigure()?,
+            _ => {}
+        }
+    }
+    systemctl("daemon-reload", &[]).await?;
+    let note = keep_name(manifest)?;
+    prepare::package().await?;
+    match Owned::read()? {
+        Owned::RabbitMq(_) => Logins::new(&bus_in(BROKER_URL)?).use_new_certificates().await?,
+        Owned::Nats => systemctl("start", &[NATS]).await?,
+        Owned::No => {}
+    }
+    systemctl("start", &enabled(&SERVICES).await).await?;
+    Ok(note)
+}
+
+async fn delete_messages(broker: &Owned) -> Result<(), Failure> {
+    let empty = |folder: &str| list(Path::new(folder))?.iter().try_for_each(|path| delete(path));
+    empty(TRACKER_SPOOL)?;
+    match broker {
+        Owned::RabbitMq(_) => Contents::read().await?.delete_messages().await,
+        Owned::Nats => empty(nats::STORE),
+        Owned::No => Ok(()),
+    }
+}
+
+/// Has this machine send under the name of the old hub, which would otherwise be called silent.
+fn keep_name(manifest: &Manifest) -> Result<String, Failure> {
+    let old = manifest.host.as_deref().and_then(|host| HostName::new(host).ok());
+    let own = own_host()?;
+    let Some(old) = old.filter(|old| Some(old.as_str()) != own.as_deref()) else {
+        return Ok(String::new());
+    };
+    let file = Path::new(SETTINGS).join("tracker.env");
+    set_variables(&file, &[("RESOURCES_HOST", Some(old.to_string()))])?;
+    Ok(format!("The page goes on calling this machine {old}, as {} says.\n", file.display()))
+}

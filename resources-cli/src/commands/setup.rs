@@ -1,0 +1,267 @@
+//! `resources setup`: opens the page of this hub to other people.
+
+mod page;
+mod questions;
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use clap::{Args, ValueEnum};
+use resources_core::service::{Failure, Unit, file_parser, now_ms};
+use resources_core::text::clean;
+use resources_web::Network;
+use resources_web::users::{HashedPassword, Role, Users};
+use tokio::net::TcpStream;
+use tokio::time::{sleep, timeout};
+use tokio_util::sync::CancellationToken;
+
+use self::page::{Https, Page};
+use self::questions::Questions;
+use super::user::password::PasswordArgs;
+use super::user::{check_free, hash, parse_name, unusable};
+use crate::hub::address;
+use crate::hub::authority::{AUTHORITY, Authority, FOLDER, is_for};
+use crate::hub::files::{delete, make_folder, read, share_folder, update};
+use crate::hub::logins::Logins;
+use crate::hub::logins::rabbitmq::services::Contents;
+use crate::hub::place::{BROKER_URL, Place, SETTINGS, WEB_STATE, bus_in};
+use crate::hub::prepare::{self, Owned};
+use crate::hub::record::{Editor, Record};
+use crate::hub::renewal::{copy_for_page, page_copy};
+use crate::hub::system::{Names, systemctl};
+use crate::hub::variables::set_variables;
+use crate::output::print;
+
+const WEB: &str = "resources-web";
+
+/// The web server is in this group, which may read the key of the page.
+const PAGE_GROUP: &str = "resources-page";
+
+const DROP_IN: &str = "/etc/systemd/system/resources-web.service.d/setup.conf";
+
+/// The web server may migrate its history before it listens.
+const START_LIMIT: Duration = Duration::from_secs(60);
+
+/// Open the page of this hub to others: with an address, a first admin and HTTPS.
+///
+/// On a terminal it asks for what the flags leave out. It can be repeated, and then keeps the former
+/// answers. Run it as root.
+#[derive(Debug, Args)]
+pub(crate) struct SetupArgs {
+    /// The name by which browsers and machines reach this hub, such as hub.example.com.
+    #[arg(long, value_name = "NAME", value_parser = address::parse)]
+    address: Option<String>,
+
+    /// Add this admin, unless the page has that user.
+    #[arg(long, value_name = "NAME", value_parser = parse_name)]
+    admin: Option<String>,
+
+    #[command(flatten)]
+    password: PasswordArgs,
+
+    /// Where the certificate of the page comes from; by default from the hub.
+    #[arg(long, value_name = "SOURCE", ignore_case = true)]
+    certificate: Option<Source>,
+
+    /// Your certificate, in PEM. The page gets a copy, and each day a renewed one.
+    #[arg(long, value_name = "PATH", requires = "tls_key", value_parser = file_parser())]
+    tls_certificate: Option<PathBuf>,
+
+    /// The key of your certificate.
+    #[arg(long, value_name = "PATH", requires = "tls_certificate", value_parser = file_parser())]
+    tls_key: Option<PathBuf>,
+
+    /// The port of the page; by default 8888.
+    #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1..))]
+    port: Option<u16>,
+
+    /// The address of a proxy on another machine.
+    #[arg(long, value_name = "NETWORK", value_parser = parse_network)]
+    trusted_proxy: Option<String>,
+
+    /// Let machines send through the port of the page: see `resources host add --via`.
+    #[arg(long, overrides_with = "no_relay")]
+    relay: bool,
+
+    /// Turn that off again.
+    #[arg(long)]
+    no_relay: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Source {
+    /// The authority of the hub signs and renews it.
+    Hub,
+    /// Your own files.
+    Files,
+    /// A proxy in front of the page has it.
+    Proxy,
+}
+
+fn parse_network(text: &str) -> Result<String, String> {
+    Network::parse(text).map(|_| clean(text).to_string())
+}
+
+pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), Failure> {
+    let unit = match Place::for_root()? {
+        Place::Package => Unit::read(WEB)?,
+        Place::Compose => {
+            return Err(Failure::failed(
+                "with Docker Compose, .env opens the page: see docs/users.md",
+            ));
+        }
+    };
+    let unit =
+        unit.ok_or_else(|| Failure::failed("systemd does not run here; run this when it does"))?;
+    prepare::package().await?;
+    // It makes its folder for the file of users.
+    systemctl("start", &[WEB]).await?;
+    let users =
+        unit.path("RESOURCES_USERS").unwrap_or_else(|| Path::new(WEB_STATE).join("users.sqlite"));
+    let users = Users::open(&users).map_err(unusable)?;
+
+    let mut questions = Questions::new(&args, &stop);
+    let page = questions.page(&Record::read(Path::new(FOLDER))?, &unit).await?;
+    check(&page).await?;
+    let admin = match questions.admin(&users).await? {
+        Some(name) => {
+            check_free(&users, &name)?;
+            Some((hash(&args.password.read(&name, &stop).await?)?, name))
+        }
+        None => None,
+    };
+
+    if let Some((password, name)) = &admin {
+        add_admin(&users, name, password)?;
+    }
+    let fingerprint = apply(&page).await?;
+    print(&summary(&page, &fingerprint))
+}
+
+/// Finds what would fail, before anything is changed.
+async fn check(page: &Page) -> Result<(), Failure> {
+    if let Https::Files(files) = &page.https {
+        resources_web::check_certificate(&files.certificate, &files.key)?;
+        if !is_for(read(&files.certificate)?.unwrap_or_default().as_bytes(), &page.address) {
+            return Err(Failure::settings(format_args!(
+                "{} is no certificate for {}; give a name that it has as the address",
+                files.certificate.display(),
+                page.address
+            )));
+        }
+    }
+    if page.port != page.former_port && TcpStream::connect(("127.0.0.1", page.port)).await.is_ok() {
+        return Err(Failure::settings(format_args!(
+            "another program has port {}; choose another one with --port",
+            page.port
+        )));
+    }
+    match Owned::read()? {
+        _ if !page.relay => Ok(()),
+        Owned::RabbitMq(_) => prepare::rabbitmq::check_guest(&Contents::read().await?),
+        Owned::Nats => Ok(()),
+        Owned::No => Err(Failure::settings(format_args!(
+            "{BROKER_URL} names a broker of yours; set RESOURCES_RELAY in web.env by hand"
+        ))),
+    }
+}
+
+fn add_admin(users: &Users, name: &str, password: &HashedPassword) -> Result<(), Failure> {
+    users.add_user(name, Role::Admin, password, now_ms()).map(drop).map_err(unusable)
+}
+
+/// Stores the settings and restarts the page with them. Returns the fingerprint of the authority.
+async fn apply(page: &Page) -> Result<String, Failure> {
+    let certificates = Path::new(FOLDER);
+    let fingerprint = provide_certificate(page, certificates)?;
+    {
+        let mut editor = Editor::open(certificates)?;
+        editor.record.address = Some(page.address.clone());
+        editor.record.relay = page.relay;
+        editor.record.page_files = page.https.files().cloned();
+        editor.store()?;
+    }
+    // The broker gets a certificate for the address, and is made safe for the relay.
+    prepare::package().await?;
+
+    let broker_port = Logins::new(&bus_in(BROKER_URL)?).tls_port();
+    let variables = page.variables(certificates, broker_port);
+    set_variables(&Path::new(SETTINGS).join("web.env"), &variables)?;
+    let drop_in = Path::new(DROP_IN);
+    drop_in.parent().map_or(Ok(()), make_folder)?;
+    update(drop_in, &page.drop_in(PAGE_GROUP), 0o644)?;
+    systemctl("daemon-reload", &[]).await?;
+    check_in_force(&variables)?;
+    systemctl("restart", &[WEB]).await?;
+    wait_until_listening(page.port).await?;
+    Ok(fingerprint)
+}
+
+/// Puts the certificate where the page reads it. Returns the fingerprint of the authority.
+fn provide_certificate(page: &Page, certificates: &Path) -> Result<String, Failure> {
+    let authority = Authority::open(certificates)?;
+    let group = Names::groups().id(PAGE_GROUP)?;
+    match &page.https {
+        Https::Hub => {
+            share_folder(&certificates.join(page::CERTIFICATE), group)?;
+            let mut certificate = authority.certificate(page::CERTIFICATE)?;
+            certificate.names.insert(page.address.clone());
+            if certificate.is_due() {
+                authority.renew(&mut certificate)?;
+            }
+        }
+        Https::Files(files) => {
+            share_folder(&page_copy(certificates), group)?;
+            copy_for_page(certificates, files)?;
+        }
+        Https::Proxy { .. } => {}
+    }
+    if page.https.files().is_none() {
+        delete(&page_copy(certificates))?;
+    }
+    authority.fingerprint()
+}
+
+/// Checks that no flag or later file of the operator overrides the `variables`.
+fn check_in_force(variables: &[(&str, Option<String>)]) -> Result<(), Failure> {
+    let unit = Unit::read(WEB)?.unwrap_or_default();
+    let differs = |(name, value): &&(&str, Option<String>)| unit.variable(name) != value.as_deref();
+    variables.iter().find(differs).map_or(Ok(()), |(name, _)| {
+        Err(Failure::failed(format_args!(
+            "{name} is also set outside of web.env; remove it where `systemctl cat {WEB}` shows it, \
+             then run this again"
+        )))
+    })
+}
+
+async fn wait_until_listening(port: u16) -> Result<(), Failure> {
+    let listening = async {
+        // The service has no event for that.
+        while TcpStream::connect(("localhost", port)).await.is_err() {
+            sleep(Duration::from_millis(100)).await;
+        }
+    };
+    timeout(START_LIMIT, listening).await.map_err(|_| {
+        Failure::failed(format_args!("the page does not start; `journalctl -u {WEB}` says why"))
+    })
+}
+
+fn summary(page: &Page, fingerprint: &str) -> String {
+    let url = page.url();
+    let https = match &page.https {
+        Https::Hub => format!("Browsers warn until they trust {FOLDER}/{AUTHORITY}.\n"),
+        Https::Files(_) => String::new(),
+        Https::Proxy { .. } => format!(
+            "Have the proxy pass requests to port {} of this machine; \
+             /usr/share/doc/resources/examples has nginx.conf and a Caddyfile.\n",
+            page.port
+        ),
+    };
+    let via =
+        if page.relay { format!(" [--via {}]", url.trim_end_matches('/')) } else { String::new() };
+    format!(
+        "{https}Add a machine with: sudo resources host add NAME{via}\n\n\
+         The page:            {url}\n\
+         The hub's authority: SHA-256 {fingerprint}\n"
+    )
+}

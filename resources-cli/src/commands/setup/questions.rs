@@ -1,0 +1,189 @@
+//! Takes each answer from its flag, else from the person at the terminal, else from the last setup.
+
+use std::io::IsTerminal as _;
+use std::net::{IpAddr, SocketAddr};
+use std::path::{Path, PathBuf};
+
+use clap::ValueEnum as _;
+use resources_core::service::{Failure, Unit};
+use resources_web::users::{AccountKind, Users};
+use tokio_util::sync::CancellationToken;
+
+use super::page::{CERTIFICATE, Https, Page};
+use super::{SetupArgs, Source, parse_name};
+use crate::commands::user::password::Input;
+use crate::commands::user::unusable;
+use crate::hub::address;
+use crate::hub::authority::FOLDER;
+use crate::hub::record::{PageFiles, Record};
+
+const DEFAULT_PORT: u16 = 8888;
+
+const SOURCES: &str = "The certificate of the page comes from
+  hub    the authority of this hub, which browsers must be told to trust
+  files  files of yours, such as those of Let's Encrypt
+  proxy  a proxy in front of the page, such as nginx or Caddy
+Certificate";
+
+pub(super) struct Questions<'a> {
+    args: &'a SetupArgs,
+    /// `None` in a script.
+    terminal: Option<Input<'a>>,
+}
+
+impl<'a> Questions<'a> {
+    pub(super) fn new(args: &'a SetupArgs, stop: &'a CancellationToken) -> Self {
+        Self { args, terminal: std::io::stdin().is_terminal().then(|| Input::new(stop)) }
+    }
+
+    pub(super) async fn page(&mut self, record: &Record, unit: &Unit) -> Result<Page, Failure> {
+        let variable = |name: &str| unit.variable(name).map(str::to_owned);
+        let listen = variable("RESOURCES_LISTEN").and_then(|text| text.parse::<SocketAddr>().ok());
+        let former_port = listen.map_or(DEFAULT_PORT, |address| address.port());
+        let has_relay = record.relay || variable("RESOURCES_RELAY").is_some();
+        Ok(Page {
+            address: self.address(record).await?,
+            https: self.https(record, unit).await?,
+            port: self.args.port.unwrap_or(former_port),
+            former_port,
+            relay: self.args.relay || (has_relay && !self.args.no_relay),
+            allowed_hosts: variable("RESOURCES_ALLOWED_HOST"),
+            base_path: variable("RESOURCES_BASE_PATH"),
+        })
+    }
+
+    async fn address(&mut self, record: &Record) -> Result<String, Failure> {
+        let question = "Name by which others reach this hub, such as hub.example.com";
+        // A guess needs a person to confirm it.
+        let guess = self.terminal.as_ref().and_then(|_| address::own()).map(|own| own.to_string());
+        let address = match &self.args.address {
+            Some(address) => address.clone(),
+            None => {
+                let default = record.address.clone().or(guess);
+                self.ask(question, "--address", default, address::parse).await?
+            }
+        };
+        if address.parse::<IpAddr>().is_ok() {
+            tracing::warn!(
+                "with the bare address {address}, a move of the hub means adding every machine again; \
+                 a name in the DNS avoids that"
+            );
+        }
+        Ok(address)
+    }
+
+    async fn https(&mut self, record: &Record, unit: &Unit) -> Result<Https, Failure> {
+        let args = self.args;
+        let (former, former_files) = former_source(record, unit);
+        let source = match args.certificate {
+            Some(source) => source,
+            None if args.tls_key.is_some() => Source::Files,
+            None if args.trusted_proxy.is_some() => Source::Proxy,
+            None => {
+                let default = former.to_possible_value().map(|value| value.get_name().to_owned());
+                let parse = |text: &str| {
+                    Source::from_str(text, true).map_err(|_| "write hub, files or proxy")
+                };
+                self.ask(SOURCES, "--certificate", default, parse).await?
+            }
+        };
+        for (is_given, flag, needed, name) in [
+            (args.tls_key.is_some(), "--tls-key", Source::Files, "files"),
+            (args.trusted_proxy.is_some(), "--trusted-proxy", Source::Proxy, "proxy"),
+        ] {
+            if is_given && source != needed {
+                return Err(Failure::settings(format_args!("{flag} needs --certificate {name}")));
+            }
+        }
+        Ok(match source {
+            Source::Hub => Https::Hub,
+            Source::Proxy => {
+                let former = unit.variable("RESOURCES_TRUSTED_PROXY").map(str::to_owned);
+                Https::Proxy { trusted: args.trusted_proxy.clone().or(former) }
+            }
+            Source::Files => {
+                let (certificate, key) = former_files.map(|one| (one.certificate, one.key)).unzip();
+                let given = args.tls_certificate.as_deref();
+                let certificate = self
+                    .file("File of the certificate", "--tls-certificate", given, certificate)
+                    .await?;
+                let key =
+                    self.file("File of its key", "--tls-key", args.tls_key.as_deref(), key).await?;
+                Https::Files(PageFiles { certificate, key })
+            }
+        })
+    }
+
+    async fn file(
+        &mut self,
+        question: &str,
+        flag: &str,
+        given: Option<&Path>,
+        former: Option<PathBuf>,
+    ) -> Result<PathBuf, Failure> {
+        let existing = |text: &str| {
+            Some(PathBuf::from(text)).filter(|path| path.is_file()).ok_or("there is no such file")
+        };
+        let path = match given {
+            Some(path) => path.to_owned(),
+            None => {
+                let default = former.map(|path| path.display().to_string());
+                self.ask(question, flag, default, existing).await?
+            }
+        };
+        // Links stay links: Let's Encrypt points them at each renewed file.
+        std::path::absolute(path).map_err(Failure::settings)
+    }
+
+    /// The name of the admin that is to be added, if any.
+    pub(super) async fn admin(&mut self, users: &Users) -> Result<Option<String>, Failure> {
+        let accounts = users.accounts(resources_core::service::now_ms()).map_err(unusable)?;
+        let mut users = accounts.iter().filter(|account| account.kind == AccountKind::User);
+        match &self.args.admin {
+            Some(name) => Ok((!users.any(|user| *user.name == **name)).then(|| name.clone())),
+            None if users.next().is_some() => Ok(None),
+            None => {
+                self.ask("Name of the first admin", "--admin", None, parse_name).await.map(Some)
+            }
+        }
+    }
+
+    /// Asks until the answer can be used. Without a terminal, `default` is the answer.
+    async fn ask<T>(
+        &mut self,
+        question: &str,
+        flag: &str,
+        default: Option<String>,
+        parse: impl Fn(&str) -> Result<T, &'static str>,
+    ) -> Result<T, Failure> {
+        let Some(terminal) = &mut self.terminal else {
+            let missing =
+                || Failure::settings(format_args!("give {flag}, or run this on a terminal"));
+            return parse(&default.ok_or_else(missing)?).map_err(|_| missing());
+        };
+        let shown = default.as_ref().map(|text| format!(" [{text}]")).unwrap_or_default();
+        let mut complaint = String::new();
+        loop {
+            let answer = terminal.ask(&format!("{complaint}{question}{shown}: ")).await?;
+            let answer = Some(answer.trim()).filter(|text| !text.is_empty()).or(default.as_deref());
+            match parse(answer.unwrap_or_default()) {
+                Ok(answer) => return Ok(answer),
+                Err(reason) => complaint = format!("That cannot be used: {reason}.\n"),
+            }
+        }
+    }
+}
+
+/// Where the page has its certificate from now, by an earlier setup or by hand.
+fn former_source(record: &Record, unit: &Unit) -> (Source, Option<PageFiles>) {
+    let files = unit.path("RESOURCES_TLS_CERTIFICATE").zip(unit.path("RESOURCES_TLS_KEY"));
+    let files = files.map(|(certificate, key)| PageFiles { certificate, key });
+    match record.page_files.clone().or(files) {
+        Some(files) if files.key.starts_with(Path::new(FOLDER).join(CERTIFICATE)) => {
+            (Source::Hub, None)
+        }
+        Some(files) => (Source::Files, Some(files)),
+        None if unit.variable("RESOURCES_ALLOWED_HOST").is_some() => (Source::Proxy, None),
+        None => (Source::Hub, None),
+    }
+}

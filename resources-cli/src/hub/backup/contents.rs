@@ -1,0 +1,192 @@
+//! Finds the files that make up a hub, and copies them while it runs.
+
+use std::fs::{self, Metadata};
+use std::os::unix::fs::MetadataExt as _;
+use std::path::{Path, PathBuf};
+
+use resources_core::service::{Failure, Unit};
+
+use super::{Entry, Kind, Manifest, Owner};
+use crate::hub::files::{cannot_read, list, name};
+use crate::hub::place::{OBSERVER_STATE, Place, SERVICES, SETTINGS, WEB_STATE};
+use crate::hub::system::Names;
+
+/// Where the container for backups has the folder of docker-compose.yml.
+const PROJECT: &str = "/compose";
+
+/// The variables that name files of settings, which may be anywhere.
+const SETTING_FILES: [&str; 8] = [
+    "RESOURCES_RULES",
+    "RESOURCES_DEFAULT_RULES",
+    "RESOURCES_THRESHOLDS",
+    "RESOURCES_TLS_CERTIFICATE",
+    "RESOURCES_TLS_KEY",
+    "RESOURCES_BROKER_CA_FILE",
+    "RESOURCES_BROKER_CERT_FILE",
+    "RESOURCES_BROKER_KEY_FILE",
+];
+
+/// The variables that name databases. Files whose names begin with theirs belong to them.
+const DATABASES: [&str; 3] = ["RESOURCES_OBSERVER_STATE", "RESOURCES_USERS", "RESOURCES_HISTORY"];
+
+/// The ends of the names of SQLite's logs, which a copy of their database includes.
+pub(super) const LOGS: [&str; 3] = ["-wal", "-shm", "-journal"];
+
+/// The ends of the names of files that only a running hub needs.
+const TRANSIENT: [&str; 5] =
+    [".lock", ".new", ".reserve", super::placing::NEW, super::placing::OLD];
+
+/// A folder that belongs to the hub alone.
+#[derive(Debug, Clone)]
+pub(crate) struct Root {
+    pub(crate) path: PathBuf,
+    /// Whether its files belong to the service that owns it.
+    pub(crate) is_state: bool,
+}
+
+/// The folders of a hub. The observer comes before the web server, which then has every alert that
+/// the observer will not publish again.
+pub(crate) fn roots(place: Place) -> Vec<Root> {
+    let settings = match place {
+        Place::Package => vec![SETTINGS.into()],
+        // Each is a volume.
+        Place::Compose => ["hub", "nats", "tls"].map(|name| Path::new(SETTINGS).join(name)).into(),
+    };
+    let settings = settings.into_iter().map(|path| Root { path, is_state: false });
+    let state = [OBSERVER_STATE, WEB_STATE].map(|path| Root { path: path.into(), is_state: true });
+    settings.chain(state).collect()
+}
+
+/// The files that the settings of the hub name, wherever they are.
+pub(crate) fn named_files(place: Place) -> Result<Vec<PathBuf>, Failure> {
+    if place == Place::Compose {
+        return files_of_project();
+    }
+    let mut files = Vec::new();
+    for service in SERVICES {
+        let Some(unit) = Unit::read(service)? else { continue };
+        // The new machine has the units of its package.
+        let is_unit = |file: &Path| file.extension().is_some_and(|end| end == "service");
+        let is_own = |file: &&PathBuf| file.starts_with("/etc") && !is_unit(file);
+        files.extend(unit.files().iter().filter(is_own).cloned());
+        files.extend(SETTING_FILES.iter().filter_map(|variable| unit.path(variable)));
+        for database in DATABASES.iter().filter_map(|variable| unit.path(variable)) {
+            let Some(folder) = database.parent().filter(|_| database.is_file()) else { continue };
+            let belongs = |file: &PathBuf| name(file).starts_with(&*name(&database));
+            files.extend(list(folder)?.into_iter().filter(belongs));
+        }
+    }
+    Ok(files)
+}
+
+fn files_of_project() -> Result<Vec<PathBuf>, Failure> {
+    let project = Path::new(PROJECT);
+    let rules = PathBuf::from(std::env::var_os("RESOURCES_RULES_FILE").unwrap_or_default());
+    let rules = project.join(rules).canonicalize().ok().filter(|path| path.starts_with(project));
+    if rules.is_none() {
+        tracing::warn!("the rules are outside of the folder of docker-compose.yml; copy them, too");
+    }
+    let files = [".env", "docker-compose.override.yml"].map(|name| project.join(name));
+    Ok(files.into_iter().chain(rules).chain(list(&project.join("tls"))?).collect())
+}
+
+/// The entries for all files in `roots`, and for those of `named` that are elsewhere.
+pub(crate) fn entries(roots: &[Root], named: &[PathBuf]) -> Result<Vec<Entry>, Failure> {
+    let mut finder = Finder { users: Names::users(), groups: Names::groups(), found: Vec::new() };
+    for root in roots {
+        finder.add_children(&root.path, root.is_state)?;
+    }
+    // The folders of the services are links.
+    let real_roots: Vec<_> =
+        roots.iter().filter_map(|root| root.path.canonicalize().ok()).collect();
+    for path in named.iter().filter(|path| path.is_absolute() && is_wanted(path)) {
+        let Ok(real) = path.canonicalize() else { continue };
+        // A link in a root stays a link, so its target is needed. Elsewhere the content replaces it.
+        let is_link_in_root = roots.iter().any(|root| path.starts_with(&root.path));
+        let is_as_written = !is_link_in_root && !path.iter().any(|part| part == "..");
+        let path = if is_as_written { path } else { &real };
+        let is_known = real_roots.iter().any(|root| real.starts_with(root))
+            || finder.found.iter().any(|entry| entry.path == *path);
+        let metadata = real.metadata().map_err(|error| cannot_read(path, &error))?;
+        if metadata.is_file() && !is_known {
+            // The operator of Compose may have another number on the new machine.
+            let folder = path.parent().and_then(|folder| folder.metadata().ok());
+            let is_of_folder = path.starts_with(PROJECT)
+                && folder.is_some_and(|folder| folder.uid() == metadata.uid())
+                && !path.starts_with(Path::new(PROJECT).join("tls"));
+            finder.add(path, Kind::File, &metadata, is_of_folder);
+        }
+    }
+    Ok(finder.found)
+}
+
+fn is_wanted(path: &Path) -> bool {
+    let name = name(path);
+    // `resources repair` keeps such files.
+    !name.contains(".damaged-")
+        && !["lock", "closed"].contains(&&*name)
+        && !LOGS.iter().chain(&TRANSIENT).any(|end| name.ends_with(end))
+}
+
+struct Finder {
+    users: Names,
+    groups: Names,
+    found: Vec<Entry>,
+}
+
+impl Finder {
+    fn add_children(&mut self, folder: &Path, is_state: bool) -> Result<(), Failure> {
+        for path in list(folder)?.iter().filter(|path| is_wanted(path)) {
+            let unreadable = |error| cannot_read(path, &error);
+            let metadata = path.symlink_metadata().map_err(unreadable)?;
+            if metadata.is_dir() {
+                self.add(path, Kind::Folder, &metadata, is_state);
+                self.add_children(path, is_state)?;
+            } else if metadata.is_file() {
+                self.add(path, Kind::File, &metadata, is_state);
+            } else if metadata.is_symlink() {
+                self.add(
+                    path,
+                    Kind::Link(path.read_link().map_err(unreadable)?),
+                    &metadata,
+                    is_state,
+                );
+            }
+        }
+        Ok(())
+    }
+
+    fn add(&mut self, path: &Path, kind: Kind, metadata: &Metadata, is_of_folder: bool) {
+        let name =
+            |names: &Names, id: u32| names.name(id).map_or_else(|| id.to_string(), Into::into);
+        let (user, group) = (name(&self.users, metadata.uid()), name(&self.groups, metadata.gid()));
+        // A file of a service must not become a program that runs as another user.
+        let mode = metadata.mode() & if kind == Kind::Folder { 0o7777 } else { 0o777 };
+        let owner = (!is_of_folder).then_some(Owner { user, group });
+        self.found.push(Entry { path: path.to_owned(), kind, mode, owner });
+    }
+}
+
+/// The bytes of the files of `manifest`, as they are now.
+pub(crate) fn bytes(manifest: &Manifest) -> u64 {
+    manifest.files().filter_map(|(entry, _)| entry.path.metadata().ok()).map(|one| one.len()).sum()
+}
+
+/// Copies the files of `manifest` into `folder`; a database as it was at one moment.
+pub(crate) fn copy(manifest: &Manifest, folder: &Path) -> Result<(), Failure> {
+    for (Entry { path, .. }, copy) in manifest.files() {
+        let copy = folder.join(copy);
+        let copied = match resources_store::is_database(path) {
+            true => resources_store::copy_database(path, &copy).map_err(|error| error.to_string()),
+            false => fs::copy(path, &copy).map(drop).map_err(|error| error.to_string()),
+        };
+        copied.map_err(|reason| {
+            Failure::failed(format_args!(
+                "cannot copy {} into {}: {reason}; `resources doctor` finds a damaged file or a full disk",
+                path.display(),
+                folder.display()
+            ))
+        })?;
+    }
+    Ok(())
+}

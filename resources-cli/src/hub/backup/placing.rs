@@ -1,0 +1,135 @@
+//! Puts the files of a backup in the place of a hub's own.
+//!
+//! First every file is put beside its place, which may fail and changes nothing. Then renames swap them
+//! in. The hub's former files stay until the next restore.
+
+use std::fs::{self, File, Permissions};
+use std::io;
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, lchown, symlink};
+use std::path::{Path, PathBuf};
+
+use resources_core::service::Failure;
+
+use super::contents::{LOGS, Root};
+use super::{Entry, Kind, Manifest};
+use crate::hub::files::{cannot_write, delete, list, make_folder, name};
+use crate::hub::system::Names;
+
+/// A folder in each root, or the end of the name of a file elsewhere.
+pub(super) const NEW: &str = ".restoring";
+pub(crate) const OLD: &str = ".replaced";
+
+/// Files that wait beside their places. They are deleted unless they are swapped in.
+#[derive(Debug)]
+pub(crate) struct Placed {
+    roots: Vec<PathBuf>,
+    /// The places of the files outside of the roots.
+    others: Vec<PathBuf>,
+}
+
+impl Placed {
+    /// Moves the unpacked files out of `folder`, and gives them their owners.
+    pub(crate) fn new(manifest: &Manifest, folder: &Path, roots: &[Root]) -> Result<Self, Failure> {
+        let roots = roots.iter().map(|root| root.path.clone()).collect();
+        let mut placed = Self { roots, others: Vec::new() };
+        for root in &placed.roots {
+            make_folder(root)?;
+            make_private(&root.join(NEW))?;
+        }
+        let (users, groups) = (Names::users(), Names::groups());
+        for (number, entry) in manifest.entries.iter().enumerate() {
+            let in_root = |root: &'_ PathBuf| {
+                Some((root.clone(), root.join(NEW).join(entry.path.strip_prefix(root).ok()?)))
+            };
+            let (home, waiting) = placed.roots.iter().find_map(in_root).unwrap_or_else(|| {
+                placed.others.push(entry.path.clone());
+                (entry.path.parent().unwrap_or(&entry.path).to_owned(), with_end(&entry.path, NEW))
+            });
+            make_folder(&home)?;
+            let owner = match &entry.owner {
+                Some(owner) => (users.id(&owner.user)?, groups.id(&owner.group)?),
+                None => {
+                    let home = home.metadata().map_err(|error| cannot_write(&home, &error))?;
+                    (home.uid(), home.gid())
+                }
+            };
+            delete(&waiting)?;
+            put(entry, &folder.join(number.to_string()), &waiting, owner)
+                .map_err(|error| cannot_write(&waiting, &error))?;
+        }
+        Ok(placed)
+    }
+
+    /// The services must have stopped.
+    pub(crate) fn swap_in(self) -> Result<(), Failure> {
+        for root in &self.roots {
+            let (new, old) = (root.join(NEW), root.join(OLD));
+            make_private(&old)?;
+            for path in list(root)?.iter().filter(|path| ![&new, &old].contains(path)) {
+                rename(path, &old.join(&*name(path)))?;
+            }
+            for path in list(&new)? {
+                rename(&path, &root.join(&*name(&path)))?;
+            }
+        }
+        for path in &self.others {
+            // SQLite would apply the log of the former database to the new one.
+            for end in LOGS.into_iter().chain([""]) {
+                let former = with_end(path, end);
+                if former.symlink_metadata().is_ok() {
+                    rename(&former, &with_end(&former, OLD))?;
+                }
+            }
+            rename(&with_end(path, NEW), path)?;
+        }
+        rustix::fs::sync();
+        Ok(())
+    }
+}
+
+impl Drop for Placed {
+    fn drop(&mut self) {
+        let others = self.others.iter().map(|path| with_end(path, NEW));
+        for waiting in self.roots.iter().map(|root| root.join(NEW)).chain(others) {
+            // The next restore tries again.
+            delete(&waiting).ok();
+        }
+    }
+}
+
+fn put(entry: &Entry, unpacked: &Path, path: &Path, (user, group): (u32, u32)) -> io::Result<()> {
+    match &entry.kind {
+        Kind::Folder => fs::create_dir(path)?,
+        Kind::Link(target) => return symlink(target, path),
+        Kind::File => {
+            // Nobody else may read it before it has its own mode.
+            fs::set_permissions(unpacked, Permissions::from_mode(0o600))?;
+            if fs::rename(unpacked, path).is_err() {
+                // It is on another disk.
+                fs::copy(unpacked, path)?;
+                File::open(path)?.sync_all()?;
+                fs::remove_file(unpacked)?;
+            }
+        }
+    }
+    lchown(path, Some(user), Some(group))?;
+    fs::set_permissions(path, Permissions::from_mode(entry.mode))
+}
+
+/// Makes an empty folder that only its owner may enter.
+fn make_private(folder: &Path) -> Result<(), Failure> {
+    delete(folder)?;
+    let made = fs::create_dir(folder);
+    let made = made.and_then(|()| fs::set_permissions(folder, Permissions::from_mode(0o700)));
+    made.map_err(|error| cannot_write(folder, &error))
+}
+
+fn rename(from: &Path, to: &Path) -> Result<(), Failure> {
+    fs::rename(from, to).map_err(|error| cannot_write(to, &error))
+}
+
+fn with_end(path: &Path, end: &str) -> PathBuf {
+    let mut name = path.as_os_str().to_owned();
+    name.push(end);
+    name.into()
+}

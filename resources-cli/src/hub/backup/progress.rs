@@ -1,0 +1,68 @@
+//! Shows on standard error how far a long step is.
+
+use std::io::{self, IsTerminal as _, Read, Write as _};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+use resources_core::service::Failure;
+use tokio::time::{Instant, interval_at};
+
+/// Counts the bytes that another thread reads.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Counter(Arc<AtomicU64>);
+
+struct Counting<R>(R, Counter);
+
+impl Counter {
+    pub(crate) fn counting<R: Read>(&self, reader: R) -> impl Read + use<R> {
+        Counting(reader, self.clone())
+    }
+
+    pub(crate) fn bytes(&self) -> u64 {
+        self.0.load(Ordering::Relaxed)
+    }
+}
+
+impl<R: Read> Read for Counting<R> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let count = self.0.read(buffer)?;
+        self.1.0.fetch_add(count as u64, Ordering::Relaxed);
+        Ok(count)
+    }
+}
+
+/// Runs `work` on another thread, and shows `step` with the bytes that are `done` of about `total`.
+pub(crate) async fn show<T: Send + 'static>(
+    step: &str,
+    (done, total): (impl Fn() -> u64, Option<u64>),
+    work: impl FnOnce() -> Result<T, Failure> + Send + 'static,
+) -> Result<T, Failure> {
+    // A terminal shows one line that changes; a log gets few lines.
+    let is_terminal = io::stderr().is_terminal();
+    let (every_ms, end) = if is_terminal { (250, "\x1b[K\r") } else { (10_000, "\n") };
+    let every = Duration::from_millis(every_ms);
+    let mut ticks = interval_at(Instant::now() + every, every);
+    let of = total.map(|total| format!(" of {}", megabytes(total))).unwrap_or_default();
+    let mut work = tokio::task::spawn_blocking(work);
+    loop {
+        tokio::select! {
+            outcome = &mut work => {
+                let end = if is_terminal { "\x1b[K\n" } else { end };
+                say(&format!("{step}: {}{end}", megabytes(done())));
+                return outcome.map_err(Failure::failed)?;
+            }
+            _ = ticks.tick() => say(&format!("{step}: {}{of}{end}", megabytes(done()))),
+        }
+    }
+}
+
+/// Standard output may be the backup itself.
+pub(crate) fn say(text: &str) {
+    // Nobody may be reading.
+    io::stderr().write_all(text.as_bytes()).ok();
+}
+
+pub(crate) fn megabytes(bytes: u64) -> String {
+    format!("{:.1} MB", bytes as f64 / 1e6)
+}

@@ -1,0 +1,166 @@
+use std::fs::{self, Permissions};
+use std::os::unix::fs::{PermissionsExt as _, symlink};
+use std::path::Path;
+
+use resources_core::service::Failure;
+use tempfile::TempDir;
+
+use super::contents::Root;
+use super::placing::Placed;
+use super::progress::Counter;
+use super::*;
+use crate::hub::files::{list, name};
+
+/// A hub in a folder, with rules that a link names outside of its settings.
+struct Hub(TempDir);
+
+impl Hub {
+    fn new() -> Self {
+        let hub = Self(tempfile::tempdir().unwrap());
+        for folder in ["etc/tls", "state", "elsewhere"] {
+            fs::create_dir_all(hub.path(folder)).unwrap();
+        }
+        for file in ["etc/tls/key", "etc/tls/lock", "elsewhere/rules", "state/history.lock"] {
+            fs::write(hub.path(file), file).unwrap();
+        }
+        hub.set_mode("etc/tls", 0o2750);
+        hub.set_mode("etc/tls/key", 0o640);
+        symlink("../elsewhere/rules", hub.path("etc/rules")).unwrap();
+        hub
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.0.path().canonicalize().unwrap().join(name)
+    }
+
+    fn set_mode(&self, name: &str, mode: u32) {
+        fs::set_permissions(self.path(name), Permissions::from_mode(mode)).unwrap();
+    }
+
+    fn mode(&self, name: &str) -> u32 {
+        self.path(name).metadata().unwrap().permissions().mode() & 0o7777
+    }
+
+    fn names(&self, folder: &str) -> Vec<String> {
+        list(&self.path(folder)).unwrap().iter().map(|path| name(path).into_owned()).collect()
+    }
+
+    fn text(&self, name: &str) -> String {
+        fs::read_to_string(self.path(name)).unwrap()
+    }
+
+    fn roots(&self) -> [Root; 2] {
+        [("etc", false), ("state", true)]
+            .map(|(name, is_state)| Root { path: self.path(name), is_state })
+    }
+
+    fn manifest(&self) -> Manifest {
+        let entries = contents::entries(&self.roots(), &[self.path("etc/rules")]).unwrap();
+        let place = Place::Package;
+        Manifest { made_ms: 1, place, broker: None, host: None, authority: None, entries }
+    }
+
+    fn backup(&self, made_by: (u32, &str)) -> Vec<u8> {
+        let (manifest, work, mut file) =
+            (self.manifest(), tempfile::tempdir().unwrap(), Vec::new());
+        contents::copy(&manifest, work.path()).unwrap();
+        archive::write_as(made_by, &manifest, work.path(), &mut file, &Counter::default()).unwrap();
+        file
+    }
+
+    fn place(&self, file: &[u8]) -> Result<Placed, Failure> {
+        let work = tempfile::tempdir().unwrap();
+        Placed::new(&archive::read(file, work.path(), |_| Ok(()))?, work.path(), &self.roots())
+    }
+}
+
+const OWN: (u32, &str) = (FORMAT, VERSION);
+
+#[test]
+fn a_restored_hub_has_the_files_of_the_backup_and_no_others() {
+    let hub = Hub::new();
+    let file = hub.backup(OWN);
+    fs::remove_dir_all(hub.path("elsewhere")).unwrap();
+    fs::write(hub.path("etc/tls/key"), "later").unwrap();
+    fs::write(hub.path("state/history-wal"), "later").unwrap();
+    hub.set_mode("etc/tls/key", 0o666);
+
+    hub.place(&file).unwrap().swap_in().unwrap();
+    assert_eq!(hub.names("etc"), [".replaced", "rules", "tls"]);
+    assert_eq!(
+        (hub.names("etc/tls"), hub.names("state")),
+        (vec!["key".into()], vec![".replaced".into()])
+    );
+    assert_eq!(hub.text("etc/tls/key"), "etc/tls/key");
+    assert_eq!((hub.mode("etc/tls"), hub.mode("etc/tls/key")), (0o2750, 0o640));
+    assert!(hub.path("etc/rules").is_symlink() && hub.text("etc/rules") == "elsewhere/rules");
+    assert_eq!(
+        (hub.text("etc/.replaced/tls/key"), hub.mode("etc/.replaced")),
+        ("later".into(), 0o700)
+    );
+    assert!(
+        hub.manifest()
+            .entries
+            .iter()
+            .all(|entry| !entry.path.starts_with(hub.path("etc/.replaced")))
+    );
+}
+
+#[test]
+fn files_that_are_not_swapped_in_leave_no_trace() {
+    let hub = Hub::new();
+    let all = || ["etc", "state", "elsewhere"].map(|folder| hub.names(folder));
+    let before = all();
+    drop(hub.place(&hub.backup(OWN)).unwrap());
+    assert_eq!(all(), before);
+
+    let mut manifest = hub.manifest();
+    manifest.entries[0].owner = Some(Owner { user: "0".into(), group: "no-such-group".into() });
+    let error = Placed::new(&manifest, Path::new("/nowhere"), &hub.roots()).unwrap_err();
+    assert!(error.to_string().contains("no-such-group"), "{error}");
+    assert_eq!(all(), before);
+}
+
+#[test]
+fn a_backup_with_any_byte_changed_or_missing_is_refused() {
+    // The head of gzip has bytes without a meaning for the content, such as a time.
+    const HEAD_BYTES: usize = 10;
+    let hub = Hub::new();
+    let (file, work) = (hub.backup(OWN), tempfile::tempdir().unwrap());
+    let read = |file: &[u8]| archive::read(file, work.path(), |_| Ok(()));
+    let whole = read(&file).unwrap();
+    let mut random = fastrand::Rng::with_seed(1);
+    let places: Vec<_> = (0..40).map(|_| random.usize(HEAD_BYTES..file.len())).collect();
+    for at in places.into_iter().chain([file.len() - 1]) {
+        assert!(read(&file[..at]).is_err(), "cut at {at}");
+        let mut changed = file.clone();
+        changed[at] ^= random.u8(1..);
+        // Another spelling of the same content, as in the padding of a block, is no damage.
+        if let Ok(manifest) = read(&changed) {
+            let is_same = |(entry, copy): (&Entry, String)| {
+                fs::read(&entry.path).unwrap() == fs::read(work.path().join(copy)).unwrap()
+            };
+            assert!(manifest == whole && manifest.files().all(is_same), "changed at {at}");
+        }
+    }
+    assert!(read(b"rules = 1").unwrap_err().to_string().contains("no backup"));
+}
+
+#[test]
+fn a_backup_whose_writer_failed_is_refused() {
+    let hub = Hub::new();
+    let (manifest, work, mut file) = (hub.manifest(), tempfile::tempdir().unwrap(), Vec::new());
+    archive::write(&manifest, work.path(), &mut file, &Counter::default()).unwrap_err();
+    let error = hub.place(&file).unwrap_err().to_string();
+    assert!(error.contains("damaged") && error.contains("key is missing"), "{error}");
+}
+
+#[test]
+fn only_a_newer_backup_is_refused() {
+    let hub = Hub::new();
+    for made_by in [(FORMAT + 1, VERSION), (FORMAT, "1000.0.0-rc.1")] {
+        let error = hub.place(&hub.backup(made_by)).unwrap_err().to_string();
+        assert!(error.contains("upgrade this hub first"), "{error}");
+    }
+    hub.place(&hub.backup((FORMAT, "0.1.1000"))).unwrap();
+}

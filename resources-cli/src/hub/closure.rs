@@ -1,0 +1,82 @@
+//! Closes the hub to its machines before a move. They keep their samples in their spools meanwhile, so
+//! the last backup and the spools together have every sample.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use resources_core::bus::BusConfig;
+use resources_core::bus::inspect::{Flow, Glimpse, InspectError, Inspector};
+use resources_core::service::Failure;
+use tokio::time::{sleep, timeout};
+
+use super::files::{delete, write};
+use super::logins::Logins;
+use super::record;
+
+/// How long the services may take for what waits at the broker.
+const LIMIT: Duration = Duration::from_secs(600);
+
+/// Time between two looks at the queue and at history. Neither has an event for other processes.
+const LOOK_EVERY: Duration = Duration::from_millis(200);
+
+/// Analyzers finish the measures that they hold within this time.
+const IN_FLIGHT: Duration = Duration::from_secs(3);
+
+/// Has the broker refuse all machines until its next start.
+pub(crate) async fn begin(certificates: &Path, config: &BusConfig) -> Result<(), Failure> {
+    let logins = Logins::beside(certificates, config);
+    logins.check_broker().await?;
+    logins.refuse_all().await?;
+    write(&mark(certificates), "", 0o600)
+}
+
+pub(super) fn end(certificates: &Path) -> Result<(), Failure> {
+    delete(&mark(certificates))
+}
+
+pub(crate) fn is_closed(certificates: &Path) -> bool {
+    mark(certificates).exists()
+}
+
+/// Exists while the hub is closed. With Compose, another container makes the backup.
+fn mark(certificates: &Path) -> PathBuf {
+    certificates.with_file_name(record::FOLDER).join("closed")
+}
+
+/// Waits until the file of `history` has all samples that the broker has now.
+pub(crate) async fn drain(config: &BusConfig, history: &Path) -> Result<(), Failure> {
+    let drained = async {
+        let last = last_analysis(config).await?;
+        while resources_web::history::stored_offset(history).map_err(Failure::failed)? < last {
+            sleep(LOOK_EVERY).await;
+        }
+        Ok(())
+    };
+    timeout(LIMIT, drained).await.unwrap_or_else(|_| {
+        Err(Failure::failed(
+            "samples still wait at the broker after ten minutes; `resources doctor` says why",
+        ))
+    })
+}
+
+/// Waits until no measure waits. Returns the offset of the newest analysis then.
+async fn last_analysis(config: &BusConfig) -> Result<Option<u64>, Failure> {
+    let unusable = |error: InspectError| {
+        Failure::failed(format_args!("cannot use the broker at {}: {error}", config.url))
+    };
+    let mut inspector = Inspector::connect(config).await.map_err(unusable)?;
+    while inspector.backlog().await.map_err(unusable)?.is_some_and(|queue| queue.measures > 0)
+        || matches!(inspector.flow().await.map_err(unusable)?, Flow::HeldBack(_))
+    {
+        sleep(LOOK_EVERY).await;
+    }
+    sleep(IN_FLIGHT).await;
+    let glimpse = inspector.glimpse(IN_FLIGHT, usize::from(u16::MAX)).await.map_err(unusable)?;
+    inspector.close().await;
+    match glimpse {
+        Glimpse::Seen(last) => Ok(last.iter().filter_map(|(_, delivery)| delivery.offset).max()),
+        Glimpse::Denied(reason) => {
+            Err(Failure::failed(format_args!("cannot read the stream of analyses: {reason}")))
+        }
+    }
+}

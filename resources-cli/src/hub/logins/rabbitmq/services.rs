@@ -1,0 +1,121 @@
+//! The login of the hub's own services at RabbitMQ, and the other users that a hub must know of.
+
+use resources_core::service::Failure;
+
+use super::control::run;
+use super::definitions::{Definitions, Login, Named, Password, Rights};
+use super::{delete, export, import};
+use crate::hub::logins::PREFIX;
+
+pub(crate) const USER: &str = "resources-services";
+pub(crate) const VIRTUAL_HOST: &str = "resources";
+
+/// The package recognises its virtual host by this when it is purged.
+const DESCRIPTION: &str = "made by the package resources";
+
+/// The user and the password of a new RabbitMQ.
+pub(crate) const GUEST: &str = "guest";
+
+/// What the RabbitMQ of this machine has.
+#[derive(Debug)]
+pub(crate) struct Contents(Definitions);
+
+impl Contents {
+    pub(crate) async fn read() -> Result<Self, Failure> {
+        export().await.map(Self)
+    }
+
+    /// Whether it has virtual hosts, users or queues of other programs.
+    pub(crate) fn is_shared(&self) -> bool {
+        let Definitions { vhosts, users, queues, .. } = &self.0;
+        let is_ours = |user: &str| [GUEST, USER].contains(&user) || user.starts_with(PREFIX);
+        vhosts.iter().any(|vhost| !["/", VIRTUAL_HOST].contains(&vhost.name.as_str()))
+            || users.iter().any(|user| !is_ours(&user.name))
+            || queues.iter().any(|queue| queue.vhost != VIRTUAL_HOST)
+    }
+
+    /// Whether the login that everybody knows may still work.
+    pub(crate) fn has_guest(&self) -> bool {
+        self.0.user(GUEST).is_some_and(|user| user.password.is_of(GUEST) != Some(false))
+    }
+
+    pub(crate) async fn delete_guest(&self) -> Result<(), Failure> {
+        delete(&[GUEST.to_owned()]).await
+    }
+
+    /// Gives the services a login with `password`, and a virtual host that holds nothing else.
+    pub(crate) async fn make_login(&self, password: &str) -> Result<(), Failure> {
+        if !self.has_virtual_host() {
+            run(&["add_vhost", VIRTUAL_HOST, "--description", DESCRIPTION], "").await?;
+        }
+        let has_password = self.0.user(USER).and_then(|user| user.password.is_of(password));
+        let rights = self.0.rights(USER, VIRTUAL_HOST);
+        if has_password == Some(true) && rights.is_some() {
+            return Ok(());
+        }
+        let own = r"^(resources(\..*)?|amq\.gen-.*)$".to_owned();
+        let write = r"^(resources(\..*)?|amq\.(direct|gen-.*))$".to_owned();
+        let rights = rights.cloned().unwrap_or(Rights { configure: own.clone(), write, read: own });
+        let login = Login { password: Password::hash(password)?, rights, topics: Vec::new() };
+        let mut definitions = Definitions::default();
+        definitions.add(USER, VIRTUAL_HOST, &login, &[]);
+        import(&definitions).await
+    }
+
+    /// Deletes the queues and streams of the services.
+    pub(crate) async fn delete_messages(&self) -> Result<(), Failure> {
+        if self.has_virtual_host() {
+            run(&["delete_vhost", VIRTUAL_HOST], "").await?;
+        }
+        Ok(())
+    }
+
+    pub(crate) async fn delete_login() -> Result<(), Failure> {
+        delete(&[USER.to_owned()]).await
+    }
+
+    fn has_virtual_host(&self) -> bool {
+        self.0.vhosts.iter().any(|vhost| vhost.name == VIRTUAL_HOST)
+    }
+}
+
+/// Definitions for RabbitMQ's start, which make `user` its administrator.
+pub(crate) fn administrator(user: &str, password: &str) -> Result<String, Failure> {
+    let all = || ".*".to_owned();
+    let rights = Rights { configure: all(), write: all(), read: all() };
+    let login = Login { password: Password::hash(password)?, rights, topics: Vec::new() };
+    let vhosts = vec![Named { name: "/".to_owned() }];
+    let mut definitions = Definitions { vhosts, ..Definitions::default() };
+    definitions.add(user, "/", &login, &["administrator"]);
+    serde_json::to_string(&definitions).map_err(Failure::failed)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_broker_with_anything_of_others_is_shared() {
+        let user = |name: &str| json!({"name": name, "password_hash": "", "tags": []});
+        let is_shared =
+            |definitions| Contents(serde_json::from_value(definitions).unwrap()).is_shared();
+        assert!(!is_shared(json!({
+            "vhosts": [{"name": "/"}, {"name": "resources"}],
+            "users": [user(GUEST), user(USER), user("tracker-db")],
+            "queues": [{"vhost": "resources"}],
+        })));
+        assert!(is_shared(json!({"vhosts": [{"name": "shop"}]})));
+        assert!(is_shared(json!({"users": [user("shop")]})));
+        assert!(is_shared(json!({"queues": [{"vhost": "/"}]})));
+    }
+
+    #[test]
+    fn guest_is_harmless_with_another_password() {
+        let with = |password| {
+            Contents(serde_json::from_str(&administrator(GUEST, password).unwrap()).unwrap())
+        };
+        assert!(with(GUEST).has_guest() && !with("with \" in it").has_guest());
+    }
+}

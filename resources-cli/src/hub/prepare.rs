@@ -1,0 +1,215 @@
+//! Makes the broker of this machine that of a hub. Every step may be repeated, and runs at each start.
+//!
+//! `rabbitmq` and `nats` write the configuration of either broker. The package runs [`package`]
+//! beside its broker; a container of Compose runs `container`, which then becomes the broker.
+
+pub(crate) mod container;
+pub(crate) mod nats;
+pub(crate) mod rabbitmq;
+
+use std::fs::File;
+use std::os::unix::fs::symlink;
+use std::path::{Path, PathBuf};
+
+use resources_core::bus::{BusConfig, Protocol};
+use resources_core::service::Failure;
+use resources_web::users::Secret;
+
+use self::rabbitmq::Opening;
+use super::authority::FOLDER;
+use super::files::{cannot_write, delete, list, lock, make_folder, name, read, write};
+use super::logins::rabbitmq::services::{Contents, USER, VIRTUAL_HOST};
+use super::logins::{Logins, reload_nats};
+use super::place::{BROKER_URL, Place, SERVICES, SETTINGS, bus_in};
+use super::record::Record;
+use super::renewal::{Renew, renew};
+use super::system::has_program;
+
+/// `nats-server.service` has the usual port.
+const NATS_PORT: u16 = 4223;
+
+/// In memory, as the disk may be full.
+const LOCK: &str = "/run/resources-hub.lock";
+
+/// The broker of the services of the package.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Owned {
+    /// This machine's RabbitMQ, with the password that the package chose.
+    RabbitMq(String),
+    /// `resources-nats.service`.
+    Nats,
+    /// A broker that the operator named.
+    No,
+}
+
+impl Owned {
+    pub(crate) fn read() -> Result<Self, Failure> {
+        let url = read(Path::new(BROKER_URL))?.unwrap_or_default();
+        let nats = Path::new(SETTINGS).join("nats");
+        let is_nats = nats.join("server.conf").exists()
+            && read(&nats.join("services-url"))?.is_some_and(|own| own == url);
+        Ok(match password_in(&url) {
+            Some(password) => Self::RabbitMq(password.to_owned()),
+            None if is_nats => Self::Nats,
+            None => Self::No,
+        })
+    }
+}
+
+fn rabbitmq_url(password: &str) -> String {
+    format!("amqp://{USER}:{password}@localhost:5672/{VIRTUAL_HOST}\n")
+}
+
+/// The password in a URL that [`rabbitmq_url`] made.
+fn password_in(url: &str) -> Option<&str> {
+    let (_, password) = url.rsplit_once('@')?.0.rsplit_once(':')?;
+    (rabbitmq_url(password).trim() == url.trim()).then_some(password)
+}
+
+/// Keeps other commands from preparing the hub.
+pub(crate) fn alone() -> Result<File, Failure> {
+    lock(Path::new(LOCK))
+}
+
+/// Gives the services of the package a broker and a login, opens the broker to other machines, and has
+/// it agree with the hub's record.
+pub(crate) async fn package() -> Result<(), Failure> {
+    let _alone = alone()?;
+    make_folder(Path::new(SETTINGS))?;
+    if !Path::new(BROKER_URL).exists() {
+        choose_broker().await?;
+    }
+    for service in SERVICES {
+        // A file of its own gives a service another login.
+        let file = url_file(service);
+        if !file.exists() {
+            link(&file, "broker-url")?;
+        }
+    }
+    let certificates = Path::new(FOLDER);
+    match Owned::read()? {
+        Owned::RabbitMq(password) => {
+            let contents = Contents::read().await?;
+            contents.make_login(&password).await?;
+            agree(certificates, &bus_in(BROKER_URL)?).await?;
+            if Record::read(certificates)?.relay {
+                rabbitmq::shut_out_guest(&contents).await?;
+            }
+        }
+        Owned::Nats => agree(certificates, &bus_in(BROKER_URL)?).await?,
+        Owned::No => return agree_with_broker_of_operator().await,
+    }
+    // The services must start without it, as on a full disk.
+    match renew(certificates, Renew::Due) {
+        Ok(renewed) if renewed.is_empty() => {}
+        Ok(_) => drop(reload_nats(certificates).await?),
+        Err(failure) => tracing::warn!("the certificates were not renewed: {failure}"),
+    }
+    Ok(())
+}
+
+/// Opens the RabbitMQ of a hub with these `certificates` to other machines, if that disturbs nobody.
+pub(crate) async fn open_rabbitmq(certificates: &Path) -> Result<(), Failure> {
+    match Place::find().filter(|_| certificates == Path::new(FOLDER)) {
+        Some(Place::Package) => {
+            let _alone = alone()?;
+            rabbitmq::open(Opening::IfAlone).await
+        }
+        Some(Place::Compose) => Err(Failure::failed(container::why_closed())),
+        None => Ok(()),
+    }
+}
+
+async fn choose_broker() -> Result<(), Failure> {
+    let (settings, file) = (Path::new(SETTINGS), Path::new(BROKER_URL));
+    if url_file("resources-analyzer").exists() {
+        // Installed by hand, the services have a broker, to which other machines may send already.
+        link(file, "analyzer-broker-url")
+    } else if settings.join("nats").is_dir() || !has_program("rabbitmqctl") {
+        nats::make(settings, NATS_PORT, nats::GROUP)?;
+        nats::make_server(settings, NATS_PORT)?;
+        link(file, "nats/services-url")
+    } else {
+        // First, as it may restart RabbitMQ.
+        rabbitmq::open(Opening::IfAlone).await?;
+        let password = Secret::random().map_err(Failure::failed)?;
+        Contents::read().await?.make_login(password.reveal()).await?;
+        write(file, &rabbitmq_url(password.reveal()), 0o600)
+    }
+}
+
+/// Gives the broker of `config` the logins of the record, and ends a [closure](super::closure).
+pub(crate) async fn agree(certificates: &Path, config: &BusConfig) -> Result<(), Failure> {
+    let missing = Logins::beside(certificates, config).agree().await?;
+    if missing > 0 {
+        tracing::info!(missing, "the broker got the logins of machines that it lacked");
+    }
+    super::closure::end(certificates)
+}
+
+/// A broker of the operator gets the logins if it is on this machine and machines were added to it.
+async fn agree_with_broker_of_operator() -> Result<(), Failure> {
+    let config = bus_in(BROKER_URL)?;
+    let has_tools = match config.url.protocol() {
+        Some(Protocol::Nats) => Path::new(SETTINGS).join("nats/system-url").exists(),
+        _ => has_program("rabbitmqctl"),
+    };
+    let agreed = async {
+        Logins::new(&config).check_broker().await?;
+        agree(Path::new(FOLDER), &config).await
+    };
+    if has_tools
+        && config.url.is_local()
+        && let Err(failure) = agreed.await
+    {
+        tracing::warn!("the broker may lack the logins of machines: {failure}");
+    }
+    Ok(())
+}
+
+/// Takes the login of the services and the settings of RabbitMQ away. All data stays.
+pub(crate) async fn withdraw() -> Result<(), Failure> {
+    rabbitmq::unconfigure()?;
+    let owned = Owned::read()?;
+    for file in list(Path::new(SETTINGS))? {
+        if name(&file).ends_with("broker-url") && file.is_symlink() {
+            delete(&file)?;
+        }
+    }
+    if let Owned::RabbitMq(_) = owned {
+        delete(Path::new(BROKER_URL))?;
+        if Contents::delete_login().await.is_err() {
+            tracing::warn!(
+                "RabbitMQ does not answer; once it runs: rabbitmqctl delete_user {USER}"
+            );
+        }
+    }
+    Ok(())
+}
+
+fn url_file(service: &str) -> PathBuf {
+    Path::new(SETTINGS).join(format!("{}-broker-url", service.trim_start_matches("resources-")))
+}
+
+fn link(path: &Path, target: &str) -> Result<(), Failure> {
+    delete(path)?;
+    symlink(target, path).map_err(|error| cannot_write(path, &error))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_url_of_the_package_has_its_password() {
+        assert_eq!(password_in(&rabbitmq_url("a-b_c")), Some("a-b_c"));
+        for url in [
+            "",
+            "amqp://resources-services:a@broker:5672/resources",
+            "amqp://other:a@localhost:5672/resources",
+            "nats://resources-services:a@localhost:4223",
+        ] {
+            assert_eq!(password_in(url), None, "{url}");
+        }
+    }
+}

@@ -1,0 +1,150 @@
+//! The start of a broker's container in Docker Compose.
+
+use std::os::unix::fs::chown;
+use std::os::unix::process::CommandExt as _;
+use std::path::Path;
+use std::process::Command;
+use std::time::Duration;
+
+use resources_core::bus::{BusConfig, Protocol};
+use resources_core::service::Failure;
+use tokio::net::TcpStream;
+use tokio::time::sleep;
+
+use super::{agree, nats, rabbitmq};
+use crate::hub::authority::{BROKER, FOLDER};
+use crate::hub::files::{cannot_write, read, update};
+use crate::hub::logins::rabbitmq::services::{GUEST, administrator};
+use crate::hub::logins::reload_nats;
+use crate::hub::place::{SETTINGS, bus_in};
+use crate::hub::renewal::{Renew, renew};
+use crate::hub::system::Names;
+
+const NATS_PORT: u16 = 4222;
+
+/// A volume that the containers of the services read, as this user.
+const SHARED: &str = "/etc/resources/broker";
+const SERVICES_USER: &str = "resources";
+
+const DEFINITIONS: &str = "/etc/rabbitmq/resources-login.json";
+
+/// RabbitMQ listens here when it has started.
+const RABBITMQ: &str = "127.0.0.1:5672";
+
+/// Time between two attempts while RabbitMQ starts. It has no event for that.
+const RETRY: Duration = Duration::from_secs(1);
+
+/// The same after RabbitMQ refused the logins.
+const RETRY_AFTER_FAILURE: Duration = Duration::from_secs(30);
+
+const DAY: Duration = Duration::from_secs(24 * 3_600);
+
+/// Why the RabbitMQ of Compose is closed to other machines, and what to do.
+pub(super) fn why_closed() -> &'static str {
+    if variable("RABBITMQ_DEFAULT_PASS", GUEST) != GUEST {
+        return "the broker runs without TLS; its log says why: docker compose logs rabbitmq";
+    }
+    "the broker still has the password that everybody knows, so it is closed to other machines; in the \
+     folder of docker-compose.yml, run: echo \"RABBITMQ_PASSWORD=$(openssl rand -hex 16)\" >> .env && \
+     docker compose up -d --wait"
+}
+
+/// Replaces this process by `program`. If that is a broker, it is prepared first, and another process
+/// [maintains](maintain) it.
+pub(crate) async fn start(program: &str, arguments: &[String]) -> Result<(), Failure> {
+    let mut command = Command::new(program);
+    command.args(arguments);
+    // The image of RabbitMQ starts it through a script.
+    let is = |broker: &str| program == broker || arguments.first().is_some_and(|one| one == broker);
+    let is_root = rustix::process::geteuid().is_root();
+    let is_open = if is("nats-server") {
+        prepare_nats().await?;
+        // Root keeps the key of the authority.
+        command.uid(Names::users().id(nats::GROUP)?).gid(Names::groups().id(nats::GROUP)?);
+        true
+    } else {
+        is("rabbitmq-server") && is_root && prepare_rabbitmq()?
+    };
+    if is_open {
+        let own = std::env::current_exe().map_err(Failure::failed)?;
+        Command::new(own).args(["hub", "maintain"]).spawn().map_err(Failure::failed)?;
+    }
+    Err(Failure::failed(format_args!("cannot start {program}: {}", command.exec())))
+}
+
+async fn prepare_nats() -> Result<(), Failure> {
+    let settings = Path::new(SETTINGS);
+    nats::make(settings, NATS_PORT, nats::GROUP)?;
+    nats::make_server(settings, NATS_PORT)?;
+    let own = settings.join("nats/services-url");
+    agree(Path::new(FOLDER), &bus_in(&own)?).await?;
+    let url = read(&own)?.unwrap_or_default();
+    let login = url.rsplit_once('@').map_or("", |(login, _)| login);
+    // The tracker has the network of the machine.
+    let published = variable("NATS_PUBLISHED", "127.0.0.1:4222");
+    for (name, address) in [("url", "nats:4222"), ("url-of-machine", &published)] {
+        write_for(SERVICES_USER, &Path::new(SHARED).join(name), &format!("{login}@{address}\n"))?;
+    }
+    Ok(())
+}
+
+/// Returns whether other machines may connect.
+fn prepare_rabbitmq() -> Result<bool, Failure> {
+    rabbitmq::unconfigure()?;
+    rabbitmq::configure(rabbitmq::DISK)?;
+    let user = variable("RABBITMQ_DEFAULT_USER", GUEST);
+    let password = variable("RABBITMQ_DEFAULT_PASS", GUEST);
+    if password == GUEST {
+        tracing::warn!("other machines cannot connect until you set RABBITMQ_PASSWORD");
+        return Ok(false);
+    }
+    // A volume that was made with another password, such as the default one, would still accept that.
+    write_for(rabbitmq::GROUP, Path::new(DEFINITIONS), &administrator(&user, &password)?)?;
+    let guest = if user == GUEST { "" } else { "loopback_users.guest = true\n" };
+    rabbitmq::configure(("login.conf", &format!("load_definitions = {DEFINITIONS}\n{guest}")))?;
+    if let Err(failure) = rabbitmq::make_certificate() {
+        tracing::warn!("the certificate of the broker was not renewed: {failure}");
+    }
+    let folder = Path::new(FOLDER).join(BROKER);
+    if ["certificate.pem", "key.pem"].iter().all(|name| folder.join(name).is_file()) {
+        rabbitmq::configure(rabbitmq::TLS)?;
+    } else {
+        tracing::warn!("the broker starts without TLS, as it has no certificate");
+    }
+    Ok(true)
+}
+
+/// Gives RabbitMQ the logins of the machines once it runs, and renews the certificates each day.
+pub(crate) async fn maintain(config: &BusConfig) {
+    let certificates = Path::new(FOLDER);
+    if config.url.protocol() == Some(Protocol::Amqp) {
+        // Earlier, `rabbitmqctl` would make a cookie that only root may read.
+        while TcpStream::connect(RABBITMQ).await.is_err() {
+            sleep(RETRY).await;
+        }
+        while let Err(failure) = agree(certificates, config).await {
+            tracing::warn!("the broker may lack the logins of machines: {failure}");
+            sleep(RETRY_AFTER_FAILURE).await;
+        }
+    }
+    loop {
+        sleep(DAY).await;
+        let renewed = async {
+            renew(certificates, Renew::Due)?;
+            reload_nats(certificates).await
+        };
+        if let Err(failure) = renewed.await {
+            tracing::warn!("the certificates were not renewed: {failure}");
+        }
+    }
+}
+
+/// Writes a file that only `user` may read.
+fn write_for(user: &str, path: &Path, text: &str) -> Result<(), Failure> {
+    update(path, text, 0o400)?;
+    chown(path, Some(Names::users().id(user)?), None).map_err(|error| cannot_write(path, &error))
+}
+
+fn variable(name: &str, default: &str) -> String {
+    std::env::var(name).ok().filter(|text| !text.is_empty()).unwrap_or_else(|| default.to_owned())
+}

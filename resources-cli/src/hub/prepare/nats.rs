@@ -1,0 +1,86 @@
+//! The files that make a NATS server that of a hub. Files that exist stay.
+
+use std::path::Path;
+
+use resources_core::service::Failure;
+use resources_web::users::Secret;
+
+use super::rabbitmq;
+use crate::hub::authority::BROKER;
+use crate::hub::files::{read, share_folder, write};
+use crate::hub::place::SETTINGS;
+use crate::hub::renewal::{Renew, renew};
+use crate::hub::system::{Names, has_program};
+
+/// The user and the group of the server.
+pub(crate) const GROUP: &str = "nats";
+
+/// Where `server.conf` has the server store its streams.
+pub(crate) const STORE: &str = "/var/lib/resources-nats";
+
+const SERVER: &str = include_str!("../../../../deploy/nats/server.conf");
+
+const NO_TRACKERS: &str =
+    "# One account for each machine, on one line. `resources host` changes this file.\n";
+
+/// Makes the certificate and the accounts of a server on `port` that `group` runs, in `settings`.
+pub(crate) fn make(settings: &Path, port: u16, group: &str) -> Result<(), Failure> {
+    let (folder, certificates) = (settings.join("nats"), settings.join("tls"));
+    let is_new = settings == Path::new(SETTINGS) && !folder.is_dir();
+    if is_new && has_program("rabbitmqctl") && rabbitmq::is_open() {
+        return Err(Failure::failed(
+            "RabbitMQ would lose the key of the hub's certificate; first run `resources hub withdraw`",
+        ));
+    }
+    let group = Names::groups().id(group)?;
+    share_folder(&folder, group)?;
+    share_folder(&certificates.join(BROKER), group)?;
+    renew(&certificates, Renew::Due)?;
+    if !folder.join("trackers.conf").exists() {
+        write(&folder.join("trackers.conf"), NO_TRACKERS, 0o640)?;
+    }
+    if folder.join("accounts.conf").exists() {
+        let url = read(&folder.join("system-url"))?.unwrap_or_default();
+        if !url.trim_end().ends_with(&format!(":{port}")) {
+            let folder = folder.display();
+            tracing::warn!(
+                "the logins exist for another port; to use {port}, write it into {folder}/*-url"
+            );
+        }
+        return Ok(());
+    }
+    let login = |name: &str| {
+        let password = Secret::random().map_err(Failure::failed)?.reveal().to_owned();
+        let url = format!("nats://resources-{name}:{password}@localhost:{port}\n");
+        write(&folder.join(format!("{name}-url")), &url, 0o600).map(|()| password)
+    };
+    // Last: with it, the others count as made.
+    write(&folder.join("accounts.conf"), &accounts(&login("system")?, &login("services")?), 0o640)
+}
+
+/// Makes the configuration of a server for Resources alone.
+pub(super) fn make_server(settings: &Path, port: u16) -> Result<(), Failure> {
+    let file = settings.join("nats/server.conf");
+    if file.exists() {
+        return Ok(());
+    }
+    write(&file, &SERVER.replace("port: 4222\n", &format!("port: {port}\n")), 0o640)
+}
+
+fn accounts(system: &str, services: &str) -> String {
+    format!(
+        r#"system_account: SYS
+accounts {{
+  SYS {{
+    users: [{{user: resources-system, password: "{system}"}}]
+  }}
+  RESOURCES {{
+    jetstream: enabled
+    users: [{{user: resources-services, password: "{services}"}}]
+    exports: [{{service: "resources.measure.>"}}]
+  }}
+  include "trackers.conf"
+}}
+"#
+    )
+}

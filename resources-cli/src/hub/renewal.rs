@@ -1,0 +1,129 @@
+//! Keeps the certificates of the hub valid, for all its names.
+
+use std::path::{Path, PathBuf};
+
+use resources_core::service::{Failure, read_text};
+
+use super::address;
+use super::authority::{Authority, BROKER, Certificate, certificates};
+use super::files::{cannot_read, update};
+use super::record::{PageFiles, Record};
+
+/// Which certificates are renewed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Renew {
+    All,
+    /// Those that are missing, end soon or lack a name.
+    Due,
+}
+
+/// Renews certificates in `folder`, and returns them. Makes the authority and the broker's certificate
+/// if there are none.
+pub(crate) fn renew(folder: &Path, which: Renew) -> Result<Vec<Certificate>, Failure> {
+    let record = Record::read(folder)?;
+    let authority = Authority::open(folder)?;
+    let mut certificates = certificates(folder)?;
+    if !certificates.iter().any(|certificate| certificate.name() == BROKER) {
+        certificates.push(authority.certificate(BROKER)?);
+    }
+    let mut renewed = Vec::new();
+    for mut certificate in certificates {
+        if certificate.names.is_empty() {
+            certificate.names.extend(own_names());
+        }
+        if certificate.name() == BROKER {
+            certificate.names.extend(addresses(&record));
+        }
+        if which == Renew::All || certificate.is_due() {
+            authority.renew(&mut certificate)?;
+            renewed.push(certificate);
+        }
+    }
+    if let Some(Err(failure)) = record.page_files.map(|files| copy_for_page(folder, &files)) {
+        tracing::warn!("the page keeps its certificate: {failure}; see `resources setup`");
+    }
+    Ok(renewed)
+}
+
+/// The names and addresses by which other machines are told to reach the hub.
+pub(crate) fn addresses(record: &Record) -> Vec<String> {
+    let named = std::env::var("RESOURCES_HUB_ADDRESS").ok();
+    let named = named.and_then(|text| address::parse(text.trim()).ok());
+    let own = address::own().map(|address| address.to_string());
+    [record.address.clone(), named, own].into_iter().flatten().collect()
+}
+
+/// What this machine calls itself.
+fn own_names() -> Vec<String> {
+    let host = sysinfo::System::host_name().unwrap_or_default();
+    let names = ["localhost", "127.0.0.1", "::1"].map(str::to_owned);
+    let own = [address::parse(&host).ok(), address::own().map(|address| address.to_string())];
+    names.into_iter().chain(own.into_iter().flatten()).collect()
+}
+
+/// The folder with the page's copy of the operator's certificate, beside that of the `certificates`.
+pub(crate) fn page_copy(certificates: &Path) -> PathBuf {
+    certificates.with_file_name("page-tls")
+}
+
+/// Copies the operator's certificate and key, which usually only root may read, for the page.
+pub(crate) fn copy_for_page(certificates: &Path, files: &PageFiles) -> Result<(), Failure> {
+    let read = |path: &Path| read_text(path).map_err(|error| cannot_read(path, &error));
+    let (certificate, key) = (read(&files.certificate)?, read(&files.key)?);
+    // The page would not start again with files that do not fit.
+    resources_web::check_certificate(&files.certificate, &files.key)?;
+    let folder = page_copy(certificates);
+    update(&folder.join("key.pem"), &key, 0o640)?;
+    update(&folder.join("certificate.pem"), &certificate, 0o644).map(drop)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::super::authority::is_for;
+    use super::super::record::Editor;
+    use super::*;
+
+    #[test]
+    fn a_new_address_renews_the_certificate_once() {
+        let folder = tempfile::tempdir().unwrap();
+        let tls = folder.path().join("tls");
+        let due = || renew(&tls, Renew::Due).unwrap().len();
+        let has = |name| is_for(&fs::read(tls.join("broker/certificate.pem")).unwrap(), name);
+        assert_eq!((due(), due()), (1, 0));
+
+        let mut editor = Editor::open(&tls).unwrap();
+        editor.record.address = Some("hub.example.com".to_owned());
+        editor.store().unwrap();
+        assert!(!has("hub.example.com"));
+        assert_eq!((due(), due()), (1, 0));
+        assert!(has("hub.example.com") && has("localhost"));
+
+        fs::write(tls.join("broker/names"), "2001:db8::7\n").unwrap();
+        assert_eq!((due(), due()), (1, 0));
+        assert!(has("2001:db8::7"));
+    }
+
+    #[test]
+    fn the_page_gets_renewed_files_only_when_they_fit() {
+        let folder = tempfile::tempdir().unwrap();
+        let tls = folder.path().join("tls");
+        let [certificate, key] = ["own.pem", "own.key"].map(|name| folder.path().join(name));
+        let mut editor = Editor::open(&tls).unwrap();
+        editor.record.page_files =
+            Some(PageFiles { certificate: certificate.clone(), key: key.clone() });
+        editor.store().unwrap();
+        fs::create_dir(page_copy(&tls)).unwrap();
+        let [old, new] = [(); 2].map(|()| rcgen::generate_simple_self_signed([]).unwrap());
+        for (signed, signing, expected) in
+            [(&old, &old, &old), (&new, &old, &old), (&new, &new, &new)]
+        {
+            fs::write(&certificate, signed.cert.pem()).unwrap();
+            fs::write(&key, signing.signing_key.serialize_pem()).unwrap();
+            renew(&tls, Renew::Due).unwrap();
+            let copy = fs::read_to_string(page_copy(&tls).join("certificate.pem")).unwrap();
+            assert_eq!(copy, expected.cert.pem());
+        }
+    }
+}

@@ -1,0 +1,78 @@
+//! The programs, users and groups of this machine.
+
+use std::fs;
+use std::path::Path;
+use std::process::Stdio;
+
+use resources_core::service::Failure;
+use tokio::process::Command;
+
+/// Runs a program to its end. The error has the first line of its complaint.
+pub(crate) async fn run(program: &str, arguments: &[&str]) -> Result<(), Failure> {
+    let output = Command::new(program).args(arguments).stdin(Stdio::null()).output().await;
+    let reason = match output {
+        Ok(output) if output.status.success() => return Ok(()),
+        Ok(output) => {
+            let text = String::from_utf8_lossy(&output.stderr);
+            text.lines().next().map_or_else(|| output.status.to_string(), str::to_owned)
+        }
+        Err(error) => error.to_string(),
+    };
+    Err(Failure::failed(format_args!("`{program} {}` failed: {reason}", arguments.join(" "))))
+}
+
+pub(crate) async fn systemctl(action: &str, units: &[&str]) -> Result<(), Failure> {
+    run("systemctl", &[&[action], units].concat()).await
+}
+
+/// Those of `units` that start with the machine. An operator may have disabled the others.
+pub(crate) async fn enabled<'a>(units: &[&'a str]) -> Vec<&'a str> {
+    let mut enabled = Vec::new();
+    for unit in units {
+        enabled.extend(systemctl("is-enabled", &[unit]).await.ok().map(|()| *unit));
+    }
+    enabled
+}
+
+pub(crate) fn has_program(name: &str) -> bool {
+    // The folders of root's programs are missing in the path of some shells.
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    let mut folders = std::env::split_paths(&path).chain(["/usr/sbin".into()]);
+    folders.any(|folder| folder.join(name).is_file())
+}
+
+/// The users or the groups of this machine. Names of other sources, such as LDAP, are missing.
+#[derive(Debug)]
+pub(crate) struct Names(Vec<(String, u32)>);
+
+impl Names {
+    pub(crate) fn users() -> Self {
+        Self::read(Path::new("/etc/passwd"))
+    }
+
+    pub(crate) fn groups() -> Self {
+        Self::read(Path::new("/etc/group"))
+    }
+
+    fn read(file: &Path) -> Self {
+        let entry = |line: &str| {
+            let mut fields = line.split(':');
+            Some((fields.next()?.to_owned(), fields.nth(1)?.parse().ok()?))
+        };
+        Self(fs::read_to_string(file).unwrap_or_default().lines().filter_map(entry).collect())
+    }
+
+    pub(crate) fn name(&self, id: u32) -> Option<&str> {
+        self.0.iter().find(|(_, known)| *known == id).map(|(name, _)| name.as_str())
+    }
+
+    /// The number of a name, which may be a number itself.
+    pub(crate) fn id(&self, name: &str) -> Result<u32, Failure> {
+        let found = self.0.iter().find(|(known, _)| known == name).map(|(_, id)| *id);
+        found.or_else(|| name.parse().ok()).ok_or_else(|| {
+            Failure::failed(format_args!(
+                "this machine has no user or group {name}; install the program that it belongs to"
+            ))
+        })
+    }
+}

@@ -1,0 +1,42 @@
+//! Changes single variables in a file of settings, and leaves the operator's other lines.
+
+use std::os::unix::fs::MetadataExt as _;
+use std::path::Path;
+
+use resources_core::service::Failure;
+
+use super::files::{read, update};
+
+/// Changes `variables` in `file`, which keeps its mode: it may have secrets.
+pub(crate) fn set_variables(
+    file: &Path,
+    variables: &[(&str, Option<String>)],
+) -> Result<(), Failure> {
+    let text = with_variables(&read(file)?.unwrap_or_default(), variables);
+    update(file, &text, file.metadata().map_or(0o644, |found| found.mode() & 0o777)).map(drop)
+}
+
+/// `text` with these variables set, or removed for `None`. Values need no quotes.
+pub(crate) fn with_variables(text: &str, variables: &[(&str, Option<String>)]) -> String {
+    let is_replaced = |line: &str| {
+        let name = line.split_once('=').map(|(name, _)| name.trim());
+        variables.iter().any(|(wanted, _)| name == Some(*wanted))
+    };
+    let kept = text.lines().filter(|line| !is_replaced(line)).map(|line| format!("{line}\n"));
+    let set =
+        variables.iter().filter_map(|(name, value)| Some(format!("{name}={}\n", value.as_ref()?)));
+    kept.chain(set).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn other_lines_stay_and_a_repeat_changes_nothing() {
+        let variables = [("A", Some("new".to_owned())), ("B", None)];
+        let text = with_variables("# A=comment\n A = old\nAB=1\nB=2\nA=again", &variables);
+        assert_eq!(text, "# A=comment\nAB=1\nA=new\n");
+        assert_eq!(with_variables(&text, &variables), text);
+    }
+}

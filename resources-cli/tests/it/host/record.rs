@@ -1,0 +1,57 @@
+//! The hub's own file is the list of logins.
+
+use std::fs;
+
+use resources_core::test_support::{in_time, open_bus};
+
+use super::{Broker, Hub, printed, publish};
+use crate::support::resources;
+
+impl<B: Broker> Hub<B> {
+    /// Runs `resources hub ACTION`.
+    async fn act(&self, action: &str) {
+        let mut command = resources(&["hub", action, "--certificates", &self.path("tls")]);
+        command.env("RESOURCES_BROKER_URL", self.broker.services_url());
+        self.broker.prepare(&mut command);
+        printed(command).await;
+    }
+
+    /// Whether the broker takes a sample of `host` with the login in `installer`.
+    async fn accepts(&self, host: &str, installer: &str) -> bool {
+        let bus = self.login(installer).await;
+        let publisher = bus.publisher();
+        let outcome = async {
+            tokio::select! {
+                published = publish(&publisher, host, 0) => published.is_ok(),
+                _ = bus.refused() => false,
+            }
+        };
+        let is_accepted = in_time("an answer", outcome).await;
+        bus.close().await;
+        is_accepted
+    }
+}
+
+pub(super) async fn the_broker_is_made_to_agree(hub: &Hub<impl Broker>) {
+    // Its link makes the queue of measures.
+    let services = open_bus(&hub.broker.services_url(), "resources");
+    in_time("a confirm", publish(&services.publisher(), "hub", 0)).await.expect("it is stored");
+    services.close().await;
+    let (certificates, file) = (hub.path("tls"), hub.path("hub/hub.json"));
+    let add =
+        async |host| hub.installer(&["add", host, "--print", "--replace"], &certificates).await;
+    let kept = add("kept.eu").await;
+    let record = fs::read(&file).expect("the record");
+    let later = add("later").await;
+
+    // As after the restore of an older backup.
+    fs::write(&file, record).expect("written");
+    hub.act("prepare").await;
+    assert!(!hub.accepts("later", &later).await);
+
+    // The broker then has no login, as after the loss of its data.
+    hub.act("close").await;
+    assert!(!hub.accepts("kept.eu", &kept).await);
+    hub.act("prepare").await;
+    assert!(hub.accepts("kept.eu", &kept).await);
+}
