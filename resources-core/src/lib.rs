@@ -29,4 +29,9 @@ pub mod fuzz {
     pub fn hide_secrets(value: &str, text: &str) -> String {
         crate::service::Secrets::likely([value]).hide(text)
     }
+
+    /// Reads `bytes` as what a relay or a proxy sends, and as their settings.
+    pub fn relay_input(bytes: &[u8]) {
+        crate::bus::relay::read_any(bytes);
+    }
 }

@@ -7,6 +7,7 @@ use std::net::IpAddr;
 use percent_encoding::percent_decode_str;
 use url::Url;
 
+use super::relay::Via;
 use crate::text::clean;
 
 /// Notices a dead peer within twice this; RabbitMQ recommends 5–20.
@@ -55,6 +56,8 @@ pub struct ServerUrl {
     pub(crate) username: String,
     /// Without a user, the token of NATS; empty without a login.
     pub(crate) password: String,
+    /// The relay through which the broker is reached.
+    pub(crate) via: Option<Box<Via>>,
     // RabbitMQ only.
     pub(crate) vhost: String,
     pub(crate) heartbeat_seconds: u16,
@@ -81,7 +84,7 @@ pub(crate) struct Host {
 /// that character, and its rest then looks like a port, a virtual host or a parameter.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
-pub struct BrokerUrlError(String);
+pub struct BrokerUrlError(pub(super) String);
 
 /// An error that ends with how to write a URL.
 fn malformed(problem: impl fmt::Display) -> BrokerUrlError {
@@ -219,6 +222,7 @@ impl ServerUrl {
             hosts: vec![Host { name, port }],
             username,
             password,
+            via: None,
             vhost,
             heartbeat_seconds: DEFAULT_HEARTBEAT_SECONDS,
             frame_max_bytes: MIN_FRAME_MAX_BYTES,
@@ -226,11 +230,21 @@ impl ServerUrl {
             inbox: None,
             replicas: 1,
         };
+        let mut headers_file = None;
         for (name, value) in url.query_pairs() {
-            match protocol {
-                Protocol::Amqp => this.set_for_amqp(&name, &value)?,
-                Protocol::Nats => this.set_for_nats(&name, &value)?,
+            match (&*name, protocol) {
+                ("via", _) => this.set_via(&value)?,
+                ("via_headers", _) => headers_file = Some(value.into_owned().into()),
+                (_, Protocol::Amqp) => this.set_for_amqp(&name, &value)?,
+                (_, Protocol::Nats) => this.set_for_nats(&name, &value)?,
             }
+        }
+        match &mut this.via {
+            Some(via) => via.headers_file = headers_file,
+            None if headers_file.is_some() => {
+                return refuse("via_headers needs via; add or remove it");
+            }
+            None => {}
         }
         // The user and password travel together in one long string, the vhost in a short one.
         for (part, text) in [("virtual host", &this.vhost), ("user name", &this.username)] {
@@ -243,6 +257,11 @@ impl ServerUrl {
 
     /// Adds the hosts of another URL of the same cluster.
     fn add_hosts(&mut self, mut other: Self) -> Result<(), BrokerUrlError> {
+        if self.via.is_some() {
+            return refuse(
+                "via: a relay leads to one broker; name one host, as in its certificate",
+            );
+        }
         let hosts = std::mem::replace(&mut other.hosts, self.hosts.clone());
         if *self != other {
             return refuse(
@@ -268,6 +287,15 @@ impl ServerUrl {
         has_user.then_some(&self.username)
     }
 
+    fn set_via(&mut self, value: &str) -> Result<(), BrokerUrlError> {
+        if !self.tls {
+            return refuse("via: a proxy could read the password; write amqps:// or tls://");
+        }
+        let via = Via::parse(value).or_else(|remedy| refuse(format!("via: {remedy}")))?;
+        self.via = Some(Box::new(via));
+        Ok(())
+    }
+
     fn set_for_nats(&mut self, name: &str, value: &str) -> Result<(), BrokerUrlError> {
         let is_word = |word: &str| {
             !word.is_empty()
@@ -284,7 +312,11 @@ impl ServerUrl {
                 Ok(replicas @ 1..=5) => self.replicas = replicas,
                 _ => return refuse("replicas: give a number from 1 to 5"),
             },
-            _ => return refuse("it has an unknown parameter; known are inbox and replicas"),
+            _ => {
+                return refuse(
+                    "it has an unknown parameter; known are inbox, replicas, via and via_headers",
+                );
+            }
         }
         Ok(())
     }
@@ -309,7 +341,8 @@ impl ServerUrl {
             },
             _ => {
                 return refuse(
-                    "it has an unknown parameter; known are heartbeat, frame_max and auth_mechanism",
+                    "it has an unknown parameter; known are heartbeat, frame_max, auth_mechanism, \
+                     via and via_headers",
                 );
             }
         }
@@ -367,16 +400,17 @@ impl fmt::Display for ServerUrl {
         let schemes = SCHEMES.into_iter().filter(|known| (known.1, known.2) == (*protocol, *tls));
         let scheme: String = schemes.map(|(scheme, ..)| scheme).collect();
         let hosts = hosts.iter().map(Host::to_string).collect::<Vec<_>>().join(",");
+        let via = self.via.as_ref().map(|via| format!("?via={via}")).unwrap_or_default();
         if *protocol == Protocol::Nats {
             return match (username.as_str(), password.as_str()) {
-                ("", "") => write!(f, "{scheme}://{hosts}"),
-                ("", _) => write!(f, "{scheme}://***@{hosts}"),
-                _ => write!(f, "{scheme}://{username}:***@{hosts}"),
+                ("", "") => write!(f, "{scheme}://{hosts}{via}"),
+                ("", _) => write!(f, "{scheme}://***@{hosts}{via}"),
+                _ => write!(f, "{scheme}://{username}:***@{hosts}{via}"),
             };
         }
         write!(f, "{scheme}://{username}:***@{hosts}/")?;
         // Shown as it must be written in the URL.
-        write!(f, "{}", vhost.replace('%', "%25").replace('/', "%2f"))
+        write!(f, "{}{via}", vhost.replace('%', "%25").replace('/', "%2f"))
     }
 }
 

@@ -29,6 +29,13 @@ pub(super) struct Access {
     pub(super) tls: TlsFiles,
 }
 
+impl Access {
+    /// The settings for TLS to the broker.
+    pub(super) fn client_config(&self) -> Result<rustls::ClientConfig, String> {
+        if self.url.via.is_some() { self.tls.pinned_config() } else { self.tls.client_config() }
+    }
+}
+
 #[derive(Debug, Default)]
 struct LastRead {
     /// The last content of each file that could be used.

@@ -7,22 +7,36 @@ use std::time::Duration;
 use tokio::net::{TcpStream, lookup_host};
 use tokio::time::timeout;
 
-use super::broker_url::{Host, ServerUrl};
+use super::broker_url::Host;
+use super::files::Access;
+use super::relay::Tunnel;
 use super::session::SessionError;
 
 /// Time limit for looking the broker's name up, and for reaching each of its addresses.
 const TCP_LIMIT: Duration = Duration::from_secs(3);
 
-/// Connects to the next node that answers; a silent one must not keep the others from being tried. An
-/// error has the reason of each, without its address, so that it is the same after each attempt.
+/// Connects to the broker: through its relay if it has one, or else as [`reach_hosts`] does.
 pub(super) async fn reach<'a>(
-    url: &'a ServerUrl,
+    Access { url, tls }: &'a Access,
     node: &mut Option<SocketAddr>,
 ) -> Result<(TcpStream, &'a Host), SessionError> {
+    if let (Some(via), Some(host)) = (&url.via, url.hosts.first()) {
+        return Ok((Tunnel::open(via, tls).await?.connect().await?, host));
+    }
+    let reached = reach_hosts(&url.hosts, node).await;
+    reached.map_err(|reasons| SessionError::unreachable(format_args!("cannot connect: {reasons}")))
+}
+
+/// Connects to the next node that answers; a silent one must not keep the others from being tried. An
+/// error has the reason of each, without its address, so that it is the same after each attempt.
+pub(super) async fn reach_hosts<'a>(
+    hosts: &'a [Host],
+    node: &mut Option<SocketAddr>,
+) -> Result<(TcpStream, &'a Host), String> {
     let silent = || format!("no answer in {TCP_LIMIT:?}");
     let mut reasons = BTreeSet::new();
     let mut nodes = Vec::new();
-    for host in &url.hosts {
+    for host in hosts {
         match timeout(TCP_LIMIT, lookup_host((host.name.as_str(), host.port))).await {
             Ok(Ok(addresses)) => nodes.extend(addresses.map(|address| (host, address))),
             Ok(Err(error)) => {
@@ -35,7 +49,7 @@ pub(super) async fn reach<'a>(
     }
     let addresses: Vec<SocketAddr> = nodes.iter().map(|(_, address)| *address).collect();
     // Any of several hosts is the first, so that the nodes of a cluster share the load.
-    let first = if url.hosts.len() > 1 { fastrand::usize(..) } else { 0 };
+    let first = if hosts.len() > 1 { fastrand::usize(..) } else { 0 };
     nodes.rotate_left(next_node(&addresses, *node, first));
     for (host, address) in nodes {
         match timeout(TCP_LIMIT, TcpStream::connect(address)).await {
@@ -54,8 +68,7 @@ pub(super) async fn reach<'a>(
     if reasons.is_empty() {
         reasons.insert("the name has no address".to_owned());
     }
-    let reasons = reasons.into_iter().collect::<Vec<_>>().join("; ");
-    Err(SessionError::unreachable(format_args!("cannot connect: {reasons}")))
+    Err(reasons.into_iter().collect::<Vec<_>>().join("; "))
 }
 
 /// The index of the node to try first: the one behind `last`, or by the number `first` when `last` is

@@ -26,6 +26,10 @@ pub struct BusArgs {
     ///
     /// NATS: `nats://token@host` logs in with a token. The query may set `inbox` (a prefix) and
     /// `replicas` (of new streams).
+    ///
+    /// Both: `via=https://hub.example.com` in the query reaches the broker through the relay of that
+    /// page, and through the proxy of `HTTPS_PROXY`. It needs TLS and `--broker-ca-file`.
+    /// `via_headers` names a file with more headers for that request.
     // A string here: an error of the argument parser would print the password.
     #[arg(
         long,
@@ -149,6 +153,9 @@ impl BusArgs {
         };
         let tls =
             TlsFiles { authorities: files.read_authorities()?, identity: files.read_identity()? };
+        if let Some(via) = url.server().and_then(|url| url.via.as_ref()) {
+            super::relay::check(via, &tls).map_err(BrokerUrlError)?;
+        }
         let names = Names::new(&self.exchange)
             .ok_or_else(|| BusSettingsError::Exchange(self.exchange.clone()))?;
         let application = application.to_owned();

@@ -29,10 +29,27 @@ impl TlsFiles {
     /// # Errors
     /// Says which text cannot be used. It quotes none, as one is a private key.
     pub(super) fn client_config(&self) -> Result<ClientConfig, String> {
-        let invalid = || "a certificate or the private key is no valid PEM text".to_owned();
         let mut roots = RootCertStore::empty();
         // A certificate of the system that cannot be read is one less to trust.
         roots.add_parsable_certificates(load_native_certs().certs);
+        self.config_with(roots)
+    }
+
+    /// The same without the authorities of the system, for the broker behind a relay. A proxy that ends
+    /// TLS has a certificate of one of those for the hub's name, and could pose as the broker.
+    pub(super) fn pinned_config(&self) -> Result<ClientConfig, String> {
+        if self.authorities.is_none() {
+            return Err(
+                "behind a relay (via), only the broker's own authority is trusted; name its \
+                        file with --broker-ca-file"
+                    .to_owned(),
+            );
+        }
+        self.config_with(RootCertStore::empty())
+    }
+
+    fn config_with(&self, mut roots: RootCertStore) -> Result<ClientConfig, String> {
+        let invalid = || "a certificate or the private key is no valid PEM text".to_owned();
         if let Some(pem) = &self.authorities {
             roots.add_parsable_certificates(certificates(pem.as_bytes()).ok_or_else(invalid)?);
         }

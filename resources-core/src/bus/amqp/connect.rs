@@ -174,16 +174,17 @@ async fn read_greeting(mut stream: impl AsyncRead + AsyncWrite + Unpin) -> io::R
 /// Reaches the broker, with TLS when its URL says so; see [`connect`] for `node`. Gives a second handle
 /// of the socket, too.
 async fn open(
-    Access { url, tls }: &Access,
+    access: &Access,
     node: &mut Option<SocketAddr>,
 ) -> Result<(AsyncTcpStream<Compat<TcpStream>>, Socket), SessionError> {
-    let (tcp, host) = reach(url, node).await?;
+    let url = &access.url;
+    let (tcp, host) = reach(access, node).await?;
     let hangup = prepare(&tcp, url).map_err(|error| unreachable("cannot set up", &error))?;
 
     let stream = AsyncTcpStream::Plain(tcp.compat());
     let stream = if url.tls {
         // Not `into_tls`, which fails on a system without authorities of its own.
-        let tls = tls.client_config().map_err(|reason| unreachable("TLS", &reason))?;
+        let tls = access.client_config().map_err(|reason| unreachable("TLS", &reason))?;
         timeout(HANDSHAKE_LIMIT, stream.into_rustls(&tls.into(), &host.name))
             .await
             .map_err(|_| unreachable("no TLS handshake", &format!("{HANDSHAKE_LIMIT:?} are over")))?

@@ -143,7 +143,7 @@ fn nats_is_chosen_by_the_scheme_and_shown_without_its_secret() {
     }
     for (text, expected) in [
         ("nats://me:hunter2@hub/%2f", "no virtual hosts"),
-        ("nats://hunter2@hub?heartbeat=5", "inbox and replicas"),
+        ("nats://hunter2@hub?heartbeat=5", "inbox, replicas"),
         ("nats://hub?inbox=_INBOX.>", "without wildcards"),
         ("nats://hub?replicas=0", "from 1 to 5"),
         ("nats://hunter2@one,nats://two", "name all hosts in one"),

@@ -23,7 +23,7 @@ const LIMIT: Duration = Duration::from_secs(10);
 const MAX_GREETING_BYTES: u64 = 65_536;
 
 pub(in crate::bus) async fn greet(access: &Access) -> Result<Greeting, SessionError> {
-    let (tcp, host) = reach(&access.url, &mut None).await?;
+    let (tcp, host) = reach(access, &mut None).await?;
     let greeting = timeout(LIMIT, read(tcp, &host.name, access)).await;
     let greeting =
         greeting.unwrap_or_else(|_| Err(io::Error::other(format!("{LIMIT:?} are over"))));
@@ -42,7 +42,7 @@ async fn read(mut tcp: TcpStream, host: &str, access: &Access) -> io::Result<Gre
     if !info.tls_required && !info.tls_available {
         return Err(io::Error::other("the server does not offer TLS"));
     }
-    let config = access.tls.client_config().map_err(io::Error::other)?;
+    let config = access.client_config().map_err(io::Error::other)?;
     let name = ServerName::try_from(host.to_owned()).map_err(io::Error::other)?;
     let stream = TlsConnector::from(Arc::new(config)).connect(name, tcp).await?;
     let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();

@@ -13,6 +13,7 @@ use tokio::time::{sleep, timeout};
 use super::store::HEADER_BYTES;
 use crate::bus::broker_url::{Host, ServerUrl};
 use crate::bus::files::Access;
+use crate::bus::relay::Tunnel;
 use crate::bus::session::SessionError;
 use crate::contract::MAX_BODY_BYTES;
 
@@ -65,8 +66,20 @@ pub(super) async fn log_in(
             on_event(event);
             ready(())
         });
-        let reason = match timeout(HOST_LIMIT, options.connect(format!("nats://{host}"))).await {
+        let (options, address, tunnel) = match &access.url.via {
+            Some(via) => {
+                let tunnel = Tunnel::open(via, &access.tls).await?;
+                let address = tunnel.address.to_string();
+                (options.tls_server_name(&host.name), address, Some(tunnel.start(None)))
+            }
+            None => (options, host.to_string(), None),
+        };
+        let reason = match timeout(HOST_LIMIT, options.connect(format!("nats://{address}"))).await {
             Ok(Ok(client)) => {
+                // From now on it ends with the client's connection.
+                if let Some(tunnel) = tunnel {
+                    tunnel.detach();
+                }
                 check_version(&client.server_info().version)?;
                 return check_max_payload(client.max_payload()).map(|()| client);
             }
@@ -113,7 +126,8 @@ fn explain(words: &str) -> String {
     }
 }
 
-fn options(Access { url, tls }: &Access) -> Result<ConnectOptions, SessionError> {
+fn options(access: &Access) -> Result<ConnectOptions, SessionError> {
+    let Access { url, tls } = access;
     let mut login = Auth::new();
     match url.user() {
         Some(user) => {
@@ -135,7 +149,7 @@ fn options(Access { url, tls }: &Access) -> Result<ConnectOptions, SessionError>
     if !url.tls && tls.authorities.is_none() && tls.identity.is_none() {
         return Ok(options);
     }
-    let config = tls.client_config();
+    let config = access.client_config();
     let config =
         config.map_err(|reason| SessionError::unreachable(format_args!("TLS: {reason}")))?;
     let options = options.tls_client_config(config);

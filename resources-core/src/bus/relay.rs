@@ -1,0 +1,173 @@
+//! Reaches the broker through the relay of a hub's web server: a WebSocket over HTTPS, with the
+//! broker's own TLS inside.
+//!
+//! lapin and async-nats take only TCP connections. So each tunnel has a port on loopback that accepts
+//! one connection. That connection carries TLS from end to end, so another program that takes the port
+//! first gains no login and reads nothing.
+
+mod frames;
+mod http;
+mod proxy;
+mod via;
+
+use std::io;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::FutureExt as _;
+use futures_util::future::BoxFuture;
+use rustls::pki_types::ServerName;
+use tokio::net::{TcpListener, TcpStream};
+use tokio::task::spawn_blocking;
+use tokio::time::timeout;
+use tokio_rustls::TlsConnector;
+use tokio_rustls::client::TlsStream;
+use tokio_util::task::AbortOnDropHandle;
+
+use self::proxy::Proxy;
+pub use self::via::{RELAY_PATH, Via};
+use super::reach::reach_hosts;
+use super::session::SessionError;
+use super::tls::TlsFiles;
+
+/// Time limit for each of the proxy's answer, the TLS handshake and the relay's answer.
+const STEP_LIMIT: Duration = Duration::from_secs(10);
+
+/// An open WebSocket to the relay, and the port on loopback that leads into it.
+pub(super) struct Tunnel {
+    socket: Box<TlsStream<TcpStream>>,
+    entrance: TcpListener,
+    pub(super) address: SocketAddr,
+}
+
+impl Tunnel {
+    /// Boxed, so that a direct connection does not pay for its state.
+    pub(super) fn open<'a>(
+        via: &'a Via,
+        tls: &'a TlsFiles,
+    ) -> BoxFuture<'a, Result<Self, SessionError>> {
+        async move {
+            let proxy = Proxy::from_environment(&via.host).map_err(SessionError::Unreachable)?;
+            let socket = open_socket(via, proxy.as_ref(), tls).await;
+            let socket = Box::new(socket.map_err(SessionError::Unreachable)?);
+            let entrance = TcpListener::bind(SocketAddr::from((Ipv4Addr::LOCALHOST, 0))).await;
+            let entrance = entrance.map_err(no_loopback)?;
+            Ok(Self { socket, address: entrance.local_addr().map_err(no_loopback)?, entrance })
+        }
+        .boxed()
+    }
+
+    /// A connection to the broker. The tunnel ends with it.
+    pub(super) async fn connect(self) -> Result<TcpStream, SessionError> {
+        let tcp = TcpStream::connect(self.address).await.map_err(no_loopback)?;
+        self.start(Some(tcp.local_addr().map_err(no_loopback)?)).detach();
+        Ok(tcp)
+    }
+
+    /// Carries the first connection to [`address`](Self::address), if it comes from `client`. Without
+    /// a `client`, drop the handle when your own connection fails: a stranger may have been first.
+    pub(super) fn start(self, client: Option<SocketAddr>) -> AbortOnDropHandle<()> {
+        let Self { socket, entrance, .. } = self;
+        let carry = async move {
+            let (mut tcp, peer) = entrance.accept().await?;
+            drop(entrance);
+            if client.is_some_and(|client| client != peer) {
+                return Err(io::Error::other("another program connected first"));
+            }
+            tcp.set_nodelay(true)?;
+            let (mut from_client, mut to_client) = tcp.split();
+            let (mut from_relay, mut to_relay) = tokio::io::split(socket);
+            frames::carry((&mut from_client, &mut to_client), (&mut from_relay, &mut to_relay))
+                .await
+        };
+        AbortOnDropHandle::new(tokio::spawn(carry.map(|ended| {
+            if let Err(error) = ended {
+                tracing::debug!(%error, "the connection to the relay ended");
+            }
+        })))
+    }
+}
+
+/// Checks at the start what every connection will need.
+pub(super) fn check(via: &Via, tls: &TlsFiles) -> Result<(), String> {
+    tls.pinned_config()?;
+    Proxy::from_environment(&via.host)?;
+    via.headers().map(drop)
+}
+
+fn no_loopback(error: io::Error) -> SessionError {
+    SessionError::unreachable(format_args!("the relay needs a port on 127.0.0.1: {error}"))
+}
+
+async fn open_socket(
+    via: &Via,
+    proxy: Option<&Proxy>,
+    tls: &TlsFiles,
+) -> Result<TlsStream<TcpStream>, String> {
+    let for_thread = via.clone();
+    // On another thread, as a disk may be slow.
+    let headers = spawn_blocking(move || for_thread.headers()).await;
+    let headers = headers.map_err(|error| error.to_string())??;
+    // The client's certificate is for the broker alone.
+    let config = TlsFiles { identity: None, ..tls.clone() }.client_config()?;
+    let name = ServerName::try_from(via.host.name.clone()).map_err(|error| error.to_string())?;
+
+    let tcp = reach(via, proxy).await;
+    let tcp = tcp.map_err(|reason| format!("{} {via}: {reason}", Via::UNREACHABLE))?;
+    let handshake = TlsConnector::from(Arc::new(config)).connect(name, tcp);
+    let mut socket = in_time(handshake).await.map_err(|reason| {
+        let remedy = if reason.contains("UnknownIssuer") {
+            "; add the authority of that server, or of a proxy that ends TLS, to those of the system"
+        } else {
+            ""
+        };
+        format!("no TLS to the relay at {via}: {reason}{remedy}")
+    })?;
+    let answer = in_time(http::ask(&mut socket, &http::upgrade_request(via, &headers))).await;
+    let answer = answer.map_err(|reason| format!("the relay at {via}: {reason}"))?;
+    match answer.relay_problem() {
+        None => Ok(socket),
+        Some(problem) => Err(format!("the relay at {via} answers {}: {problem}", answer.status)),
+    }
+}
+
+/// A connection to the web server, directly or through `proxy`.
+async fn reach(via: &Via, proxy: Option<&Proxy>) -> Result<TcpStream, String> {
+    let first = proxy.map_or(&via.host, |proxy| &proxy.host);
+    let tcp = reach_hosts(std::slice::from_ref(first), &mut None).await.and_then(|(tcp, _)| {
+        tcp.set_nodelay(true).map(|()| tcp).map_err(|error| error.to_string())
+    });
+    let Some(proxy) = proxy else { return tcp };
+    let failed = |reason: String| format!("the proxy {first} of HTTPS_PROXY: {reason}");
+    let mut tcp = tcp.map_err(failed)?;
+    let answer = in_time(http::ask(&mut tcp, &proxy.request(&via.host))).await.map_err(failed)?;
+    match answer.proxy_problem() {
+        None => Ok(tcp),
+        Some(problem) => Err(failed(format!("it answers {}: {problem}", answer.status))),
+    }
+}
+
+async fn in_time<T>(step: impl Future<Output = io::Result<T>>) -> Result<T, String> {
+    match timeout(STEP_LIMIT, step).await {
+        Ok(outcome) => outcome.map_err(|error| error.to_string()),
+        Err(_) => Err(format!("no answer in {STEP_LIMIT:?}")),
+    }
+}
+
+/// Reads `bytes` as each input of this module. For fuzzing.
+pub(crate) fn read_any(bytes: &[u8]) {
+    let text = String::from_utf8_lossy(bytes);
+    if let Some(answer) = http::Answer::parse(&text) {
+        drop((answer.relay_problem(), answer.proxy_problem()));
+    }
+    drop((Via::parse(&text), via::header_lines(&text), Proxy::parse(&text)));
+    for name in ["hub.example.com", "192.0.2.1", "2001:db8::1"] {
+        proxy::is_exempt(&super::broker_url::Host { name: name.to_owned(), port: 443 }, &text);
+    }
+    let (mut rest, mut sink) = (bytes, tokio::io::sink());
+    while let Some(Ok(_)) = frames::receive(&mut rest, &mut sink).now_or_never() {}
+}
+
+#[cfg(test)]
+mod tests;

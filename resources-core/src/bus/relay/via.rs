@@ -1,0 +1,112 @@
+//! The address of a relay, and the headers that a proxy in front of it asks for.
+
+use std::fmt;
+use std::path::PathBuf;
+
+use url::Url;
+
+use crate::bus::broker_url::Host;
+use crate::service::read_text;
+
+/// The path of the relay, below that of the page.
+pub const RELAY_PATH: &str = "/relay";
+
+/// Headers that the request for a WebSocket has already, or that would give it a body.
+const OWN_HEADERS: [&str; 6] =
+    ["host", "upgrade", "connection", "origin", "content-length", "transfer-encoding"];
+
+/// The page of a hub whose web server relays connections to its broker.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Via {
+    pub(super) host: Host,
+    /// Host and port as the header `Host` has them.
+    pub(super) authority: String,
+    /// The path of the page, without a slash at its end.
+    pub(super) base: String,
+    pub(in crate::bus) headers_file: Option<PathBuf>,
+}
+
+impl Via {
+    /// How the reason of a link begins when no web server answered. Other reasons are about an answer.
+    pub const UNREACHABLE: &str = "cannot reach the relay at";
+
+    /// Reads the address of the page, such as `https://hub.example.com/monitor`. Its text needs no
+    /// escapes in the query of a URL, or in quotes of a shell.
+    ///
+    /// # Errors
+    /// Says how to write one. Does not quote the text, which may hold a password.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        let is_plain = |text: &str| {
+            text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._~/:[]".contains(&byte))
+        };
+        let url = Url::parse(text).ok().filter(|url| url.scheme() == "https");
+        // A login, a query and a fragment each need another character.
+        let via = url.filter(|url| is_plain(url.as_str())).and_then(|url| {
+            let name = url.host_str()?;
+            let port = url.port().map(|port| format!(":{port}")).unwrap_or_default();
+            Some(Self {
+                host: Host {
+                    name: name.trim_matches(['[', ']']).to_owned(),
+                    port: url.port_or_known_default()?,
+                },
+                authority: format!("{name}{port}"),
+                base: url.path().trim_end_matches('/').to_owned(),
+                headers_file: None,
+            })
+        });
+        via.ok_or_else(|| {
+            "write the address of the hub's page without a login or a query, such as \
+             https://hub.example.com"
+                .to_owned()
+        })
+    }
+
+    /// The name or address of the web server.
+    #[must_use]
+    pub fn host(&self) -> &str {
+        &self.host.name
+    }
+
+    /// The headers in the file at `path`, each as `Name: value`.
+    ///
+    /// # Errors
+    /// Names the file and the line, but no value: these are secrets.
+    pub fn read_headers(path: &std::path::Path) -> Result<Vec<String>, String> {
+        let lines = read_text(path).map_err(|error| error.to_string());
+        let lines = lines.and_then(|text| header_lines(&text));
+        lines.map_err(|reason| format!("the headers for the relay in {}: {reason}", path.display()))
+    }
+
+    pub(super) fn headers(&self) -> Result<Vec<String>, String> {
+        self.headers_file.as_deref().map_or(Ok(Vec::new()), Self::read_headers)
+    }
+}
+
+pub(super) fn header_lines(text: &str) -> Result<Vec<String>, String> {
+    let mut headers = Vec::new();
+    for (index, line) in text.lines().map(str::trim).enumerate() {
+        if line.is_empty() || line.starts_with('#') {
+            continue;
+        }
+        let (name, value) = line.split_once(':').unwrap_or_default();
+        let (lower, value) = (name.to_ascii_lowercase(), value.trim());
+        let is_valid = !name.is_empty()
+            && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte))
+            && !value.is_empty()
+            && value.bytes().all(|byte| byte == b' ' || byte.is_ascii_graphic());
+        if !is_valid {
+            return Err(format!("line {} is no header; write `Name: value` in ASCII", index + 1));
+        }
+        if OWN_HEADERS.contains(&&*lower) || lower.starts_with("sec-websocket-") {
+            return Err(format!("line {}: {name} cannot be set; remove it", index + 1));
+        }
+        headers.push(format!("{name}: {value}"));
+    }
+    Ok(headers)
+}
+
+impl fmt::Display for Via {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "https://{}{}", self.authority, self.base)
+    }
+}
