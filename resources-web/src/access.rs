@@ -30,7 +30,7 @@ use crate::security::{authority, single};
 use crate::server::AppState;
 use crate::users::{Digest, Holder, Role, Users, digest};
 pub use arrival::Network;
-pub(crate) use arrival::{Arrival, Peer, Way};
+pub(crate) use arrival::{Arrival, Peer, Way, connection_of};
 use attempts::Attempts;
 pub(crate) use gate::{Gate, Served};
 pub(crate) use hashing::hash;

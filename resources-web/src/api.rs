@@ -23,13 +23,14 @@ use axum::Router;
 use axum::extract::{DefaultBodyLimit, FromRequestParts, Path};
 use axum::http::request::Parts;
 use axum::routing::{MethodRouter, delete, get, post};
+use resources_core::bus::RELAY_PATH;
 use resources_core::contract::HostName;
 
 use crate::error::ApiError;
 use crate::history::{History, Reader};
-use crate::live;
 use crate::security::proxy;
 use crate::server::AppState;
+use crate::{live, relay};
 
 #[cfg(test)]
 pub(crate) use history::MAX_FIGURES;
@@ -38,9 +39,10 @@ pub(crate) use query::MAX_NAMES;
 pub(crate) use query::Query;
 
 /// Every address with its handler.
-fn routes() -> [(&'static str, MethodRouter<Arc<AppState>>); 21] {
+fn routes() -> [(&'static str, MethodRouter<Arc<AppState>>); 22] {
     [
         ("/ws", get(live::socket)),
+        (RELAY_PATH, get(relay::relay)),
         ("/healthz", get(readiness::healthz)),
         ("/readyz", get(readiness::readyz)),
         ("/metrics", get(metrics::metrics)),

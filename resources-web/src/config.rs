@@ -2,6 +2,7 @@
 
 mod history;
 mod login;
+mod relay;
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -21,6 +22,8 @@ pub use history::{HistoryArgs, HistoryStorage};
 use login::Places;
 pub use login::{LoginArgs, LoginMode, check_users_path, default_users};
 pub(crate) use login::{Records, TlsPaths, UsersPath};
+pub(crate) use relay::Target;
+pub use relay::{INSTALLER_PORT, RelayArgs};
 
 /// With a longer interval a browser would take the connection for lost between two batches.
 const MAX_PUSH_INTERVAL: Duration = Duration::from_secs(5);
@@ -197,6 +200,10 @@ pub struct WebArgs {
     /// Settings of history.
     #[command(flatten)]
     pub history: HistoryArgs,
+
+    /// Settings of the relay.
+    #[command(flatten)]
+    pub relay: RelayArgs,
 }
 
 /// Settings of the dashboard, checked.

@@ -6,6 +6,7 @@
 //! - `pipeline` watches whether analyses arrive.
 //! - `history` stores what the fleet forgets, and `alerts` stores alerts.
 //! - `server` binds, accepts and stops. `api` answers requests, and `assets` serves the page.
+//! - `relay` carries the connections of trackers to the broker.
 //! - `access` checks who sends a request, by the file of `users`. `security` checks which server and
 //!   which page it is for.
 
@@ -29,6 +30,7 @@ mod live;
 mod pipeline;
 pub mod protocol;
 mod rejecter;
+mod relay;
 mod security;
 mod server;
 mod time_text;
@@ -41,8 +43,8 @@ use tokio_util::sync::CancellationToken;
 pub use access::Network;
 pub use base_path::BasePath;
 pub use config::{
-    HistoryArgs, HistoryStorage, LoginArgs, LoginMode, Settings, WebArgs, check_users_path,
-    default_users,
+    HistoryArgs, HistoryStorage, INSTALLER_PORT, LoginArgs, LoginMode, RelayArgs, Settings,
+    WebArgs, check_users_path, default_users,
 };
 pub use security::{HostRule, OriginRule};
 pub use server::{Server, check_certificate};

@@ -22,6 +22,7 @@ use tower_http::CompressionLevel;
 use tower_http::compression::CompressionLayer;
 use tower_http::limit::RequestBodyLimitLayer;
 
+pub(crate) use self::accept::TLS_HANDSHAKE;
 use self::tls::Tls;
 use crate::access::{self, Access, Gate, Served, UsersFile};
 use crate::alerts::{AlertsFeed, Board, watch_signs};
@@ -32,6 +33,7 @@ use crate::history::{History, Limits, OpenError, Reader, Recording};
 use crate::live::{Live, States};
 use crate::pipeline::PipelineWatch;
 use crate::protocol::{Alerting, AlertingState};
+use crate::relay::Relay;
 use crate::{api, assets, feed, security};
 
 /// Most bytes of the body of a request.
@@ -56,6 +58,7 @@ pub(crate) struct AppState {
     pub(crate) page: Page,
     /// Knows who sends requests.
     pub(crate) access: Access,
+    pub(crate) relay: Relay,
     /// A permit for each WebSocket there may be.
     pub(crate) socket_permits: Arc<Semaphore>,
     /// Every open WebSocket.
@@ -141,6 +144,7 @@ impl Server {
             bus,
             page,
             access,
+            relay: Relay::new(&args.relay),
             socket_permits: Arc::new(Semaphore::new(args.max_connections as usize)),
             sockets: TaskTracker::new(),
             closing: CancellationToken::new(),

@@ -117,7 +117,7 @@ impl Network {
 }
 
 /// What one customer of a provider has: an IPv4 address, or up to a /48 of IPv6.
-pub(super) fn connection_of(address: IpAddr) -> IpAddr {
+pub(crate) fn connection_of(address: IpAddr) -> IpAddr {
     match address {
         IpAddr::V4(_) => address,
         IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() >> 80 << 80).into(),

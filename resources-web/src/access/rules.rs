@@ -20,6 +20,8 @@ pub(crate) enum Needed {
 pub(crate) fn needed(method: &Method, path: &str) -> Needed {
     match path {
         "/healthz" | "/readyz" | "/api/v1/session" | "/api/v1/socket-problem" => Needed::Nothing,
+        // The broker checks the login, and `host add` its own secret.
+        "/relay" => Needed::Nothing,
         "/ws" => Needed::Socket,
         "/metrics" => Needed::Role(Role::Viewer),
         _ if path.starts_with("/api/") && is_read(method) => Needed::Role(Role::Viewer),

@@ -19,14 +19,28 @@ const NO_UPGRADE: &str = "a proxy between browser and server does not pass WebSo
     forward the headers Upgrade and Connection over HTTP/1.1 (nginx: proxy_http_version 1.1; \
     proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection upgrade)";
 
-/// Each open page retries every few seconds, so a cause is logged at most this often.
+/// Each open page and each tracker retries every few seconds, so a cause is logged at most this often.
 const LOG_EVERY: Duration = Duration::from_secs(60);
 
 /// Logs why pages cannot connect.
 #[derive(Debug, Default)]
 pub(crate) struct RefusalLog {
-    origin: Mutex<Option<Instant>>,
-    upgrade: Mutex<Option<Instant>>,
+    origin: SeldomLog,
+    upgrade: SeldomLog,
+}
+
+/// Logs one kind of warning at most once in [`LOG_EVERY`].
+#[derive(Debug, Default)]
+pub(crate) struct SeldomLog(Mutex<Option<Instant>>);
+
+impl SeldomLog {
+    pub(crate) fn warn(&self, problem: &str, sentence: &str) {
+        let mut last = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if last.is_none_or(|last| last.elapsed() >= LOG_EVERY) {
+            *last = Some(Instant::now());
+            tracing::warn!("{problem}: {sentence}");
+        }
+    }
 }
 
 impl RefusalLog {
@@ -41,12 +55,8 @@ impl RefusalLog {
     }
 }
 
-fn log(last: &Mutex<Option<Instant>>, sentence: &str) {
-    let mut last = last.lock().unwrap_or_else(PoisonError::into_inner);
-    if last.is_none_or(|last| last.elapsed() >= LOG_EVERY) {
-        *last = Some(Instant::now());
-        tracing::warn!("a page cannot connect: {sentence}");
-    }
+fn log(log: &SeldomLog, sentence: &str) {
+    log.warn("a page cannot connect", sentence);
 }
 
 #[derive(Serialize)]

@@ -45,7 +45,7 @@ const DRAIN_LIMIT: Duration = Duration::from_secs(5);
 const FAILURE_PAUSE: Duration = Duration::from_millis(100);
 
 /// The first byte of a connection with TLS. That of a request is a letter.
-const TLS_HANDSHAKE: u8 = 0x16;
+pub(crate) const TLS_HANDSHAKE: u8 = 0x16;
 
 /// Serves until `stop`, then finishes open answers. Without `tls`, only HTTP.
 pub(super) async fn run(

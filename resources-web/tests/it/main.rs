@@ -17,6 +17,7 @@ mod openapi;
 mod program;
 mod proxy;
 mod recording;
+mod relay;
 mod security;
 mod tls;
 mod users;

@@ -131,7 +131,7 @@ async fn every_address_answers_as_the_file_says() {
         let Some(description) = item.get("get") else { continue };
         let answers = &description["responses"];
         for asked in [example(path, description), path.replace("{host}", "web-1")] {
-            if path == "/ws" {
+            if path == "/ws" || path == "/relay" {
                 continue;
             }
             let answer = dashboard.get(&asked).await;

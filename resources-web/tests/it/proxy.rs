@@ -12,6 +12,7 @@ use tempfile::TempDir;
 use tokio::net::TcpStream;
 
 use crate::dashboard::{Answer, Browser, Dashboard};
+use crate::relay;
 
 const NAME: &str = "dashboard.example.com";
 
@@ -147,7 +148,9 @@ async fn under_monitor(page: &TempDir) -> Dashboard {
     let folder = page.path().to_str().unwrap();
     let args = ["--base-path", "/monitor", "--allowed-host", NAME, "--page-dir", folder];
     let user = ["--user-header", "X-Forwarded-User"];
-    Dashboard::start(&[&args[..], &user].concat()).await
+    let broker = relay::echo().await;
+    let relay = ["--relay", &broker, "--relay-installer-port", "1"];
+    Dashboard::start(&[&args[..], &user, &relay].concat()).await
 }
 
 /// Requests a path by the public name.
@@ -197,6 +200,20 @@ async fn a_login_is_needed(dashboard: &Dashboard) {
     }
 }
 
+/// The relay alone needs no login at the proxy.
+async fn the_relay_is_open(dashboard: &Dashboard) {
+    let mut socket = relay::open(dashboard, "/monitor/relay", &[("host", NAME)]).await.unwrap();
+    assert!(relay::is_carried(&mut socket, b"\x16\x03").await);
+    let answer = dashboard.ask("GET", "/monitor/relay?start", &[("host", NAME)]).await;
+    assert!(answer.text().contains("host add --via"), "{}", answer.text());
+    for path in ["/monitor/relay/../api/v1/hosts", "/monitor/relays"] {
+        assert_eq!(dashboard.ask("GET", path, &[("host", NAME)]).await.status, 401, "{path}");
+    }
+    // The proxy takes this for the relay's path, and the server must not take it for another.
+    let path = "/monitor/api/v1/hosts/..%2f..%2f..%2frelay";
+    assert_ne!(dashboard.ask("GET", path, &[("host", NAME)]).await.status, 200);
+}
+
 /// The name in a silence is that of the login, whatever the request claims.
 async fn the_login_is_the_name(dashboard: &Dashboard) {
     let origin = format!("https://{NAME}");
@@ -229,6 +246,7 @@ async fn passes_everything_on(start: impl AsyncFnOnce(SocketAddr) -> Proxy) {
     dashboard.address = proxy.address;
     is_served(&dashboard).await;
     a_login_is_needed(&dashboard).await;
+    the_relay_is_open(&dashboard).await;
     the_login_is_the_name(&dashboard).await;
     a_quiet_socket_stays(&dashboard).await;
     dashboard.stop().await;

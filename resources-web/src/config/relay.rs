@@ -1,0 +1,97 @@
+//! Settings of the relay.
+
+use std::fmt;
+
+use clap::Args;
+use resources_core::text::clean;
+use url::Host;
+
+/// The port on which `resources host add` serves the installer by default.
+pub const INSTALLER_PORT: u16 = 5670;
+
+/// Settings of the relay as given on the command line or in the environment.
+#[derive(Debug, Clone, Args)]
+#[command(next_help_heading = "Relay")]
+pub struct RelayArgs {
+    /// Relay trackers that can only reach HTTPS to this TLS listener of the broker, such as
+    /// `127.0.0.1:5671`, over a WebSocket at `/relay`. Off by default.
+    ///
+    /// The path needs no sign-in: the broker checks each login. It sees all these clients at the
+    /// address of this server, so delete RabbitMQ's user `guest` first.
+    #[arg(long, value_name = "HOST:PORT", env = "RESOURCES_RELAY", value_parser = Target::parse)]
+    pub(crate) relay: Option<Target>,
+
+    /// Most relayed connections, 1–100000; a tracker has one, and each takes two open files.
+    #[arg(
+        long,
+        value_name = "COUNT",
+        env = "RESOURCES_RELAY_MAX_CONNECTIONS",
+        default_value_t = 5000,
+        value_parser = clap::value_parser!(u32).range(1..=100_000)
+    )]
+    pub(crate) relay_max_connections: u32,
+
+    /// Most relayed connections from one address, 1–100000. All machines behind a company's proxy have
+    /// the same address.
+    #[arg(
+        long,
+        value_name = "COUNT",
+        env = "RESOURCES_RELAY_MAX_PER_ADDRESS",
+        default_value_t = 250,
+        value_parser = clap::value_parser!(u32).range(1..=100_000)
+    )]
+    pub(crate) relay_max_per_address: u32,
+
+    /// The `--port` of `resources host add`, on the machine of `--relay`. The relay passes its installer
+    /// on.
+    #[arg(
+        long,
+        value_name = "PORT",
+        env = "RESOURCES_RELAY_INSTALLER_PORT",
+        default_value_t = INSTALLER_PORT
+    )]
+    pub(crate) relay_installer_port: u16,
+}
+
+/// The TLS listener of the broker.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Target {
+    /// Name or address; one of IPv6 has brackets.
+    pub(crate) host: String,
+    pub(crate) port: u16,
+}
+
+impl Target {
+    fn parse(text: &str) -> Result<Self, String> {
+        let target = clean(text).rsplit_once(':').and_then(|(host, port)| {
+            let port = port.parse().ok().filter(|port| *port > 0)?;
+            Some(Self { host: Host::parse(host).ok()?.to_string(), port })
+        });
+        target.ok_or_else(|| {
+            "write host and port of the broker's TLS listener, such as 127.0.0.1:5671, or leave \
+             the setting out for no relay"
+                .to_owned()
+        })
+    }
+}
+
+impl fmt::Display for Target {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}", self.host, self.port)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_target_has_a_host_and_a_port() {
+        for text in ["127.0.0.1:5671", "[::1]:4223", "rabbitmq:5671"] {
+            assert_eq!(Target::parse(text).unwrap().to_string(), text);
+        }
+        for text in ["", "true", "5671", "broker", ":5671", "broker:0", "amqps://broker:5671"] {
+            assert!(Target::parse(text).unwrap_err().contains("127.0.0.1:5671"), "{text}");
+        }
+    }
+}

@@ -1,0 +1,152 @@
+//! Carries bytes between one WebSocket and the broker. Each direction holds one message, and reads the
+//! next when the other side has taken it.
+
+use std::time::Duration;
+
+use axum::extract::ws::Message;
+use bytes::Bytes;
+use futures_util::{Sink, SinkExt as _, Stream, StreamExt as _};
+use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
+use tokio::time::{Instant, MissedTickBehavior, interval_at, timeout, timeout_at};
+
+use super::METRICS;
+use crate::server::TLS_HANDSHAKE;
+
+/// How long a client may take to begin TLS. From then on the broker limits handshake and login.
+const FIRST_BYTE_LIMIT: Duration = Duration::from_secs(10);
+
+/// Keeps proxies from closing a quiet connection, and has a living client answer.
+const PING_INTERVAL: Duration = Duration::from_secs(20);
+
+/// A client that sends nothing for so long, or reads nothing, is gone.
+const SILENCE_LIMIT: Duration = Duration::from_secs(60);
+
+/// Bytes that are read from the broker at once.
+const CHUNK_BYTES: usize = 4096;
+
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum End {
+    ClientLeft,
+    ClientSilent,
+    BrokerLeft,
+    NoTls,
+}
+
+/// Neither direction waits for the other: a broker under an alarm stops reading, but sends heartbeats.
+pub(super) async fn run<E>(
+    socket: impl Stream<Item = Result<Message, E>> + Sink<Message>,
+    broker: impl AsyncRead + AsyncWrite,
+) -> End {
+    let (to_client, from_client) = socket.split();
+    let (from_broker, to_broker) = tokio::io::split(broker);
+    let end = tokio::select! {
+        end = inward(from_client, to_broker) => end,
+        end = outward(from_broker, to_client) => end,
+    };
+    if end == End::NoTls {
+        METRICS.no_tls.inc();
+    }
+    end
+}
+
+async fn inward<E>(
+    mut client: impl Stream<Item = Result<Message, E>> + Unpin,
+    mut broker: impl AsyncWrite + Unpin,
+) -> End {
+    let mut tls_due = Some(Instant::now() + FIRST_BYTE_LIMIT);
+    loop {
+        let due = tls_due.unwrap_or_else(|| Instant::now() + SILENCE_LIMIT);
+        let bytes = match timeout_at(due, client.next()).await {
+            Ok(Some(Ok(Message::Binary(bytes)))) if !bytes.is_empty() => bytes,
+            Ok(Some(Ok(Message::Binary(_) | Message::Ping(_) | Message::Pong(_)))) => continue,
+            Ok(Some(Ok(Message::Text(_)))) => return End::NoTls,
+            Ok(Some(Ok(Message::Close(_)) | Err(_)) | None) => return End::ClientLeft,
+            Err(_) => return End::ClientSilent,
+        };
+        // NATS takes plain text on the same port. Both brokers decide by the first byte.
+        if tls_due.take().is_some() && bytes[0] != TLS_HANDSHAKE {
+            return End::NoTls;
+        }
+        if broker.write_all(&bytes).await.is_err() {
+            // The other direction passes on the broker's last words, and ends.
+            return std::future::pending().await;
+        }
+        METRICS.bytes_to_broker.inc_by(bytes.len() as u64);
+    }
+}
+
+async fn outward(
+    mut broker: impl AsyncRead + Unpin,
+    mut client: impl Sink<Message> + Unpin,
+) -> End {
+    let mut pings = interval_at(Instant::now() + PING_INTERVAL, PING_INTERVAL);
+    pings.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut chunk = vec![0; CHUNK_BYTES];
+    loop {
+        let message = tokio::select! {
+            read = broker.read(&mut chunk) => match read {
+                Ok(count @ 1..) => {
+                    METRICS.bytes_from_broker.inc_by(count as u64);
+                    Message::Binary(Bytes::copy_from_slice(&chunk[..count]))
+                }
+                _ => Message::Close(None),
+            },
+            _ = pings.tick() => Message::Ping(Bytes::new()),
+        };
+        let is_last = matches!(message, Message::Close(_));
+        match timeout(SILENCE_LIMIT, client.send(message)).await {
+            _ if is_last => return End::BrokerLeft,
+            Ok(Ok(())) => {}
+            Ok(Err(_)) => return End::ClientLeft,
+            Err(_) => return End::ClientSilent,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures_util::{sink, stream};
+
+    use super::*;
+
+    /// Why a client is left that sends `messages` and then nothing, and after how long.
+    async fn end_after(messages: Vec<Message>) -> (End, Duration, Vec<u8>) {
+        let client = stream::iter(messages).map(Ok::<_, ()>).chain(stream::pending());
+        let (begun, mut passed) = (Instant::now(), Vec::new());
+        (inward(client, &mut passed).await, begun.elapsed(), passed)
+    }
+
+    fn binary(bytes: &'static [u8]) -> Message {
+        Message::Binary(Bytes::from_static(bytes))
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn only_tls_reaches_the_broker() {
+        for first in [binary(b"AMQP"), binary(b"CONNECT {}"), Message::text("\x16")] {
+            let (end, _, passed) = end_after(vec![binary(b""), first]).await;
+            assert_eq!((end, passed), (End::NoTls, vec![]));
+        }
+        assert_eq!(end_after(vec![binary(b"\x16a"), binary(b"b")]).await.2, b"\x16ab");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_silent_client_is_left() {
+        let pong = Message::Pong(Bytes::new());
+        for (first, limit) in [(pong, FIRST_BYTE_LIMIT), (binary(b"\x16"), SILENCE_LIMIT)] {
+            let (end, after, _) = end_after(vec![first]).await;
+            assert_eq!((end, after), (End::ClientSilent, limit));
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_client_is_pinged_and_left_when_it_does_not_read() {
+        let (_open, broker) = tokio::io::duplex(1);
+        let client = sink::unfold((), async |(), message| {
+            assert!(matches!(message, Message::Ping(_)));
+            std::future::pending::<Result<(), ()>>().await
+        });
+        let begun = Instant::now();
+        assert_eq!(outward(broker, Box::pin(client)).await, End::ClientSilent);
+        assert_eq!(begun.elapsed(), PING_INTERVAL + SILENCE_LIMIT);
+    }
+}
