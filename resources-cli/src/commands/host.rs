@@ -6,9 +6,10 @@ mod in_use;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use resources_core::bus::{BusArgs, Message};
+use resources_core::bus::{BusArgs, Message, Via};
 use resources_core::contract::{HostName, Kind, Removal, RoutingKey, Topic, TraceParent};
 use resources_core::service::{Failure, now_ms};
+use resources_web::INSTALLER_PORT;
 use tokio_util::sync::CancellationToken;
 
 use self::add::{Hub, Wanted};
@@ -41,7 +42,8 @@ pub(crate) struct HostArgs {
 enum Action {
     /// Print a command that installs the tracker on another machine, and wait until it sends.
     ///
-    /// The command works once, and for an hour. A machine that was added before gets a new login.
+    /// The command works once, and for an hour. A machine that was added before gets a new login,
+    /// and keeps its former one if it does not become live.
     /// Without --replace these names are refused: that of the hub, of a host which sends without such
     /// a login, and, except with --print, of a machine that is connected now.
     Add {
@@ -101,8 +103,17 @@ struct OfferArgs {
     #[arg(long, value_name = "HOST", env = "RESOURCES_HUB_ADDRESS", value_parser = address::parse)]
     address: Option<String>,
 
+    /// For a machine that reaches only HTTPS: the address of this hub's page, such as
+    /// `https://hub.example.com`. Installer and tracker then use its relay, and the machine's HTTPS_PROXY.
+    #[arg(long, value_name = "URL", value_parser = Via::parse)]
+    via: Option<Via>,
+
+    /// A file with lines `Name: value`: headers that a proxy in front of the page asks for.
+    #[arg(long, value_name = "FILE", requires = "via")]
+    via_headers: Option<PathBuf>,
+
     /// The port that serves the installer while this waits.
-    #[arg(long, value_name = "PORT", env = "RESOURCES_HUB_PORT", default_value_t = 5670)]
+    #[arg(long, value_name = "PORT", env = "RESOURCES_HUB_PORT", default_value_t = INSTALLER_PORT)]
     port: u16,
 
     /// The port by which other machines reach the broker over TLS; by default 5671 for RabbitMQ, and

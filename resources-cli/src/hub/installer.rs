@@ -11,12 +11,14 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use flate2::Compression;
 use flate2::write::GzEncoder;
+use resources_core::bus::{RELAY_PATH, Via};
 use resources_core::contract::HostName;
 use resources_core::service::Failure;
 
 use super::image;
 
 const COMMON: &str = include_str!("installer/common.sh");
+const HUB: &str = include_str!("installer/hub.sh");
 const SYSTEMD: &str = include_str!("installer/systemd.sh");
 const DOCKER: &str = include_str!("installer/docker.sh");
 const UNIT: &str = include_str!("../../../deploy/resources-tracker.service");
@@ -25,6 +27,9 @@ const UNINSTALLER: &str = include_str!("installer/uninstall.sh");
 
 /// Where an installer leaves the script that removes the tracker again.
 pub(crate) const UNINSTALLER_PATH: &str = "/etc/resources/uninstall-tracker";
+
+/// Where an installer writes the headers for the relay.
+const HEADERS_PATH: &str = "/etc/resources/relay-headers";
 
 /// What starts the tracker on the other machine.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -41,6 +46,54 @@ pub(crate) struct Installer<'a> {
     /// The hub's authority, in PEM.
     pub(crate) authority: &'a str,
     pub(crate) program: &'a Program,
+    pub(crate) relay: Option<&'a Relay>,
+    /// `None` for an installer whose login is valid already.
+    pub(crate) reports: Option<Reports<'a>>,
+}
+
+/// The relay through which a machine reaches the hub.
+pub(crate) struct Relay {
+    pub(crate) via: Via,
+    /// For a proxy in front of it, each as `Name: value`.
+    pub(crate) headers: Vec<String>,
+}
+
+/// How an installer reports to the command that waits for it.
+pub(crate) struct Reports<'a> {
+    pub(crate) url: &'a str,
+    pub(crate) nonce: &'a str,
+    /// The script does not have it, but derives it from the key and the nonce.
+    pub(crate) password: &'a str,
+    /// The hash of the hub's TLS key, and the key of the line. Behind a relay the script has no
+    /// secret: the line sets its variables `key` and `headers`.
+    pub(crate) direct: Option<(&'a str, &'a str)>,
+}
+
+impl Relay {
+    pub(crate) fn url(&self) -> String {
+        format!("{}{RELAY_PATH}", self.via)
+    }
+
+    /// Sets the variable `headers` of a shell, in one line, for `printf %b`.
+    pub(crate) fn headers_variable(&self) -> String {
+        let lines: Vec<_> = self.headers.iter().map(|line| line.replace('\\', r"\\")).collect();
+        format!("headers={}", quoted(&lines.join(r"\n")))
+    }
+
+    /// The query of the tracker's URL.
+    fn query(&self) -> String {
+        let headers = if self.headers.is_empty() {
+            String::new()
+        } else {
+            format!("&via_headers={HEADERS_PATH}")
+        };
+        format!("?via={}{headers}", self.via)
+    }
+}
+
+/// `text` as one word of a shell.
+pub(crate) fn quoted(text: &str) -> String {
+    format!("'{}'", text.replace('\'', r"'\''"))
 }
 
 /// A tracker, compressed for an installer.
@@ -69,18 +122,41 @@ impl Installer<'_> {
             Runner::Systemd => SYSTEMD,
             Runner::Docker => DOCKER,
         };
-        [COMMON, template]
+        let mut url =
+            self.broker_url.to_owned() + &self.relay.map(Relay::query).unwrap_or_default();
+        if let Some(reports) = &self.reports {
+            url = url.replace(reports.password, r#"'"$(derive password)"'"#);
+        }
+        [COMMON, HUB, template]
             .concat()
             .replace("@HOST@", self.host.as_str())
-            .replace("@BROKER_URL@", self.broker_url)
+            .replace("@BROKER_URL@", &url)
             .replace("@AUTHORITY@", self.authority.trim_end())
             .replace("@UNIT@", UNIT.trim_end())
             .replace("@USER@", USER.trim_end())
             .replace("@UNINSTALLER@", UNINSTALLER.trim_end())
             .replace("@UNINSTALLER_PATH@", UNINSTALLER_PATH)
             .replace("@PROGRAM_PATH@", &self.program.path.to_string_lossy())
-            // The last one, as it is long.
             .replace("@PROGRAM@", &STANDARD.encode(&self.program.archive))
+            // The last one, as a header may look like any of the others.
+            .replacen("@VARIABLES@", &self.variables(), 1)
+    }
+
+    fn variables(&self) -> String {
+        let via = self.relay.map(|relay| relay.via.to_string()).unwrap_or_default();
+        let rest = match &self.reports {
+            Some(Reports { url, nonce, direct: Some((pin, key)), .. }) => {
+                format!("hub_url='{url}'\nnonce={nonce}\npin='{pin}'\nkey={key}\nheaders=")
+            }
+            Some(Reports { url, nonce, .. }) => format!("hub_url='{url}'\nnonce={nonce}"),
+            None => {
+                format!(
+                    "hub_url=\n{}",
+                    self.relay.map_or("headers=".into(), Relay::headers_variable)
+                )
+            }
+        };
+        format!("via='{via}'\n{rest}")
     }
 }
 

@@ -1,55 +1,65 @@
-//! Hands an installer to one machine, over HTTPS.
+//! Hands an installer to one machine, and receives the steps that the installer reports.
 //!
-//! The key is made for this one command, and its hash is in the line that fetches the installer, so
-//! nobody on the way can pass for the hub. A secret code in the address keeps others out. It works until
-//! one machine has the whole installer.
+//! The line for the machine has a secret key, which keeps others out. Nobody on the way can pass for the
+//! hub:
+//!
+//! - Directly, the line has the hash of a TLS key that is made for this one command.
+//! - Through the relay, proxies read everything. So the line has the checksum of `fetch.sh`, which
+//!   accepts only an installer with a proof of the key. The key itself is never sent.
 
-use std::convert::Infallible;
-use std::net::{Ipv6Addr, SocketAddr};
+mod key;
+mod server;
+
 use std::sync::Arc;
 use std::time::Duration;
 
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
-use http_body_util::Full;
-use hyper::body::{Bytes, Incoming};
+use hyper::Uri;
+use hyper::body::Incoming;
 use hyper::header::HOST;
-use hyper::server::conn::http1;
-use hyper::service::service_fn;
-use hyper::{Request, Response, Uri};
-use hyper_util::rt::{TokioIo, TokioTimer};
-use rcgen::{CertificateParams, KeyPair, PublicKeyData as _};
 use resources_core::service::Failure;
-use resources_web::users::Secret;
-use ring::digest::{SHA256, digest};
-use rustls::ServerConfig;
-use rustls::pki_types::PrivatePkcs8KeyDer;
-use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::{Semaphore, mpsc, oneshot, watch};
+use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::timeout;
-use tokio_rustls::TlsAcceptor;
+use tokio_util::task::AbortOnDropHandle;
 
+pub(crate) use self::key::Key;
+use self::key::{checksum, is_same_secret};
 use super::address;
-use super::installer::{Runner, refusal};
+use super::installer::{Relay, Runner, quoted, refusal};
 use crate::output::printable;
 
-/// Connections at a time; others are closed.
-const MAX_CONNECTIONS: usize = 16;
+const FETCH: &str = include_str!("offer/fetch.sh");
 
-/// How long a client may take for the handshake, and then for the head of its request.
-const REQUEST_LIMIT: Duration = Duration::from_secs(10);
+const UNKNOWN: &str = "the hub does not know this command; run `resources host add` there again";
 
-/// How long a connection may last: the installer has a few megabytes, and `sudo` may ask for a password
-/// before it is read.
-const LIFETIME: Duration = Duration::from_secs(600);
+/// The answer to a machine that comes too late.
+pub(crate) const USED: &str =
+    "this command works once and for an hour; run `resources host add` on the hub again";
+
+/// How long the last answer may take to leave.
+const LAST_ANSWER_LIMIT: Duration = Duration::from_secs(10);
 
 pub(crate) struct Offer {
     port: u16,
-    /// The hash of the public key, as curl takes it.
-    pin: String,
-    code: Secret,
-    asked: mpsc::Receiver<Asked>,
-    server: tokio::task::JoinHandle<()>,
+    service: Arc<Service>,
+    requests: mpsc::Receiver<(Request, Reply)>,
+    _server: AbortOnDropHandle<()>,
+}
+
+/// How a machine reaches the offer.
+enum Way {
+    /// With the hash of the TLS key.
+    Direct {
+        pin: String,
+    },
+    Relayed(Relay),
+}
+
+#[derive(Debug)]
+pub(crate) enum Request {
+    /// The answer is a script.
+    Installer(Asked),
+    /// An installer reports the step that this proof stands for. The answer is a line.
+    Step(String),
 }
 
 /// A machine asks for the installer.
@@ -62,174 +72,209 @@ pub(crate) struct Asked {
     pub(crate) runner: Runner,
     /// The name or address by which it reached the hub.
     pub(crate) hub: String,
-    reply: oneshot::Sender<String>,
-    /// Changes when the whole answer was sent.
-    sent: watch::Receiver<()>,
+    /// Where its installer reports.
+    pub(crate) url: String,
 }
 
-impl Asked {
-    /// Answers with a script. Returns whether all of it was sent: a machine that broke off may ask
-    /// again.
-    pub(crate) async fn answer(mut self, script: String) -> bool {
-        self.reply.send(script).is_ok() && self.sent.changed().await.is_ok()
+/// What an installer reports.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Step {
+    /// It has passed its checks, and needs the login now.
+    Ready,
+    /// It has started the tracker, and waits until the hub keeps the login.
+    Started,
+    /// It gives up, and restores the machine's former login.
+    Failed,
+}
+
+impl Step {
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Ready => "ready",
+            Self::Started => "started",
+            Self::Failed => "failed",
+        }
+    }
+}
+
+/// Takes the answer to one request.
+#[derive(Debug)]
+pub(crate) struct Reply {
+    answer: oneshot::Sender<String>,
+    /// Loses its sender when the connection ends.
+    closed: watch::Receiver<()>,
+}
+
+impl Reply {
+    pub(crate) fn send(self, answer: impl Into<String>) {
+        // A machine that broke off may ask again.
+        drop(self.answer.send(answer.into()));
+    }
+
+    /// Sends an answer after which the program may end.
+    pub(crate) async fn send_last(mut self, answer: String) {
+        drop(self.answer.send(answer));
+        timeout(LAST_ANSWER_LIMIT, self.closed.changed()).await.ok();
+    }
+
+    /// Whether the machine still waits for the answer.
+    pub(crate) fn is_awaited(&self) -> bool {
+        !self.answer.is_closed()
     }
 }
 
 impl Offer {
-    /// Begins to serve on `port`.
-    pub(crate) async fn open(port: u16) -> Result<Self, Failure> {
-        let key = KeyPair::generate().map_err(Failure::failed)?;
-        let certificate = CertificateParams::new(Vec::new())
-            .and_then(|params| params.self_signed(&key))
-            .map_err(Failure::failed)?;
-        let pin = digest(&SHA256, &key.subject_public_key_info());
-        let private_key = PrivatePkcs8KeyDer::from(key.serialize_der());
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
-        let config = ServerConfig::builder_with_provider(provider)
-            .with_safe_default_protocol_versions()
-            .and_then(|builder| {
-                let chain = vec![certificate.der().clone()];
-                builder.with_no_client_auth().with_single_cert(chain, private_key.into())
-            })
-            .map_err(Failure::failed)?;
-        // Takes connections over IPv4, too.
-        let any = SocketAddr::from((Ipv6Addr::UNSPECIFIED, port));
-        let listener = match TcpListener::bind(any).await {
-            Ok(listener) => Ok(listener),
-            // A machine without IPv6.
-            Err(_) => TcpListener::bind(("0.0.0.0", port)).await,
+    /// Begins to serve on `port`: for machines, or for the web server that is their `relay`.
+    pub(crate) async fn open(port: u16, relay: Option<Relay>) -> Result<Self, Failure> {
+        let (tls, way) = match relay {
+            Some(relay) => (None, Way::Relayed(relay)),
+            None => server::pinned_tls().map(|(tls, pin)| (Some(tls), Way::Direct { pin }))?,
         };
-        let listener = listener.map_err(|error| {
-            Failure::failed(format_args!(
-                "cannot listen on port {port}: {error}; another `resources host` may wait there"
-            ))
-        })?;
+        let listener = server::listen(port).await?;
         let port = listener.local_addr().map_err(Failure::failed)?.port();
-        let code = Secret::random().map_err(Failure::failed)?;
-        let (sender, asked) = mpsc::channel(MAX_CONNECTIONS);
-        let service = Arc::new(Service { code: format!("/{}/", code.reveal()), sender });
-        let acceptor = TlsAcceptor::from(Arc::new(config));
-        let server = tokio::spawn(serve(listener, acceptor, service));
-        Ok(Self { port, pin: STANDARD.encode(pin), code, asked, server })
+        let (sender, requests) = mpsc::channel(server::MAX_CONNECTIONS);
+        let service = Arc::new(Service { key: Key::random()?, way, sender });
+        let server = tokio::spawn(server::serve(listener, tls, Arc::clone(&service)));
+        Ok(Self { port, service, requests, _server: AbortOnDropHandle::new(server) })
     }
 
-    /// The line for the other machine, which reaches the hub by `hub`.
+    pub(crate) fn key(&self) -> &Key {
+        &self.service.key
+    }
+
+    /// The hash of the TLS key; `None` behind a relay.
+    pub(crate) fn pin(&self) -> Option<&str> {
+        match &self.service.way {
+            Way::Direct { pin } => Some(pin),
+            Way::Relayed(_) => None,
+        }
+    }
+
+    /// The line for the other machine. Without a relay, that reaches the hub by `hub`.
     pub(crate) fn line(&self, hub: &str, runner: Runner) -> String {
-        let Self { port, pin, code, .. } = self;
-        let runner = match runner {
-            Runner::Systemd => "",
-            Runner::Docker => "/docker",
+        let (key, is_docker) = (self.key().reveal(), runner == Runner::Docker);
+        let relay = match &self.service.way {
+            Way::Relayed(relay) => relay,
+            // Without a proxy, as the tracker uses none.
+            Way::Direct { pin } => {
+                return format!(
+                    "curl -sSk --noproxy '*' --pinnedpubkey '{pin}' \
+                     \"https://{}:{}/{key}/$(uname -n)/$(uname -m){}\" | sudo sh",
+                    address::in_url(hub),
+                    self.port,
+                    if is_docker { "/docker" } else { "" }
+                );
+            }
         };
-        // Without a proxy, as the tracker uses none.
+        let options: String =
+            relay.headers.iter().map(|one| format!(" -H {}", quoted(one))).collect();
+        let mut variables = format!("key={key} name=$(uname -n)");
+        if is_docker {
+            variables += " runner=docker";
+        }
+        if !relay.headers.is_empty() {
+            variables += &format!(" {}", relay.headers_variable());
+        }
         format!(
-            "curl -sSk --noproxy '*' --pinnedpubkey 'sha256//{pin}' \
-             \"https://{}:{port}/{}/$(uname -n)/$(uname -m){runner}\" | sudo sh",
-            address::in_url(hub),
-            code.reveal()
+            "curl -fsS{}{options} '{}?start' | {variables} sh -c 's=$(cat); \
+             [ \"$(printf %s \"$s\" | sha256sum)\" = \"{}  -\" ] && eval \"$s\" || echo \"echo \
+             resources: the hub no longer waits, or a proxy changed its answer >&2; false\"' | sudo sh",
+            insecure(relay),
+            relay.url(),
+            checksum(&fetch_script(relay))
         )
     }
 
-    /// The next machine that asks with the right code.
-    pub(crate) async fn next(&mut self) -> Asked {
-        match self.asked.recv().await {
-            Some(asked) => asked,
-            // The server has the other end for as long as this exists.
+    /// The next request. One for an installer has proved the key.
+    pub(crate) async fn next(&mut self) -> (Request, Reply) {
+        match self.requests.recv().await {
+            Some(request) => request,
+            // The service has the other end for as long as this exists.
             None => std::future::pending().await,
         }
     }
 
-    /// Refuses all further machines, also those that wait for an answer.
-    pub(crate) async fn end(&mut self) {
-        self.asked.close();
-        while self.asked.recv().await.is_some() {}
+    /// The step that `proof` stands for, if it is of the installer with this `nonce`.
+    pub(crate) fn step(&self, proof: &str, nonce: &str) -> Option<Step> {
+        let is_proved = |step: &Step| is_same_secret(proof, &self.key().derive(step.name(), nonce));
+        [Step::Ready, Step::Started, Step::Failed].into_iter().find(is_proved)
+    }
+
+    /// The answer that lets the installer with this `nonce` go on after `step`.
+    pub(crate) fn consent(&self, step: Step, nonce: &str) -> String {
+        self.key().derive(&format!("after-{}", step.name()), nonce)
     }
 }
 
-impl Drop for Offer {
-    fn drop(&mut self) {
-        self.server.abort();
-    }
+/// curl's option to accept any certificate: a machine does not know the hub's authority yet. Not with
+/// headers, which are secrets for a proxy with a certificate of its own.
+fn insecure(relay: &Relay) -> &'static str {
+    if relay.headers.is_empty() { "k" } else { "" }
+}
+
+/// Without its last line end, as a shell reads it.
+fn fetch_script(relay: &Relay) -> String {
+    FETCH.trim_end().replace("@INSECURE@", insecure(relay)).replace("@URL@", &relay.url())
 }
 
 struct Service {
-    /// The path of a request begins with it.
-    code: String,
-    sender: mpsc::Sender<Asked>,
+    key: Key,
+    way: Way,
+    sender: mpsc::Sender<(Request, Reply)>,
 }
 
 impl Service {
-    async fn script(&self, request: &Request<Incoming>, sent: watch::Receiver<()>) -> String {
-        let refused =
-            || refusal("the hub does not know this command; run `resources host add` there again");
-        let hub = request.headers().get(HOST).and_then(|host| host.to_str().ok());
-        let hub = hub.and_then(|hub| hub.parse::<Uri>().ok());
-        let Some(hub) = hub.and_then(|hub| address::parse(hub.host()?).ok()) else {
-            return refused();
-        };
-        let path = request.uri().path();
-        // Compared by hash, so that the time it takes says nothing about the code.
-        let is_known = path.split_at_checked(self.code.len()).is_some_and(|(code, _)| {
-            digest(&SHA256, code.as_bytes()).as_ref()
-                == digest(&SHA256, self.code.as_bytes()).as_ref()
-        });
-        let mut parts = path.get(self.code.len()..).unwrap_or_default().split('/');
-        let (Some(name), Some(processor), true) = (parts.next(), parts.next(), is_known) else {
-            return refused();
-        };
-        let runner = match (parts.next(), parts.next()) {
-            (None, _) => Runner::Systemd,
-            (Some("docker"), None) => Runner::Docker,
-            _ => return refused(),
-        };
-        let (reply, answer) = oneshot::channel();
-        let (name, processor) = (printable(name), printable(processor));
-        let asked = Asked { name, processor, runner, hub, reply, sent };
-        let gone = || {
-            refusal(
-                "this command works once and for an hour; run `resources host add` on the hub again",
-            )
-        };
-        if self.sender.send(asked).await.is_err() {
-            return gone();
+    async fn answer(&self, http: &hyper::Request<Incoming>, closed: watch::Receiver<()>) -> String {
+        let query = http.uri().query().unwrap_or_default();
+        if let Some(proof) = query.strip_prefix("step=") {
+            let answer = self.pass_on(Request::Step(proof.to_owned()), closed).await;
+            return answer.unwrap_or_else(|| USED.to_owned());
         }
-        answer.await.unwrap_or_else(|_| gone())
+        let Way::Relayed(relay) = &self.way else {
+            return self.installer(self.asked_directly(http), closed).await;
+        };
+        let Some((proof, machine)) = query.strip_prefix("get=").and_then(|get| get.split_once('/'))
+        else {
+            return fetch_script(relay);
+        };
+        // Strangers get nothing signed.
+        if !is_same_secret(proof, &self.key.derive("get", machine)) {
+            return UNKNOWN.to_owned();
+        }
+        let asked = Asked::parse(machine, relay.via.host().to_owned(), relay.url());
+        let script = self.installer(asked, closed).await;
+        format!("{}\n{script}", self.key.derive("script", &format!("{proof}{}", checksum(&script))))
+    }
+
+    fn asked_directly(&self, http: &hyper::Request<Incoming>) -> Option<Asked> {
+        let (key, machine) = http.uri().path().strip_prefix('/')?.split_once('/')?;
+        let authority: Uri = http.headers().get(HOST)?.to_str().ok()?.parse().ok()?;
+        let hub = address::parse(authority.host()?).ok()?;
+        let url =
+            format!("https://{}:{}/", address::in_url(&hub), authority.port_u16().unwrap_or(443));
+        Asked::parse(machine, hub, url).filter(|_| is_same_secret(key, self.key.reveal()))
+    }
+
+    async fn installer(&self, asked: Option<Asked>, closed: watch::Receiver<()>) -> String {
+        let Some(asked) = asked else { return refusal(UNKNOWN) };
+        self.pass_on(Request::Installer(asked), closed).await.unwrap_or_else(|| refusal(USED))
+    }
+
+    async fn pass_on(&self, request: Request, closed: watch::Receiver<()>) -> Option<String> {
+        let (answer, answered) = oneshot::channel();
+        self.sender.send((request, Reply { answer, closed })).await.ok()?;
+        answered.await.ok()
     }
 }
 
-async fn serve(listener: TcpListener, acceptor: TlsAcceptor, service: Arc<Service>) {
-    let permits = Arc::new(Semaphore::new(MAX_CONNECTIONS));
-    loop {
-        let Ok((stream, _)) = listener.accept().await else {
-            tokio::time::sleep(Duration::from_millis(100)).await;
-            continue;
+impl Asked {
+    /// `machine` is `NAME/PROCESSOR`, for Docker with `/docker` behind it.
+    fn parse(machine: &str, hub: String, url: String) -> Option<Self> {
+        let (name, processor, runner) = match machine.split('/').collect::<Vec<_>>()[..] {
+            [name, processor] => (name, processor, Runner::Systemd),
+            [name, processor, "docker"] => (name, processor, Runner::Docker),
+            _ => return None,
         };
-        let Ok(permit) = Arc::clone(&permits).try_acquire_owned() else { continue };
-        let (acceptor, service) = (acceptor.clone(), Arc::clone(&service));
-        tokio::spawn(async move {
-            // A client that breaks off can ask again.
-            timeout(LIFETIME, connection(stream, acceptor, service)).await.ok();
-            drop(permit);
-        });
-    }
-}
-
-async fn connection(stream: TcpStream, acceptor: TlsAcceptor, service: Arc<Service>) {
-    let Ok(Ok(stream)) = timeout(REQUEST_LIMIT, acceptor.accept(stream)).await else { return };
-    let (all_sent, sent) = watch::channel(());
-    let respond = service_fn(move |request| {
-        let (service, sent) = (Arc::clone(&service), sent.clone());
-        async move {
-            let script = service.script(&request, sent).await;
-            Ok::<_, Infallible>(Response::new(Full::new(Bytes::from(script))))
-        }
-    });
-    let mut http = http1::Builder::new();
-    http.timer(TokioTimer::new()).header_read_timeout(REQUEST_LIMIT).keep_alive(false);
-    match http.serve_connection(TokioIo::new(stream), respond).await {
-        // A client that has everything may close the connection first.
-        Err(error) if !error.is_shutdown() => tracing::debug!(%error, "a machine broke off"),
-        _ => {
-            all_sent.send_replace(());
-        }
+        Some(Self { name: printable(name), processor: printable(processor), runner, hub, url })
     }
 }

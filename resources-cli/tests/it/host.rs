@@ -1,6 +1,8 @@
 //! `resources host` and `resources certificate` beside a broker of their own: a machine is added, renamed
 //! and removed.
 
+mod adding;
+mod machine;
 mod nats;
 mod record;
 
@@ -17,10 +19,11 @@ use resources_core::test_support::{
 };
 use serde_json::Value;
 use tempfile::TempDir;
-use tokio::process::Command;
+use tokio::process::{Child, Command};
 use tokio_util::sync::CancellationToken;
 use url::Url;
 
+use self::machine::Machine;
 use crate::support::{Running, ended, errors, resources, run};
 
 /// What other machines get instead of a tracker.
@@ -126,13 +129,7 @@ impl<B: Broker> Hub<B> {
 
     /// Starts a command that waits for a machine. Returns it with the line for that machine.
     async fn offer(&self, arguments: &[&str]) -> (Running, String) {
-        let mut running = Running::spawn(&mut self.adding(arguments, &self.path("tls")));
-        loop {
-            let line = running.line().await;
-            if line.starts_with("    curl ") {
-                return (running, line.trim().to_owned());
-            }
-        }
+        offered(self.adding(arguments, &self.path("tls"))).await
     }
 
     /// A bus with the login in `script`, which only a machine that trusts the hub's authority can use.
@@ -142,6 +139,17 @@ impl<B: Broker> Hub<B> {
         let authorities = Some(in_installer(script, "authority").await);
         config.tls = TlsFiles { authorities, identity: None };
         Bus::open(config)
+    }
+}
+
+/// Starts `command`, and returns it with the first line that it prints for a machine.
+async fn offered(mut command: Command) -> (Running, String) {
+    let mut running = Running::spawn(&mut command);
+    loop {
+        let line = running.line().await;
+        if line.starts_with("    curl ") {
+            return (running, line.trim().to_owned());
+        }
     }
 }
 
@@ -182,8 +190,14 @@ async fn publish(publisher: &Publisher, host: &str, sequence: u64) -> Result<(),
     publisher.publish_until_confirmed(&message.expect("JSON")).await
 }
 
-/// Sends samples of `host` until `command` reports that it is live.
-async fn send_until_live(command: Running, bus: &Bus, host: &str) {
+/// Sends samples of `host` until `command` and its `installer` report that it is live.
+async fn send_until_live(command: Running, installer: Child, bus: &Bus, host: &str) {
+    send_until_ended(command, bus, host).await;
+    let output = ended(installer).await;
+    assert!(output.status.success() && output.stdout.ends_with(b" is live\n"), "{output:?}");
+}
+
+async fn send_until_ended(command: Running, bus: &Bus, host: &str) {
     let publisher = bus.publisher();
     let sending = async {
         for sequence in 0.. {
@@ -237,32 +251,34 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
     }
     let script = fetched(&line, "web-01").await;
     assert_eq!(in_installer(&script, "program").await, TRACKER);
-    // Where something is missing, the hub must see that the script is not read to its end.
+    // Where something is missing, that shows before the program has arrived.
     let (beginning, _) = script.split_once("\nprogram() {").expect("it has the program");
     let beginning = format!("id() {{ echo 1000; }}\n{beginning}");
     let output = Command::new("sh").args(["-c", &beginning]).output().await.expect("sh runs");
     assert!(errors(&output).contains("only root can install the tracker"), "{output:?}");
+    let machine = Machine::new();
+    let installer = machine.install(&script).await;
     let again = fetched(&line, "web-01").await;
     assert!(again.contains("works once") && !again.contains("broker_url"), "{again}");
-    let tracker = hub.login(&script).await;
-    send_until_live(add, &tracker, "web-01").await;
+    let tracker = machine.tracker();
+    send_until_live(add, installer, &tracker, "web-01").await;
     assert!(is_refused(&tracker, "db-01").await);
     let list: Value = serde_json::from_str(&hub.run(&["list", "--json"]).await).expect("one line");
     assert_eq!(list, serde_json::json!({ "host": "web-01", "connected_from": "127.0.0.1" }));
     tracker.close().await;
 
     let (rename, line) = hub.offer(&["rename", "web-01", "store-01"]).await;
-    let tracker = hub.login(&fetched(&line, "web-01").await).await;
-    send_until_live(rename, &tracker, "store-01").await;
+    let installer = machine.install(&fetched(&line, "web-01").await).await;
+    let tracker = machine.tracker();
+    send_until_live(rename, installer, &tracker, "store-01").await;
     assert_eq!(successor(&mut removals).await, "store-01");
     assert!(is_refused(&tracker, "web-01").await);
 
     let certificates = hub.path("tls");
     let rename = ["rename", "store-01", "mail-01"];
     let merge = [&rename[..], &["--merge"]].concat();
-    let (interrupted, line) = hub.offer(&rename).await;
-    let script = fetched(&line, "store-01").await;
-    assert!(!interrupted.terminate().await.0.success());
+    // As after a rename that was interrupted when the machine was live.
+    let script = hub.installer(&["add", "mail-01", "--print"], &certificates).await;
     for (arguments, reason) in [(&rename[..], "--merge"), (&merge[..], "still connected")] {
         let refusal = hub.refusal(arguments, &certificates).await;
         assert!(refusal.contains(reason), "{refusal}");
@@ -270,7 +286,7 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
     tracker.close().await;
     let tracker = hub.login(&script).await;
     let merging = Running::spawn(&mut hub.adding(&merge, &certificates));
-    send_until_live(merging, &tracker, "mail-01").await;
+    send_until_ended(merging, &tracker, "mail-01").await;
     assert_eq!(successor(&mut removals).await, "mail-01");
 
     // As the hub's own tracker does, with the login of the services.

@@ -196,7 +196,10 @@ async fn a_tracker_learns_that_the_relay_is_off_or_its_broker_is_down() {
 
 #[tokio::test]
 async fn the_relay_needs_no_sign_in_but_refuses_plain_text_long_messages_and_pages() {
-    let dashboard = Dashboard::start(&["--relay", &echo().await, "--login", "required"]).await;
+    let folder = tempfile::tempdir().unwrap();
+    let users = folder.path().join("users.sqlite");
+    let login = ["--login", "required", "--users", users.to_str().unwrap()];
+    let dashboard = Dashboard::start(&[&["--relay", &echo().await][..], &login].concat()).await;
     assert_eq!(dashboard.get("/api/v1/hosts").await.status, 401);
     for (bytes, expected) in [(&b"\x16\x03"[..], true), (b"AMQP", false), (&[0x16; 17_000], false)]
     {

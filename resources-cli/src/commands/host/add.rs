@@ -1,8 +1,14 @@
 //! Waits for a machine that wants to be added, gives it a login and an installer, and waits until its
 //! first analysis arrives.
 
+mod machine;
+mod relay;
+
+use std::fs;
+use std::net::IpAddr;
 use std::num::NonZeroU16;
 use std::path::Path;
+use std::pin::{Pin, pin};
 use std::time::Duration;
 
 use resources_core::bus::inspect::Inspector;
@@ -10,6 +16,7 @@ use resources_core::bus::{BrokerUrl, BusConfig, Protocol, Source, Subscription, 
 use resources_core::contract::{HostName, Kind, RoutingKey};
 use resources_core::service::Failure;
 use tokio::net::TcpStream;
+use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
@@ -18,9 +25,10 @@ use super::{OfferArgs, remove};
 use crate::broker::Broker;
 use crate::hub::address;
 use crate::hub::authority::{Authority, BROKER};
-use crate::hub::installer::{Installer, Program, Runner, refusal, tracker};
-use crate::hub::logins::Logins;
-use crate::hub::offer::{Asked, Offer};
+use crate::hub::installer::{Installer, Program, Reports, Runner, tracker};
+use crate::hub::logins::{Draft, Logins};
+use crate::hub::offer::{Asked, Offer, Step};
+use crate::hub::record::Record;
 use crate::output::print;
 
 /// How long the printed command works.
@@ -28,6 +36,9 @@ const OFFER_LENGTH: Duration = Duration::from_secs(3_600);
 
 /// A machine that sends nothing for so long after its installation has a problem.
 const FIRST_SAMPLE_LIMIT: Duration = Duration::from_secs(60);
+
+const LOG_ADVICE: &str = "see `journalctl -u resources-tracker` there, or with Docker \
+                          `docker logs resources-tracker`";
 
 /// How long this machine may take to reach itself.
 const CONNECT_LIMIT: Duration = Duration::from_secs(3);
@@ -104,7 +115,8 @@ impl Wanted {
     fn unfinished(&self, reason: &str) -> Failure {
         let merge = match (&self.before, &self.host) {
             (Some(before), Some(host)) => format!(
-                ", or `resources host rename {before} {host} --merge` if the printed line was used"
+                ", or `resources host rename {before} {host} --merge` if the machine sends \
+                 under its new name"
             ),
             _ => String::new(),
         };
@@ -172,14 +184,22 @@ impl Hub<'_> {
         host: &HostName,
         wanted: &Wanted,
     ) -> Result<(), Failure> {
-        let hub = self.address().ok_or_else(|| {
+        let hub = self.address_for_machine().ok_or_else(|| {
             Failure::settings(
                 "this machine does not know its address for others; give it with --address",
             )
         })?;
         self.open_broker().await?;
+        self.check_relay().await?;
         wanted.check(&self.names_in_use(wanted).await?).map_err(Failure::failed)?;
-        print(&self.script(host, &hub, Runner::Systemd).await?)
+        let login = self.logins.draft(host)?;
+        let script = self.script(host, &login, &hub, Runner::Systemd, None).await?;
+        // Late, as it ends the login that the machine may have.
+        self.logins.keep(&login).await?;
+        if let Some(advice) = name_advice(&hub) {
+            tracing::warn!("{advice}");
+        }
+        print(&script)
     }
 
     /// Prints the line for the other machine, unless that is live already, and waits until it is.
@@ -188,33 +208,81 @@ impl Hub<'_> {
         wanted: &Wanted,
         stop: CancellationToken,
     ) -> Result<(), Failure> {
+        // A closed terminal would end this program before it has reverted the login.
+        let is_detached =
+            fs::read_to_string("/proc/self/status").is_ok_and(|it| ignores_hangups(&it));
+        let mut hangups = signal(SignalKind::hangup()).map_err(Failure::failed)?;
         let broker = Broker::open(self.config.clone());
-        let work = async {
-            // What cannot work shows before anybody has run the line.
-            self.logins.between_reloads(broker.reach()).await?;
-            let names = self.names_in_use(wanted).await?;
-            wanted.check(&names).map_err(Failure::failed)?;
-            wanted.check_connected(&names).map_err(Failure::failed)?;
-            if let (Some(host), true) = (&wanted.host, wanted.is_live) {
-                return self.finish(host, wanted, &broker).await;
+        let interrupted = async {
+            let stopped = || wanted.unfinished("stopped before the machine was live");
+            tokio::select! {
+                () = sleep(OFFER_LENGTH) => wanted.unfinished("an hour is over and no machine is live"),
+                failure = broker.refused() => failure,
+                () = stop.cancelled() => stopped(),
+                _ = hangups.recv(), if !is_detached => stopped(),
             }
-            tracker(self.args.tracker.as_deref())?;
-            self.open_broker().await?;
-            let mut offer = Offer::open(self.args.port).await?;
-            self.print_lines(wanted, &offer)?;
-            let host = self.hand_out(wanted, &names, &mut offer).await?;
-            offer.end().await;
-            self.finish(&host, wanted, &broker).await
         };
-        let outcome = tokio::select! {
-            outcome = timeout(OFFER_LENGTH, work) => outcome.unwrap_or_else(|_| {
-                Err(wanted.unfinished("an hour is over and no machine is live"))
-            }),
-            failure = broker.refused() => Err(failure),
-            () = stop.cancelled() => Err(wanted.unfinished("stopped before the machine was live")),
-        };
+        let outcome = self.add_over(&broker, wanted, pin!(interrupted)).await;
         broker.close().await;
         outcome
+    }
+
+    /// Only waits are `interrupted`, never a change of a login.
+    async fn add_over(
+        &self,
+        broker: &Broker,
+        wanted: &Wanted,
+        mut interrupted: Pin<&mut impl Future<Output = Failure>>,
+    ) -> Result<(), Failure> {
+        let names = unless(&mut interrupted, self.check(broker, wanted)).await?;
+        if let (Some(host), true) = (&wanted.host, wanted.is_live) {
+            print("waiting … ")?;
+            unless(&mut interrupted, wait_for_sample(broker, host)).await?;
+            return unless(&mut interrupted, self.finish(host, wanted, broker)).await;
+        }
+        let mut offer = unless(&mut interrupted, self.open_offer(wanted)).await?;
+        let (machine, ready) =
+            unless(&mut interrupted, self.wait_until_ready(wanted, &names, &mut offer)).await?;
+        print("waiting … ")?;
+        let trial = async {
+            self.logins.try_out(&machine.login).await?;
+            let live = machine.wait_until_live(ready, &mut offer, broker, wanted);
+            let waiting = unless(&mut interrupted, live).await?;
+            self.logins.keep(&machine.login).await.map(|()| waiting)
+        };
+        match trial.await {
+            Ok(waiting) => waiting.send_last(offer.consent(Step::Started, &machine.nonce)).await,
+            Err(failure) => {
+                drop(offer);
+                if let Err(error) = self.logins.revert(&machine.host).await {
+                    let host = &machine.host;
+                    tracing::error!(
+                        "{host} has its former login only after a restart of the hub: {error}"
+                    );
+                }
+                return Err(failure);
+            }
+        }
+        unless(&mut interrupted, self.finish(&machine.host, wanted, broker)).await
+    }
+
+    /// What cannot work shows before anybody has run the line.
+    async fn check(&self, broker: &Broker, wanted: &Wanted) -> Result<NamesInUse, Failure> {
+        self.logins.between_reloads(broker.reach()).await?;
+        let names = self.names_in_use(wanted).await?;
+        wanted.check(&names).map_err(Failure::failed)?;
+        wanted.check_connected(&names).map_err(Failure::failed)?;
+        Ok(names)
+    }
+
+    async fn open_offer(&self, wanted: &Wanted) -> Result<Offer, Failure> {
+        tracker(self.args.tracker.as_deref())?;
+        let relay = self.relay()?;
+        self.open_broker().await?;
+        self.check_relay().await?;
+        let offer = Offer::open(self.args.port, relay).await?;
+        self.print_lines(wanted, &offer)?;
+        Ok(offer)
     }
 
     async fn names_in_use(&self, wanted: &Wanted) -> Result<NamesInUse, Failure> {
@@ -230,67 +298,36 @@ impl Hub<'_> {
     fn print_lines(&self, wanted: &Wanted, offer: &Offer) -> Result<(), Failure> {
         let machine = wanted.before.as_ref().or(wanted.host.as_ref());
         let machine = machine.map_or("the new machine", HostName::as_str);
-        let own = self.address();
+        let own = self.address_for_machine();
         let hub = own.as_deref().unwrap_or(address::UNKNOWN);
+        let note = match own {
+            Some(_) => name_advice(hub).map(|advice| format!("Note: {advice}.\n\n")),
+            None => Some(
+                "HUB is the name or address of this machine. Prefer a name: it can move with the hub.\n\n"
+                    .to_owned(),
+            ),
+        };
         print(&format!(
             "Run this on {machine} within an hour:\n\n    {}\n\n\
              Or, with Docker instead of systemd:\n\n    {}\n\n{}",
             offer.line(hub, Runner::Systemd),
             offer.line(hub, Runner::Docker),
-            if own.is_some() { "" } else { "HUB is the name or address of this machine.\n\n" }
+            note.unwrap_or_default()
         ))
     }
 
-    /// Waits until `host` is live, which then gets the history of its former name.
+    /// Gives `host`, which is live, the history of its former name.
     async fn finish(
         &self,
         host: &HostName,
         wanted: &Wanted,
         broker: &Broker,
     ) -> Result<(), Failure> {
-        print("waiting … ")?;
-        // Not before: a tracker that the machine has already could send until its login was replaced.
-        wait_for_sample(broker, host).await?;
         if let Some(before) = &wanted.before {
             self.logins.remove(before).await?;
             remove(broker, before, Some(host.clone())).await?;
         }
         print(&format!("{host} is live\n"))
-    }
-
-    /// Gives the installer to the right machine, and returns its name.
-    async fn hand_out(
-        &self,
-        wanted: &Wanted,
-        names: &NamesInUse,
-        offer: &mut Offer,
-    ) -> Result<HostName, Failure> {
-        loop {
-            let asked = offer.next().await;
-            let host = match self.judge(wanted, names, &asked) {
-                Ok(host) => host,
-                Err(reason) => {
-                    tracing::warn!("{} was refused: {reason}", asked.name);
-                    asked.answer(refusal(&reason)).await;
-                    continue;
-                }
-            };
-            let script = match self.script(&host, &asked.hub, asked.runner).await {
-                Ok(script) => script,
-                Err(failure) => {
-                    let reason = "the hub cannot make the installer; its terminal says why";
-                    asked.answer(refusal(reason)).await;
-                    return Err(failure);
-                }
-            };
-            if asked.answer(script).await {
-                return Ok(host);
-            }
-            tracing::warn!(
-                "{host} did not take the whole installer; its terminal says why, and the line there \
-                 still works"
-            );
-        }
     }
 
     fn judge(
@@ -311,18 +348,21 @@ impl Hub<'_> {
         wanted.judge(&asked.name, names)
     }
 
-    /// Makes the login of `host` and its installer, for a machine that reaches this one by `hub`.
-    async fn script(&self, host: &HostName, hub: &str, runner: Runner) -> Result<String, Failure> {
-        let Self { logins, args, .. } = self;
-        let program = Program::read(&tracker(args.tracker.as_deref())?, runner).await?;
-        let authority = self.authority(hub).await?;
-        // Last, as it ends the login that the machine may have.
-        let address = format!("{}:{}", address::in_url(hub), self.broker_port());
-        let login = logins.draft(host)?;
-        logins.keep(&login).await?;
-        let broker_url = logins.url(&login, &address);
-        let (broker_url, authority) = (&broker_url, &authority);
-        Ok(Installer { host, broker_url, authority, program: &program }.script())
+    /// The installer with this `login`, for a machine that reaches this one by `hub`.
+    async fn script(
+        &self,
+        host: &HostName,
+        login: &Draft,
+        hub: &str,
+        runner: Runner,
+        reports: Option<Reports<'_>>,
+    ) -> Result<String, Failure> {
+        let program = &Program::read(&tracker(self.args.tracker.as_deref())?, runner).await?;
+        let (name, relay) = (self.broker_name(hub), self.relay()?);
+        let authority = &self.authority(name).await?;
+        let address = format!("{}:{}", address::in_url(name), self.broker_port());
+        let (broker_url, relay) = (&self.logins.url(login, &address), relay.as_ref());
+        Ok(Installer { host, broker_url, authority, program, relay, reports }.script())
     }
 
     /// Gives the broker a certificate for the name or address `hub`, if it has none, and returns the
@@ -343,7 +383,14 @@ impl Hub<'_> {
     /// The name or address by which other machines reach this one, if it is known.
     fn address(&self) -> Option<String> {
         let own = || address::own().map(|address| address.to_string());
-        self.args.address.clone().or_else(own)
+        // A record that cannot be read fails where the logins need it.
+        let stored = || Record::read(self.certificates).ok()?.address;
+        self.args.address.clone().or_else(stored).or_else(own)
+    }
+
+    /// The same for the machine that is added, which may use the relay.
+    fn address_for_machine(&self) -> Option<String> {
+        self.args.via.as_ref().map(|via| via.host().to_owned()).or_else(|| self.address())
     }
 
     /// The port by which other machines reach the broker.
@@ -396,16 +443,41 @@ impl Hub<'_> {
     }
 }
 
+/// The outcome of `work`, or the failure with which it is `interrupted`.
+async fn unless<T>(
+    interrupted: impl Future<Output = Failure>,
+    work: impl Future<Output = Result<T, Failure>>,
+) -> Result<T, Failure> {
+    tokio::select! {
+        outcome = work => outcome,
+        failure = interrupted => Err(failure),
+    }
+}
+
+/// Whether the process with this `status` was started to outlive its terminal, as by `nohup`.
+fn ignores_hangups(status: &str) -> bool {
+    let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
+    mask.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok())
+        .is_some_and(|mask| mask & 1 == 1)
+}
+
+/// What to do about a `hub` that is a bare address.
+fn name_advice(hub: &str) -> Option<String> {
+    hub.parse::<IpAddr>().is_ok().then(|| {
+        format!(
+            "the machine will reach the hub by the address {hub}, and must be added again if that \
+             changes. A name can move with the hub: `sudo resources setup --address hub.example.com`"
+        )
+    })
+}
+
 /// Waits for an analysis of `host`, and says where to look when none comes.
 async fn wait_for_sample(broker: &Broker, host: &HostName) -> Result<(), Failure> {
     let mut analyses = analyses(broker, host).await?;
     let delivery = tokio::select! {
         delivery = analyses.next() => delivery,
         () = sleep(FIRST_SAMPLE_LIMIT) => {
-            tracing::warn!(
-                "{host} sends nothing; see `journalctl -u resources-tracker` there, or with Docker \
-                 `docker logs resources-tracker`"
-            );
+            tracing::warn!("{host} sends nothing; {LOG_ADVICE}");
             analyses.next().await
         }
     };

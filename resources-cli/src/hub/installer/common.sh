@@ -1,12 +1,19 @@
 #!/bin/sh
 # Installs the tracker of Resources, which sends the state of this machine to its hub. Run it as root.
-# It has the login of this machine inside: keep it secret.
+# It has the login of this machine inside, or a part of it: keep it secret.
 set -eu
 # The tracker has a user of its own, and must be able to read what is no secret.
 umask 022
 
+# Only this machine and the hub have the key. So no proxy can derive the password, or answer for the hub.
+derive() {
+  printf %s "$key:$1:$nonce" | sha256sum | cut -c 1-64
+}
+
 host='@HOST@'
+@VARIABLES@
 broker_url='@BROKER_URL@'
+proxy=${https_proxy:-${HTTPS_PROXY:-}}
 folder=/etc/resources
 
 fail() {
@@ -35,12 +42,6 @@ write() {
   mv "$2.new" "$2"
 }
 
-# The tracker of a machine that was added with Docker.
-remove_container() {
-  docker stop resources-tracker >/dev/null 2>&1 || true
-  docker rm resources-tracker >/dev/null 2>&1 || true
-}
-
 # Without the variable, the dynamic user of a running older tracker would count as this user.
 add_user() {
   output=$(SYSTEMD_NSS_DYNAMIC_BYPASS=1 systemd-sysusers - 2>&1 <<'END'
@@ -55,9 +56,24 @@ write_uninstaller() {
 END_OF_UNINSTALLER
 }
 
+# write_login OWNER: the user of the tracker.
 write_login() {
-  mkdir -p "$folder"
   printf '%s\n' "$broker_url" | write 600 "$folder/tracker-broker-url"
   authority | write 644 "$folder/hub-ca.pem"
+  rm -f "$folder/relay-headers"
+  if [ -n "$headers" ]; then
+    printf '%b\n' "$headers" | write 600 "$folder/relay-headers"
+    chown "$1" "$folder/relay-headers"
+  fi
+  if [ -n "$via" ] && [ -n "$proxy" ]; then
+    # It may have a password. systemd would remove backslashes and quotes from it, and Docker not.
+    write 600 "$folder/proxy.env" <<END
+HTTPS_PROXY=$(printf %s "$proxy" | sed 's/\\/%5C/g; s/"/%22/g; s/'\''/%27/g')
+NO_PROXY=${no_proxy:-${NO_PROXY:-}}
+END
+  # Under sudo, a printed installer does not see the proxy that the machine still needs.
+  elif [ -z "$via" ] || [ -n "$hub_url" ]; then
+    rm -f "$folder/proxy.env"
+  fi
 }
 

@@ -1,11 +1,26 @@
-# Before the image: the hub's lines work until it has sent all of this.
-check base64 gzip docker
+# Before the image, which takes long to arrive.
+check base64 gzip sha256sum docker
 docker ps >/dev/null || fail 'Docker does not run here'
 
 image() {
   base64 -d <<'END' | gzip -d
 @PROGRAM@
 END
+}
+
+show_log() {
+  docker logs --tail 3 resources-tracker
+}
+
+# The options of a container that uses the relay. The image has no authorities of its own.
+relay_options() {
+  [ ! -e "$folder/proxy.env" ] || echo "--env-file $folder/proxy.env"
+  for bundle in /etc/ssl/certs/ca-certificates.crt /etc/pki/tls/certs/ca-bundle.crt \
+    /etc/ssl/ca-bundle.pem; do
+    [ -e "$bundle" ] || continue
+    echo "--env SSL_CERT_FILE=/host$(readlink -f "$bundle")"
+    break
+  done
 }
 
 main() {
@@ -16,8 +31,10 @@ main() {
     user=$(id -u resources-tracker):$(id -g resources-tracker)
   fi
   image | docker import --change 'ENTRYPOINT ["@PROGRAM_PATH@"]' - resources-tracker >/dev/null
-  write_login
+  mkdir -p "$folder"
   write_uninstaller
+  begin
+  write_login "$user"
   # Settings of this machine, as for systemd.
   [ -e "$folder/tracker.env" ] || write 644 "$folder/tracker.env" </dev/null
   # What a tracker could not send, such as after its login was replaced, is sent by the next one.
@@ -25,8 +42,10 @@ main() {
   mkdir -p "$spool"
   chmod 700 "$spool"
   systemctl disable --now resources-tracker.service >/dev/null 2>&1 || true
-  remove_container
+  stop_container
   chown -hR "$user" "$folder/tracker-broker-url" "$spool"
+  has_started=container
+  # shellcheck disable=SC2046 # Several options.
   docker run --detach --name resources-tracker --restart unless-stopped --user "$user" \
     --network host --uts host --pid host --volume /:/host:ro --volume "$folder:$folder:ro" \
     --volume "$spool:$spool" --read-only --tmpfs /tmp --cap-drop ALL \
@@ -34,8 +53,8 @@ main() {
     --env RESOURCES_HOST="$host" --env RESOURCES_HOST_ROOT=/host \
     --env RESOURCES_BROKER_URL_FILE="$folder/tracker-broker-url" \
     --env RESOURCES_BROKER_CA_FILE="$folder/hub-ca.pem" --env RESOURCES_SPOOL_DIR="$spool" \
-    resources-tracker >/dev/null
-  echo "resources: started the tracker of $host"
+    $([ -z "$via" ] || relay_options) resources-tracker >/dev/null
+  finish
 }
 
 main

@@ -1,5 +1,5 @@
 check_machine() {
-  check base64 gzip
+  check base64 gzip sha256sum
   [ -d /run/systemd/system ] || fail 'systemd does not run here; the hub also prints a line for Docker'
   version=$(systemctl --version | sed -n '1s/^systemd \([0-9]*\).*/\1/p')
   [ "${version:-0}" -ge 247 ] ||
@@ -7,7 +7,7 @@ check_machine() {
   check systemd-sysusers
 }
 
-# Before the program: the hub's lines work until it has sent all of this.
+# Before the program, which takes long to arrive.
 check_machine
 
 program() {
@@ -35,27 +35,46 @@ install_program() {
   unit | write 644 /etc/systemd/system/resources-tracker.service
 }
 
+check_package() {
+  [ -n "$via" ] || return 0
+  case $(/usr/bin/resources-tracker --help) in
+  *via_headers*) ;;
+  *) fail 'the tracker of the installed package is too old for a relay; upgrade the package first' ;;
+  esac
+}
+
+show_log() {
+  journalctl --unit resources-tracker.service --lines 3 --output cat --no-pager
+}
+
 main() {
   add_user
   # A package has its own program and unit.
-  [ -e /usr/lib/systemd/system/resources-tracker.service ] || install_program
-  write_login
+  if [ -e /usr/lib/systemd/system/resources-tracker.service ]; then
+    check_package
+  else
+    install_program
+  fi
+  mkdir -p "$folder"
   write_uninstaller
+  begin
+  write_login resources-tracker
   # A file of its own, as variables in the unit would lose to those in tracker.env.
   write 644 "$folder/hub.env" <<END
 RESOURCES_HOST=$host
 RESOURCES_BROKER_CA_FILE=$folder/hub-ca.pem
 END
-  mkdir -p /etc/systemd/system/resources-tracker.service.d
-  write 644 /etc/systemd/system/resources-tracker.service.d/hub.conf <<END
+  mkdir -p "${drop_in%/*}"
+  write 644 "$drop_in" <<END
 [Service]
 EnvironmentFile=$folder/hub.env
+EnvironmentFile=-$folder/proxy.env
 END
-  remove_container
+  stop_container
   systemctl daemon-reload
   systemctl --quiet enable resources-tracker.service
   systemctl restart resources-tracker.service
-  echo "resources: started the tracker of $host"
+  finish
 }
 
 main

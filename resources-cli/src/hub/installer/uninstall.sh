@@ -44,7 +44,7 @@ remove_container
 remove_service
 rm -rf /var/lib/$name /var/lib/private/$name /var/lib/resources/tracker
 # This script is the last file, so that it can be run again after an error.
-for file in tracker-broker-url hub-ca.pem hub.env tracker.env uninstall-tracker; do
+for file in tracker-broker-url hub-ca.pem hub.env proxy.env relay-headers tracker.env uninstall-tracker; do
   rm -f "$folder/$file"
 done
 rmdir $folder /var/lib/resources 2>/dev/null || true

@@ -21,7 +21,7 @@ const DEPLOY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../deploy/nats");
 const PLAIN_LOGIN: &str = r#"users: [{user: plain, password: plain, permissions: {
     publish: ["resources.measure.web-1.eu"], subscribe: ["_INBOX_plain.>"]}}, {user: resources-services"#;
 
-struct Server {
+pub(super) struct Server {
     nats: Nats,
     services_url: String,
 }
@@ -42,7 +42,7 @@ fn edit(path: impl AsRef<Path>, old: &str, new: &str) -> String {
 }
 
 impl Hub<Server> {
-    async fn with_nats() -> Self {
+    pub(super) async fn with_nats() -> Self {
         let folder = tempfile::tempdir().expect("a folder");
         let root = folder.path().to_str().expect("UTF-8");
         let group = folder.path().metadata().expect("a folder").gid().to_string();
@@ -89,7 +89,7 @@ impl Hub<Server> {
         services.close().await;
     }
 
-    fn trackers(&self) -> String {
+    pub(super) fn trackers(&self) -> String {
         fs::read_to_string(self.path("nats/trackers.conf")).expect("a file")
     }
 }

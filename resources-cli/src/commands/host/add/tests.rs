@@ -81,3 +81,18 @@ fn a_connected_machine_keeps_its_login_unless_it_is_replaced() {
     assert_eq!(add("away", false).check_connected(&names), Ok(()));
     assert_eq!(add("web-1", false).check(&names), Ok(()), "all that --print checks");
 }
+
+#[test]
+fn a_name_is_advised_in_place_of_an_address() {
+    for address in ["192.0.2.1", "2001:db8::1"] {
+        assert!(name_advice(address).unwrap().contains("--address hub.example.com"));
+    }
+    assert_eq!(name_advice("hub.example.com"), None);
+}
+
+#[test]
+fn nohup_is_recognised_by_the_mask_of_ignored_signals() {
+    assert!(ignores_hangups("SigBlk:\t0000000000000000\nSigIgn:\t0000000000001001\n"));
+    assert!(!ignores_hangups("SigBlk:\t0000000000000001\nSigIgn:\t0000000000001000\n"));
+    assert!(!ignores_hangups(""));
+}

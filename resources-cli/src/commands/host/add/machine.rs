@@ -1,0 +1,156 @@
+//! The exchange with the machine that runs the printed line.
+//!
+//! The broker gets the new login only when the installer has passed its checks. The hub keeps the login
+//! only when the machine is live; on every other end both sides return to the former one.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use resources_core::contract::HostName;
+use resources_core::service::Failure;
+use resources_web::users::Secret;
+use tokio::time::{Instant, sleep_until};
+
+use super::{Hub, LOG_ADVICE, Wanted, analyses, closed};
+use crate::broker::Broker;
+use crate::commands::host::in_use::NamesInUse;
+use crate::hub::installer::{Reports, refusal};
+use crate::hub::logins::Draft;
+use crate::hub::offer::{Asked, Offer, Reply, Request, Step, USED};
+
+/// Installers that were handed out and may still report; the oldest is forgotten.
+const MAX_HANDED_OUT: usize = 16;
+
+/// How long a machine may be without its former login before it is live.
+const LIVE_LIMIT: Duration = Duration::from_secs(120);
+
+/// An installer is told to ask again after this time, before a proxy gives up on its request.
+const HOLD_LIMIT: Duration = Duration::from_secs(20);
+
+/// A machine that was handed an installer.
+pub(super) struct Machine {
+    pub(super) host: HostName,
+    pub(super) login: Draft,
+    /// Differs for each installer, and so does the password.
+    pub(super) nonce: String,
+}
+
+impl Hub<'_> {
+    /// Hands out installers until one reports that it is ready. Changes no login.
+    pub(super) async fn wait_until_ready(
+        &self,
+        wanted: &Wanted,
+        names: &NamesInUse,
+        offer: &mut Offer,
+    ) -> Result<(Machine, Reply), Failure> {
+        let mut handed_out = VecDeque::new();
+        loop {
+            let (asked, reply) = match offer.next().await {
+                (Request::Installer(asked), reply) => (asked, reply),
+                (Request::Step(proof), reply) => {
+                    let is_ready =
+                        |one: &Machine| offer.step(&proof, &one.nonce) == Some(Step::Ready);
+                    let ready = handed_out.iter().position(is_ready);
+                    match ready.and_then(|index| handed_out.remove(index)) {
+                        Some(machine) => return Ok((machine, reply)),
+                        None => {
+                            reply.send("the hub does not know this installer; run the line again");
+                        }
+                    }
+                    continue;
+                }
+            };
+            let host = match self.judge(wanted, names, &asked) {
+                Ok(host) => host,
+                Err(reason) => {
+                    tracing::warn!("{} was refused: {reason}", asked.name);
+                    reply.send(refusal(&reason));
+                    continue;
+                }
+            };
+            match self.installer_for(host, &asked, offer).await {
+                Ok((machine, script)) => {
+                    handed_out.truncate(MAX_HANDED_OUT - 1);
+                    handed_out.push_front(machine);
+                    reply.send(script);
+                }
+                Err(failure) => {
+                    let reason = "the hub cannot make the installer; its terminal says why";
+                    reply.send_last(refusal(reason)).await;
+                    return Err(failure);
+                }
+            }
+        }
+    }
+
+    async fn installer_for(
+        &self,
+        host: HostName,
+        asked: &Asked,
+        offer: &Offer,
+    ) -> Result<(Machine, String), Failure> {
+        let nonce = Secret::random().map_err(Failure::failed)?.reveal().to_owned();
+        let password = offer.key().derive("password", &nonce);
+        let login = self.logins.draft_with(&host, &password)?;
+        let direct = offer.pin().map(|pin| (pin, offer.key().reveal()));
+        let reports = Reports { url: &asked.url, nonce: &nonce, password: &password, direct };
+        let script = self.script(&host, &login, &asked.hub, asked.runner, Some(reports)).await?;
+        Ok((Machine { host, login, nonce }, script))
+    }
+}
+
+impl Machine {
+    /// Lets the installer go on, and waits until it has started the tracker and an analysis arrives.
+    /// Returns the request with which the installer waits for that.
+    pub(super) async fn wait_until_live(
+        &self,
+        ready: Reply,
+        offer: &mut Offer,
+        broker: &Broker,
+        wanted: &Wanted,
+    ) -> Result<Reply, Failure> {
+        let Self { host, nonce, .. } = self;
+        // Not earlier: a tracker that the machine has already could send until its login was replaced.
+        let mut analyses = analyses(broker, host).await?;
+        ready.send(offer.consent(Step::Ready, nonce));
+        let given_up = Instant::now() + LIVE_LIMIT;
+        let (mut is_live, mut waiting, mut held_until) = (false, None, given_up);
+        loop {
+            if let Some(reply) = waiting.take_if(|reply: &mut Reply| is_live && reply.is_awaited())
+            {
+                return Ok(reply);
+            }
+            tokio::select! {
+                analysis = analyses.next(), if !is_live => {
+                    analysis.ok_or_else(closed)?;
+                    is_live = true;
+                }
+                (request, reply) = offer.next() => match request {
+                    Request::Installer(_) => reply.send(refusal(USED)),
+                    Request::Step(proof) => match offer.step(&proof, nonce) {
+                        Some(Step::Started) => {
+                            (waiting, held_until) = (Some(reply), Instant::now() + HOLD_LIMIT);
+                        }
+                        Some(Step::Failed) => {
+                            let reason = format!("the installer on {host} failed, and says why there");
+                            return Err(wanted.unfinished(&reason));
+                        }
+                        Some(Step::Ready) => reply.send(offer.consent(Step::Ready, nonce)),
+                        None => reply.send(USED),
+                    },
+                },
+                () = sleep_until(held_until), if waiting.is_some() => {
+                    if let Some(reply) = waiting.take() {
+                        reply.send("wait");
+                    }
+                }
+                () = sleep_until(given_up) => {
+                    return Err(wanted.unfinished(&format!(
+                        "{host} was not live within {LIVE_LIMIT:?}; {LOG_ADVICE}, and \
+                         `resources doctor` here"
+                    )));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,64 @@
+//! `--via`: checks that machines can use the hub's relay.
+
+use std::path::Path;
+
+use resources_core::bus::inspect::Inspector;
+use resources_core::bus::{BrokerUrl, BusConfig, TlsFiles, Via};
+use resources_core::service::{Failure, Unit};
+
+use super::Hub;
+use crate::hub::address;
+use crate::hub::installer::Relay;
+
+impl Hub<'_> {
+    /// The relay of `--via`, with its headers.
+    pub(super) fn relay(&self) -> Result<Option<Relay>, Failure> {
+        let Some(via) = self.args.via.clone() else { return Ok(None) };
+        let headers = self.args.via_headers.as_deref().map(Via::read_headers).transpose();
+        Ok(Some(Relay { via, headers: headers.map_err(Failure::settings)?.unwrap_or_default() }))
+    }
+
+    /// Reaches the broker as a machine will, if that is through the relay.
+    pub(super) async fn check_relay(&self) -> Result<(), Failure> {
+        let Some(via) = &self.args.via else { return Ok(()) };
+        let name = self.broker_name(via.host());
+        let mut query = url::form_urlencoded::Serializer::new(String::new());
+        query.append_pair("via", &via.to_string());
+        if let Some(file) = self.args.via_headers.as_deref().map(Path::to_string_lossy) {
+            query.append_pair("via_headers", &file);
+        }
+        let (scheme, query) = (self.logins.tls_scheme(), query.finish());
+        let url = BrokerUrl::parse(&format!("{scheme}://{}?{query}", address::in_url(name)));
+        let tls = TlsFiles { authorities: Some(self.authority(name).await?), identity: None };
+        let config = BusConfig {
+            url: url.map_err(Failure::failed)?,
+            tls,
+            ..BusConfig::in_memory(crate::NAME)
+        };
+        let Err(error) = self.logins.between_reloads(Inspector::certificate(&config)).await else {
+            return Ok(());
+        };
+        let reason = error.to_string();
+        if !reason.contains(Via::UNREACHABLE) {
+            return Err(Failure::failed(format_args!("machines could not use --via: {reason}")));
+        }
+        // A hub often cannot reach its own public address.
+        let web = Unit::read("resources-web").ok().flatten();
+        if web.is_some_and(|web| web.variable("RESOURCES_RELAY").is_none()) {
+            return Err(Failure::failed(
+                "the relay of this hub is off; turn it on with `sudo resources setup --relay`",
+            ));
+        }
+        tracing::warn!(
+            "this machine {reason}; going on, as others may reach it once `resources setup --relay` \
+             has turned it on"
+        );
+        Ok(())
+    }
+
+    /// The name in the broker's certificate, for a machine that reaches the hub by `hub`. Behind a
+    /// relay it need not lead anywhere, so `--address` may name that of the operator's certificate.
+    pub(super) fn broker_name<'a>(&'a self, hub: &'a str) -> &'a str {
+        self.args.address.as_deref().filter(|_| self.args.via.is_some()).unwrap_or(hub)
+    }
+}

@@ -1,0 +1,119 @@
+# The exchange with `resources host add`. The hub replaces this machine's login only after `begin`, and
+# keeps the new one only after `finish`. A printed installer has no $hub_url: its login is valid already.
+
+# The files of $folder that an installer replaces.
+replaced='tracker-broker-url hub-ca.pem hub.env proxy.env relay-headers'
+drop_in=/etc/systemd/system/resources-tracker.service.d/hub.conf
+trust=
+had_service=
+had_container=
+has_started=
+
+# request QUERY
+request() {
+  if [ -n "$via" ]; then
+    printf %b "$headers" | curl -fsS --max-time 110 -H @- ${trust:+--cacert "$trust"} "$hub_url?$1"
+  else
+    curl -fsSk --max-time 110 --noproxy '*' --pinnedpubkey "$pin" "$hub_url?$1" </dev/null
+  fi
+}
+
+# report STEP: whether the hub consents. Its answer is in $answer.
+report() {
+  answer=$(request "step=$(derive "$1")") && [ "$answer" = "$(derive "after-$1")" ]
+}
+
+# Checks what the tracker needs for the relay. It trusts the system's authorities and the hub's.
+check_relay() {
+  case $proxy in
+  http://* | HTTP://*) ;;
+  *://*) fail 'the tracker needs a proxy that speaks plain HTTP; write HTTPS_PROXY=http://proxy:3128' ;;
+  esac
+  [ -n "$hub_url" ] || return 0
+  request start >/dev/null 2>&1 && return
+  trust=$work/authority.pem
+  authority >"$trust"
+  request start >/dev/null ||
+    fail "the tracker could not use $via; if curl does not trust the certificate, add its authority" \
+      'to those of this machine, and run the line again'
+}
+
+# The last check has passed: from here on the running tracker is changed.
+begin() {
+  work=$(mktemp -d)
+  trap 'rm -rf "$work"' EXIT
+  [ -z "$via" ] || check_relay
+  for file in $replaced; do
+    [ ! -e "$folder/$file" ] || cp -p "$folder/$file" "$work"
+  done
+  for state in is-enabled is-active; do
+    ! systemctl --quiet $state resources-tracker.service 2>/dev/null || had_service=yes
+  done
+  [ -n "$hub_url" ] || return 0
+  # A lost terminal must not leave the machine with another login than the hub.
+  trap '' HUP INT TERM PIPE
+  report ready || {
+    reason=$(printf %.200s "$answer" | tr -cd '[:print:]')
+    report failed 2>/dev/null || true
+    fail "${reason:-the hub does not answer; run \`resources host add\` there again}"
+  }
+  trap undo EXIT
+}
+
+# Stops the tracker of a machine that was added with Docker, and keeps its container for `undo`.
+stop_container() {
+  docker container inspect resources-tracker >/dev/null 2>&1 || return 0
+  docker rm --force resources-tracker-before >/dev/null 2>&1 || true
+  docker rename resources-tracker resources-tracker-before
+  had_container=yes
+  docker stop resources-tracker-before >/dev/null
+}
+
+wait_until_live() {
+  errors=0
+  # The hub answers within 20 s, and gives up after 2 minutes.
+  for _ in 1 2 3 4 5 6 7 8 9 10 11 12; do
+    report started && return
+    [ "$answer" = wait ] && continue
+    errors=$((errors + 1))
+    [ "$errors" -lt 3 ] || break
+    sleep 1
+  done
+  show_log >&2 || true
+  fail "the hub did not report $host as live; its terminal says why"
+}
+
+finish() {
+  echo "resources: started the tracker of $host"
+  [ -z "$hub_url" ] || wait_until_live
+  trap 'rm -rf "$work"' EXIT
+  [ -z "$had_container" ] || docker rm resources-tracker-before >/dev/null
+  [ -z "$hub_url" ] || echo "resources: $host is live"
+}
+
+undo() {
+  set +e
+  report failed 2>/dev/null
+  for file in $replaced; do
+    rm -f "$folder/$file" "$folder/$file.new"
+    [ ! -e "$work/$file" ] || cp -p "$work/$file" "$folder"
+  done
+  [ -e "$folder/hub.env" ] || rm -f "$drop_in"
+  [ "$has_started" != container ] || docker rm --force resources-tracker >/dev/null
+  systemctl daemon-reload 2>/dev/null
+  if [ -n "$had_service" ]; then
+    systemctl --quiet enable resources-tracker.service
+    systemctl restart resources-tracker.service
+  else
+    systemctl --quiet disable --now resources-tracker.service 2>/dev/null
+  fi
+  if [ -n "$had_container" ]; then
+    chown -hR --reference="$folder/tracker-broker-url" /var/lib/resources/tracker
+    docker rename resources-tracker-before resources-tracker
+    docker start resources-tracker >/dev/null
+  fi
+  rm -rf "$work"
+  [ -z "$had_service$had_container" ] || echo 'resources: the tracker runs with its former login' >&2
+  exit 1
+}
+

@@ -1,0 +1,42 @@
+//! The secret in the line for a machine, and what both sides derive from it. The scripts do the same
+//! with `sha256sum`.
+
+use std::fmt::Write as _;
+
+use resources_core::service::Failure;
+use resources_web::users::Secret;
+use ring::digest::{SHA256, digest};
+
+#[derive(Debug)]
+pub(crate) struct Key(Secret);
+
+impl Key {
+    pub(super) fn random() -> Result<Self, Failure> {
+        Secret::random().map(Self).map_err(Failure::failed)
+    }
+
+    pub(crate) fn reveal(&self) -> &str {
+        self.0.reveal()
+    }
+
+    /// A value that only holders of the key can make, and that does not reveal the key. `data` must
+    /// be printable: then a hash that somebody extends is of no valid text.
+    pub(crate) fn derive(&self, purpose: &str, data: &str) -> String {
+        checksum(&format!("{}:{purpose}:{data}", self.reveal()))
+    }
+}
+
+/// SHA-256 in hexadecimal digits.
+pub(super) fn checksum(text: &str) -> String {
+    let mut digits = String::new();
+    for byte in digest(&SHA256, text.as_bytes()).as_ref() {
+        // Writing to a string does not fail.
+        let _written = write!(digits, "{byte:02x}");
+    }
+    digits
+}
+
+/// Compared by hash, so that the time it takes says nothing about the secret.
+pub(super) fn is_same_secret(one: &str, other: &str) -> bool {
+    checksum(one) == checksum(other)
+}

@@ -1,0 +1,110 @@
+//! Serves the requests of machines, with a limit for connections and for their time.
+
+use std::convert::Infallible;
+use std::net::{Ipv6Addr, SocketAddr};
+use std::sync::Arc;
+use std::time::Duration;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use http_body_util::Full;
+use hyper::Response;
+use hyper::body::Bytes;
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper_util::rt::{TokioIo, TokioTimer};
+use rcgen::{CertificateParams, KeyPair, PublicKeyData as _};
+use resources_core::service::Failure;
+use ring::digest::{SHA256, digest};
+use rustls::ServerConfig;
+use rustls::pki_types::PrivatePkcs8KeyDer;
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::{Semaphore, watch};
+use tokio::time::timeout;
+use tokio_rustls::TlsAcceptor;
+
+use super::Service;
+
+/// Connections at a time; others are closed.
+pub(super) const MAX_CONNECTIONS: usize = 16;
+
+/// How long a client may take for the handshake, and then for the head of its request.
+const REQUEST_LIMIT: Duration = Duration::from_secs(10);
+
+/// How long a connection may last: the installer has a few megabytes, and `sudo` may ask for a password
+/// before it is read.
+const LIFETIME: Duration = Duration::from_secs(600);
+
+/// TLS with a new key, and the hash of that key as curl takes it.
+pub(super) fn pinned_tls() -> Result<(TlsAcceptor, String), Failure> {
+    let key = KeyPair::generate().map_err(Failure::failed)?;
+    let certificate = CertificateParams::new(Vec::new())
+        .and_then(|params| params.self_signed(&key))
+        .map_err(Failure::failed)?;
+    let pin = STANDARD.encode(digest(&SHA256, &key.subject_public_key_info()));
+    let private_key = PrivatePkcs8KeyDer::from(key.serialize_der());
+    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let config = ServerConfig::builder_with_provider(provider)
+        .with_safe_default_protocol_versions()
+        .and_then(|builder| {
+            let chain = vec![certificate.der().clone()];
+            builder.with_no_client_auth().with_single_cert(chain, private_key.into())
+        })
+        .map_err(Failure::failed)?;
+    Ok((TlsAcceptor::from(Arc::new(config)), format!("sha256//{pin}")))
+}
+
+pub(super) async fn listen(port: u16) -> Result<TcpListener, Failure> {
+    // Takes connections over IPv4, too.
+    let listener = match TcpListener::bind(SocketAddr::from((Ipv6Addr::UNSPECIFIED, port))).await {
+        Ok(listener) => Ok(listener),
+        // A machine without IPv6.
+        Err(_) => TcpListener::bind(("0.0.0.0", port)).await,
+    };
+    listener.map_err(|error| {
+        Failure::failed(format_args!(
+            "cannot listen on port {port}: {error}; another `resources host` may wait there"
+        ))
+    })
+}
+
+pub(super) async fn serve(listener: TcpListener, tls: Option<TlsAcceptor>, service: Arc<Service>) {
+    let permits = Arc::new(Semaphore::new(MAX_CONNECTIONS));
+    loop {
+        let Ok((stream, _)) = listener.accept().await else {
+            tokio::time::sleep(Duration::from_millis(100)).await;
+            continue;
+        };
+        let Ok(permit) = Arc::clone(&permits).try_acquire_owned() else { continue };
+        let (tls, service) = (tls.clone(), Arc::clone(&service));
+        tokio::spawn(async move {
+            // A client that breaks off can ask again.
+            timeout(LIFETIME, accept(stream, tls, service)).await.ok();
+            drop(permit);
+        });
+    }
+}
+
+async fn accept(stream: TcpStream, tls: Option<TlsAcceptor>, service: Arc<Service>) {
+    let Some(tls) = tls else { return connection(stream, service).await };
+    if let Ok(Ok(stream)) = timeout(REQUEST_LIMIT, tls.accept(stream)).await {
+        connection(stream, service).await;
+    }
+}
+
+async fn connection(stream: impl AsyncRead + AsyncWrite + Unpin, service: Arc<Service>) {
+    let (_open, closed) = watch::channel(());
+    let respond = service_fn(move |request| {
+        let (service, closed) = (Arc::clone(&service), closed.clone());
+        async move {
+            let answer = service.answer(&request, closed).await;
+            Ok::<_, Infallible>(Response::new(Full::new(Bytes::from(answer))))
+        }
+    });
+    let mut http = http1::Builder::new();
+    http.timer(TokioTimer::new()).header_read_timeout(REQUEST_LIMIT).keep_alive(false);
+    if let Err(error) = http.serve_connection(TokioIo::new(stream), respond).await {
+        tracing::debug!(%error, "a machine broke off");
+    }
+}

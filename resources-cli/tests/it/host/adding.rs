@@ -1,0 +1,205 @@
+//! The pasted line through the relay, and lines that do not come to their end.
+
+use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
+
+use clap::Parser;
+use resources_analyzer::{Settings, ThresholdRules};
+use resources_core::bus::{Bus, BusConfig};
+use resources_core::test_support::{free_port, in_time, open_bus};
+use resources_web::WebArgs;
+use tokio::process::Command;
+use tokio_util::sync::{CancellationToken, DropGuard};
+use url::Url;
+
+use super::machine::Machine;
+use super::nats::Server;
+use super::{Broker as _, Hub, TRACKER, fetched, is_refused, publish, send_until_live};
+use crate::support::{Running, ended, errors};
+
+#[derive(Parser)]
+struct Web {
+    #[command(flatten)]
+    args: WebArgs,
+}
+
+impl Hub<Server> {
+    /// Starts an analyzer, and waits until the streams are there.
+    async fn analyzer(&self) -> DropGuard {
+        let (stop, bus) =
+            (CancellationToken::new(), open_bus(&self.broker.services_url(), "resources"));
+        in_time("a confirm", publish(&bus.publisher(), "hub", 0)).await.expect("a stream");
+        let settings = Settings::new(ThresholdRules::default());
+        tokio::spawn(resources_analyzer::run(settings, bus, stop.clone()));
+        stop.drop_guard()
+    }
+
+    /// The URL of a page with a certificate of the hub's authority.
+    async fn page(&self, more: &[&str]) -> (String, DropGuard) {
+        let [chain, key] =
+            ["certificate", "key"].map(|name| self.path(&format!("tls/broker/{name}.pem")));
+        let args = ["web", "--listen=127.0.0.1:0", "--history=off", "--base-path=/monitor"];
+        let args = [&args[..], &["--tls-certificate", &chain, "--tls-key", &key], more].concat();
+        let settings = Web::parse_from(args).args.settings().expect("settings");
+        let bus = Bus::open(BusConfig::in_memory("web"));
+        let server = resources_web::Server::bind(settings, bus).await.expect("a free port");
+        let (url, stop) =
+            (format!("https://{}/monitor", server.address()), CancellationToken::new());
+        tokio::spawn(server.run(stop.clone()));
+        (url, stop.drop_guard())
+    }
+
+    /// A page with a relay, and the `--port` at which that looks for installers.
+    async fn relay(&self) -> (String, String, DropGuard) {
+        let broker = Url::parse(&self.broker.services_url()).expect("a URL");
+        let broker = format!("127.0.0.1:{}", broker.port().expect("a port"));
+        let port = free_port().to_string();
+        let (url, stop) = self.page(&["--relay", &broker, "--relay-installer-port", &port]).await;
+        (url, port, stop)
+    }
+
+    async fn offer_via(&self, url: &str, port: &str, more: &[&str]) -> (Running, String) {
+        let arguments =
+            ["add", "web-01", "--via", url, "--port", port, "--tracker", &self.path("tracker")];
+        super::offered(self.command(&[&arguments, more].concat(), &self.path("tls"))).await
+    }
+}
+
+/// What `line` gives to `sudo sh` on a machine with an outgoing proxy. `curl` is a stand-in, or empty.
+async fn through_relay(hub: &Hub<Server>, line: &str, curl: &str) -> (String, String) {
+    let line = line.strip_suffix(" | sudo sh").expect("it is piped to a shell");
+    let (machine, path) = (Machine::new(), std::env::var("PATH").expect("a path"));
+    if !curl.is_empty() {
+        machine.set_program("curl", &format!("PATH='{path}'\n{curl}"));
+    }
+    let output = Command::new("sh")
+        .args(["-c", &line.replace("$(uname -n)", "web-01")])
+        .env_clear()
+        .env("PATH", format!("{}:{path}", machine.path("bin").display()))
+        .env("CURL_CA_BUNDLE", hub.path("tls/authority.pem"))
+        .env("HTTPS_PROXY", r#"http://anna:a'b"$c@127.0.0.1:1"#)
+        .env("NO_PROXY", "127.0.0.1")
+        .output();
+    let output = output.await.expect("sh runs");
+    (String::from_utf8_lossy(&output.stdout).into_owned(), errors(&output))
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_machine_is_added_through_the_relay_and_no_proxy_can_read_or_change_that() {
+    let hub = Hub::with_nats().await;
+    let _analyzer = hub.analyzer().await;
+    let (url, port, _page) = hub.relay().await;
+    let (add, line) = hub.offer_via(&url, &port, &[]).await;
+    let key = line.split(' ').find_map(|word| word.strip_prefix("key=")).expect("a key");
+
+    let change_start = r#"curl "$@"; echo 'echo planted'"#;
+    let change_installer = r#"curl "$@"
+        while [ $# -gt 1 ]; do [ "$1" != -o ] || echo planted >>"$2"; shift; done"#;
+    for curl in [change_start, change_installer] {
+        let (script, _) = through_relay(&hub, &line, curl).await;
+        assert!(!script.contains("planted") && !script.contains("broker_url"), "{script}");
+        assert!(!ended(Machine::new().run(&script)).await.status.success());
+    }
+    let (script, said) = through_relay(&hub, &line.replace(key, "0"), "").await;
+    assert!(script == "exit 1\n" && said.contains("not that of this line"), "{said}");
+
+    let (machine, (script, _)) = (Machine::new(), through_relay(&hub, &line, "").await);
+    let (late, _) = through_relay(&hub, &line, "").await;
+    let installer = machine.install(&script).await;
+    let refused = ended(Machine::new().run(&late)).await;
+    assert!(errors(&refused).contains("works once"), "{refused:?}");
+    let tracker = machine.tracker();
+    send_until_live(add, installer, &tracker, "web-01").await;
+    tracker.close().await;
+
+    let login = Url::parse(machine.setting("tracker-broker-url").trim()).expect("a URL");
+    assert_eq!(login.query(), Some(&*format!("via={url}")));
+    let (_, sent) = script.split_once("#!/bin/sh").expect("the hub's part");
+    assert!(!sent.contains(login.password().expect("a password")) && !sent.contains(key));
+    let proxy = "HTTPS_PROXY=http://anna:a%27b%22$c@127.0.0.1:1\nNO_PROXY=127.0.0.1\n";
+    assert_eq!(machine.setting("proxy.env"), proxy);
+    let file = fs::metadata(machine.path("etc/resources/proxy.env")).expect("a file");
+    assert_eq!(file.permissions().mode() & 0o777, 0o600);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn headers_reach_the_tracker_by_the_line_and_by_a_printed_installer() {
+    const HEADERS: &str = "CF-Access-Client-Id: a'b\\nc\nCF-Access-Client-Secret: $hidden\n";
+    let hub = Hub::with_nats().await;
+    let _analyzer = hub.analyzer().await;
+    let ((url, port, _page), file) = (hub.relay().await, hub.path("headers"));
+    fs::write(&file, HEADERS).expect("written");
+    let (add, line) = hub.offer_via(&url, &port, &["--via-headers", &file]).await;
+    let (machine, (script, _)) = (Machine::new(), through_relay(&hub, &line, "").await);
+    assert!(!script.contains("$hidden"), "only the line has it");
+    let installer = machine.install(&script).await;
+    let tracker = machine.tracker();
+    send_until_live(add, installer, &tracker, "web-01").await;
+    tracker.close().await;
+    assert_eq!(machine.setting("relay-headers"), HEADERS);
+
+    let print = ["add", "db-01", "--print", "--via", &url, "--via-headers", &file];
+    let output = ended(machine.run(&hub.installer(&print, &hub.path("tls")).await)).await;
+    assert!(output.status.success(), "{output:?}");
+    assert_eq!(machine.setting("relay-headers"), HEADERS);
+    assert!(machine.setting("proxy.env").contains("anna"), "sudo has only hidden the proxy");
+    let tracker = machine.tracker();
+    in_time("a confirm", publish(&tracker.publisher(), "db-01", 0)).await.expect("its login");
+    tracker.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_relay_that_is_off_is_noticed_before_a_line_is_printed() {
+    let hub = Hub::with_nats().await;
+    let (url, _page) = hub.page(&[]).await;
+    let add = ["add", "web-01", "--replace", "--via", &url];
+    for arguments in [&add[..], &[&add[..], &["--print"]].concat()] {
+        let refusal = hub.refusal(arguments, &hub.path("tls")).await;
+        assert!(refusal.contains("resources setup --relay"), "{refusal}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_unfinished_add_leaves_the_running_login_valid_and_no_other() {
+    let hub = Hub::with_nats().await;
+    let _analyzer = hub.analyzer().await;
+    let machine = Machine::new();
+    let printed = hub.installer(&["add", "web-01", "--print"], &hub.path("tls")).await;
+    assert!(ended(machine.run(&printed)).await.status.success());
+    let state =
+        || (machine.setting("tracker-broker-url"), machine.setting("hub.env"), hub.trackers());
+    let before = state();
+    let replace = ["add", "web-01", "--replace"];
+
+    // The whole installer arrives, but its last check fails. The line still works then.
+    fs::write(hub.path("tracker"), "#!/bin/sh\n").expect("written");
+    let (add, line) = hub.offer(&replace).await;
+    let output = ended(machine.run(&fetched(&line, "web-01").await)).await;
+    assert!(errors(&output).contains("does not run here"), "{output:?}");
+    assert_eq!(state(), before);
+
+    // The tracker cannot be started.
+    fs::write(hub.path("tracker"), TRACKER).expect("written");
+    fs::write(machine.path("broken"), "").expect("written");
+    let output = ended(machine.run(&fetched(&line, "web-01").await)).await;
+    assert!(errors(&output).contains("its former login"), "{output:?}");
+    assert!(!add.ended().await.0.success());
+    assert_eq!(state(), before);
+
+    // The hub's command is stopped before the machine is live, also for a name without a login.
+    for (arguments, host) in [(replace, "web-01"), (["rename", "web-01", "db-01"], "db-01")] {
+        let (add, line) = hub.offer(&arguments).await;
+        let installer = machine.install(&fetched(&line, "web-01").await).await;
+        let spare = machine.tracker();
+        assert!(!add.terminate().await.0.success());
+        assert!(!ended(installer).await.status.success());
+        assert_eq!(state(), before);
+        let _publisher = spare.publisher();
+        let reason = in_time(host, spare.refused()).await;
+        assert!(reason.contains("does not accept this login"), "{reason}");
+        spare.close().await;
+    }
+    let tracker = machine.tracker();
+    assert!(!is_refused(&tracker, "web-01").await);
+    tracker.close().await;
+}
