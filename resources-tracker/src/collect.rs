@@ -23,6 +23,8 @@ mod portable;
 mod proc_file;
 mod process;
 #[cfg(target_os = "linux")]
+mod sandbox;
+#[cfg(target_os = "linux")]
 mod services;
 mod system;
 #[cfg(target_os = "linux")]
@@ -34,7 +36,9 @@ use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{CpuModes, HostName, MAX_INTEGER, Measure, Memory, System, Usage};
+use resources_core::contract::{
+    Coverage, CpuModes, HostName, MAX_INTEGER, Measure, Memory, System, Usage,
+};
 
 use self::load::Load;
 #[cfg(not(target_os = "linux"))]
@@ -125,6 +129,8 @@ pub struct Collector {
     processes: Processes,
     #[cfg(target_os = "linux")]
     services: services::Services,
+    #[cfg(target_os = "linux")]
+    sandbox: sandbox::Sandbox,
     system: System,
 }
 
@@ -148,6 +154,8 @@ impl Collector {
             temperatures: Temperatures::new(),
             #[cfg(target_os = "linux")]
             services: services::Services::new(settings.host_root.as_deref()),
+            #[cfg(target_os = "linux")]
+            sandbox: sandbox::Sandbox::new(settings.processes.is_some()),
             system: system::read(settings.host_root.as_deref()),
         };
         let now = Instant::now();
@@ -173,6 +181,8 @@ impl Collector {
         let memory_percentage = memory.main.map_or(0.0, |memory| memory.percentage());
         let processes = self.processes.read(&cpu, memory_percentage, now).to_vec();
         self.load.refresh(now);
+        #[cfg(target_os = "linux")]
+        self.sandbox.refresh(now);
         self.system.cores = u64::try_from(cpu.cores).ok().filter(|cores| *cores > 0);
         Some(Measure {
             load_average: self.load.average,
@@ -190,6 +200,29 @@ impl Collector {
             cores_percentage: cpu.cores_percentage,
             ..Measure::new(host.clone(), timestamp_ms, cpu.percentage)
         })
+    }
+
+    /// The limits of `measure`, which is the last reading.
+    #[cfg(target_os = "linux")]
+    pub(crate) fn coverage(&self, measure: &Measure) -> Coverage {
+        use resources_core::contract::{Unreadable, UnreadableCode};
+
+        let cpu = (!self.cpu.is_counted()).then_some(UnreadableCode::CpuMissing);
+        let memory = measure.memory.is_none().then_some(UnreadableCode::MemoryMissing);
+        let codes = [cpu, memory, self.services.problem()].into_iter().flatten();
+        // Disks last, as they may be more than a sample lists.
+        let unreadable = codes
+            .map(Unreadable::from)
+            .chain(self.sandbox.unreadable())
+            .chain(self.temperatures.unreadable())
+            .chain(self.disks.unreadable());
+        Coverage::new(unreadable, self.sandbox.has_shared_load)
+    }
+
+    /// The limits of a reading: other systems name none.
+    #[cfg(not(target_os = "linux"))]
+    pub(crate) fn coverage(&self, _: &Measure) -> Coverage {
+        Coverage::default()
     }
 
     fn read_cpu(&mut self, now: Instant) -> Option<CpuUse> {
@@ -326,6 +359,21 @@ mod tests {
         let measure = collector.read(&HostName::new("me").unwrap(), 1).unwrap();
         assert!(measure.cpu_percentage.is_nan() && measure.memory.is_some());
         assert_eq!(collector.system().cores, Some(1), "the rule for the load needs them");
+    }
+
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn a_cpu_without_counters_is_named_as_unreadable() {
+        use resources_core::contract::UnreadableCode;
+
+        let mut collector = Collector::new(&CollectSettings::default());
+        let is_named = |collector: &mut Collector| {
+            let measure = measure(collector);
+            collector.coverage(&measure).unreadable.contains(&UnreadableCode::CpuMissing.into())
+        };
+        assert!(!is_named(&mut collector));
+        collector.cpu = Cpu::from_file("/proc/no-such-file");
+        assert!(is_named(&mut collector));
     }
 
     #[cfg(target_os = "linux")]

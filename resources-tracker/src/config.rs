@@ -209,7 +209,9 @@ impl TrackerArgs {
 
     fn host_name(&self) -> Result<HostName, Failure> {
         let system = crate::host_name::current;
-        let host = host_name(self.host.as_deref(), system).map_err(Failure::settings)?;
+        // A machine that is starting may get its name later, such as from DHCP.
+        let failure = if self.host.is_some() { Failure::Settings } else { Failure::Failed };
+        let host = host_name(self.host.as_deref(), system).map_err(failure)?;
         if self.host.is_none() {
             crate::host_name::warn_if_shared(&host);
         }

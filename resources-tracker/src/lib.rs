@@ -45,7 +45,7 @@ pub mod fuzz {
 /// # Errors
 /// When the folder of the spool cannot be used, or the bus is closed before `stop`.
 pub async fn run(settings: Settings, bus: Bus, stop: CancellationToken) -> Result<(), Failure> {
-    let outbox = Outbox::open(&bus, settings.outbox.clone()).map_err(Failure::settings)?;
+    let outbox = Outbox::open(&bus, settings.outbox.clone())?;
     let mut outbox = outbox.for_host(settings.host.clone());
     let mut sampler = Sampler::new(&settings, bus.link());
     let mut capacity_logged = false;

@@ -40,7 +40,7 @@ fn start(args: &Args) -> Result<(), Failure> {
     args.service.run(NAME, || {
         let settings = args.tracker.settings()?;
         if let Some(spool) = &settings.outbox.spool {
-            spool.check().map_err(Failure::settings)?;
+            spool.check()?;
         }
         let (host, interval_ms) = (settings.host.clone(), settings.interval_ms);
         let buffer = settings.outbox.capacity;

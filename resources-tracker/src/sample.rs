@@ -1,7 +1,9 @@
 //! A sample on its way to the broker.
 
 use resources_core::bus::Message;
-use resources_core::contract::{HostName, Kind, Measure, RoutingKey, Topic};
+use resources_core::contract::{
+    Coverage, HostName, Kind, Measure, MeasureMessage, RoutingKey, Topic,
+};
 
 /// A message to publish, with the number of dropped samples it reports.
 #[derive(Debug, Clone)]
@@ -30,5 +32,6 @@ pub(crate) fn renamed(message: Message, host: &HostName) -> Message {
     let measure = Measure::decode(message.topic.as_str(), &message.body, message.timestamp_ms);
     let Ok(measure) = measure else { return message };
     let measure = Measure { host: host.clone(), ..measure };
+    let measure = MeasureMessage::new(measure, Coverage::of_body(&message.body));
     Message::json(topic, &measure, message.timestamp_ms, message.trace).unwrap_or(message)
 }

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use resources_core::bus::{Link, Message};
 use resources_core::contract::{
-    HostName, Kind, Labels, MAX_BODY_BYTES, Measure, RoutingKey, Topic,
+    Coverage, HostName, Kind, Labels, MAX_BODY_BYTES, Measure, MeasureMessage, RoutingKey, Topic,
 };
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
@@ -137,6 +137,8 @@ pub(crate) struct Sampler {
     system_schedule: SystemSchedule,
     /// CPU of the last sample; NaN when it was unknown.
     cpu_percentage: Option<f64>,
+    /// Of the last reading.
+    coverage: Coverage,
     host_name: host_name::Watch,
     problems: Problems,
 }
@@ -153,6 +155,7 @@ impl Sampler {
             started: Instant::now(),
             system_schedule: SystemSchedule::default(),
             cpu_percentage: None,
+            coverage: Coverage::default(),
             host_name: host_name::Watch::new(&settings.host),
             problems: Problems::default(),
         }
@@ -172,6 +175,7 @@ impl Sampler {
             tracing::debug!("no new figure of the CPU at this tick; no sample");
             return None;
         };
+        self.coverage = self.collector.coverage(&measure);
         let up_since_ms = self.link.borrow().up_since_ms();
         if self.system_schedule.is_due(self.started.elapsed(), up_since_ms) {
             measure.system = Some(self.collector.system().clone());
@@ -205,7 +209,8 @@ impl Sampler {
     fn number(&mut self, mut measure: Measure, dropped: u64) -> Option<Sample> {
         self.identity.mark(&mut measure, self.sequence);
         measure.dropped = (dropped > 0).then_some(dropped);
-        let message = encode(&self.identity.topic, measure, &mut self.problems)?;
+        let message =
+            encode(&self.identity.topic, measure, self.coverage.clone(), &mut self.problems)?;
         self.sequence += 1;
         Some(Sample { message, dropped })
     }
@@ -229,7 +234,12 @@ impl Problems {
 
 /// The message of `measure`, without what breaks the contract or has no room. `None` when nothing
 /// is left.
-fn encode(topic: &Topic, mut measure: Measure, problems: &mut Problems) -> Option<Message> {
+fn encode(
+    topic: &Topic,
+    mut measure: Measure,
+    coverage: Coverage,
+    problems: &mut Problems,
+) -> Option<Message> {
     if measure.validate().is_err() {
         for reason in measure.remove_invalid() {
             problems.log(format!("a figure is left out of samples, as it is invalid: {reason}"));
@@ -243,13 +253,15 @@ fn encode(topic: &Topic, mut measure: Measure, problems: &mut Problems) -> Optio
         problems.log("no sample: neither CPU nor memory nor disks can be read".to_owned());
         return None;
     }
-    let message = |measure: &Measure| {
-        Message::json(topic.clone(), measure, measure.timestamp_ms, begin_trace())
+    let mut whole = MeasureMessage::new(measure, coverage);
+    let message = |whole: &MeasureMessage| {
+        Message::json(topic.clone(), whole, whole.measure.timestamp_ms, begin_trace())
             .inspect_err(|error| tracing::error!(%error, "sample skipped: encoding failed"))
             .ok()
     };
-    let mut encoded = message(&measure)?;
-    while !has_room(&encoded, &measure) {
+    let mut encoded = message(&whole)?;
+    while !has_room(&encoded, &whole.measure) {
+        let measure = &mut whole.measure;
         if measure.disks.is_empty() {
             problems.log(
                 "samples are too large: they have no networks, temperatures, processes and work of \
@@ -260,7 +272,7 @@ fn encode(topic: &Topic, mut measure: Measure, problems: &mut Problems) -> Optio
             measure.networks.clear();
             measure.temperatures.clear();
             measure.processes.clear();
-            return message(&measure).filter(|message| message.body.len() <= MAX_BODY_BYTES);
+            return message(&whole).filter(|message| message.body.len() <= MAX_BODY_BYTES);
         }
         problems.log(
             "samples are too large: disks with long names are left out. Select disks with \
@@ -270,7 +282,7 @@ fn encode(topic: &Topic, mut measure: Measure, problems: &mut Problems) -> Optio
         measure.disks.sort_by_key(|disk| disk.mount_point.len());
         measure.disks.truncate(measure.disks.len() / 2);
         measure.disks.sort_by(|a, b| a.mount_point.cmp(&b.mount_point));
-        encoded = message(&measure)?;
+        encoded = message(&whole)?;
     }
     Some(encoded)
 }
@@ -298,7 +310,7 @@ fn has_room(encoded: &Message, measure: &Measure) -> bool {
 ///
 /// `None` when neither CPU nor memory nor disks can be read.
 #[must_use]
-pub fn measure_once(settings: &Settings) -> Option<Measure> {
+pub fn measure_once(settings: &Settings) -> Option<MeasureMessage> {
     let wait = Duration::from_millis(settings.interval_ms).min(Duration::from_secs(1));
     let identity = Identity::new(settings);
     let mut collector = Collector::new(&settings.collect);
@@ -312,7 +324,8 @@ pub fn measure_once(settings: &Settings) -> Option<Measure> {
     measure.system = Some(collector.system().clone());
     measure.labels = identity.labels;
     measure.remove_invalid();
-    Some(measure).filter(Measure::has_usage)
+    let coverage = collector.coverage(&measure);
+    measure.has_usage().then(|| MeasureMessage::new(measure, coverage))
 }
 
 #[cfg(test)]

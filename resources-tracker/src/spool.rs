@@ -95,8 +95,8 @@ struct SegmentFile {
 pub(crate) struct Spool {
     folder: PathBuf,
     limit_bytes: u64,
-    /// Keeps other trackers out of the folder.
-    _lock: FileLock,
+    /// Keeps other trackers out of the folder. Nothing is written without it.
+    lock: Option<FileLock>,
     segments: BTreeMap<u64, Segment>,
     bytes: u64,
     next_number: u64,
@@ -122,7 +122,7 @@ impl Spool {
         let mut spool = Self {
             folder: settings.folder.clone(),
             limit_bytes: settings.limit_bytes.max(SpoolSettings::LEAST_BYTES),
-            _lock: folder::lock(&settings.folder)?,
+            lock: folder::lock(&settings.folder)?,
             segments: BTreeMap::new(),
             bytes: 0,
             next_number: 0,
@@ -134,6 +134,9 @@ impl Spool {
             dropped_segments: Vec::new(),
         };
         let recovered = spool.recover()?;
+        if spool.lock.is_none() {
+            spool.pause(&io::Error::other("its disk is full or read-only"), Instant::now());
+        }
         Ok((spool, recovered))
     }
 
@@ -238,6 +241,9 @@ impl Spool {
     }
 
     fn create(&mut self) -> io::Result<SegmentFile> {
+        if self.lock.is_none() {
+            self.lock = Some(folder::take_lock(&self.folder)?);
+        }
         let number = self.next_number;
         // Even if this fails: the next attempt must not meet the same file name again.
         self.next_number += 1;

@@ -14,7 +14,9 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use resources_core::bus::Link;
-use resources_core::contract::{Analysis, HostName, Labels, Process, ResourceThresholds, System};
+use resources_core::contract::{
+    Analysis, HostName, Labels, Process, ResourceThresholds, System, Unreadable, UnreadableCode,
+};
 use serde::{Deserialize, Serialize, Serializer};
 
 pub use crate::pipeline::{Pipeline, PipelineState};
@@ -261,6 +263,35 @@ pub struct Detail<A = Analysis> {
     /// Samples its tracker dropped since the server first saw the host.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub dropped_samples: Option<u64>,
+    /// The sources that its tracker cannot read.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unreadable: Option<Arc<[UnreadableSource]>>,
+    /// `true` when its load may be that of the machine around its container.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub shared_load: Option<bool>,
+}
+
+/// A source that a tracker cannot read, in the words of this server.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+pub struct UnreadableSource {
+    /// The source and the cause.
+    #[cfg_attr(test, ts(type = "string"))]
+    pub code: UnreadableCode,
+    /// The mount point of a disk, or the folder of a sensor.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<Box<str>>,
+    /// What the samples lack, and why.
+    pub problem: String,
+    /// What to do about it on that host.
+    pub remedy: String,
+}
+
+impl From<Unreadable> for UnreadableSource {
+    fn from(source: Unreadable) -> Self {
+        let (problem, remedy) = (source.problem(), source.remedy().to_owned());
+        Self { code: source.code, name: source.name, problem, remedy }
+    }
 }
 
 /// The last value of a figure of a script.

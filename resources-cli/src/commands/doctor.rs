@@ -15,6 +15,7 @@ mod measures;
 mod recent;
 mod services;
 mod shared_names;
+mod unreadable;
 mod version;
 mod web;
 mod words;

@@ -200,3 +200,7 @@ fn compressed(path: &Path) -> Result<Vec<u8>, Failure> {
 fn cannot_read(path: &Path, error: &io::Error) -> Failure {
     Failure::failed(format_args!("cannot read {}: {error}", path.display()))
 }
+
+#[cfg(test)]
+#[cfg(unix)]
+mod uninstall_tests;

@@ -6,7 +6,8 @@
 //! acknowledgements may reach new messages. Here every error ends the session and all that is in
 //! flight at once.
 
-use std::collections::BTreeSet;
+mod outage_log;
+
 use std::convert::Infallible;
 use std::fmt;
 use std::future::{Future, pending, ready};
@@ -22,8 +23,10 @@ use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use self::outage_log::OutageLog;
 use super::link::{LinkBoard, lock};
 use super::{Backoff, Link, LinkState};
+use crate::service::is_journal;
 use crate::telemetry::metrics::{self, LinkMetrics};
 
 /// A session that was up for this long was healthy: the next wait is a short one again.
@@ -31,9 +34,6 @@ const HEALTHY_AFTER: Duration = Duration::from_secs(10);
 
 /// Longest wait while the broker refuses us: somebody has to change something first.
 const MAX_WAIT_REFUSED: Duration = Duration::from_secs(30);
-
-/// Reasons of an outage that are logged once each. When there are more, they begin again.
-const MAX_LOGGED_REASONS: usize = 16;
 
 /// How long closing one connection may take.
 const CONNECTION_CLOSE_LIMIT: Duration = Duration::from_secs(2);
@@ -133,6 +133,7 @@ pub(super) trait Worker<C: Connector>: Send + 'static {
 pub(super) struct Links<C> {
     pub(super) connector: Arc<C>,
     board: Arc<LinkBoard>,
+    outages: Arc<OutageLog>,
     /// Cancelled when the bus closes.
     pub(super) closing: CancellationToken,
     /// The task of each link.
@@ -144,6 +145,7 @@ impl<C: Connector> Links<C> {
         Self {
             connector: Arc::new(connector),
             board: Arc::new(LinkBoard::new()),
+            outages: Arc::new(OutageLog::new(is_journal())),
             closing: CancellationToken::new(),
             tasks: TaskTracker::new(),
         }
@@ -174,6 +176,7 @@ impl<C: Connector> Links<C> {
         let shown = state.subscribe();
         let link = LinkStatus {
             board: Arc::clone(&self.board),
+            outages: Arc::clone(&self.outages),
             state: Arc::clone(&state),
             closing,
             purpose,
@@ -210,6 +213,7 @@ impl<C: Connector> Links<C> {
 #[derive(Debug)]
 pub(super) struct LinkStatus {
     board: Arc<LinkBoard>,
+    outages: Arc<OutageLog>,
     state: Arc<watch::Sender<Link>>,
     /// Cancelled when the bus closes or the link is no longer wanted.
     closing: CancellationToken,
@@ -281,13 +285,11 @@ impl LinkStatus {
 async fn run_sessions<C: Connector>(connector: &C, link: LinkStatus, mut worker: impl Worker<C>) {
     let mut backoff = Backoff::default();
     let mut node = None;
-    // Several, as each node of a cluster may have another one.
-    let mut logged_reasons = BTreeSet::new();
     while let Some(error) = run_session(connector, &link, &mut worker, &mut node).await {
         let up_time = link.take_up_time();
-        if up_time.is_some_and(|time| time >= HEALTHY_AFTER) {
+        let healthy_for = up_time.filter(|time| *time >= HEALTHY_AFTER);
+        if healthy_for.is_some() {
             backoff.reset();
-            logged_reasons.clear();
         }
         let (reason, is_refused) = match error {
             SessionError::Unreachable(reason) => (reason, false),
@@ -295,7 +297,9 @@ async fn run_sessions<C: Connector>(connector: &C, link: LinkStatus, mut worker:
         };
         link.is_in_doubt.store(is_refused && up_time.is_some(), Ordering::Relaxed);
         let LinkStatus { purpose, broker, .. } = &link;
-        if logged_reasons.contains(&reason) {
+        let may_be_starting =
+            !is_refused && !link.ever_up.load(Ordering::Relaxed) && link.outages.is_patient();
+        if may_be_starting || !link.outages.is_new(&reason, healthy_for) {
             tracing::debug!(broker, reason, "{purpose} link is still down: {reason}");
         } else {
             tracing::warn!(
@@ -303,10 +307,6 @@ async fn run_sessions<C: Connector>(connector: &C, link: LinkStatus, mut worker:
                 reason,
                 "{purpose} link to {broker} is down: {reason}; retrying until it is up"
             );
-            if logged_reasons.len() == MAX_LOGGED_REASONS {
-                logged_reasons.clear();
-            }
-            logged_reasons.insert(reason.clone());
         }
         if is_refused && !link.retries_refusals() {
             link.show(LinkState::Refused { reason });

@@ -1,10 +1,13 @@
 //! How a program ends: its last line on standard error, and its exit code.
 
+use std::error::Error;
+use std::io::{self, Write as _};
 use std::process::ExitCode;
 
 use clap::Parser;
 use clap::error::{ContextKind, ErrorKind};
 
+use super::journal::{is_journal, with_priority};
 use super::secrets::{Secrets, check_options, given_values, without_values_in_help};
 use super::with_clean_variables;
 use crate::telemetry::TelemetryError;
@@ -31,6 +34,34 @@ impl Failure {
     pub fn failed(reason: impl ToString) -> Self {
         Self::Failed(reason.to_string())
     }
+
+    /// A file of the settings cannot be used because of `error`. systemd does not start a service
+    /// again after exit code 2, so a trouble that may pass, such as a full disk, is no wrong setting.
+    pub fn caused_by(error: &(dyn Error + 'static), reason: impl ToString) -> Self {
+        let mut causes = std::iter::successors(Some(error), |error| (*error).source());
+        if causes.any(|cause| cause.downcast_ref().is_some_and(may_pass)) {
+            Self::failed(reason)
+        } else {
+            Self::settings(reason)
+        }
+    }
+}
+
+/// Whether the system may accept the same request later. An error about a path needs a person.
+fn may_pass(error: &io::Error) -> bool {
+    use io::ErrorKind as Kind;
+
+    let is_about_the_path = matches!(
+        error.kind(),
+        Kind::NotFound
+            | Kind::PermissionDenied
+            | Kind::AlreadyExists
+            | Kind::IsADirectory
+            | Kind::NotADirectory
+            | Kind::InvalidFilename
+            | Kind::InvalidInput
+    );
+    error.raw_os_error().is_some() && !is_about_the_path
 }
 
 impl From<TelemetryError> for Failure {
@@ -110,7 +141,6 @@ fn in_plain_words(message: &str) -> String {
 
 /// Turns the outcome of a program into its exit code, after one line on standard error:
 /// 0 when it was asked to end, 2 for a setting, 1 for anything else.
-#[expect(clippy::print_stderr, reason = "the reason must be seen even when logs are off")]
 pub fn report(program: &str, outcome: Result<(), Failure>) -> ExitCode {
     match outcome {
         Ok(()) => ExitCode::SUCCESS,
@@ -121,7 +151,12 @@ pub fn report(program: &str, outcome: Result<(), Failure>) -> ExitCode {
                 Failure::Settings(_) => (Secrets::likely(values), 2),
                 Failure::Failed(_) => (Secrets::certain(values), 1),
             };
-            eprintln!("{program}: {}", escape_direction_marks(&secrets.hide(&failure.to_string())));
+            let reason = secrets.hide(&failure.to_string());
+            let line = format!("{program}: {}", escape_direction_marks(&reason));
+            let line =
+                if is_journal() { with_priority(tracing::Level::ERROR, &line) } else { line };
+            // `eprintln!` would panic when standard error is a file on a full disk.
+            let _written = writeln!(io::stderr(), "{line}");
             ExitCode::from(code)
         }
     }
@@ -130,6 +165,24 @@ pub fn report(program: &str, outcome: Result<(), Failure>) -> ExitCode {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn a_trouble_that_may_pass_is_no_wrong_setting() {
+        use rustix::io::Errno;
+
+        let is_setting = |source: io::Error| {
+            let error = crate::bus::BusSettingsError::File { path: "url".into(), source };
+            matches!(Failure::caused_by(&error, &error), Failure::Settings(_))
+        };
+        for passing in [Errno::NOSPC, Errno::DQUOT, Errno::IO, Errno::ROFS, Errno::MFILE] {
+            assert!(!is_setting(passing.into()), "{passing}");
+        }
+        for lasting in [Errno::NOENT, Errno::ACCESS, Errno::ISDIR] {
+            assert!(is_setting(lasting.into()), "{lasting}");
+        }
+        assert!(is_setting(io::ErrorKind::InvalidData.into()));
+    }
 
     #[test]
     fn a_misplaced_url_is_shown_without_its_login() {

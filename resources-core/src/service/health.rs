@@ -49,10 +49,16 @@ pub(super) fn keep_file(
     stop: CancellationToken,
 ) -> Result<JoinHandle<()>, Failure> {
     let path = path.to_owned();
-    write(&path, &link.borrow_and_update())
-        .map_err(|error| Failure::settings(format!("--health-file {}: {error}", path.display())))?;
+    if let Err(error) = write(&path, &link.borrow_and_update()) {
+        let reason = format!("--health-file {}: {error}", path.display());
+        // A full disk must not keep the service from its work.
+        if let wrong @ Failure::Settings(_) = Failure::caused_by(&error, reason) {
+            return Err(wrong);
+        }
+    }
     let mut mistakes = mistakes();
     Ok(tokio::spawn(async move {
+        let mut was_written = true;
         loop {
             tokio::select! {
                 () = stop.cancelled() => break,
@@ -62,9 +68,11 @@ pub(super) fn keep_file(
             }
             // A copy, so that no change of the state waits for the disk.
             let now = link.borrow_and_update().clone();
-            if let Err(error) = write(&path, &now) {
+            let written = write(&path, &now);
+            if let (Err(error), true) = (&written, was_written) {
                 tracing::warn!(%error, path = %path.display(), "cannot write the health file");
             }
+            was_written = written.is_ok();
         }
         if let Err(error) = std::fs::remove_file(&path) {
             tracing::debug!(%error, path = %path.display(), "cannot remove the health file");
@@ -128,6 +136,18 @@ fn judge(text: &str, now_ms: u64) -> Result<(), String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[cfg(target_os = "linux")]
+    #[tokio::test]
+    async fn a_full_disk_does_not_end_the_start_and_a_wrong_path_does() {
+        let folder = tempfile::tempdir().unwrap();
+        std::os::unix::fs::symlink("/dev/full", folder.path().join("health.next")).unwrap();
+        let link = watch::Sender::new(Link::since_now(crate::bus::LinkState::Up));
+        let keep =
+            |name| keep_file(&folder.path().join(name), link.subscribe(), CancellationToken::new());
+        keep("health").unwrap().abort();
+        assert!(matches!(keep("missing/health"), Err(Failure::Settings(_))));
+    }
 
     #[test]
     fn a_service_is_healthy_while_its_file_is_fresh_and_its_link_up() {

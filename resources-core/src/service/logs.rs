@@ -4,12 +4,15 @@ use std::io::{self, IsTerminal as _, Write};
 use std::str::FromStr as _;
 
 use clap::{Args, ValueEnum};
+use tracing::{Level, Metadata};
 use tracing_subscriber::filter::{LevelFilter, Targets};
+use tracing_subscriber::fmt::time::FormatTime;
 use tracing_subscriber::layer::SubscriberExt as _;
 use tracing_subscriber::util::SubscriberInitExt as _;
 use tracing_subscriber::{Layer as _, fmt};
 
 use super::Failure;
+use super::journal::{is_journal, with_priority};
 use crate::text::{Word, escape_direction_marks, list};
 
 /// What to log and how.
@@ -49,7 +52,8 @@ impl LogArgs {
             .fold(filter, |filter, target| filter.with_target(target, LevelFilter::OFF));
         let is_plain = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
         let colours = io::stderr().is_terminal() && !is_plain;
-        let lines = fmt::layer().with_ansi(colours).with_writer(|| Escaping(io::stderr()));
+        let clock = Clock { is_shown: !is_journal() || self.log_format == LogFormat::Json };
+        let lines = fmt::layer().with_ansi(colours).with_timer(clock).with_writer(StandardError);
         let lines = match self.log_format {
             LogFormat::Text => lines.boxed(),
             LogFormat::Json => lines.json().flatten_event(true).boxed(),
@@ -59,13 +63,44 @@ impl LogArgs {
     }
 }
 
-/// Writes lines of the log without the characters that change the direction of text. Each write is a
-/// whole line.
-struct Escaping<W>(W);
+/// The time of a line. The journal adds its own.
+struct Clock {
+    is_shown: bool,
+}
+
+impl FormatTime for Clock {
+    fn format_time(&self, line: &mut fmt::format::Writer<'_>) -> std::fmt::Result {
+        if self.is_shown { fmt::time::SystemTime.format_time(line) } else { Ok(()) }
+    }
+}
+
+/// Makes the writer of each line.
+struct StandardError;
+
+impl fmt::MakeWriter<'_> for StandardError {
+    type Writer = Escaping<io::Stderr>;
+
+    fn make_writer(&self) -> Self::Writer {
+        Escaping(io::stderr(), None)
+    }
+
+    fn make_writer_for(&self, event: &Metadata<'_>) -> Self::Writer {
+        Escaping(io::stderr(), is_journal().then_some(*event.level()))
+    }
+}
+
+/// Writes lines of the log without the characters that change the direction of text; for the journal
+/// with the priority of a level. Each write is a whole line.
+struct Escaping<W>(W, Option<Level>);
 
 impl<W: Write> Write for Escaping<W> {
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
-        self.0.write_all(escape_direction_marks(&String::from_utf8_lossy(line)).as_bytes())?;
+        let text = String::from_utf8_lossy(line);
+        let text = escape_direction_marks(&text);
+        match self.1 {
+            Some(level) => self.0.write_all(with_priority(level, &text).as_bytes())?,
+            None => self.0.write_all(text.as_bytes())?,
+        }
         Ok(line.len())
     }
 
@@ -125,7 +160,7 @@ mod tests {
             assert!(parse_filter(text).is_ok(), "{text:?}");
         }
         let with_blank = parse_filter("warn, resources_core=debug,").unwrap();
-        assert!(with_blank.would_enable("resources_core", &tracing::Level::DEBUG));
+        assert!(with_blank.would_enable("resources_core", &Level::DEBUG));
         for text in ["", ",", "=", "=debug", "verbose", "resources_core", "a=", "info,=warn"] {
             let error = parse_filter(text).unwrap_err().to_string();
             assert!(error.contains(&format!("--log {text:?}")), "{error}");
@@ -134,7 +169,7 @@ mod tests {
 
     #[test]
     fn a_line_of_the_log_cannot_change_its_direction() {
-        let mut log = Escaping(Vec::new());
+        let mut log = Escaping(Vec::new(), None);
         log.write_all("disk /a\u{202e}b\u{61c}\n".as_bytes()).unwrap();
         assert_eq!(log.0, b"disk /a\\u202eb\\u061c\n");
     }

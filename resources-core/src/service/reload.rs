@@ -122,7 +122,7 @@ impl Source {
             return Ok(String::new());
         }
         read_text(&self.path).map_err(|error| {
-            Failure::settings(format_args!("{} {}: {error}", F::FILE, self.name()))
+            Failure::caused_by(&error, format_args!("{} {}: {error}", F::FILE, self.name()))
         })
     }
 

@@ -60,7 +60,8 @@ impl ServiceArgs {
         runtime.block_on(async {
             // Before the first log line: the process may be asked to stop as soon as it shows.
             let stop = stop_on_signal().map_err(Failure::failed)?;
-            let config = self.bus.config(program).map_err(Failure::settings)?;
+            let config =
+                self.bus.config(program).map_err(|error| Failure::caused_by(&error, &error))?;
             let work = prepare()?;
             tracing::info!(
                 version = env!("CARGO_PKG_VERSION"),

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::contract::{
-    Alert, AlertMessage, AlertState, Analysis, Kind, Removal, TraceParent,
+    Alert, AlertMessage, AlertState, Analysis, Coverage, Kind, Rejection, Removal, TraceParent,
 };
 use resources_core::telemetry::{Span, metrics};
 use resources_store::{Location, OpenError};
@@ -128,7 +128,7 @@ impl Judge {
         let judged = match Kind::of_key(topic) {
             Some(Kind::Removal) => Removal::decode(topic, body)
                 .map(|removal| self.engine.judge_removal(&removal, now_ms, &mut alerts)),
-            _ => Analysis::decode(topic, body).map(|analysis| {
+            _ => decode(topic, body).map(|analysis| {
                 self.lag.observe(metrics::seconds_between(analysis.timestamp_ms, now_ms));
                 self.engine.judge_analysis(&analysis, now_ms, &mut alerts);
             }),
@@ -231,6 +231,47 @@ impl Judge {
     }
 }
 
+/// Reads an analysis without a load that may be that of the machine around a container. No rule can
+/// judge such a load: the cores are those of the container.
+fn decode(topic: &str, body: &[u8]) -> Result<Analysis, Rejection> {
+    let mut analysis = Analysis::decode(topic, body)?;
+    analysis.load_average.take_if(|_| Coverage::of_body(body).shared_load);
+    Ok(analysis)
+}
+
 fn as_gauge(count: usize) -> i64 {
     i64::try_from(count).unwrap_or(i64::MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use resources_core::bus::Message;
+    use resources_core::contract::TraceParent;
+    use serde_json::json;
+
+    use super::*;
+
+    /// Whether a load of 40 on one core raises an alert within 20 minutes.
+    fn raises_load(shared_load: bool) -> bool {
+        let mut judge = Judge::open(Rules::default(), &Location::Memory).unwrap();
+        for sequence in 0..120 {
+            let now_ms = 1_800_000_000_000_u64 + sequence * 10_000;
+            let body = json!({
+                "host": "guest", "run": "a", "sequence": sequence, "timestamp_ms": now_ms,
+                "interval_ms": 10_000, "cpu_percentage": 1, "cores_percentage": [1],
+                "load_average": [40, 40, 40], "cpu_result": "LOW", "level": "LOW",
+                "coverage": { "shared_load": shared_load },
+            });
+            let topic = "guest.analysis".parse().unwrap();
+            let message = Message::json(topic, &body, now_ms, TraceParent::begin()).unwrap();
+            judge.judge(&Delivery::from(&message), now_ms);
+        }
+        judge.alerts.iter().any(|(alert, _)| alert.resource.as_deref() == Some("load"))
+    }
+
+    #[test]
+    fn a_load_that_may_be_the_outer_machines_raises_no_alert() {
+        assert!(raises_load(false));
+        assert!(!raises_load(true));
+    }
 }

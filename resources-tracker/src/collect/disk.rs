@@ -11,7 +11,7 @@ use std::os::fd::AsFd as _;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Disk, Inodes, MAX_INTEGER, Usage};
+use resources_core::contract::{Disk, Inodes, MAX_INTEGER, Unreadable, UnreadableCode, Usage};
 use rustix::event::{PollFd, PollFlags, poll};
 
 use self::mounts::DiskMount;
@@ -38,6 +38,8 @@ pub(super) struct Disks {
     read: Option<Instant>,
     last: Vec<Disk>,
     warned: bool,
+    /// Whether no disk at all is mounted below the host root.
+    is_host_root_empty: bool,
 }
 
 impl Disks {
@@ -51,6 +53,7 @@ impl Disks {
             read: None,
             last: Vec::new(),
             warned: false,
+            is_host_root_empty: false,
         }
     }
 
@@ -63,6 +66,14 @@ impl Disks {
             self.last.sort_by(|a, b| a.mount_point.cmp(&b.mount_point));
         }
         &self.last
+    }
+
+    /// The disks that the last reading lacks.
+    pub(super) fn unreadable(&self) -> Vec<Unreadable> {
+        if self.is_host_root_empty {
+            return vec![UnreadableCode::HostRootEmpty.into()];
+        }
+        self.readers.unreadable()
     }
 
     /// Reads the table of mounts when it changed.
@@ -81,6 +92,9 @@ impl Disks {
         self.listed = Some(now);
         mounts::mark_images(&mut table, Path::new("/sys"));
         let mut disks = mounts::select(&table, self.host_root.as_deref(), &self.filter);
+        self.is_host_root_empty = disks.is_empty()
+            && self.host_root.is_some()
+            && mounts::select(&table, self.host_root.as_deref(), &NameFilter::default()).is_empty();
         if !self.warned {
             self.warned = self.warn(&disks);
         }
@@ -197,6 +211,13 @@ mod tests {
         table.bytes().unwrap();
         changed(&mut table).unwrap();
         assert!(!changed(&mut table).unwrap(), "no mount came or went in between");
+    }
+
+    #[test]
+    fn a_host_root_without_disks_is_named_as_unreadable() {
+        let mut disks = Disks::new(NameFilter::default(), Some("/no/such/root".into()));
+        disks.read(Instant::now());
+        assert_eq!(disks.unreadable(), [UnreadableCode::HostRootEmpty.into()]);
     }
 
     #[test]

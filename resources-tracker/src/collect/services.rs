@@ -7,10 +7,10 @@ mod dbus;
 
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
-use resources_core::contract::{FailedService, MAX_TIME_MS};
+use resources_core::contract::{FailedService, MAX_TIME_MS, Unreadable, UnreadableCode};
 
 use self::dbus::{Argument, Call, Connection, Message};
 
@@ -33,7 +33,18 @@ const RETRY_AFTER: Duration = Duration::from_secs(30);
 /// Stack of the thread, in bytes.
 const STACK_BYTES: usize = 128 * 1024;
 
-type List = Mutex<Vec<FailedService>>;
+type List = Mutex<Known>;
+
+#[derive(Debug, Default)]
+struct Known {
+    failed: Vec<FailedService>,
+    /// Why `failed` is not kept up to date.
+    problem: Option<UnreadableCode>,
+}
+
+fn lock(list: &List) -> MutexGuard<'_, Known> {
+    list.lock().unwrap_or_else(PoisonError::into_inner)
+}
 
 /// The failed units of this machine; none where systemd does not run.
 #[derive(Debug, Default)]
@@ -56,36 +67,51 @@ impl Services {
         let thread = std::thread::Builder::new().name("services".into()).stack_size(STACK_BYTES);
         if let Err(error) = thread.spawn(move || keep_following(&socket, &list)) {
             tracing::warn!(%error, "failed services are not reported: no thread can be started");
+            lock(&services.0).problem = Some(UnreadableCode::DbusFailed);
         }
         services
     }
 
     pub(super) fn read(&self) -> Vec<FailedService> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        lock(&self.0).failed.clone()
+    }
+
+    /// Why failed units are not noticed now.
+    pub(super) fn problem(&self) -> Option<UnreadableCode> {
+        lock(&self.0).problem
     }
 }
 
 /// The last list stays while the bus is away: an empty one would clear alerts.
 fn keep_following(socket: &Path, list: &Weak<List>) {
-    let mut is_logged = false;
-    while list.strong_count() > 0
-        && let Err(error) = follow(socket, list)
-    {
-        if !std::mem::replace(&mut is_logged, true) {
-            tracing::warn!(
-                %error,
-                "failed services are not reported until systemd answers at {}: {error}. Check that \
-                 D-Bus runs and knows this user (packages dbus and libnss-systemd)",
-                socket.display()
-            );
+    loop {
+        let (code, error) = match Connection::open(socket).map(|bus| follow(bus, list)) {
+            Ok(Ok(())) => return,
+            Ok(Err(error)) => (UnreadableCode::DbusFailed, error),
+            Err(error) => (why_not_open(&error), error),
+        };
+        let Some(before) = list.upgrade().map(|list| lock(&list).problem.replace(code)) else {
+            return;
+        };
+        if before != Some(code) {
+            let source = Unreadable::from(code);
+            tracing::warn!(%error, socket = %socket.display(), "{}; {}", source.problem(), source.remedy());
         }
         std::thread::sleep(RETRY_AFTER);
     }
 }
 
+fn why_not_open(error: &io::Error) -> UnreadableCode {
+    match error.kind() {
+        io::ErrorKind::NotFound | io::ErrorKind::ConnectionRefused => UnreadableCode::DbusAbsent,
+        io::ErrorKind::WouldBlock | io::ErrorKind::TimedOut => UnreadableCode::DbusFailed,
+        // The bus rejects the login, or accepts it and then closes the connection.
+        _ => UnreadableCode::DbusRefused,
+    }
+}
+
 /// Updates `list` at each change, until it is dropped.
-fn follow(socket: &Path, list: &Weak<List>) -> io::Result<()> {
-    let mut bus = Connection::open(socket)?;
+fn follow(mut bus: Connection, list: &Weak<List>) -> io::Result<()> {
     for signal in SIGNALS {
         bus.add_match(signal)?;
     }
@@ -102,7 +128,7 @@ fn follow(socket: &Path, list: &Weak<List>) -> io::Result<()> {
         let failed = failed_units(&mut bus, &answer?)?;
         has_answered = true;
         let Some(list) = list.upgrade() else { return Ok(()) };
-        *list.lock().unwrap_or_else(PoisonError::into_inner) = failed;
+        *lock(&list) = Known { failed, problem: None };
         drop(list);
         bus.wait_for_signal()?;
     }

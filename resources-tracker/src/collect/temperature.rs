@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
-use resources_core::contract::Temperature;
+use resources_core::contract::{Temperature, Unreadable, UnreadableCode};
 
 use self::sensors::{Chip, Sleep};
 use super::background::{Background, WAIT};
@@ -74,6 +74,13 @@ impl Temperatures {
         let mut temperatures = Self { class, chips, readers, listed: None, read: None };
         temperatures.request(Instant::now());
         temperatures
+    }
+
+    /// The chips that hang now.
+    pub(super) fn unreadable(&self) -> impl Iterator<Item = Unreadable> {
+        let hanging = self.readers.iter().filter(|reader| reader.thread.hangs());
+        let folders = hanging.filter_map(|reader| reader.only.as_deref());
+        folders.map(|folder| Unreadable::new(UnreadableCode::SensorHangs, folder.to_str()))
     }
 
     /// The last temperatures, by label.

@@ -4,7 +4,7 @@ use std::fs::{self, File, TryLockError};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use resources_core::service::FileLock;
+use resources_core::service::{Failure, FileLock};
 
 use super::segment::{self, MAGIC, MOST_RECORD_BYTES, StoredSample};
 
@@ -33,17 +33,45 @@ pub enum SpoolError {
     },
 }
 
-/// Locks `folder` for this process while the lock exists.
-pub(super) fn lock(folder: &Path) -> Result<FileLock, SpoolError> {
+impl From<SpoolError> for Failure {
+    fn from(error: SpoolError) -> Self {
+        match error {
+            // The other tracker may end.
+            SpoolError::InUse { .. } => Self::failed(error),
+            SpoolError::Unusable { .. } => Self::caused_by(&error, &error),
+        }
+    }
+}
+
+/// Locks `folder` for this process while the lock exists. `None` when its disk accepts no file now:
+/// a tracker is needed most on such a machine, so it starts and takes the lock later.
+pub(super) fn lock(folder: &Path) -> Result<Option<FileLock>, SpoolError> {
     let unusable = |source| SpoolError::Unusable { folder: folder.to_owned(), source };
-    let lock = FileLock::take(&folder.join("lock")).map_err(|error| match error {
-        TryLockError::WouldBlock => SpoolError::InUse { folder: folder.to_owned() },
-        TryLockError::Error(source) => unusable(source),
-    })?;
+    let lock = match take_lock(folder) {
+        Ok(lock) => lock,
+        Err(TryLockError::WouldBlock) => {
+            return Err(SpoolError::InUse { folder: folder.to_owned() });
+        }
+        Err(TryLockError::Error(error)) if accepts_nothing(&error) => return Ok(None),
+        Err(TryLockError::Error(error)) => return Err(unusable(error)),
+    };
     // The lock file may be writable in a folder that is not.
     let probe = folder.join("probe");
-    fs::write(&probe, b"").and_then(|()| fs::remove_file(&probe)).map_err(unusable)?;
-    Ok(lock)
+    match fs::write(&probe, b"").and_then(|()| fs::remove_file(&probe)) {
+        Err(error) if !accepts_nothing(&error) => Err(unusable(error)),
+        _ => Ok(Some(lock)),
+    }
+}
+
+pub(super) fn take_lock(folder: &Path) -> Result<FileLock, TryLockError> {
+    FileLock::take(&folder.join("lock"))
+}
+
+/// Whether the disk is full, or read-only as after an error.
+fn accepts_nothing(error: &io::Error) -> bool {
+    use io::ErrorKind::{QuotaExceeded, ReadOnlyFilesystem, StorageFull};
+
+    matches!(error.kind(), StorageFull | QuotaExceeded | ReadOnlyFilesystem)
 }
 
 pub(super) fn segment_path(folder: &Path, number: u64) -> PathBuf {

@@ -162,3 +162,39 @@ async fn a_login_for_another_host_is_reported_with_the_refused_key() {
     drop(log);
     in_time("the bus closes", analyzer.close()).await;
 }
+
+#[cfg(unix)]
+#[test]
+fn lines_for_the_journal_have_a_priority_and_no_time() {
+    use std::os::unix::fs::MetadataExt as _;
+
+    let log = |line: &str, is_journal: bool| {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let id = file.as_file().metadata().unwrap();
+        let stream = format!("{}:{}", id.dev(), id.ino() + u64::from(!is_journal));
+        let mut command = tracker(line);
+        command.env("JOURNAL_STREAM", stream).stderr(file.reopen().unwrap()).output().unwrap();
+        std::fs::read_to_string(file.path()).unwrap()
+    };
+    let folder = tempfile::tempdir().unwrap();
+    let warns =
+        format!("--once --host me --interval 100ms --host-root {}", folder.path().display());
+    if cfg!(target_os = "linux") {
+        assert!(log(&warns, true).starts_with("<4>WARN resources_tracker"));
+        assert!(log(&warns, false).starts_with("20"), "another stream has the time");
+    }
+    assert!(log("--interval x", true).starts_with("<3>resources-tracker: "));
+}
+
+/// The unit is the tracker's sandbox, and the fault in an LXC container shows only there.
+#[test]
+fn the_unit_has_a_static_user_and_mounts_no_new_proc() {
+    let unit = include_str!("../../../deploy/resources-tracker.service");
+    let has = |start: &str| unit.lines().any(|line| line.starts_with(start));
+    let user = include_str!("../../../deploy/resources-tracker.sysusers");
+    assert!(has("User=resources-tracker") && user.contains("\nu resources-tracker "));
+    assert!(has("ProtectProc=default") && has("ProcSubset=all") && has("ProtectSystem=strict"));
+    for key in ["DynamicUser", "ProtectKernelTunables", "ProtectControlGroups", "MountAPIVFS"] {
+        assert!(!has(key), "{key}");
+    }
+}

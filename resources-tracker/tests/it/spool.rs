@@ -233,8 +233,41 @@ fn a_folder_in_use_is_refused_in_one_line() {
     let run = |line: &str| tracker(line).arg("--spool-dir").arg(folder.path()).output().unwrap();
     let refused = run("--host me --broker-url memory:");
     let error = String::from_utf8(refused.stderr).unwrap();
-    assert_eq!(refused.status.code(), Some(2), "{error}");
+    assert_eq!(refused.status.code(), Some(1), "the other one may end: {error}");
     assert_eq!(error.lines().count(), 1, "{error}");
     assert!(error.contains("--spool-dir") && error.contains("another tracker uses it"), "{error}");
     assert!(run("--host me --once").status.success(), "--once does not lock the folder");
+}
+
+/// The disk is a tmpfs without a free inode, in a namespace of its own.
+#[cfg(target_os = "linux")]
+#[test]
+fn a_tracker_starts_on_a_full_disk_and_spools_when_there_is_room() {
+    let folder = TempDir::new().unwrap();
+    let script = r#"
+        mount -t tmpfs -o nr_inodes=4 none "$1/disk" || exit 0
+        echo mounted
+        touch "$1/disk/a" "$1/disk/b" "$1/disk/c"
+        "$0" --host me --interval 100ms --broker-url amqp://127.0.0.1:1 \
+            --spool-dir "$1/disk" 2>"$1/log" &
+        trap 'kill -9 $!' EXIT
+        until grep -qs 'stay in memory' "$1/log"; do kill -0 $! || exit 1; sleep 0.1; done
+        rm "$1/disk/"[abc]
+        until ls "$1/disk/"*.segment; do kill -0 $! || exit 1; sleep 0.1; done
+        ls "$1/disk/lock"
+    "#;
+    std::fs::create_dir(folder.path().join("disk")).unwrap();
+    let output = Command::new("timeout")
+        .args(["120", "unshare", "--mount", "sh", "-c", script])
+        .arg(env!("CARGO_BIN_EXE_resources-tracker"))
+        .arg(folder.path())
+        .env_clear()
+        .envs(std::env::var_os("PATH").map(|path| ("PATH", path)))
+        .output()
+        .unwrap();
+    if !output.stdout.starts_with(b"mounted") {
+        eprintln!("skipped: only root can mount a full disk");
+        return;
+    }
+    assert!(output.status.success(), "{:?}", std::fs::read_to_string(folder.path().join("log")));
 }

@@ -1,7 +1,7 @@
 //! The state of one host, and what browsers were sent of it.
 
 use bytes::Bytes;
-use resources_core::contract::{Analysis, Level};
+use resources_core::contract::{Analysis, Coverage, Level};
 
 use super::clock::ClockOffset;
 use super::facts::Facts;
@@ -50,7 +50,7 @@ impl Entry {
     /// A host, from its first analysis.
     pub(super) fn new(analysis: Analysis, body: Bytes, time: ReceiveTime, revision: u64) -> Self {
         let mut entry = Self {
-            latest: Host::new(analysis.clone(), time.received_ms),
+            latest: Host::new(analysis.clone(), Coverage::default(), time.received_ms),
             body: Bytes::new(),
             revision,
             figures: Figures::new(0, 0),
@@ -149,7 +149,7 @@ impl Entry {
         let in_info =
             |host: &Host| (host.interval_ms, host.memory.map(|memory| memory.total_bytes));
         let before = in_info(&self.latest);
-        self.latest.replace(analysis, time.received_ms);
+        self.latest.replace(analysis, Coverage::of_body(&body), time.received_ms);
         self.is_info_due |= before != in_info(&self.latest);
         self.is_info_due |= self.latest.late.is_due(time.received_ms);
         self.is_row_due = true;
@@ -299,6 +299,8 @@ impl Entry {
             clock_offset_ms: self.clock.milliseconds(),
             late_samples: Some(self.latest.late.count().unwrap_or_default()),
             dropped_samples: Some(self.dropped_samples),
+            unreadable: self.latest.unreadable.clone(),
+            shared_load: self.latest.shared_load.then_some(true),
         }
     }
 

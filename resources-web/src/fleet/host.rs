@@ -1,10 +1,13 @@
 //! The latest analysis of one host, as `/api/v1/hosts` answers it.
 
-use resources_core::contract::{Analysis, HostName, Level, Memory, ResourceLevel};
+use std::sync::Arc;
+
+use resources_core::contract::{Analysis, Coverage, HostName, Level, Memory, ResourceLevel};
 use serde::Serialize;
 
 use super::late::LateSamples;
 use super::levels::{cpu_level, host_level};
+use crate::protocol::UnreadableSource;
 
 /// When a host's clock is set back and its tracker restarts, all samples of the new run have older
 /// timestamps than the last one of the old run. When nothing newer arrived for this long, the next
@@ -44,6 +47,10 @@ pub(crate) struct Host {
     pub(super) run: Option<Box<str>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     sequence: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) unreadable: Option<Arc<[UnreadableSource]>>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) shared_load: bool,
     #[serde(flatten, skip_serializing_if = "LateSamples::is_none")]
     pub(super) late: LateSamples,
 }
@@ -56,7 +63,8 @@ pub(super) enum Age {
 }
 
 impl Host {
-    pub(super) fn new(analysis: Analysis, received_ms: u64) -> Self {
+    pub(super) fn new(analysis: Analysis, coverage: Coverage, received_ms: u64) -> Self {
+        let unreadable = Some(coverage.unreadable).filter(|sources| !sources.is_empty());
         Self {
             level: host_level(&analysis),
             cpu_result: cpu_level(&analysis),
@@ -73,6 +81,8 @@ impl Host {
             stopping: analysis.stopping,
             run: analysis.run,
             sequence: analysis.sequence,
+            unreadable: unreadable.map(|sources| sources.into_iter().map(Into::into).collect()),
+            shared_load: coverage.shared_load,
             late: LateSamples::default(),
         }
     }
@@ -89,8 +99,8 @@ impl Host {
     }
 
     /// Takes the values of a newer analysis of the same host.
-    pub(super) fn replace(&mut self, analysis: Analysis, received_ms: u64) {
-        *self = Self { late: self.late, ..Self::new(analysis, received_ms) };
+    pub(super) fn replace(&mut self, analysis: Analysis, coverage: Coverage, received_ms: u64) {
+        *self = Self { late: self.late, ..Self::new(analysis, coverage, received_ms) };
     }
 
     /// Counts a sample that is older than this one.

@@ -1,3 +1,4 @@
+mod coverage;
 mod late;
 mod membership;
 mod order;

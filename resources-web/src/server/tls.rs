@@ -1,7 +1,7 @@
 //! HTTPS with a certificate that is read again when its files change.
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -21,6 +21,9 @@ use crate::users::{Digest, digest};
 /// Certificate and key are replaced one after the other: they are read this long after a change.
 const SETTLED_AFTER: Duration = Duration::from_millis(300);
 
+/// How often the files are read where the system reports no change of them.
+const POLL_PERIOD: Duration = Duration::from_secs(5);
+
 /// The certificate in use, and what replaces it.
 #[derive(Debug)]
 pub(super) struct Tls {
@@ -29,7 +32,8 @@ pub(super) struct Tls {
     digest: Digest,
     config: watch::Sender<Arc<ServerConfig>>,
     changes: watch::Receiver<()>,
-    _watch: FileWatch,
+    /// `None` when a folder cannot be watched, such as `/etc/ssl/private`, which only root may list.
+    watch: Option<FileWatch>,
 }
 
 impl Tls {
@@ -45,10 +49,20 @@ impl Tls {
         let watch = FileWatch::new(&folders, move || {
             sender.send_replace(());
         });
-        let watch = watch.map_err(|error| unusable(format!("cannot watch its folder: {error}")))?;
-        let files = Files::read(paths).map_err(unusable)?;
+        let watch = watch.inspect_err(|error| {
+            tracing::info!(%error, "looking for a new certificate every {POLL_PERIOD:?}");
+        });
+        let files = Files::read(paths).map_err(|error| {
+            Failure::caused_by(&error, format_args!("--tls-certificate: {error}"))
+        })?;
         let config = watch::Sender::new(files.config(paths).map_err(unusable)?);
-        Ok(Self { paths: paths.clone(), digest: files.digest(), config, changes, _watch: watch })
+        Ok(Self {
+            paths: paths.clone(),
+            digest: files.digest(),
+            config,
+            changes,
+            watch: watch.ok(),
+        })
     }
 
     /// Gives each connection the certificate of its time.
@@ -58,23 +72,37 @@ impl Tls {
 
     /// Reads the files after each change, until `stop`.
     pub(super) async fn run(mut self, stop: CancellationToken) {
-        while let Some(Ok(())) = stop.run_until_cancelled(self.changes.changed()).await {
-            sleep(SETTLED_AFTER).await;
-            self.changes.mark_unchanged();
+        let mut logged = None;
+        while stop.run_until_cancelled(self.next_look()).await.is_some() {
             match self.read_again() {
-                Ok(true) => tracing::info!("using the new certificate"),
-                // Another file in the folder changed.
-                Ok(false) => {}
+                Ok(is_new) => {
+                    if is_new {
+                        tracing::info!("using the new certificate");
+                    }
+                    logged = None;
+                }
+                Err(reason) if logged.as_ref() == Some(&reason) => {}
                 Err(reason) => {
                     tracing::error!("the certificate before stays in use: {reason}");
+                    logged = Some(reason);
                 }
             }
         }
     }
 
+    /// Resolves when the files may have changed.
+    async fn next_look(&mut self) {
+        if self.watch.is_some() && self.changes.changed().await.is_ok() {
+            sleep(SETTLED_AFTER).await;
+            self.changes.mark_unchanged();
+        } else {
+            sleep(POLL_PERIOD).await;
+        }
+    }
+
     /// Returns whether the files changed.
     fn read_again(&mut self) -> Result<bool, String> {
-        let files = Files::read(&self.paths)?;
+        let files = Files::read(&self.paths).map_err(|error| error.to_string())?;
         let digest = files.digest();
         if digest == std::mem::replace(&mut self.digest, digest) {
             return Ok(false);
@@ -99,6 +127,13 @@ fn folder(file: &Path) -> &Path {
     folder.unwrap_or(Path::new("."))
 }
 
+#[derive(Debug, thiserror::Error)]
+#[error("cannot read {}: {source}", path.display())]
+struct ReadError {
+    path: PathBuf,
+    source: std::io::Error,
+}
+
 /// The content of both files, as PEM. No error quotes it.
 struct Files {
     certificate: Vec<u8>,
@@ -111,15 +146,19 @@ struct Files {
 /// Names the file that cannot be used.
 pub fn check_certificate(certificate: &Path, key: &Path) -> Result<(), Failure> {
     let paths = TlsPaths { certificate: certificate.to_owned(), key: key.to_owned() };
-    Files::read(&paths).and_then(|files| files.config(&paths)).map(drop).map_err(Failure::settings)
+    Files::read(&paths)
+        .map_err(Failure::settings)?
+        .config(&paths)
+        .map(drop)
+        .map_err(Failure::settings)
 }
 
 impl Files {
-    fn read(paths: &TlsPaths) -> Result<Self, String> {
+    fn read(paths: &TlsPaths) -> Result<Self, ReadError> {
         let read = |path: &Path| {
             let bytes = fs::read(path);
             let bytes = bytes.map(|bytes| without_mark(&bytes).to_vec());
-            bytes.map_err(|error| format!("cannot read {}: {error}", path.display()))
+            bytes.map_err(|source| ReadError { path: path.to_owned(), source })
         };
         Ok(Self { certificate: read(&paths.certificate)?, key: read(&paths.key)? })
     }
@@ -147,5 +186,41 @@ impl Files {
         })?;
         config.alpn_protocols = vec![b"http/1.1".to_vec()];
         Ok(Arc::new(config))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn write_certificate(paths: &TlsPaths) {
+        let made = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
+        fs::write(&paths.certificate, made.cert.pem()).unwrap();
+        fs::write(&paths.key, made.signing_key.serialize_pem()).unwrap();
+    }
+
+    #[cfg(unix)]
+    #[tokio::test(start_paused = true)]
+    async fn a_key_in_a_folder_that_cannot_be_listed_is_used_and_renewed() {
+        use std::os::unix::fs::PermissionsExt as _;
+
+        let folder = tempfile::tempdir().unwrap();
+        let [certificate, key] = ["cert.pem", "key.pem"].map(|name| folder.path().join(name));
+        let paths = TlsPaths { certificate, key };
+        write_certificate(&paths);
+        let set_mode = |mode| fs::set_permissions(folder.path(), fs::Permissions::from_mode(mode));
+        set_mode(0o100).unwrap();
+        let tls = Tls::open(&paths);
+        set_mode(0o700).unwrap();
+        // Root may list any folder.
+        let tls = Tls { watch: None, ..tls.unwrap() };
+        let mut config = tls.config.subscribe();
+        write_certificate(&paths);
+        tokio::select! {
+            () = tls.run(CancellationToken::new()) => panic!("nothing stops it"),
+            changed = tokio::time::timeout(POLL_PERIOD * 2, config.changed()) => {
+                changed.unwrap().unwrap();
+            }
+        }
     }
 }

@@ -13,7 +13,7 @@ use resources_core::service::now_ms;
 use super::finding::Findings;
 use super::measures::ReceivedMeasures;
 use super::words::{Words, cause_and_remedy};
-use super::{alerts, certificates, flow, hub, measures, shared_names, version};
+use super::{alerts, certificates, flow, hub, measures, shared_names, unreadable, version};
 
 /// Most analyses that are read.
 const MAX_ANALYSES: usize = 2_000;
@@ -118,6 +118,7 @@ async fn inspect(
                 let analyses = flow::times(&seen);
                 flow::judge(&analyses, now_ms(), findings);
                 shared_names::judge(&seen, findings);
+                unreadable::judge_analyses(&seen, findings);
                 // Those of a large fleet reach the limit before their measures are received.
                 let has_analyzers = backlog(&parts).is_some_and(|backlog| backlog.consumers > 0);
                 let is_comparable = has_analyzers && seen.len() < MAX_ANALYSES;

@@ -1,5 +1,6 @@
 //! The findings of the checks.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::time::Duration;
 
@@ -42,7 +43,11 @@ pub(super) struct Finding {
 
 /// All findings, in the order of the checks.
 #[derive(Debug, Default)]
-pub(super) struct Findings(Vec<Finding>);
+pub(super) struct Findings {
+    list: Vec<Finding>,
+    /// The hosts whose unreadable sources are in the list: both broker and web server know them.
+    pub(super) hosts_with_unreadable: BTreeSet<String>,
+}
 
 /// The findings as `--json` prints them; described in `docs/cli.md`.
 #[derive(Serialize)]
@@ -53,30 +58,30 @@ struct Shown<'a> {
 
 impl Findings {
     pub(super) fn ok(&mut self, check: &'static str, text: impl Into<String>) {
-        self.0.push(Finding { check, status: Status::Ok, text: text.into(), advice: None });
+        self.list.push(Finding { check, status: Status::Ok, text: text.into(), advice: None });
     }
 
     pub(super) fn warning(&mut self, check: &'static str, text: impl Into<String>, advice: &str) {
         let advice = Some(advice.to_owned());
-        self.0.push(Finding { check, status: Status::Warning, text: text.into(), advice });
+        self.list.push(Finding { check, status: Status::Warning, text: text.into(), advice });
     }
 
     pub(super) fn wrong(&mut self, check: &'static str, text: impl Into<String>, advice: &str) {
         let advice = Some(advice.to_owned());
-        self.0.push(Finding { check, status: Status::Wrong, text: text.into(), advice });
+        self.list.push(Finding { check, status: Status::Wrong, text: text.into(), advice });
     }
 
     pub(super) fn has(&self, is_such: impl Fn(&Finding) -> bool) -> bool {
-        self.0.iter().any(is_such)
+        self.list.iter().any(is_such)
     }
 
     pub(super) fn count_wrong(&self) -> usize {
-        self.0.iter().filter(|finding| finding.status == Status::Wrong).count()
+        self.list.iter().filter(|finding| finding.status == Status::Wrong).count()
     }
 
     pub(super) fn lines(&self) -> String {
         let mut lines = String::new();
-        for Finding { check, status, text, advice } in &self.0 {
+        for Finding { check, status, text, advice } in &self.list {
             let advice = advice.as_ref().map(|advice| format!("; {advice}")).unwrap_or_default();
             // Writing to a string does not fail.
             let _written =
@@ -86,12 +91,12 @@ impl Findings {
     }
 
     pub(super) fn json(&self) -> String {
-        json_line(&Shown { healthy: self.count_wrong() == 0, checks: &self.0 })
+        json_line(&Shown { healthy: self.count_wrong() == 0, checks: &self.list })
     }
 
     #[cfg(test)]
     pub(super) fn all(&self) -> &[Finding] {
-        &self.0
+        &self.list
     }
 }
 

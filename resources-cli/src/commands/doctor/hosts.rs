@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use resources_core::contract::Usage;
+use resources_core::contract::{Unreadable, Usage};
 use serde::Deserialize;
 
 use super::finding::{Findings, in_words};
 use super::hub::Connections;
+use super::unreadable;
 
 /// A host is late after this many intervals without a sample, and at least [`LATE_MS`]. Only the
 /// observer calls a host silent.
@@ -40,6 +41,8 @@ struct Host {
     /// Whether the observer has raised an alert because it sends nothing.
     #[serde(default)]
     silent: bool,
+    #[serde(default)]
+    unreadable: Vec<Unreadable>,
 }
 
 impl Host {
@@ -98,6 +101,7 @@ pub(super) fn judge(hosts: &Hosts, connections: &Connections, findings: &mut Fin
         findings.warning("hosts", format!("{} is {state} {time}: {reason}", host.host), advice);
     }
     judge_clocks(&sending, findings);
+    unreadable::judge(sending.iter().map(|host| (&*host.host, &*host.unreadable)), findings);
 }
 
 /// Why `host` sends nothing, as far as it can be seen from here, and what to do.

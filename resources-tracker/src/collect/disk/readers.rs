@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 
-use resources_core::contract::Disk;
+use resources_core::contract::{Disk, Unreadable, UnreadableCode};
 
 use super::mounts::{DiskMount, MountKind, OPEN_FOLDER};
 use super::{PERIOD, Space, disk, due};
@@ -23,6 +23,8 @@ struct Reader {
     /// When it was last read, or asked.
     read: Option<Instant>,
     latest: Option<(Instant, Space)>,
+    /// Why the last reading failed.
+    problem: Option<UnreadableCode>,
     hang_logged: bool,
     error_logged: bool,
 }
@@ -36,8 +38,8 @@ impl Reader {
                 Some(Background::start("disk-reader", move |()| read(&path))?)
             }
         };
-        let (latest, read) = (None, None);
-        Ok(Self { mount, thread, read, latest, hang_logged: false, error_logged: false })
+        let (latest, read, problem) = (None, None, None);
+        Ok(Self { mount, thread, read, latest, problem, hang_logged: false, error_logged: false })
     }
 
     /// Reads a local disk, and asks for a remote one unless it still owes an answer.
@@ -58,7 +60,7 @@ impl Reader {
         };
         thread.request(());
         if thread.hangs() && !self.hang_logged {
-            self.hang_logged = true;
+            (self.hang_logged, self.problem) = (true, Some(UnreadableCode::DiskHangs));
             let name = &self.mount.name;
             tracing::warn!(
                 mount_point = %name,
@@ -80,6 +82,10 @@ impl Reader {
         if std::mem::take(&mut self.hang_logged) {
             tracing::info!(mount_point = %name, "file system {name} answers again");
         }
+        self.problem = space.as_ref().err().map(|error| match error.kind() {
+            io::ErrorKind::PermissionDenied => UnreadableCode::DiskDenied,
+            _ => UnreadableCode::DiskFailed,
+        });
         self.latest = match space {
             Ok(space) => space.map(|space| (at, space)),
             Err(error) => {
@@ -159,6 +165,15 @@ impl DiskReaders {
                 }
             }
         }
+    }
+
+    /// The disks whose last reading failed or hangs, by mount point.
+    pub(super) fn unreadable(&self) -> Vec<Unreadable> {
+        let source =
+            |reader: &Reader| Some(Unreadable::new(reader.problem?, Some(&reader.mount.name)));
+        let mut sources: Vec<_> = self.readers.values().filter_map(source).collect();
+        sources.sort_unstable_by(|a, b| a.name.cmp(&b.name));
+        sources
     }
 
     /// The disks that answer in time, or did so recently.

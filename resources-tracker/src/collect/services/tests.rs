@@ -75,6 +75,24 @@ async fn the_list_follows_the_signals_of_systemd() {
     failed.lock().unwrap().clear();
     signals.write_all(&frame(SIGNAL, 1, &Writer::default(), &Writer::default())).unwrap();
     eventually("none is listed", async || services.read().is_empty()).await;
+    assert_eq!(services.problem(), None);
+}
+
+#[tokio::test]
+async fn a_bus_that_is_absent_or_refuses_is_named() {
+    let folder = tempfile::tempdir().unwrap();
+    let socket = folder.path().join("socket");
+    let services = Services::watch(socket.clone());
+    let is_absent = async || services.problem() == Some(UnreadableCode::DbusAbsent);
+    eventually("the bus is absent", is_absent).await;
+
+    let socket = socket.with_extension("refusing");
+    let listener = UnixListener::bind(&socket).unwrap();
+    let services = Services::watch(socket);
+    let (mut stream, _) = listener.accept().unwrap();
+    stream.write_all(b"REJECTED EXTERNAL\r\n").unwrap();
+    let is_refused = async || services.problem() == Some(UnreadableCode::DbusRefused);
+    eventually("the bus refuses", is_refused).await;
 }
 
 #[test]

@@ -10,7 +10,7 @@
 
   const ARC = 'M14 62a40 40 0 1 1 72 0';
 
-  const gauges = $derived(gaugesOf(detail.analysis, coresOf(detail)));
+  const gauges = $derived(gaugesOf(detail.analysis, coresOf(detail), detail.shared_load));
 </script>
 
 {#if gauges.length > 0}

@@ -1,4 +1,4 @@
-<!-- Explains why history is missing or behind. -->
+<!-- Explains why history or another part of the data is missing or behind. -->
 <script lang="ts">
   import * as words from '../../lib/words/host';
 

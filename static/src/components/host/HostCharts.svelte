@@ -13,7 +13,7 @@
     USUAL_SERIES,
     type Chart,
   } from '../../lib/host/charts';
-  import { coresOf } from '../../lib/host/gauges';
+  import { loadCoresOf } from '../../lib/host/gauges';
   import { chartOfResource } from '../../lib/host/limits';
   import type { Navigation } from '../../lib/host/navigation.svelte';
   import { readPalette, type ChartPalette } from '../../lib/host/palette';
@@ -209,7 +209,7 @@
           {hasHistory}
           alerts={episodes.all}
           {rules}
-          cores={detail ? coresOf(detail) : undefined}
+          cores={detail ? loadCoresOf(detail) : undefined}
           pin={(atMs: number) => {
             pin(chart, atMs);
           }}

@@ -19,6 +19,7 @@
   import Silences from '../alerts/Silences.svelte';
   import EmptyState from '../EmptyState.svelte';
   import Gauges from './Gauges.svelte';
+  import HistoryNotice from './HistoryNotice.svelte';
   import HostAlerts from './HostAlerts.svelte';
   import HostCharts from './HostCharts.svelte';
   import HostHeader from './HostHeader.svelte';
@@ -145,6 +146,10 @@
     />
     {#if detail}
       <Gauges {detail} {isFresh} />
+      <!-- eslint-disable-next-line svelte/require-each-key -- sources may repeat -->
+      {#each detail.unreadable ?? [] as source}
+        <HistoryNotice sentence={words.unreadable(source)} />
+      {/each}
       {#if isAlone}<RulesSummary answer={rules.answer} showAll={showRules} />{/if}
     {:else}
       <p class="hint">{words.NO_SAMPLE_SINCE_START}</p>

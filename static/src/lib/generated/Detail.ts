@@ -5,6 +5,7 @@ import type { LatestFigure } from "./LatestFigure";
 import type { Process } from "./Process";
 import type { ResourceThresholds } from "./ResourceThresholds";
 import type { System } from "./System";
+import type { UnreadableSource } from "./UnreadableSource";
 
 /**
  * Everything about one host.
@@ -58,4 +59,12 @@ late_samples?: number,
 /**
  * Samples its tracker dropped since the server first saw the host.
  */
-dropped_samples?: number, };
+dropped_samples?: number, 
+/**
+ * The sources that its tracker cannot read.
+ */
+unreadable?: Array<UnreadableSource>, 
+/**
+ * `true` when its load may be that of the machine around its container.
+ */
+shared_load?: boolean, };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Analysis } from '../detail';
-import { gaugesOf } from './gauges';
+import type { Analysis, Detail } from '../detail';
+import { gaugesOf, loadCoresOf } from './gauges';
 
 const gaugesWith = (more: Partial<Analysis>, cores?: number) =>
   gaugesOf(
@@ -28,6 +28,15 @@ describe('the gauges of a host', () => {
   it('fill the arc of the load by cores, and have none without them', () => {
     expect(gaugesWith({ load_average: [2, 1, 1] }, 8)[0]?.filled).toBe(25);
     expect(gaugesWith({ load_average: [2, 1, 1] })[0]?.filled).toBeUndefined();
+  });
+
+  it('do not divide a load that may be that of an outer machine', () => {
+    const analysis = { load_average: [40, 1, 1], cores_percentage: [1] } as Analysis;
+    const [gauge] = gaugesOf(analysis, 1, true);
+    expect(gauge).toMatchObject({ id: 'load', note: 'may be the outer machine’s' });
+    expect(gauge?.filled).toBeUndefined();
+    expect(loadCoresOf({ analysis } as Detail)).toBe(1);
+    expect(loadCoresOf({ analysis, shared_load: true } as Detail)).toBeUndefined();
   });
 
   it('count the traffic of a bridge once', () => {

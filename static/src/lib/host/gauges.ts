@@ -21,8 +21,17 @@ export function coresOf({ system, analysis }: Detail): number | undefined {
   return system?.cores ?? analysis.cores_percentage?.length;
 }
 
+/** The cores that the load of a host counts against; none when it may be that of an outer machine. */
+export function loadCoresOf(detail: Detail): number | undefined {
+  return detail.shared_load ? undefined : coresOf(detail);
+}
+
 /** A gauge for each figure that the host sends. */
-export function gaugesOf(analysis: Analysis, cores: number | undefined): Gauge[] {
+export function gaugesOf(
+  analysis: Analysis,
+  cores: number | undefined,
+  isLoadShared = false,
+): Gauge[] {
   const { cpu_percentage: cpu, load_average: load, uptime_seconds: seconds } = analysis;
   const share = (id: string, name: string, filled: number, note: string, resource = id): Gauge => ({
     ...{ id, name, filled, note },
@@ -49,9 +58,9 @@ export function gaugesOf(analysis: Analysis, cores: number | undefined): Gauge[]
       id: 'load',
       name: GAUGES.load,
       value: format.load(load[0]),
-      note: GAUGES.earlierLoad(load[1], load[2]),
+      note: isLoadShared ? GAUGES.sharedLoad : GAUGES.earlierLoad(load[1], load[2]),
       // Full when every core has work.
-      ...(cores && { filled: Math.min(100, (load[0] / cores) * 100) }),
+      ...(!isLoadShared && cores && { filled: Math.min(100, (load[0] / cores) * 100) }),
     });
   }
   const networks = (analysis.networks ?? []).filter(({ duplicate }) => !duplicate);

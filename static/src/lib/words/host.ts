@@ -6,6 +6,7 @@ import type { BlockDevice } from '../generated/BlockDevice';
 import type { Inodes } from '../generated/Inodes';
 import type { Memory } from '../generated/Memory';
 import type { RuleLimit } from '../generated/RuleLimit';
+import type { UnreadableSource } from '../generated/UnreadableSource';
 import type { Chart, ChartWords } from '../host/charts';
 import type { Trouble } from '../host/history';
 import type { LimitLine } from '../host/limits';
@@ -99,6 +100,9 @@ export const LAST_KNOWN_FIGURES = 'Last known figures';
 export const DETAILS = 'Details';
 export const LAST_KNOWN_DETAILS = 'Last known details';
 
+export const unreadable = ({ problem, remedy }: UnreadableSource) =>
+  `On this host, ${problem}. To mend it, ${remedy}.`;
+
 export const GAUGES = {
   cpu: 'CPU',
   cores: (cores: number | undefined) => (cores ? `${cores} ${cores === 1 ? 'core' : 'cores'}` : ''),
@@ -109,6 +113,7 @@ export const GAUGES = {
   load: 'Load',
   earlierLoad: (five: number, fifteen: number) =>
     `5/15 min: ${format.load(five)} ${format.load(fifteen)}`,
+  sharedLoad: 'may be the outer machine’s',
   network: 'Network',
   traffic: (received: string, transmitted: string) => `${received} in\n${transmitted} out`,
   uptime: 'Uptime',

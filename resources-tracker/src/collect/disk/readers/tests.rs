@@ -121,6 +121,8 @@ fn a_disk_that_cannot_be_read_is_logged_once() {
     let mut readers = DiskReaders::new(|_| Err(io::ErrorKind::PermissionDenied.into()));
     readers.set_mounts(vec![mount("/db/wal", MountKind::Local)]);
     assert!(sample(&mut readers).is_empty());
+    let denied = Unreadable::new(UnreadableCode::DiskDenied, Some("/db/wal"));
+    assert_eq!(readers.unreadable(), [denied]);
     let was_logged = |readers: &DiskReaders| readers.readers[Path::new("/db/wal")].error_logged;
     assert!(was_logged(&readers));
     // The table of mounts is read again now and then.
@@ -141,6 +143,7 @@ fn a_disk_in_a_closed_folder_is_read_where_it_is_open() {
     let closed = mount("/closed/wal", MountKind::Local);
     readers.set_mounts(vec![DiskMount { open_path: Some("/open/wal".into()), ..closed }]);
     assert_eq!(sample(&mut readers), ["/closed/wal"]);
+    assert_eq!(readers.unreadable(), []);
 }
 
 #[test]

@@ -1,0 +1,78 @@
+//! The uninstaller, on a machine that is a folder. Its programs only record their calls.
+
+use std::fs;
+use std::process::Command;
+
+use tempfile::TempDir;
+
+const FILES: [&str; 4] = [
+    "etc/resources/tracker-broker-url",
+    "etc/resources/hub-ca.pem",
+    "etc/resources/tracker.env",
+    "etc/resources/uninstall-tracker",
+];
+
+/// Uninstalls on a machine with `files`, whose `programs` end with these exit codes. Returns the
+/// machine, whether it worked, and the calls.
+fn uninstall(files: &[&str], programs: &[(&str, u8)]) -> (TempDir, bool, String) {
+    let machine = TempDir::new().unwrap();
+    let root = machine.path().to_str().unwrap();
+    for file in FILES.iter().chain(files).map(|file| machine.path().join(file)) {
+        fs::create_dir_all(file.parent().unwrap()).unwrap();
+        fs::write(file, "").unwrap();
+    }
+    let mut script = String::from("id() { echo 0; }\n");
+    fs::create_dir(machine.path().join("bin")).unwrap();
+    for name in ["rm", "rmdir"] {
+        std::os::unix::fs::symlink(format!("/bin/{name}"), format!("{root}/bin/{name}")).unwrap();
+    }
+    for (name, code) in programs {
+        script += &format!("{name}() {{ echo {name} \"$@\" >>{root}/calls; return {code}; }}\n");
+    }
+    let below_root = |text: String, top| text.replace(top, &format!("${{root}}{top}"));
+    let own = include_str!("uninstall.sh").to_owned();
+    script += &["/etc/", "/run/", "/usr/", "/var/"].into_iter().fold(own, below_root);
+    // No program of the real machine is in this path.
+    let variables = [("PATH", format!("{root}/bin")), ("root", root.to_owned())];
+    let output = Command::new("/bin/sh").args(["-c", &script]).envs(variables).output().unwrap();
+    let calls = fs::read_to_string(machine.path().join("calls")).unwrap_or_default();
+    (machine, output.status.success(), calls)
+}
+
+#[test]
+fn a_service_is_removed_with_its_login_samples_and_user() {
+    let files = [
+        "usr/local/bin/resources-tracker",
+        "etc/systemd/system/resources-tracker.service",
+        "etc/systemd/system/resources-tracker.service.d/hub.conf",
+        "var/lib/resources-tracker/lock",
+    ];
+    let (machine, worked, calls) = uninstall(&files, &[("systemctl", 0), ("userdel", 0)]);
+    assert!(worked);
+    assert_eq!(
+        calls,
+        "systemctl disable --now resources-tracker.service\nuserdel resources-tracker\n"
+    );
+    for file in files.iter().chain(&["etc/resources"]) {
+        assert!(!machine.path().join(file).exists(), "{file}");
+    }
+}
+
+#[test]
+fn a_container_is_removed_and_other_files_stay() {
+    let files = ["var/lib/resources/tracker/lock", "etc/resources/backup-url"];
+    let (machine, worked, calls) = uninstall(&files, &[("docker", 0)]);
+    assert!(worked);
+    assert!(
+        calls.ends_with("rm --force resources-tracker\ndocker rmi resources-tracker\n"),
+        "{calls}"
+    );
+    assert_eq!(files.map(|file| machine.path().join(file).exists()), [false, true]);
+}
+
+#[test]
+fn nothing_is_removed_while_docker_is_stopped() {
+    let (machine, worked, _) = uninstall(&["var/lib/resources/tracker/lock"], &[("docker", 1)]);
+    assert!(!worked);
+    assert!(FILES.iter().all(|file| machine.path().join(file).exists()));
+}

@@ -1,0 +1,238 @@
+//! The limits of a sample: which sources its tracker cannot read, and whose load it has.
+
+use serde::{Deserialize, Serialize};
+
+use super::Measure;
+use super::decode::or_false;
+use super::sample::is_false;
+
+/// The whole message on `<host>.measure`. [`Measure`] reads the same bytes without the coverage.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct MeasureMessage {
+    /// The sample.
+    #[serde(flatten)]
+    pub measure: Measure,
+    /// Its limits.
+    #[serde(skip_serializing_if = "Coverage::is_complete")]
+    pub coverage: Coverage,
+}
+
+impl MeasureMessage {
+    /// `measure` with its limits.
+    #[must_use]
+    pub const fn new(measure: Measure, coverage: Coverage) -> Self {
+        Self { measure, coverage }
+    }
+}
+
+/// The field `coverage` of a measure and its analysis. A sample without it has no known limit.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Coverage {
+    /// The sources that the tracker cannot read now.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unreadable: Vec<Unreadable>,
+    /// Whether the load may be that of the machine around this container. It then says nothing about
+    /// the cores of the container.
+    #[serde(deserialize_with = "or_false", skip_serializing_if = "is_false")]
+    pub shared_load: bool,
+}
+
+impl Coverage {
+    /// Most sources that a sample lists; further ones are dropped.
+    pub const MOST_UNREADABLE: usize = 16;
+
+    /// Keeps the first sources, as many as a sample lists.
+    #[must_use]
+    pub fn new(unreadable: impl IntoIterator<Item = Unreadable>, shared_load: bool) -> Self {
+        let unreadable = unreadable.into_iter().take(Self::MOST_UNREADABLE).collect();
+        Self { unreadable, shared_load }
+    }
+
+    /// Reads it from the body of a measure or an analysis. One that is malformed counts as absent, as
+    /// released readers accept such a sample.
+    #[must_use]
+    pub fn of_body(body: &[u8]) -> Self {
+        #[derive(Deserialize)]
+        struct Body {
+            coverage: Coverage,
+        }
+        // Most samples have none, and are not parsed a second time.
+        let text = std::str::from_utf8(body).ok().filter(|text| text.contains("\"coverage\""));
+        let Some(Ok(Body { coverage })) = text.map(serde_json::from_str) else {
+            return Self::default();
+        };
+        let shortened = |source: Unreadable| Unreadable::new(source.code, source.name.as_deref());
+        Self::new(coverage.unreadable.into_iter().map(shortened), coverage.shared_load)
+    }
+
+    /// Whether the sample has no limit.
+    #[must_use]
+    pub const fn is_complete(&self) -> bool {
+        self.unreadable.is_empty() && !self.shared_load
+    }
+}
+
+/// A source that a tracker cannot read. Readers word the remedy themselves, so that no host can
+/// advise an operator to run a command.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Unreadable {
+    /// The source and the cause.
+    pub code: UnreadableCode,
+    /// The mount point of a disk, or the folder of a sensor.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<Box<str>>,
+}
+
+/// Which source cannot be read, and why.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum UnreadableCode {
+    /// systemd runs, but D-Bus does not.
+    DbusAbsent,
+    /// D-Bus refuses the user of the tracker.
+    DbusRefused,
+    /// D-Bus or systemd does not answer.
+    DbusFailed,
+    /// The tracker may not enter a folder above a mount point.
+    DiskDenied,
+    /// A file system reports an error.
+    DiskFailed,
+    /// A file system does not answer.
+    DiskHangs,
+    /// No disk is mounted below `--host-root`.
+    HostRootEmpty,
+    /// A sensor does not answer.
+    SensorHangs,
+    /// `/proc/stat` has no counters.
+    CpuMissing,
+    /// `/proc/meminfo` has no sizes.
+    MemoryMissing,
+    /// `/proc` hides the processes of other users.
+    ProcessesHidden,
+    /// The machine has the files of lxcfs, and the tracker does not see them.
+    LxcfsHidden,
+    /// A code of a newer tracker.
+    #[serde(other)]
+    Unknown,
+}
+
+impl From<UnreadableCode> for Unreadable {
+    fn from(code: UnreadableCode) -> Self {
+        Self { code, name: None }
+    }
+}
+
+impl Unreadable {
+    /// Longest [`name`](Self::name), in characters; a longer one is cut.
+    pub const MAX_NAME: usize = 100;
+
+    /// The source `name`, which cannot be read for the cause `code`.
+    #[must_use]
+    pub fn new(code: UnreadableCode, name: Option<&str>) -> Self {
+        let cut = |name: &str| name.chars().take(Self::MAX_NAME).collect::<String>().into();
+        Self { code, name: name.map(cut) }
+    }
+
+    /// What the samples lack, and why.
+    #[must_use]
+    pub fn problem(&self) -> String {
+        let (subject, rest, _) = self.code.words();
+        match &self.name {
+            // In quotes and escaped, as the host chose the name.
+            Some(name) => format!("{subject} {name:?} {rest}"),
+            None => format!("{subject} {rest}"),
+        }
+    }
+
+    /// What to do about it on that host.
+    #[must_use]
+    pub const fn remedy(&self) -> &'static str {
+        self.code.words().2
+    }
+}
+
+impl UnreadableCode {
+    /// The subject of the problem, the rest of that sentence, and the remedy.
+    const fn words(self) -> (&'static str, &'static str, &'static str) {
+        match self {
+            Self::DbusAbsent => (
+                "failed services",
+                "are not reported: D-Bus does not run",
+                "install the package dbus and run `systemctl start dbus`",
+            ),
+            Self::DbusRefused => (
+                "failed services",
+                "are not reported: D-Bus refuses the user of the tracker",
+                "give the tracker a system user: install the current package resources-tracker, \
+                 or add the machine again. For a container of your own, create a user with its id \
+                 on the host",
+            ),
+            Self::DbusFailed => (
+                "failed services",
+                "are not reported: systemd does not answer on D-Bus",
+                "see `systemctl status dbus` and the log of the tracker",
+            ),
+            Self::DiskDenied => (
+                "the disk",
+                "is not measured: the tracker may not enter its folder",
+                "bind-mount it below /run/resources-disks, too, or leave it out with \
+                 --disks-exclude",
+            ),
+            Self::DiskFailed => (
+                "the disk",
+                "is not measured: reading its size fails",
+                "see the error in the log of the tracker, or leave it out with --disks-exclude",
+            ),
+            Self::DiskHangs => (
+                "the disk",
+                "is not measured: it does not answer",
+                "check its server, or leave it out with --disks-exclude",
+            ),
+            Self::HostRootEmpty => (
+                "disks",
+                "are not measured: none is mounted below --host-root",
+                "mount the host's / there",
+            ),
+            Self::SensorHangs => (
+                "the sensor",
+                "is not measured: it does not answer",
+                "look for errors of its driver in the log of the kernel",
+            ),
+            Self::CpuMissing => (
+                "the CPU",
+                "is not measured: /proc/stat has no counters",
+                "let the tracker read that file; in an LXC container check lxcfs",
+            ),
+            Self::MemoryMissing => (
+                "memory",
+                "is not measured: /proc/meminfo has no sizes",
+                "let the tracker read that file; in an LXC container check lxcfs",
+            ),
+            Self::ProcessesHidden => (
+                "processes",
+                "of other users are not listed: /proc hides them",
+                "add the tracker's user to the group in the mount option gid= of /proc; in a \
+                 container use --pid host",
+            ),
+            Self::LxcfsHidden => (
+                "CPU and memory",
+                "are those of the outer machine: the tracker does not see lxcfs",
+                "use the current unit resources-tracker.service, which has neither \
+                 ProtectKernelTunables= nor ProtectControlGroups=, and run it outside Docker",
+            ),
+            Self::Unknown => (
+                "a source",
+                "cannot be read, for a cause that only a newer version knows",
+                "see the log of the tracker, and upgrade the hub",
+            ),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

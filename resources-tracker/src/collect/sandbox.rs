@@ -1,0 +1,117 @@
+//! What a container or a sandbox makes of `/proc`.
+//!
+//! In an LXC container, lxcfs mounts files over those of the kernel. They have the cores and the
+//! memory of the container. The load stays that of the outer machine, unless lxcfs has a flag that
+//! cannot be seen from inside.
+
+use std::fs;
+use std::os::unix::fs::MetadataExt as _;
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use resources_core::contract::{Unreadable, UnreadableCode};
+
+use super::due;
+
+/// How often `/proc` is examined: lxcfs may be mounted again.
+const PERIOD: Duration = Duration::from_secs(60);
+
+/// The tracker's view of `/proc`.
+#[derive(Debug, Default)]
+pub(super) struct Sandbox {
+    read: Option<Instant>,
+    lists_processes: bool,
+    /// Whether cores or memory are those of a container.
+    pub(super) has_shared_load: bool,
+    hides_lxcfs: bool,
+    hides_processes: bool,
+}
+
+impl Sandbox {
+    pub(super) fn new(lists_processes: bool) -> Self {
+        Self { lists_processes, ..Self::default() }
+    }
+
+    /// Examines `/proc`, unless that was less than [`PERIOD`] ago.
+    pub(super) fn refresh(&mut self, now: Instant) {
+        if due(self.read, now, PERIOD) {
+            self.examine(Path::new("/proc"));
+            self.read = Some(now);
+        }
+    }
+
+    fn examine(&mut self, proc: &Path) {
+        let device = |name: &str| fs::metadata(proc.join(name)).ok().map(|file| file.dev());
+        let of_kernel = device("self");
+        self.has_shared_load =
+            ["stat", "meminfo"].into_iter().any(|name| device(name) != of_kernel);
+        self.hides_processes = self.lists_processes && fs::File::open(proc.join("1/stat")).is_err();
+        // Only at the start: the table may be long, and a sandbox does not change.
+        if self.read.is_none() && !self.has_shared_load {
+            self.hides_lxcfs = has_lxcfs(&proc.join("1/mountinfo"));
+        }
+    }
+
+    pub(super) fn unreadable(&self) -> impl Iterator<Item = Unreadable> {
+        let lxcfs = self.hides_lxcfs.then_some(UnreadableCode::LxcfsHidden);
+        let processes = self.hides_processes.then_some(UnreadableCode::ProcessesHidden);
+        lxcfs.into_iter().chain(processes).map(Unreadable::from)
+    }
+}
+
+/// Whether a table of mounts has the memory of lxcfs. Line by line, which needs little memory.
+fn has_lxcfs(table: &Path) -> bool {
+    use std::io::{BufRead as _, BufReader};
+
+    let Ok(table) = fs::File::open(table) else { return false };
+    BufReader::new(table).split(b'\n').map_while(Result::ok).any(|line| {
+        let line = super::text(&line);
+        line.split(' ').nth(4) == Some("/proc/meminfo") && line.contains(" - fuse.lxcfs ")
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A `/proc` of plain files, whose first process has these mounts.
+    fn proc(mounts: &str) -> tempfile::TempDir {
+        let proc = tempfile::tempdir().unwrap();
+        fs::create_dir(proc.path().join("1")).unwrap();
+        for name in ["self", "stat", "meminfo", "1/stat", "1/mountinfo"] {
+            fs::write(proc.path().join(name), mounts).unwrap();
+        }
+        proc
+    }
+
+    fn examined(proc: &Path, lists_processes: bool) -> (bool, Vec<UnreadableCode>) {
+        let mut sandbox = Sandbox::new(lists_processes);
+        sandbox.examine(proc);
+        (sandbox.has_shared_load, sandbox.unreadable().map(|source| source.code).collect())
+    }
+
+    const LXCFS: &str = "9 8 0:4 /proc/meminfo /proc/meminfo rw - fuse.lxcfs lxcfs rw\n";
+
+    #[test]
+    fn the_load_is_shared_where_another_file_system_has_the_memory() {
+        let proc = proc(LXCFS);
+        fs::remove_file(proc.path().join("meminfo")).unwrap();
+        std::os::unix::fs::symlink("/proc/meminfo", proc.path().join("meminfo")).unwrap();
+        assert_eq!(examined(proc.path(), true), (true, vec![]));
+    }
+
+    #[test]
+    fn lxcfs_is_hidden_when_only_the_first_process_has_it() {
+        assert_eq!(examined(proc(LXCFS).path(), true), (false, vec![UnreadableCode::LxcfsHidden]));
+        let outer_machine = "9 8 0:4 / /var/lib/lxcfs rw - fuse.lxcfs lxcfs rw\n";
+        assert_eq!(examined(proc(outer_machine).path(), true), (false, vec![]));
+    }
+
+    #[test]
+    fn hidden_processes_matter_only_when_they_are_listed() {
+        let proc = proc("");
+        fs::remove_dir_all(proc.path().join("1")).unwrap();
+        assert_eq!(examined(proc.path(), true).1, [UnreadableCode::ProcessesHidden]);
+        assert_eq!(examined(proc.path(), false).1, []);
+    }
+}

@@ -1,0 +1,21 @@
+// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+/**
+ * A source that a tracker cannot read, in the words of this server.
+ */
+export type UnreadableSource = { 
+/**
+ * The source and the cause.
+ */
+code: string, 
+/**
+ * The mount point of a disk, or the folder of a sensor.
+ */
+name?: string, 
+/**
+ * What the samples lack, and why.
+ */
+problem: string, 
+/**
+ * What to do about it on that host.
+ */
+remedy: string, };
