@@ -6,8 +6,10 @@ use std::path::PathBuf;
 use clap::Args;
 use clap::builder::TypedValueParser as _;
 use resources_core::contract::Thresholds;
-use resources_core::service::{Failure, read_text};
+use resources_core::service::Failure;
+use resources_core::service::reload::{Format, Source};
 use resources_core::text::parse_percentage;
+use tokio::sync::watch;
 
 use crate::thresholds::{Resource, ThresholdRules};
 
@@ -55,7 +57,7 @@ pub struct ThresholdArgs {
     ///
     /// The flags below count before its `[default]`, but not before `[[group]]` and `[host.NAME]`.
     /// Where a flag crosses the other threshold of its resource, that one moves along, unless it
-    /// has a flag, too.
+    /// has a flag, too. The file is read again when it changes, and on SIGHUP.
     #[arg(long = "thresholds", value_name = "FILE", env = "RESOURCES_THRESHOLDS")]
     pub file: Option<PathBuf>,
 
@@ -112,20 +114,47 @@ impl AnalyzerArgs {
         let rules = self.thresholds.rules()?;
         Ok(Settings { rules, prefetch: self.prefetch, window: self.window })
     }
+
+    /// Like [`settings`](Self::settings), and the thresholds as they are reloaded. Needs a runtime.
+    ///
+    /// # Errors
+    /// As [`settings`](Self::settings), unless the last good file is stored in the folder that systemd
+    /// names in `STATE_DIRECTORY`.
+    pub fn reloading(&self) -> Result<(Settings, watch::Receiver<ThresholdRules>), Failure> {
+        let mut thresholds = match &self.thresholds.file {
+            None => watch::channel(self.thresholds.rules()?).1,
+            Some(path) => {
+                let folders = std::env::var_os("STATE_DIRECTORY").filter(|list| !list.is_empty());
+                let folder = folders.and_then(|list| std::env::split_paths(&list).next());
+                let mut source = Source::new(path);
+                source.copy = folder.map(|folder| folder.join("thresholds.toml"));
+                source.follow(self.thresholds.clone())?
+            }
+        };
+        let rules = thresholds.borrow_and_update().clone();
+        Ok((Settings { rules, prefetch: self.prefetch, window: self.window }, thresholds))
+    }
+}
+
+impl Format for ThresholdArgs {
+    type Settings = ThresholdRules;
+    const NAME: &'static str = "thresholds";
+    const FILE: &'static str = "--thresholds";
+
+    fn parse(&self, path: &str, text: &str) -> Result<ThresholdRules, Failure> {
+        self.with_flags(ThresholdRules::parse(path, text).map_err(Failure::settings)?)
+    }
 }
 
 impl ThresholdArgs {
     fn rules(&self) -> Result<ThresholdRules, Failure> {
-        let mut rules = match &self.file {
-            None => ThresholdRules::default(),
-            Some(path) => {
-                let name = path.display().to_string();
-                let text = read_text(path).map_err(|error| {
-                    Failure::settings(format_args!("--thresholds {name}: {error}"))
-                })?;
-                ThresholdRules::parse(&name, &text).map_err(Failure::settings)?
-            }
-        };
+        match &self.file {
+            None => self.with_flags(ThresholdRules::default()),
+            Some(path) => Source::new(path).read(self),
+        }
+    }
+
+    fn with_flags(&self, mut rules: ThresholdRules) -> Result<ThresholdRules, Failure> {
         let default = &mut rules.default;
         for (flag, resource, medium, high, thresholds) in [
             ("cpu", Resource::Cpu, self.cpu_medium, self.cpu_high, &mut default.cpu),

@@ -15,5 +15,5 @@ mod thresholds;
 
 pub use classify::classify;
 pub use config::{AnalyzerArgs, Settings, ThresholdArgs};
-pub use pump::{run, run_batched};
+pub use pump::{run, run_batched, run_reloading};
 pub use thresholds::{HostThresholds, Resource, Table, ThresholdRules};

@@ -13,6 +13,7 @@ use resources_core::bus::{
 use resources_core::contract::{Kind, ReceivedMeasure, Rejection, RoutingKey, Topic};
 use resources_core::service::{self, Failure, RejectionLog, now_ms};
 use resources_core::telemetry::{Span, metrics};
+use tokio::sync::watch;
 use tokio::time::{Instant, MissedTickBehavior};
 use tokio_util::sync::CancellationToken;
 
@@ -55,6 +56,22 @@ pub async fn run_batched(
     bus: Bus,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
+    let (_, unchanged) = watch::channel(settings.rules.clone());
+    run_reloading(settings, unchanged, batch_interval, bus, stop).await
+}
+
+/// Like [`run_batched`], but each new value of `thresholds` replaces those of `settings`.
+///
+/// # Errors
+/// As [`run`].
+pub async fn run_reloading(
+    settings: Settings,
+    mut thresholds: watch::Receiver<ThresholdRules>,
+    batch_interval: Duration,
+    bus: Bus,
+    stop: CancellationToken,
+) -> Result<(), Failure> {
+    let mut rules = settings.rules.clone();
     let publisher = bus.publisher();
     let mut measures = bus.subscribe(Source::Measures, settings.prefetch);
     let window = usize::from(settings.window.get());
@@ -91,11 +108,14 @@ pub async fn run_batched(
             () = batch.due() => in_flight.extend(batch.take()),
             delivery = measures.next(), if in_flight.len() + batch.len() < window => {
                 let Some(delivery) = delivery else { break Ok(()) };
+                if thresholds.has_changed().unwrap_or(false) {
+                    rules = thresholds.borrow_and_update().clone();
+                }
                 let mut next = Some(delivery);
                 let mut begun = Instant::now();
                 while let Some(delivery) = next {
                     let receipt = delivery.receipt;
-                    let outcome = process(delivery, &settings.rules, &mut rises, &mut rejections, &figures);
+                    let outcome = process(delivery, &rules, &mut rises, &mut rejections, &figures);
                     let (topic, has_risen) = outcome.topic_and_rise();
                     // Boxed, since the set moves its futures and these are large.
                     let publishing = Box::pin(publish(&publisher, outcome, receipt));

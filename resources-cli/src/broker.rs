@@ -13,18 +13,20 @@ const CLOSE_LIMIT: Duration = Duration::from_secs(3);
 const REACH_LIMIT: Duration = Duration::from_secs(10);
 
 /// Where a hub has the URL of its broker, readable by root alone.
-const HUB_URL_FILE: &str = "/etc/resources/broker-url";
+pub(crate) const HUB_URL_FILE: &str = "/etc/resources/broker-url";
 
 /// What `--broker-url` is when nobody sets it.
 const DEFAULT_URL: &str = "amqp://guest:guest@localhost:5672/%2f";
 
+/// Whether the user named a broker.
+pub(crate) fn is_named(args: &BusArgs) -> bool {
+    args.broker_url != DEFAULT_URL || args.broker_url_file.is_some()
+}
+
 /// The settings of a broker outside of this process: by default that of this hub, if there is one.
 pub(crate) fn config(args: &BusArgs) -> Result<BusConfig, Failure> {
     let mut args = args.clone();
-    if args.broker_url == DEFAULT_URL
-        && args.broker_url_file.is_none()
-        && std::fs::File::open(HUB_URL_FILE).is_ok()
-    {
+    if !is_named(&args) && std::fs::File::open(HUB_URL_FILE).is_ok() {
         args.broker_url_file = Some(HUB_URL_FILE.into());
     }
     let config = args.config(crate::NAME).map_err(Failure::settings)?;

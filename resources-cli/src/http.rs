@@ -1,6 +1,7 @@
 //! A client of the API of `resources-web`.
 
-use std::path::PathBuf;
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::Args;
@@ -91,11 +92,53 @@ impl ApiClient {
     /// # Errors
     /// When the file cannot be read.
     pub(crate) fn with_token(base: Url, args: &TokenArgs) -> Result<Self, Failure> {
-        let Some(path) = &args.token_file else { return Ok(Self::new(base)) };
+        Self::new(base).sending(args)
+    }
+
+    /// The same client with the token, if there is one.
+    ///
+    /// # Errors
+    /// When the file cannot be read.
+    pub(crate) fn sending(self, args: &TokenArgs) -> Result<Self, Failure> {
+        let Some(path) = &args.token_file else { return Ok(self) };
         let token = read_text(path).map_err(|error| {
             Failure::settings(format_args!("--token-file {}: {error}", path.display()))
         })?;
-        Ok(Self { token: Some(clean(&token).to_owned()), ..Self::new(base) })
+        Ok(Self { token: Some(clean(&token).to_owned()), ..self })
+    }
+
+    /// A client of the server on this machine that listens at `address`. The host of `base` is
+    /// `localhost`, which its certificate need not name, so any certificate is taken.
+    pub(crate) fn of_this_machine(base: Url, address: SocketAddr) -> Self {
+        // It fails when there is a provider already.
+        rustls::crypto::ring::default_provider().install_default().ok();
+        let client = Client::builder()
+            .tls_danger_accept_invalid_certs(true)
+            .tls_info(true)
+            .resolve("localhost", address)
+            .redirect(reqwest::redirect::Policy::none())
+            .timeout(REQUEST_LIMIT)
+            .no_proxy()
+            .build();
+        let client = client.unwrap_or_else(|_| unreachable!("the settings are constant"));
+        Self { base, client, token: None }
+    }
+
+    /// A client of the server behind a Unix socket; `None` when there is no such socket.
+    #[cfg(unix)]
+    pub(crate) fn over_socket(base: Url, socket: &Path) -> Option<Self> {
+        std::os::unix::net::UnixStream::connect(socket).ok()?;
+        let client = client(REQUEST_LIMIT).unix_socket(socket).build().ok()?;
+        Some(Self { base, client, token: None })
+    }
+
+    #[cfg(not(unix))]
+    pub(crate) fn over_socket(_base: Url, _socket: &Path) -> Option<Self> {
+        None
+    }
+
+    pub(crate) const fn has_token(&self) -> bool {
+        self.token.is_some()
     }
 
     pub(crate) const fn base(&self) -> &Url {

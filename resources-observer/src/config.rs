@@ -3,12 +3,15 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use resources_core::service::{Failure, read_text};
+use resources_core::service::Failure;
 use resources_core::text::Word;
 use resources_store::Location;
+use tokio::sync::watch;
 
 use crate::alerts::Rules;
+use crate::check::source;
 use crate::reactions::Reactions;
+use crate::rules_file::{InForce, RulesFile, read_rules};
 
 /// Rules for alerts, and where the state is stored.
 #[derive(Debug, Clone, Args)]
@@ -16,7 +19,7 @@ use crate::reactions::Reactions;
 pub struct ObserverArgs {
     /// A TOML file with rules for alerts, and with reactions and routes for notifications. Without
     /// it every host has the default rules and no notifications are sent; `resources observer
-    /// check` explains the rules.
+    /// check` explains the rules. The file is read again when it changes, and on SIGHUP.
     #[arg(long, value_name = "FILE", env = "RESOURCES_RULES")]
     pub rules: Option<PathBuf>,
 
@@ -49,6 +52,22 @@ pub struct Settings {
     pub dry_run: bool,
 }
 
+/// Settings of the observer whose rules follow their file.
+#[derive(Debug, Clone)]
+pub struct ReloadingSettings {
+    pub(crate) in_force: watch::Receiver<InForce>,
+    pub(crate) state: Location,
+    pub(crate) dry_run: bool,
+}
+
+/// Rules that never change.
+impl From<Settings> for ReloadingSettings {
+    fn from(Settings { rules, reactions, state, dry_run }: Settings) -> Self {
+        let (_, in_force) = watch::channel(InForce { rules, reactions: Some(reactions) });
+        Self { in_force, state, dry_run }
+    }
+}
+
 impl ObserverArgs {
     /// Where the state is stored by default.
     pub const STATE_FILE: &str = "resources-observer.sqlite";
@@ -60,30 +79,38 @@ impl ObserverArgs {
     pub fn settings(&self) -> Result<Settings, Failure> {
         let (rules, reactions) =
             self.rules.as_deref().map(read_rules).transpose()?.unwrap_or_default();
-        let state = match self.state.to_str().and_then(Word::of) {
-            _ if self.dry_run => Location::Memory,
-            Some(Word::Memory) => Location::Memory,
-            None => Location::File(self.state.clone()),
-            Some(_) => {
-                return Err(Failure::settings(format_args!(
-                    "--state {}: alerts need their state; name a file, or write memory",
-                    self.state.display()
-                )));
-            }
-        };
-        Ok(Settings { rules, reactions, state, dry_run: self.dry_run })
+        Ok(Settings { rules, reactions, state: self.location()?, dry_run: self.dry_run })
     }
-}
 
-/// Reads a rules file: the rules for alerts, and the reactions with their routes.
-///
-/// # Errors
-/// Names the file, and the line and what is allowed there.
-pub fn read_rules(path: &Path) -> Result<(Rules, Reactions), Failure> {
-    let name = path.display().to_string();
-    let text = read_text(path)
-        .map_err(|error| Failure::settings(format_args!("rules file {name}: {error}")))?;
-    let rules = Rules::parse(&name, &text).map_err(Failure::settings)?;
-    let reactions = Reactions::parse(&name, &text).map_err(Failure::settings)?;
-    Ok((rules, reactions))
+    /// Like [`settings`](Self::settings), but the rules are reloaded. Without `--rules` they come from
+    /// `default_rules`, whenever that file exists. Needs a runtime.
+    ///
+    /// # Errors
+    /// As [`settings`](Self::settings), unless the last good rules are stored beside the state.
+    pub fn reloading(&self, default_rules: Option<&Path>) -> Result<ReloadingSettings, Failure> {
+        let Some(mut source) = source(self.rules.clone(), default_rules.map(Path::to_owned)) else {
+            return self.settings().map(Into::into);
+        };
+        let state = self.location()?;
+        if let Location::File(path) = &state {
+            source.copy = Some(path.with_added_extension("rules"));
+        }
+        Ok(ReloadingSettings { in_force: source.follow(RulesFile)?, state, dry_run: self.dry_run })
+    }
+
+    /// Where the state is stored.
+    ///
+    /// # Errors
+    /// When `--state` is a word such as `off`.
+    pub fn location(&self) -> Result<Location, Failure> {
+        match self.state.to_str().and_then(Word::of) {
+            _ if self.dry_run => Ok(Location::Memory),
+            Some(Word::Memory) => Ok(Location::Memory),
+            None => Ok(Location::File(self.state.clone())),
+            Some(_) => Err(Failure::settings(format_args!(
+                "--state {}: alerts need their state; name a file, or write memory",
+                self.state.display()
+            ))),
+        }
+    }
 }

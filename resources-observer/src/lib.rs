@@ -3,7 +3,7 @@
 //!
 //! - [`alerts`] raises and clears alerts by rules, and publishes them as `<host>.alert`.
 //! - [`reactions`] notify people and programs of alerts: web hooks, e-mails, programs.
-//! - [`run`] is the service that does both.
+//! - [`run`] is the service that does both; [`run_reloading`] also follows the rules file.
 //! - [`observer`] is the library: it calls functions with events; see [`Observer::on`].
 //! - [`filter`] selects events by their fields, [`program`] runs a program for an event.
 
@@ -11,6 +11,7 @@ pub mod alerts;
 mod amount;
 mod bounded;
 mod broker;
+mod check;
 mod config;
 mod direct;
 pub mod filter;
@@ -19,16 +20,19 @@ pub mod http;
 pub mod observer;
 pub mod program;
 pub mod reactions;
+mod rules_file;
 mod service;
 mod sign_of_life;
 mod state_writer;
 mod trust;
 mod zone;
 
-pub use config::{ObserverArgs, Settings, read_rules};
+pub use check::{Checked, check_rules, rules_of};
+pub use config::{ObserverArgs, ReloadingSettings, Settings};
 pub use observer::{Event, Events, Observer, ObserverError, Reject, SendError, Sender};
 pub use resources_store::{Location, OpenError};
-pub use service::run;
+pub use rules_file::{named_files, read_rules};
+pub use service::{run, run_reloading};
 
 /// For fuzzing only; may change at any time.
 #[doc(hidden)]

@@ -2,12 +2,14 @@
 //! library beside it.
 
 use std::io::Write as _;
+use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Parser;
 use resources_core::service::{self, Failure, ServiceArgs};
 use resources_core::text::escape_direction_marks;
-use resources_observer::ObserverArgs;
+use resources_observer::{ObserverArgs, check_rules};
+use tokio_util::sync::CancellationToken;
 
 /// An analysis is some 40 allocations, made on one thread and freed on another, which the
 /// system's allocator is slow at.
@@ -25,9 +27,14 @@ const NAME: &str = "resources-observer";
 #[command(name = NAME, version, after_help = service::EXIT_CODES)]
 struct Args {
     /// Check all settings and the rules, with the secrets and programs they name, print in words
-    /// what they do, and exit. Needs no broker.
+    /// what they do, and exit. Needs no broker. Where systemd has resources-observer.service, these are
+    /// the settings of that service, unless a rules file is named.
     #[arg(long)]
     check: bool,
+
+    /// The rules file when `--rules` names none. It need not exist, and is used when it appears.
+    #[arg(long, value_name = "FILE", env = "RESOURCES_DEFAULT_RULES", help_heading = "Alerts")]
+    default_rules: Option<PathBuf>,
 
     #[command(flatten)]
     observer: ObserverArgs,
@@ -44,18 +51,22 @@ fn start(args: &Args) -> Result<(), Failure> {
         return check(args);
     }
     args.service.run(NAME, || {
-        let settings = args.observer.settings()?;
-        let rules = args.observer.rules.as_ref().map(|file| file.display().to_string());
-        tracing::info!(rules, "watching hosts");
-        Ok(|bus, stop| resources_observer::run(settings, bus, stop))
+        let settings = args.observer.reloading(args.default_rules.as_deref())?;
+        let rules = args.observer.rules.as_ref().or(args.default_rules.as_ref());
+        tracing::info!(rules = rules.map(|file| file.display().to_string()), "watching hosts");
+        Ok(async |bus, stop: CancellationToken| {
+            service::survive_hangup_signal(stop.clone()).map_err(Failure::failed)?;
+            resources_observer::run_reloading(settings, bus, stop).await
+        })
     })
 }
 
 /// Prints what the settings do, if they can be used.
 fn check(args: &Args) -> Result<(), Failure> {
     args.service.log.init()?;
-    let settings = args.observer.settings()?;
+    let checked = check_rules(args.observer.rules.as_deref(), args.default_rules.as_deref())?;
+    args.observer.location()?;
     args.service.bus.config(NAME).map_err(Failure::settings)?;
-    let text = settings.rules.explain() + &settings.reactions.explain();
+    let text = checked.heading + &checked.rules.explain() + &checked.reactions.explain();
     std::io::stdout().write_all(escape_direction_marks(&text).as_bytes()).map_err(Failure::failed)
 }

@@ -18,6 +18,7 @@
 //! sent again, with the same id, by which receivers drop repeats (`Idempotency-Key`).
 
 mod config;
+mod deliveries;
 mod delivery;
 mod explain;
 mod heartbeat;

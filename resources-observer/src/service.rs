@@ -3,14 +3,15 @@
 use std::sync::Arc;
 
 use resources_core::bus::{Bus, BusConfig};
-use resources_core::service::Failure;
-use tokio::sync::{Notify, mpsc};
+use resources_core::service::{Failure, mistakes};
+use tokio::sync::{Notify, mpsc, watch};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::broker::Broker;
+use crate::rules_file::InForce;
 use crate::sign_of_life::Signs;
-use crate::{Settings, alerts, direct, reactions};
+use crate::{ReloadingSettings, Settings, alerts, direct, reactions};
 
 /// Raises alerts from the analyses of `bus`, publishes them and sends notifications, until `stop`
 /// or until the bus is closed.
@@ -18,11 +19,19 @@ use crate::{Settings, alerts, direct, reactions};
 /// # Errors
 /// When the state cannot be used, or the bus is closed before `stop`.
 pub async fn run(settings: Settings, bus: Bus, stop: CancellationToken) -> Result<(), Failure> {
-    let Settings { rules, reactions, state, dry_run } = settings;
-    let of_bus = bus.inspectable().map_or_else(|| rules.warnings_without_broker(), |_| Vec::new());
-    for warning in [rules.warnings(), of_bus, reactions.warnings()].concat() {
-        tracing::warn!("rules: {warning}");
-    }
+    run_reloading(settings.into(), bus, stop).await
+}
+
+/// Like [`run`], with rules that may change meanwhile. Holds, alerts and waiting notifications stay.
+///
+/// # Errors
+/// As [`run`].
+pub async fn run_reloading(
+    settings: ReloadingSettings,
+    bus: Bus,
+    stop: CancellationToken,
+) -> Result<(), Failure> {
+    let ReloadingSettings { in_force, state, dry_run } = settings;
     // Alerts and signs of life of a dry run stay in this process.
     let (mode, alerts_bus) = if dry_run {
         (reactions::Mode::DryRun, Bus::open(BusConfig::in_memory("dry run")))
@@ -37,9 +46,7 @@ pub async fn run(settings: Settings, bus: Bus, stop: CancellationToken) -> Resul
     let (judge, judge_questions) = mpsc::channel(1);
     let (notifier, notifier_questions) = mpsc::channel(1);
     let status_changed = Arc::new(Notify::new());
-    let pipeline = rules.pipeline();
     let of_alerts = alerts::Wiring {
-        reactions: reactions.clone(),
         is_dry_run: dry_run,
         reports: publisher.clone(),
         broker: broker.clone(),
@@ -49,19 +56,19 @@ pub async fn run(settings: Settings, bus: Bus, stop: CancellationToken) -> Resul
     };
     let of_reactions = reactions::Wiring {
         broker: broker.clone(),
-        pipeline_after_ms: pipeline.enabled.then_some(pipeline.after_ms),
+        watches_broker: true,
         direct: from_judge,
         questions: notifier_questions,
         status_changed: Arc::clone(&status_changed),
     };
-    let signs = Signs { judge, notifier, status_changed, publisher, broker };
+    let signs = Signs { judge, notifier, status_changed, publisher, broker, mistakes: mistakes() };
     let _signs = AbortOnDropHandle::new(tokio::spawn(signs.publish()));
-    let heartbeat = (!dry_run).then(|| tokio::spawn(reactions.clone().send_heartbeats(bus.link())));
-    let _heartbeat = heartbeat.map(AbortOnDropHandle::new);
+    let following = tokio::spawn(follow(in_force.clone(), bus.clone(), dry_run));
+    let _following = AbortOnDropHandle::new(following);
     let alerts = async {
         let _stop_when_it_ends = stop.clone().drop_guard();
         alerts::run_with(
-            rules,
+            in_force.clone(),
             Some(of_alerts),
             state.clone(),
             bus,
@@ -75,11 +82,40 @@ pub async fn run(settings: Settings, bus: Bus, stop: CancellationToken) -> Resul
             return Ok(());
         }
         let _stop_when_it_ends = stop.clone().drop_guard();
-        reactions::run_with(reactions, mode, of_reactions, &state, alerts_bus.clone(), stop.clone())
-            .await
+        reactions::run_with(
+            in_force.clone(),
+            mode,
+            of_reactions,
+            &state,
+            alerts_bus.clone(),
+            stop.clone(),
+        )
+        .await
     };
     // Polled in this order, so that the state of the alerts is opened first: of two observers that
     // start with the same files, one gets both.
     let (alerts, reactions) = tokio::join!(biased; alerts, reactions);
     alerts.and(reactions)
+}
+
+/// Logs the warnings about each version of the rules, and sends its heartbeat.
+async fn follow(mut in_force: watch::Receiver<InForce>, bus: Bus, is_dry_run: bool) {
+    loop {
+        let InForce { rules, reactions } = in_force.borrow_and_update().clone();
+        let reactions = reactions.unwrap_or_default();
+        let of_bus =
+            bus.inspectable().map_or_else(|| rules.warnings_without_broker(), |_| Vec::new());
+        for warning in [rules.warnings(), of_bus, reactions.warnings()].concat() {
+            tracing::warn!("rules: {warning}");
+        }
+        tokio::select! {
+            Ok(()) = in_force.changed() => {}
+            () = async {
+                if !is_dry_run {
+                    reactions.send_heartbeats(bus.link()).await;
+                }
+                std::future::pending::<()>().await;
+            } => {}
+        }
+    }
 }

@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use resources_core::bus::{Message, PublishError, Publisher};
 use resources_core::contract::{
-    MAX_BODY_BYTES, Report, ReportMessage, SignOfLife, TargetStatus, Topic,
+    FileMistake, MAX_BODY_BYTES, Report, ReportMessage, SignOfLife, TargetStatus, Topic,
 };
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
-use tokio::sync::{Notify, mpsc, oneshot};
-use tokio::time::{Instant, sleep, timeout_at};
+use tokio::sync::{Notify, mpsc, oneshot, watch};
+use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::broker::Broker;
 
@@ -35,14 +35,16 @@ pub(crate) struct Signs {
     /// Isolated: a login may lack the right to publish reports, and must go on with alerts.
     pub(crate) publisher: Publisher,
     pub(crate) broker: Broker,
+    pub(crate) mistakes: watch::Receiver<Vec<FileMistake>>,
 }
 
 impl Signs {
     /// Publishes signs until a worker has ended or the bus is closed.
-    pub(crate) async fn publish(self) -> Option<()> {
+    pub(crate) async fn publish(mut self) -> Option<()> {
         let mut is_logged = false;
         loop {
-            let message = sign(ask(&self.judge).await?, ask(&self.notifier).await?)?;
+            let (known_since_ms, targets) = (ask(&self.judge).await?, ask(&self.notifier).await?);
+            let message = sign(known_since_ms, targets, &self.mistakes.borrow_and_update())?;
             let next = Instant::now() + EVERY;
             let mut pause = LEAST_PAUSE;
             match self.broker.publish(&self.publisher, &message).await {
@@ -64,7 +66,11 @@ impl Signs {
                 }
             }
             sleep(pause).await;
-            timeout_at(next, self.status_changed.notified()).await.ok();
+            tokio::select! {
+                () = sleep_until(next) => {}
+                () = self.status_changed.notified() => {}
+                Ok(()) = self.mistakes.changed() => {}
+            }
         }
     }
 }
@@ -76,12 +82,17 @@ async fn ask<T>(worker: &mpsc::Sender<oneshot::Sender<T>>) -> Option<T> {
 }
 
 /// Lists fewer targets when the message would be too large, and then the failing ones first.
-fn sign(known_since_ms: u64, mut targets: Vec<TargetStatus>) -> Option<Message> {
+fn sign(
+    known_since_ms: u64,
+    mut targets: Vec<TargetStatus>,
+    mistakes: &[FileMistake],
+) -> Option<Message> {
     let (topic, timestamp_ms) = (Topic::new(Report::KEY).ok()?, now_ms());
     loop {
         let (hosts, rules, notifications) = Default::default();
         let report = Report { hosts, rules, notifications, known_since_ms, timestamp_ms };
-        let sign = SignOfLife::new(SignOfLife::EVERY_MS, targets.clone());
+        let mut sign = SignOfLife::new(SignOfLife::EVERY_MS, targets.clone());
+        sign.mistakes = mistakes.to_vec();
         let body = ReportMessage::new(report, Some(sign));
         let message = Message::json(topic.clone(), &body, timestamp_ms, begin_trace()).ok()?;
         if message.body.len() <= MAX_BODY_BYTES {
@@ -107,7 +118,10 @@ mod tests {
             (mpsc::channel(1), mpsc::channel(1));
         let (changed, broker) = (Arc::new(Notify::new()), Broker::new(bus.link(), None));
         let (status_changed, publisher) = (Arc::clone(&changed), bus.publisher());
-        tokio::spawn(Signs { judge, notifier, status_changed, publisher, broker }.publish());
+        let (_, mistakes) = watch::channel(Vec::new());
+        tokio::spawn(
+            Signs { judge, notifier, status_changed, publisher, broker, mistakes }.publish(),
+        );
         let targets = vec![TargetStatus::new("phone", "ntfy")];
         for wait in [EVERY, LEAST_PAUSE, EVERY] {
             assert!(timeout(EVERY * 9, stream.next()).await.is_err(), "the judge is stuck");
@@ -131,7 +145,7 @@ mod tests {
     fn a_sign_with_too_many_targets_keeps_those_that_fail() {
         let mut targets = vec![TargetStatus::new("x".repeat(64), "log"); 5_000];
         targets[4_999].failing_since_ms = Some(1);
-        let message = ReportMessage::decode(&sign(0, targets).unwrap().body).unwrap();
+        let message = ReportMessage::decode(&sign(0, targets, &[]).unwrap().body).unwrap();
         assert_eq!(message.sign_of_life.unwrap().targets[0].failing_since_ms, Some(1));
     }
 }

@@ -63,6 +63,10 @@ pub(crate) struct Visitor {
     pub(crate) credential: Credential,
 }
 
+/// Marks a request of root or of the server's own user, which only the Unix socket can tell.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Owner;
+
 /// What a request presents to prove who sends it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Credential {
@@ -147,6 +151,12 @@ impl Visitor {
             _ => None,
         };
         Self { name, role: Role::Admin, ends_ms: None, is_open: true, is_link: false, credential }
+    }
+
+    /// The sender of a request that is marked as [`Owner`]. A check only reads.
+    fn owner() -> Self {
+        let (name, role) = (Some("root".into()), Role::Viewer);
+        Self { name, role, is_open: false, ..Self::without_login(Credential::None) }
     }
 
     /// Finds out who presents `credential`.
@@ -320,7 +330,12 @@ async fn admit(state: &AppState, request: &mut Request) -> Result<(), ApiError> 
         return Ok(());
     }
     let (headers, user_header) = (request.headers(), state.settings.args.user_header.as_ref());
-    let visitor = match state.access.sender(headers, user_header, arrival).await {
+    let sender = if request.extensions().get::<Owner>().is_some() {
+        Ok(Visitor::owner())
+    } else {
+        state.access.sender(headers, user_header, arrival).await
+    };
+    let visitor = match sender {
         Ok(visitor) => Some(visitor),
         Err(NoVisitor::SignIn | NoVisitor::NeedsHttps | NoVisitor::NoUsers)
             if needed == Needed::Socket =>

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use axum::http::HeaderName;
 use clap::Args;
-use resources_core::service::{Failure, parse_duration};
+use resources_core::service::{Failure, file_parser, parse_duration};
 use resources_core::text::{parse_listen_address, parse_switch};
 
 use crate::access::Network;
@@ -123,6 +123,11 @@ pub struct WebArgs {
         value_parser = BasePath::parse
     )]
     pub base_path: BasePath,
+
+    /// Also serve on a Unix socket at this path, where root reads the API without a login, as
+    /// `resources doctor` does. Only root and the server's own user are served there.
+    #[arg(long, value_name = "FILE", env = "RESOURCES_LOCAL_SOCKET", value_parser = file_parser())]
+    pub local_socket: Option<PathBuf>,
 
     /// Serve the page from this folder instead of the one built in.
     #[arg(long, value_name = "DIR", env = "RESOURCES_PAGE_DIR")]

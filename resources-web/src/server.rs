@@ -1,6 +1,8 @@
 //! The HTTP server: it binds, starts the parts of the service, and stops them.
 
 mod accept;
+#[cfg(unix)]
+mod local;
 mod tls;
 
 pub use tls::check_certificate;
@@ -212,6 +214,11 @@ impl Server {
         }
         let accept = accept::run(listener, router(Arc::clone(&state)), acceptors, closing.clone());
         parts.spawn(accept.map(Ok));
+        #[cfg(unix)]
+        if let Some(path) = state.settings.args.local_socket.clone() {
+            let (router, stop) = (router(Arc::clone(&state)), closing.clone());
+            parts.spawn(async move { local::run(&path, router, stop).await }.map(Ok));
+        }
 
         let early = tokio::select! {
             () = stop.cancelled() => None,

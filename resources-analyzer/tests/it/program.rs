@@ -5,6 +5,7 @@ use std::process::{Command, Output, Stdio};
 
 use resources_core::bus::Message;
 use resources_core::contract::{Topic, TraceParent};
+use resources_core::service::{check_health, read_mistakes};
 use resources_core::test_support::{
     eventually, in_time, open_bus, served_metrics, shared_broker, unique_exchange,
 };
@@ -47,6 +48,36 @@ fn an_error_in_the_thresholds_file_names_file_and_line() {
     std::fs::write(&file, "[default\n").expect("written");
     unusable(&["--thresholds", path], &[path, "line 1"]);
     unusable(&["--thresholds", "/nonexistent/t.toml"], &["/nonexistent/t.toml"]);
+}
+
+#[cfg(unix)]
+#[tokio::test]
+async fn a_mistake_in_the_thresholds_stops_no_analyzer_that_had_good_ones() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let [file, health] = ["file", "health"].map(|name| folder.path().join(name));
+    let path = file.to_str().expect("UTF-8");
+    let start = || {
+        let mut command = tokio::process::Command::new(env!("CARGO_BIN_EXE_resources-analyzer"));
+        command.args(["--broker-url", "memory:", "--log", "off", "--thresholds", path]);
+        command.env_clear().env("STATE_DIRECTORY", folder.path());
+        command.arg("--health-file").arg(&health).kill_on_drop(true).spawn().expect("it starts")
+    };
+    let is_listed = async || {
+        let cause = read_mistakes(&health).pop().and_then(|mistake| mistake.cause);
+        cause.is_some_and(|cause| cause.contains("line 2")) && check_health(&health).is_ok()
+    };
+    std::fs::write(&file, "").expect("written");
+    let checked = analyzer(&["--check", "--thresholds", path]).stdout;
+    assert!(checked.starts_with(format!("Checked {path}").as_bytes()));
+    let mut running = start();
+    eventually("it runs", async || health.exists()).await;
+    std::fs::write(&file, "\n[colour]").expect("written");
+    unusable(&["--check", "--thresholds", path], &[path, "line 2"]);
+    eventually("the mistake is listed", is_listed).await;
+    running.kill().await.expect("it ends");
+    std::fs::remove_file(&health).expect("removed");
+    let _running = start();
+    eventually("it is listed after a restart", is_listed).await;
 }
 
 #[test]

@@ -10,10 +10,13 @@ mod finding;
 mod flow;
 mod hosts;
 mod hub;
+mod installation;
 mod login;
 mod measures;
+mod own_web;
 mod recent;
 mod services;
+mod settings_files;
 mod shared_names;
 mod unreadable;
 mod version;
@@ -30,6 +33,7 @@ use tokio_util::sync::CancellationToken;
 use url::Url;
 
 use self::finding::Findings;
+use self::installation::Installation;
 use crate::http::{ApiClient, TokenArgs, parse_base};
 use crate::output::print;
 
@@ -37,6 +41,9 @@ use crate::output::print;
 ///
 /// One line for each check: ok, warning or wrong, and what to do. Changes nothing at the broker.
 /// Exit code 1 when something is wrong.
+///
+/// On a hub run it as root: it then finds the broker and the web server by the settings of the
+/// services, and needs no token.
 #[derive(Debug, Args)]
 pub(crate) struct DoctorArgs {
     /// Also check the web server at this address, its history, and the hosts it knows: lists those
@@ -70,21 +77,25 @@ pub(crate) struct DoctorArgs {
 }
 
 pub(crate) async fn run(args: DoctorArgs, stop: CancellationToken) -> Result<(), Failure> {
-    let config = crate::broker::config(&args.bus)?;
+    let installation = Installation::find(&args.bus)?;
+    let config = installation.broker(&args.bus)?;
     let web = args.web.map(|base| ApiClient::with_token(base, &args.token)).transpose()?;
     let checks = async {
         let mut findings = Findings::default();
         broker::check(&config, &args.listener, args.watch, &mut findings).await;
-        if let Some(web) = web
+        let unit = installation.unit("resources-web");
+        if let Some(web) = own_web::client(web, unit, &args.token, &mut findings).await?
             && login::check(&web, &mut findings).await
         {
             web::check(&web, &config, &mut findings).await;
         }
         services::check(&args.health_file, &mut findings);
-        findings
+        settings_files::check(&installation, &mut findings).await;
+        installation.check(&mut findings);
+        Ok::<_, Failure>(findings)
     };
     let findings = tokio::select! {
-        findings = checks => findings,
+        findings = checks => findings?,
         () = stop.cancelled() => return Err(Failure::failed("stopped before every check was done")),
     };
     print(&if args.json { findings.json() } else { findings.lines() })?;

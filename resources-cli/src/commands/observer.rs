@@ -7,7 +7,7 @@ use clap::{Args, Subcommand};
 use resources_core::bus::{BusArgs, BusConfig};
 use resources_core::contract::{HostName, Labels};
 use resources_core::service::Failure;
-use resources_observer::read_rules;
+use resources_observer::{Checked, check_rules};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
@@ -45,7 +45,7 @@ enum ObserverCommand {
 
 #[derive(Debug, Args)]
 struct CheckArgs {
-    /// The rules file; without it the default rules are explained.
+    /// The rules file; without it that of resources-observer.service, or else the default rules.
     #[arg(value_name = "FILE")]
     rules: Option<PathBuf>,
 
@@ -64,9 +64,9 @@ struct TestArgs {
     #[arg(value_name = "NAME")]
     name: String,
 
-    /// The rules file it is in.
+    /// The rules file it is in; without it that of resources-observer.service.
     #[arg(long, value_name = "FILE", env = "RESOURCES_RULES")]
-    rules: PathBuf,
+    rules: Option<PathBuf>,
 
     /// The broker, for a reaction that publishes.
     #[command(flatten)]
@@ -85,9 +85,13 @@ pub(crate) async fn run(args: ObserverArgs, stop: CancellationToken) -> Result<(
 
 fn check(args: &CheckArgs) -> Result<(), Failure> {
     let CheckArgs { rules, host, labels } = args;
-    let (rules, reactions) = rules.as_deref().map(read_rules).transpose()?.unwrap_or_default();
+    let Checked { rules, reactions, heading, is_of_service, .. } =
+        check_rules(rules.as_deref(), None)?;
     let labels = Labels::parse(labels.iter().map(String::as_str))
         .map_err(|error| Failure::settings(format_args!("--label: {error}")))?;
+    if is_of_service {
+        print(&heading)?;
+    }
     print(&match host {
         Some(host) => {
             rules.explain_host(host, &labels) + &reactions.explain_host_with(host, &labels, &rules)
@@ -97,7 +101,10 @@ fn check(args: &CheckArgs) -> Result<(), Failure> {
 }
 
 async fn test(args: &TestArgs) -> Result<(), Failure> {
-    let (_, reactions) = read_rules(&args.rules)?;
+    let Checked { reactions, is_of_service, .. } = check_rules(args.rules.as_deref(), None)?;
+    if args.rules.is_none() && !is_of_service {
+        return Err(Failure::settings("name the rules file with --rules <FILE>"));
+    }
     let config = if reactions.needs_broker(&args.name) {
         broker::config(&args.bus)?
     } else {

@@ -111,8 +111,9 @@ pub(crate) async fn run(args: UpArgs, stop: CancellationToken) -> Result<(), Fai
              send simulated measures to a broker use `resources simulate`",
         ));
     }
-    let analyzer = args.analyzer.settings()?;
-    let observer = if args.no_observer { None } else { Some(args.observer.settings()?) };
+    service::survive_hangup_signal(stop.clone()).map_err(Failure::failed)?;
+    let (analyzer, thresholds) = args.analyzer.reloading()?;
+    let observer = if args.no_observer { None } else { Some(args.observer.reloading(None)?) };
     let web = args.web.settings()?;
     // Last, as it may log a warning: a mistake in another setting must be the only line.
     let tracker = args.tracker.settings()?;
@@ -131,10 +132,17 @@ pub(crate) async fn run(args: UpArgs, stop: CancellationToken) -> Result<(), Fai
     parts.spawn(named("web", server.run(stop_parts.clone())));
     parts.spawn(named(
         "analyzer",
-        resources_analyzer::run(analyzer, bus.clone(), stop_parts.clone()),
+        resources_analyzer::run_reloading(
+            analyzer,
+            thresholds,
+            Duration::ZERO,
+            bus.clone(),
+            stop_parts.clone(),
+        ),
     ));
     if let Some(observer) = observer {
-        let observing = resources_observer::run(observer, bus.clone(), stop_parts.clone());
+        let observing =
+            resources_observer::run_reloading(observer, bus.clone(), stop_parts.clone());
         parts.spawn(named("observer", observing));
     }
     parts.spawn(named("tracker", resources_tracker::run(tracker, bus.clone(), stop_parts.clone())));
@@ -184,7 +192,7 @@ async fn named<T>(
 }
 
 /// An address that a browser on this machine can open.
-fn reachable(address: SocketAddr) -> SocketAddr {
+pub(super) fn reachable(address: SocketAddr) -> SocketAddr {
     match address {
         SocketAddr::V4(v4) if v4.ip().is_unspecified() => {
             (Ipv4Addr::LOCALHOST, address.port()).into()

@@ -9,6 +9,8 @@ mod host;
 mod observability;
 mod pipeline;
 mod rejected;
+#[cfg(target_os = "linux")]
+mod reload;
 #[cfg(unix)]
 mod services;
 mod spellings;

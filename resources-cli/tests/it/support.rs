@@ -111,11 +111,16 @@ impl Running {
         self.child
     }
 
+    /// Sends it a signal, such as `-HUP`.
+    pub(crate) async fn signal(&self, signal: &str) {
+        let pid = self.child.id().expect("it runs").to_string();
+        let kill = Command::new("kill").args([signal, &pid]).status().await;
+        assert!(kill.expect("kill starts").success());
+    }
+
     /// Asks it to stop, as a service manager does.
     pub(crate) async fn terminate(self) -> (ExitStatus, Vec<String>) {
-        let pid = self.child.id().expect("it runs").to_string();
-        let kill = Command::new("kill").args(["-TERM", &pid]).status().await;
-        assert!(kill.expect("kill starts").success());
+        self.signal("-TERM").await;
         self.ended().await
     }
 

@@ -181,11 +181,21 @@ impl Unit {
         names.filter(|name| self.variable(name) != running.variable(name)).cloned().collect()
     }
 
-    /// Whether the running service is unable to read `file`, which root can: for lack of a right, or
-    /// because its sandbox hides the file.
-    #[must_use]
-    pub fn cannot_read(&self, file: &Path) -> bool {
-        self.process.is_some_and(|process| access::is_closed_to(process, file))
+    /// Checks that the running service can read `file`, as root always can.
+    ///
+    /// # Errors
+    /// When it lacks a right, or its sandbox hides the file.
+    pub fn check_readable(&self, file: &Path) -> Result<(), Failure> {
+        let is_copied = self.credentials.values().any(|source| source == file);
+        if !is_copied && self.process.is_some_and(|process| access::is_closed_to(process, file)) {
+            return Err(Failure::settings(format_args!(
+                "{} cannot read {}; make it readable for the service and keep it out of /home, \
+                 /root and /tmp, or hand it over with LoadCredential=",
+                self.name,
+                file.display()
+            )));
+        }
+        Ok(())
     }
 
     /// Replaces this process by the same command with the settings of `service`, for a check of them.

@@ -81,6 +81,20 @@ impl Engine {
         }
     }
 
+    /// Judges by `rules` from now on. Holds and alerts stay; the alert of a rule that is gone is
+    /// cleared when its host is judged next.
+    pub(super) fn set_rules(&mut self, rules: Rules) {
+        (self.rules, self.shared_rules) = (rules, SharedRules::new());
+        for (name, host) in &mut self.hosts {
+            host.rules = rules_of(&self.rules, &mut self.shared_rules, name, &host.labels());
+            (host.due_ms, host.events_due_ms) = (0, 0);
+        }
+        for name in self.rules.hosts_with_events() {
+            host_of(&mut self.hosts, name, &self.rules, &mut self.shared_rules);
+        }
+        self.report_all();
+    }
+
     /// Judges an analysis received at `now_ms` (milliseconds since the Unix epoch), and adds the
     /// alerts that follow to `alerts`.
     pub fn observe(&mut self, analysis: &Analysis, now_ms: u64, alerts: &mut Vec<Alert>) {

@@ -5,7 +5,10 @@ use std::num::NonZeroU16;
 use resources_core::bus::{Bus, Delivery, ListenerName, Pattern, Source, Subscription};
 use resources_core::contract::{HostName, parse_object};
 use serde::Deserialize;
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::{mpsc, oneshot, watch};
+
+use super::rules::Rules;
+use crate::rules_file::InForce;
 
 /// The queue `<exchange>.on.observer-events` keeps them while no observer runs.
 const LISTENER: &str = "observer-events";
@@ -22,9 +25,45 @@ pub(super) struct EventChunk {
     pub(super) stored: oneshot::Sender<()>,
 }
 
+/// The names of the events that `rules` wait for.
+pub(super) fn names_of(rules: &Rules) -> Vec<Box<str>> {
+    rules.event_names().into_iter().map(Into::into).collect()
+}
+
+/// Subscribes now, and returns the work that gives the events of the rules in force to the worker.
+pub(super) fn follow(
+    bus: Bus,
+    mut in_force: watch::Receiver<InForce>,
+    is_dry_run: bool,
+    worker: mpsc::Sender<EventChunk>,
+) -> impl Future<Output = Option<()>> {
+    let mut names = names_of(&in_force.borrow().rules);
+    let mut events = subscribe(&bus, &names, is_dry_run);
+    async move {
+        loop {
+            let reading = async {
+                match events {
+                    Some(events) => read(events, &worker).await,
+                    None => std::future::pending().await,
+                }
+            };
+            let renamed = async {
+                let changed = in_force.wait_for(|new| names_of(&new.rules) != names).await;
+                changed.ok().map(|new| names_of(&new.rules))
+            };
+            // Events that were not acknowledged are delivered again.
+            names = tokio::select! {
+                ended = reading => return ended,
+                Some(new) = renamed => new,
+            };
+            events = subscribe(&bus, &names, is_dry_run);
+        }
+    }
+}
+
 /// Starts to receive the events with these names; `None` without any. A dry run must not take them
 /// from an observer that works.
-pub(super) fn subscribe(bus: &Bus, names: &[Box<str>], is_dry_run: bool) -> Option<Subscription> {
+fn subscribe(bus: &Bus, names: &[Box<str>], is_dry_run: bool) -> Option<Subscription> {
     let patterns = names.iter().filter_map(|name| Pattern::new(&format!("#.{name}")).ok());
     let patterns = Some(patterns.collect::<Vec<_>>()).filter(|patterns| !patterns.is_empty())?;
     let source = if is_dry_run {
@@ -36,7 +75,7 @@ pub(super) fn subscribe(bus: &Bus, names: &[Box<str>], is_dry_run: bool) -> Opti
 }
 
 /// Gives `events` to the worker until that or the bus ends.
-pub(super) async fn read(mut events: Subscription, worker: mpsc::Sender<EventChunk>) -> Option<()> {
+async fn read(mut events: Subscription, worker: &mpsc::Sender<EventChunk>) -> Option<()> {
     let mut link = events.link();
     link.mark_changed();
     loop {

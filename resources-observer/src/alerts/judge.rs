@@ -12,7 +12,7 @@ use resources_store::{Location, OpenError};
 
 use super::checkpoint::Checkpoint;
 use super::engine::Engine;
-use super::events::host_of;
+use super::events::{host_of, names_of};
 use super::rules::Rules;
 
 /// How far back a first start reads: trackers send their labels once a minute.
@@ -28,7 +28,7 @@ pub(super) struct Judge {
     pub(super) engine: Engine,
     pub(super) checkpoint: Checkpoint,
     /// The names of the events that rules wait for.
-    pub(super) event_names: Vec<Box<str>>,
+    event_names: Vec<Box<str>>,
     /// The last message that is judged and not stored.
     position: Option<Position>,
     /// Alerts that are not stored.
@@ -78,7 +78,7 @@ impl Judge {
         // Registered before there is anything to count.
         LazyLock::force(&ALERTS);
         LazyLock::force(&DROPPED);
-        let event_names = rules.event_names().into_iter().map(Into::into).collect();
+        let event_names = names_of(&rules);
         let mut engine = Engine::new(rules);
         let checkpoint = Checkpoint::open(location, &mut engine)?;
         UNPUBLISHED.set(as_gauge(checkpoint.unconfirmed));
@@ -96,6 +96,11 @@ impl Judge {
             storing: metrics::handler("store"),
             lag: metrics::lag(),
         })
+    }
+
+    pub(super) fn set_rules(&mut self, rules: Rules) {
+        self.event_names = names_of(&rules);
+        self.engine.set_rules(rules);
     }
 
     /// Adopts alerts that an observer before this one raised, so that they can be cleared.

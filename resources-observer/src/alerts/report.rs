@@ -8,10 +8,11 @@ use resources_core::bus::{Message, Publisher};
 use resources_core::contract::{HostName, Report, RuleText, Topic};
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 
 use super::rules::HostRules;
 use crate::reactions::Reactions;
+use crate::rules_file::InForce;
 
 /// Most hosts in one report, and of one second. With the longest names it has room in a message.
 pub(super) const MAX_HOSTS: usize = 500;
@@ -29,14 +30,16 @@ pub(super) type Hosts = Vec<(HostName, Arc<HostRules>)>;
 /// reports may not publish them, and must go on with alerts.
 pub(super) async fn publish(
     mut hosts: mpsc::Receiver<Hosts>,
-    reactions: Reactions,
+    in_force: watch::Receiver<InForce>,
     known_since_ms: u64,
     publisher: Publisher,
 ) -> Option<()> {
     let topic = Topic::new(Report::KEY).ok()?;
     let mut is_logged = false;
     loop {
-        for report in reports(hosts.recv().await?, &reactions, known_since_ms) {
+        let hosts = hosts.recv().await?;
+        let reactions = in_force.borrow().reactions.clone().unwrap_or_default();
+        for report in reports(hosts, &reactions, known_since_ms) {
             let message = Message::json(topic.clone(), &report, now_ms(), begin_trace()).ok()?;
             while let Err(error) = publisher.publish_until_confirmed(&message).await {
                 if !std::mem::replace(&mut is_logged, true) {

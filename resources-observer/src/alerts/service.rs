@@ -7,7 +7,7 @@ use std::time::Duration;
 use resources_core::bus::{Bus, Publisher, Source};
 use resources_core::service::{Failure, now_ms};
 use resources_store::{Chunk, Location, Stopped, StreamReader, batch_time};
-use tokio::sync::{Notify, mpsc};
+use tokio::sync::{Notify, mpsc, watch};
 use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 use tokio_util::sync::CancellationToken;
@@ -21,7 +21,7 @@ use super::report;
 use super::rules::Rules;
 use crate::broker::{Broker, BrokerState};
 use crate::direct::DirectSender;
-use crate::reactions::Reactions;
+use crate::rules_file::InForce;
 use crate::sign_of_life::Questions;
 use crate::state_writer::StateWriter;
 
@@ -55,14 +55,14 @@ pub async fn run(
     alerts_bus: Bus,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
-    run_with(rules, None, state, bus, alerts_bus, stop).await
+    let (_, in_force) = watch::channel(InForce { rules, reactions: None });
+    run_with(in_force, None, state, bus, alerts_bus, stop).await
 }
 
 /// What connects the judge to the other parts of a whole observer.
 #[derive(Debug)]
 pub(crate) struct Wiring {
-    /// With them the rules of each host are reported to the page, over the isolated `reports`.
-    pub(crate) reactions: Reactions,
+    /// Reports the rules of each host to the page. It is isolated.
     pub(crate) reports: Publisher,
     pub(crate) is_dry_run: bool,
     pub(crate) broker: Broker,
@@ -75,17 +75,19 @@ pub(crate) struct Wiring {
 
 /// Like [`run`].
 pub(crate) async fn run_with(
-    rules: Rules,
+    mut in_force: watch::Receiver<InForce>,
     wiring: Option<Wiring>,
     state: Location,
     bus: Bus,
     alerts_bus: Bus,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
+    let rules = in_force.borrow_and_update().rules.clone();
     let mut judge = Judge::open(rules, &state).map_err(Failure::settings)?;
     let is_dry_run = wiring.as_ref().is_some_and(|wiring| wiring.is_dry_run);
     // Before any link is up, so that a login without the rights for events is refused at each start.
-    let subscription = events::subscribe(&bus, &judge.event_names, is_dry_run);
+    let (to_judge, events) = mpsc::channel(1);
+    let receiving = events::follow(bus.clone(), in_force.clone(), is_dry_run, to_judge);
     if judge.checkpoint.is_new {
         // Stored with the first batch. A process that ends before that reads it again.
         let Some(past) = raised::read(&alerts_bus, &stop).await? else { return Ok(()) };
@@ -105,21 +107,19 @@ pub(crate) async fn run_with(
         tokio::spawn(publish(alerts_bus.publisher(), broker.clone(), alerts, confirmed));
     // These end when the set is dropped.
     let mut helpers = JoinSet::new();
-    let (to_judge, events) = mpsc::channel(1);
-    if let Some(subscription) = subscription {
-        helpers.spawn(events::read(subscription, to_judge));
-    }
+    helpers.spawn(receiving);
     let (to_report, hosts) = mpsc::channel(1);
     let (direct, questions) = match wiring {
-        Some(Wiring { reactions, reports, direct, questions, .. }) => {
+        Some(Wiring { reports, direct, questions, .. }) => {
             let since_ms = judge.engine.known_since_ms();
-            helpers.spawn(report::publish(hosts, reactions, since_ms, reports));
+            helpers.spawn(report::publish(hosts, in_force.clone(), since_ms, reports));
             (Some(direct), questions)
         }
         None => (None, mpsc::channel(1).1),
     };
     let worker = Worker {
         judge,
+        in_force,
         events,
         to_report,
         writer: StateWriter::new("alerts", stop.clone()),
@@ -161,6 +161,7 @@ async fn publishing_failed(publishing: &mut JoinHandle<()>) -> Failure {
 /// Judges messages, stores what follows, then has the alerts published.
 struct Worker {
     judge: Judge,
+    in_force: watch::Receiver<InForce>,
     events: mpsc::Receiver<EventChunk>,
     to_report: mpsc::Sender<report::Hosts>,
     writer: StateWriter,
@@ -221,6 +222,7 @@ impl Worker {
                     Some(chunk) => self.judge_chunk(&chunk),
                     None => break,
                 },
+                Ok(()) = self.in_force.changed() => self.reload(),
                 Some(number) = self.confirms.recv() => self.confirm(number),
                 Some(events) = self.events.recv() => self.judge_events(events).await?,
                 Some(question) = self.questions.recv(), if self.is_reading => {
@@ -257,6 +259,11 @@ impl Worker {
         self.store().await
     }
 
+    fn reload(&mut self) {
+        let rules = self.in_force.borrow_and_update().rules.clone();
+        self.judge.set_rules(rules);
+    }
+
     fn tick(&mut self, now_ms: u64) {
         self.judge.engine.broker(matches!(self.broker.state(), BrokerState::Problem(_)), now_ms);
         self.judge.tick(now_ms);
@@ -277,6 +284,10 @@ impl Worker {
     }
 
     async fn judge_events(&mut self, chunk: EventChunk) -> Result<(), Stopped> {
+        // These may be the events of new rules.
+        if self.in_force.has_changed().unwrap_or(false) {
+            self.reload();
+        }
         let now_ms = now_ms();
         self.judge.engine.events_link(chunk.link_is_up, now_ms);
         chunk.deliveries.iter().for_each(|delivery| self.judge.judge_event(delivery, now_ms));

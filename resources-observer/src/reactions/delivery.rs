@@ -4,10 +4,11 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use futures_util::{StreamExt as _, stream};
+use futures_util::StreamExt as _;
+use futures_util::stream::FuturesUnordered;
 use resources_core::bus::{Backoff, PublishError, Publisher};
 use resources_core::contract::Topic;
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
 
@@ -37,7 +38,10 @@ const REJECT_LIMIT: Duration = Duration::from_secs(10);
 /// The report of a worker to the notifier.
 pub(super) enum Outcome {
     /// The notification is retried.
-    Failed(FailedAttempt),
+    Failed {
+        cause: String,
+        is_lasting: bool,
+    },
     Settled(Settled),
 }
 
@@ -52,7 +56,6 @@ pub(super) struct FailedAttempt {
 
 /// A notification that was sent or rejected. Its outbox deletes it, so that it is not sent twice.
 pub(super) struct Settled {
-    pub(super) receiver: usize,
     pub(super) id: Box<str>,
     /// `None` when all of it was delivered.
     pub(super) undelivered: Option<Undelivered>,
@@ -85,20 +88,39 @@ pub(super) enum Again {
     Never,
 }
 
-/// The service stops before a notification is settled. It is sent again at the next start.
+/// The service stops before a notification is settled, which is then sent again at the next start. Or
+/// its receiver was removed.
 struct Stopped;
 
-/// Sends the notifications of one receiver. Each has a worker of its own, so that one that hangs
-/// delays no other.
-pub(super) struct DeliveryWorker {
+/// The settings of one receiver.
+#[derive(Debug, Clone)]
+pub(super) struct Assignment {
     pub(super) config: Arc<Config>,
     /// The index of the receiver.
     pub(super) receiver: usize,
+}
+
+impl Assignment {
+    fn reaction(&self) -> &Reaction {
+        self.config.reaction_of(self.receiver)
+    }
+}
+
+/// Sends the notifications of one receiver. Each has a worker of its own, so that one that hangs
+/// delays no other.
+///
+/// It lives through reloads, so that no attempt is cut off and made twice: the next attempt has the
+/// new settings.
+pub(super) struct DeliveryWorker {
+    /// Names it in its outcomes. The index of its receiver may change.
+    pub(super) number: u64,
+    /// Closed when the receiver is removed.
+    pub(super) assignment: watch::Receiver<Assignment>,
     pub(super) mode: Mode,
     /// For reactions that publish, and for rejecting. Isolated from the publisher of alerts, which
     /// must not wait when the broker refuses either.
     pub(super) publisher: Publisher,
-    pub(super) outcomes: mpsc::Sender<Outcome>,
+    pub(super) outcomes: mpsc::Sender<(u64, Outcome)>,
     pub(super) metrics: ReactionMetrics,
     /// The receiver asked not to be called before this.
     pub(super) not_before: Mutex<Option<Instant>>,
@@ -108,15 +130,28 @@ pub(super) struct DeliveryWorker {
 impl DeliveryWorker {
     /// Sends notifications until `stop`, as many at a time as the reaction allows.
     pub(super) async fn run(self, mut notifications: mpsc::Receiver<Formed>) {
-        let parallel = self.reaction().limits.parallel;
-        stream::poll_fn(|context| notifications.poll_recv(context))
-            .take_until(self.stop.cancelled())
-            .for_each_concurrent(parallel, |formed| self.deliver(formed.notification))
-            .await;
+        let mut sending = FuturesUnordered::new();
+        loop {
+            let has_room = sending.len() < self.assigned().reaction().limits.parallel;
+            tokio::select! {
+                biased;
+                () = self.stop.cancelled() => break,
+                Some(()) = sending.next() => {}
+                next = notifications.recv(), if has_room => match next {
+                    Some(formed) if !self.is_removed() => sending.push(self.deliver(formed.notification)),
+                    _ => break,
+                },
+            }
+        }
+        while sending.next().await.is_some() {}
     }
 
-    fn reaction(&self) -> &Reaction {
-        self.config.reaction_of(self.receiver)
+    fn assigned(&self) -> Assignment {
+        self.assignment.borrow().clone()
+    }
+
+    fn is_removed(&self) -> bool {
+        self.assignment.has_changed().is_err()
     }
 
     /// Sends one notification or rejects it. When the service stops before that, it is sent again
@@ -138,32 +173,35 @@ impl DeliveryWorker {
             () = stopped => Err(Stopped),
         };
         if let Ok(undelivered) = outcome {
-            let settled = Settled { receiver: self.receiver, id: notification.id, undelivered };
+            let settled = Settled { id: notification.id, undelivered };
             // The receiver outlives all workers.
-            self.outcomes.send(Outcome::Settled(settled)).await.ok();
+            self.outcomes.send((self.number, Outcome::Settled(settled))).await.ok();
         }
     }
 
     fn log_only(&self, notification: &Notification) {
-        let Reaction { name, sender, .. } = self.reaction();
+        let assigned = self.assigned();
+        let Reaction { name, sender, .. } = assigned.reaction();
         tracing::info!(
             reaction = &**name,
             notification = &*notification.id,
             count = notification.group.count,
             "dry run: reaction {name} would notify {}: {}",
             sender.target(),
-            self.config.timed(notification).text().replace('\n', "; "),
+            assigned.config.timed(notification).text().replace('\n', "; "),
         );
     }
 
     /// Sends a notification, in several parts if it is too long for the receiver. Rejects what
     /// cannot be sent, and returns that.
     async fn send_or_reject(&self, whole: &Notification) -> Result<Option<Undelivered>, Stopped> {
-        let Reaction { sender, retry_for, .. } = self.reaction();
-        let part = |listed| self.config.timed(&whole.part(listed, self.config.page.as_ref()));
         let total = whole.alerts.len();
         let (mut from, mut most, mut undelivered) = (0, total, Undelivered::default());
         loop {
+            let assigned = self.assigned();
+            let (config, Reaction { sender, retry_for, .. }) =
+                (&assigned.config, assigned.reaction());
+            let part = |listed| config.timed(&whole.part(listed, config.page.as_ref()));
             let mut count = most.min(total - from);
             while count > 1 && !sender.has_room_for(&part(from..from + count)) {
                 count -= count.div_ceil(8);
@@ -212,21 +250,31 @@ impl DeliveryWorker {
         &self,
         notification: &Notification,
     ) -> Result<Result<(), (SendError, u32)>, Stopped> {
-        let Reaction { name, sender, retry_for, .. } = self.reaction();
-        let address = self.config.receivers[self.receiver].address;
+        let mut assignment = self.assignment.clone();
         let not_before = || self.not_before.lock().unwrap_or_else(PoisonError::into_inner);
         let begun = Instant::now();
         let mut backoff = Backoff::new(FIRST_WAIT, LONGEST_WAIT).unwrap_or_default();
         let (mut attempts, mut next) = (0, None);
         loop {
+            if self.is_removed() {
+                return Err(Stopped);
+            }
+            let assigned = assignment.borrow_and_update().clone();
+            let Reaction { name, sender, retry_for, .. } = assigned.reaction();
+            let address = assigned.config.receivers[assigned.receiver].address;
             let wait_until = next.max(*not_before()).filter(|until| *until > Instant::now());
             if let Some(until) = wait_until {
-                self.stop.run_until_cancelled(sleep_until(until)).await.ok_or(Stopped)?;
+                tokio::select! {
+                    () = self.stop.cancelled() => return Err(Stopped),
+                    () = sleep_until(until) => {}
+                    // The settings may have been corrected.
+                    _ = assignment.changed() => next = None,
+                }
                 // Another notification may have been put off meanwhile.
                 continue;
             }
             // Its text grows once it is late.
-            let timed = self.config.timed(notification);
+            let timed = assigned.config.timed(notification);
             if timed.alerts.len() > 1 && !sender.has_room_for(&timed) {
                 let error = SendError::permanent("length", "the notification is too long");
                 return Ok(Err((SendError { retry: Retry::WithFewerAlerts, ..error }, attempts)));
@@ -256,13 +304,16 @@ impl DeliveryWorker {
             if let Retry::After(wait) = error.retry {
                 *not_before() = Some(Instant::now() + wait);
             }
+            // This failure says nothing about settings that changed during the attempt.
+            if assignment.has_changed().unwrap_or(true) && !retry_for.is_zero() {
+                continue;
+            }
             let elapsed = begun.elapsed();
             if !error.is_temporary() || elapsed >= *retry_for {
                 return Ok(Err((error, attempts)));
             }
-            let (receiver, is_lasting) = (self.receiver, is_lasting(&error, elapsed));
-            let attempt = FailedAttempt { receiver, cause: error.cause.clone(), is_lasting };
-            self.outcomes.send(Outcome::Failed(attempt)).await.ok();
+            let (cause, is_lasting) = (error.cause.clone(), is_lasting(&error, elapsed));
+            self.outcomes.send((self.number, Outcome::Failed { cause, is_lasting })).await.ok();
             if attempts == 1 {
                 tracing::warn!(
                     reaction = &**name,
@@ -284,7 +335,7 @@ impl DeliveryWorker {
         cause: &str,
         attempts: u32,
     ) -> Result<(), Stopped> {
-        let name = &self.reaction().name;
+        let name = &self.assigned().reaction().name.clone();
         let tries = if attempts == 1 { "1 try" } else { &format!("{attempts} tries") };
         let reason = format!("reaction {name} failed after {tries}: {cause}");
         let message = Topic::new(&format!("{name}.notification"))

@@ -97,16 +97,7 @@ impl Notifier {
         for (key, stored) in receivers {
             notifier.restore(&key, &stored, &mut upgraded);
         }
-        for (index, receiver) in notifier.config.receivers.iter().enumerate() {
-            // Its settings may have been mended.
-            notifier.router.retry_refused(&receiver.key, |_| true);
-            if notifier.config.reaction_of(index).sender.keeps_incidents_open() {
-                notifier.router.incidents.receivers.push(receiver.key.clone());
-            }
-        }
-        // New receivers are not notified of the failure of a reaction that is gone or has no route.
-        notifier.judge_reactions(now_ms);
-        notifier.offer(notifier.router.all_raised(), &upgraded);
+        notifier.apply_config(&upgraded, now_ms);
         // These are sent again: whether they were delivered is not known.
         for (index, state) in notifier.receivers.iter().enumerate() {
             let unsettled = state.outbox.under_way().iter().cloned();
@@ -117,6 +108,39 @@ impl Notifier {
             .store()
             .map_err(|source| OpenError::Sqlite { location: location.clone(), source })?;
         Ok(notifier)
+    }
+
+    /// Notifies by `config` from now on. A receiver that stays keeps its outbox and its status.
+    /// The notifications of [`take_notifications`](Self::take_notifications) must have been taken.
+    pub(super) fn reconfigure(&mut self, config: Arc<Config>, now_ms: u64) {
+        let former = std::mem::replace(&mut self.config, config);
+        let states = self.config.receivers.iter().map(|_| ReceiverState::default()).collect();
+        let states = std::mem::replace(&mut self.receivers, states);
+        self.metrics.iter().for_each(|metrics| metrics.waiting.set(0));
+        self.metrics =
+            self.config.reactions.iter().map(|one| ReactionMetrics::of(&one.name)).collect();
+        for (receiver, ReceiverState { outbox, status, .. }) in former.receivers.iter().zip(states)
+        {
+            let stored = StoredReceiver { outbox, status: Some(status) };
+            self.restore(&receiver.key, &stored, &mut Vec::new());
+        }
+        self.apply_config(&[], now_ms);
+        (self.has_changes, self.has_news) = (true, true);
+    }
+
+    /// Brings the router up to date with the receivers and routes.
+    fn apply_config(&mut self, upgraded: &[usize], now_ms: u64) {
+        self.router.incidents.receivers.clear();
+        for (index, receiver) in self.config.receivers.iter().enumerate() {
+            // Its settings may have been mended.
+            self.router.retry_refused(&receiver.key, |_| true);
+            if self.config.reaction_of(index).sender.keeps_incidents_open() {
+                self.router.incidents.receivers.push(receiver.key.clone());
+            }
+        }
+        // New receivers are not notified of the failure of a reaction that is gone or has no route.
+        self.judge_reactions(now_ms);
+        self.offer(self.router.all_raised(), upgraded);
     }
 
     /// Takes what is stored under `key`, and notes the receivers that are `upgraded` from an older

@@ -1,7 +1,7 @@
 //! Reads alerts, decides on a thread of its own who is notified, and has the notifications
 //! delivered.
 
-use std::sync::{Arc, LazyLock, Mutex};
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use resources_core::bus::{Bus, Message, PublishError, Source};
@@ -9,20 +9,21 @@ use resources_core::contract::{AlertMessage, Kind, RoutingKey, TargetStatus};
 use resources_core::service::{Failure, now_ms};
 use resources_core::telemetry::begin_trace;
 use resources_store::{Chunk, Location, Stopped, StreamReader};
-use tokio::sync::{Notify, mpsc};
-use tokio::task::JoinSet;
+use tokio::sync::{Notify, mpsc, watch};
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
-use super::delivery::{DeliveryWorker, Outcome, Settled};
-use super::metrics::ReactionMetrics;
+use super::deliveries::Deliveries;
+use super::delivery::{FailedAttempt, Outcome, Settled};
 use super::notifier::Notifier;
-use super::outbox::{Formed, MAX_PARALLEL};
+use super::outbox::MAX_PARALLEL;
 use super::sender::FAILED;
 use super::{Mode, Reactions};
+use crate::alerts::Rules;
 use crate::broker::Broker;
 use crate::direct::{self, DirectReceiver};
+use crate::rules_file::InForce;
 use crate::sign_of_life::Questions;
 use crate::state_writer::StateWriter;
 
@@ -44,8 +45,8 @@ const AFTER_REFUSAL: Duration = Duration::from_secs(60);
 #[derive(Debug)]
 pub(crate) struct Wiring {
     pub(crate) broker: Broker,
-    /// After how long the engine raises a `pipeline` alert; `None` when that rule is off.
-    pub(crate) pipeline_after_ms: Option<u64>,
+    /// Whether it raises the `pipeline` alert when the engine has no host to miss.
+    pub(crate) watches_broker: bool,
     pub(crate) direct: DirectReceiver,
     /// Of the sign of life.
     pub(crate) questions: Questions<Vec<TargetStatus>>,
@@ -57,7 +58,7 @@ impl Wiring {
     fn unconnected(bus: &Bus) -> Self {
         Self {
             broker: Broker::new(bus.link(), None),
-            pipeline_after_ms: None,
+            watches_broker: false,
             direct: direct::channel().1,
             questions: mpsc::channel(1).1,
             status_changed: Arc::default(),
@@ -77,20 +78,23 @@ pub async fn run(
     bus: Bus,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
-    run_with(reactions, mode, Wiring::unconnected(&bus), state, bus, stop).await
+    let (_, in_force) =
+        watch::channel(InForce { rules: Rules::default(), reactions: Some(reactions) });
+    run_with(in_force, mode, Wiring::unconnected(&bus), state, bus, stop).await
 }
 
 /// Like [`run`].
 pub(crate) async fn run_with(
-    reactions: Reactions,
+    mut in_force: watch::Receiver<InForce>,
     mode: Mode,
-    wiring: Wiring,
+    mut wiring: Wiring,
     state: &Location,
     bus: Bus,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
     LazyLock::force(&FAILED);
-    let config = reactions.0;
+    let first = first_reactions(&mut in_force, &mut wiring.questions);
+    let Some(Reactions(config)) = stop.run_until_cancelled(first).await else { return Ok(()) };
     let location = beside(state);
     let notifier =
         Notifier::open(Arc::clone(&config), &location, now_ms()).map_err(Failure::settings)?;
@@ -105,26 +109,9 @@ pub(crate) async fn run_with(
     );
 
     let (report, outcomes) = mpsc::channel(MAX_PARALLEL);
-    let mut deliveries = JoinSet::new();
-    let mut queues = Vec::new();
-    for receiver in 0..config.receivers.len() {
-        // Room for all that may be sent at a time, so the worker never waits.
-        let (queue, notifications) = mpsc::channel(MAX_PARALLEL);
-        queues.push(queue);
-        let delivery = DeliveryWorker {
-            config: Arc::clone(&config),
-            receiver,
-            mode,
-            publisher: bus.isolated_publisher(),
-            outcomes: report.clone(),
-            metrics: ReactionMetrics::of(&config.reaction_of(receiver).name),
-            not_before: Mutex::default(),
-            stop: stop.clone(),
-        };
-        deliveries.spawn(delivery.run(notifications));
-    }
-    // `outcomes` ends with the last delivery worker.
-    drop(report);
+    let (failures, mut failed) = mpsc::channel(1);
+    let mut deliveries = Deliveries::new(mode, bus.clone(), report, failures, stop.clone());
+    deliveries.configure(&config);
 
     let writer = StateWriter::new("reactions", stop.clone());
     let ((to_publish, own), (confirmed, confirms)) = (mpsc::channel(1), mpsc::channel(1));
@@ -132,7 +119,8 @@ pub(crate) async fn run_with(
     let _publishing = publishing.map(tokio::spawn).map(AbortOnDropHandle::new);
     let worker = Worker {
         notifier,
-        queues,
+        in_force,
+        deliveries,
         outcomes,
         wiring,
         to_publish,
@@ -147,27 +135,31 @@ pub(crate) async fn run_with(
     tokio::pin!(notifying);
     let outcome = tokio::select! {
         outcome = &mut notifying => outcome,
-        failure = delivery_failed(&mut deliveries, &stop) => {
+        Some(failure) = failed.recv() => {
             stop.cancel();
             notifying.await.and(Err(failure))
         }
     };
     // The worker waits for them, unless it failed.
-    while deliveries.join_next().await.is_some() {}
+    while failed.recv().await.is_some() {}
     outcome
 }
 
-/// Resolves when a delivery worker ends before `stop`: its notifications would wait until a new
-/// process sends them.
-async fn delivery_failed(deliveries: &mut JoinSet<()>, stop: &CancellationToken) -> Failure {
-    let ended = deliveries.join_next().await;
-    match ended.filter(|_| !stop.is_cancelled()) {
-        Some(Err(error)) => {
-            Failure::failed(format_args!("delivering notifications ended by itself: {error}"))
+/// Waits until there are reactions. The state stays closed until then, as it would lose the outboxes
+/// of all receivers. Signs of life go on, since they tell people why nobody is notified.
+async fn first_reactions(
+    in_force: &mut watch::Receiver<InForce>,
+    questions: &mut Questions<Vec<TargetStatus>>,
+) -> Reactions {
+    loop {
+        if let Some(reactions) = in_force.borrow_and_update().reactions.clone() {
+            return reactions;
         }
-        Some(Ok(())) => Failure::failed("delivering notifications ended by itself"),
-        // There are no reactions, or they all stop.
-        None => std::future::pending().await,
+        tokio::select! {
+            Ok(()) = in_force.changed() => {}
+            Some(question) = questions.recv() => drop(question.send(Vec::new())),
+            else => std::future::pending().await,
+        }
     }
 }
 
@@ -212,9 +204,9 @@ fn beside(state: &Location) -> Location {
 /// Decides who is notified, stores that, then has the notifications delivered.
 struct Worker {
     notifier: Notifier,
-    /// Lead to the delivery worker of each receiver.
-    queues: Vec<mpsc::Sender<Formed>>,
-    outcomes: mpsc::Receiver<Outcome>,
+    in_force: watch::Receiver<InForce>,
+    deliveries: Deliveries,
+    outcomes: mpsc::Receiver<(u64, Outcome)>,
     wiring: Wiring,
     /// The notifier's own alerts are published one at a time.
     to_publish: mpsc::Sender<AlertMessage>,
@@ -252,6 +244,7 @@ impl Worker {
                 1.. = self.outcomes.recv_many(&mut outcomes, MAX_PARALLEL) => {
                     outcomes.drain(..).for_each(|outcome| self.note(outcome));
                 }
+                Ok(()) = self.in_force.changed() => self.reload(),
                 Some(alerts) = self.wiring.direct.receive(), if backlog.is_none() => direct = alerts,
                 Some(question) = self.wiring.questions.recv() => {
                     question.send(self.notifier.statuses()).ok();
@@ -275,10 +268,19 @@ impl Worker {
             self.notifier.log_summary();
         }
         // The delivery workers end their attempts, within a few seconds.
+        self.deliveries.close();
         while let Some(outcome) = self.outcomes.recv().await {
             self.note(outcome);
         }
         self.store().await
+    }
+
+    fn reload(&mut self) {
+        let reactions = self.in_force.borrow_and_update().reactions.clone();
+        if let Some(Reactions(config)) = reactions {
+            self.deliveries.configure(&config);
+            self.notifier.reconfigure(config, now_ms());
+        }
     }
 
     fn receive(&mut self, chunk: &Chunk) {
@@ -294,8 +296,10 @@ impl Worker {
 
     fn tick(&mut self, direct: Vec<direct::Traced>) {
         let now_ms = now_ms();
-        let after_ms = self.wiring.pipeline_after_ms.filter(|_| !self.wiring.broker.has_alert());
-        let limit_ms = after_ms.map(|ms| ms.saturating_add(AFTER_ENGINE_MS));
+        let rule = self.in_force.borrow().rules.pipeline();
+        let is_judged =
+            self.wiring.watches_broker && rule.enabled && !self.wiring.broker.has_alert();
+        let limit_ms = is_judged.then(|| rule.after_ms.saturating_add(AFTER_ENGINE_MS));
         self.notifier.judge_broker(self.wiring.broker.state(), limit_ms, now_ms);
         direct.into_iter().for_each(|alert| self.notifier.receive_direct(alert, now_ms));
         if self.backlog_until <= Instant::now() {
@@ -304,10 +308,13 @@ impl Worker {
         self.notifier.tick(now_ms);
     }
 
-    fn note(&mut self, outcome: Outcome) {
+    fn note(&mut self, (worker, outcome): (u64, Outcome)) {
+        let Some(receiver) = self.deliveries.receiver_of(worker) else { return };
         match outcome {
-            Outcome::Failed(attempt) => self.notifier.failed(&attempt, now_ms()),
-            Outcome::Settled(Settled { receiver, id, undelivered }) => {
+            Outcome::Failed { cause, is_lasting } => {
+                self.notifier.failed(&FailedAttempt { receiver, cause, is_lasting }, now_ms());
+            }
+            Outcome::Settled(Settled { id, undelivered }) => {
                 self.notifier.settle(receiver, &id, undelivered.as_ref(), now_ms());
             }
         }
@@ -319,45 +326,10 @@ impl Worker {
 
     fn send_stored(&mut self) {
         for (receiver, notification) in self.notifier.take_notifications() {
-            // There is room. It fails only when the delivery worker ended, which stops the service;
-            // the next start sends the notification.
-            self.queues[receiver].try_send(notification).ok();
+            self.deliveries.send(receiver, notification);
         }
         if let Some(alert) = self.notifier.unpublished().filter(|_| !self.is_publishing) {
             self.is_publishing = self.to_publish.try_send(alert.clone()).is_ok();
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use resources_core::test_support::in_time;
-
-    use super::*;
-
-    #[tokio::test]
-    async fn a_delivery_worker_that_ends_before_the_stop_is_a_failure() {
-        let mut deliveries = JoinSet::new();
-        let (runs, stops) = (CancellationToken::new(), CancellationToken::new());
-        stops.cancel();
-        let no_failure = async |deliveries: &mut JoinSet<()>, stop| {
-            let all_were_polled = async {
-                for _ in 0..16 {
-                    tokio::task::yield_now().await;
-                }
-            };
-            tokio::select! {
-                _ = delivery_failed(deliveries, stop) => panic!("none has failed"),
-                () = all_were_polled => {}
-            }
-        };
-        no_failure(&mut deliveries, &runs).await;
-        deliveries.spawn(std::future::ready(()));
-        no_failure(&mut deliveries, &stops).await;
-        deliveries.spawn(std::future::pending());
-        deliveries.spawn(async { panic!("as a library may") });
-        let failure = in_time("it is noticed", delivery_failed(&mut deliveries, &runs)).await;
-        assert!(failure.to_string().contains("ended by itself"), "{failure}");
-        deliveries.shutdown().await;
     }
 }

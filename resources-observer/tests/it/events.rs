@@ -2,13 +2,13 @@
 
 use std::num::NonZeroU16;
 
-use resources_core::bus::{Bus, Message, Source, Start, Subscription};
+use resources_core::bus::{Bus, BusConfig, Message, Source, Start, Subscription};
 use resources_core::contract::{Alert, AlertKind, AlertState, Report, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::{in_time, open_bus, shared_broker, unique_exchange};
 use resources_observer::alerts::Rules;
 use resources_observer::reactions::Reactions;
-use resources_observer::{Location, Settings};
+use resources_observer::{Location, ObserverArgs, Settings};
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
 
@@ -76,6 +76,32 @@ async fn a_missing_backup_is_raised_and_cleared_while_the_heartbeat_beats() {
         let beat = web.next().await;
         assert_eq!((beat.method.as_str(), &*beat.path), ("GET", "/beat"));
     }
+    stop.cancel();
+    in_time("it stops", observer).await.expect("no panic").expect("no failure");
+}
+
+#[tokio::test]
+async fn a_default_file_that_appears_brings_its_events_and_its_heartbeat() {
+    let (mut web, folder) = (Web::start().await, tempfile::tempdir().expect("a folder"));
+    let file = folder.path().join("rules.toml");
+    let bus = Bus::open(BusConfig::in_memory("test"));
+    let mut stream = bus.subscribe(Source::Alerts(Start::First), NonZeroU16::MAX);
+    let args = ObserverArgs { rules: None, state: "memory".into(), dry_run: false };
+    let (settings, stop) =
+        (args.reloading(Some(&file)).expect("settings"), CancellationToken::new());
+    let observer =
+        tokio::spawn(resources_observer::run_reloading(settings, bus.clone(), stop.clone()));
+    in_time("a sign of life shows that it runs", stream.next()).await.expect("the bus is up");
+
+    let rules = format!(
+        "heartbeat.url = 'http://{}/beat'\npipeline.enabled = false\nhost.db-1.events.done.every = '3s'",
+        web.address
+    );
+    std::fs::write(&file, rules).expect("a file");
+    assert_eq!(&*web.next().await.path, "/beat");
+    assert_eq!(next(&mut stream, &mut Vec::new()).await, (AlertKind::Missing, AlertState::Raised));
+    send(&bus, "db-1.done", &json!("ok")).await;
+    assert_eq!(next(&mut stream, &mut Vec::new()).await, (AlertKind::Missing, AlertState::Cleared));
     stop.cancel();
     in_time("it stops", observer).await.expect("no panic").expect("no failure");
 }

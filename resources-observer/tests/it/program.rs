@@ -55,6 +55,7 @@ fn it_checks_settings_rules_and_secrets_without_a_broker() {
     let text = String::from_utf8(output.stdout).expect("UTF-8");
     assert_eq!(output.status.code(), Some(0), "{text}");
     assert!(text.contains("cpu") && text.contains("chat"), "{text}");
+    assert!(text.starts_with(&format!("Checked {rules}")), "{text}");
     assert!(!text.contains("secret-path"), "{text}");
     assert!(!std::path::Path::new(&state).exists(), "nothing is written");
 }

@@ -155,6 +155,7 @@ impl Signs {
             state,
             last_sign_ms: last.filter(|_| state == AlertingState::Off).map(|(_, at_ms)| *at_ms),
             targets: last.map(|(sign, _)| sign.targets.clone()).unwrap_or_default(),
+            mistakes: last.map(|(sign, _)| sign.mistakes.clone()).filter(|all| !all.is_empty()),
         }
     }
 }

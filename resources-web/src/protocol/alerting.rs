@@ -1,6 +1,6 @@
 //! Whether alerts are raised and notifications sent.
 
-use resources_core::contract::TargetStatus;
+use resources_core::contract::{FileMistake, TargetStatus};
 use serde::{Deserialize, Serialize};
 
 /// `GET /api/v1/alerting`: the state of the observer, by its signs of life.
@@ -14,6 +14,9 @@ pub struct Alerting {
     pub last_sign_ms: Option<u64>,
     /// The notification targets in the last sign of life.
     pub targets: Vec<TargetStatus>,
+    /// The mistakes in settings files in the last sign of life, if it has any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mistakes: Option<Vec<FileMistake>>,
 }
 
 /// Whether signs of life arrive.
@@ -31,8 +34,26 @@ pub enum AlertingState {
 }
 
 impl Alerting {
-    /// Removes why notifications failed, for an access link: causes name servers and receivers.
+    /// Removes the causes of failures, for an access link: they name servers, receivers and files.
     pub(crate) fn hide_causes(&mut self) {
         self.targets.iter_mut().for_each(|target| target.last_failure = None);
+        self.mistakes.iter_mut().flatten().for_each(|mistake| mistake.cause = None);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_access_link_learns_of_a_mistake_but_not_its_cause() {
+        let mistakes = Some(vec![FileMistake::new("rules", "/etc/r.toml, line 2", "They stay")]);
+        let mut alerting = Alerting { mistakes, ..Alerting::default() };
+        alerting.hide_causes();
+        let shown = serde_json::to_value(alerting).unwrap();
+        assert_eq!(
+            shown["mistakes"],
+            serde_json::json!([{"settings": "rules", "effect": "They stay"}])
+        );
     }
 }

@@ -42,7 +42,7 @@ const LIFETIME: Duration = Duration::from_secs(120);
 const DRAIN_LIMIT: Duration = Duration::from_secs(5);
 
 /// Pause after the system could not accept a connection, most likely for want of open files.
-const FAILURE_PAUSE: Duration = Duration::from_millis(100);
+pub(super) const FAILURE_PAUSE: Duration = Duration::from_millis(100);
 
 /// The first byte of a connection with TLS. That of a request is a letter.
 pub(crate) const TLS_HANDSHAKE: u8 = 0x16;
@@ -117,7 +117,7 @@ async fn accept(
     }
 }
 
-async fn serve(
+pub(super) async fn serve(
     stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static,
     peer: Peer,
     router: Router,

@@ -497,3 +497,31 @@ async fn without_the_file_nobody_is_let_in() {
     assert_eq!(answer.status, 200, "passwords that were not checked do not count");
     dashboard.stop().await;
 }
+
+#[cfg(unix)]
+#[tokio::test]
+async fn the_local_socket_lets_its_owner_read_and_opens_nothing_else() {
+    use std::os::unix::fs::PermissionsExt as _;
+
+    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+    use tokio::net::UnixStream;
+
+    let team = Team::new();
+    let socket = team.path.with_file_name("api");
+    // As a server that was killed leaves it.
+    drop(std::os::unix::net::UnixDatagram::bind(&socket).unwrap());
+    let dashboard = team.dashboard(&["--local-socket", socket.to_str().unwrap()]).await;
+    eventually("it listens", async || UnixStream::connect(&socket).await.is_ok()).await;
+    for (request, expected) in [("GET /api/v1/hosts", 200), ("DELETE /api/v1/silences/a", 403)] {
+        let mut stream = UnixStream::connect(&socket).await.unwrap();
+        let head = format!("{request} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n");
+        stream.write_all(head.as_bytes()).await.unwrap();
+        let mut answer = Vec::new();
+        in_time("an answer", stream.read_to_end(&mut answer)).await.unwrap();
+        assert_eq!(Answer::read(&answer).status, expected, "{request}");
+    }
+    assert_eq!(socket.metadata().unwrap().permissions().mode() & 0o777, 0o600);
+    for headers in [&[][..], &PROXY] {
+        assert_eq!(status(&dashboard, "/api/v1/hosts", headers).await, 401);
+    }
+}

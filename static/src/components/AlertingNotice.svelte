@@ -6,7 +6,7 @@
   const { problem }: { problem: AlertingProblem } = $props();
 </script>
 
-<p data-alerting>
+<p data-alerting class:brief={route.view !== 'status'}>
   <strong>{problem.happened}</strong>
   <span>{problem.why}</span>
   {#if route.view !== 'status'}<a href={link('status')}>{DETAILS}</a>{/if}
@@ -32,7 +32,7 @@
   }
 
   @media (max-width: 32rem) {
-    span {
+    .brief span {
       display: none;
     }
   }

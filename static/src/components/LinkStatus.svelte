@@ -66,7 +66,7 @@
         </div>
       {/each}
     </dl>
-  {:else}
+  {:else if !alerting.mistakes}
     <p>{alerting.state === 'on' ? TARGETS.none : TARGETS.unknown}</p>
   {/if}
 {/if}

@@ -3,11 +3,12 @@
 use std::time::Duration;
 
 use resources_core::bus::{Bus, Delivery};
-use resources_core::contract::{Report, ReportMessage, SignOfLife, TargetStatus};
+use resources_core::contract::{FileMistake, Report, ReportMessage, SignOfLife, TargetStatus};
 use resources_web::protocol::{Alerting, AlertingState};
 
 use super::finding::Findings;
 use super::recent::{self, Recent};
+use super::settings_files;
 use crate::output::time;
 
 /// The name of the check of the observer.
@@ -48,7 +49,7 @@ pub(super) fn judge_sign(
     findings: &mut Findings,
 ) {
     match valid {
-        Ok(Some(sign)) => judge_targets(&sign.targets, findings),
+        Ok(Some(sign)) => judge_on(&sign.targets, &sign.mistakes, findings),
         Ok(None) => judge_off(has_run, findings),
         Err(()) => findings.warning(
             CHECK,
@@ -61,7 +62,9 @@ pub(super) fn judge_sign(
 /// Judges what the web server knows.
 pub(super) fn judge_answer(alerting: &Alerting, findings: &mut Findings) {
     match alerting.state {
-        AlertingState::On => judge_targets(&alerting.targets, findings),
+        AlertingState::On => {
+            judge_on(&alerting.targets, alerting.mistakes.as_deref().unwrap_or_default(), findings);
+        }
         AlertingState::Off => judge_off(alerting.last_sign_ms.is_some(), findings),
         AlertingState::Unknown => findings.warning(
             CHECK,
@@ -82,9 +85,10 @@ fn judge_off(has_run: bool, findings: &mut Findings) {
     }
 }
 
-fn judge_targets(targets: &[TargetStatus], findings: &mut Findings) {
+fn judge_on(targets: &[TargetStatus], mistakes: &[FileMistake], findings: &mut Findings) {
     findings.ok(CHECK, "is on: the observer sends signs of life");
-    if targets.is_empty() {
+    settings_files::report(mistakes, findings);
+    if targets.is_empty() && mistakes.is_empty() {
         findings.ok("notification", "no target is set up: alerts are only on the page");
     }
     for target in targets {

@@ -2,9 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use resources_core::service::check_health;
+use resources_core::service::{check_health, read_mistakes};
 
 use super::finding::Findings;
+use super::settings_files;
 
 /// The services whose units set a health file.
 const SERVICES: [&str; 3] = ["analyzer", "observer", "tracker"];
@@ -25,6 +26,7 @@ pub(super) fn check(files: &[PathBuf], findings: &mut Findings) {
         } else {
             findings.ok("service", format!("{name}: works, and is linked to the broker"));
         }
+        settings_files::report(&read_mistakes(file), findings);
     }
 }
 

@@ -127,6 +127,29 @@ fn a_high_level_is_raised_after_its_hold_and_cleared_after_the_clear_hold() {
 }
 
 #[test]
+fn new_rules_keep_a_hold_and_an_alert_and_end_the_alert_of_a_removed_rule() {
+    let mut stage = Stage::new("default.cpu = { raise = 90, hold = '1h' }");
+    let mut alerts = Vec::new();
+    for second in 0..20 {
+        let rules = match second {
+            5 => Some("default.cpu = { raise = 92, hold = '8s' }"),
+            12 => Some("host.web.cpu = { raise = 91, hold = '1h' }"),
+            17 => Some("default.cpu.enabled = false"),
+            _ => None,
+        };
+        if let Some(rules) = rules {
+            stage.engine.take_unreported(9);
+            stage.engine.set_rules(Rules::parse("r.toml", rules).unwrap());
+            assert_eq!(stage.engine.take_unreported(9).len(), 1, "the page learns the new rules");
+        }
+        stage.observe(&sample("web", second, second * SECOND_MS, 95.0), second * SECOND_MS);
+        stage.tick(second * SECOND_MS);
+        alerts.extend(stage.take_ends().into_iter().map(|(_, reason)| (second, reason)));
+    }
+    assert_eq!(alerts, [(8, None), (17, Some(EndReason::RuleRemoved))]);
+}
+
+#[test]
 fn a_rule_may_use_the_level_of_the_analysis() {
     let rules =
         "default.cpu = { raise = \"HIGH\", clear = \"LOW\", hold = \"0s\", clear_hold = \"0s\" }";

@@ -14,9 +14,10 @@ async fn is_settled(rules: &str, bus: &Bus, formed: Formed) -> bool {
     let config = Reactions::parse("r.toml", rules).unwrap().0;
     let (outcomes, mut events) = mpsc::channel(16);
     let (sender, notifications) = mpsc::channel(1);
+    let (_assigned, assignment) = watch::channel(Assignment { config, receiver: 0 });
     let worker = DeliveryWorker {
-        config,
-        receiver: 0,
+        number: 0,
+        assignment,
         not_before: Mutex::default(),
         mode: Mode::Act,
         publisher: bus.publisher(),
@@ -27,7 +28,7 @@ async fn is_settled(rules: &str, bus: &Bus, formed: Formed) -> bool {
     sender.send(formed).await.unwrap();
     drop(sender);
     in_time("the worker ends", worker.run(notifications)).await;
-    std::iter::from_fn(|| events.try_recv().ok()).any(|it| matches!(it, Outcome::Settled(_)))
+    std::iter::from_fn(|| events.try_recv().ok()).any(|it| matches!(it.1, Outcome::Settled(_)))
 }
 
 #[tokio::test]

@@ -35,10 +35,11 @@ fn off_names_the_arrival_of_the_last_sign_and_keeps_its_targets() {
     signs.receive(sign(), now, 7);
     assert_eq!(
         signs.alerting(),
-        Alerting { state: On, last_sign_ms: None, targets: sign().targets }
+        Alerting { state: On, last_sign_ms: None, targets: sign().targets, mistakes: None }
     );
     signs.expire(now + 45 * SECOND);
-    let off = Alerting { state: Off, last_sign_ms: Some(7), targets: sign().targets };
+    let off =
+        Alerting { state: Off, last_sign_ms: Some(7), targets: sign().targets, mistakes: None };
     assert_eq!(signs.alerting(), off);
 }
 

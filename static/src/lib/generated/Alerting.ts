@@ -1,5 +1,6 @@
 // Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
 import type { AlertingState } from "./AlertingState";
+import type { FileMistake } from "./FileMistake";
 import type { TargetStatus } from "./TargetStatus";
 
 /**
@@ -17,4 +18,8 @@ last_sign_ms?: number,
 /**
  * The notification targets in the last sign of life.
  */
-targets: Array<TargetStatus>, };
+targets: Array<TargetStatus>, 
+/**
+ * The mistakes in settings files in the last sign of life, if it has any.
+ */
+mistakes?: Array<FileMistake>, };

@@ -21,6 +21,19 @@ describe('the notice about alerting', () => {
     expect(alertingProblem({ ...off, last_sign_ms: 1 }, 9)?.why).toContain('observer since');
   });
 
+  it('shows a mistake in a file with its line, and what is in force meanwhile', () => {
+    const mistake = { settings: 'rules', effect: 'The previous rules stay in force' };
+    const mistakes = [{ ...mistake, cause: 'r.toml, line 3: unknown field' }];
+    expect(alertingProblem({ ...on(MAIL), mistakes }, 9)).toEqual({
+      happened: 'The rules file has a mistake.',
+      why: 'r.toml, line 3: unknown field. The previous rules stay in force.',
+    });
+    expect(alertingProblem({ ...on(PHONE), mistakes: [mistake] }, 9)).toEqual({
+      happened: 'The rules file has a mistake. Notifications to phone keep failing.',
+      why: 'The previous rules stay in force. Nobody is notified.',
+    });
+  });
+
   it('names the targets that keep failing, and says when no other is left', () => {
     expect(alertingProblem(on(MAIL), 9)).toBeNull();
     const happened = 'Notifications to phone keep failing.';

@@ -17,7 +17,7 @@ export const DETAILS = 'Details';
 
 const isFailing = (target: TargetStatus) => target.failing_since_ms !== undefined;
 
-/** Why people would not be notified of a problem; `null` when they would, or that is unknown. */
+/** Why people would not be notified as they expect; `null` when they would, or that is unknown. */
 export function alertingProblem(alerting: Alerting, nowMs: number): AlertingProblem | null {
   const { state, last_sign_ms, targets } = alerting;
   if (state === 'off') {
@@ -26,13 +26,18 @@ export function alertingProblem(alerting: Alerting, nowMs: number): AlertingProb
     return { happened: 'Alerting is off.', why: `No sign of life from the observer${since}.` };
   }
   const failing = state === 'on' ? targets.filter(isFailing) : [];
-  if (failing.length === 0) return null;
-  const names =
-    failing.length > MOST_NAMED
-      ? `${failing.length} targets`
-      : failing.map(({ name }) => name).join(' and ');
-  const why = failing.length === targets.length ? 'Nobody is notified.' : '';
-  return { happened: `Notifications to ${names} keep failing.`, why };
+  const mistakes = (state === 'on' && alerting.mistakes) || [];
+  const happened = mistakes.map(({ settings }) => `The ${settings} file has a mistake.`);
+  const why = mistakes.map(({ cause, effect }) => `${cause ? `${cause}. ` : ''}${effect}.`);
+  if (failing.length > 0) {
+    const names =
+      failing.length > MOST_NAMED
+        ? `${failing.length} targets`
+        : failing.map(({ name }) => name).join(' and ');
+    happened.push(`Notifications to ${names} keep failing.`);
+    if (failing.length === targets.length) why.push('Nobody is notified.');
+  }
+  return happened.length > 0 ? { happened: happened.join(' '), why: why.join(' ') } : null;
 }
 
 export function observerCondition({ state }: Alerting): Condition {

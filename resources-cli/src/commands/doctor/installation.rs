@@ -1,0 +1,172 @@
+//! The services that systemd runs on this machine, with the settings that they really have.
+
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+
+use resources_core::bus::{BusArgs, BusConfig};
+use resources_core::service::{Failure, Unit, read_text};
+
+use super::finding::Findings;
+use crate::broker::{self, HUB_URL_FILE};
+
+const SERVICES: [&str; 3] = ["resources-analyzer", "resources-observer", "resources-web"];
+
+const URL_FILE: &str = "RESOURCES_BROKER_URL_FILE";
+
+const DEFAULT_EXCHANGE: &str = "resources";
+
+/// The units of a hub; none on another machine, or when the user named a broker.
+#[derive(Debug, Default)]
+pub(super) struct Installation {
+    units: Vec<Unit>,
+}
+
+impl Installation {
+    /// # Errors
+    /// On a hub without root: every finding would be about missing rights, and mislead.
+    pub(super) fn find(bus: &BusArgs) -> Result<Self, Failure> {
+        if broker::is_named(bus) {
+            return Ok(Self::default());
+        }
+        let units = SERVICES.map(Unit::read);
+        let is_denied = std::fs::File::open(HUB_URL_FILE)
+            .is_err_and(|error| error.kind() == ErrorKind::PermissionDenied);
+        let has_unit = units.iter().any(|it| matches!(it, Ok(Some(_)) | Err(Failure::Settings(_))));
+        if (is_denied || has_unit) && !is_root() {
+            return Err(Failure::settings("run as root: sudo resources doctor"));
+        }
+        let units = units.into_iter().filter_map(Result::transpose);
+        Ok(Self { units: units.collect::<Result<_, _>>()? })
+    }
+
+    pub(super) fn unit(&self, service: &str) -> Option<&Unit> {
+        self.units.iter().find(|unit| unit.name().strip_suffix(".service") == Some(service))
+    }
+
+    /// The broker of the services. A flag such as `--exchange` counts before their settings.
+    pub(super) fn broker(&self, given: &BusArgs) -> Result<BusConfig, Failure> {
+        let running = self.units.iter().find_map(Unit::running);
+        match running.as_ref().or(self.units.first()) {
+            Some(unit) => broker::config(&bus_of(unit, given, Path::new(HUB_URL_FILE))),
+            None => broker::config(given),
+        }
+    }
+
+    /// Finds services that use another broker than the first, or older settings than their files have.
+    pub(super) fn check(&self, findings: &mut Findings) {
+        let mut first = None;
+        for unit in &self.units {
+            let Some(running) = unit.running() else { continue };
+            let name = unit.name();
+            let mut changed = unit.changed_since_start();
+            // systemd copies a credential at the start.
+            if let Some(source) = unit.path(URL_FILE).filter(|_| changed.is_empty())
+                && read_text(&source).ok() != url_of(&running)
+            {
+                changed.push(source.display().to_string());
+            }
+            if !changed.is_empty() {
+                let text = format!("{name} started before a change of {}", changed.join(", "));
+                findings.warning("settings", text, &format!("run `systemctl restart {name}`"));
+            }
+            let exchange = running.variable("RESOURCES_EXCHANGE").unwrap_or(DEFAULT_EXCHANGE);
+            let used = (url_of(&running).as_deref().map(without_login), exchange.to_owned());
+            let (first_name, first_used) = first.get_or_insert((name, used.clone()));
+            if *first_used != used {
+                findings.warning(
+                    "settings",
+                    format!(
+                        "{name} has another broker URL or RESOURCES_EXCHANGE than {first_name}"
+                    ),
+                    "services work together only on the same; the other checks are of the latter",
+                );
+            }
+        }
+    }
+}
+
+#[cfg(unix)]
+fn is_root() -> bool {
+    rustix::process::geteuid().is_root()
+}
+
+/// There are hubs on Unix only.
+#[cfg(not(unix))]
+fn is_root() -> bool {
+    true
+}
+
+/// The file of a variable as the service reads it: a credential's copy while there is one.
+fn file_of(unit: &Unit, variable: &str) -> Option<PathBuf> {
+    let own = unit.variable(variable).map(|path| Path::new("/").join(path));
+    own.filter(|own| own.exists()).or_else(|| unit.path(variable))
+}
+
+fn url_of(unit: &Unit) -> Option<String> {
+    match file_of(unit, URL_FILE) {
+        Some(file) => read_text(&file).ok(),
+        None => unit.variable("RESOURCES_BROKER_URL").map(str::to_owned),
+    }
+}
+
+/// The nodes and the virtual host of a broker's URL.
+fn without_login(url: &str) -> String {
+    let url = url.trim().rsplit_once('@').map_or(url.trim(), |(_, place)| place);
+    url.split('?').next().unwrap_or_default().to_owned()
+}
+
+fn bus_of(unit: &Unit, given: &BusArgs, hub_url_file: &Path) -> BusArgs {
+    let mut bus = given.clone();
+    // The login of one service may lack the rights to look at the others' queues.
+    let of_hub = read_text(hub_url_file).ok().as_deref().map(without_login);
+    if of_hub.is_some() && of_hub == url_of(unit).as_deref().map(without_login) {
+        bus.broker_url_file = Some(hub_url_file.to_owned());
+    } else if let Some(file) = file_of(unit, URL_FILE) {
+        bus.broker_url_file = Some(file);
+    } else if let Some(url) = unit.variable("RESOURCES_BROKER_URL") {
+        url.clone_into(&mut bus.broker_url);
+    }
+    for (file, variable) in [
+        (&mut bus.broker_ca_file, "RESOURCES_BROKER_CA_FILE"),
+        (&mut bus.broker_cert_file, "RESOURCES_BROKER_CERT_FILE"),
+        (&mut bus.broker_key_file, "RESOURCES_BROKER_KEY_FILE"),
+    ] {
+        *file = file.take().or_else(|| file_of(unit, variable));
+    }
+    let exchange = unit.variable("RESOURCES_EXCHANGE").filter(|_| bus.exchange == DEFAULT_EXCHANGE);
+    if let Some(exchange) = exchange {
+        exchange.clone_into(&mut bus.exchange);
+    }
+    bus
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::{Args as _, FromArgMatches as _};
+
+    use super::*;
+
+    #[test]
+    fn the_broker_is_that_of_the_service_with_the_login_of_the_hub_if_that_fits() {
+        let folder = tempfile::tempdir().unwrap();
+        let [own, hub] = ["own", "hub"].map(|name| folder.path().join(name));
+        let shown = format!(
+            "LoadState=loaded\nEnvironment={URL_FILE}={} RESOURCES_EXCHANGE=fleet \
+             RESOURCES_BROKER_CA_FILE=/etc/ca.pem",
+            own.display()
+        );
+        let unit = Unit::from_properties("resources-web.service", &shown).unwrap().unwrap();
+        let command = BusArgs::augment_args(clap::Command::new("doctor"));
+        let command = command.mut_args(|argument| argument.env(None::<&str>));
+        let given = BusArgs::from_arg_matches(&command.get_matches_from(["doctor"])).unwrap();
+        std::fs::write(&hub, "amqp://all:a@localhost/resources\n").unwrap();
+        for (url, used) in
+            [("amqp://web:b@other/resources", &own), ("amqp://web:b@localhost/resources", &hub)]
+        {
+            std::fs::write(&own, url).unwrap();
+            let bus = bus_of(&unit, &given, &hub);
+            assert_eq!(bus.broker_url_file.as_ref(), Some(used));
+            assert_eq!((&*bus.exchange, bus.broker_ca_file), ("fleet", Some("/etc/ca.pem".into())));
+        }
+    }
+}

@@ -1,0 +1,112 @@
+//! Which rules file a check examines: on a machine with the observer's unit, that of the service.
+
+use std::path::{Path, PathBuf};
+
+use resources_core::service::reload::Source;
+use resources_core::service::{Failure, Unit, read_text};
+
+use crate::alerts::Rules;
+use crate::reactions::Reactions;
+use crate::rules_file::{named_files, read_rules};
+
+const SERVICE: &str = "resources-observer";
+
+/// A rules file without a mistake.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Checked {
+    /// Its rules for alerts.
+    pub rules: Rules,
+    /// Its reactions and routes.
+    pub reactions: Reactions,
+    /// A line that says which file it is, and whose settings were used.
+    pub heading: String,
+    /// Whether the service's settings were used.
+    pub is_of_service: bool,
+}
+
+/// The rules file of the observer that systemd starts as `unit`.
+#[must_use]
+pub fn rules_of(unit: &Unit) -> Option<Source> {
+    source(unit.path("RESOURCES_RULES"), unit.path("RESOURCES_DEFAULT_RULES"))
+}
+
+/// The file that is `named`, or else the `default`, which may be missing.
+pub(crate) fn source(named: Option<PathBuf>, default: Option<PathBuf>) -> Option<Source> {
+    let is_optional = named.is_none();
+    let mut source = Source::new(named.or(default)?);
+    source.is_optional = is_optional;
+    Some(source)
+}
+
+/// Checks the file that is `named`, or else the `default`, or else that of the service. On a machine
+/// with that service this starts the program again with its variables; see [`Unit::adopt`].
+///
+/// # Errors
+/// When the file has a mistake, or the service cannot read it.
+pub fn check_rules(named: Option<&Path>, default: Option<&Path>) -> Result<Checked, Failure> {
+    let own = source(named.map(Path::to_owned), default.map(Path::to_owned));
+    let unit = Unit::adopt(SERVICE, own.is_some())?;
+    check(own, unit.as_ref())
+}
+
+fn check(own: Option<Source>, unit: Option<&Unit>) -> Result<Checked, Failure> {
+    let of_service = unit.and_then(rules_of);
+    let mut checked = Checked { is_of_service: unit.is_some(), ..Checked::default() };
+    let Some(source) = own.as_ref().or(of_service.as_ref()) else {
+        checked.heading = "No rules file is set, so these are the default rules.\n".to_owned();
+        return Ok(checked);
+    };
+    let name = source.path.display();
+    if source.is_absent() {
+        checked.heading = format!("{name} does not exist, so these are the default rules.\n");
+        return Ok(checked);
+    }
+    (checked.rules, checked.reactions) = read_rules(&source.path)?;
+    let real = |source: &Source| source.path.canonicalize().ok();
+    checked.heading = match unit {
+        None => format!("Checked {name}.\n"),
+        Some(unit) if of_service.as_ref().and_then(real) == real(source) => {
+            check_access(unit, &source.path)?;
+            format!("Checked {name}, the rules of {}.\n", unit.name())
+        }
+        Some(unit) => format!("Checked {name}, which {} does not use.\n", unit.name()),
+    };
+    Ok(checked)
+}
+
+/// Root reads every file, and the service does not.
+fn check_access(unit: &Unit, rules: &Path) -> Result<(), Failure> {
+    unit.check_readable(rules)?;
+    let named = named_files(&read_text(rules).unwrap_or_default());
+    named.iter().try_for_each(|file| unit.check_readable(file))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_file_of_the_service_is_checked_unless_another_one_is_named() {
+        let folder = tempfile::tempdir().unwrap();
+        let [default, other] = ["default", "other"].map(|name| folder.path().join(name));
+        let checked = |own: Option<&Path>, more: &str| {
+            let shown = format!(
+                "LoadState=loaded\nEnvironment=RESOURCES_DEFAULT_RULES={} {more}",
+                default.display()
+            );
+            let unit = Unit::from_properties("resources-observer.service", &shown).unwrap();
+            check(own.map(Source::new), unit.as_ref())
+                .map_or_else(|it| it.to_string(), |it| it.heading)
+        };
+        assert!(checked(None, "").contains("default does not exist"));
+        std::fs::write(&default, "\n[colour]").unwrap();
+        std::fs::write(&other, "").unwrap();
+        assert!(checked(None, "").contains("default, line 2"));
+        let named = format!("RESOURCES_RULES={}", other.display());
+        assert!(checked(None, &named).contains("other, the rules of resources-observer.service"));
+        assert!(
+            checked(Some(&other), "").contains("other, which resources-observer.service does not")
+        );
+    }
+}

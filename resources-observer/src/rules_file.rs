@@ -1,0 +1,80 @@
+//! The rules file as a whole: rules, reactions, and the files of secrets that it names.
+
+use std::path::{Path, PathBuf};
+
+use resources_core::service::Failure;
+use resources_core::service::reload::{Format, Source};
+use toml::de::{DeTable, DeValue};
+
+use crate::alerts::Rules;
+use crate::reactions::Reactions;
+
+/// The rules and reactions in force.
+#[derive(Debug, Clone)]
+pub(crate) struct InForce {
+    pub(crate) rules: Rules,
+    /// `None` while they cannot be used. Alerts and notifications wait until then.
+    pub(crate) reactions: Option<Reactions>,
+}
+
+pub(crate) struct RulesFile;
+
+impl Format for RulesFile {
+    type Settings = InForce;
+    const NAME: &'static str = "rules";
+    const FILE: &'static str = "rules file";
+
+    fn parse(&self, path: &str, text: &str) -> Result<InForce, Failure> {
+        let rules = Rules::parse(path, text).map_err(Failure::settings)?;
+        let reactions = Reactions::parse(path, text).map_err(Failure::settings)?;
+        Ok(InForce { rules, reactions: Some(reactions) })
+    }
+
+    fn named_files(&self, text: &str) -> Vec<PathBuf> {
+        named_files(text)
+    }
+
+    /// Secrets are not copied, so a start without one of them has only the rules for alerts.
+    fn parse_part(&self, path: &str, text: &str) -> Option<(InForce, &'static str)> {
+        let part = InForce { rules: Rules::parse(path, text).ok()?, reactions: None };
+        Some((part, "Alerts are raised by the previous rules, but nobody is notified"))
+    }
+}
+
+/// Reads a rules file: the rules for alerts, and the reactions with their routes.
+///
+/// # Errors
+/// Names the file, and the line and what is allowed there.
+pub fn read_rules(path: &Path) -> Result<(Rules, Reactions), Failure> {
+    let InForce { rules, reactions } = Source::new(path).read(&RulesFile)?;
+    Ok((rules, reactions.unwrap_or_default()))
+}
+
+/// The files of secrets that the `text` of a rules file names, as `{ file = "PATH" }`.
+#[must_use]
+pub fn named_files(text: &str) -> Vec<PathBuf> {
+    let Ok(whole) = DeTable::parse(text) else { return Vec::new() };
+    let (mut files, mut tables) = (Vec::new(), vec![whole.get_ref()]);
+    while let Some(table) = tables.pop() {
+        match table.get("file").map(toml::Spanned::get_ref) {
+            Some(DeValue::String(path)) if table.len() == 1 => files.push(PathBuf::from(&**path)),
+            _ => tables.extend(table.values().filter_map(|value| value.get_ref().as_table())),
+        }
+    }
+    files.sort();
+    files.dedup();
+    files
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_file_of_a_secret_is_found_once() {
+        let text = "page_url = { file = '/a' }\n[reaction.file]\nurl.file = '/a'\n\
+                    headers = { Key = { file = '/b' }, Other = { env = 'C' } }";
+        assert_eq!(named_files(text), [Path::new("/a"), Path::new("/b")]);
+        assert!(named_files("url = { file = ").is_empty());
+    }
+}
