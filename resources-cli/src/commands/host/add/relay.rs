@@ -38,17 +38,18 @@ impl Hub<'_> {
         let Err(error) = self.logins.between_reloads(Inspector::certificate(&config)).await else {
             return Ok(());
         };
-        let reason = error.to_string();
-        if !reason.contains(Via::UNREACHABLE) {
-            return Err(Failure::failed(format_args!("machines could not use --via: {reason}")));
-        }
-        // A hub often cannot reach its own public address.
+        // The surer cause, as a proxy in front may answer anything.
         let web = Unit::read("resources-web").ok().flatten();
         if web.is_some_and(|web| web.variable("RESOURCES_RELAY").is_none()) {
             return Err(Failure::failed(
                 "the relay of this hub is off; turn it on with `sudo resources setup --relay`",
             ));
         }
+        let reason = error.to_string();
+        if !reason.contains(Via::UNREACHABLE) {
+            return Err(Failure::failed(format_args!("machines could not use --via: {reason}")));
+        }
+        // A hub often cannot reach its own public address.
         tracing::warn!(
             "this machine {reason}; going on, as others may reach it once `resources setup --relay` \
              has turned it on"
