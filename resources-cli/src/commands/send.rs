@@ -7,7 +7,7 @@ use std::io::Read as _;
 use std::time::Duration;
 
 use clap::Args;
-use resources_core::bus::{BusArgs, Message, PublishError};
+use resources_core::bus::{BusArgs, Message, Protocol, PublishError};
 use resources_core::contract::{
     Acknowledgement, Alert, Analysis, Kind, MAX_BODY_BYTES, Measure, Removal, Silence, Topic,
     TraceParent,
@@ -17,6 +17,10 @@ use resources_core::text::decode;
 use tokio_util::sync::CancellationToken;
 
 use crate::broker::{self, Broker};
+
+/// The defaults of `--timeout`. A cluster of NATS may take over 10 s to elect a leader.
+const TIMEOUT: Duration = Duration::from_secs(10);
+const NATS_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Publish one message and wait until the broker has it.
 ///
@@ -37,9 +41,9 @@ pub(crate) struct SendArgs {
     #[arg(long)]
     unchecked: bool,
 
-    /// How long to wait for the broker's confirm.
-    #[arg(long, value_name = "DURATION", default_value = "10s", value_parser = parse_duration)]
-    timeout: Duration,
+    /// How long to wait for the broker's confirm. By default 10s, over NATS 30s.
+    #[arg(long, value_name = "DURATION", value_parser = parse_duration)]
+    timeout: Option<Duration>,
 
     #[command(flatten)]
     bus: BusArgs,
@@ -59,6 +63,8 @@ pub(crate) async fn run(args: SendArgs, stop: CancellationToken) -> Result<(), F
     if !args.unchecked {
         check(args.topic.as_str(), &body).map_err(Failure::settings)?;
     }
+    let is_nats = config.url.protocol() == Some(Protocol::Nats);
+    let timeout = args.timeout.unwrap_or(if is_nats { NATS_TIMEOUT } else { TIMEOUT });
     let broker = Broker::open(config);
     let message = Message {
         topic: args.topic,
@@ -77,11 +83,11 @@ pub(crate) async fn run(args: SendArgs, stop: CancellationToken) -> Result<(), F
             error => Failure::failed(error),
         }),
         failure = broker.refused() => Err(failure),
-        () = tokio::time::sleep(args.timeout) => Err(match broker.problem() {
-            Some(_) => broker.unreachable(args.timeout),
+        () = tokio::time::sleep(timeout) => Err(match broker.problem() {
+            Some(_) => broker.unreachable(timeout),
             None => Failure::failed(format_args!(
                 "the broker at {} did not confirm within {:?}; the message may have arrived or not",
-                broker.url, args.timeout
+                broker.url, timeout
             )),
         }),
         () = stop.cancelled() => Err(Failure::failed("stopped before the broker confirmed")),

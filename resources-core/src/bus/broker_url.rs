@@ -66,8 +66,8 @@ pub struct ServerUrl {
     // NATS only.
     /// How the subjects of answers begin, if not as the login suggests.
     pub(crate) inbox: Option<String>,
-    /// On how many nodes a new stream is kept.
-    pub(crate) replicas: u8,
+    /// On how many nodes a new stream is kept, if not on three of a cluster.
+    pub(crate) replicas: Option<u8>,
 }
 
 /// One host of a URL.
@@ -228,7 +228,7 @@ impl ServerUrl {
             frame_max_bytes: MIN_FRAME_MAX_BYTES,
             external_login: false,
             inbox: None,
-            replicas: 1,
+            replicas: None,
         };
         let mut headers_file = None;
         for (name, value) in url.query_pairs() {
@@ -309,7 +309,7 @@ impl ServerUrl {
                 return refuse("inbox: give a subject that begins with _INBOX, without wildcards");
             }
             "replicas" => match value.parse() {
-                Ok(replicas @ 1..=5) => self.replicas = replicas,
+                Ok(replicas @ 1..=5) => self.replicas = Some(replicas),
                 _ => return refuse("replicas: give a number from 1 to 5"),
             },
             _ => {

@@ -25,7 +25,7 @@ pub struct BusArgs {
     /// (seconds), `frame_max` (bytes, from 8192) and `auth_mechanism` (`plain` or `external`).
     ///
     /// NATS: `nats://token@host` logs in with a token. The query may set `inbox` (a prefix) and
-    /// `replicas` (of new streams).
+    /// `replicas` (of new streams; 3 in a cluster).
     ///
     /// Both: `via=https://hub.example.com` in the query reaches the broker through the relay of that
     /// page, and through the proxy of `HTTPS_PROXY`. It needs TLS and `--broker-ca-file`.

@@ -70,6 +70,13 @@ impl AlertMessage {
     /// reaction whose notifications keep failing. The name of the reaction follows.
     pub const FAILING_REACTION: &str = "notification:";
 
+    /// The `resource` of the `failed` alert of [`Alert::PIPELINE`] that is raised while the
+    /// observer's own disk is nearly full. The note says how much is free.
+    pub const HUB_DISK: &str = "hub-disk";
+
+    /// The same while a file with the observer's state is damaged. The note names the file.
+    pub const HUB_DATABASE: &str = "hub-database";
+
     /// The message that clears `alert` for `reason`.
     #[must_use]
     pub fn cleared(alert: Alert, reason: EndReason) -> Self {

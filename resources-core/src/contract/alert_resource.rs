@@ -52,6 +52,8 @@ impl AlertResource {
             Self::new("event:", "NAME", &[Missing], Host),
             Self::new(AlertMessage::SHARED_NAME, "", &[Failed], Host),
             Self::new(AlertMessage::FAILING_REACTION, "NAME", &[Failed], Pipeline),
+            Self::new(AlertMessage::HUB_DISK, "", &[Failed], Pipeline),
+            Self::new(AlertMessage::HUB_DATABASE, "", &[Failed], Pipeline),
         ]
     };
 

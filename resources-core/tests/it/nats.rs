@@ -1,5 +1,6 @@
 //! What only the transport over NATS has to do; `bus_suite` has the rest.
 
+mod cluster;
 mod crashes;
 mod events;
 mod logins;

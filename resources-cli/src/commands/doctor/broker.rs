@@ -199,11 +199,11 @@ fn judge_topology(parts: &[PartState], faults: &[Fault], words: &Words, findings
             }
             Presence::There { declaration: Declaration::Different(reason), .. } => {
                 is_correct = false;
-                findings.warning(
-                    "topology",
-                    format!("{noun} `{name}` {}: {reason}", words.differs),
-                    "it is used as it is; if this is not intended, delete it and start an analyzer",
-                );
+                let usual =
+                    "it is used as it is; if this is not intended, delete it and start an analyzer";
+                let (cause, remedy) = cause_and_remedy(reason, usual);
+                let text = format!("{noun} `{name}` {}: {cause}", words.differs);
+                findings.warning("topology", text, remedy);
             }
             Presence::Hidden(reason)
             | Presence::There { declaration: Declaration::Forbidden(reason), .. } => {

@@ -5,16 +5,24 @@ use std::time::Duration;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
+use futures_util::StreamExt as _;
+use futures_util::stream::FuturesUnordered;
 use serde::Deserialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::{Value, json};
-use tokio::time::timeout;
+use tokio::time::{interval, timeout};
 
 use super::connection::{Connection, RequestError};
 use crate::bus::session::SessionError;
 
 /// How long the server may take to answer.
 const ANSWER_LIMIT: Duration = Duration::from_secs(10);
+
+/// How often a request is sent again in a cluster, which drops requests while it elects a leader.
+const REPEAT_EVERY: Duration = Duration::from_secs(1);
+
+/// The code of a cluster for a request that has no leader to answer it now.
+const NO_LEADER: u32 = 10008;
 
 /// The server's codes for a consumer, a message and a stream that do not exist.
 const NOT_FOUND: [u32; 3] = [10014, 10037, 10059];
@@ -132,9 +140,7 @@ pub(super) async fn call<T: DeserializeOwned>(
 ) -> Result<T, ApiError> {
     let subject = format!("$JS.API.{request}");
     let body = if body.is_null() { Bytes::new() } else { body.to_string().into() };
-    let answer = async {
-        connection.send(subject.as_str().into(), None, body, |_| true).await?.body().await
-    };
+    let answer = ask(connection, &subject, body);
     let no_jetstream = || SessionError::Refused(NO_JETSTREAM.to_owned()).into();
     let body = match timeout(ANSWER_LIMIT, answer).await {
         Ok(Ok(body)) => body,
@@ -151,6 +157,34 @@ pub(super) async fn call<T: DeserializeOwned>(
         Some(failure) if NOT_ENABLED.contains(&failure.code) => Err(no_jetstream()),
         Some(failure) => Err(ApiError::Failed(request.to_owned(), failure)),
         None => serde_json::from_slice(&body).map_err(|error| unreadable(request, error)),
+    }
+}
+
+/// Waits for the answer to a request, without a time limit. In a cluster the request is repeated
+/// until a leader answers; each of our requests has the same effect when it arrives twice.
+async fn ask(connection: &Connection, subject: &str, body: Bytes) -> Result<Bytes, RequestError> {
+    let once = || async {
+        connection.send(subject.into(), None, body.clone(), |_| true).await?.body().await
+    };
+    if !connection.is_in_cluster() || !connection.has_jetstream() {
+        return once().await;
+    }
+    let (mut repeat, mut answers) = (interval(REPEAT_EVERY), FuturesUnordered::new());
+    loop {
+        tokio::select! {
+            biased;
+            Some(answer) = answers.next() => if !lacks_leader(&answer) {
+                return answer;
+            },
+            _ = repeat.tick() => answers.push(once()),
+        }
+    }
+}
+
+fn lacks_leader(answer: &Result<Bytes, RequestError>) -> bool {
+    match answer {
+        Ok(body) => Failure::in_answer(body).is_some_and(|failure| failure.code == NO_LEADER),
+        Err(error) => *error == RequestError::NoResponders,
     }
 }
 

@@ -38,6 +38,7 @@ struct Inner {
     names: Names,
     /// Answers arrive on this subject and one more word, the number of the request.
     inbox: String,
+    is_in_cluster: bool,
     state: Arc<State>,
     _answering: AbortOnDropHandle<()>,
 }
@@ -101,7 +102,10 @@ impl Connection {
         let answers = client.subscribe(format!("{inbox}.*")).await.map_err(|_| state.reason())?;
         let answering = AbortOnDropHandle::new(tokio::spawn(Arc::clone(&state).answer(answers)));
         let names = config.names.clone();
-        let inner = Inner { client, names, inbox, state, _answering: answering };
+        let info = client.server_info();
+        // A leaf node without a cluster gives its own name as that of one.
+        let is_in_cluster = info.cluster.is_some_and(|cluster| cluster != info.server_name);
+        let inner = Inner { client, names, inbox, is_in_cluster, state, _answering: answering };
         Ok(Self { inner: Arc::new(inner), may_declare: false })
     }
 
@@ -123,6 +127,12 @@ impl Connection {
 
     pub(super) fn has_jetstream(&self) -> bool {
         self.inner.client.server_info().jetstream
+    }
+
+    /// Whether the server is a node of a cluster. Another node may then die with our requests while
+    /// this connection stays up, so every wait for an answer is short.
+    pub(super) fn is_in_cluster(&self) -> bool {
+        self.inner.is_in_cluster
     }
 
     /// Most bytes of headers and body together.

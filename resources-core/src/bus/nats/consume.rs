@@ -25,7 +25,7 @@ use super::connection::{Connection, RequestError};
 use super::consumers::ACK_WAIT;
 use super::listener::Listener;
 use super::live::Published;
-use super::pull::{Pull, Pulled};
+use super::pull::{HEARTBEAT, Pull, Pulled};
 use super::store::{NotStored, Outgoing};
 use super::subjects::{is_plain, of_copy, stored_key};
 use super::subscription::Shared;
@@ -74,7 +74,7 @@ impl Worker<Nats> for ConsumeWorker {
 
     /// Ends the requests first: the server would deliver to them what is given back.
     async fn finish(&mut self, connection: &Connection) {
-        if connection.has_ended() {
+        if connection.has_ended() || self.pulls.iter().any(Pull::is_lost) {
             return;
         }
         self.give_back();
@@ -139,13 +139,14 @@ impl ConsumeWorker {
         self.ready.send_replace(true);
 
         let mut storing = FuturesUnordered::new();
-        let mut ticks = interval(TICK);
+        let period = if connection.is_in_cluster() { HEARTBEAT } else { TICK };
+        let mut ticks = interval(period);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             tokio::select! {
                 () = self.shared.for_link.notified() => {}
                 Some(stored) = storing.next() => self.release(stored?),
-                _ = ticks.tick() => self.tick()?,
+                _ = ticks.tick() => self.tick(period)?,
                 first = poll_fn(|context| poll_any(&mut self.pulls, context)) => {
                     let mut next = Some(first);
                     while let Some(pulled) = next {
@@ -217,10 +218,10 @@ impl ConsumeWorker {
         shared.buffer().take_acknowledged().for_each(|claim| self.release(Some(claim)));
     }
 
-    fn tick(&mut self) -> Result<(), SessionError> {
+    fn tick(&mut self, period: Duration) -> Result<(), SessionError> {
         let buffer = self.shared.buffer();
         self.replies.extend(buffer.unacknowledged().map(|reply| (reply.clone(), IN_PROGRESS)));
-        self.pulls.iter_mut().try_for_each(|pull| pull.pass(TICK))
+        self.pulls.iter_mut().try_for_each(|pull| pull.pass(period))
     }
 
     async fn send_due(&mut self, connection: &Connection) -> Result<(), SessionError> {

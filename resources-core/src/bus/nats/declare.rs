@@ -1,6 +1,9 @@
 //! The streams, created by every part that may, so that start order does not matter.
 
+use std::time::Duration;
+
 use serde_json::{Value, json};
+use tokio::time::sleep;
 
 use super::api::{self, ApiError, nanoseconds, texts};
 use super::connection::Connection;
@@ -18,11 +21,29 @@ use crate::bus::topology::{
 const NO_ROOM: [u32; 3] = [10002, 10005, 10047];
 const SUBJECTS_TAKEN: u32 = 10065;
 
+/// Its codes for more replicas than there are nodes with room, and for replicas without a cluster.
+const TOO_FEW_NODES: [u32; 2] = [10005, 10074];
+
+/// The replicas of a stream in a cluster, unless the URL names a number.
+const CLUSTER_REPLICAS: u8 = 3;
+
+/// For how many seconds a new stream waits for its third node, which may be starting.
+const WAITS_FOR_NODES: u32 = 8;
+
+/// On how many nodes each stream should be kept.
+pub(super) fn replicas(connection: &Connection, of_url: Option<u8>) -> u8 {
+    of_url.unwrap_or(if connection.is_in_cluster() { CLUSTER_REPLICAS } else { 1 })
+}
+
 /// Creates the streams that are missing, and checks the others. Returns `false` for a login that may
 /// not, such as a tracker's: publishing or reading will show whether they exist.
-pub(super) async fn declare(connection: &Connection, replicas: u8) -> Result<bool, SessionError> {
+pub(super) async fn declare(
+    connection: &Connection,
+    replicas: Option<u8>,
+) -> Result<bool, SessionError> {
+    let mut waits_left = WAITS_FOR_NODES;
     for stream in Stream::ALL {
-        match declare_one(connection, stream, replicas).await {
+        match declare_one(connection, stream, replicas, &mut waits_left).await {
             Err(ApiError::Denied(_)) => return Ok(false),
             declared => declared?,
         }
@@ -33,20 +54,47 @@ pub(super) async fn declare(connection: &Connection, replicas: u8) -> Result<boo
 async fn declare_one(
     connection: &Connection,
     stream: Stream,
-    replicas: u8,
+    of_url: Option<u8>,
+    waits_left: &mut u32,
 ) -> Result<(), ApiError> {
     let name = stream.name(connection.names());
     let mut wanted = config(stream, connection.names());
-    if let Some(found) = api::stream(connection, &name).await? {
-        return match fault(&wanted, &found.config) {
-            Some(fault) => {
-                Err(SessionError::Refused(format!("the stream `{name}` {fault}")).into())
-            }
-            None => Ok(()),
-        };
+    wanted["num_replicas"] = replicas(connection, of_url).into();
+    loop {
+        if let Some(found) = api::stream(connection, &name).await? {
+            let refusal = |fault| SessionError::Refused(format!("the stream `{name}` {fault}"));
+            return fault(&wanted, &found.config)
+                .map_or(Ok(()), |fault| Err(refusal(fault).into()));
+        }
+        if of_url.is_some() || !connection.is_in_cluster() {
+            return create(connection, stream, &wanted).await;
+        }
+        match api::run(connection, &format!("STREAM.CREATE.{name}"), &wanted).await {
+            Err(ApiError::Failed(_, failure)) if TOO_FEW_NODES.contains(&failure.code) => {}
+            // Once more, for the error with its remedy.
+            Err(ApiError::Failed(..)) => return create(connection, stream, &wanted).await,
+            created => return created,
+        }
+        let Some(left) = waits_left.checked_sub(1) else { break };
+        *waits_left = left;
+        sleep(Duration::from_secs(1)).await;
     }
-    wanted["num_replicas"] = replicas.into();
-    create(connection, stream, &wanted).await
+    wanted["num_replicas"] = 1.into();
+    create(connection, stream, &wanted).await?;
+    tracing::warn!(
+        "the stream `{name}` is kept on one node, as the cluster has no {CLUSTER_REPLICAS} nodes \
+         with room for it; {}",
+        more_replicas(&name, CLUSTER_REPLICAS)
+    );
+    Ok(())
+}
+
+/// What to do about the stream `name`, which has fewer replicas than `wanted`.
+pub(super) fn more_replicas(name: &str, wanted: u8) -> String {
+    format!(
+        "run `nats stream edit {name} --replicas {wanted}` while {wanted} nodes are up, or accept \
+         fewer with ?replicas= in the URL"
+    )
 }
 
 /// Creates `stream` with `config`, and says what to do where that fails for a known cause.

@@ -28,7 +28,7 @@ use crate::clock::now_ms;
 #[derive(Debug)]
 pub(in crate::bus) struct Inspector {
     connection: Connection,
-    /// Of each stream, as the URL asks for.
+    /// Of each stream, as the URL or a cluster asks for.
     replicas: u8,
 }
 
@@ -60,7 +60,7 @@ impl Inspector {
                 Err(InspectError::Refused(NO_JETSTREAM.to_owned()))
             }
             Err(ApiError::Session(error)) => Err(error.into()),
-            _ => Ok(Self { connection, replicas: url.replicas }),
+            _ => Ok(Self { replicas: declare::replicas(&connection, url.replicas), connection }),
         }
     }
 
@@ -87,7 +87,12 @@ impl Inspector {
         let replicas = found.config["num_replicas"].as_u64().filter(|n| *n < self.replicas.into());
         let difference = declare::fault(&wanted, &found.config)
             .or_else(|| {
-                Some(format!("has num_replicas {} instead of {}", replicas?, self.replicas))
+                let (found, wanted) = (replicas?, self.replicas);
+                let remedy = declare::more_replicas(&stream.name(names), wanted);
+                Some(format!(
+                    "has num_replicas {found} instead of {wanted}, so the loss of a node can stop \
+                     it; {remedy}"
+                ))
             })
             .or_else(|| declare::other_limit(&wanted, &found.config));
         let (messages, consumers) = match stream {

@@ -22,6 +22,9 @@ use crate::contract::{Kind, Topic};
 /// A message without an answer for this long, or at most twice that, ends the session.
 const CONFIRM_LIMIT: Duration = Duration::from_secs(10);
 
+/// The same in a cluster, where a message is lost with the node that leads its stream.
+const CLUSTER_CONFIRM_LIMIT: Duration = Duration::from_secs(2);
+
 /// How often a problem that lasts is logged.
 const LOG_EVERY: Duration = Duration::from_secs(600);
 
@@ -150,6 +153,17 @@ impl Publisher {
                     end(reason)
                 }
             }
+            // The stream may only be electing a leader. A new session waits for one.
+            NotStored::Unanswered(RequestError::NoResponders)
+                if connection.is_in_cluster() && target != Target::Subscribers =>
+            {
+                let reason = format!(
+                    "no stream takes the subject `{subject}`: it has no leader now, or no analyzer \
+                     has created it"
+                );
+                connection.end(SessionError::unreachable(reason));
+                PublishError::LinkDown
+            }
             NotStored::Unanswered(RequestError::NoResponders) => {
                 // Others get a new session: it creates the stream again, or outlasts a server that stops.
                 let waits = target == Target::Stream
@@ -223,13 +237,14 @@ impl Worker<Nats> for PublishWorker {
         self.sender.send_replace(Some(connection.clone()));
         link.up();
         let mut oldest_before = None;
+        let limit = if connection.is_in_cluster() { CLUSTER_CONFIRM_LIMIT } else { CONFIRM_LIMIT };
         loop {
-            sleep(CONFIRM_LIMIT).await;
+            sleep(limit).await;
             match connection.oldest_request() {
                 // The server reports a missing stream only while nobody else subscribes to the subject.
                 Some((number, subject)) if oldest_before == Some(number) => {
                     return SessionError::unreachable(format_args!(
-                        "`{subject}` was not confirmed for {CONFIRM_LIMIT:?}: the server is stalled, or \
+                        "`{subject}` was not confirmed for {limit:?}: the server is stalled, or \
                          its stream is missing or without a leader; if its disk was full, free it and \
                          restart the server"
                     ));

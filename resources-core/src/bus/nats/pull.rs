@@ -18,6 +18,13 @@ const REQUEST_LIFE: Duration = Duration::from_secs(5);
 /// Without a message or the end of a request for this long, the requests are lost.
 const SILENCE_LIMIT: Duration = Duration::from_secs(18);
 
+/// In a cluster the consumer shows this often that it lives: its node may die unnoticed.
+pub(super) const HEARTBEAT: Duration = Duration::from_secs(1);
+
+/// [`SILENCE_LIMIT`] with heartbeats. With an election after it, it is less than the 15 s after
+/// which the observer raises an alert.
+const HEARTBEAT_LIMIT: Duration = Duration::from_secs(3);
+
 /// Most messages on their way at a time. The server cuts a client off that is 64 MiB behind, and a body
 /// may have 256 KiB.
 const MAX_REQUESTED: usize = 240;
@@ -37,6 +44,7 @@ pub(super) struct Pull {
     requested: usize,
     /// Messages that have arrived and are not released.
     held: usize,
+    has_heartbeats: bool,
     silent_for: Duration,
 }
 
@@ -70,6 +78,7 @@ impl Pull {
             prefetch,
             requested: 0,
             held: 0,
+            has_heartbeats: connection.is_in_cluster(),
             silent_for: Duration::ZERO,
         })
     }
@@ -82,7 +91,10 @@ impl Pull {
             return Ok(());
         }
         self.requested += batch;
-        let body = format!(r#"{{"batch":{batch},"expires":{}}}"#, nanoseconds(REQUEST_LIFE));
+        let expires = nanoseconds(REQUEST_LIFE);
+        let heartbeat = if self.has_heartbeats { nanoseconds(HEARTBEAT) } else { 0 };
+        let body =
+            format!(r#"{{"batch":{batch},"expires":{expires},"idle_heartbeat":{heartbeat}}}"#);
         connection
             .publish(self.request_subject.clone(), Some(self.inbox.clone()), body.into())
             .await
@@ -116,7 +128,7 @@ impl Pull {
     fn note(&mut self, news: &Message) -> Result<(), SessionError> {
         let undelivered = headers::get(news, UNDELIVERED).and_then(|text| text.parse().ok());
         match (news.status, undelivered) {
-            (None, _) => Ok(()),
+            (None | Some(StatusCode::IDLE_HEARTBEAT), _) => Ok(()),
             (Some(StatusCode::TIMEOUT), Some(undelivered)) => {
                 self.requested = self.requested.saturating_sub(undelivered);
                 Ok(())
@@ -128,7 +140,13 @@ impl Pull {
     /// Notes that `time` has passed.
     pub(super) fn pass(&mut self, time: Duration) -> Result<(), SessionError> {
         self.silent_for = if self.requested == 0 { Duration::ZERO } else { self.silent_for + time };
-        if self.silent_for > SILENCE_LIMIT { Err(self.ended("it does not answer")) } else { Ok(()) }
+        let limit = if self.has_heartbeats { HEARTBEAT_LIMIT } else { SILENCE_LIMIT };
+        if self.silent_for > limit { Err(self.ended("it does not answer")) } else { Ok(()) }
+    }
+
+    /// Whether the consumer has stopped answering, so that no request to it is worth a wait.
+    pub(super) fn is_lost(&self) -> bool {
+        self.has_heartbeats && self.silent_for > HEARTBEAT_LIMIT
     }
 
     fn ended(&self, words: &str) -> SessionError {

@@ -4,6 +4,7 @@ use std::time::{Duration, SystemTime};
 
 use humantime::{format_rfc3339_millis, parse_rfc3339};
 use serde_json::{Value, json};
+use tokio::time::timeout;
 
 use super::api::{self, StreamInfo, nanoseconds};
 use super::connection::Connection;
@@ -14,6 +15,11 @@ use crate::bus::{Position, Start};
 
 /// The server deletes a consumer that nobody has asked for this long.
 const UNUSED_LIMIT: Duration = Duration::from_secs(120);
+
+/// A cluster may put a new consumer on a node that has just died, and then never answers. After this
+/// time another consumer is asked for, so often.
+const PLACEMENT_LIMIT: Duration = Duration::from_secs(1);
+const PLACEMENTS: u32 = 15;
 
 /// Where a reader begins.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -58,15 +64,14 @@ pub(super) async fn locate(
 }
 
 /// Begins to read the stream `name`. Nothing is acknowledged: readers keep their own position.
+/// So the consumer needs no replicas: after the loss of its node the reader opens another one.
 pub(super) async fn open(
     connection: &Connection,
     name: String,
     begin: Begin,
     prefetch: usize,
 ) -> Result<Pull, SessionError> {
-    let consumer = format!("reader_{:016x}", fastrand::u64(..));
     let mut config = json!({
-        "name": consumer,
         "ack_policy": "none",
         "inactive_threshold": nanoseconds(UNUSED_LIMIT),
         "mem_storage": true,
@@ -85,8 +90,19 @@ pub(super) async fn open(
         }
     }
     .into();
-    api::put_consumer(connection, &name, &consumer, &config).await?;
-    Pull::open(connection, name, consumer, prefetch).await
+    let mut attempts_left = if connection.is_in_cluster() { PLACEMENTS } else { 0 };
+    loop {
+        let consumer = format!("reader_{:016x}", fastrand::u64(..));
+        config["name"] = consumer.as_str().into();
+        let limit = if attempts_left > 0 { PLACEMENT_LIMIT } else { Duration::MAX };
+        if let Ok(put) =
+            timeout(limit, api::put_consumer(connection, &name, &consumer, &config)).await
+        {
+            put?;
+            return Pull::open(connection, name, consumer, prefetch).await;
+        }
+        attempts_left = attempts_left.saturating_sub(1);
+    }
 }
 
 /// Deletes the consumer of a reader, which the server would do later.
