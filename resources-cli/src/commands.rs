@@ -13,6 +13,7 @@ pub(crate) mod hub;
 pub(crate) mod listen;
 pub(crate) mod observer;
 pub(crate) mod rejected;
+pub(crate) mod repair;
 #[cfg(unix)]
 pub(crate) mod restore;
 pub(crate) mod send;

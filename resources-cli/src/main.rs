@@ -58,6 +58,7 @@ enum Command {
     Audit(audit::AuditArgs),
     Doctor(doctor::DoctorArgs),
     Rejected(rejected::RejectedArgs),
+    Repair(commands::repair::RepairArgs),
     Observer(observer::ObserverArgs),
     User(user::UserArgs),
     #[cfg(unix)]
@@ -95,6 +96,7 @@ fn run(Arguments { log, command }: Arguments) -> Result<(), Failure> {
             Command::Audit(args) => audit::run(args, stop).await,
             Command::Doctor(args) => doctor::run(args, stop).await,
             Command::Rejected(args) => rejected::run(args, stop).await,
+            Command::Repair(args) => commands::repair::run(&args),
             Command::Observer(args) => observer::run(args, stop).await,
             Command::User(args) => user::run(args, stop).await,
             #[cfg(unix)]

@@ -17,6 +17,7 @@ mod report;
 mod rules;
 mod service;
 
+pub(crate) use checkpoint::REPAIR;
 pub use engine::Engine;
 pub use rules::{Rules, RulesError};
 pub use service::run;

@@ -24,6 +24,7 @@ mod rules_file;
 mod service;
 mod sign_of_life;
 mod state_writer;
+mod storage;
 mod trust;
 mod zone;
 
@@ -33,6 +34,8 @@ pub use observer::{Event, Events, Observer, ObserverError, Reject, SendError, Se
 pub use resources_store::{Location, OpenError};
 pub use rules_file::{named_files, read_rules};
 pub use service::{run, run_reloading};
+#[doc(hidden)]
+pub use storage::DATABASES;
 
 /// For fuzzing only; may change at any time.
 #[doc(hidden)]

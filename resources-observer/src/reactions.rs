@@ -50,6 +50,7 @@ use self::notification::Notification;
 use self::sender::{Sender, Sent};
 pub use self::service::run;
 pub(crate) use self::service::{Wiring, run_with};
+pub(crate) use self::store::REPAIR;
 
 /// The reactions and routes of a rules file.
 #[derive(Debug, Clone, Default)]

@@ -11,6 +11,7 @@ use tokio_util::task::AbortOnDropHandle;
 use crate::broker::Broker;
 use crate::rules_file::InForce;
 use crate::sign_of_life::Signs;
+use crate::storage::Storage;
 use crate::{ReloadingSettings, Settings, alerts, direct, reactions};
 
 /// Raises alerts from the analyses of `bus`, publishes them and sends notifications, until `stop`
@@ -42,6 +43,7 @@ pub async fn run_reloading(
     let stop = stop.child_token();
     let publisher = alerts_bus.isolated_publisher();
     let broker = Broker::new(alerts_bus.link(), Some(publisher.link()));
+    let storage = Storage::new(&state, &bus);
     let (to_notifier, from_judge) = direct::channel();
     let (judge, judge_questions) = mpsc::channel(1);
     let (notifier, notifier_questions) = mpsc::channel(1);
@@ -50,11 +52,13 @@ pub async fn run_reloading(
         is_dry_run: dry_run,
         reports: publisher.clone(),
         broker: broker.clone(),
+        storage: storage.clone(),
         probe: Arc::clone(&status_changed),
         direct: to_notifier,
         questions: judge_questions,
     };
     let of_reactions = reactions::Wiring {
+        storage,
         broker: broker.clone(),
         watches_broker: true,
         direct: from_judge,

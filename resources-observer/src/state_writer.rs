@@ -6,7 +6,7 @@ use resources_core::service::PartHealth;
 use resources_core::telemetry::metrics::{
     Counter, Counters, Gauge, Gauges, counters_by, gauges_by,
 };
-use resources_store::{Stopped, retry};
+use resources_store::{Displaced, Stopped, retry};
 use tokio_util::sync::CancellationToken;
 
 static FAILURES: LazyLock<Counters> = LazyLock::new(|| {
@@ -45,9 +45,13 @@ impl StateWriter {
         Self { state, stop, health: PartHealth::new(state), failures, unwritable }
     }
 
-    /// Shows the health check that the worker runs; to be called at least every few seconds.
-    pub(crate) fn alive(&self) {
-        self.health.alive();
+    /// Shows the health check that the worker runs, and why its state is in memory; to be called at
+    /// least every few seconds.
+    pub(crate) fn alive(&self, displaced: Option<&Displaced>) {
+        self.health.show(displaced.map(|cause| match cause {
+            Displaced::DiskFull => "the disk is full, so the state is only in memory".to_owned(),
+            Displaced::Damaged(damage) => damage.clone(),
+        }));
     }
 
     /// Calls `write` until it succeeds or the service stops.

@@ -8,12 +8,16 @@ use rusqlite::config::DbConfig;
 use rusqlite::{Connection, OpenFlags};
 
 use crate::database::BUSY_TIMEOUT;
-use crate::{Format, Location, OpenError};
+use crate::{Format, Location, OpenError, lacks_room};
 
 /// Files up to this size are checked as a whole, which takes less than a second.
 const FULL_CHECK_BYTES: u64 = 64 << 20;
 
 pub(crate) const MAGIC: &[u8] = b"SQLite format 3\0";
+
+/// The reason for a file without the header of SQLite.
+pub(crate) const NO_DATABASE: &str = "it is not a database";
+
 const HEADER_BYTES: usize = 100;
 
 /// Refuses a file of another program or of a newer version. Returns whether the file has content.
@@ -34,7 +38,7 @@ pub(crate) fn check_header(path: &Path, format: &Format) -> Result<bool, OpenErr
         return Ok(false);
     }
     if !header.starts_with(MAGIC) {
-        return Err(foreign("it is not a database"));
+        return Err(foreign(NO_DATABASE));
     }
     if header.len() < HEADER_BYTES {
         return Err(damaged(path, "its header is cut off".to_owned()));
@@ -61,15 +65,21 @@ pub(crate) fn check_content(path: &Path, format: &Format) -> Result<(), OpenErro
     match damage {
         Ok(None) => Ok(()),
         Ok(Some(damage)) => Err(damaged(path, damage)),
+        Err(source) if lacks_room(&source, path) => {
+            Err(OpenError::Sqlite { location: Location::File(path.to_owned()), source })
+        }
         Err(error) => Err(damaged(path, error.to_string())),
     }
 }
 
-fn damaged(path: &Path, reason: String) -> OpenError {
+pub(crate) fn damaged(path: &Path, reason: String) -> OpenError {
     OpenError::Damaged { location: Location::File(path.to_owned()), reason }
 }
 
-fn find_damage(connection: &Connection, format: &Format) -> rusqlite::Result<Option<String>> {
+pub(crate) fn find_damage(
+    connection: &Connection,
+    format: &Format,
+) -> rusqlite::Result<Option<String>> {
     let version: usize = connection.pragma_query_value(None, "user_version", |row| row.get(0))?;
     let scripts = &format.versions[..version.min(format.versions.len())];
     let found = columns(connection)?;
@@ -93,7 +103,16 @@ fn find_damage(connection: &Connection, format: &Format) -> rusqlite::Result<Opt
     if bytes > FULL_CHECK_BYTES {
         return Ok(None);
     }
-    let verdict: String = connection.query_row("PRAGMA quick_check(1)", [], |row| row.get(0))?;
+    check_pages(connection, "quick_check")
+}
+
+/// The first damage that the pragma `check` finds.
+pub(crate) fn check_pages(
+    connection: &Connection,
+    check: &str,
+) -> rusqlite::Result<Option<String>> {
+    let verdict: String =
+        connection.query_row(&format!("PRAGMA {check}(1)"), [], |row| row.get(0))?;
     Ok((verdict != "ok").then(|| verdict.replace('\n', " ")))
 }
 
@@ -106,7 +125,7 @@ fn columns(connection: &Connection) -> rusqlite::Result<Vec<(String, String)>> {
     all.query_map([], |row| row.try_into())?.collect()
 }
 
-fn open_unchanged(path: &Path) -> rusqlite::Result<Connection> {
+pub(crate) fn open_unchanged(path: &Path) -> rusqlite::Result<Connection> {
     let has_log = |suffix| {
         let log = std::fs::metadata(with_suffix(path, suffix));
         log.is_ok_and(|log| log.len() > 0)

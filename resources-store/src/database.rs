@@ -2,14 +2,15 @@
 
 use std::fs::TryLockError;
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use resources_core::service::FileLock;
 use rusqlite::{Connection, OpenFlags, Transaction, TransactionBehavior};
 
-use crate::check::{check_content, check_header, with_suffix};
-use crate::{Location, OpenError};
+use crate::check::{NO_DATABASE, check_content, check_header, damaged, with_suffix};
+use crate::{Location, OpenError, is_damage};
 
 /// How long a connection waits while another one writes.
 pub(crate) const BUSY_TIMEOUT: Duration = Duration::from_secs(1);
@@ -56,6 +57,8 @@ pub struct Database {
     location: Location,
     /// What SQLite opens: the file, or a name that only this process knows.
     path: PathBuf,
+    /// The first damage that was met since it was opened, with the remedy.
+    damage: OnceLock<String>,
     /// Locked for as long as the database is in use.
     _lock: Option<FileLock>,
 }
@@ -93,14 +96,20 @@ impl Database {
                     return Err(error);
                 }
                 let lock = lock(path, format)?;
-                let has_content = check_header(path, format)?;
+                let has_content = check_header(path, format).map_err(|error| match error {
+                    OpenError::Foreign { reason: NO_DATABASE, .. } => {
+                        damaged(path, "its header is overwritten".to_owned())
+                    }
+                    error => error,
+                })?;
                 if has_content {
                     check_content(path, format)?;
                 }
                 (path.clone(), Some(lock))
             }
         };
-        let database = Self { format, location: location.clone(), path, _lock: lock };
+        let database =
+            Self { format, location: location.clone(), path, damage: OnceLock::new(), _lock: lock };
         let connection = database.open_writer().map_err(|error| database.read_error(error))?;
         Ok((database, connection))
     }
@@ -158,18 +167,35 @@ impl Database {
     /// decoded means that it is damaged.
     #[must_use]
     pub fn read_error(&self, source: rusqlite::Error) -> OpenError {
-        let location = self.location.clone();
-        match source {
-            rusqlite::Error::FromSqlConversionFailure(_, _, reason) => {
-                OpenError::Damaged { location, reason: reason.to_string() }
-            }
-            source => OpenError::Sqlite { location, source },
+        OpenError::of(self.location.clone(), source)
+    }
+
+    /// Its file; `None` in memory.
+    #[must_use]
+    pub fn file(&self) -> Option<&Path> {
+        (!self.is_in_memory()).then_some(&self.path)
+    }
+
+    /// Notes an error of one of its connections. The first one that shows damage is logged.
+    pub fn note(&self, error: &rusqlite::Error) {
+        if is_damage(error) {
+            self.damage.get_or_init(|| {
+                let damage = damaged(&self.path, error.to_string()).to_string();
+                tracing::error!("{damage}");
+                damage
+            });
         }
+    }
+
+    /// The damage that was [noted](Self::note), with the file and the remedy.
+    #[must_use]
+    pub fn damage(&self) -> Option<&str> {
+        self.damage.get().map(String::as_str)
     }
 }
 
 /// Creates the tables, or brings those of an older version to the newest.
-fn update_tables(connection: &Connection, format: &Format) -> rusqlite::Result<()> {
+pub(crate) fn update_tables(connection: &Connection, format: &Format) -> rusqlite::Result<()> {
     let version: usize = connection.pragma_query_value(None, "user_version", |row| row.get(0))?;
     let missing = format.versions.get(version..).unwrap_or_default();
     if missing.is_empty() {
@@ -192,13 +218,13 @@ fn update_tables(connection: &Connection, format: &Format) -> rusqlite::Result<(
     ))
 }
 
-fn lock_path(database: &Path) -> PathBuf {
+pub(crate) fn lock_path(database: &Path) -> PathBuf {
     with_suffix(database, ".lock")
 }
 
 /// Locks a file beside the database. SQLite would lose its own locks if the database itself was
 /// opened and closed once more.
-fn lock(path: &Path, format: &Format) -> Result<FileLock, OpenError> {
+pub(crate) fn lock(path: &Path, format: &Format) -> Result<FileLock, OpenError> {
     let lock_path = lock_path(path);
     FileLock::take(&lock_path).map_err(|error| match error {
         TryLockError::WouldBlock => {

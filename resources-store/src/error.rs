@@ -3,7 +3,16 @@
 use std::io;
 use std::path::PathBuf;
 
-use crate::Location;
+use resources_core::service::Failure;
+use rusqlite::ErrorCode;
+
+use crate::{Location, lacks_room};
+
+/// Whether SQLite found that a file is damaged.
+#[must_use]
+pub fn is_damage(error: &rusqlite::Error) -> bool {
+    matches!(error.sqlite_error_code(), Some(ErrorCode::DatabaseCorrupt | ErrorCode::NotADatabase))
+}
 
 /// Why a database cannot be used. It was not changed.
 #[derive(Debug, thiserror::Error)]
@@ -48,8 +57,8 @@ pub enum OpenError {
     },
     /// Its content cannot be read.
     #[error(
-        "{location}: the database is damaged ({reason}); restore a copy, or move it away to start \
-         with what the broker's streams still hold"
+        "{location}: the database is damaged ({reason}); run `resources repair {location}` \
+         (on a hub with sudo), or restore a backup"
     )]
     Damaged {
         /// The database.
@@ -65,4 +74,44 @@ pub enum OpenError {
         /// The error of SQLite.
         source: rusqlite::Error,
     },
+}
+
+impl OpenError {
+    /// The reason of [`Foreign`](Self::Foreign) for a file without the header of SQLite.
+    pub const NO_DATABASE: &str = crate::check::NO_DATABASE;
+
+    /// The end of a service that cannot open this database, with `words`. systemd starts it again
+    /// where waiting may help.
+    #[must_use]
+    pub fn failure(&self, words: impl std::fmt::Display) -> Failure {
+        match self {
+            Self::InUse { .. } | Self::Sqlite { .. } => Failure::failed(words),
+            Self::Io { source, .. } => Failure::caused_by(source, words),
+            _ => Failure::settings(words),
+        }
+    }
+
+    /// Whether the disk is full, so that the database can be opened once there is room.
+    #[must_use]
+    pub fn lacks_room(&self) -> bool {
+        match self {
+            Self::Io { source, .. } => {
+                matches!(source.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
+            }
+            Self::Sqlite { location: Location::File(path), source } => lacks_room(source, path),
+            _ => false,
+        }
+    }
+
+    /// Names `location` in an error that came when it was opened or read. A value that cannot be
+    /// decoded is damage, too.
+    pub(crate) fn of(location: Location, source: rusqlite::Error) -> Self {
+        match source {
+            rusqlite::Error::FromSqlConversionFailure(_, _, reason) => {
+                Self::Damaged { location, reason: reason.to_string() }
+            }
+            source if is_damage(&source) => Self::Damaged { location, reason: source.to_string() },
+            source => Self::Sqlite { location, source },
+        }
+    }
 }

@@ -8,24 +8,35 @@
 //!   transaction. So a service that is killed continues without a gap and counts nothing twice.
 //! - [`retry`] repeats a write that failed. Meanwhile the stream is not read, and the broker keeps
 //!   the messages.
+//! - A [`State`] goes on in memory while its disk is full or its file is damaged. [`Disk`] says how
+//!   full a disk is, and [`repair`] saves what a damaged file still has.
+//! - A [`SteadyClock`] decides what is old enough to be deleted.
 
 mod check;
+mod clock;
 mod copy;
 mod database;
+mod disk;
 mod error;
 mod json;
 mod location;
 mod position;
+pub mod repair;
 mod retry;
+mod salvage;
 mod shared;
+mod state;
 mod stream;
 
+pub use clock::SteadyClock;
 pub use copy::{copy_database, is_database, open_beside};
 pub use database::{Database, Format, begin_write};
-pub use error::OpenError;
+pub use disk::{Disk, broker_limit, lacks_room};
+pub use error::{OpenError, is_damage};
 pub use json::Json;
 pub use location::Location;
 pub use position::{position_from_columns, position_to_columns};
 pub use retry::{Stopped, batch_time, retry};
 pub use shared::{SharedFormat, open_shared};
+pub use state::{Displaced, State};
 pub use stream::{Chunk, StreamReader};

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use rusqlite::{Connection, ErrorCode, OpenFlags};
 
+use crate::check::{NO_DATABASE, check_pages, damaged};
 use crate::database::begin_write;
 use crate::{Location, OpenError};
 
@@ -37,15 +38,18 @@ pub fn open_shared(path: &Path, format: &SharedFormat) -> Result<Connection, Ope
     create(path).map_err(|source| OpenError::Io { path: path.to_owned(), source })?;
     let not_opened = |source: rusqlite::Error| match source.sqlite_error_code() {
         Some(ErrorCode::NotADatabase) => {
-            OpenError::Foreign { path: path.to_owned(), reason: "it is not a database" }
+            OpenError::Foreign { path: path.to_owned(), reason: NO_DATABASE }
         }
-        _ => OpenError::Sqlite { location: Location::File(path.to_owned()), source },
+        _ => OpenError::of(Location::File(path.to_owned()), source),
     };
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
     let mut connection = Connection::open_with_flags(path, flags).map_err(not_opened)?;
     connection.busy_timeout(BUSY_TIMEOUT).map_err(not_opened)?;
     let header = Header::read(&connection).map_err(not_opened)?;
     header.check(path, format)?;
+    if let Some(damage) = check_pages(&connection, "quick_check").map_err(not_opened)? {
+        return Err(damaged(path, damage));
+    }
     update_tables(&mut connection, format).map_err(not_opened)?;
     connection.pragma_update(None, "foreign_keys", true).map_err(not_opened)?;
     Ok(connection)

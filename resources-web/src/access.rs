@@ -194,16 +194,15 @@ impl Visitor {
 }
 
 impl Access {
-    /// # Errors
-    /// When the file of users cannot be read.
-    pub(crate) async fn new(users: Option<UsersFile>, gate: Gate) -> Result<Self, ApiError> {
+    pub(crate) async fn new(users: Option<UsersFile>, gate: Gate) -> Self {
         let users = users.map(Arc::new);
         let has_user = match &users {
-            Some(users) => users.with(|users| users.has_user()).await?,
+            // While the file cannot be read, every request is refused.
+            Some(users) => users.with(|users| users.has_user()).await.unwrap_or(true),
             None => false,
         };
         let served_at_start = gate.served(has_user);
-        Ok(Self { users, gate: Arc::new(gate), served_at_start, attempts: Mutex::default() })
+        Self { users, gate: Arc::new(gate), served_at_start, attempts: Mutex::default() }
     }
 
     /// Who sends a request with these headers. A proxy names the user in `user_header`.

@@ -22,7 +22,9 @@ pub(crate) use board::{Board, Filter};
 pub(crate) use feed::AlertsFeed;
 pub(crate) use rules::read_rules;
 pub(crate) use signs::watch_signs;
-pub(crate) use store::{Page, read_cleared, read_entry, remove_cleared};
+pub(crate) use store::{
+    Page, delete_unreadable, read_cleared, read_entry, read_stored, remove_cleared,
+};
 
 /// One message of the stream of alerts.
 #[derive(Debug, Clone, PartialEq)]

@@ -27,7 +27,7 @@ use resources_core::bus::RELAY_PATH;
 use resources_core::contract::HostName;
 
 use crate::error::ApiError;
-use crate::history::{History, Reader};
+use crate::history::{History, HistoryState, Reader};
 use crate::security::proxy;
 use crate::server::AppState;
 use crate::{live, relay};
@@ -86,9 +86,14 @@ pub(crate) fn router() -> Router<Arc<AppState>> {
 /// Reads the stored history.
 ///
 /// # Errors
-/// 503 when history is off.
+/// 503 when history is off, or cannot be opened.
 fn reader(history: &History) -> Result<&Reader, ApiError> {
-    let off = || ApiError::unavailable("history is off; start the server with --history");
+    let off = || match &*history.state().borrow() {
+        HistoryState::Lagging { reason } => {
+            ApiError::unavailable(format!("history cannot be opened: {reason}"))
+        }
+        _ => ApiError::unavailable("history is off; start the server with --history"),
+    };
     history.reader().ok_or_else(off)
 }
 

@@ -71,6 +71,9 @@ impl From<ReadError> for ApiError {
         if let ReadError::Busy = error {
             return Self::unavailable(error);
         }
+        if matches!(&error, ReadError::Database(error) if resources_store::is_damage(error)) {
+            return Self::unavailable("the file of history is damaged; run `resources repair`");
+        }
         tracing::error!(%error, "cannot read the database");
         Self::internal()
     }

@@ -6,7 +6,7 @@
 //! transaction with its position in the stream. So a server that is killed continues without a gap
 //! and counts nothing twice. When a host is removed, the recorder deletes its rows or keeps them
 //! under another name, together with its cleared alerts. `retention` deletes old rows between
-//! batches. A [`Reader`] reads beside it.
+//! batches, and `room` newer ones when the disk is full. A [`Reader`] reads beside it.
 
 mod busiest;
 mod counted;
@@ -14,8 +14,10 @@ mod database;
 pub(crate) mod read;
 mod reader;
 mod recorder;
+mod repair;
 mod retention;
 mod rollup;
+mod room;
 mod series;
 mod tier;
 mod writer;
@@ -26,19 +28,21 @@ mod tests;
 use std::sync::Arc;
 
 use resources_core::bus::{Bus, Source, Start};
-use resources_core::service::Failure;
-use resources_store::StreamReader;
+use resources_core::service::{Failure, now_ms};
+use resources_store::{StreamReader, broker_limit};
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
 pub use crate::protocol::HistoryState;
-pub(crate) use database::{FORMAT, read_position, write_position};
+pub(crate) use database::{FORMAT, read_clock, read_position, write_position};
 pub use reader::{ReadError, Reader};
 pub(crate) use recorder::current_name;
 pub use recorder::{Counts, Limits, Recorder};
+pub use repair::REPAIR;
 pub use resources_store::{Location, OpenError};
 pub use tier::{Retention, Tier};
 
+use room::{Cuts, Reserve};
 use writer::{WAITING, Writer};
 
 /// The offset of the last analysis that the history in this file has, while its server runs.
@@ -75,6 +79,20 @@ impl History {
         Self { state: watch::channel(HistoryState::Off).1, stored: None }
     }
 
+    /// History whose file cannot be opened now, for this reason.
+    pub(crate) fn unavailable(reason: &str) -> Self {
+        Self {
+            state: watch::channel(HistoryState::Lagging { reason: reason.into() }).1,
+            stored: None,
+        }
+    }
+
+    /// What was deleted to make room on the disk, for people.
+    pub(crate) fn deleted(&self) -> Option<String> {
+        let progress = self.progress()?;
+        progress.cuts.describe(progress.retention, now_ms())
+    }
+
     /// Whether it is written, now and whenever that changes.
     #[must_use]
     pub fn state(&self) -> watch::Receiver<HistoryState> {
@@ -91,11 +109,11 @@ impl History {
         self.stored.as_ref().map(|stored| *stored.progress.borrow())
     }
 
-    /// How long each tier is kept: as configured, or shorter when a database in memory was full.
+    /// How long each tier is kept: as configured, or shorter when its disk or memory was full.
     /// `None` when it is off.
     #[must_use]
     pub fn retention(&self) -> Option<Retention> {
-        self.progress().map(|progress| progress.retention)
+        self.progress().map(|progress| progress.cuts.limit(progress.retention, now_ms()))
     }
 
     /// Resolves once a sample or removal later than `time_ms` was written since the start, with the
@@ -126,6 +144,7 @@ struct Progress {
     /// Whether samples were received that are not written.
     is_waiting: bool,
     retention: Retention,
+    cuts: Cuts,
 }
 
 /// An open history, before [`run`](Self::run) writes it.
@@ -140,9 +159,18 @@ pub(crate) struct Recording {
 impl Recording {
     /// Opens the database, or creates it.
     pub(crate) fn open(location: &Location, limits: Limits) -> Result<(Self, History), OpenError> {
-        let recorder = Recorder::open(location, limits)?;
+        let recorder = Recorder::open(location, limits).or_else(|error| match location {
+            Location::File(file) if error.lacks_room() && Reserve::of(file).release() => {
+                Recorder::open(location, limits)
+            }
+            _ => Err(error),
+        })?;
         let (state, watched) = watch::channel(HistoryState::On);
-        let progress = Progress { retention: limits.retention, ..Progress::default() };
+        let progress = Progress {
+            retention: limits.retention,
+            cuts: recorder.room().cuts,
+            ..Progress::default()
+        };
         let (progress, watched_progress) = watch::channel(progress);
         let reader = Reader::new(Arc::clone(recorder.database()));
         let stored = Stored { reader: reader.clone(), progress: watched_progress };
@@ -159,7 +187,8 @@ impl Recording {
         // Ends with the server, and may end before it.
         let stop = stop.child_token();
         let start = recorder.position().map_or(Start::First, Start::After);
-        let writer = Writer::new(recorder, state, progress, stop.clone());
+        let mut writer = Writer::new(recorder, state, progress, stop.clone());
+        writer.broker_limit = broker_limit(&bus);
         WAITING.set(0);
         let work = move |chunks| async move {
             let recorder = writer.run(chunks).await;

@@ -9,6 +9,7 @@ mod figures;
 mod login;
 mod look;
 mod row;
+mod storage;
 
 use std::sync::Arc;
 
@@ -29,6 +30,7 @@ pub use figures::{Field, Figures};
 pub use login::{Login, LoginState};
 pub use look::{Look, LookError, MAX_LOOK_BYTES, PageMessage};
 pub use row::{DEFAULT_INTERVAL_MS, Row};
+pub use storage::{StorageProblem, StorageProblemKind};
 
 /// Version of the protocol. It changes when an older page could not read the messages.
 pub const PROTOCOL: u32 = 2;

@@ -3,6 +3,7 @@
 mod accept;
 #[cfg(unix)]
 mod local;
+mod storage;
 mod tls;
 
 pub use tls::check_certificate;
@@ -25,13 +26,14 @@ use tower_http::compression::CompressionLayer;
 use tower_http::limit::RequestBodyLimitLayer;
 
 pub(crate) use self::accept::TLS_HANDSHAKE;
+use self::storage::{Unopened, open_history};
 use self::tls::Tls;
 use crate::access::{self, Access, Gate, Served, UsersFile};
 use crate::alerts::{AlertsFeed, Board, watch_signs};
 use crate::assets::Page;
 use crate::base_path::BasePath;
 use crate::config::Settings;
-use crate::history::{History, Limits, OpenError, Reader, Recording};
+use crate::history::{History, OpenError, Reader, Recording};
 use crate::live::{Live, States};
 use crate::pipeline::PipelineWatch;
 use crate::protocol::{Alerting, AlertingState};
@@ -95,6 +97,7 @@ pub struct Server {
     state: Arc<AppState>,
     /// `None` when history is off.
     recording: Option<Recording>,
+    unopened: Option<Unopened>,
     alerts_feed: AlertsFeed,
     pipeline: PipelineWatch,
     /// `None` without a certificate.
@@ -120,7 +123,7 @@ impl Server {
         let listener = listen(wanted).map_err(cannot)?;
         let address = listener.local_addr().map_err(cannot)?;
         let tls = settings.tls.as_ref().map(Tls::open).transpose()?;
-        let (recording, history) = open_history(&settings)?;
+        let (recording, history, unopened) = open_history(&settings)?;
         let access = open_users(&settings).await?;
         let mut board = Board::default();
         let (alerts_feed, alerts) = AlertsFeed::open(&history, &mut board).map_err(cannot_open)?;
@@ -153,7 +156,7 @@ impl Server {
             settings,
         };
         let state = Arc::new(state);
-        Ok(Self { listener, address, state, recording, alerts_feed, pipeline, tls })
+        Ok(Self { listener, address, state, recording, unopened, alerts_feed, pipeline, tls })
     }
 
     /// The address on which it listens, with the port that the system picked for port 0.
@@ -186,8 +189,23 @@ impl Server {
     ///
     /// # Errors
     /// When a part of the service ends by itself.
-    pub async fn run(self, stop: CancellationToken) -> Result<(), Failure> {
-        let Self { listener, state, recording, alerts_feed, pipeline, tls, .. } = self;
+    pub async fn run(mut self, stop: CancellationToken) -> Result<(), Failure> {
+        loop {
+            let (mut settings, bus) = (self.state.settings.clone(), self.state.bus.clone());
+            settings.args.listen = self.address;
+            self.serve(&stop).await?;
+            if stop.is_cancelled() {
+                return Ok(());
+            }
+            // Every part has history from its start. Pages connect again by themselves.
+            tracing::info!("history can be opened now, so the dashboard starts again");
+            self = Self::bind(settings, bus).await?;
+        }
+    }
+
+    /// Serves until `stop`, or until history that could not be opened can be.
+    async fn serve(self, stop: &CancellationToken) -> Result<(), Failure> {
+        let Self { listener, state, recording, unopened, alerts_feed, pipeline, tls, .. } = self;
         let AppState { live, bus, sockets, closing, .. } = &*state;
         // The parts stop together: at `stop`, or when one of them ends.
         let mut parts = JoinSet::new();
@@ -222,6 +240,7 @@ impl Server {
 
         let early = tokio::select! {
             () = stop.cancelled() => None,
+            () = storage::watch(&state, unopened) => None,
             ended = parts.join_next() => ended,
         };
         closing.cancel();
@@ -240,25 +259,15 @@ impl Server {
     }
 }
 
-fn open_history(settings: &Settings) -> Result<(Option<Recording>, History), Failure> {
-    let Some(location) = &settings.history else { return Ok((None, History::off())) };
-    let max_hosts = settings.args.max_hosts as usize;
-    let limits = Limits { retention: settings.retention, max_hosts };
-    let (recording, history) = Recording::open(location, limits).map_err(cannot_open)?;
-    tracing::info!("storing history in {location}");
-    Ok((Some(recording), history))
-}
-
 /// Opens the file of users, and warns when others cannot sign in.
 async fn open_users(settings: &Settings) -> Result<Access, Failure> {
     let gate = Gate::new(settings);
     let users = settings.users.as_deref().map(UsersFile::open).transpose();
-    let users = users.map_err(|error| Failure::settings(format!("--users {error}")))?;
+    let users = users.map_err(|error| error.failure(format_args!("--users {error}")))?;
     if let Some(path) = &settings.users {
         tracing::info!("users are in {}", path.display());
     }
-    let unreadable = |_| Failure::failed("the file of users cannot be read; the log says why");
-    let access = Access::new(users, gate).await.map_err(unreadable)?;
+    let access = Access::new(users, gate).await;
     if access.served_at_start == Served::Users && settings.is_remote() && !settings.has_tls() {
         tracing::warn!(
             "other machines can sign in only through a proxy with HTTPS; --tls-certificate \
@@ -269,12 +278,7 @@ async fn open_users(settings: &Settings) -> Result<Access, Failure> {
 }
 
 fn cannot_open(error: OpenError) -> Failure {
-    let reason = format!("--history {error}");
-    match error {
-        // Waiting may help.
-        OpenError::InUse { .. } => Failure::failed(reason),
-        _ => Failure::settings(reason),
-    }
+    error.failure(format_args!("--history {error}"))
 }
 
 fn listen(address: SocketAddr) -> std::io::Result<TcpListener> {

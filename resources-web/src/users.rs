@@ -4,8 +4,10 @@
 
 mod marks;
 mod password;
+mod repair;
 mod secret;
 mod store;
+mod unwritten;
 
 use clap::ValueEnum;
 use resources_core::contract::Acknowledgement;
@@ -15,6 +17,7 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use marks::Mark;
 pub use password::{HashedPassword, PasswordError};
+pub use repair::REPAIR;
 pub use secret::Secret;
 pub(crate) use secret::{Digest, digest};
 pub(crate) use store::{Holder, Proof};

@@ -12,6 +12,7 @@
   import ThemeToggle from './components/ThemeToggle.svelte';
   import ViewSwitch from './components/ViewSwitch.svelte';
   import { alerts } from './lib/alerts/alerts.svelte';
+  import { PIPELINE_HOST } from './lib/alerts/kinds';
   import { Backoff } from './lib/backoff';
   import { clock } from './lib/clock.svelte';
   import { connection } from './lib/connection.svelte';
@@ -26,6 +27,7 @@
   import { alertingProblem } from './lib/words/alerting';
   import * as words from './lib/words/page';
   import { LAST_KNOWN, NOTICE_ACTIONS } from './lib/words/status';
+  import { storageNotices } from './lib/words/storage';
   import Fleet from './views/Fleet.svelte';
 
   let table: Promise<{ default: Component }> | undefined;
@@ -46,6 +48,15 @@
   const notice = $derived(visitor.mustSignIn ? null : connection.notice);
   const problem = $derived(
     visitor.mustSignIn ? null : alertingProblem(connection.alerting, clock.serverNowMs),
+  );
+
+  const storage = $derived(
+    visitor.mustSignIn
+      ? []
+      : storageNotices(
+          alerts.storage,
+          alerts.active.filter(({ host }) => host === PIPELINE_HOST),
+        ),
   );
 
   /** A view that fails does not take the other views and the head of the page with it. */
@@ -176,6 +187,7 @@
         }}
       />
     {/if}
+    {#each isWall ? [] : storage as notice, place (place)}<Notice {notice} />{/each}
     {#if problem && !isWall}<AlertingNotice {problem} />{/if}
     {#if visitor.isOpenToOthers && !isWall}<OpenWarning />{/if}
   </div>

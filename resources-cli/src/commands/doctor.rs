@@ -18,6 +18,7 @@ mod recent;
 mod services;
 mod settings_files;
 mod shared_names;
+mod storage;
 mod unreadable;
 mod version;
 mod web;

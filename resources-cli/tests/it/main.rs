@@ -1,6 +1,8 @@
 //! The program as its users see it: everything in one process, and the tools over a broker.
 
 mod audit;
+#[cfg(target_os = "linux")]
+mod bad_days;
 mod doctor;
 #[cfg(unix)]
 mod documented;

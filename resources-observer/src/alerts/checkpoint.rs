@@ -3,8 +3,9 @@
 
 use resources_core::bus::Position;
 use resources_core::contract::{AlertMessage, HostName, TraceParent};
+use resources_store::repair::Kind;
 use resources_store::{
-    Database, Format, Json, Location, OpenError, begin_write, position_from_columns,
+    Displaced, Format, Json, Location, OpenError, State, begin_write, position_from_columns,
     position_to_columns,
 };
 use rusqlite::types::Type;
@@ -12,6 +13,7 @@ use rusqlite::{Connection, OptionalExtension as _, params};
 
 use super::engine::Engine;
 use super::hours;
+use super::rules::Rules;
 
 const FORMAT: &Format = &Format {
     program: "observer",
@@ -22,6 +24,23 @@ const FORMAT: &Format = &Format {
     page_bytes: 4_096,
     cache_bytes: 2 << 20,
     log_bytes: 16 << 20,
+};
+
+/// A part of the hosts would leave the alerts of the others raised. An empty state adopts them all.
+pub(crate) const REPAIR: Kind = Kind {
+    name: "the observer's state of alerts",
+    format: FORMAT,
+    tables: Some(&["hours"]),
+    read: |connection| restore(connection, &mut Engine::new(Rules::default())).map(drop),
+    finish: |_, _, saved| {
+        let hours = saved.iter().map(|hours| {
+            let lost = if hours.gaps.is_empty() { "" } else { "; others are lost" };
+            format!("saved {} hourly means for the rule `unusual`{lost}", hours.rows)
+        });
+        let rest = "lost the state of hosts: the observer takes raised alerts over from the broker, \
+                    and holds begin again";
+        Ok(hours.chain([rest.to_owned()]).collect())
+    },
 };
 
 /// An alert that is stored and not yet confirmed by the broker.
@@ -38,9 +57,7 @@ pub(super) struct StoredAlert {
 /// The database of the engine.
 #[derive(Debug)]
 pub(super) struct Checkpoint {
-    connection: Connection,
-    /// After the connection, which is closed first.
-    _database: Database,
+    state: State,
     /// The last message of the stream that is judged and stored.
     pub(super) position: Option<Position>,
     /// Whether nothing was stored before.
@@ -52,13 +69,17 @@ pub(super) struct Checkpoint {
 impl Checkpoint {
     /// Opens the database, and gives `engine` its stored state.
     pub(super) fn open(location: &Location, engine: &mut Engine) -> Result<Self, OpenError> {
-        let (database, connection) = Database::open(location, FORMAT)?;
-        let (is_new, position) =
-            restore(&connection, engine).map_err(|error| database.read_error(error))?;
-        let unconfirmed = connection
-            .query_row("SELECT count(*) FROM alerts", [], |row| row.get(0))
-            .map_err(|error| database.read_error(error))?;
-        Ok(Self { connection, _database: database, position, is_new, unconfirmed })
+        let (state, (unconfirmed, (is_new, position))) =
+            State::open(location, FORMAT, &["hours"], |connection| {
+                let count =
+                    connection.query_row("SELECT count(*) FROM alerts", [], |row| row.get(0));
+                Ok((count?, restore(connection, engine)?))
+            })?;
+        Ok(Self { state, position, is_new, unconfirmed })
+    }
+
+    pub(super) const fn displaced(&self) -> Option<&Displaced> {
+        self.state.displaced()
     }
 
     /// Stores what changed in `engine`, the position of the last message it judged and the alerts
@@ -73,28 +94,31 @@ impl Checkpoint {
         let position = position.or(self.position);
         // Alerts have to survive a power cut: judged a second time, they would get other ids.
         let synchronous = if alerts.is_empty() { "NORMAL" } else { "FULL" };
-        self.connection.pragma_update(None, "synchronous", synchronous)?;
-        let transaction = begin_write(&mut self.connection)?;
-        hours::exchange(&transaction, engine)?;
-        write_engine(&transaction, engine, position)?;
-        let replaced = write_alerts(&transaction, alerts)?;
-        let mut deleted = 0;
-        for number in confirmed {
-            // None, when a later reminder replaced it meanwhile.
-            deleted += transaction
-                .prepare_cached("DELETE FROM alerts WHERE number = ?1")?
-                .execute([number])?;
-        }
-        transaction.commit()?;
+        let removed = self.state.write(|connection| {
+            connection.pragma_update(None, "synchronous", synchronous)?;
+            let transaction = begin_write(connection)?;
+            hours::exchange(&transaction, engine)?;
+            write_engine(&transaction, engine, position)?;
+            let replaced = write_alerts(&transaction, alerts)?;
+            let mut deleted = 0;
+            for number in confirmed {
+                // None, when a later reminder replaced it meanwhile.
+                deleted += transaction
+                    .prepare_cached("DELETE FROM alerts WHERE number = ?1")?
+                    .execute([number])?;
+            }
+            transaction.commit()?;
+            Ok(replaced + deleted)
+        })?;
         engine.stored();
-        self.unconfirmed = self.unconfirmed + alerts.len() - replaced - deleted;
+        self.unconfirmed = self.unconfirmed + alerts.len() - removed;
         self.position = position;
         Ok(())
     }
 
     /// The first stored alerts after the one with the number `after`, at most `limit`.
     pub(super) fn alerts(&self, after: i64, limit: usize) -> rusqlite::Result<Vec<StoredAlert>> {
-        let mut first = self.connection.prepare_cached(
+        let mut first = self.state.connection().prepare_cached(
             "SELECT number, host, body, timestamp_ms, trace FROM alerts WHERE number > ?1
              ORDER BY number LIMIT ?2",
         )?;
@@ -125,7 +149,8 @@ fn restore(
         })
         .optional()?;
     let Some((position, Json(fleet))) = stored else { return Ok((true, None)) };
-    engine.restore_fleet(fleet);
+    // All are read first: a damaged state must leave nothing in the engine.
+    let mut restored = Vec::new();
     let mut hosts = connection.prepare("SELECT name, state FROM hosts")?;
     let mut rows = hosts.query([])?;
     while let Some(row) = rows.next()? {
@@ -133,8 +158,10 @@ fn restore(
         let name = HostName::new(&name).map_err(|error| {
             rusqlite::Error::FromSqlConversionFailure(0, Type::Text, error.into())
         })?;
-        engine.restore_host(name, host);
+        restored.push((name, host));
     }
+    engine.restore_fleet(fleet);
+    restored.into_iter().for_each(|(name, host)| engine.restore_host(name, host));
     Ok((false, position))
 }
 

@@ -217,6 +217,16 @@ impl Engine {
         without_reasons(alerts, |messages| self.judge_time(now_ms, messages));
     }
 
+    /// Takes a reading of a real clock, which may jump. From now on a jump forgets nothing.
+    pub(super) fn follow_clock(&mut self, now_ms: u64) {
+        self.fleet.steady.follow(now_ms);
+    }
+
+    /// The latest time that may decide what is old.
+    pub(super) fn steady_ms(&self) -> u64 {
+        self.fleet.steady.limit(u64::MAX)
+    }
+
     /// For how long this program was away, if it was until `now_ms`.
     pub(super) fn absence_ms(&self, now_ms: u64) -> Option<u64> {
         self.fleet.absence_ms(now_ms)

@@ -13,13 +13,14 @@ pub(super) fn exchange(connection: &Connection, engine: &mut Engine) -> rusqlite
         .prepare_cached("DELETE FROM hours WHERE host = ?1 AND figure = ?2 AND hour < ?3")?;
     let mut read = connection
         .prepare_cached("SELECT mean FROM hours WHERE host = ?1 AND figure = ?2 AND hour = ?3")?;
-    let mut bands = Vec::new();
+    let (mut bands, steady_hour) = (Vec::new(), engine.steady_ms() / 3_600_000);
     for NewHour { host, figure, hour, ended } in engine.new_hours() {
         let host = host.as_str();
         if let Some((ended, mean)) = ended {
             put.execute((host, figure, ended, mean))?;
-            // By the earlier of the two, so that one wrong time does not delete all weeks.
-            delete_old.execute((host, figure, ended.min(hour).saturating_sub(HOURS_BACK)))?;
+            // By the earliest of them, so that no wrong clock deletes all weeks.
+            let newest = steady_hour.min(*ended.min(hour));
+            delete_old.execute((host, figure, newest.saturating_sub(HOURS_BACK)))?;
         }
         let mut failure = None;
         bands.push(usual::band(figure, *hour, |hour| {

@@ -180,6 +180,7 @@ impl Judge {
                 "no alerts were raised for {away_s} s, as the observer was away; judging the samples of that time"
             );
         }
+        self.engine.follow_clock(now_ms);
         self.engine.judge_time(now_ms, &mut alerts);
         HOSTS.set(as_gauge(self.engine.host_count()));
         self.alerts.extend(alerts.into_iter().map(|alert| (alert, None)));

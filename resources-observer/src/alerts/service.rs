@@ -24,6 +24,7 @@ use crate::direct::DirectSender;
 use crate::rules_file::InForce;
 use crate::sign_of_life::Questions;
 use crate::state_writer::StateWriter;
+use crate::storage::Storage;
 
 /// Alerts that are published at a time; further ones wait in the database.
 const MAX_PUBLISHING: usize = 256;
@@ -66,6 +67,7 @@ pub(crate) struct Wiring {
     pub(crate) reports: Publisher,
     pub(crate) is_dry_run: bool,
     pub(crate) broker: Broker,
+    pub(crate) storage: Storage,
     /// Has a sign of life published at once, which shows whether the broker takes messages.
     pub(crate) probe: Arc<Notify>,
     pub(crate) direct: DirectSender,
@@ -83,7 +85,7 @@ pub(crate) async fn run_with(
     stop: CancellationToken,
 ) -> Result<(), Failure> {
     let rules = in_force.borrow_and_update().rules.clone();
-    let mut judge = Judge::open(rules, &state).map_err(Failure::settings)?;
+    let mut judge = Judge::open(rules, &state).map_err(|error| error.failure(&error))?;
     let is_dry_run = wiring.as_ref().is_some_and(|wiring| wiring.is_dry_run);
     // Before any link is up, so that a login without the rights for events is refused at each start.
     let (to_judge, events) = mpsc::channel(1);
@@ -103,6 +105,7 @@ pub(crate) async fn run_with(
     let broker = wiring.as_ref().map(|wiring| wiring.broker.clone());
     let broker = broker.unwrap_or_else(|| Broker::new(alerts_bus.link(), None));
     let probe = wiring.as_ref().map(|wiring| Arc::clone(&wiring.probe)).unwrap_or_default();
+    let storage = wiring.as_ref().map(|wiring| wiring.storage.clone()).unwrap_or_default();
     let mut publishing =
         tokio::spawn(publish(alerts_bus.publisher(), broker.clone(), alerts, confirmed));
     // These end when the set is dropped.
@@ -123,6 +126,7 @@ pub(crate) async fn run_with(
         events,
         to_report,
         writer: StateWriter::new("alerts", stop.clone()),
+        storage,
         to_publish,
         confirms,
         unconfirmed: 0,
@@ -165,6 +169,7 @@ struct Worker {
     events: mpsc::Receiver<EventChunk>,
     to_report: mpsc::Sender<report::Hosts>,
     writer: StateWriter,
+    storage: Storage,
     to_publish: mpsc::Sender<StoredAlert>,
     confirms: mpsc::Receiver<i64>,
     /// Alerts that are being published.
@@ -234,7 +239,8 @@ impl Worker {
             }
             // Timers advance only while this waits: a backlog would hold up ticks, as an absence does.
             tokio::task::yield_now().await;
-            self.writer.alive();
+            self.writer.alive(self.judge.checkpoint.displaced());
+            self.storage.note(self.judge.checkpoint.displaced());
             let due = if self.judge.has_changes() { open_for } else { *BATCH_TIME.end() };
             if self.judge.has_alerts() || stored_at.elapsed() >= due {
                 let begun = Instant::now();

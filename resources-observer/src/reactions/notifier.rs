@@ -14,7 +14,7 @@ use resources_core::contract::{
     TraceParent,
 };
 use resources_core::telemetry::{Span, metrics};
-use resources_store::{Location, OpenError};
+use resources_store::{Displaced, Location, OpenError};
 
 pub(super) use self::own_alerts::OwnAlerts;
 use self::own_alerts::failing_reaction;
@@ -179,6 +179,10 @@ impl Notifier {
         }
     }
 
+    pub(super) const fn displaced(&self) -> Option<&Displaced> {
+        self.store.state.displaced()
+    }
+
     /// From where to read the stream.
     pub(super) fn start(&self) -> Start {
         self.position.map_or(Start::First, Start::After)
@@ -339,6 +343,7 @@ impl Notifier {
     /// Stores all changes; to be called again when it fails.
     pub(super) fn store(&mut self) -> rusqlite::Result<()> {
         if !self.has_changes {
+            self.store.state.return_to_file();
             return Ok(());
         }
         let outboxes = || self.config.receivers.iter().zip(&self.receivers);

@@ -26,6 +26,7 @@ use crate::direct::{self, DirectReceiver};
 use crate::rules_file::InForce;
 use crate::sign_of_life::Questions;
 use crate::state_writer::StateWriter;
+use crate::storage::Storage;
 
 /// Longest sleep: the clock of the machine may be set meanwhile, and the health check has to see
 /// that the worker runs.
@@ -44,6 +45,7 @@ const AFTER_REFUSAL: Duration = Duration::from_secs(60);
 /// What connects the notifier to the other parts of a whole observer.
 #[derive(Debug)]
 pub(crate) struct Wiring {
+    pub(crate) storage: Storage,
     pub(crate) broker: Broker,
     /// Whether it raises the `pipeline` alert when the engine has no host to miss.
     pub(crate) watches_broker: bool,
@@ -57,6 +59,7 @@ impl Wiring {
     /// For a notifier that runs alone.
     fn unconnected(bus: &Bus) -> Self {
         Self {
+            storage: Storage::default(),
             broker: Broker::new(bus.link(), None),
             watches_broker: false,
             direct: direct::channel().1,
@@ -96,8 +99,8 @@ pub(crate) async fn run_with(
     let first = first_reactions(&mut in_force, &mut wiring.questions);
     let Some(Reactions(config)) = stop.run_until_cancelled(first).await else { return Ok(()) };
     let location = beside(state);
-    let notifier =
-        Notifier::open(Arc::clone(&config), &location, now_ms()).map_err(Failure::settings)?;
+    let notifier = Notifier::open(Arc::clone(&config), &location, now_ms())
+        .map_err(|error| error.failure(&error))?;
     let start = notifier.start();
     let names: Vec<&str> = config.reactions.iter().map(|reaction| &*reaction.name).collect();
     tracing::info!(
@@ -255,7 +258,7 @@ impl Worker {
                 }
                 () = sleep(wait.min(backlog.unwrap_or(wait))) => {}
             }
-            self.writer.alive();
+            self.writer.alive(self.notifier.displaced());
             // No new notifications while the service stops.
             if !self.stop.is_cancelled() {
                 self.tick(direct);
@@ -301,6 +304,9 @@ impl Worker {
             self.wiring.watches_broker && rule.enabled && !self.wiring.broker.has_alert();
         let limit_ms = is_judged.then(|| rule.after_ms.saturating_add(AFTER_ENGINE_MS));
         self.notifier.judge_broker(self.wiring.broker.state(), limit_ms, now_ms);
+        let storage = &self.wiring.storage;
+        storage.note(self.notifier.displaced());
+        self.notifier.judge_storage(storage.disk(), storage.damage(), now_ms);
         direct.into_iter().for_each(|alert| self.notifier.receive_direct(alert, now_ms));
         if self.backlog_until <= Instant::now() {
             self.notifier.clear_orphans(now_ms);

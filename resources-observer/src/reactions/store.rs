@@ -3,8 +3,9 @@
 
 use resources_core::alerts::MAX_ENDED;
 use resources_core::bus::Position;
+use resources_store::repair::Kind;
 use resources_store::{
-    Database, Format, Json, Location, OpenError, begin_write, position_from_columns,
+    Format, Json, Location, OpenError, State, begin_write, position_from_columns,
     position_to_columns,
 };
 use rusqlite::{Connection, OptionalExtension as _, params};
@@ -24,6 +25,29 @@ const FORMAT: &Format = &Format {
     page_bytes: 4_096,
     cache_bytes: 2 << 20,
     log_bytes: 16 << 20,
+};
+
+/// The other tables are as of the time of the damage, and would have notifications sent again.
+pub(crate) const REPAIR: Kind = Kind {
+    name: "the observer's state of notifications",
+    format: FORMAT,
+    tables: Some(&["silences", "incidents"]),
+    read: |connection| restore(connection, 0).map(drop),
+    finish: |new, _, saved| {
+        let is_readable = restore(new, 0).is_ok();
+        if !is_readable {
+            new.execute_batch("DELETE FROM silences; DELETE FROM incidents")?;
+        }
+        let tables = saved.iter().map(|one| match is_readable && one.gaps.is_empty() {
+            true => format!("saved all {} {}", one.rows, one.table),
+            false => {
+                format!("lost {} that are older than the broker's stream of alerts", one.table)
+            }
+        });
+        let rest =
+            "lost notifications that were not sent yet, and the last status of each reaction";
+        Ok(tables.chain([rest.to_owned()]).collect())
+    },
 };
 
 /// The row of a receiver.
@@ -47,74 +71,75 @@ pub(super) struct Restored {
 
 #[derive(Debug)]
 pub(super) struct Store {
-    connection: Connection,
+    pub(super) state: State,
     /// The keys of outboxes to delete.
     unused: Vec<Box<str>>,
-    /// After the connection, which is closed first.
-    _database: Database,
 }
 
 impl Store {
     /// Opens the database and reads it. Without content, alerts from `now_ms` on are sent.
     pub(super) fn open(location: &Location, now_ms: u64) -> Result<(Self, Restored), OpenError> {
-        let (database, connection) = Database::open(location, FORMAT)?;
-        // After a power cut, too, no notification may be sent again with other content.
-        let restored = connection
-            .pragma_update(None, "synchronous", "FULL")
-            .and_then(|()| restore(&connection, now_ms))
-            .map_err(|error| database.read_error(error))?;
-        Ok((Self { connection, unused: Vec::new(), _database: database }, restored))
+        let (state, restored) = State::open(location, FORMAT, &[], |connection| {
+            // After a power cut, too, no notification may be sent again with other content.
+            connection.pragma_update(None, "synchronous", "FULL")?;
+            restore(connection, now_ms)
+        })?;
+        Ok((Self { state, unused: Vec::new() }, restored))
     }
 
     /// Stores what changed, and the position that it is of.
     pub(super) fn write<'a>(
         &mut self,
         router: &mut Router,
-        receivers: impl Iterator<Item = (&'a str, &'a Outbox, &'a Status)>,
+        receivers: impl Iterator<Item = (&'a str, &'a Outbox, &'a Status)> + Clone,
         own: &mut OwnAlerts,
         position: Option<Position>,
     ) -> rusqlite::Result<()> {
-        let transaction = begin_write(&mut self.connection)?;
-        let changes = &router.changes;
-        for id in &changes.episodes {
-            write_row(&transaction, "episodes", "id", id, router.episode(id))?;
-        }
-        for id in &changes.silences {
-            write_row(&transaction, "silences", "id", id, router.silences.get(id))?;
-        }
-        for host in &changes.incidents {
-            let open = router.incidents.open.get(host);
-            write_row(&transaction, "incidents", "host", host.as_str(), open)?;
-        }
-        if own.has_changes {
-            transaction
-                .prepare_cached("REPLACE INTO own_alerts VALUES (1, ?1)")?
-                .execute([Json(&*own)])?;
-        }
-        for id in &changes.cleared {
-            transaction.prepare_cached("INSERT INTO cleared (id) VALUES (?1)")?.execute([id])?;
-        }
-        if !changes.cleared.is_empty() {
-            transaction
+        self.state.write(|connection| {
+            let transaction = begin_write(connection)?;
+            let changes = &router.changes;
+            for id in &changes.episodes {
+                write_row(&transaction, "episodes", "id", id, router.episode(id))?;
+            }
+            for id in &changes.silences {
+                write_row(&transaction, "silences", "id", id, router.silences.get(id))?;
+            }
+            for host in &changes.incidents {
+                let open = router.incidents.open.get(host);
+                write_row(&transaction, "incidents", "host", host.as_str(), open)?;
+            }
+            if own.has_changes {
+                transaction
+                    .prepare_cached("REPLACE INTO own_alerts VALUES (1, ?1)")?
+                    .execute([Json(&*own)])?;
+            }
+            for id in &changes.cleared {
+                transaction
+                    .prepare_cached("INSERT INTO cleared (id) VALUES (?1)")?
+                    .execute([id])?;
+            }
+            if !changes.cleared.is_empty() {
+                transaction
                 .prepare_cached(
                     "DELETE FROM cleared WHERE number <= (SELECT max(number) FROM cleared) - ?1",
                 )?
                 .execute([i64::try_from(MAX_ENDED).unwrap_or(i64::MAX)])?;
-        }
-        for (key, outbox, status) in receivers {
-            let row = StoredReceiver { outbox, status: Some(status) };
-            write_row(&transaction, "outboxes", "reaction", key, Some(&row))?;
-        }
-        for key in &self.unused {
-            write_row::<Outbox>(&transaction, "outboxes", "reaction", key, None)?;
-        }
-        let (offset, fingerprint) = position_to_columns(position);
-        transaction
-            .prepare_cached(
-                "REPLACE INTO place (id, offset, fingerprint, since_ms) VALUES (1, ?1, ?2, ?3)",
-            )?
-            .execute(params![offset, fingerprint, router.since_ms])?;
-        transaction.commit()?;
+            }
+            for (key, outbox, status) in receivers.clone() {
+                let row = StoredReceiver { outbox, status: Some(status) };
+                write_row(&transaction, "outboxes", "reaction", key, Some(&row))?;
+            }
+            for key in &self.unused {
+                write_row::<Outbox>(&transaction, "outboxes", "reaction", key, None)?;
+            }
+            let (offset, fingerprint) = position_to_columns(position);
+            transaction
+                .prepare_cached(
+                    "REPLACE INTO place (id, offset, fingerprint, since_ms) VALUES (1, ?1, ?2, ?3)",
+                )?
+                .execute(params![offset, fingerprint, router.since_ms])?;
+            transaction.commit()
+        })?;
         router.changes = Changes::default();
         own.has_changes = false;
         self.unused.clear();
@@ -201,8 +226,11 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let location = Location::File(folder.path().join("reactions.sqlite"));
         let (store, _) = Store::open(&location, 0).unwrap();
-        let full: i64 =
-            store.connection.pragma_query_value(None, "synchronous", |row| row.get(0)).unwrap();
+        let full: i64 = store
+            .state
+            .connection()
+            .pragma_query_value(None, "synchronous", |row| row.get(0))
+            .unwrap();
         assert_eq!(full, 2);
     }
 }

@@ -99,7 +99,9 @@ async fn it_reports_its_health_and_stops_when_asked() {
     let reactions = folder.path().join("state.sqlite.reactions");
     eventually("it has its state", async || crate::react::has_started(&reactions)).await;
     let state = state.to_str().expect("UTF-8");
-    refused(&["--broker-url", "memory:", "--log", "off", "--state", state], &["another observer"]);
+    let second = observer(&["--broker-url", "memory:", "--log", "off", "--state", state]);
+    let said = String::from_utf8_lossy(&second.stderr);
+    assert!(second.status.code() == Some(1) && said.contains("another observer"), "{said}");
     let pid = running.id().to_string();
     assert!(Command::new("kill").args(["-TERM", &pid]).status().expect("kill runs").success());
     assert_eq!(running.wait().expect("it ends").code(), Some(0));

@@ -185,7 +185,11 @@ impl Gate {
                  STATE_DIRECTORY, or {REQUIRE_LOGIN}"
             );
         }
-        for record in &self.records.files {
+        // Writing a record again would empty it on a full disk.
+        let is_missing = |record: &&PathBuf| {
+            !fs::read_to_string(record).is_ok_and(|text| text == users.to_string_lossy())
+        };
+        for record in self.records.files.iter().filter(is_missing) {
             let created = record.parent().map_or(Ok(()), fs::create_dir_all);
             if let Err(error) = created.and_then(|()| fs::write(record, &*users.to_string_lossy()))
             {

@@ -10,7 +10,7 @@ fn headers(pairs: &[(HeaderName, &str)]) -> HeaderMap {
 }
 
 async fn access(path: &std::path::Path) -> Access {
-    Access::new(Some(UsersFile::open(path).unwrap()), Gate::default()).await.unwrap()
+    Access::new(Some(UsersFile::open(path).unwrap()), Gate::default()).await
 }
 
 fn arrival(way: Way, is_trusted: bool) -> Arrival {

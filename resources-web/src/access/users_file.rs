@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use resources_core::service::FileWatch;
-use resources_store::OpenError;
+use resources_store::{Location, OpenError, is_damage};
 use tokio::sync::{Mutex, watch};
 use tokio::task::spawn_blocking;
 
@@ -17,10 +17,13 @@ use crate::users::Users;
 pub(crate) struct UsersFile {
     path: PathBuf,
     /// Used by one request after the other, so that at most one thread waits for SQLite.
-    opened: Arc<Mutex<Opened>>,
+    /// `None` while the file cannot be opened.
+    opened: Arc<Mutex<Option<Opened>>>,
     changed: watch::Sender<()>,
     /// Whether the last use failed, which is logged once.
     is_failing: AtomicBool,
+    /// Whether sessions wait in memory for room on the disk.
+    has_unwritten: AtomicBool,
 }
 
 #[derive(Debug)]
@@ -43,19 +46,37 @@ enum FileError {
         "the file cannot be found: {0}; bring it back, or add a user with `resources user add`"
     )]
     Gone(#[from] std::io::Error),
+    #[error("{0}")]
+    Panic(tokio::task::JoinError),
 }
 
 impl UsersFile {
     /// Opens the file, and creates it when it does not exist.
     pub(crate) fn open(path: &Path) -> Result<Self, OpenError> {
         let changed = watch::Sender::new(());
-        let opened = Opened::open(path, &changed)?;
+        let opened = match Opened::open(path, &changed) {
+            Ok(opened) => Some(opened),
+            // Each request tries again.
+            Err(error) if matches!(error, OpenError::Damaged { .. }) || error.lacks_room() => {
+                tracing::error!("cannot use the file of users, {error}");
+                None
+            }
+            Err(error) => return Err(error),
+        };
         Ok(Self {
             path: path.to_owned(),
             opened: Arc::new(Mutex::new(opened)),
             changed,
             is_failing: AtomicBool::new(false),
+            has_unwritten: AtomicBool::new(false),
         })
+    }
+
+    /// Writes the sessions that wait in memory, if the disk has room for them.
+    pub(crate) async fn store_sessions(self: &Arc<Self>) {
+        if self.has_unwritten.load(Ordering::Relaxed) {
+            drop(self.with(|users| Ok(users.store_sessions())).await);
+        }
     }
 
     /// Notified when the file may have changed.
@@ -79,26 +100,58 @@ impl UsersFile {
                 self.is_failing.store(false, Ordering::Relaxed);
                 return Ok(value);
             }
-            Ok(Err(error)) => error.to_string(),
-            Err(panic) => panic.to_string(),
+            Ok(Err(error)) => error,
+            Err(panic) => FileError::Panic(panic),
         };
         if !self.is_failing.swap(true, Ordering::Relaxed) {
             tracing::error!("cannot use the file of users, {}: {failure}", self.path.display());
         }
-        Err(ApiError::unavailable("the file of users cannot be used; the server's log says why"))
+        Err(ApiError::unavailable(match failure {
+            FileError::Open(OpenError::Damaged { .. }) => {
+                "the file of users is damaged, so nobody can sign in; run `sudo resources repair` on \
+                 the hub"
+            }
+            _ => "the file of users cannot be used; the server's log says why",
+        }))
     }
 
     fn with_blocking<T>(
         &self,
-        opened: &mut Opened,
+        opened: &mut Option<Opened>,
         work: impl FnOnce(&mut Users) -> rusqlite::Result<T>,
     ) -> Result<T, FileError> {
-        // Somebody may have put another file in its place, such as a copy.
-        if FileId::of(&self.path)? != opened.id {
-            *opened = Opened::open(&self.path, &self.changed)?;
+        let Opened { users, .. } = match opened {
+            // Somebody may have put another file in its place, such as a copy.
+            Some(opened) if FileId::of(&self.path)? == opened.id => opened,
+            _ => match Opened::open(&self.path, &self.changed) {
+                Ok(new) => {
+                    self.changed.send_replace(());
+                    opened.insert(new)
+                }
+                // A first start on a full disk. The gate knows whether there were users before.
+                Err(error)
+                    if error.lacks_room()
+                        && !self.path.metadata().is_ok_and(|file| file.len() > 0) =>
+                {
+                    return Ok(work(&mut Users::empty(&self.path)?)?);
+                }
+                Err(error) => return Err(error.into()),
+            },
+        };
+        let before = users.unwritten_count();
+        let done = work(users);
+        self.has_unwritten.store(users.unwritten_count() > 0, Ordering::Relaxed);
+        // No watch on the file sees a session end in memory.
+        if users.unwritten_count() != before {
             self.changed.send_replace(());
         }
-        Ok(work(&mut opened.users)?)
+        done.map_err(|error| match is_damage(&error) {
+            true => {
+                let location = Location::File(self.path.clone());
+                OpenError::Damaged { location, reason: error.to_string() }.into()
+            }
+            false => error.into(),
+        })
     }
 }
 

@@ -19,7 +19,7 @@ use resources_core::contract::{
 };
 
 use super::Event;
-use crate::protocol::{Acknowledged, AlertEntry, Alerting, AlertsStatus};
+use crate::protocol::{Acknowledged, AlertEntry, Alerting, AlertsStatus, StorageProblem};
 pub(crate) use filter::Filter;
 use overview::Overview;
 use silences::Silences;
@@ -50,6 +50,7 @@ pub(crate) struct Board {
     unsent_silences: BTreeSet<HostName>,
     status: AlertsStatus,
     alerting: Alerting,
+    storage: Vec<StorageProblem>,
     has_update: bool,
     /// Whether it still reads events of the past, which pages do not see.
     is_catching_up: bool,
@@ -126,6 +127,16 @@ impl Board {
 
     pub(crate) const fn alerting(&self) -> &Alerting {
         &self.alerting
+    }
+
+    /// Notes what is wrong with the server's disk and files.
+    pub(crate) fn set_storage(&mut self, storage: Vec<StorageProblem>) {
+        self.has_update |= self.storage != storage;
+        self.storage = storage;
+    }
+
+    pub(crate) fn storage(&self) -> &[StorageProblem] {
+        &self.storage
     }
 
     /// Whether pages see all alerts.

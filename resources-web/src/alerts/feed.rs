@@ -56,6 +56,7 @@ static LAG: LazyLock<metrics::Histogram> = LazyLock::new(metrics::alert_lag);
 #[derive(Debug)]
 pub(crate) struct AlertsFeed {
     store: Store,
+    reader: Reader,
     position: Option<Position>,
 }
 
@@ -69,7 +70,7 @@ impl AlertsFeed {
         if position.is_none() {
             board.catch_up();
         }
-        Ok((Self { store, position }, reader))
+        Ok((Self { store, reader: reader.clone(), position }, reader))
     }
 
     /// Reads the stream from the stored position until `stop`.
@@ -92,7 +93,7 @@ impl AlertsFeed {
             catch_up = Some(CatchUp::start());
         }
         LazyLock::force(&DROPPED);
-        let mut writer = Writer::new(self.store, Arc::clone(&live));
+        let mut writer = Writer::new(self.store, self.reader, Arc::clone(&live));
         let mut rejecter = Rejecter::new(&bus);
         let mut is_full = false;
         let mut delete = interval(DELETE_EVERY);

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use resources_core::bus::Position;
 use resources_core::contract::{HostName, Silence};
-use resources_store::{Database, Json, Location, OpenError, begin_write};
+use resources_store::{Database, Json, Location, OpenError, SteadyClock, begin_write};
 use rusqlite::types::Type;
 use rusqlite::{Connection, OptionalExtension as _, Row, Transaction, named_params, params};
 use serde::Serialize;
@@ -12,7 +12,9 @@ use serde::de::DeserializeOwned;
 
 use super::board::{Board, Filter, MAX_AHEAD_MS, Unwritten};
 use super::rules;
-use crate::history::{FORMAT, History, Reader, current_name, read_position, write_position};
+use crate::history::{
+    FORMAT, History, Reader, current_name, read_clock, read_position, write_position,
+};
 use crate::protocol::{Acknowledged, AlertEntry};
 
 /// How long a cleared alert stays: a year.
@@ -37,11 +39,15 @@ const COLUMNS: &str = "id, host, resource, kind, level, percentage, since_ms, ti
                        cleared_ms, repeats, acknowledged_by, acknowledged_ms, acknowledged_note, \
                        details, note, reason";
 
+const SILENCE_COLUMNS: &str =
+    "id, host, resource, kind, from_ms, until_ms, asked_by, reason, timestamp_ms";
+
 /// The connection that writes alerts.
 #[derive(Debug)]
 pub(super) struct Store {
     connection: Connection,
     max_cleared: u32,
+    clock: SteadyClock,
 }
 
 /// A page of cleared alerts.
@@ -61,10 +67,12 @@ impl Store {
             let database = reader.database();
             let connection =
                 database.open_writer().map_err(|source| database.read_error(source))?;
-            return Ok((Self { connection, max_cleared: MAX_CLEARED }, reader.clone()));
+            let clock = read_clock(&connection).map_err(|source| database.read_error(source))?;
+            return Ok((Self { connection, max_cleared: MAX_CLEARED, clock }, reader.clone()));
         }
         let (database, connection) = Database::open(&Location::Memory, FORMAT)?;
-        let store = Self { connection, max_cleared: MAX_CLEARED_IN_MEMORY };
+        let store =
+            Self { connection, max_cleared: MAX_CLEARED_IN_MEMORY, clock: SteadyClock::default() };
         Ok((store, Reader::new(Arc::new(database))))
     }
 
@@ -74,28 +82,7 @@ impl Store {
         board: &mut Board,
         now_ms: u64,
     ) -> rusqlite::Result<Option<Position>> {
-        let connection = &self.connection;
-        let active = connection
-            .prepare(&format!("SELECT {COLUMNS} FROM alert WHERE cleared_ms IS NULL"))?
-            .query_map([], entry)?
-            .collect::<Result<_, _>>()?;
-        let mut ended: Vec<Box<str>> = connection
-            .prepare(
-                "SELECT id FROM alert WHERE cleared_ms IS NOT NULL
-                 ORDER BY cleared_ms DESC, id DESC LIMIT ?1",
-            )?
-            .query_map([RESTORED_CLEARED], |row| row.get(0))?
-            .collect::<Result<_, _>>()?;
-        ended.reverse();
-        let silences = connection
-            .prepare(
-                "SELECT id, host, resource, kind, from_ms, until_ms, asked_by, reason,
-                        timestamp_ms FROM silence",
-            )?
-            .query_map([], silence)?
-            .collect::<Result<_, _>>()?;
-        board.restore(active, ended, silences, now_ms);
-        read_position(connection, "alert_position")
+        restore(&self.connection, board, now_ms)
     }
 
     /// Writes changes in one transaction with their position in the stream.
@@ -132,6 +119,7 @@ impl Store {
 
     /// Deletes old alerts and silences, and cleared alerts above the limit.
     pub(super) fn delete_old(&mut self, now_ms: u64) -> rusqlite::Result<()> {
+        let now_ms = self.clock.follow(now_ms);
         let transaction = begin_write(&mut self.connection)?;
         rules::delete_old(&transaction, now_ms)?;
         let newest_ms: Option<u64> = transaction.query_row(
@@ -155,6 +143,49 @@ impl Store {
         transaction.execute("DELETE FROM silence WHERE until_ms < ?1", [over_ms])?;
         transaction.commit()
     }
+}
+
+fn restore(
+    connection: &Connection,
+    board: &mut Board,
+    now_ms: u64,
+) -> rusqlite::Result<Option<Position>> {
+    let active = connection
+        .prepare(&format!("SELECT {COLUMNS} FROM alert WHERE cleared_ms IS NULL"))?
+        .query_map([], entry)?
+        .collect::<Result<_, _>>()?;
+    let mut ended: Vec<Box<str>> = connection
+        .prepare(
+            "SELECT id FROM alert WHERE cleared_ms IS NOT NULL
+             ORDER BY cleared_ms DESC, id DESC LIMIT ?1",
+        )?
+        .query_map([RESTORED_CLEARED], |row| row.get(0))?
+        .collect::<Result<_, _>>()?;
+    ended.reverse();
+    let silences = connection
+        .prepare(&format!("SELECT {SILENCE_COLUMNS} FROM silence"))?
+        .query_map([], silence)?
+        .collect::<Result<_, _>>()?;
+    board.restore(active, ended, silences, now_ms);
+    read_position(connection, "alert_position")
+}
+
+/// Reads what a server reads at its start.
+pub(crate) fn read_stored(connection: &Connection) -> rusqlite::Result<()> {
+    restore(connection, &mut Board::default(), 0).map(drop)
+}
+
+/// Deletes the alerts and silences whose values are damaged. Returns how many.
+pub(crate) fn delete_unreadable(connection: &Connection) -> rusqlite::Result<usize> {
+    let delete = |table: &str, columns: &str, is_readable: fn(&Row<'_>) -> bool| {
+        let mut all = connection.prepare(&format!("SELECT {columns} FROM {table}"))?;
+        let ids = all.query_map([], |row| (!is_readable(row)).then(|| row.get(0)).transpose())?;
+        let ids: Vec<String> = ids.filter_map(Result::transpose).collect::<Result<_, _>>()?;
+        let delete = format!("DELETE FROM {table} WHERE id = ?1");
+        ids.iter().map(|id| connection.execute(&delete, [id])).sum::<rusqlite::Result<usize>>()
+    };
+    Ok(delete("alert", COLUMNS, |row| entry(row).is_ok())?
+        + delete("silence", SILENCE_COLUMNS, |row| silence(row).is_ok())?)
 }
 
 /// Deletes the cleared alerts of a host that was removed, or gives them to its successor. Active ones
@@ -395,6 +426,9 @@ mod tests {
         assert_eq!(ids(&store), ["old".into()], "the clock jumped by two years");
         write(&mut store, ended("new", later_ms));
         store.delete_old(later_ms).unwrap();
+        assert_eq!(ids(&store).len(), 2, "an alert by the same clock proves nothing");
+        store.clock = SteadyClock::at(later_ms);
+        store.delete_old(later_ms).unwrap();
         assert_eq!(ids(&store), ["new".into()]);
     }
 
@@ -405,7 +439,8 @@ mod tests {
         let limits = Limits { retention: Retention::default(), max_hosts: 10 };
         let mut recorder = Recorder::open(&Location::File(file.clone()), limits).unwrap();
         let connection = Connection::open(file).unwrap();
-        let mut store = Store { connection, max_cleared: MAX_CLEARED };
+        let mut store =
+            Store { connection, max_cleared: MAX_CLEARED, clock: SteadyClock::default() };
         let now_ms = resources_core::service::now_ms();
         let removed_ms = now_ms - 10_000;
         let mut remove = |host: &str, successor: Option<&str>, timestamp_ms| {

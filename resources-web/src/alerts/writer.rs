@@ -9,6 +9,7 @@ use tokio::time::Instant;
 
 use super::board::Board;
 use super::store::Store;
+use crate::history::Reader;
 use crate::live::Live;
 use crate::protocol::AlertsStatus;
 
@@ -17,6 +18,8 @@ use crate::protocol::AlertsStatus;
 pub(super) struct Writer {
     live: Arc<Live>,
     store: Arc<Mutex<Store>>,
+    /// Has the database, which notes damage.
+    reader: Reader,
     /// The last message that the board has.
     position: Option<Position>,
     has_changes: bool,
@@ -29,9 +32,10 @@ pub(super) struct Writer {
 }
 
 impl Writer {
-    pub(super) fn new(store: Store, live: Arc<Live>) -> Self {
+    pub(super) fn new(store: Store, reader: Reader, live: Arc<Live>) -> Self {
         Self {
             live,
+            reader,
             store: Arc::new(Mutex::new(store)),
             position: None,
             has_changes: false,
@@ -89,6 +93,7 @@ impl Writer {
                 }
             }
             Err(error) => {
+                self.reader.database().note(&error);
                 self.next_attempt = Instant::now() + self.backoff.next_wait();
                 self.error = Some(error.to_string().into());
                 // History writes to the same file, and a large batch takes longer than SQLite
@@ -112,6 +117,7 @@ impl Writer {
     /// When that panicked. A failure is retried with the next call.
     pub(super) async fn delete_old(&self) -> Result<(), Failure> {
         if let Err(error) = self.with_store(|store| store.delete_old(now_ms())).await? {
+            self.reader.database().note(&error);
             tracing::debug!(%error, "old alerts could not be deleted");
         }
         Ok(())

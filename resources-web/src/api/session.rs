@@ -144,9 +144,12 @@ pub(super) async fn end(
                         `everywhere`";
         return Err(ApiError::new(StatusCode::FORBIDDEN, sentence));
     }
-    let ended = users.with(move |users| {
-        if everywhere { users.sign_out(&name).map(drop) } else { users.end_session(&id) }
-    });
+    let ended =
+        users.with(
+            move |users| {
+                if everywhere { users.end_sessions(&name) } else { users.end_session(&id) }
+            },
+        );
     ended.await?;
     let cookie = cookie(&state, &headers, "", 0, arrival.way);
     Ok((StatusCode::NO_CONTENT, [(SET_COOKIE, cookie)]).into_response())

@@ -2,16 +2,18 @@
 
 use std::sync::Arc;
 
-use axum::Json;
 use axum::extract::{RawQuery, State};
 use axum::response::IntoResponse;
+use axum::{Extension, Json};
 use resources_core::service::now_ms;
 use serde::Serialize;
 
 use super::query::Query;
+use crate::access::Visitor;
 use crate::error::ApiError;
 use crate::history::HistoryState;
 use crate::history::read::Overview;
+use crate::protocol::StorageProblem;
 use crate::server::AppState;
 
 #[derive(Serialize)]
@@ -21,18 +23,27 @@ struct Answer {
     #[serde(flatten)]
     overview: Overview,
     behind_ms: Option<u64>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    storage: Vec<StorageProblem>,
 }
 
 pub(super) async fn status(
     State(state): State<Arc<AppState>>,
+    Extension(visitor): Extension<Visitor>,
     RawQuery(sent): RawQuery,
 ) -> Result<impl IntoResponse, ApiError> {
     Query::parse(sent.as_deref(), &[])?;
+    let mut storage = state.live.alerts(|board| board.storage().to_vec());
+    storage.iter_mut().filter(|_| visitor.is_link).for_each(StorageProblem::hide_cause);
     let history = &state.history;
     let overview = match history.reader() {
-        Some(reader) => reader.read(Overview::read).await?,
+        Some(reader) => match reader.read(Overview::read).await {
+            // This answer is where programs learn of the damage.
+            Err(_) if reader.database().damage().is_some() => Overview::default(),
+            overview => overview?,
+        },
         None => Overview::default(),
     };
     let state = history.state().borrow().clone();
-    Ok(Json(Answer { state, overview, behind_ms: history.behind_ms(now_ms()) }))
+    Ok(Json(Answer { state, overview, behind_ms: history.behind_ms(now_ms()), storage }))
 }

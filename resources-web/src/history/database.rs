@@ -1,7 +1,7 @@
 //! The database of history and alerts.
 
 use resources_core::bus::Position;
-use resources_store::{Format, position_from_columns, position_to_columns};
+use resources_store::{Format, Json, SteadyClock, position_from_columns, position_to_columns};
 use rusqlite::{Connection, OptionalExtension as _};
 
 /// History and alerts share a file.
@@ -19,6 +19,7 @@ pub(crate) const FORMAT: &Format = &Format {
         ),
         include_str!("version_4.sql"),
         include_str!("version_5.sql"),
+        include_str!("version_6.sql"),
     ],
     // A batch adds a row to every series, and so writes a page of each. With small pages the disk
     // does not write far more than was added.
@@ -51,4 +52,20 @@ pub(crate) fn write_position(
         ))?
         .execute(position_to_columns(Some(position)))
         .map(drop)
+}
+
+/// Reads the clock that decides what is old. In an older file it stands at the last write.
+pub(crate) fn read_clock(connection: &Connection) -> rusqlite::Result<SteadyClock> {
+    let stored =
+        connection.query_row("SELECT state FROM clock", [], |row| row.get(0)).optional()?;
+    if let Some(Json(clock)) = stored {
+        return Ok(clock);
+    }
+    let written_ms: Option<u64> =
+        connection.query_row("SELECT max(seen_ms) FROM run", [], |row| row.get(0))?;
+    Ok(written_ms.map(SteadyClock::at).unwrap_or_default())
+}
+
+pub(super) fn write_clock(connection: &Connection, clock: SteadyClock) -> rusqlite::Result<()> {
+    connection.prepare_cached("REPLACE INTO clock VALUES (1, ?1)")?.execute([Json(clock)]).map(drop)
 }

@@ -75,9 +75,12 @@ impl Reader {
             let idle = shared.idle().pop();
             let connection = match idle {
                 Some(connection) => connection,
-                None => shared.database.open_reader()?,
+                None => shared
+                    .database
+                    .open_reader()
+                    .inspect_err(|error| shared.database.note(error))?,
             };
-            let outcome = work(&connection);
+            let outcome = work(&connection).inspect_err(|error| shared.database.note(error));
             // A connection that failed, or is still inside a transaction, is not used again.
             if outcome.is_ok() && connection.is_autocommit() {
                 shared.idle().push(connection);

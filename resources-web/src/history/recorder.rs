@@ -11,11 +11,12 @@ use std::sync::Arc;
 use bytes::Bytes;
 use resources_core::bus::Position;
 use resources_core::contract::{Analysis, Kind, Removal};
-use resources_store::{Database, Location, OpenError, begin_write};
+use resources_store::{Database, Location, OpenError, SteadyClock, begin_write};
 use rusqlite::Connection;
 
-use super::database::{FORMAT, read_position, write_position};
+use super::database::{FORMAT, read_clock, read_position, write_clock, write_position};
 use super::retention::{Sweep, delete_old_rows};
+use super::room::{Need, Room};
 use super::series::each_series;
 use super::tier::Retention;
 use host::{Host, SeriesNames};
@@ -73,7 +74,9 @@ pub struct Recorder {
     position: Option<Position>,
     /// Time of the newest sample since the start, by its host's clock.
     newest_ms: Option<u64>,
+    clock: SteadyClock,
     sweep: Sweep,
+    room: Room,
     counts: Counts,
     /// Reused for the names of series.
     name: String,
@@ -115,7 +118,11 @@ impl Recorder {
         let position =
             read_position(&connection, "position").map_err(|error| database.read_error(error))?;
         let host_count = count_hosts(&connection).map_err(|error| database.read_error(error))?;
+        let clock = read_clock(&connection).map_err(|error| database.read_error(error))?;
+        let room = Room::open(&connection).map_err(|error| database.read_error(error))?;
         Ok(Self {
+            clock,
+            room,
             connection,
             database: Arc::new(database),
             limits,
@@ -205,11 +212,11 @@ impl Recorder {
         Ok(())
     }
 
-    /// The time that decides which rows are old: that of our clock, unless it is far ahead of every
-    /// sample. Then the clock is wrong, and all of history would be deleted. `None` before the
-    /// first sample.
-    fn retention_now_ms(&self, now_ms: u64) -> Option<u64> {
-        Some(now_ms.min(self.newest_ms?.saturating_add(MAX_AHEAD_MS)))
+    /// The time that decides which rows are old: that of our clock, unless it has jumped or is far
+    /// ahead of every sample. Then it may be wrong, and all of history would be deleted. `None`
+    /// before the first sample.
+    fn retention_now_ms(&mut self, now_ms: u64) -> Option<u64> {
+        Some(self.clock.follow(now_ms).min(self.newest_ms?.saturating_add(MAX_AHEAD_MS)))
     }
 
     /// Whether a sample of this time can be kept.
@@ -330,6 +337,7 @@ impl Recorder {
         write::rollups(&transaction, &self.hosts, &self.limits.retention, by_ms)?;
         write::processes(&transaction, &self.hosts, &self.limits.retention, by_ms)?;
         write::runs(&transaction, &self.hosts, now_ms)?;
+        write_clock(&transaction, self.clock)?;
         // For the next process, which has nothing of a database in memory.
         if !self.database.is_in_memory() {
             write::latest(&transaction, &self.hosts, now_ms)?;
@@ -351,7 +359,7 @@ impl Recorder {
     }
 
     /// Whether there is nothing to delete for a while.
-    pub(super) fn is_swept(&self, now_ms: u64) -> bool {
+    pub(super) fn is_swept(&mut self, now_ms: u64) -> bool {
         self.retention_now_ms(now_ms).is_none_or(|by_ms| self.sweep.is_paused(by_ms))
     }
 
@@ -373,6 +381,16 @@ impl Recorder {
         delete_old_rows(&mut self.connection, &self.limits.retention, by_ms)
     }
 
+    /// Deletes a few rows that are not old yet, also while a batch waits. Says whether there were any.
+    pub(super) fn shrink(&mut self, need: Need, now_ms: u64) -> rusqlite::Result<bool> {
+        let by_ms = self.retention_now_ms(now_ms).unwrap_or_else(|| self.clock.limit(now_ms));
+        self.room.step(&mut self.connection, need, by_ms)
+    }
+
+    pub(super) const fn room(&self) -> &Room {
+        &self.room
+    }
+
     /// Deletes a few old rows. Does nothing while a batch waits, or before the first sample.
     ///
     /// # Errors
@@ -380,7 +398,8 @@ impl Recorder {
     pub fn sweep(&mut self, now_ms: u64) -> rusqlite::Result<()> {
         let by_ms = self.retention_now_ms(now_ms).filter(|_| !self.has_batch());
         let Some(by_ms) = by_ms else { return Ok(()) };
-        let deleted = self.sweep.step(&mut self.connection, &self.limits.retention, by_ms)?;
+        let deleted = self.sweep.step(&mut self.connection, &self.limits.retention, by_ms);
+        let deleted = deleted.inspect_err(|error| self.sweep.skip_damage(error, by_ms))?;
         if deleted.is_empty() {
             return Ok(());
         }
@@ -391,6 +410,12 @@ impl Recorder {
         }
         self.range_count = self.hosts.values().map(Host::range_count).sum();
         Ok(())
+    }
+
+    /// Lets the time until `now_ms` pass, for tests.
+    #[cfg(test)]
+    pub(super) const fn run_until(&mut self, now_ms: u64) {
+        self.clock = SteadyClock::at(now_ms);
     }
 
     /// The connection that writes, for tests that limit its room.

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use resources_store::begin_write;
+use resources_store::{begin_write, is_damage};
 use rusqlite::{Connection, OptionalExtension as _, Transaction};
 
 use super::tier::{Retention, Tier};
@@ -104,6 +104,16 @@ impl Sweep {
         Ok(deleted)
     }
 
+    /// Skips the table in which a step failed with `error`, if that is damaged: others still grow.
+    pub(super) fn skip_damage(&mut self, error: &rusqlite::Error, now_ms: u64) {
+        if is_damage(error) {
+            self.stage = match self.stage {
+                Stage::Series(tier, _) => Stage::Series(tier + 1, BEFORE_ALL),
+                _ => Stage::Paused(now_ms.saturating_add(PAUSE.as_secs() * 1_000)),
+            };
+        }
+    }
+
     /// Whether it pauses between two walks.
     pub(super) const fn is_paused(&self, now_ms: u64) -> bool {
         matches!(self.stage, Stage::Paused(until_ms) if now_ms < until_ms)
@@ -130,6 +140,62 @@ pub(super) fn delete_old_rows(
     Ok(())
 }
 
+/// A walk that deletes the rows of one tier before a time, to make room.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Cut {
+    pub(super) tier: Tier,
+    pub(super) before_s: u64,
+    stage: Stage,
+}
+
+impl Cut {
+    pub(super) const fn new(tier: Tier, before_s: u64) -> Self {
+        Self { tier, before_s, stage: Stage::Series(tier as usize, BEFORE_ALL) }
+    }
+
+    /// Deletes a few rows, and returns the rest of the walk. Lists of processes go with the minutes.
+    pub(super) fn step(self, transaction: &Transaction<'_>) -> rusqlite::Result<Option<Self>> {
+        let none =
+            Retention { ten_seconds: Duration::ZERO, minute: Duration::ZERO, hour: Duration::ZERO };
+        let before_ms = self.before_s * 1_000;
+        let next = match self.stage {
+            Stage::Series(tier, after) => series(transaction, tier, after, &none, before_ms)?,
+            Stage::Processes(after) => processes(transaction, after, &none, before_ms)?,
+            other => other,
+        };
+        let stage = match next {
+            Stage::Series(tier, _) if tier == self.tier as usize => next,
+            Stage::Series(..) if self.tier == Tier::Minute => Stage::Processes(i64::MIN),
+            Stage::Processes(_) => next,
+            _ => return Ok(None),
+        };
+        Ok(Some(Self { stage, ..self }))
+    }
+}
+
+/// Start of the oldest bucket of `tier`, of any series.
+pub(super) fn oldest_s(connection: &Connection, tier: Tier) -> rusqlite::Result<Option<u64>> {
+    let mut next = connection.prepare_cached(&next_series(tier))?;
+    let (mut after, mut oldest_s) = (BEFORE_ALL, None);
+    while let Some((host_id, resource_id, bucket_s)) =
+        next.query_row(after, |row| row.try_into()).optional()?
+    {
+        after = (host_id, resource_id);
+        oldest_s = Some(oldest_s.map_or(bucket_s, |oldest_s: u64| oldest_s.min(bucket_s)));
+    }
+    Ok(oldest_s)
+}
+
+/// Finds the next series and its oldest bucket, by primary key.
+fn next_series(tier: Tier) -> String {
+    format!(
+        "SELECT host_id, resource_id, bucket_s FROM {}
+         WHERE (host_id, resource_id) > (?1, ?2)
+         ORDER BY host_id, resource_id, bucket_s LIMIT 1",
+        tier.table()
+    )
+}
+
 /// Deletes the old rows of the next few series of a tier.
 fn series(
     transaction: &Transaction<'_>,
@@ -142,12 +208,7 @@ fn series(
         return Ok(Stage::Processes(i64::MIN));
     };
     let table = tier.table();
-    // The next series and its oldest bucket, by primary key.
-    let mut next = transaction.prepare_cached(&format!(
-        "SELECT host_id, resource_id, bucket_s FROM {table}
-         WHERE (host_id, resource_id) > (?1, ?2)
-         ORDER BY host_id, resource_id, bucket_s LIMIT 1"
-    ))?;
+    let mut next = transaction.prepare_cached(&next_series(tier))?;
     let mut delete = transaction.prepare_cached(&format!(
         "DELETE FROM {table} WHERE host_id = ?1 AND resource_id = ?2 AND bucket_s < ?3"
     ))?;
@@ -306,10 +367,19 @@ fn free_pages(connection: &Connection) -> rusqlite::Result<()> {
     if free < MIN_FREE_PAGES + count("page_count")? / 4 {
         return Ok(());
     }
-    // It frees a page for each row that is read.
-    let mut vacuum =
-        connection.prepare(&format!("PRAGMA incremental_vacuum({MAX_FREED_PAGES})"))?;
-    let mut pages = vacuum.query([])?;
-    while pages.next()?.is_some() {}
-    Ok(())
+    return_pages(connection).map(drop)
+}
+
+/// Returns a few free pages to the system, except those that stay for new rows. Says whether there
+/// were any.
+pub(super) fn return_pages(connection: &Connection) -> rusqlite::Result<bool> {
+    let free: u64 = connection.pragma_query_value(None, "freelist_count", |row| row.get(0))?;
+    let count = free.saturating_sub(MIN_FREE_PAGES).min(MAX_FREED_PAGES.into());
+    if count > 0 {
+        // It frees a page for each row that is read.
+        let mut vacuum = connection.prepare(&format!("PRAGMA incremental_vacuum({count})"))?;
+        let mut pages = vacuum.query([])?;
+        while pages.next()?.is_some() {}
+    }
+    Ok(count > 0)
 }

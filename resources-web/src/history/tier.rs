@@ -36,6 +36,15 @@ impl Tier {
         time_s - time_s % self.width_s()
     }
 
+    /// Its buckets, for people.
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::TenSeconds => "10-second values",
+            Self::Minute => "minute values",
+            Self::Hour => "hourly values",
+        }
+    }
+
     /// The table of this tier.
     #[must_use]
     pub const fn table(self) -> &'static str {

@@ -1,19 +1,21 @@
 //! The thread that writes history.
 
 use std::ops::RangeInclusive;
+use std::path::Path;
 use std::sync::LazyLock;
 use std::time::Duration;
 
 use resources_core::bus::Delivery;
 use resources_core::service::now_ms;
 use resources_core::telemetry::metrics::{self, Counter, Gauge, Histogram};
-use resources_store::{Chunk, Stopped, batch_time, retry};
+use resources_store::{Chunk, Disk, Stopped, batch_time, lacks_room, retry};
 use rusqlite::ErrorCode;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
 use tokio_util::sync::CancellationToken;
 
 use super::recorder::{Counts, Recorder};
+use super::room::{Need, Reserve};
 use super::{HistoryState, Progress};
 
 /// How long a batch stays open: all its samples share the cost of one write.
@@ -28,6 +30,9 @@ const SWEEP_SHARE: u32 = 10;
 
 /// How long deleting may take at a time.
 const LONGEST_SWEEP: Duration = Duration::from_secs(2);
+
+/// How long deleting to make room may take at a time.
+const LONGEST_SHRINK: Duration = Duration::from_secs(1);
 
 /// How often skipped samples are summed up in the log.
 const SUMMARY_EVERY: Duration = Duration::from_secs(60);
@@ -61,6 +66,8 @@ pub(super) struct Writer {
     /// How long the last batch took to write.
     last_write: Duration,
     last_sweep: Instant,
+    /// See [`Disk::broker_limit`].
+    pub(super) broker_limit: u64,
     #[cfg(test)]
     pub(super) before_each_attempt: Option<BeforeEachAttempt>,
 }
@@ -85,6 +92,7 @@ impl Writer {
             stop,
             last_write: Duration::ZERO,
             last_sweep: Instant::now(),
+            broker_limit: 0,
             #[cfg(test)]
             before_each_attempt: None,
         }
@@ -109,18 +117,21 @@ impl Writer {
         let mut due = Instant::now();
         loop {
             tokio::select! {
-                chunk = chunks.recv() => {
-                    let Some(Chunk { deliveries, .. }) = chunk else { break };
-                    WAITING.sub(i64::try_from(deliveries.len()).unwrap_or(i64::MAX));
-                    if !self.recorder.has_batch() {
-                        due = Instant::now() + batch_time(self.last_write, &BATCH_TIME);
-                    }
-                    self.receive(&deliveries).await?;
-                }
-                () = sleep_until(due), if self.recorder.has_batch() => self.commit().await?,
-                _ = sweep.tick() => self.sweep(),
-                _ = summary.tick() => self.log_summary(),
+                           chunk = chunks.recv() => {
+                               let Some(Chunk { deliveries, .. }) = chunk else { break };
+                               WAITING.sub(i64::try_from(deliveries.len()).unwrap_or(i64::MAX));
+                               if !self.recorder.has_batch() {
+                                   due = Instant::now() + batch_time(self.last_write, &BATCH_TIME);
+                               }
+                               self.receive(&deliveries).await?;
+                           }
+                           () = sleep_until(due), if self.recorder.has_batch() => self.commit().await?,
+                           _ = sweep.tick() => {
+            self.keep_room();
+            self.sweep();
             }
+                           _ = summary.tick() => self.log_summary(),
+                       }
         }
         self.commit().await
     }
@@ -184,9 +195,14 @@ impl Writer {
             match &result {
                 Ok(()) => set_state(state, HistoryState::On),
                 Err(error) => {
-                    let reason = reason(error, recorder.is_in_memory()).into();
+                    recorder.database().note(error);
+                    let is_full = match recorder.database().file() {
+                        Some(file) => lacks_room(error, file),
+                        None => error.sqlite_error_code() == Some(ErrorCode::DiskFull),
+                    };
+                    let reason = reason(error, is_full, recorder.is_in_memory()).into();
                     set_state(state, HistoryState::Lagging { reason });
-                    if error.sqlite_error_code() == Some(ErrorCode::DiskFull) {
+                    if is_full {
                         make_room(recorder, progress);
                     }
                 }
@@ -194,6 +210,22 @@ impl Writer {
             result
         })
         .await
+    }
+
+    /// Deletes history while the disk is nearly full, and otherwise keeps the reserve.
+    fn keep_room(&mut self) {
+        let Some(file) = self.recorder.database().file().map(Path::to_owned) else { return };
+        let begun = Instant::now();
+        while let Some(disk) =
+            Disk::of(&file, self.broker_limit).filter(|_| begun.elapsed() < LONGEST_SHRINK)
+        {
+            if disk.free_bytes >= disk.scarce_bytes() && !self.recorder.room().is_cutting() {
+                return Reserve::of(&file).keep(disk);
+            }
+            if !shrink(&mut self.recorder, Need::Scarce, &self.progress) {
+                return;
+            }
+        }
     }
 
     /// Deletes a few old rows, for a share of the time since the last call; nothing while a batch
@@ -208,6 +240,7 @@ impl Writer {
         let share = (since / SWEEP_SHARE).min(LONGEST_SWEEP);
         while !self.recorder.is_swept(now_ms()) && begun.elapsed() < share {
             if let Err(error) = self.recorder.sweep(now_ms()) {
+                self.recorder.database().note(&error);
                 tracing::debug!(%error, "old history could not be deleted");
                 return;
             }
@@ -253,13 +286,37 @@ impl Writer {
     }
 }
 
-/// Deletes old rows although a batch is open. Deleting needs a little room of its own; on a disk
-/// without any nothing is deleted.
+/// Makes room for a batch that found none: gives up the reserve, or else deletes the rows that are
+/// old, and on a full disk others, too.
 fn make_room(recorder: &mut Recorder, progress: &watch::Sender<Progress>) {
+    let file = recorder.database().file();
+    if file.and_then(|file| Disk::of(file, 0)).is_some_and(|disk| disk.is_full()) {
+        let has_released = file.is_some_and(|file| Reserve::of(file).release());
+        let begun = Instant::now();
+        // One cut at a time: the batch may fit after it.
+        while !has_released
+            && shrink(recorder, Need::Full, progress)
+            && recorder.room().is_cutting()
+            && begun.elapsed() < LONGEST_SHRINK
+        {}
+        return;
+    }
     if let Err(error) = recorder.make_room(now_ms()) {
         tracing::debug!(%error, "no room could be made");
     }
     progress.send_modify(|progress| progress.retention = recorder.retention());
+}
+
+/// One step of deleting history that is not old yet. Returns whether another one may follow.
+fn shrink(recorder: &mut Recorder, need: Need, progress: &watch::Sender<Progress>) -> bool {
+    let shrunk = recorder.shrink(need, now_ms());
+    progress.send_modify(|progress| progress.cuts = recorder.room().cuts);
+    shrunk.unwrap_or_else(|error| {
+        let database = recorder.database();
+        database.note(&error);
+        tracing::debug!(%error, "no room could be made");
+        database.file().is_some_and(|file| lacks_room(&error, file) && Reserve::of(file).release())
+    })
 }
 
 /// Sets the state, and logs it when it changed.
@@ -275,12 +332,15 @@ fn set_state(state: &watch::Sender<HistoryState>, now: HistoryState) {
     }
 }
 
-fn reason(error: &rusqlite::Error, is_in_memory: bool) -> String {
+fn reason(error: &rusqlite::Error, is_full: bool, is_in_memory: bool) -> String {
     match error.sqlite_error_code() {
-        Some(ErrorCode::DiskFull) if is_in_memory => {
+        _ if is_full && is_in_memory => {
             "its share of the memory is full; give --history a file".to_owned()
         }
-        Some(ErrorCode::DiskFull) => "there is no room to write it".to_owned(),
+        _ if is_full => "the disk is full, so there is no room to write it".to_owned(),
+        Some(ErrorCode::DatabaseCorrupt | ErrorCode::NotADatabase) => {
+            "its file is damaged; run `resources repair`".to_owned()
+        }
         Some(ErrorCode::DatabaseBusy) => "another program holds the database".to_owned(),
         _ => error.to_string(),
     }

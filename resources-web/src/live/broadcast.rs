@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use futures_util::future::OptionFuture;
 use resources_core::service::now_ms;
+use resources_store::SteadyClock;
 use tokio::time::{Instant, MissedTickBehavior, sleep_until};
 use tokio_util::sync::CancellationToken;
 
@@ -27,6 +28,7 @@ impl Live {
         let forget_after_ms = u64::try_from(forget_after.as_millis()).unwrap_or(u64::MAX);
         let mut forget = tokio::time::interval(FORGET_EVERY);
         forget.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut clock = SteadyClock::default();
         let mut pushed_at: Option<Instant> = None;
         // Set while a batch waits for its time.
         let mut due: Option<Instant> = None;
@@ -59,7 +61,7 @@ impl Live {
                     Some(Message::Pipeline { number, server_time_ms: now_ms(), pipeline })
                 }),
                 _ = forget.tick() => {
-                    self.forget_unseen_since(now_ms().saturating_sub(forget_after_ms));
+                    self.forget_unseen_since(clock.follow(now_ms()).saturating_sub(forget_after_ms));
                 }
             }
         }

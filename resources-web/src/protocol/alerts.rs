@@ -5,7 +5,7 @@ use resources_core::contract::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::Alerting;
+use super::{Alerting, StorageProblem};
 
 /// Most active alerts that a page is sent: the newest.
 pub const MAX_ACTIVE: usize = 1_000;
@@ -28,6 +28,10 @@ pub struct Alerts {
     /// Whether new alerts would be raised.
     #[serde(default)]
     pub alerting: Alerting,
+    /// What is wrong with the server's own disk and files.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(test, ts(as = "Option<Vec<StorageProblem>>", optional))]
+    pub storage: Vec<StorageProblem>,
     /// Active alerts that are neither acknowledged nor silenced.
     pub count: u64,
     /// All active alerts, including acknowledged and silenced ones.
@@ -67,6 +71,7 @@ impl Alerts {
     /// Removes why notifications failed, for an access link.
     pub(crate) fn hide_causes(&mut self) {
         self.alerting.hide_causes();
+        self.storage.iter_mut().for_each(StorageProblem::hide_cause);
         self.active.iter_mut().flatten().chain(&mut self.changed).for_each(AlertEntry::hide_cause);
     }
 }

@@ -2,12 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
-use resources_store::{OpenError, SharedFormat, begin_write, open_shared};
+use resources_store::{Location, OpenError, SharedFormat, begin_write, open_shared};
 use rusqlite::{Connection, OptionalExtension as _, Row};
 
+use super::unwritten::Unwritten;
 use super::{Account, AccountKind, Digest, HashedPassword, Mark, Role, Secret, is_same_name};
 
-const FORMAT: SharedFormat = SharedFormat {
+pub(super) const FORMAT: SharedFormat = SharedFormat {
     // "RUse"
     application_id: 0x5255_7365,
     versions: &[include_str!("version_1.sql")],
@@ -19,8 +20,9 @@ const MAX_BROWSERS: u32 = 1_000;
 /// The file of users, opened.
 #[derive(Debug)]
 pub struct Users {
-    connection: Connection,
-    path: PathBuf,
+    pub(super) connection: Connection,
+    pub(super) path: PathBuf,
+    pub(super) unwritten: Unwritten,
 }
 
 /// What became of an account that was to be removed.
@@ -46,7 +48,7 @@ pub(crate) struct Holder {
 }
 
 /// What a browser signs in with.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) enum Proof {
     /// The name of a user, and the hash that their password matched.
     Password(Box<str>, HashedPassword),
@@ -60,7 +62,23 @@ impl Users {
     /// # Errors
     /// See [`OpenError`].
     pub fn open(path: &Path) -> Result<Self, OpenError> {
-        open_shared(path, &FORMAT).map(|connection| Self { connection, path: path.to_owned() })
+        let connection = open_shared(path, &FORMAT).map_err(|error| match error {
+            OpenError::Foreign { reason, .. }
+                if Mark::of(path) == Some(Mark::Required) && reason == OpenError::NO_DATABASE =>
+            {
+                let reason = "its header is overwritten".to_owned();
+                OpenError::Damaged { location: Location::File(path.to_owned()), reason }
+            }
+            error => error,
+        })?;
+        Ok(Self { connection, path: path.to_owned(), unwritten: Unwritten::default() })
+    }
+
+    /// No users, in place of a new file at `path` that the disk has no room for.
+    pub(crate) fn empty(path: &Path) -> rusqlite::Result<Self> {
+        let connection = Connection::open_in_memory()?;
+        connection.execute_batch(&FORMAT.versions.concat())?;
+        Ok(Self { connection, path: path.to_owned(), unwritten: Unwritten::default() })
     }
 
     /// Whether anybody has to sign in.
@@ -237,15 +255,14 @@ impl Users {
         Ok(alike.map(|(_, role)| *role).fold(highest, Role::min))
     }
 
-    /// Signs a browser in until `ends_ms`, or until the end of its link. Returns `None` when the
-    /// account was removed or its password changed meanwhile.
-    pub(crate) fn sign_in(
+    /// Writes a session, unless `proof` no longer holds.
+    pub(super) fn write_session(
         &mut self,
         proof: &Proof,
         session: &Digest,
         now_ms: u64,
         ends_ms: u64,
-    ) -> rusqlite::Result<Option<Holder>> {
+    ) -> rusqlite::Result<()> {
         let transaction = begin_write(&mut self.connection)?;
         // Nobody uses a session after its end, so they would pile up.
         transaction.execute("DELETE FROM session WHERE ends_ms <= ?1", [now_ms])?;
@@ -264,7 +281,7 @@ impl Users {
             )?,
         };
         if begun == 0 {
-            return Ok(None);
+            return Ok(());
         }
         transaction.execute(
             "DELETE FROM session WHERE id IN (
@@ -273,20 +290,21 @@ impl Users {
                  ORDER BY begun_ms DESC LIMIT -1 OFFSET ?2)",
             (session, MAX_BROWSERS),
         )?;
-        transaction.commit()?;
-        self.session(session, now_ms)
+        transaction.commit()
     }
 
-    /// Who is signed in with this session; `None` after its end.
-    pub(crate) fn session(&self, id: &Digest, now_ms: u64) -> rusqlite::Result<Option<Holder>> {
+    pub(super) fn read_session(
+        &self,
+        id: &Digest,
+        now_ms: u64,
+    ) -> rusqlite::Result<Option<Holder>> {
         let session = "SELECT name, role, session.ends_ms, kind = 'link'
                        FROM session JOIN account ON name = account
                        WHERE id = ?1 AND session.ends_ms > ?2";
         self.connection.prepare_cached(session)?.query_row((id, now_ms), holder).optional()
     }
 
-    /// Ends a session.
-    pub(crate) fn end_session(&self, id: &Digest) -> rusqlite::Result<()> {
+    pub(super) fn delete_session(&self, id: &Digest) -> rusqlite::Result<()> {
         self.connection.execute("DELETE FROM session WHERE id = ?1", [id]).map(drop)
     }
 
@@ -298,6 +316,6 @@ impl Users {
     }
 }
 
-fn holder(row: &Row<'_>) -> rusqlite::Result<Holder> {
+pub(super) fn holder(row: &Row<'_>) -> rusqlite::Result<Holder> {
     Ok(Holder { name: row.get(0)?, role: row.get(1)?, ends_ms: row.get(2)?, is_link: row.get(3)? })
 }

@@ -53,6 +53,7 @@
 
   p {
     margin: 0;
+    overflow-wrap: anywhere;
   }
 
   strong {

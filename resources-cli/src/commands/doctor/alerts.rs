@@ -30,6 +30,7 @@ pub(super) async fn check(config: &BusConfig, last: Vec<Delivery>, findings: &mu
 pub(super) fn judge_seen(seen: &[Delivery], findings: &mut Findings) {
     let decode = |delivery: &Delivery| AlertMessage::decode(&delivery.topic, &delivery.body).ok();
     let alerts: Vec<_> = seen.iter().filter_map(decode).collect();
+    super::storage::judge_alerts(&alerts, findings);
     judge(&alerts, newest_event(seen).as_deref(), now_ms(), findings);
 }
 

@@ -7,8 +7,17 @@ use crate::http::ApiClient;
 
 /// Returns whether the server serves anybody.
 pub(super) async fn check(client: &ApiClient, findings: &mut Findings) -> bool {
-    // A server that does not answer is a finding of the other checks.
-    let Ok(login) = client.get::<Login>(&["api", "v1", "session"]).await else { return true };
+    let login = match client.get::<Login>(&["api", "v1", "session"]).await {
+        Ok(login) => login,
+        Err(error) if error.to_string().contains("the file of users") => {
+            let words = error.to_string();
+            let (cause, remedy) = words.rsplit_once("; ").unwrap_or((&words, "see its log"));
+            findings.wrong("sign-in", cause, remedy);
+            return false;
+        }
+        // A server that does not answer is a finding of the other checks.
+        Err(_) => return true,
+    };
     judge(&login, findings);
     login.state != LoginState::NoUsers
 }

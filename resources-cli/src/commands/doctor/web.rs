@@ -63,6 +63,7 @@ pub(super) async fn check(client: &ApiClient, config: &BusConfig, findings: &mut
         return;
     }
     judge(client.get(&["api", "v1", "history"]).await, findings);
+    super::storage::check(client, findings).await;
     check_alerts(client, findings).await;
     match known {
         Ok(known) => {

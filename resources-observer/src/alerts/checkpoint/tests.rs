@@ -255,7 +255,41 @@ fn an_unreadable_state_is_reported_as_damaged() {
         .unwrap()
         .execute_batch("REPLACE INTO fleet (id, state) VALUES (1, x'6e6f')")
         .unwrap();
-    assert!(refused(&path).contains("damaged"));
+    let judge = open(&path);
+    assert!(matches!(judge.checkpoint.displaced(), Some(Displaced::Damaged(_))));
+    drop(judge);
+    assert!(REPAIR.examine(&path).unwrap().is_some());
+    REPAIR.repair(&path, "now").unwrap();
+    assert_eq!(open(&path).checkpoint.displaced(), None);
+}
+
+#[tokio::test]
+async fn alerts_are_raised_while_the_disk_is_full() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut judge = open(&folder.path().join("state.sqlite"));
+    judge.checkpoint.state.connection().execute_batch("PRAGMA max_page_count = 1").unwrap();
+    stream(300).await.iter().for_each(|delivery| judge.judge(delivery, 2_000));
+    judge.store().unwrap();
+    assert_eq!(judge.checkpoint.displaced(), Some(&Displaced::DiskFull));
+    assert_eq!(judge.checkpoint.alerts(0, 1_000).unwrap().len(), 100);
+}
+
+#[tokio::test]
+async fn a_clock_years_ahead_forgets_no_host_also_after_a_restart() {
+    const YEAR_MS: u64 = 365 * 24 * 3_600_000;
+    let folder = tempfile::tempdir().unwrap();
+    let location = Location::File(folder.path().join("state.sqlite"));
+    let rules = || Rules::parse("r.toml", "default.expected_offline = true").unwrap();
+    let mut judge = Judge::open(rules(), &location).unwrap();
+    judge.judge(&stream(4).await[3], 5_000);
+    judge.tick(5_000);
+    for year in [10, 20] {
+        (0..60).for_each(|second| judge.tick(year * YEAR_MS + second * 1_000));
+        assert_eq!(judge.engine.host_count(), 1);
+        judge.store().unwrap();
+        drop(judge);
+        judge = Judge::open(rules(), &location).unwrap();
+    }
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! All hosts together, and the pipeline from them to here.
 
+use resources_store::SteadyClock;
 use serde::{Deserialize, Serialize};
 
 use super::alert_slot::AlertSlot;
@@ -26,6 +27,8 @@ pub(super) const BACKLOG_READ_MS: u64 = 10_000;
 pub(in crate::alerts) struct Fleet {
     /// The last tick.
     pub(super) ticked_ms: u64,
+    /// Decides what is old enough to be forgotten.
+    pub(super) steady: SteadyClock,
     /// When a host last sent something newer than all before it.
     #[serde(rename = "heard_ms")]
     pub(super) received_ms: u64,

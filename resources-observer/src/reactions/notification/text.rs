@@ -152,6 +152,8 @@ enum Failed<'a> {
     Service,
     SharedName,
     Reaction(&'a str),
+    HubDisk,
+    HubDatabase,
 }
 
 impl<'a> Failed<'a> {
@@ -160,6 +162,8 @@ impl<'a> Failed<'a> {
         match resource.strip_prefix(AlertMessage::FAILING_REACTION) {
             Some(reaction) => Self::Reaction(reaction),
             None if resource == AlertMessage::SHARED_NAME => Self::SharedName,
+            None if resource == AlertMessage::HUB_DISK => Self::HubDisk,
+            None if resource == AlertMessage::HUB_DATABASE => Self::HubDatabase,
             None => Self::Service,
         }
     }
@@ -180,6 +184,8 @@ fn problem(alert: &Alert, name: &str) -> String {
             Failed::Service => format!("{name} failed"),
             Failed::SharedName => "two machines use this name".to_owned(),
             Failed::Reaction(reaction) => format!("notifications to {reaction} keep failing"),
+            Failed::HubDisk => "the hub's disk is nearly full".to_owned(),
+            Failed::HubDatabase => "a database of the hub is damaged".to_owned(),
         },
         AlertKind::Silent => "no samples".to_owned(),
         AlertKind::Stopped => "the tracker was stopped".to_owned(),
@@ -206,7 +212,8 @@ fn raised(alert: &AlertMessage, details: &AlertDetails, since: &str) -> String {
         (AlertKind::Pipeline, _) if alert.note.is_some() => {
             format!("no host can be watched since {since}")
         }
-        (AlertKind::Failed, Failed::Reaction(_)) | (AlertKind::Pipeline, _) => {
+        (AlertKind::Failed, Failed::Reaction(_) | Failed::HubDisk | Failed::HubDatabase)
+        | (AlertKind::Pipeline, _) => {
             format!("{problem} since {since}")
         }
         (AlertKind::Silent, _) => format!("{host} sends no samples since {since}"),
@@ -226,6 +233,8 @@ fn recovered(alert: &AlertMessage, details: &AlertDetails) -> String {
             Failed::Service => format!("{host}: {name} is no longer failed"),
             Failed::SharedName => format!("{host}: only one machine uses this name"),
             Failed::Reaction(reaction) => format!("notifications to {reaction} arrive again"),
+            Failed::HubDisk => "the hub's disk has room again".to_owned(),
+            Failed::HubDatabase => "the hub's database is repaired".to_owned(),
         },
         AlertKind::Silent => format!("{host} sends samples again"),
         AlertKind::Stopped => format!("{host}: the tracker runs again"),

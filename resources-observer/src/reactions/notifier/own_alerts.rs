@@ -1,11 +1,13 @@
-//! Alerts about alerting itself: a reaction that keeps failing, and a broker that is away while the
-//! engine has no host to miss. They go to the router at once, and to the stream when that is possible.
+//! Alerts about alerting itself: a reaction that keeps failing, a broker that is away while the
+//! engine has no host to miss, a full disk and a damaged state. They go to the router at once, and
+//! to the stream when that is possible.
 
 use std::collections::VecDeque;
 
 use resources_core::contract::{
     Alert, AlertKind, AlertMessage, AlertState, EndReason, HostName, TraceParent,
 };
+use resources_store::Disk;
 use serde::{Deserialize, Serialize};
 
 use super::Notifier;
@@ -95,6 +97,38 @@ impl Notifier {
                 self.clear_own(own.alert.clone(), reason, now_ms);
             }
             (BrokerState::Works | BrokerState::Unknown, _) => self.broker_problem = None,
+        }
+    }
+
+    /// Raises and clears the alerts about the observer's own `disk` and about `damage` of its state.
+    pub(in crate::reactions) fn judge_storage(
+        &mut self,
+        disk: Option<Disk>,
+        damage: Option<&str>,
+        now_ms: u64,
+    ) {
+        // It ends well above its limit, or it would come and go with every temporary file.
+        let lasts = disk.is_some_and(|disk| disk.free_bytes < disk.low_bytes() / 10 * 11);
+        let low = disk
+            .filter(Disk::is_low)
+            .map(|disk| format!("{disk}; make room on the observer's machine"));
+        self.judge_own(AlertMessage::HUB_DISK, low.as_deref(), lasts, now_ms);
+        self.judge_own(AlertMessage::HUB_DATABASE, damage, damage.is_some(), now_ms);
+    }
+
+    /// Raises the alert of `resource` when there is a `cause`, and clears it unless it `lasts`.
+    fn judge_own(&mut self, resource: &str, cause: Option<&str>, lasts: bool, now_ms: u64) {
+        let own = self.own.raised.iter().find(|alert| alert.resource.as_deref() == Some(resource));
+        match (own, cause) {
+            (None, Some(cause)) => {
+                tracing::warn!("raising the alert {resource}: {cause}");
+                let note = Some(note_of(cause));
+                self.raise_own(AlertKind::Failed, Some(resource.into()), note, now_ms, now_ms);
+            }
+            (Some(own), _) if !lasts => {
+                self.clear_own(own.alert.clone(), EndReason::Recovered, now_ms);
+            }
+            _ => {}
         }
     }
 

@@ -81,7 +81,8 @@ impl Board {
 
     fn figures(&self, server_time_ms: u64) -> Alerts {
         let (status, alerting) = (self.status(), self.alerting.clone());
-        let figures = Alerts { server_time_ms, status, alerting, ..Alerts::default() };
+        let storage = self.storage.clone();
+        let figures = Alerts { server_time_ms, status, alerting, storage, ..Alerts::default() };
         if self.is_catching_up {
             return figures;
         }

@@ -20,8 +20,8 @@ pub(super) fn check(
         (true, None) => &[AlertKind::Pipeline, AlertKind::Failed][..],
         (true, Some(resource)) => kinds_of(resource, true).map_err(|forms| {
             format!(
-                "no alert of {host} has the resource {resource:?}; write {forms} with the name of \
-                 a reaction, or leave the resource out"
+                "no alert of {host} has the resource {resource:?}; write one of {forms}, or \
+                 leave the resource out"
             )
         })?,
         (false, None) if kind == Some(AlertKind::Pipeline) => {

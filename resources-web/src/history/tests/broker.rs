@@ -38,7 +38,8 @@ async fn a_published_sample_is_soon_in_history_and_a_stop_closes_the_files() {
     stop.cancel();
     in_time("it stops", running).await.unwrap().unwrap();
     drop(history);
-    assert_eq!(folder.files(), ["history.sqlite", "history.sqlite.lock"]);
+    let files = folder.files().into_iter().filter(|name| !name.ends_with(".reserve"));
+    assert_eq!(files.collect::<Vec<_>>(), ["history.sqlite", "history.sqlite.lock"]);
 }
 
 #[tokio::test]

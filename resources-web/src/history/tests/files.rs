@@ -5,7 +5,7 @@ use resources_core::bus::Position;
 use super::*;
 use crate::alerts::{AlertsFeed, Board, read_entry};
 use crate::history::database::FORMAT;
-use crate::history::{OpenError, Reader, Recording};
+use crate::history::{OpenError, REPAIR, Reader, Recording};
 
 #[test]
 fn a_missing_folder_is_created() {
@@ -52,7 +52,7 @@ fn a_foreign_or_newer_file_is_refused_and_not_changed() {
         (b"notes to myself\n".to_vec(), "not a database"),
         (b"SQLite format 3\0 and then nothing".to_vec(), "damaged"),
         (database(7, 1), "another program"),
-        (database(ours, 6), "newer version"),
+        (database(ours, 7), "newer version"),
     ] {
         let folder = Folder::new();
         std::fs::write(folder.file(), &bytes).unwrap();
@@ -73,6 +73,7 @@ fn a_database_of_version_1_gets_the_tables_of_later_ones() {
     let before = "DROP TABLE alert; DROP TABLE silence; DROP TABLE alert_position;
                   DROP TABLE latest; DROP TABLE facts; DROP TABLE removed; DROP TABLE processes;
                   DROP TABLE rules; DROP TABLE host_rules; DROP TABLE figure;
+                  DROP TABLE clock; DROP TABLE deleted;
                   PRAGMA user_version = 1";
     folder.connect().execute_batch(before).unwrap();
     drop(folder.recorder());
@@ -141,7 +142,7 @@ fn the_alerts_of_a_database_of_version_4_are_kept_and_get_no_reason() {
     drop(connection);
     drop(folder.recorder());
     let connection = folder.connect();
-    assert_eq!(number(&connection, "PRAGMA user_version"), 5);
+    assert_eq!(number(&connection, "PRAGMA user_version"), 6);
     let cleared = read_entry(&connection, "cleared").unwrap().unwrap();
     assert_eq!((cleared.cleared_ms.is_some(), cleared.reason, cleared.note), (true, None, None));
     assert_eq!(cleared.acknowledged.unwrap().note.as_deref(), Some("It restarts."));
@@ -173,7 +174,7 @@ fn tables_that_were_half_written_when_the_server_was_killed_are_written_again() 
 }
 
 #[test]
-fn a_damaged_database_is_refused_and_not_changed() {
+fn a_damaged_database_is_refused_and_not_changed_until_it_is_repaired() {
     let whole = {
         let folder = Folder::new();
         let mut recorder = folder.recorder();
@@ -203,6 +204,11 @@ fn a_damaged_database_is_refused_and_not_changed() {
         assert!(matches!(refused, OpenError::Damaged { .. }), "{what}: {refused}");
         assert_eq!(bytes_of(&folder.file()), bytes, "{what}");
         assert_eq!(folder.files(), ["history.sqlite", "history.sqlite.lock"], "{what}");
+
+        assert!(REPAIR.examine(&folder.file()).unwrap().is_some(), "{what}");
+        let report = REPAIR.repair(&folder.file(), "now").unwrap().report.join("\n");
+        assert!(report.starts_with("saved ") && report.contains("lost "), "{what}: {report}");
+        drop(folder.recorder());
     }
 }
 

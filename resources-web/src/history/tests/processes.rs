@@ -45,6 +45,7 @@ fn lists_of_processes_are_kept_as_long_as_buckets_of_a_minute() {
     record(&mut recorder, &samples);
     assert_eq!(busiest(&folder.connect(), "a"), ["new".into()], "the other came too late");
     let later = now + 20 * DAY_MS;
+    recorder.run_until(later);
     let present = Sample { run: None, ..Sample::of("present", 0, later) };
     recorder.receive(&present.topic(), &present.body(), None, later).unwrap();
     recorder.commit(later).unwrap();
@@ -62,6 +63,7 @@ fn a_full_database_also_loses_its_old_lists() {
     let now = now_ms();
     record(&mut recorder, &[busy("a", 0, now, 1.0, "old")]);
     let later = now + 20 * DAY_MS;
+    recorder.run_until(later);
     let sample = Sample::of("a", 1, later);
     recorder.receive(&sample.topic(), &sample.body(), Some(1), later).unwrap();
     recorder.make_room(later).unwrap();

@@ -6,6 +6,7 @@ const DAY_MS: u64 = 24 * 3_600_000;
 
 /// Adds a sample of now, of another host: before that the clock may be wrong.
 fn add_present(recorder: &mut Recorder, now_ms: u64) {
+    recorder.run_until(now_ms);
     let sample = Sample { run: None, ..Sample::of("present", 0, now_ms) };
     recorder.receive(&sample.topic(), &sample.body(), None, now_ms).unwrap();
     recorder.commit(now_ms).unwrap();
@@ -110,6 +111,57 @@ fn a_clock_years_ahead_deletes_and_skips_nothing() {
 }
 
 #[test]
+fn a_clock_years_ahead_deletes_nothing_although_the_hubs_own_samples_agree() {
+    let folder = Folder::new();
+    let mut recorder = folder.recorder();
+    let now = now_ms();
+    add_a_hundred_minutes(&mut recorder, now);
+    for start in 0..3 {
+        let wrong = now + 3_650 * DAY_MS + start * 1_000;
+        let own = Sample::of("hub", start, wrong);
+        recorder.receive(&own.topic(), &own.body(), None, wrong).unwrap();
+        recorder.commit(wrong).unwrap();
+        (0..200).for_each(|_| recorder.sweep(wrong).unwrap());
+        assert_eq!(counted(&folder.connect(), "a"), [100; 3], "start {start}");
+        drop(recorder);
+        recorder = folder.recorder();
+    }
+}
+
+#[test]
+fn room_is_made_from_the_finest_and_oldest_rows_down_to_a_floor() {
+    use crate::history::room::Need;
+
+    let folder = Folder::new();
+    let mut recorder = folder.recorder();
+    let now = this_hour_ms();
+    for hour in 0..200 * 24 {
+        let sample = Sample::of("a", hour, now - hour * 3_600_000);
+        recorder.receive(&sample.topic(), &sample.body(), None, now).unwrap();
+    }
+    recorder.commit(now).unwrap();
+    let connection = folder.connect();
+    assert!(recorder.shrink(Need::Scarce, now).unwrap());
+    assert_eq!(counted(&connection, "a"), [19, 337, 4_800], "the oldest quarter of the finest");
+    while recorder.shrink(Need::Scarce, now).unwrap() {}
+    assert!(
+        matches!(counted(&connection, "a"), [2, 25..=27, 4_800]),
+        "{:?}",
+        counted(&connection, "a")
+    );
+    while recorder.shrink(Need::Full, now).unwrap() {}
+    assert!((2_161..=2_400).contains(&counted(&connection, "a")[2]), "about 90 days stay");
+
+    drop(recorder);
+    let cuts = folder.recorder().room().cuts;
+    assert!(cuts.describe(DEFAULT_RETENTION, now).unwrap().contains("hourly values before 2"));
+    assert!(
+        cuts.limit(DEFAULT_RETENTION, now).minute.as_secs() < 2 * 24 * 3_600,
+        "charts read hours"
+    );
+}
+
+#[test]
 fn a_sample_skipped_by_a_slow_clock_counts_when_it_arrives_again() {
     let folder = Folder::new();
     let mut recorder = folder.recorder();
@@ -130,6 +182,7 @@ fn making_room_keeps_the_open_batch_and_its_host() {
     let now = now_ms();
     add_a_hundred_minutes(&mut recorder, now);
     let later = now + 800 * DAY_MS;
+    recorder.run_until(later);
     let sample = Sample::of("a", 100, later);
     recorder.receive(&sample.topic(), &sample.body(), Some(100), later).unwrap();
     recorder.make_room(later).unwrap();

@@ -10,6 +10,7 @@ import type { AlertsStatus } from '../generated/AlertsStatus';
 import { MAX_ACTIVE } from '../generated/constants';
 import type { EndReason } from '../generated/EndReason';
 import type { Silence } from '../generated/Silence';
+import type { StorageProblem } from '../generated/StorageProblem';
 
 /** Until the server says otherwise. */
 export const UNKNOWN_ALERTING: Alerting = { state: 'unknown', targets: [] };
@@ -18,6 +19,8 @@ export const UNKNOWN_ALERTING: Alerting = { state: 'unknown', targets: [] };
 export interface ActiveAlerts {
   readonly status: AlertsStatus;
   readonly alerting: Alerting;
+  /** What is wrong with the server's disk and files; absent when nothing is. */
+  readonly storage?: readonly StorageProblem[] | undefined;
   /** Those that are neither acknowledged nor silenced. */
   readonly count: number;
   /** All active ones; there may be more than are listed. */
@@ -47,6 +50,7 @@ export class AlertMirror {
   #haveReasonsChanged = false;
   #alerting = UNKNOWN_ALERTING;
   #status: AlertsStatus = { state: 'reading' };
+  #storage: readonly StorageProblem[] | undefined;
   #count = 0;
   #total = 0;
   #hasChanged = false;
@@ -56,6 +60,7 @@ export class AlertMirror {
     const { status, alerting, count, total, active, changed, cleared, hosts } = message;
     this.#status = status;
     this.#alerting = alerting;
+    this.#storage = message.storage;
     this.#takeSilent(message);
     this.#takeReasons(message);
     this.#takeSilences(message);
@@ -93,6 +98,7 @@ export class AlertMirror {
     return {
       status: this.#status,
       alerting: this.#alerting,
+      ...(this.#storage && { storage: this.#storage }),
       count: this.#count,
       total: this.#total,
       active: this.#newestFirst(),

@@ -6,6 +6,7 @@ import type { Alerting } from '../generated/Alerting';
 import type { AlertsStatus } from '../generated/AlertsStatus';
 import type { EndReason } from '../generated/EndReason';
 import type { Silence } from '../generated/Silence';
+import type { StorageProblem } from '../generated/StorageProblem';
 import { UNKNOWN_ALERTING, type ActiveAlerts } from './alert-mirror';
 
 const NONE: ActiveAlerts = {
@@ -46,6 +47,11 @@ export class Alerts {
   /** Whether the observer runs, as the server said last; `connection.alerting` holds for now. */
   get alerting(): Alerting {
     return this.#newest.alerting;
+  }
+
+  /** What is wrong with the server's disk and files. */
+  get storage(): readonly StorageProblem[] {
+    return this.#newest.storage ?? [];
   }
 
   /** Why an alert ended that this page had listed. */

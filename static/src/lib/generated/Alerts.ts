@@ -5,6 +5,7 @@ import type { AlertsStatus } from "./AlertsStatus";
 import type { EndReason } from "./EndReason";
 import type { HostName } from "./HostName";
 import type { Silence } from "./Silence";
+import type { StorageProblem } from "./StorageProblem";
 
 /**
  * `{"type":"alerts"}`: how many alerts are active, and the newest of them.
@@ -30,6 +31,10 @@ status: AlertsStatus,
  * Whether new alerts would be raised.
  */
 alerting: Alerting, 
+/**
+ * What is wrong with the server's own disk and files.
+ */
+storage?: Array<StorageProblem>, 
 /**
  * Active alerts that are neither acknowledged nor silenced.
  */

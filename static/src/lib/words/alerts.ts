@@ -10,6 +10,7 @@ import type { AlertKind } from '../generated/AlertKind';
 import type { EndReason } from '../generated/EndReason';
 import type { Silence } from '../generated/Silence';
 import { hosts, withoutStop } from './common';
+import { HUB_ALERTS } from './storage';
 
 export const HEADING = 'Alerts';
 export const TABS_LABEL = 'Lists of alerts';
@@ -78,7 +79,8 @@ export function condition(alert: AlertEntry): string {
       return `${subject} is missing`;
     case 'failed':
       if (resource === SHARED_NAME) return 'Two machines use this name';
-      return `${subject} ${alert.host === PIPELINE_HOST ? 'keep failing' : 'failed'}`;
+      if (alert.host !== PIPELINE_HOST) return `${subject} failed`;
+      return HUB_ALERTS[resource ?? ''] ?? `${subject} keep failing`;
     default:
       return value === undefined ? `${subject}: ${kind}` : valued;
   }

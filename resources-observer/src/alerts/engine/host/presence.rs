@@ -156,7 +156,8 @@ impl Host {
     /// Whether it has sent nothing for so long that it is forgotten. A host stays while it has an
     /// alert or is about to get one, and so does one that never had a tracker and must send events.
     pub(in super::super) fn is_forgotten(&mut self, fleet: &Fleet, now_ms: u64) -> bool {
-        if now_ms.saturating_sub(self.received_ms) < FORGET_AFTER_MS || self.needs_no_tracker() {
+        let quiet_ms = fleet.steady.limit(now_ms).saturating_sub(self.received_ms);
+        if quiet_ms < FORGET_AFTER_MS || self.needs_no_tracker() {
             return false;
         }
         let gets_alert = (self.is_live() && self.may_be_called_silent())

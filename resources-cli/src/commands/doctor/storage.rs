@@ -1,0 +1,95 @@
+//! Judges the hub's own disk and databases, by what the web server and the observer report.
+
+use resources_core::contract::{Alert, AlertMessage, AlertState};
+use resources_web::protocol::{AlertList, StorageProblem, StorageProblemKind};
+use serde::Deserialize;
+
+use super::finding::Findings;
+use crate::http::ApiClient;
+
+/// The answer of `GET /api/v1/history`, as far as it is used.
+#[derive(Debug, Deserialize)]
+struct Answer {
+    #[serde(default)]
+    storage: Vec<StorageProblem>,
+}
+
+/// Asks the web server. One that does not answer is a finding of the other checks.
+pub(super) async fn check(client: &ApiClient, findings: &mut Findings) {
+    if let Ok(Answer { storage }) = client.get(&["api", "v1", "history"]).await {
+        storage.iter().for_each(|problem| report(problem.kind, &problem.text, findings));
+    }
+    let own = [("host", Alert::PIPELINE), ("kind", "failed")];
+    if let Ok(list) = client.get_with::<AlertList>(&["api", "v1", "alerts"], &own).await {
+        for alert in &list.alerts {
+            report_alert(alert.resource.as_deref(), alert.note.as_deref(), findings);
+        }
+    }
+}
+
+/// Judges the newest alerts of the broker's stream, in their order.
+pub(super) fn judge_alerts(alerts: &[AlertMessage], findings: &mut Findings) {
+    for resource in [AlertMessage::HUB_DISK, AlertMessage::HUB_DATABASE].map(Some) {
+        let last = alerts.iter().rfind(|alert| alert.resource.as_deref() == resource);
+        if let Some(alert) = last.filter(|alert| alert.state == AlertState::Raised) {
+            report_alert(resource, alert.note.as_deref(), findings);
+        }
+    }
+}
+
+fn report_alert(resource: Option<&str>, note: Option<&str>, findings: &mut Findings) {
+    let kind = match resource {
+        // The web server's figures are newer than those in the alert.
+        Some(AlertMessage::HUB_DISK) if !findings.has(|found| found.check == "hub disk") => {
+            StorageProblemKind::DiskLow
+        }
+        Some(AlertMessage::HUB_DATABASE) => StorageProblemKind::Damaged,
+        _ => return,
+    };
+    report(kind, note.unwrap_or_default(), findings);
+}
+
+fn report(kind: StorageProblemKind, text: &str, findings: &mut Findings) {
+    let (cause, remedy) = text.rsplit_once("; ").unwrap_or((text, "see the log of the hub"));
+    match kind {
+        StorageProblemKind::DiskLow => {
+            findings.warning("hub disk", format!("is nearly full: {cause}"), remedy);
+        }
+        StorageProblemKind::DiskFull => {
+            findings.wrong("hub disk", format!("is full: {cause}"), remedy);
+        }
+        StorageProblemKind::Damaged if findings.has(|found| found.text == cause) => {}
+        StorageProblemKind::Damaged => findings.wrong("database", cause, remedy),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn alert(resource: &str, state: &str, note: &str) -> AlertMessage {
+        let alert = json!({
+            "id": resource, "host": Alert::PIPELINE, "resource": resource, "kind": "failed",
+            "state": state, "since_ms": 1, "timestamp_ms": 2, "note": note,
+        });
+        serde_json::from_value(alert).unwrap()
+    }
+
+    #[test]
+    fn raised_alerts_about_the_hub_are_findings_with_their_remedy() {
+        let alerts = [
+            alert("hub-disk", "raised", "2 GB are free; make room"),
+            alert("hub-database", "raised", "a.sqlite is damaged; run `resources repair`"),
+            alert("hub-disk", "cleared", ""),
+        ];
+        let mut findings = Findings::default();
+        judge_alerts(&alerts, &mut findings);
+        let damage = "wrong    database     a.sqlite is damaged; run `resources repair`\n";
+        assert_eq!(findings.lines(), damage);
+        judge_alerts(&alerts[..2], &mut findings);
+        let disk = "warning  hub disk     is nearly full: 2 GB are free; make room\n";
+        assert_eq!(findings.lines(), [damage, disk].concat());
+    }
+}

@@ -1,0 +1,202 @@
+//! `resources repair`: finds damaged databases, and replaces each by what can still be read of it.
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::time::SystemTime;
+
+use clap::Args;
+use resources_core::service::{Failure, Unit};
+use resources_core::text::Word;
+use resources_store::OpenError;
+use resources_store::repair::{Kind, Repaired};
+use resources_web::{history, users};
+
+use crate::output::print;
+
+const WEB: &str = "resources-web";
+const OBSERVER: &str = "resources-observer";
+
+/// Repair damaged databases: history, users and the observer's state.
+///
+/// Reads each file whole. A damaged one is replaced by a new file with the rows that can still be
+/// read, and is kept as `FILE.damaged-TIME`. Says what is lost. For root on a hub it finds the files
+/// itself, and stops a service only while its file is repaired. Elsewhere, stop the program first.
+#[derive(Debug, Args)]
+pub(crate) struct RepairArgs {
+    /// The files to examine; by default those of the services of this machine.
+    #[arg(value_name = "FILE")]
+    files: Vec<PathBuf>,
+
+    /// Only examine the files. Exit code 1 when one is damaged.
+    #[arg(long)]
+    check: bool,
+}
+
+/// A database, and the service of this machine that uses it.
+#[derive(Debug, Clone)]
+struct Database {
+    path: PathBuf,
+    kind: &'static Kind,
+    service: Option<&'static str>,
+}
+
+pub(crate) fn run(args: &RepairArgs) -> Result<(), Failure> {
+    let databases = if args.files.is_empty() {
+        of_services()?
+    } else {
+        // Files of one's own need no rights.
+        let known = of_services().unwrap_or_default();
+        args.files.iter().map(|file| named(file, &known)).collect::<Result<_, _>>()?
+    };
+    if databases.is_empty() {
+        return Err(Failure::settings(
+            "no service of this machine has a database; name the file, as in `resources repair \
+             history.sqlite`",
+        ));
+    }
+    let mut left = 0;
+    for database in &databases {
+        let name = format!("{} ({})", database.path.display(), database.kind.name);
+        match mend(database, &name, args.check) {
+            Ok(is_sound) => left += usize::from(!is_sound),
+            Err(error) => {
+                left += 1;
+                print(&format!("failed    {name}: {error}\n"))?;
+            }
+        }
+    }
+    match left {
+        0 => Ok(()),
+        _ => Err(Failure::failed(format_args!(
+            "{left} of {} files are not in order",
+            databases.len()
+        ))),
+    }
+}
+
+/// Examines one database, and repairs it unless `only_check`. Returns whether it is sound then.
+fn mend(database: &Database, name: &str, only_check: bool) -> Result<bool, Failure> {
+    let path = resolve(&database.path)?;
+    let Some(damage) = database.kind.examine(&path).map_err(Failure::failed)? else {
+        return print(&format!("ok        {name}\n")).map(|()| true);
+    };
+    print(&format!("damaged   {name}: {}\n", resources_core::text::plain_line(&damage)))?;
+    if only_check {
+        return Ok(false);
+    }
+    let time =
+        humantime::format_rfc3339_seconds(SystemTime::now()).to_string().replace(['-', ':'], "");
+    let systemctl = |action| database.service.map_or(Ok(()), |service| systemctl(action, service));
+    systemctl("stop")?;
+    let repaired = database.kind.repair(&path, &time);
+    let started = systemctl("start");
+    let Repaired { kept, report } = repaired.map_err(|error| match error {
+        OpenError::InUse { program, .. } => {
+            Failure::failed(format_args!("the {program} uses it; stop that, and run this again"))
+        }
+        error => Failure::failed(error),
+    })?;
+    let kept = format!(
+        "kept the damaged file as {}; delete it when you no longer need it",
+        kept.display()
+    );
+    let lines: String =
+        report.iter().chain([&kept]).map(|line| format!("          {line}\n")).collect();
+    print(&format!("repaired  {name}\n{lines}"))?;
+    started.map(|()| true)
+}
+
+/// The file behind all links. A service must not lead root to a file of somebody else.
+fn resolve(path: &Path) -> Result<PathBuf, Failure> {
+    let file = path.canonicalize().map_err(Failure::failed)?;
+    #[cfg(unix)]
+    {
+        use std::os::unix::fs::MetadataExt as _;
+        let owner = |file: std::io::Result<std::fs::Metadata>| {
+            file.map(|file| file.uid()).map_err(Failure::failed)
+        };
+        let link = owner(path.symlink_metadata())?;
+        if link != 0 && link != owner(file.metadata())? {
+            return Err(Failure::failed(format_args!(
+                "it is a link to {}, which belongs to another user; name that file",
+                file.display()
+            )));
+        }
+    }
+    Ok(file)
+}
+
+fn systemctl(action: &str, service: &str) -> Result<(), Failure> {
+    match Command::new("systemctl").args([action, service]).status() {
+        Ok(status) if status.success() => Ok(()),
+        _ => Err(Failure::failed(format_args!(
+            "`systemctl {action} {service}` failed; run this as root"
+        ))),
+    }
+}
+
+/// The files that the web server and the observer of this machine run with.
+fn of_services() -> Result<Vec<Database>, Failure> {
+    let [alerts, reactions] = resources_observer::DATABASES;
+    let mut all = Vec::new();
+    for (service, variable, default, ending, kind) in [
+        (WEB, "RESOURCES_HISTORY", "history.sqlite", "", &history::REPAIR),
+        (WEB, "RESOURCES_USERS", users::FILE_NAME, "", &users::REPAIR),
+        (OBSERVER, "RESOURCES_OBSERVER_STATE", "alerts.sqlite", "", alerts),
+        (OBSERVER, "RESOURCES_OBSERVER_STATE", "alerts.sqlite", ".reactions", reactions),
+    ] {
+        // The container `hub` of Docker Compose has no units, and the volumes in the same folders.
+        let unit = Unit::read(service)?;
+        let is_file = |value: &&str| !value.is_empty() && Word::of(value) != Some(Word::On);
+        let file = unit
+            .as_ref()
+            .and_then(|unit| unit.variable(variable))
+            .filter(is_file)
+            .unwrap_or(default);
+        let path = Path::new("/var/lib").join(service).join(format!("{file}{ending}"));
+        let denied = |error| {
+            Failure::settings(format_args!("{}: {error}; run this as root", path.display()))
+        };
+        if path.try_exists().map_err(denied)? {
+            all.push(Database { path, kind, service: unit.map(|_| service) });
+        }
+    }
+    Ok(all)
+}
+
+/// The database in `file`: one of `known`, or else of the kind that its header or its name suggests.
+fn named(file: &Path, known: &[Database]) -> Result<Database, Failure> {
+    let real = file.canonicalize().map_err(|error| {
+        let remedy = if error.kind() == std::io::ErrorKind::PermissionDenied {
+            "; run this as root"
+        } else {
+            ""
+        };
+        Failure::settings(format_args!("{}: {error}{remedy}", file.display()))
+    })?;
+    if let Some(known) =
+        known.iter().find(|one| one.path.canonicalize().is_ok_and(|path| path == real))
+    {
+        return Ok(known.clone());
+    }
+    let [alerts, reactions] = resources_observer::DATABASES;
+    let kinds = [&history::REPAIR, &users::REPAIR, alerts, reactions];
+    // Without a header, the files that a service leaves beside its database show that it is ours.
+    let has = |ending: &str| real.with_added_extension(ending).exists();
+    let by_neighbours = || match () {
+        () if has("login-required") || has("login-off") => Some(&users::REPAIR),
+        () if !has("lock") => None,
+        () if real.extension().is_some_and(|ending| ending == "reactions") => Some(reactions),
+        () if has("reactions") => Some(alerts),
+        () => Some(&history::REPAIR),
+    };
+    let kind = kinds.into_iter().find(|kind| kind.is_kind_of(&real)).or_else(by_neighbours);
+    let kind = kind.ok_or_else(|| {
+        Failure::settings(format_args!(
+            "{}: this is no database of Resources; name the file of history, of users or of the \
+             observer's state",
+            file.display()
+        ))
+    })?;
+    Ok(Database { path: file.to_owned(), kind, service: None })
+}

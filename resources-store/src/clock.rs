@@ -1,0 +1,70 @@
+//! The time by which old data is deleted.
+
+use serde::{Deserialize, Serialize};
+
+/// A longer step between two readings of the clock is a jump, or a time in which nothing ran.
+const LONGEST_STEP_MS: u64 = 24 * 60 * 60 * 1_000;
+
+/// Follows the machine's clock, but not its jumps: a clock that is set years ahead makes nothing old.
+///
+/// A long downtime looks like a jump. So a steady clock that is behind runs at twice the speed until
+/// it has caught up. Store it with the data, and it also holds over a restart. It reads no clock.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SteadyClock {
+    /// Its own time; 0 before the first reading.
+    steady_ms: u64,
+    /// The last reading of the machine's clock.
+    read_ms: u64,
+}
+
+impl SteadyClock {
+    /// A clock that agrees with the machine's at `now_ms`.
+    #[must_use]
+    pub const fn at(now_ms: u64) -> Self {
+        Self { steady_ms: now_ms, read_ms: now_ms }
+    }
+
+    /// Takes a reading of the machine's clock, and returns the steady time.
+    pub fn follow(&mut self, now_ms: u64) -> u64 {
+        let step_ms = now_ms.saturating_sub(std::mem::replace(&mut self.read_ms, now_ms));
+        if self.steady_ms == 0 {
+            self.steady_ms = now_ms;
+        } else if step_ms <= LONGEST_STEP_MS {
+            // Never back: a machine without a battery starts in 1970.
+            self.steady_ms = self.steady_ms.max(now_ms.min(self.steady_ms + 2 * step_ms));
+        }
+        self.limit(now_ms)
+    }
+
+    /// `time_ms`, or the steady time if that is earlier.
+    #[must_use]
+    pub fn limit(&self, time_ms: u64) -> u64 {
+        if self.steady_ms == 0 { time_ms } else { time_ms.min(self.steady_ms) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const DAY_MS: u64 = LONGEST_STEP_MS;
+    const NOW_MS: u64 = 20_000 * DAY_MS;
+
+    #[test]
+    fn a_jump_in_either_direction_and_its_correction_leave_no_trace() {
+        for wrong_ms in [NOW_MS + 3_650 * DAY_MS, 5] {
+            let mut clock = SteadyClock::at(NOW_MS);
+            assert!(clock.follow(wrong_ms) <= NOW_MS);
+            assert!(clock.follow(wrong_ms + 1_000) <= NOW_MS + 2_000);
+            clock.follow(NOW_MS + 2_000);
+            assert_eq!(clock.follow(NOW_MS + 9_000), NOW_MS + 9_000);
+        }
+    }
+
+    #[test]
+    fn a_downtime_is_caught_up_in_as_long_again() {
+        let mut clock = SteadyClock::at(NOW_MS);
+        let days = (10..=21).map(|day| (clock.follow(NOW_MS + day * DAY_MS) - NOW_MS) / DAY_MS);
+        assert!(days.eq([0, 2, 4, 6, 8, 10, 12, 14, 16, 18, 20, 21]));
+    }
+}

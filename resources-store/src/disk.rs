@@ -1,0 +1,139 @@
+//! How full the disk of a database is.
+
+use std::fmt;
+use std::path::Path;
+
+use resources_core::bus::{Bus, Protocol};
+use resources_core::text::number;
+use rusqlite::ErrorCode;
+
+const MB: u64 = 1_000_000;
+const GB: u64 = 1_000 * MB;
+
+/// The free bytes at which the broker of `bus` stops accepting messages, as our setups configure it.
+#[must_use]
+pub fn broker_limit(bus: &Bus) -> u64 {
+    let protocol = bus.inspectable().and_then(|config| config.url.protocol());
+    if protocol == Some(Protocol::Amqp) { GB } else { 0 }
+}
+
+/// Whether `error` came because the disk of `path` is full. For a file that it cannot create or map,
+/// SQLite does not say so.
+#[must_use]
+pub fn lacks_room(error: &rusqlite::Error, path: &Path) -> bool {
+    match error.sqlite_error_code() {
+        Some(ErrorCode::DiskFull) => true,
+        Some(ErrorCode::SystemIoFailure | ErrorCode::CannotOpen) => {
+            Disk::of(path, 0).is_some_and(|disk| disk.is_full())
+        }
+        _ => false,
+    }
+}
+
+/// The room on a file system, with a broker that may share it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Disk {
+    /// Its size.
+    pub total_bytes: u64,
+    /// What a user other than root may still write; 0 when no file can be created.
+    pub free_bytes: u64,
+    /// See [`broker_limit`].
+    pub broker_limit: u64,
+}
+
+impl Disk {
+    /// The disk that has `path`, or would have it; `None` when the system does not say.
+    #[cfg(unix)]
+    #[must_use]
+    pub fn of(path: &Path, broker_limit: u64) -> Option<Self> {
+        let path = std::path::absolute(path).ok()?;
+        let found = path.ancestors().find_map(|path| rustix::fs::statvfs(path).ok())?;
+        let total_bytes = found.f_blocks.saturating_mul(found.f_frsize);
+        let lacks_inodes = found.f_files > 0 && found.f_favail == 0;
+        let free_bytes =
+            if lacks_inodes { 0 } else { found.f_bavail.saturating_mul(found.f_frsize) };
+        // No broker runs on a disk that is smaller than its limit.
+        let broker_limit = if total_bytes > broker_limit { broker_limit } else { 0 };
+        (total_bytes > 0).then_some(Self { total_bytes, free_bytes, broker_limit })
+    }
+
+    /// The disk that has `path`; only Unix says.
+    #[cfg(not(unix))]
+    #[must_use]
+    pub fn of(_path: &Path, _broker_limit: u64) -> Option<Self> {
+        None
+    }
+
+    /// People are warned while fewer bytes are free.
+    #[must_use]
+    pub fn low_bytes(&self) -> u64 {
+        self.broker_limit + GB.min(self.total_bytes / 5)
+    }
+
+    /// Old history is deleted while fewer bytes are free: later than the warning, and on a disk of
+    /// a usual size before the broker blocks.
+    #[must_use]
+    pub fn scarce_bytes(&self) -> u64 {
+        (self.broker_limit + 250 * MB).min(self.total_bytes / 8)
+    }
+
+    /// Whether people should be warned.
+    #[must_use]
+    pub fn is_low(&self) -> bool {
+        self.free_bytes < self.low_bytes()
+    }
+
+    /// Whether writes fail, or are about to.
+    #[must_use]
+    pub fn is_full(&self) -> bool {
+        self.free_bytes < (20 * MB).min(self.total_bytes / 16)
+    }
+}
+
+/// `1.8 GB of 40 GB are free, and RabbitMQ accepts no samples below 1 GB`.
+impl fmt::Display for Disk {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} of {} are free", size(self.free_bytes), size(self.total_bytes))?;
+        if self.broker_limit > 0 {
+            let limit = size(self.broker_limit);
+            write!(f, ", and a RabbitMQ on this disk accepts no samples below {limit}")?;
+        }
+        Ok(())
+    }
+}
+
+/// Coarse, so that a text with it seldom changes.
+#[expect(clippy::cast_precision_loss, reason = "two digits are shown")]
+pub(crate) fn size(bytes: u64) -> String {
+    match bytes {
+        GB.. => format!("{} GB", number((bytes / (GB / 10)) as f64 / 10.0, 1)),
+        _ => format!("{} MB", bytes / MB),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_warning_comes_first_then_deleting_then_the_limit_of_the_broker() {
+        for (total_bytes, broker_limit) in
+            [(20 * MB, 0), (40 * GB, 0), (16 * GB, GB), (4_000 * GB, GB)]
+        {
+            let disk = Disk { total_bytes, free_bytes: total_bytes / 4, broker_limit };
+            assert!(disk.low_bytes() > disk.scarce_bytes() && disk.scarce_bytes() > broker_limit);
+            assert!(!disk.is_low(), "{disk}");
+            assert!(!Disk { free_bytes: disk.scarce_bytes(), ..disk }.is_full(), "{disk}");
+        }
+    }
+
+    #[test]
+    fn the_words_name_the_limit_of_the_broker() {
+        let disk = Disk { total_bytes: 40 * GB, free_bytes: 1_870 * MB, broker_limit: GB };
+        let words = disk.to_string();
+        assert!(
+            words.starts_with("1.8 GB of 40 GB are free") && words.ends_with("1 GB"),
+            "{words}"
+        );
+    }
+}

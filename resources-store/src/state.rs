@@ -1,0 +1,210 @@
+//! A small database whose work goes on in memory while its file cannot be used.
+
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use rusqlite::Connection;
+
+use crate::check::{damaged, open_unchanged};
+use crate::database::update_tables;
+use crate::{
+    Database, Disk, Format, Location, OpenError, begin_write, is_damage, lacks_room, salvage,
+};
+
+/// How often a full disk is tried again.
+const RETRY_EVERY: Duration = Duration::from_secs(2);
+
+/// Why a [`State`] is in memory instead of its file.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Displaced {
+    /// The disk is full. The state is written back once there is room.
+    DiskFull,
+    /// The file is damaged, and is not written any more. Has the file and the remedy, for people.
+    Damaged(String),
+}
+
+/// The state of a service that must go on whatever happens to its disk.
+#[derive(Debug)]
+pub struct State {
+    connection: Connection,
+    /// After the connection, which is closed first. `None` while the file could never be opened.
+    database: Option<Database>,
+    location: Location,
+    format: &'static Format,
+    /// Tables that are too large for memory. They begin empty there, and their new rows are added to
+    /// the file later.
+    large: &'static [&'static str],
+    displaced: Option<Displaced>,
+    retry_at: Instant,
+}
+
+impl State {
+    /// Opens the database and reads it with `restore`. When its content is damaged, `restore` is
+    /// called again with an empty one.
+    ///
+    /// # Errors
+    /// See [`OpenError`]; a full disk and damage are none.
+    pub fn open<T>(
+        location: &Location,
+        format: &'static Format,
+        large: &'static [&'static str],
+        mut restore: impl FnMut(&Connection) -> rusqlite::Result<T>,
+    ) -> Result<(Self, T), OpenError> {
+        let failed = |error| OpenError::of(location.clone(), error);
+        let new = |connection, database| {
+            let (location, retry_at) = (location.clone(), Instant::now());
+            Self { connection, database, location, format, large, displaced: None, retry_at }
+        };
+        let opened = match (Database::open(location, format), location) {
+            (Ok((database, connection)), _) => Ok(new(connection, Some(database))),
+            (Err(error), Location::File(path)) if error.lacks_room() => {
+                let file = open_without_room(path, format);
+                let mut state = new(in_memory(file.as_ref(), format, large).map_err(failed)?, None);
+                state.displace(Displaced::DiskFull);
+                Ok(state)
+            }
+            (Err(error), _) => Err(error),
+        };
+        let restored = opened.and_then(|state| {
+            let restored = restore(&state.connection).map_err(failed)?;
+            Ok((state, restored))
+        });
+        let Err(damage @ OpenError::Damaged { .. }) = restored else { return restored };
+        let mut state = new(in_memory(None, format, large).map_err(failed)?, None);
+        state.displace(Displaced::Damaged(damage.to_string()));
+        let restored = restore(&state.connection).map_err(failed)?;
+        Ok((state, restored))
+    }
+
+    /// The connection, for reading.
+    #[must_use]
+    pub const fn connection(&self) -> &Connection {
+        &self.connection
+    }
+
+    /// Why it is in memory although it has a file.
+    #[must_use]
+    pub const fn displaced(&self) -> Option<&Displaced> {
+        self.displaced.as_ref()
+    }
+
+    /// Calls `work`, which writes one transaction. When the disk is full or the file is damaged, moves
+    /// the state into memory and calls `work` again.
+    ///
+    /// # Errors
+    /// Those of `work` that have another cause.
+    pub fn write<T>(
+        &mut self,
+        mut work: impl FnMut(&mut Connection) -> rusqlite::Result<T>,
+    ) -> rusqlite::Result<T> {
+        self.return_to_file();
+        let written = work(&mut self.connection);
+        let (Err(error), Location::File(path), None) = (&written, &self.location, &self.displaced)
+        else {
+            return written;
+        };
+        let cause = if is_damage(error) {
+            Displaced::Damaged(damaged(path, error.to_string()).to_string())
+        } else if lacks_room(error, path) {
+            Displaced::DiskFull
+        } else {
+            return written;
+        };
+        self.connection = in_memory(Some(&self.connection), self.format, self.large)?;
+        self.displace(cause);
+        work(&mut self.connection)
+    }
+
+    fn displace(&mut self, cause: Displaced) {
+        match &cause {
+            Displaced::DiskFull => tracing::error!(
+                "the disk of {} is full; this state is kept in memory until there is room",
+                self.location
+            ),
+            Displaced::Damaged(damage) => {
+                tracing::error!("{damage}. Until then this state is kept in memory");
+            }
+        }
+        (self.displaced, self.retry_at) = (Some(cause), Instant::now() + RETRY_EVERY);
+    }
+
+    /// Writes the state back if its disk was full and has room again. Call this every few seconds.
+    pub fn return_to_file(&mut self) {
+        let (Some(Displaced::DiskFull), Location::File(path)) = (&self.displaced, &self.location)
+        else {
+            return;
+        };
+        if Instant::now() < self.retry_at || Disk::of(path, 0).is_some_and(|disk| disk.is_full()) {
+            return;
+        }
+        self.retry_at = Instant::now() + RETRY_EVERY;
+        match self.write_back() {
+            Ok(connection) => {
+                (self.connection, self.displaced) = (connection, None);
+                tracing::info!("there is room again, and {} is up to date", self.location);
+            }
+            Err(damage @ OpenError::Damaged { .. }) => {
+                self.displace(Displaced::Damaged(damage.to_string()));
+            }
+            Err(error) => tracing::debug!(%error, "the state stays in memory"),
+        }
+    }
+
+    fn write_back(&mut self) -> Result<Connection, OpenError> {
+        let failed = |error| OpenError::of(self.location.clone(), error);
+        let mut file = if let Some(database) = &self.database {
+            database.open_writer().map_err(failed)?
+        } else {
+            let (database, connection) = Database::open(&self.location, self.format)?;
+            self.database = Some(database);
+            connection
+        };
+        let mut replace = || {
+            file.pragma_update(None, "synchronous", "FULL")?;
+            let transaction = begin_write(&mut file)?;
+            for table in salvage::tables(&self.connection)? {
+                if !self.large.contains(&table.as_str()) {
+                    transaction.execute(&format!("DELETE FROM {table}"), [])?;
+                }
+                salvage::copy(&self.connection, &transaction, &table)?;
+            }
+            transaction.commit()
+        };
+        replace().map_err(failed)?;
+        Ok(file)
+    }
+}
+
+/// Opens a file of the newest version for reading, on a disk that has no room for the index of its log.
+fn open_without_room(path: &Path, format: &Format) -> Option<Connection> {
+    let connection = open_unchanged(path).ok()?;
+    // SQLite then keeps that index in memory.
+    connection.pragma_update(None, "locking_mode", "EXCLUSIVE").ok()?;
+    let version: u32 =
+        connection.pragma_query_value(None, "user_version", |row| row.get(0)).ok()?;
+    (version == format.version()).then_some(connection)
+}
+
+/// A database in memory with the readable rows of `file`, except those of the `large` tables.
+fn in_memory(
+    file: Option<&Connection>,
+    format: &Format,
+    large: &[&str],
+) -> rusqlite::Result<Connection> {
+    let mut memory = Connection::open_in_memory()?;
+    memory.pragma_update(None, "temp_store", "MEMORY")?;
+    update_tables(&memory, format)?;
+    if let Some(file) = file {
+        let transaction = memory.transaction()?;
+        for table in salvage::tables(&transaction)? {
+            if !large.contains(&table.as_str()) {
+                salvage::copy(file, &transaction, &table)?;
+            }
+        }
+        transaction.commit()?;
+    }
+    Ok(memory)
+}
+
+#[cfg(test)]
+mod tests;

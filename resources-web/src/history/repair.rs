@@ -1,0 +1,135 @@
+//! Repairs the file of history, and says which hosts lost which time.
+
+use std::time::{Duration, SystemTime};
+
+use humantime::format_rfc3339_seconds;
+use resources_store::repair::{Gap, Key, Kind, Saved};
+use rusqlite::Connection;
+use rusqlite::types::Value;
+
+use super::database::{FORMAT, read_clock, read_position};
+use super::tier::Tier;
+use crate::alerts::{delete_unreadable, read_stored};
+
+/// Most gaps of a tier that are listed.
+const MAX_LISTED: usize = 10;
+
+/// How history is repaired.
+pub const REPAIR: Kind = Kind {
+    name: "history",
+    format: FORMAT,
+    tables: None,
+    read: |connection| {
+        read_position(connection, "position")?;
+        read_clock(connection)?;
+        read_stored(connection)
+    },
+    finish,
+};
+
+fn finish(new: &Connection, old: &Connection, saved: &[Saved]) -> rusqlite::Result<Vec<String>> {
+    let is_whole = |table: &str| saved.iter().all(|one| one.table != table || one.gaps.is_empty());
+    let mut nameless = 0;
+    for names in ["host", "resource"].into_iter().filter(|table| !is_whole(table)) {
+        nameless += restore_names(new, old, names)?;
+    }
+    // A new run would get the id of a lost one, and its samples would count as known.
+    new.execute("DELETE FROM taken WHERE run_id NOT IN (SELECT id FROM run)", [])?;
+    if read_clock(new).is_err() {
+        new.execute("DELETE FROM clock", [])?;
+    }
+    let unreadable = delete_unreadable(new)?;
+    let count =
+        |table| saved.iter().filter(|one| one.table == table).map(|one| one.rows).sum::<u64>();
+    let hosts: u64 = new.query_row("SELECT count(*) FROM host", [], |row| row.get(0))?;
+    let values: u64 = Tier::ALL.map(|tier| count(tier.table())).iter().sum();
+    let mut report =
+        vec![format!("saved {values} values of {hosts} hosts, and {} alerts", count("alert"))];
+    for Saved { table, gaps, rows } in saved.iter().filter(|one| !one.gaps.is_empty()) {
+        if let Some(tier) = Tier::ALL.into_iter().find(|tier| tier.table() == table) {
+            report.extend(gaps.iter().take(MAX_LISTED).map(|gap| describe(new, tier, gap)));
+            let more = gaps.len().checked_sub(MAX_LISTED).filter(|more| *more > 0);
+            report.extend(more.map(|more| format!("lost {} in {more} more places", tier.name())));
+        } else {
+            let amount = if *rows == 0 { "all" } else { "some" };
+            report.extend(content(table).map(|content| format!("lost {amount} {content}")));
+        }
+    }
+    report.extend(
+        (nameless > 0)
+            .then(|| format!("lost {nameless} rows of hosts or metrics whose names are lost")),
+    );
+    report.extend(
+        (unreadable > 0)
+            .then(|| format!("lost {unreadable} alerts or silences that cannot be read")),
+    );
+    let mut said = std::collections::HashSet::new();
+    report.retain(|line| said.insert(line.clone()));
+    if report.len() == 1 {
+        report.push("lost nothing".to_owned());
+    }
+    Ok(report)
+}
+
+/// What people miss when rows of `table` are lost; `None` for what comes again by itself.
+fn content(table: &str) -> Option<&'static str> {
+    match table {
+        "alert" => Some("alerts"),
+        "silence" => Some("silences"),
+        "processes" => Some("lists of the busiest processes"),
+        "latest" | "facts" | "figure" => Some("last samples, by which silent hosts are shown"),
+        "run" | "taken" => {
+            Some("records of which samples arrived; those that arrive again count twice")
+        }
+        "removed" => Some("records of removed hosts"),
+        _ => None,
+    }
+}
+
+/// Reads lost rows of the table `names` from its index. Deletes the rows that refer to a name that is
+/// still lost, as a new name would get its id; returns how many.
+fn restore_names(new: &Connection, old: &Connection, names: &str) -> rusqlite::Result<usize> {
+    let indexed =
+        format!("SELECT id, name FROM {names} INDEXED BY sqlite_autoindex_{names}_1 ORDER BY name");
+    if let Ok(mut indexed) = old.prepare(&indexed) {
+        let mut insert = new.prepare(&format!("INSERT OR IGNORE INTO {names} VALUES (?1, ?2)"))?;
+        for row in
+            indexed.query_map([], |row| <(i64, String)>::try_from(row))?.map_while(Result::ok)
+        {
+            insert.execute(row)?;
+        }
+    }
+    let mut referring = new.prepare(
+        "SELECT t.name FROM sqlite_schema AS t, pragma_table_info(t.name) AS c
+         WHERE t.type = 'table' AND c.name = ?1 || '_id'",
+    )?;
+    let tables: Vec<String> =
+        referring.query_map([names], |row| row.get(0))?.collect::<Result<_, _>>()?;
+    let delete =
+        |table| format!("DELETE FROM {table} WHERE {names}_id NOT IN (SELECT id FROM {names})");
+    tables.iter().map(|table| new.execute(&delete(table), [])).sum()
+}
+
+fn describe(connection: &Connection, tier: Tier, gap: &Gap) -> String {
+    let place = |key: &Option<Key>| {
+        let [host, resource, Value::Integer(time_s)] = key.as_deref()? else { return None };
+        let names = "SELECT resource.name || ' of ' || host.name FROM host, resource WHERE host.id = ?1 AND resource.id = ?2";
+        let series: String =
+            connection.query_row(names, [host, resource], |row| row.get(0)).ok()?;
+        let time =
+            SystemTime::UNIX_EPOCH + Duration::from_secs(u32::try_from(*time_s).ok()?.into());
+        Some((series, format_rfc3339_seconds(time)))
+    };
+    let name = tier.name();
+    match (place(&gap.after), place(&gap.before)) {
+        (Some((one, from)), Some((other, to))) if one == other => {
+            format!("lost the {name} of {one} between {from} and {to}")
+        }
+        (Some((one, from)), Some((other, to))) => {
+            format!("lost the {name} from {one} at {from} up to {other} at {to}")
+        }
+        (Some((one, from)), None) => format!("lost the {name} that follow {one} at {from}"),
+        (None, Some((other, to))) => format!("lost the {name} that precede {other} at {to}"),
+        (None, None) => format!("lost {name} of unknown hosts and times"),
+    }
+}

@@ -1,0 +1,132 @@
+//! Watches the server's own disk and the file of history, for the page and the log.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
+
+use resources_core::service::Failure;
+use resources_store::{Disk, Location, OpenError, broker_limit};
+use tokio::task::spawn_blocking;
+use tokio::time::sleep;
+
+use super::{AppState, cannot_open};
+use crate::config::Settings;
+use crate::history::{History, Limits, Recording};
+use crate::protocol::StorageProblem;
+use crate::protocol::StorageProblemKind::{Damaged, DiskFull, DiskLow};
+
+/// No event says that a disk fills.
+const LOOK_EVERY: Duration = Duration::from_secs(2);
+
+/// Why the server runs without its file of history.
+#[derive(Debug)]
+pub(super) enum Unopened {
+    DiskFull,
+    /// With the file and the remedy, and when the file was last changed.
+    Damaged(String, Option<SystemTime>),
+}
+
+fn limits(settings: &Settings) -> Limits {
+    Limits { retention: settings.retention, max_hosts: settings.args.max_hosts as usize }
+}
+
+fn history_file(settings: &Settings) -> Option<&Path> {
+    match &settings.history {
+        Some(Location::File(path)) => Some(path),
+        _ => None,
+    }
+}
+
+fn changed_at(settings: &Settings) -> Option<SystemTime> {
+    history_file(settings)?.metadata().ok()?.modified().ok()
+}
+
+/// Opens history. A full disk or a damaged file leaves the live view working.
+pub(super) fn open_history(
+    settings: &Settings,
+) -> Result<(Option<Recording>, History, Option<Unopened>), Failure> {
+    let Some(location) = &settings.history else { return Ok((None, History::off(), None)) };
+    let (reason, unopened) = match Recording::open(location, limits(settings)) {
+        Ok((recording, history)) => {
+            tracing::info!("storing history in {location}");
+            return Ok((Some(recording), history, None));
+        }
+        Err(error) if error.lacks_room() => {
+            tracing::error!(
+                "the disk is full, so history in {location} is opened once there is room"
+            );
+            ("the disk is full", Unopened::DiskFull)
+        }
+        Err(damage @ OpenError::Damaged { .. }) => {
+            tracing::error!("{damage}. Until then there is no history");
+            (
+                "its file is damaged; run `resources repair`",
+                Unopened::Damaged(damage.to_string(), changed_at(settings)),
+            )
+        }
+        Err(error) => return Err(cannot_open(error)),
+    };
+    Ok((None, History::unavailable(reason), Some(unopened)))
+}
+
+/// Shows the problems of disk and files. Resolves when history that was `unopened` can be opened.
+pub(super) async fn watch(state: &Arc<AppState>, mut unopened: Option<Unopened>) {
+    let AppState { settings, history, live, access, bus, .. } = &**state;
+    let files = history_file(settings).into_iter().chain(settings.users.as_deref());
+    let files: Vec<PathBuf> = files.map(Path::to_owned).collect();
+    if files.is_empty() {
+        return std::future::pending().await;
+    }
+    let (limit, mut shown) = (broker_limit(bus), None);
+    loop {
+        let disks = files.iter().filter_map(|file| Some((file, Disk::of(file, limit)?)));
+        let low = disks.filter(|(_, disk)| disk.is_low()).min_by_key(|(_, disk)| disk.free_bytes);
+        let of_disk = low.map(|(file, disk)| disk_problem(file, disk, history.deleted()));
+        let before = std::mem::replace(&mut shown, of_disk.as_ref().map(|problem| problem.kind));
+        match &of_disk {
+            _ if before == shown => {}
+            Some(StorageProblem { kind: DiskFull, text }) => {
+                tracing::error!("the disk is full: {text}");
+            }
+            Some(StorageProblem { text, .. }) => tracing::warn!("the disk is nearly full: {text}"),
+            None => tracing::info!("the disk has room again"),
+        }
+        let damage = match &unopened {
+            Some(Unopened::Damaged(damage, _)) => Some(damage.as_str()),
+            _ => history.reader().and_then(|reader| reader.database().damage()),
+        };
+        let damage = damage.map(|text| StorageProblem { kind: Damaged, text: text.into() });
+        live.change_alerts(|board| board.set_storage(of_disk.into_iter().chain(damage).collect()));
+        sleep(LOOK_EVERY).await;
+
+        if let Some(users) = &access.users {
+            users.store_sessions().await;
+        }
+        let may_open = match &mut unopened {
+            Some(Unopened::DiskFull) => Disk::of(&files[0], 0).is_none_or(|disk| !disk.is_full()),
+            Some(Unopened::Damaged(_, seen_at)) => {
+                std::mem::replace(seen_at, changed_at(settings)) != *seen_at
+            }
+            None => false,
+        };
+        if may_open && can_open(Arc::clone(state)).await {
+            return;
+        }
+    }
+}
+
+/// Whether the disk has room for history. Damage counts: a new start reports it.
+async fn can_open(state: Arc<AppState>) -> bool {
+    let open = move || {
+        let opened = Recording::open(state.settings.history.as_ref()?, limits(&state.settings));
+        Some(matches!(opened, Ok(_) | Err(OpenError::Damaged { .. })))
+    };
+    matches!(spawn_blocking(open).await, Ok(Some(true)))
+}
+
+fn disk_problem(file: &Path, disk: Disk, deleted: Option<String>) -> StorageProblem {
+    let deleted = deleted.map(|deleted| format!(". Deleted from history to make room: {deleted}"));
+    let text =
+        format!("{}: {disk}{}; make room there", file.display(), deleted.unwrap_or_default());
+    StorageProblem { kind: if disk.is_full() { DiskFull } else { DiskLow }, text: text.into() }
+}

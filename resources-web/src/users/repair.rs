@@ -1,0 +1,38 @@
+//! Repairs the file of users.
+
+use resources_store::Format;
+use resources_store::repair::{Kind, Saved};
+use rusqlite::Connection;
+
+use super::store::FORMAT;
+
+/// How the file of users is repaired. Sessions are left out: one that was ended must not return.
+pub const REPAIR: Kind = Kind {
+    name: "users",
+    format: &Format {
+        program: "server",
+        application_id: FORMAT.application_id,
+        versions: FORMAT.versions,
+        page_bytes: 4_096,
+        cache_bytes: 0,
+        log_bytes: 0,
+    },
+    tables: Some(&["account"]),
+    read: |_| Ok(()),
+    finish,
+};
+
+fn finish(new: &Connection, _: &Connection, saved: &[Saved]) -> rusqlite::Result<Vec<String>> {
+    let mut names = new.prepare("SELECT name FROM account ORDER BY name")?;
+    let names: Vec<String> = names.query_map([], |row| row.get(0))?.collect::<Result<_, _>>()?;
+    let mut report =
+        vec![format!("saved {} users, links and tokens: {}", names.len(), names.join(", "))];
+    if saved.iter().any(|one| !one.gaps.is_empty()) {
+        report.push(
+            "lost all others; add them again, such as with `resources user add NAME --role admin`"
+                .to_owned(),
+        );
+    }
+    report.push("lost all sessions: everybody signs in again".to_owned());
+    Ok(report)
+}

@@ -1,0 +1,167 @@
+//! Sessions that began or ended while the disk was full. They count from memory until it has room.
+
+use std::collections::VecDeque;
+
+use resources_store::lacks_room;
+use rusqlite::OptionalExtension as _;
+
+use super::store::holder;
+use super::{Digest, Holder, Proof, Users};
+
+/// Most sessions of each list. The oldest one that began is dropped; a further end fails.
+const MAX_UNWRITTEN: usize = 1_000;
+
+#[derive(Debug, Default)]
+pub(super) struct Unwritten {
+    begun: VecDeque<Begun>,
+    ended: Vec<Digest>,
+}
+
+/// It keeps its proof, so that it ends with a changed password or a removed account, as others do.
+#[derive(Debug, Clone)]
+struct Begun {
+    id: Digest,
+    proof: Proof,
+    begun_ms: u64,
+    ends_ms: u64,
+}
+
+impl Users {
+    /// Signs a browser in until `ends_ms`, or until the end of its link. Returns `None` when the
+    /// account was removed or its password changed meanwhile.
+    pub(crate) fn sign_in(
+        &mut self,
+        proof: &Proof,
+        session: &Digest,
+        now_ms: u64,
+        ends_ms: u64,
+    ) -> rusqlite::Result<Option<Holder>> {
+        match self.write_session(proof, session, now_ms, ends_ms) {
+            Err(error) if lacks_room(&error, &self.path) => {
+                let begun = Begun { id: *session, proof: proof.clone(), begun_ms: now_ms, ends_ms };
+                // A wrong link must not push out the session of somebody else.
+                if self.holder_of(&begun, now_ms)?.is_some() {
+                    self.unwritten.begun.push_front(begun);
+                    self.unwritten.begun.truncate(MAX_UNWRITTEN);
+                }
+            }
+            written => written?,
+        }
+        self.session(session, now_ms)
+    }
+
+    /// Who is signed in with this session; `None` after its end.
+    pub(crate) fn session(&self, id: &Digest, now_ms: u64) -> rusqlite::Result<Option<Holder>> {
+        match self.unwritten.begun.iter().find(|begun| begun.id == *id) {
+            Some(begun) => self.holder_of(begun, now_ms),
+            None if self.unwritten.ended.contains(id) => Ok(None),
+            None => self.read_session(id, now_ms),
+        }
+    }
+
+    fn holder_of(&self, begun: &Begun, now_ms: u64) -> rusqlite::Result<Option<Holder>> {
+        let found = match &begun.proof {
+            Proof::Password(name, password) => self.connection.query_row(
+                "SELECT name, role, ?1, false FROM account
+                 WHERE name = ?2 AND kind = 'user' AND password = ?3 AND ?1 > ?4",
+                (begun.ends_ms, name, password.as_str(), now_ms),
+                holder,
+            ),
+            Proof::Link(secret) => self.connection.query_row(
+                "SELECT name, role, ends_ms, true FROM account
+                 WHERE secret = ?1 AND kind = 'link' AND ends_ms > ?2",
+                (secret, now_ms),
+                holder,
+            ),
+        };
+        found.optional()
+    }
+
+    /// Ends a session.
+    pub(crate) fn end_session(&mut self, id: &Digest) -> rusqlite::Result<()> {
+        self.unwritten.begun.retain(|begun| begun.id != *id);
+        match self.delete_session(id) {
+            Err(error)
+                if lacks_room(&error, &self.path) && self.unwritten.ended.len() < MAX_UNWRITTEN =>
+            {
+                self.unwritten.ended.push(*id);
+                Ok(())
+            }
+            deleted => deleted,
+        }
+    }
+
+    /// Ends every session of a user.
+    pub(crate) fn end_sessions(&mut self, name: &str) -> rusqlite::Result<()> {
+        let is_other =
+            |begun: &Begun| !matches!(&begun.proof, Proof::Password(user, _) if **user == *name);
+        self.unwritten.begun.retain(is_other);
+        match self.sign_out(name) {
+            Err(error) if lacks_room(&error, &self.path) => {
+                let ids: Vec<Digest> = self
+                    .connection
+                    .prepare("SELECT id FROM session WHERE account = ?1")?
+                    .query_map([name], |row| row.get(0))?
+                    .collect::<Result<_, _>>()?;
+                ids.iter().try_for_each(|id| self.end_session(id))
+            }
+            ended => ended.map(drop),
+        }
+    }
+
+    /// How many sessions began or ended only in memory.
+    pub(crate) fn unwritten_count(&self) -> usize {
+        self.unwritten.begun.len() + self.unwritten.ended.len()
+    }
+
+    /// Writes the sessions that are only in memory, as far as there is room.
+    pub(crate) fn store_sessions(&mut self) -> rusqlite::Result<()> {
+        while let Some(id) = self.unwritten.ended.last() {
+            self.delete_session(id)?;
+            self.unwritten.ended.pop();
+        }
+        while let Some(Begun { id, proof, begun_ms, ends_ms }) =
+            self.unwritten.begun.back().cloned()
+        {
+            self.write_session(&proof, &id, begun_ms, ends_ms)?;
+            self.unwritten.begun.pop_back();
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::users::{HashedPassword, Role, digest};
+
+    #[test]
+    fn sessions_without_room_count_from_memory_and_are_written_later() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("users.sqlite");
+        let mut users = Users::open(&path).unwrap();
+        let password = HashedPassword::new("correct horse").unwrap();
+        users.add_user("ada", Role::Admin, &password, 1).unwrap();
+        users
+            .connection
+            .execute_batch("PRAGMA max_page_count = 1; PRAGMA synchronous = OFF")
+            .unwrap();
+        let (proof, id) =
+            (Proof::Password("ada".into(), password), |n: u32| digest(&*n.to_string()));
+        for number in 0..200 {
+            assert!(users.sign_in(&proof, &id(number), 2, 9).unwrap().is_some());
+        }
+        let unwritten = users.unwritten_count();
+        assert!(unwritten > 0 && users.store_sessions().is_err());
+        assert_eq!(users.sign_in(&Proof::Link(id(0)), &id(200), 2, 9).unwrap(), None);
+        assert_eq!(users.unwritten_count(), unwritten);
+        assert_eq!(users.session(&id(199), 9).unwrap(), None, "it has ended");
+        users.end_session(&id(198)).unwrap();
+
+        users.connection.execute_batch("PRAGMA max_page_count = 1000").unwrap();
+        users.store_sessions().unwrap();
+        let users = Users::open(&path).unwrap();
+        assert_eq!(users.session(&id(199), 3).unwrap().unwrap().role, Role::Admin);
+        assert_eq!(users.session(&id(198), 3).unwrap(), None);
+    }
+}

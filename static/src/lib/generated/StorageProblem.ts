@@ -1,0 +1,15 @@
+// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+import type { StorageProblemKind } from "./StorageProblemKind";
+
+/**
+ * One problem of the server's disk or files.
+ */
+export type StorageProblem = { 
+/**
+ * What is wrong.
+ */
+kind: StorageProblemKind, 
+/**
+ * The file or folder with the details, and after `; ` the remedy. Empty for an access link.
+ */
+text: string, };

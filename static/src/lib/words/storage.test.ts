@@ -1,0 +1,29 @@
+import { expect, test } from 'vitest';
+import type { AlertEntry } from '../generated/AlertEntry';
+import { condition } from './alerts';
+import { storageNotices } from './storage';
+
+const own = (resource: string, note: string): AlertEntry => ({
+  id: resource,
+  host: 'resources.pipeline',
+  kind: 'failed',
+  resource,
+  note,
+  since_ms: 1,
+  timestamp_ms: 1,
+});
+
+test('a full disk and a damaged state of the observer are notices with their remedy', () => {
+  const notices = storageNotices(
+    [{ kind: 'disk_full', text: 'make room' }],
+    [own('hub-database', 'run `resources repair`'), own('notification:phone', '403')],
+  );
+  expect(notices.map(({ happened, next }) => `${happened} ${next}`)).toEqual([
+    'The hub’s disk is full. make room',
+    'A database of the hub is damaged. run `resources repair`',
+  ]);
+});
+
+test('an alert about the disk of the hub says so', () => {
+  expect(condition(own('hub-disk', ''))).toBe('The hub’s disk is nearly full');
+});

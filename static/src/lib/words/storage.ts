@@ -1,0 +1,33 @@
+/** What the page says about the hub's own disk and databases. */
+
+import type { AlertEntry } from '../generated/AlertEntry';
+import type { StorageProblem } from '../generated/StorageProblem';
+import type { Notice } from './status';
+
+const HEADINGS: Readonly<Record<StorageProblem['kind'], string>> = {
+  disk_low: 'The hub’s disk is nearly full',
+  disk_full: 'The hub’s disk is full',
+  damaged: 'A database of the hub is damaged',
+};
+
+/** The observer's alerts about its own storage, by their resource. */
+export const HUB_ALERTS: Readonly<Partial<Record<string, string>>> = {
+  'hub-disk': HEADINGS.disk_low,
+  'hub-database': HEADINGS.damaged,
+};
+
+/** The problems of the server, and the damage among the observer's `own` alerts. */
+export function storageNotices(
+  problems: readonly StorageProblem[],
+  own: readonly AlertEntry[],
+): Notice[] {
+  const ofObserver = own
+    .filter(({ resource }) => resource === 'hub-database')
+    .map(({ note = '' }): StorageProblem => ({ kind: 'damaged', text: note }));
+  return [...problems, ...ofObserver].map(({ kind, text }) => ({
+    mood: kind === 'disk_low' ? 'waiting' : 'bad',
+    happened: `${HEADINGS[kind]}.`,
+    next: text,
+    offers: 'nothing',
+  }));
+}
