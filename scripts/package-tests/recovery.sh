@@ -186,7 +186,8 @@ printed damaged || fail "restore does not say that the backup is damaged: $(cat 
 step 'restoring the hub there'
 quiet on $hub resources restore last.backup
 resolve $hub_name 192.0.2.4
-wait_until_live $hub web-01 shop-01
+# The page goes on calling the new machine hub.
+wait_until_live hub web-01 shop-01
 quiet signs_in_through_proxies
 cmp "$backups/rules.toml" "$machines/$hub$rules"
 [ "$(alert_id shop-01 first)" = "$alert" ] || fail 'the alert was raised again'
