@@ -114,6 +114,8 @@ make_machine() {
   mount -o loop "$machines/$machine.disk" "$machines/$machine"
   rm "$machines/$machine.disk"
   echo "$machine" >"$machines/$machine/etc/hostname"
+  # Debian's installer writes it, and `su` logs a warning without it.
+  chroot "$machines/$machine" touch /etc/default/locale
   resolve "$machine" 127.0.1.1
   ip netns add "$machine"
   ip -n "$machine" link set lo up
