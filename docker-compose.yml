@@ -20,7 +20,7 @@
 #                                          of the loopback are always allowed
 #   RESOURCES_TRUSTED_PROXY                addresses of proxies with HTTPS: docs/users.md
 #   RESOURCES_RELAY                        rabbitmq:5671 lets machines send through the port of the
-#                                          page: docs/add-machines.md
+#                                          page: docs/relay.md
 #   RABBITMQ_TLS_PORT           5671       the broker for other machines, with TLS; closed while
 #                                          the password is the default
 #   RABBITMQ_TLS_BIND           0.0.0.0    address it is published on, and port 5670, which

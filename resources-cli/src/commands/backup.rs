@@ -14,7 +14,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::broker;
 use crate::hub::authority::{AUTHORITY, FOLDER};
-use crate::hub::backup::progress::{self, Counter, megabytes, say};
+use crate::hub::backup::progress::{self, Counter, size, say};
 use crate::hub::backup::{BrokerKind, Manifest, archive, contents};
 use crate::hub::closure;
 use crate::hub::files::{cannot_write, list, read};
@@ -107,9 +107,9 @@ impl Target {
         let remedy = if self.file.is_some() { "name a file" } else { "set TMPDIR to a folder" };
         Err(Failure::failed(format_args!(
             "the backup needs {} in {}, which has {}; {remedy} on another disk",
-            megabytes(needed),
+            size(needed),
             folder.display(),
-            megabytes(free)
+            size(free)
         )))
     }
 
@@ -186,7 +186,7 @@ async fn save(manifest: Manifest, target: &Target) -> Result<(), Failure> {
     progress::show("packed", (|| counted.bytes(), Some(total)), write).await?;
     if let Some(file) = &target.file {
         let bytes = file.metadata().map_or(0, |found| found.len());
-        say(&format!("{} has the hub, in {}. Keep it secret.\n", file.display(), megabytes(bytes)));
+        say(&format!("{} has the hub, in {}. Keep it secret.\n", file.display(), size(bytes)));
     }
     Ok(())
 }

@@ -43,16 +43,16 @@ pub(crate) async fn show<T: Send + 'static>(
     let (every_ms, end) = if is_terminal { (250, "\x1b[K\r") } else { (10_000, "\n") };
     let every = Duration::from_millis(every_ms);
     let mut ticks = interval_at(Instant::now() + every, every);
-    let of = total.map(|total| format!(" of {}", megabytes(total))).unwrap_or_default();
+    let of = total.map(|total| format!(" of {}", size(total))).unwrap_or_default();
     let mut work = tokio::task::spawn_blocking(work);
     loop {
         tokio::select! {
             outcome = &mut work => {
                 let end = if is_terminal { "\x1b[K\n" } else { end };
-                say(&format!("{step}: {}{end}", megabytes(done())));
+                say(&format!("{step}: {}{end}", size(done())));
                 return outcome.map_err(Failure::failed)?;
             }
-            _ = ticks.tick() => say(&format!("{step}: {}{of}{end}", megabytes(done()))),
+            _ = ticks.tick() => say(&format!("{step}: {}{of}{end}", size(done()))),
         }
     }
 }
@@ -63,6 +63,9 @@ pub(crate) fn say(text: &str) {
     io::stderr().write_all(text.as_bytes()).ok();
 }
 
-pub(crate) fn megabytes(bytes: u64) -> String {
-    format!("{:.1} MB", bytes as f64 / 1e6)
+pub(crate) fn size(bytes: u64) -> String {
+    match bytes {
+        0..1_000_000 => format!("{} kB", bytes.div_ceil(1_000)),
+        _ => format!("{:.1} MB", bytes as f64 / 1e6),
+    }
 }
