@@ -14,7 +14,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::broker;
 use crate::hub::authority::{AUTHORITY, FOLDER};
-use crate::hub::backup::progress::{self, Counter, size, say};
+use crate::hub::backup::progress::{self, Counter, say, size};
 use crate::hub::backup::{BrokerKind, Manifest, archive, contents};
 use crate::hub::closure;
 use crate::hub::files::{cannot_write, list, read};

@@ -4,7 +4,7 @@
 //! list of logins, and the broker is made to agree with it. The broker's copies have a mark. A login
 //! without it was made by hand or by an older version, and is taken over into the record.
 
-mod nats;
+pub(super) mod nats;
 pub(crate) mod rabbitmq;
 
 use std::collections::BTreeMap;

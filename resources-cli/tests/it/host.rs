@@ -198,19 +198,20 @@ async fn send_until_live(command: Running, installer: Child, bus: &Bus, host: &s
 }
 
 async fn send_until_ended(command: Running, bus: &Bus, host: &str) {
-    let publisher = bus.publisher();
-    let sending = async {
-        for sequence in 0.. {
-            publish(&publisher, host, sequence).await.expect("a confirm");
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
-    };
     tokio::select! {
         (status, rest) = command.ended() => {
             assert!(status.success(), "{rest:?}");
             assert_eq!(rest.last(), Some(&format!("waiting … {host} is live")));
         }
-        () = sending => panic!("it sends without an end"),
+        () = keep_sending(bus, host) => panic!("it sends without an end"),
+    }
+}
+
+async fn keep_sending(bus: &Bus, host: &str) {
+    let publisher = bus.publisher();
+    for sequence in 0.. {
+        publish(&publisher, host, sequence).await.expect("a confirm");
+        tokio::time::sleep(Duration::from_millis(50)).await;
     }
 }
 
@@ -296,7 +297,11 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
     publish(&services.publisher(), "nas", 0).await.expect("a confirm");
     in_time("its analysis", analyses.next()).await;
     for arguments in [&["add", "nas", "--print"][..], &["rename", "mail-01", "NAS"]] {
-        let refusal = hub.refusal(arguments, &certificates).await;
+        // Only recent senders count, and a busy machine starts the command slowly.
+        let refusal = tokio::select! {
+            refusal = hub.refusal(arguments, &certificates) => refusal,
+            () = keep_sending(&services, "nas") => panic!("it sends without an end"),
+        };
         assert!(refusal.contains("a machine called nas has sent to this hub"), "{refusal}");
     }
 

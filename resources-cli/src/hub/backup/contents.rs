@@ -4,7 +4,7 @@ use std::fs::{self, Metadata};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use resources_core::service::{Failure, Unit};
+use resources_core::service::{Failure, Unit, read_text};
 
 use super::{Entry, Kind, Manifest, Owner};
 use crate::hub::files::{cannot_read, list, name};
@@ -70,6 +70,11 @@ pub(crate) fn named_files(place: Place) -> Result<Vec<PathBuf>, Failure> {
         let is_own = |file: &&PathBuf| file.starts_with("/etc") && !is_unit(file);
         files.extend(unit.files().iter().filter(is_own).cloned());
         files.extend(SETTING_FILES.iter().filter_map(|variable| unit.path(variable)));
+        let rules = unit.path("RESOURCES_RULES").or_else(|| unit.path("RESOURCES_DEFAULT_RULES"));
+        let rules = rules.and_then(|rules| read_text(&rules).ok()).unwrap_or_default();
+        // Credentials of systemd are made again from their sources.
+        let secrets = resources_observer::named_files(&rules).into_iter();
+        files.extend(secrets.filter(|file| !file.starts_with("/run")));
         for database in DATABASES.iter().filter_map(|variable| unit.path(variable)) {
             let Some(folder) = database.parent().filter(|_| database.is_file()) else { continue };
             let belongs = |file: &PathBuf| name(file).starts_with(&*name(&database));

@@ -50,8 +50,7 @@ impl Accounts {
         let subject = self.services.names.subject(&key);
         let subject = subject
             .ok_or_else(|| Failure::failed(format_args!("NATS has no subject for {key}")))?;
-        let password_hash = bcrypt::hash(password, HASH_COST).map_err(Failure::failed)?;
-        Ok(Login { password_hash, subject })
+        Ok(Login { password_hash: hash(password)?, subject })
     }
 
     pub(super) fn held(&self) -> Result<Held, Failure> {
@@ -185,6 +184,11 @@ impl Accounts {
         let path = self.folder.join(name);
         fs::read_to_string(&path).map_err(|error| not_a_hub(&path, &error))
     }
+}
+
+/// The hash of a random `password`, for the configuration of the server.
+pub(crate) fn hash(password: &str) -> Result<String, Failure> {
+    bcrypt::hash(password, HASH_COST).map_err(Failure::failed)
 }
 
 /// Has the NATS of this hub, if there is one, read its certificate again. It does not by itself.

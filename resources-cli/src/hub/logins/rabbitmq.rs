@@ -7,6 +7,8 @@ pub(crate) mod services;
 use std::fmt;
 use std::net::IpAddr;
 
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use resources_core::bus::{BrokerUrl, BusConfig};
 use resources_core::contract::HostName;
 use resources_core::service::Failure;
@@ -19,6 +21,9 @@ use super::{Connections, Held, Stored, Wanted, has, user};
 
 /// Where RabbitMQ listens for TLS.
 pub(super) const TLS_PORT: u16 = 5671;
+
+/// An argument of a program may have 128 KiB, and a login with the longest name takes 2 KiB.
+const USERS_AT_ONCE: usize = 50;
 
 #[derive(Debug)]
 pub(super) struct Users {
@@ -91,11 +96,11 @@ impl Users {
     }
 
     pub(super) async fn apply(&self, held: &Held, wanted: &Wanted<'_>) -> Result<(), Failure> {
-        let (mut added, mut replaced, mut removed) = (Definitions::default(), vec![], vec![]);
+        let (mut added, mut replaced, mut removed) = (vec![], vec![], vec![]);
         for (host, stored) in wanted {
             match stored {
                 Some(stored @ Stored::RabbitMq(login)) if !has(held, host, Some(stored)) => {
-                    added.add_tracker(&user(host), &self.virtual_host, login);
+                    added.push((user(host), login));
                     let before = held.get(*host).and_then(|found| found.login.as_ref());
                     if before.is_some_and(|before| !before.has_password_of(stored)) {
                         replaced.push(user(host));
@@ -106,14 +111,15 @@ impl Users {
                 None => removed.push(user(host)),
             }
         }
-        if !added.users.is_empty() {
-            // The topics first: without them a user could publish to all.
-            let permissions = std::mem::take(&mut added.permissions);
-            import(&added).await?;
-            import(&Definitions { permissions, ..Definitions::default() }).await?;
+        for logins in added.chunks(USERS_AT_ONCE) {
+            let mut definitions = Definitions::default();
+            for (user, login) in logins {
+                definitions.add_tracker(user, &self.virtual_host, login);
+            }
+            import(definitions).await?;
         }
         for user in replaced {
-            run(&["close_all_user_connections", &user, "its login was replaced"], "").await?;
+            run(&["close_all_user_connections", &user, "its login was replaced"]).await?;
         }
         delete(&removed).await
     }
@@ -144,20 +150,26 @@ impl Login {
 }
 
 async fn export() -> Result<Definitions, Failure> {
-    parse("export_definitions", &run(&["export_definitions", "-"], "").await?)
+    parse("export_definitions", &run(&["export_definitions", "-"]).await?)
 }
 
-async fn import(definitions: &Definitions) -> Result<(), Failure> {
-    // Not as an argument, which every list of processes shows.
-    let input = serde_json::to_string(definitions).map_err(Failure::failed)?;
-    run(&["import_definitions"], &input).await.map(drop)
+/// Imports `definitions` as an argument, which has hashes but no password. `import_definitions` reads no
+/// standard input in RabbitMQ 4, and could not read a file of root.
+async fn import(mut definitions: Definitions) -> Result<(), Failure> {
+    // The topics first: without them a user could publish to all.
+    let permissions = std::mem::take(&mut definitions.permissions);
+    let mut calls = Vec::new();
+    for part in [definitions, Definitions { permissions, ..Definitions::default() }] {
+        let json = STANDARD.encode(serde_json::to_vec(&part).map_err(Failure::failed)?);
+        calls.push(format!(r#"ok = rabbit_definitions:import_raw(base64:decode("{json}"))"#));
+    }
+    run(&["eval", &format!("{}.", calls.join(", "))]).await.map(drop)
 }
 
 /// Deletes those of `users` that exist, which ends their connections. One run of `rabbitmqctl` for
 /// each would take a second.
 async fn delete(users: &[String]) -> Result<(), Failure> {
-    // An argument may have 128 KiB.
-    for users in users.chunks(100) {
+    for users in users.chunks(USERS_AT_ONCE) {
         // As numbers, so that no name is read as code.
         let bytes = |user: &String| user.bytes().map(|byte| byte.to_string()).collect::<Vec<_>>();
         let names = users.iter().map(|user| format!("<<{}>>", bytes(user).join(",")));
@@ -166,7 +178,7 @@ async fn delete(users: &[String]) -> Result<(), Failure> {
              rabbit_auth_backend_internal:lookup_user(U) =/= {{error, not_found}}].",
             names.collect::<Vec<_>>().join(",")
         );
-        run(&["eval", &code], "").await?;
+        run(&["eval", &code]).await?;
     }
     Ok(())
 }
@@ -206,7 +218,7 @@ fn only(name: &str) -> String {
 
 /// Has the broker read renewed certificates at once, not within two minutes.
 pub(super) async fn use_new_certificates() -> Result<(), Failure> {
-    run(&["eval", "ssl:clear_pem_cache()."], "").await.map(drop)
+    run(&["eval", "ssl:clear_pem_cache()."]).await.map(drop)
 }
 
 /// How much more of its disk the broker may use before it holds messages back.

@@ -8,6 +8,7 @@ use resources_web::users::Secret;
 use super::rabbitmq;
 use crate::hub::authority::BROKER;
 use crate::hub::files::{read, share_folder, write};
+use crate::hub::logins::nats;
 use crate::hub::place::SETTINGS;
 use crate::hub::renewal::{Renew, renew};
 use crate::hub::system::{Names, has_program};
@@ -52,7 +53,8 @@ pub(crate) fn make(settings: &Path, port: u16, group: &str) -> Result<(), Failur
     let login = |name: &str| {
         let password = Secret::random().map_err(Failure::failed)?.reveal().to_owned();
         let url = format!("nats://resources-{name}:{password}@localhost:{port}\n");
-        write(&folder.join(format!("{name}-url")), &url, 0o600).map(|()| password)
+        write(&folder.join(format!("{name}-url")), &url, 0o600)?;
+        nats::hash(&password)
     };
     // Last: with it, the others count as made.
     write(&folder.join("accounts.conf"), &accounts(&login("system")?, &login("services")?), 0o640)
@@ -67,6 +69,7 @@ pub(super) fn make_server(settings: &Path, port: u16) -> Result<(), Failure> {
     write(&file, &SERVER.replace("port: 4222\n", &format!("port: {port}\n")), 0o640)
 }
 
+/// The accounts, with these hashes of passwords.
 fn accounts(system: &str, services: &str) -> String {
     format!(
         r#"system_account: SYS

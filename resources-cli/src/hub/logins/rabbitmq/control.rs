@@ -6,7 +6,6 @@ use std::time::Duration;
 use resources_core::service::Failure;
 use resources_core::text::clean;
 use serde::Deserialize;
-use tokio::io::AsyncWriteExt as _;
 use tokio::process::Command;
 use tokio::time::timeout;
 
@@ -23,7 +22,7 @@ const NO_BUSY_WAIT: &str = "+sbwt none +sbwtdcpu none +sbwtdio none";
 pub(super) async fn run_json<T: for<'de> Deserialize<'de>>(
     arguments: &[&str],
 ) -> Result<T, Failure> {
-    let text = run(&[arguments, &["--formatter", "json"]].concat(), "").await?;
+    let text = run(&[arguments, &["--formatter", "json"]].concat()).await?;
     parse(arguments[0], &text)
 }
 
@@ -39,7 +38,7 @@ pub(super) fn parse<T: for<'de> Deserialize<'de>>(command: &str, text: &str) -> 
 }
 
 /// Runs `rabbitmqctl`, and returns what it prints.
-pub(super) async fn run(arguments: &[&str], input: &str) -> Result<String, Failure> {
+pub(super) async fn run(arguments: &[&str]) -> Result<String, Failure> {
     let text = std::env::var(COMMAND).unwrap_or_default();
     let mut words = clean(&text).split_whitespace();
     let program = words.next().unwrap_or("rabbitmqctl");
@@ -49,23 +48,19 @@ pub(super) async fn run(arguments: &[&str], input: &str) -> Result<String, Failu
             arguments[0]
         ))
     };
-    let mut child = Command::new(program)
+    let child = Command::new(program)
         .args(words)
         .arg("--quiet")
         .args(arguments)
         // Erlang would leave a file in this folder when it is interrupted.
         .env("ERL_CRASH_DUMP_BYTES", "0")
         .env("ERL_AFLAGS", std::env::var_os("ERL_AFLAGS").unwrap_or_else(|| NO_BUSY_WAIT.into()))
-        .stdin(Stdio::piped())
+        .stdin(Stdio::null())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .kill_on_drop(true)
         .spawn()
         .map_err(|error| failed(error.to_string()))?;
-    if let Some(mut stdin) = child.stdin.take() {
-        // It may end without reading.
-        stdin.write_all(input.as_bytes()).await.ok();
-    }
     let output = timeout(LIMIT, child.wait_with_output())
         .await
         .map_err(|_| failed(format!("it does not end within {LIMIT:?}")))?

@@ -46,7 +46,7 @@ impl Contents {
     /// Gives the services a login with `password`, and a virtual host that holds nothing else.
     pub(crate) async fn make_login(&self, password: &str) -> Result<(), Failure> {
         if !self.has_virtual_host() {
-            run(&["add_vhost", VIRTUAL_HOST, "--description", DESCRIPTION], "").await?;
+            run(&["add_vhost", VIRTUAL_HOST, "--description", DESCRIPTION]).await?;
         }
         let has_password = self.0.user(USER).and_then(|user| user.password.is_of(password));
         let rights = self.0.rights(USER, VIRTUAL_HOST);
@@ -59,13 +59,13 @@ impl Contents {
         let login = Login { password: Password::hash(password)?, rights, topics: Vec::new() };
         let mut definitions = Definitions::default();
         definitions.add(USER, VIRTUAL_HOST, &login, &[]);
-        import(&definitions).await
+        import(definitions).await
     }
 
     /// Deletes the queues and streams of the services.
     pub(crate) async fn delete_messages(&self) -> Result<(), Failure> {
         if self.has_virtual_host() {
-            run(&["delete_vhost", VIRTUAL_HOST], "").await?;
+            run(&["delete_vhost", VIRTUAL_HOST]).await?;
         }
         Ok(())
     }
