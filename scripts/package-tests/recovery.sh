@@ -83,8 +83,8 @@ prints_nothing warnings hub
 
 step 'opening its page behind nginx'
 set_up_nginx
-echo 'RESOURCES_BASE_PATH=/monitor' >>"$machines/hub/etc/resources/web.env"
-quiet on hub resources setup --address $hub_name --admin anna --certificate proxy --relay <<<"$password"
+quiet on hub resources setup --address $hub_name --admin anna --certificate proxy --relay \
+  --base-path /monitor <<<"$password"
 printed "$public_page/" || fail 'the setup does not print the URL'
 make_token
 quiet signs_in_through_proxies

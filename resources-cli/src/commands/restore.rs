@@ -19,8 +19,7 @@ use crate::hub::files::{cannot_read, delete, list, name, read};
 use crate::hub::logins::Logins;
 use crate::hub::logins::rabbitmq::services::Contents;
 use crate::hub::place::{BROKER_URL, OBSERVER_STATE, Place, SERVICES, SETTINGS, WEB_STATE, bus_in};
-use crate::hub::prepare::rabbitmq::{self, Opening};
-use crate::hub::prepare::{self, Owned, nats};
+use crate::hub::prepare::{self, Owned, nats, rabbitmq};
 use crate::hub::record::Record;
 use crate::hub::system::{enabled, has_program, systemctl};
 use crate::hub::variables::set_variables;
@@ -57,9 +56,14 @@ pub(crate) async fn run(args: RestoreArgs, stop: CancellationToken) -> Result<()
 
     // From here on it does not stop half way.
     let next = match place {
-        Place::Package => replace_hub(&manifest, placed).await.map_err(|failure| {
-            Failure::failed(format_args!("{failure}; then run this again with --replace"))
-        })?,
+        Place::Package => {
+            let before = replace_files(&manifest, placed).await?;
+            start(&manifest, &before).await.map_err(|failure| {
+                Failure::failed(format_args!(
+                    "{failure}. The files are restored: correct that, then restart this machine"
+                ))
+            })?
+        }
         Place::Compose => {
             placed.swap_in()?;
             "Start it with: docker compose up -d --wait\n".to_owned()
@@ -148,27 +152,29 @@ fn lock_databases() -> Result<Vec<FileLock>, Failure> {
     files.iter().filter(|file| name(file).ends_with(".lock")).map(take).collect()
 }
 
-/// Stops the hub of the package, and starts that of the backup. Returns a note for the operator.
-async fn replace_hub(manifest: &Manifest, placed: Placed) -> Result<String, Failure> {
+/// Stops the hub of the package and replaces its files. Returns the broker that it had.
+async fn replace_files(manifest: &Manifest, placed: Placed) -> Result<Owned, Failure> {
     systemctl("stop", &SERVICES).await?;
     systemctl("stop", &[NATS]).await?;
-    {
-        let _alone = prepare::alone()?;
-        let before = Owned::read()?;
-        // The streams of the same hub let history catch up; those of another one have foreign hosts.
-        if read(&Path::new(FOLDER).join(AUTHORITY))? != manifest.authority {
-            delete_messages(&before).await?;
-        }
-        placed.swap_in()?;
-        match Owned::read()? {
-            Owned::RabbitMq(_) => rabbitmq::open(Opening::IfAlone).await?,
-            // It could not read the key of its certificate any more.
-            _ if matches!(before, Owned::RabbitMq(_)) => rabbitmq::unconfigure()?,
-            _ => {}
-        }
+    let _alone = prepare::alone()?;
+    let before = Owned::read()?;
+    // The streams of the same hub let history catch up; those of another one have foreign hosts.
+    if read(&Path::new(FOLDER).join(AUTHORITY))? != manifest.authority {
+        delete_messages(&before).await?;
     }
+    placed.swap_in().map(|()| before)
+}
+
+/// Starts the restored hub in place of one with the broker `before`. Returns a note for the operator.
+async fn start(manifest: &Manifest, before: &Owned) -> Result<String, Failure> {
     systemctl("daemon-reload", &[]).await?;
     let note = keep_name(manifest)?;
+    match Owned::read()? {
+        Owned::RabbitMq(_) => prepare::open_rabbitmq(Path::new(FOLDER)).await?,
+        // It could not read the key of its certificate any more.
+        _ if matches!(before, Owned::RabbitMq(_)) => rabbitmq::unconfigure()?,
+        _ => {}
+    }
     prepare::package().await?;
     match Owned::read()? {
         Owned::RabbitMq(_) => Logins::new(&bus_in(BROKER_URL)?).use_new_certificates().await?,

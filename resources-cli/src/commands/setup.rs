@@ -3,14 +3,15 @@
 mod page;
 mod questions;
 
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
 use resources_core::service::{Failure, Unit, file_parser, now_ms};
 use resources_core::text::clean;
-use resources_web::Network;
 use resources_web::users::{HashedPassword, Role, Users};
+use resources_web::{BasePath, Network};
 use tokio::net::TcpStream;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
@@ -75,6 +76,10 @@ pub(crate) struct SetupArgs {
     #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1..))]
     port: Option<u16>,
 
+    /// The path below which the page is served, such as /monitor; `/` for none.
+    #[arg(long, value_name = "PATH", value_parser = parse_base_path)]
+    base_path: Option<String>,
+
     /// The address of a proxy on another machine.
     #[arg(long, value_name = "NETWORK", value_parser = parse_network)]
     trusted_proxy: Option<String>,
@@ -96,6 +101,10 @@ enum Source {
     Files,
     /// A proxy in front of the page has it.
     Proxy,
+}
+
+fn parse_base_path(text: &str) -> Result<String, String> {
+    BasePath::parse(text).map(|_| clean(text).to_string()).map_err(|reason| reason.to_string())
 }
 
 fn parse_network(text: &str) -> Result<String, String> {
@@ -122,7 +131,7 @@ pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), 
 
     let mut questions = Questions::new(&args, &stop);
     let page = questions.page(&Record::read(Path::new(FOLDER))?, &unit).await?;
-    check(&page).await?;
+    check(&page, &args).await?;
     let admin = match questions.admin(&users).await? {
         Some(name) => {
             check_free(&users, &name)?;
@@ -139,7 +148,7 @@ pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), 
 }
 
 /// Finds what would fail, before anything is changed.
-async fn check(page: &Page) -> Result<(), Failure> {
+async fn check(page: &Page, args: &SetupArgs) -> Result<(), Failure> {
     if let Https::Files(files) = &page.https {
         resources_web::check_certificate(&files.certificate, &files.key)?;
         if !is_for(read(&files.certificate)?.unwrap_or_default().as_bytes(), &page.address) {
@@ -150,19 +159,21 @@ async fn check(page: &Page) -> Result<(), Failure> {
             )));
         }
     }
-    if page.port != page.former_port && TcpStream::connect(("127.0.0.1", page.port)).await.is_ok() {
+    if page.port != page.former.port() && TcpStream::connect(("127.0.0.1", page.port)).await.is_ok()
+    {
         return Err(Failure::settings(format_args!(
             "another program has port {}; choose another one with --port",
             page.port
         )));
     }
     match Owned::read()? {
-        _ if !page.relay => Ok(()),
-        Owned::RabbitMq(_) => prepare::rabbitmq::check_guest(&Contents::read().await?),
-        Owned::Nats => Ok(()),
-        Owned::No => Err(Failure::settings(format_args!(
+        Owned::RabbitMq(_) if page.relay => {
+            prepare::rabbitmq::check_guest(&Contents::read().await?)
+        }
+        Owned::No if args.relay => Err(Failure::settings(format_args!(
             "{BROKER_URL} names a broker of yours; set RESOURCES_RELAY in web.env by hand"
         ))),
+        _ => Ok(()),
     }
 }
 
@@ -184,7 +195,10 @@ async fn apply(page: &Page) -> Result<String, Failure> {
     // The broker gets a certificate for the address, and is made safe for the relay.
     prepare::package().await?;
 
-    let broker_port = Logins::new(&bus_in(BROKER_URL)?).tls_port();
+    let broker_port = match Owned::read()? {
+        Owned::No => None,
+        _ => Some(Logins::new(&bus_in(BROKER_URL)?).tls_port()),
+    };
     let variables = page.variables(certificates, broker_port);
     set_variables(&Path::new(SETTINGS).join("web.env"), &variables)?;
     let drop_in = Path::new(DROP_IN);
@@ -193,7 +207,7 @@ async fn apply(page: &Page) -> Result<String, Failure> {
     systemctl("daemon-reload", &[]).await?;
     check_in_force(&variables)?;
     systemctl("restart", &[WEB]).await?;
-    wait_until_listening(page.port).await?;
+    wait_until_listening(page.listen()).await?;
     Ok(fingerprint)
 }
 
@@ -234,10 +248,10 @@ fn check_in_force(variables: &[(&str, Option<String>)]) -> Result<(), Failure> {
     })
 }
 
-async fn wait_until_listening(port: u16) -> Result<(), Failure> {
+async fn wait_until_listening(address: SocketAddr) -> Result<(), Failure> {
     let listening = async {
-        // The service has no event for that.
-        while TcpStream::connect(("localhost", port)).await.is_err() {
+        // The service has no event for that. Linux takes the address of all interfaces for loopback.
+        while TcpStream::connect(address).await.is_err() {
             sleep(Duration::from_millis(100)).await;
         }
     };
@@ -252,8 +266,8 @@ fn summary(page: &Page, fingerprint: &str) -> String {
         Https::Hub => format!("Browsers warn until they trust {FOLDER}/{AUTHORITY}.\n"),
         Https::Files(_) => String::new(),
         Https::Proxy { .. } => format!(
-            "Have the proxy pass requests to port {} of this machine; \
-             /usr/share/doc/resources/examples has nginx.conf and a Caddyfile.\n",
+            "Have the proxy pass requests and WebSockets to port {} of this machine. nginx.conf and the \
+             Caddyfile in /usr/share/doc/resources/examples are for --base-path /monitor.\n",
             page.port
         ),
     };

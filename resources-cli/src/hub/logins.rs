@@ -117,7 +117,9 @@ impl Logins {
     /// Gives `login` to the broker alone, which ends the connections of the host's former login. The
     /// hub's next start undoes that.
     pub(crate) async fn try_out(&self, login: &Draft) -> Result<(), Failure> {
-        let (_editor, held) = self.open().await?;
+        let (mut editor, held) = self.open().await?;
+        // Without a file, the next start would take this login over.
+        editor.write()?;
         self.apply(&held, &[(login.host.as_str(), Some(&login.stored))].into()).await
     }
 
@@ -190,7 +192,9 @@ impl Logins {
             Broker::RabbitMq(users) => users.held().await?,
             Broker::Nats(accounts) => accounts.held()?,
         };
-        take_over(&mut editor.record, &held);
+        // Without the file, the broker has the only copy of each login.
+        let takes_all = editor.is_missing();
+        take_over(&mut editor.record, &held, takes_all);
         editor.store()?;
         Ok((editor, held))
     }
@@ -253,12 +257,12 @@ impl Stored {
     }
 }
 
-/// Stores the logins without a mark, and the rights that an operator gave to stored ones.
-fn take_over(record: &mut Record, held: &Held) {
+/// Stores the logins without a mark, or all, and the rights that an operator gave to stored ones.
+fn take_over(record: &mut Record, held: &Held, takes_all: bool) {
     for (host, Found { login, is_marked }) in held {
         let Some(login) = login else { continue };
         let is_stored = record.logins.get(host).is_some_and(|one| one.has_password_of(login));
-        if is_stored || !is_marked {
+        if takes_all || is_stored || !is_marked {
             record.logins.insert(host.clone(), login.clone());
         }
     }
@@ -319,7 +323,7 @@ mod tests {
             (host.to_owned(), Found { login: Some(stored(hash)), is_marked })
         };
         let held: Held = held.map(found).into();
-        take_over(&mut record, &held);
+        take_over(&mut record, &held, false);
         let (old, new) = (stored("old"), stored("new"));
         let expected = [
             ("lost", Some(&old)),

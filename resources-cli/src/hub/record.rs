@@ -55,7 +55,8 @@ impl Record {
         // The error of the parser could quote a hash.
         let damaged = |error: serde_json::Error| {
             Failure::failed(format_args!(
-                "{path} is damaged in line {}; correct it, or restore a backup",
+                "{path} is damaged in line {}; correct it, or delete it to take the logins \
+                 over from the broker",
                 error.line()
             ))
         };
@@ -74,7 +75,8 @@ impl Record {
 #[derive(Debug)]
 pub(crate) struct Editor {
     pub(crate) record: Record,
-    stored: Record,
+    /// `None` while there is no file.
+    stored: Option<Record>,
     path: PathBuf,
     _lock: File,
 }
@@ -86,17 +88,25 @@ impl Editor {
         fs::create_dir_all(&folder).map_err(|error| cannot_write(&folder, &error))?;
         let lock = lock(&folder.join(LOCK))?;
         let record = Record::read(certificates)?;
-        Ok(Self { stored: record.clone(), record, path: folder.join(FILE), _lock: lock })
+        let path = folder.join(FILE);
+        Ok(Self { stored: path.exists().then(|| record.clone()), record, path, _lock: lock })
+    }
+
+    /// Whether the file was never written, or is lost.
+    pub(crate) const fn is_missing(&self) -> bool {
+        self.stored.is_none()
     }
 
     /// Stores the changes. Without any it writes nothing, so a hub with a full disk still starts.
     pub(crate) fn store(&mut self) -> Result<(), Failure> {
-        if self.record != self.stored {
-            let versioned = Versioned { format: FORMAT, content: &self.record };
-            let text = serde_json::to_string_pretty(&versioned).map_err(Failure::failed)?;
-            write(&self.path, &(text + "\n"), 0o600)?;
-            self.stored = self.record.clone();
-        }
+        if self.record == self.stored.clone().unwrap_or_default() { Ok(()) } else { self.write() }
+    }
+
+    pub(crate) fn write(&mut self) -> Result<(), Failure> {
+        let versioned = Versioned { format: FORMAT, content: &self.record };
+        let text = serde_json::to_string_pretty(&versioned).map_err(Failure::failed)?;
+        write(&self.path, &(text + "\n"), 0o600)?;
+        self.stored = Some(self.record.clone());
         Ok(())
     }
 }

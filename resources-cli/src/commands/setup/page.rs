@@ -1,6 +1,6 @@
 //! How others reach the page, and the settings of the web server for that.
 
-use std::net::Ipv6Addr;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::path::Path;
 
 use crate::hub::address::in_url;
@@ -28,7 +28,8 @@ pub(super) struct Page {
     pub(super) address: String,
     pub(super) https: Https,
     pub(super) port: u16,
-    pub(super) former_port: u16,
+    /// Where the server listens now.
+    pub(super) former: SocketAddr,
     pub(super) relay: bool,
     /// The names that the server accepts already, with commas.
     pub(super) allowed_hosts: Option<String>,
@@ -53,11 +54,28 @@ impl Page {
         format!("https://{}{port}/{path}{end}", in_url(&self.address))
     }
 
-    /// The variables of the web server; `None` for those that it must not have.
+    /// Whether only a proxy on this machine is to reach the server.
+    fn is_local(&self) -> bool {
+        self.https == Https::Proxy { trusted: None }
+    }
+
+    /// An address that the operator chose stays, such as that of a VPN.
+    pub(super) fn listen(&self) -> SocketAddr {
+        let address = match self.former.ip() {
+            _ if self.is_local() => IpAddr::from(Ipv4Addr::LOCALHOST),
+            former if !former.is_loopback() && former != Ipv4Addr::UNSPECIFIED => former,
+            _ if self.address.parse::<Ipv6Addr>().is_ok() => Ipv6Addr::UNSPECIFIED.into(),
+            _ => Ipv4Addr::UNSPECIFIED.into(),
+        };
+        SocketAddr::new(address, self.port)
+    }
+
+    /// The variables of the web server; `None` for those that it must not have. Without a
+    /// `broker_port` the broker is the operator's, and so is the target of the relay.
     pub(super) fn variables(
         &self,
         certificates: &Path,
-        broker_port: u16,
+        broker_port: Option<u16>,
     ) -> Vec<(&'static str, Option<String>)> {
         let folder = match self.https {
             Https::Hub => Some(certificates.join(CERTIFICATE)),
@@ -65,21 +83,20 @@ impl Page {
             Https::Proxy { .. } => None,
         };
         let file = |name: &str| Some(folder.as_ref()?.join(name).display().to_string());
-        let is_local = self.https == Https::Proxy { trusted: None };
-        let listen = match self.address.parse::<Ipv6Addr>() {
-            _ if is_local => "127.0.0.1",
-            Ok(_) => "[::]",
-            Err(_) => "0.0.0.0",
-        };
+        let is_local = self.is_local();
         let mut variables = vec![
-            ("RESOURCES_LISTEN", Some(format!("{listen}:{}", self.port))),
+            ("RESOURCES_LISTEN", Some(self.listen().to_string())),
             ("RESOURCES_ALLOW_REMOTE", (!is_local).then(|| "true".to_owned())),
             ("RESOURCES_LOGIN", Some("required".to_owned())),
             ("RESOURCES_ALLOWED_HOST", self.allowed_hosts(is_local)),
             ("RESOURCES_TLS_CERTIFICATE", file("certificate.pem")),
             ("RESOURCES_TLS_KEY", file("key.pem")),
-            ("RESOURCES_RELAY", self.relay.then(|| format!("127.0.0.1:{broker_port}"))),
+            ("RESOURCES_BASE_PATH", self.base_path.clone()),
         ];
+        if broker_port.is_some() || !self.relay {
+            let target = broker_port.filter(|_| self.relay).map(|port| format!("127.0.0.1:{port}"));
+            variables.push(("RESOURCES_RELAY", target));
+        }
         if let Https::Proxy { trusted } = &self.https {
             variables.push(("RESOURCES_TRUSTED_PROXY", trusted.clone()));
         }
@@ -119,7 +136,7 @@ mod tests {
             address: "hub.example.com".to_owned(),
             https,
             port: 8888,
-            former_port: 8888,
+            former: "127.0.0.1:8888".parse().unwrap(),
             relay: false,
             allowed_hosts: None,
             base_path: None,
@@ -127,7 +144,7 @@ mod tests {
     }
 
     fn settings(before: &str, page: &Page) -> String {
-        with_variables(before, &page.variables(Path::new("/tls"), 5671))
+        with_variables(before, &page.variables(Path::new("/tls"), Some(5671)))
     }
 
     #[test]
@@ -147,6 +164,16 @@ mod tests {
             "RESOURCES_LISTEN=127.0.0.1:8888\n\
              RESOURCES_LOGIN=required\n\
              RESOURCES_ALLOWED_HOST=hub.example.com\n"
+        );
+    }
+
+    #[test]
+    fn the_address_and_the_relay_of_the_operator_stay() {
+        let page = Page { former: "10.8.0.1:80".parse().unwrap(), relay: true, ..page(Https::Hub) };
+        let text = with_variables("RESOURCES_RELAY=own:1", &page.variables(Path::new("/"), None));
+        assert!(
+            text.starts_with("RESOURCES_RELAY=own:1\nRESOURCES_LISTEN=10.8.0.1:8888\n"),
+            "{text}"
         );
     }
 

@@ -1,7 +1,7 @@
 //! Takes each answer from its flag, else from the person at the terminal, else from the last setup.
 
 use std::io::IsTerminal as _;
-use std::net::{IpAddr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 
 use clap::ValueEnum as _;
@@ -17,7 +17,7 @@ use crate::hub::address;
 use crate::hub::authority::FOLDER;
 use crate::hub::record::{PageFiles, Record};
 
-const DEFAULT_PORT: u16 = 8888;
+const DEFAULT_LISTEN: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8888);
 
 const SOURCES: &str = "The certificate of the page comes from
   hub    the authority of this hub, which browsers must be told to trust
@@ -39,16 +39,16 @@ impl<'a> Questions<'a> {
     pub(super) async fn page(&mut self, record: &Record, unit: &Unit) -> Result<Page, Failure> {
         let variable = |name: &str| unit.variable(name).map(str::to_owned);
         let listen = variable("RESOURCES_LISTEN").and_then(|text| text.parse::<SocketAddr>().ok());
-        let former_port = listen.map_or(DEFAULT_PORT, |address| address.port());
+        let former = listen.unwrap_or(DEFAULT_LISTEN);
         let has_relay = record.relay || variable("RESOURCES_RELAY").is_some();
         Ok(Page {
             address: self.address(record).await?,
             https: self.https(record, unit).await?,
-            port: self.args.port.unwrap_or(former_port),
-            former_port,
+            port: self.args.port.unwrap_or(former.port()),
+            former,
             relay: self.args.relay || (has_relay && !self.args.no_relay),
             allowed_hosts: variable("RESOURCES_ALLOWED_HOST"),
-            base_path: variable("RESOURCES_BASE_PATH"),
+            base_path: self.args.base_path.clone().or_else(|| variable("RESOURCES_BASE_PATH")),
         })
     }
 

@@ -41,7 +41,13 @@ impl Placed {
             let in_root = |root: &'_ PathBuf| {
                 Some((root.clone(), root.join(NEW).join(entry.path.strip_prefix(root).ok()?)))
             };
-            let (home, waiting) = placed.roots.iter().find_map(in_root).unwrap_or_else(|| {
+            let found = placed.roots.iter().find_map(in_root);
+            // Another program keeps such a link up to date, as certbot does.
+            if found.is_none() && entry.path.is_symlink() && entry.path.exists() {
+                tracing::warn!("{} is a link to a file here, and stays so", entry.path.display());
+                continue;
+            }
+            let (home, waiting) = found.unwrap_or_else(|| {
                 placed.others.push(entry.path.clone());
                 (entry.path.parent().unwrap_or(&entry.path).to_owned(), with_end(&entry.path, NEW))
             });

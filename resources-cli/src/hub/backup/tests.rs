@@ -107,6 +107,16 @@ fn a_restored_hub_has_the_files_of_the_backup_and_no_others() {
 }
 
 #[test]
+fn a_link_of_another_program_is_not_replaced() {
+    let hub = Hub::new();
+    let file = hub.backup(OWN);
+    fs::rename(hub.path("elsewhere/rules"), hub.path("elsewhere/renewed")).unwrap();
+    symlink("renewed", hub.path("elsewhere/rules")).unwrap();
+    hub.place(&file).unwrap().swap_in().unwrap();
+    assert!(hub.path("elsewhere/rules").is_symlink());
+}
+
+#[test]
 fn files_that_are_not_swapped_in_leave_no_trace() {
     let hub = Hub::new();
     let all = || ["etc", "state", "elsewhere"].map(|folder| hub.names(folder));

@@ -49,6 +49,10 @@ pub(super) async fn the_broker_is_made_to_agree(hub: &Hub<impl Broker>) {
     hub.act("prepare").await;
     assert!(!hub.accepts("later", &later).await);
 
+    // The broker's copy is the only one then, and must be stored before the next step.
+    fs::remove_file(&file).expect("it is there");
+    hub.act("prepare").await;
+
     // The broker then has no login, as after the loss of its data.
     hub.act("close").await;
     assert!(!hub.accepts("kept.eu", &kept).await);
