@@ -9,11 +9,13 @@
 mod batch;
 mod classify;
 mod config;
+mod mistakes;
 mod pump;
 mod rises;
 mod thresholds;
 
 pub use classify::classify;
 pub use config::{AnalyzerArgs, Settings, ThresholdArgs};
+pub use mistakes::report_mistakes;
 pub use pump::{run, run_batched, run_reloading};
 pub use thresholds::{HostThresholds, Resource, Table, ThresholdRules};

@@ -6,7 +6,8 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::Parser;
-use resources_analyzer::AnalyzerArgs;
+use resources_analyzer::{AnalyzerArgs, report_mistakes, run_reloading};
+use resources_core::bus::Bus;
 use resources_core::service::{self, Failure, ServiceArgs, Unit};
 use tokio_util::sync::CancellationToken;
 
@@ -81,10 +82,14 @@ fn start(args: &Args) -> Result<(), Failure> {
                 args.analyzer.thresholds.file.as_ref().map(|file| file.display().to_string()),
             "classifying measures",
         );
-        Ok(async |bus, stop: CancellationToken| {
+        Ok(async |bus: Bus, stop: CancellationToken| {
             service::survive_hangup_signal(stop.clone()).map_err(Failure::failed)?;
-            resources_analyzer::run_reloading(settings, thresholds, args.batch_interval, bus, stop)
-                .await
+            let reports = report_mistakes(service::mistakes(), || bus.isolated_publisher());
+            let work = run_reloading(settings, thresholds, args.batch_interval, bus.clone(), stop);
+            tokio::select! {
+                ended = work => ended,
+                () = reports => Ok(()),
+            }
         })
     })
 }

@@ -15,6 +15,9 @@ pub struct ReportMessage {
     /// Present in the reports that the observer publishes regularly.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sign_of_life: Option<SignOfLife>,
+    /// Present in the reports of an analyzer, which have nothing else. Empty after a correction.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub analyzer_mistakes: Option<Vec<FileMistake>>,
 }
 
 /// The observer judges samples and sends notifications.
@@ -84,7 +87,7 @@ impl ReportMessage {
     /// `report` with a sign of life, or without.
     #[must_use]
     pub const fn new(report: Report, sign_of_life: Option<SignOfLife>) -> Self {
-        Self { report, sign_of_life }
+        Self { report, sign_of_life, analyzer_mistakes: None }
     }
 
     /// Reads and checks a message received on [`Report::KEY`].
@@ -95,9 +98,10 @@ impl ReportMessage {
         #[derive(Deserialize)]
         struct OtherFields {
             sign_of_life: Option<SignOfLife>,
+            analyzer_mistakes: Option<Vec<FileMistake>>,
         }
         let report = Report::decode(body)?;
-        let OtherFields { sign_of_life } = parse_object(body)?;
+        let OtherFields { sign_of_life, analyzer_mistakes } = parse_object(body)?;
         for (i, target) in sign_of_life.iter().flat_map(|sign| &sign.targets).enumerate() {
             for (name, value) in [
                 ("last_success_ms", target.last_success_ms),
@@ -107,7 +111,7 @@ impl ReportMessage {
                 time(value.unwrap_or_default(), format_args!("sign_of_life.targets[{i}].{name}"))?;
             }
         }
-        Ok(Self { report, sign_of_life })
+        Ok(Self { report, sign_of_life, analyzer_mistakes })
     }
 }
 

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use futures_util::future::OptionFuture;
 use resources_core::bus::{Bus, Delivery, LinkState, Receipt, Source, Start};
-use resources_core::contract::{Report, ReportMessage, SignOfLife};
+use resources_core::contract::{FileMistake, Report, ReportMessage, SignOfLife};
 use resources_core::service::{Failure, now_ms};
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
@@ -68,6 +68,9 @@ async fn watch(
             () = stop.cancelled() => return Ok(()),
             Ok(()) = link.changed() => {}
             Some(()) = OptionFuture::from(signs.due.map(sleep_until)) => signs.expire(Instant::now()),
+            Some(()) = OptionFuture::from(signs.of_analyzer.as_ref().map(|one| sleep_until(one.1))) => {
+                signs.of_analyzer = None;
+            }
             chunk = messages.next_chunk() => {
                 let Some(chunk) = chunk else {
                     return Err(Failure::failed("the bus was closed while signs of life were read"));
@@ -78,8 +81,13 @@ async fn watch(
                     (messages, last) = (subscribe(), None);
                     continue;
                 }
-                if let Some(sign) = chunk.iter().rev().find_map(sign_of_life) {
-                    signs.receive(sign, Instant::now(), now_ms());
+                for report in chunk.iter().filter_map(report) {
+                    if let Some(sign) = report.sign_of_life {
+                        signs.receive(sign, Instant::now(), now_ms());
+                    }
+                    if let Some(mistakes) = report.analyzer_mistakes {
+                        signs.receive_of_analyzer(mistakes, Instant::now());
+                    }
                 }
                 messages.acknowledge_through(receipt).await;
             }
@@ -88,9 +96,9 @@ async fn watch(
 }
 
 /// `feed` rejects the reports that cannot be read.
-fn sign_of_life(delivery: &Delivery) -> Option<SignOfLife> {
+fn report(delivery: &Delivery) -> Option<ReportMessage> {
     let body = (&*delivery.topic == Report::KEY).then_some(&delivery.body)?;
-    ReportMessage::decode(body).ok()?.sign_of_life
+    ReportMessage::decode(body).ok()
 }
 
 fn log_change(before: AlertingState, now: AlertingState) {
@@ -114,6 +122,8 @@ struct Signs {
     due: Option<Instant>,
     /// The last sign, and when it arrived.
     last: Option<(SignOfLife, u64)>,
+    /// The mistakes that an analyzer reported, and when they count as gone with it.
+    of_analyzer: Option<(Vec<FileMistake>, Instant)>,
 }
 
 impl Signs {
@@ -139,6 +149,10 @@ impl Signs {
         self.last = Some((sign, now_ms));
     }
 
+    fn receive_of_analyzer(&mut self, mistakes: Vec<FileMistake>, now: Instant) {
+        self.of_analyzer = Some((mistakes, now + FIRST_SIGN));
+    }
+
     fn expire(&mut self, now: Instant) {
         let was_frozen = self.due.take().is_some_and(|due| now > due + FROZEN);
         if was_frozen || !self.is_link_up {
@@ -151,11 +165,14 @@ impl Signs {
     fn alerting(&self) -> Alerting {
         let state = if self.is_link_up { self.state } else { AlertingState::Unknown };
         let last = self.last.as_ref();
+        let mistakes = last.into_iter().flat_map(|(sign, _)| &sign.mistakes);
+        let of_analyzer = self.of_analyzer.iter().flat_map(|(mistakes, _)| mistakes);
+        let mistakes: Vec<_> = mistakes.chain(of_analyzer).cloned().collect();
         Alerting {
             state,
             last_sign_ms: last.filter(|_| state == AlertingState::Off).map(|(_, at_ms)| *at_ms),
             targets: last.map(|(sign, _)| sign.targets.clone()).unwrap_or_default(),
-            mistakes: last.map(|(sign, _)| sign.mistakes.clone()).filter(|all| !all.is_empty()),
+            mistakes: Some(mistakes).filter(|all| !all.is_empty()),
         }
     }
 }

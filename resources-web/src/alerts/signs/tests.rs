@@ -29,6 +29,17 @@ fn linked(now: Instant) -> Signs {
 }
 
 #[test]
+fn the_mistake_of_an_analyzer_is_shown_and_is_no_sign_of_life() {
+    let now = Instant::now();
+    let mut signs = linked(now);
+    let mistakes = vec![FileMistake::new("thresholds", "line 3", "The old ones stay")];
+    signs.receive_of_analyzer(mistakes.clone(), now);
+    assert_eq!((signs.alerting().state, signs.alerting().mistakes), (Unknown, Some(mistakes)));
+    signs.receive_of_analyzer(Vec::new(), now);
+    assert_eq!(signs.alerting().mistakes, None);
+}
+
+#[test]
 fn off_names_the_arrival_of_the_last_sign_and_keeps_its_targets() {
     let now = Instant::now();
     let mut signs = linked(now);

@@ -26,7 +26,7 @@ export function alertingProblem(alerting: Alerting, nowMs: number): AlertingProb
     return { happened: 'Alerting is off.', why: `No sign of life from the observer${since}.` };
   }
   const failing = state === 'on' ? targets.filter(isFailing) : [];
-  const mistakes = (state === 'on' && alerting.mistakes) || [];
+  const mistakes = state === 'on' ? (alerting.mistakes ?? []) : [];
   const happened = mistakes.map(({ settings }) => `The ${settings} file has a mistake.`);
   const why = mistakes.map(({ cause, effect }) => `${cause ? `${cause}. ` : ''}${effect}.`);
   if (failing.length > 0) {

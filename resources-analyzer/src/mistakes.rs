@@ -1,0 +1,79 @@
+//! Tells the page about a mistake in the file of thresholds.
+
+use std::time::Duration;
+
+use resources_core::bus::{Message, Publisher};
+use resources_core::contract::{FileMistake, Report, ReportMessage, SignOfLife, Topic};
+use resources_core::service::now_ms;
+use resources_core::telemetry::begin_trace;
+use tokio::sync::watch;
+use tokio::time::timeout;
+
+const EVERY: Duration = Duration::from_millis(SignOfLife::EVERY_MS);
+
+/// Publishes `mistakes` regularly while there are any, and once when they are corrected. Never ends.
+///
+/// `publisher` must be isolated: a login without the right to publish reports goes on with analyses.
+pub async fn report_mistakes(
+    mut mistakes: watch::Receiver<Vec<FileMistake>>,
+    publisher: impl Fn() -> Publisher,
+) {
+    // An analyzer without a mistake needs no further connection.
+    let mut open = None;
+    loop {
+        let now = mistakes.borrow_and_update().clone();
+        let has_any = !now.is_empty();
+        if has_any || open.is_some() {
+            let publisher = open.take().unwrap_or_else(&publisher);
+            if let Some(message) = message(now) {
+                // The log has the mistake, too, and the next report follows soon.
+                timeout(EVERY, publisher.publish_until_confirmed(&message)).await.ok();
+            }
+            open = has_any.then_some(publisher);
+        }
+        tokio::select! {
+            Ok(()) = mistakes.changed() => {}
+            () = tokio::time::sleep(EVERY), if has_any => {}
+            else => return std::future::pending().await,
+        }
+    }
+}
+
+fn message(mistakes: Vec<FileMistake>) -> Option<Message> {
+    let ((hosts, rules, notifications), timestamp_ms) = (Default::default(), now_ms());
+    let report = Report { hosts, rules, notifications, known_since_ms: 0, timestamp_ms };
+    let mut body = ReportMessage::new(report, None);
+    body.analyzer_mistakes = Some(mistakes);
+    Message::json(Topic::new(Report::KEY).ok()?, &body, timestamp_ms, begin_trace()).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::num::NonZeroU16;
+
+    use resources_core::bus::{Bus, BusConfig, Source, Start};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_mistake_and_its_correction_are_published() {
+        let bus = Bus::open(BusConfig::in_memory("test"));
+        let mut reports = bus.subscribe(Source::Alerts(Start::First), NonZeroU16::MAX);
+        let mistake = vec![FileMistake::new("thresholds", "line 3", "The old ones stay")];
+        let (sender, mistakes) = watch::channel(mistake.clone());
+        let mut next = async || {
+            let report = ReportMessage::decode(&reports.next().await.unwrap().body).unwrap();
+            assert_eq!(report.sign_of_life, None, "only the observer says that alerting is on");
+            report.analyzer_mistakes.unwrap()
+        };
+        let checks = async {
+            assert_eq!(next().await, mistake);
+            sender.send_replace(Vec::new());
+            while !next().await.is_empty() {}
+        };
+        tokio::select! {
+            () = checks => {}
+            () = report_mistakes(mistakes, || bus.isolated_publisher()) => panic!("it ended"),
+        }
+    }
+}
