@@ -175,14 +175,14 @@ impl State {
     }
 }
 
-/// Opens a file of the newest version for reading, on a disk that has no room for the index of its log.
+/// Opens a file of a known version for reading, on a disk that has no room for the index of its log.
 fn open_without_room(path: &Path, format: &Format) -> Option<Connection> {
     let connection = open_unchanged(path).ok()?;
     // SQLite then keeps that index in memory.
     connection.pragma_update(None, "locking_mode", "EXCLUSIVE").ok()?;
     let version: u32 =
         connection.pragma_query_value(None, "user_version", |row| row.get(0)).ok()?;
-    (version == format.version()).then_some(connection)
+    (version <= format.version()).then_some(connection)
 }
 
 /// A database in memory with the readable rows of `file`, except those of the `large` tables.

@@ -26,7 +26,7 @@ pub use self::config::{Settings, TrackerArgs};
 pub use self::filter::NameFilter;
 pub use self::outbox::{BusClosed, Outbox, OutboxCounts, OutboxSettings};
 pub use self::sample::Sample;
-pub use self::sampler::{SystemSchedule, measure_once};
+pub use self::sampler::{SystemSchedule, measure_once, message_once};
 pub use self::spool::{SpoolError, SpoolSettings};
 
 /// For fuzzing only; may change at any time.

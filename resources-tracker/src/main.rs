@@ -7,7 +7,7 @@ use std::process::ExitCode;
 use clap::Parser;
 use resources_core::service::{self, Failure, ServiceArgs};
 use resources_core::text::escape_direction_marks;
-use resources_tracker::{TrackerArgs, measure_once};
+use resources_tracker::{TrackerArgs, message_once};
 
 const NAME: &str = "resources-tracker";
 
@@ -51,7 +51,7 @@ fn start(args: &Args) -> Result<(), Failure> {
 
 fn print_once(args: &Args) -> Result<(), Failure> {
     args.service.log.init()?;
-    let measure = measure_once(&args.tracker.settings()?)
+    let measure = message_once(&args.tracker.settings()?)
         .ok_or_else(|| Failure::failed("neither CPU nor memory nor disks can be read"))?;
     let json = serde_json::to_string(&measure).map_err(Failure::failed)?;
     writeln!(std::io::stdout(), "{}", escape_direction_marks(&json)).map_err(Failure::failed)

@@ -310,7 +310,13 @@ fn has_room(encoded: &Message, measure: &Measure) -> bool {
 ///
 /// `None` when neither CPU nor memory nor disks can be read.
 #[must_use]
-pub fn measure_once(settings: &Settings) -> Option<MeasureMessage> {
+pub fn measure_once(settings: &Settings) -> Option<Measure> {
+    message_once(settings).map(|message| message.measure)
+}
+
+/// The same with what the tracker cannot read.
+#[must_use]
+pub fn message_once(settings: &Settings) -> Option<MeasureMessage> {
     let wait = Duration::from_millis(settings.interval_ms).min(Duration::from_secs(1));
     let identity = Identity::new(settings);
     let mut collector = Collector::new(&settings.collect);

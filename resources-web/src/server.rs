@@ -26,10 +26,10 @@ use tower_http::compression::CompressionLayer;
 use tower_http::limit::RequestBodyLimitLayer;
 
 pub(crate) use self::accept::TLS_HANDSHAKE;
-use self::storage::{Unopened, open_history};
+use self::storage::{Opened, Unopened, open_history};
 use self::tls::Tls;
 use crate::access::{self, Access, Gate, Served, UsersFile};
-use crate::alerts::{AlertsFeed, Board, watch_signs};
+use crate::alerts::{AlertsFeed, watch_signs};
 use crate::assets::Page;
 use crate::base_path::BasePath;
 use crate::config::Settings;
@@ -123,10 +123,9 @@ impl Server {
         let listener = listen(wanted).map_err(cannot)?;
         let address = listener.local_addr().map_err(cannot)?;
         let tls = settings.tls.as_ref().map(Tls::open).transpose()?;
-        let (recording, history, unopened) = open_history(&settings)?;
+        let Opened { recording, history, unopened, board, alerts: (alerts_feed, alerts) } =
+            open_history(&settings)?;
         let access = open_users(&settings).await?;
-        let mut board = Board::default();
-        let (alerts_feed, alerts) = AlertsFeed::open(&history, &mut board).map_err(cannot_open)?;
         let pipeline = PipelineWatch::new(bus.clone());
         let max_hosts = args.max_hosts as usize;
         let states =

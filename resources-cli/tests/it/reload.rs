@@ -83,7 +83,8 @@ impl Stage {
             let calls = self.calls.lock().expect("no panic");
             calls
                 .iter()
-                .filter(|call| call.0 == path)
+                // On a slow machine, an alert about the reaction that fails comes in between.
+                .filter(|call| call.0 == path && call.1["alerts"][0]["resource"] == "memory")
                 .map(|call| call.1.clone())
                 .collect::<Vec<_>>()
         };

@@ -192,13 +192,15 @@ struct Follower<F> {
 
 impl<F: Format> Follower<F> {
     fn start(&mut self) -> Result<F::Settings, Failure> {
+        let copy = self.source.read_copy();
+        // A file that is gone must not turn the settings into the defaults at a restart.
+        self.has_content = copy.as_deref().is_some_and(has_content);
         let failure = match self.load() {
             Ok(good) => return Ok(self.accept(good)),
             Err(failure) => failure,
         };
         let name = self.source.name();
-        let from_copy = self.source.read_copy().and_then(|text| {
-            self.has_content = has_content(&text);
+        let from_copy = copy.and_then(|text| {
             let whole = self.format.parse(&name, &text).ok().map(|all| (all, previous_stay::<F>()));
             whole.or_else(|| {
                 self.format.parse_part(&name, &text).map(|(part, effect)| (part, effect.to_owned()))

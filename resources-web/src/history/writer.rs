@@ -117,21 +117,21 @@ impl Writer {
         let mut due = Instant::now();
         loop {
             tokio::select! {
-                           chunk = chunks.recv() => {
-                               let Some(Chunk { deliveries, .. }) = chunk else { break };
-                               WAITING.sub(i64::try_from(deliveries.len()).unwrap_or(i64::MAX));
-                               if !self.recorder.has_batch() {
-                                   due = Instant::now() + batch_time(self.last_write, &BATCH_TIME);
-                               }
-                               self.receive(&deliveries).await?;
-                           }
-                           () = sleep_until(due), if self.recorder.has_batch() => self.commit().await?,
-                           _ = sweep.tick() => {
-            self.keep_room();
-            self.sweep();
+                chunk = chunks.recv() => {
+                    let Some(Chunk { deliveries, .. }) = chunk else { break };
+                    WAITING.sub(i64::try_from(deliveries.len()).unwrap_or(i64::MAX));
+                    if !self.recorder.has_batch() {
+                        due = Instant::now() + batch_time(self.last_write, &BATCH_TIME);
+                    }
+                    self.receive(&deliveries).await?;
+                }
+                () = sleep_until(due), if self.recorder.has_batch() => self.commit().await?,
+                _ = sweep.tick() => {
+                    self.keep_room();
+                    self.sweep();
+                }
+                _ = summary.tick() => self.log_summary(),
             }
-                           _ = summary.tick() => self.log_summary(),
-                       }
         }
         self.commit().await
     }

@@ -10,8 +10,9 @@ use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
 use super::{AppState, cannot_open};
+use crate::alerts::{AlertsFeed, Board};
 use crate::config::Settings;
-use crate::history::{History, Limits, Recording};
+use crate::history::{History, Limits, Reader, Recording};
 use crate::protocol::StorageProblem;
 use crate::protocol::StorageProblemKind::{Damaged, DiskFull, DiskLow};
 
@@ -41,15 +42,38 @@ fn changed_at(settings: &Settings) -> Option<SystemTime> {
     history_file(settings)?.metadata().ok()?.modified().ok()
 }
 
+/// History with the alerts in it.
+pub(super) struct Opened {
+    /// `None` when history is off or unopened.
+    pub(super) recording: Option<Recording>,
+    pub(super) history: History,
+    pub(super) unopened: Option<Unopened>,
+    pub(super) board: Board,
+    pub(super) alerts: (AlertsFeed, Reader),
+}
+
+impl Opened {
+    fn new(recording: Option<Recording>, history: History) -> Result<Self, OpenError> {
+        let mut board = Board::default();
+        let alerts = AlertsFeed::open(&history, &mut board)?;
+        Ok(Self { recording, history, unopened: None, board, alerts })
+    }
+
+    fn at(location: &Location, settings: &Settings) -> Result<Self, OpenError> {
+        let (recording, history) = Recording::open(location, limits(settings))?;
+        Self::new(Some(recording), history)
+    }
+}
+
 /// Opens history. A full disk or a damaged file leaves the live view working.
-pub(super) fn open_history(
-    settings: &Settings,
-) -> Result<(Option<Recording>, History, Option<Unopened>), Failure> {
-    let Some(location) = &settings.history else { return Ok((None, History::off(), None)) };
-    let (reason, unopened) = match Recording::open(location, limits(settings)) {
-        Ok((recording, history)) => {
+pub(super) fn open_history(settings: &Settings) -> Result<Opened, Failure> {
+    let Some(location) = &settings.history else {
+        return Opened::new(None, History::off()).map_err(cannot_open);
+    };
+    let (reason, unopened) = match Opened::at(location, settings) {
+        Ok(opened) => {
             tracing::info!("storing history in {location}");
-            return Ok((Some(recording), history, None));
+            return Ok(opened);
         }
         Err(error) if error.lacks_room() => {
             tracing::error!(
@@ -66,11 +90,12 @@ pub(super) fn open_history(
         }
         Err(error) => return Err(cannot_open(error)),
     };
-    Ok((None, History::unavailable(reason), Some(unopened)))
+    let without = Opened::new(None, History::unavailable(reason)).map_err(cannot_open)?;
+    Ok(Opened { unopened: Some(unopened), ..without })
 }
 
 /// Shows the problems of disk and files. Resolves when history that was `unopened` can be opened.
-pub(super) async fn watch(state: &Arc<AppState>, mut unopened: Option<Unopened>) {
+pub(super) async fn watch(state: &Arc<AppState>, unopened: Option<Unopened>) {
     let AppState { settings, history, live, access, bus, .. } = &**state;
     let files = history_file(settings).into_iter().chain(settings.users.as_deref());
     let files: Vec<PathBuf> = files.map(Path::to_owned).collect();
@@ -102,11 +127,9 @@ pub(super) async fn watch(state: &Arc<AppState>, mut unopened: Option<Unopened>)
         if let Some(users) = &access.users {
             users.store_sessions().await;
         }
-        let may_open = match &mut unopened {
+        let may_open = match &unopened {
             Some(Unopened::DiskFull) => Disk::of(&files[0], 0).is_none_or(|disk| !disk.is_full()),
-            Some(Unopened::Damaged(_, seen_at)) => {
-                std::mem::replace(seen_at, changed_at(settings)) != *seen_at
-            }
+            Some(Unopened::Damaged(_, seen_at)) => changed_at(settings) != *seen_at,
             None => false,
         };
         if may_open && can_open(Arc::clone(state)).await {
@@ -118,7 +141,7 @@ pub(super) async fn watch(state: &Arc<AppState>, mut unopened: Option<Unopened>)
 /// Whether the disk has room for history. Damage counts: a new start reports it.
 async fn can_open(state: Arc<AppState>) -> bool {
     let open = move || {
-        let opened = Recording::open(state.settings.history.as_ref()?, limits(&state.settings));
+        let opened = Opened::at(state.settings.history.as_ref()?, &state.settings);
         Some(matches!(opened, Ok(_) | Err(OpenError::Damaged { .. })))
     };
     matches!(spawn_blocking(open).await, Ok(Some(true)))

@@ -71,6 +71,10 @@ impl Findings {
         self.list.push(Finding { check, status: Status::Wrong, text: text.into(), advice });
     }
 
+    pub(super) fn remove(&mut self, check: &str) {
+        self.list.retain(|finding| finding.check != check);
+    }
+
     pub(super) fn has(&self, is_such: impl Fn(&Finding) -> bool) -> bool {
         self.list.iter().any(is_such)
     }

@@ -1,6 +1,7 @@
 //! Checks whether the web server asks for a login.
 
 use resources_web::protocol::{Login, LoginState};
+use serde::de::IgnoredAny;
 
 use super::finding::Findings;
 use crate::http::ApiClient;
@@ -13,7 +14,8 @@ pub(super) async fn check(client: &ApiClient, findings: &mut Findings) -> bool {
             let words = error.to_string();
             let (cause, remedy) = words.rsplit_once("; ").unwrap_or((&words, "see its log"));
             findings.wrong("sign-in", cause, remedy);
-            return false;
+            // Root's socket needs no users.
+            return client.get::<IgnoredAny>(&["api", "v1", "history"]).await.is_ok();
         }
         // A server that does not answer is a finding of the other checks.
         Err(_) => return true,

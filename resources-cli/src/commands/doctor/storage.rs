@@ -17,6 +17,10 @@ struct Answer {
 /// Asks the web server. One that does not answer is a finding of the other checks.
 pub(super) async fn check(client: &ApiClient, findings: &mut Findings) {
     if let Ok(Answer { storage }) = client.get(&["api", "v1", "history"]).await {
+        if storage.iter().any(|problem| problem.kind != StorageProblemKind::Damaged) {
+            // The web server's figures are newer than those in an alert.
+            findings.remove("hub disk");
+        }
         storage.iter().for_each(|problem| report(problem.kind, &problem.text, findings));
     }
     let own = [("host", Alert::PIPELINE), ("kind", "failed")];
@@ -39,7 +43,6 @@ pub(super) fn judge_alerts(alerts: &[AlertMessage], findings: &mut Findings) {
 
 fn report_alert(resource: Option<&str>, note: Option<&str>, findings: &mut Findings) {
     let kind = match resource {
-        // The web server's figures are newer than those in the alert.
         Some(AlertMessage::HUB_DISK) if !findings.has(|found| found.check == "hub disk") => {
             StorageProblemKind::DiskLow
         }

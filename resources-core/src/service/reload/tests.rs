@@ -124,6 +124,8 @@ async fn a_start_with_a_mistake_uses_the_last_good_text_of_the_same_file() {
     fs::write(&file, "1").unwrap();
     drop(start(&file, false).unwrap());
     assert_eq!(copy.metadata().unwrap().permissions().mode() & 0o777, 0o600);
+    fs::remove_file(&file).unwrap();
+    assert_eq!(*start(&file, true).unwrap().borrow(), 1, "a missing file is a mistake, too");
     fs::write(&file, "one").unwrap();
     fs::write(&other, "two").unwrap();
     assert!(start(&other, false).unwrap_err().to_string().contains("other, line 1"));
