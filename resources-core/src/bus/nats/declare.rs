@@ -67,7 +67,12 @@ async fn declare_one(
                 .map_or(Ok(()), |fault| Err(refusal(fault).into()));
         }
         if of_url.is_some() || !connection.is_in_cluster() {
-            return create(connection, stream, &wanted).await;
+            let created = create(connection, stream, &wanted).await;
+            // Another service may just have created it. The server then counts its room twice.
+            if created.is_err() && api::stream(connection, &name).await?.is_some() {
+                continue;
+            }
+            return created;
         }
         match api::run(connection, &format!("STREAM.CREATE.{name}"), &wanted).await {
             Err(ApiError::Failed(_, failure)) if TOO_FEW_NODES.contains(&failure.code) => {}
