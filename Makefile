@@ -47,6 +47,7 @@ packages: page ## Build packages and archives into target/packages
 .PHONY: test-packages
 test-packages: packages ## Use the packages on booted Debian machines, with both brokers
 	scripts/test-packages.sh rabbitmq
+	DEBIAN_RELEASE=trixie scripts/test-packages.sh rabbitmq
 	scripts/test-packages.sh nats
 
 .PHONY: run

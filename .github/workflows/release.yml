@@ -47,6 +47,7 @@ jobs:
       - name: The packages work on booted Debian machines
         run: |
           sudo --preserve-env=PREVIOUS_PACKAGES scripts/test-packages.sh rabbitmq
+          sudo --preserve-env=PREVIOUS_PACKAGES DEBIAN_RELEASE=trixie scripts/test-packages.sh rabbitmq
           sudo --preserve-env=PREVIOUS_PACKAGES scripts/test-packages.sh nats
       - name: Images
         run: |

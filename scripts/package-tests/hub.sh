@@ -105,7 +105,7 @@ printf '#!/bin/sh\necho "$*" >>/root/docker\n' | install /dev/stdin "$machines/w
 install -d "$machines/shop-01/etc/resources"
 echo 'RESOURCES_HOST=by-hand' >"$machines/shop-01/etc/resources/tracker.env"
 paste_line web-01 add web-01
-grep -qx 'rm resources-tracker' "$machines/web-01/root/docker" ||
+grep -q '^rm resources-tracker' "$machines/web-01/root/docker" ||
   fail 'the tracker in the container still runs'
 paste_line shop-01 add shop-01
 wait_until_live web-01 shop-01
@@ -181,8 +181,8 @@ quiet on hub apt-get remove --yes resources
 ! on hub pgrep --full '^/usr/bin/resources' || fail 'a service still runs'
 # Settings and data stay.
 quiet files hub
-! grep -vE '^etc/resources$|^etc/.*/resources-web.service.d$|^var/lib/(private/)?resources-' "$output" ||
-  fail 'these files are still there'
+! grep -vE -e '^etc/(resources|systemd/system/resources-web.service.d)$' \
+  -e '^var/lib/(private/|systemd/timers/stamp-)?resources-' "$output" || fail 'these files are still there'
 [ -e "$machines/hub/var/lib/private/resources-web/history.sqlite" ] || fail 'history is gone'
 [ -e "$settings/tls/broker/certificate.pem" ] || fail 'the certificate is gone'
 if [ "$BROKER" = rabbitmq ]; then
