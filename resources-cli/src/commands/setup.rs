@@ -104,7 +104,7 @@ enum Source {
 }
 
 fn parse_base_path(text: &str) -> Result<String, String> {
-    BasePath::parse(text).map(|_| clean(text).to_string()).map_err(|reason| reason.to_string())
+    BasePath::parse(text).map(|_| clean(text).to_string())
 }
 
 fn parse_network(text: &str) -> Result<String, String> {
