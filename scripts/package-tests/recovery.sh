@@ -201,6 +201,14 @@ quiet on $hub resources audit --web "$page/" --token-file token ledger
 # One run each, so their trackers never started again.
 for host in web-01 shop-01; do wait_for_all_samples $host 1 "${returned[$host]}"; done
 
+step 'going back to the backup that was made under load'
+cp -p "$backups/plain.backup" "$machines/$hub/root/"
+! on $hub resources restore plain.backup >"$output" 2>&1 || fail 'a hub in use was replaced unasked'
+quiet on $hub resources restore plain.backup --replace
+quiet on $hub resources repair --check
+wait_for 60 answers hosts/sim-0050/runs '.counted >= 20'
+wait_until_live hub web-01 shop-01
+
 step 'taking the trackers off'
 for host in web-01 shop-01; do
   quiet on $host /etc/resources/uninstall-tracker
