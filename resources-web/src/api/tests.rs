@@ -68,12 +68,12 @@ fn the_openapi_file_says_what_needs_a_login() {
 }
 
 #[test]
-fn all_but_health_checks_and_signing_in_needs_a_visitor() {
+fn all_but_the_relay_health_checks_and_signing_in_needs_a_visitor() {
     let paths = routes().into_iter().map(|(path, _)| path);
     let open = paths.filter(|path| needed(&Method::GET, path) == Needed::Nothing);
     assert_eq!(
         open.collect::<Vec<_>>(),
-        ["/healthz", "/readyz", "/api/v1/session", "/api/v1/socket-problem"]
+        ["/relay", "/healthz", "/readyz", "/api/v1/session", "/api/v1/socket-problem"]
     );
 }
 

@@ -60,7 +60,7 @@ async fn one_replica_in_a_cluster_is_a_difference_unless_the_url_asks_for_it() {
     assert!(matches!(declaration(&single).await, Declaration::Same));
     let Declaration::Different(reason) = declaration(&nodes[0].url()).await else { panic!() };
     assert!(
-        reason.contains("; run `nats stream edit resources_measures --replicas 3`"),
+        reason.contains("; run `nats stream edit resources_rejected --replicas 3`"),
         "{reason}"
     );
 }
