@@ -1,4 +1,4 @@
-//! Tells the page about a mistake in the file of thresholds.
+//! Publishes a mistake in the file of thresholds, so that the page shows it.
 
 use std::time::Duration;
 

@@ -27,7 +27,7 @@ pub(crate) struct Manifest {
     pub(crate) broker: Option<BrokerKind>,
     /// The name of the hub on its page.
     pub(crate) host: Option<String>,
-    /// The certificate of the hub's authority, which tells one hub from another.
+    /// The certificate of the hub's authority, which identifies the hub.
     pub(crate) authority: Option<String>,
     /// A folder comes before its files.
     pub(crate) entries: Vec<Entry>,

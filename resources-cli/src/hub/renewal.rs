@@ -45,7 +45,7 @@ pub(crate) fn renew(folder: &Path, which: Renew) -> Result<Vec<Certificate>, Fai
     Ok(renewed)
 }
 
-/// The names and addresses by which other machines are told to reach the hub.
+/// The names and addresses that other machines use for the hub.
 pub(crate) fn addresses(record: &Record) -> Vec<String> {
     let named = std::env::var("RESOURCES_HUB_ADDRESS").ok();
     let named = named.and_then(|text| address::parse(text.trim()).ok());

@@ -149,7 +149,7 @@ pub(crate) async fn run_with(
 }
 
 /// Waits until there are reactions. The state stays closed until then, as it would lose the outboxes
-/// of all receivers. Signs of life go on, since they tell people why nobody is notified.
+/// of all receivers. Signs of life go on, so that the page shows why nobody is notified.
 async fn first_reactions(
     in_force: &mut watch::Receiver<InForce>,
     questions: &mut Questions<Vec<TargetStatus>>,

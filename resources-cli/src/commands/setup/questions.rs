@@ -20,7 +20,7 @@ use crate::hub::record::{PageFiles, Record};
 const DEFAULT_LISTEN: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8888);
 
 const SOURCES: &str = "The certificate of the page comes from
-  hub    the authority of this hub, which browsers must be told to trust
+  hub    the authority of this hub; browsers warn until they trust it
   files  files of yours, such as those of Let's Encrypt
   proxy  a proxy in front of the page, such as nginx or Caddy
 Certificate";

@@ -281,11 +281,11 @@ async fn a_clock_that_was_set_back_is_remembered_after_a_restart() {
 }
 
 #[test]
-fn people_are_told_of_the_hubs_disk_before_the_broker_blocks_and_of_damage() {
+fn people_are_notified_of_the_hubs_disk_before_the_broker_blocks_and_of_damage() {
     const MB: u64 = 1_000_000;
     let folder = tempfile::tempdir().unwrap();
     let mut notifier = open(&folder.path().join("reactions.sqlite"), RULES);
-    let mut told = |free_mb: u64, damage| -> Vec<String> {
+    let mut notified = |free_mb: u64, damage| -> Vec<String> {
         let (total_bytes, broker_limit) = (40_000 * MB, 1_000 * MB);
         let disk = resources_store::Disk { total_bytes, free_bytes: free_mb * MB, broker_limit };
         notifier.judge_storage(Some(disk), damage, 1_000);
@@ -297,14 +297,14 @@ fn people_are_told_of_the_hubs_disk_before_the_broker_blocks_and_of_damage() {
         }
         texts
     };
-    assert!(told(2_100, None).is_empty());
-    let warning = told(1_900, None).concat();
+    assert!(notified(2_100, None).is_empty());
+    let warning = notified(1_900, None).concat();
     assert!(
         warning.contains("disk is nearly full") && warning.contains("1.9 GB of 40"),
         "{warning}"
     );
-    assert!(told(2_100, None).is_empty() && told(500, None).is_empty());
-    assert!(told(3_000, None).concat().contains("disk has room again"));
-    let damage = told(3_000, Some("state.sqlite: run `resources repair`")).concat();
+    assert!(notified(2_100, None).is_empty() && notified(500, None).is_empty());
+    assert!(notified(3_000, None).concat().contains("disk has room again"));
+    let damage = notified(3_000, Some("state.sqlite: run `resources repair`")).concat();
     assert!(damage.contains("is damaged") && damage.contains("resources repair"), "{damage}");
 }

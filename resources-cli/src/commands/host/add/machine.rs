@@ -24,7 +24,7 @@ const MAX_HANDED_OUT: usize = 16;
 /// How long a machine may be without its former login before it is live.
 const LIVE_LIMIT: Duration = Duration::from_secs(120);
 
-/// An installer is told to ask again after this time, before a proxy gives up on its request.
+/// An installer repeats its request after this time, before a proxy gives up on it.
 const HOLD_LIMIT: Duration = Duration::from_secs(20);
 
 /// A machine that was handed an installer.
