@@ -48,7 +48,7 @@ pub struct RabbitMq {
     folder: PathBuf,
     port: u16,
     dist_port: u16,
-    tls_port: u16,
+    tls_port: Option<u16>,
     server: Server,
 }
 
@@ -141,6 +141,7 @@ impl RabbitMq {
         std::fs::write(folder.join("enabled_plugins"), "[].\n").expect("the list of plugins");
         std::fs::write(folder.join("env.conf"), "").expect("the environment file");
         std::fs::write(folder.join(PORTS_FILE), format!("{port} {dist_port}")).expect("the ports");
+        let tls_port = tls.map(|_| tls_port);
         Self { server: Server::new(&folder), folder, port, dist_port, tls_port }
     }
 
@@ -155,7 +156,7 @@ impl RabbitMq {
         let mut next = || ports.next().expect("two ports");
         let [port, dist_port] = [next(), next()];
         let folder = folder.to_owned();
-        Self { server: Server::attached(&folder), folder, port, dist_port, tls_port: 0 }
+        Self { server: Server::attached(&folder), folder, port, dist_port, tls_port: None }
     }
 
     /// The folder by which other processes [`attach`](Self::attach).
@@ -179,7 +180,7 @@ impl RabbitMq {
     /// URL of the node over TLS, for a node started with TLS.
     #[must_use]
     pub fn tls_url(&self) -> String {
-        format!("amqps://guest:guest@localhost:{}/%2f", self.tls_port)
+        format!("amqps://guest:guest@localhost:{}/%2f", self.tls_port.unwrap_or_default())
     }
 
     /// The port it listens on.
@@ -321,7 +322,9 @@ impl RabbitMq {
     /// Nothing announces an open port to another process, so connecting is tried.
     fn wait_until_it_answers(&self) {
         let begun = Instant::now();
-        while !answers(self.port) {
+        // The listener for TLS starts after the plain one.
+        let accepts = |port| TcpStream::connect((Ipv4Addr::LOCALHOST, port)).is_ok();
+        while !(answers(self.port) && self.tls_port.is_none_or(accepts)) {
             assert!(
                 begun.elapsed() < START_LIMIT,
                 "RabbitMQ did not answer within {START_LIMIT:?}: {}",
