@@ -1,6 +1,7 @@
 //! The pure part: a measure and thresholds in, levels out.
 
 use resources_core::contract::{Level, Levels, Measure, ResourceLevel, ResourceThresholds};
+use resources_core::metric::{Family, Sample};
 
 use crate::thresholds::{HostThresholds, Resource, ThresholdRules};
 
@@ -12,32 +13,21 @@ use crate::thresholds::{HostThresholds, Resource, ThresholdRules};
 #[must_use]
 pub fn classify(measure: &Measure, thresholds: &ThresholdRules) -> Levels {
     let thresholds = thresholds.for_host(&measure.host);
-    let level_of = |(resource, percentage)| level_of(resource, percentage, &thresholds);
-    let resources: Vec<_> = usage(measure).map(level_of).collect();
+    let (mut resources, mut stated) = (Vec::with_capacity(3 + measure.disks.len()), Vec::new());
+    let sample = Sample::from(measure);
+    for family in Family::WITH_LEVEL {
+        sample.each_of(family, |metric| {
+            let Some(resource) = Resource::of(metric.name) else { return };
+            resources.push(level_of(resource, metric.value, &thresholds));
+            if measure.system.is_some() {
+                stated.push(ResourceThresholds::new(resource.name(), thresholds.of(resource)));
+            }
+        });
+    }
     let cpu = resources.first().filter(|_| !measure.cpu_percentage.is_nan());
     let cpu_result = cpu.map_or(Level::Low, |cpu| cpu.level);
     let level = resources.iter().map(|resource| resource.level).max().unwrap_or(cpu_result);
-    let thresholds_of = |(resource, _): (Resource<'_>, f64)| {
-        ResourceThresholds::new(resource.name(), thresholds.of(resource))
-    };
-    let thresholds = match measure.system {
-        Some(_) => usage(measure).map(thresholds_of).collect(),
-        None => Vec::new(),
-    };
-    Levels { cpu_result, level, resources, thresholds }
-}
-
-/// Every known resource of `measure` with its exact percentage, the CPU first. The usage of a
-/// resource of size 0 is unknown, not 0 %.
-fn usage(measure: &Measure) -> impl Iterator<Item = (Resource<'_>, f64)> {
-    let memory = measure.memory.iter().filter(|memory| memory.total_bytes > 0);
-    let memory = memory.map(|memory| (Resource::Memory, memory.percentage()));
-    let swap = measure.swap.iter().filter(|swap| swap.total_bytes > 0);
-    let swap = swap.map(|swap| (Resource::Swap, swap.percentage()));
-    let disks = measure.disks.iter().filter(|disk| disk.total_bytes > 0);
-    let disks = disks.map(|disk| (Resource::Disk(&disk.mount_point), disk.percentage()));
-    let cpu = Some((Resource::Cpu, measure.cpu_percentage)).filter(|(_, usage)| !usage.is_nan());
-    cpu.into_iter().chain(memory).chain(swap).chain(disks)
+    Levels { cpu_result, level, resources, thresholds: stated }
 }
 
 fn level_of(

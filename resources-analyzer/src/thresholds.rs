@@ -4,9 +4,12 @@ mod file;
 
 use std::collections::BTreeMap;
 
-use globset::{GlobSet, GlobSetBuilder};
 use resources_core::contract::{HostName, Thresholds};
-use resources_core::service::settings_file::{self, Mistake, SettingsFileError, by_mount_point};
+use resources_core::glob::Glob;
+use resources_core::metric::MetricName;
+use resources_core::service::settings_file::{
+    self, HostPatterns, Mistake, SettingsFileError, by_mount_point,
+};
 use serde::Deserialize;
 
 /// A resource that has a level.
@@ -22,7 +25,18 @@ pub enum Resource<'a> {
     Disk(&'a str),
 }
 
-impl Resource<'_> {
+impl<'a> Resource<'a> {
+    /// The resource whose usage is the metric `name`.
+    pub(crate) fn of(name: MetricName<'a>) -> Option<Self> {
+        match name.kind {
+            "cpu" => Some(Self::Cpu),
+            "memory" => Some(Self::Memory),
+            "swap" => Some(Self::Swap),
+            "disk" => name.item.map(Self::Disk),
+            _ => None,
+        }
+    }
+
     /// Its name in an analysis: `cpu`, `memory`, `swap` or `disk:<mount point>`.
     #[must_use]
     pub fn name(self) -> Box<str> {
@@ -81,11 +95,8 @@ impl Table {
 pub struct ThresholdRules {
     /// For every host; flags change it.
     pub(crate) default: Table,
-    groups: Vec<Table>,
-    /// The patterns of host names of all groups…
-    patterns: GlobSet,
-    /// … and for each the index of its group.
-    pattern_groups: Vec<usize>,
+    /// Each with its patterns of host names.
+    groups: Vec<(Vec<Glob>, Table)>,
     hosts: BTreeMap<HostName, Table>,
 }
 
@@ -106,53 +117,41 @@ impl ThresholdRules {
 
     fn read(text: &str) -> Result<Self, Mistake> {
         let file = file::read(text)?;
-        let mut patterns = GlobSetBuilder::new();
-        let mut pattern_groups = Vec::new();
-        let mut groups = Vec::with_capacity(file.group.len());
-        for group in file.group {
+        let groups = file.group.into_iter().map(|group| {
             let group = group.into_inner();
-            for pattern in group.hosts.iter().flat_map(|hosts| &hosts.0) {
-                patterns.add(pattern.clone());
-                pattern_groups.push(groups.len());
-            }
-            groups.push(group.into_table());
-        }
-        // Each pattern compiles alone; all together may still be too large.
-        let patterns = patterns.build().map_err(|error| Mistake::at(0, error))?;
-        Ok(Self { default: file.default, groups, patterns, pattern_groups, hosts: file.host })
+            (group.hosts.iter().flat_map(HostPatterns::globs).collect(), group.into_table())
+        });
+        Ok(Self { default: file.default, groups: groups.collect(), hosts: file.host })
     }
 
     /// The thresholds of one host.
     #[must_use]
     pub fn for_host(&self, host: &HostName) -> HostThresholds<'_> {
-        let mut matching = Vec::new();
-        if !self.groups.is_empty() {
-            self.patterns.matches_into(host.as_str(), &mut matching);
-        }
-        HostThresholds { rules: self, own: self.hosts.get(host), matching }
+        let is_member = |(patterns, _): &&(Vec<Glob>, Table)| {
+            patterns.iter().any(|pattern| pattern.matches(host.as_str()))
+        };
+        let groups = self.groups.iter().rev().filter(is_member).map(|(_, table)| table).collect();
+        HostThresholds { own: self.hosts.get(host), groups, default: &self.default }
     }
 }
 
 /// The thresholds of one host.
 #[derive(Debug)]
 pub struct HostThresholds<'a> {
-    rules: &'a ThresholdRules,
     own: Option<&'a Table>,
-    /// Indices of the patterns that match the host, ascending.
-    matching: Vec<usize>,
+    /// Those of its groups, the last first.
+    groups: Vec<&'a Table>,
+    default: &'a Table,
 }
 
 impl HostThresholds<'_> {
     /// The thresholds of one resource of this host.
     #[must_use]
     pub fn of(&self, resource: Resource<'_>) -> Thresholds {
-        let rules = self.rules;
-        let groups = self.matching.iter().rev();
-        let groups = groups.map(|pattern| &rules.groups[rules.pattern_groups[*pattern]]);
         self.own
             .into_iter()
-            .chain(groups)
-            .chain([&rules.default])
+            .chain(self.groups.iter().copied())
+            .chain([self.default])
             .find_map(|table| table.get(resource))
             .unwrap_or_else(|| resource.default_thresholds())
     }

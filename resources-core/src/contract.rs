@@ -14,6 +14,7 @@ mod figure;
 mod host;
 mod labels;
 mod level;
+mod list;
 mod measure;
 mod parts;
 mod range;
@@ -38,6 +39,7 @@ pub use figure::{FailedService, Figure};
 pub use host::{HostName, HostNameError, MAX_HOST_BYTES};
 pub use labels::{LabelError, Labels};
 pub use level::{Level, Thresholds, ThresholdsError};
+pub use list::{Column, Item, ItemState, List};
 pub use measure::NoLevels;
 pub use parts::{
     BlockDevice, CpuModes, Disk, Inodes, Memory, Network, Process, System, Temperature, Usage,

@@ -1,6 +1,8 @@
 //! What the services of Resources share:
 //!
 //! - [`contract`]: the messages that services exchange. No I/O.
+//! - [`metric`]: a sample as named numbers with units. No I/O.
+//! - [`glob`]: patterns of names. No I/O.
 //! - [`alerts`]: finds out which alerts are active, by the messages of their stream. No I/O.
 //! - [`bus`]: carries messages, over RabbitMQ or inside one process.
 //! - [`service`]: runs a service: settings, logs, health, the stop signal, exit codes.
@@ -14,6 +16,8 @@ pub mod alerts;
 pub mod bus;
 mod clock;
 pub mod contract;
+pub mod glob;
+pub mod metric;
 pub mod service;
 pub mod telemetry;
 #[cfg(feature = "test-support")]

@@ -2,11 +2,11 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Measure;
 use super::decode::or_false;
 use super::sample::is_false;
+use super::{List, Measure};
 
-/// The whole message on `<host>.measure`. [`Measure`] reads the same bytes without the coverage.
+/// The whole message on `<host>.measure`. [`Measure`] reads the same bytes without coverage and lists.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct MeasureMessage {
@@ -16,13 +16,16 @@ pub struct MeasureMessage {
     /// Its limits.
     #[serde(skip_serializing_if = "Coverage::is_complete")]
     pub coverage: Coverage,
+    /// The lists that are due.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub lists: Vec<List>,
 }
 
 impl MeasureMessage {
     /// `measure` with its limits.
     #[must_use]
     pub const fn new(measure: Measure, coverage: Coverage) -> Self {
-        Self { measure, coverage }
+        Self { measure, coverage, lists: Vec::new() }
     }
 }
 

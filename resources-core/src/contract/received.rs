@@ -1,13 +1,15 @@
 //! A measure as it arrives, and the analysis that is made from its bytes.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
+use serde_json::value::RawValue;
 use serde_json::{Map, Value};
 
 use super::decode::{host_of, malformed, not_null, object, readable, same_host};
-use super::{HostName, Kind, Levels, MAX_BODY_BYTES, Measure, Rejection};
+use super::{HostName, Kind, Levels, List, MAX_BODY_BYTES, Measure, Rejection};
 
 /// A measure with the body it came in, from which its analysis is made.
 #[derive(Debug)]
@@ -60,15 +62,31 @@ impl<'a> ReceivedMeasure<'a> {
     /// The body of its analysis: the levels, then the bytes of the measure, so that fields of a
     /// newer tracker reach a newer reader through an older analyzer.
     ///
+    /// When the levels take the body over the limit, its lists are shortened.
+    ///
     /// # Errors
-    /// [`Rejection::TooLarge`] when the levels take the body over the limit.
+    /// [`Rejection::TooLarge`] when that does not suffice.
     pub fn analysis(&self, levels: &Levels) -> Result<Vec<u8>, Rejection> {
         let analysis = joined(levels, &self.body)?;
-        if analysis.len() > MAX_BODY_BYTES {
-            return Err(Rejection::TooLarge { bytes: analysis.len() });
-        }
-        Ok(analysis)
+        if analysis.len() > MAX_BODY_BYTES { with_shorter_lists(&analysis) } else { Ok(analysis) }
     }
+}
+
+#[cold]
+fn with_shorter_lists(body: &[u8]) -> Result<Vec<u8>, Rejection> {
+    let too_large = || Rejection::TooLarge { bytes: body.len() };
+    let mut lists = List::all_of_body(body);
+    let mut fields: BTreeMap<String, &RawValue> =
+        serde_json::from_slice(body).map_err(|_| too_large())?;
+    fields.remove("lists");
+    let rest = encoded(&fields)?;
+    while List::shorten_longest(&mut lists) {
+        let shorter = joined(&BTreeMap::from([("lists", &lists)]), &rest)?;
+        if shorter.len() <= MAX_BODY_BYTES {
+            return Ok(shorter);
+        }
+    }
+    Err(too_large())
 }
 
 /// What a measure may leave out, and what it may not.

@@ -132,6 +132,15 @@ fn right_header(line: &str, reason: &str) -> Option<String> {
 #[serde(try_from = "OneOrMany")]
 pub struct HostPatterns(pub Vec<Glob>);
 
+impl HostPatterns {
+    /// The patterns, ready to match names.
+    #[must_use]
+    pub fn globs(&self) -> Vec<crate::glob::Glob> {
+        let compiled = |glob: &Glob| crate::glob::Glob::new(glob.glob());
+        self.0.iter().map(|glob| compiled(glob).expect("the pattern was read before")).collect()
+    }
+}
+
 #[derive(Deserialize)]
 #[serde(untagged, expecting = "a pattern of host names such as \"db-*\", or a list of them")]
 enum OneOrMany {

@@ -8,9 +8,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{fmt, fs, io};
 
-use globset::Glob;
-
 use super::Failure;
+use crate::glob::Glob;
 use crate::text::clean;
 
 /// What systemd is asked for. It does not show `LoadCredential=`, which is read from the files.
@@ -277,8 +276,9 @@ fn matching(pattern: &Path) -> Vec<PathBuf> {
     let (Some(glob), Some(folder)) = (glob, pattern.parent()) else {
         return vec![pattern.to_owned()];
     };
-    let (matcher, entries) = (glob.compile_matcher(), fs::read_dir(folder).into_iter().flatten());
-    let entries = entries.flatten().filter(|entry| matcher.is_match(entry.file_name()));
+    let entries = fs::read_dir(folder).into_iter().flatten();
+    let entries =
+        entries.flatten().filter(|entry| glob.matches(&entry.file_name().to_string_lossy()));
     let mut files: Vec<_> = entries.map(|entry| entry.path()).collect();
     files.sort();
     files

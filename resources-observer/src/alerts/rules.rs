@@ -12,8 +12,8 @@ mod week;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use globset::{GlobSet, GlobSetBuilder};
 use resources_core::contract::{HostName, Labels};
+use resources_core::glob::Glob;
 pub use resources_core::service::settings_file::SettingsFileError as RulesError;
 use resources_core::service::settings_file::{self, Mistake};
 
@@ -28,10 +28,8 @@ pub(crate) use limits::LimitRule;
 #[derive(Debug, Clone, Default)]
 pub struct Rules {
     file: Arc<RulesFile>,
-    /// The patterns of host names of all groups…
-    patterns: GlobSet,
-    /// … and the group of each pattern.
-    pattern_groups: Vec<usize>,
+    /// The patterns of host names of each group; none for a group that only has labels.
+    patterns: Vec<Vec<Glob>>,
 }
 
 impl Rules {
@@ -49,22 +47,16 @@ impl Rules {
         if let Some(mistake) = file.mistake() {
             return Err(mistake);
         }
-        let mut patterns = GlobSetBuilder::new();
-        let mut pattern_groups = Vec::new();
-        for (number, group) in file.group.iter().enumerate() {
+        let mut patterns = Vec::new();
+        for group in &file.group {
             let Group { hosts, labels, .. } = group.get_ref();
             if hosts.is_none() && labels.is_empty() {
                 let needs = "a [[group]] needs hosts, such as \"db-*\", or labels";
                 return Err(Mistake::of(group, needs));
             }
-            for glob in hosts.iter().flat_map(|hosts| &hosts.0) {
-                patterns.add(glob.clone());
-                pattern_groups.push(number);
-            }
+            patterns.push(hosts.as_ref().map(|hosts| hosts.globs()).unwrap_or_default());
         }
-        // Each pattern is valid on its own; only all of them together may be too large.
-        let patterns = patterns.build().map_err(|error| Mistake::at(0, error))?;
-        Ok(Self { file: Arc::new(file), patterns, pattern_groups })
+        Ok(Self { file: Arc::new(file), patterns })
     }
 
     /// The rules of one host with these labels.
@@ -100,13 +92,10 @@ impl Rules {
     /// The tables for a host. Hosts in the same groups have the same rules, unless they have tables of
     /// their own.
     pub(crate) fn membership(&self, host: &HostName, labels: &Labels) -> Membership {
-        let mut named = vec![false; self.file.group.len()];
-        for pattern in self.patterns.matches(host.as_str()) {
-            named[self.pattern_groups[pattern]] = true;
-        }
         let belongs = |(number, _): &(usize, _)| {
             let group = self.file.group[*number].get_ref();
-            (group.hosts.is_none() || named[*number])
+            let mut patterns = self.patterns[*number].iter();
+            (group.hosts.is_none() || patterns.any(|glob| glob.matches(host.as_str())))
                 && group.labels.iter().all(|(name, value)| labels.get(name) == Some(value))
         };
         let groups = self.file.group.iter().enumerate().filter(belongs);

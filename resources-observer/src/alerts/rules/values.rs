@@ -3,8 +3,8 @@
 use std::fmt;
 use std::sync::Arc;
 
-use globset::{Glob, GlobSet};
 use resources_core::contract::{Figure, Kind, Level, Topic};
+use resources_core::glob::Glob;
 use resources_core::text::{Word, parse_percentage};
 use serde::Deserialize;
 
@@ -110,7 +110,7 @@ impl TryFrom<Vec<Box<str>>> for UnusualFigures {
 #[serde(try_from = "Vec<String>")]
 pub(crate) struct ServicePatterns {
     pub(crate) texts: Vec<String>,
-    globs: GlobSet,
+    globs: Vec<Glob>,
 }
 
 impl TryFrom<Vec<String>> for ServicePatterns {
@@ -118,7 +118,7 @@ impl TryFrom<Vec<String>> for ServicePatterns {
 
     fn try_from(texts: Vec<String>) -> Result<Self, String> {
         let globs = texts.iter().map(|text| Glob::new(text.trim()));
-        let globs = globs.collect::<Result<Vec<_>, _>>().and_then(GlobSet::new);
+        let globs = globs.collect::<Result<Vec<_>, _>>();
         Ok(Self { globs: globs.map_err(|error| error.to_string())?, texts })
     }
 }
@@ -127,7 +127,9 @@ impl ServicePatterns {
     /// As for `systemctl`, `nginx` is `nginx.service`.
     pub(crate) fn match_name(&self, name: &str) -> bool {
         let short = name.strip_suffix(".service");
-        self.globs.is_match(name) || short.is_some_and(|short| self.globs.is_match(short))
+        self.globs
+            .iter()
+            .any(|glob| glob.matches(name) || short.is_some_and(|short| glob.matches(short)))
     }
 }
 

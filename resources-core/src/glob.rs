@@ -1,0 +1,143 @@
+//! Patterns of names with `*`, `?`, `[0-3]` and `{a,b}`. No I/O.
+
+use std::fmt;
+
+use globset::GlobBuilder;
+use regex_lite::{Regex, RegexBuilder};
+
+/// A pattern of names.
+///
+/// globset reads it, but does not match it: that engine would take 1 MiB of every tracker's memory.
+#[derive(Debug, Clone)]
+pub struct Glob {
+    text: Box<str>,
+    matcher: Matcher,
+}
+
+#[derive(Debug, Clone)]
+enum Matcher {
+    /// The text has no wildcard.
+    Literal,
+    /// The only wildcard is a `*` at this offset. Most patterns are such, and need no expression.
+    Star(usize),
+    Expression(Regex),
+}
+
+/// Why a text is no pattern.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error(transparent)]
+pub struct GlobError(globset::Error);
+
+impl Glob {
+    /// Reads a pattern whose `*` matches any text.
+    ///
+    /// # Errors
+    /// Names the pattern and its mistake.
+    pub fn new(text: &str) -> Result<Self, GlobError> {
+        let glob = globset::Glob::new(text).map_err(GlobError)?;
+        let mut special = text.match_indices(is_special);
+        let matcher = match (special.next(), special.next()) {
+            (None, _) => Matcher::Literal,
+            (Some((at, "*")), None) => Matcher::Star(at),
+            _ => Matcher::of(&glob),
+        };
+        Ok(Self { text: text.into(), matcher })
+    }
+
+    /// Reads a pattern whose `*` and `?` stop at a slash: `/mnt/*` matches `/mnt/a`, and `/mnt/**` also
+    /// `/mnt/a/b`.
+    ///
+    /// # Errors
+    /// Names the pattern and its mistake.
+    pub fn of_paths(text: &str) -> Result<Self, GlobError> {
+        let glob = GlobBuilder::new(text).literal_separator(true).build().map_err(GlobError)?;
+        let matcher = if text.contains(is_special) { Matcher::of(&glob) } else { Matcher::Literal };
+        Ok(Self { text: text.into(), matcher })
+    }
+
+    /// Whether it matches the whole of `name`.
+    #[must_use]
+    pub fn matches(&self, name: &str) -> bool {
+        match &self.matcher {
+            Matcher::Literal => *self.text == *name,
+            Matcher::Star(at) => {
+                let rest = name.strip_prefix(&self.text[..*at]);
+                rest.is_some_and(|rest| rest.ends_with(&self.text[at + 1..]))
+            }
+            Matcher::Expression(expression) if name.is_ascii() => expression.is_match(name),
+            // The expression of a glob is one of bytes.
+            Matcher::Expression(expression) => {
+                expression.is_match(&name.bytes().map(char::from).collect::<String>())
+            }
+        }
+    }
+
+    /// Whether it has no wildcard, and so matches only its own text.
+    #[must_use]
+    pub const fn is_literal(&self) -> bool {
+        matches!(self.matcher, Matcher::Literal)
+    }
+
+    /// The pattern as it was written.
+    #[must_use]
+    pub fn as_str(&self) -> &str {
+        &self.text
+    }
+}
+
+impl Matcher {
+    fn of(glob: &globset::Glob) -> Self {
+        let mut builder = RegexBuilder::new(glob.regex().trim_start_matches("(?-u)"));
+        builder.dot_matches_new_line(true).size_limit(usize::MAX).nest_limit(u32::MAX);
+        Self::Expression(builder.build().expect("a glob that parses has a valid expression"))
+    }
+}
+
+const fn is_special(c: char) -> bool {
+    matches!(c, '*' | '?' | '[' | ']' | '{' | '}' | '\\')
+}
+
+impl fmt::Display for Glob {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(&self.text)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
+    use super::*;
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+        #[test]
+        fn patterns_mean_what_they_do_in_globset(
+            text in r"(a|b|ü|/|\*|\*|\?|\.|\(|&|-|\[!a-b\]|\[\]-\]|\{a,b/\}|\\\*|\[){0,4}",
+            names in prop::collection::vec(r"[abü/*.(&\n-]{0,4}", 20),
+        ) {
+            for (stops_at_slash, ours) in [(false, Glob::new(&text)), (true, Glob::of_paths(&text))] {
+                let theirs = GlobBuilder::new(&text).literal_separator(stops_at_slash).build();
+                prop_assert_eq!(ours.is_ok(), theirs.is_ok());
+                let (Ok(ours), Ok(theirs)) = (ours, theirs) else { continue };
+                let theirs = theirs.compile_matcher();
+                for name in &names {
+                    prop_assert_eq!(ours.matches(name), theirs.is_match(name), "{:?}", name);
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn the_two_ends_of_a_pattern_do_not_overlap() {
+        let glob = Glob::new("ab*ba").unwrap();
+        assert!(glob.matches("abba") && !glob.matches("aba"));
+    }
+
+    #[test]
+    fn the_error_names_the_pattern() {
+        assert!(Glob::new("[a").unwrap_err().to_string().contains("[a"));
+    }
+}

@@ -1,0 +1,83 @@
+//! What a walk reads of a measure or an analysis.
+
+use crate::contract::{
+    Analysis, BlockDevice, CpuModes, Disk, FailedService, Figure, List, Measure, Memory, Network,
+    Process, ResourceLevel, Temperature, Usage,
+};
+
+/// The numbers of a [`Measure`] or an [`Analysis`], and the lists that came with it.
+#[derive(Debug, Clone, Copy)]
+pub struct Sample<'a> {
+    /// Empty for a measure.
+    pub(super) resources: &'a [ResourceLevel],
+    pub(super) cpu_percentage: f64,
+    pub(super) cores_percentage: &'a [f64],
+    /// 0 when unknown.
+    pub(super) cores: u16,
+    pub(super) modes: Option<&'a CpuModes>,
+    pub(super) load: Option<&'a [f64; 3]>,
+    pub(super) memory: Option<&'a Memory>,
+    pub(super) swap: Option<&'a Usage>,
+    pub(super) disks: &'a [Disk],
+    pub(super) devices: &'a [BlockDevice],
+    pub(super) networks: &'a [Network],
+    pub(super) temperatures: &'a [Temperature],
+    pub(super) uptime_seconds: Option<u64>,
+    pub(super) processes: &'a [Process],
+    pub(super) failed_services: &'a [FailedService],
+    pub(super) figures: &'a [Figure],
+    pub(super) lists: &'a [List],
+}
+
+impl<'a> Sample<'a> {
+    /// The same with the lists of its message; see [`List::all_of_body`].
+    #[must_use]
+    pub const fn with_lists(self, lists: &'a [List]) -> Self {
+        Self { lists, ..self }
+    }
+
+    /// The same for a host that is known to have this many cores; 0 if its load is not that of its cores.
+    /// Without this call, the cores are those that the sample names.
+    #[must_use]
+    pub const fn with_cores(self, cores: u16) -> Self {
+        Self { cores, ..self }
+    }
+}
+
+macro_rules! sample_of {
+    ($message:ident, $resources:expr) => {{
+        let named = $message.system.as_ref().and_then(|system| system.cores);
+        let cores = named.unwrap_or($message.cores_percentage.len() as u64);
+        Sample {
+            resources: $resources,
+            cpu_percentage: $message.cpu_percentage,
+            cores_percentage: &$message.cores_percentage,
+            cores: cores.try_into().unwrap_or(u16::MAX),
+            modes: $message.cpu_modes_percentage.as_ref(),
+            load: $message.load_average.as_ref(),
+            memory: $message.memory.as_ref(),
+            swap: $message.swap.as_ref(),
+            disks: &$message.disks,
+            devices: &$message.block_devices,
+            networks: &$message.networks,
+            temperatures: &$message.temperatures,
+            uptime_seconds: $message.uptime_seconds,
+            processes: &$message.processes,
+            failed_services: &$message.failed_services,
+            figures: &$message.figures,
+            lists: &[],
+        }
+    }};
+}
+
+impl<'a> From<&'a Measure> for Sample<'a> {
+    fn from(measure: &'a Measure) -> Self {
+        sample_of!(measure, &[])
+    }
+}
+
+impl<'a> From<&'a Analysis> for Sample<'a> {
+    fn from(analysis: &'a Analysis) -> Self {
+        sample_of!(analysis, &analysis.resources)
+    }
+}
