@@ -4,8 +4,7 @@
 //! contract has several in one entry, an odd counter counts as not moved.
 //! Percentages and rates are rounded to two decimals, which keeps messages small.
 
-#[cfg(target_os = "linux")]
-mod background;
+pub(crate) mod background;
 #[cfg(target_os = "linux")]
 mod block_device;
 mod counter;
@@ -67,6 +66,8 @@ pub struct CollectSettings {
     pub disks: NameFilter,
     /// Network interfaces to report.
     pub networks: NameFilter,
+    /// Collectors to run, by name.
+    pub collectors: NameFilter,
     /// Where the host's `/` is mounted, when the tracker runs in a container; Linux only.
     pub host_root: Option<PathBuf>,
     /// When to read processes, and how many to list; `None` is never.
@@ -109,13 +110,13 @@ struct ProcessUse {
 /// Without a figure of the CPU for this long, samples are taken without it.
 const LONGEST_CPU_GAP: Duration = Duration::from_secs(3);
 
-/// Reads every figure of this machine.
+/// Reads the metrics of this machine that have fields of their own in a measure.
 ///
 /// CPU, traffic and the work of disks are differences between the counters of two readings. Disks
 /// are read at most once a second, load and temperatures every five seconds; readings in between
 /// repeat the last figures. Processes are listed when they were read.
 #[derive(Debug)]
-pub struct Collector {
+pub struct Machine {
     cpu: Cpu,
     /// When the CPU had a figure last.
     cpu_read: Instant,
@@ -134,14 +135,14 @@ pub struct Collector {
     system: System,
 }
 
-impl Collector {
+impl Machine {
     /// Reads the counters, so that the first [`read`](Self::read) covers the time since now.
     #[must_use]
     pub fn new(settings: &CollectSettings) -> Self {
         let mut cpu = Cpu::new();
         // The first reading of counters gives no figures.
         drop(cpu.read());
-        let mut collector = Self {
+        let mut machine = Self {
             processes: Processes::new(settings.processes, cpu.unknown().total_ticks),
             cpu,
             cpu_read: Instant::now(),
@@ -159,9 +160,9 @@ impl Collector {
             system: system::read(settings.host_root.as_deref()),
         };
         let now = Instant::now();
-        drop(collector.block_devices.read(now));
-        drop(collector.networks.read(now));
-        collector
+        drop(machine.block_devices.read(now));
+        drop(machine.networks.read(now));
+        machine
     }
 
     /// Reads the machine into a measure of `host`. `None` when the counters of the CPU have not
@@ -305,10 +306,10 @@ mod tests {
     use super::*;
 
     /// Takes readings until the kernel's counters have moved.
-    fn measure(collector: &mut Collector) -> Measure {
+    fn measure(machine: &mut Machine) -> Measure {
         let host = HostName::new("me").unwrap();
         loop {
-            if let Some(measure) = collector.read(&host, 1) {
+            if let Some(measure) = machine.read(&host, 1) {
                 return measure;
             }
             std::thread::yield_now();
@@ -317,13 +318,13 @@ mod tests {
 
     #[test]
     fn every_reading_of_this_machine_is_a_valid_measure() {
-        let mut collector = Collector::new(&CollectSettings {
+        let mut machine = Machine::new(&CollectSettings {
             processes: Some(ProcessSettings { above_percentage: 0.0, count: 5 }),
             ..CollectSettings::default()
         });
         for _ in 0..3 {
-            let mut measure = measure(&mut collector);
-            measure.system = Some(collector.system().clone());
+            let mut measure = measure(&mut machine);
+            measure.system = Some(machine.system().clone());
             measure.validate().unwrap();
             assert!(measure.memory.is_some() && measure.load_average.is_some());
             assert!(measure.uptime_seconds.is_some());
@@ -339,11 +340,11 @@ mod tests {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(file.path(), "cpu 1 2 3 4\n").unwrap();
         let path: &'static str = file.path().to_str().unwrap().to_owned().leak();
-        let mut collector = Collector::new(&CollectSettings::default());
-        collector.cpu = Cpu::from_file(path);
+        let mut machine = Machine::new(&CollectSettings::default());
+        machine.cpu = Cpu::from_file(path);
         let (host, begun) = (HostName::new("me").unwrap(), Instant::now());
-        assert!(collector.read_at(&host, 1, begun).is_none(), "it may be a short moment");
-        let measure = collector.read_at(&host, 1, begun + LONGEST_CPU_GAP).unwrap();
+        assert!(machine.read_at(&host, 1, begun).is_none(), "it may be a short moment");
+        let measure = machine.read_at(&host, 1, begun + LONGEST_CPU_GAP).unwrap();
         assert!(measure.cpu_percentage.is_nan() && measure.has_usage());
     }
 
@@ -352,13 +353,13 @@ mod tests {
     fn counters_that_were_reset_cost_only_the_use_of_the_cpu() {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(file.path(), "cpu 900 0 0 900\ncpu0 900 0 0 900\n").unwrap();
-        let mut collector = Collector::new(&CollectSettings::default());
-        collector.cpu = Cpu::from_file(file.path().to_str().unwrap().to_owned().leak());
-        collector.cpu.read();
+        let mut machine = Machine::new(&CollectSettings::default());
+        machine.cpu = Cpu::from_file(file.path().to_str().unwrap().to_owned().leak());
+        machine.cpu.read();
         std::fs::write(file.path(), "cpu 1 0 0 1\ncpu0 1 0 0 1\n").unwrap();
-        let measure = collector.read(&HostName::new("me").unwrap(), 1).unwrap();
+        let measure = machine.read(&HostName::new("me").unwrap(), 1).unwrap();
         assert!(measure.cpu_percentage.is_nan() && measure.memory.is_some());
-        assert_eq!(collector.system().cores, Some(1), "the rule for the load needs them");
+        assert_eq!(machine.system().cores, Some(1), "the rule for the load needs them");
     }
 
     #[cfg(target_os = "linux")]
@@ -366,14 +367,14 @@ mod tests {
     fn a_cpu_without_counters_is_named_as_unreadable() {
         use resources_core::contract::UnreadableCode;
 
-        let mut collector = Collector::new(&CollectSettings::default());
-        let is_named = |collector: &mut Collector| {
-            let measure = measure(collector);
-            collector.coverage(&measure).unreadable.contains(&UnreadableCode::CpuMissing.into())
+        let mut machine = Machine::new(&CollectSettings::default());
+        let is_named = |machine: &mut Machine| {
+            let measure = measure(machine);
+            machine.coverage(&measure).unreadable.contains(&UnreadableCode::CpuMissing.into())
         };
-        assert!(!is_named(&mut collector));
-        collector.cpu = Cpu::from_file("/proc/no-such-file");
-        assert!(is_named(&mut collector));
+        assert!(!is_named(&mut machine));
+        machine.cpu = Cpu::from_file("/proc/no-such-file");
+        assert!(is_named(&mut machine));
     }
 
     #[cfg(target_os = "linux")]

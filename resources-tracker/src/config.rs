@@ -6,10 +6,12 @@ use std::time::Duration;
 
 use clap::Args;
 use resources_core::contract::{HostName, Labels};
+use resources_core::glob::Glob;
 use resources_core::service::{Failure, parse_duration};
 use resources_core::text::{list, parse_percentage, parse_size};
 
 use crate::collect::{CollectSettings, ProcessSettings};
+use crate::collectors::collector_descriptions;
 use crate::filter::NameFilter;
 use crate::outbox::OutboxSettings;
 use crate::spool::SpoolSettings;
@@ -141,8 +143,18 @@ pub struct TrackerArgs {
     )]
     pub networks_exclude: Vec<String>,
 
+    /// Collectors to run, as names or globs with commas between them, such as `pressure,service`
+    /// [default: all]
+    #[arg(long, value_name = "NAME", env = "RESOURCES_COLLECTORS_INCLUDE")]
+    pub collectors_include: Vec<String>,
+
+    /// Collectors not to run, such as `battery,reboot`; `*` turns all off [default: none]
+    #[arg(long, value_name = "NAME", env = "RESOURCES_COLLECTORS_EXCLUDE")]
+    pub collectors_exclude: Vec<String>,
+
     /// Where the host's `/` is mounted, when the tracker runs in a container. Only disks mounted
-    /// there are reported, under the host's mount points.
+    /// there are reported, under the host's mount points. Collectors read `/proc`, `/sys` and `/run`
+    /// there.
     ///
     /// Mount it with slave propagation, so that disks mounted later are found. To report the host's
     /// network interfaces and processes, share its network and process namespaces.
@@ -243,6 +255,12 @@ impl TrackerArgs {
         Ok(CollectSettings {
             disks: filter("disks", mount_point, &self.disks_include, &self.disks_exclude)?,
             networks: filter("networks", interface, networks_include, networks_exclude)?,
+            collectors: filter(
+                "collectors",
+                collector,
+                &self.collectors_include,
+                &self.collectors_exclude,
+            )?,
             host_root: self.host_root.clone(),
             processes,
         })
@@ -277,6 +295,16 @@ fn interface(glob: &str) -> Result<&str, String> {
         return Err(format!("{glob:?} is no name of an interface; write commas between several"));
     }
     Ok(glob)
+}
+
+/// A glob that matches a collector.
+fn collector(glob: &str) -> Result<&str, String> {
+    let pattern = Glob::of_paths(glob).map_err(|error| error.to_string())?;
+    let names: Vec<&str> = collector_descriptions().iter().map(|it| it.kind).collect();
+    if names.iter().any(|name| pattern.matches(name)) {
+        return Ok(glob);
+    }
+    Err(format!("there is no collector {glob:?}; use {}", names.join(", ")))
 }
 
 /// The given name, or else the name of the system.

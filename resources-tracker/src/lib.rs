@@ -1,18 +1,21 @@
 //! Samples one machine and publishes what it measures to `<host>.measure`.
 //!
-//! A [`Collector`] reads the machine, and a sampler calls it at the ticks of the wall clock. An
+//! A sampler reads the [`Machine`] at the ticks of the wall clock, and adds the lists of collectors. An
 //! [`Outbox`] holds each sample until the broker confirms it, so a broken link or a restarted
 //! broker loses none; beyond its capacity the oldest are dropped and counted. With a spool, a
 //! folder on disk, samples also survive a restart of the tracker or its machine.
 
 mod collect;
+mod collectors;
 mod config;
 mod filter;
 mod host_name;
+mod lists;
 mod outbox;
 mod sample;
 mod sampler;
 mod size;
+mod sources;
 mod spool;
 
 use resources_core::bus::Bus;
@@ -21,9 +24,11 @@ use tokio_util::sync::CancellationToken;
 
 use self::sampler::Sampler;
 
-pub use self::collect::{CollectSettings, Collector, ProcessSettings};
+pub use self::collect::{CollectSettings, Machine, ProcessSettings};
+pub use self::collectors::collector_descriptions;
 pub use self::config::{Settings, TrackerArgs};
 pub use self::filter::NameFilter;
+pub use self::lists::{ColumnDescription, Description};
 pub use self::outbox::{BusClosed, Outbox, OutboxCounts, OutboxSettings};
 pub use self::sample::Sample;
 pub use self::sampler::{SystemSchedule, measure_once, message_once};

@@ -2,7 +2,7 @@
 
 use resources_core::bus::Message;
 use resources_core::contract::{
-    Coverage, HostName, Kind, Measure, MeasureMessage, RoutingKey, Topic,
+    Coverage, HostName, Kind, List, Measure, MeasureMessage, RoutingKey, Topic,
 };
 
 /// A message to publish, with the number of dropped samples it reports.
@@ -32,6 +32,7 @@ pub(crate) fn renamed(message: Message, host: &HostName) -> Message {
     let measure = Measure::decode(message.topic.as_str(), &message.body, message.timestamp_ms);
     let Ok(measure) = measure else { return message };
     let measure = Measure { host: host.clone(), ..measure };
-    let measure = MeasureMessage::new(measure, Coverage::of_body(&message.body));
+    let mut measure = MeasureMessage::new(measure, Coverage::of_body(&message.body));
+    measure.lists = List::all_of_body(&message.body);
     Message::json(topic, &measure, message.timestamp_ms, message.trace).unwrap_or(message)
 }

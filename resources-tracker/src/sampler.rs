@@ -6,17 +6,19 @@ use std::time::{Duration, Instant};
 
 use resources_core::bus::{Link, Message};
 use resources_core::contract::{
-    Coverage, HostName, Kind, Labels, MAX_BODY_BYTES, Measure, MeasureMessage, RoutingKey, Topic,
+    Coverage, HostName, Kind, Labels, List, MAX_BODY_BYTES, Measure, MeasureMessage, RoutingKey,
+    Topic,
 };
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
 use tokio::sync::watch;
 
 use self::timer::Timer;
-use crate::collect::Collector;
+use crate::collect::Machine;
 use crate::config::Settings;
-use crate::host_name;
+use crate::lists::{self, Lists};
 use crate::sample::Sample;
+use crate::{host_name, sources};
 
 /// How often a sample includes what hardly ever changes.
 const SYSTEM_PERIOD: Duration = Duration::from_secs(60);
@@ -127,12 +129,15 @@ impl Identity {
 /// Takes samples at the ticks of its grid.
 #[derive(Debug)]
 pub(crate) struct Sampler {
-    collector: Collector,
+    machine: Machine,
+    lists: Lists,
     identity: Identity,
     grid: Grid,
     timer: Timer,
     sequence: u64,
     link: watch::Receiver<Link>,
+    /// Since when the link was up at the last sample that had one.
+    up_since_ms: Option<u64>,
     started: Instant,
     system_schedule: SystemSchedule,
     /// CPU of the last sample; NaN when it was unknown.
@@ -146,12 +151,14 @@ pub(crate) struct Sampler {
 impl Sampler {
     pub(crate) fn new(settings: &Settings, link: watch::Receiver<Link>) -> Self {
         Self {
-            collector: Collector::new(&settings.collect),
+            machine: Machine::new(&settings.collect),
+            lists: sources::lists(settings),
             identity: Identity::new(settings),
             grid: Grid::new(settings.interval_ms, now_ms()),
             timer: Timer::default(),
             sequence: 0,
             link,
+            up_since_ms: None,
             started: Instant::now(),
             system_schedule: SystemSchedule::default(),
             cpu_percentage: None,
@@ -164,25 +171,38 @@ impl Sampler {
     /// Resolves at the next tick. Safe to drop and call again.
     pub(crate) async fn tick(&mut self) {
         while let Step::Wait(ms) = self.grid.step(now_ms()) {
-            self.timer.sleep(Duration::from_millis(ms)).await;
+            let left = Duration::from_millis(self.grid.next_ms.saturating_sub(now_ms()));
+            // With an interval of up to 1 s, lists cost no further wake-up.
+            let longest = match left.checked_sub(lists::TIMEOUT) {
+                Some(until_readings) if !until_readings.is_zero() => until_readings,
+                _ if self.lists.prepare(Instant::now()) && ms > 1_500 => Duration::from_secs(1),
+                _ => Duration::MAX,
+            };
+            self.timer.sleep(Duration::from_millis(ms).min(longest)).await;
         }
     }
 
     /// Samples the machine now and reports `dropped` samples; `None` when nothing can be reported.
     pub(crate) fn sample(&mut self, dropped: u64) -> Option<Sample> {
         self.host_name.check(&self.identity.host);
-        let Some(mut measure) = self.collector.read(&self.identity.host, now_ms()) else {
+        let Some(mut measure) = self.machine.read(&self.identity.host, now_ms()) else {
             tracing::debug!("no new figure of the CPU at this tick; no sample");
             return None;
         };
-        self.coverage = self.collector.coverage(&measure);
+        self.coverage = self.machine.coverage(&measure);
         let up_since_ms = self.link.borrow().up_since_ms();
         if self.system_schedule.is_due(self.started.elapsed(), up_since_ms) {
-            measure.system = Some(self.collector.system().clone());
+            measure.system = Some(self.machine.system().clone());
             measure.labels = self.identity.labels.clone();
         }
         let cpu_percentage = measure.cpu_percentage;
-        let sample = self.number(measure, dropped)?;
+        let lists = self.lists.take(Instant::now());
+        // After an outage the last lists wait in the backlog, or were dropped.
+        if up_since_ms.is_some_and(|now| self.up_since_ms.replace(now).is_some_and(|it| it != now))
+        {
+            self.lists.send_again();
+        }
+        let sample = self.number(measure, lists, dropped)?;
         self.cpu_percentage = Some(cpu_percentage);
         Some(sample)
     }
@@ -192,7 +212,7 @@ impl Sampler {
     pub(crate) fn last_sample(&mut self, dropped: u64) -> Option<Sample> {
         let cpu_percentage = self.cpu_percentage?;
         let (host, timestamp_ms) = (&self.identity.host, now_ms());
-        let measure = self.collector.read(host, timestamp_ms);
+        let measure = self.machine.read(host, timestamp_ms);
         let mut measure =
             measure.unwrap_or_else(|| Measure::new(host.clone(), timestamp_ms, cpu_percentage));
         // Counters over a short moment mean little.
@@ -202,15 +222,16 @@ impl Sampler {
         measure.block_devices.clear();
         measure.networks.clear();
         measure.stopping = true;
-        self.number(measure, dropped)
+        self.number(measure, Vec::new(), dropped)
     }
 
     /// Makes `measure` the next sample of this run.
-    fn number(&mut self, mut measure: Measure, dropped: u64) -> Option<Sample> {
+    fn number(&mut self, mut measure: Measure, lists: Vec<List>, dropped: u64) -> Option<Sample> {
         self.identity.mark(&mut measure, self.sequence);
         measure.dropped = (dropped > 0).then_some(dropped);
-        let message =
-            encode(&self.identity.topic, measure, self.coverage.clone(), &mut self.problems)?;
+        let mut whole = MeasureMessage::new(measure, self.coverage.clone());
+        whole.lists = lists;
+        let message = encode(&self.identity.topic, whole, &mut self.problems)?;
         self.sequence += 1;
         Some(Sample { message, dropped })
     }
@@ -232,14 +253,10 @@ impl Problems {
     }
 }
 
-/// The message of `measure`, without what breaks the contract or has no room. `None` when nothing
+/// The message of `whole`, without what breaks the contract or has no room. `None` when nothing
 /// is left.
-fn encode(
-    topic: &Topic,
-    mut measure: Measure,
-    coverage: Coverage,
-    problems: &mut Problems,
-) -> Option<Message> {
+fn encode(topic: &Topic, mut whole: MeasureMessage, problems: &mut Problems) -> Option<Message> {
+    let measure = &mut whole.measure;
     if measure.validate().is_err() {
         for reason in measure.remove_invalid() {
             problems.log(format!("a figure is left out of samples, as it is invalid: {reason}"));
@@ -253,7 +270,6 @@ fn encode(
         problems.log("no sample: neither CPU nor memory nor disks can be read".to_owned());
         return None;
     }
-    let mut whole = MeasureMessage::new(measure, coverage);
     let message = |whole: &MeasureMessage| {
         Message::json(topic.clone(), whole, whole.measure.timestamp_ms, begin_trace())
             .inspect_err(|error| tracing::error!(%error, "sample skipped: encoding failed"))
@@ -261,6 +277,11 @@ fn encode(
     };
     let mut encoded = message(&whole)?;
     while !has_room(&encoded, &whole.measure) {
+        if List::shorten_longest(&mut whole.lists) {
+            problems.log("samples are too large: their longest lists are shortened".to_owned());
+            encoded = message(&whole)?;
+            continue;
+        }
         let measure = &mut whole.measure;
         if measure.disks.is_empty() {
             problems.log(
@@ -314,24 +335,30 @@ pub fn measure_once(settings: &Settings) -> Option<Measure> {
     message_once(settings).map(|message| message.measure)
 }
 
-/// The same with what the tracker cannot read.
+/// The same with its lists and with what the tracker cannot read.
 #[must_use]
 pub fn message_once(settings: &Settings) -> Option<MeasureMessage> {
     let wait = Duration::from_millis(settings.interval_ms).min(Duration::from_secs(1));
     let identity = Identity::new(settings);
-    let mut collector = Collector::new(&settings.collect);
+    let mut machine = Machine::new(&settings.collect);
+    let mut lists = sources::lists(settings);
+    lists.prepare(Instant::now());
     let mut measure = loop {
         std::thread::sleep(wait);
-        if let Some(measure) = collector.read(&identity.host, now_ms()) {
+        if let Some(measure) = machine.read(&identity.host, now_ms()) {
             break measure;
         }
     };
     identity.mark(&mut measure, 0);
-    measure.system = Some(collector.system().clone());
+    measure.system = Some(machine.system().clone());
     measure.labels = identity.labels;
     measure.remove_invalid();
-    let coverage = collector.coverage(&measure);
-    measure.has_usage().then(|| MeasureMessage::new(measure, coverage))
+    let coverage = machine.coverage(&measure);
+    let mut whole = MeasureMessage::new(measure, coverage);
+    lists.wait();
+    whole.lists = lists.take(Instant::now());
+    whole.lists.retain(|list| !list.ended);
+    whole.measure.has_usage().then_some(whole)
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 /// How long one sample waits for all answers of one kind together. It does not wait for a thread
 /// that was late the last time.
-pub(super) const WAIT: Duration = Duration::from_millis(100);
+pub(crate) const WAIT: Duration = Duration::from_millis(100);
 
 /// A reading that takes longer hangs.
 const HUNG: Duration = Duration::from_secs(3);
@@ -19,7 +19,7 @@ const STACK_BYTES: usize = 64 * 1024;
 
 /// A thread that reads on request. It ends when this is dropped and its reading has returned.
 #[derive(Debug)]
-pub(super) struct Background<Q, A> {
+pub(crate) struct Background<Q, A> {
     requests: SyncSender<Q>,
     answers: Receiver<(Instant, A)>,
     /// When the reading that is under way was requested.
@@ -30,7 +30,7 @@ pub(super) struct Background<Q, A> {
 
 impl<Q: Send + 'static, A: Send + 'static> Background<Q, A> {
     /// Starts a thread of this name that answers each request with `read`.
-    pub(super) fn start(
+    pub(crate) fn start(
         name: &str,
         mut read: impl FnMut(Q) -> A + Send + 'static,
     ) -> io::Result<Self> {
@@ -50,14 +50,14 @@ impl<Q: Send + 'static, A: Send + 'static> Background<Q, A> {
     }
 
     /// Requests a reading, unless one is under way.
-    pub(super) fn request(&mut self, request: Q) {
+    pub(crate) fn request(&mut self, request: Q) {
         if !self.is_busy() && self.requests.try_send(request).is_ok() {
             self.requested = Some(Instant::now());
         }
     }
 
     /// The answer and its time, if it comes until then.
-    pub(super) fn answer(&mut self, until: Instant) -> Option<(Instant, A)> {
+    pub(crate) fn answer(&mut self, until: Instant) -> Option<(Instant, A)> {
         let requested = self.requested?;
         let left = until.saturating_duration_since(Instant::now());
         let answer = self.answers.recv_timeout(if self.late { Duration::ZERO } else { left }).ok();
@@ -70,12 +70,13 @@ impl<Q: Send + 'static, A: Send + 'static> Background<Q, A> {
     }
 
     /// Whether a reading is under way.
-    pub(super) const fn is_busy(&self) -> bool {
+    pub(crate) const fn is_busy(&self) -> bool {
         self.requested.is_some()
     }
 
     /// Whether the reading that is under way takes far too long.
-    pub(super) fn hangs(&self) -> bool {
+    #[cfg_attr(not(target_os = "linux"), expect(dead_code, reason = "for disks and sensors"))]
+    pub(crate) fn hangs(&self) -> bool {
         self.requested.is_some_and(|requested| requested.elapsed() >= HUNG)
     }
 }

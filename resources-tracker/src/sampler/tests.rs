@@ -79,6 +79,10 @@ proptest! {
     }
 }
 
+fn whole(measure: Measure) -> MeasureMessage {
+    MeasureMessage::new(measure, Coverage::default())
+}
+
 fn topic_and_measure() -> (Topic, Measure) {
     let host = HostName::new("me").unwrap();
     (RoutingKey::new(host.clone(), Kind::Measure).into(), Measure::new(host, 1, 5.0))
@@ -95,11 +99,11 @@ fn a_sample_whose_analysis_would_be_too_large_keeps_the_disks_that_fit() {
     };
     measure.disks = (0..200).map(disk).collect();
     let mut problems = Problems::default();
-    let message = encode(&topic, measure.clone(), Coverage::default(), &mut problems).unwrap();
+    let message = encode(&topic, whole(measure.clone()), &mut problems).unwrap();
     let decoded = Measure::decode("me.measure", &message.body, 0).unwrap();
     assert_eq!(decoded.disks, measure.disks[..100], "long names went first");
     assert!(message.body.len() * 3 < MAX_BODY_BYTES);
-    encode(&topic, measure, Coverage::default(), &mut problems).unwrap();
+    encode(&topic, whole(measure), &mut problems).unwrap();
     assert_eq!(problems.0.len(), 1, "it is logged once");
 }
 
@@ -108,7 +112,7 @@ fn an_oversized_sample_is_published_without_its_lists() {
     let (topic, mut measure) = topic_and_measure();
     let temperature = |_| Temperature { label: "x".repeat(2_000).into(), celsius: 1.0 };
     measure.temperatures = (0..200).map(temperature).collect();
-    let message = encode(&topic, measure, Coverage::default(), &mut Problems::default()).unwrap();
+    let message = encode(&topic, whole(measure), &mut Problems::default()).unwrap();
     let decoded = Measure::decode("me.measure", &message.body, 0).unwrap();
     assert!(decoded.temperatures.is_empty());
     assert!((decoded.cpu_percentage - 5.0).abs() < f64::EPSILON);
@@ -154,7 +158,7 @@ fn an_invalid_figure_is_left_out_of_its_sample() {
     };
     let measure = Measure { cpu_percentage: 101.0, disks: disks.map(disk).into(), ..measure };
     let mut problems = Problems::default();
-    let message = encode(&topic, measure, Coverage::default(), &mut problems).unwrap();
+    let message = encode(&topic, whole(measure), &mut problems).unwrap();
     let decoded = Measure::decode("me.measure", &message.body, 0).unwrap();
     assert!(decoded.cpu_percentage.is_nan());
     assert_eq!((decoded.disks.len(), problems.0.len()), (1, 2));
@@ -164,7 +168,7 @@ fn an_invalid_figure_is_left_out_of_its_sample() {
 fn without_any_usage_there_is_no_sample() {
     let (topic, measure) = topic_and_measure();
     let measure = Measure { cpu_percentage: f64::NAN, ..measure };
-    assert!(encode(&topic, measure, Coverage::default(), &mut Problems::default()).is_none());
+    assert!(encode(&topic, whole(measure), &mut Problems::default()).is_none());
 }
 
 #[test]
@@ -173,7 +177,9 @@ fn the_coverage_is_published_also_after_a_new_name() {
         Coverage::new([resources_core::contract::UnreadableCode::DbusAbsent.into()], true);
     let measure = resources_core::test_support::full_measure("old", 1);
     let topic = "old.measure".parse().unwrap();
-    let message = encode(&topic, measure, coverage.clone(), &mut Problems::default()).unwrap();
+    let message =
+        encode(&topic, MeasureMessage::new(measure, coverage.clone()), &mut Problems::default())
+            .unwrap();
     let message = crate::sample::renamed(message, &HostName::new("new").unwrap());
     assert_eq!(
         (message.topic.as_str(), Coverage::of_body(&message.body)),

@@ -1,0 +1,179 @@
+//! The batteries that power the machine, and whether it has mains power.
+
+use std::time::Duration;
+
+use resources_core::contract::{Item, ItemState};
+
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+
+const SUPPLIES: &str = "/sys/class/power_supply";
+
+#[derive(Default)]
+pub(super) struct Battery;
+
+impl Collector for Battery {
+    fn describe(&self) -> Description {
+        Description {
+            kind: "battery",
+            title: "Batteries",
+            help: "The batteries that power the machine, from `/sys/class/power_supply`; not those of a \
+                   mouse or keyboard.",
+            period: Duration::from_secs(30),
+            columns: &[
+                ColumnDescription {
+                    name: "charge",
+                    unit: "%",
+                    help: "How full it is.",
+                    typical: 60.0..=100.0,
+                },
+                ColumnDescription {
+                    name: "health",
+                    unit: "%",
+                    help: "Its capacity, compared with that of a new one.",
+                    typical: 85.0..=95.0,
+                },
+                ColumnDescription {
+                    name: "power",
+                    unit: "W",
+                    help: "The power that flows in or out.",
+                    typical: 0.0..=15.0,
+                },
+            ],
+            states: &[
+                (
+                    ItemState::Warning,
+                    "the machine has no mains power, or the battery reports a fault",
+                ),
+                (ItemState::Failed, "it discharges and has 10 % or less, or it is dead"),
+            ],
+            examples: &["BAT0"],
+        }
+    }
+
+    fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
+        let (mut batteries, mut has_mains) = (Vec::new(), false);
+        for name in host.names(SUPPLIES)? {
+            let supply = Supply { host, name };
+            if supply.text("scope")? == "Device" {
+                continue;
+            }
+            if supply.text("type")? != "Battery" {
+                has_mains |= supply.number("online").is_some_and(|online| online > 0.0);
+            } else if supply.text("present")? != "0" {
+                batteries.push(supply);
+            }
+        }
+        if batteries.is_empty() {
+            return Err(ReadError::Absent);
+        }
+        batteries.iter().map(|battery| battery.item(has_mains)).collect()
+    }
+}
+
+struct Supply<'a> {
+    host: &'a Host,
+    name: String,
+}
+
+impl Supply<'_> {
+    /// Empty for an attribute that the driver lacks or cannot read now.
+    fn text(&self, attribute: &str) -> Result<String, ReadError> {
+        match self.host.text(&format!("{SUPPLIES}/{}/{attribute}", self.name)) {
+            Err(ReadError::Absent | ReadError::Failed(_)) => Ok(String::new()),
+            other => other,
+        }
+    }
+
+    fn number(&self, attribute: &str) -> Option<f64> {
+        self.host.number(&format!("{SUPPLIES}/{}/{attribute}", self.name)).ok()
+    }
+
+    /// `part` as a percentage of `whole`. A driver counts either energy or charge.
+    fn share(&self, part: &str, whole: &str) -> Option<f64> {
+        ["energy_", "charge_"].into_iter().find_map(|prefix| {
+            let whole = self.number(&[prefix, whole].concat()).filter(|whole| *whole > 0.0)?;
+            Some((self.number(&[prefix, part].concat())? / whole * 100.0).round())
+        })
+    }
+
+    fn watts(&self) -> Option<f64> {
+        let of_current = || Some(self.number("current_now")? * self.number("voltage_now")? / 1e6);
+        // Some drivers give a discharge a negative sign.
+        self.number("power_now")
+            .or_else(of_current)
+            .map(|micro| (micro.abs() / 1e4).round() / 100.0)
+    }
+
+    fn item(&self, has_mains: bool) -> Result<Item, ReadError> {
+        // Some batteries claim more than 100 %.
+        let percentage = |value: Option<f64>| value.map(|value| value.clamp(0.0, 100.0));
+        let charge = percentage(self.number("capacity").or_else(|| self.share("now", "full")));
+        let status = self.text("status")?.to_ascii_lowercase();
+        let health = self.text("health")?.to_ascii_lowercase();
+        let (state, text) = match (&*status, &*health) {
+            (_, "dead") => (ItemState::Failed, "dead"),
+            ("discharging", _) if charge.is_some_and(|charge| charge <= 10.0) => {
+                (ItemState::Failed, "discharging and almost empty")
+            }
+            ("discharging", _) if !has_mains => (ItemState::Warning, "discharging: no mains power"),
+            (_, fault) if !["", "good", "unknown", "warm", "cool"].contains(&fault) => {
+                (ItemState::Warning, fault)
+            }
+            ("" | "unknown", _) if charge.is_none() => (ItemState::Unknown, "reports no charge"),
+            // Many batteries have the status `Unknown` or `Not charging` at their charge limit.
+            ("" | "unknown", _) => (ItemState::Ok, "not charging"),
+            (status, _) => (ItemState::Ok, status),
+        };
+        let item = Item::new(&self.name).with_state(state).with_text(text).with_value(charge);
+        Ok(item.with_value(percentage(self.share("full", "full_design"))).with_value(self.watts()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Reads a machine with these attributes, written as `BAT0/type=Battery`, with commas between them.
+    fn read(attributes: &str) -> Result<Vec<Item>, ReadError> {
+        let (_root, mut host) = Host::with_files(&[]);
+        for (path, text) in attributes.split(", ").filter_map(|it| it.split_once('=')) {
+            host.write(&format!("{SUPPLIES}/{path}"), &format!("{text}\n"));
+        }
+        Battery.read(&mut host)
+    }
+
+    #[test]
+    fn a_mouse_and_an_empty_bay_are_no_batteries() {
+        let others = "AC/type=Mains, M/type=Battery, M/scope=Device, B/type=Battery, B/present=0";
+        assert_eq!(read(others), Err(ReadError::Absent));
+        assert_eq!(read(""), Err(ReadError::Absent));
+    }
+
+    #[test]
+    fn drivers_of_energy_and_of_charge_give_the_same_columns() {
+        let items = read(
+            "A/type=Battery, A/capacity=104, A/energy_full=45, A/energy_full_design=50, \
+             A/power_now=7250000, B/type=Battery, B/charge_now=20, B/charge_full=40, \
+             B/charge_full_design=0, B/current_now=-500000, B/voltage_now=12000000",
+        );
+        let values: Vec<_> = items.unwrap().into_iter().map(|item| item.values).collect();
+        assert_eq!(values, [[Some(100.0), Some(90.0), Some(7.25)], [Some(50.0), None, Some(6.0)]]);
+    }
+
+    #[test]
+    fn the_state_follows_mains_charge_and_health() {
+        for (attributes, state) in [
+            ("B/status=Not charging, B/capacity=80", ItemState::Ok),
+            ("B/status=Charging, B/capacity=3", ItemState::Ok),
+            ("B/status=Discharging, B/capacity=80, AC/online=1", ItemState::Ok),
+            ("B/status=Discharging, B/capacity=80, AC/online=0", ItemState::Warning),
+            ("B/status=Discharging, B/capacity=10, AC/online=1", ItemState::Failed),
+            ("B/status=Full, B/health=Overheat", ItemState::Warning),
+            ("B/status=Full, B/health=Dead", ItemState::Failed),
+            ("B/status=Unknown, B/capacity=many", ItemState::Unknown),
+        ] {
+            let items = read(&format!("B/type=Battery, AC/type=Mains, {attributes}")).unwrap();
+            assert_eq!(items[0].state, Some(state), "{attributes}");
+        }
+    }
+}

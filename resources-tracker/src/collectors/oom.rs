@@ -1,0 +1,117 @@
+//! Processes that the kernel killed for lack of memory.
+//!
+//! The kernel only counts them. Their names are in its log, which the tracker has no right to read.
+
+use std::collections::VecDeque;
+use std::time::{Duration, Instant};
+
+use resources_core::contract::{Item, ItemState};
+use resources_core::service::now_ms;
+
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+
+/// How long a kill counts as recent.
+const RECENT: Duration = Duration::from_secs(600);
+
+#[derive(Default)]
+pub(super) struct Oom {
+    /// The file with the counter; known from the first reading.
+    path: Option<&'static str>,
+    /// The counter at the last reading.
+    total: Option<u32>,
+    /// When the counter rose, and by how much: at most one entry for each reading within [`RECENT`].
+    recent: VecDeque<(Instant, u32)>,
+    failed_ms: Option<u64>,
+}
+
+impl Collector for Oom {
+    fn describe(&self) -> Description {
+        Description {
+            kind: "oom",
+            title: "Out of memory",
+            help: "Processes that the kernel killed for lack of memory, also at the limit of a cgroup, \
+                   from `/proc/vmstat`. A container such as LXC reports its own cgroup.",
+            period: Duration::from_secs(10),
+            columns: &[ColumnDescription {
+                name: "recent",
+                unit: "",
+                help: "Kills in the last 10 minutes, while the tracker ran.",
+                typical: 0.0..=0.0,
+            }],
+            states: &[(ItemState::Failed, "a process was killed in the last 10 minutes")],
+            examples: &["kills"],
+        }
+    }
+
+    fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
+        let path = *self.path.get_or_insert_with(|| {
+            if host.is_system_container() { "/sys/fs/cgroup/memory.events" } else { "/proc/vmstat" }
+        });
+        let text = host.text_kept_open(path)?;
+        // Kernels before 4.13 do not count kills.
+        let (_, rest) = text.split_once("\noom_kill ").ok_or(ReadError::Absent)?;
+        let total = rest.lines().next().and_then(|number| number.parse().ok());
+        let total =
+            total.ok_or_else(|| ReadError::Failed(format!("{path}: oom_kill is no count")))?;
+        Ok(vec![self.item(total, Instant::now())])
+    }
+}
+
+impl Oom {
+    fn item(&mut self, total: u32, now: Instant) -> Item {
+        // Kills before the first reading have no known time.
+        let kills = self.total.replace(total).map_or(0, |before| total.saturating_sub(before));
+        self.recent.retain(|(at, _)| now.saturating_duration_since(*at) < RECENT);
+        if kills > 0 {
+            self.recent.push_back((now, kills));
+        }
+        let recent: f64 = self.recent.iter().fold(0.0, |sum, (_, kills)| sum + f64::from(*kills));
+        let item =
+            Item::new("kills").with_value(recent).with_fact("since_boot", &total.to_string());
+        if self.recent.is_empty() {
+            self.failed_ms = None;
+            return item.with_state(ItemState::Ok);
+        }
+        let processes = if recent > 1.0 { "processes were" } else { "process was" };
+        let mut item = item.with_state(ItemState::Failed).with_text(&format!(
+            "{recent} {processes} killed for lack of memory in the last 10 minutes; see `journalctl -k`"
+        ));
+        item.since_ms = Some(*self.failed_ms.get_or_insert_with(now_ms));
+        item
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_kill_fails_the_item_until_ten_minutes_after_the_last_one() {
+        let (mut oom, begun) = (Oom::default(), Instant::now());
+        let (ok, failed) = (Some(ItemState::Ok), Some(ItemState::Failed));
+        for (seconds, total, state, recent) in [
+            (0, 7, ok, 0.0),
+            (10, 8, failed, 1.0),
+            (300, 10, failed, 3.0),
+            (610, 10, failed, 2.0),
+            (900, 10, ok, 0.0),
+            (910, 0, ok, 0.0),
+        ] {
+            let item = oom.item(total, begun + Duration::from_secs(seconds));
+            assert_eq!((item.state, item.values[0]), (state, Some(recent)), "at {seconds} s");
+            assert_eq!(item.since_ms.is_some(), state == failed);
+        }
+    }
+
+    #[test]
+    fn a_system_container_counts_only_its_own_kills() {
+        let (_root, mut host) = Host::with_files(&[("/proc/vmstat", "a 1\noom_kill 9\nb 2\n")]);
+        let total =
+            |host: &mut Host| Oom::default().read(host).map(|it| it[0].facts["since_boot"].clone());
+        assert_eq!(total(&mut host), Ok("9".into()));
+        host.write("/sys/fs/cgroup/cgroup.events", "");
+        assert_eq!(total(&mut host), Err(ReadError::Absent));
+        host.write("/sys/fs/cgroup/memory.events", "oom 5\noom_kill 2\noom_group_kill 0\n");
+        assert_eq!(total(&mut host), Ok("2".into()));
+    }
+}

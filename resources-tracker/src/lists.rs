@@ -1,0 +1,130 @@
+//! The frame around collectors and other sources of lists: their periods, timeout, limits and log lines.
+//!
+//! A reading begins up to [`TIMEOUT`] before the sample that carries it, on another thread. A sample only
+//! takes the readings that have finished, so it never waits.
+
+mod collector;
+mod host;
+mod kinds;
+mod readers;
+mod repair;
+mod source;
+
+use std::fmt;
+use std::time::{Duration, Instant};
+
+use resources_core::contract::List;
+
+use self::kinds::Kinds;
+use self::readers::{Progress, Readers};
+
+pub(crate) use self::collector::{Collector, CollectorSource};
+pub use self::collector::{ColumnDescription, Description};
+pub(crate) use self::host::{Host, ReadError};
+pub(crate) use self::source::Source;
+
+/// The lists of a source get an error while its reading takes longer than this.
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The sources of a tracker, and what was sent of their lists.
+pub(crate) struct Lists {
+    interval: Duration,
+    schedules: Vec<Schedule>,
+    readers: Readers,
+    kinds: Kinds,
+}
+
+/// When one source is read.
+struct Schedule {
+    outline: List,
+    /// A multiple of the sampling interval, as only samples carry lists.
+    period: Duration,
+    requested: Option<Instant>,
+}
+
+impl Lists {
+    /// The frame for samples that are `interval_ms` apart. The first source with a kind keeps it.
+    pub(crate) fn new(sources: Vec<Box<dyn Source>>, interval_ms: u64) -> Self {
+        let schedules = sources.iter().map(|source| {
+            let outline = source.outline();
+            let period_ms = outline.every_ms.max(1).next_multiple_of(interval_ms);
+            Schedule { outline, period: Duration::from_millis(period_ms), requested: None }
+        });
+        Self {
+            interval: Duration::from_millis(interval_ms),
+            schedules: schedules.collect(),
+            readers: Readers::new(sources),
+            kinds: Kinds::default(),
+        }
+    }
+
+    /// Tells readers in the next sample that this list, which an earlier run may have sent, has ended.
+    pub(crate) fn end(&mut self, outline: List) {
+        self.kinds.end(outline);
+    }
+
+    /// Begins the readings that are due for the next sample. Returns whether it should be called again
+    /// in a moment, as a reading may wait behind a slow one.
+    pub(crate) fn prepare(&mut self, now: Instant) -> bool {
+        for (index, schedule) in self.schedules.iter_mut().enumerate() {
+            let is_due = schedule.requested.is_none_or(|requested| {
+                now.saturating_duration_since(requested) + self.interval / 2 >= schedule.period
+            });
+            if is_due && self.readers.request(index, now) {
+                schedule.requested = Some(now);
+            }
+        }
+        self.readers.start()
+    }
+
+    /// The lists for the sample that is taken `now`.
+    pub(crate) fn take(&mut self, now: Instant) -> Vec<List> {
+        for (index, schedule) in self.schedules.iter().enumerate() {
+            let lists = match self.readers.take(index, now) {
+                Progress::Read(lists) => lists,
+                // A reading that began `TIMEOUT` before its sample has had a moment less.
+                Progress::ReadingSince(since) if now >= since + TIMEOUT * 9 / 10 => {
+                    schedule.hanging(self.kinds.outlines(index))
+                }
+                Progress::Idle | Progress::Requested | Progress::ReadingSince(_) => continue,
+            };
+            self.kinds.update(index, lists, schedule.period, now);
+        }
+        self.kinds.take_due()
+    }
+
+    /// Reads and sends every list again, for readers that may have missed it.
+    pub(crate) fn send_again(&mut self) {
+        self.schedules.iter_mut().for_each(|schedule| schedule.requested = None);
+        self.kinds.send_again();
+    }
+
+    /// Blocks until the readings have finished or timed out.
+    pub(crate) fn wait(&mut self) {
+        let begun = Instant::now();
+        while self.readers.is_busy() && begun.elapsed() < TIMEOUT {
+            std::thread::sleep(Duration::from_millis(20));
+            self.readers.start();
+        }
+    }
+}
+
+impl Schedule {
+    /// The lists of a source that does not answer.
+    fn hanging(&self, mut outlines: Vec<List>) -> Vec<List> {
+        if outlines.is_empty() {
+            outlines.push(self.outline.clone());
+        }
+        let reason = format!(
+            "reading `{}` takes more than {TIMEOUT:?}; check the device or file system behind it",
+            self.outline.kind
+        );
+        outlines.into_iter().map(|list| list.with_error(&reason)).collect()
+    }
+}
+
+impl fmt::Debug for Lists {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.debug_struct("Lists").field("kinds", &self.kinds).finish_non_exhaustive()
+    }
+}

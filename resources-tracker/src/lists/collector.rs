@@ -1,0 +1,108 @@
+//! The trait of collectors, and what makes a collector a source of lists.
+
+use std::ops::RangeInclusive;
+use std::time::Duration;
+
+use resources_core::contract::{Column, Item, ItemState, List};
+
+use super::host::{Host, ReadError};
+use super::source::Source;
+
+/// Reports the things of one kind on this machine.
+///
+/// The frame does the rest: period, timeout, limits, log lines and the setting that turns it off.
+pub(crate) trait Collector: Send {
+    /// What it reports.
+    fn describe(&self) -> Description;
+
+    /// The items now, each with a value for every column. Runs on another thread, so it may wait.
+    ///
+    /// # Errors
+    /// [`ReadError::Absent`] on a machine that has no such things.
+    fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError>;
+
+    /// Only for a collector that is driven by events: see [`Source::has_news`].
+    fn has_news(&self, _: &Host) -> bool {
+        false
+    }
+}
+
+/// What a collector reports. Its lists, the reference and the simulator are made from this.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct Description {
+    /// The name of the collector and the kind of its list, such as `battery`.
+    pub kind: &'static str,
+    /// The heading of its list.
+    pub title: &'static str,
+    /// What it reports and from where, in one or two sentences.
+    pub help: &'static str,
+    /// The time between two readings.
+    pub period: Duration,
+    /// The numbers of each item.
+    pub columns: &'static [ColumnDescription],
+    /// Each state other than `ok` that an item can have, and when. Empty if items have no state.
+    pub states: &'static [(ItemState, &'static str)],
+    /// The names of the items on a typical machine.
+    pub examples: &'static [&'static str],
+}
+
+/// One number of a collector's items.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct ColumnDescription {
+    /// The last part of the names of its metrics.
+    pub name: &'static str,
+    /// Such as `%`, `B` or `rpm`; empty for a count.
+    pub unit: &'static str,
+    /// What it measures, in one sentence.
+    pub help: &'static str,
+    /// Its values on a healthy machine, for the simulator.
+    pub typical: RangeInclusive<f64>,
+}
+
+impl Description {
+    /// Its list, without items.
+    #[must_use]
+    pub fn list(&self) -> List {
+        let mut list = List::new(self.kind, self.period.as_millis().try_into().unwrap_or(u64::MAX));
+        list.title = Some(self.title.into());
+        list.columns = self.columns.iter().map(|it| Column::new(it.name, it.unit)).collect();
+        list
+    }
+}
+
+/// A collector with the machine that it reads.
+pub(crate) struct CollectorSource {
+    pub(crate) collector: Box<dyn Collector>,
+    pub(crate) host: Host,
+}
+
+impl Source for CollectorSource {
+    fn outline(&self) -> List {
+        self.collector.describe().list()
+    }
+
+    fn read(&mut self) -> Vec<List> {
+        let mut list = self.outline();
+        match self.collector.read(&mut self.host) {
+            Ok(items) => list.items = items,
+            Err(ReadError::Absent) => return Vec::new(),
+            Err(ReadError::Failed(reason)) => list = list.with_error(&reason),
+            Err(ReadError::Denied(path)) => {
+                let reason = format!(
+                    "the tracker may not read {}; give its user that right, or set \
+                     RESOURCES_COLLECTORS_EXCLUDE={}",
+                    path.display(),
+                    list.kind
+                );
+                list = list.with_error(&reason);
+            }
+        }
+        vec![list]
+    }
+
+    fn has_news(&self) -> bool {
+        self.collector.has_news(&self.host)
+    }
+}

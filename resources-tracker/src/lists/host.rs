@@ -1,0 +1,137 @@
+//! The machine as a collector sees it. Paths are the host's own, also with `--host-root`.
+
+use std::fs::{self, File};
+use std::io::{self, Read as _, Seek as _};
+use std::path::{Path, PathBuf};
+use std::time::SystemTime;
+
+/// Most bytes that are read of one file.
+const MOST_BYTES: u64 = 1 << 20;
+
+/// Room for most files of the kernel, so that one call reads them.
+const USUAL_BYTES: usize = 8192;
+
+/// Why a collector has no items.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum ReadError {
+    /// The machine has no such thing. Nothing is sent or logged.
+    Absent,
+    /// The tracker may not read this path. The frame adds the remedy.
+    Denied(PathBuf),
+    /// Anything else, as `cause; remedy`.
+    Failed(String),
+}
+
+impl ReadError {
+    fn of(path: &Path, error: &io::Error) -> Self {
+        use io::ErrorKind::{NotADirectory, NotFound, PermissionDenied, Unsupported};
+        match error.kind() {
+            NotFound | NotADirectory | Unsupported => Self::Absent,
+            PermissionDenied => Self::Denied(path.to_owned()),
+            _ => Self::Failed(format!("cannot read {}: {error}", path.display())),
+        }
+    }
+}
+
+/// The files of the machine. A file that does not exist is [`ReadError::Absent`].
+#[derive(Debug)]
+pub(crate) struct Host {
+    root: PathBuf,
+    open: Vec<(PathBuf, File)>,
+}
+
+impl Host {
+    /// The machine whose `/` is at `root`.
+    pub(crate) fn new(root: &Path) -> Self {
+        Self { root: root.to_owned(), open: Vec::new() }
+    }
+
+    /// Where the tracker finds the host's `path`.
+    pub(crate) fn path(&self, path: &str) -> PathBuf {
+        self.root.join(path.trim_start_matches('/'))
+    }
+
+    /// The text of a file, without blanks around it.
+    pub(crate) fn text(&self, path: &str) -> Result<String, ReadError> {
+        let path = self.path(path);
+        File::open(&path).and_then(|file| text(&file)).map_err(|error| ReadError::of(&path, &error))
+    }
+
+    /// The same for a file of the kernel that is read often: it stays open, which is much cheaper.
+    pub(crate) fn text_kept_open(&mut self, path: &str) -> Result<String, ReadError> {
+        let path = self.path(path);
+        if let Some(at) = self.open.iter().position(|(open, _)| *open == path) {
+            let mut file = &self.open[at].1;
+            match file.rewind().and_then(|()| text(file)) {
+                Ok(text) => return Ok(text),
+                Err(_) => self.open.swap_remove(at),
+            };
+        }
+        let read = File::open(&path).and_then(|file| Ok((text(&file)?, file)));
+        let (text, file) = read.map_err(|error| ReadError::of(&path, &error))?;
+        self.open.push((path, file));
+        Ok(text)
+    }
+
+    /// The number that is the whole text of a file.
+    pub(crate) fn number(&self, path: &str) -> Result<f64, ReadError> {
+        let number = self.text(path)?.parse().ok().filter(|number: &f64| number.is_finite());
+        number.ok_or_else(|| ReadError::Failed(format!("{path} holds no number")))
+    }
+
+    /// The names in a folder, sorted.
+    pub(crate) fn names(&self, folder: &str) -> Result<Vec<String>, ReadError> {
+        let path = self.path(folder);
+        let mut names: Vec<String> = Vec::new();
+        for entry in fs::read_dir(&path).map_err(|error| ReadError::of(&path, &error))? {
+            let entry = entry.map_err(|error| ReadError::of(&path, &error))?;
+            let name = entry.file_name().to_string_lossy().into_owned();
+            names.insert(names.partition_point(|other| *other < name), name);
+        }
+        Ok(names)
+    }
+
+    /// When a file was last changed, in milliseconds since 1970.
+    pub(crate) fn modified_ms(&self, path: &str) -> Result<u64, ReadError> {
+        let path = self.path(path);
+        let time = fs::metadata(&path).and_then(|file| file.modified());
+        let time = time.map_err(|error| ReadError::of(&path, &error))?;
+        let elapsed = time.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
+        Ok(elapsed.as_millis().try_into().unwrap_or_default())
+    }
+
+    /// Whether the machine is a container with a system of its own, as in LXC. `/proc` then counts the
+    /// outer machine, and `/sys/fs/cgroup` the container.
+    pub(crate) fn is_system_container(&self) -> bool {
+        let exists = |path| self.path(path).exists();
+        // The root of all cgroups lacks this file.
+        exists("/sys/fs/cgroup/cgroup.events")
+            && !exists("/.dockerenv")
+            && !exists("/run/.containerenv")
+    }
+
+    /// A machine with only these files, by path and text. It lasts as long as the folder.
+    #[cfg(test)]
+    pub(crate) fn with_files(files: &[(&str, &str)]) -> (tempfile::TempDir, Self) {
+        let root = tempfile::tempdir().unwrap();
+        let host = Self::new(root.path());
+        files.iter().for_each(|(path, text)| host.write(path, text));
+        (root, host)
+    }
+
+    /// Changes a file of a machine from [`with_files`](Self::with_files).
+    #[cfg(test)]
+    pub(crate) fn write(&self, path: &str, text: &str) {
+        let path = self.path(path);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(path, text).unwrap();
+    }
+}
+
+fn text(file: &File) -> io::Result<String> {
+    let mut bytes = Vec::with_capacity(USUAL_BYTES);
+    file.take(MOST_BYTES).read_to_end(&mut bytes)?;
+    let bytes = bytes.trim_ascii();
+    // The check of `from_utf8` is several times as fast.
+    Ok(str::from_utf8(bytes).map_or_else(|_| String::from_utf8_lossy(bytes).into(), str::to_owned))
+}

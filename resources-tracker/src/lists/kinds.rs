@@ -1,0 +1,161 @@
+//! Decides which lists a sample carries, from what was sent of each kind. No threads, no clock.
+
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::time::{Duration, Instant};
+
+use resources_core::contract::List;
+
+use super::repair::repair;
+
+/// A list is sent again after this time at the latest, for readers that have just started.
+const LONGEST_PAUSE: Duration = Duration::from_secs(60);
+
+/// The kinds that this tracker has sent, and has not ended.
+#[derive(Debug, Default)]
+pub(super) struct Kinds {
+    known: Vec<Kind>,
+    /// The lists for the next sample.
+    due: Vec<List>,
+}
+
+#[derive(Debug)]
+struct Kind {
+    /// The index of its source.
+    source: usize,
+    /// Its last list, without items.
+    outline: List,
+    /// When it was last sent, and a hash of its states then.
+    sent: Option<(Instant, u64)>,
+    /// What is wrong with it, as it was logged.
+    problem: Option<String>,
+}
+
+impl Kinds {
+    /// Takes all lists of `source`, which is read every `period`.
+    pub(super) fn update(
+        &mut self,
+        source: usize,
+        mut lists: Vec<List>,
+        period: Duration,
+        now: Instant,
+    ) {
+        self.refuse_kinds(source, &mut lists);
+        let is_gone =
+            |kind: &mut Kind| kind.source == source && !has_kind(&lists, &kind.outline.kind);
+        for mut kind in self.known.extract_if(.., is_gone) {
+            kind.outline.error = None;
+            kind.outline.ended = true;
+            self.due.push(kind.outline);
+        }
+        for list in lists {
+            self.offer(source, list, period, now);
+        }
+    }
+
+    /// The last lists of `source`, without items.
+    pub(super) fn outlines(&self, source: usize) -> Vec<List> {
+        let kinds = self.known.iter().filter(|kind| kind.source == source);
+        kinds.map(|kind| kind.outline.clone()).collect()
+    }
+
+    /// Ends a kind that an earlier run may have sent.
+    pub(super) fn end(&mut self, mut outline: List) {
+        outline.ended = true;
+        self.due.push(outline);
+    }
+
+    /// Makes each kind due at its next reading.
+    pub(super) fn send_again(&mut self) {
+        self.known.iter_mut().for_each(|kind| kind.sent = None);
+    }
+
+    /// The lists for a sample. Those that it has no room for wait for the next one.
+    pub(super) fn take_due(&mut self) -> Vec<List> {
+        let rest = self.due.split_off(self.due.len().min(List::MOST));
+        std::mem::replace(&mut self.due, rest)
+    }
+
+    /// Replaces the lists whose kinds `source` cannot have by one list that names the first of them.
+    fn refuse_kinds(&self, source: usize, lists: &mut Vec<List>) {
+        let others = || self.known.iter().filter(|kind| kind.source != source);
+        let is_taken = |name: &str| others().any(|kind| &*kind.outline.kind == name);
+        // One place stays free for the list that names the mistake.
+        let room = (List::MOST - 1).saturating_sub(others().count());
+        let mut mistake = None;
+        for list in std::mem::take(lists) {
+            let kind = &*list.kind;
+            let reason = match List::validate_kind(kind) {
+                Err(reason) => reason.to_string(),
+                Ok(()) if is_taken(kind) || has_kind(lists, kind) => {
+                    format!("two lists have the kind `{kind}`; give one of them another kind")
+                }
+                Ok(()) if lists.len() >= room => {
+                    format!("the list `{kind}` is left out: a host has at most 31 kinds; join some")
+                }
+                Ok(()) => {
+                    lists.push(list);
+                    continue;
+                }
+            };
+            mistake.get_or_insert(reason);
+        }
+        if let Some(mistake) = mistake.filter(|_| !is_taken(List::INVALID)) {
+            lists.retain(|list| &*list.kind != List::INVALID);
+            lists.push(List::new(List::INVALID, 60_000).with_error(&mistake));
+        }
+    }
+
+    fn offer(&mut self, source: usize, mut list: List, period: Duration, now: Instant) {
+        let period_ms = period.as_millis().try_into().unwrap_or(u64::MAX);
+        list.every_ms = list.every_ms.max(period_ms).min(List::LONGEST_PERIOD_MS);
+        let mistake = repair(&mut list);
+        let states = hash_of_states(&list);
+        let items = std::mem::take(&mut list.items);
+        let at = self.known.iter().position(|kind| kind.outline.kind == list.kind);
+        let at = at.unwrap_or_else(|| {
+            self.known.push(Kind { source, outline: list.clone(), sent: None, problem: None });
+            self.known.len() - 1
+        });
+        let kind = &mut self.known[at];
+        kind.log(list.error.as_deref().map(str::to_owned).or(mistake));
+        let pause = Duration::from_millis(list.every_ms).min(LONGEST_PAUSE);
+        let can_wait = kind.sent.is_some_and(|(sent, states_sent)| {
+            // Until the next reading. Half a period allows for ticks that are early or late.
+            states == states_sent && now.saturating_duration_since(sent) + period / 2 < pause
+        });
+        if can_wait && kind.outline == list {
+            return;
+        }
+        kind.sent = Some((now, states));
+        kind.outline.clone_from(&list);
+        list.items = items;
+        self.due.retain(|other| other.kind != list.kind);
+        self.due.push(list);
+    }
+}
+
+impl Kind {
+    /// Logs `problem` if it differs from the last one.
+    fn log(&mut self, problem: Option<String>) {
+        let kind = &*self.outline.kind;
+        match &problem {
+            same if *same == self.problem => return,
+            Some(problem) => tracing::warn!(kind, "the list {kind} is not complete: {problem}"),
+            None => tracing::info!(kind, "the list {kind} is complete again"),
+        }
+        self.problem = problem;
+    }
+}
+
+fn has_kind(lists: &[List], kind: &str) -> bool {
+    lists.iter().any(|list| &*list.kind == kind)
+}
+
+/// Changes when an item comes or goes, or gets another state or text.
+fn hash_of_states(list: &List) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    for item in &list.items {
+        (&item.name, item.state, &item.text).hash(&mut hasher);
+    }
+    hasher.finish()
+}

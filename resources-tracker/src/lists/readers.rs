@@ -1,0 +1,114 @@
+//! Reads sources on another thread, so that no sample waits for them.
+//!
+//! All sources share one thread. While a slow source holds it, a further thread reads the others; that
+//! thread ends when it is no longer needed. So a source that hangs or panics costs one thread at most.
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
+
+use resources_core::contract::List;
+
+use super::source::Source;
+use crate::collect::background::Background;
+
+/// Where a source is. A thread takes it out while it reads, so no lock is held for long.
+enum Stage {
+    Idle(Box<dyn Source>),
+    Requested(Box<dyn Source>),
+    Reading(Instant),
+    Read(Box<dyn Source>, Vec<List>),
+}
+
+/// What a source has for a sample.
+pub(super) enum Progress {
+    Idle,
+    Requested,
+    ReadingSince(Instant),
+    Read(Vec<List>),
+}
+
+pub(super) struct Readers {
+    stages: Arc<[Mutex<Stage>]>,
+    threads: Vec<Background<(), ()>>,
+}
+
+impl Readers {
+    pub(super) fn new(sources: Vec<Box<dyn Source>>) -> Self {
+        let stages = sources.into_iter().map(|source| Mutex::new(Stage::Idle(source)));
+        Self { stages: stages.collect(), threads: Vec::new() }
+    }
+
+    /// Asks for a reading of the source at `index`, unless one is under way. Returns whether it asked.
+    pub(super) fn request(&self, index: usize, now: Instant) -> bool {
+        let mut stage = lock(&self.stages[index]);
+        let is_requested;
+        (*stage, is_requested) = match std::mem::replace(&mut *stage, Stage::Reading(now)) {
+            // A reading that came too late for its sample would be an interval old in the next one.
+            Stage::Idle(source) | Stage::Read(source, _) => (Stage::Requested(source), true),
+            other => (other, false),
+        };
+        is_requested
+    }
+
+    /// Has a free thread begin the readings that wait. Returns whether any did wait.
+    pub(super) fn start(&mut self) -> bool {
+        if !self.stages.iter().any(|stage| matches!(*lock(stage), Stage::Requested(_))) {
+            return false;
+        }
+        let mut has_free = false;
+        self.threads.retain_mut(|thread| {
+            thread.answer(Instant::now());
+            thread.is_busy() || !std::mem::replace(&mut has_free, true)
+        });
+        if !has_free && self.threads.len() <= self.stages.len() {
+            let stages = Arc::clone(&self.stages);
+            match Background::start("collectors", move |()| stages.iter().for_each(read)) {
+                Ok(thread) => self.threads.push(thread),
+                Err(error) => tracing::debug!(%error, "cannot start a thread for collectors"),
+            }
+        }
+        if let Some(free) = self.threads.iter_mut().find(|thread| !thread.is_busy()) {
+            free.request(());
+        }
+        true
+    }
+
+    /// Takes the lists of the source at `index`, if it has new ones.
+    pub(super) fn take(&self, index: usize, now: Instant) -> Progress {
+        let mut stage = lock(&self.stages[index]);
+        let progress;
+        (*stage, progress) = match std::mem::replace(&mut *stage, Stage::Reading(now)) {
+            Stage::Idle(mut source) | Stage::Read(mut source, _) if source.has_news() => {
+                let lists = source.read();
+                (Stage::Idle(source), Progress::Read(lists))
+            }
+            Stage::Read(source, lists) => (Stage::Idle(source), Progress::Read(lists)),
+            idle @ Stage::Idle(_) => (idle, Progress::Idle),
+            requested @ Stage::Requested(_) => (requested, Progress::Requested),
+            Stage::Reading(since) => (Stage::Reading(since), Progress::ReadingSince(since)),
+        };
+        progress
+    }
+
+    /// Whether a reading waits or is under way.
+    pub(super) fn is_busy(&self) -> bool {
+        let is_busy = |stage| matches!(*lock(stage), Stage::Requested(_) | Stage::Reading(_));
+        self.stages.iter().any(is_busy)
+    }
+}
+
+fn read(stage: &Mutex<Stage>) {
+    let mut locked = lock(stage);
+    match std::mem::replace(&mut *locked, Stage::Reading(Instant::now())) {
+        Stage::Requested(mut source) => {
+            drop(locked);
+            let lists = source.read();
+            *lock(stage) = Stage::Read(source, lists);
+        }
+        other => *locked = other,
+    }
+}
+
+fn lock(stage: &Mutex<Stage>) -> MutexGuard<'_, Stage> {
+    stage.lock().unwrap_or_else(PoisonError::into_inner)
+}

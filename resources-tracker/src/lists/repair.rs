@@ -1,0 +1,36 @@
+//! Makes a list follow the contract, so that a mistake costs as little as it can.
+
+use resources_core::contract::{Item, List};
+
+/// Repairs `list`, whose kind and period are valid. Returns the first mistake in an item.
+///
+/// A wrong item keeps its name and state, and its text names the mistake. A wrong description makes
+/// the list one with an error.
+pub(super) fn repair(list: &mut List) -> Option<String> {
+    list.keep_items(List::MOST_ITEMS);
+    let mistake = list.validate().err()?.to_string();
+    let items = std::mem::take(&mut list.items);
+    if list.validate().is_err() {
+        *list = List::new(&list.kind, list.every_ms).with_error(&mistake);
+        return None;
+    }
+    let mut alone = list.clone();
+    for mut item in items {
+        alone.items = vec![item.clone()];
+        if let Err(reason) = alone.validate() {
+            let state = item.state;
+            item = Item::new(&item.name).with_text(&reason.to_string().replace("items[0].", ""));
+            item.state = state;
+        }
+        match list.items.iter_mut().find(|other| other.name == item.name) {
+            Some(other) if other.state < item.state => *other = item,
+            None if !item.name.is_empty() => {
+                list.items.push(item);
+                continue;
+            }
+            _ => {}
+        }
+        list.omitted = list.omitted.saturating_add(1);
+    }
+    Some(mistake)
+}
