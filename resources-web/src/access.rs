@@ -35,7 +35,7 @@ use attempts::Attempts;
 pub(crate) use gate::{Gate, Served};
 pub(crate) use hashing::hash;
 use rules::is_read;
-pub(crate) use rules::{Needed, needed};
+pub(crate) use rules::{AccessRules, Needed};
 pub(crate) use users_file::UsersFile;
 
 /// Longest sleep of a timer; a later end is waited for in several.
@@ -301,11 +301,12 @@ impl From<NoVisitor> for ApiError {
 /// Serves a request if its sender may send it. Handlers get an [`Arrival`] and, for what needs one,
 /// a [`Visitor`] or an `Option<Visitor>`.
 pub(crate) async fn check(
-    State(state): State<Arc<AppState>>,
+    State((state, rules)): State<(Arc<AppState>, Arc<AccessRules>)>,
     mut request: Request,
     next: Next,
 ) -> Response {
-    let mut response = match admit(&state, &mut request).await {
+    let needed = rules.needed(request.method(), request.uri().path());
+    let mut response = match admit(&state, needed, &mut request).await {
         Ok(()) => next.run(request).await,
         Err(refusal) => refusal.into_response(),
     };
@@ -316,8 +317,7 @@ pub(crate) async fn check(
     response
 }
 
-async fn admit(state: &AppState, request: &mut Request) -> Result<(), ApiError> {
-    let needed = needed(request.method(), request.uri().path());
+async fn admit(state: &AppState, needed: Needed, request: &mut Request) -> Result<(), ApiError> {
     let arrival = arrival(state, request);
     if needed == Needed::Socket || !is_read(request.method()) {
         let is_https = arrival.way == Way::Https;

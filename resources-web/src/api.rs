@@ -1,4 +1,4 @@
-//! Every address but the page's, as docs/api.md and docs/openapi.json describe them.
+//! Every address but the page's, in the table of `routes`.
 
 mod alerting;
 mod alerts;
@@ -10,6 +10,7 @@ mod metrics;
 mod processes;
 mod query;
 mod readiness;
+mod routes;
 mod rules;
 mod runs;
 mod session;
@@ -17,71 +18,19 @@ mod silences;
 mod status;
 mod usual;
 
-use std::sync::Arc;
-
-use axum::Router;
-use axum::extract::{DefaultBodyLimit, FromRequestParts, Path};
+use axum::extract::{FromRequestParts, Path};
 use axum::http::request::Parts;
-use axum::routing::{MethodRouter, delete, get, post};
-use resources_core::bus::RELAY_PATH;
 use resources_core::contract::HostName;
 
 use crate::error::ApiError;
 use crate::history::{History, HistoryState, Reader};
-use crate::security::proxy;
-use crate::server::AppState;
-use crate::{live, relay};
 
 #[cfg(test)]
 pub(crate) use history::MAX_FIGURES;
 #[cfg(test)]
 pub(crate) use query::MAX_NAMES;
 pub(crate) use query::Query;
-
-/// Every address with its handler.
-fn routes() -> [(&'static str, MethodRouter<Arc<AppState>>); 22] {
-    [
-        ("/ws", get(live::socket)),
-        (RELAY_PATH, get(relay::relay)),
-        ("/healthz", get(readiness::healthz)),
-        ("/readyz", get(readiness::readyz)),
-        ("/metrics", get(metrics::metrics)),
-        ("/api/v1/hosts", get(hosts::hosts)),
-        ("/api/v1/hosts/{host}", get(hosts::host)),
-        ("/api/v1/hosts/{host}/history", get(history::history)),
-        ("/api/v1/hosts/{host}/processes", get(processes::processes)),
-        ("/api/v1/hosts/{host}/usual", get(usual::usual)),
-        ("/api/v1/hosts/{host}/rules", get(rules::rules)),
-        ("/api/v1/hosts/{host}/runs", get(runs::runs)),
-        ("/api/v1/export", get(export::export)),
-        ("/api/v1/history", get(status::status)),
-        ("/api/v1/alerting", get(alerting::alerting)),
-        ("/api/v1/alerts", get(alerts::alerts)),
-        ("/api/v1/alerts/{id}/acknowledgement", small(post(alerts::acknowledge))),
-        ("/api/v1/silences", small(get(silences::silences).post(silences::begin))),
-        ("/api/v1/silences/{id}", small(delete(silences::end))),
-        ("/api/v1/label-silences", small(post(silences::begin_for_label))),
-        ("/api/v1/session", small(get(session::show).post(session::begin).delete(session::end))),
-        ("/api/v1/socket-problem", get(proxy::socket_problem)),
-    ]
-}
-
-/// Limits the body of requests.
-fn small(handler: MethodRouter<Arc<AppState>>) -> MethodRouter<Arc<AppState>> {
-    handler.layer(DefaultBodyLimit::max(events::MAX_BODY_BYTES))
-}
-
-/// The addresses for service managers and containers, which are served at the root too.
-pub(crate) fn health_router() -> Router<Arc<AppState>> {
-    Router::new()
-        .route("/healthz", get(readiness::healthz))
-        .route("/readyz", get(readiness::readyz))
-}
-
-/// Every address.
-pub(crate) fn router() -> Router<Arc<AppState>> {
-    routes().into_iter().fold(Router::new(), |router, (path, handler)| router.route(path, handler))
-}
+pub(crate) use routes::{access_rules, health_router, router};
 
 /// Reads the stored history.
 ///

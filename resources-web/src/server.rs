@@ -73,9 +73,10 @@ pub(crate) struct AppState {
 
 /// Every address and the page, without a socket.
 fn router(state: Arc<AppState>) -> Router {
+    let rules = Arc::new(api::access_rules());
     let everything = api::router()
         .fallback(assets::page)
-        .layer(from_fn_with_state(Arc::clone(&state), access::check))
+        .layer(from_fn_with_state((Arc::clone(&state), rules), access::check))
         .with_state(Arc::clone(&state));
     let health = api::health_router().with_state(Arc::clone(&state));
     let base_path = &state.settings.args.base_path;

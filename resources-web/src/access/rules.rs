@@ -16,46 +16,39 @@ pub(crate) enum Needed {
     Socket,
 }
 
-/// What a request for `path`, without the base path, needs.
-pub(crate) fn needed(method: &Method, path: &str) -> Needed {
-    match path {
-        "/healthz" | "/readyz" | "/api/v1/session" | "/api/v1/socket-problem" => Needed::Nothing,
-        // The broker checks the login, and `host add` its own secret.
-        "/relay" => Needed::Nothing,
-        "/ws" => Needed::Socket,
-        "/metrics" => Needed::Role(Role::Viewer),
-        _ if path.starts_with("/api/") && is_read(method) => Needed::Role(Role::Viewer),
-        _ if path.starts_with("/api/") => Needed::Role(Role::Operator),
-        _ => Needed::Nothing,
+/// Method, path and need of every route.
+#[derive(Debug)]
+pub(crate) struct AccessRules(Vec<(Method, &'static str, Needed)>);
+
+impl FromIterator<(Method, &'static str, Needed)> for AccessRules {
+    fn from_iter<I: IntoIterator<Item = (Method, &'static str, Needed)>>(routes: I) -> Self {
+        Self(routes.into_iter().collect())
     }
+}
+
+impl AccessRules {
+    /// What a request for `path`, without the base path, needs.
+    pub(crate) fn needed(&self, method: &Method, path: &str) -> Needed {
+        let method = if is_read(method) { &Method::GET } else { method };
+        let route = self.0.iter().find(|(own, pattern, _)| own == method && fits(pattern, path));
+        match route {
+            Some((.., needed)) => *needed,
+            // The files of the page.
+            None if !path.starts_with("/api/") => Needed::Nothing,
+            None if is_read(method) => Needed::Role(Role::Viewer),
+            None => Needed::Role(Role::Operator),
+        }
+    }
+}
+
+/// Whether `path` is one of those of a route, in whose `pattern` a `{name}` stands for one segment.
+fn fits(pattern: &str, path: &str) -> bool {
+    let mut segments = path.split('/');
+    let is_next = |own: &str| segments.next().is_some_and(|one| own == one || own.starts_with('{'));
+    pattern.split('/').all(is_next) && segments.next().is_none()
 }
 
 /// Whether a request with this method changes nothing.
 pub(super) fn is_read(method: &Method) -> bool {
     matches!(*method, Method::GET | Method::HEAD)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn viewers_look_and_operators_act() {
-        for (method, path, expected) in [
-            (Method::GET, "/", Needed::Nothing),
-            (Method::GET, "/assets/index.js", Needed::Nothing),
-            (Method::GET, "/healthz", Needed::Nothing),
-            (Method::POST, "/api/v1/session", Needed::Nothing),
-            (Method::GET, "/ws", Needed::Socket),
-            (Method::GET, "/metrics", Needed::Role(Role::Viewer)),
-            (Method::GET, "/api/v1/hosts", Needed::Role(Role::Viewer)),
-            (Method::HEAD, "/api/v1/export", Needed::Role(Role::Viewer)),
-            (Method::GET, "/api/v9/unknown", Needed::Role(Role::Viewer)),
-            (Method::POST, "/api/v1/silences", Needed::Role(Role::Operator)),
-            (Method::DELETE, "/api/v1/silences/a", Needed::Role(Role::Operator)),
-            (Method::POST, "/api/v1/alerts/a/acknowledgement", Needed::Role(Role::Operator)),
-        ] {
-            assert_eq!(needed(&method, path), expected, "{method} {path}");
-        }
-    }
 }

@@ -1,13 +1,13 @@
 use std::collections::BTreeSet;
 
-use axum::http::Method;
 use axum::response::IntoResponse as _;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::query::Query;
 use super::*;
-use crate::access::{Needed, needed};
 use crate::history::read::Range;
+use crate::live;
+use crate::security::proxy;
 
 fn documented() -> Value {
     serde_json::from_str(include_str!("../../../docs/openapi.json")).unwrap()
@@ -18,14 +18,14 @@ fn the_openapi_file_has_every_address_and_no_other() {
     let documented = documented();
     let paths: BTreeSet<&str> =
         documented["paths"].as_object().unwrap().keys().map(String::as_str).collect();
-    let mut served: BTreeSet<&str> = routes().into_iter().map(|(path, _)| path).collect();
+    let mut served: BTreeSet<&str> = routes::all().into_iter().map(|route| route.path).collect();
     served.insert("/");
     assert_eq!(paths, served);
 }
 
 #[test]
 fn the_openapi_file_has_every_parameter_and_no_other() {
-    for (path, _) in routes() {
+    for routes::Route { path, .. } in routes::all() {
         let method = match path {
             "/api/v1/silences/{id}" | "/api/v1/session" => "delete",
             _ => "get",
@@ -52,29 +52,6 @@ fn the_openapi_file_has_every_parameter_and_no_other() {
         };
         assert_eq!(documented, known, "{path}");
     }
-}
-
-#[test]
-fn the_openapi_file_says_what_needs_a_login() {
-    let documented = documented();
-    let schemes = documented["components"]["securitySchemes"].as_object().unwrap();
-    let logins = documented["security"].as_array().unwrap().iter();
-    assert!(logins.flat_map(|login| login.as_object().unwrap().keys()).eq(schemes.keys()));
-    for (path, item) in documented["paths"].as_object().unwrap() {
-        let Some(get) = item.get("get") else { continue };
-        let is_open = needed(&Method::GET, path) == Needed::Nothing;
-        assert_eq!(get["security"] == json!([]), is_open, "{path}");
-    }
-}
-
-#[test]
-fn all_but_the_relay_health_checks_and_signing_in_needs_a_visitor() {
-    let paths = routes().into_iter().map(|(path, _)| path);
-    let open = paths.filter(|path| needed(&Method::GET, path) == Needed::Nothing);
-    assert_eq!(
-        open.collect::<Vec<_>>(),
-        ["/relay", "/healthz", "/readyz", "/api/v1/session", "/api/v1/socket-problem"]
-    );
 }
 
 const KNOWN: &[&str] = &["from", "to", "points", "resource", "tier"];

@@ -1,0 +1,142 @@
+//! Every route, in one table. The router, the rules of access and the reference are built from it.
+
+use std::sync::Arc;
+
+use axum::Router;
+use axum::extract::DefaultBodyLimit;
+use axum::http::Method;
+use axum::routing::{MethodFilter, MethodRouter, get, on};
+use resources_core::bus::RELAY_PATH;
+
+use super::{
+    alerting, alerts, events, export, history, hosts, metrics, processes, readiness, rules, runs,
+    session, silences, status, usual,
+};
+use crate::access::{AccessRules, Needed};
+use crate::security::proxy;
+use crate::server::AppState;
+use crate::users::Role;
+use crate::{live, relay};
+
+const ANYBODY: Needed = Needed::Nothing;
+const VIEWER: Needed = Needed::Role(Role::Viewer);
+const OPERATOR: Needed = Needed::Role(Role::Operator);
+
+/// One method at one path.
+pub(super) struct Route {
+    pub(super) method: Method,
+    /// Without the base path. `{name}` stands for one segment.
+    pub(super) path: &'static str,
+    pub(super) needed: Needed,
+    handler: MethodRouter<Arc<AppState>>,
+}
+
+macro_rules! table {
+    ($($method:ident $path:expr, $needed:expr, $handler:path;)*) => {
+        vec![$(Route {
+            method: Method::$method,
+            path: $path,
+            needed: $needed,
+            handler: on(MethodFilter::$method, $handler),
+        }),*]
+    };
+}
+
+/// Method, path, who may ask, and the handler.
+pub(super) fn all() -> Vec<Route> {
+    table! {
+        GET "/api/v1/hosts", VIEWER, hosts::hosts;
+        GET "/api/v1/hosts/{host}", VIEWER, hosts::host;
+        GET "/api/v1/hosts/{host}/history", VIEWER, history::history;
+        GET "/api/v1/hosts/{host}/processes", VIEWER, processes::processes;
+        GET "/api/v1/hosts/{host}/usual", VIEWER, usual::usual;
+        GET "/api/v1/hosts/{host}/rules", VIEWER, rules::rules;
+        GET "/api/v1/hosts/{host}/runs", VIEWER, runs::runs;
+        GET "/api/v1/export", VIEWER, export::export;
+        GET "/api/v1/history", VIEWER, status::status;
+        GET "/api/v1/alerting", VIEWER, alerting::alerting;
+        GET "/api/v1/alerts", VIEWER, alerts::alerts;
+        POST "/api/v1/alerts/{id}/acknowledgement", OPERATOR, alerts::acknowledge;
+        GET "/api/v1/silences", VIEWER, silences::silences;
+        POST "/api/v1/silences", OPERATOR, silences::begin;
+        DELETE "/api/v1/silences/{id}", OPERATOR, silences::end;
+        POST "/api/v1/label-silences", OPERATOR, silences::begin_for_label;
+        GET "/api/v1/session", ANYBODY, session::show;
+        POST "/api/v1/session", ANYBODY, session::begin;
+        DELETE "/api/v1/session", ANYBODY, session::end;
+        GET "/api/v1/socket-problem", ANYBODY, proxy::socket_problem;
+        GET "/ws", Needed::Socket, live::socket;
+        // The broker checks the login, and `host add` its own secret.
+        GET RELAY_PATH, ANYBODY, relay::relay;
+        GET "/healthz", ANYBODY, readiness::healthz;
+        GET "/readyz", ANYBODY, readiness::readyz;
+        GET "/metrics", VIEWER, metrics::metrics;
+    }
+}
+
+/// Serves every route.
+pub(crate) fn router() -> Router<Arc<AppState>> {
+    let add = |router: Router<_>, route: Route| router.route(route.path, route.handler);
+    all().into_iter().fold(Router::new(), add).layer(DefaultBodyLimit::max(events::MAX_BODY_BYTES))
+}
+
+/// The routes for service managers and containers, which are served at the root too.
+pub(crate) fn health_router() -> Router<Arc<AppState>> {
+    Router::new()
+        .route("/healthz", get(readiness::healthz))
+        .route("/readyz", get(readiness::readyz))
+}
+
+/// What a request for each route needs.
+pub(crate) fn access_rules() -> AccessRules {
+    all().into_iter().map(|route| (route.method, route.path, route.needed)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn viewers_look_and_operators_act() {
+        let rules = access_rules();
+        for (method, path, expected) in [
+            (Method::GET, "/", ANYBODY),
+            (Method::GET, "/assets/index.js", ANYBODY),
+            (Method::GET, "/healthz", ANYBODY),
+            (Method::HEAD, "/healthz", ANYBODY),
+            (Method::POST, "/api/v1/session", ANYBODY),
+            (Method::GET, "/ws", Needed::Socket),
+            (Method::GET, "/metrics", VIEWER),
+            (Method::HEAD, "/metrics", VIEWER),
+            (Method::GET, "/api/v1/hosts", VIEWER),
+            (Method::HEAD, "/api/v1/export", VIEWER),
+            (Method::GET, "/api/v9/unknown", VIEWER),
+            (Method::GET, "/api/v1/session/more", VIEWER),
+            (Method::PUT, "/api/v1/hosts", OPERATOR),
+            (Method::POST, "/api/v1/silences", OPERATOR),
+            (Method::DELETE, "/api/v1/silences/a", OPERATOR),
+            (Method::POST, "/api/v1/alerts/a/acknowledgement", OPERATOR),
+        ] {
+            assert_eq!(rules.needed(&method, path), expected, "{method} {path}");
+        }
+    }
+
+    #[test]
+    fn no_rule_hides_that_of_a_later_route() {
+        let rules = access_rules();
+        for Route { method, path, needed, .. } in all() {
+            assert_eq!(rules.needed(&method, path), needed, "{method} {path}");
+        }
+    }
+
+    #[test]
+    fn only_signing_in_the_relay_and_health_checks_need_no_visitor() {
+        let open = all().into_iter().filter(|route| route.needed == ANYBODY);
+        let mut open: Vec<&str> = open.map(|route| route.path).collect();
+        open.dedup();
+        assert_eq!(
+            open,
+            ["/api/v1/session", "/api/v1/socket-problem", "/relay", "/healthz", "/readyz"]
+        );
+    }
+}
