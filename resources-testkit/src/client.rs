@@ -90,7 +90,10 @@ impl View {
                 self.change_alerts(alerts);
                 Vec::new()
             }
-            Message::Heartbeat { .. } | Message::Points { .. } | Message::Detail(_) => Vec::new(),
+            Message::Heartbeat { .. }
+            | Message::Points { .. }
+            | Message::Detail(_)
+            | Message::Metrics(_) => Vec::new(),
         };
         Ok(Update { message, samples })
     }

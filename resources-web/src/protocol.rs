@@ -6,8 +6,10 @@
 mod alerting;
 mod alerts;
 mod figures;
+mod lists;
 mod login;
 mod look;
+mod metrics;
 mod row;
 mod storage;
 
@@ -27,8 +29,15 @@ pub use alerts::{
     NewAcknowledgement, NewLabelSilence, NewSilence, Silence, Silences,
 };
 pub use figures::{Field, Figures};
+pub use lists::{
+    FleetItem, FleetItems, HeldList, ItemCounts, KindCounts, UnknownList, UnknownReason,
+};
 pub use login::{Login, LoginState};
 pub use look::{Look, LookError, MAX_LOOK_BYTES, PageMessage};
+pub use metrics::{
+    FleetMetric, FleetMetrics, HostSeries, MetricColumns, MetricValue, Metrics, SkipReason,
+    SkippedValues, StoredSeries,
+};
 pub use row::{DEFAULT_INTERVAL_MS, Row};
 pub use storage::{StorageProblem, StorageProblemKind};
 
@@ -89,6 +98,8 @@ pub enum Message<A = Analysis> {
     },
     /// Everything about one host that the page shows alone.
     Detail(Detail<A>),
+    /// The metrics that the page named in its `look`, of all hosts.
+    Metrics(MetricColumns),
 }
 
 impl<A> Message<A> {
@@ -100,6 +111,7 @@ impl<A> Message<A> {
             Self::Resumed(resumed) => resumed.server_time_ms,
             Self::Changes(changes) => changes.server_time_ms,
             Self::Detail(detail) => detail.server_time_ms,
+            Self::Metrics(columns) => columns.server_time_ms,
             Self::Alerts(alerts) => alerts.server_time_ms,
             Self::Link { server_time_ms, .. }
             | Self::History { server_time_ms, .. }
@@ -185,6 +197,10 @@ pub struct Changes {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<(u32, u64, u16)>>", optional))]
     pub points: Vec<(u32, u64, u16)>,
+    /// `true` when an item of any host came, went or got another state or text. Values do not count.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(test, ts(as = "Option<bool>", optional))]
+    pub items_changed: bool,
 }
 
 /// What seldom changes of a host.
@@ -218,6 +234,9 @@ pub struct Info {
     /// Samples its tracker dropped since the server first saw the host.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub dropped_samples: Option<u64>,
+    /// Its items and lists that need attention; absent when none does.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub items: Option<ItemCounts>,
 }
 
 /// Points of one host, oldest first: a timestamp and tenths of a percent of CPU, then for each
@@ -271,6 +290,15 @@ pub struct Detail<A = Analysis> {
     /// `true` when its load may be that of the machine around its container.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub shared_load: Option<bool>,
+    /// The metrics of `analysis`, `processes` and `figures`. Those of a list are with the list.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub metrics: Option<Metrics>,
+    /// The kinds of all its lists, sorted; absent without any. A page drops the lists of other kinds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub list_kinds: Option<Vec<Box<str>>>,
+    /// Its lists that changed since the last `detail` of this host. The first one has them all.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lists: Option<Vec<HeldList>>,
 }
 
 /// A source that a tracker cannot read, in the words of this server.

@@ -261,6 +261,7 @@ impl Entry {
             late_samples: self.latest.late.count(),
             late_ms: self.latest.late.last_ms(),
             dropped_samples: (self.dropped_samples > 0).then_some(self.dropped_samples),
+            items: None,
         }
     }
 
@@ -301,6 +302,7 @@ impl Entry {
             dropped_samples: Some(self.dropped_samples),
             unreadable: self.latest.unreadable.clone(),
             shared_load: self.latest.shared_load.then_some(true),
+            ..Detail::default()
         }
     }
 

@@ -11,6 +11,9 @@ pub(super) const MAX_ROWS: usize = 256;
 /// Most hosts in detail in one `look`.
 pub(super) const MAX_DETAILS: usize = 8;
 
+/// Most metrics in one `look`.
+pub(super) const MAX_METRICS: usize = 16;
+
 /// One text frame from a page.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "lowercase")]
@@ -28,6 +31,10 @@ pub struct Look {
     pub rows: Vec<u32>,
     /// Hosts shown in detail, by name; at most 8.
     pub detail: Vec<Box<str>>,
+    /// Metrics shown of all hosts, by name or by a pattern such as `container:*:memory`; at most 16.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(test, ts(as = "Option<Vec<Box<str>>>", optional))]
+    pub metrics: Vec<Box<str>>,
 }
 
 /// Why a message of a page was not accepted.
@@ -36,8 +43,11 @@ pub enum LookError {
     /// It is no [`Look`].
     #[error("not a look: {0}")]
     Unreadable(String),
-    /// It names too many hosts.
-    #[error("a look has at most {MAX_ROWS} rows and {MAX_DETAILS} hosts in detail")]
+    /// It names too many hosts or metrics.
+    #[error(
+        "a look has at most {MAX_ROWS} rows and {MAX_DETAILS} hosts in detail, and at most \
+         {MAX_METRICS} metrics"
+    )]
     TooMuch,
 }
 
@@ -45,11 +55,14 @@ impl Look {
     /// Reads a message of a page.
     ///
     /// # Errors
-    /// When it is no `look`, or names too many hosts.
+    /// When it is no `look`, or names too many hosts or metrics.
     pub fn read(text: &str) -> Result<Self, LookError> {
         let PageMessage::Look(look) =
             serde_json::from_str(text).map_err(|error| LookError::Unreadable(error.to_string()))?;
-        if look.rows.len() > MAX_ROWS || look.detail.len() > MAX_DETAILS {
+        if look.rows.len() > MAX_ROWS
+            || look.detail.len() > MAX_DETAILS
+            || look.metrics.len() > MAX_METRICS
+        {
             return Err(LookError::TooMuch);
         }
         Ok(look)
@@ -63,7 +76,10 @@ mod tests {
     #[test]
     fn a_look_names_rows_and_hosts() {
         let look = Look::read(r#"{"type":"look","rows":[3,1],"detail":["web-1"],"new":1}"#);
-        assert_eq!(look, Ok(Look { rows: vec![3, 1], detail: vec!["web-1".into()] }));
+        assert_eq!(
+            look,
+            Ok(Look { rows: vec![3, 1], detail: vec!["web-1".into()], metrics: vec![] })
+        );
     }
 
     fn read(look: &Look) -> Result<Look, LookError> {
@@ -84,11 +100,14 @@ mod tests {
         ] {
             assert!(matches!(Look::read(bad), Err(LookError::Unreadable(_))), "{bad}");
         }
-        let rows = |count: u32| Look { rows: (0..count).collect(), detail: Vec::new() };
+        let rows = |count: u32| Look { rows: (0..count).collect(), ..Look::default() };
         assert!(read(&rows(256)).is_ok());
         assert_eq!(read(&rows(257)), Err(LookError::TooMuch));
-        let detail = |count: usize| Look { rows: Vec::new(), detail: vec!["a".into(); count] };
+        let detail = |count: usize| Look { detail: vec!["a".into(); count], ..Look::default() };
         assert!(read(&detail(8)).is_ok());
         assert_eq!(read(&detail(9)), Err(LookError::TooMuch));
+        let metrics = |count: usize| Look { metrics: vec!["a".into(); count], ..Look::default() };
+        assert!(read(&metrics(16)).is_ok());
+        assert_eq!(read(&metrics(17)), Err(LookError::TooMuch));
     }
 }

@@ -5,11 +5,12 @@ use std::fs;
 use std::path::PathBuf;
 
 use resources_core::contract::{Acknowledgement, Analysis, MAX_HOST_BYTES, MAX_TIME_MS, Silence};
+use resources_core::metric::Family;
 use ts_rs::{Config, TS};
 
 use super::{
-    AlertList, Field, HostRules, Login, MAX_ACTIVE, Message, NewAcknowledgement, NewLabelSilence,
-    NewSilence, PROTOCOL, PageMessage, Silences, look,
+    AlertList, Field, FleetItems, FleetMetrics, HostRules, HostSeries, Login, MAX_ACTIVE, Message,
+    NewAcknowledgement, NewLabelSilence, NewSilence, PROTOCOL, PageMessage, Silences, look,
 };
 use crate::api::{MAX_FIGURES, MAX_NAMES};
 use crate::fleet::{CLOSEST_MS, POINTS_KEPT};
@@ -32,6 +33,7 @@ fn constants() -> String {
         ("MAX_ACTIVE", MAX_ACTIVE as u64, "Most active alerts that a page is sent."),
         ("MAX_LOOK_ROWS", look::MAX_ROWS as u64, "Most rows in one `look`."),
         ("MAX_LOOK_DETAILS", look::MAX_DETAILS as u64, "Most hosts in detail in one `look`."),
+        ("MAX_LOOK_METRICS", look::MAX_METRICS as u64, "Most metrics in one `look`."),
         ("POINTS_KEPT", POINTS_KEPT as u64, "Points kept for each host."),
         (
             "CLOSEST_POINTS_MS",
@@ -68,6 +70,33 @@ fn constants() -> String {
     text
 }
 
+/// The metrics in the fields of a sample.
+fn families() -> String {
+    let mut text = HEADER.to_owned();
+    text += "
+/** One metric of a host, or the same metric of each of its disks, interfaces or sensors. */
+export type Family = {
+  kind: string;
+  /** What the second part of its names is; absent for a metric of the whole host. */
+  item?: string;
+  column?: string;
+  unit: string;
+  help: string;
+  has_history: boolean;
+};
+
+export const FAMILIES: readonly Family[] = [
+";
+    for Family { kind, item, column, unit, help, has_history, .. } in Family::ALL {
+        let item = item.map(|item| format!(" item: {item:?},")).unwrap_or_default();
+        let column = column.map(|column| format!(" column: {column:?},")).unwrap_or_default();
+        text += &format!(
+            "  {{ kind: {kind:?},{item}{column} unit: {unit:?}, help: {help:?}, has_history: {has_history} }},\n"
+        );
+    }
+    text + "];\n"
+}
+
 /// Every file by its name.
 fn files() -> BTreeMap<String, String> {
     let written = tempfile::tempdir().unwrap();
@@ -80,6 +109,9 @@ fn files() -> BTreeMap<String, String> {
     NewSilence::export_all(&config).unwrap();
     Silences::export_all(&config).unwrap();
     HostRules::export_all(&config).unwrap();
+    FleetItems::export_all(&config).unwrap();
+    FleetMetrics::export_all(&config).unwrap();
+    HostSeries::export_all(&config).unwrap();
     Login::export_all(&config).unwrap();
     let mut files = BTreeMap::new();
     for file in fs::read_dir(written.path()).unwrap() {
@@ -89,6 +121,7 @@ fn files() -> BTreeMap<String, String> {
         files.insert(file.file_name().into_string().unwrap(), format!("{HEADER}{text}"));
     }
     files.insert("constants.ts".to_owned(), constants());
+    files.insert("families.ts".to_owned(), families());
     files
 }
 

@@ -30,4 +30,8 @@ rows?: Array<Row>,
  * Samples without a row, because a newer one arrived before the batch was sent: index,
  * timestamp and tenths of a percent of CPU.
  */
-points?: Array<[number, number, number]>, };
+points?: Array<[number, number, number]>, 
+/**
+ * `true` when an item of any host came, went or got another state or text. Values do not count.
+ */
+items_changed?: boolean, };

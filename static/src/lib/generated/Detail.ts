@@ -1,7 +1,9 @@
 // Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
 import type { Analysis } from "./Analysis";
+import type { HeldList } from "./HeldList";
 import type { Labels } from "./Labels";
 import type { LatestFigure } from "./LatestFigure";
+import type { MetricValue } from "./MetricValue";
 import type { Process } from "./Process";
 import type { ResourceThresholds } from "./ResourceThresholds";
 import type { System } from "./System";
@@ -67,4 +69,16 @@ unreadable?: Array<UnreadableSource>,
 /**
  * `true` when its load may be that of the machine around its container.
  */
-shared_load?: boolean, };
+shared_load?: boolean, 
+/**
+ * The metrics of `analysis`, `processes` and `figures`. Those of a list are with the list.
+ */
+metrics?: { [key in string]: MetricValue }, 
+/**
+ * The kinds of all its lists, sorted; absent without any. A page drops the lists of other kinds.
+ */
+list_kinds?: Array<string>, 
+/**
+ * Its lists that changed since the last `detail` of this host. The first one has them all.
+ */
+lists?: Array<HeldList>, };

@@ -1,5 +1,6 @@
 // Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
 import type { HostName } from "./HostName";
+import type { ItemCounts } from "./ItemCounts";
 import type { Labels } from "./Labels";
 
 /**
@@ -41,4 +42,8 @@ late_ms?: number,
 /**
  * Samples its tracker dropped since the server first saw the host.
  */
-dropped_samples?: number, };
+dropped_samples?: number, 
+/**
+ * Its items and lists that need attention; absent when none does.
+ */
+items?: ItemCounts, };

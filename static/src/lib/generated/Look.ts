@@ -10,4 +10,8 @@ rows: Array<number>,
 /**
  * Hosts shown in detail, by name; at most 8.
  */
-detail: Array<string>, };
+detail: Array<string>, 
+/**
+ * Metrics shown of all hosts, by name or by a pattern such as `container:*:memory`; at most 16.
+ */
+metrics?: Array<string>, };

@@ -4,6 +4,7 @@ import type { Changes } from "./Changes";
 import type { Detail } from "./Detail";
 import type { History } from "./History";
 import type { Link } from "./Link";
+import type { MetricColumns } from "./MetricColumns";
 import type { Pipeline } from "./Pipeline";
 import type { Resumed } from "./Resumed";
 import type { Series } from "./Series";
@@ -60,4 +61,4 @@ server_time_ms: number,
 /**
  * For each host its index and its points.
  */
-hosts: Array<[number, Series]>, } | { "type": "detail" } & Detail;
+hosts: Array<[number, Series]>, } | { "type": "detail" } & Detail | { "type": "metrics" } & MetricColumns;

@@ -18,6 +18,9 @@ export const MAX_LOOK_ROWS = 256;
 /** Most hosts in detail in one `look`. */
 export const MAX_LOOK_DETAILS = 8;
 
+/** Most metrics in one `look`. */
+export const MAX_LOOK_METRICS = 16;
+
 /** Points kept for each host. */
 export const POINTS_KEPT = 161;
 

@@ -1,0 +1,113 @@
+//! Metrics by name: of one host, of the fleet, and in history.
+
+use std::collections::BTreeMap;
+
+use resources_core::contract::HostName;
+use serde::{Deserialize, Serialize};
+
+/// Metrics by their names.
+pub type Metrics = BTreeMap<Box<str>, MetricValue>;
+
+/// The value of one metric.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct MetricValue {
+    /// The value.
+    pub value: f64,
+    /// Such as `%`, `B` or `B/s`; empty for a plain number.
+    pub unit: Box<str>,
+}
+
+/// The metrics that a `look` names, of all hosts.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct MetricColumns {
+    /// When it was sent.
+    pub server_time_ms: u64,
+    /// The `metrics` of the look.
+    pub names: Vec<Box<str>>,
+    /// The unit of each; `null` while no host has a value. Where hosts disagree it is that of the
+    /// first host, and the values of the others are `null`.
+    pub units: Vec<Option<Box<str>>>,
+    /// Whether it replaces all earlier values. Otherwise it has the hosts whose values changed.
+    pub replaces: bool,
+    /// Hosts with a value for each name; `null` when it is unknown. A pattern has its highest match.
+    pub hosts: Vec<(HostName, Vec<Option<f64>>)>,
+}
+
+/// The metrics that the hosts have now.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct FleetMetrics {
+    /// Those that most hosts have come first; then by name.
+    pub metrics: Vec<FleetMetric>,
+    /// Whether further metrics match.
+    pub truncated: bool,
+}
+
+/// One metric of the fleet. A name that hosts send in two units has two entries.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct FleetMetric {
+    /// Its name.
+    pub name: Box<str>,
+    /// Empty for a plain number.
+    pub unit: Box<str>,
+    /// How many hosts have a value of it.
+    pub hosts: u32,
+    /// Whether history stores it. Otherwise only its live value can be compared.
+    pub has_history: bool,
+}
+
+/// The series that history has of one host.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct HostSeries {
+    /// The host.
+    pub host: HostName,
+    /// Sorted by name.
+    pub series: Vec<StoredSeries>,
+    /// Whether it has further series, which began earlier.
+    pub truncated: bool,
+    /// The values that history last did not store, for each reason.
+    pub skipped: Vec<SkippedValues>,
+}
+
+/// One series in history.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+pub struct StoredSeries {
+    /// The name of its metric.
+    pub resource: Box<str>,
+    /// The unit of its newest value; empty for a plain number, absent when it is unknown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unit: Option<Box<str>>,
+    /// The period of its list. Values that are less than three periods apart have no gap between them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub every_ms: Option<u64>,
+}
+
+/// The values of one sample that history did not store.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct SkippedValues {
+    /// Why.
+    pub reason: SkipReason,
+    /// The name of the first of them.
+    pub resource: Box<str>,
+    /// How many there were.
+    pub count: u32,
+    /// When the sample was taken, by the host's clock.
+    pub timestamp_ms: u64,
+}
+
+/// Why history did not store a value.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub enum SkipReason {
+    /// Its host or its list has too many series, or its name is too long.
+    NoRoom,
+    /// It is beyond ±10^13.
+    TooLarge,
+}

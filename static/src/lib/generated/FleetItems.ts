@@ -1,0 +1,34 @@
+// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+import type { FleetItem } from "./FleetItem";
+import type { HostName } from "./HostName";
+import type { KindCounts } from "./KindCounts";
+import type { UnknownList } from "./UnknownList";
+
+/**
+ * The items of all hosts that match a request.
+ */
+export type FleetItems = { 
+/**
+ * When it was made.
+ */
+server_time_ms: number, 
+/**
+ * How many items match, whatever the limit.
+ */
+total: number, 
+/**
+ * The first of them: failed, warning, unknown, ok, without a state; then by kind, host and name.
+ */
+items: Array<FleetItem>, 
+/**
+ * Every host with a matching item, whatever the limit; sorted by name.
+ */
+hosts: Array<HostName>, 
+/**
+ * Counts for each kind, sorted by kind. Only `host` and `text` of the request narrow them.
+ */
+kinds: Array<KindCounts>, 
+/**
+ * The unknown lists of the requested kinds and hosts, up to the limit.
+ */
+unknown_lists: Array<UnknownList>, };

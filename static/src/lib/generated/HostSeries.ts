@@ -1,0 +1,25 @@
+// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+import type { HostName } from "./HostName";
+import type { SkippedValues } from "./SkippedValues";
+import type { StoredSeries } from "./StoredSeries";
+
+/**
+ * The series that history has of one host.
+ */
+export type HostSeries = { 
+/**
+ * The host.
+ */
+host: HostName, 
+/**
+ * Sorted by name.
+ */
+series: Array<StoredSeries>, 
+/**
+ * Whether it has further series, which began earlier.
+ */
+truncated: boolean, 
+/**
+ * The values that history last did not store, for each reason.
+ */
+skipped: Array<SkippedValues>, };

@@ -1,0 +1,35 @@
+// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+import type { ItemState } from "./ItemState";
+
+/**
+ * One thing in a list.
+ */
+export type Item = { 
+/**
+ * Unique in its list: 1–256 characters in one line.
+ */
+name: string, 
+/**
+ * Absent for a thing that only has numbers.
+ */
+state?: ItemState, 
+/**
+ * The state in words, such as `exited with 137`; at most 256 characters in one line.
+ */
+text?: string, 
+/**
+ * Since when it has its state, by the host's clock.
+ */
+since_ms?: number, 
+/**
+ * One for each column, within ±2^53. A value that is `null` or missing at the end is unknown.
+ */
+values?: Array<number | null>, 
+/**
+ * The unit of its values in columns without one.
+ */
+unit?: string, 
+/**
+ * Texts that describe it, such as its image; at most 8.
+ */
+facts?: { [key in string]: string }, };

@@ -1,0 +1,21 @@
+// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+/**
+ * The items and lists of one host that need attention.
+ */
+export type ItemCounts = { 
+/**
+ * Failed items.
+ */
+failed: number, 
+/**
+ * Items with a warning.
+ */
+warning: number, 
+/**
+ * Items whose state is unknown, also those of unknown lists.
+ */
+unknown: number, 
+/**
+ * Unknown lists.
+ */
+unknown_lists: number, };

@@ -1,0 +1,45 @@
+// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+/**
+ * How many items of one kind the fleet has in each state.
+ */
+export type KindCounts = { 
+/**
+ * The kind.
+ */
+kind: string, 
+/**
+ * The title of the first list that has one.
+ */
+title?: string, 
+/**
+ * Failed items.
+ */
+failed: number, 
+/**
+ * Items with a warning.
+ */
+warning: number, 
+/**
+ * Items whose state is unknown.
+ */
+unknown: number, 
+/**
+ * Items that work.
+ */
+ok: number, 
+/**
+ * Items that only have numbers.
+ */
+none: number, 
+/**
+ * Items that were left out of their lists for lack of room.
+ */
+omitted: number, 
+/**
+ * Hosts with a list of this kind.
+ */
+lists: number, 
+/**
+ * Hosts whose list is unknown.
+ */
+unknown_lists: number, };

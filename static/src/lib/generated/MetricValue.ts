@@ -1,0 +1,13 @@
+// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+/**
+ * The value of one metric.
+ */
+export type MetricValue = { 
+/**
+ * The value.
+ */
+value: number, 
+/**
+ * Such as `%`, `B` or `B/s`; empty for a plain number.
+ */
+unit: string, };

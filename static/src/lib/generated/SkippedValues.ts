@@ -1,0 +1,23 @@
+// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+import type { SkipReason } from "./SkipReason";
+
+/**
+ * The values of one sample that history did not store.
+ */
+export type SkippedValues = { 
+/**
+ * Why.
+ */
+reason: SkipReason, 
+/**
+ * The name of the first of them.
+ */
+resource: string, 
+/**
+ * How many there were.
+ */
+count: number, 
+/**
+ * When the sample was taken, by the host's clock.
+ */
+timestamp_ms: number, };

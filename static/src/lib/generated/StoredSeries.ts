@@ -1,0 +1,17 @@
+// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+/**
+ * One series in history.
+ */
+export type StoredSeries = { 
+/**
+ * The name of its metric.
+ */
+resource: string, 
+/**
+ * The unit of its newest value; empty for a plain number, absent when it is unknown.
+ */
+unit?: string, 
+/**
+ * The period of its list. Values that are less than three periods apart have no gap between them.
+ */
+every_ms?: number, };
