@@ -167,12 +167,16 @@ services:
       RESOURCES_HOST:
       RESOURCES_LABELS:
       RESOURCES_HOST_ROOT: /host
+      RESOURCES_SCRAPE:
+      RESOURCES_SCRAPE_INTERVAL:
       RESOURCES_METRICS_LISTEN:
       RESOURCES_INTERVAL: ${RESOURCES_INTERVAL:-1s}
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
     volumes:
       # Docker sees to it that disks mounted later show up too, where the system allows it.
       - /:/host:ro
+      # The folder for the files of scripts. Docker creates it.
+      - ${RESOURCES_TEXTFILE_DIR:-./textfile}:/var/lib/resources-textfile:ro
 
   # Runs only for `backup` and `restore`: docs/backup.md.
   hub:

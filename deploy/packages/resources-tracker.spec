@@ -53,5 +53,8 @@ exit 0
 
 %preun
 # Stops the tracker, unless this is an upgrade.
-[ "$1" != 0 ] || systemctl disable --now resources-tracker.service
+[ "$1" = 0 ] || exit 0
+systemctl disable --now resources-tracker.service
+# Files of scripts stay.
+rmdir /var/lib/resources-textfile 2>/dev/null
 exit 0

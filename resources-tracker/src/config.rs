@@ -5,16 +5,18 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Args;
-use resources_core::contract::{HostName, Labels};
+use resources_core::contract::{HostName, Labels, List};
 use resources_core::glob::Glob;
 use resources_core::service::{Failure, parse_duration};
-use resources_core::text::{list, parse_percentage, parse_size};
+use resources_core::text::{Word, list, parse_percentage, parse_size};
 
 use crate::collect::{CollectSettings, ProcessSettings};
 use crate::collectors::collector_descriptions;
 use crate::filter::NameFilter;
 use crate::outbox::OutboxSettings;
+use crate::scrape::{self, Exporter};
 use crate::spool::SpoolSettings;
+use crate::textfile;
 
 /// Allowed times between two samples.
 const INTERVALS: std::ops::RangeInclusive<Duration> =
@@ -160,6 +162,38 @@ pub struct TrackerArgs {
     /// network interfaces and processes, share its network and process namespaces.
     #[arg(long, value_name = "FOLDER", env = "RESOURCES_HOST_ROOT")]
     pub host_root: Option<PathBuf>,
+
+    /// Folder in which scripts leave their numbers and states, or `off`. The tracker only reads it.
+    ///
+    /// NAME.txt has lines of `name number [unit]` or `name ok|warning|failed [text]`, NAME.json a
+    /// list, NAME.prom the text format of Prometheus. Each file is the list NAME. It is stale after
+    /// three periods: `# every 5m` states the period, which is otherwise 1h.
+    #[arg(
+        long,
+        value_name = "FOLDER",
+        env = "RESOURCES_TEXTFILE_DIR",
+        default_value = textfile::DEFAULT_FOLDER
+    )]
+    pub textfile_dir: PathBuf,
+
+    /// Exporter of Prometheus on this machine, as `NAME PORT SERIES…`, such as `node 9100
+    /// node_load*`. Repeat it or separate exporters by commas; at most 8 [default: none]
+    ///
+    /// NAME is the kind of its list. PORT may also be an address of loopback with a path. Each of
+    /// SERIES is a glob of names, which may go on with labels (`;mode=user`, `;mode!=idle`), with a
+    /// unit (`(B)`), and with `(counter)` for a counter without a type. Counters become rates.
+    #[arg(long, value_name = "EXPORTER", env = "RESOURCES_SCRAPE")]
+    pub scrape: Vec<String>,
+
+    /// Time between two scrapes of an exporter, from 1s to 1h.
+    #[arg(
+        long,
+        value_name = "DURATION",
+        env = "RESOURCES_SCRAPE_INTERVAL",
+        default_value = "15s",
+        value_parser = scrape_interval
+    )]
+    pub scrape_interval: Duration,
 }
 
 /// Valid settings of a tracker.
@@ -175,6 +209,12 @@ pub struct Settings {
     pub outbox: OutboxSettings,
     /// What to read of this machine.
     pub collect: CollectSettings,
+    /// The absolute path of the folder for scripts, unless it is off.
+    pub textfile_dir: Option<PathBuf>,
+    /// The exporters to scrape.
+    pub exporters: Vec<Exporter>,
+    /// Time between two scrapes.
+    pub scrape_interval: Duration,
 }
 
 impl TrackerArgs {
@@ -190,7 +230,12 @@ impl TrackerArgs {
             folder: folder.clone(),
             limit_bytes: self.spool_bytes,
         };
+        let exporters = self.exporters();
         Ok(Settings {
+            exporters: exporters
+                .map_err(|error| Failure::settings(format!("--scrape: {error}")))?,
+            scrape_interval: self.scrape_interval,
+            textfile_dir: self.textfile_dir()?,
             host: self.host_name()?,
             labels: self.labels()?,
             interval_ms,
@@ -201,6 +246,34 @@ impl TrackerArgs {
             },
             collect: self.collect_settings()?,
         })
+    }
+
+    fn textfile_dir(&self) -> Result<Option<PathBuf>, Failure> {
+        match self.textfile_dir.to_str().and_then(Word::of) {
+            Some(Word::Off) => Ok(None),
+            Some(Word::On) => Ok(Some(textfile::DEFAULT_FOLDER.into())),
+            _ => std::path::absolute(&self.textfile_dir).map(Some).map_err(|error| {
+                Failure::settings(format!("--textfile-dir: {error}; give an absolute path, or off"))
+            }),
+        }
+    }
+
+    fn exporters(&self) -> Result<Vec<Exporter>, String> {
+        let mut taken = vec![scrape::KIND, textfile::KIND, List::INVALID];
+        taken.extend(collector_descriptions().iter().map(|collector| collector.kind));
+        let mut exporters: Vec<Exporter> = Vec::new();
+        for text in self.scrape.iter().flat_map(|text| list(text)) {
+            let exporter = Exporter::parse(text)?;
+            let name = &*exporter.name;
+            if taken.contains(&name) || exporters.iter().any(|other| *other.name == *name) {
+                return Err(format!("another list has the kind `{name}`; choose another name"));
+            }
+            exporters.push(exporter);
+        }
+        if exporters.len() > scrape::MOST {
+            return Err(format!("{} exporters are too many; name at most 8", exporters.len()));
+        }
+        Ok(exporters)
     }
 
     fn interval_ms(&self) -> Result<u64, Failure> {
@@ -325,6 +398,12 @@ fn host_name(
 fn replay_rate(text: &str) -> Result<NonZeroU32, String> {
     let rate = text.trim_end_matches("/s").parse::<u32>().ok().filter(|rate| *rate <= 10_000);
     rate.and_then(NonZeroU32::new).ok_or_else(|| "use 1–10000 samples per second".to_owned())
+}
+
+fn scrape_interval(text: &str) -> Result<Duration, String> {
+    let interval = Some(parse_duration(text)?);
+    let allowed = Duration::from_secs(1)..=*INTERVALS.end();
+    interval.filter(|it| allowed.contains(it)).ok_or_else(|| "use 1s to 1h".to_owned())
 }
 
 fn spool_bytes(text: &str) -> Result<u64, String> {

@@ -8,15 +8,18 @@
 mod collect;
 mod collectors;
 mod config;
+mod exposition;
 mod filter;
 mod host_name;
 mod lists;
 mod outbox;
 mod sample;
 mod sampler;
+mod scrape;
 mod size;
 mod sources;
 mod spool;
+mod textfile;
 
 use resources_core::bus::Bus;
 use resources_core::service::Failure;
@@ -32,11 +35,33 @@ pub use self::lists::{ColumnDescription, Description};
 pub use self::outbox::{BusClosed, Outbox, OutboxCounts, OutboxSettings};
 pub use self::sample::Sample;
 pub use self::sampler::{SystemSchedule, measure_once, message_once};
+pub use self::scrape::Exporter;
 pub use self::spool::{SpoolError, SpoolSettings};
 
 /// For fuzzing only; may change at any time.
 #[doc(hidden)]
 pub mod fuzz {
+    use resources_core::contract::List;
+
+    use crate::textfile::{Content, Format};
+
+    /// Reads any bytes as a script's file, in each format; returns the lists.
+    #[must_use]
+    pub fn textfile(bytes: &[u8]) -> Vec<List> {
+        let read = |format| Some(Content::parse("script", format, bytes.to_vec()).ok()?.list);
+        [Format::Json, Format::Lines, Format::Prometheus].into_iter().filter_map(read).collect()
+    }
+
+    /// Reads `setting` as a value of `--scrape`, and `answer` as that exporter's in two scrapes.
+    #[must_use]
+    pub fn scrape(setting: &str, answer: &[u8]) -> Option<List> {
+        let exporter = crate::Exporter::parse(setting).ok()?;
+        let reading = crate::scrape::parse_answer(&exporter, answer).ok()?.ok()?;
+        let mut list = List::new(&exporter.name, 1000);
+        reading.fill(&mut list, Some((&reading, std::time::Duration::from_secs(1))));
+        Some(list)
+    }
+
     /// Reads any bytes as a segment of a spool; returns how many samples it holds.
     #[must_use]
     pub fn spool_segment(bytes: &[u8]) -> usize {

@@ -2,9 +2,10 @@
 
 use std::path::Path;
 
-use crate::collectors;
 use crate::config::Settings;
 use crate::lists::{CollectorSource, Host, Lists, Source};
+use crate::textfile::Textfiles;
+use crate::{collectors, scrape};
 
 /// The frame with all sources of a tracker.
 pub(crate) fn lists(settings: &Settings) -> Lists {
@@ -19,6 +20,18 @@ pub(crate) fn lists(settings: &Settings) -> Lists {
         } else {
             turned_off.push(description.list());
         }
+    }
+    if settings.exporters.is_empty() {
+        turned_off.push(scrape::own_list());
+    } else {
+        sources.extend(scrape::sources(&settings.exporters, settings.scrape_interval));
+    }
+    if let Some(folder) = &settings.textfile_dir {
+        let others = sources.iter().map(|source| source.outline());
+        let taken = others.chain(turned_off.iter().cloned()).map(|list| list.kind).collect();
+        sources.push(Box::new(Textfiles::new(folder.clone(), taken)));
+    } else {
+        turned_off.push(Textfiles::own_list());
     }
     let mut lists = Lists::new(sources, settings.interval_ms);
     turned_off.into_iter().for_each(|list| lists.end(list));

@@ -17,11 +17,23 @@ start_tracker() {
   wait_for 30 runs_as_its_user
 }
 
+# The running tracker notices a script's file, and cannot change the folder.
+check_textfile() {
+  local folder=/var/lib/resources-textfile
+  on web-01 sh -c "echo 'mail 3' >$folder/queue.txt && chmod 600 $folder/queue.txt"
+  wait_for 30 on web-01 journalctl --unit resources-tracker --grep 'queue.txt: .* may not read'
+  on web-01 chmod 644 $folder/queue.txt
+  wait_for 30 on web-01 journalctl --unit resources-tracker --grep 'list queue is complete'
+  [ "$(on web-01 stat --format '%U %a' $folder)" = 'root 755' ] || fail 'others can write the folder'
+  on web-01 rm $folder/queue.txt
+}
+
 boot web-01 192.0.2.2
 
 step 'installing and purging the deb'
 apt_install web-01 "$(package web-01 resources-tracker)"
 start_tracker
+check_textfile
 on web-01 rm /etc/resources/tracker-broker-url
 quiet on web-01 apt-get purge --yes resources-tracker
 ! runs_as_its_user || fail 'the tracker still runs'

@@ -14,8 +14,8 @@ pub(crate) const WAIT: Duration = Duration::from_millis(100);
 /// A reading that takes longer hangs.
 const HUNG: Duration = Duration::from_secs(3);
 
-/// Stack of a thread, in bytes: it makes a few system calls.
-const STACK_BYTES: usize = 64 * 1024;
+/// Stack of a thread, in bytes: a scrape needs the most. Pages that are not used take no memory.
+const STACK_BYTES: usize = 512 * 1024;
 
 /// A thread that reads on request. It ends when this is dropped and its reading has returned.
 #[derive(Debug)]

@@ -128,3 +128,32 @@ fn an_invalid_system_name_is_an_error_that_names_the_setting() {
         assert!(error.contains("--host"), "{error}");
     }
 }
+
+#[test]
+fn the_folder_for_scripts_is_the_one_that_the_unit_creates_unless_it_is_off() {
+    let folder = settings("--host me").unwrap().textfile_dir.unwrap();
+    let unit = include_str!("../../../deploy/resources-tracker.service");
+    assert!(unit.contains(&format!("mkdir -p -m 755 {}\n", folder.display())));
+    assert_eq!(settings("--host me --textfile-dir OFF").unwrap().textfile_dir, None);
+    assert!(settings("--host me --textfile-dir a").unwrap().textfile_dir.unwrap().is_absolute());
+}
+
+#[test]
+fn exporters_have_commas_between_them_wanted_series_and_names_of_their_own() {
+    let scrape = |text: &str| settings_of(&["--host", "me", "--scrape", text]);
+    assert_eq!(scrape("node 9100 node_load{1,5} up, db 9187 pg_*").unwrap().exporters.len(), 2);
+    let nine: String = (1..=9).map(|n| format!("a{n} {n} up,")).collect();
+    for (text, words) in [
+        ("node 9100", "the wanted series"),
+        ("node 9100 a,b", "commas between exporters"),
+        ("http://localhost:9100 a b", "the first word"),
+        ("disk 9100 a", "the first word"),
+        ("pressure 9100 a", "another list has the kind `pressure`"),
+        ("node 9100 a, node 9101 a", "another list has the kind `node`"),
+        (&nine, "at most 8"),
+    ] {
+        let error = scrape(text).unwrap_err();
+        assert!(error.starts_with("--scrape: ") && error.contains(words), "{text}: {error}");
+    }
+    assert!(settings("--scrape-interval 10ms").unwrap_err().contains("1s to 1h"));
+}

@@ -24,7 +24,7 @@ struct Kind {
     source: usize,
     /// Its last list, without items.
     outline: List,
-    /// When it was last sent, and a hash of its states then.
+    /// When it was last sent, and a hash of its items then.
     sent: Option<(Instant, u64)>,
     /// What is wrong with it, as it was logged.
     problem: Option<String>,
@@ -109,7 +109,7 @@ impl Kinds {
         let period_ms = period.as_millis().try_into().unwrap_or(u64::MAX);
         list.every_ms = list.every_ms.max(period_ms).min(List::LONGEST_PERIOD_MS);
         let mistake = repair(&mut list);
-        let states = hash_of_states(&list);
+        let hash = hash_of_items(&list);
         let items = std::mem::take(&mut list.items);
         let at = self.known.iter().position(|kind| kind.outline.kind == list.kind);
         let at = at.unwrap_or_else(|| {
@@ -119,14 +119,14 @@ impl Kinds {
         let kind = &mut self.known[at];
         kind.log(list.error.as_deref().map(str::to_owned).or(mistake));
         let pause = Duration::from_millis(list.every_ms).min(LONGEST_PAUSE);
-        let can_wait = kind.sent.is_some_and(|(sent, states_sent)| {
+        let can_wait = kind.sent.is_some_and(|(sent, hash_sent)| {
             // Until the next reading. Half a period allows for ticks that are early or late.
-            states == states_sent && now.saturating_duration_since(sent) + period / 2 < pause
+            hash == hash_sent && now.saturating_duration_since(sent) + period / 2 < pause
         });
         if can_wait && kind.outline == list {
             return;
         }
-        kind.sent = Some((now, states));
+        kind.sent = Some((now, hash));
         kind.outline.clone_from(&list);
         list.items = items;
         self.due.retain(|other| other.kind != list.kind);
@@ -151,11 +151,12 @@ fn has_kind(lists: &[List], kind: &str) -> bool {
     lists.iter().any(|list| &*list.kind == kind)
 }
 
-/// Changes when an item comes or goes, or gets another state or text.
-fn hash_of_states(list: &List) -> u64 {
+/// Changes when an item comes or goes, or gets another state, text or value.
+fn hash_of_items(list: &List) -> u64 {
     let mut hasher = DefaultHasher::new();
     for item in &list.items {
         (&item.name, item.state, &item.text).hash(&mut hasher);
+        item.values.iter().for_each(|value| value.map(f64::to_bits).hash(&mut hasher));
     }
     hasher.finish()
 }

@@ -38,9 +38,15 @@ impl Readers {
         Self { stages: stages.collect(), threads: Vec::new() }
     }
 
-    /// Asks for a reading of the source at `index`, unless one is under way. Returns whether it asked.
+    /// Asks for a reading of the source at `index`, unless one is under way or not needed. Returns
+    /// whether it asked.
     pub(super) fn request(&self, index: usize, now: Instant) -> bool {
         let mut stage = lock(&self.stages[index]);
+        if let Stage::Idle(source) = &mut *stage
+            && !source.is_due()
+        {
+            return false;
+        }
         let is_requested;
         (*stage, is_requested) = match std::mem::replace(&mut *stage, Stage::Reading(now)) {
             // A reading that came too late for its sample would be an interval old in the next one.

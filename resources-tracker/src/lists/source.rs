@@ -12,8 +12,14 @@ pub(crate) trait Source: Send {
     /// another thread, so it may wait.
     ///
     /// The `every_ms` of a list may be longer than that of the outline. The list is then sent only
-    /// that often, but at least once a minute, and when a state changes.
+    /// that often, but at least once a minute, and when an item changes.
     fn read(&mut self) -> Vec<List>;
+
+    /// Whether the reading at this period can find anything new. If not, no thread is woken. The
+    /// sampler calls this itself, so it must not wait.
+    fn is_due(&mut self) -> bool {
+        true
+    }
 
     /// Whether an event has left a change in memory. The sampler then calls [`read`](Self::read) itself,
     /// for the sample that it is taking, so that reading must not wait.

@@ -126,6 +126,9 @@ async fn a_sample_reports_how_many_were_dropped_before_it() {
         interval_ms: 100,
         outbox: OutboxSettings::new(128),
         collect: CollectSettings::default(),
+        textfile_dir: None,
+        exporters: Vec::new(),
+        scrape_interval: Duration::from_secs(15),
     };
     let bus = Bus::open(BusConfig::in_memory("test"));
     let mut sampler = Sampler::new(&settings, bus.link());

@@ -3,5 +3,6 @@
 
 mod over_the_bus;
 mod program;
+mod scripts;
 mod spool;
 mod telemetry;

@@ -39,7 +39,8 @@ main() {
   [ -e "$folder/tracker.env" ] || write 644 "$folder/tracker.env" </dev/null
   # What a tracker could not send, such as after its login was replaced, is sent by the next one.
   spool=/var/lib/resources/tracker
-  mkdir -p "$spool"
+  textfile=/var/lib/resources-textfile
+  mkdir -p "$spool" "$textfile"
   chmod 700 "$spool"
   systemctl disable --now resources-tracker.service >/dev/null 2>&1 || true
   stop_container
@@ -48,8 +49,8 @@ main() {
   # shellcheck disable=SC2046 # Several options.
   docker run --detach --name resources-tracker --restart unless-stopped --user "$user" \
     --network host --uts host --pid host --volume /:/host:ro --volume "$folder:$folder:ro" \
-    --volume "$spool:$spool" --read-only --tmpfs /tmp --cap-drop ALL \
-    --security-opt no-new-privileges --env-file "$folder/tracker.env" \
+    --volume "$spool:$spool" --volume "$textfile:$textfile:ro" --read-only --tmpfs /tmp \
+    --cap-drop ALL --security-opt no-new-privileges --env-file "$folder/tracker.env" \
     --env RESOURCES_HOST="$host" --env RESOURCES_HOST_ROOT=/host \
     --env RESOURCES_BROKER_URL_FILE="$folder/tracker-broker-url" \
     --env RESOURCES_BROKER_CA_FILE="$folder/hub-ca.pem" --env RESOURCES_SPOOL_DIR="$spool" \

@@ -47,5 +47,5 @@ rm -rf /var/lib/$name /var/lib/private/$name /var/lib/resources/tracker
 for file in tracker-broker-url hub-ca.pem hub.env proxy.env relay-headers tracker.env uninstall-tracker; do
   rm -f "$folder/$file"
 done
-rmdir $folder /var/lib/resources 2>/dev/null || true
+rmdir $folder /var/lib/resources /var/lib/resources-textfile 2>/dev/null || true
 echo 'resources: removed the tracker'

@@ -1,0 +1,14 @@
+//! The lists in the body of a measure.
+#![no_main]
+
+use libfuzzer_sys::fuzz_target;
+use resources_core::contract::List;
+
+fuzz_target!(|body: &[u8]| {
+    let lists = List::all_of_body(body);
+    assert!(lists.len() <= List::MOST);
+    for (i, list) in lists.iter().enumerate() {
+        list.validate().expect("it is valid");
+        assert!(lists[..i].iter().all(|other| other.kind != list.kind));
+    }
+});

@@ -1,0 +1,10 @@
+//! A file of a script, in each format.
+#![no_main]
+
+use libfuzzer_sys::fuzz_target;
+
+fuzz_target!(|bytes: &[u8]| {
+    for list in resources_tracker::fuzz::textfile(bytes) {
+        list.validate().expect("it is valid");
+    }
+});

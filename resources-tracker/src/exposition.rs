@@ -1,0 +1,262 @@
+//! The text format of Prometheus as a list, for exporters and for `.prom` files. No I/O, no clock.
+//!
+//! Each series is an item with the one column `value`. Its name has the labels as Graphite writes
+//! them, `node_cpu_seconds_total;cpu=0;mode=idle`: braces and quotes would need escapes in rules.
+//!
+//! | type | items |
+//! |---|---|
+//! | gauge, untyped | the value |
+//! | counter | the rate per second since the reading before |
+//! | histogram, summary | the rates of `_count` and `_sum`, and `_mean`, their quotient; a summary's quantiles |
+
+mod line;
+mod wanted;
+
+use std::fmt::Write as _;
+use std::time::Duration;
+
+use resources_core::contract::{Column, Item, List, MAX_INTEGER};
+
+use self::line::{Line, Series};
+use self::wanted::MAX_UNIT;
+
+pub(crate) use self::wanted::Wanted;
+
+/// Most families whose type is remembered; then all are forgotten. Only scripts declare a family long
+/// before its series.
+const MOST_FAMILIES: usize = 512;
+
+/// The one column of a list whose items each have a number and a unit of their own.
+pub(crate) fn value_column() -> Column {
+    Column::new("value", "")
+}
+
+/// `value`, if a list can carry it. NaN and the infinities are unknown.
+pub(crate) fn known(value: f64) -> Option<f64> {
+    Some(value).filter(|value| value.abs() <= MAX_INTEGER as f64)
+}
+
+/// Reads a text line by line, and keeps only the wanted series.
+#[derive(Debug)]
+pub(crate) struct Parser<'a> {
+    /// Empty for all series.
+    wanted: &'a [Wanted],
+    /// Sorted by name.
+    families: Vec<Family>,
+    lines: usize,
+    reading: Reading,
+}
+
+#[derive(Debug, Default)]
+struct Family {
+    name: Box<str>,
+    is_counter: bool,
+    /// Whether it is a histogram or a summary.
+    is_distribution: bool,
+    unit: Option<Box<str>>,
+}
+
+/// The wanted series of one text.
+#[derive(Debug, Default)]
+pub(crate) struct Reading {
+    /// Sorted by name; at most [`List::MOST_ITEMS`].
+    series: Vec<Kept>,
+    omitted: u32,
+    /// For each wanted pattern, whether a series matched it.
+    pub(crate) found: Vec<bool>,
+}
+
+#[derive(Debug)]
+struct Kept {
+    name: Box<str>,
+    value: f64,
+    unit: Option<Box<str>>,
+    is_counter: bool,
+    /// For the `_sum` of a distribution, the names of its `_count` and its `_mean`.
+    mean: Option<[Box<str>; 2]>,
+}
+
+impl<'a> Parser<'a> {
+    pub(crate) fn new(wanted: &'a [Wanted]) -> Self {
+        let reading = Reading { found: vec![false; wanted.len()], ..Reading::default() };
+        Self { wanted, families: Vec::new(), lines: 0, reading }
+    }
+
+    /// Reads the next line. The error has its number, and nothing of its text.
+    pub(crate) fn line(&mut self, text: &str) -> Result<(), String> {
+        self.lines += 1;
+        self.take(text).map_err(|mistake| format!("line {} {mistake}", self.lines))
+    }
+
+    pub(crate) fn finish(self) -> Reading {
+        self.reading
+    }
+
+    fn take(&mut self, text: &str) -> Result<(), &'static str> {
+        match line::parse(text)? {
+            Line::Type(name, word) => {
+                let family = self.declare(name);
+                family.is_counter = word == "counter";
+                family.is_distribution = matches!(word, "histogram" | "summary");
+            }
+            Line::Unit(name, word) => self.declare(name).unit = symbol(word),
+            Line::Series(series) => return self.keep(&series),
+            Line::Other => {}
+        }
+        Ok(())
+    }
+
+    fn declare(&mut self, name: &str) -> &mut Family {
+        if self.families.len() >= MOST_FAMILIES && find(&self.families, name).is_err() {
+            self.families.clear();
+        }
+        let at = find(&self.families, name).unwrap_or_else(|at| {
+            self.families.insert(at, Family { name: name.into(), ..Family::default() });
+            at
+        });
+        &mut self.families[at]
+    }
+
+    fn keep(&mut self, series: &Series<'_>) -> Result<(), &'static str> {
+        let untyped = Family::default();
+        let (family, suffix) = family_of(&self.families, series.name).unwrap_or((&untyped, ""));
+        let stem = &series.name[..series.name.len() - suffix.len()];
+        let mean = matches!(suffix, "_sum" | "_count").then(|| format!("{stem}_mean"));
+        let is_detail = matches!(suffix, "_bucket" | "_created");
+        let mut is_wanted = self.wanted.is_empty() && !is_detail;
+        let (mut unit, mut is_counter) = (None, family.is_counter || !suffix.is_empty());
+        for (wanted, found) in self.wanted.iter().zip(&mut self.reading.found) {
+            let is_named = if is_detail {
+                wanted.names_buckets() && wanted.matches_name(series.name)
+            } else {
+                let mut names = [series.name, stem].into_iter().chain(mean.as_deref());
+                names.any(|name| wanted.matches_name(name))
+            };
+            if is_named && wanted.matches_labels(series) {
+                (is_wanted, *found) = (true, true);
+                is_counter |= wanted.is_counter;
+                unit = unit.or(wanted.unit.as_ref());
+            }
+        }
+        if !is_wanted {
+            return Ok(());
+        }
+        let name = item_name(series.name, series);
+        let Err(at) = self.reading.find(&name) else { return Err("repeats a series") };
+        if self.reading.series.len() == List::MOST_ITEMS {
+            self.reading.omitted = self.reading.omitted.saturating_add(1);
+            return Ok(());
+        }
+        let is_count = matches!(suffix, "_count" | "_bucket");
+        let unit = unit.or(family.unit.as_ref()).filter(|_| !is_count).cloned();
+        let mean = mean.filter(|_| suffix == "_sum");
+        let mean =
+            mean.map(|mean| [format!("{stem}_count"), mean].map(|it| item_name(&it, series)));
+        self.reading.series.insert(at, Kept { name, value: series.value, unit, is_counter, mean });
+        Ok(())
+    }
+}
+
+fn find(families: &[Family], name: &str) -> Result<usize, usize> {
+    families.binary_search_by(|family| (*family.name).cmp(name))
+}
+
+/// The declared family of a series, and what the name of the series adds to that of the family.
+fn family_of<'a, 'b>(families: &'a [Family], name: &'b str) -> Option<(&'a Family, &'b str)> {
+    if let Ok(at) = find(families, name) {
+        return Some((&families[at], ""));
+    }
+    let (stem, suffix) = name.split_at(name.rfind('_')?);
+    let family = &families[find(families, stem).ok()?];
+    let belongs = match suffix {
+        "_total" => family.is_counter,
+        "_sum" | "_count" | "_bucket" => family.is_distribution,
+        "_created" => family.is_counter || family.is_distribution,
+        _ => false,
+    };
+    belongs.then_some((family, suffix))
+}
+
+/// The unit of a `# UNIT` line as lists write it.
+fn symbol(word: &str) -> Option<Box<str>> {
+    let symbol = match word {
+        "bytes" => "B",
+        "seconds" => "s",
+        "celsius" => "°C",
+        "percent" => "%",
+        _ if word.chars().count() > MAX_UNIT || word.contains(char::is_control) => return None,
+        _ => word,
+    };
+    Some(symbol.into())
+}
+
+/// `name` with the labels of `series`. A name that had to be changed, or that another series could
+/// have, ends with a checksum.
+fn item_name(name: &str, series: &Series<'_>) -> Box<str> {
+    let (mut text, mut checksum) = (name.to_owned(), crc32fast::Hasher::new());
+    checksum.update(name.as_bytes());
+    let mut is_plain = true;
+    for (label, value) in &series.labels {
+        let start = text.len();
+        text.extend([";", label, "=", value]);
+        checksum.update(&text.as_bytes()[start..]);
+        checksum.update(&[0xff]);
+        is_plain &= !value.contains(|c: char| c == ';' || c.is_control());
+    }
+    if !is_plain || text.chars().count() > Item::MAX_TEXT {
+        text = text.chars().take(Item::MAX_TEXT - 9).collect();
+        write!(text, "~{:08x}", checksum.finalize()).expect("a string takes any text");
+    }
+    Item::new(&text).name
+}
+
+impl Reading {
+    /// Gives `list` its column and items. Rates need the reading `before`, and the time since then.
+    pub(crate) fn fill(&self, list: &mut List, before: Option<(&Self, Duration)>) {
+        // A counter that fell began again, and nobody knows when.
+        let increase = |name: &str| {
+            let increase = self.value(name)? - before?.0.value(name)?;
+            Some(increase).filter(|increase| *increase >= 0.0)
+        };
+        let mut push = |name: &str, value: Option<f64>, unit| {
+            let mut item = Item::new(name).with_value(value.and_then(known));
+            item.unit = unit;
+            list.items.push(item);
+        };
+        for Kept { name, value, unit, is_counter, mean } in &self.series {
+            if !is_counter {
+                push(name, Some(*value), unit.clone());
+                continue;
+            }
+            if let Some([count, mean]) = mean
+                && self.find(count).is_ok()
+                && self.find(mean).is_err()
+            {
+                let quotient = increase(name).zip(increase(count));
+                push(mean, quotient.map(|(sum, count)| rounded(sum / count)), unit.clone());
+            }
+            let rate = increase(name).zip(before);
+            let rate = rate.map(|(increase, (_, time))| rounded(increase / time.as_secs_f64()));
+            push(name, rate, Some(format!("{}/s", unit.as_deref().unwrap_or_default()).into()));
+        }
+        list.columns = vec![value_column()];
+        list.omitted = self.omitted;
+        list.keep_items(List::MOST_ITEMS);
+    }
+
+    fn find(&self, name: &str) -> Result<usize, usize> {
+        self.series.binary_search_by(|series| (*series.name).cmp(name))
+    }
+
+    fn value(&self, name: &str) -> Option<f64> {
+        self.find(name).ok().map(|at| self.series[at].value)
+    }
+}
+
+/// Six significant digits, which keeps messages small.
+fn rounded(value: f64) -> f64 {
+    format!("{value:.5e}").parse().unwrap_or(value)
+}
+
+#[cfg(test)]
+mod tests;

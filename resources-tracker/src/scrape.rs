@@ -1,0 +1,136 @@
+//! Exporters of Prometheus on this machine. Each is one list, and one item of the list `exporter`, whose
+//! state raises an alert when it is down.
+
+mod fetch;
+mod target;
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use resources_core::contract::{Item, ItemState, List};
+
+use self::fetch::fetch;
+use crate::exposition::Reading;
+use crate::lists::{self, Source};
+
+pub(crate) use self::fetch::parse_answer;
+pub use self::target::Exporter;
+
+/// The kind of the list of the exporters themselves.
+pub(crate) const KIND: &str = "exporter";
+
+/// Most exporters of one tracker. They share the room of a measure with collectors and files.
+pub(crate) const MOST: usize = 8;
+
+/// Shorter than the timeout of the frame, whose error could not name the exporter's address.
+const TIMEOUT: Duration = lists::TIMEOUT.saturating_sub(Duration::from_secs(1));
+
+/// A source for each of `exporters`, so that a slow one delays no other, and one for their states.
+pub(crate) fn sources(exporters: &[Exporter], period: Duration) -> Vec<Box<dyn Source>> {
+    let states = States { items: vec![None; exporters.len()], has_news: false };
+    let states = Overview(Arc::new(Mutex::new(states)));
+    let mut sources: Vec<Box<dyn Source>> = Vec::new();
+    for (index, exporter) in exporters.iter().cloned().enumerate() {
+        let states = states.clone();
+        sources.push(Box::new(Scraper { exporter, period, before: None, index, states }));
+    }
+    sources.push(Box::new(states));
+    sources
+}
+
+/// The list of the exporters, without items.
+pub(crate) fn own_list() -> List {
+    let mut list = List::new(KIND, 60_000);
+    list.title = Some("Exporters".into());
+    list
+}
+
+struct Scraper {
+    exporter: Exporter,
+    period: Duration,
+    /// The last scrape, unless it failed: the exporter may have started again meanwhile.
+    before: Option<(Reading, Instant)>,
+    /// The place of its item in `states`.
+    index: usize,
+    states: Overview,
+}
+
+impl Scraper {
+    /// Fills `list`, and returns the item about the exporter.
+    fn scrape(&mut self, list: &mut List) -> Item {
+        let (now, before) = (Instant::now(), self.before.take());
+        let item = Item::new(&self.exporter.name).with_fact("url", &self.exporter.to_string());
+        let reading = match fetch(&self.exporter, TIMEOUT) {
+            Ok(reading) => reading,
+            Err(reason) => {
+                *list = self.outline().with_error(&format!("{}: {reason}", self.exporter));
+                return item.with_state(ItemState::Failed).with_text(&reason);
+            }
+        };
+        reading.fill(list, before.as_ref().map(|(reading, then)| (reading, now - *then)));
+        let patterns = self.exporter.wanted.iter().zip(&reading.found);
+        let missing: Vec<_> =
+            patterns.filter(|(_, found)| !**found).map(|it| it.0.as_str()).collect();
+        self.before = Some((reading, now));
+        let warning = if !missing.is_empty() {
+            format!("no series matches {}; correct RESOURCES_SCRAPE", missing.join(" "))
+        } else if list.omitted > 0 {
+            "more than 256 series are wanted; narrow the patterns in RESOURCES_SCRAPE".to_owned()
+        } else {
+            return item.with_state(ItemState::Ok);
+        };
+        item.with_state(ItemState::Warning).with_text(&warning)
+    }
+}
+
+impl Source for Scraper {
+    fn outline(&self) -> List {
+        List::new(&self.exporter.name, self.period.as_millis() as u64)
+    }
+
+    fn read(&mut self) -> Vec<List> {
+        let mut list = self.outline();
+        let item = Some(self.scrape(&mut list));
+        let mut states = self.states.lock();
+        states.has_news |= states.items[self.index] != item;
+        states.items[self.index] = item;
+        vec![list]
+    }
+}
+
+/// The source of the list `exporter`.
+#[derive(Clone)]
+struct Overview(Arc<Mutex<States>>);
+
+struct States {
+    /// `None` before an exporter's first scrape.
+    items: Vec<Option<Item>>,
+    has_news: bool,
+}
+
+impl Overview {
+    fn lock(&self) -> MutexGuard<'_, States> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Source for Overview {
+    fn outline(&self) -> List {
+        own_list()
+    }
+
+    fn read(&mut self) -> Vec<List> {
+        let (mut list, mut states) = (own_list(), self.lock());
+        states.has_news = false;
+        list.items = states.items.iter().flatten().cloned().collect();
+        // A list that lacked an exporter would end its alert.
+        if list.items.len() < states.items.len() { Vec::new() } else { vec![list] }
+    }
+
+    fn has_news(&self) -> bool {
+        self.lock().has_news
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,76 @@
+//! One request to an exporter. The answer is parsed as it arrives, so only one line is in memory.
+
+use std::io::{self, BufRead as _, BufReader, Read};
+use std::time::Duration;
+
+use ureq::Agent;
+
+use super::target::Exporter;
+use crate::exposition::{Parser, Reading};
+
+const MOST_BYTES: u64 = 16 << 20;
+const MOST_LINE_BYTES: u64 = 64 << 10;
+
+/// The wanted series of `exporter`. The error has the cause and the remedy.
+pub(super) fn fetch(exporter: &Exporter, timeout: Duration) -> Result<Reading, String> {
+    // A proxy or a redirect would lead away from this machine.
+    let agent = Agent::config_builder()
+        .proxy(None)
+        .max_redirects(0)
+        .http_status_as_error(false)
+        .timeout_global(Some(timeout))
+        .input_buffer_size(32 << 10)
+        .output_buffer_size(16 << 10)
+        .max_response_header_size(16 << 10)
+        .accept("text/plain; version=0.0.4")
+        .user_agent("resources-tracker")
+        .build()
+        .new_agent();
+    let failed = |error| match error {
+        ureq::Error::Timeout(_) => {
+            format!("it takes more than {timeout:?}; turn off its slow collectors")
+        }
+        ureq::Error::Io(error) if error.kind() == io::ErrorKind::ConnectionRefused => {
+            "nothing listens there; start the exporter, or correct its port".to_owned()
+        }
+        other => format!("the request failed ({other}); check that an exporter has this port"),
+    };
+    let url = format!("http://{}{}", exporter.address, exporter.path);
+    let request = ureq::http::Request::get(url).body(&[][..]);
+    let answer = agent.run(request.map_err(|error| failed(error.into()))?).map_err(failed)?;
+    let status = answer.status();
+    let remedy = match status.as_u16() {
+        200 => {
+            let body = answer.into_body().into_reader();
+            return parse_answer(exporter, body).unwrap_or_else(|error| Err(failed(error.into())));
+        }
+        300..=399 => "redirects are not followed, so give the final path",
+        401 | 403 => "let it answer on loopback without a login",
+        404 => "correct the path",
+        _ => "see its log, and check that it speaks plain HTTP",
+    };
+    Err(format!("it answers {status}; {remedy}"))
+}
+
+/// The outer error is one of reading `body`, the inner one a mistake in it.
+pub(crate) fn parse_answer(
+    exporter: &Exporter,
+    body: impl Read,
+) -> io::Result<Result<Reading, String>> {
+    let mut body = BufReader::new(body.take(MOST_BYTES + 1));
+    let (mut parser, mut line) = (Parser::new(&exporter.wanted), Vec::new());
+    let mistake = loop {
+        line.clear();
+        let length = body.by_ref().take(MOST_LINE_BYTES).read_until(b'\n', &mut line)?;
+        if body.get_ref().limit() == 0 {
+            break "its answer is larger than 16 MiB; turn off some of its collectors".to_owned();
+        } else if length == 0 {
+            return Ok(Ok(parser.finish()));
+        } else if let Err(mistake) = parser.line(&String::from_utf8_lossy(&line)) {
+            break format!("{mistake}; check that this path has the text format of Prometheus");
+        } else if !line.ends_with(b"\n") {
+            break "a line is cut off, or longer than 64 KiB; see the exporter's log".to_owned();
+        }
+    };
+    Ok(Err(mistake))
+}

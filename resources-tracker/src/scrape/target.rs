@@ -1,0 +1,78 @@
+//! An exporter as `--scrape` names it.
+
+use std::fmt;
+use std::net::{Ipv4Addr, SocketAddr};
+
+use resources_core::contract::List;
+
+use crate::exposition::Wanted;
+
+const EXAMPLE: &str = "\"node 9100 node_load* node_memory_*_bytes(B)\"";
+
+/// An exporter on this machine, and the series that are wanted from it.
+#[derive(Clone)]
+pub struct Exporter {
+    /// The kind of its list.
+    pub(crate) name: Box<str>,
+    /// Always one of loopback, and never a name that a resolver could lead elsewhere.
+    pub(super) address: SocketAddr,
+    /// With its query, which may hold a secret and is never shown.
+    pub(super) path: Box<str>,
+    /// Not empty.
+    pub(super) wanted: Vec<Wanted>,
+}
+
+impl Exporter {
+    /// Reads `NAME ADDRESS SERIES…`. No error quotes the address, which may hold a secret.
+    pub(crate) fn parse(text: &str) -> Result<Self, String> {
+        let words: Vec<&str> = text.split_whitespace().collect();
+        let [name, url, _, ..] = words[..] else {
+            return Err(format!(
+                "write a name, an address and the wanted series with spaces between them, as in \
+                 {EXAMPLE}, and commas between exporters"
+            ));
+        };
+        if List::validate_kind(name).is_err() {
+            return Err(format!(
+                "the first word is the kind of the exporter's list, as in {EXAMPLE}: 1–64 letters, \
+                 digits, '_', '-' and '.', and none of {}",
+                List::RESERVED_KINDS.join(", ")
+            ));
+        }
+        let named = |mistake: &str| format!("{name}: {mistake}");
+        let (address, path) = address_and_path(url).map_err(named)?;
+        let mut wanted = Vec::new();
+        for pattern in &words[2..] {
+            wanted.push(Wanted::new(pattern).map_err(|mistake| named(&mistake))?);
+        }
+        Ok(Self { name: name.into(), address, path: path.into(), wanted })
+    }
+}
+
+fn address_and_path(url: &str) -> Result<(SocketAddr, &str), &'static str> {
+    let url = url.strip_prefix("http://").unwrap_or(url);
+    let (authority, path) = url.find('/').map_or((url, "/metrics"), |at| url.split_at(at));
+    let port = authority.strip_prefix("localhost:").unwrap_or(authority).parse::<u16>();
+    let address =
+        port.map(|port| (Ipv4Addr::LOCALHOST, port).into()).or_else(|_| authority.parse());
+    let address = address.ok().filter(|it: &SocketAddr| it.ip().is_loopback() && it.port() != 0);
+    let address = address.ok_or(
+        "the tracker scrapes only its own machine, over plain HTTP and without a login; write a \
+         port such as 9100, or localhost:9100, [::1]:9100 or http://127.0.0.1:9100/metrics",
+    )?;
+    path.parse::<ureq::http::uri::PathAndQuery>().map_err(|_| "the path is not that of a URL")?;
+    Ok((address, path))
+}
+
+/// Its URL, without the query.
+impl fmt::Display for Exporter {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "http://{}{}", self.address, self.path.split('?').next().unwrap_or_default())
+    }
+}
+
+impl fmt::Debug for Exporter {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {self}", self.name)
+    }
+}

@@ -1,0 +1,287 @@
+//! The folder in which scripts leave their numbers and states. The tracker only reads it.
+//!
+//! The file `backup.txt` is the list of kind `backup`. A file that cannot be used is that list with an
+//! error. Each file is also an item of the list `textfile`, whose state raises an alert for a script that
+//! died, and which names the files that can have no list.
+
+mod content;
+mod file;
+mod json;
+mod lines;
+#[cfg(target_os = "linux")]
+mod watch;
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+use resources_core::contract::{Item, ItemState, List};
+use resources_core::service::now_ms;
+
+use self::content::{RESEND, is_skipped, kind_and_format};
+use self::file::{Change, File, Found, GRACE_MS, modified_ms, unreadable};
+use crate::lists::Source;
+
+pub(crate) use self::content::{Content, Format};
+
+/// The kind of the list of the files themselves.
+pub(crate) const KIND: &str = "textfile";
+
+/// The units, the installers and Compose create it. It alone may be absent without a word.
+pub(crate) const DEFAULT_FOLDER: &str = "/var/lib/resources-textfile";
+
+/// Most files that are looked at, and most entries with the hidden and temporary ones.
+const MOST_FILES: usize = 64;
+const MOST_ENTRIES: usize = 4096;
+
+/// Longest time between two readings while there are files, which become stale and are sent again.
+/// Without events, on other systems than Linux, the folder is also listed this often.
+const TICK_MS: u64 = 5_000;
+
+/// The source of the lists in one folder.
+#[derive(Debug)]
+pub(crate) struct Textfiles {
+    folder: PathBuf,
+    /// The kinds of the tracker's other lists.
+    taken: Vec<Box<str>>,
+    #[cfg(target_os = "linux")]
+    watch: Option<watch::Watch>,
+    /// Whether events tell of each change.
+    is_watched: bool,
+    has_changed: bool,
+    /// When the folder was last listed, and the lists last returned.
+    listed_ms: Option<u64>,
+    read_ms: u64,
+    /// In the order in which they appeared, so that a new file takes no other's room.
+    entries: Vec<Entry>,
+    /// Why the folder as a whole cannot be read.
+    error: Option<String>,
+}
+
+#[derive(Debug)]
+struct Entry {
+    name: String,
+    /// The kind of its list, if it has one.
+    kind: Option<Box<str>>,
+    file: File,
+}
+
+impl Textfiles {
+    /// `taken` has the kinds of all other sources. Their room in a measure stays free.
+    pub(crate) fn new(folder: PathBuf, mut taken: Vec<Box<str>>) -> Self {
+        taken.extend([KIND.into(), List::INVALID.into()]);
+        Self {
+            folder,
+            taken,
+            #[cfg(target_os = "linux")]
+            watch: watch::Watch::new(),
+            is_watched: false,
+            has_changed: true,
+            listed_ms: None,
+            read_ms: 0,
+            entries: Vec::new(),
+            error: None,
+        }
+    }
+
+    /// The list of the files, without items.
+    pub(crate) fn own_list() -> List {
+        let mut list = List::new(KIND, RESEND.as_millis() as u64);
+        list.title = Some("Files of scripts".into());
+        list
+    }
+
+    /// Returns whether the change needs a reading.
+    #[cfg_attr(not(target_os = "linux"), allow(dead_code, reason = "only Linux has events"))]
+    fn note(entries: &mut Vec<Entry>, name: Option<&str>, change: Change) -> bool {
+        match name {
+            Some(name) if is_skipped(name) => return false,
+            Some(name) if entries.len() < 2 * MOST_FILES => entry(entries, name).file.note(change),
+            _ => entries.iter_mut().for_each(|entry| entry.file.note(Change::Closed)),
+        }
+        true
+    }
+
+    fn is_due_at(&mut self, now_ms: u64) -> bool {
+        #[cfg(target_os = "linux")]
+        if let Some(watch) = &self.watch {
+            watch.take(&mut |name, change| {
+                self.has_changed |= Self::note(&mut self.entries, name, change);
+            });
+        }
+        let is_idle = self.is_watched && self.entries.is_empty() && self.error.is_none();
+        self.has_changed
+            || self.entries.iter().any(|entry| entry.file.is_doubted())
+            || (!is_idle && now_ms.abs_diff(self.read_ms) >= TICK_MS)
+    }
+
+    fn read_at(&mut self, now_ms: u64) -> Vec<List> {
+        // At the start no list can flap, and `--once` must show every mistake.
+        let grace_ms = if self.listed_ms.is_some() { GRACE_MS } else { 0 };
+        // A file system that is mounted over the folder, or shared with another machine, has no events.
+        let is_old = self.listed_ms.is_none_or(|ms| now_ms.abs_diff(ms) >= 12 * TICK_MS);
+        if std::mem::take(&mut self.has_changed) || !self.is_watched || is_old {
+            self.list_folder(now_ms);
+        }
+        self.read_ms = now_ms;
+        self.entries.retain_mut(|entry| {
+            entry.file.settle(now_ms, grace_ms);
+            // Its kind and its room are free for another file.
+            self.has_changed |= entry.file.is_gone() && entry.kind.is_some();
+            !entry.file.is_gone()
+        });
+        self.lists(now_ms)
+    }
+
+    fn list_folder(&mut self, now_ms: u64) {
+        #[cfg(target_os = "linux")]
+        if let Some(watch) = &mut self.watch {
+            self.is_watched = watch.renew(&self.folder);
+        }
+        self.listed_ms = Some(now_ms);
+        self.error = None;
+        let names = self.names().unwrap_or_else(|error| {
+            let is_absent = error.kind() == io::ErrorKind::NotFound;
+            let reason = match is_absent {
+                true if self.folder == Path::new(DEFAULT_FOLDER) => return Vec::new(),
+                true => {
+                    "it does not exist; create it, or set RESOURCES_TEXTFILE_DIR=off".to_owned()
+                }
+                false => unreadable(&error, "755"),
+            };
+            self.error = Some(format!("{}: {reason}", self.folder.display()));
+            Vec::new()
+        });
+        if self.error.is_some() {
+            return;
+        }
+        for name in &names {
+            entry(&mut self.entries, name);
+        }
+        for at in 0..self.entries.len() {
+            let name = self.entries[at].name.clone();
+            if !names.contains(&name) {
+                self.entries[at].file.set(Found::Nothing, now_ms);
+                continue;
+            }
+            let (path, admitted) = (self.folder.join(&name), self.admit(&name, &names));
+            let entry = &mut self.entries[at];
+            let reason = match admitted {
+                Ok((kind, format, None)) => {
+                    entry.kind = Some(kind.into());
+                    entry.file.refresh(&path, kind, format, now_ms);
+                    continue;
+                }
+                Ok((kind, _, Some(twin))) => {
+                    entry.kind = Some(kind.into());
+                    format!("{twin} has the same kind `{kind}`; rename or remove one of the files")
+                }
+                Err(reason) => reason,
+            };
+            let written_ms = path.symlink_metadata().map_or(now_ms, |file| modified_ms(&file));
+            entry.file.set(Found::Wrong { reason, written_ms: written_ms.min(now_ms) }, now_ms);
+        }
+    }
+
+    /// The sorted names in the folder, but for those that are skipped.
+    fn names(&self) -> io::Result<Vec<String>> {
+        let mut names: Vec<String> = Vec::new();
+        for (count, entry) in self.folder.read_dir()?.enumerate() {
+            let entry = entry?;
+            let name = entry.file_name().to_string_lossy().into_owned();
+            // Such as `lost+found`.
+            let is_folder = !name.contains('.') && entry.file_type().is_ok_and(|it| it.is_dir());
+            if !is_skipped(&name) && !is_folder {
+                names.insert(names.partition_point(|other| *other < name), name);
+            }
+            if count >= MOST_ENTRIES || names.len() > MOST_FILES {
+                let reason = "it has more than 64 files, or 4096 with temporary ones; remove some";
+                return Err(io::Error::other(reason));
+            }
+        }
+        Ok(names)
+    }
+
+    /// The kind and format of the file `name`, and another of `names` with that kind. The error says
+    /// why the file can have no list.
+    fn admit<'a>(
+        &self,
+        name: &'a str,
+        names: &'a [String],
+    ) -> Result<(&'a str, Format, Option<&'a String>), String> {
+        let (kind, format) = kind_and_format(name)?;
+        if self.taken.iter().any(|taken| **taken == *kind) {
+            return Err(format!("the tracker has a list `{kind}` of its own; rename the file"));
+        }
+        let room = List::MOST.saturating_sub(self.taken.len());
+        let kinds = || self.entries.iter().filter_map(|entry| entry.kind.as_deref());
+        if kinds().count() >= room && !kinds().any(|other| other == kind) {
+            return Err(format!("this host has room for the lists of {room} files; join some"));
+        }
+        let has_kind = |other: &str| kind_and_format(other).is_ok_and(|(it, _)| it == kind);
+        Ok((kind, format, names.iter().find(|other| *other != name && has_kind(other))))
+    }
+
+    fn lists(&self, now_ms: u64) -> Vec<List> {
+        let (mut lists, mut own) = (Vec::<List>::new(), Self::own_list());
+        for Entry { name, kind, file } in &self.entries {
+            let Some(content) = file.content(now_ms) else { continue };
+            let (state, text) = match &content {
+                _ if self.error.is_some() => (ItemState::Unknown, None),
+                Ok(list) if list.omitted > 0 => {
+                    (ItemState::Warning, Some("items are left out, as a list has at most 256"))
+                }
+                Ok(_) => (ItemState::Ok, None),
+                Err(reason) if kind.is_some() => (ItemState::Failed, Some(&**reason)),
+                Err(reason) => (ItemState::Warning, Some(&**reason)),
+            };
+            let item = Item::new(name).with_state(state);
+            own.items.push(text.into_iter().fold(item, Item::with_text));
+            let is_first = |kind: &&str| lists.iter().all(|list| &*list.kind != *kind);
+            let Some(kind) = kind.as_deref().filter(is_first) else { continue };
+            lists.push(match (&self.error, content) {
+                (Some(error), _) => file.unknown_list(kind, error),
+                (None, Ok(list)) => list.clone(),
+                (None, Err(reason)) => {
+                    let path = self.folder.join(name);
+                    file.unknown_list(kind, &format!("{}: {reason}", path.display()))
+                }
+            });
+        }
+        if let Some(error) = &self.error {
+            let folder = Item::new(&self.folder.to_string_lossy());
+            own.items.push(folder.with_state(ItemState::Failed).with_text(error));
+        }
+        if !own.items.is_empty() {
+            lists.push(own);
+        }
+        lists
+    }
+}
+
+/// The entry of the file `name`, which is added if necessary.
+fn entry<'a>(entries: &'a mut Vec<Entry>, name: &str) -> &'a mut Entry {
+    let at = entries.iter().position(|entry| entry.name == name).unwrap_or_else(|| {
+        entries.push(Entry { name: name.to_owned(), kind: None, file: File::new() });
+        entries.len() - 1
+    });
+    &mut entries[at]
+}
+
+impl Source for Textfiles {
+    fn outline(&self) -> List {
+        let mut outline = Self::own_list();
+        outline.every_ms = 1000;
+        outline
+    }
+
+    fn is_due(&mut self) -> bool {
+        self.is_due_at(now_ms())
+    }
+
+    fn read(&mut self) -> Vec<List> {
+        self.read_at(now_ms())
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,252 @@
+//! One file over time: which of its readings is shown, and when that is stale.
+
+use std::fs::{Metadata, OpenOptions};
+use std::io::{self, Read as _};
+use std::path::Path;
+use std::time::{Duration, UNIX_EPOCH};
+
+use resources_core::contract::List;
+
+use super::content::{Content, Format, RESEND};
+use crate::exposition::Reading;
+
+/// Largest file, in bytes. A measure can carry no more.
+const MOST_BYTES: u64 = 256 * 1024;
+
+/// How long a file may be wrong, lack items or be missing before that counts: a script may be
+/// between two of its writes.
+pub(super) const GRACE_MS: u64 = 5_000;
+
+/// The same for a new file while its script holds it open.
+const FIRST_RUN_MS: u64 = 3_600_000;
+
+/// Two writes that are closer belong to one run of a script, and give no rate.
+const SHORTEST_RUN_MS: u64 = 500;
+
+/// What last happened to a file.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[cfg_attr(not(target_os = "linux"), allow(dead_code, reason = "only Linux has events"))]
+pub(super) enum Change {
+    /// A program writes it, and has not closed it.
+    Opened,
+    /// Closed or removed.
+    Closed,
+    /// Another file was renamed to it, so it is whole.
+    Replaced,
+    /// It has another time, owner or mode.
+    Touched,
+}
+
+/// What a listing of the folder found under a name.
+#[derive(Debug)]
+pub(super) enum Found {
+    Content {
+        content: Content,
+        written_ms: u64,
+    },
+    /// The cause and the remedy.
+    Wrong {
+        reason: String,
+        written_ms: u64,
+    },
+    Nothing,
+}
+
+/// A file whose name gives a kind of list.
+#[derive(Debug)]
+pub(super) struct File {
+    shown: Found,
+    /// A newer reading that may be half a file, and since when the readings are such.
+    doubted: Option<(Found, u64)>,
+    /// The series of the run before the one that is shown, and their time.
+    before: Option<(Reading, u64)>,
+    last_change: Change,
+    /// Time and size at the last reading; `None` after an event.
+    stamp: Option<(u64, u64)>,
+}
+
+impl File {
+    pub(super) const fn new() -> Self {
+        Self {
+            shown: Found::Nothing,
+            doubted: None,
+            before: None,
+            last_change: Change::Closed,
+            stamp: None,
+        }
+    }
+
+    pub(super) fn note(&mut self, change: Change) {
+        self.stamp = None;
+        if change != Change::Touched {
+            self.last_change = change;
+        }
+    }
+
+    /// Reads the file at `path`, unless it is unchanged.
+    pub(super) fn refresh(&mut self, path: &Path, kind: &str, format: Format, now_ms: u64) {
+        let stamp = |file: &Metadata| (modified_ms(file), file.len());
+        let listed = path.symlink_metadata();
+        if self.stamp.is_some() && self.stamp == listed.as_ref().ok().map(stamp) {
+            return;
+        }
+        self.stamp = listed.as_ref().ok().map(stamp);
+        // A time in the future must not keep a file fresh.
+        let written_ms = self.stamp.map_or(now_ms, |(modified_ms, _)| modified_ms.min(now_ms));
+        let found = match listed.and_then(|file| read(path, &file)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Found::Nothing,
+            Err(error) => {
+                self.note(Change::Closed);
+                Found::Wrong { reason: unreadable(&error, "644"), written_ms }
+            }
+            Ok(bytes) => match Content::parse(kind, format, bytes) {
+                Ok(content) => Found::Content { content, written_ms },
+                Err(reason) => Found::Wrong { reason, written_ms },
+            },
+        };
+        self.offer(found, now_ms);
+    }
+
+    /// Takes a reading in place of [`refresh`](Self::refresh).
+    pub(super) fn set(&mut self, found: Found, now_ms: u64) {
+        self.note(Change::Closed);
+        self.offer(found, now_ms);
+    }
+
+    fn offer(&mut self, found: Found, now_ms: u64) {
+        let (is_whole, since_ms) = match (&found, &self.shown) {
+            (Found::Content { content, written_ms }, Found::Content { content: shown, .. }) => {
+                let has = |name: &str| content.list.items.iter().any(|item| *item.name == *name);
+                let has_all = || shown.list.items.iter().all(|item| has(&item.name));
+                (self.last_change == Change::Replaced || has_all(), *written_ms)
+            }
+            (Found::Content { .. }, _) | (Found::Nothing, Found::Nothing) => (true, now_ms),
+            (Found::Wrong { written_ms, .. }, _) => (false, *written_ms),
+            (Found::Nothing, _) => (false, now_ms),
+        };
+        let since_ms = self.doubted.take().map_or(since_ms, |(_, since_ms)| since_ms);
+        if is_whole {
+            self.show(found);
+        } else {
+            self.doubted = Some((found, since_ms));
+        }
+    }
+
+    /// Shows a doubted reading once it has lasted for `grace_ms`. While a slow script holds the file
+    /// open, the reading before it stays until it is stale.
+    pub(super) fn settle(&mut self, now_ms: u64, mut grace_ms: u64) {
+        let Some((found, mut since_ms)) = self.doubted.take() else { return };
+        if self.last_change == Change::Opened {
+            match self.content(now_ms) {
+                Some(Ok(_)) => since_ms = now_ms,
+                None => grace_ms = FIRST_RUN_MS,
+                Some(Err(_)) => {}
+            }
+        }
+        // The clock may have been set back.
+        if now_ms.abs_diff(since_ms) >= grace_ms {
+            self.show(found);
+        } else {
+            self.doubted = Some((found, since_ms));
+        }
+    }
+
+    fn show(&mut self, found: Found) {
+        match (std::mem::replace(&mut self.shown, found), &mut self.shown) {
+            (
+                Found::Content { content: old, written_ms: old_ms },
+                Found::Content { content: Content { list, series: Some(series), .. }, written_ms },
+            ) => {
+                if written_ms.abs_diff(old_ms) >= SHORTEST_RUN_MS {
+                    self.before = old.series.map(|series| (series, old_ms));
+                }
+                let before = self.before.as_ref().and_then(|(series, before_ms)| {
+                    Some((series, Duration::from_millis(written_ms.checked_sub(*before_ms)?)))
+                });
+                list.items.clear();
+                series.fill(list, before);
+            }
+            _ => self.before = None,
+        }
+    }
+
+    pub(super) const fn is_doubted(&self) -> bool {
+        self.doubted.is_some()
+    }
+
+    pub(super) const fn is_gone(&self) -> bool {
+        matches!((&self.shown, &self.doubted), (Found::Nothing, None))
+    }
+
+    /// The shown list, or why it is unknown. `None` while nothing is shown.
+    pub(super) fn content(&self, now_ms: u64) -> Option<Result<&List, String>> {
+        match &self.shown {
+            Found::Content { content, written_ms } => {
+                let age = Duration::from_millis(now_ms.saturating_sub(*written_ms));
+                Some(if age <= content.period.saturating_mul(3) {
+                    Ok(&content.list)
+                } else {
+                    Err(format!(
+                        "it is stale, older than three periods of {}; check its script, or state \
+                         the period in the file, as in `# every 1d` or \"every\": \"1d\"",
+                        content.period_text
+                    ))
+                })
+            }
+            Found::Wrong { reason, .. } => Some(Err(reason.clone())),
+            Found::Nothing => None,
+        }
+    }
+
+    /// The list of `kind` while it is unknown. A stale one keeps its title.
+    pub(super) fn unknown_list(&self, kind: &str, reason: &str) -> List {
+        let mut list = List::new(kind, RESEND.as_millis() as u64);
+        if let Found::Content { content, .. } = &self.shown {
+            list.title.clone_from(&content.list.title);
+        }
+        list.with_error(reason)
+    }
+}
+
+pub(super) fn modified_ms(file: &Metadata) -> u64 {
+    let time = file.modified().ok().and_then(|time| time.duration_since(UNIX_EPOCH).ok());
+    time.map_or(0, |time| time.as_millis().try_into().unwrap_or(u64::MAX))
+}
+
+/// Why a file or the folder cannot be read; `mode` is the one that would let the tracker read it.
+pub(super) fn unreadable(error: &io::Error, mode: &str) -> String {
+    match error.kind() {
+        io::ErrorKind::PermissionDenied => {
+            format!("the tracker's user may not read it; allow that, such as with `chmod {mode}`")
+        }
+        io::ErrorKind::Other => error.to_string(),
+        _ => format!("it cannot be read: {error}"),
+    }
+}
+
+/// The bytes of a regular file. A link is never followed: whoever may write the folder could make the
+/// tracker publish a file that only the tracker may read, such as its password.
+pub(super) fn read(path: &Path, listed: &Metadata) -> io::Result<Vec<u8>> {
+    let check = |file: &Metadata| match file.file_type() {
+        kind if kind.is_file() => Ok(()),
+        kind if kind.is_symlink() => Err(io::Error::other(
+            "it is a symbolic link, which is not followed; copy the file here",
+        )),
+        _ => Err(io::Error::other("it is no regular file; remove it")),
+    };
+    check(listed)?;
+    let mut options = OpenOptions::new();
+    // It may have been replaced since, also by a named pipe, whose opening would wait for a writer.
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::custom_flags(&mut options, {
+        use rustix::fs::OFlags;
+        (OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::NOCTTY).bits().cast_signed()
+    });
+    let file = options.read(true).open(path)?;
+    check(&file.metadata()?)?;
+    let mut bytes = Vec::new();
+    if file.take(MOST_BYTES + 1).read_to_end(&mut bytes)? as u64 > MOST_BYTES {
+        return Err(io::Error::other("it is larger than 256 KiB; write less, or several files"));
+    }
+    Ok(bytes)
+}

@@ -1,0 +1,96 @@
+//! A list as JSON. It is the list of a measure, with less to write and with typing mistakes refused.
+
+use std::collections::BTreeMap;
+
+use resources_core::contract::{Column, Item, ItemState, List, Rejection, parse_object};
+use serde::Deserialize;
+
+use crate::exposition::value_column;
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Written {
+    kind: Option<String>,
+    title: Option<String>,
+    /// Such as `5m`.
+    every: Option<String>,
+    every_ms: Option<u64>,
+    #[serde(default)]
+    columns: Vec<Column>,
+    items: Option<Vec<WrittenItem>>,
+    error: Option<String>,
+    #[serde(default)]
+    omitted: u32,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct WrittenItem {
+    name: String,
+    state: Option<String>,
+    text: Option<String>,
+    since_ms: Option<u64>,
+    /// Short for `values` with one number.
+    value: Option<f64>,
+    #[serde(default)]
+    values: Vec<Option<f64>>,
+    unit: Option<String>,
+    #[serde(default)]
+    facts: BTreeMap<String, String>,
+}
+
+/// Fills `list` from `text`. Returns the period of the script, as it is written.
+pub(super) fn read(text: &str, list: &mut List) -> Result<Option<String>, String> {
+    let written: Written = parse_object(text.as_bytes()).map_err(|error| match error {
+        Rejection::Malformed(reason) if reason.contains("EOF while parsing") => {
+            "it is half-written: the JSON does not end; write a temporary file and rename it".into()
+        }
+        Rejection::Malformed(reason) => reason,
+        other => other.to_string(),
+    })?;
+    if written.kind.is_some_and(|kind| *kind != *list.kind) {
+        return Err("`kind` is not the name of the file; leave it out, or rename the file".into());
+    }
+    if let Some(error) = written.error {
+        return Err(format!("its script reports: {error}"));
+    }
+    let items = written.items.ok_or("`items` is missing; write \"items\": [] for an empty list")?;
+    for (i, written) in items.into_iter().enumerate() {
+        list.items.push(item(written).map_err(|mistake| format!("items[{i}].{mistake}"))?);
+    }
+    list.title = written.title.map(Into::into);
+    list.omitted = written.omitted;
+    list.columns = written.columns;
+    if list.columns.is_empty() && list.items.iter().any(|item| !item.values.is_empty()) {
+        list.columns.push(value_column());
+    }
+    Ok(written.every.or(written.every_ms.map(|ms| format!("{ms}ms"))))
+}
+
+fn item(written: WrittenItem) -> Result<Item, &'static str> {
+    let mut item = Item::new(&written.name);
+    if let Some(word) = written.state {
+        item.state = Some(state(&word).ok_or("state: write ok, warning, failed or unknown")?);
+    }
+    if let Some(text) = written.text {
+        item = item.with_text(&text);
+    }
+    for (name, text) in written.facts {
+        item = item.with_fact(&name, &text);
+    }
+    item.values = match written.value {
+        None => written.values,
+        value if written.values.is_empty() => vec![value],
+        Some(_) => return Err("value: write either `value` or `values`"),
+    };
+    item.since_ms = written.since_ms;
+    item.unit = written.unit.map(Into::into);
+    Ok(item)
+}
+
+/// The state that `word` is. Unlike a message, a file is never newer than its reader, so an unknown
+/// word is a mistake.
+pub(super) fn state(word: &str) -> Option<ItemState> {
+    let states = [ItemState::Ok, ItemState::Warning, ItemState::Failed, ItemState::Unknown];
+    states.into_iter().find(|state| state.as_str().eq_ignore_ascii_case(word))
+}

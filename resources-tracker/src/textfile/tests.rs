@@ -1,0 +1,272 @@
+use std::fs;
+use std::time::{Duration, UNIX_EPOCH};
+
+use tempfile::TempDir;
+
+use super::*;
+
+/// A folder and its source, with a clock that the test moves. Without a runtime there are no events.
+struct Folder {
+    folder: TempDir,
+    source: Textfiles,
+    now_ms: u64,
+}
+
+impl Folder {
+    fn new() -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        let source = Textfiles::new(folder.path().to_owned(), vec!["service".into()]);
+        Self { folder, source, now_ms: 1_790_000_000_000 }
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.folder.path().join(name)
+    }
+
+    fn write(&self, name: &str, text: &str) {
+        fs::write(self.path(name), text).unwrap();
+        let file = fs::File::options().write(true).open(self.path(name)).unwrap();
+        file.set_modified(UNIX_EPOCH + Duration::from_millis(self.now_ms)).unwrap();
+    }
+
+    fn note(&mut self, name: &str, change: Change) {
+        Textfiles::note(&mut self.source.entries, Some(name), change);
+    }
+
+    /// The lists after `seconds`, each in one line.
+    fn after(&mut self, seconds: u64) -> Vec<String> {
+        self.now_ms += seconds * 1000;
+        let lists = self.source.read_at(self.now_ms);
+        let folder = self.folder.path().to_str().unwrap();
+        lists.iter().map(|list| shown(list).replace(folder, "FOLDER")).collect()
+    }
+}
+
+fn shown(list: &List) -> String {
+    list.validate().unwrap();
+    let mut words = vec![format!("{}:", list.kind)];
+    words.extend(list.error.as_deref().map(str::to_owned));
+    for item in &list.items {
+        words.push(item.name.to_string());
+        words.extend(item.values.iter().map(|value| value.map_or("?".into(), |it| it.to_string())));
+        words.extend(item.state.map(|state| state.as_str().to_owned()));
+        words.extend(item.text.as_deref().map(|text| format!("({text})")));
+    }
+    words.join(" ")
+}
+
+#[track_caller]
+fn assert_has(lists: &[String], words: &str) {
+    assert!(lists.iter().any(|list| list.contains(words)), "no {words:?} in {lists:#?}");
+}
+
+#[test]
+fn each_file_is_a_list_until_it_is_removed() {
+    let mut folder = Folder::new();
+    assert!(folder.after(0).is_empty());
+    folder.write("queue.txt", "mail 3\n");
+    folder.write("queue.txt.tmp", "mai");
+    folder.write(".hidden.txt", "a 1\n");
+    fs::create_dir(folder.path("lost+found")).unwrap();
+    let lists = ["queue: mail 3", "textfile: queue.txt ok"];
+    assert_eq!(folder.after(1), lists);
+    fs::remove_file(folder.path("queue.txt")).unwrap();
+    assert_eq!(folder.after(1), lists, "its script may be about to write it again");
+    assert!(folder.after(5).is_empty());
+}
+
+#[test]
+fn a_file_is_stale_after_three_periods_also_if_its_time_is_in_the_future() {
+    for ahead_ms in [0, 86_400_000] {
+        let mut folder = Folder::new();
+        folder.now_ms += ahead_ms;
+        folder.write("queue.txt", "# every 10s\nmail 3\n");
+        folder.now_ms -= ahead_ms;
+        folder.after(0);
+        assert_eq!(folder.after(30)[0], "queue: mail 3");
+        let lists = folder.after(1);
+        assert_has(&lists, "queue: FOLDER/queue.txt: it is stale, older than three periods of 10s");
+        assert_has(&lists, "textfile: queue.txt failed (it is stale");
+        folder.write("queue.txt", "mail 4\n");
+        assert_eq!(folder.after(1), ["queue: mail 4", "textfile: queue.txt ok"]);
+    }
+}
+
+#[test]
+fn a_file_that_is_being_written_does_not_flap_and_one_that_stays_half_is_named() {
+    let mut folder = Folder::new();
+    folder.write("queue.txt", "a 1\nb 1\n");
+    let whole = folder.after(60);
+    for part in ["", "a 2", "a 2\n"] {
+        folder.write("queue.txt", part);
+        assert_eq!(folder.after(1), whole, "{part:?}");
+    }
+    folder.write("queue.txt", "a 2\nb 2\n");
+    assert_eq!(folder.after(1)[0], "queue: a 2 b 2");
+    folder.write("queue.txt", "a 3\nb 3");
+    assert_eq!(folder.after(4)[0], "queue: a 2 b 2");
+    assert_has(&folder.after(1), "queue: FOLDER/queue.txt: it is half-written");
+}
+
+#[test]
+fn an_item_is_gone_after_a_moment_or_at_once_when_the_file_was_renamed() {
+    let mut folder = Folder::new();
+    folder.write("queue.txt", "a 1\nb 1\nc 1\n");
+    folder.after(1);
+    folder.write("queue.txt", "a 1\nb 1\n");
+    assert_eq!(folder.after(5)[0], "queue: a 1 b 1");
+    folder.write("queue.txt", "a 1\n");
+    folder.note("queue.txt", Change::Replaced);
+    assert_eq!(folder.after(0)[0], "queue: a 1");
+}
+
+#[test]
+fn a_slow_script_that_holds_its_file_open_keeps_its_last_list_until_that_is_stale() {
+    let mut folder = Folder::new();
+    folder.after(0);
+    folder.write("size.txt", "");
+    folder.note("size.txt", Change::Opened);
+    assert!(folder.after(600).is_empty());
+    folder.write("size.txt", "# every 1m\nhome 5\n");
+    folder.note("size.txt", Change::Closed);
+    let whole = folder.after(60);
+    folder.write("size.txt", "");
+    folder.note("size.txt", Change::Opened);
+    assert_eq!(folder.after(120), whole);
+    assert_has(&folder.after(5), "it is empty");
+}
+
+#[test]
+fn counters_are_rates_by_the_times_of_the_file() {
+    let mut folder = Folder::new();
+    let mut run = |total, seconds: u64| {
+        folder.write("mail.prom", &format!("# TYPE sent counter\nsent {total}\n"));
+        let list = folder.after(1).remove(0);
+        folder.note("mail.prom", Change::Touched);
+        assert_eq!(folder.after(seconds - 1)[0], list, "a second reading is no second run");
+        list
+    };
+    let lists = [run(100, 20), run(150, 10), run(7, 10), run(17, 10)];
+    assert_eq!(lists, ["mail: sent ?", "mail: sent 2.5", "mail: sent ?", "mail: sent 1"]);
+}
+
+#[test]
+fn files_that_can_have_no_list_are_named_with_a_remedy() {
+    let mut folder = Folder::new();
+    for name in
+        ["a b.txt", "a.csv", "disk.txt", "service.txt", "textfile.txt", "two.txt", "two.prom"]
+    {
+        folder.write(name, "a 1\n");
+    }
+    folder.write("large.txt", &"# comment\n".repeat(30_000));
+    let lists = folder.after(0);
+    assert_eq!(lists.len(), 3, "{lists:?}");
+    for words in [
+        "large: FOLDER/large.txt: it is larger than 256 KiB",
+        "two: FOLDER/two.prom: two.txt has the same kind",
+        "two.txt failed (two.prom has the same kind",
+        "a b.txt warning (kind: \"a b\" is not a name",
+        "a.csv warning (its name ends with none of .txt",
+        "disk.txt warning (kind: disk is not free",
+        "service.txt warning (the tracker has a list `service` of its own; rename",
+        "textfile.txt warning (the tracker has",
+    ] {
+        assert_has(&lists, words);
+    }
+    fs::remove_file(folder.path("two.prom")).unwrap();
+    folder.after(1);
+    assert_has(&folder.after(5), "two: a 1");
+}
+
+#[test]
+fn a_new_file_takes_no_room_of_another_and_gets_the_next_free_one() {
+    let mut folder = Folder::new();
+    // Without `service`, `textfile` and `invalid`.
+    let room = List::MOST - 3;
+    (0..room).for_each(|n| folder.write(&format!("b{n}.txt"), "a 1\n"));
+    folder.after(0);
+    folder.write("a.txt", "a 1\n");
+    let lists = folder.after(5);
+    assert_eq!(lists.len(), room + 1);
+    assert_has(&lists, "a.txt warning (this host has room for the lists of 29 files");
+    fs::remove_file(folder.path("b0.txt")).unwrap();
+    folder.after(1);
+    folder.after(5);
+    assert_has(&folder.after(1), "a: a 1");
+}
+
+#[test]
+fn a_folder_that_cannot_be_listed_fails_and_its_lists_are_unknown() {
+    let mut folder = Folder::new();
+    folder.write("queue.txt", "mail 3\n");
+    folder.after(0);
+    (0..MOST_FILES).for_each(|n| folder.write(&format!("{n}.log"), ""));
+    let lists = folder.after(1);
+    assert_has(&lists, "queue: FOLDER: it has more than 64 files");
+    assert_has(&lists, "textfile: queue.txt unknown FOLDER failed");
+    fs::remove_dir_all(folder.path("")).unwrap();
+    assert_has(&folder.after(1), "queue: FOLDER: it does not exist; create it");
+    assert!(unreadable(&io::ErrorKind::PermissionDenied.into(), "644").contains("chmod 644"));
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn links_and_pipes_are_named_and_not_read() {
+    let mut folder = Folder::new();
+    folder.write(".password", "secret 1\n");
+    std::os::unix::fs::symlink(".password", folder.path("link.txt")).unwrap();
+    rustix::fs::mkfifoat(rustix::fs::CWD, folder.path("pipe.txt"), rustix::fs::Mode::RWXU).unwrap();
+    let lists = folder.after(0);
+    assert_has(&lists, "link: FOLDER/link.txt: it is a symbolic link");
+    assert_has(&lists, "pipe: FOLDER/pipe.txt: it is no regular file");
+    assert!(!lists.concat().contains("secret"));
+
+    // The same when they replace a regular file between its listing and its opening.
+    let regular = folder.path(".password").metadata().unwrap();
+    for name in ["link.txt", "pipe.txt"] {
+        assert!(file::read(&folder.path(name), &regular).is_err(), "{name}");
+    }
+}
+
+#[cfg(target_os = "linux")]
+#[tokio::test]
+async fn only_events_make_an_absent_or_empty_folder_due() {
+    use std::io::Write as _;
+
+    /// Reads after the next event, and then as long as the source is due.
+    async fn next(source: &mut Textfiles, now_ms: u64) -> Vec<String> {
+        resources_core::test_support::in_time("an event arrives", async {
+            while !source.is_due_at(now_ms) {
+                tokio::time::sleep(Duration::from_millis(5)).await;
+            }
+        })
+        .await;
+        source.read_at(now_ms).iter().map(shown).collect()
+    }
+
+    let (root, now_ms) = (tempfile::tempdir().unwrap(), now_ms());
+    let path = root.path().join("a/b");
+    let mut source = Textfiles::new(path.clone(), Vec::new());
+    assert_has(&next(&mut source, now_ms).await, "it does not exist");
+    // The instances of inotify of this user may all be in use.
+    if !source.is_watched {
+        return eprintln!("skipped: no inotify");
+    }
+    fs::create_dir_all(&path).unwrap();
+    assert!(next(&mut source, now_ms).await.is_empty());
+    // The end of the watch above the folder is an event.
+    next(&mut source, now_ms).await;
+    fs::write(path.join("queue.tmp"), "a 1\n").unwrap();
+    tokio::task::yield_now().await;
+    assert!(!source.is_due_at(now_ms + 86_400_000));
+
+    fs::rename(path.join("queue.tmp"), path.join("queue.txt")).unwrap();
+    assert_eq!(next(&mut source, now_ms).await[0], "queue: a 1");
+    let mut open = fs::File::create(path.join("queue.txt")).unwrap();
+    next(&mut source, now_ms).await;
+    assert_eq!(shown(&source.read_at(now_ms + 600_000)[0]), "queue: a 1");
+    open.write_all(b"a 2\n").unwrap();
+    while next(&mut source, now_ms + 600_000).await[0] != "queue: a 2" {
+        tokio::task::yield_now().await;
+    }
+}

@@ -1,0 +1,90 @@
+//! The events of the folder, from inotify.
+//!
+//! The watcher of resources-core would cost every tracker a thread. Here the runtime notes that events
+//! wait, so asking for them takes no system call while there are none.
+
+use std::io;
+use std::mem::MaybeUninit;
+use std::os::fd::OwnedFd;
+use std::path::Path;
+
+use rustix::fs::inotify::{self, CreateFlags, ReadFlags, WatchFlags};
+use tokio::io::{Interest, unix::AsyncFd};
+
+use super::file::Change;
+
+/// Most events that one call takes. The kernel holds the others, or reports that it lost some.
+const MOST_EVENTS: usize = 1024;
+
+#[derive(Debug)]
+pub(super) struct Watch {
+    file: AsyncFd<OwnedFd>,
+    /// The watch, and whether it is one of the folder itself.
+    watched: Option<(i32, bool)>,
+}
+
+impl Watch {
+    /// `None` without a runtime, or when the user has no instance of inotify left.
+    #[expect(deprecated, reason = "sound for an `OwnedFd`, and the replacement is `unsafe`")]
+    pub(super) fn new() -> Option<Self> {
+        tokio::runtime::Handle::try_current().ok()?;
+        let file = inotify::init(CreateFlags::CLOEXEC | CreateFlags::NONBLOCK).ok()?;
+        Some(Self { file: AsyncFd::with_interest(file, Interest::READABLE).ok()?, watched: None })
+    }
+
+    /// Watches `folder`, or while that is absent the nearest folder above it. Call this before each
+    /// listing, as the path may lead elsewhere by then. Returns whether changes will be noticed.
+    pub(super) fn renew(&mut self, folder: &Path) -> bool {
+        let ends = WatchFlags::ONLYDIR | WatchFlags::MOVE_SELF | WatchFlags::DELETE_SELF;
+        let above = ends | WatchFlags::CREATE | WatchFlags::MOVED_TO;
+        let inside = above | WatchFlags::MOVED_FROM | WatchFlags::DELETE | WatchFlags::ATTRIB;
+        let inside = inside | WatchFlags::MODIFY | WatchFlags::CLOSE_WRITE;
+        let before = self.watched.take();
+        let mut below = None;
+        for path in folder.ancestors() {
+            let flags = if below.is_none() { inside } else { above };
+            match inotify::add_watch(&self.file, path, flags) {
+                Ok(watch) => self.watched = Some((watch, below.is_none())),
+                Err(rustix::io::Errno::NOENT) => {
+                    below = Some(path);
+                    continue;
+                }
+                Err(_) => {}
+            }
+            break;
+        }
+        if let Some((old, _)) = before.filter(|_| before != self.watched) {
+            // The kernel has removed the watch of a deleted folder.
+            inotify::remove_watch(&self.file, old).ok();
+        }
+        // The next folder appeared before the watch began, or is a link that leads nowhere yet.
+        self.watched.is_some() && below.is_none_or(|path| path.symlink_metadata().is_err())
+    }
+
+    /// Passes each change to `note` with the name of its file, or without one if any file may have
+    /// changed. Never waits.
+    pub(super) fn take(&self, note: &mut dyn FnMut(Option<&str>, Change)) {
+        let mut buffer = [MaybeUninit::uninit(); 1024];
+        let read = self.file.try_io(Interest::READABLE, |file| {
+            let mut events = inotify::Reader::new(file, &mut buffer);
+            for count in 0.. {
+                let event = events.next()?;
+                let name = event.file_name().filter(|_| self.watched == Some((event.wd(), true)));
+                let change = match event.events() {
+                    ReadFlags::MODIFY | ReadFlags::CREATE => Change::Opened,
+                    ReadFlags::MOVED_TO => Change::Replaced,
+                    ReadFlags::ATTRIB => Change::Touched,
+                    _ => Change::Closed,
+                };
+                note(name.map(|name| name.to_string_lossy()).as_deref(), change);
+                if count >= MOST_EVENTS && events.is_buffer_empty() {
+                    break;
+                }
+            }
+            Ok(())
+        });
+        if read.is_err_and(|error| error.kind() != io::ErrorKind::WouldBlock) {
+            note(None, Change::Closed);
+        }
+    }
+}
