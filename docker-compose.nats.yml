@@ -2,7 +2,7 @@
 #
 #   echo COMPOSE_FILE=docker-compose.yml:docker-compose.nats.yml >> .env
 #   docker compose up --build -d --wait
-#   docker compose exec nats resources host add web-01      another machine: docs/add-machines.md
+#   docker compose exec nats resources host add web-01      another machine: docs/install.md
 #
 # The broker makes its own passwords at its first start. Settings, in place of RABBITMQ_…:
 #   NATS_PORT    4222        the broker; other machines use it with TLS

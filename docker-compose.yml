@@ -3,8 +3,8 @@
 #   docker compose up --build -d --wait      then open http://localhost:8888/
 #   docker compose up -d --scale resources-analyzer=3
 #   docker compose exec rabbitmq resources host add web-01      another machine, once
-#                                            RABBITMQ_PASSWORD is set: docs/add-machines.md
-#   docker compose run --rm -T hub backup - > FILE      and `restore`: docs/backup.md
+#                                            RABBITMQ_PASSWORD is set: docs/install.md
+#   docker compose run --rm -T hub backup - > FILE      and `restore`: docs/operate.md#back-up
 #   docker compose down                      (with -v the broker's data, its certificates,
 #                                             history and what is raised go too)
 #
@@ -20,7 +20,7 @@
 #                                          of the loopback are always allowed
 #   RESOURCES_TRUSTED_PROXY                addresses of proxies with HTTPS: docs/users.md
 #   RESOURCES_RELAY                        rabbitmq:5671 lets machines send through the port of the
-#                                          page: docs/relay.md
+#                                          page: docs/install.md#machines-that-reach-only-https
 #   RABBITMQ_TLS_PORT           5671       the broker for other machines, with TLS; closed while
 #                                          the password is the default
 #   RABBITMQ_TLS_BIND           0.0.0.0    address it is published on, and port 5670, which
@@ -30,19 +30,19 @@
 #                                          change it
 #   RABBITMQ_MANAGEMENT_PORT    15672      the broker's own page, always on 127.0.0.1
 #   RABBITMQ_IMAGE              rabbitmq:4.2-management   with `--build`: another version of the
-#                                          broker, see "Upgrading" in docs/deploy.md
+#                                          broker, see docs/brokers.md#upgrade-rabbitmq
 #   RABBITMQ_USER               guest      who the services are to the broker; both go into a URL:
 #   RABBITMQ_PASSWORD           guest      letters and digits
 #   RESOURCES_HOST                         name of this machine, if not its own
 #   RESOURCES_LABELS                       what it is, such as role=web,zone=eu-1
 #   RESOURCES_INTERVAL          1s         time between samples
-#   RESOURCES_RULES_FILE        deploy/rules.toml   what is worth an alert, see docs/deploy.md
+#   RESOURCES_RULES_FILE        deploy/rules.toml   what is worth an alert, see docs/alerts.md
 #   RESOURCES_LOG               info       what the services log
 #   RESOURCES_METRICS_LISTEN               address the tracker serves its own figures on, such as
 #                                          172.17.0.1:9464, where Prometheus reaches the machine
 #   PROMETHEUS_PORT             9090       with `--profile observability`: Prometheus and Grafana,
 #   GRAFANA_PORT                3000       always on 127.0.0.1: unlike the page they have no login.
-#                                          Once the page has users: docs/observability.md
+#                                          Once the page has users: docs/operate.md
 
 name: resources
 
@@ -178,7 +178,7 @@ services:
       # The folder for the files of scripts. Docker creates it.
       - ${RESOURCES_TEXTFILE_DIR:-./textfile}:/var/lib/resources-textfile:ro
 
-  # Runs only for `backup` and `restore`: docs/backup.md.
+  # Runs only for `backup` and `restore`: docs/operate.md#back-up.
   hub:
     image: resources-hub
     build: { context: ., target: hub }
@@ -198,7 +198,7 @@ services:
     # Docker would keep a copy of a backup that goes to standard output.
     logging: { driver: none }
 
-  # Metrics and traces: docs/observability.md.
+  # Metrics and traces: docs/operate.md.
   prometheus:
     image: prom/prometheus:v3.5.0
     profiles: [observability]

@@ -7,7 +7,7 @@ rule_files:
 
 scrape_configs:
   # Its own figures, and those of every host. Once the page has users it needs a token, which
-  # docs/observability.md puts into this file.
+  # docs/operate.md puts into this file.
   - job_name: resources-web
     authorization: { credentials_file: /prometheus/token }
     static_configs:

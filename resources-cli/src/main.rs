@@ -2,6 +2,7 @@
 
 mod broker;
 mod commands;
+mod help;
 mod http;
 #[cfg(unix)]
 mod hub;
@@ -19,14 +20,6 @@ use crate::commands::{backup, certificate, host, restore, setup};
 
 const NAME: &str = "resources";
 
-const EXIT_CODES: &str = "\
-Exit codes:
-  0  done, or asked to stop
-  1  failed while running: broker not reachable, no receiver for a message, fewer messages than asked
-     for, a program of `listen --exec` that failed, an audit that is not exact, a check of `doctor`
-     that found something wrong
-  2  a flag, setting or input cannot be used";
-
 /// Monitors machines: everything in one process with `up`, and tools to send messages, to listen to
 /// them, to simulate many machines, to find what is lost or wrong, to set up, back up and restore a hub,
 /// to add machines, and to manage users of the page.
@@ -34,9 +27,9 @@ Exit codes:
 #[command(
     name = NAME,
     version,
-    after_help = EXIT_CODES,
+    after_help = help::EXIT_CODES,
     subcommand_required = true,
-    mut_subcommands(|command| command.after_help(EXIT_CODES)),
+    mut_subcommands(help::with_ending),
     // Tools print their results; a log of each step would only hide them.
     mut_arg("log", |log| log.default_value("warn").global(true)),
     mut_arg("log_format", |format| format.global(true))

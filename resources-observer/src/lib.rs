@@ -45,5 +45,5 @@ pub mod fuzz {
 
 /// Compiles the examples of the documentation.
 #[cfg(doctest)]
-#[doc = include_str!("../../docs/observer.md")]
+#[doc = include_str!("../../docs/extend.md")]
 struct Documented;

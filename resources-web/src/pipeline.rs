@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use watch::{Arrivals, PipelineWatch};
 
-/// `Pipeline` of docs/api.md.
+/// The state of the way from trackers to this server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct Pipeline {

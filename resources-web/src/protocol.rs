@@ -1,7 +1,35 @@
-//! The messages between server and page, as docs/api.md describes them.
+//! The messages between server and page.
 //!
 //! The page's TypeScript types are generated from these types. Tests and benches read messages with
 //! the same types.
+//!
+//! # The WebSocket
+//! Both sides of `/ws` send text frames of JSON, distinguished by `type`: the server a [`Message`], the
+//! page a [`PageMessage`]. Readers ignore unknown fields, and unknown bits of a [`Row`], whose values
+//! come last. The bits are the [`Field`]s, from 0.
+//!
+//! - The first message is a [`Snapshot`], and all [`Alerts`] follow it. It comes again when the page is
+//!   more than 2 s behind.
+//! - Messages to all pages have a number, each one more than the one before. A page that sees a gap, or
+//!   no message for 15 s, reconnects. The server sends a heartbeat after 5 s without a message.
+//! - An index stands for a host in one run of the server, until it is in [`Changes::gone`].
+//! - Each newer sample has a row. `[index,0]` means that it arrived just now, one interval after the one
+//!   before, and that nothing else changed.
+//! - Points and details are sent only for the hosts in the page's last [`Look`], which the server applies
+//!   every 200 ms. They have no number, and on a slow connection may be newer than the rows. A row that
+//!   the page begins to show gets at most 161 points, which cover at least two minutes.
+//!
+//! `/ws?resume=SESSION.NUMBER` continues after that message with [`Resumed`]; the page sends its look
+//! again. It gets a snapshot instead after a restart of the server, when the messages are no longer
+//! among the last 1,024 or 8 MiB, or when it does not read them within 5 s. The alerts behind a snapshot
+//! are not kept, so a page that missed them must not resume.
+//!
+//! | code of a close | cause |
+//! |---|---|
+//! | 1001 | the server stops |
+//! | 1008 | no answer to two pings, which are 20 s apart; or a message that is no look, or over 16 KiB |
+//! | 4401 | the visitor has to sign in, was signed out, or has another role |
+//! | none | sending one message took more than 10 s |
 
 mod alerting;
 mod alerts;
@@ -340,7 +368,7 @@ pub struct LatestFigure {
 }
 
 /// An analysis in the bytes in which it arrived. Parsed again when a page wants it, so that all
-/// pages get it as docs/contract.md describes it, without `null`.
+/// pages get it as docs/messages.md describes it, without `null`.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct RawAnalysis(pub(crate) Bytes);
 
@@ -350,7 +378,7 @@ impl Serialize for RawAnalysis {
     }
 }
 
-/// `History` of docs/api.md: whether analyses are stored.
+/// Whether analyses are stored.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "state", rename_all = "lowercase")]
 #[cfg_attr(test, derive(ts_rs::TS), ts(rename = "History"))]

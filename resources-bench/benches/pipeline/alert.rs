@@ -1,5 +1,8 @@
 //! Alerts: the latency from a measure above its limit to the alert and to the web hook, the memory of
 //! the observer while a very large fleet is silent, and the speed of its engine alone.
+//!
+//! For the latency, every tenth host is alternately above and below its limit, without a hold. Bare is the
+//! forwarder and two readers that each sync a file. Any other work on the machine raises p99 of both.
 
 mod bare;
 mod engine;

@@ -1,4 +1,9 @@
 //! An analyzer with a full queue: measures per second, CPU per measure, and that none is missing.
+//!
+//! The bare forwarder has the same confirms, prefetch and window, and the system's allocator. It runs once
+//! with the bodies untouched, for CPU, and once with as many bytes added as the levels take, for the rate.
+//! The time runs from the first to the last analysis: at a reader over RabbitMQ, in the stream over NATS.
+//! The table has the medians of several rounds.
 
 use std::time::{Duration, Instant};
 

@@ -1,4 +1,7 @@
 //! Many browsers at a time: whether all updates arrive, how old they are, and their cost.
+//!
+//! CPU is that of the whole server, for each text and client. Age runs from publishing to receipt. Of
+//! three rounds, the table has the one with the middle ratio.
 
 mod crowd;
 

@@ -1,4 +1,10 @@
 //! What a whole installation costs as its fleet grows, on one broker and on a cluster.
+//!
+//! "Spread" and "aligned" are `resources simulate` over one connection. Real trackers have a connection
+//! each, without TLS and processes. The rate counts analyses in the stream; whether history and observer
+//! keep up is not checked. "Behind" is the age of a host's newest sample: p99 of the hosts at the worst
+//! moment. Bare is the forwarder with three consumers that drop each message. It does not batch, so the
+//! ratio can be below 1. A partition is an exchange with its own services, on another node.
 
 mod installation;
 mod page_age;

@@ -1,5 +1,7 @@
 //! From the call that publishes a measure to its arrival at the other end: through analyzer and
 //! web server to a WebSocket, and through a bare forwarder to a bare consumer.
+//!
+//! Full measures of 1,000 hosts are published evenly. The table has the medians of several rounds.
 
 use std::time::{Duration, Instant};
 

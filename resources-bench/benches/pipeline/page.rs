@@ -1,4 +1,9 @@
 //! The page in a browser, with a thousand hosts through the whole pipeline and with ten thousand.
+//!
+//! From sample to pixel: the CPU of eight more hosts encodes the number of the sample, and the time runs to
+//! the frame after it is in the table. Coalescing runs from a bare consumer of the stream to the page. Long
+//! tasks count by their CPU time, as the programs share the machine. The heap is read after a garbage
+//! collection; the table has the means of the first and the last fifth of the time.
 
 mod browser;
 mod fleet;

@@ -1,4 +1,6 @@
 //! Trackers at their default interval: CPU time per sample, and memory.
+//!
+//! CPU is the time of all threads in the kernel's scheduler, divided by the samples.
 
 use std::num::NonZeroU16;
 use std::time::Duration;

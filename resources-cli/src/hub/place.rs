@@ -48,7 +48,7 @@ impl Place {
         let place = Self::find().ok_or_else(|| {
             Failure::failed(
                 "this machine is no hub; install the package `resources` first, or see \
-                 docs/backup.md and docs/users.md for Docker Compose",
+                 docs/operate.md and docs/users.md for Docker Compose",
             )
         })?;
         if !rustix::process::geteuid().is_root() {

@@ -112,7 +112,7 @@ async fn help_has_all_commands_flags_and_exit_codes() {
         (&["listen", "--help"], &["--count", "--for", "Exit codes"]),
         (&["simulate", "--help"], &["--hosts", "--seed", "--ledger", "Exit codes"]),
         (&["audit", "--help"], &["LEDGER", "--within", "--json", "Exit codes"]),
-        (&["doctor", "--help"], &["--web", "--json", "Exit codes"]),
+        (&["doctor", "--help"], &["--web", "--json", "Checks:", "Exit codes"]),
         (&["rejected", "--help"], &["list", "show", "requeue", "drop", "Exit codes"]),
         (&["user", "--help"], &["add", "list", "link", "token", "--users", "Exit codes"]),
     ] {

@@ -2,7 +2,7 @@
 //!
 //! Counters, gauges and histograms are atomics, counted whether they are served or not. Each part
 //! registers its own with [`counter`], [`gauge`] and [`handler`]; those of the bus are here.
-//! `docs/observability.md` has every name.
+//! `docs/reference/telemetry.md` has every name.
 
 mod bus;
 mod process;

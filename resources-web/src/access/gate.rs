@@ -2,6 +2,12 @@
 //!
 //! A file without users looks the same after a first start and after an accident. So the server
 //! records that it had users, and opens again only when a person says so.
+//!
+//! | file | records |
+//! |---|---|
+//! | `users.sqlite.login-required`, `.login-off` | that this file must have a user; that the last one was removed on purpose |
+//! | `login-required` in the folder of the service | where the server had its users |
+//! | without such a folder: `history.sqlite.login-required`, and for a server that others reach `~/.local/state/resources/port-8888.login-required` | the same |
 
 use std::fs;
 use std::path::{Path, PathBuf};

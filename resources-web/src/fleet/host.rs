@@ -1,4 +1,8 @@
 //! The latest analysis of one host, as `/api/v1/hosts` answers it.
+//!
+//! Within a run the highest sequence is the latest, otherwise the highest timestamp. A late sample only
+//! joins the points, and a script's sample never replaces a tracker's. Of two machines with one name, the
+//! one with the higher level is shown. When a host's clock is set back, its later points are dropped.
 
 use std::sync::Arc;
 
@@ -19,7 +23,7 @@ const CLOCK_PATIENCE_MS: u64 = 60_000;
 const LATE_INTERVALS: u64 = 3;
 const LATE_MS: u64 = 5_000;
 
-/// `Host` of docs/api.md.
+/// The latest analysis of one host.
 #[derive(Debug, Serialize)]
 pub(crate) struct Host {
     pub(super) host: HostName,

@@ -7,7 +7,7 @@ CREATE TABLE host (
     name TEXT NOT NULL UNIQUE
 ) STRICT;
 
--- docs/api.md has the names of series and their units.
+-- docs/reference/metrics.md has the names of series and their units.
 CREATE TABLE resource (
     id INTEGER PRIMARY KEY,
     name TEXT NOT NULL UNIQUE

@@ -287,12 +287,13 @@ async fn only_health_checks_are_served_outside_the_base_path() {
 }
 
 #[test]
-fn the_document_has_these_configurations() {
-    let document = include_str!("../../../docs/deploy.md");
-    for configuration in [NGINX, CADDY] {
-        assert!(
-            document.contains(configuration.trim_end()),
-            "docs/deploy.md lacks {configuration}"
-        );
+fn the_manual_links_these_configurations_and_names_their_files_of_users() {
+    let page = include_str!("../../../docs/users.md");
+    for (file, configuration, users) in [
+        ("(../deploy/nginx.conf)", NGINX, "/etc/nginx/resources-users"),
+        ("(../deploy/Caddyfile)", CADDY, "/etc/caddy/resources-users"),
+    ] {
+        assert!(page.contains(file), "docs/users.md lacks {file}");
+        assert!(configuration.contains(users) && page.contains(users), "{users}");
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Reads the messages of the server, as docs/api.md describes them.
+ * Reads the messages of the server, as resources-web/src/protocol.rs describes them.
  *
  * Their types are generated from the server's, and the version of the protocol says whether they
  * fit, so nothing else is checked. Types and fields of a newer server pass, and the page ignores them.

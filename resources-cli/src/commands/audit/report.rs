@@ -9,7 +9,7 @@ use super::account::Account;
 /// Most hosts with a difference in the table.
 const LISTED: usize = 50;
 
-/// The comparison of all hosts. `docs/cli.md` describes it as JSON.
+/// The comparison of all hosts. `help/audit.txt` describes it as JSON.
 #[derive(Debug, Default, Serialize)]
 pub(super) struct Report {
     /// Whether history has every sample exactly once.

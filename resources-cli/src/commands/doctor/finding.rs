@@ -49,7 +49,7 @@ pub(super) struct Findings {
     pub(super) hosts_with_unreadable: BTreeSet<String>,
 }
 
-/// The findings as `--json` prints them; described in `docs/cli.md`.
+/// The findings as `--json` prints them; described in `help/doctor.txt`.
 #[derive(Serialize)]
 struct Shown<'a> {
     healthy: bool,

@@ -29,7 +29,7 @@ impl Format {
     }
 }
 
-/// One line of `resources listen`; described in `docs/cli.md`.
+/// One line of `resources listen`; described in `help/listen.txt`.
 #[derive(Serialize)]
 struct Line<'a> {
     topic: &'a str,

@@ -53,8 +53,8 @@ pub(crate) async fn open(opening: Opening) -> Result<(), Failure> {
     match opening {
         Opening::Always if has(&["ssl"]) => {
             return Err(Failure::failed(format_args!(
-                "RabbitMQ has settings for TLS already, in {SETTINGS}; see \"A certificate of \
-                 yours\" in docs/add-machines.md"
+                "RabbitMQ has settings for TLS already, in {SETTINGS}; see \
+                 docs/brokers.md#a-certificate-of-yours"
             )));
         }
         Opening::Always => {}

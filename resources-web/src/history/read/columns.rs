@@ -45,7 +45,7 @@ pub(crate) fn from_hundredths(value: i64) -> f64 {
     value as f64 / 100.0
 }
 
-/// One resource, as in docs/api.md: columns of figures, `null` in a gap.
+/// One resource: columns of figures, `null` in a gap.
 #[derive(Debug)]
 pub(crate) struct Series {
     pub(crate) resource: Box<str>,

@@ -6,7 +6,7 @@ use crate::history::tier::{Retention, Tier};
 /// tier.
 const SLACK_MS: u64 = 60_000;
 
-/// The name of a tier in docs/api.md.
+/// The name of a tier in the API.
 pub(crate) const fn tier_name(tier: Tier) -> &'static str {
     match tier {
         Tier::TenSeconds => "10s",
@@ -111,7 +111,7 @@ pub(crate) enum Source {
 }
 
 impl Source {
-    /// Its name in docs/api.md.
+    /// Its name in the API.
     pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Raw => "raw",

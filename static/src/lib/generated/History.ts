@@ -1,6 +1,6 @@
 // Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
 /**
- * `History` of docs/api.md: whether analyses are stored.
+ * Whether analyses are stored.
  */
 export type History = { "state": "off" } | { "state": "on" } | { "state": "lagging", 
 /**

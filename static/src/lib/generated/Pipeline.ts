@@ -2,7 +2,7 @@
 import type { PipelineState } from "./PipelineState";
 
 /**
- * `Pipeline` of docs/api.md.
+ * The state of the way from trackers to this server.
  */
 export type Pipeline = { 
 /**

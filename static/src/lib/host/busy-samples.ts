@@ -4,7 +4,7 @@ import type { Process } from '../generated/Process';
 import { apiAddress, request, type Fetch } from '../request';
 import { HOUR_MS, type Span } from './range';
 
-/** A sample with its busiest processes: see docs/api.md. */
+/** A sample with its busiest processes: see docs/reference/routes.md. */
 export interface BusySample {
   readonly timestamp_ms: number;
   readonly cpu_percentage: number;

@@ -32,7 +32,7 @@ export interface HistoryAnswer {
   readonly series: ReadonlyMap<string, HistorySeries>;
 }
 
-/** The answer as the server sends it: see docs/api.md. */
+/** The answer as the server sends it: see docs/reference/routes.md. */
 interface SentAnswer {
   readonly from_ms: number;
   readonly to_ms: number;

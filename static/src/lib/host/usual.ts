@@ -4,7 +4,7 @@ import { apiAddress, request, type Fetch } from '../request';
 import { MEMORY_PARTS, type Chart } from './charts';
 import { HOUR_MS, type Span } from './range';
 
-/** One hour as the server sends it: see docs/api.md. */
+/** One hour as the server sends it: see docs/reference/routes.md. */
 export interface UsualHour {
   readonly timestamp_ms: number;
   readonly low: number;

@@ -128,7 +128,7 @@ fn a_quiet_month_of_three_hosts_has_no_alert() {
 }
 
 #[test]
-#[ignore = "takes a minute; docs/rules.md has the command"]
+#[ignore = "takes a minute with --release"]
 fn a_quiet_month_of_a_hundred_hosts_has_at_most_two_alerts() {
     let raised = raised(100);
     println!("{} alerts", raised.len());
