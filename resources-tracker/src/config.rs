@@ -252,6 +252,8 @@ impl TrackerArgs {
         match self.textfile_dir.to_str().and_then(Word::of) {
             Some(Word::Off) => Ok(None),
             Some(Word::On) => Ok(Some(textfile::DEFAULT_FOLDER.into())),
+            // On Windows `absolute` would add a drive, and the default would not be recognised.
+            _ if self.textfile_dir.has_root() => Ok(Some(self.textfile_dir.clone())),
             _ => std::path::absolute(&self.textfile_dir).map(Some).map_err(|error| {
                 Failure::settings(format!("--textfile-dir: {error}; give an absolute path, or off"))
             }),
