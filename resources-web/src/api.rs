@@ -6,6 +6,8 @@ mod events;
 mod export;
 mod history;
 mod hosts;
+mod items;
+mod metric_names;
 mod metrics;
 mod processes;
 mod query;
@@ -13,6 +15,7 @@ mod readiness;
 mod routes;
 mod rules;
 mod runs;
+mod series;
 mod session;
 mod silences;
 mod status;
@@ -27,6 +30,7 @@ use crate::history::{History, HistoryState, Reader};
 
 #[cfg(test)]
 pub(crate) use history::MAX_FIGURES;
+pub use metrics::{HostMetric, host_metrics};
 #[cfg(test)]
 pub(crate) use query::MAX_NAMES;
 pub(crate) use query::Query;

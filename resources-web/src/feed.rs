@@ -242,7 +242,7 @@ impl Feed {
     /// Forgets a host that was removed. Returns the age of the message in milliseconds.
     fn remove(&self, delivery: &Delivery, now_ms: u64) -> Result<u64, Rejection> {
         let removal = Removal::decode(&delivery.topic, &delivery.body)?;
-        self.live.remove(&removal.host, removal.until_ms(now_ms));
+        self.live.remove(&removal.host, removal.successor.as_ref(), removal.until_ms(now_ms));
         Ok(now_ms.saturating_sub(removal.timestamp_ms))
     }
 

@@ -4,13 +4,17 @@
 //! since the last call, and [`Fleet::snapshot`] everything sent until then.
 
 mod clock;
+mod current;
 mod entry;
 mod facts;
 mod figures;
+mod held;
 mod host;
 mod late;
 mod latest_figures;
 mod levels;
+mod listing;
+mod lists;
 mod points;
 mod recent;
 mod removed;
@@ -20,12 +24,16 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 
 use bytes::Bytes;
-use resources_core::contract::{Analysis, HostName, Level};
+use resources_core::contract::{Analysis, HostName};
 
 use crate::protocol::{Changes, Detail, Info, LatestFigure, RawAnalysis, Row, Series};
+pub(crate) use current::{Current, Fields};
 use entry::Entry;
+pub(crate) use held::Held;
 pub(crate) use host::Host;
 pub(crate) use latest_figures::LatestFigures;
+use listing::Listed;
+use lists::Lists;
 #[cfg(test)]
 pub(crate) use points::{CLOSEST_MS, POINTS_KEPT};
 pub(crate) use recent::{RECENT_MS, Sample, is_kept};
@@ -45,6 +53,7 @@ pub(crate) struct Fleet {
     /// Indices that may be given to other hosts.
     free: Vec<u32>,
     removed: Removed,
+    lists: Lists,
     max_hosts: usize,
     /// Counts the analyses that said something newer about a host.
     revision: u64,
@@ -116,7 +125,7 @@ impl ReceiveTime {
 
 impl Fleet {
     /// An empty fleet with room for `max_hosts`.
-    pub(crate) const fn new(max_hosts: usize) -> Self {
+    pub(crate) fn new(max_hosts: usize) -> Self {
         Self {
             indices: BTreeMap::new(),
             entries: Vec::new(),
@@ -124,6 +133,7 @@ impl Fleet {
             gone: Vec::new(),
             free: Vec::new(),
             removed: Removed::new(),
+            lists: Lists::default(),
             max_hosts,
             revision: 0,
         }
@@ -136,16 +146,20 @@ impl Fleet {
             return Applied::Removed;
         }
         let revision = self.revision + 1;
+        let listed = Listed::of(&analysis, &body);
         let Some(index) = self.indices.get(&analysis.host).copied() else {
             let is_full = self.indices.len() >= self.max_hosts;
             let Some(index) = (!is_full).then(|| self.free_index()).flatten() else {
                 return Applied::NoRoom;
             };
             self.revision = revision;
-            self.indices.insert(analysis.host.clone(), index);
+            let host = analysis.host.clone();
+            self.indices.insert(host.clone(), index);
             let entry = Entry::new(analysis, body, time, revision);
             self.entries[index as usize] = Some(Box::new(entry));
             self.note_change(index);
+            self.apply_lists(index, listed, Applied::Newest, time);
+            self.adopt_lists(&host);
             return Applied::Newest;
         };
         let Some(entry) = self.entry_mut(index) else { return Applied::Duplicate };
@@ -155,6 +169,7 @@ impl Fleet {
         if applied.has_changes() {
             self.note_change(index);
         }
+        self.apply_lists(index, listed, applied, time);
         applied
     }
 
@@ -178,9 +193,11 @@ impl Fleet {
         if !entry.latest().yields_to(&analysis, time.received_ms) {
             return Applied::OtherMachine;
         }
+        let listed = Listed::of(&analysis, &body);
         entry.apply_newest(analysis, body, time, revision);
         self.revision = revision;
         self.note_change(index);
+        self.apply_lists(index, listed, Applied::Newest, time);
         Applied::Newest
     }
 
@@ -251,18 +268,21 @@ impl Fleet {
         self.by_name().map(|(_, entry)| entry.latest())
     }
 
-    /// The newest analysis of each host after `after`, sorted by name, as it arrived and when; and
-    /// its level, if that is known.
-    pub(crate) fn latest_after(
-        &self,
-        after: Option<&HostName>,
-    ) -> impl Iterator<Item = (HostName, Bytes, u64, Option<Level>)> {
+    /// All that each host after `after` has now, sorted by name.
+    pub(crate) fn current_after(&self, after: Option<&HostName>) -> impl Iterator<Item = Current> {
         let from = after.map_or(Bound::Unbounded, Bound::Excluded);
-        self.indices.range::<HostName, _>((from, Bound::Unbounded)).filter_map(|(host, index)| {
-            let entry = self.entry(*index)?;
-            let Host { received_ms, level, .. } = *entry.latest();
-            Some((host.clone(), entry.body().clone(), received_ms, level))
-        })
+        let indices = self.indices.range::<HostName, _>((from, Bound::Unbounded));
+        indices.filter_map(|(_, index)| Some(self.entry(*index)?.current(&self.lists)))
+    }
+
+    /// All that `host` has now.
+    pub(crate) fn current(&self, host: &str) -> Option<Current> {
+        Some(self.named(host)?.current(&self.lists))
+    }
+
+    /// A number that changes with everything about `host`.
+    pub(crate) fn revision_of(&self, host: &str) -> Option<u64> {
+        self.named(host).map(Entry::revision)
     }
 
     /// Forgets every host of which nothing was received since `before_ms`, unless it `is_kept`.
@@ -286,6 +306,9 @@ impl Fleet {
         self.removed.insert(host, until_ms);
         let entry = self.named(host.as_str());
         let is_removed = entry.is_some_and(|entry| !entry.is_newer_than(until_ms));
+        if entry.is_none() {
+            self.lists.forget(host, until_ms);
+        }
         if is_removed {
             self.forget(std::slice::from_ref(host));
         }
@@ -295,6 +318,7 @@ impl Fleet {
     fn forget(&mut self, hosts: &[HostName]) {
         for host in hosts {
             let Some(index) = self.indices.remove(host) else { continue };
+            self.lists.forget(host, u64::MAX);
             let entry = self.entries.get_mut(index as usize).and_then(Option::take);
             // Browsers that know the index are sent that its host is gone before another host gets
             // it.
@@ -335,7 +359,7 @@ impl Fleet {
 
     /// Whether [`take_changes`](Self::take_changes) has anything to give.
     pub(crate) const fn has_changes(&self) -> bool {
-        !self.changed.is_empty() || !self.gone.is_empty()
+        !self.changed.is_empty() || !self.gone.is_empty() || self.lists.have_items_changed
     }
 
     /// The changes since the last call, to be sent as message `number`.
@@ -346,6 +370,7 @@ impl Fleet {
                 entry.take_changes(index, &mut changes);
             }
         }
+        changes.items_changed = std::mem::take(&mut self.lists.have_items_changed);
         self.free.extend(&self.gone);
         changes.gone = std::mem::take(&mut self.gone);
         changes

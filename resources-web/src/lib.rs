@@ -6,6 +6,7 @@
 //! - `pipeline` watches whether analyses arrive.
 //! - `history` stores what the fleet forgets, and `alerts` stores alerts.
 //! - `server` binds, accepts and stops. `api` answers requests, and `assets` serves the page.
+//! - `defaults` has the defaults and limits of the server.
 //! - `relay` carries the connections of trackers to the broker.
 //! - `access` checks who sends a request, by the file of `users`. `security` checks which server and
 //!   which page it is for.
@@ -21,6 +22,7 @@ mod base_path;
 #[path = "../../resources-testkit/src/client.rs"]
 pub mod client;
 mod config;
+mod defaults;
 mod error;
 mod feed;
 mod fleet;
@@ -41,6 +43,7 @@ use resources_core::service::Failure;
 use tokio_util::sync::CancellationToken;
 
 pub use access::Network;
+pub use api::{HostMetric, host_metrics};
 pub use base_path::BasePath;
 pub use config::{
     HistoryArgs, HistoryStorage, INSTALLER_PORT, LoginArgs, LoginMode, RelayArgs, Settings,

@@ -3,10 +3,12 @@
 //! `broadcast` serialises changes once for all browsers and appends them to the bounded `journal`.
 //! Each browser has a `session` that reads the journal at the browser's own pace: `slow_browser`
 //! skips to a new `snapshot` when the browser falls behind, and `resume` continues after a short
-//! absence. `on_screen` sends one page the details of the hosts that it shows.
+//! absence. `on_screen` sends one page the details of the hosts that it shows, and `columns`
+//! the metrics that it shows of all hosts.
 
 mod alerts;
 mod broadcast;
+mod columns;
 mod journal;
 mod message;
 mod on_screen;
@@ -23,19 +25,22 @@ use std::time::Duration;
 use axum::extract::ws::Utf8Bytes;
 use bytes::Bytes;
 use resources_core::bus::Link;
-use resources_core::contract::{Analysis, HostName};
+use resources_core::contract::{Analysis, HostName, List};
 use resources_core::service::now_ms;
 use tokio::sync::{Notify, watch};
 use tokio::time::Instant;
 
 use crate::alerts::Board;
-use crate::fleet::{Applied, Fleet, Host, ReceiveTime};
+use crate::fleet::{Applied, Current, Fleet, Host, ReceiveTime};
 use crate::history::HistoryState;
-use crate::protocol::{LatestFigure, Pipeline};
+use crate::protocol::{Detail, LatestFigure, Pipeline, RawAnalysis};
 use journal::{Journal, Next};
 #[cfg(test)]
 pub(crate) use socket::PARAMETERS;
 pub(crate) use socket::socket;
+
+/// Hosts that a walk over the fleet reads at a time, in about a millisecond.
+const HOSTS_READ: usize = 64;
 
 /// The state that browsers see, and the messages they are sent.
 #[derive(Debug)]
@@ -56,6 +61,8 @@ pub(crate) struct Live {
     end: watch::Sender<u64>,
     /// From here on no recent sample of any host is missing, in milliseconds since the epoch.
     recent_complete_since_ms: AtomicU64,
+    /// When the next page may read its columns. The page that does holds the lock.
+    next_columns_turn: tokio::sync::Mutex<Instant>,
 }
 
 /// The states of other parts that browsers are shown.
@@ -92,12 +99,9 @@ impl Live {
         alerts: Board,
         states: States,
     ) -> Self {
-        let state = State {
-            fleet: Fleet::new(max_hosts),
-            alerts,
-            journal: Journal::default(),
-            snapshot: None,
-        };
+        let mut fleet = Fleet::new(max_hosts);
+        alerts.hosts().for_each(|host| fleet.set_silent(host, alerts.is_silent(host)));
+        let state = State { fleet, alerts, journal: Journal::default(), snapshot: None };
         Self {
             state: Mutex::new(state),
             session: format!("{:016x}", fastrand::u64(..)).into(),
@@ -108,19 +112,24 @@ impl Live {
             alert_without_host: Notify::new(),
             end: watch::Sender::new(0),
             recent_complete_since_ms: AtomicU64::new(now_ms()),
+            next_columns_turn: Instant::now().into(),
         }
     }
 
     /// Applies an analysis and the body it was read from.
     pub(crate) fn apply(&self, analysis: Analysis, body: Bytes, time: ReceiveTime) -> Applied {
         let mut state = self.state();
+        if time.read_ms.is_none() {
+            state.fleet.expire_lists(now_ms());
+        }
         let applied = if state.alerts.is_name_shared(&analysis.host) {
             state.fleet.apply_of_shared_name(analysis, body, time)
         } else {
             state.fleet.apply(analysis, body, time)
         };
+        let has_changes = applied.has_changes() || state.fleet.has_changes();
         drop(state);
-        if applied.has_changes() {
+        if has_changes {
             self.changed.notify_one();
         }
         applied
@@ -128,7 +137,10 @@ impl Live {
 
     /// Shows the last analysis that history has of a host, unless a newer one is known.
     pub(crate) fn restore(&self, analysis: Analysis, body: Bytes, received_ms: u64) {
-        let is_applied = self.state().fleet.restore(analysis, body, received_ms);
+        let mut state = self.state();
+        state.fleet.expire_lists(now_ms());
+        let is_applied = state.fleet.restore(analysis, body, received_ms);
+        drop(state);
         if is_applied {
             self.changed.notify_one();
         }
@@ -140,11 +152,26 @@ impl Live {
         self.changed.notify_one();
     }
 
-    /// Forgets a host that was removed, with what it sampled until `until_ms`.
-    pub(crate) fn remove(&self, host: &HostName, until_ms: u64) {
-        let is_forgotten = self.state().fleet.remove(host, until_ms);
-        if is_forgotten {
+    /// Shows the last list that history has of a kind, unless a newer one is known.
+    pub(crate) fn restore_list(&self, host: &HostName, list: List, timestamp_ms: u64) {
+        self.state().fleet.restore_list(host, list, timestamp_ms, now_ms());
+        self.changed.notify_one();
+    }
+
+    /// Forgets a host that was removed, with what it sampled until `until_ms`. Its `successor` gets
+    /// its lists.
+    pub(crate) fn remove(&self, host: &HostName, successor: Option<&HostName>, until_ms: u64) {
+        let mut state = self.state();
+        if let Some(successor) = successor {
+            state.fleet.hand_over_lists(host, successor, until_ms);
+        }
+        let is_forgotten = state.fleet.remove(host, until_ms);
+        let has_changes = state.fleet.has_changes();
+        drop(state);
+        if has_changes {
             self.changed.notify_one();
+        }
+        if is_forgotten {
             tracing::info!(host = %host, "forgot {host}, which was removed");
         }
     }
@@ -152,6 +179,35 @@ impl Live {
     /// Reads the fleet.
     pub(crate) fn fleet<T>(&self, read: impl FnOnce(&Fleet) -> T) -> T {
         read(&self.state().fleet)
+    }
+
+    /// Calls `each` with every host, sorted by name, without delaying the live view.
+    pub(crate) async fn each_host(&self, mut each: impl FnMut(Current)) {
+        let mut after = None;
+        loop {
+            let hosts: Vec<Current> =
+                self.fleet(|fleet| fleet.current_after(after.as_ref()).take(HOSTS_READ).collect());
+            after = hosts.get(HOSTS_READ - 1).map(|last| last.host.clone());
+            hosts.into_iter().for_each(&mut each);
+            if after.is_none() {
+                return;
+            }
+            tokio::task::yield_now().await;
+        }
+    }
+
+    /// Everything about `host`, and its revision; `None` for an unknown host. Of its lists only those
+    /// that changed after the revision `known`.
+    pub(crate) fn detail(
+        &self,
+        host: &str,
+        known: Option<u64>,
+        server_time_ms: u64,
+    ) -> Option<(u64, Detail<RawAnalysis>)> {
+        let read = |fleet: &Fleet| fleet.detail(host, server_time_ms).zip(fleet.current(host));
+        let ((revision, mut detail), current) = self.fleet(read)?;
+        current.complete(&mut detail, known);
+        Some((revision, detail))
     }
 
     /// The message after the first `cursor` of the journal. One older than `since` counts as lost.

@@ -19,7 +19,8 @@ use crate::history::{Reader, Tier};
 use crate::server::AppState;
 use format::Format;
 
-pub(super) const PARAMETERS: &[&str] = &["host", "resource", "from", "to", "tier", "format"];
+pub(super) const PARAMETERS: &[&str] =
+    &["host", "resource", "metric", "from", "to", "tier", "format"];
 
 /// Rows read and sent at a time: about 100 KB of text, read in a few milliseconds.
 const PAGE_ROWS: usize = 2_000;
@@ -34,7 +35,7 @@ pub(super) async fn export(
     let format = Format::asked(query.value("format"))?;
     let range = query.range(Range::ALL.to_ms, |_| Range::ALL.from_ms)?;
     let hosts = hosts(reader, query.names("host")?).await?;
-    let wanted = Wanted { tier, range, hosts, resources: query.names("resource")? };
+    let wanted = Wanted { tier, range, hosts, resources: query.resources()? };
     let file =
         format!("attachment; filename=\"resources-{}.{}\"", tier_name(tier), format.extension());
     let headers = [(CONTENT_TYPE, format.content_type().to_owned()), (CONTENT_DISPOSITION, file)];

@@ -16,7 +16,7 @@ use crate::fleet::{self, RECENT_MS, RecentSamples};
 use crate::history::read::{self, Cell, Grid, Plan, Range, Recent, Series, Source};
 use crate::server::AppState;
 
-pub(super) const PARAMETERS: &[&str] = &["from", "to", "points", "resource"];
+pub(super) const PARAMETERS: &[&str] = &["from", "to", "points", "resource", "metric"];
 
 /// Most columns.
 const MAX_POINTS: u64 = 10_000;
@@ -43,7 +43,7 @@ impl HistoryQuery {
         let range = query.range(now_ms, |to_ms| to_ms.saturating_sub(DEFAULT_RANGE_MS))?;
         let points = query.number("points", 1..=MAX_POINTS)?.unwrap_or(DEFAULT_POINTS);
         let points = usize::try_from(points).unwrap_or(usize::MAX);
-        let mut resources = query.names("resource")?;
+        let mut resources = query.resources()?;
         if resources.is_empty() {
             resources = DEFAULT_RESOURCES.map(Into::into).into();
         }

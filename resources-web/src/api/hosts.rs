@@ -28,7 +28,7 @@ pub(super) async fn host(
     State(state): State<Arc<AppState>>,
     HostPath(host): HostPath,
 ) -> Result<Json<Message<RawAnalysis>>, ApiError> {
-    let known = state.live.fleet(|fleet| fleet.detail(host.as_str(), now_ms()));
+    let known = state.live.detail(host.as_str(), None, now_ms());
     let missing = || ApiError::missing(format!("there is no host {} now", host.as_str()));
     let (_, detail) = known.ok_or_else(missing)?;
     Ok(Json(Message::Detail(detail)))

@@ -1,6 +1,7 @@
 //! `/metrics`: the figures of this process and, with `--host-metrics`, of every host.
 
 mod hosts;
+mod names;
 
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
@@ -19,9 +20,9 @@ use crate::error::ApiError;
 use crate::fleet::Fleet;
 use crate::protocol::{Alerting, AlertingState};
 use crate::server::AppState;
+pub use names::{HostMetric, host_metrics};
 
-/// Scrapes at a time. Each holds the figures of every host until they are sent, about 500 bytes per
-/// host.
+/// Scrapes at a time. Each holds the parsed analysis of every host until it is sent.
 static PERMITS: Semaphore = Semaphore::const_new(2);
 
 /// How long a scrape waits for its turn.

@@ -5,6 +5,7 @@ use resources_core::service::now_ms;
 use resources_core::usual::HOUR_MS;
 use url::form_urlencoded;
 
+use crate::defaults::MAX_SEARCH_WORDS;
 use crate::error::ApiError;
 use crate::history::Tier;
 use crate::history::read::{Range, tier_name};
@@ -12,6 +13,9 @@ use crate::time_text::parse_time;
 
 /// Most resources or hosts in one request.
 pub(crate) const MAX_NAMES: usize = 64;
+
+/// The one parameter that may be repeated. It has a whole name, which may contain commas.
+const METRIC: &str = "metric";
 
 /// The parameters of a request. Each is known, and given once.
 #[derive(Debug)]
@@ -31,7 +35,7 @@ impl Query {
                     known.join(", ")
                 )));
             }
-            if parameters.iter().any(|(given, _)| *given == name) {
+            if name != METRIC && parameters.iter().any(|(given, _)| *given == name) {
                 return Err(ApiError::bad_request(format!("{name} may be given only once")));
             }
             parameters.push((name.into_owned(), value.into_owned()));
@@ -139,6 +143,38 @@ impl Query {
         Ok(names)
     }
 
+    /// The names in `resource`, then that of each `metric`, without duplicates.
+    pub(super) fn resources(&self) -> Result<Vec<Box<str>>, ApiError> {
+        let mut names = self.names("resource")?;
+        for (_, name) in self.0.iter().filter(|(given, _)| given == METRIC) {
+            if !names.iter().any(|known| **known == **name) {
+                names.push(name.as_str().into());
+            }
+            if name.is_empty() || names.len() > MAX_NAMES {
+                return Err(ApiError::bad_request(format!(
+                    "metric must be a name, and a request may have at most {MAX_NAMES} names"
+                )));
+            }
+        }
+        Ok(names)
+    }
+
+    /// `limit`, from 0 to `most`.
+    pub(super) fn limit(&self, default: usize, most: usize) -> Result<usize, ApiError> {
+        let limit = self.number("limit", 0..=most as u64)?;
+        Ok(limit.map_or(default, |limit| limit.try_into().unwrap_or(most)))
+    }
+
+    /// The words of a search.
+    pub(super) fn words(&self, name: &str) -> Result<Words, ApiError> {
+        let words = Words::new(self.value(name).unwrap_or_default());
+        if words.0.len() > MAX_SEARCH_WORDS {
+            let problem = format!("{name} may have at most {MAX_SEARCH_WORDS} words");
+            return Err(ApiError::bad_request(problem));
+        }
+        Ok(words)
+    }
+
     /// A tier.
     pub(super) fn tier(&self) -> Result<Option<Tier>, ApiError> {
         let Some(value) = self.value("tier") else { return Ok(None) };
@@ -146,6 +182,26 @@ impl Query {
         tier.map(Some).ok_or_else(|| {
             ApiError::bad_request(format!("tier must be 10s, 1m or 1h, not {value:?}"))
         })
+    }
+}
+
+/// The words of a search, in lower case.
+#[derive(Debug)]
+pub(super) struct Words(Vec<String>);
+
+impl Words {
+    pub(super) fn new(text: &str) -> Self {
+        Self(text.split_whitespace().map(str::to_lowercase).collect())
+    }
+
+    /// Whether each word occurs in one of `texts`, in any case.
+    pub(super) fn are_in<'a>(&self, texts: impl IntoIterator<Item = &'a str>) -> bool {
+        if self.0.is_empty() {
+            return true;
+        }
+        let joined: String = texts.into_iter().flat_map(|text| [text, " "]).collect();
+        let joined = joined.to_lowercase();
+        self.0.iter().all(|word| joined.contains(word))
     }
 }
 
@@ -160,6 +216,14 @@ fn is_like_date(digits: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_name_with_commas_is_asked_for_as_a_metric() {
+        let names = |sent| Query::parse(Some(sent), &["resource", "metric"]).unwrap().resources();
+        let found = names("metric=a:b,c:d&resource=cpu,swap&metric=cpu&metric=e").unwrap();
+        assert_eq!(found.join(" "), "cpu swap a:b,c:d e");
+        assert!(names("metric=").is_err());
+    }
 
     #[test]
     fn a_time_is_read_right_or_refused() {

@@ -9,8 +9,8 @@ use axum::routing::{MethodFilter, MethodRouter, get, on};
 use resources_core::bus::RELAY_PATH;
 
 use super::{
-    alerting, alerts, events, export, history, hosts, metrics, processes, readiness, rules, runs,
-    session, silences, status, usual,
+    alerting, alerts, events, export, history, hosts, items, metric_names, metrics, processes,
+    readiness, rules, runs, series, session, silences, status, usual,
 };
 use crate::access::{AccessRules, Needed};
 use crate::security::proxy;
@@ -48,10 +48,13 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/hosts", VIEWER, hosts::hosts;
         GET "/api/v1/hosts/{host}", VIEWER, hosts::host;
         GET "/api/v1/hosts/{host}/history", VIEWER, history::history;
+        GET "/api/v1/hosts/{host}/series", VIEWER, series::series;
         GET "/api/v1/hosts/{host}/processes", VIEWER, processes::processes;
         GET "/api/v1/hosts/{host}/usual", VIEWER, usual::usual;
         GET "/api/v1/hosts/{host}/rules", VIEWER, rules::rules;
         GET "/api/v1/hosts/{host}/runs", VIEWER, runs::runs;
+        GET "/api/v1/items", VIEWER, items::items;
+        GET "/api/v1/metrics", VIEWER, metric_names::metric_names;
         GET "/api/v1/export", VIEWER, export::export;
         GET "/api/v1/history", VIEWER, status::status;
         GET "/api/v1/alerting", VIEWER, alerting::alerting;

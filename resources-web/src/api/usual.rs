@@ -14,7 +14,7 @@ use crate::error::ApiError;
 use crate::history::read::{self, Band};
 use crate::server::AppState;
 
-pub(super) const PARAMETERS: &[&str] = &["from", "to", "resource"];
+pub(super) const PARAMETERS: &[&str] = &["from", "to", "resource", "metric"];
 
 const MAX_RANGE_DAYS: u64 = 32;
 
@@ -34,7 +34,7 @@ pub(super) async fn usual(
     let reader = reader(&state.history)?;
     let query = Query::parse(sent.as_deref(), PARAMETERS)?;
     let range = query.short_range(24 * HOUR_MS, MAX_RANGE_DAYS)?;
-    let resource: Box<str> = match &*query.names("resource")? {
+    let resource: Box<str> = match &*query.resources()? {
         [] => "cpu".into(),
         [only] => only.clone(),
         _ => return Err(ApiError::bad_request("resource is one name; ask for each by itself")),

@@ -8,14 +8,18 @@ use resources_core::contract::{Analysis, HostName, Kind, MAX_TIME_MS};
 use resources_core::service::now_ms;
 use tokio_util::sync::CancellationToken;
 
+use crate::defaults::UNKNOWN_LIST_KEPT_MS;
 use crate::fleet::RECENT_MS;
-use crate::history::read::Latest;
+use crate::history::read::{Latest, LatestList};
 use crate::history::{History, ReadError, Reader, read};
 use crate::live::Live;
 use crate::protocol::LatestFigure;
 
 /// Hosts that are read at a time.
 const HOSTS_READ: usize = 200;
+
+/// Hosts whose lists are read at a time.
+const LISTED_HOSTS_READ: usize = 16;
 
 /// Least time between two searches for hosts that got an alert.
 const SEARCH_PAUSE: Duration = Duration::from_secs(1);
@@ -60,6 +64,9 @@ async fn show_after_start(history: &History, reader: &Reader, live: &Live, forge
             restored.unwrap_or_else(
                 |error| tracing::warn!(%error, "figures of scripts may be missing"),
             );
+            if let Err(error) = restore_lists(reader, live).await {
+                tracing::warn!(%error, "lists may be missing until their hosts send them again");
+            }
         }
         if is_last {
             return;
@@ -109,7 +116,7 @@ async fn restore(
     // Some may be shown since the last call, when history had not read yet that they were removed.
     for (host, until_ms) in reader.read(read::removed).await? {
         if let Ok(host) = HostName::new(&host) {
-            live.remove(&host, until_ms);
+            live.remove(&host, None, until_ms);
         }
     }
     let mut after = 0;
@@ -163,6 +170,24 @@ async fn restore_figures(
                 restore_without_tracker(live, &host, &figure);
             }
             live.restore_figure(&host, figure);
+        }
+    }
+}
+
+/// Shows the last lists, which may come only once a day.
+async fn restore_lists(reader: &Reader, live: &Live) -> Result<(), ReadError> {
+    let since_ms = now_ms().saturating_sub(UNKNOWN_LIST_KEPT_MS);
+    let mut after = 0;
+    loop {
+        let read =
+            move |connection: &_| read::lists(connection, after, since_ms, LISTED_HOSTS_READ);
+        let page = reader.read(read).await?;
+        let Some(last) = page.last() else { return Ok(()) };
+        after = last.host_id;
+        for LatestList { host, timestamp_ms, list, .. } in page {
+            if let (Ok(host), Some(list)) = (HostName::new(&host), list) {
+                live.restore_list(&host, list, timestamp_ms);
+            }
         }
     }
 }

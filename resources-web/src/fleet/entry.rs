@@ -4,14 +4,18 @@ use bytes::Bytes;
 use resources_core::contract::{Analysis, Coverage, Level};
 
 use super::clock::ClockOffset;
+use super::current::Current;
 use super::facts::Facts;
 use super::figures::figures;
 use super::host::{Age, Host};
 use super::latest_figures::LatestFigures;
+use super::lists::Lists;
 use super::points::Points;
 use super::recent::{Recent, Sample};
 use super::{Applied, Insertion, ReceiveTime, RecentSamples};
-use crate::protocol::{Changes, Detail, Figures, Info, LatestFigure, RawAnalysis, Row, Series};
+use crate::protocol::{
+    Changes, Detail, Figures, Info, ItemCounts, LatestFigure, RawAnalysis, Row, Series,
+};
 
 /// The start time of a host is sent again when it moves by more than this: uptimes are in whole
 /// seconds, and clocks are corrected now and then.
@@ -40,6 +44,9 @@ pub(super) struct Entry {
     booted_ms: Option<u64>,
     causes: Vec<Box<str>>,
     dropped_samples: u64,
+    items: ItemCounts,
+    /// Whether its newest sample has failed services.
+    pub(super) has_failed_services: bool,
     /// Whether the fleet lists it among the changed hosts.
     is_changed: bool,
     is_info_due: bool,
@@ -65,6 +72,8 @@ impl Entry {
             booted_ms: None,
             causes: Vec::new(),
             dropped_samples: 0,
+            items: ItemCounts::default(),
+            has_failed_services: false,
             is_changed: false,
             is_info_due: true,
             is_row_due: true,
@@ -78,9 +87,23 @@ impl Entry {
         &self.latest
     }
 
-    /// The newest analysis as it arrived.
-    pub(super) const fn body(&self) -> &Bytes {
-        &self.body
+    /// All that it has now.
+    pub(super) fn current(&self, lists: &Lists) -> Current {
+        let Host { ref host, received_ms, level, timestamp_ms, shared_load, .. } = self.latest;
+        let named = self.facts.system.as_ref().and_then(|system| system.cores);
+        let cores = named.map(|cores| cores.try_into().unwrap_or(u16::MAX));
+        Current {
+            host: host.clone(),
+            revision: self.revision,
+            received_ms,
+            level,
+            is_silent: lists.is_silent(host.as_str()),
+            lists: lists.of(host.as_str()).cloned().collect(),
+            body: self.body.clone(),
+            cores: if shared_load { Some(0) } else { cores },
+            processes: self.facts.processes.clone(),
+            figures: self.script_figures.shown(timestamp_ms).unwrap_or_default(),
+        }
     }
 
     /// Whether its newest sample was taken after `time_ms`. A clock that is ahead does not make it
@@ -186,6 +209,12 @@ impl Entry {
         self.revision = revision;
     }
 
+    /// Notes a change of its lists.
+    pub(super) fn set_items(&mut self, items: ItemCounts, revision: u64) {
+        self.is_info_due |= std::mem::replace(&mut self.items, items) != items;
+        self.revision = revision;
+    }
+
     fn count_dropped(&mut self, analysis: &Analysis) {
         if let Some(dropped) = analysis.dropped.filter(|dropped| *dropped > 0) {
             self.dropped_samples = self.dropped_samples.saturating_add(dropped);
@@ -261,7 +290,7 @@ impl Entry {
             late_samples: self.latest.late.count(),
             late_ms: self.latest.late.last_ms(),
             dropped_samples: (self.dropped_samples > 0).then_some(self.dropped_samples),
-            items: None,
+            items: Some(self.items).filter(|items| *items != ItemCounts::default()),
         }
     }
 

@@ -1,6 +1,9 @@
 //! The figures of an analysis as rows have them.
 
+use std::sync::LazyLock;
+
 use resources_core::contract::Analysis;
+use resources_core::metric::{Family, Sample};
 
 use super::levels::{cpu_level, host_level};
 use crate::protocol::{Field, Figures};
@@ -11,40 +14,62 @@ const LARGEST: f64 = 9_007_199_254_740_991.0;
 /// The units of a fine field in one unit of its metric.
 const MILLION: f64 = 1e6;
 
+/// The families that a row has, apart from the CPU.
+static FAMILIES: LazyLock<[&Family; 7]> = LazyLock::new(|| {
+    let names = [
+        "memory",
+        "swap",
+        "disk:*",
+        "load_1m",
+        "temperature",
+        "network:*:received",
+        "network:*:transmitted",
+    ];
+    names.map(|name| Family::of(name).expect("a released metric").0)
+});
+
 /// The figures of `analysis`, received at `received_ms`.
 pub(super) fn figures(analysis: &Analysis, received_ms: u64) -> Figures {
     let mut figures = Figures::new(analysis.timestamp_ms, received_ms);
     figures.set(Field::Level, host_level(analysis).map(|level| level as i64));
     figures.set(Field::CpuLevel, cpu_level(analysis).map(|level| level as i64));
-    let [mut memory, mut swap, mut disk] = [f64::NAN; 3];
     for resource in &analysis.resources {
-        let (usage, level) = match &*resource.name {
-            "memory" => (&mut memory, Field::MemoryLevel),
-            "swap" => (&mut swap, Field::SwapLevel),
-            name if name.starts_with("disk:") => (&mut disk, Field::DiskLevel),
+        let level = match &*resource.name {
+            "memory" => Field::MemoryLevel,
+            "swap" => Field::SwapLevel,
+            name if name.starts_with("disk:") => Field::DiskLevel,
             _ => continue,
         };
-        // Of several disks the fullest counts, and the highest level.
-        *usage = usage.max(resource.percentage);
+        // Of several disks the highest level counts.
         figures.set(level, figures.get(level).max(Some(resource.level as i64)));
     }
-    let (mut received, mut sent) = (f64::NAN, f64::NAN);
-    if !analysis.networks.is_empty() {
-        let networks = || analysis.networks.iter().filter(|network| !network.duplicate);
-        received = networks().map(|network| network.received_bytes_per_second).sum();
-        sent = networks().map(|network| network.transmitted_bytes_per_second).sum();
-    }
-    let load = analysis.load_average.map_or(f64::NAN, |load| load[0]);
-    let hottest = analysis.temperatures.iter().map(|one| one.celsius).fold(f64::NAN, f64::max);
+    let sample = Sample::from(analysis);
+    let [memory, swap, disk, load, temperature, received, sent] = *FAMILIES;
+    let highest = |family| {
+        let mut highest = f64::NAN;
+        sample.each_of(family, |metric| highest = highest.max(metric.value));
+        highest
+    };
+    // A row has a usage only together with its level.
+    let usage = |family, level| figures.get(level).map_or(f64::NAN, |_| highest(family));
+    let (memory, swap) = (usage(memory, Field::MemoryLevel), usage(swap, Field::SwapLevel));
+    let disk = usage(disk, Field::DiskLevel);
+    let total = |family| {
+        let mut total = None;
+        sample.each_of(family, |metric| {
+            *total.get_or_insert(0.0) += if metric.is_duplicate { 0.0 } else { metric.value };
+        });
+        total.unwrap_or(f64::NAN)
+    };
     for (value, units, field, fine_field) in [
         (analysis.cpu_percentage, 10.0, Field::Cpu, Field::FineCpu),
         (memory, 10.0, Field::Memory, Field::FineMemory),
         (swap, 10.0, Field::Swap, Field::FineSwap),
         (disk, 10.0, Field::Disk, Field::FineDisk),
-        (load, 100.0, Field::Load, Field::FineLoad),
-        (received, 1.0, Field::ReceivedBytesPerSecond, Field::FineReceived),
-        (sent, 1.0, Field::TransmittedBytesPerSecond, Field::FineTransmitted),
-        (hottest, 1.0, Field::Temperature, Field::FineTemperature),
+        (highest(load), 100.0, Field::Load, Field::FineLoad),
+        (total(received), 1.0, Field::ReceivedBytesPerSecond, Field::FineReceived),
+        (total(sent), 1.0, Field::TransmittedBytesPerSecond, Field::FineTransmitted),
+        (highest(temperature), 1.0, Field::Temperature, Field::FineTemperature),
     ] {
         if !value.is_nan() {
             figures.set(field, Some(rounded(value * units)));

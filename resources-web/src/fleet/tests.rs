@@ -1,5 +1,6 @@
 mod coverage;
 mod late;
+mod lists;
 mod membership;
 mod order;
 mod properties;

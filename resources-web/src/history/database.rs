@@ -20,6 +20,7 @@ pub(crate) const FORMAT: &Format = &Format {
         include_str!("version_4.sql"),
         include_str!("version_5.sql"),
         include_str!("version_6.sql"),
+        include_str!("version_7.sql"),
     ],
     // A batch adds a row to every series, and so writes a page of each. With small pages the disk
     // does not write far more than was added.
@@ -29,6 +30,10 @@ pub(crate) const FORMAT: &Format = &Format {
     // Large, so that a page that several batches changed is written back once.
     log_bytes: 64 << 20,
 };
+
+/// The tables whose rows are deleted with their host, apart from buckets and runs.
+pub(super) const TABLES_OF_HOST: [&str; 7] =
+    ["latest", "facts", "processes", "figure", "list", "series", "skipped"];
 
 /// Reads the position that `table` holds.
 pub(crate) fn read_position(

@@ -8,20 +8,23 @@ mod overview;
 mod plan;
 mod processes;
 mod runs;
+mod series;
 mod tables;
 mod usual;
 
 use rusqlite::{Connection, OptionalExtension as _, params};
 
 use super::tier::Tier;
+use crate::protocol::StoredSeries;
 
 pub(crate) use columns::{Cell, Series, from_hundredths};
 pub(crate) use export::{Exporter, Hosts, Row, Wanted};
-pub(crate) use latest::{Latest, figures, latest, latest_of, removed};
+pub(crate) use latest::{Latest, LatestList, figures, latest, latest_of, lists, removed};
 pub(crate) use overview::Overview;
 pub(crate) use plan::{Grid, Plan, Range, Recent, Source, tier_name};
 pub(crate) use processes::{Busiest, busiest};
 pub(crate) use runs::Runs;
+pub(crate) use series::series_of_host;
 pub(crate) use usual::{Band, usual};
 
 /// The id of a host; `None` when it is not in history.
@@ -54,6 +57,18 @@ pub(crate) fn series(
         let mut series = Series::empty(resource, grid.columns);
         if let Some(resource_id) = resource_id(connection, resource)? {
             let (from_s, to_s) = (grid.start_ms / 1000, grid.end_ms() / 1000);
+            let StoredSeries { unit, every_ms, .. } =
+                series::describe(connection, (host_id, resource_id), resource)?;
+            (series.unit, series.every_ms) = (unit, every_ms);
+            if let Some(every_ms) = every_ms {
+                let since_s = tier.bucket_s(grid.start_ms.saturating_sub(3 * every_ms) / 1000);
+                series.previous = connection
+                    .prepare_cached(&tables::last(tier))?
+                    .query_row(params![host_id, resource_id, since_s, from_s], |row| {
+                        Ok((row.get::<_, u64>(0)? * 1000, cell(row)?.average()))
+                    })
+                    .optional()?;
+            }
             let mut rows = statement.query(params![host_id, resource_id, from_s, to_s])?;
             while let Some(row) = rows.next()? {
                 let bucket_s: u64 = row.get(0)?;

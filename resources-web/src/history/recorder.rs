@@ -2,6 +2,7 @@
 
 mod host;
 mod removal;
+mod series;
 mod write;
 
 use std::borrow::Cow;
@@ -10,26 +11,25 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use resources_core::bus::Position;
-use resources_core::contract::{Analysis, Kind, Removal};
+use resources_core::contract::{Analysis, Kind, List, Removal};
 use resources_store::{Database, Location, OpenError, SteadyClock, begin_write};
 use rusqlite::Connection;
 
 use super::database::{FORMAT, read_clock, read_position, write_clock, write_position};
 use super::retention::{Sweep, delete_old_rows};
 use super::room::{Need, Room};
-use super::series::each_series;
+use super::series::each_value;
 use super::tier::Retention;
-use host::{Host, SeriesNames};
+use crate::protocol::SkipReason;
+use host::Host;
 pub(crate) use removal::current_name;
 use removal::removed_ms;
+use series::SeriesNames;
 
 /// A sample may be this far ahead of our clock, in milliseconds. Beyond that its clock is wrong.
 const MAX_AHEAD_MS: u64 = 24 * 3_600 * 1_000;
 
-/// Longest name of a series, in bytes.
-const MAX_SERIES_NAME_BYTES: usize = 1_024;
-
-/// Buckets after which a batch is full. Lists of processes count by their size.
+/// Buckets after which a batch is full. Lists count by their size.
 const MAX_BUCKETS: usize = 250_000;
 
 /// About what a bucket takes in memory.
@@ -54,7 +54,7 @@ pub struct Limits {
 /// Writes history. Analyses are in the database once [`commit`](Self::commit) returned. A recorder
 /// that is dropped before that leaves no trace of the batch, nor of its position in the stream.
 ///
-/// Memory is bounded: by the hosts and their at most 256 series each, a batch by its buckets,
+/// Memory is bounded: by the hosts and their limited series, a batch by its buckets,
 /// runs by their ranges.
 #[derive(Debug)]
 pub struct Recorder {
@@ -106,6 +106,8 @@ pub struct Counts {
     pub closed_gaps: u64,
     /// Values skipped because their host has too many series.
     pub skipped_series: u64,
+    /// Values skipped because they are beyond what history can store.
+    pub too_large_values: u64,
 }
 
 impl Recorder {
@@ -283,25 +285,32 @@ impl Recorder {
             };
             self.counts.closed_gaps += closed;
         }
-        let time_s = analysis.timestamp_ms / 1_000;
         self.batch.newest_ms = self.batch.newest_ms.max(Some(analysis.timestamp_ms.min(now_ms)));
-        host.begin_sample();
+        host.in_batch = true;
+        host.series.begin_sample(analysis.timestamp_ms);
         self.batch.buckets += host.busiest.note(analysis).div_ceil(BUCKET_BYTES);
         host.figures.update(analysis);
         // One with a former name in it is of no use after a restart.
         if name == sent_as {
             host.note_latest(analysis, body);
         }
-        each_series(analysis, &mut self.name, |series, value| {
-            if series.len() > MAX_SERIES_NAME_BYTES {
-                self.counts.skipped_series += 1;
-                return;
-            }
-            match host.add(series, &mut self.series_names, time_s, value, now_ms) {
-                Some(began_bucket) => self.batch.buckets += usize::from(began_bucket),
-                None => self.counts.skipped_series += 1,
+        let lists = List::all_of_body(body);
+        each_value(analysis, &lists, &mut self.name, |value| {
+            match host.series.add(value, &mut self.series_names, now_ms) {
+                Ok(began_bucket) => self.batch.buckets += usize::from(began_bucket),
+                Err(reason) => {
+                    host.note_skipped(reason, value.name, analysis.timestamp_ms);
+                    match reason {
+                        SkipReason::NoRoom => self.counts.skipped_series += 1,
+                        SkipReason::TooLarge => self.counts.too_large_values += 1,
+                    }
+                }
             }
         });
+        if !lists.is_empty() {
+            self.batch.buckets += body.len().div_ceil(BUCKET_BYTES);
+            host.note_lists(lists, analysis.timestamp_ms);
+        }
         Ok(())
     }
 
@@ -337,10 +346,12 @@ impl Recorder {
         write::rollups(&transaction, &self.hosts, &self.limits.retention, by_ms)?;
         write::processes(&transaction, &self.hosts, &self.limits.retention, by_ms)?;
         write::runs(&transaction, &self.hosts, now_ms)?;
+        write::descriptions(&transaction, &self.hosts, now_ms)?;
         write_clock(&transaction, self.clock)?;
         // For the next process, which has nothing of a database in memory.
         if !self.database.is_in_memory() {
             write::latest(&transaction, &self.hosts, now_ms)?;
+            write::lists(&transaction, &self.hosts, now_ms)?;
         }
         if let Some(position) = position {
             write_position(&transaction, "position", position)?;

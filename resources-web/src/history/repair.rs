@@ -78,6 +78,8 @@ fn content(table: &str) -> Option<&'static str> {
         "silence" => Some("silences"),
         "processes" => Some("lists of the busiest processes"),
         "latest" | "facts" | "figure" => Some("last samples, by which silent hosts are shown"),
+        "list" => Some("last lists, which are shown until the next ones arrive"),
+        "series" => Some("units of figures and lists; those that are still sent come again"),
         "run" | "taken" => {
             Some("records of which samples arrived; those that arrive again count twice")
         }

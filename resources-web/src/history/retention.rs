@@ -5,6 +5,7 @@ use std::time::Duration;
 use resources_store::{begin_write, is_damage};
 use rusqlite::{Connection, OptionalExtension as _, Transaction};
 
+use super::database::TABLES_OF_HOST;
 use super::tier::{Retention, Tier};
 
 /// Most rows a step deletes.
@@ -288,18 +289,13 @@ fn hosts(
             AND NOT EXISTS (SELECT 1 FROM rollup_10s WHERE host_id = ?1)
             AND NOT EXISTS (SELECT 1 FROM run WHERE host_id = ?1)",
     )?;
-    let mut delete_latest = transaction.prepare_cached("DELETE FROM latest WHERE host_id = ?1")?;
-    let mut delete_figures = transaction.prepare_cached("DELETE FROM figure WHERE host_id = ?1")?;
-    let mut delete_facts = transaction.prepare_cached("DELETE FROM facts WHERE host_id = ?1")?;
-    let mut delete_processes =
-        transaction.prepare_cached("DELETE FROM processes WHERE host_id = ?1")?;
+    let delete_from =
+        |table, id| transaction.execute(&format!("DELETE FROM {table} WHERE host_id = ?1"), [id]);
     let delete = |id| match delete.execute([id])? {
         0 => Ok(0),
-        host => Ok(host
-            + delete_latest.execute([id])?
-            + delete_figures.execute([id])?
-            + delete_facts.execute([id])?
-            + delete_processes.execute([id])?),
+        host => {
+            TABLES_OF_HOST.iter().try_fold(host, |rows, table| Ok(rows + delete_from(table, id)?))
+        }
     };
     let last = walk(transaction, "host", MAX_LOOKS, after, delete, deleted)?;
     Ok(last.map_or(Stage::Resources(i64::MIN), Stage::Hosts))
@@ -321,7 +317,14 @@ fn resources(
                 OR EXISTS (SELECT 1 FROM rollup_10s WHERE host_id = host.id AND resource_id = ?1)
         )",
     )?;
-    let delete = |id| delete.execute([id]);
+    // Its id will be given to another name.
+    let mut delete_units = transaction.prepare_cached(
+        "DELETE FROM series WHERE host_id IN (SELECT id FROM host) AND resource_id = ?1",
+    )?;
+    let delete = |id| match delete.execute([id])? {
+        0 => Ok(0),
+        resource => Ok(resource + delete_units.execute([id])?),
+    };
     let last = walk(transaction, "resource", MAX_RESOURCE_LOOKS, after, delete, deleted)?;
     let pause_ms = u64::try_from(PAUSE.as_millis()).unwrap_or(u64::MAX);
     Ok(last.map_or(Stage::Paused(now_ms.saturating_add(pause_ms)), Stage::Resources))

@@ -2,11 +2,9 @@
 
 use super::tier::Tier;
 
-/// Largest value, in hundredths: 10 TB per second. Larger ones are stored as this.
-const MAX_VALUE: i64 = 1_000_000_000_000_000;
-
-/// Largest total: the sum of two never overflows, here or in the database.
-pub(super) const MAX_TOTAL: i64 = 1 << 61;
+/// Largest total: the sum of two never overflows, here or in the database. It holds an hour of
+/// the largest value at one sample a second.
+pub(super) const MAX_TOTAL: i64 = i64::MAX / 2;
 
 /// One bucket of one series. Values are hundredths of the series' unit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -38,7 +36,7 @@ impl Rollup {
 pub(super) fn hundredths(value: f64) -> i64 {
     #[expect(clippy::cast_possible_truncation, reason = "a cast of a float saturates")]
     let rounded = (value * 100.0).round() as i64;
-    rounded.clamp(-MAX_VALUE, MAX_VALUE)
+    rounded
 }
 
 /// Buckets of one series at the finest tier, from which the coarser tiers follow.
@@ -104,14 +102,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn values_are_hundredths_rounded_and_bounded() {
+    fn values_are_rounded_to_hundredths() {
         for (value, stored) in [
             (37.5, 3_750),
             (0.004, 0),
             (0.005, 1),
             (-12.345, -1_235),
             (100.0, 10_000),
-            (1e300, MAX_VALUE),
+            (1e13, 1_000_000_000_000_000),
         ] {
             assert_eq!(Rollup::of(value).total, stored, "{value}");
         }

@@ -1,81 +1,94 @@
-//! The series of an analysis, with their names in history. Pure.
+//! Which metrics of a sample history stores, and in which order they get its room. Pure.
 
 use std::fmt::Write as _;
 
-use resources_core::contract::{Analysis, BlockDevice, Network};
+use resources_core::contract::{Analysis, Column, List, Network};
+use resources_core::metric::{Family, Metric, Sample};
 
-/// Calls `each` with every series of `analysis`: its name, as in the table `resource`, and its
-/// value. `name` is a buffer to reuse.
-pub(super) fn each_series(analysis: &Analysis, name: &mut String, mut each: impl FnMut(&str, f64)) {
-    for resource in &analysis.resources {
-        each(&resource.name, resource.percentage);
-    }
-    // An analysis without a list of resources still has the figure of its CPU.
-    let is_listed = analysis.resources.iter().any(|resource| &*resource.name == "cpu");
-    if !is_listed && !analysis.cpu_percentage.is_nan() {
-        each("cpu", analysis.cpu_percentage);
-    }
-    if let Some([load_1m, ..]) = analysis.load_average {
-        each("load_1m", load_1m);
-    }
-    if let Some(modes) = analysis.cpu_modes_percentage {
-        each("cpu_user", modes.user);
-        each("cpu_system", modes.system);
-        each("cpu_iowait", modes.iowait);
-        each("cpu_steal", modes.steal);
-    }
-    if let Some(memory) = analysis.memory {
-        memory.cached_percentage().into_iter().for_each(|cached| each("memory_cached", cached));
-        memory.free_percentage().into_iter().for_each(|free| each("memory_free", free));
-    }
-    if !analysis.block_devices.is_empty() {
-        let sum = |rate: fn(&BlockDevice) -> f64| analysis.block_devices.iter().map(rate).sum();
-        each("disk_reads", sum(|device| device.reads_per_second));
-        each("disk_writes", sum(|device| device.writes_per_second));
-        each("disk_read_bytes", sum(|device| device.read_bytes_per_second));
-        each("disk_written_bytes", sum(|device| device.written_bytes_per_second));
-    }
-    let mut named = |parts: std::fmt::Arguments<'_>, value| {
-        name.clear();
-        // Writing to a string does not fail.
-        if name.write_fmt(parts).is_ok() {
-            each(name, value);
-        }
+/// The family of the figures of scripts, which bring units of their own.
+const FIGURE: &str = "figure";
+
+/// The family of failed services. They come and go as items do, so they share the room of lists.
+const FAILED: &str = "failed";
+
+/// One value of one series.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Value<'a> {
+    /// As in the table `resource`.
+    pub(super) name: &'a str,
+    pub(super) value: f64,
+    /// Its unit, unless its family has it.
+    pub(super) unit: Option<&'a str>,
+    /// The period of its list.
+    pub(super) every_ms: Option<u64>,
+    /// Whether it takes the room of lists.
+    pub(super) is_listed: bool,
+}
+
+/// Calls `each` with every value to store, those that matter most first. `name` is a buffer to reuse.
+pub(super) fn each_value(
+    analysis: &Analysis,
+    lists: &[List],
+    name: &mut String,
+    mut each: impl FnMut(Value<'_>),
+) {
+    let mut store = |metric: Metric<'_>, every_ms: Option<u64>| {
+        let name = if metric.name.item.is_none() {
+            metric.name.kind
+        } else {
+            name.clear();
+            // Writing to a string does not fail.
+            let Ok(()) = write!(name, "{}", metric.name) else { return };
+            name.as_str()
+        };
+        let family = metric.family.map(|family| family.kind);
+        let unit = family.is_none_or(|kind| kind == FIGURE).then_some(metric.unit);
+        let is_listed = every_ms.is_some() || family == Some(FAILED);
+        each(Value { name, value: metric.value, unit, every_ms, is_listed });
     };
-    for disk in &analysis.disks {
-        if let Some(inodes) = &disk.inodes {
-            named(format_args!("inodes:{}", disk.mount_point), inodes.percentage());
+    // Last, as there may be hundreds.
+    let mut traffic = Vec::new();
+    Sample::from(analysis).each_metric(|metric| match metric.family {
+        _ if !metric.has_history() => {}
+        Some(family) if family.kind == "network" => traffic.push((traffic.len(), metric)),
+        _ => store(metric, None),
+    });
+    busiest_first(&mut traffic, &analysis.networks);
+    traffic.into_iter().for_each(|(_, metric)| store(metric, None));
+    // States first, so that every item of a long list has its availability.
+    for wants_states in [true, false] {
+        for (list, item) in
+            lists.iter().flat_map(|list| list.items.iter().map(move |it| (list, it)))
+        {
+            list.each_metric_of(item, |metric| {
+                if (metric.name.column == Some(Column::STATE)) == wants_states {
+                    store(metric, Some(list.every_ms));
+                }
+            });
         }
-    }
-    for device in &analysis.block_devices {
-        named(format_args!("busy:{}", device.name), device.busy_percentage);
-    }
-    for temperature in &analysis.temperatures {
-        named(format_args!("temperature:{}", temperature.label), temperature.celsius);
-    }
-    for figure in &analysis.figures {
-        named(format_args!("figure:{}", figure.name), figure.value);
-    }
-    // Last, as there may be hundreds, and history has room for a limited number of series.
-    for network in busiest_first(&analysis.networks) {
-        let interface = &network.interface;
-        named(format_args!("network:{interface}:received"), network.received_bytes_per_second);
-        named(
-            format_args!("network:{interface}:transmitted"),
-            network.transmitted_bytes_per_second,
-        );
     }
 }
 
-/// Those with most traffic first; of others those with short names, as generated names are long.
-fn busiest_first(networks: &[Network]) -> Vec<&Network> {
+/// Sorts the numbered metrics of `networks`, of which the walk yields one direction after the other.
+/// Most traffic comes first; then short names, as generated names are long.
+fn busiest_first(metrics: &mut [(usize, Metric<'_>)], networks: &[Network]) {
     let traffic = |one: &Network| one.received_bytes_per_second + one.transmitted_bytes_per_second;
-    let mut sorted: Vec<&Network> = networks.iter().collect();
-    sorted.sort_by(|a, b| {
-        let by_traffic = traffic(b).total_cmp(&traffic(a));
-        by_traffic.then(a.interface.len().cmp(&b.interface.len()))
+    metrics.sort_by(|(a, _), (b, _)| {
+        let (a, b) = (a % networks.len(), b % networks.len());
+        let by_traffic = traffic(&networks[b]).total_cmp(&traffic(&networks[a]));
+        by_traffic.then((networks[a].interface.len(), a).cmp(&(networks[b].interface.len(), b)))
     });
-    sorted
+}
+
+/// Whether the stored series `name` takes the room of lists.
+pub(super) fn is_listed(name: &str) -> bool {
+    Family::of(name)
+        .map_or_else(|| name.matches(':').count() > 1, |(family, _)| family.kind == FAILED)
+}
+
+/// The unit of the series `name`, if it is the same on every host.
+pub(super) fn unit_of_family(name: &str) -> Option<&'static str> {
+    Family::of(name).filter(|(family, _)| family.kind != FIGURE).map(|(family, _)| family.unit)
 }
 
 #[cfg(test)]
@@ -85,7 +98,8 @@ mod tests {
     fn series(body: &str) -> Vec<(String, f64)> {
         let analysis = Analysis::decode("a.analysis", body.as_bytes()).unwrap();
         let mut all = Vec::new();
-        each_series(&analysis, &mut String::new(), |name, value| {
+        let lists = List::all_of_body(body.as_bytes());
+        each_value(&analysis, &lists, &mut String::new(), |Value { name, value, .. }| {
             all.push((name.to_owned(), value));
         });
         all
@@ -115,6 +129,7 @@ mod tests {
         );
         let expected = [
             ("cpu", 40.0),
+            ("memory", 50.0),
             ("disk:/var", 80.5),
             ("load_1m", 1.5),
             ("cpu_user", 30.0),
@@ -154,8 +169,16 @@ mod tests {
             duplicate: false,
         };
         let networks = [network("cali1a2b3c", 0.0), network("eth1", 0.0), network("wlan0", 9.0)];
-        let names = busiest_first(&networks).into_iter().map(|one| &*one.interface);
-        assert_eq!(names.collect::<Vec<_>>(), ["wlan0", "eth1", "cali1a2b3c"]);
+        let body = serde_json::json!({
+            "host": "a", "timestamp_ms": 1, "cpu_result": "LOW", "level": "LOW", "networks": networks,
+            "resources": [{"name": "gpu", "percentage": 1, "level": "LOW"}],
+        });
+        let names: Vec<_> = series(&body.to_string()).into_iter().map(|(name, _)| name).collect();
+        assert_eq!(
+            names.join(" ").replace("network:", ""),
+            "gpu wlan0:received wlan0:transmitted eth1:received eth1:transmitted \
+             cali1a2b3c:received cali1a2b3c:transmitted"
+        );
     }
 
     #[test]

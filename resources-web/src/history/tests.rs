@@ -4,6 +4,7 @@ mod broker;
 mod files;
 mod lagging;
 mod latest;
+mod lists;
 mod processes;
 mod removal;
 mod retention;

@@ -57,6 +57,15 @@ static SKIPPED: LazyLock<[Counter; 3]> = LazyLock::new(|| {
     )
 });
 
+static SKIPPED_VALUES: LazyLock<[Counter; 2]> = LazyLock::new(|| {
+    metrics::counters(
+        "resources_history_left_out_values_total",
+        "Single values of samples that are not in history, by cause; counted once a minute",
+        "cause",
+        ["no_room_for_series", "too_large"],
+    )
+});
+
 /// Rolls up analyses and writes them in batches.
 pub(super) struct Writer {
     recorder: Recorder,
@@ -85,6 +94,7 @@ impl Writer {
     ) -> Self {
         // Registered before there is anything to count.
         LazyLock::force(&SKIPPED);
+        LazyLock::force(&SKIPPED_VALUES);
         Self {
             recorder,
             state,
@@ -248,9 +258,18 @@ impl Writer {
     }
 
     fn log_summary(&mut self) {
-        let Counts { duplicates, impossible_times, skipped_hosts, closed_gaps, skipped_series } =
-            self.recorder.take_counts();
+        let Counts {
+            duplicates,
+            impossible_times,
+            skipped_hosts,
+            closed_gaps,
+            skipped_series,
+            too_large_values,
+        } = self.recorder.take_counts();
         for (counter, count) in SKIPPED.iter().zip([impossible_times, skipped_hosts, closed_gaps]) {
+            counter.inc_by(count);
+        }
+        for (counter, count) in SKIPPED_VALUES.iter().zip([skipped_series, too_large_values]) {
             counter.inc_by(count);
         }
         if duplicates > 0 {
@@ -280,7 +299,15 @@ impl Writer {
         if skipped_series > 0 {
             tracing::warn!(
                 values = skipped_series,
-                "{skipped_series} values are not in history: their hosts have more than 256 series"
+                "{skipped_series} values are not in history: their hosts have more than 256 series, \
+                 or more than 1,024 in lists and 512 in one; the page of each host names them"
+            );
+        }
+        if too_large_values > 0 {
+            tracing::warn!(
+                values = too_large_values,
+                "{too_large_values} values are not in history: they are beyond 10^13; the page of \
+                 each host names them. Send them in a larger unit"
             );
         }
     }

@@ -18,6 +18,8 @@ impl Live {
     pub(crate) fn change_alerts(&self, change: impl FnOnce(&mut Board)) {
         let mut state = self.state();
         change(&mut state.alerts);
+        let State { fleet, alerts, .. } = &mut *state;
+        alerts.changed_hosts().for_each(|host| fleet.set_silent(host, alerts.is_silent(host)));
         let has_changes = state.alerts.has_update();
         let lacks_host = state.alerts.changed_hosts().any(|host| state.lacks(host));
         drop(state);

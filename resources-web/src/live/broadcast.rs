@@ -6,11 +6,12 @@ use std::time::Duration;
 use futures_util::future::OptionFuture;
 use resources_core::service::now_ms;
 use resources_store::SteadyClock;
-use tokio::time::{Instant, MissedTickBehavior, sleep_until};
+use tokio::time::{Instant, MissedTickBehavior, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
 
 use super::message::{ServerMessage, text};
 use super::{Live, State, States};
+use crate::fleet::Fleet;
 use crate::protocol::Message;
 
 /// How often silent hosts are looked for that are to be forgotten.
@@ -33,6 +34,9 @@ impl Live {
         // Set while a batch waits for its time.
         let mut due: Option<Instant> = None;
         loop {
+            let expiry = self
+                .fleet(Fleet::next_list_expiry_ms)
+                .map(|expiry_ms| sleep(Duration::from_millis(expiry_ms.saturating_sub(now_ms()))));
             tokio::select! {
                 () = stop.cancelled() => return,
                 () = self.changed.notified(), if due.is_none() => {
@@ -47,6 +51,10 @@ impl Live {
                     due = None;
                     self.push_batch(now_ms());
                     pushed_at = Some(Instant::now());
+                }
+                Some(()) = OptionFuture::from(expiry) => {
+                    self.state().fleet.expire_lists(now_ms());
+                    self.changed.notify_one();
                 }
                 Ok(()) = link.changed() => self.push(|_, number| {
                     let link = link.borrow_and_update().clone();

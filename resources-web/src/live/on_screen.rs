@@ -77,16 +77,13 @@ impl OnScreen {
         self.pending.is_some().then_some(self.apply_at)
     }
 
-    /// Applies the pending look if it is due.
-    pub(super) fn apply_pending(&mut self) {
-        let now = Instant::now();
-        if self.pending.is_some()
-            && now >= self.apply_at
-            && let Some(look) = self.pending.take()
-        {
-            self.apply(look);
-            self.apply_at = now + APPLY_EVERY;
-        }
+    /// Applies the pending look if it is due, and returns the metrics that it names.
+    pub(super) fn apply_pending(&mut self) -> Option<Vec<Box<str>>> {
+        let mut look = self.pending.take_if(|_| Instant::now() >= self.apply_at)?;
+        let metrics = std::mem::take(&mut look.metrics);
+        self.apply(look);
+        self.apply_at = Instant::now() + APPLY_EVERY;
+        Some(metrics)
     }
 
     fn apply(&mut self, look: Look) {
@@ -142,15 +139,19 @@ impl OnScreen {
 impl ShownHost {
     /// Its state, unless the page has it.
     fn message(&mut self, live: &Live, server_time_ms: u64) -> Option<Utf8Bytes> {
-        let known = live.fleet(|fleet| fleet.detail(&self.name, server_time_ms));
-        let (now, detail) = match known {
+        let revision = live.fleet(|fleet| fleet.revision_of(&self.name));
+        if self.sent == revision.map_or(Sent::Unknown, Sent::Revision) {
+            return None;
+        }
+        let known = if let Sent::Revision(known) = self.sent { Some(known) } else { None };
+        let detail;
+        (self.sent, detail) = match live.detail(&self.name, known, server_time_ms) {
             Some((revision, detail)) => (Sent::Revision(revision), detail),
             None => {
                 let host = self.name.clone();
                 (Sent::Unknown, Detail { server_time_ms, host, ..Detail::default() })
             }
         };
-        let is_new = std::mem::replace(&mut self.sent, now) != now;
-        is_new.then(|| text(&ServerMessage::Detail(detail)))
+        Some(text(&ServerMessage::Detail(detail)))
     }
 }

@@ -14,6 +14,7 @@ use tokio::time::{Instant, MissedTickBehavior, interval_at, sleep_until, timeout
 use tokio_util::sync::CancellationToken;
 
 use super::Live;
+use super::columns::Columns;
 use super::message::{ServerMessage, text};
 use super::on_screen::OnScreen;
 use super::resume::Resume;
@@ -121,6 +122,7 @@ struct Session<'a, S> {
     stop: CancellationToken,
     journal: JournalReader,
     on_screen: OnScreen,
+    columns: Columns,
     sent_at: Instant,
     unanswered_pings: u32,
 }
@@ -136,6 +138,7 @@ where
             live,
             stop,
             on_screen: OnScreen::new(),
+            columns: Columns::default(),
             sent_at: Instant::now(),
             unanswered_pings: 0,
         }
@@ -161,7 +164,9 @@ where
         ping.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut quiet = pin!(sleep_until(self.sent_at + HEARTBEAT_AFTER));
         loop {
-            self.on_screen.apply_pending();
+            if let Some(metrics) = self.on_screen.apply_pending() {
+                self.columns.follow(&self.live, metrics);
+            }
             self.send_details(self.journal.is_at_end()).await?;
             // In random order, so that neither incoming messages nor changes starve the other.
             tokio::select! {
@@ -170,6 +175,7 @@ where
                 frame = self.socket.next() => self.receive(frame)?,
                 _ = ping.tick() => self.ping().await?,
                 Some(()) = OptionFuture::from(self.on_screen.apply_at().map(sleep_until)) => {}
+                Some(text) = self.columns.next() => self.send_text(text).await?,
                 () = &mut quiet => {
                     // A message since the timer was set puts the heartbeat off.
                     if self.sent_at.elapsed() >= HEARTBEAT_AFTER {
@@ -196,6 +202,7 @@ where
         }
         self.journal.skip_to(&snapshot, began_at);
         self.on_screen.reset();
+        self.columns.restart(&self.live);
         self.send_details(true).await
     }
 

@@ -68,7 +68,34 @@ impl Broadcast {
     }
 }
 
+/// A list of containers with these names, states and bytes of memory.
+pub(crate) fn containers(items: &[(&str, &str, u64)]) -> Value {
+    let item = |(name, state, bytes): &_| json!({"name": name, "state": state, "values": [bytes]});
+    json!({
+        "kind": "container", "title": "Containers", "every_ms": 3_600_000,
+        "columns": [{"name": "memory", "unit": "B"}],
+        "items": items.iter().map(item).collect::<Vec<_>>(),
+    })
+}
+
 impl Live {
+    /// Receives an analysis with these further `fields`, and sends the changes.
+    pub(crate) fn receive_now(&self, host: &str, timestamp_ms: u64, fields: Value) {
+        let mut body = serde_json::to_value(analysis(host, timestamp_ms)).unwrap();
+        let Value::Object(fields) = fields else { panic!("no object") };
+        body.as_object_mut().unwrap().extend(fields);
+        let body = Bytes::from(body.to_string());
+        let analysis = Analysis::decode(&format!("{host}.analysis"), &body).unwrap();
+        self.apply(analysis, body, ReceiveTime::at(now_ms()));
+        self.push_changes(now_ms());
+    }
+
+    /// Acts as if the observer called `host` silent.
+    pub(crate) fn silence(&self, host: &str) {
+        self.state().fleet.set_silent(&HostName::new(host).unwrap(), true);
+        self.push_changes(now_ms());
+    }
+
     fn receive(&self, analysis: Analysis, received_ms: u64) {
         let body = serde_json::to_vec(&analysis).unwrap().into();
         self.apply(analysis, body, ReceiveTime::at(received_ms));

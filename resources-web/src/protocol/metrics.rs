@@ -67,7 +67,7 @@ pub struct HostSeries {
     pub host: HostName,
     /// Sorted by name.
     pub series: Vec<StoredSeries>,
-    /// Whether it has further series, which began earlier.
+    /// Whether it has further series, which began later.
     pub truncated: bool,
     /// The values that history last did not store, for each reason.
     pub skipped: Vec<SkippedValues>,

@@ -243,11 +243,11 @@ async fn rows_are_exported_as_csv_and_as_json_lines() {
         time.to_string().replace('T', " ").replace('Z', "")
     });
     let expected = format!(
-        "\u{feff}host,resource,timestamp_ms,minimum,average,maximum,samples,time_utc\r\n\
-         web-1,cpu,{first_ms},1.0,2.0,3.0,4,{first}\r\n\
-         web-1,\"disk:/a,b\",{first_ms},0.05,0.05,0.05,1,{first}\r\n\
-         web-2,cpu,{first_ms},0.0,0.0,0.0,1,{first}\r\n\
-         web-2,cpu,{second_ms},0.0,0.0,0.0,1,{second}\r\n"
+        "\u{feff}host,resource,timestamp_ms,minimum,average,maximum,samples,time_utc,unit\r\n\
+         web-1,cpu,{first_ms},1.0,2.0,3.0,4,{first},%\r\n\
+         web-1,\"disk:/a,b\",{first_ms},0.05,0.05,0.05,1,{first},%\r\n\
+         web-2,cpu,{first_ms},0.0,0.0,0.0,1,{first},%\r\n\
+         web-2,cpu,{second_ms},0.0,0.0,0.0,1,{second},%\r\n"
     );
     assert_eq!(String::from_utf8(csv.whole()).unwrap(), expected);
 
@@ -256,7 +256,7 @@ async fn rows_are_exported_as_csv_and_as_json_lines() {
     assert_eq!(lines.header("content-type"), Some("application/jsonl"));
     let line: Value = serde_json::from_slice(&lines.whole()).unwrap();
     let expected = json!({"host": "web-2", "resource": "cpu", "timestamp_ms": second_ms,
-        "minimum": 0.0, "average": 0.0, "maximum": 0.0, "samples": 1});
+        "minimum": 0.0, "average": 0.0, "maximum": 0.0, "samples": 1, "unit": "%"});
     assert_eq!(line, expected);
     let nothing = dashboard.get("/api/v1/export?tier=1h&resource=cpu&format=jsonl").await;
     assert_eq!((nothing.status, nothing.whole()), (200, Vec::new()));

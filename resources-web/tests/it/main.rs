@@ -11,6 +11,7 @@ mod dashboard;
 mod feed;
 mod figures;
 mod history;
+mod lists;
 mod live;
 mod metrics;
 mod openapi;

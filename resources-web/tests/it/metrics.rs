@@ -58,6 +58,14 @@ async fn the_rules_of_the_api_hold_for_metrics() {
     dashboard.stop().await;
 }
 
+/// The names of the gauges of `host`, without their common beginning.
+async fn names(dashboard: &Dashboard, host: &str) -> String {
+    let mut samples = scrape(dashboard).await.samples;
+    samples.retain(|sample| sample.labels.get("host") == Some(host));
+    let names = samples.iter().map(|sample| sample.metric.trim_start_matches("resources_host_"));
+    names.collect::<Vec<_>>().join(" ")
+}
+
 /// Whether all that is known of `host` is its time, and that it is `silent` or not.
 async fn has_no_values(dashboard: &Dashboard, host: &str, silent: f64) -> bool {
     let mut samples = scrape(dashboard).await.samples;
@@ -91,6 +99,7 @@ async fn a_host_with_only_figures_has_no_level_and_no_cpu() {
     let dashboard = Dashboard::start(&[]).await;
     let body = r#"{"cpu_result":"LOW","figures":[{"name":"queue","value":3}]}"#;
     crate::dashboard::publish_raw(&dashboard.bus, "script.analysis", body).await;
-    eventually("it is there", async || has_no_values(&dashboard, "script", 0.0).await).await;
+    let expected = "figure silent last_seen_timestamp_seconds";
+    eventually("it is there", async || names(&dashboard, "script").await == expected).await;
     dashboard.stop().await;
 }

@@ -34,6 +34,9 @@ struct Line<'a> {
     /// For people, in CSV only.
     #[serde(skip_serializing_if = "Option::is_none")]
     time_utc: Option<String>,
+    /// Empty for a plain number. An unknown one is absent, and in CSV empty.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unit: Option<Cow<'a, str>>,
 }
 
 impl Format {
@@ -67,7 +70,7 @@ impl Format {
     pub(super) const fn head(self) -> &'static [u8] {
         match self {
             Self::Csv => {
-                b"\xef\xbb\xbfhost,resource,timestamp_ms,minimum,average,maximum,samples,time_utc\r\n"
+                b"\xef\xbb\xbfhost,resource,timestamp_ms,minimum,average,maximum,samples,time_utc,unit\r\n"
             }
             Self::JsonLines => b"",
         }
@@ -99,6 +102,7 @@ impl RowWriter {
         let name = |name| if is_csv { as_text(name) } else { Cow::Borrowed(name) };
         let resource =
             if is_csv { escape_direction_marks(row.resource) } else { row.resource.into() };
+        let unit = escape_direction_marks(row.unit.unwrap_or_default());
         let line = Line {
             host: name(row.host),
             resource: name(&resource),
@@ -108,6 +112,7 @@ impl RowWriter {
             maximum: from_hundredths(row.cell.maximum),
             samples: row.cell.samples,
             time_utc: is_csv.then(|| in_table(row.bucket_s)),
+            unit: if is_csv { Some(unit_as_text(&unit)) } else { row.unit.map(Cow::Borrowed) },
         };
         match self {
             Self::Csv(csv) => csv.serialize(line).map_err(io::Error::other),
@@ -165,6 +170,11 @@ fn as_text(name: &str) -> Cow<'_, str> {
     }
 }
 
+/// A unit, likewise. `%` needs no protection, although it has no letter.
+fn unit_as_text(unit: &str) -> Cow<'_, str> {
+    if matches!(unit, "" | "%") { unit.into() } else { as_text(unit) }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -172,7 +182,7 @@ mod tests {
 
     fn written(format: Format, resource: &str) -> String {
         let cell = Cell { minimum: 0, maximum: 10_000, total: 12_345.0, samples: 2 };
-        let row = Row { host: "web-1", resource, bucket_s: 60, cell };
+        let row = Row { host: "web-1", resource, unit: Some("%"), bucket_s: 60, cell };
         let mut rows = format.writer(format.head().to_vec());
         rows.write(&row).unwrap();
         String::from_utf8(rows.into_text().unwrap()).unwrap()
@@ -180,8 +190,8 @@ mod tests {
 
     #[test]
     fn a_row_of_csv_has_the_fields_of_the_first_line() {
-        let expected = "\u{feff}host,resource,timestamp_ms,minimum,average,maximum,samples,time_utc\r\n\
-                        web-1,cpu,60000,0.0,61.73,100.0,2,1970-01-01 00:01:00\r\n";
+        let expected = "\u{feff}host,resource,timestamp_ms,minimum,average,maximum,samples,time_utc,unit\r\n\
+                        web-1,cpu,60000,0.0,61.73,100.0,2,1970-01-01 00:01:00,%\r\n";
         assert_eq!(written(Format::Csv, "cpu"), expected);
     }
 
@@ -199,6 +209,7 @@ mod tests {
             assert_eq!(as_text(resource), resource);
         }
         assert_eq!(as_text("=A1&\"b\""), "=\"=A1&\"\"b\"\"\"", "a resource of another sender");
+        assert_eq!(["%", "B/s", "=1"].map(unit_as_text), ["%", "B/s", "=\"=1\""]);
     }
 
     #[test]
@@ -212,7 +223,7 @@ mod tests {
     #[test]
     fn a_row_of_json_is_one_line() {
         let expected = "{\"host\":\"web-1\",\"resource\":\"cpu\",\"timestamp_ms\":60000,\
-                        \"minimum\":0.0,\"average\":61.73,\"maximum\":100.0,\"samples\":2}\n";
+                        \"minimum\":0.0,\"average\":61.73,\"maximum\":100.0,\"samples\":2,\"unit\":\"%\"}\n";
         assert_eq!(written(Format::JsonLines, "cpu"), expected);
     }
 

@@ -1,6 +1,9 @@
 //! Buckets merged into the columns of a response.
 
+use resources_core::metric::Family;
 use serde::{Serialize, Serializer};
+
+use crate::history::series::unit_of_family;
 
 /// One column of one resource. Values are hundredths.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
@@ -32,10 +35,13 @@ impl Cell {
         }
     }
 
-    /// The mean of all samples, rounded to hundredths; NaN in a gap.
+    /// The mean of all samples, rounded to hundredths; NaN in a gap. It stays between the extremes
+    /// also when the total of a bucket has reached its limit.
     #[expect(clippy::cast_precision_loss, reason = "a count of samples is below 2^53")]
     pub(crate) fn average(&self) -> f64 {
-        (self.total / self.samples as f64).round() / 100.0
+        let mean = (self.total / self.samples as f64).round() / 100.0;
+        let (low, high) = (from_hundredths(self.minimum), from_hundredths(self.maximum));
+        if low <= high { mean.clamp(low, high) } else { mean }
     }
 }
 
@@ -50,12 +56,21 @@ pub(crate) fn from_hundredths(value: i64) -> f64 {
 pub(crate) struct Series {
     pub(crate) resource: Box<str>,
     pub(crate) cells: Vec<Cell>,
+    pub(super) unit: Option<Box<str>>,
+    pub(super) every_ms: Option<u64>,
+    pub(super) previous: Option<(u64, f64)>,
 }
 
 impl Series {
     /// A resource without samples.
     pub(crate) fn empty(resource: &str, columns: usize) -> Self {
-        Self { resource: resource.into(), cells: vec![Cell::default(); columns] }
+        Self {
+            resource: resource.into(),
+            cells: vec![Cell::default(); columns],
+            unit: unit_of_family(resource).map(Into::into),
+            every_ms: None,
+            previous: None,
+        }
     }
 
     /// Merges another source of the same samples. Each column takes the average of the source with
@@ -78,6 +93,18 @@ impl Serialize for Series {
         #[derive(Serialize)]
         struct Columns<'a> {
             resource: &'a str,
+            /// The unit of its newest value; empty for a plain number, absent when it is unknown.
+            #[serde(skip_serializing_if = "Option::is_none")]
+            unit: Option<&'a str>,
+            /// The period of its list. Values less than three periods apart have no gap between them.
+            #[serde(skip_serializing_if = "Option::is_none")]
+            every_ms: Option<u64>,
+            /// Time and average of its last bucket in the three periods before the first column.
+            #[serde(skip_serializing_if = "Option::is_none")]
+            previous: Option<(u64, f64)>,
+            /// `true` for a metric that history never stores.
+            #[serde(skip_serializing_if = "std::ops::Not::not")]
+            live_only: bool,
             minimum: Vec<Option<f64>>,
             average: Vec<Option<f64>>,
             maximum: Vec<Option<f64>>,
@@ -88,6 +115,10 @@ impl Serialize for Series {
         };
         Columns {
             resource: &self.resource,
+            unit: self.unit.as_deref(),
+            every_ms: self.every_ms,
+            previous: self.previous,
+            live_only: Family::of(&self.resource).is_some_and(|(family, _)| !family.has_history),
             minimum: column(|cell| from_hundredths(cell.minimum)),
             average: column(Cell::average),
             maximum: column(|cell| from_hundredths(cell.maximum)),
@@ -107,19 +138,31 @@ mod tests {
     #[test]
     fn a_gap_is_null_and_a_zero_is_zero() {
         let cells = vec![Cell::default(), Cell::one(0), Cell::one(3_750)];
-        let series = Series { resource: "cpu".into(), cells };
+        let series = Series { cells, ..Series::empty("cpu", 0) };
         let expected = json!({
-            "resource": "cpu", "minimum": [null, 0.0, 37.5], "average": [null, 0.0, 37.5],
+            "resource": "cpu", "unit": "%", "minimum": [null, 0.0, 37.5], "average": [null, 0.0, 37.5],
             "maximum": [null, 0.0, 37.5], "samples": [0, 1, 1],
         });
         assert_eq!(serde_json::to_value(&series).unwrap(), expected);
     }
 
     #[test]
+    fn a_metric_without_history_says_so() {
+        let series = serde_json::to_value(Series::empty("disk_free:/", 0)).unwrap();
+        assert_eq!((&series["live_only"], &series["unit"]), (&json!(true), &json!("B")));
+    }
+
+    #[test]
+    fn a_total_at_its_limit_gives_no_average_below_the_minimum() {
+        let cell = Cell { minimum: 900, maximum: 900, total: 1_000.0, samples: 10 };
+        assert_eq!(cell.average().to_string(), "9");
+    }
+
+    #[test]
     fn the_cell_with_more_samples_wins() {
         let mut full = Cell::one(10);
         full.merge(Cell::one(30));
-        let mut series = Series { resource: "cpu".into(), cells: vec![Cell::one(10), full] };
+        let mut series = Series { cells: vec![Cell::one(10), full], ..Series::empty("cpu", 0) };
         series.complete_with(&[full, Cell::one(10)]);
         assert_eq!(series.cells, [full, full]);
     }
@@ -128,7 +171,7 @@ mod tests {
     fn an_extreme_of_either_source_stays() {
         let mut fuller = Cell::one(20);
         fuller.merge(Cell::one(30));
-        let mut series = Series { resource: "cpu".into(), cells: vec![Cell::one(90)] };
+        let mut series = Series { cells: vec![Cell::one(90)], ..Series::empty("cpu", 0) };
         series.complete_with(&[fuller]);
         assert_eq!(series.cells, [Cell { maximum: 90, ..fuller }]);
     }

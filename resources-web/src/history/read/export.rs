@@ -3,6 +3,7 @@
 use rusqlite::{Connection, OptionalExtension as _, params};
 
 use super::plan::Range;
+use super::series::describe;
 use super::{Cell, cell, resource_id, tables};
 use crate::history::tier::Tier;
 
@@ -51,6 +52,8 @@ impl Hosts {
 pub(crate) struct Row<'a> {
     pub(crate) host: &'a str,
     pub(crate) resource: &'a str,
+    /// `None` when it is unknown.
+    pub(crate) unit: Option<&'a str>,
     pub(crate) bucket_s: u64,
     pub(crate) cell: Cell,
 }
@@ -71,6 +74,8 @@ struct Cursor {
     host: Box<str>,
     /// The id and name of the current resource, and the second from which on its rows are missing.
     series: Option<(i64, Box<str>, u64)>,
+    /// Its unit.
+    unit: Option<Box<str>>,
     /// The last resource, when all are exported.
     last_resource_id: i64,
     /// Index in `wanted.resources`, when there are any.
@@ -110,8 +115,11 @@ impl Exporter {
             };
             if cursor.series.is_none() {
                 cursor.series = cursor.following_resource(connection, &self.wanted)?;
-                if cursor.series.is_none() {
-                    self.cursor = None;
+                match &cursor.series {
+                    Some((id, name, _)) => {
+                        cursor.unit = describe(connection, (cursor.host_id, *id), name)?.unit;
+                    }
+                    None => self.cursor = None,
                 }
                 continue;
             }
@@ -123,7 +131,7 @@ impl Exporter {
 
 impl Cursor {
     const fn new(host_id: i64, host: Box<str>) -> Self {
-        Self { host_id, host, series: None, last_resource_id: 0, next_resource: 0 }
+        Self { host_id, host, series: None, unit: None, last_resource_id: 0, next_resource: 0 }
     }
 
     fn following_resource(
@@ -168,7 +176,13 @@ impl Cursor {
         let mut count = 0;
         while let Some(row) = rows.next()? {
             let bucket_s: u64 = row.get(0)?;
-            receive(Row { host: &self.host, resource, bucket_s, cell: cell(row)? });
+            receive(Row {
+                host: &self.host,
+                resource,
+                unit: self.unit.as_deref(),
+                bucket_s,
+                cell: cell(row)?,
+            });
             *next_s = bucket_s + 1;
             count += 1;
         }

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use bytes::Bytes;
-use resources_core::contract::HostName;
+use resources_core::contract::{HostName, List};
 use rusqlite::{Connection, OptionalExtension as _, Row, params};
 
 use super::tables;
@@ -69,6 +69,39 @@ pub(crate) fn figures(
     let rows = statement.query_map(params![after, most], |row| {
         let (host_id, host, name, value, unit, timestamp_ms) = row.try_into()?;
         Ok((host_id, host, LatestFigure { name, value, unit, timestamp_ms }))
+    })?;
+    rows.collect()
+}
+
+/// The last list of one kind and host.
+#[derive(Debug)]
+pub(crate) struct LatestList {
+    pub(crate) host_id: i64,
+    pub(crate) host: Box<str>,
+    pub(crate) timestamp_ms: u64,
+    /// `None` when it cannot be read.
+    pub(crate) list: Option<List>,
+}
+
+/// The lists that were not stale before `since_ms`, of the first `most` hosts after the one with the id
+/// `after` that have any. In the order of those ids; of one host those that hold longest come first.
+pub(crate) fn lists(
+    connection: &Connection,
+    after: i64,
+    since_ms: u64,
+    most: usize,
+) -> rusqlite::Result<Vec<LatestList>> {
+    let mut statement = connection.prepare_cached(
+        "SELECT host_id, name, timestamp_ms, body FROM list JOIN host ON id = host_id
+         WHERE stale_ms >= ?2 AND host_id IN (
+             SELECT DISTINCT host_id FROM list WHERE host_id > ?1 AND stale_ms >= ?2
+             ORDER BY host_id LIMIT ?3)
+         ORDER BY host_id, stale_ms DESC",
+    )?;
+    let rows = statement.query_map(params![after, since_ms, most], |row| {
+        let (host_id, host, timestamp_ms, body): (_, _, _, Vec<u8>) = row.try_into()?;
+        let list = serde_json::from_slice(&body).ok().filter(|list: &List| list.validate().is_ok());
+        Ok(LatestList { host_id, host, timestamp_ms, list })
     })?;
     rows.collect()
 }

@@ -16,6 +16,11 @@ pub(super) fn page(tier: Tier) -> String {
     range(tier) + " ORDER BY bucket_s LIMIT ?5"
 }
 
+/// As [`range`], the last of them.
+pub(super) fn last(tier: Tier) -> String {
+    range(tier) + " ORDER BY bucket_s DESC LIMIT 1"
+}
+
 /// The first resource of a host (1) after another (2).
 pub(super) fn next_resource(tier: Tier) -> String {
     format!(
@@ -33,6 +38,14 @@ pub(super) const NEXT_HOST: &str = "SELECT id, name FROM host WHERE id > ?1 ORDE
 pub(super) const RESOURCE_ID: &str = "SELECT id FROM resource WHERE name = ?1";
 
 pub(super) const RESOURCE_NAME: &str = "SELECT name FROM resource WHERE id = ?1";
+
+/// Unit and period of the series of a host (1) and resource (2).
+pub(super) const DESCRIPTION: &str =
+    "SELECT unit, every_ms FROM series WHERE host_id = ?1 AND resource_id = ?2";
+
+/// The values of a host (1) that were last not stored.
+pub(super) const SKIPPED: &str =
+    "SELECT is_too_large, resource, count, timestamp_ms FROM skipped WHERE host_id = ?1";
 
 /// Runs of a host (1), the one seen last first, at most (2).
 pub(super) const RUNS: &str =

@@ -188,13 +188,15 @@ fn an_overview_has_the_hosts_and_the_position_in_the_stream() {
 fn no_statement_reads_a_table_from_end_to_end() {
     let connection = database();
     let of_tiers = Tier::ALL.iter().flat_map(|tier| {
-        [tables::range, tables::page, tables::next_resource].map(|sql| sql(*tier))
+        [tables::range, tables::page, tables::last, tables::next_resource].map(|sql| sql(*tier))
     });
     let others = [
         tables::HOST_ID,
         tables::NEXT_HOST,
         tables::RESOURCE_ID,
         tables::RESOURCE_NAME,
+        tables::DESCRIPTION,
+        tables::SKIPPED,
         tables::RUNS,
         tables::TAKEN,
         tables::COUNTED,

@@ -1,24 +1,23 @@
 //! One host in memory: its series and runs.
 
-use std::collections::{HashMap, HashSet};
-use std::sync::Arc;
+use std::collections::HashMap;
 
 use bytes::Bytes;
-use resources_core::contract::Analysis;
+use resources_core::contract::{Analysis, List};
 use rusqlite::{Connection, OptionalExtension as _};
 
+use super::series::{SeriesNames, SeriesOfHost};
+use crate::defaults::{MAX_SERIES, MAX_SERIES_NAME_BYTES};
 use crate::fleet::LatestFigures;
 use crate::history::busiest::BusiestOfBatch;
 use crate::history::counted::{Counted, Range};
 use crate::history::read::host_id;
 use crate::history::retention::Deleted;
-use crate::history::rollup::Buckets;
+use crate::history::series::is_listed;
+use crate::protocol::{SkipReason, SkippedValues};
 
-/// Most series of a host at a time.
-const MAX_SERIES: usize = 256;
-
-/// A series without a value for this long may be replaced by another, in milliseconds.
-const SERIES_UNUSED_MS: u64 = 24 * 3_600 * 1_000;
+/// Most kinds of lists that are stored of a host: those that it may have, and as many that ended.
+pub(super) const MAX_KINDS: usize = 2 * List::MOST;
 
 /// A host: its series with the buckets of the batch, and the runs it sent samples of.
 #[derive(Debug, Default)]
@@ -27,8 +26,7 @@ pub(super) struct Host {
     pub(super) id: Option<i64>,
     /// Whether the batch has a sample of it.
     pub(super) in_batch: bool,
-    /// In the order of their names. A hash table would take twice the memory.
-    pub(super) series: Vec<Series>,
+    pub(super) series: SeriesOfHost,
     pub(super) runs: HashMap<Box<str>, Run>,
     /// Its busiest processes in the batch.
     pub(super) busiest: BusiestOfBatch,
@@ -40,38 +38,10 @@ pub(super) struct Host {
     pub(super) figures: LatestFigures,
     /// Samples until then are not of this host, but of one that had its name and was removed.
     pub(super) removed_ms: Option<u64>,
-    /// Counts samples, to notice a series that one sample names twice.
-    pub(super) sample: u64,
-}
-
-#[derive(Debug, Default)]
-pub(super) struct Series {
-    pub(super) name: Arc<str>,
-    /// Its row in the table `resource`; `None` until there is one.
-    pub(super) id: Option<i64>,
-    pub(super) buckets: Buckets,
-    /// The last sample with a value of it, and when that arrived.
-    pub(super) sample: u64,
-    seen_ms: u64,
-}
-
-/// The names of series, each once: most hosts have the same.
-#[derive(Debug, Default)]
-pub(super) struct SeriesNames(HashSet<Arc<str>>);
-
-impl SeriesNames {
-    fn get(&mut self, name: &str) -> Arc<str> {
-        self.0.get(name).cloned().unwrap_or_else(|| {
-            let name = Arc::<str>::from(name);
-            self.0.insert(Arc::clone(&name));
-            name
-        })
-    }
-
-    /// Drops the names that no host has.
-    pub(super) fn drop_unused(&mut self) {
-        self.0.retain(|name| Arc::strong_count(name) > 1);
-    }
+    /// The newest list of each kind in the batch, with the time of its sample.
+    pub(super) lists: Vec<(u64, List)>,
+    /// The last values of the batch that were not stored, for each reason.
+    pub(super) skipped: Vec<SkippedValues>,
 }
 
 #[derive(Debug, Default)]
@@ -102,19 +72,13 @@ impl Host {
                          WHERE host_id = ?1 AND resource_id > known.id)
                  FROM known WHERE known.id IS NOT NULL
              )
-             SELECT name, id FROM known JOIN resource USING (id) LIMIT ?2",
+             SELECT name, id FROM known JOIN resource USING (id)",
         )?;
-        let series = known.query_map((id, MAX_SERIES), |row| {
-            let (name, id): (String, i64) = row.try_into()?;
-            Ok(Series {
-                name: names.get(&name),
-                id: Some(id),
-                seen_ms: now_ms,
-                ..Series::default()
-            })
-        })?;
-        let mut series: Vec<Series> = series.collect::<Result<_, _>>()?;
-        series.sort_unstable_by(|one, other| one.name.cmp(&other.name));
+        let stored = known.query_map([id], |row| <(String, i64)>::try_from(row))?;
+        // The series of lists take their room again with their next values.
+        let own = stored.filter(|row| !row.as_ref().is_ok_and(|(name, _)| is_listed(name)));
+        let own = own.take(MAX_SERIES).collect::<Result<_, _>>()?;
+        let series = SeriesOfHost::stored(own, names, now_ms);
         Ok(Some(Self { id: Some(id), series, ..Self::default() }))
     }
 
@@ -143,12 +107,6 @@ impl Host {
         Ok((closed, more + run.size().cast_signed() - before.cast_signed()))
     }
 
-    /// Begins the next sample: values added from now on belong to it.
-    pub(super) const fn begin_sample(&mut self) {
-        self.in_batch = true;
-        self.sample += 1;
-    }
-
     /// Notes an analysis, which may be the newest one, and the body it was read from.
     pub(super) fn note_latest(&mut self, analysis: &Analysis, body: &Bytes) {
         if analysis.has_only_figures() {
@@ -165,44 +123,28 @@ impl Host {
         }
     }
 
-    /// Adds a value of a series, unless the sample had one already. Returns whether it began a
-    /// bucket, or `None` when the host has too many series.
-    pub(super) fn add(
-        &mut self,
-        name: &str,
-        names: &mut SeriesNames,
-        time_s: u64,
-        value: f64,
-        now_ms: u64,
-    ) -> Option<bool> {
-        let index = match self.find(name) {
-            Ok(index) => index,
-            Err(_) if self.series.len() >= MAX_SERIES && !self.make_room(now_ms) => return None,
-            Err(_) => {
-                let (Ok(index) | Err(index)) = self.find(name);
-                self.series.insert(index, Series { name: names.get(name), ..Series::default() });
-                index
+    /// Notes the lists of a sample, which may be the newest of their kinds.
+    pub(super) fn note_lists(&mut self, lists: Vec<List>, timestamp_ms: u64) {
+        for list in lists {
+            match self.lists.iter().position(|(_, known)| known.kind == list.kind) {
+                Some(at) if self.lists[at].0 <= timestamp_ms => {
+                    self.lists[at] = (timestamp_ms, list);
+                }
+                None if self.lists.len() < MAX_KINDS => self.lists.push((timestamp_ms, list)),
+                _ => {}
             }
-        };
-        let series = &mut self.series[index];
-        series.seen_ms = now_ms;
-        let again = std::mem::replace(&mut series.sample, self.sample) == self.sample;
-        Some(!again && series.buckets.add(time_s, value))
+        }
     }
 
-    /// The index of a series, or the one it would have.
-    fn find(&self, name: &str) -> Result<usize, usize> {
-        self.series.binary_search_by(|series| (*series.name).cmp(name))
-    }
-
-    /// Drops the series that was unused for longest, if that is long enough.
-    fn make_room(&mut self, now_ms: u64) -> bool {
-        let is_unused = |series: &Series| {
-            series.buckets.is_empty() && now_ms.saturating_sub(series.seen_ms) > SERIES_UNUSED_MS
-        };
-        let unused = self.series.iter().enumerate().filter(|(_, series)| is_unused(series));
-        let oldest = unused.min_by_key(|(_, series)| series.seen_ms).map(|(index, _)| index);
-        oldest.map(|index| self.series.remove(index)).is_some()
+    /// Notes that the sample of `timestamp_ms` has a value of `resource` that is not stored.
+    pub(super) fn note_skipped(&mut self, reason: SkipReason, resource: &str, timestamp_ms: u64) {
+        self.skipped.retain(|known| known.reason != reason || known.timestamp_ms == timestamp_ms);
+        if let Some(known) = self.skipped.iter_mut().find(|known| known.reason == reason) {
+            known.count = known.count.saturating_add(1);
+        } else {
+            let resource = resource[..resource.floor_char_boundary(MAX_SERIES_NAME_BYTES)].into();
+            self.skipped.push(SkippedValues { reason, resource, count: 1, timestamp_ms });
+        }
     }
 
     /// Notes that the batch is in the database.
@@ -213,8 +155,8 @@ impl Host {
         (self.latest, self.facts) = (None, None);
         self.busiest.clear();
         self.figures = LatestFigures::default();
-        self.series.iter_mut().for_each(|series| series.buckets.clear());
-        self.series.shrink_to_fit();
+        (self.lists, self.skipped) = (Vec::new(), Vec::new());
+        self.series.committed();
         for run in self.runs.values_mut().filter(|run| run.in_batch) {
             run.in_batch = false;
             run.stored.clone_from(&run.counted);

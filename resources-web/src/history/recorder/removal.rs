@@ -10,7 +10,7 @@ use super::MAX_AHEAD_MS;
 use super::host::read_counted;
 use super::write::merge_statement;
 use crate::alerts::remove_cleared;
-use crate::history::database::write_position;
+use crate::history::database::{TABLES_OF_HOST, write_position};
 use crate::history::read::host_id;
 use crate::history::tier::Tier;
 
@@ -168,13 +168,12 @@ fn take_rows(connection: &mut Connection, id: i64, into: Option<i64>) -> rusqlit
 
 /// Deletes what a host has beside its buckets.
 fn delete(transaction: &Transaction<'_>, id: i64) -> rusqlite::Result<()> {
+    for table in TABLES_OF_HOST {
+        transaction.execute(&format!("DELETE FROM {table} WHERE host_id = ?1"), [id])?;
+    }
     for sql in [
         "DELETE FROM taken WHERE run_id IN (SELECT id FROM run WHERE host_id = ?1)",
         "DELETE FROM run WHERE host_id = ?1",
-        "DELETE FROM latest WHERE host_id = ?1",
-        "DELETE FROM facts WHERE host_id = ?1",
-        "DELETE FROM processes WHERE host_id = ?1",
-        "DELETE FROM figure WHERE host_id = ?1",
         "DELETE FROM host WHERE id = ?1",
     ] {
         transaction.prepare_cached(sql)?.execute([id])?;
@@ -193,14 +192,11 @@ fn rename(
     transaction.execute("DELETE FROM latest WHERE host_id = ?1", [id])?;
     transaction.execute("DELETE FROM facts WHERE host_id = ?1", [id])?;
     if let Some(successor_id) = successor_id {
-        let both = (successor_id, id);
-        transaction.execute("UPDATE latest SET host_id = ?2 WHERE host_id = ?1", both)?;
-        transaction.execute("UPDATE facts SET host_id = ?2 WHERE host_id = ?1", both)?;
-        // Of the same five minutes those of the new name stay.
-        let take = "UPDATE OR REPLACE processes SET host_id = ?2 WHERE host_id = ?1";
-        transaction.execute(take, both)?;
-        transaction
-            .execute("UPDATE OR REPLACE figure SET host_id = ?2 WHERE host_id = ?1", both)?;
+        // Where both names have a row, that of the new name stays.
+        for table in TABLES_OF_HOST {
+            let take = format!("UPDATE OR REPLACE {table} SET host_id = ?2 WHERE host_id = ?1");
+            transaction.execute(&take, (successor_id, id))?;
+        }
         move_runs(transaction, successor_id, id)?;
         transaction.execute("DELETE FROM host WHERE id = ?1", [successor_id])?;
     }

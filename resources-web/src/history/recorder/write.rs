@@ -4,13 +4,14 @@ use std::collections::HashMap;
 
 use bytes::Bytes;
 use resources_core::contract::Figure;
+use resources_store::Json;
 use rusqlite::{Connection, OptionalExtension as _, Transaction};
 
-use super::host::Host;
+use super::host::{Host, MAX_KINDS};
 use crate::history::counted::changes;
 use crate::history::rollup::{Buckets, MAX_TOTAL, hundredths};
 use crate::history::tier::{Retention, Tier};
-use crate::protocol::LatestFigure;
+use crate::protocol::{LatestFigure, SkipReason, SkippedValues};
 
 /// Creates the rows of new hosts, series and runs of the batch. Not in its transaction: a row
 /// without data is harmless, so its id may stay in memory when the batch cannot be written.
@@ -197,6 +198,67 @@ pub(super) fn latest(
     }
     put_newest(transaction, "latest", in_batch().map(|host| (host.id, &host.latest)), now_ms)?;
     put_newest(transaction, "facts", in_batch().map(|host| (host.id, &host.facts)), now_ms)
+}
+
+/// Writes the units and periods that changed, and which values were not stored.
+pub(super) fn descriptions(
+    transaction: &Transaction<'_>,
+    hosts: &HashMap<Box<str>, Host>,
+    now_ms: u64,
+) -> rusqlite::Result<()> {
+    let mut describe = transaction.prepare_cached(
+        "INSERT INTO series (host_id, resource_id, timestamp_ms, unit, every_ms)
+         VALUES (?1, ?2, ?3, ?4, ?5)
+         ON CONFLICT (host_id, resource_id) DO UPDATE SET
+             timestamp_ms = excluded.timestamp_ms, unit = excluded.unit, every_ms = excluded.every_ms
+         WHERE excluded.timestamp_ms >= series.timestamp_ms OR series.timestamp_ms > ?6",
+    )?;
+    let mut skip =
+        transaction.prepare_cached("REPLACE INTO skipped VALUES (?1, ?2, ?3, ?4, ?5)")?;
+    for host in hosts.values().filter(|host| host.in_batch) {
+        for series in host.series.iter() {
+            if let Some(new) = series.description.as_ref().filter(|known| !known.is_stored) {
+                let (unit, every_ms) = (&new.unit, new.every_ms);
+                describe.execute((host.id, series.id, new.timestamp_ms, unit, every_ms, now_ms))?;
+            }
+        }
+        for SkippedValues { reason, resource, count, timestamp_ms } in &host.skipped {
+            skip.execute((
+                host.id,
+                *reason == SkipReason::TooLarge,
+                timestamp_ms,
+                resource,
+                count,
+            ))?;
+        }
+    }
+    Ok(())
+}
+
+/// Writes the lists of the batch, unless the table has newer ones.
+pub(super) fn lists(
+    transaction: &Transaction<'_>,
+    hosts: &HashMap<Box<str>, Host>,
+    now_ms: u64,
+) -> rusqlite::Result<()> {
+    let mut put = transaction.prepare_cached(
+        "INSERT INTO list (host_id, kind, timestamp_ms, stale_ms, body) VALUES (?1, ?2, ?3, ?4, ?5)
+         ON CONFLICT (host_id, kind) DO UPDATE SET
+             timestamp_ms = excluded.timestamp_ms, stale_ms = excluded.stale_ms, body = excluded.body
+         WHERE excluded.timestamp_ms >= list.timestamp_ms OR list.timestamp_ms > ?6",
+    )?;
+    let mut delete_oldest = transaction.prepare_cached(
+        "DELETE FROM list WHERE rowid IN (
+             SELECT rowid FROM list WHERE host_id = ?1 ORDER BY stale_ms DESC LIMIT -1 OFFSET ?2)",
+    )?;
+    for host in hosts.values().filter(|host| !host.lists.is_empty()) {
+        for (timestamp_ms, list) in &host.lists {
+            let stale_ms = timestamp_ms + if list.ended { 0 } else { list.stale_after_ms() };
+            put.execute((host.id, &list.kind, timestamp_ms, stale_ms, Json(list), now_ms))?;
+        }
+        delete_oldest.execute((host.id, MAX_KINDS))?;
+    }
+    Ok(())
 }
 
 /// Writes analyses into `table`, unless it has a newer one of the host. One from the future does

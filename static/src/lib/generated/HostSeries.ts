@@ -16,7 +16,7 @@ host: HostName,
  */
 series: Array<StoredSeries>, 
 /**
- * Whether it has further series, which began earlier.
+ * Whether it has further series, which began later.
  */
 truncated: boolean, 
 /**

@@ -117,3 +117,26 @@ async fn the_last_look_within_200_ms_counts() {
     assert_eq!(sent_at.elapsed().as_millis() / 10, 20);
     assert_eq!(browser.next().await["type"], "heartbeat", "nothing else");
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_detail_has_all_metrics_and_only_the_lists_that_changed() {
+    let mut browser = connect();
+    let fans = json!({"kind": "fan", "every_ms": 60_000});
+    let lists = json!([crate::live::tests::containers(&[("db", "ok", 5)]), fans]);
+    browser.live.receive_now("a", 1, json!({"lists": lists}));
+    browser.snapshot().await;
+    browser.send_look(&[], &["a"]).await;
+    let first = browser.next().await;
+    assert_eq!(first["metrics"], json!({"cpu": {"value": 1.0, "unit": "%"}}));
+    assert_eq!(
+        first["lists"][0]["metrics"]["container:db:memory"],
+        json!({"value": 5.0, "unit": "B"})
+    );
+    for (at_ms, lists, sent) in [(2, json!([]), json!(null)), (3, json!([fans]), json!("fan"))] {
+        browser.live.receive_now("a", at_ms, json!({"lists": lists}));
+        assert_eq!(browser.next().await["type"], "changes");
+        let detail = browser.next().await;
+        assert_eq!(detail["list_kinds"], json!(["container", "fan"]));
+        assert_eq!(detail["lists"][0]["list"]["kind"], sent);
+    }
+}

@@ -1,0 +1,176 @@
+//! `/api/v1/items`: the items of the lists of all hosts, such as all failed services.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{RawQuery, State};
+use resources_core::contract::{Column, HostName, Item, ItemState};
+use resources_core::service::now_ms;
+
+use super::query::{Query, Words};
+use crate::defaults::{ITEMS_IN_ANSWER, MAX_ITEMS_IN_ANSWER};
+use crate::error::ApiError;
+use crate::fleet::{Fleet, Held};
+use crate::protocol::{FleetItem, FleetItems, KindCounts, MetricValue, Metrics, UnknownList};
+use crate::server::AppState;
+
+pub(super) const PARAMETERS: &[&str] = &["kind", "state", "host", "name", "text", "limit"];
+
+pub(super) async fn items(
+    State(state): State<Arc<AppState>>,
+    RawQuery(sent): RawQuery,
+) -> Result<Json<FleetItems>, ApiError> {
+    let search = Search::read(sent.as_deref())?;
+    let lists = state.live.fleet(Fleet::all_lists);
+    // A large fleet has a million items.
+    let found = tokio::task::spawn_blocking(move || search.run(&lists, now_ms())).await;
+    found.map(Json).map_err(|error| {
+        tracing::error!(%error, "cannot search the items");
+        ApiError::internal()
+    })
+}
+
+/// The parameters of a request. An empty one matches everything.
+#[derive(Debug)]
+struct Search {
+    kinds: Vec<Box<str>>,
+    states: Vec<Option<ItemState>>,
+    hosts: Vec<Box<str>>,
+    name: Words,
+    text: Words,
+    limit: usize,
+}
+
+impl Search {
+    fn read(sent: Option<&str>) -> Result<Self, ApiError> {
+        let query = Query::parse(sent, PARAMETERS)?;
+        Ok(Self {
+            kinds: query.names("kind")?,
+            states: query.names("state")?.into_iter().map(state).collect::<Result<_, _>>()?,
+            hosts: query.names("host")?,
+            name: query.words("name")?,
+            text: query.words("text")?,
+            limit: query.limit(ITEMS_IN_ANSWER, MAX_ITEMS_IN_ANSWER)?,
+        })
+    }
+
+    /// Searches `lists`, which are sorted by host.
+    fn run(&self, lists: &[(HostName, Held)], server_time_ms: u64) -> FleetItems {
+        let is_among = |names: &[Box<str>], name: &str| {
+            names.is_empty() || names.iter().any(|one| &**one == name)
+        };
+        let mut answer = FleetItems { server_time_ms, ..FleetItems::default() };
+        let mut kinds = BTreeMap::new();
+        let mut found = Vec::new();
+        for (host, held) in lists.iter().filter(|(host, _)| is_among(&self.hosts, host.as_str())) {
+            let kind = &held.list.kind;
+            let counts = kinds.entry(&**kind).or_insert_with(KindCounts::default);
+            count_list(counts, held);
+            let is_wanted = is_among(&self.kinds, kind);
+            if is_wanted && answer.unknown_lists.len() < self.limit {
+                answer.unknown_lists.extend(unknown_list(host, held));
+            }
+            for item in held.list.items.iter().filter(|item| self.has_words(host, held, item)) {
+                let state = held.state_of(item);
+                *count_of(counts, state) += 1;
+                if is_wanted && (self.states.is_empty() || self.states.contains(&state)) {
+                    found.push((host, held, item));
+                    if answer.hosts.last() != Some(host) {
+                        answer.hosts.push(host.clone());
+                    }
+                }
+            }
+        }
+        answer.total = found.len();
+        if found.len() > self.limit {
+            found.select_nth_unstable_by_key(self.limit, order);
+            found.truncate(self.limit);
+        }
+        found.sort_unstable_by_key(order);
+        answer.items = found.into_iter().map(fleet_item).collect();
+        let named = |(kind, counts): (&str, _)| KindCounts { kind: kind.into(), ..counts };
+        answer.kinds = kinds.into_iter().map(named).collect();
+        answer
+    }
+
+    fn has_words(&self, host: &HostName, held: &Held, item: &Item) -> bool {
+        let text = item.text.as_deref().filter(|_| held.unknown().is_none());
+        let texts = [host.as_str(), &held.list.kind, &item.name].into_iter().chain(text);
+        self.name.are_in([&*item.name])
+            && self.text.are_in(texts.chain(item.facts.values().map(|fact| &**fact)))
+    }
+}
+
+fn state(word: Box<str>) -> Result<Option<ItemState>, ApiError> {
+    match ItemState::from(word.clone()) {
+        state if state.as_str() == &*word => Ok(Some(state)),
+        _ if &*word == "none" => Ok(None),
+        _ => Err(ApiError::bad_request(format!(
+            "state must be failed, warning, unknown, ok or none, not {word:?}"
+        ))),
+    }
+}
+
+type Found<'a> = (&'a HostName, &'a Held, &'a Item);
+
+fn order<'a>(&(host, held, item): &Found<'a>) -> impl Ord + use<'a> {
+    (Reverse(held.state_of(item)), &held.list.kind, host, &item.name)
+}
+
+fn count_list(counts: &mut KindCounts, held: &Held) {
+    counts.lists += 1;
+    counts.unknown_lists += u64::from(held.unknown().is_some());
+    counts.omitted += u64::from(held.list.omitted);
+    if counts.title.is_none() {
+        counts.title.clone_from(&held.list.title);
+    }
+}
+
+const fn count_of(counts: &mut KindCounts, state: Option<ItemState>) -> &mut u64 {
+    match state {
+        Some(ItemState::Failed) => &mut counts.failed,
+        Some(ItemState::Warning) => &mut counts.warning,
+        Some(ItemState::Ok) => &mut counts.ok,
+        Some(_) => &mut counts.unknown,
+        None => &mut counts.none,
+    }
+}
+
+fn unknown_list(host: &HostName, held: &Held) -> Option<UnknownList> {
+    Some(UnknownList {
+        reason: held.unknown()?,
+        host: host.clone(),
+        kind: held.list.kind.clone(),
+        error: held.list.error.clone(),
+        timestamp_ms: held.timestamp_ms,
+    })
+}
+
+fn fleet_item((host, held, item): Found<'_>) -> FleetItem {
+    let known = held.unknown().is_none().then_some(item);
+    let mut values = Metrics::new();
+    if let Some(item) = known {
+        held.list.each_metric_of(item, |metric| {
+            if let Some(column) = metric.name.column.filter(|column| *column != Column::STATE) {
+                let value = MetricValue { value: metric.value, unit: metric.unit.into() };
+                values.insert(column.into(), value);
+            }
+        });
+    }
+    FleetItem {
+        host: host.clone(),
+        kind: held.list.kind.clone(),
+        name: item.name.clone(),
+        state: held.state_of(item),
+        text: known.and_then(|item| item.text.clone()),
+        since_ms: known.and_then(|item| item.since_ms),
+        unknown: held.unknown(),
+        values,
+        facts: item.facts.clone(),
+    }
+}
+
+#[cfg(test)]
+mod tests;

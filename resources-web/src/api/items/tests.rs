@@ -1,0 +1,78 @@
+use std::time::Duration;
+
+use serde_json::json;
+
+use super::*;
+use crate::live::tests::{containers, live};
+
+fn search(sent: &str) -> FleetItems {
+    let live = live(Duration::ZERO);
+    let mut list = containers(&[("db", "ok", 5), ("mail", "failed", 6)]);
+    list["items"][0]["facts"] = json!({"image": "Postgres:17"});
+    live.receive_now("a", 1, json!({"lists": [list]}));
+    live.receive_now("b", 1, json!({"failed_services": [{"name": "mail.service"}]}));
+    live.receive_now("c", 1, json!({"lists": [containers(&[("db", "ok", 7)])]}));
+    live.silence("c");
+    Search::read(Some(sent)).unwrap().run(&live.fleet(Fleet::all_lists), 0)
+}
+
+fn names(sent: &str) -> String {
+    let name = |item: &FleetItem| format!("{}/{}", item.host, item.name);
+    search(sent).items.iter().map(name).collect::<Vec<_>>().join(" ")
+}
+
+#[tokio::test]
+async fn items_are_found_by_kind_state_host_and_words_the_worst_first() {
+    for (sent, expected) in [
+        ("", "a/mail b/mail.service c/db a/db"),
+        ("kind=service&state=failed", "b/mail.service"),
+        ("state=ok,unknown", "c/db a/db"),
+        ("state=none", ""),
+        ("host=b,c", "b/mail.service c/db"),
+        ("text=postgres+DB", "a/db"),
+        ("name=postgres", ""),
+        ("name=MAIL", "a/mail b/mail.service"),
+    ] {
+        assert_eq!(names(sent), expected, "{sent}");
+    }
+}
+
+#[tokio::test]
+async fn the_limit_shortens_neither_hosts_nor_counts() {
+    let found = search("state=failed&limit=1");
+    assert_eq!((found.total, found.items.len(), found.hosts.len()), (2, 1, 2));
+    let expected = KindCounts {
+        kind: "container".into(),
+        title: Some("Containers".into()),
+        failed: 1,
+        unknown: 1,
+        ok: 1,
+        lists: 2,
+        unknown_lists: 1,
+        ..KindCounts::default()
+    };
+    assert_eq!(found.kinds[0], expected);
+    assert_eq!(found.items[0].values["memory"], MetricValue { value: 6.0, unit: "B".into() });
+}
+
+#[tokio::test]
+async fn an_item_of_a_silent_host_has_no_values() {
+    let found = serde_json::to_value(search("host=c")).unwrap();
+    let item = json!({"host": "c", "kind": "container", "name": "db", "state": "unknown",
+        "unknown": "silent", "values": {}, "facts": {}});
+    assert_eq!(
+        (&found["items"][0], &found["unknown_lists"][0]["reason"]),
+        (&item, &json!("silent"))
+    );
+}
+
+#[test]
+fn a_wrong_parameter_is_refused_with_what_is_allowed() {
+    for (sent, words) in [
+        ("state=broken", "failed, warning, unknown, ok or none"),
+        ("limit=10001", "from 0 to 10000"),
+        ("text=a+b+c+d+e+f+g+h+i", "at most 8 words"),
+    ] {
+        assert!(format!("{:?}", Search::read(Some(sent)).unwrap_err()).contains(words), "{sent}");
+    }
+}

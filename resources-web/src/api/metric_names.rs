@@ -1,0 +1,99 @@
+//! `/api/v1/metrics`: the names and units of the metrics that the hosts have now.
+
+use std::cmp::Reverse;
+use std::collections::HashMap;
+use std::fmt::Write as _;
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{RawQuery, State};
+
+use super::query::{Query, Words};
+use crate::defaults::{MAX_METRIC_NAMES_IN_ANSWER, METRIC_NAMES_IN_ANSWER};
+use crate::error::ApiError;
+use crate::live::Live;
+use crate::protocol::{FleetMetric, FleetMetrics};
+use crate::server::AppState;
+
+pub(super) const PARAMETERS: &[&str] = &["text", "limit"];
+
+/// Most names that are counted; those of later hosts are left out. Generated names, such as those of
+/// a container's interface, may be millions in a fleet.
+const MAX_COUNTED: usize = 50_000;
+
+pub(super) async fn metric_names(
+    State(state): State<Arc<AppState>>,
+    RawQuery(sent): RawQuery,
+) -> Result<Json<FleetMetrics>, ApiError> {
+    let query = Query::parse(sent.as_deref(), PARAMETERS)?;
+    let limit = query.limit(METRIC_NAMES_IN_ANSWER, MAX_METRIC_NAMES_IN_ANSWER)?;
+    Ok(Json(search(&state.live, &query.words("text")?, limit).await))
+}
+
+async fn search(live: &Live, words: &Words, limit: usize) -> FleetMetrics {
+    // By name and unit, with the number of the last host that has it: a host may have it twice.
+    let mut found: HashMap<(String, String), (FleetMetric, usize)> = HashMap::new();
+    let mut key = (String::new(), String::new());
+    let (mut truncated, mut host) = (false, 0);
+    live.each_host(|current| {
+        host += 1;
+        current.each_metric(|metric| {
+            key.0.clear();
+            metric.unit.clone_into(&mut key.1);
+            if write!(key.0, "{}", metric.name).is_err() {
+                return;
+            }
+            if let Some((known, last_host)) = found.get_mut(&key) {
+                known.hosts += u32::from(std::mem::replace(last_host, host) != host);
+            } else if words.are_in([&*key.0]) {
+                if found.len() == MAX_COUNTED {
+                    truncated = true;
+                    return;
+                }
+                let (name, unit) = (key.0.as_str().into(), metric.unit.into());
+                let new = FleetMetric { name, unit, hosts: 1, has_history: metric.has_history() };
+                found.insert(key.clone(), (new, host));
+            }
+        });
+    })
+    .await;
+    let mut metrics: Vec<FleetMetric> = found.into_values().map(|(metric, _)| metric).collect();
+    metrics.sort_unstable_by(|a, b| {
+        (Reverse(a.hosts), &a.name, &a.unit).cmp(&(Reverse(b.hosts), &b.name, &b.unit))
+    });
+    truncated |= metrics.len() > limit;
+    metrics.truncate(limit);
+    FleetMetrics { metrics, truncated }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use serde_json::json;
+
+    use super::*;
+    use crate::live::tests::{containers, live};
+
+    #[tokio::test]
+    async fn the_metrics_that_most_hosts_have_come_first_with_their_units() {
+        let live = live(Duration::ZERO);
+        live.receive_now("a", 1, json!({"lists": [containers(&[("db", "ok", 5)])]}));
+        live.receive_now("b", 1, json!({"uptime_seconds": 9}));
+        let lines = async |text: &str, limit| {
+            let found = search(&live, &Words::new(text), limit).await;
+            let line = |one: &FleetMetric| {
+                format!("{} {} {} {}", one.name, one.unit, one.hosts, one.has_history)
+            };
+            (found.metrics.iter().map(line).collect::<Vec<_>>(), found.truncated)
+        };
+        let all = [
+            "cpu % 2 true",
+            "container:db:memory B 1 true",
+            "container:db:state % 1 true",
+            "uptime s 1 false",
+        ];
+        assert_eq!(lines("", 10).await, (all.map(String::from).into(), false));
+        assert_eq!(lines("DB cont", 1).await, (vec![all[1].to_owned()], true));
+    }
+}

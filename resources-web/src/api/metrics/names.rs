@@ -1,0 +1,149 @@
+//! What the metrics of hosts are called in `/metrics`.
+
+use resources_core::metric::Family;
+
+/// The names that do not follow from their family, without `resources_host_`.
+const OWN_NAMES: &[(&str, &str)] = &[
+    ("busy:<device>", "device_busy_ratio"),
+    ("inodes_total:<mount_point>", "disk_total_inodes"),
+    ("inodes_used:<mount_point>", "disk_used_inodes"),
+    ("network:<interface>:received", "network_receive_bytes_per_second"),
+    ("network:<interface>:transmitted", "network_transmit_bytes_per_second"),
+    // The derived name is that of the single sensors.
+    ("temperature", "temperature_max_celsius"),
+];
+
+/// The families `cpu_<mode>`, which share one name.
+const CPU_MODES: &[&str] = &["user", "system", "iowait", "steal"];
+
+/// One gauge that `/metrics` has of each host.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct HostMetric {
+    /// Its name, such as `resources_host_disk_used_bytes`.
+    pub name: String,
+    /// Its labels beside `host`.
+    pub labels: Vec<&'static str>,
+    /// What it measures.
+    pub help: String,
+    /// The family whose values it has. The four CPU modes are four entries with one name.
+    pub family: Option<&'static Family>,
+    pub(super) source: Source,
+}
+
+/// Where the values of a gauge come from.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Source {
+    /// A family, and the value of its label `mode`.
+    Family(&'static Family, Option<&'static str>),
+    OtherResources,
+    ItemValues,
+    ItemStates,
+    UnknownLists,
+    OmittedItems,
+    Level,
+    Silent,
+    LastSeen,
+}
+
+/// Every gauge that `--host-metrics` adds to `/metrics`, in the order of a scrape.
+#[must_use]
+pub fn host_metrics() -> Vec<HostMetric> {
+    let other = |name, labels: &[_], help: &str, source| HostMetric {
+        name: format!("resources_host_{name}"),
+        labels: labels.to_vec(),
+        help: help.to_owned(),
+        family: None,
+        source,
+    };
+    let others = [
+        other(
+            "resource_ratio",
+            &["resource"],
+            "Usage of a resource that another analyzer added, 0-1",
+            Source::OtherResources,
+        ),
+        other(
+            "item_value",
+            &["kind", "item", "column", "unit"],
+            "A metric of an item of a list, in its unit; the column state is its availability",
+            Source::ItemValues,
+        ),
+        other(
+            "item_state",
+            &["kind", "item", "state"],
+            "1 for the state that an item of a list has: ok, warning, failed or unknown",
+            Source::ItemStates,
+        ),
+        other(
+            "list_unknown",
+            &["kind"],
+            "1 while a list has an error, is stale or its host is silent, else 0",
+            Source::UnknownLists,
+        ),
+        other(
+            "list_omitted_items",
+            &["kind"],
+            "Items that were left out of a list for lack of room",
+            Source::OmittedItems,
+        ),
+        other(
+            "level",
+            &[],
+            "Highest level of the host's resources: 0 LOW, 1 MEDIUM, 2 HIGH",
+            Source::Level,
+        ),
+        other(
+            "silent",
+            &[],
+            "1 while the observer calls the host silent or stopped, else 0",
+            Source::Silent,
+        ),
+        other(
+            "last_seen_timestamp_seconds",
+            &[],
+            "When the last sample of the host arrived, in seconds since the Unix epoch",
+            Source::LastSeen,
+        ),
+    ];
+    Family::ALL.iter().map(of_family).chain(others).collect()
+}
+
+fn of_family(family: &'static Family) -> HostMetric {
+    let mode = family.kind.strip_prefix("cpu_").filter(|mode| CPU_MODES.contains(mode));
+    let (name, help) = match mode {
+        Some(_) => ("cpu_mode_ratio".to_owned(), "CPU time by what it was spent on"),
+        None => (name_of(family), family.help),
+    };
+    // Only the figures of scripts bring units of their own.
+    let unit = (family.kind == "figure").then_some("unit");
+    HostMetric {
+        name: format!("resources_host_{name}"),
+        labels: [family.item, mode.and(Some("mode")), unit].into_iter().flatten().collect(),
+        help: format!("{help}{}", if family.unit == "%" { ", 0-1" } else { "" }),
+        family: Some(family),
+        source: Source::Family(family, mode),
+    }
+}
+
+/// Kind and column, then the unit as Prometheus writes it.
+fn name_of(family: &Family) -> String {
+    let example = family.example();
+    if let Some((_, name)) = OWN_NAMES.iter().find(|(known, _)| *known == example) {
+        return (*name).to_owned();
+    }
+    let column = family.column.map(|column| format!("_{column}")).unwrap_or_default();
+    let name = format!("{}{column}", family.kind);
+    let unit = match family.unit {
+        "" => return name,
+        "%" => "ratio",
+        "B" => "bytes",
+        "B/s" => "bytes_per_second",
+        "/s" => "per_second",
+        "s" => "seconds",
+        "°C" => "celsius",
+        other => other,
+    };
+    let unit = unit.to_ascii_lowercase().replace(|c: char| !c.is_ascii_alphanumeric(), "_");
+    format!("{}_{unit}", name.strip_suffix("_bytes").unwrap_or(&name))
+}

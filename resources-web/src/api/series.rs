@@ -1,0 +1,25 @@
+//! `/api/v1/hosts/{host}/series`: the names and units of the series that history has of one host.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{RawQuery, State};
+
+use super::query::Query;
+use super::{HostPath, reader, unknown_host};
+use crate::error::ApiError;
+use crate::history::read;
+use crate::protocol::HostSeries;
+use crate::server::AppState;
+
+pub(super) async fn series(
+    State(state): State<Arc<AppState>>,
+    HostPath(host): HostPath,
+    RawQuery(sent): RawQuery,
+) -> Result<Json<HostSeries>, ApiError> {
+    let reader = reader(&state.history)?;
+    Query::parse(sent.as_deref(), &[])?;
+    let name = host.clone();
+    let series = reader.read(move |connection| read::series_of_host(connection, name)).await?;
+    series.map(Json).ok_or_else(|| unknown_host(host.as_str()))
+}

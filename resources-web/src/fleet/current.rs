@@ -1,0 +1,85 @@
+//! All metrics that one host has now: of its newest sample, and of what only some samples have.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use resources_core::contract::{Analysis, Figure, HostName, Level, Process};
+use resources_core::metric::{Metric, Sample};
+
+use super::held::{Held, insert};
+use crate::protocol::{Detail, LatestFigure, Metrics};
+
+/// A cheap copy of one host, to be read while the fleet goes on.
+#[derive(Debug)]
+pub(crate) struct Current {
+    pub(crate) host: HostName,
+    /// Changes whenever anything else here does.
+    pub(crate) revision: u64,
+    pub(crate) received_ms: u64,
+    pub(crate) level: Option<Level>,
+    /// Whether the observer calls it silent. Its level and its metrics are unknown then.
+    pub(crate) is_silent: bool,
+    /// Sorted by kind.
+    pub(crate) lists: Vec<Held>,
+    /// Its newest analysis as it arrived.
+    pub(super) body: Bytes,
+    /// The cores to which its load belongs; `None` for those that the sample has.
+    pub(super) cores: Option<u16>,
+    pub(super) processes: Option<Arc<[Process]>>,
+    pub(super) figures: Vec<LatestFigure>,
+}
+
+/// The metrics of a host apart from its lists.
+#[derive(Debug)]
+pub(crate) struct Fields {
+    analysis: Analysis,
+    cores: Option<u16>,
+}
+
+impl Fields {
+    pub(crate) fn sample(&self) -> Sample<'_> {
+        let sample = Sample::from(&self.analysis);
+        self.cores.map_or(sample, |cores| sample.with_cores(cores))
+    }
+}
+
+impl Current {
+    /// Parses its analysis; `None` while it is silent.
+    pub(crate) fn fields(&self) -> Option<Fields> {
+        (!self.is_silent).then(|| self.last_fields()).flatten()
+    }
+
+    fn last_fields(&self) -> Option<Fields> {
+        let mut analysis: Analysis = serde_json::from_slice(&self.body).ok()?;
+        if !analysis.cpu_percentage.is_nan() {
+            // There the analyzer has rounded it.
+            analysis.resources.retain(|resource| &*resource.name != "cpu");
+        }
+        analysis.processes = self.processes.as_deref().unwrap_or_default().to_vec();
+        let figure = |LatestFigure { name, value, unit, .. }| Figure { name, value, unit };
+        analysis.figures = self.figures.iter().cloned().map(figure).collect();
+        Some(Fields { analysis, cores: self.cores })
+    }
+
+    /// Calls `each` with every metric that is known now.
+    pub(crate) fn each_metric(&self, mut each: impl FnMut(Metric<'_>)) {
+        if let Some(fields) = self.fields() {
+            fields.sample().each_metric(&mut each);
+        }
+        self.lists.iter().for_each(|held| held.each_metric(&mut each));
+    }
+
+    /// Adds its metrics to `detail`, and the lists that changed after the revision `known`.
+    pub(crate) fn complete<A>(&self, detail: &mut Detail<A>, known: Option<u64>) {
+        detail.metrics = self.last_fields().map(|fields| {
+            let mut metrics = Metrics::new();
+            fields.sample().each_metric(|metric| insert(&mut metrics, metric));
+            metrics
+        });
+        let kinds: Vec<_> = self.lists.iter().map(|held| held.list.kind.clone()).collect();
+        let changed = self.lists.iter().filter(|held| Some(held.revision) > known);
+        let changed: Vec<_> = changed.map(Held::message).collect();
+        detail.list_kinds = (!kinds.is_empty()).then_some(kinds);
+        detail.lists = (!changed.is_empty()).then_some(changed);
+    }
+}

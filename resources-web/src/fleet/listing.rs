@@ -1,0 +1,141 @@
+//! What the fleet does with lists: takes them from samples and from history, and notes their changes
+//! in the entries of their hosts.
+
+use resources_core::contract::{Analysis, FailedService, HostName, List};
+
+use super::held::Held;
+use super::lists::Arrival;
+use super::{Applied, Fleet, ReceiveTime};
+
+/// The things that one sample lists.
+pub(super) struct Listed {
+    timestamp_ms: u64,
+    lists: Vec<List>,
+    failed_services: Vec<FailedService>,
+}
+
+impl Listed {
+    pub(super) fn of(analysis: &Analysis, body: &[u8]) -> Self {
+        Self {
+            timestamp_ms: analysis.timestamp_ms,
+            lists: List::all_of_body(body),
+            failed_services: analysis.failed_services.clone(),
+        }
+    }
+}
+
+impl Fleet {
+    /// Takes what a sample lists, after it was `applied` to the host at `index`.
+    pub(super) fn apply_lists(
+        &mut self,
+        index: u32,
+        Listed { timestamp_ms, lists, failed_services }: Listed,
+        applied: Applied,
+        time: ReceiveTime,
+    ) {
+        let revision = self.revision + 1;
+        let Some(entry) = self.entry_mut(index) else { return };
+        let (is_newest, has_failed) = (applied == Applied::Newest, !failed_services.is_empty());
+        let follows_services = is_newest
+            && (std::mem::replace(&mut entry.has_failed_services, has_failed) || has_failed);
+        if lists.is_empty() && !follows_services {
+            return;
+        }
+        let latest = entry.latest();
+        let host = latest.host.clone();
+        // A late sample is as much older than the newest one as their timestamps say.
+        let taken_ms = match latest.timestamp_ms.checked_sub(timestamp_ms) {
+            Some(behind_ms) => latest.received_ms.saturating_sub(behind_ms),
+            None => time.received_ms,
+        };
+        let interval_ms = latest.interval_ms.unwrap_or_default();
+        let live_ms = time.read_ms.filter(|_| is_newest);
+        let arrival = Arrival { timestamp_ms, taken_ms, interval_ms, live_ms, revision };
+        let mut has_changed = false;
+        for list in lists {
+            has_changed |= self.lists.put(&host, list, arrival);
+        }
+        if follows_services {
+            has_changed |= self.lists.follow_services(&host, &failed_services, arrival);
+        }
+        if has_changed {
+            self.note_lists(&host, revision);
+        }
+    }
+
+    /// Takes a list that history has, unless a newer one is known. Its host may follow later.
+    pub(crate) fn restore_list(
+        &mut self,
+        host: &HostName,
+        list: List,
+        timestamp_ms: u64,
+        now_ms: u64,
+    ) {
+        self.expire_lists(now_ms);
+        let (taken_ms, revision) = (timestamp_ms.min(now_ms), self.revision + 1);
+        let arrival = Arrival { timestamp_ms, taken_ms, interval_ms: 0, live_ms: None, revision };
+        if !self.removed.ignores(host, timestamp_ms) && self.lists.put(host, list, arrival) {
+            self.note_lists(host, revision);
+        }
+    }
+
+    /// Gives the lists that `host` sampled until `until_ms` to its new name, as history does.
+    pub(crate) fn hand_over_lists(&mut self, host: &HostName, successor: &HostName, until_ms: u64) {
+        let (lists, revision) = (self.lists.forget(host, until_ms), self.revision + 1);
+        if !lists.is_empty() {
+            self.lists.inherit(successor, lists, revision);
+            self.note_lists(host, revision);
+            self.note_lists(successor, revision);
+        }
+    }
+
+    /// Notes whether the observer calls `host` silent. Its metrics and items are unknown then.
+    pub(crate) fn set_silent(&mut self, host: &HostName, is_silent: bool) {
+        let revision = self.revision + 1;
+        if self.lists.set_silent(host, is_silent, revision) {
+            self.note_lists(host, revision);
+        }
+    }
+
+    /// When [`expire_lists`](Self::expire_lists) is due.
+    pub(crate) const fn next_list_expiry_ms(&self) -> Option<u64> {
+        self.lists.next_expiry_ms()
+    }
+
+    /// Makes the lists unknown that are stale at `now_ms`.
+    pub(crate) fn expire_lists(&mut self, now_ms: u64) {
+        let revision = self.revision + 1;
+        for host in self.lists.expire(now_ms, revision) {
+            self.note_lists(&host, revision);
+        }
+    }
+
+    /// The lists of all hosts, sorted by host and kind.
+    pub(crate) fn all_lists(&self) -> Vec<(HostName, Held)> {
+        let lists = self.indices.keys().flat_map(|host| {
+            self.lists.of(host.as_str()).map(move |held| (host.clone(), held.clone()))
+        });
+        lists.collect()
+    }
+
+    /// Notes that the lists of `host` changed with `revision`.
+    pub(super) fn note_lists(&mut self, host: &HostName, revision: u64) {
+        self.revision = revision;
+        let Some(index) = self.indices.get(host).copied() else { return };
+        let counts = self.lists.counts(host.as_str());
+        if let Some(entry) = self.entry_mut(index) {
+            entry.set_items(counts, revision);
+        }
+        if self.lists.have_items_changed || self.lists.of(host.as_str()).next().is_some() {
+            self.note_change(index);
+        }
+    }
+
+    /// Gives a new host the lists that were known before it.
+    pub(super) fn adopt_lists(&mut self, host: &HostName) {
+        if self.lists.of(host.as_str()).next().is_some() {
+            self.lists.have_items_changed = true;
+            self.note_lists(host, self.revision + 1);
+        }
+    }
+}

@@ -1,0 +1,348 @@
+//! The newest list of each kind and host.
+//!
+//! Lists are kept by the name of their host, apart from its entry: after a start or a rename they may
+//! be known before the host is.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use resources_core::contract::{Column, FailedService, HostName, Item, ItemState, List};
+
+use super::held::{Held, unknown};
+use crate::defaults::{
+    LIST_BYTES_OF_FLEET, LIST_BYTES_OF_HOST, LIST_BYTES_WITHOUT_ROOM, LIST_DELAY_MS,
+    UNKNOWN_LIST_KEPT_MS,
+};
+use crate::protocol::ItemCounts;
+
+/// The kind under which `failed_services` are shown.
+const SERVICE: &str = "service";
+
+/// The period of that list. Every sample has the field, but pages need not get it that often.
+const DERIVED_EVERY_MS: u64 = 10_000;
+
+/// Lists expire at whole seconds, so that all hosts are searched at most once a second.
+const EXPIRY_STEP_MS: u64 = 1_000;
+
+/// The lists of all hosts.
+#[derive(Debug, Default)]
+pub(super) struct Lists {
+    /// Sorted by kind. An ended list stays, so that a late sample does not bring its kind back.
+    by_host: BTreeMap<HostName, Vec<Held>>,
+    /// The hosts that the observer calls silent.
+    silent: BTreeSet<HostName>,
+    /// About what all lists take in memory.
+    pub(super) bytes: usize,
+    /// The server's clock when it was last read.
+    now_ms: u64,
+    /// No list becomes stale or is forgotten before then.
+    next_expiry_ms: Option<u64>,
+    /// Whether an item came, went or got another state or text since pages were last told.
+    pub(super) have_items_changed: bool,
+}
+
+/// The sample that a list came with.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Arrival {
+    /// When it was taken, by the host's clock.
+    pub(super) timestamp_ms: u64,
+    /// The same by the server's clock.
+    pub(super) taken_ms: u64,
+    /// The host's time between samples, for which a due list may wait.
+    pub(super) interval_ms: u64,
+    /// When it was read, if it is the newest live sample of its host. Its lists then replace others
+    /// whatever their times, as the host's clock may have been set back.
+    pub(super) live_ms: Option<u64>,
+    /// That of the fleet after this change.
+    pub(super) revision: u64,
+}
+
+impl Lists {
+    /// The lists of `host`, sorted by kind.
+    pub(super) fn of(&self, host: &str) -> impl Iterator<Item = &Held> {
+        self.by_host.get(host).into_iter().flatten().filter(|held| !held.list.ended)
+    }
+
+    /// The items and lists of `host` that need attention.
+    pub(super) fn counts(&self, host: &str) -> ItemCounts {
+        let mut counts = ItemCounts::default();
+        for held in self.of(host) {
+            counts.unknown_lists += u32::from(held.unknown().is_some());
+            for state in held.list.items.iter().filter_map(|item| held.state_of(item)) {
+                match state {
+                    ItemState::Ok => {}
+                    ItemState::Failed => counts.failed += 1,
+                    ItemState::Warning => counts.warning += 1,
+                    _ => counts.unknown += 1,
+                }
+            }
+        }
+        counts
+    }
+
+    /// Takes `list` unless a newer one of its kind is held. Returns whether it did.
+    pub(super) fn put(&mut self, host: &HostName, list: List, arrival: Arrival) -> bool {
+        let is_newer = self.find(host, &list.kind).is_none_or(|held| {
+            held.is_derived || arrival.live_ms.is_some() || arrival.timestamp_ms > held.timestamp_ms
+        });
+        if is_newer {
+            self.hold(host, list, arrival, false);
+        }
+        is_newer
+    }
+
+    /// Shows the `failed` services of the newest sample as a list, unless the host sends such a list
+    /// itself. Returns whether a list changed.
+    pub(super) fn follow_services(
+        &mut self,
+        host: &HostName,
+        failed: &[FailedService],
+        arrival: Arrival,
+    ) -> bool {
+        let held = self.find(host, SERVICE);
+        let is_sent = |held: &Held| !held.is_derived && !held.is_stale && !held.list.ended;
+        if held.is_some_and(is_sent) {
+            return false;
+        }
+        if failed.is_empty() {
+            return held.is_some_and(|held| held.is_derived) && self.drop_kind(host, SERVICE);
+        }
+        let is_current = held.is_some_and(|held| {
+            let names = held.list.items.iter().map(|item| &item.name);
+            held.is_derived
+                && !held.is_stale
+                && held.timestamp_ms.abs_diff(arrival.timestamp_ms) < DERIVED_EVERY_MS
+                && names.eq(failed.iter().map(|unit| &unit.name))
+        });
+        if !is_current {
+            self.hold(host, services(failed, arrival.interval_ms), arrival, true);
+        }
+        !is_current
+    }
+
+    fn find(&self, host: &HostName, kind: &str) -> Option<&Held> {
+        self.by_host.get(host)?.iter().find(|held| &*held.list.kind == kind)
+    }
+
+    /// Takes the list of `kind` out.
+    fn take(&mut self, host: &HostName, kind: &str) -> Option<Held> {
+        let all = self.by_host.get_mut(host)?;
+        let held = all.remove(all.iter().position(|held| &*held.list.kind == kind)?);
+        if all.is_empty() {
+            self.by_host.remove(host);
+        }
+        self.bytes -= held.bytes;
+        Some(held)
+    }
+
+    fn drop_kind(&mut self, host: &HostName, kind: &str) -> bool {
+        let is_dropped = self.take(host, kind).is_some();
+        self.have_items_changed |= is_dropped;
+        is_dropped
+    }
+
+    fn hold(&mut self, host: &HostName, mut list: List, arrival: Arrival, is_derived: bool) {
+        if !is_derived && self.find(host, &list.kind).is_none() && !self.make_room_for_kind(host) {
+            if list.ended || arrival.live_ms.is_none() {
+                return;
+            }
+            let reason =
+                format!("the host has more than {} lists; {} is left out", List::MOST, list.kind);
+            list = List::new(List::INVALID, list.every_ms).with_error(&reason);
+        }
+        let before = self.take(host, &list.kind);
+        if list.ended {
+            list.items = Vec::new();
+        } else if let Some(before) = &before {
+            keep_unlisted(&mut list, &before.list);
+        }
+        let room = self.room(host);
+        while bytes_of(&list) > room && List::shorten_longest(std::slice::from_mut(&mut list)) {}
+        list.items.shrink_to_fit();
+        let patience_ms = list.stale_after_ms().saturating_add(arrival.interval_ms);
+        let stale_at_ms =
+            arrival.taken_ms.saturating_add(patience_ms).saturating_add(LIST_DELAY_MS);
+        let held = Held {
+            bytes: bytes_of(&list),
+            list: Arc::new(list),
+            timestamp_ms: arrival.timestamp_ms,
+            stale_at_ms,
+            is_stale: stale_at_ms <= arrival.live_ms.unwrap_or(self.now_ms),
+            is_silent: self.silent.contains(host),
+            is_derived,
+            revision: arrival.revision,
+        };
+        self.have_items_changed |= before.is_none_or(|before| !has_same_items(&before, &held));
+        self.bytes += held.bytes;
+        self.next_expiry_ms = self.next_expiry_ms.into_iter().chain([expiry_ms(&held)]).min();
+        let all = self.by_host.entry(host.clone()).or_default();
+        all.reserve_exact(1);
+        all.insert(all.partition_point(|other| other.list.kind < held.list.kind), held);
+    }
+
+    /// Whether `host` may have one more kind. An ended or stale list gives way.
+    fn make_room_for_kind(&mut self, host: &HostName) -> bool {
+        let all = self.by_host.get(host).into_iter().flatten();
+        let counted = all.filter(|held| !held.is_derived && &*held.list.kind != List::INVALID);
+        if counted.clone().count() < List::MOST {
+            return true;
+        }
+        let unused = counted.filter(|held| held.list.ended || held.is_stale);
+        let oldest = unused.min_by_key(|held| (!held.list.ended, held.stale_at_ms));
+        oldest.map(|held| held.list.kind.clone()).is_some_and(|kind| self.drop_kind(host, &kind))
+    }
+
+    /// The bytes that one more list of `host` may take.
+    fn room(&self, host: &HostName) -> usize {
+        let of_host = self.by_host.get(host).into_iter().flatten().map(|held| held.bytes).sum();
+        let left = LIST_BYTES_OF_FLEET.saturating_sub(self.bytes);
+        left.min(LIST_BYTES_OF_HOST.saturating_sub(of_host)).max(LIST_BYTES_WITHOUT_ROOM)
+    }
+
+    /// Takes out the lists that `host` sampled until `until_ms`.
+    pub(super) fn forget(&mut self, host: &HostName, until_ms: u64) -> Vec<Held> {
+        let Some(all) = self.by_host.get_mut(host) else { return Vec::new() };
+        let old: Vec<Held> = all.extract_if(.., |held| held.timestamp_ms <= until_ms).collect();
+        if all.is_empty() {
+            self.by_host.remove(host);
+        }
+        self.bytes -= old.iter().map(|held| held.bytes).sum::<usize>();
+        self.have_items_changed |= !old.is_empty();
+        old
+    }
+
+    /// Gives `lists` to `successor`, except where it has newer ones.
+    pub(super) fn inherit(&mut self, successor: &HostName, lists: Vec<Held>, revision: u64) {
+        for held in lists.into_iter().filter(|held| !held.is_derived) {
+            let patience_ms = held.list.stale_after_ms().saturating_add(LIST_DELAY_MS);
+            let arrival = Arrival {
+                timestamp_ms: held.timestamp_ms,
+                taken_ms: held.stale_at_ms.saturating_sub(patience_ms),
+                interval_ms: 0,
+                live_ms: None,
+                revision,
+            };
+            self.put(successor, Arc::unwrap_or_clone(held.list), arrival);
+        }
+    }
+
+    pub(super) fn is_silent(&self, host: &str) -> bool {
+        self.silent.contains(host)
+    }
+
+    /// Notes whether the observer calls `host` silent. Returns whether that changed.
+    pub(super) fn set_silent(&mut self, host: &HostName, is_silent: bool, revision: u64) -> bool {
+        let has_changed =
+            if is_silent { self.silent.insert(host.clone()) } else { self.silent.remove(host) };
+        for held in self.by_host.get_mut(host).filter(|_| has_changed).into_iter().flatten() {
+            (held.is_silent, held.revision) = (is_silent, revision);
+            self.have_items_changed = true;
+        }
+        has_changed
+    }
+
+    /// When [`expire`](Self::expire) may next have something to do.
+    pub(super) const fn next_expiry_ms(&self) -> Option<u64> {
+        self.next_expiry_ms
+    }
+
+    /// Marks the lists that are stale at `now_ms`, and forgets those that have been for long. Returns
+    /// their hosts.
+    pub(super) fn expire(&mut self, now_ms: u64, revision: u64) -> Vec<HostName> {
+        self.now_ms = now_ms;
+        let mut changed = Vec::new();
+        if self.next_expiry_ms.is_none_or(|next_ms| now_ms < next_ms) {
+            return changed;
+        }
+        self.by_host.retain(|host, all| {
+            if all.iter().any(|held| expiry_ms(held) <= now_ms) {
+                changed.push(host.clone());
+            }
+            for held in all.iter_mut().filter(|held| !held.is_stale && expiry_ms(held) <= now_ms) {
+                (held.is_stale, held.revision) = (true, revision);
+            }
+            let forgotten = all.extract_if(.., |held| expiry_ms(held) <= now_ms);
+            self.bytes -= forgotten.map(|held| held.bytes).sum::<usize>();
+            !all.is_empty()
+        });
+        self.next_expiry_ms = self.by_host.values().flatten().map(expiry_ms).min();
+        self.have_items_changed |= !changed.is_empty();
+        changed
+    }
+}
+
+/// When `held` becomes stale, or when a stale one is forgotten.
+fn expiry_ms(held: &Held) -> u64 {
+    let kept_ms = if held.is_stale { UNKNOWN_LIST_KEPT_MS } else { 0 };
+    let at_ms = held.stale_at_ms.saturating_add(kept_ms);
+    at_ms.checked_next_multiple_of(EXPIRY_STEP_MS).unwrap_or(u64::MAX)
+}
+
+fn services(failed: &[FailedService], interval_ms: u64) -> List {
+    let mut list = List::new(SERVICE, interval_ms.clamp(DERIVED_EVERY_MS, List::LONGEST_PERIOD_MS));
+    list.title = Some("Services".into());
+    let mut names = BTreeSet::new();
+    for unit in failed.iter().filter(|unit| names.insert(&unit.name)) {
+        let mut item = Item::new(&unit.name).with_state(ItemState::Failed);
+        item.since_ms = unit.since_ms;
+        list.items.push(item);
+    }
+    list.keep_items(List::MOST_ITEMS);
+    list
+}
+
+/// Adds the items of `before` that `list` says nothing about, as unknown ones.
+fn keep_unlisted(list: &mut List, before: &List) {
+    if list.is_whole() {
+        return;
+    }
+    let mut room = List::MOST_ITEMS.saturating_sub(list.items.len());
+    if list.error.is_none() {
+        room = room.min(list.omitted as usize);
+    } else if list.title.is_none() && list.columns.is_empty() {
+        // The description of a list that could not be parsed is lost with it.
+        list.title.clone_from(&before.title);
+        list.columns.clone_from(&before.columns);
+    }
+    let listed: BTreeSet<&str> = list.items.iter().map(|item| &*item.name).collect();
+    let unlisted = before.items.iter().filter(|item| !listed.contains(&*item.name));
+    let unlisted: Vec<Item> = unlisted.take(room).map(unknown).collect();
+    list.items.extend(unlisted);
+}
+
+/// Whether they differ only in values and facts.
+fn has_same_items(a: &Held, b: &Held) -> bool {
+    fn outline(item: &Item) -> (&str, Option<ItemState>, Option<&str>) {
+        (&item.name, item.state, item.text.as_deref())
+    }
+    let head = |held: &Held| (held.unknown(), held.list.omitted, held.list.ended);
+    head(a) == head(b)
+        && a.list.error == b.list.error
+        && a.list.items.iter().map(outline).eq(b.list.items.iter().map(outline))
+}
+
+/// About what `list` takes in memory.
+fn bytes_of(list: &List) -> usize {
+    /// What the allocator adds to a text.
+    const PER_TEXT: usize = 16;
+    /// A node of a `BTreeMap`, which has room for all facts of an item.
+    const FACTS: usize = 384;
+    let text = |text: Option<&str>| text.map_or(0, |text| text.len() + PER_TEXT);
+    let item = |item: &Item| {
+        let facts = item.facts.iter().map(|(name, fact)| text(Some(name)) + text(Some(fact)));
+        size_of::<Item>()
+            + size_of_val(&*item.values)
+            + [Some(&*item.name), item.text.as_deref(), item.unit.as_deref()]
+                .map(text)
+                .iter()
+                .sum::<usize>()
+            + facts.reduce(|sum, one| sum + one).map_or(0, |sum| sum + FACTS)
+    };
+    let column = |column: &Column| {
+        size_of::<Column>() + text(Some(&column.name)) + text(column.unit.as_deref())
+    };
+    size_of::<(Held, List)>()
+        + text(list.error.as_deref())
+        + list.columns.iter().map(column).sum::<usize>()
+        + list.items.iter().map(item).sum::<usize>()
+}

@@ -1,0 +1,34 @@
+-- What the name of a series does not say: the unit of a figure or of a list's column, and the period
+-- of the list. Hosts may differ in both.
+CREATE TABLE series (
+    host_id INTEGER NOT NULL,
+    resource_id INTEGER NOT NULL,
+    timestamp_ms INTEGER NOT NULL,  -- of a sample that described it so
+    unit TEXT NOT NULL,             -- empty for a plain number
+    every_ms INTEGER,
+    PRIMARY KEY (host_id, resource_id)
+) STRICT, WITHOUT ROWID;
+
+INSERT INTO series (host_id, resource_id, timestamp_ms, unit)
+SELECT host_id, resource.id, timestamp_ms, coalesce(unit, '')
+FROM figure JOIN resource ON resource.name = 'figure:' || figure.name;
+
+-- The newest list of each kind. A server that starts shows it until the next one arrives.
+CREATE TABLE list (
+    host_id INTEGER NOT NULL,
+    kind TEXT NOT NULL,
+    timestamp_ms INTEGER NOT NULL,
+    stale_ms INTEGER NOT NULL,      -- when it becomes stale, or when it ended
+    body BLOB NOT NULL,             -- JSON
+    UNIQUE (host_id, kind)
+) STRICT;
+
+-- The last sample of each host of which values were not stored, for each reason.
+CREATE TABLE skipped (
+    host_id INTEGER NOT NULL,
+    is_too_large INTEGER NOT NULL,  -- otherwise there was no room for their series
+    timestamp_ms INTEGER NOT NULL,
+    resource TEXT NOT NULL,         -- the name of the first
+    count INTEGER NOT NULL,
+    PRIMARY KEY (host_id, is_too_large)
+) STRICT, WITHOUT ROWID;

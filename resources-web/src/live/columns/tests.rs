@@ -1,0 +1,55 @@
+use serde_json::{Value, json};
+
+use super::*;
+use crate::live::tests::{containers, live};
+
+async fn next(columns: &mut Columns) -> Value {
+    let mut message: Value = serde_json::from_str(&columns.next().await.unwrap()).unwrap();
+    json!([message["units"].take(), message["replaces"].take(), message["hosts"].take()])
+}
+
+fn follow(live: &Arc<Live>, names: &[&str]) -> Columns {
+    let mut columns = Columns::default();
+    columns.follow(live, names.iter().map(|name| (*name).into()).collect());
+    columns
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_page_gets_all_values_and_then_those_that_change() {
+    let live = Arc::new(live(Duration::ZERO));
+    let lists = json!([containers(&[("db", "ok", 5), ("web", "ok", 9), ("a{", "ok", 1)])]);
+    live.receive_now("a", 1, json!({"lists": lists, "uptime_seconds": 1}));
+    live.receive_now("b", 1, json!({"uptime_seconds": 2}));
+    let mut columns = follow(&live, &["container:*:memory", "uptime", "container:a{:memory"]);
+    let hosts = json!([["a", [9.0, 1.0, 1.0]], ["b", [null, 2.0, null]]]);
+    assert_eq!(next(&mut columns).await, json!([["B", "s", "B"], true, hosts]));
+    live.receive_now("a", 2, json!({"uptime_seconds": 1}));
+    live.receive_now("b", 2, json!({"uptime_seconds": 3}));
+    assert_eq!(next(&mut columns).await[2], json!([["b", [null, 3.0, null]]]));
+    live.silence("b");
+    live.receive_now("a", 3, json!({"uptime_seconds": 1}));
+    assert_eq!(next(&mut columns).await[2], json!([["b", [null, null, null]]]));
+}
+
+#[tokio::test(start_paused = true)]
+async fn values_in_another_unit_are_not_compared() {
+    let live = Arc::new(live(Duration::ZERO));
+    for (host, unit) in [("a", "s"), ("b", "ms")] {
+        live.receive_now(host, 1, json!({"figures": [{"name": "lag", "value": 2, "unit": unit}]}));
+    }
+    let mut columns = follow(&live, &["figure:lag"]);
+    assert_eq!(next(&mut columns).await, json!([["s"], true, [["a", [2.0]], ["b", [null]]]]));
+    live.remove(&HostName::new("a").unwrap(), None, 9);
+    live.push_changes(1);
+    assert_eq!(next(&mut columns).await, json!([["ms"], true, [["b", [2.0]]]]));
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_task_ends_with_its_page() {
+    let live = Arc::new(live(Duration::ZERO));
+    let mut columns = follow(&live, &["cpu"]);
+    next(&mut columns).await;
+    drop(columns);
+    sleep(Duration::from_millis(1)).await;
+    assert_eq!(Arc::strong_count(&live), 1);
+}
