@@ -23,8 +23,7 @@ mod proc_file;
 mod process;
 #[cfg(target_os = "linux")]
 mod sandbox;
-#[cfg(target_os = "linux")]
-mod services;
+pub(crate) mod services;
 mod system;
 #[cfg(target_os = "linux")]
 mod temperature;
@@ -32,7 +31,7 @@ mod temperature;
 #[cfg(target_os = "linux")]
 use std::borrow::Cow;
 use std::ops::RangeInclusive;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use resources_core::contract::{
@@ -43,6 +42,7 @@ use self::load::Load;
 #[cfg(not(target_os = "linux"))]
 use self::portable::{BlockDevices, Cpu, Disks, MemoryReader, Networks, Temperatures};
 use self::process::Processes;
+use self::services::Services;
 #[cfg(target_os = "linux")]
 use self::{
     block_device::BlockDevices, cpu::Cpu, disk::Disks, memory::MemoryReader, network::Networks,
@@ -68,10 +68,19 @@ pub struct CollectSettings {
     pub networks: NameFilter,
     /// Collectors to run, by name.
     pub collectors: NameFilter,
+    /// Units of systemd that must be active, by their whole names.
+    pub wanted_services: Vec<String>,
     /// Where the host's `/` is mounted, when the tracker runs in a container; Linux only.
     pub host_root: Option<PathBuf>,
     /// When to read processes, and how many to list; `None` is never.
     pub processes: Option<ProcessSettings>,
+}
+
+impl CollectSettings {
+    /// Where the host's `/` is.
+    pub(crate) fn root(&self) -> &Path {
+        self.host_root.as_deref().unwrap_or(Path::new("/"))
+    }
 }
 
 /// CPU in use between two readings.
@@ -128,8 +137,7 @@ pub struct Machine {
     networks: Networks,
     temperatures: Temperatures,
     processes: Processes,
-    #[cfg(target_os = "linux")]
-    services: services::Services,
+    pub(crate) services: Services,
     #[cfg(target_os = "linux")]
     sandbox: sandbox::Sandbox,
     system: System,
@@ -153,8 +161,11 @@ impl Machine {
             block_devices: BlockDevices::new(),
             networks: Networks::new(settings.networks.clone()),
             temperatures: Temperatures::new(),
-            #[cfg(target_os = "linux")]
-            services: services::Services::new(settings.host_root.as_deref()),
+            services: if settings.collectors.admits(services::KIND) {
+                services::follow(settings.root(), &settings.wanted_services)
+            } else {
+                Services::default()
+            },
             #[cfg(target_os = "linux")]
             sandbox: sandbox::Sandbox::new(settings.processes.is_some()),
             system: system::read(settings.host_root.as_deref()),
@@ -195,8 +206,7 @@ impl Machine {
             temperatures: self.temperatures.read(now),
             uptime_seconds: self.load.uptime_seconds(now),
             processes,
-            #[cfg(target_os = "linux")]
-            failed_services: self.services.read(),
+            failed_services: self.services.failed(),
             cpu_modes_percentage: cpu.modes,
             cores_percentage: cpu.cores_percentage,
             ..Measure::new(host.clone(), timestamp_ms, cpu.percentage)
@@ -210,7 +220,7 @@ impl Machine {
 
         let cpu = (!self.cpu.is_counted()).then_some(UnreadableCode::CpuMissing);
         let memory = measure.memory.is_none().then_some(UnreadableCode::MemoryMissing);
-        let codes = [cpu, memory, self.services.problem()].into_iter().flatten();
+        let codes = [cpu, memory, self.services.lock().problem].into_iter().flatten();
         // Disks last, as they may be more than a sample lists.
         let unreadable = codes
             .map(Unreadable::from)

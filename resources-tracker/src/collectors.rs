@@ -7,6 +7,7 @@ mod battery;
 mod oom;
 mod pressure;
 mod reboot;
+mod service;
 
 use crate::lists::{Collector, Description};
 
@@ -19,4 +20,33 @@ pub(crate) fn all() -> Vec<Box<dyn Collector>> {
 #[must_use]
 pub fn collector_descriptions() -> Vec<Description> {
     all().iter().map(|collector| collector.describe()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use resources_core::contract::ItemState;
+
+    use super::*;
+    use crate::lists::{Host, ReadError};
+
+    #[test]
+    fn every_description_is_complete_and_gives_a_valid_list() {
+        let all = collector_descriptions();
+        assert!(all.is_sorted_by(|a, b| a.kind < b.kind), "each kind once, named as its file");
+        for it in all {
+            assert_eq!(it.list().validate(), Ok(()), "{}", it.kind);
+            assert!(!it.help.is_empty() && !it.examples.is_empty(), "{}", it.kind);
+            assert!(it.columns.iter().all(|column| !column.typical.is_empty()), "{}", it.kind);
+            assert!(it.states.iter().all(|(state, _)| *state != ItemState::Ok), "{}", it.kind);
+        }
+    }
+
+    #[test]
+    fn every_collector_is_silent_on_a_machine_without_its_source() {
+        for mut collector in all() {
+            let (_root, mut host) = Host::with_files(&[]);
+            let kind = collector.describe().kind;
+            assert_eq!(collector.read(&mut host), Err(ReadError::Absent), "{kind}");
+        }
+    }
 }

@@ -10,7 +10,7 @@ use resources_core::glob::Glob;
 use resources_core::service::{Failure, parse_duration};
 use resources_core::text::{Word, list, parse_percentage, parse_size};
 
-use crate::collect::{CollectSettings, ProcessSettings};
+use crate::collect::{CollectSettings, ProcessSettings, services};
 use crate::collectors::collector_descriptions;
 use crate::filter::NameFilter;
 use crate::outbox::OutboxSettings;
@@ -153,6 +153,14 @@ pub struct TrackerArgs {
     /// Collectors not to run, such as `battery,reboot`; `*` turns all off [default: none]
     #[arg(long, value_name = "NAME", env = "RESOURCES_COLLECTORS_EXCLUDE")]
     pub collectors_exclude: Vec<String>,
+
+    /// Units of systemd that must be active, with commas between them, such as `nginx,backup.timer`;
+    /// at most 128 [default: none]
+    ///
+    /// One that is stopped or does not exist counts as failed. Units that failed are reported without
+    /// being named here.
+    #[arg(long, value_name = "UNIT", env = "RESOURCES_SERVICES_WANTED")]
+    pub services_wanted: Vec<String>,
 
     /// Where the host's `/` is mounted, when the tracker runs in a container. Only disks mounted
     /// there are reported, under the host's mount points. Collectors read `/proc`, `/sys` and `/run`
@@ -305,6 +313,18 @@ impl TrackerArgs {
         Ok(host)
     }
 
+    fn wanted_services(&self, collectors: &NameFilter) -> Result<Vec<String>, String> {
+        let names = self.services_wanted.iter().flat_map(|text| list(text));
+        let units = names.map(services::unit_name).collect::<Result<Vec<_>, _>>()?;
+        if units.len() > services::MOST_WANTED {
+            return Err(format!("{} units are too many; name at most 128", units.len()));
+        }
+        if !units.is_empty() && !collectors.admits(services::KIND) {
+            return Err("the collector `service` is turned off; turn it on, or name no unit".into());
+        }
+        Ok(units)
+    }
+
     fn collect_settings(&self) -> Result<CollectSettings, Failure> {
         let filter = |name: &str, check: CheckGlob, include: &[String], exclude: &[String]| {
             let read = || {
@@ -327,15 +347,16 @@ impl TrackerArgs {
             )));
         }
         let (networks_include, networks_exclude) = (&self.networks_include, &self.networks_exclude);
+        let collectors =
+            filter("collectors", collector, &self.collectors_include, &self.collectors_exclude)?;
+        let wanted_services = self
+            .wanted_services(&collectors)
+            .map_err(|error| Failure::settings(format!("--services-wanted: {error}")))?;
         Ok(CollectSettings {
             disks: filter("disks", mount_point, &self.disks_include, &self.disks_exclude)?,
             networks: filter("networks", interface, networks_include, networks_exclude)?,
-            collectors: filter(
-                "collectors",
-                collector,
-                &self.collectors_include,
-                &self.collectors_exclude,
-            )?,
+            collectors,
+            wanted_services,
             host_root: self.host_root.clone(),
             processes,
         })

@@ -72,7 +72,8 @@ impl Watch {
 
     /// Logs another name once.
     pub(crate) fn check(&mut self, host: &HostName) {
-        if let Ok(name) = current()
+        if self.name.is_some()
+            && let Ok(name) = current()
             && self.is_another(&name)
             && name != host.as_str()
         {

@@ -22,6 +22,7 @@ mod spool;
 mod textfile;
 
 use resources_core::bus::Bus;
+use resources_core::contract::List;
 use resources_core::service::Failure;
 use tokio_util::sync::CancellationToken;
 
@@ -105,7 +106,10 @@ pub async fn run(settings: Settings, bus: Bus, stop: CancellationToken) -> Resul
 /// Logs how many samples an outage may take, judged by the size of the first one.
 fn log_capacity(settings: &Settings, sample: &Sample) {
     let samples = settings.outbox.capacity;
-    let sample_bytes = sample.message.body.len() as u64 + outbox::OVERHEAD_BYTES;
+    // The first sample has every list, and most others have none.
+    let body = &sample.message.body;
+    let lists_bytes = serde_json::to_vec(&List::all_of_body(body)).map_or(0, |json| json.len());
+    let sample_bytes = body.len().saturating_sub(lists_bytes) as u64 + outbox::OVERHEAD_BYTES;
     let buffer_bytes = sample_bytes * samples as u64;
     let memory = size::format(buffer_bytes);
     match &settings.outbox.spool {

@@ -40,6 +40,8 @@ struct Schedule {
     /// A multiple of the sampling interval, as only samples carry lists.
     period: Duration,
     requested: Option<Instant>,
+    /// When its lists were last sent with an error, as the reading that is under way takes too long.
+    timed_out: Option<Instant>,
 }
 
 impl Lists {
@@ -48,7 +50,12 @@ impl Lists {
         let schedules = sources.iter().map(|source| {
             let outline = source.outline();
             let period_ms = outline.every_ms.max(1).next_multiple_of(interval_ms);
-            Schedule { outline, period: Duration::from_millis(period_ms), requested: None }
+            Schedule {
+                outline,
+                period: Duration::from_millis(period_ms),
+                requested: None,
+                timed_out: None,
+            }
         });
         Self {
             interval: Duration::from_millis(interval_ms),
@@ -67,11 +74,9 @@ impl Lists {
     /// in a moment, as a reading may wait behind a slow one.
     pub(crate) fn prepare(&mut self, now: Instant) -> bool {
         for (index, schedule) in self.schedules.iter_mut().enumerate() {
-            let is_due = schedule.requested.is_none_or(|requested| {
-                now.saturating_duration_since(requested) + self.interval / 2 >= schedule.period
-            });
+            let is_due = schedule.is_due(schedule.requested, now, self.interval);
             if is_due && self.readers.request(index, now) {
-                schedule.requested = Some(now);
+                (schedule.requested, schedule.timed_out) = (Some(now), None);
             }
         }
         self.readers.start()
@@ -79,11 +84,15 @@ impl Lists {
 
     /// The lists for the sample that is taken `now`.
     pub(crate) fn take(&mut self, now: Instant) -> Vec<List> {
-        for (index, schedule) in self.schedules.iter().enumerate() {
+        for (index, schedule) in self.schedules.iter_mut().enumerate() {
             let lists = match self.readers.take(index, now) {
                 Progress::Read(lists) => lists,
                 // A reading that began `TIMEOUT` before its sample has had a moment less.
-                Progress::ReadingSince(since) if now >= since + TIMEOUT * 9 / 10 => {
+                Progress::ReadingSince(since)
+                    if now >= since + TIMEOUT * 9 / 10
+                        && schedule.is_due(schedule.timed_out, now, self.interval) =>
+                {
+                    schedule.timed_out = Some(now);
                     schedule.hanging(self.kinds.outlines(index))
                 }
                 Progress::Idle | Progress::Requested | Progress::ReadingSince(_) => continue,
@@ -110,6 +119,11 @@ impl Lists {
 }
 
 impl Schedule {
+    /// Whether a period has passed since `last`. A third of an interval allows for late ticks.
+    fn is_due(&self, last: Option<Instant>, now: Instant, interval: Duration) -> bool {
+        last.is_none_or(|last| now.saturating_duration_since(last) + interval / 3 >= self.period)
+    }
+
     /// The lists of a source that does not answer.
     fn hanging(&self, mut outlines: Vec<List>) -> Vec<List> {
         if outlines.is_empty() {
@@ -128,3 +142,6 @@ impl fmt::Debug for Lists {
         formatter.debug_struct("Lists").field("kinds", &self.kinds).finish_non_exhaustive()
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -150,9 +150,10 @@ pub(crate) struct Sampler {
 
 impl Sampler {
     pub(crate) fn new(settings: &Settings, link: watch::Receiver<Link>) -> Self {
+        let machine = Machine::new(&settings.collect);
         Self {
-            machine: Machine::new(&settings.collect),
-            lists: sources::lists(settings),
+            lists: sources::lists(settings, &machine),
+            machine,
             identity: Identity::new(settings),
             grid: Grid::new(settings.interval_ms, now_ms()),
             timer: Timer::default(),
@@ -341,7 +342,7 @@ pub fn message_once(settings: &Settings) -> Option<MeasureMessage> {
     let wait = Duration::from_millis(settings.interval_ms).min(Duration::from_secs(1));
     let identity = Identity::new(settings);
     let mut machine = Machine::new(&settings.collect);
-    let mut lists = sources::lists(settings);
+    let mut lists = sources::lists(settings, &machine);
     lists.prepare(Instant::now());
     let mut measure = loop {
         std::thread::sleep(wait);

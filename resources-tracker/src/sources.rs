@@ -1,22 +1,21 @@
 //! The sources of lists that the settings select.
 
-use std::path::Path;
-
+use crate::collect::Machine;
 use crate::config::Settings;
 use crate::lists::{CollectorSource, Host, Lists, Source};
 use crate::textfile::Textfiles;
 use crate::{collectors, scrape};
 
 /// The frame with all sources of a tracker.
-pub(crate) fn lists(settings: &Settings) -> Lists {
+pub(crate) fn lists(settings: &Settings, machine: &Machine) -> Lists {
     let collect = &settings.collect;
-    let root = collect.host_root.as_deref().unwrap_or(Path::new("/"));
     let mut sources: Vec<Box<dyn Source>> = Vec::new();
     let mut turned_off = Vec::new();
     for collector in collectors::all() {
         let description = collector.describe();
         if collect.collectors.admits(description.kind) {
-            sources.push(Box::new(CollectorSource { collector, host: Host::new(root) }));
+            let host = Host::new(collect.root(), machine.services.clone());
+            sources.push(Box::new(CollectorSource { collector, host }));
         } else {
             turned_off.push(description.list());
         }

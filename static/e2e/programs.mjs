@@ -58,7 +58,8 @@ export class Program {
         `${path} does not exist. Run "cargo build --workspace", or set RESOURCES_BIN.`,
       );
     }
-    const env = { ...withoutSettings(), ...environment };
+    // No test may depend on whether this machine needs a reboot or has a battery.
+    const env = { ...withoutSettings(), RESOURCES_COLLECTORS_EXCLUDE: '*', ...environment };
     this.#child = spawn(path, args, { stdio: ['ignore', 'pipe', 'pipe'], env });
     this.#child.stderr.on('data', (data) => {
       this.#log = (this.#log + data).slice(-LOG_SHOWN);

@@ -4,6 +4,7 @@
 mod episodes;
 mod figures;
 pub(crate) mod fleet;
+pub(crate) mod lists;
 mod progress;
 
 use std::num::NonZeroU32;
@@ -13,11 +14,13 @@ use std::time::Duration;
 use clap::Args;
 use resources_core::bus::BusArgs;
 use resources_core::service::{Failure, file_parser, parse_duration};
+use resources_core::text::parse_percentage;
 use resources_tracker::{Outbox, OutboxSettings};
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 
 use self::fleet::{FleetPlan, SimulatedFleet};
+use self::lists::ListPlan;
 use self::progress::Progress;
 use crate::broker::{self, Broker};
 use crate::ledger::LedgerWriter;
@@ -65,6 +68,26 @@ pub(crate) struct SimulateArgs {
     /// Write the planned episodes to this new file, one line of JSON each, to compare alerts with.
     #[arg(long, value_name = "FILE", requires = "episodes", value_parser = file_parser())]
     episode_list: Option<PathBuf>,
+
+    /// Percentage of the hosts that send a list for each collector of the tracker, 0–100. Real trackers
+    /// all send lists: use 100 to size a hub.
+    #[arg(
+        long,
+        value_name = "PERCENT",
+        default_value_t = ListPlan::DEFAULT.hosts_percentage,
+        value_parser = parse_percentage
+    )]
+    with_lists: f64,
+
+    /// Percentage of the items in those lists that are not `ok`, 0–100. Each item gets a new state
+    /// every 2 minutes.
+    #[arg(
+        long,
+        value_name = "PERCENT",
+        default_value_t = ListPlan::DEFAULT.failing_percentage,
+        value_parser = parse_percentage
+    )]
+    failing_items: f64,
 
     /// Measures that may wait for the broker's confirm at the same time, 2–65535.
     #[arg(
@@ -120,6 +143,10 @@ pub(crate) async fn run(args: SimulateArgs, stop: CancellationToken) -> Result<(
         name_prefix: &args.name_prefix,
         seed: args.seed,
         episodes: args.episodes,
+        lists: ListPlan {
+            hosts_percentage: args.with_lists,
+            failing_percentage: args.failing_items,
+        },
     };
     let mut fleet = SimulatedFleet::new(&plan, broker.bus.link())?;
     if let Some(path) = &args.episode_list {

@@ -17,6 +17,7 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
 use super::simulate::fleet::{self, FleetPlan, SimulatedFleet};
+use super::simulate::lists::ListPlan;
 use crate::broker::Broker;
 use crate::output::print;
 
@@ -181,7 +182,15 @@ pub(crate) async fn run(args: UpArgs, stop: CancellationToken) -> Result<(), Fai
 /// The same hosts as those of `resources simulate` with its default settings.
 const fn plan(hosts: u32) -> FleetPlan<'static> {
     let interval = Duration::from_secs(1);
-    FleetPlan { hosts, interval, is_aligned: false, name_prefix: "sim-", seed: 1, episodes: None }
+    FleetPlan {
+        hosts,
+        interval,
+        is_aligned: false,
+        name_prefix: "sim-",
+        seed: 1,
+        episodes: None,
+        lists: ListPlan::DEFAULT,
+    }
 }
 
 async fn named<T>(

@@ -263,7 +263,8 @@ fn programs(
     let history = file("history.sqlite");
     start("web", "resources-web", &web, &["--listen", listen, "--history", &history]);
     for name in ["tracker-0", "tracker-1"] {
-        let arguments = ["--host", name, "--interval", &settings.interval];
+        let arguments =
+            ["--host", name, "--interval", &settings.interval, "--collectors-exclude=*"];
         start(name, "resources-tracker", &trackers, &arguments);
     }
     let (hosts, ledger) = (settings.hosts.to_string(), file("ledger"));

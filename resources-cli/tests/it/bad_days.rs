@@ -117,7 +117,7 @@ async fn a_hub_starts_on_a_full_disk_says_so_and_recovers() {
         command.arg(env!("CARGO_BIN_EXE_resources"));
         command.args(["up", "--host", "hub", "--listen", "127.0.0.1:0", "--log", "off"]);
         command.arg("--history").arg(&history).arg("--state").arg(&state);
-        command.env_clear().env("PATH", "/usr/bin:/bin");
+        command.env_clear().envs([crate::support::NO_COLLECTORS]).env("PATH", "/usr/bin:/bin");
         let mut hub = Running::spawn(
             command.stdout(Stdio::piped()).stderr(Stdio::piped()).kill_on_drop(true),
         );

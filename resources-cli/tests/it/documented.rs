@@ -85,6 +85,7 @@ impl Stage {
             .args(["-c", &format!("exec 2>&1\n{example}")])
             .current_dir(folder)
             .env_clear()
+            .envs([crate::support::NO_COLLECTORS])
             .env("PATH", format!("{}:{}:{path}", program.display(), folder.display()))
             .env("HOME", folder)
             .env("RESOURCES_BROKER_URL", shared_broker())

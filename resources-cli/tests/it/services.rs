@@ -109,7 +109,7 @@ impl Installation {
             ("web", &["--history", "history.sqlite"][..]),
             ("observer", &["--rules", "rules.toml"]),
             ("analyzer", &[]),
-            ("tracker", &["--host", HOST, "--interval", "200ms"]),
+            ("tracker", &["--host", HOST, "--interval", "200ms", "--collectors-exclude=*"]),
         ];
         let start = |(name, arguments)| Service::start(name, arguments, broker, folder.path());
         let installation = Self { services: services.map(start).into(), folder };

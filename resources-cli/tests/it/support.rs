@@ -16,12 +16,16 @@ use tokio::time::timeout;
 /// Some commands run `rabbitmqctl` ten times, each for seconds on a busy machine.
 const LONG: Duration = Duration::from_secs(240);
 
+/// No test may depend on whether this machine needs a reboot, has a battery or a failed unit.
+pub(crate) const NO_COLLECTORS: (&str, &str) = ("RESOURCES_COLLECTORS_EXCLUDE", "*");
+
 /// The program with `arguments`, and nothing of the environment of these tests.
 pub(crate) fn resources(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_resources"));
     command
         .args(arguments)
         .env_clear()
+        .envs([NO_COLLECTORS])
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())

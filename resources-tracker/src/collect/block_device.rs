@@ -35,7 +35,11 @@ pub(super) struct BlockDevices {
 
 impl BlockDevices {
     pub(super) const fn new() -> Self {
-        Self { file: ProcFile::new("/proc/diskstats"), before: BTreeMap::new(), read: None }
+        Self {
+            file: ProcFile::of_short_lines("/proc/diskstats"),
+            before: BTreeMap::new(),
+            read: None,
+        }
     }
 
     /// What each device did since the last call, by name. Skips one that is new, or whose counters

@@ -62,7 +62,7 @@ impl Cpu {
     /// Reads counters from another file.
     pub(super) fn from_file(path: &'static str) -> Self {
         Self {
-            file: ProcFile::new(path),
+            file: ProcFile::of_short_lines(path),
             before: None,
             read: None,
             cores_time: Duration::ZERO,

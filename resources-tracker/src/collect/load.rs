@@ -2,8 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-use sysinfo::{LoadAvg, System};
-
+#[cfg(target_os = "linux")]
+use super::proc_file::ProcFile;
 use super::{due, round, usable};
 
 /// How often they are read. The kernel, too, computes the load only every five seconds.
@@ -12,6 +12,7 @@ const PERIOD: Duration = Duration::from_secs(5);
 /// Reads load and uptime.
 #[derive(Debug, Default)]
 pub(super) struct Load {
+    source: Source,
     read: Option<Instant>,
     /// Over 1, 5 and 15 minutes.
     pub(super) average: Option<[f64; 3]>,
@@ -23,7 +24,9 @@ impl Load {
     /// Reads both, unless that was less than [`PERIOD`] ago.
     pub(super) fn refresh(&mut self, now: Instant) {
         if due(self.read, now, PERIOD) {
-            *self = Self { read: Some(now), average: average(), uptime_seconds: uptime_seconds() };
+            self.read = Some(now);
+            self.average = self.source.average().and_then(checked);
+            self.uptime_seconds = self.source.uptime_seconds();
         }
     }
 
@@ -34,27 +37,56 @@ impl Load {
     }
 }
 
-fn average() -> Option<[f64; 3]> {
-    // Windows has none; sysinfo returns zeros.
-    if cfg!(windows) {
-        return None;
-    }
-    match System::load_average() {
-        Ok(load) => checked(&load),
-        Err(error) => {
-            tracing::debug!(%error, "cannot read the load average");
-            None
-        }
+/// The files stay open: sysinfo opens them for each reading, which costs more than the reading.
+#[cfg(target_os = "linux")]
+#[derive(Debug)]
+struct Source {
+    load: ProcFile,
+    uptime: ProcFile,
+}
+
+#[cfg(target_os = "linux")]
+impl Default for Source {
+    fn default() -> Self {
+        let [load, uptime] = ["/proc/loadavg", "/proc/uptime"].map(ProcFile::of_short_lines);
+        Self { load, uptime }
     }
 }
 
-fn checked(load: &LoadAvg) -> Option<[f64; 3]> {
-    let one = |value| usable("load_average", round(value), 0.0..=f64::MAX);
-    Some([one(load.one)?, one(load.five)?, one(load.fifteen)?])
+#[cfg(target_os = "linux")]
+impl Source {
+    fn average(&mut self) -> Option<[f64; 3]> {
+        let text = self.load.text().ok()?;
+        let mut numbers = text.split_ascii_whitespace();
+        let mut next = || numbers.next()?.parse().ok();
+        Some([next()?, next()?, next()?])
+    }
+
+    fn uptime_seconds(&mut self) -> Option<u64> {
+        self.uptime.text().ok()?.split(['.', ' ']).next()?.parse().ok()
+    }
 }
 
-fn uptime_seconds() -> Option<u64> {
-    System::uptime().inspect_err(|error| tracing::debug!(%error, "cannot read the uptime")).ok()
+#[cfg(not(target_os = "linux"))]
+#[derive(Debug, Default)]
+struct Source;
+
+#[cfg(not(target_os = "linux"))]
+impl Source {
+    fn average(&self) -> Option<[f64; 3]> {
+        // Windows has none; sysinfo returns zeros.
+        let load = sysinfo::System::load_average().ok().filter(|_| !cfg!(windows))?;
+        Some([load.one, load.five, load.fifteen])
+    }
+
+    fn uptime_seconds(&self) -> Option<u64> {
+        sysinfo::System::uptime().ok()
+    }
+}
+
+fn checked([one, five, fifteen]: [f64; 3]) -> Option<[f64; 3]> {
+    let check = |value| usable("load_average", round(value), 0.0..=f64::MAX);
+    Some([check(one)?, check(five)?, check(fifteen)?])
 }
 
 #[cfg(test)]
@@ -63,10 +95,10 @@ mod tests {
 
     #[test]
     fn all_three_averages_or_none() {
-        let load = |fifteen| LoadAvg { one: 0.5, five: 1.234_567, fifteen };
-        assert_eq!(checked(&load(2.0)), Some([0.5, 1.23, 2.0]));
+        let load = |fifteen| [0.5, 1.234_567, fifteen];
+        assert_eq!(checked(load(2.0)), Some([0.5, 1.23, 2.0]));
         for wrong in [f64::NAN, f64::INFINITY, -1.0] {
-            assert_eq!(checked(&load(wrong)), None);
+            assert_eq!(checked(load(wrong)), None);
         }
     }
 

@@ -28,7 +28,7 @@ pub(super) struct MemoryReader {
 impl MemoryReader {
     pub(super) const fn new() -> Self {
         Self {
-            file: ProcFile::new("/proc/meminfo"),
+            file: ProcFile::of_short_lines("/proc/meminfo"),
             zfs: ProcFile::new("/proc/spl/kstat/zfs/arcstats"),
             zfs_missed: None,
         }
@@ -91,7 +91,8 @@ fn parse(text: &str, zfs: ZfsCache) -> MemoryUse {
     let [mut total, mut cached, mut shared, mut swap_total] = [0_u64; 4];
     let [mut free, mut available, mut swap_free] = [None; 3];
     let mut huge = HugePages::default();
-    for line in text.lines() {
+    // The first letter rules out most lines, at far less cost than their names.
+    for line in text.lines().filter(|line| line.starts_with(['M', 'B', 'C', 'S', 'H'])) {
         let Some((name, value)) = line.split_once(':') else { continue };
         let number = || value.split_ascii_whitespace().next()?.parse::<u64>().ok();
         let bytes = || Some(number()?.saturating_mul(1024));

@@ -11,19 +11,31 @@ use std::os::unix::fs::FileExt as _;
 /// How much the buffer grows at a time, in bytes.
 const STEP_BYTES: usize = 4096;
 
+/// The kernel fills a page with whole lines for each read. With short lines, a read that returns less
+/// than this has reached the end.
+const SHORT_BYTES: usize = 3072;
+
 /// One file of `/proc`.
 #[derive(Debug)]
 pub(super) struct ProcFile {
     path: &'static str,
     file: Option<File>,
     buffer: Vec<u8>,
+    has_short_lines: bool,
     missing_logged: bool,
 }
 
 impl ProcFile {
     /// The file at `path`, opened at the first reading.
     pub(super) const fn new(path: &'static str) -> Self {
-        Self { path, file: None, buffer: Vec::new(), missing_logged: false }
+        Self { path, file: None, buffer: Vec::new(), has_short_lines: false, missing_logged: false }
+    }
+
+    /// A file that the kernel writes at once, or in lines of less than 1 KiB. One call mostly reads it.
+    pub(super) const fn of_short_lines(path: &'static str) -> Self {
+        let mut file = Self::new(path);
+        file.has_short_lines = true;
+        file
     }
 
     /// The file, open.
@@ -55,8 +67,8 @@ impl ProcFile {
             none => none.insert(File::open(self.path)?),
         };
         let mut length = 0;
-        // Reading at 0 makes the kernel write new text. Only an empty read ends it: a short one
-        // means that a record ended.
+        // Reading at 0 makes the kernel write new text. Otherwise only an empty read ends it: a
+        // short one may mean that a long line has no room.
         loop {
             if self.buffer.len() < length + STEP_BYTES {
                 self.buffer.resize(length + STEP_BYTES, 0);
@@ -64,6 +76,9 @@ impl ProcFile {
             match file.read_at(&mut self.buffer[length..], length as u64) {
                 Ok(0) if length == 0 => return Err(io::ErrorKind::UnexpectedEof.into()),
                 Ok(0) => return Ok(length),
+                Ok(count) if self.has_short_lines && count < SHORT_BYTES => {
+                    return Ok(length + count);
+                }
                 Ok(count) => length += count,
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
                 Err(error) => return Err(error),
@@ -107,6 +122,16 @@ mod tests {
             let text = file.text().unwrap().into_owned();
             assert!(text.len() > STEP_BYTES, "{} bytes", text.len());
             assert!(text.ends_with('\n'));
+        }
+    }
+
+    #[test]
+    fn a_file_of_short_lines_is_whole_also_when_it_has_several_pages() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let mut read = ProcFile::of_short_lines(file.path().to_str().unwrap().to_owned().leak());
+        for bytes in [10, SHORT_BYTES, STEP_BYTES, 3 * STEP_BYTES + 1, 10] {
+            std::fs::write(file.path(), vec![b'\n'; bytes]).unwrap();
+            assert_eq!(read.bytes().unwrap().len(), bytes);
         }
     }
 

@@ -31,7 +31,7 @@ impl Collector for Oom {
             title: "Out of memory",
             help: "Processes that the kernel killed for lack of memory, also at the limit of a cgroup, \
                    from `/proc/vmstat`. A container such as LXC reports its own cgroup.",
-            period: Duration::from_secs(10),
+            period: Duration::from_secs(30),
             columns: &[ColumnDescription {
                 name: "recent",
                 unit: "",

@@ -1,17 +1,19 @@
 //! Pressure stall information (PSI): how much of the time tasks wait for a resource.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use resources_core::contract::Item;
 
 use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
 
-const RESOURCES: &[&str] = &["cpu", "io", "memory"];
+const RESOURCES: [&str; 3] = ["cpu", "io", "memory"];
 
 #[derive(Default)]
 pub(super) struct Pressure {
     /// Whether the machine is a container; known from the first reading.
     is_container: Option<bool>,
+    /// The time of the last reading, and the microseconds of waiting then, by resource and column.
+    before: Option<(Instant, [[Option<f64>; 2]; 3])>,
 }
 
 impl Collector for Pressure {
@@ -19,9 +21,9 @@ impl Collector for Pressure {
         Description {
             kind: "pressure",
             title: "Pressure",
-            help: "How much of the last 10 s tasks waited for CPU, I/O and memory (PSI), from \
+            help: "How much of the time since the last reading tasks waited for CPU, I/O and memory (PSI), from \
                    `/proc/pressure`. A container such as LXC reports its own cgroup.",
-            period: Duration::from_secs(10),
+            period: Duration::from_secs(30),
             columns: &[
                 ColumnDescription {
                     name: "some",
@@ -37,52 +39,78 @@ impl Collector for Pressure {
                 },
             ],
             states: &[],
-            examples: RESOURCES,
+            examples: &RESOURCES,
         }
     }
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
-        let is_container = *self.is_container.get_or_insert_with(|| host.is_system_container());
-        let (folder, ending) =
-            if is_container { ("/sys/fs/cgroup/", ".pressure") } else { ("/proc/pressure/", "") };
-        let item = |resource: &&str| {
-            let path = [folder, resource, ending].concat();
-            let text = host.text_kept_open(&path)?;
-            let no_number = || ReadError::Failed(format!("{path} has no percentage `some avg10`"));
-            let some = percentage(&text, "some avg10=").ok_or_else(no_number)?;
-            // Kernels before 5.13 lack this line for the CPU.
-            let full = percentage(&text, "full avg10=");
-            Ok(Item::new(resource).with_value(some).with_value(full))
-        };
-        RESOURCES.iter().map(item).collect()
+        self.read_at(host, Instant::now())
     }
 }
 
-/// The percentage after `start` at the start of a line.
-fn percentage(text: &str, start: &str) -> Option<f64> {
-    let rest = text.lines().find_map(|line| line.strip_prefix(start))?;
-    rest.split(' ').next()?.parse().ok().filter(|value| (0.0..=100.0).contains(value))
+impl Pressure {
+    fn read_at(&mut self, host: &mut Host, now: Instant) -> Result<Vec<Item>, ReadError> {
+        let is_container = *self.is_container.get_or_insert_with(|| host.is_system_container());
+        let (folder, ending) =
+            if is_container { ("/sys/fs/cgroup/", ".pressure") } else { ("/proc/pressure/", "") };
+        let (then, mut totals) = self.before.unwrap_or((now, [[None; 2]; 3]));
+        let microseconds = now.saturating_duration_since(then).as_secs_f64() * 1e6;
+        let mut items = Vec::new();
+        for (resource, totals) in RESOURCES.into_iter().zip(&mut totals) {
+            let path = [folder, resource, ending].concat();
+            let text = host.text_kept_open(&path)?;
+            let mut item = Item::new(resource);
+            for (line, total) in ["some", "full"].into_iter().zip(totals) {
+                let before = std::mem::replace(total, field(&text, line, "total="));
+                let waited = total.zip(before).map(|(now, before)| now - before);
+                // The kernel's averages would miss what happened early in a long period. They stand in
+                // when there is no earlier reading, or only one of a moment ago.
+                let percentage = match waited.filter(|waited| *waited >= 0.0 && microseconds >= 1e6)
+                {
+                    Some(waited) => Some((waited / microseconds * 1e4).round() / 100.0),
+                    None => field(&text, line, "avg10="),
+                };
+                item = item.with_value(percentage.map(|percentage| percentage.min(100.0)));
+            }
+            // Kernels before 5.13 lack the line `full` for the CPU, but every file has `some`.
+            if item.values[0].is_none() {
+                return Err(ReadError::Failed(format!("{path} has no numbers in a line `some`")));
+            }
+            items.push(item);
+        }
+        self.before = Some((now, totals));
+        Ok(items)
+    }
+}
+
+/// The number after `name` in the line that begins with `line`.
+fn field(text: &str, line: &str, name: &str) -> Option<f64> {
+    let mut fields = text.lines().find_map(|it| it.strip_prefix(line))?.split(' ');
+    let number = fields.find_map(|field| field.strip_prefix(name))?.parse().ok()?;
+    (0.0..f64::INFINITY).contains(&number).then_some(number)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    const SOME: &str = "some avg10=1.50 avg60=9.00 avg300=9.00 total=77\n";
-    const BOTH: &str = "some avg10=40.25 avg60=9.00 total=7\nfull avg10=12.00 avg60=9.00 total=7\n";
+    const SOME: &str = "some avg10=1.50 avg60=9.00 avg300=9.00 total=1000000\n";
+    const BOTH: &str = "some avg10=40.25 total=4000000\nfull avg10=12.00 total=7\n";
 
     fn values(host: &mut Host) -> Result<Vec<Vec<Option<f64>>>, ReadError> {
         Ok(Pressure::default().read(host)?.into_iter().map(|item| item.values).collect())
     }
 
     #[test]
-    fn each_resource_has_its_averages_of_ten_seconds() {
+    fn the_first_reading_has_the_kernels_average_and_the_next_that_of_the_period() {
         let (_root, mut host) = Host::with_files(&[]);
-        assert_eq!(values(&mut host), Err(ReadError::Absent));
         RESOURCES.iter().for_each(|name| host.write(&format!("/proc/pressure/{name}"), SOME));
-        assert_eq!(values(&mut host).unwrap(), [[Some(1.5), None]; 3]);
+        let (mut pressure, begun) = (Pressure::default(), Instant::now());
+        assert_eq!(pressure.read_at(&mut host, begun).unwrap()[1].values, [Some(1.5), None]);
         host.write("/proc/pressure/io", BOTH);
-        assert_eq!(values(&mut host).unwrap()[1], [Some(40.25), Some(12.0)]);
+        let items = pressure.read_at(&mut host, begun + Duration::from_secs(30)).unwrap();
+        assert_eq!(items[0].values, [Some(0.0), None]);
+        assert_eq!(items[1].values, [Some(10.0), Some(12.0)]);
         host.write("/proc/pressure/io", "some avg10=nan");
         assert!(matches!(values(&mut host), Err(ReadError::Failed(_))));
     }

@@ -157,3 +157,38 @@ fn exporters_have_commas_between_them_wanted_series_and_names_of_their_own() {
     }
     assert!(settings("--scrape-interval 10ms").unwrap_err().contains("1s to 1h"));
 }
+
+#[test]
+fn collectors_are_selected_by_name_and_an_unknown_name_lists_the_known_ones() {
+    let on = |line: &str| {
+        let collectors = settings(&format!("--host me {line}")).unwrap().collect.collectors;
+        ["oom", "battery"].map(|name| collectors.admits(name))
+    };
+    assert_eq!(on(""), [true, true]);
+    assert_eq!(on("--collectors-exclude battery,reboot"), [true, false]);
+    assert_eq!(on("--collectors-include battery"), [false, true]);
+    assert_eq!(on("--collectors-exclude *"), [false, false]);
+    let error = settings("--host me --collectors-exclude batery").unwrap_err();
+    assert!(error.contains("\"batery\"; use ") && error.contains("battery, "), "{error}");
+}
+
+#[test]
+fn wanted_services_get_their_whole_names() {
+    let wanted = |line: &str| {
+        settings(&format!("--host me --services-wanted {line}"))
+            .map(|it| it.collect.wanted_services)
+    };
+    let whole = ["php8.2-fpm.service", "a.timer", "getty@tty1.service"];
+    assert_eq!(wanted("php8.2-fpm,a.timer,getty@tty1").unwrap(), whole);
+    for wrong in [
+        "nginx*",
+        "getty@",
+        "a'b",
+        ".service",
+        "@a",
+        &"a,".repeat(129),
+        "a --collectors-exclude service",
+    ] {
+        assert!(wanted(wrong).unwrap_err().starts_with("--services-wanted: "), "{wrong}");
+    }
+}

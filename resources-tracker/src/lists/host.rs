@@ -5,6 +5,8 @@ use std::io::{self, Read as _, Seek as _};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+use crate::collect::services::Services;
+
 /// Most bytes that are read of one file.
 const MOST_BYTES: u64 = 1 << 20;
 
@@ -23,7 +25,7 @@ pub(crate) enum ReadError {
 }
 
 impl ReadError {
-    fn of(path: &Path, error: &io::Error) -> Self {
+    pub(super) fn of(path: &Path, error: &io::Error) -> Self {
         use io::ErrorKind::{NotADirectory, NotFound, PermissionDenied, Unsupported};
         match error.kind() {
             NotFound | NotADirectory | Unsupported => Self::Absent,
@@ -38,12 +40,14 @@ impl ReadError {
 pub(crate) struct Host {
     root: PathBuf,
     open: Vec<(PathBuf, File)>,
+    /// The units of systemd.
+    pub(crate) services: Services,
 }
 
 impl Host {
     /// The machine whose `/` is at `root`.
-    pub(crate) fn new(root: &Path) -> Self {
-        Self { root: root.to_owned(), open: Vec::new() }
+    pub(crate) fn new(root: &Path, services: Services) -> Self {
+        Self { root: root.to_owned(), open: Vec::new(), services }
     }
 
     /// Where the tracker finds the host's `path`.
@@ -114,7 +118,7 @@ impl Host {
     #[cfg(test)]
     pub(crate) fn with_files(files: &[(&str, &str)]) -> (tempfile::TempDir, Self) {
         let root = tempfile::tempdir().unwrap();
-        let host = Self::new(root.path());
+        let host = Self::new(root.path(), Services::default());
         files.iter().for_each(|(path, text)| host.write(path, text));
         (root, host)
     }

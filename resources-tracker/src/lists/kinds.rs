@@ -119,9 +119,9 @@ impl Kinds {
         let kind = &mut self.known[at];
         kind.log(list.error.as_deref().map(str::to_owned).or(mistake));
         let pause = Duration::from_millis(list.every_ms).min(LONGEST_PAUSE);
+        // Until the next reading.
         let can_wait = kind.sent.is_some_and(|(sent, hash_sent)| {
-            // Until the next reading. Half a period allows for ticks that are early or late.
-            hash == hash_sent && now.saturating_duration_since(sent) + period / 2 < pause
+            hash == hash_sent && now.saturating_duration_since(sent) + period <= pause
         });
         if can_wait && kind.outline == list {
             return;

@@ -1,6 +1,6 @@
 use proptest::prelude::*;
 use resources_core::bus::{Bus, BusConfig};
-use resources_core::contract::{Disk, Temperature};
+use resources_core::contract::{Disk, Item, ItemState, Temperature};
 
 use super::*;
 use crate::collect::CollectSettings;
@@ -108,7 +108,7 @@ fn a_sample_whose_analysis_would_be_too_large_keeps_the_disks_that_fit() {
 }
 
 #[test]
-fn an_oversized_sample_is_published_without_its_lists() {
+fn an_oversized_sample_is_published_without_its_temperatures() {
     let (topic, mut measure) = topic_and_measure();
     let temperature = |_| Temperature { label: "x".repeat(2_000).into(), celsius: 1.0 };
     measure.temperatures = (0..200).map(temperature).collect();
@@ -118,9 +118,8 @@ fn an_oversized_sample_is_published_without_its_lists() {
     assert!((decoded.cpu_percentage - 5.0).abs() < f64::EPSILON);
 }
 
-#[tokio::test]
-async fn a_sample_reports_how_many_were_dropped_before_it() {
-    let settings = Settings {
+fn settings() -> Settings {
+    Settings {
         host: HostName::new("me").unwrap(),
         labels: Labels::parse(["role=web"]).unwrap(),
         interval_ms: 100,
@@ -129,7 +128,12 @@ async fn a_sample_reports_how_many_were_dropped_before_it() {
         textfile_dir: None,
         exporters: Vec::new(),
         scrape_interval: Duration::from_secs(15),
-    };
+    }
+}
+
+#[tokio::test]
+async fn a_sample_reports_how_many_were_dropped_before_it() {
+    let settings = settings();
     let bus = Bus::open(BusConfig::in_memory("test"));
     let mut sampler = Sampler::new(&settings, bus.link());
     for (sequence, dropped, reported) in [(0, 7, Some(7)), (1, 0, None)] {
@@ -188,4 +192,50 @@ fn the_coverage_is_published_also_after_a_new_name() {
         (message.topic.as_str(), Coverage::of_body(&message.body)),
         ("new.measure", coverage)
     );
+}
+
+#[test]
+fn lists_are_shortened_before_anything_else_and_survive_a_new_name() {
+    let mut sample = whole(resources_core::test_support::full_measure("old", 1));
+    let item = |number: usize| Item::new(&format!("{number:0250}")).with_text(&"x".repeat(250));
+    for kind in ["a", "b", "c", "d"] {
+        let mut list = List::new(kind, 1_000);
+        list.items = (0..255).map(item).chain([item(255).with_state(ItemState::Failed)]).collect();
+        sample.lists.push(list);
+    }
+    let topic = "old.measure".parse().unwrap();
+    let message = encode(&topic, sample.clone(), &mut Problems::default()).unwrap();
+    assert_eq!(Measure::decode("old.measure", &message.body, 0).unwrap(), sample.measure);
+    let message = crate::sample::renamed(message, &HostName::new("new").unwrap());
+    let lists = List::all_of_body(&message.body);
+    assert_eq!(lists.len(), 4);
+    assert!(lists[3].omitted > 0 && lists[3].items[0].state == Some(ItemState::Failed));
+}
+
+#[tokio::test]
+async fn samples_carry_the_lists_of_the_host_root_and_end_those_that_are_turned_off() {
+    let root = tempfile::tempdir().unwrap();
+    std::fs::create_dir(root.path().join("run")).unwrap();
+    std::fs::write(root.path().join("run/reboot-required"), "").unwrap();
+    let collect = CollectSettings {
+        host_root: Some(root.path().into()),
+        collectors: crate::NameFilter::new(&[], &["battery".into()]).unwrap(),
+        ..CollectSettings::default()
+    };
+    let settings = Settings { collect, ..settings() };
+    let bus = Bus::open(BusConfig::in_memory("test"));
+    let mut sampler = Sampler::new(&settings, bus.link());
+    let mut lists = Vec::new();
+    resources_core::test_support::in_time("a list is sent", async {
+        while lists.iter().all(|list: &List| list.ended) {
+            sampler.tick().await;
+            lists.extend(
+                sampler.sample(0).iter().flat_map(|it| List::all_of_body(&it.message.body)),
+            );
+        }
+    })
+    .await;
+    let sent: Vec<_> = lists.iter().map(|list| (&*list.kind, list.ended)).collect();
+    assert!(sent.contains(&("battery", true)) && sent.ends_with(&[("reboot", false)]), "{sent:?}");
+    assert_eq!(message_once(&settings).unwrap().lists, lists[lists.len() - 1..]);
 }

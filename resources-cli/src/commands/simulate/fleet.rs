@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use resources_core::bus::{Bus, Link, Message};
-use resources_core::contract::{HostName, Kind, RoutingKey, Topic};
+use resources_core::contract::{Coverage, HostName, Kind, MeasureMessage, RoutingKey, Topic};
 use resources_core::service::{Failure, now_ms};
 use resources_core::telemetry::begin_trace;
 use resources_tracker::{Outbox, OutboxSettings};
@@ -13,6 +13,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::episodes::{EpisodeKind, Episodes};
 use super::figures::{CpuLoad, SimulatedHost};
+use super::lists::{ListPlan, SimulatedLists};
 use crate::ledger::LedgerWriter;
 
 /// Measures that wait for their confirm at a time.
@@ -36,6 +37,8 @@ pub(crate) struct FleetPlan<'a> {
     pub(crate) seed: u64,
     /// For how long hosts have planned episodes; `None` for no episodes.
     pub(crate) episodes: Option<Duration>,
+    /// Their lists.
+    pub(crate) lists: ListPlan,
 }
 
 /// Samples the hosts one after another, each once per interval.
@@ -44,6 +47,7 @@ pub(crate) struct SimulatedFleet {
     hosts: Vec<SimulatedHost>,
     /// Those of each host; empty without planned episodes.
     episodes: Vec<Episodes>,
+    lists: SimulatedLists,
     /// Time between two samples of the fleet, in seconds.
     spacing: f64,
     /// How many samples are due at the same moment.
@@ -78,6 +82,7 @@ impl SimulatedFleet {
         Ok(Self {
             hosts: (1..=plan.hosts).map(host).collect::<Result<_, Failure>>()?,
             episodes: episodes.collect(),
+            lists: SimulatedLists::new(plan.lists, plan.seed, plan.interval),
             spacing: plan.interval.as_secs_f64() / f64::from(plan.hosts),
             together: if plan.is_aligned { plan.hosts.into() } else { 1 },
             start: Instant::now(),
@@ -156,7 +161,10 @@ impl SimulatedFleet {
             })?;
         }
         let topic = Topic::from(RoutingKey::new(measure.host.clone(), Kind::Measure));
-        let message = Message::json(topic, &measure, at_ms, begin_trace());
+        let mut whole = MeasureMessage::new(measure, Coverage::default());
+        let number = u32::try_from(index + 1).unwrap_or(u32::MAX);
+        whole.lists = self.lists.of(number, whole.measure.sequence.unwrap_or_default());
+        let message = Message::json(topic, &whole, at_ms, begin_trace());
         message.map(Some).map_err(Failure::failed)
     }
 }
@@ -189,12 +197,21 @@ mod tests {
     use std::num::NonZeroU16;
 
     use resources_core::bus::Source;
+    use resources_core::contract::List;
     use resources_core::test_support::{in_time, open_bus};
 
     use super::*;
 
     fn plan(interval: Duration, is_aligned: bool) -> FleetPlan<'static> {
-        FleetPlan { hosts: 4, interval, is_aligned, name_prefix: "sim-", seed: 1, episodes: None }
+        FleetPlan {
+            hosts: 4,
+            interval,
+            is_aligned,
+            name_prefix: "sim-",
+            seed: 1,
+            episodes: None,
+            lists: ListPlan::DEFAULT,
+        }
     }
 
     #[tokio::test]
@@ -211,6 +228,15 @@ mod tests {
                 fleet.sample().unwrap();
             }
         }
+    }
+
+    #[tokio::test]
+    async fn the_first_measure_has_lists() {
+        let bus = open_bus("memory:", "resources");
+        let mut fleet =
+            SimulatedFleet::new(&plan(Duration::from_secs(1), true), bus.link()).unwrap();
+        let lists = List::all_of_body(&fleet.sample().unwrap().unwrap().body);
+        assert!(!lists.is_empty() && lists.iter().all(List::is_whole));
     }
 
     #[tokio::test]

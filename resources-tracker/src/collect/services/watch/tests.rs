@@ -4,28 +4,37 @@ use std::os::unix::net::{UnixListener, UnixStream};
 use proptest::prelude::*;
 use resources_core::test_support::eventually;
 
-use super::dbus::{Message, REPLY_SERIAL, SIGNAL, Writer, frame};
 use super::*;
+use crate::collect::services::dbus::{REPLY_SERIAL, SIGNAL, Writer, frame};
+use crate::collect::services::follow;
 
 const RETURN: u8 = 2;
 const FAILED_AT_MS: u64 = 1_800_000_000_123;
 
 type Names = Arc<Mutex<Vec<&'static str>>>;
 
-/// Answers as the bus and systemd do, with `failed` as the list of units.
+/// Answers as the bus and systemd do, with `failed` as the list of failed units. The wanted
+/// `nginx.service` runs unless it is among them.
 fn serve(stream: UnixStream, failed: &Names) -> io::Result<()> {
     let mut stream = BufReader::new(stream);
     for answer in ["DATA\r\n", "OK 1234\r\n", ""] {
         stream.read_line(&mut String::new())?;
         stream.get_mut().write_all(answer.as_bytes())?;
     }
+    let mut is_watched = false;
     loop {
         let call = Message::read(&mut stream)?;
         let has = |word: &str| call.bytes.windows(word.len()).any(|part| part == word.as_bytes());
         let mut body = Writer::default();
-        if has("ListUnitsFiltered") {
-            assert!(has("failed"));
-            let units = units(&failed.lock().unwrap());
+        is_watched |= has("AddMatch") && has("path='/unit/nginx.service'");
+        if has("ListUnits") {
+            let units = if has("ListUnitsByNames") {
+                assert!(has("nginx.service"));
+                units(&["nginx.service"], if is_watched { "active" } else { "outdated" })
+            } else {
+                assert!(has("failed"));
+                units(&failed.lock().unwrap(), "failed")
+            };
             body.length(units.0.len());
             body.align(8);
             body.0.extend(units.0);
@@ -33,6 +42,9 @@ fn serve(stream: UnixStream, failed: &Names) -> io::Result<()> {
             body.signature("t");
             body.align(8);
             body.0.extend((FAILED_AT_MS * 1_000 + 999).to_le_bytes());
+        } else if has("Result") && has("systemd1.Timer") {
+            body.signature("s");
+            body.text("resources");
         }
         let mut fields = Writer::default();
         fields.begin_field(REPLY_SERIAL, "u");
@@ -41,11 +53,12 @@ fn serve(stream: UnixStream, failed: &Names) -> io::Result<()> {
     }
 }
 
-fn units(names: &[&str]) -> Writer {
+fn units(names: &[&str], state: &str) -> Writer {
     let mut units = Writer::default();
     for name in names {
         units.align(8);
-        for text in [name, "A unit", "loaded", "failed", "failed", "", "/unit/one"] {
+        let path = format!("/unit/{name}");
+        for text in [*name, "A unit", "loaded", state, state, "", &path] {
             units.text(text);
         }
         units.u32(0);
@@ -62,7 +75,7 @@ async fn the_list_follows_the_signals_of_systemd() {
         std::fs::create_dir_all(root.path().join(folder)).unwrap();
     }
     let listener = UnixListener::bind(root.path().join("run/dbus/system_bus_socket")).unwrap();
-    let services = Services::new(Some(root.path()));
+    let services = follow(root.path(), &["nginx.service".into()]);
     let (stream, _) = listener.accept().unwrap();
     let (mut signals, failed) = (stream.try_clone().unwrap(), Names::default());
     *failed.lock().unwrap() = vec!["nginx.service", "backup.timer"];
@@ -71,34 +84,43 @@ async fn the_list_follows_the_signals_of_systemd() {
 
     let service = |name: &str| FailedService { name: name.into(), since_ms: Some(FAILED_AT_MS) };
     let both = [service("backup.timer"), service("nginx.service")];
-    eventually("both are listed", async || services.read() == both).await;
+    eventually("both are listed", async || services.failed() == both).await;
+    let units = services.lock().units.clone().unwrap();
+    assert_eq!((units.len(), &*units[0].result), (2, "resources"));
+    services.lock().has_news = false;
     failed.lock().unwrap().clear();
     signals.write_all(&frame(SIGNAL, 1, &Writer::default(), &Writer::default())).unwrap();
-    eventually("none is listed", async || services.read().is_empty()).await;
-    assert_eq!(services.problem(), None);
+    eventually("none is listed", async || services.failed().is_empty()).await;
+    let known = services.lock();
+    let [wanted] = known.units.as_deref().unwrap() else { panic!("{known:?}") };
+    assert_eq!((&*wanted.active_state, known.has_news, known.problem), ("active", true, None));
 }
 
 #[tokio::test]
 async fn a_bus_that_is_absent_or_refuses_is_named() {
     let folder = tempfile::tempdir().unwrap();
     let socket = folder.path().join("socket");
-    let services = Services::watch(socket.clone());
-    let is_absent = async || services.problem() == Some(UnreadableCode::DbusAbsent);
+    let services = start(socket.clone(), Vec::new());
+    let is_absent = async || services.lock().problem == Some(UnreadableCode::DbusAbsent);
     eventually("the bus is absent", is_absent).await;
+    assert!(services.lock().error.as_ref().unwrap().contains("install the package dbus"));
 
     let socket = socket.with_extension("refusing");
     let listener = UnixListener::bind(&socket).unwrap();
-    let services = Services::watch(socket);
+    let services = start(socket, Vec::new());
     let (mut stream, _) = listener.accept().unwrap();
     stream.write_all(b"REJECTED EXTERNAL\r\n").unwrap();
-    let is_refused = async || services.problem() == Some(UnreadableCode::DbusRefused);
+    let is_refused = async || services.lock().problem == Some(UnreadableCode::DbusRefused);
     eventually("the bus refuses", is_refused).await;
 }
 
 #[test]
 fn a_machine_without_systemd_needs_no_thread() {
     let root = tempfile::tempdir().unwrap();
-    assert_eq!(Arc::weak_count(&Services::new(Some(root.path())).0), 0);
+    let services = follow(root.path(), &[]);
+    assert_eq!((Arc::weak_count(&services.0), &services.lock().error), (0, &None));
+    let services = follow(root.path(), &["nginx.service".into()]);
+    assert!(services.lock().error.as_ref().unwrap().contains("systemd does not run"));
 }
 
 proptest! {

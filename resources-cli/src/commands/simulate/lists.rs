@@ -1,0 +1,143 @@
+//! Plausible lists of simulated hosts, made from the descriptions of the tracker's collectors.
+//!
+//! A list is a function of host and time, so a host needs no memory for it.
+
+use std::f64::consts::TAU;
+use std::time::Duration;
+
+use fastrand::Rng;
+use resources_core::contract::{Item, ItemState, List};
+use resources_tracker::{Description, collector_descriptions};
+
+/// A value rises and falls once in this time.
+const WAVE_MS: u32 = 600_000;
+
+/// An item keeps its state for this time.
+const STATE_MS: u64 = 120_000;
+
+/// How many hosts have lists, and how many of their items are not `ok`.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct ListPlan {
+    pub(crate) hosts_percentage: f64,
+    pub(crate) failing_percentage: f64,
+}
+
+impl ListPlan {
+    /// Adds little to the load of a simulation, and raises no alert.
+    pub(crate) const DEFAULT: Self = Self { hosts_percentage: 20.0, failing_percentage: 0.0 };
+}
+
+/// The lists of a whole fleet.
+#[derive(Debug)]
+pub(super) struct SimulatedLists {
+    descriptions: Vec<Description>,
+    plan: ListPlan,
+    seed: u64,
+    interval_ms: u64,
+}
+
+impl SimulatedLists {
+    pub(super) fn new(plan: ListPlan, seed: u64, interval: Duration) -> Self {
+        let interval_ms = milliseconds(interval).max(1);
+        Self { descriptions: collector_descriptions(), plan, seed, interval_ms }
+    }
+
+    /// The lists in sample `sequence` of host `number` (from 1).
+    pub(super) fn of(&self, number: u32, sequence: u64) -> Vec<List> {
+        let count = |hosts: u32| (f64::from(hosts) * self.plan.hosts_percentage / 100.0).ceil();
+        if count(number) <= count(number - 1) {
+            return Vec::new();
+        }
+        let host = self.seed ^ u64::from(number).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+        // Trackers did not start together, so their lists are not due together.
+        let shifted = sequence + u64::from(Rng::with_seed(host).u16(..));
+        let elapsed_ms = sequence.saturating_mul(self.interval_ms);
+        let list = |(description, index): (&Description, u64)| {
+            let samples = milliseconds(description.period).div_ceil(self.interval_ms).max(1);
+            (sequence == 0 || shifted.is_multiple_of(samples)).then(|| {
+                let mut list = description.list();
+                list.every_ms =
+                    samples.saturating_mul(self.interval_ms).min(List::LONGEST_PERIOD_MS);
+                let mut rng = Rng::with_seed(host ^ index);
+                let item = |name: &&str| self.item(description, name, elapsed_ms, &mut rng);
+                list.items = description.examples.iter().map(item).collect();
+                list
+            })
+        };
+        self.descriptions.iter().zip(1..).filter_map(list).collect()
+    }
+
+    /// `rng` gives the same numbers in every sample.
+    fn item(&self, description: &Description, name: &str, elapsed_ms: u64, rng: &mut Rng) -> Item {
+        let mut item = Item::new(name);
+        let in_wave = u32::try_from(elapsed_ms % u64::from(WAVE_MS)).unwrap_or_default();
+        for column in description.columns {
+            let angle = TAU * (f64::from(in_wave) / f64::from(WAVE_MS) + rng.f64());
+            let share = 0.25 + 0.5 * rng.f64() + 0.25 * angle.sin();
+            let (low, high) = column.typical.clone().into_inner();
+            let value = ((low + (high - low) * share) * 100.0).round() / 100.0;
+            item = item.with_value(value.max(low).min(high));
+        }
+        let round = elapsed_ms.saturating_add(rng.u64(..STATE_MS)) / STATE_MS;
+        let mut now = Rng::with_seed(rng.u64(..).wrapping_add(round));
+        match now.choice(description.states) {
+            Some((state, when)) if now.f64() * 100.0 < self.plan.failing_percentage => {
+                item.with_state(*state).with_text(when)
+            }
+            Some(_) => item.with_state(ItemState::Ok),
+            None => item,
+        }
+    }
+}
+
+fn milliseconds(time: Duration) -> u64 {
+    time.as_millis().try_into().unwrap_or(u64::MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn fleet(plan: ListPlan, seconds: u64) -> SimulatedLists {
+        SimulatedLists::new(plan, 1, Duration::from_secs(seconds))
+    }
+
+    #[test]
+    fn one_host_in_five_has_a_list_of_every_collector() {
+        let fleet = fleet(ListPlan::DEFAULT, 1);
+        let has_all = |number: &u32| fleet.of(*number, 0).len() == fleet.descriptions.len();
+        assert_eq!((1..=12).filter(has_all).collect::<Vec<_>>(), [1, 6, 11]);
+        assert!((0..100).all(|sequence| fleet.of(2, sequence).is_empty()));
+    }
+
+    #[test]
+    fn lists_are_valid_typical_healthy_and_as_frequent_as_they_say() {
+        for seconds in [1, 7, 300] {
+            let fleet = fleet(ListPlan::DEFAULT, seconds);
+            for description in &fleet.descriptions {
+                let all = (1..=1_000).flat_map(|sequence| fleet.of(1, sequence));
+                let lists: Vec<_> = all.filter(|list| *list.kind == *description.kind).collect();
+                for list in &lists {
+                    assert_eq!(list.validate(), Ok(()));
+                    assert!(
+                        lists.len().abs_diff((seconds * 1_000_000 / list.every_ms) as usize) <= 1
+                    );
+                    for item in &list.items {
+                        assert!(item.state.is_none_or(|state| state == ItemState::Ok));
+                        let mut values = item.values.iter().zip(description.columns);
+                        assert!(values.all(|(value, it)| it.typical.contains(&value.unwrap())));
+                    }
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn failing_items_fail_and_recover() {
+        let fleet = fleet(ListPlan { failing_percentage: 50.0, ..ListPlan::DEFAULT }, 60);
+        let lists = (0..200).flat_map(|sequence| fleet.of(1, sequence));
+        let services = lists.filter(|list| &*list.kind == "service");
+        let states: Vec<_> = services.filter_map(|list| list.items[0].state).collect();
+        assert!(states.windows(2).any(|pair| pair == [ItemState::Failed, ItemState::Ok]));
+    }
+}

@@ -1,0 +1,55 @@
+//! What the tracker knows of systemd's units, shared between the thread that asks and the sampler.
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use resources_core::contract::{FailedService, UnreadableCode};
+
+/// A unit, in the words of systemd.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Unit {
+    pub(crate) name: String,
+    pub(crate) description: String,
+    /// Such as `loaded` or `not-found`.
+    pub(crate) load_state: String,
+    /// Such as `active` or `failed`.
+    pub(crate) active_state: String,
+    /// Such as `running` or `auto-restart`.
+    pub(crate) sub_state: String,
+    /// The type of the job that waits or runs, such as `start`; mostly empty.
+    pub(crate) job: String,
+    /// Why it failed, such as `exit-code`; may be empty.
+    pub(crate) result: String,
+    pub(crate) since_ms: Option<u64>,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Known {
+    /// The failed and the wanted units, in the order of [`FailedService::order`]; `None` until systemd
+    /// has answered.
+    pub(crate) units: Option<Vec<Unit>>,
+    /// Why `units` is not kept up to date.
+    pub(crate) problem: Option<UnreadableCode>,
+    /// The same as `cause; remedy`.
+    pub(crate) error: Option<String>,
+    /// Whether something changed that the collector has not read yet.
+    pub(crate) has_news: bool,
+}
+
+/// A handle of what is known. The thread ends at the first signal after the last handle was dropped.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Services(pub(super) Arc<Mutex<Known>>);
+
+impl Services {
+    pub(crate) fn lock(&self) -> MutexGuard<'_, Known> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The field `failed_services`. It stays while the bus is away: an empty one would clear alerts.
+    pub(crate) fn failed(&self) -> Vec<FailedService> {
+        let known = self.lock();
+        let failed = known.units.iter().flatten().filter(|unit| unit.active_state == "failed");
+        let service =
+            |unit: &Unit| FailedService { name: (*unit.name).into(), since_ms: unit.since_ms };
+        failed.take(FailedService::MOST).map(service).collect()
+    }
+}

@@ -1,0 +1,205 @@
+//! The thread that asks systemd for its units whenever it announces a change.
+
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, Weak};
+use std::time::Duration;
+
+use resources_core::contract::{FailedService, MAX_TIME_MS, Unreadable, UnreadableCode};
+
+use super::dbus::{Argument, Call, Connection, Message};
+use super::known::{Known, Services, Unit};
+
+const SYSTEMD: &str = "org.freedesktop.systemd1";
+const MANAGER_PATH: &str = "/org/freedesktop/systemd1";
+const MANAGER: &str = "org.freedesktop.systemd1.Manager";
+
+/// The signals to wait for: `NFailedUnits` or another property of the manager changed, it has read its
+/// unit files again, and systemd is back on the bus after an upgrade.
+const SIGNALS: [&str; 3] = [
+    "type='signal',sender='org.freedesktop.systemd1',path='/org/freedesktop/systemd1',\
+     member='PropertiesChanged'",
+    "type='signal',sender='org.freedesktop.systemd1',member='Reloading'",
+    "type='signal',sender='org.freedesktop.DBus',member='NameOwnerChanged',\
+     arg0='org.freedesktop.systemd1'",
+];
+
+/// Time until the bus is tried again after a failure.
+const RETRY_AFTER: Duration = Duration::from_secs(30);
+
+/// Stack of the thread, in bytes.
+const STACK_BYTES: usize = 128 * 1024;
+
+/// Starts the thread for the bus at `socket`.
+pub(super) fn start(socket: PathBuf, wanted: Vec<String>) -> Services {
+    let services = Services::default();
+    let known = Arc::downgrade(&services.0);
+    let thread = std::thread::Builder::new().name("services".into()).stack_size(STACK_BYTES);
+    if let Err(error) = thread.spawn(move || keep_following(&socket, &wanted, &known)) {
+        report(&services, UnreadableCode::DbusFailed, &error);
+    }
+    services
+}
+
+fn keep_following(socket: &Path, wanted: &[String], known: &Weak<Mutex<Known>>) {
+    loop {
+        let (code, error) = match Connection::open(socket).map(|bus| follow(bus, wanted, known)) {
+            Ok(Ok(())) => return,
+            Ok(Err(error)) => (UnreadableCode::DbusFailed, error),
+            Err(error) => (why_not_open(&error), error),
+        };
+        let Some(known) = known.upgrade() else { return };
+        report(&Services(known), code, &error);
+        std::thread::sleep(RETRY_AFTER);
+    }
+}
+
+/// Gives the list an error, which the frame logs.
+fn report(services: &Services, code: UnreadableCode, error: &io::Error) {
+    let (mut known, source) = (services.lock(), Unreadable::from(code));
+    if known.problem.replace(code) != Some(code) {
+        let is_closed = error.kind() == io::ErrorKind::UnexpectedEof;
+        let error =
+            if is_closed { "the bus closed the connection".into() } else { error.to_string() };
+        known.error = Some(format!("{} ({error}); {}", source.problem(), source.remedy()));
+        known.has_news = true;
+    }
+}
+
+fn why_not_open(error: &io::Error) -> UnreadableCode {
+    match error.kind() {
+        io::ErrorKind::NotFound | io::ErrorKind::ConnectionRefused => UnreadableCode::DbusAbsent,
+        io::ErrorKind::WouldBlock | io::ErrorKind::TimedOut => UnreadableCode::DbusFailed,
+        // The bus rejects the login, or accepts it and then closes the connection.
+        _ => UnreadableCode::DbusRefused,
+    }
+}
+
+/// Updates `known` at each change, until it is dropped.
+fn follow(mut bus: Connection, wanted: &[String], known: &Weak<Mutex<Known>>) -> io::Result<()> {
+    for signal in SIGNALS {
+        bus.add_match(signal)?;
+    }
+    let (mut watched, mut has_answered) = (Vec::new(), false);
+    loop {
+        // systemd sends no signals without this. It answers a second call with an error.
+        drop(bus.call(&of_manager("Subscribe", &[]))?);
+        let units = match units(&mut bus, wanted, &mut watched)? {
+            // systemd leaves the bus while it is upgraded, and a signal says when it is back.
+            Err(_) if has_answered => {
+                bus.wait_for_signal()?;
+                continue;
+            }
+            units => Some(units?),
+        };
+        has_answered = true;
+        let Some(services) = known.upgrade().map(Services) else { return Ok(()) };
+        let mut known = services.lock();
+        if known.units != units || known.problem.is_some() {
+            *known = Known { units, has_news: true, ..Known::default() };
+        }
+        drop(known);
+        drop(services);
+        bus.wait_for_signal()?;
+    }
+}
+
+const fn of_manager<'a>(member: &'a str, arguments: &'a [Argument<'a>]) -> Call<'a> {
+    Call { destination: SYSTEMD, path: MANAGER_PATH, interface: MANAGER, member, arguments }
+}
+
+/// The failed and the wanted units. `watched` has the paths of those whose signals the bus passes on.
+///
+/// The outer error is that of the connection, the inner one an answer of systemd.
+fn units(
+    bus: &mut Connection,
+    wanted: &[String],
+    watched: &mut Vec<String>,
+) -> io::Result<io::Result<Vec<Unit>>> {
+    let mut listed = Vec::new();
+    let names: Vec<&str> = wanted.iter().map(String::as_str).collect();
+    // A unit may change before its signals are watched, so it is then asked for again.
+    let mut is_complete = wanted.is_empty();
+    while !is_complete {
+        listed = match bus.call(&of_manager("ListUnitsByNames", &[Argument::Texts(&names)]))? {
+            Ok(answer) => parse(&answer)?,
+            Err(error) => return Ok(Err(error)),
+        };
+        is_complete = true;
+        for (_, path) in &listed {
+            if !watched.contains(path) {
+                bus.add_match(&format!(
+                    "type='signal',sender='{SYSTEMD}',path='{path}',member='PropertiesChanged',\
+                     arg0='{SYSTEMD}.Unit'"
+                ))?;
+                watched.push(path.clone());
+                is_complete = false;
+            }
+        }
+    }
+    let wanted_count = listed.len();
+    match bus.call(&of_manager("ListUnitsFiltered", &[Argument::Texts(&["failed"])]))? {
+        Ok(answer) => listed.extend(parse(&answer)?),
+        Err(error) => return Ok(Err(error)),
+    }
+    // A unit may be both wanted and failed, or wanted under two of its names. The later answer counts.
+    let mut unique: Vec<(Unit, String)> = Vec::new();
+    for (unit, path) in listed {
+        let order = FailedService::order(&unit.name);
+        match unique.binary_search_by(|(other, _)| FailedService::order(&other.name).cmp(&order)) {
+            Ok(at) => unique[at] = (unit, path),
+            Err(at) => unique.insert(at, (unit, path)),
+        }
+    }
+    // Instances of a template may fail by the thousand, and details cost two calls for each.
+    for (unit, path) in unique.iter_mut().take(FailedService::MOST + wanted_count) {
+        add_details(bus, unit, path)?;
+    }
+    Ok(Ok(unique.into_iter().map(|(unit, _)| unit).collect()))
+}
+
+/// The units in an answer with the signature `a(ssssssouso)`, each with its path.
+fn parse(answer: &Message) -> io::Result<Vec<(Unit, String)>> {
+    let mut body = answer.body();
+    let mut units = Vec::new();
+    let end = body.begin_structs()?;
+    while body.has_struct_before(end) {
+        let mut texts: [String; 7] = Default::default();
+        for text in &mut texts {
+            body.text()?.clone_into(text);
+        }
+        let [name, description, load_state, active_state, sub_state, _followed, path] = texts;
+        let (_job_id, job, _job_path) = (body.u32()?, body.text()?.to_owned(), body.text()?);
+        let unit =
+            Unit { name, description, load_state, active_state, sub_state, job, ..Unit::default() };
+        units.push((unit, path));
+    }
+    Ok(units)
+}
+
+/// Asks when the unit got its state, and why it failed. It may be gone by now.
+fn add_details(bus: &mut Connection, unit: &mut Unit, path: &str) -> io::Result<()> {
+    let mut get = |interface: &str, property| {
+        let interface = format!("{SYSTEMD}.{interface}");
+        let arguments = &[&*interface, property].map(Argument::Text);
+        let interface = "org.freedesktop.DBus.Properties";
+        bus.call(&Call { destination: SYSTEMD, path, interface, member: "Get", arguments })
+    };
+    if let Ok(answer) = get("Unit", "StateChangeTimestamp")? {
+        let mut body = answer.body();
+        body.signature()?;
+        unit.since_ms = Some(body.u64()? / 1_000).filter(|ms| (1..=MAX_TIME_MS).contains(ms));
+    }
+    let kind = unit.name.rsplit('.').next().and_then(|kind| kind.split_at_checked(1));
+    if let Some((first, rest)) = kind.filter(|_| unit.active_state == "failed")
+        && let Ok(answer) = get(&(first.to_ascii_uppercase() + rest), "Result")?
+    {
+        let mut body = answer.body();
+        let result = body.signature().and_then(|_| body.text()).unwrap_or_default();
+        result.clone_into(&mut unit.result);
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests;
