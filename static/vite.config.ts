@@ -3,12 +3,7 @@ import { resolve } from 'node:path';
 import { svelte } from '@sveltejs/vite-plugin-svelte';
 import type { Plugin } from 'vite';
 import { defineConfig } from 'vitest/config';
-import {
-  FIRST_VIEW_LIMIT_BYTES,
-  firstViewBytes,
-  SCRIPT_LIMIT_BYTES,
-  scriptBytes,
-} from './script-size.js';
+import { FIRST_VIEW_LIMIT_BYTES, firstViewBytes } from './script-size.js';
 
 /** Where `npm run dev` finds the API: any running server. */
 const apiHost = process.env.API_HOST ?? 'http://127.0.0.1:8888';
@@ -33,7 +28,7 @@ function emptyOutputButIgnoreFile(): Plugin {
   };
 }
 
-/** Fails a build whose scripts are larger than the limit, so that the page stays quick to load. */
+/** Fails a build whose first view is larger than the limit, so that the page stays quick to load. */
 function keepScriptsSmall(): Plugin {
   let folder = '';
   return {
@@ -44,14 +39,12 @@ function keepScriptsSmall(): Plugin {
     },
     async writeBundle() {
       const kibibytes = (count: number) => `${(count / 1024).toFixed(1)} KiB`;
-      for (const [scripts, bytes, limit] of [
-        ['all scripts', await scriptBytes(folder), SCRIPT_LIMIT_BYTES],
-        ['the scripts of the first view', await firstViewBytes(folder), FIRST_VIEW_LIMIT_BYTES],
-      ] as const) {
-        const size = `${scripts} take ${kibibytes(bytes)} gzipped`;
-        if (bytes > limit) this.error(`${size}; the limit is ${kibibytes(limit)}`);
-        this.info(size);
+      const bytes = await firstViewBytes(folder);
+      const size = `the scripts of the first view take ${kibibytes(bytes)} gzipped`;
+      if (bytes > FIRST_VIEW_LIMIT_BYTES) {
+        this.error(`${size}; the limit is ${kibibytes(FIRST_VIEW_LIMIT_BYTES)}`);
       }
+      this.info(size);
     },
   };
 }

@@ -12,7 +12,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { scriptBytes } from '../script-size.js';
+import { firstViewBytes } from '../script-size.js';
 import { launchBrowser } from './browser.mjs';
 import { Debugger, round } from './debugger.mjs';
 
@@ -83,7 +83,7 @@ async function paint() {
     rounds.push({ ...times, ...(await stopTrace()) });
     await page.context().close();
   }
-  return { rounds, script_bytes: await scriptBytes(DIST) };
+  return { rounds, script_bytes: await firstViewBytes(DIST) };
 }
 
 /** Opens the page and returns when hosts were painted. */

@@ -23,7 +23,7 @@ pub(super) struct Browser {
 #[derive(Debug, Deserialize)]
 pub(super) struct Paints {
     pub(super) rounds: Vec<Opening>,
-    /// Compressed size of all scripts.
+    /// Compressed size of the scripts of the first view.
     pub(super) script_bytes: u64,
 }
 

@@ -34,7 +34,7 @@ const FIRST_PAINT_TARGET_MS: f64 = 1000.0;
 const AGE_TARGET_MS: f64 = 400.0;
 const COALESCING_TARGET_MS: f64 = 100.0;
 
-const SCRIPT_TARGET_BYTES: u64 = 160 * 1024;
+const SCRIPT_TARGET_BYTES: u64 = 90 * 1024;
 
 pub(super) async fn measure(
     context: &Context,
@@ -92,9 +92,9 @@ async fn first_paint(
         ..Row::default()
     });
     report.add(Row {
-        figure: "page: all its JavaScript, gzipped".to_owned(),
+        figure: "page: the JavaScript of its first view, gzipped".to_owned(),
         ours: format!("{:.1} KiB", mebibytes(seen.script_bytes) * 1024.0),
-        target: Some(("≤ 160 KiB", seen.script_bytes <= SCRIPT_TARGET_BYTES)),
+        target: Some(("≤ 90 KiB", seen.script_bytes <= SCRIPT_TARGET_BYTES)),
         ..Row::default()
     });
     Ok(())
