@@ -58,7 +58,7 @@ describe('working with alerts', () => {
       .getByText(/^as of .*\d:\d\d/)
       .waitFor();
     await row(ids[0]).getByText('now 12%').waitFor();
-    await row(ids[1]).getByText('now ≤ 20%').waitFor();
+    await row(ids[1]).getByText('now at most 20%').waitFor();
     await page.goto(`${server.url}#/hosts/${hostName(1)}`);
     await row(ids[1]).getByText('now 20%', { exact: true }).waitFor();
   });

@@ -49,7 +49,7 @@ describe('the page of a server without its broker', () => {
     });
     for (const [view, complete] of [
       ['map', '[role="listbox"] canvas'],
-      [`hosts/${HOST}`, '[data-chart="temperatures-0"] canvas'],
+      [`hosts/${HOST}`, '[data-chart="disks-0"] canvas'],
     ]) {
       await open(`/${view}`);
       await page.locator(complete).waitFor();

@@ -66,7 +66,7 @@ describe('a host in trouble', () => {
     ]);
   });
 
-  const open = () => stage.page.goto(`${server.url}#/hosts/${HOST}`);
+  const open = () => stage.page.goto(`${server.url}#/hosts/${HOST}?tab=all`);
   const chart = (id) => stage.page.locator(`[data-chart="${id}"]`);
   const panel = (name) => stage.page.getByRole('heading', { name, exact: true }).locator('..');
   const alert = (hasText) => stage.page.locator('[data-alert]', { hasText });
@@ -77,7 +77,8 @@ describe('a host in trouble', () => {
     await open();
     await alert('CPU at 97%').getByText('ffmpeg 81%').waitFor();
     await alert('backup.service failed').waitFor();
-    await panel('Failed services').filter({ hasText: 'backup.service' }).locator('time').waitFor();
+    // The tracker of this host sends no list, only `failed_services`.
+    await stage.page.locator('[data-item="backup.service"][data-state=failed] time').waitFor();
     await panel('When alerts are raised')
       .getByText(/^raised from 90 % at once/)
       .waitFor();
@@ -146,7 +147,7 @@ describe('a host in trouble', () => {
   });
 
   it('says so when no observer has reported its rules', async () => {
-    await stage.page.goto(`${fleetAddress()}#/hosts/this-machine`);
+    await stage.page.goto(`${fleetAddress()}#/hosts/this-machine?tab=rules`);
     await stage.page.getByText('No observer has reported the rules of this host.').waitFor();
   });
 });

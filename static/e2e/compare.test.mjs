@@ -48,7 +48,7 @@ describe('comparing hosts', () => {
     await stage.changes(picture);
     await add(THREE);
     await page.getByRole('button', { name: `Remove ${ONE}` }).click();
-    await page.getByRole('combobox', { name: 'Figure' }).selectOption('Network in');
+    await page.getByRole('combobox', { name: 'Metric' }).selectOption('Network in');
     await page.getByRole('button', { name: '1 h', exact: true }).click();
     await page.reload();
     for (const host of [TWO, THREE]) await hasFigure(host, /B\/s$/);

@@ -114,7 +114,7 @@ describe('the page of a host', () => {
   });
 
   it('shows what this machine is and does', async () => {
-    await open(MACHINE);
+    await open(MACHINE, '?tab=all');
     await hasHeading(MACHINE);
     await stage.page.getByRole('status').filter({ hasText: 'Live' }).waitFor();
     for (const heading of [
@@ -132,7 +132,7 @@ describe('the page of a host', () => {
 
   it('has a chart for each kind of figure, and new figures every second', async () => {
     const { page } = stage;
-    await open(FULL, '?range=1h');
+    await open(FULL, '?range=1h&tab=all');
     await hasHeading(FULL);
     for (const id of [
       'cpu',
@@ -188,6 +188,29 @@ describe('the page of a host', () => {
     });
     await processes.getByRole('button', { name: 'Memory' }).click();
     await processes.locator('[aria-sort]', { hasText: 'Memory' }).waitFor();
+  });
+
+  it('has tabs that keep the range, and are in the address', async () => {
+    const { page } = stage;
+    const tab = (name) =>
+      page.getByRole('navigation', { name: 'Parts of this host' }).getByRole('link', { name });
+    const charts = () =>
+      page.locator('[data-chart]').evaluateAll((all) => all.map((one) => one.dataset.chart).join());
+    await open(FULL, '?range=1h');
+    await until(async () => (await charts()) === 'cpu,memory,load,network,disk-traffic,disks-0');
+    await tab('Disks').press('Enter');
+    await until(() => hash().endsWith('?range=1h&tab=disks'));
+    assert.ok(await tab('Disks').evaluate((one) => one === document.activeElement));
+    await page.reload();
+    await hasHeading('Disk activity');
+    assert.equal(await tab('Disks').getAttribute('aria-current'), 'page');
+    assert.equal(await charts(), 'disk-traffic,disk-operations,busy-0,disks-0,inodes-0');
+    await page.goBack();
+    await isDrawn('cpu');
+    // The link of an alert names only the resource.
+    await open(FULL, '?resource=temperature');
+    await isDrawn('temperatures-0');
+    await hashHas('tab=other');
   });
 
   it('points at the same instant in every chart', async () => {
@@ -329,7 +352,7 @@ describe('the page of a host', () => {
       await allAsked;
       await route.continue().catch(() => {});
     });
-    await open(FULL, '?range=1h');
+    await open(FULL, '?range=1h&tab=all');
     await plot('cpu').waitFor();
     for (const name of ['7 d', '30 d', '1 y', '6 h']) await range(name).click();
     answer();
@@ -340,7 +363,7 @@ describe('the page of a host', () => {
   });
 
   it('has a minimum and a maximum of several interfaces together, and of each', async () => {
-    await open(EDGE, '?range=6h');
+    await open(EDGE, '?range=6h&tab=network');
     await chart('network').getByText('per point').waitFor();
     const figures = (id) => chart(id).locator('tbody tr').first().locator('td').allTextContents();
     const together = async () => (await figures('network')).map((text) => text.trim()).join();
@@ -356,7 +379,7 @@ describe('the page of a host', () => {
     const { page } = stage;
     for (const width of [360, 2560, 3840]) {
       await page.setViewportSize({ width, height: 900 });
-      await open(FULL, '?range=24h');
+      await open(FULL, '?range=24h&tab=all');
       await hasAverage('temperatures-0');
       for (const colorScheme of ['dark', 'light']) {
         await page.emulateMedia({ colorScheme });
@@ -369,7 +392,7 @@ describe('the page of a host', () => {
   for (const theme of ['light', 'dark']) {
     it(`is printed from the ${theme} theme with every chart whole and legible, light on paper`, async () => {
       const page = await stage.useNewPage({ theme });
-      await open(FULL, '?range=15m');
+      await open(FULL, '?range=15m&tab=all');
       await hasAverage('temperatures-0');
       const headings = await page.locator('[data-chart] h3').allTextContents();
       // One live sample gives an average, too. A chart names its resolution once it has history.
@@ -427,7 +450,7 @@ describe('the page of a host', () => {
     await stage.isAccessible('host-terse');
     await open(SILENT);
     await page.locator('[data-freshness="late"]', { hasText: 'one is due every' }).waitFor();
-    await page.getByRole('heading', { name: 'Last known figures' }).waitFor();
+    await page.getByRole('heading', { name: 'Last known metrics' }).waitFor();
     await stage.isAccessible('host-silent');
   });
 });

@@ -135,7 +135,7 @@ describe('a past moment of a host', () => {
 
   it('is pinned in any chart of a long range, and stays through a reload', async () => {
     const { page } = stage;
-    await open('range=30d');
+    await open('range=30d&tab=other');
     await clickAt('temperatures-0', LAST_WEEK_MS);
     await shows('vacuum');
     await until(() => pinnedMs() !== null);

@@ -65,7 +65,7 @@ describe('the page for everybody', () => {
     await page.locator('.tip').waitFor();
     await stage.isAccessible('tooltip');
 
-    await open([`#/hosts/${HOST}?range=1h`, '[data-chart="temperatures-0"] canvas']);
+    await open([`#/hosts/${HOST}?range=1h&tab=all`, '[data-chart="temperatures-0"] canvas']);
     await page.getByRole('button', { name: 'From … to …' }).click();
     await page.getByLabel('To', { exact: true }).fill('2020-01-02T09:00:00');
     await page.getByRole('button', { name: 'Show', exact: true }).click();

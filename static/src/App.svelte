@@ -20,6 +20,7 @@
   import { firstScreen } from './lib/first-screen.svelte';
   import { fleet } from './lib/fleet.svelte';
   import { noCounts } from './lib/levels';
+  import { followRequested } from './lib/requested.svelte';
   import { link, route, type View } from './lib/route.svelte';
   import { SocketProblem } from './lib/socket-problem';
   import { expectNewView } from './lib/view-focus';
@@ -38,6 +39,7 @@
     table: () => (table ??= new Promise((resolve) => setTimeout(resolve, 0, { default: Fleet }))),
     map: () => import('./views/Map.svelte'),
     alerts: () => import('./views/Alerts.svelte'),
+    items: () => import('./views/Items.svelte'),
     host: () => import('./views/Host.svelte'),
     machine: () => import('./views/Machine.svelte'),
     compare: () => import('./views/Compare.svelte'),
@@ -132,6 +134,8 @@
     if (shown !== undefined && shown !== current) expectNewView();
     shown = current;
   });
+
+  followRequested();
 
   $effect(() => connection.retryWhenBack());
 

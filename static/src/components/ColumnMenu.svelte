@@ -1,14 +1,20 @@
 <!-- Chooses the columns of the table. -->
 <script lang="ts">
-  import { COLUMNS, DEFAULT_COLUMNS, type Column } from '../lib/columns';
+  import { COLUMNS, DEFAULT_COLUMNS, isMetricColumn, type Column } from '../lib/columns';
   import { table } from '../lib/table.svelte';
   import * as words from '../lib/words/table';
   import Menu from './Menu.svelte';
+  import MetricField from './MetricField.svelte';
 
   const chosen = $derived(table.columns);
   const hidden = $derived(table.hidden);
 
+  /** Metrics that were removed keep their boxes, which have the focus then. */
+  let removed: readonly Column[] = $state.raw([]);
+  const metrics = $derived([...new Set([...chosen, ...removed])].filter(isMetricColumn).sort());
+
   function toggle(column: Column) {
+    removed = metrics;
     table.choose(
       chosen.includes(column) ? chosen.filter((other) => other !== column) : [...chosen, column],
     );
@@ -22,9 +28,10 @@
     </svg>
     <span>{words.COLUMN_MENU.name}</span>
   {/snippet}
+  <MetricField />
   <fieldset>
     <legend>{words.COLUMN_MENU.label}</legend>
-    {#each COLUMNS as column (column)}
+    {#each [...metrics, ...COLUMNS] as column (column)}
       {#if column !== 'name'}
         <label>
           <input
@@ -34,13 +41,17 @@
               toggle(column);
             }}
           />
-          {words.COLUMN_WORDS[column]}
-          <small>{words.COLUMN_EXPLANATIONS[column]}</small>
+          {words.heading(column)}
+          <small
+            >{isMetricColumn(column)
+              ? words.explanation(column)
+              : words.COLUMN_EXPLANATIONS[column]}</small
+          >
         </label>
       {/if}
     {/each}
     {#if hidden.length > 0}
-      <p>{words.COLUMN_MENU.hidden(hidden.map((column) => words.COLUMN_WORDS[column]))}</p>
+      <p>{words.COLUMN_MENU.hidden(hidden.map(words.heading))}</p>
     {/if}
     <button
       type="button"
@@ -64,7 +75,7 @@
   fieldset {
     display: grid;
     gap: 0.3rem;
-    max-height: 70vh;
+    max-height: 52vh;
     margin: 0;
     padding: 0;
     overflow-y: auto;
@@ -83,6 +94,7 @@
     align-items: baseline;
     gap: 0.5rem;
     font-size: 0.88rem;
+    overflow-wrap: anywhere;
     cursor: pointer;
   }
 

@@ -1,8 +1,9 @@
 <!-- The filter, its problems, and how many hosts match. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { COMPARED } from '../lib/filter';
+  import { COMPARED, requestedMetrics } from '../lib/filter';
   import { fleet } from '../lib/fleet.svelte';
+  import { itemProblems } from '../lib/requested.svelte';
   import { selection } from '../lib/selection.svelte';
   import { unknownLabel } from '../lib/suggest';
   import * as words from '../lib/words/filter';
@@ -36,6 +37,12 @@
     const { filter } = selection;
     const [unreadable] = filter.problems;
     if (unreadable !== undefined) return words.filterProblem(unreadable);
+    const [failure] = itemProblems.values();
+    if (failure !== undefined) return words.itemsFailed(failure.sentence);
+    const missing = requestedMetrics(filter).find(
+      (name) => fleet.version > 0 && fleet.store.metrics.unit(name) === null,
+    );
+    if (missing !== undefined) return words.unknownMetric(missing);
     if (filter.labels.length === 0 || !fleet.known) return undefined;
     const unknown = unknownLabel(filter, selection.catalogue);
     return unknown && words.unknownLabel(unknown);

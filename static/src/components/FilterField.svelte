@@ -1,10 +1,11 @@
 <!-- The text of the filter, with suggestions for its last term. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { MetricNames } from '../lib/metric-names.svelte';
   import { route } from '../lib/route.svelte';
   import { selection } from '../lib/selection.svelte';
   import { isShortcut } from '../lib/shortcut';
-  import { completed, suggest } from '../lib/suggest';
+  import { completed, metricsWanted, suggest } from '../lib/suggest';
   import { hosts } from '../lib/words/common';
   import * as words from '../lib/words/filter';
 
@@ -25,7 +26,10 @@
   let activeTerm: string | undefined = $state();
 
   const text = $derived(route.query.q ?? '');
-  const suggestions = $derived(wantedFor === text ? suggest(text, selection.catalogue) : []);
+  const metrics = new MetricNames(() => (wantedFor === text ? metricsWanted(text) : undefined));
+  const suggestions = $derived(
+    wantedFor === text ? suggest(text, selection.catalogue, metrics.found) : [],
+  );
   const active = $derived(suggestions.findIndex(({ term }) => term === activeTerm));
   const isOpen = $derived(suggestions.length > 0);
 

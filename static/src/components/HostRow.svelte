@@ -3,8 +3,10 @@
   import { clock } from '../lib/clock.svelte';
   import {
     isLabelColumn,
+    isMetricColumn,
     labelColumn,
     labelOf,
+    metricOf,
     type Column,
     type LabelColumn,
   } from '../lib/columns';
@@ -12,7 +14,7 @@
   import * as format from '../lib/format';
   import { levelOfNumber } from '../lib/levels';
   import type { LiveRows } from '../lib/live-rows';
-  import { labelValue, readRow } from '../lib/row-figures';
+  import { labelValue, metricText, readRow } from '../lib/row-figures';
   import { FRESHNESS_WORDS, LEVEL_WORDS } from '../lib/words/common';
   import * as words from '../lib/words/table';
   import HostName from './HostName.svelte';
@@ -95,7 +97,7 @@
 
 {#snippet number(column: Column, value: number, write: (value: number) => string, title?: string)}
   <div role="gridcell" class="number" data-cell={column} {title}>
-    <span class="label">{words.COLUMN_WORDS[column]}</span>
+    <span class="label">{words.heading(column)}</span>
     {#if Number.isNaN(value)}
       {@render missing()}
     {:else}
@@ -126,6 +128,12 @@
       <div role="gridcell" class="labels" data-cell={column}>
         <span class="label">{name}</span>
         {#if value}<LabelValue {name} {value} />{:else}{@render missing()}{/if}
+      </div>
+    {:else if isMetricColumn(column)}
+      {@const text = fleet.version > 0 && metricText(fleet.store, metricOf(column), index)}
+      <div role="gridcell" class="number" data-cell={column}>
+        <span class="label">{words.heading(column)}</span>
+        {#if text}<span class="figure">{text}</span>{:else}{@render missing()}{/if}
       </div>
     {:else if column === 'level'}
       <div role="gridcell" class="level" data-cell="level">
@@ -343,6 +351,8 @@
       position: static;
       width: auto;
       height: auto;
+      max-width: 100%;
+      text-overflow: ellipsis;
       clip-path: none;
       grid-column: 1 / -1;
       font-size: 0.74rem;

@@ -4,12 +4,12 @@
   import { LEVEL_WORDS } from '../lib/words/common';
   import LevelShape from './LevelShape.svelte';
 
-  const { level }: { level: Grade } = $props();
+  const { level, word }: { level: Grade; word?: string } = $props();
 </script>
 
 <span class="badge" data-level={level}>
   <LevelShape {level} />
-  {LEVEL_WORDS[level]}
+  {word ?? LEVEL_WORDS[level]}
 </span>
 
 <style>

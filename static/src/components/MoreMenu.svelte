@@ -4,7 +4,7 @@
   import { MORE } from '../lib/words/page';
   import Menu from './Menu.svelte';
 
-  const VIEWS = ['compare', 'wall', 'status'] as const;
+  const VIEWS = ['items', 'compare', 'wall', 'status'] as const;
 
   /** The wall display shows the hosts of the filter. */
   const filter = $derived({ q: route.fleetQuery.q ?? '' });
@@ -20,6 +20,7 @@
     {#each VIEWS as view (view)}
       <a
         href={link(view, view === 'wall' ? filter : {})}
+        data-to={view}
         aria-current={route.view === view ? 'page' : undefined}>{MORE.views[view]}</a
       >
     {/each}
@@ -60,6 +61,13 @@
     color: inherit;
     text-decoration: none;
     border-radius: 7px;
+  }
+
+  /* With room, that view is beside table, map and alerts. */
+  @media (width > 40rem) {
+    [data-to='items'] {
+      display: none;
+    }
   }
 
   a:hover,

@@ -3,10 +3,10 @@
   import { flushSync } from 'svelte';
   import { alerts } from '../lib/alerts/alerts.svelte';
   import { clock } from '../lib/clock.svelte';
-  import type { Column } from '../lib/columns';
+  import { isMetricColumn, metricOf, type Column } from '../lib/columns';
   import { fleet } from '../lib/fleet.svelte';
   import { route } from '../lib/route.svelte';
-  import { readRow } from '../lib/row-figures';
+  import { metricText, readRow } from '../lib/row-figures';
   import { silenceMark } from '../lib/words/alerts';
   import * as words from '../lib/words/table';
 
@@ -34,7 +34,11 @@
         silenceMark(alerts.silencesOf(row.name)),
         serverNowMs,
       );
-      return printed.map((column) => cells[column]);
+      return printed.map((column) =>
+        isMetricColumn(column)
+          ? (metricText(store, metricOf(column), index) ?? '–')
+          : cells[column],
+      );
     });
     const caption = words.printedCaption(rows.length, listed.length, route.query.q, serverNowMs);
     paper = { caption, columns: printed, rows };
@@ -55,7 +59,7 @@
     <caption>{paper.caption}</caption>
     <thead>
       <tr>
-        {#each paper.columns as column (column)}<th>{words.COLUMN_WORDS[column]}</th>{/each}
+        {#each paper.columns as column (column)}<th>{words.heading(column)}</th>{/each}
       </tr>
     </thead>
     <tbody>

@@ -7,7 +7,7 @@
   const sortKey = $derived(table.sortKey);
   const direction = $derived(table.direction);
   /** The address may name the column of a label. */
-  const keys = $derived(new Set([...COLUMNS.filter(isSortKey), sortKey]));
+  const keys = $derived(new Set([...COLUMNS, ...table.columns, sortKey].filter(isSortKey)));
 </script>
 
 <div class="order">

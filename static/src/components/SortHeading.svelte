@@ -23,7 +23,7 @@
       <svg viewBox="0 0 10 10" aria-hidden="true"><path d="M1.5 3.5 5 7l3.5-3.5" /></svg>
     </button>
   {:else}
-    <span title={words.COLUMN_EXPLANATIONS[column]}>{words.COLUMN_WORDS[column]}</span>
+    <span title={words.explanation(column)}>{words.heading(column)}</span>
   {/if}
 </div>
 
@@ -58,6 +58,25 @@
     span {
       overflow: hidden;
       text-overflow: ellipsis;
+    }
+  }
+
+  /* The name of a metric may take two lines. */
+  [data-column^='metric:'] {
+    min-width: 0;
+
+    button {
+      max-width: calc(100% + 0.7rem);
+      padding-block: 0;
+    }
+
+    span {
+      max-height: 2.3em;
+      overflow: hidden;
+      line-height: 1.15;
+      text-align: right;
+      white-space: normal;
+      overflow-wrap: anywhere;
     }
   }
 
@@ -96,7 +115,8 @@
     [data-column='sent'],
     [data-column='temperature'],
     [data-column='uptime'],
-    [data-column='age']
+    [data-column='age'],
+    [data-column^='metric:']
   ) {
     justify-self: end;
 

@@ -3,22 +3,30 @@
   import { alerts } from '../lib/alerts/alerts.svelte';
   import { firstScreen } from '../lib/first-screen.svelte';
   import * as format from '../lib/format';
-  import { route } from '../lib/route.svelte';
+  import { link, route } from '../lib/route.svelte';
   import { openAlerts, VIEW_WORDS, VIEWS_LABEL } from '../lib/words/page';
 
-  const VIEWS = ['table', 'map', 'alerts'] as const;
+  const VIEWS = ['table', 'map', 'alerts', 'items'] as const;
 
   const current = $derived(firstScreen.host === undefined ? route.view : undefined);
 </script>
 
 <nav aria-label={VIEWS_LABEL}>
   {#each VIEWS as view (view)}
-    <a href={firstScreen.link(view)} aria-current={current === view ? 'page' : undefined}>
+    <a
+      href={view === 'items' ? link(view) : firstScreen.link(view)}
+      data-to={view}
+      aria-current={current === view ? 'page' : undefined}
+    >
       <svg viewBox="0 0 16 16" aria-hidden="true">
         {#if view === 'table'}
           <path d="M2 4h12M2 8h12M2 12h12" />
         {:else if view === 'map'}
           <path d="M2.5 2.5h4v4h-4zM9.500 2.5h4v4h-4zM2.5 9.500h4v4h-4zM9.500 9.500h4v4h-4z" />
+        {:else if view === 'items'}
+          <path
+            d="m1.500 4 1.500 1.500L5.500 3M8 4.500h6m-12.500 6.500L3 12.500 5.500 10M8 11.500h6"
+          />
         {:else}
           <path d="M8 2a4 4 0 0 0-4 4v3l-1.500 2.500h11L12 9V6a4 4 0 0 0-4-4zM6.500 14h3" />
         {/if}
@@ -86,7 +94,9 @@
       padding-inline: 0.5rem;
     }
 
-    svg {
+    /* The menu beside it has that view. */
+    svg,
+    [data-to='items'] {
       display: none;
     }
   }

@@ -28,3 +28,16 @@ it('the table can be sorted by all columns but the chart', () => {
     false,
   ]);
 });
+
+it('any metric can be a column, also one with a comma in its name', () => {
+  const columns = [
+    'name',
+    'cpu',
+    'metric:node:x{a="1%",b="2"}:value',
+    'metric:uptime',
+    'age',
+  ] as const;
+  expect(parseColumns(formatColumns(columns))).toEqual(columns);
+  expect(isSortKey('metric:uptime')).toBe(true);
+  expect(fitting(['name', 'cpu', 'metric:uptime'], 17, 1)).toEqual(['name', 'metric:uptime']);
+});

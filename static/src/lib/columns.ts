@@ -3,6 +3,7 @@
 import { COMPARED } from './filter';
 import type { Columns } from './store';
 
+/** The columns that every table can have. */
 export const COLUMNS = [
   'name',
   'level',
@@ -19,7 +20,18 @@ export const COLUMNS = [
   'age',
   'labels',
 ] as const;
-export type Column = (typeof COLUMNS)[number];
+export type FixedColumn = (typeof COLUMNS)[number];
+
+/** The column of any metric, whose values the server sends on request. */
+export type MetricColumn = `metric:${string}`;
+export type Column = FixedColumn | MetricColumn;
+
+export const metricColumn = (name: string): MetricColumn => `metric:${name}`;
+export const metricOf = (column: MetricColumn): string => column.slice('metric:'.length);
+export const isMetricColumn = (text: string): text is MetricColumn => /^metric:./s.test(text);
+
+/** More would not fit, and the filter may need metrics, too. */
+export const MAX_METRIC_COLUMNS = 8;
 
 /** The column of one label. Choosing `labels` shows as many of them as have room. */
 export type LabelColumn = `label:${string}`;
@@ -48,24 +60,31 @@ export const DEFAULT_COLUMNS: readonly Column[] = [
   'labels',
 ];
 
-/** Least width of each column in rem, and its share of the width that is left. */
-export const WIDTHS: Readonly<Record<Column, { readonly least: number; readonly share: number }>> =
-  {
-    name: { least: 8, share: 12 },
-    level: { least: 5.5, share: 5 },
-    cpu: { least: 4.8, share: 4 },
-    chart: { least: 6, share: 24 },
-    memory: { least: 8.5, share: 6 },
-    swap: { least: 4.5, share: 3 },
-    disk: { least: 4.8, share: 4 },
-    load: { least: 3.5, share: 1 },
-    received: { least: 5.5, share: 1 },
-    sent: { least: 5.5, share: 1 },
-    temperature: { least: 4, share: 1 },
-    uptime: { least: 4.5, share: 1 },
-    age: { least: 4, share: 1 },
-    labels: { least: 9, share: 14 },
-  };
+/** The least width of a column in rem, and its share of the width that is left. */
+interface Width {
+  readonly least: number;
+  readonly share: number;
+}
+
+export const WIDTHS: Readonly<Record<FixedColumn, Width>> = {
+  name: { least: 8, share: 12 },
+  level: { least: 5.5, share: 5 },
+  cpu: { least: 4.8, share: 4 },
+  chart: { least: 6, share: 24 },
+  memory: { least: 8.5, share: 6 },
+  swap: { least: 4.5, share: 3 },
+  disk: { least: 4.8, share: 4 },
+  load: { least: 3.5, share: 1 },
+  received: { least: 5.5, share: 1 },
+  sent: { least: 5.5, share: 1 },
+  temperature: { least: 4, share: 1 },
+  uptime: { least: 4.5, share: 1 },
+  age: { least: 4, share: 1 },
+  labels: { least: 9, share: 14 },
+};
+
+export const widthOfColumn = (column: Column): Width =>
+  isMetricColumn(column) ? { least: 7.5, share: 4 } : WIDTHS[column];
 
 /** Where the store has the figures of a column; the other columns are sorted in their own way. */
 export const SORT_COLUMN: Readonly<Partial<Record<SortKey, keyof Columns>>> = COMPARED;
@@ -75,7 +94,7 @@ export function isSortKey(text: string | undefined): text is SortKey {
 }
 
 function isColumn(text: string | undefined): text is Column {
-  return (COLUMNS as readonly (string | undefined)[]).includes(text);
+  return COLUMNS.some((column) => column === text) || isMetricColumn(text ?? '');
 }
 
 /** The direction that puts the hosts with the most load or trouble first. */
@@ -85,15 +104,26 @@ export function firstDirection(key: SortKey): Direction {
 
 /** Reads columns from the address; the name always comes first. Without a known column: the default. */
 export function parseColumns(text: string | undefined): readonly Column[] {
-  const named = new Set((text ?? '').split(','));
-  const chosen = COLUMNS.filter((column) => column === 'name' || named.has(column));
+  const named = (text ?? '').split(',').map((one) => one.replace(/%2C|%25/g, decodeURIComponent));
+  const chosen = inOrder(named);
   return text === undefined || chosen.length === 1 ? DEFAULT_COLUMNS : chosen;
+}
+
+/** Metrics stand behind the other values, in the order in which they were chosen. */
+function inOrder(named: readonly string[]): Column[] {
+  const metrics = [...new Set(named)].filter(isMetricColumn).slice(0, MAX_METRIC_COLUMNS);
+  return COLUMNS.flatMap((column) => [
+    ...(column === 'age' ? metrics : []),
+    ...(column === 'name' || named.includes(column) ? [column] : []),
+  ]);
 }
 
 /** Writes columns for the address; `undefined` for the default. */
 export function formatColumns(columns: readonly Column[]): string | undefined {
-  const chosen = COLUMNS.filter((column) => column === 'name' || columns.includes(column));
-  const text = chosen.join(',');
+  // The name of a metric may have commas.
+  const text = inOrder(columns)
+    .map((column) => column.replace(/[,%]/g, encodeURIComponent))
+    .join(',');
   return text === DEFAULT_COLUMNS.join(',') ? undefined : text;
 }
 
@@ -101,8 +131,10 @@ export function formatColumns(columns: readonly Column[]): string | undefined {
 export function fitting(columns: readonly Column[], widthRem: number, gapRem: number): Column[] {
   const fits: Column[] = [];
   let taken = 0;
-  for (const column of BY_IMPORTANCE.filter((one) => columns.includes(one))) {
-    taken += WIDTHS[column].least + gapRem;
+  // A metric is there only because somebody chose it.
+  const byImportance = BY_IMPORTANCE.toSpliced(2, 0, ...columns.filter(isMetricColumn));
+  for (const column of byImportance.filter((one) => columns.includes(one))) {
+    taken += widthOfColumn(column).least + gapRem;
     if (taken - gapRem > widthRem && fits.length > 0) break;
     fits.push(column);
   }

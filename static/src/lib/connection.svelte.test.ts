@@ -134,3 +134,9 @@ it('the first look is sent at once, and of many quick ones the last', () => {
   expect(looks().at(-1)).toMatchObject({ rows: [4], detail: ['a'] });
   expect([fleet.series(4)?.length, fleet.series(1)]).toEqual([0, undefined]);
 });
+
+it('a look has each requested metric once, and no text that is too long for a name', () => {
+  connection.lookAtMetrics(['uptime', 'a:'.repeat(10_000), 'uptime']);
+  vi.advanceTimersByTime(1_000);
+  expect(looks().at(-1)).toMatchObject({ metrics: ['uptime'] });
+});

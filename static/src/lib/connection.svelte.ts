@@ -33,6 +33,9 @@ const LOOK_MS = 100;
  */
 const JUDGED_FOR_MS = 1_000;
 
+/** No metric has a longer name, and the server ends a connection whose look is too long. */
+const MAX_METRIC_LENGTH = 400;
+
 /** In a hidden tab only its title can be seen. */
 const HIDDEN_SETTLE_MS = 1_000;
 
@@ -47,6 +50,7 @@ export class Connection {
   readonly #judgement = new Judgement();
   #port: Port | undefined;
   #look: Look = { rows: [], detail: [] };
+  #metrics: readonly string[] = [];
   #lookTimer: ReturnType<typeof setTimeout> | undefined;
   #lookedAtMs = -Infinity;
   #receivedAtMs = -Infinity;
@@ -149,8 +153,18 @@ export class Connection {
       this.#lookedAtMs = Date.now();
       const { rows, detail } = this.#look;
       this.#fleet.lookAt(rows, detail);
-      this.#port?.postMessage({ kind: 'look', generation: this.#fleet.generation, rows, detail });
+      const { generation } = this.#fleet;
+      const metrics = this.#metrics.length > 0 && { metrics: this.#metrics };
+      this.#port?.postMessage({ kind: 'look', generation, rows, detail, ...metrics });
     }, waitMs);
+  }
+
+  /** Replaces the metrics of which the fleet gets the values of all hosts. */
+  lookAtMetrics(names: readonly string[]): void {
+    this.#metrics = names.filter(
+      (name, place) => names.indexOf(name) === place && name.length <= MAX_METRIC_LENGTH,
+    );
+    this.look(this.#look);
   }
 
   /** Ends a wait between two attempts to connect. */

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
-import { readDetail } from './detail';
+import { readDetail, withLists } from './detail';
+import type { HeldList } from './generated/HeldList';
+import { heldOf } from './lists/sample';
 
 const analysis = {
   host: 'web',
@@ -23,4 +25,19 @@ it('fills in what the server leaves out before a live sample', () => {
 
 it('has no detail of a host that the server does not know', () => {
   expect(readDetail({ server_time_ms: 9, host: 'ghost', analysis: null })).toBeNull();
+});
+
+it('keeps the lists that did not change, and drops those that ended', () => {
+  const [a, b, newA] = ['a', 'b', 'a'].map((kind) => heldOf([], {}, { kind })) as [
+    HeldList,
+    HeldList,
+    HeldList,
+  ];
+  const detailOf = (list_kinds: string[], ...lists: HeldList[]) =>
+    readDetail({ server_time_ms: 9, host: 'web', analysis, list_kinds, lists });
+  const first = withLists(undefined, detailOf(['a', 'b'], a, b));
+  expect(withLists(first, detailOf(['a', 'b']))?.lists).toBe(first?.lists);
+  const changed = withLists(first, detailOf(['a', 'b'], newA))?.lists;
+  expect([changed?.[0] === newA, changed?.[1] === b]).toEqual([true, true]);
+  expect(withLists(first, detailOf(['b']))?.lists).toEqual([b]);
 });

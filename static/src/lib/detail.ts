@@ -2,6 +2,7 @@
 
 import type { Analysis as SentAnalysis } from './generated/Analysis';
 import type { Detail as SentDetail } from './generated/Detail';
+import type { MetricValue } from './generated/MetricValue';
 
 /**
  * An analysis; without resources where the analyzer named none, and without a percentage where
@@ -28,4 +29,23 @@ export function readDetail(sent: SentDetail): Detail | null {
     ...sent,
     analysis: { resources: [], ...sent.analysis },
   };
+}
+
+/** The server sends only the lists that changed: this adds the others from the detail before. */
+export function withLists(before: Detail | null | undefined, next: Detail | null): Detail | null {
+  if (next?.list_kinds === undefined) return next;
+  const known = [...(next.lists ?? []), ...(before?.lists ?? [])];
+  const lists = next.list_kinds.flatMap(
+    (kind) => known.find(({ list }) => list.kind === kind) ?? [],
+  );
+  // The same array spares the panels from being drawn again.
+  const old = before?.lists ?? [];
+  const isSame = old.length === lists.length && lists.every((held, i) => held === old[i]);
+  return { ...next, lists: isSame ? old : lists };
+}
+
+/** The present value of any metric of a host. */
+export function metricOf(detail: Detail | null | undefined, name: string): MetricValue | undefined {
+  const sources = [detail, ...(detail?.lists ?? [])].map((one) => one?.metrics ?? {});
+  return sources.find((metrics) => Object.hasOwn(metrics, name))?.[name];
 }

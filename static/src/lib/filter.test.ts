@@ -2,6 +2,8 @@ import { describe, expect, it } from 'vitest';
 import {
   alertMatcher,
   isEmpty,
+  itemKey,
+  metricTerm,
   labelTerm,
   matcher,
   namedHost,
@@ -21,6 +23,21 @@ const store = storeOf(
 );
 store.silent = new Set(['db.fra', 'dead']);
 store.setInfo(0, { host: 'web-1.fra', labels: { role: 'web', place: 'Frankfurt am Main' } });
+
+const SCRAPED = 'node:errors{device="a b",mode=">"}:value';
+store.metrics.take({
+  ...{ server_time_ms: 0, replaces: true, units: ['B', '%', ''] },
+  names: ['container:DB:memory', 'cpu_steal', SCRAPED],
+  hosts: [
+    ['web-1.fra', [2.1e9, 7, null]],
+    ['web-2.ams', [2 ** 31 + 1, null, 3]],
+  ],
+});
+store.owners.set(
+  itemKey({ kind: undefined, name: undefined, state: 'failed' }),
+  new Set(['db.fra']),
+);
+store.owners.set(itemKey({ kind: 'service', name: 'a b', state: 'ok' }), new Set(['web-1.fra']));
 
 /** Names of the hosts that match a text. */
 function found(text: string): string {
@@ -97,6 +114,15 @@ describe('a filter', () => {
     ['level=high', 'web-1.fra'],
     ['cpu:>80', 'web-1.fra'],
     ['has:alerts', 'web-2.ams'],
+    ['container:DB:memory>2GiB', 'web-2.ams'],
+    ['container:DB:memory > 2GB', 'web-1.fra web-2.ams'],
+    ['container:DB:memory=2.1G', 'web-1.fra'],
+    ['cpu_steal<10', 'web-1.fra'],
+    [`${metricTerm(SCRAPED)}2`, 'web-2.ams'],
+    ['container:other:memory<1T', ''],
+    ['has:failed', 'db.fra'],
+    ['item:service:"A b"=OK', 'web-1.fra'],
+    ['item:unanswered', ''],
     // An unreadable term is ignored; the others still filter.
     ['level:urgent fra', 'web-1.fra db.fra'],
   ])('%j finds %j', (text, names) => {
@@ -110,9 +136,12 @@ describe('a filter', () => {
     ['cpu>a', 'number'],
     ['cpu>', 'number'],
     ['cpu>8O', 'number'],
-    ['speed>3', 'unknown-figure'],
-    ['constructor>3', 'unknown-figure'],
+    ['speed>3', 'unknown-metric'],
+    ['constructor>3', 'unknown-metric'],
     ['has:disks', 'has'],
+    ['item:', 'item'],
+    ['item:db=broken', 'item'],
+    ['container:db:memory>much', 'number'],
     ['label:', 'label'],
     ['label:=web', 'label'],
     ['cpu:80', 'operator'],

@@ -1,17 +1,22 @@
 /**
  * The filter for hosts: reads its text into terms, and matches hosts against them.
  *
- * `level:high cpu>80 state:silent has:alerts role:web web-1,web-2 fra`: a host must match all terms.
+ * `level:high cpu>80 state:silent has:alerts role:web web-1,web-2 fra item:nginx`: a host must match
+ * all terms. Any metric can be compared, as in `container:db:memory>2GiB`.
  * Several levels or states, and values with commas between them, mean any of them. Unreadable terms are
  * listed in `problems` and ignored, so that the others still filter.
  */
 
 import type { AlertEntry } from './generated/AlertEntry';
 import type { Info } from './generated/Info';
+import type { ItemState } from './generated/ItemState';
+import { fitsPattern, withoutBraces } from './glob';
 import { GRADES, type Grade } from './levels';
+import { isItemState } from './lists/states';
+import { isMetricName } from './metrics';
 import type { Columns, Freshness, Store } from './store';
 
-/** Figures to compare, by their names in the filter. */
+/** The metrics that every row has, by their names in the filter. The server sends others on request. */
 export const COMPARED = {
   cpu: 'cpu',
   memory: 'memory',
@@ -30,11 +35,20 @@ export type Operator = '>' | '>=' | '<' | '<=' | '=';
 export interface FilterProblem {
   readonly term: string;
   readonly kind:
-    'unknown-figure' | 'level' | 'state' | 'has' | 'number' | 'operator' | 'label' | 'name';
+    | 'unknown-metric'
+    | 'item'
+    | 'level'
+    | 'state'
+    | 'has'
+    | 'number'
+    | 'operator'
+    | 'label'
+    | 'name';
 }
 
 export interface Comparison {
-  readonly figure: ComparedName;
+  /** A `ComparedName`, or the name of any metric. */
+  readonly metric: string;
   readonly operator: Operator;
   readonly limit: number;
 }
@@ -43,6 +57,14 @@ export interface WantedLabel {
   readonly name: string;
   /** Any of these, in lower case; an empty list means any value at all. */
   readonly values: readonly string[];
+}
+
+/** Items that a host must have one of; `undefined` means any. */
+export interface WantedItem {
+  readonly kind: string | undefined;
+  /** A part of the name, in lower case. */
+  readonly name: string | undefined;
+  readonly state: ItemState | undefined;
 }
 
 export interface Filter {
@@ -60,14 +82,18 @@ export interface Filter {
   readonly states: readonly Freshness[];
   readonly comparisons: readonly Comparison[];
   readonly labels: readonly WantedLabel[];
+  readonly items: readonly WantedItem[];
   readonly problems: readonly FilterProblem[];
 }
 
 const STATES: readonly Freshness[] = ['fresh', 'late', 'silent'];
 const COMPARISON = /^([\w./-]+):?(>=|<=|>|<|=)(.*)$/;
+/** The name has an item, which may have any character; blanks need quotes. */
+const COMPARISON_OF_ITEM = /^([\w.-]+:.+?)(>=|<=|>|<|=)([^"'<>=]*)$/;
+const ITEM = /^(?:([\w.-]+):)?(.*?)(?:=(\w*))?$/;
 const KEYED = /^([\w./-]+)[:=](.*)$/;
 /** A label with one of these names, or that of a figure, needs `label:` before it. */
-const FIELDS = ['level', 'state', 'has', 'label', 'host', 'name'];
+const FIELDS = ['level', 'state', 'has', 'label', 'host', 'name', 'item'];
 export const HAS_ALERTS = 'has:alerts';
 /** Quoted and unquoted pieces without white space between them. */
 const TERM = /(?:"[^"]*"?|'[^']*'|[^\s"])+/g;
@@ -79,11 +105,8 @@ const EXACT: Readonly<Partial<Record<string, string>>> = { '≥': '>=', '≤': '
 /** What names have, and what stands for it. */
 const NAME = /^[\w.*?-]*$/;
 
-/** Units of a figure: `received>10M` is ten million bytes per second. */
-const SCALE: Readonly<Record<string, number>> = { '': 1, k: 1e3, m: 1e6, g: 1e9 };
-
-/** Braces in a term stand for no more texts than this. */
-const MAX_ALTERNATIVES = 1_000;
+/** Prefixes of units: `10M` is ten million, and `2GiB` is 2 × 1024³. */
+const PREFIXES = ['', 'k', 'm', 'g', 't'];
 
 export function parseFilter(text: string): Filter {
   const names: string[] = [];
@@ -93,6 +116,7 @@ export function parseFilter(text: string): Filter {
   const states = new Set<Freshness>();
   const comparisons: Comparison[] = [];
   const labels: WantedLabel[] = [];
+  const items: WantedItem[] = [];
   const problems: FilterProblem[] = [];
 
   for (const term of termsOf(text)) {
@@ -102,18 +126,20 @@ export function parseFilter(text: string): Filter {
       if (!alternatives(name).every((one) => NAME.test(one))) complain('name');
       else if (name !== '') list.push(name);
     };
+    const addItem = (quoted: string, problem: FilterProblem['kind']) => {
+      const item = parseItem(quoted);
+      if (item === undefined) complain(problem);
+      else items.push(item);
+    };
     // A term in quotes is always a name.
     if (/^(?:"|'.*')/.test(term)) {
       addName(term, hosts);
       continue;
     }
-    const [, figure = '', operator, limitText = ''] = COMPARISON.exec(term) ?? [];
-    const name = figure.toLowerCase();
-    if (operator !== undefined && (operator !== '=' || isCompared(name))) {
-      const limit = parseLimit(limitText);
-      if (!isCompared(name)) complain('unknown-figure');
-      else if (limit === undefined) complain('number');
-      else comparisons.push({ figure: name, operator: operator as Operator, limit });
+    const comparison = parseComparison(term);
+    if (comparison !== undefined) {
+      if (typeof comparison === 'string') complain(comparison);
+      else comparisons.push(comparison);
       continue;
     }
     const keyed = KEYED.exec(term);
@@ -129,7 +155,10 @@ export function parseFilter(text: string): Filter {
           break;
         case 'has':
           if (/^alerts?$/i.test(value)) hasAlerts = true;
-          else complain('has');
+          else addItem(isItemState(value.toLowerCase()) ? `=${value}` : '', 'has');
+          break;
+        case 'item':
+          addItem(quoted, 'item');
           break;
         case 'label': {
           const label = parseLabel(quoted);
@@ -157,21 +186,31 @@ export function parseFilter(text: string): Filter {
     states: [...states],
     comparisons,
     labels,
+    items,
     problems,
   };
 }
 
 /** Whether a filter lets every host through. */
 export function isEmpty(filter: Filter): boolean {
-  const { names, hosts, hasAlerts, levels, states, comparisons, labels } = filter;
-  const lists = [names, hosts, levels, states, comparisons, labels];
+  const { names, hosts, hasAlerts, levels, states, comparisons, labels, items } = filter;
+  const lists = [names, hosts, levels, states, comparisons, labels, items];
   return !hasAlerts && lists.every((terms) => terms.length === 0);
 }
 
 /** Whether new samples can change which hosts match. */
-export function followsFigures({ levels, states, comparisons }: Filter): boolean {
-  return levels.length + states.length + comparisons.length > 0;
+export function followsFigures({ levels, states, comparisons, items }: Filter): boolean {
+  return levels.length + states.length + comparisons.length + items.length > 0;
 }
+
+/** The metrics of a filter that rows do not have. */
+export function requestedMetrics({ comparisons }: Filter): string[] {
+  return comparisons.map(({ metric }) => metric).filter((metric) => !isCompared(metric));
+}
+
+/** Identifies the hosts with such an item in the store. */
+export const itemKey = ({ kind, name, state }: WantedItem): string =>
+  JSON.stringify([kind, name, state]);
 
 /**
  * Returns a function that matches hosts by index; create it once for many hosts. `alerted` has the
@@ -186,11 +225,13 @@ export function matcher(
   const { levels } = filter;
   const hosts = filter.hosts.map(nameTest);
   const names = filter.names.map((wanted) => [nameTest(wanted), valueTest(wanted)] as const);
-  const comparisons = filter.comparisons.map((one) => comparisonTest(one, store.columns));
+  const comparisons = filter.comparisons.map((one) => comparisonTest(one, store));
+  const owners = filter.items.map((item) => store.owners.get(itemKey(item)));
   return (index) => {
     if (levels.length > 0 && !levels.includes(store.grade(index, serverNowMs))) return false;
     if (filter.hasAlerts && alerted?.has(index) === false) return false;
     if (!comparisons.every((holds) => holds(index))) return false;
+    if (!owners.every((hosts) => hosts?.has(store.info(index)?.host ?? ''))) return false;
     if (filter.states.length > 0) {
       if (!filter.states.includes(store.freshness(index, serverNowMs))) return false;
     }
@@ -228,7 +269,7 @@ export function alertMatcher(
       names.every((fits) => fits(host.toLowerCase())) &&
       allows(filter.levels, isSilent ? 'SILENT' : 'UNKNOWN') &&
       allows(filter.states, isSilent ? 'silent' : 'late') &&
-      filter.comparisons.length === 0;
+      filter.comparisons.length + filter.items.length === 0;
     return mayMatch && filter.labels.length > 0 ? undefined : mayMatch;
   };
 }
@@ -254,6 +295,18 @@ export function labelTerm(name: string, value?: string): string {
   if (value === undefined || /^[\w./-]+$/.test(value)) return start + (value ?? '');
   // A value cannot have quotes, so any character may stand in their places.
   return `${start}"${value.replace(/["'“”„]/g, '?')}"`;
+}
+
+/** The beginning of the term that compares a metric. */
+export function metricTerm(name: string): string {
+  const [, kind = '', rest = ''] = /^([^:]*:?)(.*)$/s.exec(name) ?? [];
+  return `${kind}${quotedIfNeeded(rest)}>`;
+}
+
+/** A text as part of a term. */
+export function quotedIfNeeded(text: string): string {
+  if (/^[\w./:@-]*$/.test(text)) return text;
+  return text.includes('"') ? `'${text}'` : `"${text}"`;
 }
 
 /** The filter's text with this value of a label in place of others. */
@@ -319,9 +372,35 @@ function valuesOf(quoted: string): string[] {
   return value === quoted ? alternatives(value.toLowerCase()) : [value.toLowerCase()];
 }
 
+/** `undefined` for a term that is no comparison, such as `role=db`. */
+function parseComparison(term: string): Comparison | FilterProblem['kind'] | undefined {
+  const [, quoted = '', operator, limitText = ''] =
+    COMPARISON.exec(term) ?? COMPARISON_OF_ITEM.exec(term) ?? [];
+  if (operator === undefined) return undefined;
+  const hasItem = quoted.includes(':');
+  const metric = hasItem ? quoted.replace(/"([^"]*)"|'([^']*)'/g, '$1$2') : quoted.toLowerCase();
+  const limit = parseLimit(limitText);
+  if (hasItem && FIELDS.includes(quoted.replace(/:.*/, '').toLowerCase())) return undefined;
+  if (operator === '=' && !isCompared(metric) && (!hasItem || limit === undefined))
+    return undefined;
+  if (!isCompared(metric) && !isMetricName(metric)) return 'unknown-metric';
+  return limit === undefined ? 'number' : { metric, operator: operator as Operator, limit };
+}
+
 function parseLimit(text: string): number | undefined {
-  const [, digits, unit = ''] = /^(-?\d+(?:\.\d+)?)([kmg]?)(?:%|b?(?:\/s)?)$/i.exec(text) ?? [];
-  return digits === undefined ? undefined : Number(digits) * (SCALE[unit.toLowerCase()] ?? 1);
+  const [, digits, prefix = '', binary] =
+    /^(-?\d+(?:\.\d+)?)(?:([kmgt])(i)?)?(?:%|°c|b?(?:\/s)?)$/i.exec(text) ?? [];
+  if (digits === undefined) return undefined;
+  return Number(digits) * (binary ? 1024 : 1000) ** PREFIXES.indexOf(prefix.toLowerCase());
+}
+
+/** `nginx`, `container:db`, `container:db=failed`, `service:=failed` */
+function parseItem(text: string): WantedItem | undefined {
+  const [, kind, quoted = '', word] = ITEM.exec(text) ?? [];
+  const name = quoted.replace(/"([^"]*)"?|'([^']*)'/g, '$1$2').toLowerCase() || undefined;
+  const state = word?.toLowerCase();
+  if (state !== undefined && !isItemState(state)) return undefined;
+  return (kind ?? name ?? state) === undefined ? undefined : { kind, name, state };
 }
 
 function isCompared(name: string): name is ComparedName {
@@ -334,14 +413,7 @@ function unquoted(text: string): string {
 
 /** Each text that one stands for: `web-1,web-2`, and `web-{1,2}` for the same. */
 function alternatives(text: string): string[] {
-  let all = [text];
-  for (;;) {
-    const [group, options = ''] = /\{([^{}]*)\}/.exec(all[0] ?? '') ?? [];
-    const each = options.split(',');
-    if (group === undefined || all.length * each.length > MAX_ALTERNATIVES) break;
-    all = all.flatMap((one) => each.map((option) => one.replace(group, () => option)));
-  }
-  return all.flatMap((one) => one.split(','));
+  return withoutBraces(text).flatMap((one) => one.split(','));
 }
 
 const isPattern = (text: string) => /[*?]/.test(text);
@@ -381,34 +453,12 @@ function valueTest(wanted: string): (value: string) => boolean {
   };
 }
 
-/** Whether all of a text fits a pattern with `*` and `?`, in a time that many stars do not multiply. */
-export function fitsPattern(pattern: string, text: string): boolean {
-  let [at, place] = [0, 0];
-  /** The last star, and where the text continues behind what it stands for. */
-  let [star, behind] = [-1, 0];
-  while (place < text.length) {
-    const wanted = pattern[at];
-    if (wanted === '*') {
-      [star, behind] = [at, place];
-      at += 1;
-    } else if (wanted !== undefined && (wanted === '?' || wanted === text[place])) {
-      at += 1;
-      place += 1;
-    } else if (star >= 0) {
-      behind += 1;
-      [at, place] = [star + 1, behind];
-    } else {
-      return false;
-    }
-  }
-  return /^\**$/.test(pattern.slice(at));
-}
-
-function comparisonTest({ figure, operator, limit }: Comparison, columns: Columns) {
-  const column = columns[COMPARED[figure]];
+function comparisonTest({ metric, operator, limit }: Comparison, store: Store) {
+  const column = isCompared(metric) ? store.columns[COMPARED[metric]] : undefined;
   // A 32-bit column holds 12.3 only roughly, so the limit is rounded in the same way.
   const rounded = column instanceof Float32Array ? Math.fround(limit) : limit;
-  const at = (index: number) => column[index] ?? NaN;
+  const at = (index: number) =>
+    column ? (column[index] ?? NaN) : store.metrics.value(metric, store.info(index)?.host ?? '');
   switch (operator) {
     case '>':
       return (index: number) => at(index) > rounded;

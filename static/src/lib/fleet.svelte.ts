@@ -1,7 +1,7 @@
 /** The reactive side of the store: lists, counts and titles follow it, at a pace that can be read. */
 
 import { untrack } from 'svelte';
-import type { Detail } from './detail';
+import { withLists, type Detail } from './detail';
 import { FIGURES } from './figures';
 import type { Info } from './generated/Info';
 import { GRADES, noCounts, type Counts } from './levels';
@@ -40,6 +40,8 @@ export class Fleet {
   version = $state(0);
   /** Grows when hosts come, go or get other labels. */
   membership = $state(0);
+  /** Grows with each snapshot, and when an item of any host came, went or got another state. */
+  itemsVersion = $state(0);
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   #details: ReadonlyMap<string, Detail | null> = $state.raw(new Map());
 
@@ -93,8 +95,25 @@ export class Fleet {
     this.#store.silent = hosts;
   }
 
+  /** Takes the hosts that have an item of the filter. */
+  takeOwners(key: string, hosts: readonly string[]): void {
+    // eslint-disable-next-line svelte/prefer-svelte-reactivity -- lists follow `version`
+    this.#store.owners.set(key, new Set(hosts));
+    this.#changed = true;
+  }
+
+  /** Forgets the hosts with any other item. */
+  keepOwners(keys: readonly string[]): void {
+    const { owners } = this.#store;
+    for (const key of owners.keys()) if (!keys.includes(key)) owners.delete(key);
+  }
+
   apply(batch: Batch): void {
     untrack(() => {
+      if (batch.metrics !== undefined) {
+        this.#store.metrics.take(batch.metrics);
+        this.#changed = true;
+      }
       const store = this.#storeFor(batch);
       for (const index of batch.gone) {
         store.remove(index);
@@ -110,9 +129,13 @@ export class Fleet {
       });
       this.#changed ||= batch.indices.length > 0 || batch.gone.length > 0;
       const isSwapped = batch.complete && this.#swap(batch.generation);
+      if (isSwapped || batch.itemsChanged) this.itemsVersion += 1;
       if (batch.details.length > 0) {
+        const details = batch.details.map(
+          ([host, detail]) => [host, withLists(this.#details.get(host), detail)] as const,
+        );
         // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
-        this.#details = new Map([...this.#details, ...batch.details]);
+        this.#details = new Map([...this.#details, ...details]);
       }
       if (this.#staged !== undefined) return;
       const drawn = this.#applyPoints(batch);

@@ -103,6 +103,7 @@ export function amount(value: number, symbol = ''): string {
   if (value < 0) return `−${amount(-value, symbol)}`;
   if (symbol === 'B') return bytes(value);
   if (symbol === 'B/s') return rate(value);
+  if (symbol === '/s') return perSecond(value);
   const digits = value >= 10 ? DECIMAL.format(value) : number(value, 0);
   return symbol === '' || symbol === '%' ? digits + symbol : digits + SPACE + symbol;
 }

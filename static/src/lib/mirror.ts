@@ -8,7 +8,7 @@
  */
 
 import { AlertMirror, type ActiveAlerts } from './alerts/alert-mirror';
-import { readDetail, type Detail } from './detail';
+import { readDetail, withLists, type Detail } from './detail';
 import { FIGURE, FIGURES } from './figures';
 import type { Changes } from './generated/Changes';
 import { POINTS_KEPT } from './generated/constants';
@@ -16,10 +16,12 @@ import type { Detail as SentDetail } from './generated/Detail';
 import type { History } from './generated/History';
 import type { Info } from './generated/Info';
 import type { Link } from './generated/Link';
+import type { MetricColumns } from './generated/MetricColumns';
 import type { Pipeline } from './generated/Pipeline';
 import type { Row } from './generated/Row';
 import type { Series } from './generated/Series';
 import type { Snapshot } from './generated/Snapshot';
+import { merged } from './metric-values';
 import { sortByName } from './names';
 import { readPoints, readRow } from './rows';
 import { ServerClock } from './server-clock';
@@ -61,6 +63,10 @@ export interface Batch extends Conditions, ServerSettings {
   readonly arrived: number;
   /** All active ones, when any of them changed. */
   readonly alerts?: ActiveAlerts;
+  /** Values of the metrics that the page requested, when any changed. */
+  readonly metrics?: MetricColumns;
+  /** Present when an item of any host came, went or got another state. */
+  readonly itemsChanged?: true;
   /** To be applied in this order: removed hosts, hosts, their figures, points. */
   readonly gone: Uint32Array<ArrayBuffer>;
   readonly hosts: readonly HostEntry[];
@@ -92,6 +98,8 @@ export class Mirror {
   #arrived = 0;
   #conditions: Conditions = {};
   #settings: ServerSettings = {};
+  #metrics: MetricColumns | undefined;
+  #itemsChanged = false;
   #hasUpdate = false;
 
   get generation(): number {
@@ -129,7 +137,8 @@ export class Mirror {
     for (const index of this.#changed) this.#snapshotLeft.add(index);
   }
 
-  changes({ gone, hosts, rows = [], points = [], server_time_ms }: Changes): void {
+  changes({ gone, hosts, rows = [], points = [], items_changed, server_time_ms }: Changes): void {
+    this.#itemsChanged ||= items_changed === true;
     for (const index of gone ?? []) this.#remove(index);
     this.#takeHosts(hosts ?? []);
     this.#takeRows(rows, server_time_ms);
@@ -158,7 +167,11 @@ export class Mirror {
   }
 
   detail(sent: SentDetail): void {
-    this.#details.set(sent.host, readDetail(sent));
+    this.#details.set(sent.host, withLists(this.#details.get(sent.host), readDetail(sent)));
+  }
+
+  metrics(sent: MetricColumns): void {
+    this.#metrics = merged(this.#metrics, sent);
   }
 
   /** From now on keeps the points of these rows, and of no others. */
@@ -200,6 +213,8 @@ export class Mirror {
       ...this.#conditions,
       ...this.#settings,
       ...(alerts && { alerts }),
+      ...(this.#metrics && { metrics: this.#metrics }),
+      ...(this.#itemsChanged && { itemsChanged: true }),
       gone,
       hosts,
       indices,
@@ -208,6 +223,8 @@ export class Mirror {
       details: [...this.#details],
     };
     this.#details.clear();
+    this.#metrics = undefined;
+    this.#itemsChanged = false;
     this.#conditions = {};
     this.#settings = {};
     this.#arrived = 0;

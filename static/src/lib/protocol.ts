@@ -21,4 +21,6 @@ export type ToWorker =
       readonly generation: number;
       readonly rows: readonly number[];
       readonly detail: readonly string[];
+      /** Absent without any. */
+      readonly metrics?: readonly string[];
     };

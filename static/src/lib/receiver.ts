@@ -5,7 +5,8 @@
  */
 
 import { parseMessage, ProtocolError } from './contract';
-import { MAX_LOOK_DETAILS, MAX_LOOK_ROWS } from './generated/constants';
+import { restored } from './direction';
+import { MAX_LOOK_DETAILS, MAX_LOOK_METRICS, MAX_LOOK_ROWS } from './generated/constants';
 import type { Message } from './generated/Message';
 import type { PageMessage } from './generated/PageMessage';
 import { Mirror } from './mirror';
@@ -30,6 +31,7 @@ export class Receiver {
   #lacksAlerts = false;
   #rows: readonly number[] = [];
   #detail: readonly string[] = [];
+  #metrics: readonly string[] = [];
   /** The last `look` sent on this connection; it begins with none. */
   #sentLook = '';
   #pageIsBusy = false;
@@ -52,6 +54,7 @@ export class Receiver {
         // Rows of an older snapshot may be other hosts by now; the page will look again.
         this.#rows = message.generation === this.#mirror.generation ? message.rows : [];
         this.#detail = message.detail;
+        this.#metrics = message.metrics ?? [];
         this.#mirror.lookAt(this.#rows);
         this.#look();
         break;
@@ -164,6 +167,9 @@ export class Receiver {
       case 'detail':
         this.#mirror.detail(message);
         break;
+      case 'metrics':
+        this.#mirror.metrics(message);
+        break;
       case 'heartbeat':
         break;
     }
@@ -180,9 +186,10 @@ export class Receiver {
       type: 'look',
       rows: this.#rows.slice(0, MAX_LOOK_ROWS),
       detail: this.#detail.slice(0, MAX_LOOK_DETAILS),
+      ...(this.#metrics.length > 0 && { metrics: this.#metrics.slice(0, MAX_LOOK_METRICS) }),
     };
-    const text = JSON.stringify(look);
-    const isEmpty = look.rows.length === 0 && look.detail.length === 0;
+    const text = restored(JSON.stringify(look));
+    const isEmpty = look.rows.length + look.detail.length + this.#metrics.length === 0;
     if (text === this.#sentLook || (isEmpty && this.#sentLook === '')) return;
     if (this.#socket?.send(text) === true) this.#sentLook = text;
   }

@@ -98,9 +98,7 @@ export class Route {
    * so it follows a moment later.
    */
   change(changes: QueryChange, how: 'push' | 'replace' = 'push'): void {
-    const merged = Object.entries({ ...this.query, ...changes });
-    const query = Object.fromEntries(merged.filter(([, value]) => value !== undefined));
-    const hash = formatHash(this.#target, query);
+    const hash = this.linkWith(changes);
     this.#show(hash);
     if (how === 'push') {
       this.#write();
@@ -112,6 +110,13 @@ export class Route {
     this.#writing = setTimeout(() => {
       this.#write();
     }, WRITE_AFTER_MS);
+  }
+
+  /** The address of this view with such changes. */
+  linkWith(changes: QueryChange): string {
+    const merged = Object.entries({ ...this.query, ...changes });
+    const query = Object.fromEntries(merged.filter(([, value]) => value !== undefined));
+    return formatHash(this.#target, query);
   }
 
   #show(hash: string): void {

@@ -2,13 +2,23 @@
 
 import { disarmed, withoutMarks } from './direction';
 
-export const VIEWS = ['table', 'map', 'alerts', 'compare', 'wall', 'status', 'host'] as const;
+export const VIEWS = [
+  'table',
+  'map',
+  'alerts',
+  'items',
+  'compare',
+  'wall',
+  'status',
+  'host',
+] as const;
 export type View = (typeof VIEWS)[number];
 
 const PATHS: Readonly<Record<Exclude<View, 'host'>, string>> = {
   table: '/',
   map: '/map',
   alerts: '/alerts',
+  items: '/items',
   compare: '/compare',
   wall: '/wall',
   status: '/status',
@@ -37,6 +47,14 @@ export interface Query {
   readonly host?: string;
   readonly resource?: string;
   readonly kind?: string;
+  /** The tab of a host's page. */
+  readonly tab?: string;
+  /** The item whose charts are open, such as `container:db`. */
+  readonly item?: string;
+  /** The state of the items that are listed. */
+  readonly state?: string;
+  /** A text that the listed items have. */
+  readonly find?: string;
   /** The order of the alerts. */
   readonly by?: string;
   /** Where the page of past alerts begins. */
@@ -78,6 +96,10 @@ const QUERY_NAMES = [
   'host',
   'resource',
   'kind',
+  'tab',
+  'item',
+  'state',
+  'find',
   'by',
   'before',
   'theme',
@@ -89,8 +111,9 @@ export function parseHash(hash: string): PageAddress {
   const parameters = new URLSearchParams(search);
   const query: { -readonly [K in keyof Query]: string } = {};
   for (const name of QUERY_NAMES) {
-    // Only the name of a resource can really have a mark.
-    const value = (name === 'resource' ? disarmed : withoutMarks)(parameters.get(name) ?? '');
+    // Only the name of a resource or an item can really have a mark.
+    const clean = name === 'resource' || name === 'item' ? disarmed : withoutMarks;
+    const value = clean(parameters.get(name) ?? '');
     if (value !== '') query[name] = value;
   }
   const host = /^\/hosts\/([^/]+)\/?$/.exec(path)?.[1];

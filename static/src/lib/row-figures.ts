@@ -1,6 +1,7 @@
 /** Reads the figures of a row of the table from the store. */
 
 import { DEFAULT_INTERVAL_MS } from './figures';
+import * as format from './format';
 import type { Info } from './generated/Info';
 import type { Store } from './store';
 
@@ -57,6 +58,12 @@ export function readRow(store: Store, index: number, tick: number): RowFigures {
     intervalMs: columns.intervalMs[index] ?? DEFAULT_INTERVAL_MS,
     labels: labelText(info),
   };
+}
+
+/** The value of a requested metric with its unit; `undefined` when it is unknown. */
+export function metricText(store: Store, name: string, index: number): string | undefined {
+  const value = store.metrics.value(name, store.info(index)?.host ?? '');
+  return Number.isNaN(value) ? undefined : format.amount(value, store.metrics.unit(name) ?? '');
 }
 
 /** All labels of a host: `role=web place=fra`. */

@@ -2,7 +2,9 @@
 
 import {
   isLabelColumn,
+  isMetricColumn,
   labelOf,
+  metricOf,
   SORT_COLUMN,
   type Direction,
   type LabelColumn,
@@ -70,6 +72,10 @@ function figureOf(
   // The earlier the time, the larger the age or uptime.
   if (key === 'age') return (index) => -(columns.receivedMs[index] ?? NaN);
   if (key === 'uptime') return (index) => -(store.info(index)?.booted_ms ?? NaN);
+  if (isMetricColumn(key)) {
+    const metric = metricOf(key);
+    return (index) => store.metrics.value(metric, store.info(index)?.host ?? '');
+  }
   const name = SORT_COLUMN[key];
   if (name === undefined) return (index) => urgency(store.grade(index, serverNowMs));
   const column = columns[name];

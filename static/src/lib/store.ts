@@ -6,6 +6,7 @@
 import { DEFAULT_INTERVAL_MS, FIGURE } from './figures';
 import type { Info } from './generated/Info';
 import { levelOfNumber, type Grade } from './levels';
+import { MetricValues } from './metric-values';
 
 /** All of the same length, which doubles as hosts come: read them from the store each time. */
 export interface Columns {
@@ -43,6 +44,10 @@ export const LATE_INTERVALS = 3;
 
 export interface Store {
   readonly columns: Columns;
+  /** The other metrics that filter and table need. */
+  readonly metrics: Pick<MetricValues, 'value' | 'unit'>;
+  /** The hosts with an item of the filter, by `itemKey`; no entry until the server has answered. */
+  readonly owners: ReadonlyMap<string, ReadonlySet<string>>;
   /** Number of hosts. */
   readonly size: number;
   has(index: number): boolean;
@@ -67,6 +72,8 @@ export class HostStore implements Store {
   #infos: (Info | undefined)[] = [];
   readonly #byName = new Map<string, number>();
   #size = 0;
+  readonly metrics = new MetricValues();
+  readonly owners = new Map<string, ReadonlySet<string>>();
   /** Silence counts from here on, by the server's clock; see `Judgement`. */
   judgedFromMs = -Infinity;
   /** Silence counts up to here, by the server's clock: later samples could not have arrived yet. */

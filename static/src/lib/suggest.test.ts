@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { catalogueOf } from './catalogue';
 import { parseFilter } from './filter';
 import { storeOf } from './sample';
-import { completed, onlyLabel, suggest, unknownLabel } from './suggest';
+import { completed, metricsWanted, onlyLabel, suggest, unknownLabel } from './suggest';
 
 const catalogue = catalogueOf(
   storeOf(
@@ -36,6 +36,19 @@ it.each([
   ['db-1', []],
 ])('%j is completed to %j', (text, expected) => {
   expect(terms(text)).toEqual(expected);
+});
+
+it.each([
+  ['cont', '', ['container:']],
+  ['container:db:m', 'container:db:', ['container:db:memory>']],
+  ['temperature:c', 'temperature:', ['temperature:"Core 0">']],
+  ['item:d', ':state', ['item:container:db']],
+  ['co', undefined, []],
+])('%j asks for metrics with %j and is completed to %j', (text, wanted, expected) => {
+  const names = ['container:db:memory', 'container:db:state', 'temperature:Core 0'];
+  const metrics = names.map((name) => ({ name, unit: '', hosts: 1, has_history: true }));
+  expect(metricsWanted(text)).toBe(wanted);
+  expect(suggest(text, catalogue, metrics).map(({ term }) => term)).toEqual(expected);
 });
 
 it('an empty term gets at most eight fields, the labels first', () => {

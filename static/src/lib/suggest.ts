@@ -1,31 +1,83 @@
 /** Helps to write a filter: completes its last term, and checks its labels against the fleet. Pure. */
 
 import type { Catalogue } from './catalogue';
-import { COMPARED, fitsPattern, HAS_ALERTS, isEmpty, labelTerm, type Filter } from './filter';
+import {
+  COMPARED,
+  HAS_ALERTS,
+  isEmpty,
+  labelTerm,
+  metricTerm,
+  quotedIfNeeded,
+  type Filter,
+} from './filter';
+import type { FleetMetric } from './generated/FleetMetric';
+import { fitsPattern } from './glob';
+import { readMetric, STATE_COLUMN } from './metrics';
 
 export interface Suggestion {
   /** A whole term, or the beginning of one, such as `role:` or `cpu>`. */
   readonly term: string;
-  /** The number of hosts with this label. */
+  /** The number of hosts with this label or metric. */
   readonly hosts?: number;
 }
 
 const MAX_SUGGESTIONS = 8;
 
-const FIELDS = ['level:', 'state:', HAS_ALERTS, ...Object.keys(COMPARED).map((name) => `${name}>`)];
+const FIELDS = [
+  'level:',
+  'state:',
+  HAS_ALERTS,
+  'item:',
+  ...Object.keys(COMPARED).map((name) => `${name}>`),
+];
 
 const VALUES = [
   ...['high', 'medium', 'low', 'unknown', 'silent'].map((level) => `level:${level}`),
   ...['silent', 'late', 'fresh'].map((state) => `state:${state}`),
   HAS_ALERTS,
+  ...['failed', 'warning', 'unknown'].map((state) => `has:${state}`),
 ];
 
 /** The term that is being typed. A blank in open quotes does not end it. */
 const lastTerm = (text: string) =>
   (text.match(/(?:"[^"]*"?|[^\s"])+|\s+/g)?.at(-1) ?? '').trimStart();
 
+/** A shorter term is more often the beginning of a host's name than of a metric's. */
+const MIN_METRIC_LENGTH = 3;
+
+/** The text by which to ask the server for the metrics that `suggest` needs; it changes seldom. */
+export function metricsWanted(text: string): string | undefined {
+  const typed = lastTerm(text).replace(/["']/g, '');
+  if (typed.length < MIN_METRIC_LENGTH || /[<>=]/.test(typed)) return undefined;
+  return /^item:/i.test(typed) ? `:${STATE_COLUMN}` : typed.slice(0, typed.lastIndexOf(':') + 1);
+}
+
+/** Metrics that begin with `typed`, or only their kinds before a colon is typed; or items. */
+function ofMetrics(typed: string, metrics: readonly FleetMetric[]): Suggestion[] {
+  if (typed.length < MIN_METRIC_LENGTH) return [];
+  if (typed.startsWith('item:')) {
+    return metrics.flatMap(({ name, hosts }) => {
+      const { kind, item = '', column } = readMetric(name);
+      const fits = `${kind}:${item}`.toLowerCase().includes(typed.slice('item:'.length));
+      const term = `item:${kind}:${quotedIfNeeded(item)}`;
+      return fits && column === STATE_COLUMN ? [{ term, hosts }] : [];
+    });
+  }
+  return metrics
+    .filter(({ name }) => name.toLowerCase().startsWith(typed))
+    .map(({ name, hosts }) =>
+      name.includes(':') && !typed.includes(':')
+        ? { term: name.slice(0, name.indexOf(':') + 1) }
+        : { term: metricTerm(name), hosts },
+    );
+}
+
 /** Terms that could replace the last one of `text`, the best first. */
-export function suggest(text: string, { labels }: Catalogue): Suggestion[] {
+export function suggest(
+  text: string,
+  { labels }: Catalogue,
+  metrics: readonly FleetMetric[] = [],
+): Suggestion[] {
   const typed = lastTerm(text).toLowerCase();
   const [, field, start = ''] =
     /^(?:label:)?(?:([^:=]+)[:=])?(.*)$/.exec(typed.replaceAll('"', '')) ?? [];
@@ -45,9 +97,15 @@ export function suggest(text: string, { labels }: Catalogue): Suggestion[] {
     }
   }
   ranked.sort((a, b) => a.rank - b.rank || b.hosts - a.hosts);
-  return [...terms.map((term) => ({ term })), ...ranked.slice(0, MAX_SUGGESTIONS + 1)]
-    .filter(({ term }) => term.toLowerCase() !== typed)
-    .slice(0, MAX_SUGGESTIONS);
+  const unique = new Map<string, Suggestion>();
+  for (const one of [
+    ...terms.map((term) => ({ term })),
+    ...ranked.slice(0, MAX_SUGGESTIONS + 1),
+    ...ofMetrics(typed.replace(/["']/g, ''), metrics),
+  ]) {
+    if (one.term.toLowerCase() !== typed && !unique.has(one.term)) unique.set(one.term, one);
+  }
+  return [...unique.values()].slice(0, MAX_SUGGESTIONS);
 }
 
 /** 0 for the beginning of a value, 1 for a part, 2 for an abbreviation (`db` of `database`), else -1. */

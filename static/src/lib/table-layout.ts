@@ -1,7 +1,14 @@
 /** Sizes of the rows and cards of the table, in rem, for scripts and style sheets. */
 
 import type { Catalogue } from './catalogue';
-import { fitting, labelColumn, WIDTHS, type Column, type LabelColumn } from './columns';
+import {
+  fitting,
+  labelColumn,
+  widthOfColumn,
+  WIDTHS,
+  type Column,
+  type LabelColumn,
+} from './columns';
 
 /** Height of a row. */
 export const LINE_REM = 3.25;
@@ -56,9 +63,9 @@ export function layOutTable(
   const tracks: string[] = [];
   let room = widthRem + GAP_REM;
   for (const column of figures) {
-    const least = column === 'name' ? name : WIDTHS[column].least;
+    const least = column === 'name' ? name : widthOfColumn(column).least;
     room -= least + GAP_REM;
-    tracks.push(`minmax(${least}rem, ${WIDTHS[column].share}fr)`);
+    tracks.push(`minmax(${least}rem, ${widthOfColumn(column).share}fr)`);
   }
   let at = 1;
   for (const [label, values] of columns.includes('labels') ? catalogue.labels : []) {

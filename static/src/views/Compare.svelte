@@ -7,16 +7,16 @@
   import HistoryNotice from '../components/host/HistoryNotice.svelte';
   import RangeBar from '../components/host/RangeBar.svelte';
   import { clock } from '../lib/clock.svelte';
-  import { figureOf, figuresOf } from '../lib/compare/figures';
+  import { COMMON_FIGURES, figureOf, otherMetrics, type Figure } from '../lib/compare/figures';
   import { labelled, listed } from '../lib/compare/hosts';
   import { MAX_PICKED } from '../lib/picked';
   import { HostLine, type Shared } from '../lib/compare/line.svelte';
   import { connection } from '../lib/connection.svelte';
   import { fleet } from '../lib/fleet.svelte';
-  import { figureSeries } from '../lib/host/charts';
   import { Navigation } from '../lib/host/navigation.svelte';
   import { columnsFor } from '../lib/host/plot.svelte';
   import { Timeline } from '../lib/host/timeline.svelte';
+  import { familyUnit, hasHistory as isStored } from '../lib/metrics';
   import { route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';
   import * as words from '../lib/words/compare';
@@ -28,13 +28,15 @@
   let width = $state(0);
   let heading: HTMLElement;
 
-  const figure = $derived(figureOf(route.query.resource));
   const hasHistory = $derived(connection.history?.state !== 'off');
   const shared: Shared = {
     timeline,
     navigation,
     get figure() {
       return figure;
+    },
+    get unit() {
+      return unit;
     },
     get columns() {
       return width && columnsFor(width);
@@ -59,14 +61,10 @@
     )),
   );
 
-  const figures = $derived(
-    figuresOf([
-      figure.id,
-      ...lines.flatMap(({ timeline: { series, units } }) => [
-        ...series,
-        ...[...units.keys()].map(figureSeries),
-      ]),
-    ]),
+  const sent = $derived(new Set(lines.flatMap((line) => line.sent)));
+  const figure: Figure = $derived(figureOf(route.query.resource, sent));
+  const unit: string = $derived(
+    lines.map((line) => line.unit).find((one) => one !== undefined) ?? familyUnit(figure.id),
   );
 
   // The row of a host says that it is unknown.
@@ -77,6 +75,7 @@
     const { history } = connection;
     const isLive = navigation.range.kind === 'last';
     if (!hasHistory) return historyTrouble('off', '', isLive);
+    if (!isStored(figure.id)) return words.liveOnly(figure.id);
     if (trouble !== undefined) return historyTrouble(trouble.trouble, trouble.message, isLive);
     return history?.state === 'lagging' ? historyLagging(history.reason) : '';
   });
@@ -111,7 +110,11 @@
           route.change({ resource: event.currentTarget.value });
         }}
       >
-        {#each figures as { id, name } (id)}<option value={id}>{name}</option>{/each}
+        {#each COMMON_FIGURES as { id, name } (id)}<option value={id}>{name}</option>{/each}
+        <optgroup label={words.OTHER_METRICS}>
+          {#each otherMetrics(figure.id, sent) as name (name)}<option value={name}>{name}</option
+            >{/each}
+        </optgroup>
       </select>
     </label>
   </div>
@@ -167,7 +170,7 @@
   }
 
   label {
-    width: 13rem;
+    width: 16rem;
   }
 
   @media (max-width: 40rem) {

@@ -7,6 +7,7 @@
   import type { HostLine, Shared } from '../../lib/compare/line.svelte';
   import * as format from '../../lib/format';
   import { nearest, stepped } from '../../lib/host/chart-data';
+  import { drawnAs } from '../../lib/host/charts';
   import { readPalette } from '../../lib/host/palette';
   import { plot } from '../../lib/host/plot.svelte';
   import { figure as written } from '../../lib/host/units';
@@ -30,10 +31,8 @@
   let isOnPaper = $state(false);
   let element: HTMLElement;
 
-  const symbol = $derived.by(() => {
-    const units = lines.map(({ timeline }) => timeline.units.get(figure.id.replace('figure:', '')));
-    return units.find(Boolean) ?? '';
-  });
+  const symbol = $derived(shared.unit);
+  const unit = $derived(drawnAs(figure.id, symbol));
   const colours = $derived(isOnPaper ? 'light' : theme.current);
   const palette = $derived({
     ...readPalette(colours),
@@ -50,14 +49,14 @@
   );
   /** On an axis up to 100 %, the lines of calm hosts would lie on each other. */
   const isCalm = $derived(
-    figure.unit === 'percentage' &&
+    unit === 'percentage' &&
       data.lines.every(({ average }) => average.every((value) => (value ?? 0) < 50)),
   );
   const picture = $derived({
     chart: {
       id: 'compare',
       heading: figure.name,
-      unit: isCalm ? 'script' : figure.unit,
+      unit: isCalm ? 'plain' : unit,
       symbol: isCalm ? '%' : symbol,
       lines: lines.map(({ host }) => ({ name: host, parts: [] })),
     },
@@ -70,7 +69,7 @@
   });
 
   const write = (value: number | null | undefined) =>
-    typeof value === 'number' ? written(figure.unit, value, symbol) : '–';
+    typeof value === 'number' ? written(unit, value, symbol) : '–';
 
   const column = $derived(cursorMs === undefined ? -1 : nearest(data.timesMs, cursorMs));
   const columnMs = $derived(data.timesMs[column]);

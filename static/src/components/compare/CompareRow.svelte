@@ -50,6 +50,8 @@
     {#each [summary.minimum, summary.average, summary.maximum] as value, i (i)}
       <td>{write(value)}</td>
     {/each}
+  {:else if line.hasOtherUnit}
+    <td colspan="4">{words.otherUnit(line.unit)}</td>
   {:else}
     <td colspan="4">
       {line.isUnknown ? words.UNKNOWN_HOST : line.loader.isLoading ? LOADING : SUMMARY.none}

@@ -6,7 +6,7 @@
   import type { AlertEntry } from '../../lib/generated/AlertEntry';
   import type { ResourceThresholds } from '../../lib/generated/ResourceThresholds';
   import type { RuleText } from '../../lib/generated/RuleText';
-  import { joined, joinedSparse, nearest, stepped, summarised } from '../../lib/host/chart-data';
+  import { nearest, stepped, summarised } from '../../lib/host/chart-data';
   import { resourcesOf, type Chart } from '../../lib/host/charts';
   import { HistoryLoader } from '../../lib/host/history-loader.svelte';
   import { limitLines } from '../../lib/host/limits';
@@ -14,11 +14,12 @@
   import type { ChartPalette } from '../../lib/host/palette';
   import { columnsFor, plot } from '../../lib/host/plot.svelte';
   import type { Picture } from '../../lib/host/plot-options';
-  import { isIn, loadedFromMs, rangeKey } from '../../lib/host/range';
+  import { isIn, loadedFromMs, rangeKey, rangeQuery } from '../../lib/host/range';
   import type { Timeline } from '../../lib/host/timeline.svelte';
   import * as times from '../../lib/host/times';
   import { figure } from '../../lib/host/units';
   import { hoursIn, readUsual, usualPath, type UsualHour } from '../../lib/host/usual';
+  import { link } from '../../lib/route.svelte';
   import * as words from '../../lib/words/host';
   import ChartMarks from './ChartMarks.svelte';
   import ChartTable from './ChartTable.svelte';
@@ -78,14 +79,8 @@
   );
 
   const data = $derived.by(() => {
-    const isLive = range.kind === 'last';
-    if (chart.unit === 'script') {
-      const [series = ''] = resources;
-      const tail = isLive ? timeline.figureTails.get(series) : undefined;
-      return joinedSparse(series, loader.answer, tail ?? []);
-    }
     const lines = chart.lines.map((line) => line.parts);
-    return joined(lines, loader.answer, isLive ? timeline.tail : [], limitMs);
+    return timeline.dataOf(lines, loader.answer, range.kind === 'last', limitMs);
   });
   /** The band waits for the lines, which matter more. */
   const usualQuestion = $derived(loader.answer === undefined ? null : usualPath(host, chart, span));
@@ -131,6 +126,10 @@
           chart.lines.map((line, i) => `${line.name} ${atCursor?.[i] ?? ''}`),
         ),
   );
+
+  $effect(() => {
+    for (const series of resources) timeline.follow(series);
+  });
 
   $effect(() => {
     if (question === null) return;
@@ -280,6 +279,15 @@
       >{words.usualBand(chart.lines.length > 1 ? chart.lines[0]?.name : undefined)}</small
     >
   {/if}
+  {#if chart.symbol !== undefined}
+    {@const [resource = ''] = resources}
+    <small class="metric">
+      <code title={words.METRIC.name}>{resource}</code>
+      <a href={link('compare', { ...rangeQuery(range), hosts: host, resource })}
+        >{words.METRIC.compare}</a
+      >
+    </small>
+  {/if}
 </figure>
 
 <style>
@@ -323,6 +331,18 @@
   small {
     font-size: 0.76rem;
     color: var(--ink-soft);
+  }
+
+  .metric {
+    display: flex;
+    gap: 0.75rem;
+    justify-content: space-between;
+    overflow-wrap: anywhere;
+  }
+
+  .metric a {
+    flex: none;
+    color: var(--accent);
   }
 
   .usual::before {
@@ -380,6 +400,10 @@
   @media print {
     figure {
       break-inside: avoid;
+    }
+
+    .metric a {
+      display: none;
     }
 
     .plot {

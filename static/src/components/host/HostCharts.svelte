@@ -5,24 +5,23 @@
   import { onPaper } from '../../lib/colours';
   import { connection } from '../../lib/connection.svelte';
   import type { Detail } from '../../lib/detail';
+  import type { StoredSeries } from '../../lib/generated/StoredSeries';
   import type { RuleText } from '../../lib/generated/RuleText';
-  import {
-    chartsOf,
-    figureChartsOf,
-    interfaceChartsOf,
-    USUAL_SERIES,
-    type Chart,
-  } from '../../lib/host/charts';
+  import { interfaceChartsOf, type Chart } from '../../lib/host/charts';
   import { loadCoresOf } from '../../lib/host/gauges';
   import { chartOfResource } from '../../lib/host/limits';
   import type { Navigation } from '../../lib/host/navigation.svelte';
   import { readPalette, type ChartPalette } from '../../lib/host/palette';
   import { rangeKey } from '../../lib/host/range';
+  import type { Tab } from '../../lib/host/tabs';
   import type { Timeline } from '../../lib/host/timeline.svelte';
+  import { chartsOfItem } from '../../lib/lists/item-charts';
   import { route } from '../../lib/route.svelte';
   import { theme } from '../../lib/theme.svelte';
   import * as alertWords from '../../lib/words/alerts';
   import * as words from '../../lib/words/host';
+  import { PANEL } from '../../lib/words/lists';
+  import HostLists from '../lists/HostLists.svelte';
   import HistoryChart from './HistoryChart.svelte';
   import HistoryNotice from './HistoryNotice.svelte';
   import RangeBar from './RangeBar.svelte';
@@ -31,6 +30,12 @@
     host: string;
     /** `null` for a host that may be known only in history. */
     detail: Detail | null;
+    tab: Tab;
+    /** The charts of that tab, without those of interfaces and lists. */
+    charts: readonly Chart[];
+    /** The series that the host sends, or else those in its history. */
+    series: readonly string[];
+    stored: readonly StoredSeries[];
     timeline: Timeline;
     navigation: Navigation;
     episodes: Episodes;
@@ -45,6 +50,10 @@
   const {
     host,
     detail,
+    tab,
+    charts,
+    series,
+    stored,
     timeline,
     navigation,
     episodes,
@@ -71,14 +80,18 @@
 
   /** Charts of a host that may not exist would each load nothing. */
   const exists = $derived(detail !== null || isInHistory);
-  const series = $derived(
-    timeline.series.length === 0 && detail === null ? USUAL_SERIES : timeline.series,
+  const interfaceCharts = $derived(
+    tab === 'network' || tab === 'all' ? interfaceChartsOf(series, words.CHART_WORDS) : [],
   );
-  const charts = $derived([
-    ...chartsOf(series, words.CHART_WORDS, timeline.duplicates),
-    ...figureChartsOf(timeline.units),
-  ]);
-  const interfaceCharts = $derived(interfaceChartsOf(series, words.CHART_WORDS));
+  const lists = $derived(detail?.lists ?? []);
+  const item = $derived(route.query.item);
+  const showsLists = $derived(
+    (tab === 'lists' || tab === 'all') && (lists.length > 0 || item !== undefined),
+  );
+  const itemCharts = $derived(
+    showsLists && item !== undefined ? chartsOfItem(item, lists, stored) : [],
+  );
+  const nowMs = $derived(Math.floor(navigation.nowMs / 1_000) * 1_000);
   let showsInterfaces = $state(false);
 
   let section: HTMLElement;
@@ -116,10 +129,14 @@
   });
 
   // A link or a typed time brings its chart into sight, once.
-  const areShown = $derived(exists && palette !== undefined && charts.length > 0);
+  const areShown = $derived(
+    exists && palette !== undefined && charts.length + itemCharts.length > 0,
+  );
   const soughtId = $derived.by(() => {
     const { resource } = route.query;
-    return resource === undefined ? undefined : chartOfResource(charts, resource)?.id;
+    return resource === undefined
+      ? undefined
+      : chartOfResource([...charts, ...itemCharts], resource)?.id;
   });
   $effect(() => {
     if (areShown && soughtId !== undefined) revealSought();
@@ -130,7 +147,8 @@
 
   function revealSought() {
     if (soughtId === undefined) void reveal('[data-chart]', 'nearest');
-    else void reveal(selectorOf(soughtId), 'start');
+    // The row of an item stays in sight above its chart.
+    else void reveal(selectorOf(soughtId), tab === 'lists' ? 'nearest' : 'start');
   }
 
   const selectorOf = (id: string) => `[data-chart="${CSS.escape(id)}"]`;
@@ -193,7 +211,7 @@
 <svelte:window {onkeydown} onbeforeprint={toPaper} onafterprint={toScreen} />
 
 {#snippet chartList(list: readonly Chart[])}
-  {#if palette}
+  {#if palette && list.length > 0}
     <div class="charts">
       {#each list as chart (chart.id)}
         <HistoryChart
@@ -222,8 +240,12 @@
 <section aria-label={words.CHARTS} bind:this={section}>
   <RangeBar {navigation}>
     {#snippet hint()}
-      <span id="chart-help" class="by-mouse">{words.CHART_HELP}</span>
-      <span class="by-touch">{words.TOUCH_HELP}</span>
+      {#if charts.length + itemCharts.length === 0 && showsLists}
+        {PANEL.hint}
+      {:else}
+        <span id="chart-help" class="by-mouse">{words.CHART_HELP}</span>
+        <span class="by-touch">{words.TOUCH_HELP}</span>
+      {/if}
     {/snippet}
   </RangeBar>
   {#if notice !== null}
@@ -252,6 +274,11 @@
       {#if showsInterfaces}{@render chartList(interfaceCharts)}{/if}
     </details>
   {/if}
+  {#if showsLists}
+    <div class:below={charts.length > 0}>
+      <HostLists {lists} {stored} {isFresh} {nowMs} draw={chartList} />
+    </div>
+  {/if}
 </section>
 
 <style>
@@ -267,7 +294,8 @@
     color: var(--ink-soft);
   }
 
-  details {
+  details,
+  .below {
     margin-top: 0.75rem;
   }
 

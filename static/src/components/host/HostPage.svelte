@@ -1,23 +1,34 @@
-<!-- The page of one host: gauges, alerts, processes, charts, details and rules. -->
+<!-- The page of one host, in tabs: gauges, alerts, processes, charts, lists, details and rules. -->
 <script lang="ts">
-  import { untrack, type Snippet } from 'svelte';
+  import { tick, untrack, type Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { Episodes } from '../../lib/alerts/episodes.svelte';
+  import { LIST } from '../../lib/alerts/kinds';
   import { clock } from '../../lib/clock.svelte';
   import { connection } from '../../lib/connection.svelte';
   import { DEFAULT_INTERVAL_MS } from '../../lib/figures';
   import { fleet } from '../../lib/fleet.svelte';
+  import type { HostSeries } from '../../lib/generated/HostSeries';
+  import { hasOnlyCpu } from '../../lib/host/analysis';
+  import { chartsOf, otherChartsOf } from '../../lib/host/charts';
   import { HistoryLoader } from '../../lib/host/history-loader.svelte';
   import { gapMs } from '../../lib/host/live-tail';
   import { Navigation } from '../../lib/host/navigation.svelte';
   import { RulesLoader } from '../../lib/host/rules-loader.svelte';
+  import { readStoredSeries } from '../../lib/host/stored-series';
+  import { chartsOn, tabOfResource, tabsOf, type Tab } from '../../lib/host/tabs';
   import { Timeline } from '../../lib/host/timeline.svelte';
+  import { itemOfResource } from '../../lib/lists/item-charts';
+  import { worstOf } from '../../lib/lists/rows';
+  import { familyUnit } from '../../lib/metrics';
   import { link, route } from '../../lib/route.svelte';
   import { focusNewView } from '../../lib/view-focus';
   import * as words from '../../lib/words/host';
+  import { metricName } from '../../lib/words/metrics';
   import { NO_SERVER } from '../../lib/words/page';
   import Silences from '../alerts/Silences.svelte';
   import EmptyState from '../EmptyState.svelte';
+  import ListProblems from '../lists/ListProblems.svelte';
   import Gauges from './Gauges.svelte';
   import HistoryNotice from './HistoryNotice.svelte';
   import HostAlerts from './HostAlerts.svelte';
@@ -25,6 +36,7 @@
   import HostHeader from './HostHeader.svelte';
   import HostProcesses from './HostProcesses.svelte';
   import HostRules from './HostRules.svelte';
+  import HostTabs from './HostTabs.svelte';
   import LivePanels from './LivePanels.svelte';
   import RulesSummary from './RulesSummary.svelte';
   import './host.css';
@@ -40,6 +52,9 @@
 
   /** Smaller clock offsets are ignored: delays of messages look the same. */
   const MIN_CLOCK_OFFSET_MS = 1_000;
+
+  /** Values that history skipped longer ago are no present problem. */
+  const SKIPPED_FOR_MS = 3_600_000;
 
   const timeline = new Timeline();
   const episodes = untrack(() => new Episodes(host, timeline.semaphore));
@@ -80,6 +95,46 @@
       (!hasHistory || [...timeline.troubles.values()][0]?.trouble === 'unknown'),
   );
 
+  let inHistory: HostSeries | undefined = $state.raw();
+  const stored = $derived(inHistory?.series ?? []);
+  const skipped = $derived(
+    (inHistory?.skipped ?? []).filter(
+      (one) => navigation.nowMs - one.timestamp_ms < SKIPPED_FOR_MS,
+    ),
+  );
+
+  /** The series that the host sends; those in its history while it sends none. */
+  const units = $derived(
+    timeline.units.size > 0 || detail
+      ? timeline.units
+      : new Map(stored.map(({ resource, unit }) => [resource, unit ?? familyUnit(resource)])),
+  );
+  const series = $derived([...units.keys()]);
+  const charts = $derived.by(() => {
+    const special = chartsOf(series, words.CHART_WORDS, timeline.duplicates);
+    return [...special, ...otherChartsOf(units, special, metricName)];
+  });
+  const lists = $derived(detail?.lists ?? []);
+
+  const isLive = $derived(Boolean(detail));
+  const hasLists = $derived(lists.length > 0 || route.query.item !== undefined);
+  const tabs = $derived(tabsOf(charts, isLive, hasLists));
+  const tab = $derived(tabs.find((one) => one === route.query.tab) ?? 'overview');
+  const isOn = (wanted: Tab) => tab === wanted || tab === 'all';
+
+  // The link of an alert names only its resource. The address gets the place of its chart.
+  $effect(() => {
+    const { resource, tab: named } = route.query;
+    if (resource === undefined || named !== undefined || charts.length + lists.length === 0) return;
+    const ofChart = tabOfResource(resource, charts);
+    const item = ofChart === undefined ? itemOfResource(resource, lists) : undefined;
+    const found = item !== undefined || resource.startsWith(`${LIST}:`) ? 'lists' : ofChart;
+    if (found === undefined || found === 'overview') return;
+    untrack(() => {
+      route.change({ tab: found, item }, 'replace');
+    });
+  });
+
   let page: HTMLElement | undefined = $state();
   let rulesHeading: HTMLElement | undefined = $state();
 
@@ -95,11 +150,11 @@
     void focusNewView(page.querySelector('h2'), { preventScroll });
   });
 
-  const isLive = $derived(Boolean(detail));
   $effect(() => (isLive ? rules.follow(host, timeline.semaphore) : undefined));
 
-  function showRules() {
-    rulesHeading?.scrollIntoView();
+  async function showRules() {
+    if (!isOn('rules')) route.change({ tab: 'rules' });
+    await tick();
     rulesHeading?.focus();
   }
 
@@ -107,8 +162,7 @@
     const newest = detail;
     if (newest) {
       untrack(() => {
-        timeline.takeFigures(newest.figures ?? []);
-        timeline.take(newest.analysis, limitMs, newest.late_samples);
+        timeline.take(newest, limitMs);
       });
     }
   });
@@ -121,6 +175,28 @@
     return untrack(() =>
       probe.load({ host, resources: ['cpu'], fromMs: toMs - 60_000, toMs, points: 1 }),
     );
+  });
+
+  const storedFor = $derived(
+    hasHistory && (isLive || isInHistory) ? timeline.generation : undefined,
+  );
+  $effect(() => {
+    if (storedFor === undefined) return;
+    const control = new AbortController();
+    const { signal } = control;
+    timeline.semaphore
+      .run(signal, () => readStoredSeries(host, signal, fetch))
+      .then(
+        (answer) => {
+          inHistory = answer;
+        },
+        () => {
+          // The charts name the problems of history.
+        },
+      );
+    return () => {
+      control.abort();
+    };
   });
 </script>
 
@@ -144,45 +220,73 @@
       backTo={route.fleetView}
       {actions}
     />
-    {#if detail}
+    <HostTabs {tabs} current={tab} worst={worstOf(lists)} />
+    {#if !detail}
+      <p class="hint">{words.NO_SAMPLE_SINCE_START}</p>
+    {:else if isOn('overview')}
       <Gauges {detail} {isFresh} />
+      {#if hasOnlyCpu(detail.analysis) && lists.length === 0 && !tabs.includes('other')}
+        <p class="hint">
+          {detail.analysis.cpu_percentage === undefined
+            ? words.PANELS.onlyLevel
+            : words.PANELS.onlyCpu}
+        </p>
+      {/if}
       <!-- eslint-disable-next-line svelte/require-each-key -- sources may repeat -->
       {#each detail.unreadable ?? [] as source}
         <HistoryNotice sentence={words.unreadable(source)} />
       {/each}
-      {#if isAlone}<RulesSummary answer={rules.answer} showAll={showRules} />{/if}
-    {:else}
-      <p class="hint">{words.NO_SAMPLE_SINCE_START}</p>
+      <ListProblems {lists} />
+      {#if isAlone}<RulesSummary answer={rules.answer} showAll={() => void showRules()} />{/if}
     {/if}
-    <Silences {host} ended={() => page?.querySelector('h2')?.focus()} />
-    <HostAlerts {host} alerts={episodes.active} />
+    {#if isOn('overview')}
+      <Silences {host} ended={() => page?.querySelector('h2')?.focus()} />
+      <HostAlerts {host} alerts={episodes.active} />
+    {/if}
 
-    <div class="over-time">
-      <HostProcesses {host} {detail} {timeline} {navigation} {hasHistory} {isFresh} />
-      <HostCharts
-        {host}
-        {detail}
-        {timeline}
-        {navigation}
-        {episodes}
-        rules={rules.rules}
-        {intervalMs}
-        {limitMs}
-        {isFresh}
-        {hasHistory}
-        {isInHistory}
-      />
-    </div>
+    {#if tab !== 'system' && tab !== 'rules'}
+      {#each skipped as one (one.reason)}<HistoryNotice sentence={words.skipped(one)} />{/each}
+      <div class="over-time">
+        <HostProcesses
+          {host}
+          {detail}
+          {timeline}
+          {navigation}
+          {hasHistory}
+          {isFresh}
+          isAside={!isOn('overview')}
+        />
+        <HostCharts
+          {host}
+          {detail}
+          {tab}
+          charts={chartsOn(tab, charts)}
+          {series}
+          {stored}
+          {timeline}
+          {navigation}
+          {episodes}
+          rules={rules.rules}
+          {intervalMs}
+          {limitMs}
+          {isFresh}
+          {hasHistory}
+          {isInHistory}
+        />
+      </div>
+    {/if}
 
     {#if detail}
-      <section>
+      <section class="details">
         <h2>{isFresh ? words.DETAILS : words.LAST_KNOWN_DETAILS}</h2>
-        <LivePanels {detail} />
+        <LivePanels {detail} {tab} />
       </section>
-      <section>
-        <h2 tabindex="-1" bind:this={rulesHeading}>{words.RULES.heading}</h2>
-        <HostRules answer={rules.answer} />
-      </section>
+      {#if isOn('rules')}
+        <section>
+          <h2 tabindex="-1" bind:this={rulesHeading}>{words.RULES.heading}</h2>
+          <HostRules answer={rules.answer} />
+        </section>
+      {/if}
       <p class="printed">{words.printedAt(clock.nowMs)}</p>
     {/if}
   {/if}
@@ -214,6 +318,10 @@
 
   section {
     margin-bottom: 1.5rem;
+  }
+
+  .details:not(:has(:global(section))) {
+    display: none;
   }
 
   h2 {

@@ -9,7 +9,6 @@
   import type { Navigation } from '../../lib/host/navigation.svelte';
   import type { Timeline } from '../../lib/host/timeline.svelte';
   import * as words from '../../lib/words/host';
-  import FailedServices from './FailedServices.svelte';
   import Panel from './Panel.svelte';
   import PastProcesses from './PastProcesses.svelte';
   import ProcessTable from './ProcessTable.svelte';
@@ -22,8 +21,10 @@
     navigation: Navigation;
     hasHistory: boolean;
     isFresh: boolean;
+    /** Whether a narrow screen shows only those of a pinned moment. */
+    isAside: boolean;
   }
-  const { host, detail, timeline, navigation, hasHistory, isFresh }: Props = $props();
+  const { host, detail, timeline, navigation, hasHistory, isFresh, isAside }: Props = $props();
 
   let sortedBy = $state<ProcessFigure>('cpu_percentage');
 
@@ -37,7 +38,11 @@
   }
 </script>
 
-<section aria-label={words.PANELS.processesLabel} class:in-past={atMs !== undefined}>
+<section
+  aria-label={words.PANELS.processesLabel}
+  class:aside={isAside}
+  class:in-past={atMs !== undefined}
+>
   <TimeField {navigation} />
   {#if detail && (processes.length > 0 || !hasOnlyCpu(detail.analysis))}
     <div class="now">
@@ -61,7 +66,6 @@
       unpin={isPinned ? unpin : undefined}
     />
   </div>
-  <FailedServices services={detail?.analysis.failed_services ?? []} />
 </section>
 
 <style>
@@ -95,6 +99,14 @@
   }
 
   @media screen and (width <= 60rem) {
+    .aside {
+      display: contents;
+    }
+
+    .aside > :global(:not(.past)) {
+      display: none;
+    }
+
     [data-pinned] {
       position: fixed;
       inset: auto 0 0;
@@ -109,6 +121,12 @@
     [data-pinned] > :global(section) {
       border: 0;
       border-radius: 0;
+    }
+  }
+
+  @media print {
+    .aside:not(.in-past) {
+      display: none;
     }
   }
 </style>

@@ -1,16 +1,19 @@
-<!-- The figures of the last sample. A figure that the host does not send has no panel. -->
+<!-- The metrics of the last sample that belong on a tab. What the host does not send has no panel. -->
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
   import type { Detail } from '../../lib/detail';
   import * as format from '../../lib/format';
-  import { fullnessOf, hasOnlyCpu, levelOf, percentageOf } from '../../lib/host/analysis';
+  import { fullnessOf, levelOf, percentageOf } from '../../lib/host/analysis';
+  import type { Tab } from '../../lib/host/tabs';
   import { celsius } from '../../lib/host/units';
   import * as words from '../../lib/words/host';
   import Meter from '../Meter.svelte';
   import Facts from './Facts.svelte';
   import Panel from './Panel.svelte';
 
-  const { detail }: { detail: Detail } = $props();
+  const { detail, tab }: { detail: Detail; tab: Tab } = $props();
+
+  const isOn = (wanted: Tab) => tab === wanted || tab === 'all';
 
   const analysis = $derived(detail.analysis);
   const cores = $derived(analysis.cores_percentage ?? []);
@@ -19,7 +22,6 @@
   const devices = $derived(analysis.block_devices ?? []);
   const networks = $derived(analysis.networks ?? []);
   const temperatures = $derived(analysis.temperatures ?? []);
-  const failedServices = $derived(analysis.failed_services ?? []);
   const figures = $derived(detail.figures ?? []);
   const memories = $derived(
     [
@@ -32,7 +34,7 @@
 <!-- Mount points and labels of sensors may repeat, so the lists below have no keys. -->
 <!-- eslint-disable svelte/require-each-key -->
 <div class="panels">
-  {#if figures.length > 0}
+  {#if isOn('other') && figures.length > 0}
     <Panel heading={words.PANELS.figures}>
       <table>
         <thead>
@@ -57,7 +59,7 @@
     </Panel>
   {/if}
 
-  {#if cores.length > 0}
+  {#if isOn('cpu') && cores.length > 0}
     <Panel heading={words.PANELS.cores} wide={cores.length > 8}>
       <ul class="cores">
         {#each cores as percentage, i}
@@ -71,7 +73,7 @@
     </Panel>
   {/if}
 
-  {#if modes}
+  {#if isOn('cpu') && modes}
     <Panel heading={words.PANELS.cpuTime}>
       <dl>
         <dt>{words.CHART_WORDS.user}</dt>
@@ -86,7 +88,7 @@
     </Panel>
   {/if}
 
-  {#if memories.length > 0}
+  {#if isOn('cpu') && memories.length > 0}
     <Panel heading={analysis.swap ? words.PANELS.memoryAndSwap : words.PANELS.memory}>
       <ul class="usages">
         {#each memories as { name, resource, usage }}
@@ -103,7 +105,7 @@
     </Panel>
   {/if}
 
-  {#if disks.length > 0}
+  {#if isOn('disks') && disks.length > 0}
     <Panel heading={words.PANELS.disks}>
       <ul class="usages">
         {#each disks as disk}
@@ -120,7 +122,7 @@
     </Panel>
   {/if}
 
-  {#if devices.length > 0}
+  {#if isOn('disks') && devices.length > 0}
     <Panel heading={words.PANELS.blockDevices}>
       <ul class="usages">
         {#each devices as device}
@@ -136,7 +138,7 @@
     </Panel>
   {/if}
 
-  {#if networks.length > 0}
+  {#if isOn('network') && networks.length > 0}
     <Panel heading={words.PANELS.networks}>
       <table>
         <thead>
@@ -159,7 +161,7 @@
     </Panel>
   {/if}
 
-  {#if temperatures.length > 0}
+  {#if isOn('other') && temperatures.length > 0}
     <Panel heading={words.PANELS.temperatures}>
       <table>
         <thead>
@@ -180,13 +182,7 @@
     </Panel>
   {/if}
 
-  <Facts {detail} />
-
-  {#if hasOnlyCpu(analysis) && figures.length + failedServices.length === 0}
-    <p class="alone">
-      {analysis.cpu_percentage === undefined ? words.PANELS.onlyLevel : words.PANELS.onlyCpu}
-    </p>
-  {/if}
+  {#if isOn('system')}<Facts {detail} />{/if}
 </div>
 
 <style>
@@ -248,12 +244,5 @@
     .panels {
       grid-template-columns: 1fr 1fr;
     }
-  }
-
-  .alone {
-    grid-column: 1 / -1;
-    margin: 0;
-    font-size: 0.88rem;
-    color: var(--ink-soft);
   }
 </style>

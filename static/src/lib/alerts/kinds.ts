@@ -30,3 +30,6 @@ export const SHARED_NAME = 'host-name';
 
 /** The family of the resource of the `failed` alert about a notification target. */
 export const NOTIFICATION = 'notification';
+
+/** The family of the resource of the `failed` alert about a list that is unknown. */
+export const LIST = 'list';

@@ -32,6 +32,9 @@ describe('the alerts of a chart', () => {
     'network:eth0:received',
     'network:eth0:1:received',
     'figure:queue',
+    'container:db:state',
+    'container:db:memory',
+    'failed:cron.service',
   ];
 
   it.each([
@@ -42,6 +45,9 @@ describe('the alerts of a chart', () => {
     ['temperature:a', {}, ['temperature:a']],
     ['network:eth0', {}, ['network:eth0:received']],
     ['figure:queue', {}, ['figure:queue']],
+    ['container:db', {}, ['container:db:state']],
+    ['container:db:memory', {}, ['container:db:memory']],
+    ['service:cron.service', {}, ['failed:cron.service']],
     ['service:nginx.service', {}, []],
     ['event:backup.done', {}, []],
   ])('include one about %s only where it belongs', (resource, details, expected) => {

@@ -2,7 +2,7 @@
 
 import type { AlertEntry } from '../generated/AlertEntry';
 import type { Span } from '../host/range';
-import { partsOf } from './kinds';
+import { shows } from './series';
 
 /** One mark on a chart; its ends are shares of the range shown. */
 export interface Mark {
@@ -31,25 +31,10 @@ export function alertsOfChart(
   );
 }
 
-/** Rules and history have different names for some figures. */
 function isAbout({ resource, details }: AlertEntry, series: string): boolean {
-  if (resource === undefined || resource === series) return true;
-  if (resource === 'temperature') {
-    const sensor = details?.sensor;
-    return sensor === undefined
-      ? series.startsWith('temperature:')
-      : series === `temperature:${sensor}`;
-  }
-  switch (partsOf(resource)[0]) {
-    case 'load':
-      return series === 'load_1m';
-    case 'iowait':
-      return series === 'cpu_iowait';
-    case 'network':
-      return series === `${resource}:received` || series === `${resource}:transmitted`;
-    default:
-      return false;
-  }
+  if (resource === undefined) return true;
+  const sensor = resource === 'temperature' ? details?.sensor : undefined;
+  return shows(series, sensor === undefined ? resource : `temperature:${sensor}`);
 }
 
 /** The marks in a chart of this width; active alerts end now. */

@@ -1,5 +1,6 @@
 /** The present figure of what an alert is about. The alert has that of its last message. */
 
+import { metricOf } from '../detail';
 import type { Fleet } from '../fleet.svelte';
 import * as format from '../format';
 import type { AlertEntry } from '../generated/AlertEntry';
@@ -21,7 +22,10 @@ export function presentFigure(alert: AlertEntry, fleet: Fleet, serverNowMs: numb
     return worded(columns[resource][index]);
   }
   const [family, mountPoint] = partsOf(resource);
-  if (family !== 'disk') return '';
+  if (family !== 'disk') {
+    const metric = alert.kind === 'failed' ? undefined : metricOf(fleet.detail(host), resource);
+    return metric === undefined ? '' : FIGURE.now(format.amount(metric.value, metric.unit));
+  }
   // Only the page of a host knows each of its disks; other views know the fullest one.
   const disk = fleet.detail(host)?.analysis.disks?.find((one) => one.mount_point === mountPoint);
   return disk === undefined

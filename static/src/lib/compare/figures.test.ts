@@ -1,19 +1,20 @@
 import { expect, it } from 'vitest';
-import { figureOf, figuresOf, summands } from './figures';
+import { figureOf, otherMetrics, summands } from './figures';
 
 it('an unknown figure in the address is the CPU', () => {
-  for (const id of [undefined, 'constructor', 'disk:', 'disk:/a,b']) {
+  for (const id of [undefined, 'constructor', 'disk:']) {
     expect(figureOf(id).id).toBe('cpu');
   }
 });
 
-it('disks, sensors and scripts of the hosts are offered once each', () => {
-  const figures = figuresOf(['cpu', 'temperature:Core 0', 'disk:/', 'disk:/', 'figure:jobs']);
-  expect(figures.slice(-3).map(({ name, unit }) => [name, unit])).toEqual([
-    ['Disk /', 'percentage'],
-    ['jobs', 'script'],
-    ['Temperature of Core 0', 'celsius'],
-  ]);
+it('any metric can be compared, also one that only its host knows', () => {
+  expect(figureOf('container:db:memory').name).toBe('Memory of container db');
+  expect(figureOf('gpu', new Set(['gpu'])).id).toBe('gpu');
+});
+
+it('the other metrics of the hosts are offered once each', () => {
+  const sent = new Set(['cpu', 'temperature:Core 0', 'disk:/', 'figure:jobs']);
+  expect(otherMetrics('disk:/', sent)).toEqual(['disk:/', 'figure:jobs', 'temperature:Core 0']);
 });
 
 it('the network is the sum of the interfaces that no other one counts', () => {

@@ -1,47 +1,33 @@
-/** The figures by which hosts can be compared. Pure. */
+/** The metrics by which hosts can be compared. Pure. */
 
-import { partsOf } from '../alerts/kinds';
-import type { Unit } from '../host/charts';
-import { canBeAskedFor } from '../host/history';
-import { compareNames } from '../names';
-import { resourceName } from '../words/alerts';
+import { isMetricName } from '../metrics';
+import { sortByName } from '../names';
 import { FIGURE_WORDS } from '../words/compare';
+import { metricName } from '../words/metrics';
 
 export interface Figure {
-  /** Its name in the address; but for the network, that of its series in history. */
+  /** Its name in the address; but for the sums of the network, that of its metric. */
   readonly id: string;
   readonly name: string;
-  readonly unit: Unit;
 }
-
-/** All others are percentages. */
-const UNITS = new Map<string, Unit>([
-  ['load_1m', 'load'],
-  ['received', 'rate'],
-  ['transmitted', 'rate'],
-  ['disk_read_bytes', 'rate'],
-  ['disk_written_bytes', 'rate'],
-  ['temperature', 'celsius'],
-  ['figure', 'script'],
-]);
 
 const COMMON = new Map<string, string>(Object.entries(FIGURE_WORDS));
 
-/** Figures of a disk, a sensor or a script, which only some hosts have. */
-const isOfPart = (id: string) =>
-  /^(disk|inodes|busy|temperature|figure):./.test(id) && canBeAskedFor(id);
+/** More entries would make the menu slow. The address can name any other. */
+const MAX_OFFERED = 2_000;
 
-/** The figure in an address; an unknown one is the CPU. */
-export function figureOf(id = ''): Figure {
-  const name = isOfPart(id) ? resourceName(id) : COMMON.get(id);
-  if (name === undefined) return figureOf('cpu');
-  return { id, name, unit: UNITS.get(partsOf(id)[0]) ?? 'percentage' };
+/** The metric in an address; the CPU for a text that is none, unless a host has `sent` it. */
+export function figureOf(id = '', sent: ReadonlySet<string> = new Set()): Figure {
+  const name = COMMON.get(id) ?? (isMetricName(id) || sent.has(id) ? metricName(id) : undefined);
+  return name === undefined ? figureOf('cpu') : { id, name };
 }
 
-/** The figures to offer for hosts that have these series. */
-export function figuresOf(series: readonly string[]): Figure[] {
-  const ofParts = [...new Set(series)].filter(isOfPart).sort(compareNames);
-  return [...COMMON.keys(), ...ofParts].map((id) => figureOf(id));
+export const COMMON_FIGURES: readonly Figure[] = [...COMMON.keys()].map((id) => figureOf(id));
+
+/** The other metrics to offer: the `chosen` one, and those that the hosts have sent. */
+export function otherMetrics(chosen: string, sent: ReadonlySet<string>): string[] {
+  const others = [...new Set([chosen, ...sent])].filter((name) => !COMMON.has(name));
+  return sortByName(others.slice(0, MAX_OFFERED), (name) => name);
 }
 
 /** The series of one host whose sum is the figure. Other interfaces count the `duplicates`, too. */

@@ -3,10 +3,11 @@
 import { untrack } from 'svelte';
 import { clock } from '../clock.svelte';
 import { connection } from '../connection.svelte';
+import { metricOf } from '../detail';
 import { DEFAULT_INTERVAL_MS } from '../figures';
 import { fleet } from '../fleet.svelte';
 import { readHostName } from '../host-name';
-import { joined, joinedSparse, type ChartData } from '../host/chart-data';
+import type { ChartData } from '../host/chart-data';
 import { HistoryLoader } from '../host/history-loader.svelte';
 import { gapMs } from '../host/live-tail';
 import type { Navigation } from '../host/navigation.svelte';
@@ -20,6 +21,8 @@ export interface Shared {
   readonly timeline: Timeline;
   readonly navigation: Navigation;
   readonly figure: Figure;
+  /** The unit of the chart: that of the first host with the figure. */
+  readonly unit: string;
   readonly columns: number;
   readonly hasHistory: boolean;
 }
@@ -58,17 +61,32 @@ export class HostLine {
     return [generation, rangeKey(navigation.range), columns, ...this.#asked].join();
   });
 
+  readonly #lists = $derived(this.#detail?.lists);
+  /** As a text, so that a sample with the same metrics changes nothing. */
+  readonly #names = $derived(JSON.stringify(Object.keys(this.#detail?.metrics ?? {})));
+
+  /** The names of the metrics that the host has now or had since the view was opened. */
+  readonly sent: readonly string[] = $derived([
+    ...this.timeline.series,
+    ...(JSON.parse(this.#names) as string[]),
+    ...(this.#lists ?? []).flatMap(({ metrics }) => Object.keys(metrics)),
+  ]);
+
+  /** The unit of the figure at this host; `undefined` when it has no value of it. */
+  readonly unit: string | undefined = $derived.by(() => {
+    const [series = ''] = this.#resources;
+    return metricOf(this.#detail, series)?.unit ?? this.loader.answer?.series.get(series)?.unit;
+  });
+
+  /** Values in another unit do not belong on the axis. */
+  readonly hasOtherUnit: boolean = $derived.by(
+    () => this.unit !== undefined && this.unit !== this.#shared.unit,
+  );
+
   readonly data: ChartData = $derived.by(() => {
-    const { figure, navigation } = this.#shared;
-    const { tail, figureTails } = this.timeline;
-    const isLive = navigation.range.kind === 'last';
-    return figure.unit === 'script'
-      ? joinedSparse(
-          figure.id,
-          this.loader.answer,
-          isLive ? (figureTails.get(figure.id) ?? []) : [],
-        )
-      : joined([this.#resources], this.loader.answer, isLive ? tail : [], this.#limitMs);
+    const isLive = this.#shared.navigation.range.kind === 'last';
+    const parts = this.hasOtherUnit ? [] : this.#resources;
+    return this.timeline.dataOf([parts], this.loader.answer, isLive, this.#limitMs);
   });
 
   /** Whether neither the fleet nor history has the host. */
@@ -88,9 +106,11 @@ export class HostLine {
       const detail = this.#detail;
       if (!detail) return;
       untrack(() => {
-        this.timeline.takeFigures(detail.figures ?? []);
-        this.timeline.take(detail.analysis, this.#limitMs, detail.late_samples);
+        this.timeline.take(detail, this.#limitMs);
       });
+    });
+    $effect(() => {
+      this.timeline.follow(this.#shared.figure.id);
     });
     $effect(() => {
       if (this.#question === '') return;

@@ -1,10 +1,8 @@
-/** Reads figures and levels from an analysis. Pure. */
+/** Reads shares and levels from an analysis. Pure. */
 
 import type { Analysis } from '../detail';
-import type { BlockDevice } from '../generated/BlockDevice';
 import type { Disk } from '../generated/Disk';
 import type { Level } from '../generated/Level';
-import type { Network } from '../generated/Network';
 import type { Usage } from '../generated/Usage';
 
 /** The used share in percent; `NaN` without a total. */
@@ -31,45 +29,6 @@ export function levelOf(analysis: Analysis, resource: string): Level | 'UNKNOWN'
   return named ?? (hasCpu ? analysis.cpu_result : 'UNKNOWN');
 }
 
-/** The figures of an analysis by their names in history. */
-export function seriesOf(analysis: Analysis): Map<string, number> {
-  const series = new Map<string, number>();
-  if (analysis.cpu_percentage !== undefined) series.set('cpu', analysis.cpu_percentage);
-  for (const { name, percentage } of analysis.resources) series.set(name, percentage);
-  if (analysis.load_average !== undefined) series.set('load_1m', analysis.load_average[0]);
-  if (analysis.cpu_modes_percentage !== undefined) {
-    const { user, system, iowait, steal } = analysis.cpu_modes_percentage;
-    series.set('cpu_user', user).set('cpu_system', system);
-    series.set('cpu_iowait', iowait).set('cpu_steal', steal);
-  }
-  if (analysis.memory !== undefined) {
-    const { total_bytes, cached_bytes, free_bytes } = analysis.memory;
-    if (cached_bytes !== undefined) series.set('memory_cached', share(cached_bytes, total_bytes));
-    if (free_bytes !== undefined) series.set('memory_free', share(free_bytes, total_bytes));
-  }
-  addDevices(series, analysis.block_devices ?? []);
-  for (const { mount_point, inodes } of analysis.disks ?? []) {
-    if (inodes) series.set(`inodes:${mount_point}`, share(inodes.used, inodes.total));
-  }
-  for (const { label, celsius } of analysis.temperatures ?? []) {
-    series.set(`temperature:${label}`, celsius);
-  }
-  // Last and by traffic, as in history: of hundreds of interfaces only some have room.
-  const networks = (analysis.networks ?? []).toSorted(
-    (one, other) => traffic(other) - traffic(one),
-  );
-  for (const network of networks) {
-    const name = `network:${network.interface}`;
-    series.set(`${name}:received`, network.received_bytes_per_second);
-    series.set(`${name}:transmitted`, network.transmitted_bytes_per_second);
-  }
-  for (const [name, value] of series) if (!Number.isFinite(value)) series.delete(name);
-  return series;
-}
-
-const traffic = (network: Network) =>
-  network.received_bytes_per_second + network.transmitted_bytes_per_second;
-
 /**
  * Interfaces whose traffic others count, too: those in an analysis, and of the `known` ones those
  * that it lacks. `known` itself when they are the same.
@@ -85,29 +44,6 @@ export function duplicatesIn(
   const isSame =
     duplicates.length === known.length && known.every((name) => duplicates.includes(name));
   return isSame ? known : duplicates;
-}
-
-function addDevices(series: Map<string, number>, devices: readonly BlockDevice[]): void {
-  if (devices.length === 0) return;
-  const sum = (figure: (device: BlockDevice) => number) =>
-    devices.reduce((total, device) => total + figure(device), 0);
-  series.set(
-    'disk_reads',
-    sum(({ reads_per_second }) => reads_per_second),
-  );
-  series.set(
-    'disk_writes',
-    sum(({ writes_per_second }) => writes_per_second),
-  );
-  series.set(
-    'disk_read_bytes',
-    sum(({ read_bytes_per_second }) => read_bytes_per_second),
-  );
-  series.set(
-    'disk_written_bytes',
-    sum(({ written_bytes_per_second }) => written_bytes_per_second),
-  );
-  for (const { name, busy_percentage } of devices) series.set(`busy:${name}`, busy_percentage);
 }
 
 /** Whether a host sends only its CPU. */

@@ -160,6 +160,21 @@ describe('the data of a script', () => {
     ]);
   });
 
+  it('follows the period of a list, and begins with the value before the range', () => {
+    const values = { ...ofAverages(1, null, 2), every_ms: 100, previous: [-50, 7] as const };
+    const series = new Map([['a:b:c', values]]);
+    const answer = {
+      fromMs: 0,
+      toMs: 1_000,
+      stepMs: 10,
+      tier: '10s',
+      timestampsMs: [0, 10, 20],
+      series,
+    };
+    const tail = [sampleOf(300, 'a:b:c', 3), sampleOf(700, 'a:b:c', 4)];
+    expect(joinedSparse('a:b:c', answer, tail).lines[0]?.average).toEqual([7, 1, 2, 3, null, 4]);
+  });
+
   it('has a gap where the script paused', () => {
     expect(averages([1, 2, 3, null, null, null, 4, 5])).toEqual([1, 2, 3, null, 4, 5]);
   });

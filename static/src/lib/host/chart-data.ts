@@ -156,14 +156,18 @@ function sum(values: readonly (number | null)[]): number | null {
 /** A script may be late by more than a whole interval before its line has a gap. */
 const SCRIPT_GAP_DISTANCES = 2.5;
 
+/** A list holds for this many of its periods. */
+const LIST_GAP_PERIODS = 3;
+
 /**
- * The data of a figure of a script. Its interval is unknown and mostly longer than a column, so its
- * line has a gap only where two values are much further apart than most.
+ * The data of a series of a list or a script, whose values are mostly further apart than columns. Its
+ * line has a gap where its list was unknown or, without a period, where a value came unusually late.
  */
 export function joinedSparse(
   series: string,
   answer: HistoryAnswer | undefined,
   tail: readonly TailSample[],
+  everyMs = answer?.series.get(series)?.every_ms,
 ): ChartData {
   const { timesMs: allMs, lines } = joined([[series]], answer, tail, Infinity);
   const [all] = lines;
@@ -171,9 +175,18 @@ export function joinedSparse(
     const average = all?.average[column] ?? null;
     return average === null ? [] : [{ timeMs, column, average }];
   });
+  const [timeMs, average] = answer?.series.get(series)?.previous ?? [];
+  // The line enters the chart from the left.
+  if (timeMs !== undefined && average !== undefined && timeMs < (points[0]?.timeMs ?? 0)) {
+    points.unshift({ timeMs, column: -1, average });
+  }
   const distancesMs = points.slice(1).map(({ timeMs }, i) => timeMs - (points[i]?.timeMs ?? 0));
   const medianMs = distancesMs.toSorted((one, other) => one - other)[distancesMs.length >> 1] ?? 0;
-  const limitMs = SCRIPT_GAP_DISTANCES * Math.max(medianMs, answer?.stepMs ?? 0);
+  const stepMs = answer?.stepMs ?? 0;
+  const limitMs =
+    everyMs === undefined
+      ? SCRIPT_GAP_DISTANCES * Math.max(medianMs, stepMs)
+      : LIST_GAP_PERIODS * everyMs + GAP_DISTANCES * stepMs;
   const timesMs: number[] = [];
   const line: GrowingLine = { minimum: [], average: [], maximum: [], samples: [] };
   points.forEach(({ timeMs, column, average }, i) => {

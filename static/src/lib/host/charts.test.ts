@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { CHART_WORDS } from '../words/host';
-import { chartsOf, figureChartsOf, interfaceChartsOf, resourcesOf } from './charts';
+import { metricName } from '../words/metrics';
+import { chartsOf, interfaceChartsOf, otherChartsOf, resourcesOf } from './charts';
 
 const chartsFrom = (...series: string[]) => chartsOf(series, CHART_WORDS);
 const headings = (...series: string[]) => chartsFrom(...series).map((chart) => chart.heading);
@@ -65,22 +66,25 @@ describe('the charts of a host', () => {
     expect(new Set(charts.map((chart) => chart.id)).size).toBe(3);
   });
 
-  it('leave out names with a comma', () => {
-    expect(chartsFrom('cpu', 'disk:/a,b').flatMap(resourcesOf)).toEqual(['cpu']);
+  it('are drawn in the units of the server’s table', () => {
+    const charts = chartsFrom('cpu', 'disk_reads', 'disk_read_bytes', 'temperature:a');
+    expect(charts.map(({ unit }) => unit)).toEqual(['percentage', 'rate', 'operations', 'celsius']);
   });
 });
 
-it('each figure of a script has a chart, with a free unit in its heading', () => {
-  const charts = figureChartsOf(
-    new Map([
-      ['queue', 'jobs'],
-      ['dump', 'B'],
-      ['users', undefined],
-    ]),
-  );
+it('each series without a special chart has a plain one, with a free unit in its heading', () => {
+  const units = new Map([
+    ['cpu', '%'],
+    ['figure:queue', 'jobs'],
+    ['figure:dump', 'B'],
+    ['gpu:0', '%'],
+    ['uptime', 's'],
+    ['container:db:memory', 'B'],
+  ]);
+  const charts = otherChartsOf(units, chartsFrom(...units.keys()), metricName);
   expect(charts.map((chart) => [chart.heading, chart.symbol, ...resourcesOf(chart)])).toEqual([
     ['dump', 'B', 'figure:dump'],
     ['queue (jobs)', '', 'figure:queue'],
-    ['users', '', 'figure:users'],
+    ['Gpu 0', '%', 'gpu:0'],
   ]);
 });

@@ -1,9 +1,24 @@
 /** Which charts a host has, and the lines of each. Pure. */
 
-import { canBeAskedFor } from './history';
+import { familyUnit, hasHistory, isOfList, isSparse } from '../metrics';
 
-/** `script` is whatever a script of the user measures. */
-export type Unit = 'percentage' | 'load' | 'rate' | 'operations' | 'celsius' | 'script';
+/** How a chart scales and writes its values. `plain` follows the values, and fits any unit. */
+export type Unit = 'percentage' | 'load' | 'rate' | 'operations' | 'celsius' | 'plain';
+
+const UNITS = new Map<string, Unit>([
+  ['%', 'percentage'],
+  ['B/s', 'rate'],
+  ['/s', 'operations'],
+  ['°C', 'celsius'],
+]);
+
+/** For a series in this unit. Those of lists and scripts may be negative, or above 100 %. */
+export function drawnAs(series: string, symbol = familyUnit(series)): Unit {
+  return isSparse(series) ? 'plain' : (UNITS.get(symbol) ?? 'plain');
+}
+
+/** The tab that a chart belongs to. */
+export type Topic = 'cpu' | 'disks' | 'network' | 'lists' | 'other';
 
 export interface Line {
   readonly name: string;
@@ -14,8 +29,9 @@ export interface Line {
 export interface Chart {
   readonly id: string;
   readonly heading: string;
+  readonly topic: Topic;
   readonly unit: Unit;
-  /** The unit of a script, if it is written behind each value. */
+  /** The unit of a plain chart, if it is written behind each value. */
   readonly symbol?: string;
   readonly lines: readonly Line[];
 }
@@ -56,9 +72,6 @@ const MAX_LINES = 6;
 /** The id of the chart of used, cached and free memory. */
 export const MEMORY_PARTS = 'memory-parts';
 
-/** The series to load for a host that may be known only in history. */
-export const USUAL_SERIES: readonly string[] = ['cpu', 'memory', 'swap', 'load_1m'];
-
 /**
  * The charts of a host that has these series. That of its network leaves out the `duplicates`:
  * interfaces whose traffic others count, too.
@@ -68,91 +81,87 @@ export function chartsOf(
   words: ChartWords,
   duplicates: readonly string[] = [],
 ): Chart[] {
-  const available = new Set(series.filter(canBeAskedFor));
+  const available = new Set(series);
   const only = (resource: string, name: string): Line[] =>
     available.has(resource) ? [{ name, parts: [resource] }] : [];
+  const chart = (id: string, topic: Topic, heading: string, ...lines: Line[]): Chart => {
+    const unit = id === 'load' ? 'load' : drawnAs(lines[0]?.parts[0] ?? '');
+    return { id, topic, heading, unit, lines };
+  };
   /** A line for each series with this prefix, in as many charts as they need. */
   const ofEach = (
     prefix: string,
     id: string,
+    topic: Topic,
     heading: (part: number, parts: number) => string,
-    unit: Unit,
   ): Chart[] =>
-    inParts(linesUnder(prefix, available)).map((lines, i, all) => ({
-      id: `${id}-${i}`,
-      heading: heading(i + 1, all.length),
-      unit,
-      lines,
-    }));
+    inParts(linesUnder(prefix, available)).map((lines, i, all) =>
+      chart(`${id}-${i}`, topic, heading(i + 1, all.length), ...lines),
+    );
   const interfaces = interfacesOf(available).filter((name) => !duplicates.includes(name));
+  const traffic = [
+    { name: words.received, parts: interfaces.map((name) => received(name)) },
+    { name: words.transmitted, parts: interfaces.map((name) => transmitted(name)) },
+  ];
   const unused = [...only('memory_cached', words.cached), ...only('memory_free', words.free)];
   const charts: Chart[] = [
-    { id: 'cpu', heading: words.cpu, unit: 'percentage', lines: only('cpu', words.cpu) },
-    {
-      id: 'cpu-modes',
-      heading: words.cpuModes,
-      unit: 'percentage',
-      lines: [
-        ...only('cpu_user', words.user),
-        ...only('cpu_system', words.system),
-        ...only('cpu_iowait', words.iowait),
-        ...only('cpu_steal', words.steal),
-      ],
-    },
-    {
-      id: 'memory',
-      heading: available.has('swap') ? words.memoryAndSwap : words.memory,
-      unit: 'percentage',
-      lines: [...only('memory', words.memory), ...only('swap', words.swap)],
-    },
+    chart('cpu', 'cpu', words.cpu, ...only('cpu', words.cpu)),
+    chart(
+      'cpu-modes',
+      'cpu',
+      words.cpuModes,
+      ...only('cpu_user', words.user),
+      ...only('cpu_system', words.system),
+      ...only('cpu_iowait', words.iowait),
+      ...only('cpu_steal', words.steal),
+    ),
+    chart(
+      'memory',
+      'cpu',
+      available.has('swap') ? words.memoryAndSwap : words.memory,
+      ...only('memory', words.memory),
+      ...only('swap', words.swap),
+    ),
     // Not in the chart above: the server has every sample of the last minutes only for those two.
-    {
-      id: MEMORY_PARTS,
-      heading: words.memoryParts,
-      unit: 'percentage',
-      lines: unused.length === 0 ? [] : [...only('memory', words.used), ...unused],
-    },
-    { id: 'load', heading: words.load, unit: 'load', lines: only('load_1m', words.load) },
-    {
-      id: 'network',
-      heading: words.network,
-      unit: 'rate',
-      lines:
-        interfaces.length === 0
-          ? []
-          : [
-              { name: words.received, parts: interfaces.map((name) => received(name)) },
-              { name: words.transmitted, parts: interfaces.map((name) => transmitted(name)) },
-            ],
-    },
-    {
-      id: 'disk-traffic',
-      heading: words.diskTraffic,
-      unit: 'rate',
-      lines: [...only('disk_read_bytes', words.read), ...only('disk_written_bytes', words.written)],
-    },
-    {
-      id: 'disk-operations',
-      heading: words.diskOperations,
-      unit: 'operations',
-      lines: [...only('disk_reads', words.read), ...only('disk_writes', words.written)],
-    },
-    ...ofEach('busy:', 'busy', words.busy, 'percentage'),
-    ...ofEach('disk:', 'disks', words.disks, 'percentage'),
-    ...ofEach('inodes:', 'inodes', words.inodes, 'percentage'),
-    ...ofEach('temperature:', 'temperatures', words.temperatures, 'celsius'),
+    chart(
+      MEMORY_PARTS,
+      'cpu',
+      words.memoryParts,
+      ...(unused.length === 0 ? [] : [...only('memory', words.used), ...unused]),
+    ),
+    chart('load', 'cpu', words.load, ...only('load_1m', words.load)),
+    chart('network', 'network', words.network, ...(interfaces.length === 0 ? [] : traffic)),
+    chart(
+      'disk-traffic',
+      'disks',
+      words.diskTraffic,
+      ...only('disk_read_bytes', words.read),
+      ...only('disk_written_bytes', words.written),
+    ),
+    chart(
+      'disk-operations',
+      'disks',
+      words.diskOperations,
+      ...only('disk_reads', words.read),
+      ...only('disk_writes', words.written),
+    ),
+    ...ofEach('busy:', 'busy', 'disks', words.busy),
+    ...ofEach('disk:', 'disks', 'disks', words.disks),
+    ...ofEach('inodes:', 'inodes', 'disks', words.inodes),
+    ...ofEach('temperature:', 'temperatures', 'other', words.temperatures),
   ];
   return charts.filter(({ lines }) => lines.length > 0);
 }
 
 /** A chart for each interface, if there are several. */
 export function interfaceChartsOf(series: readonly string[], words: ChartWords): Chart[] {
-  const interfaces = interfacesOf(new Set(series.filter(canBeAskedFor)));
+  const interfaces = interfacesOf(new Set(series));
   if (interfaces.length < 2) return [];
   return interfaces.map((name) => ({
     id: `network-${name}`,
+    topic: 'network',
     heading: words.networkOf(name),
-    unit: 'rate',
+    unit: drawnAs(received(name)),
     lines: [
       { name: words.received, parts: [received(name)] },
       { name: words.transmitted, parts: [transmitted(name)] },
@@ -160,23 +169,37 @@ export function interfaceChartsOf(series: readonly string[], words: ChartWords):
   }));
 }
 
-/** The name in history of a figure of a script. */
-export const figureSeries = (name: string): string => `figure:${name}`;
-
 /** Other units may be too long for an axis or a table, and stand in the heading. */
-const SYMBOLS: readonly string[] = ['', '%', 'B', 'B/s'];
+const SYMBOLS: readonly string[] = ['', '%', 'B', 'B/s', 's', '/s', '°C'];
 
-/** A chart for each figure of a script, as each has its own unit and scale. */
-export function figureChartsOf(units: ReadonlyMap<string, string | undefined>): Chart[] {
+/** The chart of one series, in any unit. */
+export function plainChart(series: string, name: string, unit: string, topic: Topic): Chart {
+  const isShort = SYMBOLS.includes(unit);
+  return {
+    id: series.replace(':', '-'),
+    topic,
+    heading: isShort ? name : `${name} (${unit})`,
+    unit: 'plain',
+    symbol: isShort ? unit : '',
+    lines: [{ name, parts: [series] }],
+  };
+}
+
+/**
+ * A plain chart for each series with history that the `special` charts lack; `units` has all series.
+ * Interfaces, lists and failed services have their charts elsewhere.
+ */
+export function otherChartsOf(
+  units: ReadonlyMap<string, string>,
+  special: readonly Chart[],
+  nameOf: (series: string) => string,
+): Chart[] {
+  const drawn = new Set(special.flatMap(resourcesOf));
+  const isElsewhere = (series: string) => isOfList(series) || /^(network|failed):/.test(series);
   return [...units]
+    .filter(([series]) => hasHistory(series) && !drawn.has(series) && !isElsewhere(series))
     .sort(([one], [other]) => one.localeCompare(other, 'en', { numeric: true }))
-    .map(([name, unit = '']) => ({
-      id: `figure-${name}`,
-      heading: SYMBOLS.includes(unit) ? name : `${name} (${unit})`,
-      unit: 'script',
-      symbol: SYMBOLS.includes(unit) ? unit : '',
-      lines: [{ name, parts: [figureSeries(name)] }],
-    }));
+    .map(([series, unit]) => plainChart(series, nameOf(series), unit, 'other'));
 }
 
 /** All resources a chart is made of. */

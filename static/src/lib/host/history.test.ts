@@ -62,13 +62,11 @@ describe('the address of a question', () => {
     expect((points[0] ?? 0) * 64).toBeLessThanOrEqual(100_000);
   });
 
-  it('leaves out names with a comma', () => {
-    const [address] = addresses(
-      { ...QUESTION, resources: ['disk:/a,b', 'cpu', 'cpu'] },
-      'http://a/',
-    );
-    expect(new URL(address ?? '').searchParams.get('resource')).toBe('cpu');
-    expect(addresses({ ...QUESTION, resources: ['disk:/a,b'] }, 'http://a/')).toEqual([]);
+  it('has a parameter of its own for each name with a comma', () => {
+    const resources = ['disk:/a,b', 'cpu', 'cpu'];
+    const { searchParams } = new URL(addresses({ ...QUESTION, resources }, 'http://a/')[0] ?? '');
+    expect(searchParams.get('resource')).toBe('cpu');
+    expect(searchParams.getAll('metric')).toEqual(['disk:/a,b']);
   });
 });
 

@@ -18,6 +18,11 @@ export interface HistorySeries {
   readonly average: readonly (number | null)[];
   readonly maximum: readonly (number | null)[];
   readonly samples: readonly number[];
+  readonly unit?: string;
+  /** The period of its list. */
+  readonly every_ms?: number;
+  /** The time and the value of the last one before the range, if that still holds in it. */
+  readonly previous?: readonly [timestampMs: number, average: number];
 }
 
 export interface HistoryAnswer {
@@ -65,14 +70,9 @@ export class HistoryError extends Error {
   }
 }
 
-/** The server cannot be asked for names with a comma, which separates names. */
-export function canBeAskedFor(resource: string): boolean {
-  return resource !== '' && !resource.includes(',');
-}
-
 /** Addresses of the requests that answer a question. */
 export function addresses(question: HistoryQuestion, baseUri: string): string[] {
-  const names = [...new Set(question.resources)].filter(canBeAskedFor);
+  const names = [...new Set(question.resources)];
   const requests: string[] = [];
   for (let first = 0; first < names.length; first += MAX_HISTORY_NAMES) {
     const some = names.slice(first, first + MAX_HISTORY_NAMES);
@@ -82,8 +82,11 @@ export function addresses(question: HistoryQuestion, baseUri: string): string[] 
       from: String(Math.max(0, Math.floor(question.fromMs))),
       to: String(Math.ceil(question.toMs)),
       points: String(pointsFor(question)),
-      resource: some.join(','),
     }).toString();
+    // A comma separates the names in `resource`, so a name that has one needs `metric`.
+    const plain = some.filter((name) => !name.includes(','));
+    if (plain.length > 0) address.searchParams.set('resource', plain.join(','));
+    for (const name of some) if (name.includes(',')) address.searchParams.append('metric', name);
     requests.push(address.href);
   }
   return requests;

@@ -1,16 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import type { RuleLimit } from '../generated/RuleLimit';
 import { CHART_WORDS, limitLine } from '../words/host';
-import { chartsOf, figureChartsOf } from './charts';
+import { chartsOf, plainChart } from './charts';
 import { chartOfResource, limitLines, type RulesInForce } from './limits';
 import { valueRange } from './plot-options';
 
 const chartsFrom = (...series: string[]) => chartsOf(series, CHART_WORDS);
 
+const PLAIN = ['figure:free', 'service:db:memory'].map((name) =>
+  plainChart(name, name, '', 'other'),
+);
+
 function legends(series: string[], limits: RuleLimit[], more: Partial<RulesInForce> = {}) {
   const rules = limits.map((limit) => ({ name: '', text: '', limit }));
   const inForce = { rules, thresholds: [], cores: 4, duplicates: [], ...more };
-  return [...chartsFrom(...series), ...figureChartsOf(new Map([['free', '']]))].flatMap((chart) =>
+  return [...chartsFrom(...series), ...PLAIN].flatMap((chart) =>
     limitLines(chart, inForce).map((limit) => limitLine(chart, limit, inForce.cores)),
   );
 }
@@ -57,6 +61,13 @@ describe('the limits in a chart', () => {
     expect(legends([], [{ resource: 'figure:free', below: 3 }])).toEqual(['Alert below 3']);
   });
 
+  it('may be an upper and a lower one, of any metric', () => {
+    const rules = [{ resource: 'service:db:memory', from: 9, below: 2 }];
+    expect(legends([], rules)).toEqual(['Alert from 9', 'Alert below 2']);
+    const received = [{ resource: 'network:eth0:received', from: 5 }];
+    expect(legends(['network:eth0:received'], received)).toEqual(['In: alert from 5\u00a0B/s']);
+  });
+
   it('stretch the axis only when they are near', () => {
     expect(valueRange('load', 0, 2, [], [4])[1]).toBeGreaterThan(4);
     expect(valueRange('load', 0, 2, [], [128])[1]).toBeLessThan(3);
@@ -68,6 +79,9 @@ it.each([
   ['iowait', 'cpu-modes'],
   ['load', 'load'],
   ['disk:/var', 'disks-0'],
+  ['disk_free:/var', 'disks-0'],
+  ['load_15m', 'load'],
+  ['core:3', 'cpu'],
   ['network:eth0', 'network'],
   ['temperature', 'temperatures-0'],
   ['service:nginx.service', undefined],

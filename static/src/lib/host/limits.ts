@@ -1,8 +1,9 @@
 /** Where the rules of a host raise alerts, as lines in its charts. Pure. */
 
-import { partsOf } from '../alerts/kinds';
+import { resourcesFor, shows } from '../alerts/series';
 import type { ResourceThresholds } from '../generated/ResourceThresholds';
 import type { RuleText } from '../generated/RuleText';
+import { readMetric } from '../metrics';
 import { resourcesOf, type Chart } from './charts';
 
 /** The rules of a host, and what is needed to turn them into values. */
@@ -27,49 +28,42 @@ export interface LimitLine {
   readonly text: string;
 }
 
-/** The name that rules and alerts have for a series of history. */
-function resourceOf(series: string): string {
-  if (series === 'load_1m') return 'load';
-  if (series === 'cpu_iowait') return 'iowait';
-  return /^(network:.+):(?:received|transmitted)$/.exec(series)?.[1] ?? series;
-}
-
 /** The first chart that shows the resource of an alert, such as `disk:/var` or `temperature`. */
 export function chartOfResource(charts: readonly Chart[], resource: string): Chart | undefined {
-  return charts.find((chart) =>
-    resourcesOf(chart)
-      .map(resourceOf)
-      .some((one) => one === resource || partsOf(one)[0] === resource),
-  );
+  return charts.find((chart) => resourcesOf(chart).some((series) => shows(series, resource)));
 }
 
 /** The limits of a chart's lines, each once. A sum has none: rules judge its parts. */
 export function limitLines(chart: Chart, inForce: RulesInForce): LimitLine[] {
   const limits: (LimitLine & { names: string[] })[] = [];
   for (const { name, parts } of chart.lines) {
-    const limit = parts.length === 1 ? limitOf(resourceOf(parts[0] ?? ''), inForce) : undefined;
-    if (limit === undefined) continue;
-    const same = limits.find((one) => one.value === limit.value && one.isBelow === limit.isBelow);
-    if (same) same.names.push(name);
-    else limits.push({ ...limit, names: [name] });
+    for (const limit of parts.length === 1 ? limitsOf(parts[0] ?? '', inForce) : []) {
+      const same = limits.find((one) => one.value === limit.value && one.isBelow === limit.isBelow);
+      if (same === undefined) limits.push({ ...limit, names: [name] });
+      else if (!same.names.includes(name)) same.names.push(name);
+    }
   }
   return limits.map((one) => (one.names.length < chart.lines.length ? one : { ...one, names: [] }));
 }
 
-function limitOf(
-  resource: string,
+function limitsOf(
+  series: string,
   { rules, thresholds, cores, duplicates }: RulesInForce,
-): Omit<LimitLine, 'names'> | undefined {
-  const [family, part] = partsOf(resource);
-  const ruleOf = (name: string) => rules.find(({ limit }) => limit?.resource === name);
-  const isDuplicate = family === 'network' && duplicates.includes(part);
-  const rule = ruleOf(resource) ?? (isDuplicate ? undefined : ruleOf(family));
-  if (rule?.limit === undefined) return undefined;
-  const { from, from_level, below } = rule.limit;
-  const levels = thresholds.find((one) => one.resource === resource);
+): Omit<LimitLine, 'names'>[] {
+  const levels = thresholds.find((one) => one.resource === series);
   const ofLevel = { LOW: 0, MEDIUM: levels?.medium, HIGH: levels?.high };
-  const value = from ?? below ?? (from_level && ofLevel[from_level]);
-  const factor = resource === 'load' ? cores : 1;
-  if (value === undefined || factor === undefined) return undefined;
-  return { value: value * factor, isBelow: below !== undefined, text: rule.text };
+  const ruleOf = (name: string) => rules.find(({ limit }) => limit?.resource === name);
+  return resourcesFor(series).flatMap((resource) => {
+    const { kind, item = '', column, family } = readMetric(resource);
+    // The rule of a kind, such as `disk`, is for each item without a rule of its own.
+    const isOfKind = family !== undefined && column === undefined;
+    const isDuplicate = kind === 'network' && duplicates.includes(item);
+    const rule = ruleOf(resource) ?? (isOfKind && !isDuplicate ? ruleOf(kind) : undefined);
+    const factor = resource === 'load' ? cores : 1;
+    if (rule?.limit === undefined || factor === undefined) return [];
+    const { from, from_level, below } = rule.limit;
+    const line = (value: number | undefined, isBelow: boolean) =>
+      value === undefined ? [] : [{ value: value * factor, isBelow, text: rule.text }];
+    return [...line(from ?? (from_level && ofLevel[from_level]), false), ...line(below, true)];
+  });
 }

@@ -13,7 +13,7 @@ import type { UsualHour } from './usual';
 
 /** Everything that a chart draws; a new object for each change. */
 export interface Picture {
-  readonly chart: Chart;
+  readonly chart: Omit<Chart, 'topic'>;
   readonly data: ChartData;
   readonly span: Span;
   /** The values at which rules raise alerts. */
@@ -48,7 +48,7 @@ export const RIGHT_PX = 26;
 export function axisWidthPx(unit: Unit): number {
   switch (unit) {
     case 'rate':
-    case 'script':
+    case 'plain':
       return 78;
     case 'operations':
       return 62;
@@ -63,6 +63,9 @@ export const MIN_DRAG_PX = 5;
 /** Room for a label of the time axis. */
 const MINUTE_LABEL_PX = 62;
 const SECOND_LABEL_PX = 84;
+
+/** Bytes are written in powers of 1024, so only these steps of an axis have round labels. */
+const BYTE_STEPS = Array.from({ length: 54 }, (_, power) => 2 ** power);
 
 /** Above 100 %, so that a line there has its whole width. */
 const TOP_PERCENTAGE = 102;
@@ -124,6 +127,7 @@ export function plotOptions(
         size: axisWidthPx(chart.unit),
         gap: 6,
         space: 30,
+        ...(chart.symbol === 'B' && { incrs: BYTE_STEPS }),
         values: (_, splits) =>
           splits.map((value) => axisFigure(chart.unit, value, picture().chart.symbol)),
       },
@@ -249,7 +253,7 @@ function rangeOfLines(
       return [0, Math.max(1_000, top)];
     case 'operations':
       return [0, Math.max(10, top)];
-    case 'script': {
+    case 'plain': {
       const bottom = Math.min(0, lowest ?? 0, ...usual.map(({ low }) => low)) * 1.1;
       return [bottom, top === bottom ? 1 : top];
     }

@@ -66,7 +66,8 @@ export function plot(input: PlotInput): Attachment<HTMLElement> {
       const { width, height } = size();
       if (library === undefined || picture === undefined || width === 0 || height === 0) return;
       const first = picture;
-      const shape = `${picture.chart.id} ${picture.chart.unit} ${picture.chart.lines.length}`;
+      const { id, unit, symbol = '', lines } = picture.chart;
+      const shape = `${id} ${unit} ${symbol} ${lines.length}`;
       if (chart === undefined || shape !== createdFor) {
         chart?.destroy();
         createdFor = shape;

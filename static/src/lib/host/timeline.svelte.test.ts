@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Analysis } from '../detail';
+import type { Analysis, Detail } from '../detail';
+import { heldOf } from '../lists/sample';
 import { joined } from './chart-data';
 import { Timeline } from './timeline.svelte';
 
@@ -22,21 +23,43 @@ describe('a timeline', () => {
     vi.useRealTimers();
   });
 
-  it('keeps each value of a script once, and its figure after it is gone', () => {
+  it('keeps each value of a script once, and its series after it is gone', () => {
+    const metrics = { 'figure:queue': { value: 7, unit: 'jobs' } };
     for (const timestamp_ms of [1, 1, 2]) {
-      timeline.takeFigures([{ name: 'queue', value: 7, unit: 'jobs', timestamp_ms }]);
+      take({}, { metrics, figures: [{ name: 'queue', value: 7, timestamp_ms }] });
     }
-    timeline.takeFigures([]);
-    expect([...timeline.units]).toEqual([['queue', 'jobs']]);
-    expect(timeline.figureTails.get('figure:queue')).toHaveLength(2);
+    take();
+    expect(timeline.units.get('figure:queue')).toBe('jobs');
+    expect(timeline.sparseTails.get('figure:queue')).toHaveLength(2);
+  });
+
+  it('has the metrics that the server sent, and a series of each that has history', () => {
+    take({}, { metrics: { gpu: { value: 3, unit: '%' }, uptime: { value: 9, unit: 's' } } });
+    expect(Object.fromEntries(timeline.tail[0]?.values ?? [])).toEqual({ gpu: 3, uptime: 9 });
+    expect(timeline.series).toEqual(['gpu']);
+  });
+
+  it('keeps the live values of only those series of a list that are followed', () => {
+    for (const value of [1, 2]) {
+      const metrics = {
+        'container:db:cpu': { value, unit: '%' },
+        'container:db:memory': { value, unit: 'B' },
+      };
+      take({}, { lists: [heldOf([], { metrics, timestamp_ms: value })] });
+      timeline.follow('container:db:cpu');
+    }
+    expect(timeline.dataOf([['container:db:cpu']], undefined, true, 0).lines[0]?.average).toEqual([
+      1, 2,
+    ]);
+    expect(timeline.sparseTails.size).toBe(1);
   });
 
   it('loads history again for a new figure, not for those it began with', () => {
     const generationWith = (...names: string[]) => {
-      timeline.takeFigures(names.map((name) => ({ name, value: 1, timestamp_ms: 1 })));
+      take({}, { figures: names.map((name) => ({ name, value: 1, timestamp_ms: 1 })) });
       vi.advanceTimersByTime(60_000);
       timestampMs += INTERVAL_MS;
-      timeline.take(analysisOf(), LIMIT_MS, 0);
+      take();
       return timeline.generation;
     };
     expect(generationWith('a')).toBe(0);
@@ -44,29 +67,37 @@ describe('a timeline', () => {
     expect(generationWith('a', 'b')).toBe(1);
   });
 
-  it('has no more series than a server keeps', () => {
-    for (let i = 0; i < 3; i += 1) {
-      const resources = Array.from({ length: 100 }, (_, one) => ({
-        ...{ name: `disk:/${i}/${one}`, percentage: 1, level: 'LOW' as const },
-      }));
-      timestampMs += INTERVAL_MS;
-      timeline.take(analysisOf({ resources }), LIMIT_MS, 0);
-    }
+  it('has at most 256 series, and of hundreds of interfaces the busiest', () => {
+    const names = [...Array.from({ length: 300 }, (_, i) => `network:veth${i}:received`), 'swap'];
+    const metrics = Object.fromEntries(
+      names.map((name, i) => [name, { value: i % 300, unit: '' }]),
+    );
+    take({}, { metrics });
     expect(timeline.series).toHaveLength(256);
+    expect(timeline.series.slice(0, 2)).toEqual(['swap', 'network:veth299:received']);
   });
 
-  const analysisOf = (more: Partial<Analysis> = {}): Analysis => ({
-    ...{ host: 'web-1', level: 'LOW', cpu_result: 'LOW', cpu_percentage: 1 },
-    ...{ timestamp_ms: timestampMs, resources: [] },
-    ...more,
-  });
+  function take(analysis: Partial<Analysis> = {}, more: Partial<Detail> = {}): void {
+    const levels = { level: 'LOW', cpu_result: 'LOW' } as const;
+    const detail: Detail = {
+      ...{ host: 'web-1', server_time_ms: 0, received_ms: 0, clock_offset_ms: 0 },
+      ...{
+        late_samples: lateSamples,
+        dropped_samples: 0,
+        metrics: { cpu: { value: 1, unit: '%' } },
+      },
+      analysis: { host: 'web-1', ...levels, timestamp_ms: timestampMs, resources: [], ...analysis },
+      ...more,
+    };
+    timeline.take(detail, LIMIT_MS);
+  }
 
   /** One sample per second. */
   function pass(seconds: number): void {
     for (let i = 0; i < seconds; i += 1) {
       vi.advanceTimersByTime(INTERVAL_MS);
       timestampMs += INTERVAL_MS;
-      timeline.take(analysisOf(), LIMIT_MS, lateSamples);
+      take();
     }
   }
 
@@ -83,9 +114,9 @@ describe('a timeline', () => {
     ['a gap where the tracker was restarted', { sequence: 60, run: 'b' }, [1, null, 1]],
   ])('has %s', (_, later, expected) => {
     const first = { run: 'a', sequence: 0, interval_ms: INTERVAL_MS };
-    timeline.take(analysisOf(first), LIMIT_MS, 0);
+    take(first);
     timestampMs += 60 * INTERVAL_MS;
-    timeline.take(analysisOf({ ...first, ...later }), LIMIT_MS, 0);
+    take({ ...first, ...later });
     expect(joined([['cpu']], undefined, timeline.tail, LIMIT_MS).lines[0]?.average).toEqual(
       expected,
     );
@@ -95,7 +126,7 @@ describe('a timeline', () => {
     const processes = [{ pid: 1, name: 'init', cpu_percentage: 1, memory_bytes: 1 }];
     for (let i = 0; i < 200; i += 1) {
       timestampMs += INTERVAL_MS;
-      timeline.take(analysisOf({ processes }), LIMIT_MS, 0);
+      take({ processes });
     }
     expect(timeline.busySamples).toHaveLength(120);
     expect(timeline.busySamples.at(-1)?.timestamp_ms).toBe(timestampMs);

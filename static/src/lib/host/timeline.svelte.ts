@@ -1,18 +1,21 @@
 /** The state that all charts of one host share: live samples, cursor, and problems with history. */
 
+import { untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
-import type { Analysis } from '../detail';
+import type { Analysis, Detail } from '../detail';
+import type { HeldList } from '../generated/HeldList';
 import type { LatestFigure } from '../generated/LatestFigure';
-import { duplicatesIn, seriesOf } from './analysis';
+import { hasHistory, isSparse, readMetric } from '../metrics';
+import { duplicatesIn } from './analysis';
 import type { BusySample } from './busy-samples';
-import { figureSeries } from './charts';
-import type { HistoryError } from './history';
+import { joined, joinedSparse, type ChartData } from './chart-data';
+import type { HistoryAnswer, HistoryError } from './history';
 import { isContinued, LiveTail, MAX_SAMPLES, sampleOf, type TailSample } from './live-tail';
 import { Semaphore } from './semaphore';
 
 const MAX_REQUESTS = 3;
 
-/** The server keeps no more series of one host either. */
+/** The most series that get charts by themselves. Those of lists get them on request. */
 const MAX_SERIES = 256;
 
 /** After this many live samples, history is loaded again, which has them rolled up by then. */
@@ -26,6 +29,8 @@ const WRITTEN_AFTER_MS = 2_000;
 
 /** 20 minutes of a tracker that lists its processes every ten seconds. */
 const MAX_BUSY_SAMPLES = 120;
+
+type Metrics = NonNullable<Detail['metrics']>;
 
 export class Timeline {
   readonly semaphore = new Semaphore(MAX_REQUESTS);
@@ -44,12 +49,13 @@ export class Timeline {
   tail: readonly TailSample[] = $state.raw([]);
   /** Samples with processes since the page was opened: more than history keeps. */
   busySamples: readonly BusySample[] = $state.raw([]);
-  /** Series that the host has sent; only ever grows, so that charts do not come and go. */
-  series: readonly string[] = $state.raw([]);
-  /** The unit of each figure of a script, by name; only ever grows, as `series` does. */
-  readonly units = new SvelteMap<string, string | undefined>();
-  /** Values of scripts since the page was opened, by series: each comes at its own times. */
-  readonly figureTails = new SvelteMap<string, readonly TailSample[]>();
+  /** Series with history that the host has sent, with their units; only grows, so that charts stay. */
+  // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
+  units: ReadonlyMap<string, string> = $state.raw(new Map());
+  readonly series: readonly string[] = $derived([...this.units.keys()]);
+  /** Values of scripts and lists since the page was opened, by series: each comes at its own times. */
+  readonly sparseTails = new SvelteMap<string, readonly TailSample[]>();
+  #lists: readonly HeldList[] = $state.raw([]);
   /** Interfaces whose traffic others count, too. */
   duplicates: readonly string[] = $state.raw([]);
   /** Grows when history has to be loaded again. */
@@ -57,38 +63,70 @@ export class Timeline {
   /** Why charts have no history, by chart. */
   readonly troubles = new SvelteMap<string, HistoryError>();
 
-  /**
-   * Takes the newest analysis of the host. `limitMs` is the distance from which samples have a gap
-   * between them, `lateSamples` the number of its samples that came late: only history has those.
-   */
-  take(analysis: Analysis, limitMs: number, lateSamples: number): void {
+  /** Takes the newest detail of the host. Samples further apart than `limitMs` have a gap. */
+  take(detail: Detail, limitMs: number): void {
+    const { analysis, metrics = {}, late_samples: lateSamples } = detail;
+    // Only history has the samples that came late.
     if (this.#lateSamples !== undefined && lateSamples > this.#lateSamples) this.#markOutdated();
     this.#lateSamples = lateSamples;
-    this.#add(analysis, limitMs);
+    this.#lists = detail.lists ?? [];
+    this.#takeFigures(detail.figures ?? []);
+    this.#addSeries(metrics);
+    this.#add(analysis, metrics, limitMs);
     if (this.#isReloadDue()) this.reload();
   }
 
-  /** Takes the last value of each figure of the host's scripts. */
-  takeFigures(figures: readonly LatestFigure[]): void {
-    for (const { name, value, unit, timestamp_ms: timestampMs } of figures) {
-      if (!this.units.has(name)) {
-        if (this.units.size >= MAX_SERIES) continue;
+  /** Keeps the live values of a series of a list. Call this in an effect: lists have too many to keep all. */
+  follow(series: string): void {
+    const held = this.#listOf(series);
+    const value = held?.metrics[series]?.value;
+    if (held === undefined || value === undefined) return;
+    untrack(() => {
+      this.#addSparse(series, held.timestamp_ms, value);
+    });
+  }
+
+  /** The data of lines, each the sum of some series: their history, then their live values. */
+  dataOf(
+    lines: readonly (readonly string[])[],
+    answer: HistoryAnswer | undefined,
+    isLive: boolean,
+    limitMs: number,
+  ): ChartData {
+    const series = lines[0]?.[0] ?? '';
+    if (!isSparse(series)) return joined(lines, answer, isLive ? this.tail : [], limitMs);
+    const tail = isLive ? this.sparseTails.get(series) : undefined;
+    return joinedSparse(series, answer, tail ?? [], this.#listOf(series)?.list.every_ms);
+  }
+
+  #listOf(series: string): HeldList | undefined {
+    return this.#lists.find(({ list }) => series.startsWith(`${list.kind}:`));
+  }
+
+  #takeFigures(figures: readonly LatestFigure[]): void {
+    for (const { name, value, timestamp_ms } of figures) {
+      const series = `figure:${name}`;
+      if (!this.sparseTails.has(series)) {
+        if (this.sparseTails.size >= MAX_SERIES) continue;
         // A script may begin with older values, which only history has.
         if (this.#hasTakenFigures) this.#markOutdated();
       }
-      this.units.set(name, unit);
-      const series = figureSeries(name);
-      const tail = this.figureTails.get(series) ?? [];
-      if (tail.at(-1)?.timestampMs === timestampMs) continue;
-      const earlier = tail.filter((sample) => sample.timestampMs < timestampMs);
-      const sample = sampleOf(timestampMs, series, value);
-      this.figureTails.set(series, [...earlier, sample].slice(-MAX_SAMPLES));
+      this.#addSparse(series, timestamp_ms, value);
     }
     this.#hasTakenFigures = true;
   }
 
-  #add(analysis: Analysis, limitMs: number): void {
-    const values = seriesOf(analysis);
+  #addSparse(series: string, timestampMs: number, value: number): void {
+    const tail = this.sparseTails.get(series) ?? [];
+    if (tail.at(-1)?.timestampMs === timestampMs) return;
+    const earlier = tail.filter((sample) => sample.timestampMs < timestampMs);
+    const sample = sampleOf(timestampMs, series, value);
+    this.sparseTails.set(series, [...earlier, sample].slice(-MAX_SAMPLES));
+  }
+
+  #add(analysis: Analysis, metrics: Metrics, limitMs: number): void {
+    // eslint-disable-next-line svelte/prefer-svelte-reactivity -- never changed
+    const values = new Map(Object.entries(metrics).map(([name, { value }]) => [name, value]));
     const { timestamp_ms, cpu_percentage = NaN, processes = [] } = analysis;
     const continuity = this.#tail.add(
       {
@@ -106,7 +144,6 @@ export class Timeline {
       this.busySamples = [...this.busySamples, sample].slice(-MAX_BUSY_SAMPLES);
     }
     this.duplicates = duplicatesIn(analysis, this.duplicates);
-    this.#addSeries(values);
     this.#samplesSinceReload += 1;
     if (continuity !== 'next' || this.#samplesSinceReload === RELOAD_AFTER_SAMPLES) {
       this.#markOutdated();
@@ -140,9 +177,20 @@ export class Timeline {
     this.#outdated = isWritten ? undefined : { sinceMs: nowMs, lastMs: nowMs };
   }
 
-  #addSeries(values: ReadonlyMap<string, number>): void {
-    const added = [...values.keys()].filter((name) => !this.series.includes(name));
-    const room = MAX_SERIES - this.series.length;
-    if (added.length > 0 && room > 0) this.series = [...this.series, ...added.slice(0, room)];
+  #addSeries(metrics: Metrics): void {
+    const news = Object.entries(metrics).filter(([name, { unit }]) =>
+      this.units.has(name)
+        ? this.units.get(name) !== unit
+        : this.units.size < MAX_SERIES && hasHistory(name),
+    );
+    if (news.length === 0) return;
+    // Interfaces come last and by traffic, as in history: of hundreds only some have room.
+    const rank = ([name, { value }]: (typeof news)[number]) =>
+      readMetric(name).kind === 'network' ? value : Number.MAX_VALUE;
+    const added = news
+      .sort((a, b) => rank(b) - rank(a))
+      .map(([name, { unit }]) => [name, unit] as const);
+    // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
+    this.units = new Map([...new Map([...this.units, ...added])].slice(0, MAX_SERIES));
   }
 }

@@ -14,7 +14,7 @@ const FORMATS: Readonly<Record<Unit, (value: number, symbol?: string) => string>
   rate: format.rate,
   operations: format.perSecond,
   celsius,
-  script: format.amount,
+  plain: format.amount,
 };
 
 export function figure(unit: Unit, value: number, symbol?: string): string {
@@ -33,7 +33,7 @@ const SHORT_FORMATS: Readonly<Record<Unit, (value: number, symbol?: string) => s
   rate: (value) => round(format.rate(value)),
   operations: (value) => round(format.perSecond(value)),
   celsius: (value) => `${value}°`,
-  script: (value, symbol) =>
+  plain: (value, symbol) =>
     symbol || Math.abs(value) < 1 ? round(format.amount(value, symbol)) : COMPACT.format(value),
 };
 

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { CHART_WORDS } from '../words/host';
-import { chartsOf, figureChartsOf } from './charts';
+import { chartsOf, plainChart } from './charts';
 import { valueRange } from './plot-options';
 import { HOUR_MS } from './range';
 import { hoursIn, usualPath } from './usual';
 
 const CHARTS = [
   ...chartsOf(['cpu', 'cpu_user', 'memory', 'swap', 'load_1m', 'disk:/'], CHART_WORDS),
-  ...figureChartsOf(new Map([['queue', 'jobs']])),
+  plainChart('figure:queue', 'queue', 'jobs', 'other'),
 ];
 const SPAN = { fromMs: HOUR_MS + 5, toMs: 2 * HOUR_MS + 5 };
 
@@ -31,8 +31,8 @@ describe('the usual range', () => {
   });
 
   it('fits into the chart, also below zero', () => {
-    const [bottom, top] = valueRange('script', 1, 2, [{ timestamp_ms: 0, low: -10, high: 20 }]);
+    const [bottom, top] = valueRange('plain', 1, 2, [{ timestamp_ms: 0, low: -10, high: 20 }]);
     expect([bottom, top]).toEqual([-11, 22]);
-    expect(valueRange('script', 0, 0)).toEqual([0, 1]);
+    expect(valueRange('plain', 0, 0)).toEqual([0, 1]);
   });
 });

@@ -23,11 +23,12 @@ const WITH_BAND: readonly string[] = ['cpu', 'memory', 'load_1m'];
 export function usualPath(host: string, chart: Chart, span: Span): string | null {
   const resource = chart.lines[0]?.parts[0] ?? '';
   if (chart.id === MEMORY_PARTS) return null;
-  if (chart.unit !== 'script' && !WITH_BAND.includes(resource)) return null;
+  if (chart.unit !== 'plain' && !WITH_BAND.includes(resource)) return null;
   const from = Math.max(0, Math.floor(span.fromMs / HOUR_MS) * HOUR_MS);
   const to = Math.ceil(span.toMs / HOUR_MS) * HOUR_MS;
   if (to - from > MAX_SPAN_MS) return null;
-  const search = new URLSearchParams({ from: String(from), to: String(to), resource });
+  const name = resource.includes(',') ? 'metric' : 'resource';
+  const search = new URLSearchParams({ from: String(from), to: String(to), [name]: resource });
   return `hosts/${encodeURIComponent(host)}/usual?${search.toString()}`;
 }
 

@@ -35,8 +35,24 @@ describe('an alert in words', () => {
     ['filling', 'disk:/', {}, 'Disk / is filling'],
     ['missing', 'event:backup.done', {}, 'backup.done is missing'],
     ['failed', 'service:nginx.service', {}, 'nginx.service failed'],
+    ['failed', 'container:mail', {}, 'Container mail failed'],
+    ['failed', 'check:db.example.com:5432', {}, 'Check db.example.com:5432 failed'],
+    ['failed', 'list:container', {}, 'List “container” is unknown'],
+    [
+      'level',
+      'container:db:memory',
+      { value: 2 ** 31, unit: 'B' },
+      'Memory of container db at 2.0 GiB',
+    ],
+    ['level', 'disk_free:/var', { value: 2 ** 30, unit: 'B' }, 'Free space of /var at 1.0 GiB'],
+    ['level', 'cpu_steal', { value: 12, unit: '%' }, 'Steal at 12%'],
   ] as const)('names %s of %s with its value', (kind, resource, details, condition) => {
     expect(plain(words.condition({ ...ofHost, kind, resource, details }))).toBe(condition);
+  });
+
+  it('does not call an item with a warning failed', () => {
+    const alert = { ...ofHost, kind: 'failed', resource: 'battery:BAT0', level: 'MEDIUM' } as const;
+    expect(words.condition(alert)).toBe('Battery BAT0 needs attention');
   });
 
   it('names its cause', () => {

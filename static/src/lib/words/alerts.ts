@@ -1,6 +1,6 @@
 /** The words of alerts: the view of them, the dialogs, and the marks on charts. */
 
-import { NOTIFICATION, partsOf, PIPELINE_HOST, SHARED_NAME } from '../alerts/kinds';
+import { LIST, NOTIFICATION, partsOf, PIPELINE_HOST, SHARED_NAME } from '../alerts/kinds';
 import type { Order, Tab } from '../alerts/list';
 import type { SilenceGroup } from '../alerts/silence-groups';
 import * as format from '../format';
@@ -10,6 +10,7 @@ import type { AlertKind } from '../generated/AlertKind';
 import type { EndReason } from '../generated/EndReason';
 import type { Silence } from '../generated/Silence';
 import { hosts, withoutStop } from './common';
+import { itemName, metricName } from './metrics';
 import { HUB_ALERTS } from './storage';
 
 export const HEADING = 'Alerts';
@@ -42,18 +43,14 @@ const CONDITIONS: Readonly<Partial<Record<string, string>>> = {
   pipeline: 'Nothing arrives from any host',
 };
 
-/** `CPU`, `Disk /var`, `Traffic of eth0`; names that users chose stay as they are. */
-export function resourceName(resource: string): string {
-  if (resource === 'cpu') return 'CPU';
-  if (resource === 'iowait') return 'I/O wait';
+/** `CPU`, `Disk /var`, `Memory of container db`. With the kind `failed` it is never a metric. */
+export function resourceName(resource: string, kind?: AlertKind): string {
   if (resource === SHARED_NAME) return 'Host name';
   const [family, part] = partsOf(resource);
   if (family === NOTIFICATION) return `Notifications to ${part}`;
-  const word = family.charAt(0).toUpperCase() + family.slice(1);
-  if (part === '') return word;
-  if (['figure', 'service', 'event'].includes(family)) return part;
-  if (family === 'network') return `Traffic of ${part}`;
-  return family === 'inodes' || family === 'temperature' ? `${word} of ${part}` : `${word} ${part}`;
+  if (family === LIST) return `List “${part}”`;
+  const isItem = part !== '' && (kind === 'failed' || family === 'event');
+  return isItem ? itemName(family, part) : metricName(resource);
 }
 
 /** What is wrong: `Disk /var at 93%`. */
@@ -63,7 +60,7 @@ export function condition(alert: AlertEntry): string {
   if (kind === 'pipeline' && alert.note !== undefined) return 'The observer receives nothing';
   const fixed = CONDITIONS[kind];
   if (fixed !== undefined) return fixed;
-  const name = resource === undefined ? 'Host' : resourceName(resource);
+  const name = resource === undefined ? 'Host' : resourceName(resource, kind);
   const subject =
     resource === 'temperature' && details?.sensor ? `${name} of ${details.sensor}` : name;
   const value = valueOf(alert);
@@ -79,8 +76,10 @@ export function condition(alert: AlertEntry): string {
       return `${subject} is missing`;
     case 'failed':
       if (resource === SHARED_NAME) return 'Two machines use this name';
-      if (alert.host !== PIPELINE_HOST) return `${subject} failed`;
-      return HUB_ALERTS[resource ?? ''] ?? `${subject} keep failing`;
+      if (alert.host === PIPELINE_HOST)
+        return HUB_ALERTS[resource ?? ''] ?? `${subject} keep failing`;
+      if (resource?.startsWith(`${LIST}:`)) return `${subject} is unknown`;
+      return alert.level === 'MEDIUM' ? `${subject} needs attention` : `${subject} failed`;
     default:
       return value === undefined ? `${subject}: ${kind}` : valued;
   }
@@ -155,7 +154,7 @@ function datedCondition(alert: AlertEntry): string {
 
 export const FIGURE = {
   now: (figure: string) => `now ${figure}`,
-  atMostNow: (figure: string) => `now ≤ ${figure}`,
+  atMostNow: (figure: string) => `now at most ${figure}`,
 };
 
 export const BANNER = {
@@ -176,7 +175,7 @@ export const BANNER = {
 /** The rule that raised an alert: `Level · CPU`. */
 export function rule({ kind, resource }: Pick<AlertEntry, 'kind' | 'resource'>): string {
   const word = kindWord(kind);
-  return resource === undefined ? word : `${word} · ${resourceName(resource)}`;
+  return resource === undefined ? word : `${word} · ${resourceName(resource, kind)}`;
 }
 
 /** A kind that only a newer server knows keeps its own name. */

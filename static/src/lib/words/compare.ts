@@ -2,7 +2,7 @@
 
 import * as format from '../format';
 
-/** Figures that most hosts have, by their names in the address. */
+/** Metrics that most hosts have, by their names in the address. */
 export const FIGURE_WORDS = {
   cpu: 'CPU',
   cpu_iowait: 'I/O wait',
@@ -16,7 +16,14 @@ export const FIGURE_WORDS = {
   disk_written_bytes: 'Disk writes',
 } as const;
 
-export const FIGURE = 'Figure';
+export const FIGURE = 'Metric';
+export const OTHER_METRICS = 'All metrics of these hosts';
+
+export const liveOnly = (name: string) =>
+  `History does not store ${name}. The chart shows the samples that arrive while this page is open.`;
+
+export const otherUnit = (unit = '') =>
+  `Not drawn: this host sends it ${unit === '' ? 'without a unit' : `in ${unit}`}`;
 
 export const ADD = {
   label: 'Add a host or a label',

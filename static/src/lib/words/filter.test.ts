@@ -12,12 +12,15 @@ it.each([
   ['state:dead', 'Unknown state in “state:dead”. Use fresh, late or silent.'],
   ['cpu>a', '“cpu>a” needs a number, as in cpu>80 or received>10M.'],
   ['label:', '“label:” needs a name, as in role:web.'],
-  ['has:disks', 'Unknown term “has:disks”. Use has:alerts.'],
+  [
+    'has:disks',
+    'Unknown term “has:disks”. Use has:alerts, has:failed, has:warning or has:unknown.',
+  ],
 ])('the problem with %s is explained', (text, sentence) => {
   expect(parseFilter(text).problems.map(words.filterProblem)).toEqual([sentence]);
 });
 
-it('an unknown figure is answered with the known ones', () => {
+it('an unknown metric is answered with the known ones', () => {
   const [sentence] = parseFilter('speed>3').problems.map(words.filterProblem);
-  expect(sentence).toMatch(/^Unknown figure in “speed>3”\. Use cpu, .*\.$/);
+  expect(sentence).toMatch(/^Unknown metric in “speed>3”\. Use cpu, .*\.$/);
 });

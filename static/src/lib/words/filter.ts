@@ -4,7 +4,7 @@ import { COMPARED, type FilterProblem } from '../filter';
 import * as format from '../format';
 import type { Grade } from '../levels';
 import type { UnknownLabel } from '../suggest';
-import { hosts } from './common';
+import { hosts, withoutStop } from './common';
 
 export const GRADE_EXPLANATIONS: Readonly<Partial<Record<Grade, string>>> = {
   SILENT: 'Hosts with an alert that they send nothing',
@@ -31,9 +31,13 @@ export const FILTER = {
     ['state:late', 'missed three samples; also fresh and silent'],
     ['cpu>80', 'also >=, <, <= and ='],
     ['received>10M', 'bytes per second; also k and G'],
+    ['container:db:memory>2GiB', 'any metric, by its name'],
+    ['has:failed', 'a failed item; also warning and unknown'],
+    ['item:nginx', 'an item with this in its name'],
+    ['item:service:nginx=failed', 'with its kind and its state'],
   ] as readonly (readonly [example: string, meaning: string])[],
   figures: (names: readonly string[]) =>
-    `Figures: ${names.join(', ')}. A host must match all terms.`,
+    `Short names of metrics: ${names.join(', ')}. A host must match all terms.`,
   keys: 'Keys: / searches, Enter opens the first result, ↓ goes to the list. In the table, C, M and D sort by CPU, memory and disk, and Space picks a host to compare.',
 } as const;
 
@@ -65,7 +69,9 @@ export function filterProblem({ term, kind }: FilterProblem): string {
     case 'state':
       return `Unknown state in “${term}”. Use fresh, late or silent.`;
     case 'has':
-      return `Unknown term “${term}”. Use has:alerts.`;
+      return `Unknown term “${term}”. Use has:alerts, has:failed, has:warning or has:unknown.`;
+    case 'item':
+      return `“${term}” needs a name or a state, as in item:nginx or item:service:nginx=failed.`;
     case 'number':
       return `“${term}” needs a number, as in cpu>80 or received>10M.`;
     case 'label':
@@ -74,8 +80,8 @@ export function filterProblem({ term, kind }: FilterProblem): string {
       return `“${term}” needs a comparison, as in cpu>80.`;
     case 'name':
       return `No host can be called “${term}”. Names have letters, digits, “-”, “_” and “.”.`;
-    case 'unknown-figure':
-      return `Unknown figure in “${term}”. Use ${Object.keys(COMPARED).join(', ')}.`;
+    case 'unknown-metric':
+      return `Unknown metric in “${term}”. Use ${Object.keys(COMPARED).join(', ')}, or a name such as disk_free:/var.`;
   }
 }
 
@@ -90,6 +96,11 @@ export function unknownLabel({ name, value, known }: UnknownLabel): string {
   const more = known.length > MAX_NAMED ? ' and more' : '';
   return `No host has “${name}:${value}”. Hosts have ${some.join(', ')}${more}.`;
 }
+
+export const unknownMetric = (name: string) => `No host has the metric “${name}”. Check its name.`;
+
+export const itemsFailed = (sentence: string | undefined) =>
+  `The items could not be searched: ${withoutStop(sentence ?? 'the server cannot be reached')}.`;
 
 export const NO_MATCH = {
   heading: 'No host matches',

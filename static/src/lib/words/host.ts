@@ -6,12 +6,14 @@ import type { BlockDevice } from '../generated/BlockDevice';
 import type { Inodes } from '../generated/Inodes';
 import type { Memory } from '../generated/Memory';
 import type { RuleLimit } from '../generated/RuleLimit';
+import type { SkippedValues } from '../generated/SkippedValues';
 import type { UnreadableSource } from '../generated/UnreadableSource';
 import type { Chart, ChartWords } from '../host/charts';
 import type { Trouble } from '../host/history';
 import type { LimitLine } from '../host/limits';
 import type { Length } from '../host/range';
 import type { RulesAnswer } from '../host/rules';
+import type { Tab } from '../host/tabs';
 import { figure } from '../host/units';
 import type { Freshness } from '../store';
 import { withoutStop } from './common';
@@ -56,7 +58,7 @@ export const UNKNOWN_HOST = (host: string) => ({
 });
 
 export const NO_SAMPLE_SINCE_START =
-  'This host sent nothing since the server started. The charts show its history; current figures appear when it sends again.';
+  'This host sent nothing since the server started. The charts show its history; current metrics appear when it sends again.';
 
 export const RANGES = 'Range of the charts';
 
@@ -93,15 +95,28 @@ export const FREE_RANGE = {
 
 export const PRINT = 'Print';
 
+export const TABS_LABEL = 'Parts of this host';
+export const TAB_WORDS: Readonly<Record<Tab, string>> = {
+  overview: 'Overview',
+  cpu: 'CPU and memory',
+  disks: 'Disks',
+  network: 'Network',
+  lists: 'Lists',
+  other: 'Other metrics',
+  system: 'System',
+  rules: 'Rules',
+  all: 'Everything',
+};
+
 export const CHARTS = 'Charts';
 export const NOW = 'Now';
-export const LAST_KNOWN_FIGURES = 'Last known figures';
+export const LAST_KNOWN_FIGURES = 'Last known metrics';
 
 export const DETAILS = 'Details';
 export const LAST_KNOWN_DETAILS = 'Last known details';
 
 export const unreadable = ({ problem, remedy }: UnreadableSource) =>
-  `On this host, ${problem}. To mend it, ${remedy}.`;
+  `On this host, ${problem}. To fix it, ${remedy}.`;
 
 export const GAUGES = {
   cpu: 'CPU',
@@ -127,7 +142,7 @@ export function uptime(seconds: number): string {
 
 export const CHART_HELP =
   'Drag to zoom, double-click to go back. Keys: ← → cursor, Enter pins it, + − zoom, Shift ← → earlier and later, Escape back.';
-export const TOUCH_HELP = 'Tap a chart or slide along it to see the figures of that moment.';
+export const TOUCH_HELP = 'Tap a chart or slide along it to see the values of that moment.';
 
 /** The heading of one of several charts of a kind. */
 const inParts = (heading: string) => (part: number, parts: number) =>
@@ -162,10 +177,23 @@ export const CHART_WORDS: ChartWords = {
   temperatures: inParts('Temperatures'),
 };
 
+export const METRIC = {
+  name: 'The name of this metric in rules, search and columns',
+  compare: 'Compare hosts',
+} as const;
+
+/** Why history lacks values that the host sent. */
+export function skipped({ reason, resource, count }: SkippedValues): string {
+  const names = count > 1 ? `${resource} and ${format.count(count - 1)} more` : resource;
+  return reason === 'too_large'
+    ? `History does not store ${names}: the value is too large. Send it in a larger unit.`
+    : `History does not store ${names}: the host has too many series, or the name is too long. Send fewer items or columns.`;
+}
+
 export const EACH_INTERFACE = (count: number) => `Each of the ${format.count(count)} interfaces`;
 
 export const SUMMARY = {
-  caption: (heading: string) => `${heading}: figures of the range shown`,
+  caption: (heading: string) => `${heading}: values of the range shown`,
   line: 'Line',
   latest: 'Latest',
   cursor: 'At cursor',
@@ -297,8 +325,6 @@ export const PANELS = {
   busy: 'busy',
   sortByCpu: 'Sort by CPU',
   sortByMemory: 'Sort by memory',
-  failedServices: 'Failed services',
-  failedSince: 'since',
   figures: 'Figures of scripts',
   figure: 'Figure',
   value: 'Value',

@@ -26,13 +26,18 @@ export function title(
 }
 
 export const VIEWS_LABEL = 'Views of the fleet';
-export const VIEW_WORDS = { table: 'Table', map: 'Map', alerts: 'Alerts' } as const;
+export const VIEW_WORDS = { table: 'Table', map: 'Map', alerts: 'Alerts', items: 'Items' } as const;
 
 /** The menu with the other views. */
 export const MORE = {
   label: 'More views',
   button: 'More',
-  views: { compare: 'Compare hosts', wall: 'Wall display', status: 'Status of Resources' },
+  views: {
+    items: 'Items of all hosts',
+    compare: 'Compare hosts',
+    wall: 'Wall display',
+    status: 'Status of Resources',
+  },
 } as const;
 
 /** Beside the view of alerts: those that are neither acknowledged nor silenced. */

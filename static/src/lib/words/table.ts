@@ -1,6 +1,15 @@
 /** The words of the table of hosts. */
 
-import { SORT_SHORTCUTS, isLabelColumn, labelOf, type Column, type LabelColumn } from '../columns';
+import {
+  SORT_SHORTCUTS,
+  isLabelColumn,
+  isMetricColumn,
+  labelOf,
+  metricOf,
+  type Column,
+  type FixedColumn,
+  type LabelColumn,
+} from '../columns';
 import * as format from '../format';
 import type { Info } from '../generated/Info';
 import type { Grade } from '../levels';
@@ -8,9 +17,10 @@ import { MAX_PICKED } from '../picked';
 import type { RowFigures } from '../row-figures';
 import type { Freshness } from '../store';
 import { FRESHNESS_WORDS, hosts, LEVEL_WORDS } from './common';
+import { metricName } from './metrics';
 
 /** Headings of the columns, short; `COLUMN_EXPLANATIONS` has the long ones. */
-export const COLUMN_WORDS: Readonly<Record<Column, string>> = {
+export const COLUMN_WORDS: Readonly<Record<FixedColumn, string>> = {
   name: 'Host',
   level: 'Level',
   cpu: 'CPU',
@@ -27,7 +37,7 @@ export const COLUMN_WORDS: Readonly<Record<Column, string>> = {
   labels: 'Labels',
 };
 
-export const COLUMN_EXPLANATIONS: Readonly<Record<Column, string>> = {
+export const COLUMN_EXPLANATIONS: Readonly<Record<FixedColumn, string>> = {
   name: 'Name of the host',
   level: 'Highest level of all its resources; silent or unknown without news',
   cpu: 'CPU in use, all cores together',
@@ -45,12 +55,14 @@ export const COLUMN_EXPLANATIONS: Readonly<Record<Column, string>> = {
 };
 
 export function heading(column: Column | LabelColumn): string {
+  if (isMetricColumn(column)) return metricName(metricOf(column));
   return isLabelColumn(column) ? labelOf(column) : COLUMN_WORDS[column];
 }
 
 /** With the key that sorts by the column, if it has one. */
 export function explanation(column: Column | LabelColumn): string {
   if (isLabelColumn(column)) return 'A label set at the tracker';
+  if (isMetricColumn(column)) return metricOf(column);
   const key = SORT_SHORTCUTS.find((one) => one === column)?.[0]?.toUpperCase();
   return COLUMN_EXPLANATIONS[column] + (key === undefined ? '' : ` (key ${key})`);
 }
@@ -73,6 +85,10 @@ export const COLUMN_MENU = {
   name: 'Columns',
   label: 'Choose columns',
   reset: 'Reset columns',
+  metric: 'Add any metric',
+  example: 'disk_free:/var',
+  add: 'Add',
+  full: (most: number) => `The table has room for ${most} metrics. Remove one first.`,
   hidden: (names: readonly string[]) => `Hidden for lack of room: ${names.join(', ')}.`,
 } as const;
 
@@ -124,7 +140,7 @@ export const BACK_FILLING = 'back-filling';
 
 export function backFilling(samples: number | undefined): string {
   const count = samples === undefined ? '' : `, ${format.count(samples)} so far`;
-  return `Samples taken while this host was disconnected are arriving now${count}. They fill its history; the figures here stay current.`;
+  return `Samples taken while this host was disconnected are arriving now${count}. They fill its history; the values here stay current.`;
 }
 
 /** Which resources put a host at its level, when that is not the CPU alone: `disk /`. */
@@ -140,7 +156,7 @@ export function printedCells(
   alerts: number,
   silenceMark: string,
   serverNowMs: number,
-): Record<Column, string> {
+): Record<FixedColumn, string> {
   const write = (value: number, how = format.percentage) =>
     Number.isNaN(value) ? '–' : how(value);
   const level = [

@@ -1,0 +1,146 @@
+<!-- Items of many hosts. Each leads to its charts. -->
+<script lang="ts">
+  import { LIST } from '../../lib/alerts/kinds';
+  import { clock } from '../../lib/clock.svelte';
+  import { fleet } from '../../lib/fleet.svelte';
+  import * as format from '../../lib/format';
+  import type { FleetItems } from '../../lib/generated/FleetItems';
+  import { shownState } from '../../lib/lists/states';
+  import { link } from '../../lib/route.svelte';
+  import * as words from '../../lib/words/lists';
+  import { columnName } from '../../lib/words/metrics';
+  import ItemText from './ItemText.svelte';
+  import Since from './Since.svelte';
+  import StateBadge from './StateBadge.svelte';
+  import './items.css';
+
+  interface Props {
+    answer: FleetItems;
+    /** Whether changes of items reach this page. */
+    isLive: boolean;
+  }
+  const { answer, isLive }: Props = $props();
+
+  const nowMs = $derived(Math.floor(clock.serverNowMs / 1_000) * 1_000);
+  const titles = $derived(new Map(answer.kinds.map((one) => [one.kind, words.titleOf(one)])));
+  const hasValues = $derived(answer.items.some(({ values }) => Object.keys(values).length > 0));
+
+  function isFresh(host: string): boolean {
+    const index = fleet.indexOf(host);
+    return isLive && index !== undefined && fleet.store.freshness(index, nowMs) === 'fresh';
+  }
+</script>
+
+<div class="frame">
+  <table class="items">
+    <caption class="unseen">{words.FLEET.caption}</caption>
+    <thead>
+      <tr>
+        <th scope="col">{words.HEADINGS.state}</th>
+        <th scope="col">{words.HEADINGS.name}</th>
+        <th scope="col">{words.HEADINGS.host}</th>
+        <th scope="col">{words.HEADINGS.kind}</th>
+        <th scope="col" class="number">{words.HEADINGS.since}</th>
+        <!-- Only other states and texts make the page read the items again. -->
+        {#if hasValues}<th scope="col">{words.FLEET.valuesAt(answer.server_time_ms)}</th>{/if}
+      </tr>
+    </thead>
+    <tbody>
+      {#each answer.items as item (`${item.host} ${item.kind}:${item.name}`)}
+        {@const { host, kind, name } = item}
+        {@const state = item.state && shownState(item.state, isFresh(host))}
+        <tr data-item={name} data-state={state}>
+          <td class="state">
+            {#if state}<StateBadge {state} />{/if}
+          </td>
+          <th scope="row" class="item">
+            <a href={link({ host }, { tab: 'lists', item: `${kind}:${name}` })}>{name}</a>
+            <ItemText {item} />
+          </th>
+          <td class="host">
+            <a href={link({ host }, { tab: 'lists', resource: `${LIST}:${kind}` })}>{host}</a>
+          </td>
+          <td class="kind">{titles.get(kind) ?? kind}</td>
+          <td class="number"><Since sinceMs={item.since_ms} {nowMs} /></td>
+          {#if hasValues}
+            <td class="values">
+              {#each Object.entries(item.values) as [column, { value, unit }] (column)}
+                <span><small>{columnName(column)}</small> {format.amount(value, unit)}</span>
+              {/each}
+            </td>
+          {/if}
+        </tr>
+      {/each}
+    </tbody>
+  </table>
+</div>
+
+<style>
+  .frame {
+    position: relative;
+    padding: 0.3rem 0.6rem;
+    overflow-x: auto;
+    background: var(--surface);
+    border: 1px solid var(--line);
+    border-radius: var(--radius);
+  }
+
+  table .item {
+    width: 50%;
+  }
+
+  table .host a {
+    font-weight: 400;
+    color: inherit;
+  }
+
+  .kind,
+  small {
+    color: var(--ink-soft);
+  }
+
+  table .values {
+    width: 35%;
+    white-space: normal;
+  }
+
+  .values span {
+    display: inline-block;
+    margin-right: 0.8rem;
+  }
+
+  /* As in the table of hosts, narrow screens have cards. */
+  @media screen and (max-width: 50rem) {
+    thead tr:not(:has(> :nth-child(6))),
+    thead th:not(:nth-child(6)) {
+      position: absolute;
+      width: 1px;
+      overflow: hidden;
+      clip-path: inset(50%);
+    }
+
+    tbody tr {
+      display: flex;
+      flex-wrap: wrap;
+      gap: 0.1rem 0.7rem;
+      align-items: baseline;
+      padding-block: 0.45rem;
+    }
+
+    tbody tr + tr {
+      border-top: 1px solid var(--line);
+    }
+
+    table.items tbody tr > * {
+      width: auto;
+      padding: 0;
+      white-space: normal;
+      overflow-wrap: anywhere;
+      border: 0;
+    }
+
+    table.items tbody tr > .item {
+      flex: 1 1 70%;
+    }
+  }
+</style>

@@ -1,0 +1,122 @@
+<!-- The lists of a host, and the charts of one of their items. -->
+<script lang="ts">
+  import { tick, untrack, type Snippet } from 'svelte';
+  import { LIST, partsOf } from '../../lib/alerts/kinds';
+  import type { HeldList } from '../../lib/generated/HeldList';
+  import type { StoredSeries } from '../../lib/generated/StoredSeries';
+  import type { Chart } from '../../lib/host/charts';
+  import { chartsOfItem, listOf } from '../../lib/lists/item-charts';
+  import { route } from '../../lib/route.svelte';
+  import * as words from '../../lib/words/lists';
+  import ListPanel from './ListPanel.svelte';
+
+  interface Props {
+    lists: readonly HeldList[];
+    stored: readonly StoredSeries[];
+    isFresh: boolean;
+    /** By the host's clock. */
+    nowMs: number;
+    draw: Snippet<[charts: readonly Chart[]]>;
+  }
+  const { lists, stored, isFresh, nowMs, draw }: Props = $props();
+
+  let all: HTMLElement;
+
+  const opened = $derived(route.query.item);
+  const [kind, name] = $derived(partsOf(opened ?? ''));
+  const charts = $derived(opened === undefined ? [] : chartsOfItem(opened, lists, stored));
+  const isListed = $derived(listOf(kind, lists)?.list.items.some((item) => item.name === name));
+
+  /** The list that a link leads to. */
+  const sought = $derived.by(() => {
+    const [family, part] = partsOf(route.query.resource ?? '');
+    return family === LIST ? part : undefined;
+  });
+
+  async function reveal(selector: string, block: ScrollLogicalPosition) {
+    const within = all;
+    await tick();
+    within.querySelector(selector)?.scrollIntoView({ block });
+  }
+
+  $effect(() => {
+    if (sought !== undefined) void reveal(`[data-list="${CSS.escape(sought)}"]`, 'start');
+  });
+
+  // An address with a resource scrolls to its chart instead.
+  $effect(() => {
+    if (opened !== undefined && untrack(() => route.query.resource) === undefined) {
+      void reveal('.opened-charts', 'nearest');
+    }
+  });
+
+  function close() {
+    all.querySelector<HTMLElement>('a[aria-expanded="true"]')?.focus();
+    route.change({ item: undefined, resource: undefined });
+  }
+</script>
+
+{#snippet itemCharts()}
+  <section class="opened-charts" aria-label={words.CHARTS.label(name)}>
+    <div class="head">
+      <strong>{words.CHARTS.label(name)}</strong>
+      <button type="button" class="plain" onclick={close}>{words.CHARTS.close}</button>
+    </div>
+    {#if !isListed}<p>{charts.length > 0 ? words.CHARTS.gone : words.CHARTS.none}</p>{/if}
+    {@render draw(charts)}
+  </section>
+{/snippet}
+
+<div class="lists" bind:this={all}>
+  {#if opened !== undefined && listOf(kind, lists) === undefined}{@render itemCharts()}{/if}
+  {#each lists as held (held.list.kind)}
+    <ListPanel {held} {isFresh} {nowMs} {opened}>
+      {#if opened !== undefined && held.list.kind === kind}{@render itemCharts()}{/if}
+    </ListPanel>
+  {/each}
+</div>
+
+<style>
+  .lists {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 0.75rem;
+  }
+
+  section {
+    margin-top: 0.6rem;
+    scroll-margin-block: 0.75rem;
+  }
+
+  .head {
+    display: flex;
+    gap: 0.75rem;
+    align-items: baseline;
+    justify-content: space-between;
+    margin-bottom: 0.5rem;
+  }
+
+  strong {
+    font-size: 0.92rem;
+    font-weight: 600;
+    overflow-wrap: anywhere;
+  }
+
+  .plain {
+    flex: none;
+    padding: 0.2rem 0.7rem;
+    font-size: 0.85rem;
+  }
+
+  p {
+    margin: 0 0 0.5rem;
+    font-size: 0.85rem;
+    color: var(--ink-soft);
+  }
+
+  @media print {
+    .plain {
+      display: none;
+    }
+  }
+</style>

@@ -1,0 +1,298 @@
+<!-- Any list of a host, as a table that can be sorted and searched. -->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import * as format from '../../lib/format';
+  import type { HeldList } from '../../lib/generated/HeldList';
+  import { firstOrder, found, itemsOf, ordered, type RowKey } from '../../lib/lists/rows';
+  import { route } from '../../lib/route.svelte';
+  import * as words from '../../lib/words/lists';
+  import { columnName } from '../../lib/words/metrics';
+  import ItemText from './ItemText.svelte';
+  import Since from './Since.svelte';
+  import StateBadge from './StateBadge.svelte';
+  import './items.css';
+
+  interface Props {
+    held: HeldList;
+    /** Whether samples of the host arrive. */
+    isFresh: boolean;
+    /** By the host's clock. */
+    nowMs: number;
+    /** The item whose charts are open, such as `container:db`. */
+    opened: string | undefined;
+    /** Drawn below the table. */
+    children: Snippet;
+  }
+  const { held, isFresh, nowMs, opened, children }: Props = $props();
+
+  /** A host may have 32 lists of 256 items, which would take long to draw. */
+  const FIRST_ROWS = 25;
+
+  /** A shorter list is read at a glance. */
+  const SEARCHED_FROM = 4;
+
+  const id = $props.id();
+  let order = $state.raw(firstOrder('state'));
+  let search = $state('');
+  let showsAll = $state(false);
+  let frame: HTMLElement | undefined = $state();
+
+  const list = $derived(held.list);
+  const title = $derived(words.titleOf(list));
+  const columns = $derived(list.columns ?? []);
+  const items = $derived(itemsOf(held, isFresh));
+  const hasStates = $derived(items.some(({ state }) => state !== undefined));
+  const hasTimes = $derived(items.some(({ since_ms }) => since_ms !== undefined));
+  const matching = $derived(ordered(found(items, search), order));
+  const rows = $derived(showsAll ? matching : matching.slice(0, FIRST_ROWS));
+
+  function sortBy(key: RowKey) {
+    const reversed = order.direction === 'ascending' ? 'descending' : 'ascending';
+    order = key === order.key ? { key, direction: reversed } : firstOrder(key);
+  }
+
+  function showAll() {
+    showsAll = true;
+    // The button is gone now.
+    frame?.focus({ preventScroll: true });
+  }
+</script>
+
+{#snippet heading(key: RowKey, name: string, style: string)}
+  <th scope="col" class={style} aria-sort={order.key === key ? order.direction : undefined}>
+    <button
+      type="button"
+      onclick={() => {
+        sortBy(key);
+      }}
+      >{name}<svg viewBox="0 0 10 10" aria-hidden="true"><path d="M1.5 3.5 5 7l3.5-3.5" /></svg
+      ></button
+    >
+  </th>
+{/snippet}
+
+<section data-list={list.kind} aria-labelledby={id} class:old={!isFresh}>
+  <div class="head">
+    <h3 {id}>{title}</h3>
+    <small role="status">
+      {items.length > 0 ? words.PANEL.count(matching.length, items.length) : ''}
+    </small>
+    {#if items.length >= SEARCHED_FROM || search !== ''}
+      <input
+        type="search"
+        aria-label={words.PANEL.search(title)}
+        placeholder={words.PANEL.placeholder}
+        autocomplete="off"
+        spellcheck="false"
+        bind:value={search}
+      />
+    {/if}
+  </div>
+  {#if held.unknown !== undefined}
+    <p class="doubt">
+      <StateBadge state="unknown" />
+      {words.whyUnknown(held.unknown, nowMs - held.timestamp_ms, list.every_ms)}
+      {#if list.error}{words.HOST_SAYS} <q>{list.error}</q>{/if}
+    </p>
+  {:else if !isFresh}
+    <p class="doubt">{words.PANEL.old}</p>
+  {/if}
+  {#if list.omitted}<p class="doubt">{words.PANEL.omitted(list.omitted)}</p>{/if}
+
+  {#if rows.length > 0}
+    <div class="frame" tabindex="-1" bind:this={frame}>
+      <table class="items">
+        <caption class="unseen">{words.PANEL.caption(title)}</caption>
+        <thead>
+          <tr>
+            {#if hasStates}{@render heading('state', words.HEADINGS.state, '')}{/if}
+            {@render heading('name', words.HEADINGS.name, 'item')}
+            {#if hasTimes}{@render heading('since', words.HEADINGS.since, 'number')}{/if}
+            {#each columns as { name }, place (name)}
+              {@render heading(place, columnName(name), 'number')}
+            {/each}
+          </tr>
+        </thead>
+        <tbody>
+          {#each rows as item (item.name)}
+            {@const name = `${list.kind}:${item.name}`}
+            <tr data-item={item.name} data-state={item.state} class:opened={name === opened}>
+              {#if hasStates}
+                <td class="state">
+                  {#if item.state}<StateBadge state={item.state} />{/if}
+                </td>
+              {/if}
+              <th scope="row" class="item">
+                <a
+                  href={route.linkWith({
+                    item: name === opened ? undefined : name,
+                    resource: undefined,
+                  })}
+                  aria-expanded={name === opened}>{item.name}</a
+                >
+                <ItemText {item} />
+              </th>
+              {#if hasTimes}<td class="number"><Since sinceMs={item.since_ms} {nowMs} /></td>{/if}
+              {#each columns as column (column.name)}
+                {@const metric = held.metrics[`${name}:${column.name}`]}
+                <td class="number value">
+                  {#if metric}
+                    {format.amount(metric.value, metric.unit)}
+                  {:else}
+                    <span aria-hidden="true">–</span><span class="unseen"
+                      >{words.PANEL.noValue}</span
+                    >
+                  {/if}
+                </td>
+              {/each}
+            </tr>
+          {/each}
+        </tbody>
+      </table>
+    </div>
+    {#if rows.length < matching.length}
+      <button type="button" class="plain" onclick={showAll}>
+        {words.PANEL.showAll(matching.length)}
+      </button>
+    {/if}
+  {:else if items.length > 0}
+    <p>{words.PANEL.noMatch}</p>
+  {:else if held.unknown === undefined && !list.omitted}
+    <p>{words.PANEL.empty}</p>
+  {/if}
+  {@render children()}
+</section>
+
+<style>
+  section {
+    min-width: 0;
+    padding: 0.65rem 0.9rem 0.7rem;
+    background: var(--surface);
+    border: 1px solid var(--line);
+    border-radius: var(--radius);
+    scroll-margin-top: 0.75rem;
+  }
+
+  .head {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.3rem 0.7rem;
+    align-items: baseline;
+  }
+
+  h3 {
+    margin: 0;
+    font-size: 0.95rem;
+    font-weight: 600;
+    overflow-wrap: anywhere;
+  }
+
+  small,
+  p {
+    font-size: 0.85rem;
+    color: var(--ink-soft);
+  }
+
+  p {
+    margin: 0.4rem 0 0;
+    overflow-wrap: anywhere;
+  }
+
+  .doubt {
+    padding: 0.4rem 0.6rem;
+    color: var(--ink);
+    background: var(--medium-soft);
+    border-radius: 7px;
+  }
+
+  q {
+    font-style: italic;
+  }
+
+  input {
+    width: min(12rem, 40%);
+    margin-left: auto;
+    padding: 0.2rem 0.5rem;
+    font-size: 0.88rem;
+    background: var(--surface);
+    border: 1px solid var(--control);
+    border-radius: 7px;
+  }
+
+  /* Positioned, or its texts for screen readers would widen the page. */
+  .frame {
+    position: relative;
+    max-height: min(30rem, 70vh);
+    margin: 0.3rem -0.5rem 0;
+    overflow: auto;
+    scroll-padding-top: 2.2rem;
+  }
+
+  thead th {
+    position: sticky;
+    top: 0;
+    z-index: 1;
+    background: var(--surface);
+  }
+
+  th button {
+    display: inline-flex;
+    gap: 0.25rem;
+    align-items: center;
+    margin-block: -0.3rem;
+    padding: 0.3rem 0;
+    background: none;
+    border: 0;
+  }
+
+  th.number button {
+    flex-direction: row-reverse;
+  }
+
+  th[aria-sort] button,
+  th button:hover {
+    color: var(--ink);
+  }
+
+  svg {
+    width: 0.6rem;
+    fill: none;
+    stroke: currentColor;
+    stroke-width: 1.8;
+    opacity: 0;
+  }
+
+  [aria-sort] svg {
+    opacity: 1;
+  }
+
+  [aria-sort='ascending'] svg {
+    rotate: 180deg;
+  }
+
+  .opened {
+    background: color-mix(in srgb, var(--accent) 9%, var(--surface));
+    box-shadow: inset 3px 0 var(--accent);
+  }
+
+  .old .value {
+    color: var(--ink-soft);
+  }
+
+  .plain {
+    margin-top: 0.5rem;
+    padding: 0.25rem 0.7rem;
+    font-size: 0.85rem;
+  }
+
+  @media print {
+    .frame {
+      max-height: none;
+      overflow: visible;
+    }
+
+    input {
+      display: none;
+    }
+  }
+</style>

@@ -1,0 +1,14 @@
+<!-- For how long an item has had its state. -->
+<script lang="ts">
+  import * as format from '../../lib/format';
+
+  const { sinceMs, nowMs }: { sinceMs: number | undefined; nowMs: number } = $props();
+</script>
+
+{#if sinceMs !== undefined}
+  <time
+    datetime={format.iso(sinceMs)}
+    title="{format.localTime(sinceMs)} ({format.utcTime(sinceMs)})"
+    >{format.age(nowMs - sinceMs)}</time
+  >
+{/if}

@@ -1,0 +1,51 @@
+/** The charts of one item of a list. An item is written `<kind>:<name>`, as in its alert. Pure. */
+
+import { LIST, partsOf } from '../alerts/kinds';
+import type { HeldList } from '../generated/HeldList';
+import type { StoredSeries } from '../generated/StoredSeries';
+import { plainChart, type Chart } from '../host/charts';
+import { readMetric, STATE_COLUMN } from '../metrics';
+import { WHILE_FAILED } from '../words/lists';
+import { columnName } from '../words/metrics';
+
+export const listOf = (kind: string, lists: readonly HeldList[]): HeldList | undefined =>
+  lists.find(({ list }) => list.kind === kind);
+
+/** The item that the resource of an alert belongs to, also one that is gone. */
+export function itemOfResource(resource: string, lists: readonly HeldList[]): string | undefined {
+  const [kind, rest] = partsOf(resource);
+  if (kind === 'failed') return `service:${rest}`;
+  // The name of an item may end like that of a metric.
+  if (listOf(kind, lists)?.list.items.some(({ name }) => name === rest)) return resource;
+  const { item, family } = readMetric(resource);
+  const isOfList = item !== undefined && family === undefined && kind !== 'event' && kind !== LIST;
+  return isOfList ? `${kind}:${item}` : undefined;
+}
+
+/** A chart for the state and each column. Of an item that is gone, those that history has. */
+export function chartsOfItem(
+  item: string,
+  lists: readonly HeldList[],
+  stored: readonly StoredSeries[],
+): Chart[] {
+  const [kind, name] = partsOf(item);
+  const held = listOf(kind, lists);
+  const listed = held?.list.items.find((one) => one.name === name);
+  const units = new Map<string, string>();
+  if (listed?.state !== undefined && !held?.derived) units.set(STATE_COLUMN, '%');
+  for (const column of (listed && held?.list.columns) ?? []) {
+    units.set(column.name, column.unit ?? listed?.unit ?? '');
+  }
+  for (const { resource, unit = '' } of listed ? [] : stored) {
+    const { column } = readMetric(resource);
+    if (column !== undefined && resource === `${item}:${column}`) units.set(column, unit);
+  }
+  // Trackers without lists report a service only while it is failed.
+  if (kind === 'service' && units.size === 0) {
+    return [plainChart(`failed:${name}`, WHILE_FAILED, '', 'lists')];
+  }
+  return [...units].map(([column, unit]) => {
+    const chart = plainChart(`${item}:${column}`, columnName(column), unit, 'lists');
+    return column === STATE_COLUMN ? { ...chart, unit: 'percentage' } : chart;
+  });
+}

@@ -1,0 +1,56 @@
+/** The names of metrics for people. Names that users chose stay as they are. */
+
+import { readMetric, STATE_COLUMN } from '../metrics';
+
+const capitalised = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** Shorter than the descriptions of their families. */
+const OF_HOST = new Map([
+  ['cpu', 'CPU'],
+  ['cpu_iowait', 'I/O wait'],
+  ['iowait', 'I/O wait'],
+  ['cpu_steal', 'Steal'],
+  ['memory', 'Memory'],
+  ['swap', 'Swap'],
+  ['load', 'Load'],
+  ['load_1m', 'Load, 1 min'],
+  ['temperature', 'Temperature'],
+  ['uptime', 'Uptime'],
+]);
+
+/** The words before the item, by kind. */
+const OF_ITEM = new Map([
+  ['figure', ''],
+  ['service', ''],
+  ['event', ''],
+  ['network', 'Traffic of '],
+  ['inodes', 'Inodes of '],
+  ['inodes_used', 'Used inodes of '],
+  ['inodes_total', 'All inodes of '],
+  ['temperature', 'Temperature of '],
+  ['disk_free', 'Free space of '],
+  ['disk_used', 'Used space of '],
+  ['disk_total', 'Size of '],
+  ['busy', 'Busy time of '],
+]);
+
+/** `Container db`, `Free space of /var`, `nginx.service` */
+export function itemName(kind: string, item: string): string {
+  return (OF_ITEM.get(kind) ?? `${capitalised(kind)} `) + item;
+}
+
+/** `Memory`, `Read bytes`, `CPU` */
+export function columnName(column: string): string {
+  if (column === STATE_COLUMN) return 'Availability';
+  return column === 'cpu' ? 'CPU' : capitalised(column.replaceAll('_', ' '));
+}
+
+/** `CPU`, `Disk /var`, `Memory of container db` */
+export function metricName(name: string): string {
+  const { kind, item, column, family } = readMetric(name);
+  if (item === undefined) return OF_HOST.get(kind) ?? family?.help ?? capitalised(kind);
+  // A single number of an item needs no name of its own.
+  if (column === undefined || column === 'value') return itemName(kind, item);
+  if (kind === 'network') return `Traffic ${column} by ${item}`;
+  return `${columnName(column)} of ${kind === 'service' ? '' : `${kind} `}${item}`;
+}

@@ -1,0 +1,268 @@
+<!-- The items of all hosts. Kind, state and search are in the address. -->
+<script lang="ts">
+  import EmptyState from '../components/EmptyState.svelte';
+  import HistoryNotice from '../components/host/HistoryNotice.svelte';
+  import LevelShape from '../components/LevelShape.svelte';
+  import FleetItemTable from '../components/lists/FleetItemTable.svelte';
+  import { LIST } from '../lib/alerts/kinds';
+  import { connection } from '../lib/connection.svelte';
+  import * as format from '../lib/format';
+  import type { FleetItems } from '../lib/generated/FleetItems';
+  import type { KindCounts } from '../lib/generated/KindCounts';
+  import { followItems } from '../lib/lists/fleet-items.svelte';
+  import { isItemState, ITEM_STATES, STATE_GRADES } from '../lib/lists/states';
+  import { RequestError } from '../lib/request';
+  import { link, route } from '../lib/route.svelte';
+  import { focusNewView } from '../lib/view-focus';
+  import * as words from '../lib/words/lists';
+  import { LOADING, NO_SERVER } from '../lib/words/page';
+
+  const ROWS_AT_A_TIME = 200;
+
+  /** More rows make the page slow; the filters narrow them. */
+  const MAX_ROWS = 2_000;
+
+  let answer: FleetItems | undefined = $state.raw();
+  let problem: RequestError | undefined = $state.raw();
+  let limit = $state(ROWS_AT_A_TIME);
+  let field: HTMLInputElement;
+
+  const kind = $derived(route.query.kind);
+  const wanted = $derived(isItemState(route.query.state) ? route.query.state : undefined);
+  const text = $derived(route.query.find);
+  const isLive = $derived(connection.isLive && problem === undefined);
+
+  const kinds = $derived(answer?.kinds ?? []);
+  const sum = (count: (counts: KindCounts) => number) =>
+    kinds.reduce((all, one) => all + ((kind ?? one.kind) === one.kind ? count(one) : 0), 0);
+  const total = $derived(sum((one) => one.failed + one.warning + one.unknown + one.ok + one.none));
+  const unknownLists = $derived(sum((one) => one.unknown_lists));
+  const omitted = $derived(sum((one) => one.omitted));
+
+  $effect(() => {
+    connection.look({ rows: [], detail: [] });
+  });
+
+  $effect(() => {
+    followItems({ kind, state: wanted, text, limit }, (next) => {
+      if (next instanceof RequestError) problem = next;
+      else [answer, problem] = [next, undefined];
+    });
+  });
+
+  function showAll() {
+    route.change({ kind: undefined, state: undefined, find: undefined });
+    field.focus();
+  }
+</script>
+
+{#snippet count(state: (typeof ITEM_STATES)[number] | undefined, number: number)}
+  <button
+    type="button"
+    data-state={state}
+    class:some={number > 0}
+    aria-pressed={state === wanted}
+    onclick={() => {
+      route.change({ state: state === wanted ? undefined : state });
+    }}
+  >
+    {#if state}<LevelShape level={STATE_GRADES[state]} />{/if}
+    {state ? words.STATE_WORDS[state] : words.FLEET.anyState}
+    <b>{answer ? format.count(number) : '–'}</b>
+  </button>
+{/snippet}
+
+<h2 class="view" {@attach (heading: HTMLElement) => void focusNewView(heading)}>
+  {words.FLEET.heading}
+</h2>
+<p>{words.FLEET.text}</p>
+
+<div class="filters" role="search">
+  <div role="group" aria-label={words.FLEET.states} class:old={!isLive}>
+    {#each ITEM_STATES as state (state)}{@render count(
+        state,
+        sum((one) => one[state]),
+      )}{/each}
+    {@render count(undefined, total)}
+  </div>
+  <select
+    aria-label={words.FLEET.kind}
+    value={kind ?? ''}
+    onchange={({ currentTarget }) => {
+      route.change({ kind: currentTarget.value });
+    }}
+  >
+    <option value="">{words.FLEET.anyKind}</option>
+    {#each kinds as one (one.kind)}<option value={one.kind}>{words.titleOf(one)}</option>{/each}
+    {#if kind !== undefined && kinds.every((one) => one.kind !== kind)}
+      <option value={kind}>{kind}</option>
+    {/if}
+  </select>
+  <input
+    type="search"
+    aria-label={words.FLEET.search}
+    placeholder={words.FLEET.placeholder}
+    autocomplete="off"
+    spellcheck="false"
+    value={text ?? ''}
+    bind:this={field}
+    oninput={({ currentTarget }) => {
+      route.change({ find: currentTarget.value }, 'replace');
+    }}
+  />
+  <p role="status">
+    {answer && words.FLEET.listed(answer.items.length, answer.total, answer.hosts.length)}
+  </p>
+</div>
+
+{#if problem}
+  <HistoryNotice sentence={words.FLEET.failed(problem.sentence)} />
+{:else if answer && !isLive}
+  <HistoryNotice sentence={words.FLEET.old} />
+{/if}
+{#if omitted > 0}<HistoryNotice sentence={words.FLEET.omitted(omitted)} />{/if}
+{#if answer && unknownLists > 0}
+  <details>
+    <summary>{words.FLEET.unknownLists(unknownLists)}</summary>
+    <ul>
+      {#each answer.unknown_lists as { host, kind, reason, error } (`${host} ${kind}`)}
+        <li>
+          <a href={link({ host }, { tab: 'lists', resource: `${LIST}:${kind}` })}>{host}, {kind}</a
+          >:
+          {words.unknownList(reason)}
+          {#if error}{words.HOST_SAYS} <q>{error}</q>{/if}
+        </li>
+      {/each}
+    </ul>
+  </details>
+{/if}
+
+{#if answer === undefined}
+  {#if connection.hasNoServer}
+    <EmptyState {...NO_SERVER} />
+  {:else if !problem}
+    <EmptyState {...LOADING} quiet />
+  {/if}
+{:else if answer.items.length > 0}
+  <FleetItemTable {answer} {isLive} />
+  {#if answer.items.length < Math.min(answer.total, MAX_ROWS)}
+    <button type="button" class="plain" onclick={() => (limit += ROWS_AT_A_TIME)}>
+      {words.FLEET.more}
+    </button>
+  {/if}
+{:else if (kind ?? wanted ?? text) === undefined}
+  <EmptyState {...words.NO_ITEMS} />
+{:else}
+  <EmptyState heading={words.NO_MATCH.heading} text={words.NO_MATCH.text}>
+    <button type="button" class="primary" onclick={showAll}>{words.NO_MATCH.action}</button>
+  </EmptyState>
+{/if}
+
+<style>
+  p {
+    margin: 0;
+    font-size: 0.9rem;
+    color: var(--ink-soft);
+  }
+
+  .filters,
+  [role='group'] {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.4rem;
+    align-items: center;
+  }
+
+  .filters {
+    column-gap: 0.7rem;
+    margin-block: 0.8rem;
+  }
+
+  .filters :is(button, select, input) {
+    height: 2.4rem;
+    padding: 0 0.7rem;
+    font-size: 0.9rem;
+    background: var(--surface);
+    border: 1px solid var(--control);
+    border-radius: 8px;
+  }
+
+  .filters button {
+    display: flex;
+    gap: 0.4rem;
+    align-items: center;
+    color: var(--ink-soft);
+    border-color: var(--line-strong);
+  }
+
+  b {
+    font-weight: 650;
+    color: var(--ink);
+  }
+
+  .filters .some[data-state='failed'] {
+    color: var(--high);
+  }
+
+  .filters .some[data-state='warning'] {
+    color: var(--medium);
+  }
+
+  .filters [aria-pressed='true'] {
+    border-color: var(--accent);
+    box-shadow: inset 0 0 0 1px var(--accent);
+  }
+
+  .old {
+    filter: grayscale(1);
+  }
+
+  select {
+    max-width: 12rem;
+  }
+
+  input {
+    flex: 1 1 9rem;
+    min-width: 0;
+    max-width: 20rem;
+  }
+
+  details {
+    margin-block: 0.5rem 0.75rem;
+    padding: 0.45rem 0.8rem;
+    font-size: 0.88rem;
+    overflow-wrap: anywhere;
+    background: var(--medium-soft);
+    border: 1px solid color-mix(in srgb, var(--medium) 40%, transparent);
+    border-radius: var(--radius);
+  }
+
+  summary {
+    cursor: pointer;
+  }
+
+  ul {
+    margin: 0.4rem 0 0;
+    padding-left: 1.1rem;
+  }
+
+  a {
+    color: inherit;
+  }
+
+  q {
+    font-style: italic;
+  }
+
+  .plain {
+    margin-top: 0.75rem;
+  }
+
+  @media (max-width: 40rem) {
+    .filters button {
+      height: 2rem;
+      padding-inline: 0.5rem;
+      font-size: 0.82rem;
+    }
+  }
+</style>
