@@ -187,7 +187,7 @@ pub struct WebArgs {
     )]
     pub forget_after: Duration,
 
-    /// Whether `/metrics` has figures of every host too, about ten lines each: `true` or `false`.
+    /// Whether `/metrics` has every metric of every host too, one line each: `true` or `false`.
     #[arg(
         long,
         value_name = "BOOL",

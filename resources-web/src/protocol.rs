@@ -18,6 +18,9 @@
 //! - Points and details are sent only for the hosts in the page's last [`Look`], which the server applies
 //!   every 200 ms. They have no number, and on a slow connection may be newer than the rows. A row that
 //!   the page begins to show gets at most 161 points, which cover at least two minutes.
+//! - A [`Detail`] has only the lists that changed since the one before, also by becoming unknown.
+//! - A look with `metrics` is answered with [`MetricColumns`]: all hosts, then at most once a second those
+//!   that changed. No other page gets that message.
 //!
 //! `/ws?resume=SESSION.NUMBER` continues after that message with [`Resumed`]; the page sends its look
 //! again. It gets a snapshot instead after a restart of the server, when the messages are no longer

@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 
 use resources_core::contract::Analysis;
+use resources_core::metric::{self, Family};
 
 use super::Insertion;
 use super::short_time::ShortTime;
@@ -54,16 +55,16 @@ pub(crate) struct Sample {
 
 impl Sample {
     pub(super) fn of(analysis: &Analysis) -> Self {
-        let usage = |name: &str| {
-            let resource = analysis.resources.iter().find(|resource| &*resource.name == name);
-            resource.map_or(Hundredths::NONE, |resource| Hundredths::new(resource.percentage))
+        let sample = metric::Sample::from(analysis);
+        let usage = |name| {
+            let mut percentage = f64::NAN;
+            for family in Family::WITH_LEVEL.iter().filter(|family| family.kind == name) {
+                sample.each_of(family, |metric| percentage = metric.value);
+            }
+            Hundredths::new(percentage)
         };
-        Self {
-            time: ShortTime::new(analysis.timestamp_ms),
-            cpu: Hundredths::new(analysis.cpu_percentage),
-            memory: usage("memory"),
-            swap: usage("swap"),
-        }
+        let [cpu, memory, swap] = ["cpu", "memory", "swap"].map(usage);
+        Self { time: ShortTime::new(analysis.timestamp_ms), cpu, memory, swap }
     }
 
     pub(crate) const fn timestamp_ms(&self) -> u64 {
