@@ -47,9 +47,9 @@ async fn history_of_a_host_comes_in_columns_with_gaps() {
         "host": "web-1", "from_ms": from_ms, "to_ms": to_ms, "step_ms": 20_000, "tier": "10s",
         "timestamps_ms": [from_ms, from_ms + 20_000, from_ms + 40_000],
         "series": [
-            {"resource": "cpu", "minimum": [1.0, null, 0.0], "average": [3.0, null, 0.0],
+            {"resource": "cpu", "unit": "%", "minimum": [1.0, null, 0.0], "average": [3.0, null, 0.0],
                 "maximum": [5.0, null, 0.0], "samples": [6, 0, 1]},
-            {"resource": "swap", "minimum": gaps, "average": gaps, "maximum": gaps,
+            {"resource": "swap", "unit": "%", "minimum": gaps, "average": gaps, "maximum": gaps,
                 "samples": [0, 0, 0]},
         ],
     });

@@ -50,7 +50,8 @@ async fn an_hourly_list_is_everywhere_also_after_a_restart() {
     assert_eq!(get("hosts/db/series").await["series"][0]["every_ms"], 3_600_000);
     let stored = get("hosts/db/history?points=1&metric=backup:a,b:size").await["series"][0].take();
     assert_eq!(json!({"value": stored["average"][0], "unit": stored["unit"]}), size);
-    assert_eq!(get("export?format=jsonl&metric=backup:a,b:size").await["unit"], "B");
+    let row = second.get("/api/v1/export?format=jsonl&metric=backup:a,b:size").await.whole();
+    assert_eq!(serde_json::from_slice::<Value>(&row).unwrap()["unit"], "B");
     let mut browser = second.connect().await;
     let look = json!({"type": "look", "rows": [], "detail": [], "metrics": ["backup:*:size"]});
     browser.send(look.to_string()).await;
