@@ -4,22 +4,36 @@
 use std::time::{Duration, Instant};
 
 use criterion::{BenchmarkId, Criterion, Throughput, criterion_group, criterion_main};
-use resources_core::contract::Analysis;
+use resources_core::contract::{Analysis, Column, Item, ItemState, List};
 use resources_observer::alerts::{Engine, Rules};
 
 const FULL: &[u8] = include_bytes!("../../resources-core/tests/golden/analysis_full.json");
 const ALL_RULES: &str = include_str!("../../resources-observer/tests/all-rules.toml");
 const KEY: &str = "web-1.eu.example.com.analysis";
 
+/// For the case with lists.
+const PATTERN_RULE: &str = "metrics.'container:*:memory'.raise = '2GiB'";
+
 fn engine(criterion: &mut Criterion) {
+    observe(criterion, "observe", ALL_RULES, &[]);
+    observe(
+        criterion,
+        "observe_with_lists",
+        &format!("{ALL_RULES}{PATTERN_RULE}"),
+        &[containers()],
+    );
+}
+
+/// Each host sends every second, and its `lists` with each tenth sample.
+fn observe(criterion: &mut Criterion, name: &str, rules: &str, lists: &[List]) {
     let mut group = criterion.benchmark_group("engine");
     for hosts in [1, 1_000, 40_000] {
         let mut analyses = fleet(hosts);
-        let mut engine = Engine::new(Rules::parse("all", ALL_RULES).expect("rules"));
+        let mut engine = Engine::new(Rules::parse("all", rules).expect("rules"));
         let mut alerts = Vec::new();
         let mut sequence = 0;
         group.throughput(Throughput::Elements(hosts));
-        group.bench_function(BenchmarkId::new("observe", hosts), |bencher| {
+        group.bench_function(BenchmarkId::new(name, hosts), |bencher| {
             bencher.iter_custom(|samples| {
                 let mut spent = Duration::ZERO;
                 for _ in 0..samples {
@@ -29,8 +43,14 @@ fn engine(criterion: &mut Criterion) {
                         analysis.timestamp_ms += 1_000;
                     }
                     let started = Instant::now();
-                    for analysis in &analyses {
-                        engine.observe(analysis, analysis.timestamp_ms, &mut alerts);
+                    for (turn, analysis) in (sequence..).zip(&analyses) {
+                        let lists = if turn % 10 == 0 { lists } else { &[] };
+                        engine.observe_with_lists(
+                            analysis,
+                            lists,
+                            analysis.timestamp_ms,
+                            &mut alerts,
+                        );
                     }
                     spent += started.elapsed();
                     alerts.clear();
@@ -40,6 +60,15 @@ fn engine(criterion: &mut Criterion) {
         });
     }
     group.finish();
+}
+
+/// Twenty healthy containers.
+fn containers() -> List {
+    let mut list = List::new("container", 10_000);
+    list.columns = vec![Column::new("cpu", "%"), Column::new("memory", "B")];
+    let item = |number| Item::new(&format!("app-{number}")).with_state(ItemState::Ok);
+    list.items = (0..20).map(|number| item(number).with_value(3.1).with_value(5.4e8)).collect();
+    list
 }
 
 fn fleet(hosts: u64) -> Vec<Analysis> {

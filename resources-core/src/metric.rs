@@ -15,6 +15,7 @@
 
 mod families;
 mod name;
+mod resource;
 mod sample;
 mod walk;
 

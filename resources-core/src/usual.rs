@@ -7,6 +7,8 @@
 
 use std::ops::RangeInclusive;
 
+use crate::metric::MetricName;
+
 /// An hour in milliseconds. Hours are counted from the Unix epoch.
 pub const HOUR_MS: u64 = 3_600_000;
 
@@ -56,10 +58,10 @@ enum Scale {
 impl Scale {
     /// By its name in a rule or in history.
     fn of(name: &str) -> Self {
-        match name.split([':', '_']).next().unwrap_or_default() {
-            "cpu" | "memory" | "swap" | "iowait" | "inodes" | "busy" => Self::Percentage,
-            "disk" if name.starts_with("disk:") => Self::Percentage,
-            "load" => Self::Load,
+        match MetricName::of_resource(name).family().map(|family| (family.kind, family.unit)) {
+            Some(("load" | "load_1m" | "load_5m" | "load_15m", _)) => Self::Load,
+            // A process on two cores is at 200 %, and so may be an item of a list.
+            Some((kind, "%")) if kind != "process" => Self::Percentage,
             _ => Self::Other,
         }
     }
@@ -118,6 +120,8 @@ mod tests {
         assert_eq!(of_weeks("figure:jobs", &[100.0; 3]), Some(50.0..=150.0));
         assert_eq!(of_weeks("load_1m", &[0.25; 3]), Some(0.0..=1.25));
         assert_eq!(of_weeks("memory", &[95.0; 3]), Some(80.0..=100.0));
+        assert_eq!(of_weeks("iowait", &[2.0; 3]), Some(0.0..=17.0));
+        assert_eq!(of_weeks("memory_used_bytes", &[4e9; 3]), Some(2e9..=6e9));
     }
 
     #[test]

@@ -6,6 +6,8 @@
 //! - [`run`] is the service that does both; [`run_reloading`] also follows the rules file.
 //! - [`observer`] is the library: it calls functions with events; see [`Observer::on`].
 //! - [`filter`] selects events by their fields, [`program`] runs a program for an event.
+//!
+//! `src/defaults.rs` has the default of every rule, and the limits.
 
 pub mod alerts;
 mod amount;
@@ -13,6 +15,7 @@ mod bounded;
 mod broker;
 mod check;
 mod config;
+mod defaults;
 mod direct;
 pub mod filter;
 #[doc(hidden)]

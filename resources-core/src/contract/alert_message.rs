@@ -66,6 +66,10 @@ impl AlertMessage {
     /// The `resource` of the `failed` alert of a host whose name two machines use.
     pub const SHARED_NAME: &str = "host-name";
 
+    /// How the `resource` of the `failed` alert about a list begins that is stale or cannot be read. The
+    /// kind of the list follows.
+    pub const UNKNOWN_LIST: &str = "list:";
+
     /// How the `resource` of the `failed` alert of [`Alert::PIPELINE`] begins that is raised for a
     /// reaction whose notifications keep failing. The name of the reaction follows.
     pub const FAILING_REACTION: &str = "notification:";

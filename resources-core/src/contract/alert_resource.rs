@@ -3,8 +3,7 @@
 use super::AlertKind::{Failed, Filling, Flapping, Level, Missing, Unusual};
 use super::{AlertKind, AlertMessage};
 
-const OF_LIMIT: &[AlertKind] = &[Level, Flapping];
-const OF_TREND: &[AlertKind] = &[Level, Flapping, Unusual];
+const OF_METRIC: &[AlertKind] = &[Level, Flapping, Unusual];
 
 /// One form of the `resource` of an alert. Filters and silences are checked against [`Self::ALL`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -33,22 +32,24 @@ pub enum ResourceScope {
 }
 
 impl AlertResource {
-    /// Every form.
+    /// Every form with a name of its own. Any other metric, and any item of a list, is a resource too:
+    /// see [`Self::kinds_of_metric_or_item`].
     pub const ALL: &[Self] = {
         use ResourceScope::{Analysis, Host, Pipeline};
         &[
-            Self::new("cpu", "", OF_TREND, Analysis),
-            Self::new("memory", "", OF_TREND, Analysis),
-            Self::new("swap", "", OF_TREND, Analysis),
-            Self::new("disk:", "/MOUNT", &[Level, Flapping, Filling], Analysis),
-            Self::new("load", "", OF_TREND, Host),
-            Self::new("iowait", "", OF_TREND, Host),
-            Self::new("temperature", "", OF_LIMIT, Host),
-            Self::new("inodes:", "/MOUNT", OF_LIMIT, Host),
-            Self::new("temperature:", "SENSOR", OF_LIMIT, Host),
-            Self::new("network:", "INTERFACE", OF_TREND, Host),
-            Self::new("figure:", "NAME", OF_TREND, Host),
+            Self::new("cpu", "", OF_METRIC, Analysis),
+            Self::new("memory", "", OF_METRIC, Analysis),
+            Self::new("swap", "", OF_METRIC, Analysis),
+            Self::new("disk:", "/MOUNT", &[Level, Flapping, Filling, Unusual], Analysis),
+            Self::new("load", "", OF_METRIC, Host),
+            Self::new("iowait", "", OF_METRIC, Host),
+            Self::new("temperature", "", OF_METRIC, Host),
+            Self::new("inodes:", "/MOUNT", OF_METRIC, Host),
+            Self::new("temperature:", "SENSOR", OF_METRIC, Host),
+            Self::new("network:", "INTERFACE", OF_METRIC, Host),
+            Self::new("figure:", "NAME", OF_METRIC, Host),
             Self::new("service:", "UNIT.service", &[Failed], Host),
+            Self::new(AlertMessage::UNKNOWN_LIST, "KIND", &[Failed], Host),
             Self::new("event:", "NAME", &[Missing], Host),
             Self::new(AlertMessage::SHARED_NAME, "", &[Failed], Host),
             Self::new(AlertMessage::FAILING_REACTION, "NAME", &[Failed], Pipeline),

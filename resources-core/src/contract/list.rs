@@ -165,6 +165,7 @@ impl List {
         "inodes",
         "inodes_total",
         "inodes_used",
+        "list",
         "network",
         "notification",
         "process",

@@ -116,3 +116,14 @@ fn a_name_with_brackets_matches_itself() {
     let name = MetricName::new("node", Some("errors{device=\"a:b\"}[0]"), Some("value"));
     assert!(MetricPattern::new(&name.to_string()).unwrap().matches(name));
 }
+
+#[test]
+fn the_resource_of_an_alert_leads_back_to_its_metric() {
+    walk(&full(), |metric| {
+        let resource = metric.name.resource();
+        assert!(metric.name.has_resource(&resource), "{resource}");
+        assert_eq!(MetricName::of_resource(&resource), metric.name);
+        assert_eq!(metric.name.family().map(Family::example), metric.family.map(Family::example));
+    });
+    assert_eq!(MetricName::of_resource("cpu_iowait").resource(), "iowait");
+}

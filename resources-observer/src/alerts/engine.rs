@@ -7,8 +7,11 @@ mod filling;
 mod fleet;
 mod host;
 mod limits;
+mod lists;
 mod pipeline;
+mod problems;
 mod resource;
+mod survey;
 mod unusual;
 
 use std::collections::HashMap;
@@ -17,23 +20,30 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use resources_core::contract::{
-    Alert, AlertKind, AlertMessage, Analysis, EndReason, HostName, Labels, Removal, is_in_seconds,
+    Alert, AlertKind, AlertMessage, Analysis, EndReason, HostName, Labels, List, Removal,
+    is_in_seconds,
 };
 
 use self::alert_slot::{Context, RaisedAlert};
 use self::fleet::Fleet;
 use self::host::{Arrival, Host};
 pub(super) use self::unusual::NewHour;
-use super::rules::{HostRules, Membership, Rules};
-
-/// Most hosts that are judged; analyses of further ones are dropped.
-const MAX_HOSTS: usize = 100_000;
+use super::rules::{Findings, HostRules, Membership, Rules};
+use crate::defaults::MAX_HOSTS;
 
 /// Most new hours that wait to be stored; further ones are dropped.
 const MAX_NEW_HOURS: usize = 10 * MAX_HOSTS;
 
 /// The rules of hosts in the same groups.
 type SharedRules = HashMap<Membership, Arc<HostRules>>;
+
+/// What the report of one host is made of.
+#[derive(Debug)]
+pub(super) struct Reported {
+    pub(super) host: HostName,
+    pub(super) rules: Arc<HostRules>,
+    pub(super) findings: Findings,
+}
 
 /// Judges every host by the rules.
 ///
@@ -86,7 +96,7 @@ impl Engine {
     pub(super) fn set_rules(&mut self, rules: Rules) {
         (self.rules, self.shared_rules) = (rules, SharedRules::new());
         for (name, host) in &mut self.hosts {
-            host.rules = rules_of(&self.rules, &mut self.shared_rules, name, &host.labels());
+            host.set_rules(rules_of(&self.rules, &mut self.shared_rules, name, &host.labels()));
             (host.due_ms, host.events_due_ms) = (0, 0);
         }
         for name in self.rules.hosts_with_events() {
@@ -98,13 +108,25 @@ impl Engine {
     /// Judges an analysis received at `now_ms` (milliseconds since the Unix epoch), and adds the
     /// alerts that follow to `alerts`.
     pub fn observe(&mut self, analysis: &Analysis, now_ms: u64, alerts: &mut Vec<Alert>) {
-        without_reasons(alerts, |messages| self.judge_analysis(analysis, now_ms, messages));
+        self.observe_with_lists(analysis, &[], now_ms, alerts);
     }
 
-    /// Like [`observe`](Self::observe), with the reasons and notes of the alerts.
+    /// Like [`observe`](Self::observe), with the lists of the analysis from [`List::all_of_body`].
+    pub fn observe_with_lists(
+        &mut self,
+        analysis: &Analysis,
+        lists: &[List],
+        now_ms: u64,
+        alerts: &mut Vec<Alert>,
+    ) {
+        without_reasons(alerts, |messages| self.judge_analysis(analysis, lists, now_ms, messages));
+    }
+
+    /// The same with the reasons and notes of the alerts.
     pub(super) fn judge_analysis(
         &mut self,
         analysis: &Analysis,
+        lists: &[List],
         now_ms: u64,
         alerts: &mut Vec<AlertMessage>,
     ) {
@@ -123,7 +145,8 @@ impl Engine {
         if analysis.has_only_figures() {
             mark_changed(&mut self.changed, name, host);
             let context = &mut Context { host: name, now_ms, alerts };
-            host.judge_figures(analysis, &mut self.hours, context);
+            host.judge_figures(analysis, lists, &mut self.hours, context);
+            self.has_unreported |= !host.is_reported;
             host.plan(&self.fleet, now_ms);
             doubt_removed_rules(host, &mut alerts[first..]);
             // Where only scripts send, nothing else shows that the pipeline works.
@@ -134,23 +157,28 @@ impl Engine {
         }
         let arrival =
             host.receive(analysis, &self.fleet, &mut Context { host: name, now_ms, alerts });
-        if arrival == Arrival::Late && !host.has_several_runs() {
+        if arrival == Arrival::Late && lists.is_empty() && !host.has_several_runs() {
             return;
         }
         mark_changed(&mut self.changed, name, host);
         match arrival {
-            // A backlog says nothing about now: newer samples may be held up behind it.
-            Arrival::Late | Arrival::OtherRun { is_newest: false } => return,
-            Arrival::OtherRun { .. } => {}
+            Arrival::Late | Arrival::OtherRun { .. } => {
+                host.take_other_lists(analysis, lists, arrival, now_ms);
+                // A backlog says nothing about now: newer samples may be held up behind it.
+                if arrival != (Arrival::OtherRun { is_newest: true }) {
+                    return;
+                }
+            }
             _ => {
                 host.awaits_labels &= analysis.system.is_none();
                 if analysis.system.is_some() && host.relabel(&analysis.labels) {
                     let (rules, shared) = (&self.rules, &mut self.shared_rules);
-                    host.rules = rules_of(rules, shared, name, &analysis.labels);
+                    host.set_rules(rules_of(rules, shared, name, &analysis.labels));
                     self.has_unreported = true;
                 }
                 let context = &mut Context { host: name, now_ms, alerts };
-                host.judge(analysis, arrival, &mut self.fleet, &mut self.hours, context);
+                host.judge(analysis, lists, arrival, &mut self.fleet, &mut self.hours, context);
+                self.has_unreported |= !host.is_reported;
                 host.plan(&self.fleet, now_ms);
                 doubt_removed_rules(host, &mut alerts[first..]);
             }
@@ -270,9 +298,10 @@ impl Engine {
 
     /// Our clock was set back to `now_ms`: nothing was received later.
     fn clock_set_back(&mut self, now_ms: u64) {
+        let by_ms = self.fleet.ticked_ms - now_ms;
         self.fleet.clock_set_back(now_ms);
         for (name, host) in &mut self.hosts {
-            host.clock_set_back(now_ms);
+            host.clock_set_back(by_ms, now_ms);
             mark_changed(&mut self.changed, name, host);
         }
     }
@@ -315,13 +344,14 @@ impl Engine {
     }
 
     /// At most `most` hosts whose rules the page does not know, which count as reported from now on.
-    pub(super) fn take_unreported(&mut self, most: usize) -> Vec<(HostName, Arc<HostRules>)> {
+    pub(super) fn take_unreported(&mut self, most: usize) -> Vec<Reported> {
         let mut taken = Vec::new();
         if self.has_unreported {
             let hosts = self.hosts.iter_mut().filter(|(_, host)| !host.is_reported);
             for (name, host) in hosts.filter(|(_, host)| !host.is_removed()).take(most) {
                 host.is_reported = true;
-                taken.push((name.clone(), Arc::clone(&host.rules)));
+                let (rules, findings) = (Arc::clone(&host.rules), host.findings());
+                taken.push(Reported { host: name.clone(), rules, findings });
             }
             self.has_unreported = taken.len() == most;
         }

@@ -5,7 +5,8 @@ use std::time::{Duration, Instant};
 
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::contract::{
-    Alert, AlertMessage, AlertState, Analysis, Coverage, Kind, Rejection, Removal, TraceParent,
+    Alert, AlertMessage, AlertState, Analysis, Coverage, Kind, List, Rejection, Removal,
+    TraceParent,
 };
 use resources_core::telemetry::{Span, metrics};
 use resources_store::{Location, OpenError};
@@ -135,7 +136,8 @@ impl Judge {
                 .map(|removal| self.engine.judge_removal(&removal, now_ms, &mut alerts)),
             _ => decode(topic, body).map(|analysis| {
                 self.lag.observe(metrics::seconds_between(analysis.timestamp_ms, now_ms));
-                self.engine.judge_analysis(&analysis, now_ms, &mut alerts);
+                let lists = List::all_of_body(body);
+                self.engine.judge_analysis(&analysis, &lists, now_ms, &mut alerts);
             }),
         };
         // `resources-web` rejects it, or shows an analysis that is only incomplete.
@@ -273,6 +275,21 @@ mod tests {
             judge.judge(&Delivery::from(&message), now_ms);
         }
         judge.alerts.iter().any(|(alert, _)| alert.resource.as_deref() == Some("load"))
+    }
+
+    #[test]
+    fn the_lists_in_the_body_of_an_analysis_are_judged() {
+        let rules = Rules::parse("r.toml", "default.states.container.hold = '0s'").unwrap();
+        let mut judge = Judge::open(rules, &Location::Memory).unwrap();
+        let now_ms = 1_800_000_000_000_u64;
+        let body = json!({
+            "host": "web", "timestamp_ms": now_ms, "cpu_percentage": 1, "cpu_result": "LOW", "level": "LOW",
+            "lists": [7, {"kind": "container", "every_ms": 1_000, "items": [{"name": "db", "state": "failed"}]}],
+        });
+        let message =
+            Message::json("web.analysis".parse().unwrap(), &body, now_ms, TraceParent::begin());
+        judge.judge(&Delivery::from(&message.unwrap()), now_ms);
+        assert_eq!(judge.alerts[0].0.resource.as_deref(), Some("container:db"));
     }
 
     #[test]

@@ -5,12 +5,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use resources_core::bus::{Message, Publisher};
-use resources_core::contract::{HostName, Report, RuleText, Topic};
+use resources_core::contract::{Report, RuleText, Topic};
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
 use tokio::sync::{mpsc, watch};
 
-use super::rules::HostRules;
+use super::engine::Reported;
+use super::rules::{Findings, HostRules};
 use crate::reactions::Reactions;
 use crate::rules_file::InForce;
 
@@ -24,7 +25,7 @@ pub(super) const REPEAT_EVERY: Duration = Duration::from_secs(24 * 60 * 60);
 const RETRY_AFTER: Duration = Duration::from_secs(60);
 
 /// Hosts with their rules.
-pub(super) type Hosts = Vec<(HostName, Arc<HostRules>)>;
+pub(super) type Hosts = Vec<Reported>;
 
 /// Publishes reports about `hosts` until they end. `publisher` is isolated: a login from before
 /// reports may not publish them, and must go on with alerts.
@@ -67,9 +68,15 @@ fn reports(hosts: Hosts, reactions: &Reactions, known_since_ms: u64) -> Vec<Repo
     };
     let mut lines: HashMap<*const HostRules, Vec<RuleText>> = HashMap::new();
     let mut reports: Vec<Report> = Vec::new();
-    for (host, rules) in &hosts {
+    for Reported { host, rules, findings } in &hosts {
+        if findings.is_crowded {
+            tracing::warn!(%host, "{host}: {}", Findings::crowded());
+        }
         let notifications = reactions.lines_of_host(host, rules);
-        let rules = lines.entry(Arc::as_ptr(rules)).or_insert_with(|| rules.lines());
+        let rules = match findings.is_empty() {
+            true => &*lines.entry(Arc::as_ptr(rules)).or_insert_with(|| rules.lines(findings)),
+            false => &rules.lines(findings),
+        };
         let is_same = |one: &Report| one.rules == *rules && one.notifications == notifications;
         let at = reports.iter().position(is_same).unwrap_or_else(|| {
             reports.push(report(rules.clone(), notifications));

@@ -1,13 +1,22 @@
 //! When alerts are raised, for which hosts.
 
 mod effective;
+mod entry;
 mod explain;
+mod explain_limits;
 mod file;
+mod findings;
+mod kinds;
+mod limit;
+mod limit_table;
 mod limits;
 mod quiet;
+mod selector;
+mod units;
 mod values;
 mod warnings;
 mod week;
+mod words;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -17,14 +26,18 @@ use resources_core::glob::Glob;
 pub use resources_core::service::settings_file::SettingsFileError as RulesError;
 use resources_core::service::settings_file::{self, Mistake};
 
-pub(crate) use effective::{Flapping, HostRules, PipelineRule};
+pub(crate) use effective::{HostRules, SERVICE};
 use file::{Group, RulesFile};
-pub(crate) use limits::LimitRule;
+pub(crate) use findings::Findings;
+pub(crate) use kinds::{Flapping, PipelineRule};
+pub(crate) use limit::LimitRule;
+pub(crate) use limits::name_of_usage;
 
 /// All rules of a file, for every host, for groups of hosts and for single ones.
 ///
 /// A key in a later table replaces that of an earlier one: `[default]`, then each `[[group]]` that the
-/// host belongs to in the order of the file, then `[host.NAME]`.
+/// host belongs to in the order of the file, then `[host.NAME]`. Within one table the more exact pattern
+/// of metrics wins: a name, then the pattern with the most signs other than `*` and `?`.
 #[derive(Debug, Clone, Default)]
 pub struct Rules {
     file: Arc<RulesFile>,
@@ -43,10 +56,7 @@ impl Rules {
 
     fn read(text: &str) -> Result<Self, Mistake> {
         let mut file: RulesFile = toml::from_str(text)?;
-        file.give_zone_to_quiet_hours();
-        if let Some(mistake) = file.mistake() {
-            return Err(mistake);
-        }
+        file.complete()?;
         let mut patterns = Vec::new();
         for group in &file.group {
             let Group { hosts, labels, .. } = group.get_ref();

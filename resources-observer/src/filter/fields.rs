@@ -4,9 +4,10 @@ use std::cell::Cell;
 use std::iter::once;
 
 use resources_core::contract::{
-    Acknowledgement, Alert, AlertResource, Analysis, Kind, Levels, Measure, Removal, ResourceScope,
-    Silence,
+    Acknowledgement, Alert, AlertResource, Analysis, Figure, Kind, Levels, List, Measure, Removal,
+    ResourceScope, Silence,
 };
+use resources_core::metric::{Family, MetricName};
 use resources_core::service::settings_file::is_mount_point;
 use serde::de::value::{Error, MapDeserializer, SeqDeserializer};
 use serde::de::{DeserializeOwned, Error as _, IntoDeserializer, Visitor};
@@ -129,6 +130,9 @@ impl Filter {
             }
             if field == "key" {
                 term.check_values(Values::Key(kind.pattern().trim_start_matches('#')))?;
+            } else if is_sample && name == "lists" {
+                let of_list = field.strip_prefix("lists.");
+                unknown.extend(of_list.filter(|path| !has_field::<List>(path)).map(|_| field));
             } else if !is_known(field) {
                 unknown.push(field);
             } else if let Some((_, values)) = fields.iter().find(|(known, _)| *known == field) {
@@ -204,12 +208,16 @@ impl Term {
                         ),
                     ),
                     Values::Subject => (
-                        all(&|text| AlertResource::ALL.iter().any(|form| can_be(text, form))),
+                        all(&|text| {
+                            AlertResource::ALL.iter().any(|form| can_be(text, form))
+                                || can_be_metric_or_item(text)
+                        }),
                         format!(
                             "{field} is cpu, memory, swap or a disk such as disk:/var; disk:* is every \
-                             disk. Others are {}, and names that begin with {}",
+                             disk. Others are {}, names that begin with {}, {}",
                             other_prefixes(false),
-                            other_prefixes(true)
+                            other_prefixes(true),
+                            AlertResource::OTHERS
                         ),
                     ),
                     Values::Key(end) => (
@@ -257,6 +265,24 @@ fn can_be(text: &Text, form: &AlertResource) -> bool {
         None => has_name || form.prefix.starts_with(&beginning),
         Some(_) if form.prefix == "disk:" => name.is_some_and(is_mount_point),
         Some(literal) => has_name || (!form.has_name() && *literal == *form.prefix),
+    }
+}
+
+/// Whether `text` can match the name of any metric, or of an item of a list.
+fn can_be_metric_or_item(text: &Text) -> bool {
+    if let Some(literal) = text.literal() {
+        let name = MetricName::of_resource(&literal);
+        let is_of_disk = name.family().is_some_and(|family| family.item == Some("mount_point"));
+        return !AlertResource::kinds_of_metric_or_item(&literal).is_empty()
+            && (!is_of_disk || name.item.is_some_and(is_mount_point));
+    }
+    let beginning = text.beginning();
+    match beginning.split_once(':') {
+        Some((kind, _)) => {
+            List::validate_kind(kind).is_ok() || Family::ALL.iter().any(|it| it.kind == kind)
+        }
+        // A list of any kind may come.
+        None => Figure::is_name(&beginning),
     }
 }
 
@@ -368,6 +394,8 @@ mod tests {
             "host=db-?|web-* host!=db-{1,2}",
             "resource=cpu|disk:*|disk:/var resource!=*",
             "resource=d*|*:/var",
+            "resource=cpu_steal|disk_free:/var|disk_free:*|list:backup",
+            "resource=container:db|container:db:memory|container:*:memory|contain*",
             "percentage>=95 percentage<100 percentage=9*",
             "key=*.alert|db-*|db-?.al*t",
         ] {
@@ -380,6 +408,11 @@ mod tests {
             ("resource=/var*", "such as disk:/var"),
             ("resource=disk:/var/", "such as disk:/var"),
             ("resource=disk:", "such as disk:/var"),
+            ("resource=container", "such as container:db"),
+            ("resource=cpu_stael", "such as cpu_steal"),
+            ("resource=cpu_iowait", "iowait"),
+            ("resource=device:sda", "a metric such as"),
+            ("resource=disk_free:var", "such as disk:/var"),
             ("host=db-1,db-2", "`|` separates several"),
             ("host=^db", "host has letters, digits"),
             ("kind=silent,stopped", "`|` separates several"),
@@ -406,6 +439,7 @@ mod tests {
             (Kind::Analysis, "disks.mount_point=/ disks.inodes.used>5 memory=*", ""),
             (Kind::Analysis, "cpu>90 level=HIGH gpu.load=1", "cpu gpu.load"),
             (Kind::Analysis, "memory.percentage>90 host.name=a", "memory.percentage host.name"),
+            (Kind::Analysis, "lists=* lists.items.state=failed lists.state=ok", "lists.state"),
             (Kind::Measure, "system.os=Debian* disk=1", "disk"),
             (Kind::Silence, "by=Ada kind=silent until=5", "until"),
             (Kind::Alert, "state=raised room=5", "room"),

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use resources_core::bus::{Delivery, Message, PublishError, Publisher};
-use resources_core::contract::{MAX_BODY_BYTES, Topic, TopicError, TraceParent};
+use resources_core::contract::{List, MAX_BODY_BYTES, Topic, TopicError, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::telemetry::{begin_trace, next_of};
 use serde::Serialize;
@@ -60,6 +60,13 @@ impl Event {
     /// When the body is not a `T`.
     pub fn parse<T: DeserializeOwned>(&self) -> serde_json::Result<T> {
         T::deserialize(&self.inner.body)
+    }
+
+    /// The lists in its body, if that is a measure or an analysis. An event without a list of some kind
+    /// says nothing about that kind, and a wrong list is one with an `error`.
+    #[must_use]
+    pub fn lists(&self) -> Vec<List> {
+        List::all_of_body(&self.inner.delivery.body)
     }
 
     /// When it was sent, by the sender's clock: milliseconds since the Unix epoch, UTC. RabbitMQ
@@ -146,4 +153,26 @@ async fn send<B: Serialize + ?Sized>(
         return Err(SendError::TooLarge(message.body.len()));
     }
     Ok(publisher.publish_until_confirmed(&message).await?)
+}
+
+#[cfg(test)]
+mod tests {
+    use resources_core::bus::{Bus, BusConfig};
+    use serde_json::json;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn an_event_has_the_lists_of_its_analysis() {
+        let body =
+            json!({"lists": [{"kind": "container", "every_ms": 1, "items": [{"name": "db"}]}]});
+        let message =
+            Message::json("web.analysis".parse().unwrap(), &body, 0, begin_trace()).unwrap();
+        let event = Event::new(
+            &Delivery::from(&message),
+            body,
+            Bus::open(BusConfig::in_memory("test")).publisher(),
+        );
+        assert_eq!(&*event.lists()[0].items[0].name, "db");
+    }
 }

@@ -19,22 +19,13 @@ use super::route::Route;
 use super::sender::{Sender, TYPES};
 use super::values::{HttpUrl, mistake, read};
 use crate::bounded::{DurationWithin, NumberWithin};
+use crate::defaults::{self, GROUP_MS, LISTED, LONGEST_GROUP_MS, LONGEST_RETRY_MS};
 use crate::filter::Filter;
 use crate::zone::Zone;
-
-/// How long alerts wait for others by default, in milliseconds.
-const GROUP_MS: u64 = 30_000;
-
-const LONGEST_GROUP_MS: u64 = 24 * 60 * 60 * 1_000;
-
-const LONGEST_RETRY_MS: u64 = 7 * 24 * 60 * 60 * 1_000;
 
 /// Most alerts listed in all notifications of a reaction that are in flight: they are stored
 /// together whenever one of them changes.
 const MAX_LISTED_UNDER_WAY: usize = 2_000;
-
-/// Alerts listed in one notification by default.
-const LISTED: usize = 100;
 
 /// Reactions and the routes that lead to them.
 #[derive(Debug, Default)]
@@ -250,13 +241,12 @@ fn reaction(
         mistake
     })?;
     let per_minute = |count| Some(Rate { count, period_ms: 60_000 });
-    let (minute, hour) = (Duration::from_secs(60), Duration::from_secs(60 * 60));
-    let (rate, retry_for) = match &sender {
-        Sender::Preset(preset) => (per_minute(preset.per_minute()), hour),
-        Sender::Webhook(_) => (per_minute(60), hour),
-        Sender::Exec(_) => (per_minute(60), minute),
-        Sender::Email(_) => (per_minute(10), hour),
-        Sender::Publish(_) | Sender::Log => (None, hour),
+    let (rate, retry_ms) = match &sender {
+        Sender::Preset(preset) => (per_minute(preset.per_minute()), defaults::RETRY_MS),
+        Sender::Webhook(_) => (per_minute(defaults::PER_MINUTE), defaults::RETRY_MS),
+        Sender::Exec(_) => (per_minute(defaults::PER_MINUTE), defaults::PROGRAM_RETRY_MS),
+        Sender::Email(_) => (per_minute(defaults::EMAILS_PER_MINUTE), defaults::RETRY_MS),
+        Sender::Publish(_) | Sender::Log => (None, defaults::RETRY_MS),
     };
     let needs_each = matches!(&sender, Sender::Preset(preset) if preset.opens_incidents());
     let per_alert = match &common.per_alert {
@@ -287,7 +277,7 @@ fn reaction(
         let at = common.list.map_or(name.span(), |list| list.span()).start;
         return Err(Mistake::at(at, reason));
     }
-    let retry_for = common.retry_for.map_or(retry_for, DurationWithin::duration);
+    let retry_for = Duration::from_millis(common.retry_for.map_or(retry_ms, |time| time.0));
     Ok(Reaction { name: name.get_ref().as_ref().into(), sender, limits, retry_for })
 }
 

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use thin_vec::{ThinVec, thin_vec};
 
 use super::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
-use crate::alerts::rules::{Flapping, HostRules};
+use crate::alerts::rules::{Flapping, HostRules, LimitRule};
 
 /// What held for less than this must be over for this long, in milliseconds, whatever the rule
 /// says: a condition that changes each second is one alert from its first change on. Only where
@@ -89,6 +89,17 @@ impl<'a> ConditionRule<'a> {
             since_ms: None,
             end: EndReason::Recovered,
         }
+    }
+
+    /// With the times of the `rule` of a metric, an item or a list.
+    pub(super) fn of(
+        kind: AlertKind,
+        subject: Subject<'a>,
+        rule: &LimitRule,
+        host_rules: &'a HostRules,
+    ) -> Self {
+        let LimitRule { hold_ms, clear_hold_ms, repeat_ms, .. } = *rule;
+        Self { subject, hold_ms, clear_hold_ms, repeat_ms, ..Self::at_once(kind, host_rules) }
     }
 }
 

@@ -17,7 +17,7 @@ const LOOK_EVERY_MS: u64 = 1_000;
 /// The events that one host must send.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(transparent)]
-pub(super) struct Events(Vec<Awaited>);
+pub(super) struct Events(Box<[Awaited]>);
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct Awaited {
@@ -47,7 +47,8 @@ impl Events {
     /// were any.
     pub(super) fn follow(&mut self, rules: &HostRules, context: &mut Context<'_>) -> bool {
         let before = self.0.len();
-        self.0.retain_mut(|awaited| {
+        let mut all = std::mem::take(&mut self.0).into_vec();
+        all.retain_mut(|awaited| {
             let has_rule = rules.events.contains_key(awaited.name());
             if !has_rule {
                 awaited.missing.clear(
@@ -58,6 +59,7 @@ impl Events {
             }
             has_rule
         });
+        self.0 = all.into();
         let kept = self.0.len();
         for name in rules.events.keys() {
             if self.0.iter().all(|awaited| awaited.name() != &**name) {
@@ -68,8 +70,8 @@ impl Events {
     }
 
     fn add(&mut self, resource: &str, last_ms: u64, missing: AlertSlot) {
-        self.0.reserve_exact(1);
-        self.0.push(Awaited { resource: resource.into(), last_ms, missing });
+        let new = Awaited { resource: resource.into(), last_ms, missing };
+        self.0 = std::mem::take(&mut self.0).into_iter().chain([new]).collect();
     }
 
     /// Notes that the event `name` was sent at `sent_ms`, and clears its alert if that is recent.
@@ -130,7 +132,7 @@ impl Events {
 
     /// Clears all alerts.
     pub(super) fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
-        for Awaited { resource, mut missing, .. } in self.0.drain(..) {
+        for Awaited { resource, mut missing, .. } in std::mem::take(&mut self.0) {
             missing.clear(Subject::of(&resource), reason, context);
         }
     }

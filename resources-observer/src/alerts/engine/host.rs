@@ -4,6 +4,7 @@ mod adopt;
 mod cause;
 mod clock;
 mod gaps;
+mod listing;
 mod presence;
 mod runs;
 mod trends;
@@ -14,22 +15,24 @@ use std::num::NonZeroU64;
 use std::sync::Arc;
 
 use resources_core::bus::fingerprint;
-use resources_core::contract::{AlertMessage, Analysis, Disk, EndReason, Labels, Process};
+use resources_core::contract::{AlertMessage, Analysis, Disk, EndReason, Labels, List, Process};
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
 use self::runs::OtherRun;
-use self::twins::Twins;
+use self::twins::{Twins, with_twins};
 use super::alert_slot::{AlertSlot, Context, Subject};
 use super::condition::{Condition, is_default};
 use super::events::Events;
 use super::fleet::Fleet;
-use super::limits::Limits;
+use super::limits::cores_of;
+use super::lists::{Lists, Order};
+use super::problems::Problems;
 use super::resource::Resource;
+use super::survey::Survey;
 use super::unusual::{NewHour, Unusual};
 use crate::alerts::rules::HostRules;
 
-pub(super) use self::presence::FORGET_AFTER_MS;
 pub(super) use self::runs::Arrival;
 
 /// The state of one host, as it is stored.
@@ -98,9 +101,14 @@ pub(in crate::alerts) struct Host {
     uptime_seconds: Option<u64>,
     /// Since when its tracker is stopped, by its own message.
     stopped_ms: Option<NonZeroU64>,
-    resources: Vec<Resource>,
-    #[serde(skip_serializing_if = "Limits::is_empty")]
-    limits: Limits,
+    /// No `Vec`, as it rarely changes and each byte here is one of every host.
+    resources: Box<[Resource]>,
+    #[serde(rename = "limits", skip_serializing_if = "Problems::is_empty")]
+    problems: Problems,
+    #[serde(skip_serializing_if = "Lists::is_empty")]
+    lists: Lists,
+    #[serde(skip)]
+    survey: Option<Box<Survey>>,
     #[serde(skip_serializing_if = "Unusual::is_empty")]
     pub(super) unusual: Unusual,
     #[serde(skip_serializing_if = "Events::is_empty")]
@@ -119,6 +127,11 @@ pub(in crate::alerts) struct Host {
 impl Host {
     pub(super) fn new(rules: Arc<HostRules>) -> Self {
         Self { rules, ..Self::default() }
+    }
+
+    /// Takes other rules. What the former ones matched says nothing about them.
+    pub(super) fn set_rules(&mut self, rules: Arc<HostRules>) {
+        (self.rules, self.survey) = (rules, None);
     }
 
     /// Takes its labels. Returns whether they are other ones, from which other rules may follow.
@@ -151,6 +164,7 @@ impl Host {
     pub(super) fn judge(
         &mut self,
         analysis: &Analysis,
+        lists: &[List],
         arrival: Arrival,
         fleet: &mut Fleet,
         hours: &mut Vec<NewHour>,
@@ -172,7 +186,7 @@ impl Host {
             self.raise_restarted(since_ms, context);
         }
         if arrival != Arrival::Next && !has_booted {
-            self.limits.doubt_services();
+            self.problems.doubt_services();
         }
         self.uptime_seconds = analysis.uptime_seconds.or(self.uptime_seconds);
 
@@ -189,6 +203,8 @@ impl Host {
             fleet.known_until_ms = fleet.known_until_ms.max(taken_ms);
         }
 
+        self.take_lists(analysis, lists, Order::Newest, now_ms);
+
         // The last sample of a run repeats the one before it, and says that the host is away.
         if analysis.stopping {
             return;
@@ -201,19 +217,24 @@ impl Host {
             self.judge_restarted(None, EndReason::Recovered, context);
         }
         self.judge_clock(fleet, context);
-        let (analysis, first) = (&*self.worst(analysis), context.alerts.len());
-        self.judge_resources(analysis, context);
-        self.note_cores(analysis);
-        self.limits.judge(analysis, self.cores, &self.rules, context);
-        self.judge_trends(analysis, hours, context);
-        self.note_processes(analysis);
-        context.alerts[first..].iter_mut().for_each(|alert| self.add_cause(alert, analysis));
+        let (worst, first) = (&*self.worst(analysis), context.alerts.len());
+        self.judge_resources(worst, context);
+        self.cores = cores_of(analysis).unwrap_or(self.cores);
+        let analyses = with_twins(analysis, self.twins.as_deref(), self.run);
+        self.problems.judge_fields(analysis, analyses, self.cores, &self.rules, context);
+        let failed = Some(&*worst.failed_services);
+        self.lists.judge(failed, sampled_ms, &mut self.problems, &self.rules, context);
+        self.judge_trends(worst, lists, hours, context);
+        self.note_processes(worst);
+        context.alerts[first..].iter_mut().for_each(|alert| self.add_cause(alert, worst));
+        self.survey(analysis, now_ms);
     }
 
     /// Judges a sample of a script. It says nothing about the tracker, which may be dead.
     pub(super) fn judge_figures(
         &mut self,
         analysis: &Analysis,
+        lists: &[List],
         hours: &mut Vec<NewHour>,
         context: &mut Context<'_>,
     ) {
@@ -224,21 +245,23 @@ impl Host {
             // A host without a tracker: it is neither removed nor forgotten.
             (self.timestamp_ms, self.received_ms) = (0, context.now_ms);
         }
-        self.limits.judge(analysis, self.cores, &self.rules, context);
-        self.judge_trends(analysis, hours, context);
-    }
-
-    fn note_cores(&mut self, analysis: &Analysis) {
-        let listed = Some(analysis.cores_percentage.len() as u64).filter(|cores| *cores > 0);
-        if let Some(cores) = listed.or_else(|| analysis.system.as_ref()?.cores) {
-            self.cores = u16::try_from(cores).unwrap_or(u16::MAX);
-        }
+        self.problems.judge_fields(
+            analysis,
+            std::iter::once(analysis),
+            self.cores,
+            &self.rules,
+            context,
+        );
+        self.take_lists(analysis, lists, Order::Script, context.now_ms);
+        self.judge_lists_of_scripts(context);
+        self.judge_trends(analysis, lists, hours, context);
+        self.survey(analysis, context.now_ms);
     }
 
     /// The conditions that the clock of the host times.
     fn measured_mut(&mut self) -> impl Iterator<Item = &mut Condition> {
         let resources = self.resources.iter_mut().flat_map(Resource::conditions_mut);
-        resources.chain(self.limits.conditions_mut()).chain(self.unusual.conditions_mut())
+        resources.chain(self.problems.conditions_mut()).chain(self.unusual.conditions_mut())
     }
 
     fn judge_resources(&mut self, analysis: &Analysis, context: &mut Context<'_>) {
@@ -252,13 +275,15 @@ impl Host {
             self.resources[at].judge(Some(usage), analysis, rules, context);
         }
         if self.resources.len() > analysis.resources.len() {
-            self.resources.retain_mut(|resource| {
+            let mut resources = std::mem::take(&mut self.resources).into_vec();
+            resources.retain_mut(|resource| {
                 if analysis.resources.iter().any(|usage| *usage.name == *resource.name) {
                     return true;
                 }
                 resource.judge(None, analysis, rules, context);
                 resource.conditions_mut().any(|condition| condition.is_active())
             });
+            self.resources = resources.into();
         }
     }
 
@@ -276,7 +301,7 @@ impl Host {
     fn follow_rules(&mut self, context: &mut Context<'_>) {
         let rules = &self.rules;
         self.resources.iter_mut().for_each(|resource| resource.follow(rules, context));
-        self.limits.follow(rules, context);
+        self.problems.follow(rules, context);
         self.unusual.follow(rules, context);
         if !rules.clock.enabled {
             self.clock.end(Subject::default(), EndReason::RuleRemoved, context);
@@ -302,7 +327,7 @@ impl Host {
         for resource in &mut self.resources {
             resource.end(reason, context);
         }
-        self.limits.end(reason, context);
+        self.problems.end(reason, context);
         self.unusual.end(reason, context);
         self.events.end(reason, context);
     }
@@ -343,7 +368,7 @@ impl Host {
         own.iter().sum::<usize>()
             + self.labels.len()
             + self.other_runs.capacity() * size_of::<OtherRun>()
-            + self.resources.capacity() * size_of::<Resource>()
+            + self.resources.len() * size_of::<Resource>()
             + resources
     }
 }
@@ -360,10 +385,12 @@ fn disk_of<'a>(analysis: &'a Analysis, resource: &str) -> Option<&'a Disk> {
 }
 
 /// Where the resource of this name is; a new one is added.
-fn resource_index(resources: &mut Vec<Resource>, name: &str) -> usize {
+fn resource_index(resources: &mut Box<[Resource]>, name: &str) -> usize {
     resources.iter().position(|resource| *resource.name == *name).unwrap_or_else(|| {
-        resources.reserve_exact(1);
-        resources.push(Resource::new(name));
+        let mut all = std::mem::take(resources).into_vec();
+        all.reserve_exact(1);
+        all.push(Resource::new(name));
+        *resources = all.into();
         resources.len() - 1
     })
 }

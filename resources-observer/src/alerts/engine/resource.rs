@@ -35,29 +35,26 @@ impl Resource {
         host_rules: &HostRules,
         context: &mut Context<'_>,
     ) {
+        if self.too_high.is_idle() && usage.is_some_and(|usage| host_rules.metrics.is_calm(usage)) {
+            return;
+        }
         let subject = Subject {
             resource: Some(&self.name),
             level: usage.map(|usage| usage.level),
             percentage: usage.map(|usage| usage.percentage),
             note: None,
         };
-        let Some(level) = host_rules.level(&self.name).filter(|level| level.enabled) else {
+        let Some(level) = host_rules.metrics.of_usage(&self.name) else {
             self.too_high.end(subject, EndReason::RuleRemoved, context);
             return;
         };
-        let mut rule = ConditionRule {
-            subject,
-            hold_ms: level.hold_ms,
-            clear_hold_ms: level.clear_hold_ms,
-            repeat_ms: level.repeat_ms,
-            ..ConditionRule::at_once(AlertKind::Level, host_rules)
-        };
+        let mut rule = ConditionRule::of(AlertKind::Level, subject, &level, host_rules);
         let Some(usage) = usage else {
             self.too_high.judge_absent(EndReason::Gone, analysis.timestamp_ms, &rule, context);
             return;
         };
         let was_too_high = self.too_high.is_past_limit();
-        let mut is_too_high = level.is_too_high(was_too_high, usage);
+        let mut is_too_high = level.is_exceeded_by_usage(was_too_high, usage);
         if is_too_high && level.is_memory_plenty(was_too_high, &analysis.resources) {
             is_too_high = false;
             rule.subject.note =
@@ -69,7 +66,7 @@ impl Resource {
     /// Clears the alerts whose rule is off.
     pub(super) fn follow(&mut self, rules: &HostRules, context: &mut Context<'_>) {
         let subject = Subject::of(&self.name);
-        if !rules.level(&self.name).is_some_and(|level| level.enabled) {
+        if !self.too_high.is_idle() && rules.metrics.of_usage(&self.name).is_none() {
             self.too_high.end(subject, EndReason::RuleRemoved, context);
         }
         if let Some(filling) = self.filling.as_mut().filter(|_| !rules.filling.enabled) {

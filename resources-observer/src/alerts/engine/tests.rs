@@ -5,6 +5,8 @@ mod events;
 mod figures;
 mod flapping;
 mod gaps;
+mod lists;
+mod metrics;
 mod month;
 mod other_runs;
 mod properties;
@@ -64,7 +66,7 @@ impl Stage {
     }
 
     fn observe(&mut self, analysis: &Analysis, at_ms: u64) {
-        self.engine.judge_analysis(analysis, START_MS + at_ms, &mut self.alerts);
+        self.engine.judge_analysis(analysis, &[], START_MS + at_ms, &mut self.alerts);
     }
 
     fn adopt(&mut self, raised: &[Alert], at_ms: u64) {

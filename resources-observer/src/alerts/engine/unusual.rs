@@ -1,4 +1,4 @@
-//! Figures that are far from what is usual in this hour of the week.
+//! Metrics that are far from what is usual in this hour of the week.
 //!
 //! Four weeks of hours have no room in the state of a host. So the engine only adds up the present
 //! hour. `alerts/hours` stores the mean of each that ends, and answers with the band of the next.
@@ -6,7 +6,8 @@
 use std::ops::RangeInclusive;
 
 use compact_str::CompactString;
-use resources_core::contract::{AlertDetails, AlertKind, Analysis, EndReason, HostName};
+use resources_core::contract::{AlertDetails, AlertKind, EndReason, HostName, List};
+use resources_core::metric::{Metric, MetricName, Sample};
 use resources_core::text::number;
 use resources_core::usual::HOUR_MS;
 use serde::{Deserialize, Serialize};
@@ -14,14 +15,15 @@ use thin_vec::ThinVec;
 
 use super::alert_slot::{Context, Subject};
 use super::condition::{Condition, ConditionRule, is_default};
-use super::host::FORGET_AFTER_MS;
-use super::limits::{is_of_script, traffic};
+use super::limits::details;
+use super::problems::is_of_script;
 use crate::alerts::rules::HostRules;
+use crate::defaults::FORGET_AFTER_MS;
 
-/// The band is one of hourly means, so a figure is averaged over about this time before it is compared.
+/// The band is one of hourly means, so a metric is averaged over about this time before it is compared.
 const SMOOTHING_S: f32 = 10.0 * 60.0;
 
-/// A figure of a host has entered another hour.
+/// A metric of a host has entered another hour.
 #[derive(Debug, Clone, PartialEq)]
 pub(in crate::alerts) struct NewHour {
     pub(in crate::alerts) host: HostName,
@@ -32,7 +34,7 @@ pub(in crate::alerts) struct NewHour {
     pub(in crate::alerts) ended: Option<(u64, f64)>,
 }
 
-/// The figures of one host that are compared with earlier weeks.
+/// The metrics of one host that are compared with earlier weeks.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(transparent)]
 pub(super) struct Unusual(ThinVec<Compared>);
@@ -43,7 +45,7 @@ struct Compared {
     name: CompactString,
     /// When its last value was taken; 0 before the first.
     sampled_ms: u64,
-    /// When the last value of a script was received, by our clock; else 0.
+    /// When the last value of a script or a list was received, by our clock; else 0.
     #[serde(skip_serializing_if = "is_default")]
     received_ms: u64,
     /// Of the values in that hour.
@@ -55,47 +57,86 @@ struct Compared {
     condition: Condition,
 }
 
+/// The values of one moment.
+#[derive(Debug)]
+pub(super) struct Values<'a, S> {
+    /// Of the host and its twins. The highest value counts.
+    pub(super) samples: S,
+    pub(super) lists: &'a [List],
+    pub(super) sampled_ms: u64,
+    /// Whether the metrics are judged that every sample has.
+    pub(super) is_due: bool,
+    /// The longest time for which such a metric counts.
+    pub(super) longest_ms: u64,
+}
+
+impl<'a, S: Iterator<Item = Sample<'a>> + Clone> Values<'a, S> {
+    fn list(&self, name: MetricName<'_>) -> Option<&'a List> {
+        self.lists.iter().find(|list| *list.kind == *name.kind && name.column.is_some())
+    }
+
+    fn metric(&self, name: MetricName<'_>) -> Option<Metric<'a>> {
+        let mut found: Option<Metric<'a>> = None;
+        let mut keep = |metric: Metric<'a>| {
+            if metric.name == name && found.is_none_or(|other| metric.value > other.value) {
+                found = Some(metric);
+            }
+        };
+        if let Some(family) = name.family() {
+            self.samples.clone().for_each(|sample| sample.each_of(family, &mut keep));
+        } else if let Some(list) = self.list(name) {
+            let item = list.items.iter().find(|item| Some(&*item.name) == name.item)?;
+            list.each_metric_of(item, keep);
+        }
+        found
+    }
+}
+
 impl Unusual {
     pub(super) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Judges the figures of a sample whose names `is_wanted`, and adds each hour that begins to
-    /// `hours`. A tracker's value counts for at most `longest_ms`.
-    pub(super) fn judge(
+    /// Judges the `values` that the rules name, and adds each hour that begins to `hours`.
+    pub(super) fn judge<'a>(
         &mut self,
-        analysis: &Analysis,
-        is_wanted: impl Fn(&str) -> bool,
-        longest_ms: u64,
+        values: &Values<'a, impl Iterator<Item = Sample<'a>> + Clone>,
         rules: &HostRules,
         hours: &mut Vec<NewHour>,
         context: &mut Context<'_>,
     ) {
         self.follow(rules, context);
-        for name in names(rules).iter().filter(|name| is_wanted(name)) {
-            let Some((value, unit)) = value_of(analysis, name) else {
+        let sampled_ms = values.sampled_ms;
+        for name in names(rules) {
+            let (parts, is_occasional) = (metric_of(name), is_occasional(name));
+            if !values.is_due && !is_occasional {
+                continue;
+            }
+            let list = values.list(parts);
+            let Some(metric) = values.metric(parts) else {
                 let known = self.0.iter_mut().find(|compared| *compared.name == **name);
-                known.into_iter().for_each(|known| known.judge_absent(analysis, rules, context));
+                known.into_iter().for_each(|it| it.judge_absent(list, sampled_ms, rules, context));
                 continue;
             };
             let compared = self.state(name);
-            let mut longest_ms = longest_ms;
-            if is_of_script(name) {
-                if !compared.receive_of_script(analysis.timestamp_ms, context.now_ms) {
-                    continue;
-                }
-                longest_ms = u64::MAX;
+            let longest_ms = match list {
+                Some(list) => list.stale_after_ms().saturating_add(values.longest_ms),
+                None if is_occasional => u64::MAX,
+                None => values.longest_ms,
+            };
+            if is_occasional && !compared.receive(sampled_ms, longest_ms, context.now_ms) {
+                continue;
             }
-            let ended = compared.add(value, analysis.timestamp_ms, longest_ms);
+            let ended = compared.add(metric.value, sampled_ms, longest_ms);
             if compared.count == 1 {
-                let (host, hour) = (context.host.clone(), analysis.timestamp_ms / HOUR_MS);
+                let (host, hour) = (context.host.clone(), sampled_ms / HOUR_MS);
                 hours.push(NewHour { host, figure: name.clone(), hour, ended });
             }
-            compared.judge(unit, rules, context);
+            compared.judge(metric.unit, rules, context);
         }
     }
 
-    /// Drops the figures that have no rule any more, and clears their alerts.
+    /// Drops the metrics that have no rule any more, and clears their alerts.
     pub(super) fn follow(&mut self, rules: &HostRules, context: &mut Context<'_>) {
         self.0.retain_mut(|Compared { name, condition, .. }| {
             let has_rule = names(rules).iter().any(|wanted| **wanted == **name);
@@ -106,9 +147,9 @@ impl Unusual {
         });
     }
 
-    /// See [`Condition::shift`]. Scripts have clocks of their own.
+    /// See [`Condition::shift`]. Occasional values notice their gaps themselves.
     pub(super) fn shift(&mut self, by_ms: i64) {
-        for compared in self.0.iter_mut().filter(|compared| !is_of_script(&compared.name)) {
+        for compared in self.0.iter_mut().filter(|compared| !is_occasional(&compared.name)) {
             compared.condition.shift(by_ms);
         }
     }
@@ -122,7 +163,7 @@ impl Unusual {
         &mut self.0[at]
     }
 
-    /// Takes the band of a figure for its present hour.
+    /// Takes the band of a metric for its present hour.
     #[expect(clippy::cast_possible_truncation, reason = "seven digits suffice")]
     pub(super) fn set_band(&mut self, name: &str, band: Option<RangeInclusive<f64>>) {
         if let Some(compared) = self.0.iter_mut().find(|compared| *compared.name == *name) {
@@ -147,15 +188,17 @@ impl Unusual {
 }
 
 impl Compared {
-    /// Notes that a script sent a value. Returns whether it is newer than the last one.
-    fn receive_of_script(&mut self, sampled_ms: u64, now_ms: u64) -> bool {
+    /// Notes an occasional value. A longer time than `longest_ms` since the last one is a gap. Returns
+    /// whether it is newer than that one.
+    fn receive(&mut self, sampled_ms: u64, longest_ms: u64, now_ms: u64) -> bool {
         if self.sampled_ms.checked_sub(sampled_ms).is_some_and(|late_ms| late_ms < HOUR_MS) {
             return false;
         }
         let before_ms = std::mem::replace(&mut self.received_ms, now_ms);
         if before_ms > 0 && self.sampled_ms > 0 {
-            self.condition
-                .skip_step([self.sampled_ms, sampled_ms], now_ms.saturating_sub(before_ms));
+            let is_gap = sampled_ms.saturating_sub(self.sampled_ms) > longest_ms;
+            let waited_ms = if is_gap { 0 } else { now_ms.saturating_sub(before_ms) };
+            self.condition.skip_step([self.sampled_ms, sampled_ms], waited_ms);
         }
         true
     }
@@ -184,7 +227,7 @@ impl Compared {
         ended
     }
 
-    fn judge(&mut self, unit: Option<&str>, rules: &HostRules, context: &mut Context<'_>) {
+    fn judge(&mut self, unit: &str, rules: &HostRules, context: &mut Context<'_>) {
         let Self { name, sampled_ms, smoothed, band, condition, .. } = self;
         let rule = rule(name, rules);
         let Some([low, high]) = *band else {
@@ -195,25 +238,27 @@ impl Compared {
         let rounded = |value: f32| number(value.into(), 2).parse().unwrap_or(f64::from(value));
         context.with_details(
             || AlertDetails {
-                value: Some(rounded(*smoothed)),
-                unit: unit.map(Into::into),
                 usual: band.map(|band| band.map(rounded)),
-                ..AlertDetails::default()
+                ..details(rounded(*smoothed), unit)
             },
             |context| condition.judge(holds, *sampled_ms, &rule, context),
         );
     }
 
-    /// Judges a sample that does not have it. The last value of a script counts for a while.
-    fn judge_absent(&mut self, analysis: &Analysis, rules: &HostRules, context: &mut Context<'_>) {
+    /// Judges a sample that does not have it, and may have its `list`. An occasional value counts for a
+    /// while.
+    fn judge_absent(
+        &mut self,
+        list: Option<&List>,
+        sampled_ms: u64,
+        rules: &HostRules,
+        context: &mut Context<'_>,
+    ) {
         let Self { name, received_ms, condition, .. } = self;
-        if !is_of_script(name) {
-            condition.judge_absent(
-                EndReason::Gone,
-                analysis.timestamp_ms,
-                &rule(name, rules),
-                context,
-            );
+        if list.is_some_and(|list| list.ended) {
+            condition.end(Subject::of(name), EndReason::Gone, context);
+        } else if !is_occasional(name) || list.is_some_and(List::is_whole) {
+            condition.judge_absent(EndReason::Gone, sampled_ms, &rule(name, rules), context);
         } else if *received_ms == 0 {
             *received_ms = context.now_ms;
         } else if context.now_ms.saturating_sub(*received_ms) >= FORGET_AFTER_MS {
@@ -222,9 +267,9 @@ impl Compared {
     }
 }
 
-/// The figures that `rules` compare.
+/// The metrics that `rules` compare.
 fn names(rules: &HostRules) -> &[Box<str>] {
-    if rules.unusual.enabled { &rules.unusual.figures } else { &[] }
+    if rules.unusual.enabled { &rules.unusual.metrics } else { &[] }
 }
 
 fn rule<'a>(name: &'a str, rules: &'a HostRules) -> ConditionRule<'a> {
@@ -237,22 +282,19 @@ fn rule<'a>(name: &'a str, rules: &'a HostRules) -> ConditionRule<'a> {
     }
 }
 
-/// A figure by its name in the rule, with its unit.
-fn value_of<'a>(analysis: &'a Analysis, name: &str) -> Option<(f64, Option<&'a str>)> {
-    match name.split_once(':').unwrap_or((name, "")) {
-        ("load", _) => analysis.load_average.map(|[load, ..]| (load, None)),
-        ("iowait", _) => analysis.cpu_modes_percentage.map(|modes| (modes.iowait, Some("%"))),
-        ("network", interface) => {
-            let network = analysis.networks.iter().find(|one| *one.interface == *interface)?;
-            Some((traffic(network), Some("B/s")))
-        }
-        ("figure", name) => {
-            let figure = analysis.figures.iter().find(|figure| *figure.name == *name)?;
-            Some((figure.value, figure.unit.as_deref()))
-        }
-        _ => {
-            let resource = analysis.resources.iter().find(|resource| *resource.name == *name)?;
-            Some((resource.percentage, Some("%")))
-        }
-    }
+/// The metric that the rule calls `name`. Its `load` is the plain one, as in the stored hours.
+fn metric_of(name: &str) -> MetricName<'_> {
+    MetricName::of_resource(if name == "load" { "load_1m" } else { name })
+}
+
+/// Whether `rules` compare a metric that only some samples have.
+pub(super) fn compares_occasional(rules: &HostRules) -> bool {
+    names(rules).iter().any(|name| is_occasional(name))
+}
+
+/// Whether only some samples have it: a figure, a process, or a metric of a list.
+fn is_occasional(name: &str) -> bool {
+    is_of_script(name)
+        || name.starts_with("process:")
+        || (name.contains(':') && metric_of(name).family().is_none())
 }

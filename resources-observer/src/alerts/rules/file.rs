@@ -2,20 +2,23 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::{HostName, Labels, Level};
+use resources_core::contract::{HostName, Labels};
+use resources_core::metric::MetricName;
 use resources_core::service::settings_file::{HostPatterns, Mistake, by_mount_point};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use toml::Spanned;
 
-use super::effective::{
+use super::entry::Entry;
+use super::kinds::{
     ClockTable, EventTable, FillingTable, FlappingTable, PipelineTable, RestartedTable,
-    ServicesTable, SharedNameTable, SilentTable, StoppedTable, UnusualTable,
+    SharedNameTable, SilentTable, StoppedTable, UnusualTable,
 };
-use super::limits::{FigureName, LimitTable, Number, Percentage, Positive, Traffic};
+use super::limit_table::{LimitTable, ListTable, ServicesTable, StateTable};
+use super::limits::LimitRules;
 use super::quiet::QuietHours;
-use super::values::{EventName, Repeat, Threshold, Time};
-use crate::bounded::NumberWithin;
+use super::selector::Selector;
+use super::values::{EventName, FigureName, Repeat};
 use crate::zone::Zone;
 
 /// The whole file.
@@ -47,26 +50,35 @@ pub(super) struct Group {
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields, expecting = "rules such as { cpu.raise = 90 }")]
 pub(super) struct Table {
-    pub(super) cpu: LevelTable,
-    pub(super) memory: LevelTable,
-    pub(super) swap: LevelTable,
-    pub(super) disk: LevelTable,
+    /// By a pattern of metrics. The keys from `cpu` to `figures` are other names of such patterns.
+    metrics: BTreeMap<Spanned<String>, LimitTable>,
+    cpu: Option<LimitTable>,
+    memory: Option<LimitTable>,
+    swap: Option<LimitTable>,
+    disk: Option<LimitTable>,
     /// By mount point.
     #[serde(deserialize_with = "by_mount_point")]
-    pub(super) disks: BTreeMap<Box<str>, LevelTable>,
-    pub(super) load: LimitTable<Positive>,
-    pub(super) iowait: LimitTable<Percentage>,
-    pub(super) inodes: LimitTable<Percentage>,
-    pub(super) temperature: LimitTable<Number>,
+    disks: BTreeMap<Box<str>, LimitTable>,
+    load: Option<LimitTable>,
+    iowait: Option<LimitTable>,
+    inodes: Option<LimitTable>,
+    temperature: Option<LimitTable>,
     /// By the label of the sensor.
-    pub(super) temperatures: BTreeMap<Box<str>, LimitTable<Number>>,
-    pub(super) network: LimitTable<Traffic>,
+    temperatures: BTreeMap<Box<str>, LimitTable>,
+    network: Option<LimitTable>,
     /// By interface.
-    pub(super) networks: BTreeMap<Box<str>, LimitTable<Traffic>>,
-    pub(super) figures: BTreeMap<FigureName, LimitTable<Number>>,
+    networks: BTreeMap<Box<str>, LimitTable>,
+    figures: BTreeMap<FigureName, LimitTable>,
+    /// By a pattern of items. `services` is another name of `service:*`.
+    states: BTreeMap<Spanned<String>, StateTable>,
+    pub(super) services: Option<ServicesTable>,
+    /// By a pattern of kinds.
+    lists: BTreeMap<Spanned<String>, ListTable>,
+    /// All keys above, once they are checked.
+    #[serde(skip)]
+    pub(super) entries: Entries,
     pub(super) filling: FillingTable,
     pub(super) unusual: UnusualTable,
-    pub(super) services: ServicesTable,
     pub(super) events: BTreeMap<EventName, EventTable>,
     pub(super) silent: SilentTable,
     pub(super) stopped: StoppedTable,
@@ -79,52 +91,97 @@ pub(super) struct Table {
     pub(super) expected_offline: Option<bool>,
 }
 
-/// When the usage of a resource raises an alert and when it clears it.
-#[derive(Debug, Default, Deserialize)]
-#[serde(default, deny_unknown_fields, expecting = "limits such as { raise = 90, clear = 80 }")]
-pub(super) struct LevelTable {
-    pub(super) enabled: Option<bool>,
-    raise: Option<Spanned<Threshold>>,
-    clear: Option<Spanned<Threshold>>,
-    pub(super) hold: Option<Time>,
-    pub(super) clear_hold: Option<Time>,
-    pub(super) repeat: Option<Repeat>,
-    /// Only swap has it.
-    pub(super) memory_above: Option<Spanned<NumberWithin<0, 100>>>,
-}
-
-impl LevelTable {
-    /// From where on the alert is raised, and below what it is cleared; `None` as in an earlier table.
-    pub(super) fn thresholds(&self) -> Result<Option<(Threshold, Threshold)>, Mistake> {
-        let clear = self.clear.as_ref();
-        let Some(raise) = &self.raise else {
-            let alone = "clear goes with raise in the same table";
-            return clear.map_or(Ok(None), |clear| Err(Mistake::of(clear, alone)));
-        };
-        let from = *raise.get_ref();
-        match clear_of(from, clear.map(|clear| *clear.get_ref())) {
-            Ok(to) => Ok(Some((from, to))),
-            Err(reason) => Err(Mistake::of(clear.unwrap_or(raise), reason)),
-        }
-    }
+/// The entries of one table.
+#[derive(Debug, Default)]
+pub(super) struct Entries {
+    pub(super) metrics: LimitRules,
+    pub(super) states: LimitRules,
+    pub(super) lists: LimitRules,
 }
 
 impl Table {
-    /// Each pair of thresholds that does not fit.
-    fn mistakes(&self) -> impl Iterator<Item = Mistake> {
-        let levels = [&self.cpu, &self.memory, &self.swap, &self.disk];
-        let levels = levels.into_iter().chain(self.disks.values());
-        let numbers = self.temperatures.values().chain(self.figures.values());
-        let limits = [self.load.limit(), self.iowait.limit(), self.inodes.limit()]
-            .into_iter()
-            .chain(numbers.chain([&self.temperature]).map(LimitTable::limit))
-            .chain(self.networks.values().chain([&self.network]).map(LimitTable::limit));
-        let not_swap = [&self.cpu, &self.memory, &self.disk].into_iter().chain(self.disks.values());
-        let misplaced = not_swap.filter_map(|level| level.memory_above.as_ref());
-        levels
-            .filter_map(|level| level.thresholds().err())
-            .chain(limits.filter_map(Result::err))
-            .chain(misplaced.map(|key| Mistake::of(key, "only swap has memory_above")))
+    /// Checks its limits and patterns, and makes its entries. Adds each mistake to `mistakes`.
+    fn make_entries(&mut self, mistakes: &mut Vec<Mistake>) {
+        let metrics = self.metrics.iter().map(|(pattern, table)| {
+            let name = MetricName::of_resource(pattern.get_ref()).to_string();
+            surveyed("metrics", pattern, &name, |key, selector| table.entry(key, selector))
+        });
+        let services = self.services.iter();
+        let services =
+            services.map(|it| Ok(it.plain_entry("services", Selector::built_in("service:*"))));
+        let states = self.states.iter().map(|(pattern, table)| {
+            let all_items = if pattern.get_ref().contains(':') { "" } else { ":*" };
+            let text = format!("{}{all_items}", pattern.get_ref());
+            surveyed("states", pattern, &text, |key, selector| Ok(table.entry(key, selector)))
+        });
+        let lists = self.lists.iter().map(|(pattern, table)| {
+            surveyed("lists", pattern, pattern.get_ref(), |key, it| Ok(table.plain_entry(key, it)))
+        });
+        let mut checked = |entries: &mut dyn Iterator<Item = Result<Entry, Mistake>>| {
+            entries.filter_map(|entry| entry.map_err(|it| mistakes.push(it)).ok()).collect()
+        };
+        let entries = Entries {
+            metrics: LimitRules::sorted(checked(&mut self.aliases().chain(metrics)), true),
+            states: LimitRules::sorted(checked(&mut services.chain(states)), false),
+            lists: LimitRules::sorted(checked(&mut { lists }), false),
+        };
+        self.entries = entries;
+    }
+
+    /// The entries of the keys that are other names of a pattern.
+    fn aliases(&self) -> impl Iterator<Item = Result<Entry, Mistake>> + use<> {
+        let general = [
+            ("cpu", "cpu", &self.cpu),
+            ("memory", "memory", &self.memory),
+            ("swap", "swap", &self.swap),
+            ("disk", "disk:*", &self.disk),
+            ("load", "load", &self.load),
+            ("iowait", "cpu_iowait", &self.iowait),
+            ("inodes", "inodes:*", &self.inodes),
+            ("temperature", "temperature", &self.temperature),
+            ("network", "network:*", &self.network),
+        ];
+        let general = general.into_iter().filter_map(|(key, pattern, table)| {
+            Some(table.as_ref()?.entry(key, Selector::built_in(pattern)))
+        });
+        let named = |kind: &str, item: &str, table: &LimitTable| {
+            table.entry(
+                &key_of(&format!("{kind}s"), item),
+                Selector::name(&format!("{kind}:{item}")),
+            )
+        };
+        let mut entries: Vec<_> = general.collect();
+        let by_name = [
+            ("disk", &self.disks),
+            ("temperature", &self.temperatures),
+            ("network", &self.networks),
+        ];
+        for (kind, tables) in by_name {
+            entries.extend(tables.iter().map(|(item, table)| named(kind, item, table)));
+        }
+        entries.extend(self.figures.iter().map(|(name, table)| named("figure", &name.0, table)));
+        entries.into_iter()
+    }
+}
+
+/// The entry that `make` gives for the key `written` in `table`, which means the pattern `text`.
+fn surveyed(
+    table: &str,
+    written: &Spanned<String>,
+    text: &str,
+    make: impl FnOnce(&str, Selector) -> Result<Entry, Mistake>,
+) -> Result<Entry, Mistake> {
+    let selector = Selector::new(text).map_err(|error| Mistake::of(written, error))?;
+    Ok(Entry { is_surveyed: true, ..make(&key_of(table, written.get_ref()), selector)? })
+}
+
+/// The key of `name` in `table`, as TOML needs it written.
+fn key_of(table: &str, name: &str) -> String {
+    let is_bare = |c: char| c.is_ascii_alphanumeric() || "_-".contains(c);
+    if !name.is_empty() && name.chars().all(is_bare) {
+        format!("{table}.{name}")
+    } else {
+        format!("{table}.{name:?}")
     }
 }
 
@@ -135,53 +192,19 @@ impl RulesFile {
             .chain(self.host.values())
     }
 
-    /// Has the quiet hours that name no zone follow `time_zone`.
-    pub(super) fn give_zone_to_quiet_hours(&mut self) {
-        let Some(zone) = &self.time_zone else { return };
+    /// Makes the entries of all tables, and has the quiet hours that name no zone follow `time_zone`.
+    ///
+    /// # Errors
+    /// The first limit or pattern that is wrong.
+    pub(super) fn complete(&mut self) -> Result<(), Mistake> {
+        let mut mistakes = Vec::new();
         let groups = self.group.iter_mut().map(|group| &mut group.get_mut().rules);
-        let tables = groups.chain(self.host.values_mut()).chain([&mut self.default]);
-        tables
-            .flat_map(|table| table.quiet.iter_mut().flatten())
-            .for_each(|quiet| quiet.follow(zone));
-    }
-
-    /// The first pair of thresholds that does not fit.
-    pub(super) fn mistake(&self) -> Option<Mistake> {
-        self.tables().flat_map(Table::mistakes).min_by_key(|mistake| mistake.at)
-    }
-}
-
-/// How far below `raise` the alert is cleared when there is no `clear`, in percent; at most half of it.
-const CLEAR_BELOW: f64 = 5.0;
-
-fn clear_of(raise: Threshold, clear: Option<Threshold>) -> Result<Threshold, String> {
-    match (raise, clear) {
-        (Threshold::Level(Level::Low), _) => {
-            Err("raise is \"MEDIUM\", \"HIGH\" or a percentage: everything is LOW".to_owned())
+        for table in groups.chain(self.host.values_mut()).chain([&mut self.default]) {
+            table.make_entries(&mut mistakes);
+            if let Some(zone) = &self.time_zone {
+                table.quiet.iter_mut().flatten().for_each(|quiet| quiet.follow(zone));
+            }
         }
-        (Threshold::Level(Level::Medium), None) => Ok(Threshold::Level(Level::Low)),
-        (Threshold::Level(Level::High), None) => Ok(Threshold::Level(Level::Medium)),
-        // An alert clears below this, and no usage is below 0.
-        (Threshold::Percentage(0.0), _) => {
-            Err("every usage is at least 0, so the alert would never clear: raise it higher"
-                .to_owned())
-        }
-        (Threshold::Percentage(_), Some(Threshold::Percentage(0.0))) => {
-            Err("no usage is below 0, so the alert would never clear: write clear = 1".to_owned())
-        }
-        (Threshold::Percentage(raise), None) => {
-            Ok(Threshold::Percentage((raise - CLEAR_BELOW).max(raise / 2.0)))
-        }
-        (Threshold::Percentage(from), Some(clear @ Threshold::Percentage(to))) if to <= from => {
-            Ok(clear)
-        }
-        (Threshold::Level(from), Some(clear @ Threshold::Level(to))) if to < from => Ok(clear),
-        (Threshold::Percentage(_), Some(Threshold::Percentage(_))) => {
-            Err(format!("clear is at most raise, {raise}"))
-        }
-        (Threshold::Level(_), Some(Threshold::Level(_))) => {
-            Err(format!("clear is a level below raise, {raise}"))
-        }
-        _ => Err("raise and clear are both percentages or both levels".to_owned()),
+        mistakes.into_iter().min_by_key(|mistake| mistake.at).map_or(Ok(()), Err)
     }
 }

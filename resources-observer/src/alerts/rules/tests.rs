@@ -1,6 +1,7 @@
 use resources_core::contract::Level;
+use resources_core::metric::MetricName;
 
-use super::values::Threshold;
+use super::limit::{Bound, Limit};
 use super::*;
 
 const EXAMPLE: &str = include_str!("../../../rules.example.toml");
@@ -14,14 +15,25 @@ fn rules_of(text: &str, name: &str, labels: &[&str]) -> HostRules {
     Rules::parse("r.toml", text).unwrap().for_host(&host(name), &labels)
 }
 
+/// The rule of a metric in its family's unit, or else in bytes.
+fn rule(rules: &HostRules, metric: &str) -> LimitRule {
+    let name = MetricName::of_resource(metric);
+    let unit = name.family().map_or("B", |family| family.unit);
+    rules.metrics.rules.resolve(name, Some(unit)).expect(metric)
+}
+
+fn upper(raise: f64, clear: f64) -> Option<Limit> {
+    Some(Limit::Values { upper: Some(Bound { raise, clear }), lower: None })
+}
+
 #[test]
 fn without_a_file_every_host_has_good_rules() {
     let rules = Rules::default().for_host(&host("web"), &Labels::default());
-    assert!(rules.cpu.enabled && rules.silent.enabled && rules.clock.enabled);
+    assert!(rule(&rules, "cpu").is_on() && rules.silent.enabled && rules.clock.enabled);
     assert_eq!(rules.silent.after_ms(1_000), 15_000);
     assert_eq!(rules.silent.after_ms(60_000), 600_000);
-    assert!(rules.level("disk:/").unwrap().enabled);
-    assert!(rules.level("gpu").is_none());
+    assert!(rules.metrics.of_usage("disk:/").is_some());
+    assert!(rules.metrics.of_usage("gpu").is_none());
 }
 
 #[test]
@@ -29,7 +41,7 @@ fn the_rules_for_docker_compose_are_valid() {
     let deployed = include_str!("../../../../deploy/rules.toml");
     let rules = Rules::parse("deploy/rules.toml", deployed).unwrap();
     let web = host("web");
-    let repeat_ms = rules.for_host(&web, &Labels::default()).cpu.repeat_ms;
+    let repeat_ms = rule(&rules.for_host(&web, &Labels::default()), "cpu").repeat_ms;
     assert_eq!(repeat_ms, Some(4 * 60 * 60 * 1000));
 }
 
@@ -60,16 +72,92 @@ fn a_later_table_replaces_keys_of_an_earlier_one() {
         cpu = { enabled = false }
         expected_offline = true
     "#;
-    let raise = |name, labels: &[&str]| rules_of(text, name, labels).cpu.raise;
-    assert_eq!(raise("web", &[]), Threshold::Percentage(50.0));
-    assert_eq!(raise("web", &["role=db"]), Threshold::Percentage(50.0));
-    assert_eq!(raise("cache", &[]), Threshold::Percentage(60.0));
-    assert_eq!(raise("db-2", &["role=db", "zone=eu"]), Threshold::Level(Level::High));
+    let limit = |name, labels: &[&str]| rule(&rules_of(text, name, labels), "cpu").limit;
+    assert_eq!(limit("web", &[]), upper(50.0, 45.0));
+    assert_eq!(limit("web", &["role=db"]), upper(50.0, 45.0));
+    assert_eq!(limit("cache", &[]), upper(60.0, 55.0));
+    let levels = Limit::Levels { raise: Level::High, clear: Level::Low };
+    assert_eq!(limit("db-2", &["role=db", "zone=eu"]), Some(levels));
     let own = rules_of(text, "db-1.eu", &[]);
-    assert!(!own.cpu.enabled && own.expected_offline);
-    assert_eq!((own.cpu.hold_ms, own.cpu.raise), (1_000, Threshold::Percentage(60.0)));
-    assert_eq!(own.level("disk:/data").unwrap().clear, Threshold::Percentage(92.0));
-    assert_eq!(own.level("disk:/").unwrap(), &own.disk);
+    let cpu = rule(&own, "cpu");
+    assert!(!cpu.enabled && own.expected_offline);
+    assert_eq!((cpu.hold_ms, cpu.limit), (1_000, upper(60.0, 55.0)));
+    assert_eq!(rule(&own, "disk:/data").limit, upper(97.0, 92.0));
+    assert_eq!(rule(&own, "disk:/").limit, upper(90.0, 88.0));
+}
+
+#[test]
+fn a_later_table_wins_and_within_a_table_the_more_exact_pattern() {
+    let text = r#"
+        [default.metrics]
+        "container:db:memory".raise = "4kB"
+        "container:d*:memory".raise = "3kB"
+        "container:*:memory".raise = "2kB"
+        "*:*:memory" = { raise = "1kB", hold = "7s" }
+        [[group]]
+        hosts = "big"
+        rules.metrics."container:*:*".raise = "9kB"
+        [host.big]
+        repeat = "1h"
+    "#;
+    for (host, metric, raise) in [
+        ("web", "container:db:memory", 4e3),
+        ("web", "container:dns:memory", 3e3),
+        ("web", "container:mail:memory", 2e3),
+        ("web", "process:sh:memory", 1e3),
+        ("big", "container:db:memory", 9e3),
+    ] {
+        let rule = rule(&rules_of(text, host, &[]), metric);
+        assert_eq!((rule.limit, rule.hold_ms), (upper(raise, raise * 0.95), 7_000), "{metric}");
+        assert_eq!(rule.repeat_ms.is_some(), host == "big");
+    }
+}
+
+#[test]
+fn a_short_key_is_another_name_of_its_pattern() {
+    for (key, pattern, metric, raise) in [
+        ("cpu", "cpu", "cpu", "50"),
+        ("swap", "swap", "swap", "'HIGH'"),
+        ("disk", "disk:*", "disk:/", "50"),
+        ("disks.'C:\\'", "disk:C:\\", "disk:C:\\", "50"),
+        ("load", "load", "load", "3"),
+        ("iowait", "cpu_iowait", "iowait", "'20%'"),
+        ("iowait", "iowait", "cpu_iowait", "20"),
+        ("inodes", "inodes:*", "inodes:/", "50"),
+        ("temperature", "temperature", "temperature", "'70°C'"),
+        ("temperatures.a", "temperature:a", "temperature:a", "70"),
+        ("network", "network:*", "network:eth0", "'8Mbit/s'"),
+        ("networks.'eth0:1'", "network:eth0:1", "network:eth0:1", "'1MB/s'"),
+        ("figures.queue", "figure:queue", "figure:queue", "5"),
+    ] {
+        let of = |key: &str| {
+            rule(&rules_of(&format!("default.{key}.raise = {raise}"), "web", &[]), metric)
+        };
+        assert!(of(key).is_on(), "{key}");
+        assert_eq!(of(key), of(&format!("metrics.'{pattern}'")), "{key}");
+    }
+}
+
+#[test]
+fn a_sensor_inherits_from_the_hottest_and_a_lower_limit_replaces_an_upper_one() {
+    let text = "default.temperatures.a.hold = '1s'\ndefault.figures.a.raise = 5\n\
+                [host.web]\ntemperature.raise = 60\nfigures.a = { raise_below = 1, clear = 2 }";
+    let rules = rules_of(text, "web", &[]);
+    let sensor = rule(&rules, "temperature:a");
+    assert_eq!((sensor.limit, sensor.hold_ms), (upper(60.0, 57.0), 1_000));
+    let lower = Some(Bound { raise: 1.0, clear: 2.0 });
+    assert_eq!(rule(&rules, "figure:a").limit, Some(Limit::Values { upper: None, lower }));
+}
+
+#[test]
+fn each_default_rule_is_named_by_its_key() {
+    for line in Rules::defaults() {
+        let table = if &*line.name == "pipeline" { "" } else { "default." };
+        Rules::parse("r.toml", &format!("[{table}{}]", line.name)).unwrap();
+    }
+    assert!(
+        Rules::defaults().iter().any(|line| line.text.starts_with("raised from 90 % for 5 min"))
+    );
 }
 
 #[test]
@@ -111,13 +199,23 @@ fn an_error_names_file_line_and_remedy() {
         ("[default]\nquiet = [{ from = \"22\", to = \"06:00\" }]", 2, "22:00"),
         ("[default]\nquiet = [{ from = \"22:00\", to = \"06:00\", zone = \"Mars\" }]", 2, "Berlin"),
         ("[default]\nquiet = [{ from = \"22:00\", to = \"06:00\", days = [\"x\"] }]", 2, "mon"),
-        ("[default.load]\nraise = \"2\"", 2, "without quotes"),
+        ("[default.load]\nraise = \"2GB\"", 2, "its unit is per core"),
+        ("[default.metrics.'disk:/var']\nraise_below = '9GiB'", 2, "\"disk_free:/var\""),
+        ("[default.metrics.'disk_free:*']\nraise_below = '9%'", 2, "a size such as"),
+        ("[default.metrics.'a:b:c']\nraise = 'HIGH'", 2, "with its unit"),
+        ("[default.metrics.'a:b:c']\nraise = '2GiB'\nclear = 1", 3, "units that fit"),
+        ("[default.metrics.'a:b:c']\nraise = '2GiB'\nclear = '1s'", 3, "units that fit"),
+        ("[default.metrics.'a:b:c']\nraise = 2\nclear_above = 1", 3, "goes with raise_below"),
+        ("\n[default.metrics.'a:[b:c']\nraise = 2", 2, "[b:c"),
+        ("[default.states.container]\nraise = 5", 2, "\"warning\""),
+        ("[default.lists.backup]\nraise = 5", 2, "`hold`"),
+        ("[default.unusual]\nmetrics = ['container:*:cpu']", 2, "without a pattern"),
         ("[default.load]\nraise = 2\nclear = 3", 3, "clear is at most raise"),
-        ("[default.iowait]\nraise = 150", 2, "up to 100"),
+        ("[default.iowait]\nraise = 150", 2, "0 to 100"),
         ("[default.network]\nraise = 100", 2, "\"800Mbit/s\""),
         ("[default.network]\nraise = \"100Mb/s\"", 2, "\"800Mbit/s\""),
         ("[default.figures.\"a b\"]\nraise = 1", 1, "letters, digits"),
-        ("[default.figures.a]\nraise = 1\nraise_below = 0", 3, "not both"),
+        ("[default.figures.a]\nraise = 1\nraise_below = 2", 2, "above the lower"),
         ("[default.figures.a]\nraise_below = 5\nclear = 4", 3, "at least raise_below"),
         ("[default.figures.a]\nraise = nan", 2, "write a number"),
         ("[default.unusual]\nfigures = [\"disk\"]", 2, "figure:NAME"),
@@ -144,7 +242,7 @@ fn a_chosen_limit_of_swap_counts_alone_unless_memory_above_is_set() {
         ("default.swap.raise = 20\nhost.web.swap.memory_above = 80", 80),
         ("default.swap.memory_above = 60\nhost.web.swap.raise = 20", 60),
     ] {
-        assert_eq!(rules_of(text, "web", &[]).swap.memory_above, memory_above, "{text}");
+        assert_eq!(rule(&rules_of(text, "web", &[]), "swap").memory_above, memory_above, "{text}");
         let rules = Rules::parse("r.toml", text).unwrap();
         let words = rules.explain_host(&host("web"), &Labels::default());
         assert_eq!(words.contains("however much memory is free"), memory_above == 0, "{words}");
@@ -155,7 +253,7 @@ fn a_chosen_limit_of_swap_counts_alone_unless_memory_above_is_set() {
 fn an_alert_always_clears_at_a_usage_that_exists() {
     for (raise, clear) in [(90.0, 85.0), (8.0, 4.0), (3.0, 1.5)] {
         let text = format!("default.cpu.raise = {raise}");
-        assert_eq!(rules_of(&text, "web", &[]).cpu.clear, Threshold::Percentage(clear));
+        assert_eq!(rule(&rules_of(&text, "web", &[]), "cpu").limit, upper(raise, clear));
     }
 }
 
@@ -210,6 +308,15 @@ fn a_rule_that_can_never_be_met_is_one_warning() {
         ("default.inodes.hold = '1m'", "inodes has no limit"),
         ("default.networks.'eth*'.raise = '1MB/s'\nhost.a.cpu.raise = 9", "not a pattern"),
         ("[[group]]\nhosts = 'a'\nrules.temperatures.'nvme*'.raise = 70", "[[group]] 1: temp"),
+        ("default.metrics.'container:*'.raise = 1", "can never match; a metric of a list is"),
+        ("default.metrics.cpu_stael.raise = 1", "metrics.cpu_stael can never match"),
+        ("default.metrics.disk.raise = 1", "write disk:<mount_point>"),
+        ("default.metrics.'disk:*:free'.raise = 1", "can never match"),
+        ("default.metrics.'disk_free:var'.raise = 1", "as `df` shows it"),
+        ("default.metrics.'device:*:latency'.raise = 1", "device:<device>:reads"),
+        ("default.metrics.'container:*:cpu'.hold = '1s'", "has no limit"),
+        ("default.states.'disk:*'.hold = '1s'", "no list has this kind"),
+        ("default.lists.'backup:*' = {}", "no list has this kind"),
         ("default.temperature.raise = 90000", "never reaches"),
         ("default.figures.a.raise = 1e14", "never reaches"),
         ("default.unusual.figures = ['load']", "enabled = true"),
@@ -226,7 +333,11 @@ fn a_rule_that_can_never_be_met_is_one_warning() {
         assert!(rules.explain().contains(&warnings[0]));
         assert!(rules.explain_host(&host("a"), &Labels::default()).contains(&warnings[0]));
     }
-    for text in [EXAMPLE, "default.figures.a.hold = '1m'\nhost.b.figures.a.raise = 1"] {
+    for text in [
+        EXAMPLE,
+        "[default.metrics]\n'a:*:c'.raise = 1\n'a:b:*'.hold = '1s'",
+        "default.figures.a.hold = '1m'\nhost.b.figures.a.raise = 1",
+    ] {
         assert_eq!(Rules::parse("r.toml", text).unwrap().warnings(), [""; 0]);
     }
 }
@@ -261,7 +372,7 @@ fn the_line_of_a_figure_has_the_limit_that_raises_its_alert() {
         memory = { raise = "HIGH", clear = "MEDIUM" }
         disks."/boot".enabled = false
         figures.free.raise_below = 3"#;
-    let lines = rules_of(text, "web", &[]).lines();
+    let lines = rules_of(text, "web", &[]).lines(&Findings::default());
     for (name, expected) in [
         ("cpu", r#"{"resource":"cpu","from":90.0}"#),
         ("memory", r#"{"resource":"memory","from_level":"HIGH"}"#),

@@ -1,20 +1,18 @@
 //! The values of a rules file, each checked as it is read.
 
-use std::fmt;
 use std::sync::Arc;
 
-use resources_core::contract::{Figure, Kind, Level, Topic};
+use resources_core::contract::{Figure, Kind, Topic};
 use resources_core::glob::Glob;
-use resources_core::text::{Word, parse_percentage};
+use resources_core::metric::MetricName;
+use resources_core::text::Word;
 use serde::Deserialize;
 
 use crate::bounded::{DurationText, DurationWithin};
-
-/// Longest duration of a rule: a year, in milliseconds.
-const LONGEST_MS: u64 = 366 * 24 * 60 * 60 * 1000;
+use crate::defaults::LONGEST_TIME_MS;
 
 /// A duration of a rule, in milliseconds.
-pub(super) type Time = DurationWithin<0, LONGEST_MS>;
+pub(super) type Time = DurationWithin<0, LONGEST_TIME_MS>;
 
 /// How often a raised alert is repeated: a duration of at least a minute, or `"off"`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -29,46 +27,9 @@ impl TryFrom<DurationText> for Repeat {
         if Word::of(&text) == Some(Word::Off) {
             return Ok(Self(None));
         }
-        DurationWithin::<60_000, LONGEST_MS>::try_from(DurationText::Text(text.clone()))
+        DurationWithin::<60_000, LONGEST_TIME_MS>::try_from(DurationText::Text(text.clone()))
             .map(|repeat| Self(Some(repeat.0)))
             .map_err(|_| format!("repeat is \"off\" or at least \"1m\", not {text:?}"))
-    }
-}
-
-/// A limit of usage: a percentage, or a level of the analysis.
-#[derive(Debug, Clone, Copy, PartialEq, Deserialize)]
-#[serde(try_from = "toml::Value")]
-pub(crate) enum Threshold {
-    /// 0–100.
-    Percentage(f64),
-    /// By the thresholds of the analyzer.
-    Level(Level),
-}
-
-impl TryFrom<toml::Value> for Threshold {
-    type Error = &'static str;
-
-    fn try_from(value: toml::Value) -> Result<Self, Self::Error> {
-        let text = match value {
-            toml::Value::String(text) => text,
-            toml::Value::Integer(number) => number.to_string(),
-            toml::Value::Float(number) => number.to_string(),
-            _ => String::new(),
-        };
-        let mut levels = [Level::Low, Level::Medium, Level::High].into_iter();
-        let level = levels.find(|level| text.eq_ignore_ascii_case(&level.to_string()));
-        let threshold =
-            level.map(Self::Level).or(parse_percentage(&text).ok().map(Self::Percentage));
-        threshold.ok_or("write a percentage from 0 to 100, or \"LOW\", \"MEDIUM\" or \"HIGH\"")
-    }
-}
-
-impl fmt::Display for Threshold {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Percentage(percentage) => write!(f, "{percentage} %"),
-            Self::Level(level) => write!(f, "{level}"),
-        }
     }
 }
 
@@ -79,25 +40,30 @@ pub(super) struct Given<T>(pub(super) T);
 
 pub(crate) type Names = Arc<[Box<str>]>;
 
-/// The figures that are compared with earlier weeks.
+/// The metrics that are compared with earlier weeks, named as in their alerts.
 #[derive(Debug, Deserialize)]
 #[serde(try_from = "Vec<Box<str>>")]
-pub(super) struct UnusualFigures(pub(super) Names);
+pub(super) struct UnusualMetrics(pub(super) Names);
 
-impl TryFrom<Vec<Box<str>>> for UnusualFigures {
+impl TryFrom<Vec<Box<str>>> for UnusualMetrics {
     type Error = String;
 
     fn try_from(mut names: Vec<Box<str>>) -> Result<Self, String> {
-        let is_known = |name: &str| match name.split_once(':') {
-            None => ["cpu", "memory", "swap", "load", "iowait"].contains(&name),
-            Some(("figure", name)) => Figure::is_name(name),
-            Some((kind, interface)) => kind == "network" && !interface.is_empty(),
-        };
-        if let Some(name) = names.iter().find(|name| !is_known(name)) {
-            return Err(format!(
-                "{name:?} is no figure; write cpu, memory, swap, load, iowait, network:INTERFACE or \
-                 figure:NAME"
-            ));
+        for text in &mut names {
+            let name = MetricName::of_resource(text);
+            let is_item = |item: &str| match name.kind {
+                "figure" => Figure::is_name(item),
+                // Files with such a name were always accepted.
+                "network" => true,
+                _ => !item.contains('*'),
+            };
+            if !name.can_exist() || !name.item.is_none_or(is_item) {
+                return Err(format!(
+                    "{text:?} is no metric; write a name without a pattern, such as cpu, disk:/var, \
+                     figure:NAME or container:db:memory"
+                ));
+            }
+            *text = name.resource().into();
         }
         names.sort_unstable();
         names.dedup();
@@ -154,6 +120,23 @@ impl TryFrom<String> for EventName {
             Some(kind) => {
                 Err(format!("what ends in {kind} is for Resources itself; name your event"))
             }
+        }
+    }
+}
+
+/// The name of a figure of a script.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+#[serde(try_from = "String")]
+pub(super) struct FigureName(pub(super) Box<str>);
+
+impl TryFrom<String> for FigureName {
+    type Error = String;
+
+    fn try_from(name: String) -> Result<Self, String> {
+        if Figure::is_name(&name) {
+            Ok(Self(name.into()))
+        } else {
+            Err(format!("no figure is called {name:?}; write {}", Figure::NAMES))
         }
     }
 }

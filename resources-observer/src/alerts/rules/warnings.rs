@@ -6,8 +6,11 @@ use resources_core::contract::HostName;
 
 use super::Rules;
 use super::effective::HostRules;
+use super::entry::Entry;
 use super::file::Table;
-use super::limits::{Limit, LimitRule};
+use super::limit::Limit;
+use super::limits::LimitRules;
+use super::selector::Selector;
 
 /// The values that a measure may have for a temperature, and for a figure of a script.
 const CELSIUS: (f64, f64) = (-273.15, 10_000.0);
@@ -45,40 +48,36 @@ impl Rules {
         let events = self.event_names().into_iter().map(|name| {
             format!("the event {name} cannot arrive without a broker, and will be reported as missing; {REMEDY}")
         });
+        let entries = self.file.tables().flat_map(|table| table.entries.metrics.entries());
         let figures: BTreeSet<_> =
-            self.file.tables().flat_map(|table| table.figures.keys()).collect();
-        let figures = figures.into_iter().map(|name| {
-            format!("no script can send the figure {} without a broker; {REMEDY}", name.0)
-        });
+            entries.filter_map(|it| it.text().strip_prefix("figure:")).collect();
+        let figures = figures
+            .into_iter()
+            .map(|name| format!("no script can send the figure {name} without a broker; {REMEDY}"));
         events.chain(figures).collect()
     }
 
-    /// The rules of `table` that lack a key which no other table has either.
+    /// The rules of `table` that can match nothing, or that lack a key which no other table has either.
     fn without_effect(&self, table: &Table) -> Vec<String> {
         let any = |has: &dyn Fn(&Table) -> bool| self.file.tables().any(has);
-        let any_network = any(&|other| other.network.has_limit());
-        let mut lacking = Vec::new();
-        if table.inodes.needs_limit() && !any(&|other| other.inodes.has_limit()) {
-            lacking.push("inodes".to_owned());
-        }
-        let any_interface = any(&|other| other.networks.values().any(|own| own.has_limit()));
-        if table.network.needs_limit() && !any_network && !any_interface {
-            lacking.push("network".to_owned());
-        }
-        for (name, _) in table.networks.iter().filter(|(_, own)| own.needs_limit() && !any_network)
+        let built_in = LimitRules::of_metrics();
+        let all = self.file.tables().map(|table| &table.entries.metrics).chain([&built_in]);
+        let limited = all.flat_map(LimitRules::entries).filter(|entry| entry.limit.is_some());
+        let limited: Vec<&Selector> = limited.filter_map(|entry| entry.selector.as_ref()).collect();
+        let of_metrics = table.entries.metrics.entries().filter(|entry| !entry.is_inherited);
+        let mut found: Vec<String> =
+            of_metrics.filter_map(|entry| warning_of(entry, &limited)).collect();
+        let of_lists =
+            table.entries.lists.entries().map(|entry| (entry, !entry.text().contains(':')));
+        for (entry, is_whole) in table.entries.states.entries().map(|it| (it, true)).chain(of_lists)
         {
-            if !any(&|other| other.networks.get(name).is_some_and(|own| own.has_limit())) {
-                lacking.push(format!("networks.{name}"));
+            if !is_whole || !entry.selector.as_ref().is_some_and(Selector::has_kind_of_list) {
+                found.push(format!(
+                    "{} can never match, as no list has this kind; write one such as container",
+                    entry.key
+                ));
             }
         }
-        for (name, _) in table.figures.iter().filter(|(_, own)| !own.is_turned_off()) {
-            if !any(&|other| other.figures.get(name).is_some_and(|own| own.has_limit())) {
-                lacking.push(format!("figures.{}", name.0));
-            }
-        }
-        let no_limit =
-            |rule| format!("{rule} has no limit and raises no alert; add raise or raise_below");
-        let mut found: Vec<String> = lacking.into_iter().map(no_limit).collect();
         if table.unusual.has_keys()
             && table.unusual.enabled.is_none()
             && !any(&|other| other.unusual.enabled == Some(true))
@@ -92,29 +91,6 @@ impl Rules {
 /// What can never happen by `rules`. They are those of `host` alone, if that is given.
 fn never_met(rules: &HostRules, host: Option<&HostName>) -> Vec<String> {
     let mut found = Vec::new();
-    let limits = &rules.limits;
-    for (table, named) in [("networks", &limits.networks), ("temperatures", &limits.temperatures)] {
-        for name in named.keys().filter(|name| name.is_empty() || name.contains(['*', '?'])) {
-            found.push(format!(
-                "{table}.{name:?} matches nothing; write the exact name, not a pattern"
-            ));
-        }
-    }
-    let sensors = limits
-        .temperatures
-        .iter()
-        .map(|(name, rule)| (format!("temperatures.{name:?}"), rule, CELSIUS));
-    let figures =
-        limits.figures.iter().map(|(name, rule)| (format!("figures.{name}"), rule, FIGURE));
-    for (name, rule, (least, most)) in [("temperature".to_owned(), &limits.temperature, CELSIUS)]
-        .into_iter()
-        .chain(sensors)
-        .chain(figures)
-    {
-        if is_out_of_reach(rule, least, most) {
-            found.push(format!("{name} never reaches its limit; write one from {least} to {most}"));
-        }
-    }
     for name in rules.events.keys() {
         let Some(host) = host else { break };
         if let Some(rest) = name.strip_prefix(&format!("{host}.")) {
@@ -123,8 +99,7 @@ fn never_met(rules: &HostRules, host: Option<&HostName>) -> Vec<String> {
             ));
         }
     }
-    if rules.services.enabled && rules.services.ignored.texts.iter().any(|text| text.trim() == "*")
-    {
+    if rules.ignored_services.texts.iter().any(|text| text.trim() == "*") {
         found.push("services ignores every unit; name the units, or write enabled = false".into());
     }
     if rules.restarted.enabled && rules.restarted.clear_after_ms == 0 {
@@ -136,10 +111,30 @@ fn never_met(rules: &HostRules, host: Option<&HostName>) -> Vec<String> {
     found
 }
 
-fn is_out_of_reach(rule: &LimitRule, least: f64, most: f64) -> bool {
-    match rule.limit.filter(|_| rule.enabled) {
-        Some(Limit::Above { raise, .. }) => raise > most,
-        Some(Limit::Below { raise, .. }) => raise <= least,
-        None => false,
+/// Why an entry for metrics raises no alert. `limited` are the selectors of all entries with a limit.
+fn warning_of(entry: &Entry, limited: &[&Selector]) -> Option<String> {
+    let (key, selector) = (&entry.key, entry.selector.as_ref()?);
+    if selector.is_name() && selector.text.contains(['*', '?']) {
+        return Some(format!(
+            "{key} matches nothing; write the exact name, not a pattern, or metrics.{:?}",
+            selector.text
+        ));
     }
+    if let Some(remedy) = selector.why_no_metric_matches() {
+        return Some(format!("{key} can never match; {remedy}"));
+    }
+    if entry.enabled == Some(false) {
+        return None;
+    }
+    if !limited.iter().any(|other| other.overlaps(selector)) {
+        return Some(format!("{key} has no limit and raises no alert; add raise or raise_below"));
+    }
+    let (least, most) = match &*entry.families {
+        [family] if family.kind == "temperature" => CELSIUS,
+        [family] if family.kind == "figure" && entry.unit.is_none() => FIGURE,
+        _ => return None,
+    };
+    let Some(Limit::Values { upper, lower }) = entry.limit else { return None };
+    (upper.is_some_and(|it| it.raise > most) || lower.is_some_and(|it| it.raise <= least))
+        .then(|| format!("{key} never reaches its limit; write one from {least} to {most}"))
 }

@@ -1,6 +1,9 @@
 //! Notifications in words, for people.
 
-use resources_core::contract::{Alert, AlertDetails, AlertKind, AlertMessage, EndReason, Process};
+use resources_core::contract::{
+    Alert, AlertDetails, AlertKind, AlertMessage, EndReason, Level, Process,
+};
+use resources_core::metric::MetricName;
 use resources_core::text::{number, plain_line};
 
 use super::{Counts, Notification};
@@ -149,7 +152,11 @@ fn why_ended(reason: EndReason, name: &str) -> String {
 
 /// What a `failed` alert is about.
 enum Failed<'a> {
-    Service,
+    /// An item of a list, such as a unit of systemd.
+    Item,
+    /// An item that works, and needs attention.
+    Warning,
+    List,
     SharedName,
     Reaction(&'a str),
     HubDisk,
@@ -164,7 +171,9 @@ impl<'a> Failed<'a> {
             None if resource == AlertMessage::SHARED_NAME => Self::SharedName,
             None if resource == AlertMessage::HUB_DISK => Self::HubDisk,
             None if resource == AlertMessage::HUB_DATABASE => Self::HubDatabase,
-            None => Self::Service,
+            None if resource.starts_with(AlertMessage::UNKNOWN_LIST) => Self::List,
+            None if alert.level == Some(Level::Medium) => Self::Warning,
+            None => Self::Item,
         }
     }
 }
@@ -181,7 +190,9 @@ fn problem(alert: &Alert, name: &str) -> String {
         AlertKind::Unusual => format!("{name} is unusual"),
         AlertKind::Missing => format!("no {name}"),
         AlertKind::Failed => match Failed::of(alert) {
-            Failed::Service => format!("{name} failed"),
+            Failed::Item => format!("{name} failed"),
+            Failed::Warning => format!("{name} needs attention"),
+            Failed::List => format!("the {name} is unknown"),
             Failed::SharedName => "two machines use this name".to_owned(),
             Failed::Reaction(reaction) => format!("notifications to {reaction} keep failing"),
             Failed::HubDisk => "the hub's disk is nearly full".to_owned(),
@@ -205,7 +216,7 @@ fn raised(alert: &AlertMessage, details: &AlertDetails, since: &str) -> String {
         }
         (AlertKind::Filling, _) => format!("{host}: {name}{at} is filling since {since}"),
         (AlertKind::Unusual, _) => format!("{host}: {name}{at} is unusual since {since}"),
-        (AlertKind::Failed, Failed::Service) | (AlertKind::Stopped, _) => {
+        (AlertKind::Failed, Failed::Item) | (AlertKind::Stopped, _) => {
             format!("{host}: {problem} at {since}")
         }
         // The note says what failed; samples may well arrive at the broker.
@@ -230,7 +241,9 @@ fn recovered(alert: &AlertMessage, details: &AlertDetails) -> String {
         AlertKind::Filling => format!("{host}: {name}{at} is no longer filling fast"),
         AlertKind::Missing => format!("{host}: {name} is no longer missing"),
         AlertKind::Failed => match Failed::of(alert) {
-            Failed::Service => format!("{host}: {name} is no longer failed"),
+            Failed::Item => format!("{host}: {name} is no longer failed"),
+            Failed::Warning => format!("{host}: {name} no longer needs attention"),
+            Failed::List => format!("{host}: the {name} is known again"),
             Failed::SharedName => format!("{host}: only one machine uses this name"),
             Failed::Reaction(reaction) => format!("notifications to {reaction} arrive again"),
             Failed::HubDisk => "the hub's disk has room again".to_owned(),
@@ -244,14 +257,22 @@ fn recovered(alert: &AlertMessage, details: &AlertDetails) -> String {
     }
 }
 
-/// `CPU`, `disk /var`, `nginx.service`.
+/// `CPU`, `disk /var`, `nginx.service`, `memory of container db`.
 fn name_of(alert: &Alert, details: &AlertDetails) -> String {
     let resource = alert.resource.as_deref().unwrap_or("the host");
+    let name = MetricName::of_resource(resource);
+    // The name of an item may have colons.
+    if let Some((item, column)) =
+        name.item.zip(name.column).filter(|_| alert.kind != AlertKind::Failed)
+    {
+        return format!("{column} of {} {item}", name.kind);
+    }
     match (resource.split_once(':').unwrap_or((resource, "")), details.sensor.as_deref()) {
         (("cpu", ""), _) => "CPU".to_owned(),
         (("iowait", ""), _) => "I/O wait".to_owned(),
         (("temperature", ""), Some(label)) => format!("temperature of {label}"),
         ((name, ""), _) | (("figure" | "service" | "event", name), _) => name.to_owned(),
+        (("disk_free", mount_point), _) => format!("free space of {mount_point}"),
         (("network", interface), _) => format!("traffic of {interface}"),
         ((kind @ ("inodes" | "temperature"), part), _) => format!("{kind} of {part}"),
         ((kind, part), _) => format!("{kind} {part}"),

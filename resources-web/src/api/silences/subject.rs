@@ -1,6 +1,7 @@
 //! Whether any alert can have the host, resource and kind of a silence. Pure.
 
 use resources_core::contract::{Alert, AlertKind, AlertResource, ResourceScope};
+use resources_core::metric::MetricName;
 use resources_core::service::settings_file::is_mount_point;
 
 /// The kinds of alerts about a host as a whole.
@@ -50,19 +51,31 @@ pub(super) fn check(
 
 /// The kinds of the alerts of `resource`, or else a list of the resources that there are.
 fn kinds_of(resource: &str, is_pipeline: bool) -> Result<&'static [AlertKind], String> {
-    let is_it = |form: &&AlertResource| {
-        resource.strip_prefix(form.prefix).is_some_and(|name| match form.prefix {
-            _ if !form.has_name() => name.is_empty(),
-            "disk:" | "inodes:" => is_mount_point(name),
-            // systemd names a unit with its type.
-            "service:" => is_name(name) && name.contains('.'),
-            _ => is_name(name),
-        })
-    };
     let forms = AlertResource::ALL.iter();
     let forms = forms.filter(|form| (form.scope == ResourceScope::Pipeline) == is_pipeline);
-    let kinds = forms.clone().find(is_it).map(|form| form.kinds);
-    kinds.ok_or_else(|| forms.map(AlertResource::example).collect::<Vec<_>>().join(", "))
+    let is_it = |form: &&AlertResource| {
+        resource.strip_prefix(form.prefix).is_some_and(|name| name.is_empty() != form.has_name())
+    };
+    let others = if is_pipeline { &[] } else { AlertResource::kinds_of_metric_or_item(resource) };
+    // A metric of a service begins as the service does.
+    let named = forms.clone().find(is_it).map(|form| form.kinds);
+    let kinds = named.filter(|kinds| kinds.len() >= others.len()).unwrap_or(others);
+    if !kinds.is_empty() && is_well_written(resource) {
+        return Ok(kinds);
+    }
+    let others = (!is_pipeline).then(|| AlertResource::OTHERS.to_owned());
+    Err(forms.map(AlertResource::example).chain(others).collect::<Vec<_>>().join(", "))
+}
+
+fn is_well_written(resource: &str) -> bool {
+    let name = MetricName::of_resource(resource);
+    let Some(item) = name.item else { return true };
+    match (name.kind, name.family().and_then(|family| family.item)) {
+        (_, Some("mount_point")) => is_mount_point(item),
+        // systemd names a unit with its type.
+        ("service", _) => is_name(item) && resource.contains('.'),
+        _ => is_name(item),
+    }
 }
 
 fn is_name(name: &str) -> bool {
@@ -91,6 +104,12 @@ mod tests {
             ("web", Some("service:getty@tty1.service"), Some(Failed)),
             ("web", Some("event:backup.done"), Some(Missing)),
             ("web", Some("host-name"), Some(Failed)),
+            ("web", Some("cpu_steal"), Some(Level)),
+            ("web", Some("disk_free:/var"), Some(Level)),
+            ("web", Some("container:db"), Some(Failed)),
+            ("web", Some("container:db:memory"), Some(Level)),
+            ("web", Some("service:nginx.service:memory"), Some(Level)),
+            ("web", Some("list:backup"), Some(Failed)),
             (Alert::PIPELINE, None, Some(Pipeline)),
             (Alert::PIPELINE, Some("notification:chat"), Some(Failed)),
         ] {
@@ -112,6 +131,8 @@ mod tests {
     fn a_silence_that_can_never_match_is_refused_with_a_remedy() {
         for resource in
             ["", "mem", "Memory", "cpu ", "disk", "/var", "disk:/var/", "disk:*", "service:nginx"]
+                .into_iter()
+                .chain(["cpu_iowait", "disk_free:var", "device:sda", "container:*", "my app:db"])
         {
             let error = check("web", Some(resource), None).unwrap_err();
             assert!(error.contains("write one of cpu, memory"), "{error}");
@@ -119,6 +140,7 @@ mod tests {
         for (host, resource, kind, remedy) in [
             ("web", Some("cpu"), Some(Silent), "leave the resource out"),
             ("web", Some("cpu"), Some(Filling), "write level or flapping or unusual"),
+            ("web", Some("container:db"), Some(Level), "write failed"),
             ("web", None, Some(Pipeline), "the host resources.pipeline"),
             ("web", Some("notification:chat"), None, "write one of"),
             (Alert::PIPELINE, Some("cpu"), None, "notification:NAME"),

@@ -4,6 +4,7 @@ use resources_core::contract::{Alert, AlertKind, AlertMessage};
 
 use super::{Host, non_zero, resource_index};
 use crate::alerts::engine::alert_slot::RaisedAlert;
+use crate::alerts::rules::name_of_usage;
 
 impl Host {
     /// Takes over `alert`, which an earlier engine raised, as its own.
@@ -16,15 +17,13 @@ impl Host {
                 self.twins.get_or_insert_default().adopt(raised);
             }
             (AlertKind::Level | AlertKind::Flapping, Some(name))
-                if self.rules.level(name).is_some() =>
+                if name_of_usage(name).is_some() =>
             {
                 let at = resource_index(&mut self.resources, name);
                 self.resources[at].too_high.adopt(raised);
             }
             (AlertKind::Level | AlertKind::Flapping | AlertKind::Failed, Some(name)) => {
-                if let Some(condition) = self.limits.adopt(name, raised.message_ms) {
-                    condition.adopt(raised);
-                }
+                self.problems.adopt(name, alert, raised);
             }
             (AlertKind::Filling, Some(name)) => {
                 let at = resource_index(&mut self.resources, name);

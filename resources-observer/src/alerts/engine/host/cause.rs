@@ -21,7 +21,7 @@ impl Host {
         }
         let mut active = self.resources.iter().filter(|resource| resource.too_high.is_active());
         let may_raise = active.any(|resource| !resource.name.starts_with("disk:"))
-            || self.limits.is_active("load")
+            || self.problems.is_active("load")
             || self.is_unusual;
         self.busiest = if may_raise {
             let busiest = by_cpu(&analysis.processes);

@@ -2,11 +2,11 @@
 
 use resources_core::contract::{AlertKind, EndReason};
 
-use super::presence::ASSUMED_INTERVAL_MS;
 use super::{Host, non_zero};
 use crate::alerts::engine::alert_slot::{Context, Subject};
 use crate::alerts::engine::condition::ConditionRule;
 use crate::alerts::engine::fleet::Fleet;
+use crate::defaults::ASSUMED_INTERVAL_MS;
 
 /// The known delay of samples may grow by this part of the time that passes.
 const DELAY_GROWS_BY: u64 = 16;
@@ -84,8 +84,9 @@ impl Host {
         self.clock.judge(is_off, now_ms, &rule, context);
     }
 
-    /// Our clock was set back to `now_ms`: nothing that it timed was later.
-    pub(in super::super) fn clock_set_back(&mut self, now_ms: u64) {
+    /// Our clock was set back by `by_ms`, to `now_ms`: nothing that it timed was later.
+    pub(in super::super) fn clock_set_back(&mut self, by_ms: u64, now_ms: u64) {
+        self.shift_lists_of_scripts(-by_ms.cast_signed());
         self.received_ms = self.received_ms.min(now_ms);
         self.delay_since_ms = self.delay_since_ms.min(now_ms);
         self.due_ms = 0;

@@ -2,8 +2,8 @@
 //! towards no hold, clear time, window or trend.
 
 use super::Host;
-use super::presence::ASSUMED_INTERVAL_MS;
 use crate::alerts::engine::condition::SHORTEST_GAP_MS;
+use crate::defaults::ASSUMED_INTERVAL_MS;
 
 impl Host {
     /// The usual time between its samples: the promised one, or else the recent one.
@@ -38,13 +38,15 @@ impl Host {
             - self.timestamp_ms.cast_signed()
             - pace_ms.min(passed_ms).cast_signed();
         self.resources.iter_mut().for_each(|resource| resource.shift(by_ms));
-        self.limits.shift(by_ms);
+        self.problems.shift(by_ms);
+        self.lists.shift(by_ms);
         self.unusual.shift(by_ms);
     }
 
     /// This program was away for `away_ms`, or our clock was set forward by as much.
     pub(in super::super) fn resume(&mut self, away_ms: u64, now_ms: u64) {
-        self.limits.resume(away_ms, now_ms);
+        self.problems.resume(away_ms, now_ms);
+        self.shift_lists_of_scripts(away_ms.cast_signed());
         // While the host is silent its delay stays: both are by the clock as it was.
         if !self.silent.holds {
             self.delay_ms = None;

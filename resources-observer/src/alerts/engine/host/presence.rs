@@ -6,12 +6,7 @@ use super::Host;
 use crate::alerts::engine::alert_slot::{Context, Subject};
 use crate::alerts::engine::condition::ConditionRule;
 use crate::alerts::engine::fleet::{BACKLOG_READ_MS, Fleet};
-
-/// A host that sends nothing for this long is forgotten, unless it has an alert.
-pub(in super::super) const FORGET_AFTER_MS: u64 = 7 * 24 * 60 * 60 * 1000;
-
-/// The interval assumed of a host that promises none.
-pub(super) const ASSUMED_INTERVAL_MS: u64 = 60_000;
+use crate::defaults::{ASSUMED_INTERVAL_MS, FORGET_AFTER_MS};
 
 /// A host is late after three intervals, and never before this.
 const LATE_AT_LEAST_MS: u64 = 5_000;
@@ -186,7 +181,8 @@ impl Host {
         }
         self.judge_stopped(fleet, context);
         if fleet.has_all_samples(context.now_ms) {
-            self.limits.tick(&self.rules, context);
+            self.problems.tick(&self.rules, context);
+            self.judge_lists_of_scripts(context);
         }
         self.plan(fleet, context.now_ms);
         has_changed
@@ -211,7 +207,8 @@ impl Host {
         if self.silent.is_active()
             || self.restarted.is_active()
             || self.stopped.is_raised()
-            || self.limits.has_last_values()
+            || self.problems.has_last_values()
+            || self.has_lists_of_scripts()
         {
             at(now_ms.saturating_add(LOOK_EVERY_MS));
         }

@@ -50,6 +50,11 @@ pub(in super::super) enum Arrival {
     Replacement,
 }
 
+/// The fingerprint of the run of a sample.
+pub(super) fn run_of(analysis: &Analysis) -> u64 {
+    analysis.run.as_deref().map_or(UNNAMED, |run| fingerprint(run.as_bytes()).max(UNNAMED + 1))
+}
+
 impl Host {
     /// Finds out what a sample is, and which run is judged from now on.
     pub(in super::super) fn receive(
@@ -59,8 +64,7 @@ impl Host {
         context: &mut Context<'_>,
     ) -> Arrival {
         let now_ms = context.now_ms;
-        let fingerprint_of = |run: &str| fingerprint(run.as_bytes()).max(UNNAMED + 1);
-        let run = analysis.run.as_deref().map_or(UNNAMED, fingerprint_of);
+        let run = run_of(analysis);
         let sequence = analysis.sequence.unwrap_or(analysis.timestamp_ms);
         if self.is_removed() && analysis.timestamp_ms <= self.timestamp_ms {
             return Arrival::Late;

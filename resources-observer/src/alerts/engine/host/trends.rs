@@ -1,10 +1,12 @@
-//! What changes over hours: disks that fill, and figures that are unusual.
+//! What changes over hours: disks that fill, and metrics that are unusual.
 
-use resources_core::contract::Analysis;
+use resources_core::contract::{Analysis, List};
+use resources_core::metric::Sample;
 
+use super::twins::with_twins;
 use super::{Host, disk_of};
 use crate::alerts::engine::alert_slot::Context;
-use crate::alerts::engine::unusual::NewHour;
+use crate::alerts::engine::unusual::{NewHour, Values, compares_occasional};
 
 /// Trends are judged this seldom, as their state is mostly not in the cache of the CPU.
 const EVERY_S: u32 = 10;
@@ -13,6 +15,7 @@ impl Host {
     pub(super) fn judge_trends(
         &mut self,
         analysis: &Analysis,
+        lists: &[List],
         hours: &mut Vec<NewHour>,
         context: &mut Context<'_>,
     ) {
@@ -37,11 +40,18 @@ impl Host {
                 }
             }
         }
-        // A script may send a figure once an hour, so none of them is skipped.
-        if is_due || !analysis.figures.is_empty() {
-            let is_wanted = |name: &str| is_due || name.starts_with("figure:");
-            let longest_ms = self.longest_pause_ms().saturating_add(u64::from(EVERY_S) * 1_000);
-            self.unusual.judge(analysis, is_wanted, longest_ms, rules, hours, context);
+        // A figure, a process or a list may come once an hour, so none of them is skipped.
+        let has_occasional =
+            !analysis.figures.is_empty() || !analysis.processes.is_empty() || !lists.is_empty();
+        if is_due || (has_occasional && compares_occasional(rules)) {
+            let values = Values {
+                samples: with_twins(analysis, self.twins.as_deref(), self.run).map(Sample::from),
+                lists,
+                sampled_ms,
+                is_due,
+                longest_ms: self.longest_pause_ms().saturating_add(u64::from(EVERY_S) * 1_000),
+            };
+            self.unusual.judge(&values, rules, hours, context);
             self.is_unusual = self.unusual.conditions_mut().any(|condition| condition.is_active());
         }
     }

@@ -8,10 +8,10 @@ use resources_core::contract::{AlertKind, AlertMessage, Analysis, EndReason};
 use serde::{Deserialize, Serialize};
 
 use super::Host;
-use super::presence::ASSUMED_INTERVAL_MS;
 use crate::alerts::engine::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
 use crate::alerts::engine::condition::Doubt;
 use crate::amount::amount;
+use crate::defaults::ASSUMED_INTERVAL_MS;
 
 /// Runs that are followed. A further one replaces one that is no twin, or else is not followed.
 const MAX_RUNS: usize = 4;
@@ -95,7 +95,7 @@ impl Host {
         if twins.runs.iter().any(|known| known.fingerprint == run && known.sequence >= sequence) {
             return;
         }
-        let has_twin_ended = twins.drop_ended(run, analysis, context.now_ms);
+        let ended_twins = twins.drop_ended(run, analysis, context.now_ms);
         twins.add(run, sequence, analysis, context.now_ms);
         let subject = Subject::of(AlertMessage::SHARED_NAME);
         let live = twins.runs.iter().filter(|run| run.is_twin);
@@ -121,9 +121,12 @@ impl Host {
         if !twins.alert.is_raised() && twins.runs.iter().all(|run| run.fingerprint == self.run) {
             self.twins = None;
         }
-        if has_twin_ended {
+        if !ended_twins.is_empty() {
             // The machine that remains says nothing about the problems of the one that left.
             self.measured_mut().for_each(|condition| condition.doubt_recovery(Doubt::Machine));
+            self.problems.mark_gone(|problem| {
+                problem.listed.as_ref().is_some_and(|listed| ended_twins.contains(&listed.run))
+            });
         }
     }
 
@@ -134,18 +137,25 @@ impl Host {
 
     /// Whether `run` is of a machine that shares its name.
     pub(super) fn is_twin(&self, run: u64) -> bool {
-        self.twins_runs().any(|twin| twin.fingerprint == run)
+        self.runs_of_twins().any(|twin| twin == run)
     }
 
-    /// The newest samples of the machines that send beside the judged run.
-    pub(super) fn samples_of_twins(&self) -> impl Iterator<Item = &Analysis> {
-        let others = self.twins_runs().filter(|twin| twin.fingerprint != self.run);
-        others.filter_map(|twin| twin.sample.as_deref())
+    /// The runs of the machines that share its name.
+    pub(super) fn runs_of_twins(&self) -> impl Iterator<Item = u64> {
+        let runs = self.twins.iter().flat_map(|twins| &twins.runs);
+        runs.filter(|run| run.is_twin).map(|run| run.fingerprint)
     }
+}
 
-    fn twins_runs(&self) -> impl Iterator<Item = &Run> {
-        self.twins.iter().flat_map(|twins| &twins.runs).filter(|run| run.is_twin)
-    }
+/// `analysis` of the `judged` run, and then the newest samples of the machines that send beside it.
+pub(super) fn with_twins<'a>(
+    analysis: &'a Analysis,
+    twins: Option<&'a Twins>,
+    judged: u64,
+) -> impl Iterator<Item = &'a Analysis> + Clone {
+    let runs = twins.map_or(&[][..], |twins| &twins.runs).iter();
+    let others = runs.filter(move |run| run.is_twin && run.fingerprint != judged);
+    std::iter::once(analysis).chain(others.filter_map(|twin| twin.sample.as_deref()))
 }
 
 impl Twins {
@@ -155,21 +165,21 @@ impl Twins {
         self.alert.adopt(raised);
     }
 
-    /// Drops the runs that have ended, now that `run` sent `analysis`. Returns whether one of them
-    /// was a twin.
-    fn drop_ended(&mut self, run: u64, analysis: &Analysis, now_ms: u64) -> bool {
+    /// Drops the runs that have ended, now that `run` sent `analysis`. Returns those that were
+    /// twins.
+    fn drop_ended(&mut self, run: u64, analysis: &Analysis, now_ms: u64) -> Vec<u64> {
         let before_ms = std::mem::replace(&mut self.received_ms, now_ms);
         let longest_ms = if before_ms == 0 { 0 } else { interval_ms(analysis).saturating_mul(2) };
         let passed_ms = now_ms.saturating_sub(before_ms).min(longest_ms);
         self.clear_in_ms = self.clear_in_ms.saturating_sub(passed_ms);
-        let mut has_twin_ended = false;
+        let mut ended_twins = Vec::new();
         self.runs.retain_mut(|other| {
             other.quiet_ms = if other.fingerprint == run { 0 } else { other.quiet_ms + passed_ms };
             let goes_on = other.quiet_ms < ENDED_AFTER_MS.max(other.interval_ms.saturating_mul(4));
-            has_twin_ended |= other.is_twin && !goes_on;
+            ended_twins.extend((other.is_twin && !goes_on).then_some(other.fingerprint));
             goes_on
         });
-        has_twin_ended
+        ended_twins
     }
 
     fn add(&mut self, fingerprint: u64, sequence: u64, analysis: &Analysis, now_ms: u64) {

@@ -1,4 +1,6 @@
-//! The state as version 0.1.0 wrote it.
+//! The state as earlier versions wrote it.
+
+use serde_json::json;
 
 use super::*;
 
@@ -42,4 +44,53 @@ fn alerts_of_a_state_of_version_0_1_are_cleared() {
         ["000000000000000c", "000000000000000b", "000000000000000a"]
             .map(|id| (id, AlertState::Cleared))
     );
+}
+
+/// A host in format 3, before there were lists.
+const HOST_WITH_LIMITS: &str = r#"{
+    "cores": 2, "run": 77, "sequence": 7, "timestamp_ms": 1799999999000, "received_ms": 1799999999000,
+    "interval_ms": 1000, "resources": [],
+    "limits": [
+        {"name": "iowait", "sampled_ms": 1799999999000, "condition": RAISED(1, "level")},
+        {"name": "temperature", "sampled_ms": 1799999999000, "condition": RAISED(2, "level"), "sensor": "a"},
+        {"name": "network:eth0", "sampled_ms": 1799999999000, "condition": RAISED(3, "level")},
+        {"name": "service:a:b.service", "sampled_ms": 1799999999000, "condition": RAISED(4, "failed")},
+        {"name": "figure:queue", "sampled_ms": 1799999999000, "condition": RAISED(5, "level"),
+            "last": {"value": 99.0, "unit": null, "received_ms": 1799999999000}}
+    ],
+    "unusual": [{"name": "load", "sampled_ms": 1799999999000, "mean": 3.0, "count": 360, "smoothed": 3.0}]
+}"#;
+
+#[test]
+fn alerts_and_hours_of_a_state_without_lists_go_on() {
+    let mut json = HOST_WITH_LIMITS.replace(')', r#", "since_ms": 5, "told_ms": 5}}"#);
+    for id in 1..=5 {
+        let raised = format!(
+            r#"{{"since_ms": 1799999000000, "holds": true, "raised": {{"id": {id}, "kind": "#
+        );
+        json = json.replace(&format!("RAISED({id}, "), &raised);
+    }
+    let mut stage = Stage::new(
+        "[default]\nrestarted.enabled = false\nnetwork.raise = '50B/s'\nfigures.queue.raise = 50\n\
+         unusual = { enabled = true, figures = ['load'] }",
+    );
+    stage.engine.restore_host("web".parse().unwrap(), serde_json::from_str(&json).unwrap());
+    let fields = |value: u8, failed: usize| {
+        json!({
+            "cpu_modes_percentage": {"user": 0, "system": 0, "steal": 0, "iowait": value},
+            "temperatures": [{"label": "a", "celsius": value}], "load_average": [1, 1, 1],
+            "networks": [{"interface": "eth0", "received_bytes_per_second": value, "transmitted_bytes_per_second": 0}],
+            "failed_services": vec![json!({"name": "a:b.service"}); failed],
+            "figures": [{"name": "queue", "value": value}],
+        })
+    };
+    stage.observe_all(0..1_000, &fields(99, 1));
+    assert_eq!(stage.take(), []);
+    let hour = &stage.engine.new_hours()[0];
+    assert_eq!((&*hour.figure, hour.ended), ("load", Some((499_999, 3.0))));
+    stage.observe_all(1_000..1_100, &fields(1, 0));
+    let mut ends: Vec<_> =
+        stage.alerts.iter().map(|alert| (alert.id.parse().unwrap(), alert.reason)).collect();
+    ends.sort_by_key(|(id, _): &(u8, _)| *id);
+    assert_eq!(ends, [1, 2, 3, 4, 5].map(|id| (id, Some(EndReason::Recovered))));
 }

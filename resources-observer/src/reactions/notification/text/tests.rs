@@ -56,6 +56,26 @@ fn a_line_has_the_figure_the_time_and_the_cause() {
             "db-1: nginx.service failed at 03:12",
         ),
         (
+            json!({"resource": "container:a:b", "kind": "failed", "note": "exited with 137"}),
+            "db-1: container a:b failed at 03:12: exited with 137",
+        ),
+        (
+            json!({"resource": "reboot:required", "kind": "failed", "level": "MEDIUM", "note": "new kernel"}),
+            "db-1: reboot required needs attention since 03:12: new kernel",
+        ),
+        (
+            json!({"resource": "list:backup", "kind": "failed", "note": "no file"}),
+            "db-1: the list backup is unknown since 03:12: no file",
+        ),
+        (
+            json!({"resource": "container:db:memory", "details": {"value": 3e9, "unit": "B"}}),
+            "db-1: memory of container db at 3 GB since 03:12",
+        ),
+        (
+            json!({"resource": "disk_free:/var", "details": {"value": 9e9, "unit": "B"}}),
+            "db-1: free space of /var at 9 GB since 03:12",
+        ),
+        (
             json!({"resource": "cpu", "state": "cleared", "percentage": 12}),
             "db-1: CPU is back to normal at 12 % since 03:17, after 5 min",
         ),

@@ -1,0 +1,410 @@
+//! Judges the lists of a host: the states of their items, their metrics, and whether they are known.
+//!
+//! A list may come once a day. So it is not judged as it arrives: each problem keeps what the newest list
+//! says of it, and every sample of the host judges that, until the list is stale. Healthy items need no
+//! room, and holds end between two lists.
+
+use resources_core::contract::{
+    AlertKind, AlertMessage, EndReason, FailedService, Item, ItemState, List,
+};
+use resources_core::metric::MetricName;
+use serde::{Deserialize, Serialize};
+use thin_vec::ThinVec;
+
+use super::alert_slot::{Context, Subject};
+use super::condition::{ConditionRule, is_default};
+use super::problems::{About, LATE_MS, Listed, News, Problem, Problems};
+use crate::alerts::rules::{HostRules, LimitRule, SERVICE};
+use crate::defaults::FORGET_AFTER_MS;
+
+const STALE: &str = "no new list has come for three of its periods";
+
+/// The newest list of each kind, without its items.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(transparent)]
+pub(super) struct Lists(ThinVec<Held>);
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+struct Held {
+    kind: Box<str>,
+    /// When its sample was taken.
+    sampled_ms: u64,
+    /// When it becomes stale, by the clock that times the host's conditions.
+    stale_ms: u64,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    error: Option<Box<str>>,
+    /// An ended list is kept, so that a late sample does not bring it back.
+    #[serde(default, skip_serializing_if = "is_default")]
+    ended: bool,
+}
+
+/// The sample that brings lists.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Origin<'a> {
+    pub(super) order: Order,
+    pub(super) sampled_ms: u64,
+    /// The same moment by the clock that times the host's conditions.
+    pub(super) at_ms: u64,
+    /// By how much the next list may be later than its period says, as it waits for a sample.
+    pub(super) slack_ms: u64,
+    pub(super) run: u64,
+    /// The runs of other machines that send under the same name.
+    pub(super) twins: &'a [u64],
+}
+
+/// How a sample stands to those that came before it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Order {
+    /// The newest of its machine.
+    Newest,
+    /// Of a backlog. After an outage only that has a list which is sent once a day.
+    Late,
+    /// Of a script, whose samples have no numbers.
+    Script,
+}
+
+/// Whether a list is known.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Status<'a> {
+    Known,
+    Error(&'a str),
+    Stale,
+    /// It ended, or never came.
+    Absent,
+}
+
+impl Held {
+    fn status(&self, at_ms: u64) -> Status<'_> {
+        match &self.error {
+            _ if self.ended => Status::Absent,
+            _ if at_ms > self.stale_ms => Status::Stale,
+            Some(error) => Status::Error(error),
+            None => Status::Known,
+        }
+    }
+}
+
+impl Lists {
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// The kinds that have not ended.
+    pub(super) fn kinds(&self) -> impl Iterator<Item = &str> {
+        self.0.iter().filter(|held| !held.ended).map(|held| &*held.kind)
+    }
+
+    /// Takes `list`, unless a newer one of its kind is known. Returns whether its kind found room.
+    pub(super) fn take(
+        &mut self,
+        list: &List,
+        origin: Origin<'_>,
+        problems: &mut Problems,
+        rules: &HostRules,
+    ) -> bool {
+        let Origin { order, sampled_ms, at_ms, slack_ms, .. } = origin;
+        let new = Held {
+            kind: list.kind.clone(),
+            sampled_ms,
+            stale_ms: at_ms.saturating_add(list.stale_after_ms()).saturating_add(slack_ms),
+            error: list.error.as_ref().map(|it| it.chars().take(AlertMessage::MAX_NOTE).collect()),
+            ended: list.ended,
+        };
+        if let Some(held) = self.0.iter_mut().find(|held| held.kind == list.kind) {
+            let is_old = match order {
+                Order::Newest => false,
+                Order::Late => sampled_ms <= held.sampled_ms,
+                Order::Script => (1..LATE_MS).contains(&held.sampled_ms.saturating_sub(sampled_ms)),
+            };
+            if is_old {
+                return true;
+            }
+            *held = new;
+        } else if self.0.len() < List::MOST {
+            self.0.reserve_exact(1);
+            self.0.push(new);
+        } else {
+            let unused = self.0.iter_mut().filter(|held| held.ended || at_ms > held.stale_ms);
+            let Some(held) = unused.min_by_key(|held| (!held.ended, held.stale_ms)) else {
+                return list.ended;
+            };
+            *held = new;
+        }
+        problems.update(list, origin);
+        if list.error.is_none() && !list.ended {
+            problems.add_new(list, origin, rules);
+        }
+        true
+    }
+
+    /// Judges what the newest lists say at `at_ms`. `failed` are the failed services of a tracker's sample.
+    pub(super) fn judge(
+        &mut self,
+        failed: Option<&[FailedService]>,
+        at_ms: u64,
+        problems: &mut Problems,
+        rules: &HostRules,
+        context: &mut Context<'_>,
+    ) {
+        self.0.retain(|held| {
+            let is_forgotten = at_ms.saturating_sub(held.stale_ms) >= FORGET_AFTER_MS;
+            if is_forgotten {
+                problems.mark_gone(|problem| problem.parts().kind == &*held.kind);
+            } else if matches!(held.status(at_ms), Status::Error(_) | Status::Stale)
+                && rules.of_list(&held.kind).is_some()
+            {
+                let prefix = AlertMessage::UNKNOWN_LIST.trim_end_matches(':');
+                problems.state(About::List, MetricName::new(prefix, Some(&held.kind), None));
+            }
+            !is_forgotten
+        });
+        for unit in failed.unwrap_or_default().iter().take(FailedService::MOST) {
+            if rules.of_item(SERVICE, &unit.name).is_some() {
+                problems.state(About::Item, MetricName::new(SERVICE, Some(&unit.name), None));
+            }
+        }
+        problems.0.retain_mut(|problem| {
+            if problem.about == About::Field {
+                return true;
+            }
+            let kind = problem.parts().kind;
+            let held = self.0.iter().find(|held| *held.kind == *kind);
+            let status = held.map_or(Status::Absent, |held| held.status(at_ms));
+            problem.judge_listed(status, failed, at_ms, rules, context);
+            !problem.condition.is_idle()
+        });
+    }
+
+    /// See [`Condition::shift`](super::condition::Condition::shift). No list ages in a gap.
+    pub(super) fn shift(&mut self, by_ms: i64) {
+        self.0
+            .iter_mut()
+            .for_each(|held| held.stale_ms = held.stale_ms.saturating_add_signed(by_ms));
+    }
+}
+
+impl Problems {
+    /// Gives the problems of its kind what `list` says of them.
+    fn update(&mut self, list: &List, origin: Origin<'_>) {
+        for problem in self.0.iter_mut().filter(|problem| problem.about != About::Field) {
+            let name = problem.parts();
+            let is_of_twin =
+                problem.listed.as_ref().is_some_and(|it| origin.twins.contains(&it.run));
+            if name.kind == &*list.kind && !is_of_twin {
+                let news = news_of(name, list);
+                problem.take(news, origin);
+            }
+        }
+    }
+
+    /// Adds the items and metrics of `list` that are beyond their limit.
+    fn add_new(&mut self, list: &List, origin: Origin<'_>, rules: &HostRules) {
+        let limits = rules.metrics.rules.for_list(&list.kind);
+        for item in &list.items {
+            let is_exceeded = |state| {
+                let rule = || rules.of_item(&list.kind, &item.name);
+                state >= ItemState::Warning
+                    && rule().is_some_and(|it| it.is_exceeded_by_state(state))
+            };
+            if item.state.is_some_and(is_exceeded) {
+                let name = MetricName::new(&list.kind, Some(&item.name), None);
+                self.add(About::Item, name, state_of(item), origin);
+            }
+            if limits.is_empty() {
+                continue;
+            }
+            list.each_metric_of(item, |metric| {
+                let (value, unit) = (metric.value, metric.unit);
+                if limits.of_metric(&metric).is_some_and(|rule| rule.is_exceeded(false, value)) {
+                    self.add(
+                        About::Column,
+                        metric.name,
+                        News::Value { value, unit: unit.into() },
+                        origin,
+                    );
+                }
+            });
+        }
+    }
+
+    fn add(&mut self, about: About, name: MetricName<'_>, news: News, origin: Origin<'_>) {
+        let Some(problem) = self.state(about, name) else { return };
+        let is_new = problem.listed.is_none();
+        let is_of_twin = |listed: &Listed| listed.is_exceeded && origin.twins.contains(&listed.run);
+        if !problem.listed.as_deref().is_some_and(is_of_twin) {
+            let listed = problem.take(news, origin);
+            listed.is_exceeded = true;
+            listed.is_only_listed |= is_new;
+        }
+    }
+
+    /// Nothing is known any more of the problems of lists for which `is_gone`.
+    pub(super) fn mark_gone(&mut self, is_gone: impl Fn(&Problem) -> bool) {
+        for problem in self.0.iter_mut().filter(|it| it.about != About::Field && is_gone(it)) {
+            problem.listed.get_or_insert_default().news = News::Gone;
+        }
+    }
+}
+
+/// What `list` says of the metric or item `name`, or of itself.
+fn news_of(name: MetricName<'_>, list: &List) -> News {
+    let item = list.items.iter().find(|item| Some(&*item.name) == name.item);
+    match item {
+        _ if list.ended => News::Gone,
+        _ if list.error.is_some() || name.item.is_none() => News::Unknown,
+        None if list.is_whole() => News::Gone,
+        None => News::Unknown,
+        Some(item) if name.column.is_none() => state_of(item),
+        Some(item) => {
+            // A stopped container has no memory, but an unknown one may have any.
+            let mut news =
+                if item.state == Some(ItemState::Unknown) { News::Unknown } else { News::Gone };
+            list.each_metric_of(item, |metric| {
+                if metric.name.column == name.column {
+                    news = News::Value { value: metric.value, unit: metric.unit.into() };
+                }
+            });
+            news
+        }
+    }
+}
+
+fn state_of(item: &Item) -> News {
+    match item.state {
+        None => News::Gone,
+        Some(ItemState::Unknown) => News::Unknown,
+        Some(state) => {
+            let text = item.text.clone().filter(|text| !text.trim().is_empty());
+            News::State { state, text, since_ms: item.since_ms }
+        }
+    }
+}
+
+impl News {
+    const fn state(&self) -> Option<ItemState> {
+        if let Self::State { state, .. } = self { Some(*state) } else { None }
+    }
+}
+
+impl Problem {
+    fn take(&mut self, news: News, origin: Origin<'_>) -> &mut Listed {
+        self.sampled_ms = origin.at_ms;
+        let listed = self.listed.get_or_insert_default();
+        if listed.news.state() != news.state() {
+            listed.changed_ms = origin.at_ms;
+        }
+        (listed.news, listed.run, listed.is_exceeded) = (news, origin.run, false);
+        listed.is_only_listed |= origin.order == Order::Script;
+        listed
+    }
+
+    fn judge_listed(
+        &mut self,
+        status: Status<'_>,
+        failed: Option<&[FailedService]>,
+        at_ms: u64,
+        rules: &HostRules,
+        context: &mut Context<'_>,
+    ) {
+        let Some(rule) = self.rule(None, rules) else {
+            return self.end(EndReason::RuleRemoved, context);
+        };
+        let news = match (self.about, status, self.listed.as_ref().map(|listed| &listed.news)) {
+            (About::List, Status::Known, _) => state(ItemState::Ok, None),
+            (About::List, Status::Error(error), _) => state(ItemState::Failed, Some(error)),
+            (About::List, Status::Stale, _) => state(ItemState::Failed, Some(STALE)),
+            (_, _, Some(News::Gone)) => News::Gone,
+            (_, Status::Known, Some(news)) => news.clone(),
+            // Its alert was taken over, and no list of its kind comes.
+            (_, Status::Absent, _) if at_ms.saturating_sub(self.sampled_ms) >= FORGET_AFTER_MS => {
+                News::Gone
+            }
+            _ => News::Unknown,
+        };
+        match self.with_failed_services(news, status, failed, at_ms) {
+            News::Value { value, unit } => self.judge_value(value, &unit, at_ms, rules, context),
+            News::Unknown => self.condition.judge_unknown(at_ms),
+            News::Gone => {
+                let kind =
+                    if self.about == About::Column { AlertKind::Level } else { AlertKind::Failed };
+                let (subject, condition) = self.split();
+                let rule = ConditionRule::of(kind, subject, &rule, rules);
+                condition.judge_absent(EndReason::Gone, at_ms, &rule, context);
+            }
+            News::State { state, text, since_ms } => {
+                let holds = rule.is_exceeded_by_state(state);
+                if holds {
+                    self.follow_gravity(state == ItemState::Warning, &rule, at_ms, rules, context);
+                }
+                let (subject, condition) = self.split();
+                let subject = Subject { note: text.as_deref().filter(|_| holds), ..subject };
+                let rule = ConditionRule::of(AlertKind::Failed, subject, &rule, rules);
+                condition.judge(holds, at_ms, &ConditionRule { since_ms, ..rule }, context);
+            }
+        }
+    }
+
+    /// A unit of systemd has one alert from two sources: its list, and `failed_services` of each sample.
+    fn with_failed_services(
+        &mut self,
+        news: News,
+        status: Status<'_>,
+        failed: Option<&[FailedService]>,
+        at_ms: u64,
+    ) -> News {
+        let Some((unit, failed)) = self.unit_of_systemd().zip(failed) else { return news };
+        let is_beyond = FailedService::is_beyond(failed, unit);
+        if let Some(found) = failed.iter().find(|one| *one.name == *unit) {
+            self.sampled_ms = at_ms;
+            self.listed.iter_mut().for_each(|listed| listed.is_only_listed = false);
+            let (text, since_ms) = match news {
+                News::State { state: ItemState::Failed, text, since_ms } => (text, since_ms),
+                _ => (None, None),
+            };
+            return News::State {
+                state: ItemState::Failed,
+                text,
+                since_ms: found.since_ms.or(since_ms),
+            };
+        }
+        let is_in_list = status == Status::Known && self.listed.is_some();
+        let is_only_listed = self.listed.as_ref().is_some_and(|listed| listed.is_only_listed);
+        if is_in_list || !failed.is_empty() {
+            self.condition.trust_tracker();
+        }
+        match news {
+            _ if is_only_listed => news,
+            // Both sources drop a unit that works again.
+            News::Gone if is_in_list => state(ItemState::Ok, None),
+            _ if is_in_list => news,
+            _ if is_beyond || matches!(status, Status::Error(_)) => News::Unknown,
+            _ => state(ItemState::Ok, None),
+        }
+    }
+
+    /// Ends an alert about a warning when its item has failed for the hold, and the other way round. The
+    /// condition then raises the new one.
+    fn follow_gravity(
+        &mut self,
+        is_warning: bool,
+        rule: &LimitRule,
+        at_ms: u64,
+        rules: &HostRules,
+        context: &mut Context<'_>,
+    ) {
+        let lasted_ms = at_ms.saturating_sub(self.listed.as_ref().map_or(0, |it| it.changed_ms));
+        let hold_ms = if is_warning { rule.clear_hold_ms } else { rule.hold_ms };
+        if self.is_warning != is_warning && lasted_ms >= hold_ms && !rules.is_quiet(context.now_ms)
+        {
+            let (subject, condition) = self.split();
+            condition.alert.clear(subject, EndReason::Replaced, context);
+        }
+        if !self.condition.alert.is_raised() {
+            self.is_warning = is_warning;
+        }
+    }
+}
+
+fn state(state: ItemState, text: Option<&str>) -> News {
+    News::State { state, text: text.map(Into::into), since_ms: None }
+}

@@ -1,0 +1,252 @@
+//! The metrics, items and lists of one host that have a problem, or had one a moment ago.
+//!
+//! A host may have thousands of them, and nearly all are well. So only these have a state. `limits` judges
+//! those in the fields of a sample, and `lists` the others.
+
+use resources_core::contract::{Alert, AlertKind, AlertMessage, EndReason, ItemState, Level};
+use resources_core::metric::MetricName;
+use serde::{Deserialize, Serialize};
+use thin_vec::ThinVec;
+
+use super::alert_slot::{Context, RaisedAlert, Subject};
+use super::condition::{Condition, Doubt, is_default};
+use crate::alerts::rules::{HostRules, LimitRule, SERVICE};
+use crate::defaults::MAX_PROBLEMS;
+
+/// A script's sample that is older than its last one by less than this came late; by more, a clock was set
+/// back.
+pub(super) const LATE_MS: u64 = 3_600_000;
+
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(from = "ThinVec<Problem>")]
+pub(super) struct Problems(pub(super) ThinVec<Problem>);
+
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Problem {
+    /// The `resource` of its alerts.
+    pub(super) name: Box<str>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) about: About,
+    /// When the last sample with it was taken.
+    pub(super) sampled_ms: u64,
+    pub(super) condition: Condition,
+    /// Only a figure of a script has it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) last: Option<Box<LastValue>>,
+    /// The hottest sensor when that was last too hot.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) sensor: Option<Box<str>>,
+    /// What the newest list says of it; `None` until one comes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) listed: Option<Box<Listed>>,
+    /// Whether the alert of an item is about a warning.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) is_warning: bool,
+}
+
+/// What has the problem. Names do not say it, as that of an item may have colons.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum About {
+    /// A metric in the fields of a sample.
+    #[default]
+    Field,
+    /// A metric of a list.
+    Column,
+    /// The state of an item, or of a unit in `failed_services`.
+    Item,
+    /// A list that is stale or cannot be read.
+    List,
+}
+
+/// What counts until a script sends again, which may be tomorrow.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(super) struct LastValue {
+    pub(super) value: f64,
+    pub(super) unit: Option<Box<str>>,
+    /// By our clock.
+    pub(super) received_ms: u64,
+}
+
+/// What counts until the next list of its kind, or until this one is stale.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Listed {
+    pub(super) news: News,
+    /// Since when an item has its state, by the clock that times the condition.
+    pub(super) changed_ms: u64,
+    /// The run that sent it, and whether that was beyond the limit. A healthy twin must not outvote it.
+    pub(super) run: u64,
+    pub(super) is_exceeded: bool,
+    /// Whether `failed_services` never had this unit, and so says nothing about it.
+    pub(super) is_only_listed: bool,
+}
+
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum News {
+    Value {
+        value: f64,
+        unit: Box<str>,
+    },
+    State {
+        state: ItemState,
+        text: Option<Box<str>>,
+        since_ms: Option<u64>,
+    },
+    #[default]
+    Unknown,
+    Gone,
+}
+
+impl From<ThinVec<Problem>> for Problems {
+    /// Earlier versions stored no `about`, and units of systemd were their only items.
+    fn from(mut stored: ThinVec<Problem>) -> Self {
+        for problem in stored.iter_mut().filter(|problem| problem.about == About::Field) {
+            if problem.name.split_once(':').is_some_and(|(kind, _)| kind == SERVICE) {
+                problem.about = About::Item;
+            }
+        }
+        Self(stored)
+    }
+}
+
+impl Problems {
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Whether a further problem would find no room.
+    pub(super) fn is_full(&self) -> bool {
+        self.0.len() >= MAX_PROBLEMS && !self.0.iter().any(Problem::is_over)
+    }
+
+    pub(super) fn position(&self, about: About, name: MetricName<'_>) -> Option<usize> {
+        self.0.iter().position(|problem| problem.about == about && name.has_resource(&problem.name))
+    }
+
+    /// The state of `name`; a new one if there is room.
+    pub(super) fn state(&mut self, about: About, name: MetricName<'_>) -> Option<&mut Problem> {
+        if let Some(at) = self.position(about, name) {
+            return Some(&mut self.0[at]);
+        }
+        if self.0.len() >= MAX_PROBLEMS {
+            let over = self.0.iter().position(Problem::is_over)?;
+            self.0.remove(over);
+        }
+        self.0.reserve_exact(1);
+        self.0.push(Problem { name: name.resource().into(), about, ..Problem::default() });
+        self.0.last_mut()
+    }
+
+    /// Takes over `alert` about `resource`, which an earlier engine raised.
+    pub(super) fn adopt(&mut self, resource: &str, alert: &Alert, raised: RaisedAlert) {
+        let name = MetricName::of_resource(resource);
+        let about = match alert.kind {
+            AlertKind::Failed if resource.starts_with(AlertMessage::UNKNOWN_LIST) => About::List,
+            AlertKind::Failed => About::Item,
+            _ if name.family().is_some() => About::Field,
+            _ => About::Column,
+        };
+        if let Some(problem) = self.state(about, name) {
+            problem.sampled_ms = raised.message_ms;
+            problem.is_warning = about == About::Item && alert.level == Some(Level::Medium);
+            problem.condition.adopt(raised);
+        }
+    }
+
+    /// Drops what has no rule any more, and clears its alert.
+    pub(super) fn follow(&mut self, rules: &HostRules, context: &mut Context<'_>) {
+        self.0.retain_mut(|problem| {
+            let has_rule = problem.rule(None, rules).is_some();
+            if !has_rule {
+                problem.end(EndReason::RuleRemoved, context);
+            }
+            has_rule
+        });
+    }
+
+    /// See [`Condition::shift`]. Scripts have clocks of their own.
+    pub(super) fn shift(&mut self, by_ms: i64) {
+        for problem in self.0.iter_mut().filter(|problem| !is_of_script(&problem.name)) {
+            problem.condition.shift(by_ms);
+            let changed_ms = problem.listed.as_mut().map(|listed| &mut listed.changed_ms);
+            for time_ms in changed_ms.into_iter().chain([&mut problem.sampled_ms]) {
+                *time_ms = time_ms.saturating_add_signed(by_ms);
+            }
+        }
+    }
+
+    /// A new tracker runs on the same boot. It lists no service if it cannot read the list.
+    pub(super) fn doubt_services(&mut self) {
+        for problem in self.0.iter_mut().filter(|problem| problem.unit_of_systemd().is_some()) {
+            problem.condition.doubt_recovery(Doubt::Tracker);
+        }
+    }
+
+    /// Whether the metric `name` is beyond its limit, or has an alert.
+    pub(super) fn is_active(&self, name: &str) -> bool {
+        self.0.iter().any(|problem| *problem.name == *name && problem.condition.is_active())
+    }
+
+    pub(super) fn conditions_mut(&mut self) -> impl Iterator<Item = &mut Condition> {
+        self.0.iter_mut().map(|problem| &mut problem.condition)
+    }
+
+    /// Clears all alerts.
+    pub(super) fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
+        self.0.drain(..).for_each(|mut problem| problem.end(reason, context));
+    }
+}
+
+impl Problem {
+    /// Whether only its recent changes are kept, to notice flapping.
+    fn is_over(&self) -> bool {
+        !self.condition.is_active() && !self.condition.is_idle()
+    }
+
+    /// The name of its metric, item or list.
+    pub(super) fn parts(&self) -> MetricName<'_> {
+        let (kind, rest) = self.name.split_once(':').unwrap_or((&self.name, ""));
+        match (self.about, rest.rsplit_once(':')) {
+            (About::Field, _) => MetricName::of_resource(&self.name),
+            (About::Column, Some((item, column))) => {
+                MetricName::new(kind, Some(item), Some(column))
+            }
+            (About::Column | About::Item, _) => MetricName::new(kind, Some(rest), None),
+            (About::List, _) => MetricName::new(rest, None, None),
+        }
+    }
+
+    pub(super) fn unit_of_systemd(&self) -> Option<&str> {
+        let name = (self.about == About::Item).then(|| self.parts())?;
+        name.item.filter(|_| name.kind == SERVICE)
+    }
+
+    /// Its rule, if that can raise an alert. The limits of a metric are in `unit`.
+    pub(super) fn rule(&self, unit: Option<&str>, rules: &HostRules) -> Option<LimitRule> {
+        let name = self.parts();
+        match self.about {
+            About::Field | About::Column => rules.metrics.rules.of(name, unit),
+            About::Item => rules.of_item(name.kind, name.item?),
+            About::List => rules.of_list(name.kind),
+        }
+    }
+
+    /// The subject of its alerts, and its condition.
+    pub(super) fn split(&mut self) -> (Subject<'_>, &mut Condition) {
+        let level = self.is_warning.then_some(Level::Medium);
+        (Subject { level, ..Subject::of(&self.name) }, &mut self.condition)
+    }
+
+    /// Clears its alert. It is idle afterwards.
+    pub(super) fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
+        let (subject, condition) = self.split();
+        condition.end(subject, reason, context);
+    }
+}
+
+pub(super) fn is_of_script(name: &str) -> bool {
+    name.starts_with("figure:")
+}

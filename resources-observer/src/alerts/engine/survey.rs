@@ -1,0 +1,105 @@
+//! Finds out what the patterns of the rules match on a host. That needs a walk over all its metrics, so it
+//! is done once a minute, and only for rules that have patterns.
+
+use std::collections::BTreeMap;
+
+use resources_core::contract::{Analysis, List};
+
+use super::limits::sample_of;
+use super::lists::Lists;
+use crate::alerts::rules::{Findings, HostRules, SERVICE};
+use crate::defaults::{HOUR_MS, MINUTE_MS};
+
+const EVERY_MS: u64 = MINUTE_MS;
+
+/// For how long the report says that a problem or a list found no room.
+const CROWDED_FOR_MS: u64 = HOUR_MS;
+
+/// What the report of a host says beside its rules. It is not stored. Times are by our clock.
+#[derive(Debug, Clone)]
+pub(super) struct Survey {
+    pub(super) findings: Findings,
+    settled_ms: u64,
+    /// When the fields were walked last, and when those of a sample with processes.
+    walked_ms: [u64; 2],
+    /// When each list was.
+    lists: BTreeMap<Box<str>, u64>,
+    crowded_ms: u64,
+}
+
+/// Whether the last time, `done_ms`, is long enough ago. Then it is now.
+fn is_due(done_ms: &mut u64, now_ms: u64) -> bool {
+    let is_due = now_ms.abs_diff(*done_ms) >= EVERY_MS;
+    if is_due {
+        *done_ms = now_ms;
+    }
+    is_due
+}
+
+impl Survey {
+    pub(super) fn new(now_ms: u64) -> Self {
+        Self {
+            findings: Findings::default(),
+            settled_ms: now_ms,
+            walked_ms: [0; 2],
+            lists: BTreeMap::new(),
+            crowded_ms: 0,
+        }
+    }
+
+    pub(super) const fn note_crowded(&mut self, now_ms: u64) {
+        self.crowded_ms = now_ms;
+        self.findings.has_changed |= !std::mem::replace(&mut self.findings.is_crowded, true);
+    }
+
+    pub(super) fn add_fields(
+        &mut self,
+        analysis: &Analysis,
+        cores: u16,
+        rules: &HostRules,
+        now_ms: u64,
+    ) {
+        let walked_ms = &mut self.walked_ms[usize::from(!analysis.processes.is_empty())];
+        // Each script has other figures.
+        if rules.need_survey && (analysis.has_only_figures() || is_due(walked_ms, now_ms)) {
+            let findings = &mut self.findings;
+            sample_of(analysis, cores)
+                .each_metric(|metric| findings.add_metric(rules, &metric, now_ms));
+            for unit in &analysis.failed_services {
+                findings.add_item(rules, SERVICE, &unit.name, now_ms);
+            }
+        }
+    }
+
+    pub(super) fn add_list(&mut self, list: &List, rules: &HostRules, now_ms: u64) {
+        if !rules.need_survey || list.error.is_some() {
+            return;
+        }
+        if is_due(self.lists.entry(list.kind.clone()).or_default(), now_ms) || list.ended {
+            for item in &list.items {
+                if item.state.is_some() {
+                    self.findings.add_item(rules, &list.kind, &item.name, now_ms);
+                }
+                list.each_metric_of(item, |metric| {
+                    self.findings.add_metric(rules, &metric, now_ms);
+                });
+            }
+            self.findings.drop_others_of(&list.kind, now_ms);
+        }
+    }
+
+    /// Once a minute, concludes which rules match nothing. `held` are the lists of the host.
+    pub(super) fn settle(&mut self, held: &Lists, rules: &HostRules, now_ms: u64) {
+        if !is_due(&mut self.settled_ms, now_ms) {
+            return;
+        }
+        self.lists.retain(|kind, _| held.kinds().any(|other| *other == **kind));
+        held.kinds().for_each(|kind| self.findings.add_list(rules, kind, now_ms));
+        let awaited =
+            held.kinds().filter(|kind| rules.need_survey && !self.lists.contains_key(*kind));
+        self.findings.settle(awaited.map(Into::into).collect(), now_ms);
+        if now_ms.abs_diff(self.crowded_ms) >= CROWDED_FOR_MS {
+            self.findings.has_changed |= std::mem::take(&mut self.findings.is_crowded);
+        }
+    }
+}

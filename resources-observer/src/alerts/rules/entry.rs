@@ -1,0 +1,105 @@
+//! One entry of the rules: a selector, and the keys that it sets for all that it matches.
+
+use resources_core::metric::{Family, MetricName};
+
+use super::limit::{Limit, LimitRule};
+use super::selector::Selector;
+use super::units::{Conversion, Unit};
+
+/// An absent key is as in an earlier entry.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Entry {
+    /// Its key in the rules file, such as `networks.eth0`; empty for a built-in one.
+    pub(super) key: Box<str>,
+    /// `None` matches everything.
+    pub(super) selector: Option<Selector>,
+    /// The families of the metrics that it can match.
+    pub(super) families: Vec<&'static Family>,
+    /// Whether it only gives its keys to the rules of other entries, and is no rule by itself.
+    pub(super) is_inherited: bool,
+    /// Whether the report of a host says what it matches there.
+    pub(super) is_surveyed: bool,
+    pub(super) enabled: Option<bool>,
+    pub(super) limit: Option<Limit>,
+    /// That of `limit`. Without one the limit is in the unit of each metric.
+    pub(super) unit: Option<Unit>,
+    pub(super) hold_ms: Option<u64>,
+    pub(super) clear_hold_ms: Option<u64>,
+    pub(super) repeat_ms: Option<Option<u64>>,
+    pub(super) memory_above: Option<u8>,
+}
+
+impl Entry {
+    /// An entry without keys.
+    pub(super) fn new(selector: Selector) -> Self {
+        Self { families: selector.families(), selector: Some(selector), ..Self::default() }
+    }
+
+    /// An entry without keys that every later or earlier rule inherits.
+    pub(super) fn for_all() -> Self {
+        Self { is_inherited: true, ..Self::default() }
+    }
+
+    pub(super) fn text(&self) -> &str {
+        self.selector.as_ref().map_or("", |selector| &selector.text)
+    }
+
+    pub(super) fn is_for_one_name(&self) -> bool {
+        self.selector.as_ref().is_some_and(Selector::is_name)
+    }
+
+    pub(super) fn matches(&self, name: MetricName<'_>) -> bool {
+        self.selector.as_ref().is_none_or(|selector| selector.matches(name))
+    }
+
+    pub(super) fn matches_kind(&self, kind: &str) -> bool {
+        self.selector.as_ref().is_none_or(|selector| selector.matches_kind(kind))
+    }
+
+    pub(super) fn covers(&self, family: &Family) -> bool {
+        // `Family::ALL` is a constant, so its entries have no single address.
+        let name = |family: &Family| (family.kind, family.item, family.column);
+        self.families.iter().any(|own| name(own) == name(family))
+    }
+
+    /// The unit of all metrics that it can match, if they have the same.
+    pub(super) fn unit_of_metrics(&self) -> Option<&'static str> {
+        let unit = self.families.first()?.unit;
+        let is_same = |family: &&Family| family.unit == unit && family.kind != "figure";
+        let is_open = self.selector.as_ref().is_none_or(Selector::can_match_columns);
+        (!is_open && self.families.iter().all(is_same)).then_some(unit)
+    }
+
+    /// Whether all metrics that it can match have a level.
+    pub(super) fn is_of_usage(&self) -> bool {
+        let covered = Family::WITH_LEVEL.iter().filter(|family| self.covers(family));
+        self.unit_of_metrics().is_some() && covered.count() == self.families.len()
+    }
+
+    /// Its limit for a metric in `unit`; `None` also when the units do not fit.
+    pub(super) fn limit_in(&self, unit: &str) -> Option<Limit> {
+        let limit = self.limit?;
+        let by = self.unit.as_ref().map_or(Some(Conversion::NONE), |own| own.to_metric(unit));
+        Some(limit.converted(by?))
+    }
+
+    /// The same for each sensor, to be inherited, if it is the entry of the hottest sensor.
+    pub(super) fn for_sensors(&self) -> Option<Self> {
+        self.matches(MetricName::new("temperature", None, None)).then(|| {
+            let Self { selector, families, .. } = Self::new(Selector::built_in("temperature:*"));
+            Self { selector, families, is_inherited: true, is_surveyed: false, ..self.clone() }
+        })
+    }
+
+    /// Sets its keys in the `rule` of a metric in `unit`. Without a unit its limit is taken as written.
+    pub(super) fn apply(&self, rule: &mut LimitRule, unit: Option<&str>) {
+        *rule = LimitRule {
+            enabled: self.enabled.unwrap_or(rule.enabled),
+            limit: unit.map_or(self.limit, |unit| self.limit_in(unit)).or(rule.limit),
+            hold_ms: self.hold_ms.unwrap_or(rule.hold_ms),
+            clear_hold_ms: self.clear_hold_ms.unwrap_or(rule.clear_hold_ms),
+            repeat_ms: self.repeat_ms.unwrap_or(rule.repeat_ms),
+            memory_above: self.memory_above.unwrap_or(rule.memory_above),
+        };
+    }
+}

@@ -1,0 +1,121 @@
+//! What the patterns of the rules match on one host, for its report.
+
+use std::collections::BTreeMap;
+
+use resources_core::metric::{Metric, MetricName};
+
+use super::effective::HostRules;
+use super::entry::Entry;
+use crate::defaults::{FORGET_AFTER_MS, MAX_REPORTED_METRICS};
+
+/// Longer names are not reported, so that a report has room in a message.
+const MAX_NAME_BYTES: usize = 200;
+
+/// What the patterns of the rules match on one host. Times say when that was last seen.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Findings {
+    /// The keys of the entries that matched.
+    pub(super) matched: BTreeMap<Box<str>, u64>,
+    /// The units of the metrics that they matched, by resource.
+    pub(super) metrics: BTreeMap<Box<str>, (Box<str>, u64)>,
+    /// By the key of an entry, a metric whose unit does not fit its limit, and that unit.
+    pub(super) misfits: BTreeMap<Box<str>, (Box<str>, Box<str>)>,
+    /// The kinds of the host's lists whose items are not known; `None` until the host had time to send.
+    pub(super) awaited: Option<Vec<Box<str>>>,
+    /// Whether a problem or a list found no room in the state of the host.
+    pub(crate) is_crowded: bool,
+    /// Whether the report has to be published again.
+    pub(crate) has_changed: bool,
+}
+
+impl Findings {
+    /// Whether the report of the host is that of any other with the same rules.
+    pub(crate) fn is_empty(&self) -> bool {
+        self.matched.is_empty() && self.awaited.is_none() && !self.is_crowded
+    }
+
+    pub(crate) fn add_metric(&mut self, rules: &HostRules, metric: &Metric<'_>, now_ms: u64) {
+        let mut is_matched = false;
+        for entry in rules.metrics.rules.entries().filter(|entry| is_for(entry, metric.name)) {
+            is_matched = true;
+            self.add_match(entry, now_ms);
+            let known = self.misfits.get(&entry.key);
+            if entry.limit.is_none() || entry.limit_in(metric.unit).is_some() {
+                if known.is_some_and(|(name, _)| metric.name.is(name)) {
+                    self.has_changed |= self.misfits.remove(&entry.key).is_some();
+                }
+            } else if known.is_none() {
+                let misfit = (metric.name.to_string().into(), metric.unit.into());
+                self.has_changed |= self.misfits.insert(entry.key.clone(), misfit).is_none();
+            }
+        }
+        // Processes come and go, and no chart shows them or single cores.
+        if is_matched && !metric.is_duplicate && !["process", "core"].contains(&metric.name.kind) {
+            let resource = metric.name.resource();
+            let has_room =
+                self.metrics.len() < MAX_REPORTED_METRICS && resource.len() <= MAX_NAME_BYTES;
+            if has_room || self.metrics.contains_key(&*resource) {
+                let before = self.metrics.insert(resource.into(), (metric.unit.into(), now_ms));
+                self.has_changed |= before.is_none_or(|(unit, _)| *unit != *metric.unit);
+            }
+        }
+    }
+
+    /// Adds an item that has a state.
+    pub(crate) fn add_item(&mut self, rules: &HostRules, kind: &str, item: &str, now_ms: u64) {
+        let name = MetricName::new(kind, Some(item), None);
+        for entry in rules.states.entries().filter(|entry| is_for(entry, name)) {
+            self.add_match(entry, now_ms);
+        }
+    }
+
+    pub(crate) fn add_list(&mut self, rules: &HostRules, kind: &str, now_ms: u64) {
+        let name = MetricName::new(kind, None, None);
+        for entry in rules.lists.entries().filter(|entry| is_for(entry, name)) {
+            self.add_match(entry, now_ms);
+        }
+    }
+
+    fn add_match(&mut self, entry: &Entry, now_ms: u64) {
+        match self.matched.get_mut(&entry.key) {
+            Some(seen_ms) => *seen_ms = now_ms,
+            None => self.has_changed |= self.matched.insert(entry.key.clone(), now_ms).is_none(),
+        }
+    }
+
+    /// Drops the metrics of the list `kind` that were not added at `now_ms`.
+    pub(crate) fn drop_others_of(&mut self, kind: &str, now_ms: u64) {
+        let is_of_list = |name: MetricName<'_>| name.kind == kind && name.column.is_some();
+        self.drop_metrics(|name, seen_ms| {
+            seen_ms != now_ms && is_of_list(MetricName::of_resource(name))
+        });
+    }
+
+    fn drop_metrics(&mut self, is_gone: impl Fn(&str, u64) -> bool) {
+        for (name, _) in self.metrics.extract_if(.., |name, (_, seen_ms)| is_gone(name, *seen_ms)) {
+            self.misfits.retain(|_, (misfit, _)| *misfit != name);
+            self.has_changed = true;
+        }
+    }
+
+    /// From now on an entry without a match is named, unless it may match a list that is `awaited`.
+    pub(crate) fn settle(&mut self, awaited: Vec<Box<str>>, now_ms: u64) {
+        let is_old = |seen_ms: u64| now_ms.saturating_sub(seen_ms) >= FORGET_AFTER_MS;
+        self.drop_metrics(|_, seen_ms| is_old(seen_ms));
+        let forgotten = self.matched.extract_if(.., |_, seen_ms| is_old(*seen_ms)).count();
+        self.has_changed |= forgotten > 0 || self.awaited.as_ref() != Some(&awaited);
+        self.awaited = Some(awaited);
+    }
+
+    /// Whether `entry` is known to match nothing.
+    pub(super) fn lacks(&self, entry: &Entry) -> bool {
+        let may_come = |kind: &str| entry.matches_kind(kind);
+        entry.is_surveyed
+            && !self.matched.contains_key(&entry.key)
+            && self.awaited.as_ref().is_some_and(|kinds| !kinds.iter().any(|kind| may_come(kind)))
+    }
+}
+
+fn is_for(entry: &Entry, name: MetricName<'_>) -> bool {
+    entry.is_surveyed && entry.matches(name)
+}

@@ -1,0 +1,176 @@
+//! The rules that have no limit of a metric, each with its keys in the rules file.
+
+use serde::Deserialize;
+
+use super::values::{Given, Names, Repeat, Time, UnusualMetrics};
+use crate::bounded::{DurationWithin, NumberWithin};
+use crate::defaults::{self, DAY_MS, LONGEST_TIME_MS, MINUTE_MS, SECOND_MS};
+
+/// Declares a rule with its keys in the rules file: `key: Value => field: Type = DEFAULT`. The table
+/// holds the keys of a file, and `apply` replaces those of an earlier table by them.
+macro_rules! rule {
+    (
+        $(#[$about:meta])*
+        $Rule:ident, $Table:ident, enabled = $enabled:literal {
+            $($(#[$about_field:meta])* $key:ident $(or $alias:literal)?: $Value:ty => $field:ident: $Type:ty = $default:expr,)*
+        }
+    ) => {
+        $(#[$about])*
+        #[derive(Debug, Clone)]
+        pub(crate) struct $Rule {
+            pub(crate) enabled: bool,
+            $($(#[$about_field])* pub(crate) $field: $Type,)*
+        }
+
+        $(#[$about])*
+        #[derive(Debug, Default, Deserialize)]
+        #[serde(default, deny_unknown_fields, expecting = "settings such as { enabled = false }")]
+        pub(super) struct $Table {
+            pub(super) enabled: Option<bool>,
+            $($(#[serde(alias = $alias)])? $key: Option<$Value>,)*
+        }
+
+        impl Default for $Rule {
+            fn default() -> Self {
+                Self { enabled: $enabled, $($field: $default,)* }
+            }
+        }
+
+        impl $Rule {
+            pub(super) fn apply(&mut self, table: &$Table) {
+                set(&mut self.enabled, table.enabled);
+                $(set(&mut self.$field, table.$key.as_ref().map(|value| value.0.to_owned()));)*
+            }
+        }
+    };
+}
+
+rule! {
+    /// When a condition changes too often for an alert each time.
+    Flapping, FlappingTable, enabled = true {
+        /// This many changes…
+        changes: NumberWithin<2, 20> => changes: usize = defaults::FLAPPING_CHANGES,
+        /// … within this time are flapping…
+        window: Time => window_ms: u64 = defaults::FLAPPING_WINDOW_MS,
+        /// … until there was none for this long.
+        calm: Time => calm_ms: u64 = defaults::FLAPPING_CALM_MS,
+    }
+}
+
+rule! {
+    /// When a host is silent.
+    SilentRule, SilentTable, enabled = true {
+        /// After so many intervals without a sample; after three a host is only late.
+        intervals: NumberWithin<4, 10_000> => intervals: usize = defaults::SILENT_INTERVALS,
+        at_least: Time => at_least_ms: u64 = defaults::SILENT_AT_LEAST_MS,
+        /// How long it must send again before the alert is cleared.
+        clear_hold: Time => clear_hold_ms: u64 = defaults::SILENT_CLEAR_HOLD_MS,
+        repeat: Repeat => repeat_ms: Option<u64> = None,
+    }
+}
+
+rule! {
+    /// When a stopped tracker raises an alert.
+    StoppedRule, StoppedTable, enabled = true {
+        hold: Time => hold_ms: u64 = defaults::STOPPED_HOLD_MS,
+        repeat: Repeat => repeat_ms: Option<u64> = None,
+    }
+}
+
+rule! {
+    /// How long the alert of a restart stays.
+    RestartedRule, RestartedTable, enabled = true {
+        clear_after: Time => clear_after_ms: u64 = defaults::RESTARTED_CLEAR_AFTER_MS,
+    }
+}
+
+rule! {
+    /// When a clock is off.
+    ClockRule, ClockTable, enabled = true {
+        tolerance: Time => tolerance_ms: u64 = defaults::CLOCK_TOLERANCE_MS,
+        hold: Time => hold_ms: u64 = defaults::CLOCK_HOLD_MS,
+        clear_hold: Time => clear_hold_ms: u64 = defaults::CLOCK_CLEAR_HOLD_MS,
+        repeat: Repeat => repeat_ms: Option<u64> = None,
+    }
+}
+
+rule! {
+    /// When several machines send under one name.
+    SharedNameRule, SharedNameTable, enabled = true {
+        repeat: Repeat => repeat_ms: Option<u64> = None,
+    }
+}
+
+rule! {
+    /// When nothing is received from any host.
+    PipelineRule, PipelineTable, enabled = true {
+        after: Time => after_ms: u64 = defaults::PIPELINE_AFTER_MS,
+    }
+}
+
+rule! {
+    /// When a disk will be full soon.
+    FillingRule, FillingTable, enabled = true {
+        within: DurationWithin<MINUTE_MS, { 30 * DAY_MS }> => within_ms: u64 = defaults::FILLING_WITHIN_MS,
+        /// A disk with more room may fill for hours, as during a backup.
+        above: NumberWithin<0, 99> => above_percentage: usize = defaults::FILLING_ABOVE_PERCENTAGE,
+        hold: Time => hold_ms: u64 = defaults::FILLING_HOLD_MS,
+        clear_hold: Time => clear_hold_ms: u64 = defaults::FILLING_CLEAR_HOLD_MS,
+        repeat: Repeat => repeat_ms: Option<u64> = None,
+    }
+}
+
+rule! {
+    /// When a metric is far from what is usual.
+    UnusualRule, UnusualTable, enabled = false {
+        metrics or "figures": UnusualMetrics => metrics: Names = defaults::UNUSUAL_METRICS.map(Box::from).into(),
+        hold: Time => hold_ms: u64 = defaults::UNUSUAL_HOLD_MS,
+        clear_hold: Time => clear_hold_ms: u64 = defaults::UNUSUAL_CLEAR_HOLD_MS,
+        repeat: Repeat => repeat_ms: Option<u64> = None,
+    }
+}
+
+rule! {
+    /// When an event is missing.
+    EventRule, EventTable, enabled = true {
+        every: DurationWithin<SECOND_MS, LONGEST_TIME_MS> => every_ms: u64 = defaults::EVENT_EVERY_MS,
+        grace: Given<Option<Time>> => grace: Option<Time> = None,
+        repeat: Repeat => repeat_ms: Option<u64> = None,
+    }
+}
+
+impl UnusualTable {
+    /// Whether it says how the rule works, beside whether it is on.
+    pub(super) const fn has_keys(&self) -> bool {
+        self.metrics.is_some() || self.hold.is_some() || self.clear_hold.is_some()
+    }
+}
+
+impl EventRule {
+    /// How late the event may be. A job that begins every 24 hours does not end every 24 hours.
+    pub(crate) fn grace_ms(&self) -> u64 {
+        self.grace
+            .map_or((self.every_ms / 10).min(defaults::EVENT_LONGEST_GRACE_MS), |grace| grace.0)
+    }
+}
+
+impl PipelineRule {
+    pub(super) fn of(table: &PipelineTable) -> Self {
+        let mut rule = Self::default();
+        rule.apply(table);
+        Self { after_ms: rule.after_ms.max(defaults::PIPELINE_LEAST_MS), ..rule }
+    }
+}
+
+impl SilentRule {
+    /// How long a host that promises a sample each interval may send nothing.
+    pub(crate) fn after_ms(&self, interval_ms: u64) -> u64 {
+        interval_ms.saturating_mul(self.intervals as u64).max(self.at_least_ms)
+    }
+}
+
+pub(super) fn set<T>(rule: &mut T, value: Option<T>) {
+    if let Some(value) = value {
+        *rule = value;
+    }
+}

@@ -1,0 +1,93 @@
+//! The rule of one metric, item or list: when it raises an alert, and when it clears it.
+
+use resources_core::contract::{ItemState, Level, ResourceLevel};
+
+use super::units::Conversion;
+use crate::defaults;
+
+/// The rule of one metric, item or list.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) struct LimitRule {
+    pub(crate) enabled: bool,
+    /// Without one there is no alert.
+    pub(crate) limit: Option<Limit>,
+    /// How long the limit must be exceeded before the alert is raised…
+    pub(crate) hold_ms: u64,
+    /// … and how long that must be over before the alert is cleared.
+    pub(crate) clear_hold_ms: u64,
+    pub(crate) repeat_ms: Option<u64>,
+    /// The usage of swap only counts while memory is used to this percentage.
+    pub(crate) memory_above: u8,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) enum Limit {
+    /// Raised from the `upper` bound on, and below the `lower` one.
+    Values { upper: Option<Bound>, lower: Option<Bound> },
+    /// By the thresholds of the analyzer.
+    Levels { raise: Level, clear: Level },
+    /// Raised in this state, and in a worse one.
+    State(ItemState),
+}
+
+/// The value that raises an alert, and the one that counts from then on.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) struct Bound {
+    pub(crate) raise: f64,
+    pub(crate) clear: f64,
+}
+
+impl Limit {
+    pub(super) fn converted(self, by: Conversion) -> Self {
+        let Self::Values { upper, lower } = self else { return self };
+        let convert = |Bound { raise, clear }| Bound { raise: by.of(raise), clear: by.of(clear) };
+        Self::Values { upper: upper.map(convert), lower: lower.map(convert) }
+    }
+}
+
+impl LimitRule {
+    /// The rule before any entry changes it.
+    pub(super) const FIRST: Self = Self {
+        enabled: true,
+        limit: None,
+        hold_ms: defaults::HOLD_MS,
+        clear_hold_ms: defaults::CLEAR_HOLD_MS,
+        repeat_ms: None,
+        memory_above: 0,
+    };
+
+    /// Whether it can raise an alert.
+    pub(crate) const fn is_on(&self) -> bool {
+        self.enabled && self.limit.is_some()
+    }
+
+    /// Whether `value` is beyond a bound: it stays so until the value that clears.
+    pub(crate) fn is_exceeded(&self, was_exceeded: bool, value: f64) -> bool {
+        let Some(Limit::Values { upper, lower }) = self.limit else { return false };
+        let at = |bound: Bound| if was_exceeded { bound.clear } else { bound.raise };
+        upper.is_some_and(|upper| value >= at(upper))
+            || lower.is_some_and(|lower| value < at(lower))
+    }
+
+    /// The same for a resource with a level.
+    pub(crate) fn is_exceeded_by_usage(&self, was_exceeded: bool, usage: &ResourceLevel) -> bool {
+        match self.limit {
+            Some(Limit::Levels { raise, clear }) => {
+                usage.level >= raise || (was_exceeded && usage.level > clear)
+            }
+            _ => self.is_exceeded(was_exceeded, usage.percentage),
+        }
+    }
+
+    pub(crate) fn is_exceeded_by_state(&self, state: ItemState) -> bool {
+        matches!(self.limit, Some(Limit::State(least)) if state >= least)
+    }
+
+    /// Whether the usage does no harm, as programs have enough memory: the system keeps what it
+    /// once swapped out. Unknown memory is not plenty.
+    pub(crate) fn is_memory_plenty(&self, was_exceeded: bool, resources: &[ResourceLevel]) -> bool {
+        let margin = if was_exceeded { defaults::SWAP_MEMORY_CLEARS_BELOW } else { 0 };
+        let limit = self.memory_above.saturating_sub(margin);
+        resources.iter().any(|usage| usage.percentage < limit.into() && &*usage.name == "memory")
+    }
+}

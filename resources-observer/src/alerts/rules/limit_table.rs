@@ -1,0 +1,283 @@
+//! The keys of a rule for metrics, items or lists in the file, and their checks.
+
+use resources_core::contract::{ItemState, Level};
+use resources_core::service::settings_file::Mistake;
+use serde::Deserialize;
+use toml::{Spanned, Value};
+
+use super::entry::Entry;
+use super::limit::{Bound, Limit};
+use super::selector::Selector;
+use super::units::{Unit, read_amount};
+use super::values::{Repeat, ServicePatterns, Time};
+use crate::bounded::NumberWithin;
+use crate::defaults::{CLEAR_POINTS, CLEAR_SHARE};
+
+type Written = Spanned<Value>;
+
+/// Declares a table with the keys that all these rules have. serde's `flatten` would lose their lines.
+macro_rules! table {
+    ($(#[$about:meta])* $Table:ident, $example:literal { $($(#[$of:meta])* $vis:vis $key:ident: $Value:ty,)* }) => {
+        $(#[$about])*
+        #[derive(Debug, Default, Deserialize)]
+        #[serde(default, deny_unknown_fields, expecting = $example)]
+        pub(super) struct $Table {
+            enabled: Option<bool>,
+            $($(#[$of])* $vis $key: Option<$Value>,)*
+            hold: Option<Time>,
+            clear_hold: Option<Time>,
+            repeat: Option<Repeat>,
+        }
+
+        impl $Table {
+            /// Its entry without a limit.
+            pub(super) fn plain_entry(&self, key: &str, selector: Selector) -> Entry {
+                Entry {
+                    key: key.into(),
+                    enabled: self.enabled,
+                    hold_ms: self.hold.map(|hold| hold.0),
+                    clear_hold_ms: self.clear_hold.map(|hold| hold.0),
+                    repeat_ms: self.repeat.map(|repeat| repeat.0),
+                    ..Entry::new(selector)
+                }
+            }
+        }
+    };
+}
+
+table! {
+    /// The keys for metrics.
+    LimitTable, "limits such as { raise = 90, clear = 80 }" {
+        raise: Written,
+        clear: Written,
+        raise_below: Written,
+        /// Goes with `raise_below`. Without `raise`, `clear` means the same.
+        clear_above: Written,
+        /// Only swap has it.
+        memory_above: Spanned<NumberWithin<0, 100>>,
+    }
+}
+
+table! {
+    /// The keys for the states of items.
+    StateTable, "settings such as { raise = \"warning\" }" {
+        raise: LeastState,
+    }
+}
+
+table! {
+    /// The keys for units of systemd.
+    ServicesTable, "settings such as { enabled = false }" {
+        pub(super) ignore: ServicePatterns,
+    }
+}
+
+table! {
+    /// The keys for lists that are stale or cannot be read.
+    ListTable, "settings such as { hold = \"10m\" }" {}
+}
+
+#[derive(Debug, Clone, Copy, Deserialize)]
+#[serde(try_from = "Value")]
+struct LeastState(ItemState);
+
+impl TryFrom<Value> for LeastState {
+    type Error = &'static str;
+
+    fn try_from(value: Value) -> Result<Self, Self::Error> {
+        let is_it = |state: &ItemState| {
+            value.as_str().is_some_and(|word| word.eq_ignore_ascii_case(state.as_str()))
+        };
+        let state = [ItemState::Warning, ItemState::Failed].into_iter().find(is_it);
+        state
+            .map(Self)
+            .ok_or("write \"failed\" or \"warning\"; numbers have their limits under `metrics`")
+    }
+}
+
+impl StateTable {
+    pub(super) fn entry(&self, key: &str, selector: Selector) -> Entry {
+        let limit = self.raise.map(|least| Limit::State(least.0));
+        Entry { limit, ..self.plain_entry(key, selector) }
+    }
+}
+
+impl LimitTable {
+    pub(super) fn entry(&self, key: &str, selector: Selector) -> Result<Entry, Mistake> {
+        let mut entry = self.plain_entry(key, selector);
+        if let Some(above) = &self.memory_above {
+            check(entry.text() == "swap", above, "only swap has memory_above")?;
+            entry.memory_above = above.get_ref().0.try_into().ok();
+        }
+        let (raise, raise_below) = (self.raise.as_ref(), self.raise_below.as_ref());
+        let (clear, clear_above) = match (raise, &self.clear_above) {
+            (None, None) if raise_below.is_some() => (None, self.clear.as_ref()),
+            _ => (self.clear.as_ref(), self.clear_above.as_ref()),
+        };
+        for (raise, clear, alone) in [
+            (raise, clear, "clear goes with raise in the same table"),
+            (raise_below, clear_above, "clear_above goes with raise_below in the same table"),
+        ] {
+            clear.map_or(Ok(()), |clear| check(raise.is_some(), clear, alone))?;
+        }
+        let mut written = [raise, clear, raise_below, clear_above].into_iter().flatten();
+        if entry.is_of_usage() && written.any(|limit| level_of(limit).is_some()) {
+            entry.limit = Some(self.levels()?);
+            return Ok(entry);
+        }
+        let mut reader = Reader { entry: &entry, unit: None };
+        let lower = raise_below.map(|raise| reader.lower(raise, clear_above)).transpose()?;
+        let upper = raise.map(|raise| reader.upper(raise, clear, lower)).transpose()?;
+        let limit = upper.or(lower).map(|_| Limit::Values { upper, lower });
+        Ok(Entry { limit, unit: reader.unit.flatten(), ..entry })
+    }
+
+    fn levels(&self) -> Result<Limit, Mistake> {
+        const BOTH: &str = "raise and clear are both percentages or both levels";
+        let written = match (&self.raise, &self.raise_below) {
+            (Some(raise), None) => raise,
+            (_, below) => {
+                let at = below.as_ref().map(|below| below.span().start);
+                return Err(Mistake {
+                    at,
+                    reason: "raise_below goes with percentages, not with levels".into(),
+                });
+            }
+        };
+        let at = self.clear.as_ref().unwrap_or(written);
+        let raise = level_of(written).ok_or_else(|| Mistake::of(at, BOTH))?;
+        let everything = "raise is \"MEDIUM\", \"HIGH\" or a percentage: everything is LOW";
+        check(raise > Level::Low, at, everything)?;
+        let clear = match &self.clear {
+            Some(clear) => level_of(clear).ok_or_else(|| Mistake::of(at, BOTH))?,
+            None if raise == Level::High => Level::Medium,
+            None => Level::Low,
+        };
+        check(clear < raise, at, format_args!("clear is a level below raise, {raise}"))?;
+        Ok(Limit::Levels { raise, clear })
+    }
+}
+
+fn level_of(written: &Written) -> Option<Level> {
+    let word = written.get_ref().as_str()?;
+    let mut levels = [Level::Low, Level::Medium, Level::High].into_iter();
+    levels.find(|level| word.eq_ignore_ascii_case(&level.to_string()))
+}
+
+fn check<T>(holds: bool, at: &Spanned<T>, reason: impl ToString) -> Result<(), Mistake> {
+    if holds { Ok(()) } else { Err(Mistake::of(at, reason)) }
+}
+
+/// Reads the limits of one entry, all in one unit.
+struct Reader<'a> {
+    entry: &'a Entry,
+    /// That of the first limit, once it is read.
+    unit: Option<Option<Unit>>,
+}
+
+impl Reader<'_> {
+    fn lower(&mut self, raise: &Written, clear: Option<&Written>) -> Result<Bound, Mistake> {
+        let (at, raise) = (clear.unwrap_or(raise), self.value(raise)?);
+        // A value that is too low may never get above its limit, such as one that is 0 or 1.
+        let clear = clear.map_or(Ok(raise), |clear| self.value(clear))?;
+        check(clear >= raise, at, "the value that clears is at least raise_below")?;
+        let never = "no value is below 0, so the alert would never be raised: write a higher limit";
+        check(raise > 0.0 || self.may_be_negative(), at, never)?;
+        Ok(Bound { raise, clear })
+    }
+
+    fn upper(
+        &mut self,
+        raise: &Written,
+        clear: Option<&Written>,
+        lower: Option<Bound>,
+    ) -> Result<Bound, Mistake> {
+        let (at, raise) = (clear.unwrap_or(raise), self.value(raise)?);
+        let usual = match self.entry.is_of_usage() {
+            true => (raise - CLEAR_POINTS).max(raise / 2.0),
+            false => raise - raise.abs() * CLEAR_SHARE,
+        };
+        let least = lower.map_or(f64::MIN, |lower| lower.clear);
+        let usual = usual.max(least.midpoint(raise));
+        let clear = clear.map_or(Ok(usual), |clear| self.value(clear))?;
+        let none = "no value would clear the alert: write the upper limits above the lower ones";
+        check(least < clear.min(raise), at, none)?;
+        check(clear <= raise, at, "clear is at most raise")?;
+        if !self.may_be_negative() {
+            let never = "no value is below 0, so the alert would never clear";
+            check(raise > 0.0, at, format_args!("{never}: raise it higher"))?;
+            check(clear > 0.0, at, format_args!("{never}: write clear = 1"))?;
+        }
+        Ok(Bound { raise, clear })
+    }
+
+    fn may_be_negative(&self) -> bool {
+        self.entry.unit_of_metrics().is_none_or(|unit| unit == "°C")
+    }
+
+    fn value(&mut self, written: &Written) -> Result<f64, Mistake> {
+        let (value, unit) =
+            self.amount(written.get_ref()).ok_or_else(|| Mistake::of(written, self.advice()))?;
+        let is_percent = |unit: &Unit| &*unit.text == "%";
+        let converted = match (&unit, self.unit.get_or_insert_with(|| unit.clone())) {
+            (Some(own), Some(first)) => own.to_limit(first).map(|by| by.of(value)),
+            (None, None) => Some(value),
+            (None, Some(first)) => is_percent(first).then_some(value),
+            (Some(own), first) => is_percent(own).then(|| {
+                *first = unit.clone();
+                value
+            }),
+        };
+        let mixed = "write all limits of a table with units that fit each other, or all without";
+        converted.ok_or_else(|| Mistake::of(written, mixed))
+    }
+
+    /// A limit in the unit of the entry's metrics where that is known, or else in its own.
+    fn amount(&self, written: &Value) -> Option<(f64, Option<Unit>)> {
+        let known = self.entry.unit_of_metrics();
+        let (value, unit) = match written {
+            Value::Integer(number) => (*number as f64, None),
+            Value::Float(number) if number.is_finite() => (*number, None),
+            Value::String(text) => read_amount(text)?,
+            _ => return None,
+        };
+        let Some(known) = known else { return Some((value, unit)) };
+        let value = match unit {
+            Some(unit) => unit.to_metric(known)?.of(value),
+            // Nobody knows whether bits or bytes are meant.
+            None if known == "B/s" => return None,
+            None => value,
+        };
+        (value.is_finite() && (!self.is_share() || (0.0..=100.0).contains(&value)))
+            .then_some((value, None))
+    }
+
+    /// Whether its metrics are at most 100 %. A process may use several cores.
+    fn is_share(&self) -> bool {
+        self.entry.unit_of_metrics() == Some("%")
+            && self.entry.families.iter().all(|family| family.kind != "process")
+    }
+
+    fn advice(&self) -> String {
+        const USAGE: &str = "write a percentage from 0 to 100, or \"LOW\", \"MEDIUM\" or \"HIGH\"";
+        let of_disk = self.entry.text().strip_prefix("disk:");
+        match (self.entry.unit_of_metrics(), of_disk) {
+            (_, Some(disk)) if self.entry.is_of_usage() => format!(
+                "{USAGE}; for free bytes write metrics.\"disk_free:{disk}\".raise_below = \"10GiB\""
+            ),
+            _ if self.entry.is_of_usage() => USAGE.to_owned(),
+            _ if self.is_share() => "write a percentage from 0 to 100".to_owned(),
+            (Some("B/s"), _) => {
+                "write bytes as in \"100MB/s\", or bits as in \"800Mbit/s\"".to_owned()
+            }
+            (Some("B"), _) => "write a size such as \"2GiB\" or \"1.5GB\"".to_owned(),
+            (Some("s"), _) => "write a time such as \"90s\" or \"30d\"".to_owned(),
+            (Some(""), _) => "write a number without a unit".to_owned(),
+            (Some(unit), _) => format!("write a number; its unit is {unit}"),
+            (None, _) => {
+                "write a number, or one with its unit such as \"2GiB\", \"80%\" or \"1.5s\""
+                    .to_owned()
+            }
+        }
+    }
+}

@@ -1,0 +1,132 @@
+//! Which metrics, items or lists an entry of the rules is for.
+
+use resources_core::contract::{Column, Figure, List};
+use resources_core::glob::{Glob, GlobError};
+use resources_core::metric::{Family, MetricName, MetricPattern};
+use resources_core::service::settings_file::is_mount_point;
+
+/// One name, or a pattern of names.
+#[derive(Debug, Clone)]
+pub(super) struct Selector {
+    pub(super) text: Box<str>,
+    pattern: Option<MetricPattern>,
+}
+
+impl Selector {
+    /// Selects the name `text`, whichever signs it has.
+    pub(super) fn name(text: &str) -> Self {
+        Self { text: text.into(), pattern: None }
+    }
+
+    pub(super) fn new(text: &str) -> Result<Self, GlobError> {
+        let pattern = is_pattern(text).then(|| MetricPattern::new(text)).transpose()?;
+        Ok(Self { text: text.into(), pattern })
+    }
+
+    pub(super) fn built_in(text: &str) -> Self {
+        Self::new(text).expect("built-in patterns are valid")
+    }
+
+    pub(super) const fn is_name(&self) -> bool {
+        self.pattern.is_none()
+    }
+
+    /// The more exact selector has the greater rank.
+    pub(super) fn rank(&self) -> (bool, usize) {
+        (self.is_name(), self.text.chars().filter(|c| !matches!(c, '*' | '?')).count())
+    }
+
+    pub(super) fn matches(&self, name: MetricName<'_>) -> bool {
+        let Some(pattern) = &self.pattern else { return name.is(&self.text) };
+        // The availability of a healthy item is 100, which `container:*:*` does not mean to limit.
+        pattern.matches(name)
+            && (name.column != Some(Column::STATE) || self.parts()[2] == Some(Column::STATE))
+    }
+
+    pub(super) fn matches_kind(&self, kind: &str) -> bool {
+        match &self.pattern {
+            Some(pattern) => pattern.matches_kind(kind),
+            None => self.parts()[0] == Some(kind),
+        }
+    }
+
+    /// Kind, item and column, as far as it has them.
+    fn parts(&self) -> [Option<&str>; 3] {
+        let (kind, rest) = self.text.split_once(':').unzip();
+        let (item, column) = rest.and_then(|rest| rest.rsplit_once(':')).unzip();
+        [kind.or(Some(&self.text)), item.or(rest), column]
+    }
+
+    /// The families of the metrics that it can match.
+    pub(super) fn families(&self) -> Vec<&'static Family> {
+        if self.is_name() {
+            return MetricName::of_resource(&self.text).family().into_iter().collect();
+        }
+        let [kind, item, column] = self.parts();
+        let of_kind = Family::ALL.iter().filter(|family| {
+            self.matches_kind(family.kind) && family.item.is_some() == item.is_some()
+        });
+        let has_column = |family: &&Family| match (column, family.column) {
+            (Some(pattern), Some(column)) => part_matches(pattern, column),
+            (pattern, column) => pattern.is_none() && column.is_none(),
+        };
+        let families: Vec<_> = of_kind.clone().filter(has_column).collect();
+        // The colon may be in the name of an item, as in `network:eth0:*`, but hardly in `disk:*:free`.
+        let is_in_item = families.is_empty() && item != Some("*") && !kind.is_some_and(is_pattern);
+        if is_in_item {
+            of_kind.filter(|family| family.column.is_none()).collect()
+        } else {
+            families
+        }
+    }
+
+    /// Whether a list can have its kind.
+    pub(super) fn has_kind_of_list(&self) -> bool {
+        let kind = self.parts()[0].unwrap_or_default();
+        (is_pattern(kind) && !self.is_name()) || List::validate_kind(kind).is_ok()
+    }
+
+    /// Whether it can match a metric of a list.
+    pub(super) fn can_match_columns(&self) -> bool {
+        let is_column = |column: &str| is_pattern(column) || Figure::is_name(column);
+        self.has_kind_of_list() && self.parts()[2].is_some_and(is_column)
+    }
+
+    /// Why no metric can match it, and what to write instead.
+    pub(super) fn why_no_metric_matches(&self) -> Option<String> {
+        let ([kind, item, _], families) = (self.parts(), self.families());
+        let is_of_disks = families.iter().any(|family| family.item == Some("mount_point"));
+        let whole_item = self.text.split_once(':').map_or("", |(_, item)| item);
+        if is_of_disks && self.is_name() && !is_mount_point(whole_item) {
+            return Some("write the mount point as `df` shows it, such as /var".to_owned());
+        }
+        if item != Some("") && (!families.is_empty() || self.can_match_columns()) {
+            return None;
+        }
+        let of_kind = Family::ALL.iter().filter(|family| Some(family.kind) == kind);
+        let examples: Vec<String> = of_kind.map(Family::example).collect();
+        Some(match (examples.is_empty(), item) {
+            (false, _) => format!("write {}", examples.join(" or ")),
+            (true, None) => "write a metric such as cpu_steal, or KIND:ITEM:COLUMN".to_owned(),
+            (true, Some(_)) => "a metric of a list is KIND:ITEM:COLUMN, as in container:*:memory; \
+                                the states of items have their rules under `states`"
+                .to_owned(),
+        })
+    }
+
+    /// Whether a name is likely that both match.
+    pub(super) fn overlaps(&self, other: &Self) -> bool {
+        self.parts().into_iter().zip(other.parts()).all(|parts| match parts {
+            (Some(ours), Some(theirs)) => part_matches(ours, theirs) || part_matches(theirs, ours),
+            (ours, theirs) => ours == theirs,
+        })
+    }
+}
+
+fn is_pattern(text: &str) -> bool {
+    text.contains(['*', '?', '[', '{'])
+}
+
+fn part_matches(pattern: &str, part: &str) -> bool {
+    pattern == part || Glob::new(pattern).is_ok_and(|glob| glob.matches(part))
+}

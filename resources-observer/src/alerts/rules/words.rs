@@ -1,0 +1,22 @@
+//! Times of rules in words.
+
+use std::time::Duration;
+
+pub(super) fn repeated(repeat_ms: Option<u64>) -> String {
+    repeat_ms.map_or_else(String::new, |ms| format!(", repeated every {}", time(ms)))
+}
+
+pub(super) fn held(hold_ms: u64) -> String {
+    if hold_ms == 0 { "at once".to_owned() } else { format!("for {}", time(hold_ms)) }
+}
+
+pub(super) fn time(ms: u64) -> String {
+    let (number, unit) = match ms {
+        0 => (0, "s"),
+        _ if ms.is_multiple_of(3_600_000) => (ms / 3_600_000, "h"),
+        _ if ms.is_multiple_of(60_000) => (ms / 60_000, "min"),
+        _ if ms.is_multiple_of(1000) => (ms / 1000, "s"),
+        _ => return format!("{:?}", Duration::from_millis(ms)),
+    };
+    format!("{number} {unit}")
+}

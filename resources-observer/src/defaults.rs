@@ -1,0 +1,122 @@
+//! The default of every rule, and the limits of the observer. Times are in milliseconds.
+//!
+//! `rules.example.toml` has the same defaults with their keys, and a test compares the two.
+
+pub(crate) const SECOND_MS: u64 = 1_000;
+pub(crate) const MINUTE_MS: u64 = 60 * SECOND_MS;
+pub(crate) const HOUR_MS: u64 = 60 * MINUTE_MS;
+pub(crate) const DAY_MS: u64 = 24 * HOUR_MS;
+
+// Rules for metrics
+
+/// The default rule of the metrics that match `pattern`.
+#[derive(Debug)]
+pub(crate) struct MetricDefault {
+    pub(crate) pattern: &'static str,
+    /// Raised from the first value on, and cleared below the second.
+    pub(crate) limit: Option<[f64; 2]>,
+    pub(crate) hold_ms: u64,
+}
+
+pub(crate) const METRICS: &[MetricDefault] = &[
+    MetricDefault { pattern: "cpu", limit: Some([90.0, 80.0]), hold_ms: 5 * MINUTE_MS },
+    MetricDefault { pattern: "memory", limit: Some([90.0, 85.0]), hold_ms: 2 * MINUTE_MS },
+    MetricDefault { pattern: "swap", limit: Some([80.0, 70.0]), hold_ms: 5 * MINUTE_MS },
+    MetricDefault { pattern: "disk:*", limit: Some([90.0, 88.0]), hold_ms: MINUTE_MS },
+    MetricDefault { pattern: "load", limit: Some([2.0, 1.5]), hold_ms: 15 * MINUTE_MS },
+    MetricDefault { pattern: "cpu_iowait", limit: Some([50.0, 30.0]), hold_ms: 15 * MINUTE_MS },
+    MetricDefault { pattern: "temperature", limit: Some([90.0, 85.0]), hold_ms: 5 * MINUTE_MS },
+    // Links differ in speed.
+    MetricDefault { pattern: "network:*", limit: None, hold_ms: 5 * MINUTE_MS },
+];
+
+/// How long any other metric must be beyond its limit, an item failed, or a list unknown…
+pub(crate) const HOLD_MS: u64 = MINUTE_MS;
+/// … and how long each of them must be over.
+pub(crate) const CLEAR_HOLD_MS: u64 = MINUTE_MS;
+/// Both times for a figure. Its script may run once a day, so one value suffices.
+pub(crate) const FIGURE_HOLD_MS: u64 = 0;
+
+/// How far below `raise` an alert is cleared when there is no `clear`, as a share of the limit…
+pub(crate) const CLEAR_SHARE: f64 = 0.05;
+/// … and in points for CPU, memory, swap and disks; at most half of the limit.
+pub(crate) const CLEAR_POINTS: f64 = 5.0;
+
+/// A full swap counts while memory is used to this percentage…
+pub(crate) const SWAP_MEMORY_ABOVE: u8 = 80;
+/// … until that is lower by so many points.
+pub(crate) const SWAP_MEMORY_CLEARS_BELOW: u8 = 10;
+
+// Rules for trends
+
+pub(crate) const FILLING_WITHIN_MS: u64 = 8 * HOUR_MS;
+pub(crate) const FILLING_ABOVE_PERCENTAGE: usize = 70;
+pub(crate) const FILLING_HOLD_MS: u64 = 30 * MINUTE_MS;
+pub(crate) const FILLING_CLEAR_HOLD_MS: u64 = 30 * MINUTE_MS;
+
+pub(crate) const UNUSUAL_METRICS: [&str; 2] = ["cpu", "memory"];
+pub(crate) const UNUSUAL_HOLD_MS: u64 = HOUR_MS;
+pub(crate) const UNUSUAL_CLEAR_HOLD_MS: u64 = 15 * MINUTE_MS;
+
+pub(crate) const FLAPPING_CHANGES: usize = 6;
+pub(crate) const FLAPPING_WINDOW_MS: u64 = 10 * MINUTE_MS;
+pub(crate) const FLAPPING_CALM_MS: u64 = 10 * MINUTE_MS;
+
+// Rules for a host as a whole
+
+/// A host is silent after so many of its intervals without a sample…
+pub(crate) const SILENT_INTERVALS: usize = 10;
+/// … and never before this time.
+pub(crate) const SILENT_AT_LEAST_MS: u64 = 15 * SECOND_MS;
+pub(crate) const SILENT_CLEAR_HOLD_MS: u64 = 0;
+/// The interval of a host that promises none.
+pub(crate) const ASSUMED_INTERVAL_MS: u64 = MINUTE_MS;
+
+pub(crate) const STOPPED_HOLD_MS: u64 = MINUTE_MS;
+pub(crate) const RESTARTED_CLEAR_AFTER_MS: u64 = 5 * MINUTE_MS;
+
+pub(crate) const CLOCK_TOLERANCE_MS: u64 = 30 * SECOND_MS;
+pub(crate) const CLOCK_HOLD_MS: u64 = MINUTE_MS;
+pub(crate) const CLOCK_CLEAR_HOLD_MS: u64 = MINUTE_MS;
+
+pub(crate) const EVENT_EVERY_MS: u64 = DAY_MS;
+/// An event may be late by a tenth of its period, and at most by this time.
+pub(crate) const EVENT_LONGEST_GRACE_MS: u64 = HOUR_MS;
+
+/// No sample from any host for this long is one alert. A shorter time in a file counts as the least.
+pub(crate) const PIPELINE_AFTER_MS: u64 = 15 * SECOND_MS;
+pub(crate) const PIPELINE_LEAST_MS: u64 = 5 * SECOND_MS;
+
+// Notifications
+
+/// How long an alert waits for others.
+pub(crate) const GROUP_MS: u64 = 30 * SECOND_MS;
+pub(crate) const LONGEST_GROUP_MS: u64 = DAY_MS;
+/// Alerts listed in one notification.
+pub(crate) const LISTED: usize = 100;
+/// Notifications in a minute, of a web hook or a program, and of e-mail. Presets have their service's rate.
+pub(crate) const PER_MINUTE: usize = 60;
+pub(crate) const EMAILS_PER_MINUTE: usize = 10;
+/// How long a notification is retried.
+pub(crate) const RETRY_MS: u64 = HOUR_MS;
+pub(crate) const PROGRAM_RETRY_MS: u64 = MINUTE_MS;
+pub(crate) const LONGEST_RETRY_MS: u64 = 7 * DAY_MS;
+
+// Limits
+
+/// Longest time in a rule.
+pub(crate) const LONGEST_TIME_MS: u64 = 366 * DAY_MS;
+
+/// A host without an alert, the value of a script and a stale list are forgotten after this time.
+pub(crate) const FORGET_AFTER_MS: u64 = 7 * DAY_MS;
+
+/// Most hosts that are judged; analyses of further ones are dropped.
+pub(crate) const MAX_HOSTS: usize = 100_000;
+
+/// Most metrics and items of one host that have a problem at a time. Further ones raise no alert, which
+/// the log and the host's report say.
+pub(crate) const MAX_PROBLEMS: usize = 512;
+
+/// Most metrics that match a pattern and are named in the report of one host. The page draws no limit
+/// for further ones.
+pub(crate) const MAX_REPORTED_METRICS: usize = 128;
