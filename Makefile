@@ -54,6 +54,10 @@ test-packages: packages ## Use the packages on booted Debian machines, with both
 run: page ## Show this machine on http://localhost:8888/ (options: ARGS="--interval 500ms")
 	cargo run --locked -p resources-cli --bin resources -- up $(ARGS)
 
+.PHONY: reference
+reference: tools ## Rewrite what is generated from the code: docs/reference and the page's types
+	REWRITE_GENERATED=1 cargo test --locked -p resources-web -p resources-cli --lib --bins --test it generated_
+
 .PHONY: lint
 lint: tools lint-rust lint-docs lint-page ## Check format, lints, documentation and types
 

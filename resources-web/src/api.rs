@@ -12,6 +12,8 @@ mod metrics;
 mod processes;
 mod query;
 mod readiness;
+#[cfg(test)]
+mod reference;
 mod routes;
 mod rules;
 mod runs;

@@ -14,6 +14,8 @@ use axum::response::{Html, IntoResponse as _, Response};
 use tower_http::services::ServeDir;
 
 use crate::error::ApiError;
+#[cfg(test)]
+use crate::operation::Operation;
 use crate::server::AppState;
 
 /// Names of files under this path contain a hash of the content, so they never change.
@@ -108,4 +110,12 @@ async fn from_folder(mut files: ServeDir, request: Request) -> Response {
             ApiError::internal().into_response()
         }
     }
+}
+
+#[cfg(test)]
+pub(crate) fn describe() -> Operation {
+    Operation::new("The page.")
+.details("Its files under `/assets/` never change and may be cached for a year. The page itself must be \
+             revalidated.")
+.status(200, "The page.").content::<String>(200, "text/html").status(304, "The page is unchanged.")
 }

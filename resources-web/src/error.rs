@@ -21,7 +21,9 @@ pub(crate) struct ApiError {
 
 /// The body of every error.
 #[derive(Serialize)]
-struct Body<'a> {
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Error"))]
+pub(crate) struct ErrorBody<'a> {
+    /// One sentence.
     error: &'a str,
 }
 
@@ -81,7 +83,7 @@ impl From<ReadError> for ApiError {
 
 impl IntoResponse for ApiError {
     fn into_response(self) -> Response {
-        let mut response = (self.status, Json(Body { error: &self.sentence })).into_response();
+        let mut response = (self.status, Json(ErrorBody { error: &self.sentence })).into_response();
         if let Some(seconds) = self.retry_after_s {
             response.headers_mut().insert(RETRY_AFTER, seconds.into());
         }

@@ -30,7 +30,7 @@ use crate::protocol::{Changes, Detail, Info, LatestFigure, RawAnalysis, Row, Ser
 pub(crate) use current::{Current, Fields};
 use entry::Entry;
 pub(crate) use held::Held;
-pub(crate) use host::Host;
+pub(crate) use host::{Host, Hosts, Judged};
 pub(crate) use latest_figures::LatestFigures;
 use listing::Listed;
 use lists::Lists;

@@ -1,5 +1,5 @@
 //! The dashboard of Resources: the current state of every host over HTTP and WebSocket, and the page
-//! that shows it. `docs/reference/routes.md` describes every address, [`protocol`] the WebSocket.
+//! that shows it. `docs/reference/routes.md` describes every route.
 //!
 //! - `feed` applies analyses from the broker to the `fleet`, the current state of all hosts.
 //! - `live` sends it to every browser: a snapshot, then the changes, serialised once for all.
@@ -29,6 +29,8 @@ mod fleet;
 pub mod health;
 pub mod history;
 mod live;
+#[cfg(test)]
+mod operation;
 mod pipeline;
 pub mod protocol;
 mod rejecter;

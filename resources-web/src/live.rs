@@ -31,12 +31,12 @@ use tokio::sync::{Notify, watch};
 use tokio::time::Instant;
 
 use crate::alerts::Board;
-use crate::fleet::{Applied, Current, Fleet, Host, ReceiveTime};
+use crate::fleet::{Applied, Current, Fleet, Hosts, Judged, ReceiveTime};
 use crate::history::HistoryState;
 use crate::protocol::{Detail, LatestFigure, Pipeline, RawAnalysis};
 use journal::{Journal, Next};
 #[cfg(test)]
-pub(crate) use socket::PARAMETERS;
+pub(crate) use socket::describe;
 pub(crate) use socket::socket;
 
 /// Hosts that a walk over the fleet reads at a time, in about a millisecond.
@@ -217,18 +217,6 @@ impl Live {
 
     /// Every host, sorted by name, as the body of an answer.
     pub(crate) fn hosts_json(&self) -> serde_json::Result<Vec<u8>> {
-        #[derive(serde::Serialize)]
-        struct Hosts<'a> {
-            server_time_ms: u64,
-            hosts: Vec<Judged<'a>>,
-        }
-        #[derive(serde::Serialize)]
-        struct Judged<'a> {
-            #[serde(flatten)]
-            host: &'a Host,
-            #[serde(skip_serializing_if = "std::ops::Not::not")]
-            silent: bool,
-        }
         let State { fleet, alerts, .. } = &*self.state();
         let hosts =
             fleet.hosts().map(|host| Judged { host, silent: alerts.is_silent(host.name()) });

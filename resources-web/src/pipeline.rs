@@ -7,9 +7,10 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use watch::{Arrivals, PipelineWatch};
 
-/// The state of the way from trackers to this server.
+/// Whether analyses arrive. After three seconds without one, the server looks at the queue of
+/// measures, and again every three seconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct Pipeline {
     /// The state of the way from trackers to this server.
     pub state: PipelineState,
@@ -24,7 +25,7 @@ pub struct Pipeline {
 /// The state of the way from trackers to this server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum PipelineState {
     /// Analyses arrive.
     Flowing,

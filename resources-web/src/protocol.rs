@@ -78,7 +78,7 @@ pub const PROTOCOL: u32 = 2;
 /// One text frame to a page. `A` is an analysis as it arrived over the bus.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "lowercase")]
-#[cfg_attr(test, derive(ts_rs::TS), ts(concrete(A = Analysis)))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(concrete(A = Analysis)))]
 pub enum Message<A = Analysis> {
     /// The whole state; replaces what the page had.
     Snapshot(Snapshot),
@@ -89,6 +89,7 @@ pub enum Message<A = Analysis> {
     /// The state of the link to the broker changed.
     Link {
         /// One more than that of the message before.
+        #[cfg_attr(test, schemars(range(min = 1)))]
         number: u64,
         /// When it was sent.
         server_time_ms: u64,
@@ -98,6 +99,7 @@ pub enum Message<A = Analysis> {
     /// The state of history changed.
     History {
         /// One more than that of the message before.
+        #[cfg_attr(test, schemars(range(min = 1)))]
         number: u64,
         /// When it was sent.
         server_time_ms: u64,
@@ -107,6 +109,7 @@ pub enum Message<A = Analysis> {
     /// The state of the pipeline changed.
     Pipeline {
         /// One more than that of the message before.
+        #[cfg_attr(test, schemars(range(min = 1)))]
         number: u64,
         /// When it was sent.
         server_time_ms: u64,
@@ -155,9 +158,10 @@ impl<A> Message<A> {
 
 /// The whole state.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct Snapshot {
     /// [`PROTOCOL`].
+    #[cfg_attr(test, schemars(range(min = PROTOCOL, max = PROTOCOL)))]
     pub protocol: u32,
     /// Identifies this run of the server. Numbers of messages and indices of hosts belong to it.
     pub session: Box<str>,
@@ -185,9 +189,10 @@ pub struct Snapshot {
 
 /// The answer to a page that was away for a moment and has the messages up to `number`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct Resumed {
     /// [`PROTOCOL`].
+    #[cfg_attr(test, schemars(range(min = PROTOCOL, max = PROTOCOL)))]
     pub protocol: u32,
     /// This run of the server, as the page named it.
     pub session: Box<str>,
@@ -205,15 +210,17 @@ pub struct Resumed {
 
 /// Changes of hosts, to be applied in the order of the fields. Empty lists are left out.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct Changes {
     /// One more than that of the message before.
+    #[cfg_attr(test, schemars(range(min = 1)))]
     pub number: u64,
     /// When it was sent.
     pub server_time_ms: u64,
     /// Hosts that were forgotten. From here on their indices may stand for others.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<u32>>", optional))]
+    #[cfg_attr(test, schemars(length(min = 1)))]
     pub gone: Vec<u32>,
     /// Hosts that are new, or whose `Info` changed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -236,18 +243,20 @@ pub struct Changes {
 
 /// What seldom changes of a host.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct Info {
     /// Its name.
     pub host: HostName,
-    /// Time between samples, as the tracker promises it; above 0.
+    /// Time between samples, as the tracker promises it; 1000 applies when it is absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(range(min = 1)))]
     pub interval_ms: Option<u64>,
     /// Its labels.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub labels: Option<Arc<Labels>>,
     /// Main memory, in bytes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(range(min = 1)))]
     pub memory_total_bytes: Option<u64>,
     /// When it started, by its own clock, to within 5 s.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -255,15 +264,18 @@ pub struct Info {
     /// The resources with the level of the host, when that is above LOW and not the CPU's alone.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<Box<str>>>", optional))]
+    #[cfg_attr(test, schemars(length(min = 1)))]
     pub causes: Vec<Box<str>>,
     /// Samples that arrived although one at least 2 s newer had.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(range(min = 1)))]
     pub late_samples: Option<u64>,
     /// When the last of them arrived, by the server's clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub late_ms: Option<u64>,
     /// Samples its tracker dropped since the server first saw the host.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(range(min = 1)))]
     pub dropped_samples: Option<u64>,
     /// Its items and lists that need attention; absent when none does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -273,12 +285,15 @@ pub struct Info {
 /// Points of one host, oldest first: a timestamp and tenths of a percent of CPU, then for each
 /// further point the milliseconds since the one before and its CPU.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
-pub struct Series(pub Vec<u64>);
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
+#[cfg_attr(test, schemars(rename = "PointSeries"))]
+pub struct Series(
+    #[cfg_attr(test, schemars(length(max = 2 * crate::fleet::POINTS_KEPT)))] pub Vec<u64>,
+);
 
 /// Everything about one host.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields, concrete(A = Analysis)))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields, concrete(A = Analysis)))]
 pub struct Detail<A = Analysis> {
     /// When it was sent.
     pub server_time_ms: u64,
@@ -303,10 +318,12 @@ pub struct Detail<A = Analysis> {
     /// Its busiest processes; the tracker sends them about every ten seconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub processes: Option<Arc<[Process]>>,
-    /// The last value of each figure of its scripts, by name.
+    /// The last value in the last week of each figure of its scripts, by name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(length(max = 64)))]
     pub figures: Option<Vec<LatestFigure>>,
-    /// The host's clock minus the server's. Delays make it smaller.
+    /// The host's clock minus the server's, by the sample of the last minute that was delayed
+    /// least.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clock_offset_ms: Option<i64>,
     /// Samples that arrived although one at least 2 s newer had.
@@ -317,6 +334,7 @@ pub struct Detail<A = Analysis> {
     pub dropped_samples: Option<u64>,
     /// The sources that its tracker cannot read.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(length(max = 16)))]
     pub unreadable: Option<Arc<[UnreadableSource]>>,
     /// `true` when its load may be that of the machine around its container.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -334,10 +352,11 @@ pub struct Detail<A = Analysis> {
 
 /// A source that a tracker cannot read, in the words of this server.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct UnreadableSource {
-    /// The source and the cause.
+    /// The source and the cause; `unknown` for the code of a newer tracker.
     #[cfg_attr(test, ts(type = "string"))]
+    #[cfg_attr(test, schemars(with = "String"))]
     pub code: UnreadableCode,
     /// The mount point of a disk, or the folder of a sensor.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -357,7 +376,7 @@ impl From<Unreadable> for UnreadableSource {
 
 /// The last value of a figure of a script.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct LatestFigure {
     /// Its series in history is `figure:<name>`.
     pub name: Box<str>,
@@ -384,7 +403,8 @@ impl Serialize for RawAnalysis {
 /// Whether analyses are stored.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "state", rename_all = "lowercase")]
-#[cfg_attr(test, derive(ts_rs::TS), ts(rename = "History"))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(rename = "History"))]
+#[cfg_attr(test, schemars(rename = "HistoryStatus"))]
 pub enum HistoryState {
     /// History is off.
     Off,

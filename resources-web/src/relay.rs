@@ -23,6 +23,8 @@ use self::slots::{Full, Slot, Slots};
 use crate::access::Arrival;
 use crate::config::{RelayArgs, Target};
 use crate::error::ApiError;
+#[cfg(test)]
+use crate::operation::Operation;
 use crate::security::proxy::SeldomLog;
 use crate::server::AppState;
 
@@ -190,4 +192,21 @@ async fn connect(target: &Target) -> Result<TcpStream, String> {
     let tcp = timeout(CONNECT_LIMIT, TcpStream::connect(target.to_string())).await;
     let tcp = tcp.map_err(|_| format!("no answer in {CONNECT_LIMIT:?}"))?;
     tcp.and_then(|tcp| tcp.set_nodelay(true).map(|()| tcp)).map_err(|error| error.to_string())
+}
+
+#[cfg(test)]
+pub(crate) fn describe() -> Operation {
+    Operation::new(
+        "With `--relay`: a WebSocket whose binary frames carry a tracker's TLS to the broker.",
+    )
+    .details("Without an upgrade, the query is passed to a waiting `resources host add --via`.")
+    .status(101, "The connection is now a WebSocket.")
+    .status(200, "The answer of `resources host add`.")
+    .content::<String>(200, "application/octet-stream")
+    .status(400, "The request has neither an upgrade nor a query.")
+    .status(403, "The request comes from a page.")
+    .status(404, "The relay is off, or no `resources host add --via` waits.")
+    .status(429, "This address has too many connections.")
+    .status(502, "The broker cannot be reached.")
+    .status(503, "The relay is full.")
 }

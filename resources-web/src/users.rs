@@ -29,9 +29,9 @@ pub const FILE_NAME: &str = "users.sqlite";
 /// What somebody may do. Each role may do what those before it may.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ValueEnum)]
 #[serde(rename_all = "lowercase")]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum Role {
-    /// Looks.
+    /// Sees hosts, history and alerts.
     Viewer,
     /// Acknowledges alerts and silences hosts.
     Operator,

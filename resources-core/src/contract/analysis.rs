@@ -33,10 +33,12 @@ impl Levels {
 /// One resource and how heavily it is used.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct ResourceLevel {
     /// `cpu`, `memory`, `swap` or `disk:<mount point>`.
     pub name: Box<str>,
     /// Its usage, 0–100.
+    #[cfg_attr(feature = "json-schema", schemars(range(min = 0, max = 100)))]
     pub percentage: f64,
     /// Its level by the thresholds that hold for this host.
     pub level: Level,
@@ -45,12 +47,16 @@ pub struct ResourceLevel {
 /// From which percentages one resource counts as MEDIUM and as HIGH.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "json-schema", schemars(rename = "Thresholds"))]
 pub struct ResourceThresholds {
     /// Name of the resource, as in [`ResourceLevel::name`].
     pub resource: Box<str>,
     /// Percentage from which it is MEDIUM; at most `high`.
+    #[cfg_attr(feature = "json-schema", schemars(range(min = 0, max = 100)))]
     pub medium: f64,
     /// Percentage from which it is HIGH.
+    #[cfg_attr(feature = "json-schema", schemars(range(min = 0, max = 100)))]
     pub high: f64,
 }
 

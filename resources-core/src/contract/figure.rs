@@ -10,6 +10,7 @@ use super::range::{check, text, time_of_host};
 /// A figure that a script of the user measures.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct Figure {
     /// 1–64 ASCII letters, digits, `_`, `-` and `.`.
     pub name: Box<str>,
@@ -66,6 +67,7 @@ pub(super) fn validate_unit(unit: &str, field: impl Display) -> Result<(), Rejec
 /// A unit of systemd in the state `failed`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct FailedService {
     /// Its name, such as `nginx.service`; at most 256 bytes.
     pub name: Box<str>,

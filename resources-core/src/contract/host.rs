@@ -16,6 +16,11 @@ pub const MAX_HOST_BYTES: usize = 200;
 /// or a log line without checking again. Cloning is cheap.
 #[derive(Clone, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(type = "string"))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+#[cfg_attr(
+    feature = "json-schema",
+    schemars(description = "1–200 ASCII letters, digits, `-`, `_` and `.`, no empty label.")
+)]
 pub struct HostName(Arc<str>);
 
 /// Why a text is not a host name.

@@ -15,14 +15,13 @@ const MAX_NAME_BYTES: usize = 63;
 /// Longest value of a label, in characters.
 const MAX_VALUE_CHARACTERS: usize = 128;
 
-/// The labels of a host, such as `role=web`, by name.
-///
-/// The only way to hold labels, so they may be shown without checking again: there
-/// are at most 16, a name is 1–63 ASCII letters, digits, `-`, `_`, `.` and `/`, a value at most
-/// 128 characters, none of which is a control character or turns the direction of text.
+/// The labels of a host, such as `role=web`, by name. There are at most 16. A name is 1–63 ASCII
+/// letters, digits, `-`, `_`, `.` and `/`; a value has at most 128 characters, none of which is a
+/// control character or turns the direction of text.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "BTreeMap<Box<str>, Box<str>>")]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "typescript", ts(type = "{ [name: string]: string }"))]
 pub struct Labels(BTreeMap<Box<str>, Box<str>>);
 

@@ -12,6 +12,7 @@ use super::sample::is_false;
 /// How the CPU spent its time, all cores together, each 0–100. It was idle for the rest.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct CpuModes {
     /// It ran programs.
     pub user: f64,
@@ -55,6 +56,7 @@ fn share(used: u64, total: u64) -> f64 {
 /// How much of something countable in bytes is in use.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct Usage {
     /// All there is, in bytes.
     pub total_bytes: u64,
@@ -78,6 +80,7 @@ impl Usage {
 /// Main memory.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct Memory {
     /// All there is, in bytes.
     pub total_bytes: u64,
@@ -126,6 +129,7 @@ impl Memory {
 /// How many files and folders a file system has room for, whatever their size.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct Inodes {
     /// All there are.
     pub total: u64,
@@ -149,6 +153,7 @@ impl Inodes {
 /// One mounted file system.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct Disk {
     /// Where it is mounted.
     pub mount_point: Box<str>,
@@ -186,6 +191,7 @@ impl Disk {
 /// What one physical or virtual disk did, with all its partitions.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct BlockDevice {
     /// Name of the device, such as `sda`.
     pub name: Box<str>,
@@ -227,6 +233,7 @@ impl BlockDevice {
 /// Traffic of one network interface.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct Network {
     /// Name of the interface.
     pub interface: Box<str>,
@@ -257,6 +264,7 @@ impl Network {
 /// One temperature sensor.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct Temperature {
     /// What the sensor calls itself.
     pub label: Box<str>,
@@ -273,12 +281,14 @@ impl Temperature {
 /// One process.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct Process {
     /// Process id.
     pub pid: u64,
     /// Name of the program.
     pub name: Box<str>,
     /// CPU it uses, as a percentage of all cores, 0–100.
+    #[cfg_attr(feature = "json-schema", schemars(range(min = 0, max = 100)))]
     pub cpu_percentage: f64,
     /// Memory resident, in bytes.
     pub memory_bytes: u64,
@@ -295,6 +305,7 @@ impl Process {
 /// What hardly ever changes about a host.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct System {
     /// Operating system and its version.
     #[serde(default, skip_serializing_if = "Option::is_none")]

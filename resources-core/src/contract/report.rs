@@ -23,6 +23,7 @@ pub struct Report {
 /// One line of `resources observer check`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct RuleText {
     /// What it is about, such as `cpu`.
     pub name: Box<str>,
@@ -36,6 +37,7 @@ pub struct RuleText {
 /// Where a rule raises an alert, to be drawn in a chart. A rule that is off has only its resource.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct RuleLimit {
     /// As in an alert, such as `cpu` or `disk:/var`; `disk` is each disk without a rule of its own.
     pub resource: Box<str>,

@@ -22,6 +22,7 @@ macro_rules! sample {
         $(#[$attribute])*
         #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
         #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+        #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
         pub struct $name {
             $($own)*
             /// The host read.
@@ -202,6 +203,7 @@ sample! {
         #[serde(rename = "cpu_result", alias = "level", alias = "resources", alias = "thresholds")]
         #[serde(default, skip_serializing)]
         #[cfg_attr(feature = "typescript", ts(skip))]
+        #[cfg_attr(feature = "json-schema", schemars(skip))]
         pub levels: NoLevels,
     }
 }

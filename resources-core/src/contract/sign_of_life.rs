@@ -37,6 +37,7 @@ pub struct SignOfLife {
 /// A mistake in a settings file, which a service works without.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct FileMistake {
     /// What the file holds: `rules` or `thresholds`.
@@ -63,6 +64,7 @@ impl FileMistake {
 /// How the notifications of one reaction fare. Times are milliseconds since the Unix epoch, UTC.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct TargetStatus {
     /// The name of the reaction in the rules file.

@@ -8,6 +8,8 @@ use axum::{Extension, Json};
 use super::query::Query;
 use crate::access::Visitor;
 use crate::error::ApiError;
+#[cfg(test)]
+use crate::operation::Operation;
 use crate::protocol::Alerting;
 use crate::server::AppState;
 
@@ -27,4 +29,11 @@ pub(super) fn shown_to(visitor: &Visitor, state: &AppState) -> Alerting {
         alerting.hide_causes();
     }
     alerting
+}
+
+#[cfg(test)]
+pub(super) fn describe() -> Operation {
+    Operation::new("Whether the observer runs, and how its notifications fare.")
+        .query(&[], [])
+        .json::<Alerting>(200, "The state of alerting.")
 }

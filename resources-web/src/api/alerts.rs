@@ -16,11 +16,12 @@ use super::{alerting, host_name};
 use crate::access::Visitor;
 use crate::alerts::{Filter, Page, read_cleared, read_entry};
 use crate::error::ApiError;
+#[cfg(test)]
+use crate::operation::{Operation, Parameter};
 use crate::protocol::{Acknowledged, AlertEntry, AlertList, NewAcknowledgement};
 use crate::server::AppState;
 
-pub(super) const PARAMETERS: &[&str] =
-    &["state", "host", "resource", "kind", "from", "to", "limit", "before"];
+const PARAMETERS: &[&str] = &["state", "host", "resource", "kind", "from", "to", "limit", "before"];
 
 const DEFAULT_LIMIT: usize = 100;
 
@@ -202,6 +203,41 @@ impl Cursor {
             ApiError::bad_request(format!("before must be `next` of an answer, not {text:?}"))
         })
     }
+}
+
+#[cfg(test)]
+pub(super) fn describe() -> Operation {
+    let parameters = [
+        Parameter::word("state", "Which alerts.", &["active", "cleared", "all"], "all")
+            .default("active"),
+        Parameter::text("host", "Only alerts of this host.", "web-1"),
+        Parameter::text("resource", "Only alerts of this resource.", "cpu"),
+        Parameter::of::<AlertKind>("kind", "Only alerts of this kind.", "level"),
+        Parameter::from("Only alerts that were active at this time or later."),
+        Parameter::time("to", "Only alerts that began before this time.", 4_102_444_800_000),
+        Parameter::count("limit", "Most alerts in the answer.", MAX_LIMIT, 50)
+            .default(DEFAULT_LIMIT),
+        Parameter::text(
+            "before",
+            "`next` of the previous answer: continues after it.",
+            "active.4102444800000.ffff",
+        ),
+    ];
+    Operation::new("Active and cleared alerts.")
+.details("An empty list means that all is well only while `status` and `alerting` are both `on`.")
+.query(PARAMETERS, parameters).json::<AlertList>(200, "Active alerts, then cleared ones; both newest first.")
+.status(503, "The database is damaged, or too many requests wait for it.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_acknowledge() -> Operation {
+    Operation::new("Acknowledges an alert.")
+        .details(super::events::TAKES_EFFECT)
+        .path("id", "The id of the alert.", "c1d8a04e92b7")
+        .body::<NewAcknowledgement>()
+        .json::<AlertEntry>(200, "The alert as it will be.")
+        .status(404, "The alert does not exist.")
+        .publishes()
 }
 
 #[cfg(test)]

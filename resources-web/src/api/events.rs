@@ -21,6 +21,11 @@ use crate::server::AppState;
 /// Most bytes of the body of a request.
 pub(super) const MAX_BODY_BYTES: usize = 16 * 1024;
 
+/// For the reference.
+#[cfg(test)]
+pub(super) const TAKES_EFFECT: &str = "The request becomes an event on the bus. It takes effect when \
+    that comes back through the stream: a moment after the answer, and on all web servers.";
+
 /// How long the broker may take to confirm.
 const CONFIRM_LIMIT: Duration = Duration::from_secs(5);
 

@@ -16,11 +16,12 @@ use super::{host_name, reader, unknown_host};
 use crate::error::ApiError;
 use crate::history::read::{self, Exporter, Hosts, Range, Wanted, tier_name};
 use crate::history::{Reader, Tier};
+#[cfg(test)]
+use crate::operation::{Operation, Parameter};
 use crate::server::AppState;
 use format::Format;
 
-pub(super) const PARAMETERS: &[&str] =
-    &["host", "resource", "metric", "from", "to", "tier", "format"];
+const PARAMETERS: &[&str] = &["host", "resource", "metric", "from", "to", "tier", "format"];
 
 /// Rows read and sent at a time: about 100 KB of text, read in a few milliseconds.
 const PAGE_ROWS: usize = 2_000;
@@ -93,4 +94,35 @@ fn pages(
         let rest = (!exporter.is_done()).then(|| (reader, exporter, Vec::new()));
         Ok(Some((Bytes::from(text), rest)))
     })
+}
+
+#[cfg(test)]
+pub(super) fn describe() -> Operation {
+    let parameters = [
+        Parameter::names("host", "hosts", "web-1"),
+        Parameter::names("resource", "metrics", "cpu"),
+        Parameter::metric(),
+        Parameter::from("Only buckets that start at this time or later."),
+        Parameter::to("Only buckets that start before this time."),
+        Parameter::word("tier", "The width of the buckets.", &Tier::ALL.map(tier_name), "10s")
+            .default("1m"),
+        Parameter::word(
+            "format",
+            "RFC 4180, or a JSON object in each line.",
+            &["csv", "jsonl"],
+            "jsonl",
+        )
+        .default("csv"),
+    ];
+    Operation::new("Rows of history; without parameters, all.")
+.details("- CSV is made for spreadsheets. It begins with a byte-order mark and the names of the fields. A \
+             name that would be taken for a number, a date or a formula is written `=\"007\"`. Programs \
+             read `jsonl`.\n\
+             - The rows of one host and metric are in order of time; hosts and metrics come in any order. \
+             Rows that are written meanwhile may be missing, and no row comes twice.\n\
+             - A connection lasts at most 2 minutes, and a longer answer is cut off in a way that clients \
+             notice. Request a large export in several ranges or by host.")
+.query(PARAMETERS, parameters).status(200, "The rows, as a file to save.")
+.content::<String>(200, "text/csv").content::<format::Line<'_>>(200, "application/jsonl")
+.status(404, "History does not have one of the hosts.").reads_history()
 }

@@ -14,9 +14,11 @@ use super::{HostPath, reader, unknown_host};
 use crate::error::ApiError;
 use crate::fleet::{self, RECENT_MS, RecentSamples};
 use crate::history::read::{self, Cell, Grid, Plan, Range, Recent, Series, Source};
+#[cfg(test)]
+use crate::operation::{Operation, Parameter};
 use crate::server::AppState;
 
-pub(super) const PARAMETERS: &[&str] = &["from", "to", "points", "resource", "metric"];
+const PARAMETERS: &[&str] = &["from", "to", "points", "resource", "metric"];
 
 /// Most columns.
 const MAX_POINTS: u64 = 10_000;
@@ -57,15 +59,28 @@ impl HistoryQuery {
     }
 }
 
+/// The history of one host. A column without samples is a gap.
 #[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "HostHistory"))]
 struct Answer {
+    /// Its name.
     host: HostName,
+    /// As requested.
     from_ms: u64,
+    /// As requested.
     to_ms: u64,
+    /// The width of a column: a multiple of that of the tier, for `raw` of the tracker's interval.
+    #[cfg_attr(test, schemars(range(min = 1)))]
     step_ms: u64,
+    /// Where the values come from.
+    #[cfg_attr(test, schemars(extend("enum" = ["raw", "10s", "1m", "1h"])))]
     tier: &'static str,
-    /// The start of each column.
+    /// The start of each column: a multiple of `step_ms`, unless there is only one. The first and
+    /// the last column may reach beyond the range.
+    #[cfg_attr(test, schemars(length(min = 1, max = MAX_POINTS)))]
     timestamps_ms: Vec<u64>,
+    /// One for each metric, in the order requested.
+    #[cfg_attr(test, schemars(length(min = 1, max = super::MAX_NAMES)))]
     series: Vec<Series>,
 }
 
@@ -147,4 +162,26 @@ fn complete(series: &mut [Series], recent: &RecentSamples, grid: Grid) {
         }
         one.complete_with(&cells);
     }
+}
+
+#[cfg(test)]
+pub(super) fn describe() -> Operation {
+    let points = format!("Most columns. Points times metrics may be at most {MAX_FIGURES}.");
+    let parameters = [
+        Parameter::from("The start of the range; by default an hour before its end."),
+        Parameter::to_now(),
+        Parameter::count("points", &points, MAX_POINTS, 60).default(DEFAULT_POINTS),
+        Parameter::names("resource", "metrics", "cpu,memory,swap")
+            .default(DEFAULT_RESOURCES.join(",")),
+        Parameter::metric(),
+    ];
+    Operation::new("The history of one host, in columns.")
+.details("Of the tiers that still have the beginning of the range, the coarsest answers whose buckets are \
+             no wider than the range divided by `points`. If none is that narrow, `raw` answers with every \
+             sample from memory. That needs a range within the last 5 minutes, only `cpu`, `memory` and \
+             `swap`, and a tracker that promises its interval; otherwise the finest tier answers.\n\n\
+             The newest columns include samples that are not in the database yet. A metric without \
+             samples has only gaps.")
+.host().query(PARAMETERS, parameters).json::<Answer>(200, "The columns.")
+.status(404, "The host is not in the database, and has not sent since this server started.").reads_history()
 }

@@ -10,6 +10,8 @@ use resources_core::service::now_ms;
 
 use super::HostPath;
 use crate::error::ApiError;
+#[cfg(test)]
+use crate::operation::Operation;
 use crate::protocol::{Message, RawAnalysis};
 use crate::server::AppState;
 
@@ -32,4 +34,27 @@ pub(super) async fn host(
     let missing = || ApiError::missing(format!("there is no host {} now", host.as_str()));
     let (_, detail) = known.ok_or_else(missing)?;
     Ok(Json(Message::Detail(detail)))
+}
+
+#[cfg(test)]
+pub(super) fn describe_all() -> Operation {
+    Operation::new("Every known host, with its latest analysis.")
+        .json::<crate::fleet::Hosts<'_>>(200, "The hosts.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_one() -> Operation {
+    Operation::new("Everything current about one host.")
+        .host()
+        .json::<DetailMessage>(200, "The same message as on the WebSocket.")
+        .status(404, "The server has no such host now.")
+}
+
+/// The one variant of [`Message`] with which [`host`] answers.
+#[cfg(test)]
+#[derive(schemars::JsonSchema)]
+#[schemars(tag = "type", rename_all = "lowercase", inline)]
+#[expect(dead_code, reason = "only its schema is used")]
+enum DetailMessage {
+    Detail(crate::protocol::Detail),
 }

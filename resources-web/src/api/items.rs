@@ -13,10 +13,12 @@ use super::query::{Query, Words};
 use crate::defaults::{ITEMS_IN_ANSWER, MAX_ITEMS_IN_ANSWER};
 use crate::error::ApiError;
 use crate::fleet::{Fleet, Held};
+#[cfg(test)]
+use crate::operation::{Operation, Parameter};
 use crate::protocol::{FleetItem, FleetItems, KindCounts, MetricValue, Metrics, UnknownList};
 use crate::server::AppState;
 
-pub(super) const PARAMETERS: &[&str] = &["kind", "state", "host", "name", "text", "limit"];
+const PARAMETERS: &[&str] = &["kind", "state", "host", "name", "text", "limit"];
 
 pub(super) async fn items(
     State(state): State<Arc<AppState>>,
@@ -170,6 +172,23 @@ fn fleet_item((host, held, item): Found<'_>) -> FleetItem {
         values,
         facts: item.facts.clone(),
     }
+}
+
+#[cfg(test)]
+pub(super) fn describe() -> Operation {
+    let states = "States, separated by commas: `failed`, `warning`, `unknown`, `ok`, or `none` for items that \
+                  only have numbers.";
+    let parameters = [
+        Parameter::names("kind", "kinds of lists", "service"),
+        Parameter::text("state", states, "failed,unknown"),
+        Parameter::names("host", "hosts", "web-1"),
+        Parameter::words("name", "the name of the item", "nginx"),
+        Parameter::words("text", "host, kind, name, text or a fact", "nginx"),
+        Parameter::limit("Most items in the answer.", ITEMS_IN_ANSWER, MAX_ITEMS_IN_ANSWER),
+    ];
+    Operation::new("The items of the lists of all hosts, such as all failed services.")
+        .query(PARAMETERS, parameters)
+        .json::<FleetItems>(200, "The items that match every parameter.")
 }
 
 #[cfg(test)]

@@ -12,10 +12,12 @@ use super::query::{Query, Words};
 use crate::defaults::{MAX_METRIC_NAMES_IN_ANSWER, METRIC_NAMES_IN_ANSWER};
 use crate::error::ApiError;
 use crate::live::Live;
+#[cfg(test)]
+use crate::operation::{Operation, Parameter};
 use crate::protocol::{FleetMetric, FleetMetrics};
 use crate::server::AppState;
 
-pub(super) const PARAMETERS: &[&str] = &["text", "limit"];
+const PARAMETERS: &[&str] = &["text", "limit"];
 
 /// Most names that are counted; those of later hosts are left out. Generated names, such as those of
 /// a container's interface, may be millions in a fleet.
@@ -64,6 +66,21 @@ async fn search(live: &Live, words: &Words, limit: usize) -> FleetMetrics {
     truncated |= metrics.len() > limit;
     metrics.truncate(limit);
     FleetMetrics { metrics, truncated }
+}
+
+#[cfg(test)]
+pub(super) fn describe() -> Operation {
+    let parameters = [
+        Parameter::words("text", "the name", "cpu"),
+        Parameter::limit(
+            "Most metrics in the answer.",
+            METRIC_NAMES_IN_ANSWER,
+            MAX_METRIC_NAMES_IN_ANSWER,
+        ),
+    ];
+    Operation::new("The names and units of the metrics that the hosts have now.")
+        .query(PARAMETERS, parameters)
+        .json::<FleetMetrics>(200, "The metrics that match.")
 }
 
 #[cfg(test)]

@@ -18,6 +18,8 @@ use tokio::time::timeout;
 
 use crate::error::ApiError;
 use crate::fleet::Fleet;
+#[cfg(test)]
+use crate::operation::Operation;
 use crate::protocol::{Alerting, AlertingState};
 use crate::server::AppState;
 pub use names::{HostMetric, host_metrics};
@@ -111,6 +113,15 @@ fn stream(
         Some(None) => Ok(None),
         None => Err(std::io::Error::from(std::io::ErrorKind::TimedOut)),
     }))
+}
+
+#[cfg(test)]
+pub(super) fn describe() -> Operation {
+    Operation::new("Metrics of this process and of every host, in the text format of Prometheus.")
+        .details("[Telemetry](telemetry.md) and [Metrics of a host](metrics.md) list them.")
+        .status(200, "The metrics; with `--host-metrics false`, none of hosts.")
+        .content::<String>(200, "text/plain")
+        .status(503, "Other scrapes are running.")
 }
 
 #[cfg(test)]

@@ -11,9 +11,11 @@ use super::query::Query;
 use super::{HostPath, reader, unknown_host};
 use crate::error::ApiError;
 use crate::history::read::{self, Busiest};
+#[cfg(test)]
+use crate::operation::{Operation, Parameter};
 use crate::server::AppState;
 
-pub(super) const PARAMETERS: &[&str] = &["from", "to"];
+const PARAMETERS: &[&str] = &["from", "to"];
 
 const DEFAULT_RANGE_MS: u64 = 3_600_000;
 
@@ -21,9 +23,11 @@ const DEFAULT_RANGE_MS: u64 = 3_600_000;
 const MAX_RANGE_DAYS: u64 = 3;
 
 #[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "HostProcesses"))]
 pub(super) struct Answer {
+    /// Its name.
     host: HostName,
-    /// Oldest first.
+    /// One for every five minutes that the range touches, oldest first.
     samples: Vec<Busiest>,
 }
 
@@ -42,4 +46,16 @@ pub(super) async fn processes(
     let samples = samples.await?.or_else(of_new_host);
     let samples = samples.ok_or_else(|| unknown_host(host.as_str()))?;
     Ok(Json(Answer { host, samples }))
+}
+
+#[cfg(test)]
+pub(super) fn describe() -> Operation {
+    let from = format!(
+        "The start of the range, at most {MAX_RANGE_DAYS} days before its end; by default an hour."
+    );
+    Operation::new("The busiest processes of one host in the past.")
+.details("Of every five minutes, history keeps the processes of the sample with most CPU in use, for as \
+             long as buckets of a minute.")
+.host().query(PARAMETERS, [Parameter::from(&from), Parameter::to_now()])
+.json::<Answer>(200, "The samples.").status(404, "History does not have the host.").reads_history()
 }

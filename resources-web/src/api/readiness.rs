@@ -10,12 +10,14 @@ use resources_core::bus::{Link, LinkState};
 use serde::Serialize;
 use serde_json::{Value, json};
 
+#[cfg(test)]
+use crate::operation::Operation;
 use crate::protocol::{AlertingState, AlertsStatus};
 use crate::server::AppState;
 
 /// `/healthz`: the process answers.
 pub(crate) async fn healthz() -> impl IntoResponse {
-    Json(json!({ "status": "ok" }))
+    Json(Health { status: "ok" })
 }
 
 /// `/readyz`: whether analyses can arrive. Strangers may ask, so it quotes no error: those have names
@@ -27,15 +29,37 @@ pub(crate) async fn readyz(State(state): State<Arc<AppState>>) -> impl IntoRespo
 }
 
 #[derive(Debug, Serialize)]
-struct Readiness {
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct Health {
+    /// The process serves.
+    #[cfg_attr(test, schemars(extend("enum" = ["ok"])))]
     status: &'static str,
+}
+
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct Readiness {
+    /// Whether the link to the broker is up.
+    #[cfg_attr(test, schemars(extend("enum" = ["ready", "not ready"])))]
+    status: &'static str,
+    /// Why it is not ready. The server's log has the details.
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<&'static str>,
+    /// The state of the server's connections to the broker, which is that of the worst.
+    #[cfg_attr(test, schemars(schema_with = "schema_without_reason::<Link>"))]
     link: Value,
     /// Does not affect readiness: pages show everything else.
+    #[cfg_attr(test, schemars(schema_with = "schema_without_reason::<AlertsStatus>"))]
     alerts: Value,
-    /// Neither does this: a server taken out of service could not say that alerting is off.
-    alerting: Value,
+    /// Does not affect readiness: a server taken out of service could not say that alerting is off.
+    alerting: AlertingReadiness,
+}
+
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct AlertingReadiness {
+    /// Whether the observer's signs of life arrive.
+    state: AlertingState,
 }
 
 fn judge(link: &Link, alerts: &AlertsStatus, alerting: AlertingState) -> (StatusCode, Readiness) {
@@ -54,7 +78,10 @@ fn judge(link: &Link, alerts: &AlertsStatus, alerting: AlertingState) -> (Status
         Some(_) => (StatusCode::SERVICE_UNAVAILABLE, "not ready"),
     };
     let (link, alerts) = (without_reason(link), without_reason(alerts));
-    (code, Readiness { status, reason, link, alerts, alerting: json!({ "state": alerting }) })
+    (
+        code,
+        Readiness { status, reason, link, alerts, alerting: AlertingReadiness { state: alerting } },
+    )
 }
 
 /// A state without the error that caused it.
@@ -64,6 +91,31 @@ fn without_reason(state: &impl Serialize) -> Value {
         fields.remove("reason");
     }
     state
+}
+
+/// The schema of what [`without_reason`] makes of a `T`.
+#[cfg(test)]
+fn schema_without_reason<T: schemars::JsonSchema>(
+    generator: &mut schemars::SchemaGenerator,
+) -> schemars::Schema {
+    let mut schema = T::json_schema(generator);
+    for variant in schema.get_mut("oneOf").and_then(Value::as_array_mut).expect("an enum") {
+        variant["properties"].as_object_mut().expect("fields").remove("reason");
+        variant["required"].as_array_mut().expect("a tag").retain(|name| name != "reason");
+    }
+    schema
+}
+
+#[cfg(test)]
+pub(super) fn describe_health() -> Operation {
+    Operation::new("Whether the process serves.").json::<Health>(200, "It does.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_readiness() -> Operation {
+    Operation::new("Whether analyses can arrive.")
+        .json::<Readiness>(200, "They can.")
+        .json::<Readiness>(503, "They cannot.")
 }
 
 #[cfg(test)]

@@ -16,7 +16,7 @@ use crate::access::{AccessRules, Needed};
 use crate::security::proxy;
 use crate::server::AppState;
 use crate::users::Role;
-use crate::{live, relay};
+use crate::{assets, live, relay};
 
 const ANYBODY: Needed = Needed::Nothing;
 const VIEWER: Needed = Needed::Role(Role::Viewer);
@@ -29,51 +29,58 @@ pub(super) struct Route {
     pub(super) path: &'static str,
     pub(super) needed: Needed,
     handler: MethodRouter<Arc<AppState>>,
+    #[cfg(test)]
+    pub(super) describe: fn() -> crate::operation::Operation,
 }
 
 macro_rules! table {
-    ($($method:ident $path:expr, $needed:expr, $handler:path;)*) => {
+    ($($method:ident $path:expr, $needed:expr, $handler:path, $describe:path;)*) => {
         vec![$(Route {
             method: Method::$method,
             path: $path,
             needed: $needed,
             handler: on(MethodFilter::$method, $handler),
+            #[cfg(test)]
+            describe: $describe,
         }),*]
     };
 }
 
-/// Method, path, who may ask, and the handler.
+/// Method, path, who may ask, the handler, and its description for the reference.
 pub(super) fn all() -> Vec<Route> {
     table! {
-        GET "/api/v1/hosts", VIEWER, hosts::hosts;
-        GET "/api/v1/hosts/{host}", VIEWER, hosts::host;
-        GET "/api/v1/hosts/{host}/history", VIEWER, history::history;
-        GET "/api/v1/hosts/{host}/series", VIEWER, series::series;
-        GET "/api/v1/hosts/{host}/processes", VIEWER, processes::processes;
-        GET "/api/v1/hosts/{host}/usual", VIEWER, usual::usual;
-        GET "/api/v1/hosts/{host}/rules", VIEWER, rules::rules;
-        GET "/api/v1/hosts/{host}/runs", VIEWER, runs::runs;
-        GET "/api/v1/items", VIEWER, items::items;
-        GET "/api/v1/metrics", VIEWER, metric_names::metric_names;
-        GET "/api/v1/export", VIEWER, export::export;
-        GET "/api/v1/history", VIEWER, status::status;
-        GET "/api/v1/alerting", VIEWER, alerting::alerting;
-        GET "/api/v1/alerts", VIEWER, alerts::alerts;
-        POST "/api/v1/alerts/{id}/acknowledgement", OPERATOR, alerts::acknowledge;
-        GET "/api/v1/silences", VIEWER, silences::silences;
-        POST "/api/v1/silences", OPERATOR, silences::begin;
-        DELETE "/api/v1/silences/{id}", OPERATOR, silences::end;
-        POST "/api/v1/label-silences", OPERATOR, silences::begin_for_label;
-        GET "/api/v1/session", ANYBODY, session::show;
-        POST "/api/v1/session", ANYBODY, session::begin;
-        DELETE "/api/v1/session", ANYBODY, session::end;
-        GET "/api/v1/socket-problem", ANYBODY, proxy::socket_problem;
-        GET "/ws", Needed::Socket, live::socket;
+        GET "/api/v1/hosts", VIEWER, hosts::hosts, hosts::describe_all;
+        GET "/api/v1/hosts/{host}", VIEWER, hosts::host, hosts::describe_one;
+        GET "/api/v1/hosts/{host}/history", VIEWER, history::history, history::describe;
+        GET "/api/v1/hosts/{host}/series", VIEWER, series::series, series::describe;
+        GET "/api/v1/hosts/{host}/processes", VIEWER, processes::processes, processes::describe;
+        GET "/api/v1/hosts/{host}/usual", VIEWER, usual::usual, usual::describe;
+        GET "/api/v1/hosts/{host}/rules", VIEWER, rules::rules, rules::describe;
+        GET "/api/v1/hosts/{host}/runs", VIEWER, runs::runs, runs::describe;
+        GET "/api/v1/items", VIEWER, items::items, items::describe;
+        GET "/api/v1/metrics", VIEWER, metric_names::metric_names, metric_names::describe;
+        GET "/api/v1/export", VIEWER, export::export, export::describe;
+        GET "/api/v1/history", VIEWER, status::status, status::describe;
+        GET "/api/v1/alerting", VIEWER, alerting::alerting, alerting::describe;
+        GET "/api/v1/alerts", VIEWER, alerts::alerts, alerts::describe;
+        POST "/api/v1/alerts/{id}/acknowledgement", OPERATOR,
+            alerts::acknowledge, alerts::describe_acknowledge;
+        GET "/api/v1/silences", VIEWER, silences::silences, silences::describe;
+        POST "/api/v1/silences", OPERATOR, silences::begin, silences::describe_begin;
+        DELETE "/api/v1/silences/{id}", OPERATOR, silences::end, silences::describe_end;
+        POST "/api/v1/label-silences", OPERATOR,
+            silences::begin_for_label, silences::describe_for_label;
+        GET "/api/v1/session", ANYBODY, session::show, session::describe;
+        POST "/api/v1/session", ANYBODY, session::begin, session::describe_begin;
+        DELETE "/api/v1/session", ANYBODY, session::end, session::describe_end;
+        GET "/api/v1/socket-problem", ANYBODY, proxy::socket_problem, proxy::describe;
+        GET "/", ANYBODY, assets::page, assets::describe;
+        GET "/ws", Needed::Socket, live::socket, live::describe;
         // The broker checks the login, and `host add` its own secret.
-        GET RELAY_PATH, ANYBODY, relay::relay;
-        GET "/healthz", ANYBODY, readiness::healthz;
-        GET "/readyz", ANYBODY, readiness::readyz;
-        GET "/metrics", VIEWER, metrics::metrics;
+        GET RELAY_PATH, ANYBODY, relay::relay, relay::describe;
+        GET "/healthz", ANYBODY, readiness::healthz, readiness::describe_health;
+        GET "/readyz", ANYBODY, readiness::readyz, readiness::describe_readiness;
+        GET "/metrics", VIEWER, metrics::metrics, metrics::describe;
     }
 }
 
@@ -133,13 +140,13 @@ mod tests {
     }
 
     #[test]
-    fn only_signing_in_the_relay_and_health_checks_need_no_visitor() {
+    fn only_the_page_signing_in_the_relay_and_health_checks_need_no_visitor() {
         let open = all().into_iter().filter(|route| route.needed == ANYBODY);
         let mut open: Vec<&str> = open.map(|route| route.path).collect();
         open.dedup();
         assert_eq!(
             open,
-            ["/api/v1/session", "/api/v1/socket-problem", "/relay", "/healthz", "/readyz"]
+            ["/api/v1/session", "/api/v1/socket-problem", "/", "/relay", "/healthz", "/readyz"]
         );
     }
 }

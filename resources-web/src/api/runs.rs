@@ -9,6 +9,8 @@ use super::query::Query;
 use super::{HostPath, reader, unknown_host};
 use crate::error::ApiError;
 use crate::history::read::Runs;
+#[cfg(test)]
+use crate::operation::Operation;
 use crate::server::AppState;
 
 pub(super) async fn runs(
@@ -21,4 +23,14 @@ pub(super) async fn runs(
     let name = host.clone();
     let runs = reader.read(move |connection| Runs::of(connection, name.as_str())).await?;
     runs.map(Json).ok_or_else(|| unknown_host(host.as_str()))
+}
+
+#[cfg(test)]
+pub(super) fn describe() -> Operation {
+    Operation::new("Which samples of a host history has counted.")
+        .host()
+        .query(&[], [])
+        .json::<Runs>(200, "Each run of its tracker.")
+        .status(404, "History does not have the host.")
+        .reads_history()
 }

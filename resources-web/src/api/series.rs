@@ -9,6 +9,8 @@ use super::query::Query;
 use super::{HostPath, reader, unknown_host};
 use crate::error::ApiError;
 use crate::history::read;
+#[cfg(test)]
+use crate::operation::Operation;
 use crate::protocol::HostSeries;
 use crate::server::AppState;
 
@@ -22,4 +24,14 @@ pub(super) async fn series(
     let name = host.clone();
     let series = reader.read(move |connection| read::series_of_host(connection, name)).await?;
     series.map(Json).ok_or_else(|| unknown_host(host.as_str()))
+}
+
+#[cfg(test)]
+pub(super) fn describe() -> Operation {
+    Operation::new("The names and units of the series that history has of one host.")
+        .host()
+        .query(&[], [])
+        .json::<HostSeries>(200, "The series.")
+        .status(404, "History does not have the host.")
+        .reads_history()
 }

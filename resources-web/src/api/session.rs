@@ -17,21 +17,33 @@ use super::events::read_secret_body;
 use super::query::Query;
 use crate::access::{Arrival, Credential, NoVisitor, UsersFile, Way, cookie_name, hash};
 use crate::error::ApiError;
+#[cfg(test)]
+use crate::operation::{Operation, Parameter};
 use crate::protocol::{Login, LoginState};
 use crate::server::AppState;
 use crate::users::{HashedPassword, Proof, Secret, digest};
 
-pub(super) const END_PARAMETERS: &[&str] = &["everywhere"];
+const END_PARAMETERS: &[&str] = &["everywhere"];
 
 /// How long a browser stays signed in with a password.
 const LENGTH: Duration = Duration::from_secs(30 * 24 * 3_600);
 
-/// What somebody signs in with. It has no `Debug`, as it must not be logged.
+/// Either name and password of a user, or the secret of a link.
+// No `Debug`, as it must not be logged.
 #[derive(Deserialize)]
 #[serde(untagged, deny_unknown_fields)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 enum SignIn {
-    Password { name: Box<str>, password: Box<str> },
-    Link { link: Box<str> },
+    Password {
+        /// The name of the user.
+        name: Box<str>,
+        /// The password of that user.
+        password: Box<str>,
+    },
+    Link {
+        /// The text behind `#/link/` in the address of the link.
+        link: Box<str>,
+    },
 }
 
 /// Who looks at the page, and whether they have to sign in.
@@ -199,4 +211,44 @@ fn cookie(state: &AppState, headers: &HeaderMap, secret: &str, max_age_s: u64, w
     let (name, path) = (cookie_name(headers), &state.settings.args.base_path);
     let secure = if way == Way::Https { "; Secure" } else { "" };
     format!("{name}={secret}; Path={path}; Max-Age={max_age_s}; HttpOnly; SameSite=Strict{secure}")
+}
+
+#[cfg(test)]
+pub(super) fn describe() -> Operation {
+    Operation::new("Who sends the request, and what they may do.")
+        .query(&[], [])
+        .json::<Login>(200, "Also for a sender who has to sign in.")
+        .status(503, "The file of users cannot be used.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_begin() -> Operation {
+    let days = LENGTH.as_secs() / (24 * 3_600);
+    Operation::new("Signs a browser in: the answer sets its cookie.")
+        .details(format!("A login with a password lasts {days} days."))
+        .body::<SignIn>()
+        .json::<Login>(200, "The browser is signed in.")
+        .status(401, "The name or the password is wrong, or the link has ended.")
+        .status(403, "Others could read the password on its way.")
+        .status(429, "There were too many attempts; `Retry-After` says how many seconds to wait.")
+        .status(503, "The file of users cannot be used, or too many others sign in.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_end() -> Operation {
+    let everywhere =
+        Parameter::switch("everywhere", "Whether all browsers of the user are signed out.");
+    Operation {
+        needs_session: true,
+        ..Operation::new("Signs a browser out, and closes its WebSockets.")
+    }
+    .query(END_PARAMETERS, [everywhere])
+    .status(204, "The browser is signed out.")
+    .status(400, "The request has no session.")
+    .status(401, "The session has ended.")
+    .status(
+        403,
+        "`everywhere` comes from a browser that signed in with a link, which others may share.",
+    )
+    .status(503, "The file of users cannot be used.")
 }

@@ -19,10 +19,12 @@ use super::query::Query;
 use crate::access::Visitor;
 use crate::alerts::Filter;
 use crate::error::ApiError;
+#[cfg(test)]
+use crate::operation::{Operation, Parameter};
 use crate::protocol::{self, NewLabelSilence, NewSilence, Silences};
 use crate::server::AppState;
 
-pub(super) const END_PARAMETERS: &[&str] = &["by"];
+const END_PARAMETERS: &[&str] = &["by"];
 
 /// Silences of a label that wait for their confirms.
 const AT_A_TIME: usize = 128;
@@ -165,4 +167,47 @@ async fn publish(state: &AppState, silence: Silence) -> Result<Json<protocol::Si
     let (host, timestamp_ms) = (silence.host.clone(), silence.timestamp_ms);
     events::publish(state, host, Kind::Silence, &silence, timestamp_ms).await?;
     Ok(Json(silence.into()))
+}
+
+#[cfg(test)]
+pub(super) fn describe() -> Operation {
+    Operation::new("The current silences.")
+        .query(&[], [])
+        .json::<Silences>(200, "The silence that ends first comes first.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_begin() -> Operation {
+    Operation::new("Begins a silence: a time without notifications about a host.")
+.details(format!("The host need not have sent yet, so a script can silence a machine before it sets it up. {}", events::TAKES_EFFECT))
+.body::<NewSilence>().json::<protocol::Silence>(201, "The silence.")
+.status(400, "No alert can have this `resource` and `kind`, or a known host is written in another case.")
+.status(503, "There are 10,000 silences, or the broker did not confirm within 5 s.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_for_label() -> Operation {
+    Operation::new("Begins a silence for each host that has a label.")
+        .details(
+            "The label stands for the hosts that have it now. All silences have the same times.",
+        )
+        .body::<NewLabelSilence>()
+        .json::<Silences>(201, "The silences, by host.")
+        .status(404, "No host has the label.")
+        .status(
+            503,
+            "There are too many silences, or the broker did not confirm; some hosts may have one.",
+        )
+}
+
+#[cfg(test)]
+pub(super) fn describe_end() -> Operation {
+    let by = "Who ends it, 1–64 characters; by default the user who began it. The name of a sender who is \
+              signed in, or whom a proxy names, counts instead.";
+    Operation::new("Ends a silence early.")
+        .path("id", "The id of the silence.", "20c5f8e6b1a9")
+        .query(END_PARAMETERS, [Parameter::text("by", by, "Ada")])
+        .json::<protocol::Silence>(200, "The silence with its new end, and who ended it.")
+        .status(404, "The silence does not exist.")
+        .publishes()
 }

@@ -13,16 +13,23 @@ use crate::access::Visitor;
 use crate::error::ApiError;
 use crate::history::HistoryState;
 use crate::history::read::Overview;
+#[cfg(test)]
+use crate::operation::Operation;
 use crate::protocol::StorageProblem;
 use crate::server::AppState;
 
+/// The state and the size of history.
 #[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "History"))]
 struct Answer {
     #[serde(flatten)]
     state: HistoryState,
     #[serde(flatten)]
     overview: Overview,
+    /// Age of the newest sample in the database while others wait to be written, else 0; `null`
+    /// when nothing was written since the start.
     behind_ms: Option<u64>,
+    /// The problems of the server's disk and files; absent without any.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     storage: Vec<StorageProblem>,
 }
@@ -46,4 +53,12 @@ pub(super) async fn status(
     };
     let state = history.state().borrow().clone();
     Ok(Json(Answer { state, overview, behind_ms: history.behind_ms(now_ms()), storage }))
+}
+
+#[cfg(test)]
+pub(super) fn describe() -> Operation {
+    Operation::new("The state of history.")
+        .query(&[], [])
+        .json::<Answer>(200, "Also when history is off.")
+        .status(503, "Too many requests wait for the database.")
 }

@@ -1,58 +1,8 @@
-use std::collections::BTreeSet;
-
 use axum::response::IntoResponse as _;
-use serde_json::Value;
 
 use super::query::Query;
 use super::*;
 use crate::history::read::Range;
-use crate::live;
-use crate::security::proxy;
-
-fn documented() -> Value {
-    serde_json::from_str(include_str!("../../../docs/openapi.json")).unwrap()
-}
-
-#[test]
-fn the_openapi_file_has_every_address_and_no_other() {
-    let documented = documented();
-    let paths: BTreeSet<&str> =
-        documented["paths"].as_object().unwrap().keys().map(String::as_str).collect();
-    let mut served: BTreeSet<&str> = routes::all().into_iter().map(|route| route.path).collect();
-    served.insert("/");
-    assert_eq!(paths, served);
-}
-
-#[test]
-fn the_openapi_file_has_every_parameter_and_no_other() {
-    for routes::Route { path, .. } in routes::all() {
-        let method = match path {
-            "/api/v1/silences/{id}" | "/api/v1/session" => "delete",
-            _ => "get",
-        };
-        let documented = &documented()["paths"][path][method]["parameters"];
-        let documented: Vec<&str> = documented
-            .as_array()
-            .into_iter()
-            .flatten()
-            .filter(|parameter| parameter["in"] == "query")
-            .map(|parameter| parameter["name"].as_str().unwrap())
-            .collect();
-        let known = match path {
-            "/ws" => live::PARAMETERS,
-            "/api/v1/hosts/{host}/history" => history::PARAMETERS,
-            "/api/v1/hosts/{host}/processes" => processes::PARAMETERS,
-            "/api/v1/hosts/{host}/usual" => usual::PARAMETERS,
-            "/api/v1/export" => export::PARAMETERS,
-            "/api/v1/alerts" => alerts::PARAMETERS,
-            "/api/v1/silences/{id}" => silences::END_PARAMETERS,
-            "/api/v1/session" => session::END_PARAMETERS,
-            "/api/v1/socket-problem" => proxy::PARAMETERS,
-            _ => &[],
-        };
-        assert_eq!(documented, known, "{path}");
-    }
-}
 
 const KNOWN: &[&str] = &["from", "to", "points", "resource", "tier"];
 

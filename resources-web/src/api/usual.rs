@@ -12,15 +12,20 @@ use super::query::Query;
 use super::{HostPath, reader};
 use crate::error::ApiError;
 use crate::history::read::{self, Band};
+#[cfg(test)]
+use crate::operation::{Operation, Parameter};
 use crate::server::AppState;
 
-pub(super) const PARAMETERS: &[&str] = &["from", "to", "resource", "metric"];
+const PARAMETERS: &[&str] = &["from", "to", "resource", "metric"];
 
 const MAX_RANGE_DAYS: u64 = 32;
 
 #[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "HostUsual"))]
 pub(super) struct Answer {
+    /// Its name.
     host: HostName,
+    /// The name of the metric.
     resource: Box<str>,
     /// Oldest first.
     hours: Vec<Band>,
@@ -43,4 +48,23 @@ pub(super) async fn usual(
     let hours =
         reader.read(move |connection| read::usual(connection, name.as_str(), &series, range));
     Ok(Json(Answer { host, resource, hours: hours.await? }))
+}
+
+#[cfg(test)]
+pub(super) fn describe() -> Operation {
+    let from = format!(
+        "The start of the range, at most {MAX_RANGE_DAYS} days before its end; by default 24 hours."
+    );
+    let resource = Parameter::text("resource", "The name of one metric.", "cpu").default("cpu");
+    Operation::new("The range in which a metric of one host usually is, hour by hour.")
+        .host()
+        .query(
+            PARAMETERS,
+            [Parameter::from(&from), Parameter::to_now(), resource, Parameter::metric()],
+        )
+        .json::<Answer>(
+            200,
+            "The hours that history has in at least three of the four weeks before.",
+        )
+        .reads_history()
 }

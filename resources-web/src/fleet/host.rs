@@ -23,39 +23,83 @@ const CLOCK_PATIENCE_MS: u64 = 60_000;
 const LATE_INTERVALS: u64 = 3;
 const LATE_MS: u64 = 5_000;
 
+/// Every host that the server knows.
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(crate) struct Hosts<'a> {
+    /// When the answer was made.
+    pub(crate) server_time_ms: u64,
+    /// Sorted by name.
+    pub(crate) hosts: Vec<Judged<'a>>,
+}
+
+/// The latest analysis of one host, and whether the host is silent.
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Host"))]
+pub(crate) struct Judged<'a> {
+    #[serde(flatten)]
+    pub(crate) host: &'a Host,
+    /// `true` while it has an alert of kind `silent` or `stopped`. The other fields are then the last
+    /// known ones.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) silent: bool,
+}
+
 /// The latest analysis of one host.
 #[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(crate) struct Host {
+    /// Its name.
     pub(super) host: HostName,
+    /// The highest level of its resources; absent when it sends none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) level: Option<Level>,
+    /// The level of the CPU alone; absent when that is unknown.
     #[serde(skip_serializing_if = "Option::is_none")]
     cpu_result: Option<Level>,
+    /// CPU in use, all cores together; absent when that is unknown.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(range(min = 0, max = 100)))]
     cpu_percentage: Option<f64>,
+    /// Its main memory, of which the total is above 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) memory: Option<Memory>,
+    /// Over 1, 5 and 15 minutes.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(inner(range(min = 0))))]
     load_average: Option<[f64; 3]>,
+    /// Each resource with its level.
     pub(super) resources: Vec<ResourceLevel>,
+    /// Time since the host started.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) uptime_seconds: Option<u64>,
+    /// When the host took the sample, by its own clock.
     pub(super) timestamp_ms: u64,
+    /// When the server received it; for an analysis that it read late, `timestamp_ms` if that is
+    /// earlier.
     pub(super) received_ms: u64,
+    /// Time between samples that the tracker promises.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(range(min = 1)))]
     pub(super) interval_ms: Option<u64>,
     /// Whether its tracker was asked to stop after this sample.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     stopping: bool,
+    /// Identifies the run of the tracker.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) run: Option<Box<str>>,
+    /// The number of the sample in that run.
     #[serde(skip_serializing_if = "Option::is_none")]
     sequence: Option<u64>,
+    /// The sources that its tracker cannot read; absent when there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(length(max = 16)))]
     pub(super) unreadable: Option<Arc<[UnreadableSource]>>,
+    /// `true` when the load may be that of the machine around its container.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(super) shared_load: bool,
     #[serde(flatten, skip_serializing_if = "LateSamples::is_none")]
+    #[cfg_attr(test, schemars(with = "Option<LateSamples>"))]
     pub(super) late: LateSamples,
 }
 

@@ -12,10 +12,13 @@ const SEND_EVERY_MS: u64 = 10_000;
 
 /// How many there were since the server first saw the host, and when the last one arrived.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct LateSamples {
+    /// Samples that arrived at least 2 s behind a newer one, since this server first saw the host.
     #[serde(rename = "late_samples")]
+    #[cfg_attr(test, schemars(range(min = 1)))]
     count: u64,
-    /// By the server's clock.
+    /// When the last of them arrived, by the server's clock.
     #[serde(rename = "late_ms")]
     last_ms: u64,
     #[serde(skip)]

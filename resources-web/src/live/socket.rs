@@ -18,11 +18,13 @@ use super::session::{self, End};
 use crate::access::{Arrival, NoVisitor, Visitor};
 use crate::api::Query;
 use crate::error::ApiError;
+#[cfg(test)]
+use crate::operation::{Operation, Parameter};
 use crate::protocol::MAX_LOOK_BYTES;
 use crate::server::AppState;
 
 /// The parameters of the address.
-pub(crate) const PARAMETERS: &[&str] = &["resume"];
+const PARAMETERS: &[&str] = &["resume"];
 
 /// Each message is written at once: it is in memory once, and its send waits for the browser.
 const WRITE_BUFFER_BYTES: usize = 0;
@@ -88,4 +90,15 @@ pub(crate) async fn socket(
 fn resume(sent: Option<&str>) -> Result<Option<Resume>, ApiError> {
     let query = Query::parse(sent, PARAMETERS)?;
     query.value("resume").map(str::parse).transpose().map_err(ApiError::bad_request)
+}
+
+#[cfg(test)]
+pub(crate) fn describe() -> Operation {
+    let resume = "The session and the number of the last message received, separated by a dot.";
+    Operation::new("The page's WebSocket: a snapshot of the fleet, then its changes.")
+.details("Its frames are JSON. In openapi.json, the schema `Message` has those of the server and \
+             `PageMessage` those of a page. Without a login, the WebSocket closes at once with code 4401.")
+.query(PARAMETERS, [Parameter::text("resume", resume, "5d0c4b1e00c0ffee.17")])
+.status(101, "The connection is now a WebSocket.")
+.status(503, "There are as many WebSockets as `--max-connections` allows.")
 }

@@ -5,16 +5,18 @@ use serde::{Deserialize, Serialize};
 
 /// `GET /api/v1/alerting`: the state of the observer, by its signs of life.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct Alerting {
     /// Whether signs of life arrive.
     pub state: AlertingState,
     /// While it is `off`: when the last sign of life arrived, if this server received any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_sign_ms: Option<u64>,
-    /// The notification targets in the last sign of life.
+    /// The notification targets in the last sign of life, with times by the observer's clock.
+    /// Access links do not get `last_failure`.
     pub targets: Vec<TargetStatus>,
-    /// The mistakes in settings files in the last sign of life, if it has any.
+    /// The mistakes in settings files in the last sign of life, if it has any. Access links do not
+    /// get their `cause`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mistakes: Option<Vec<FileMistake>>,
 }
@@ -22,14 +24,15 @@ pub struct Alerting {
 /// Whether signs of life arrive.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum AlertingState {
-    /// The server has just started, or its link to the broker is not up.
+    /// The link to the broker is not up; or the server has started or reconnected, and waits up to
+    /// 45 s for a sign.
     #[default]
     Unknown,
     /// They do.
     On,
-    /// They do not, although they could.
+    /// None arrived for 45 s, so no alert is raised or cleared.
     Off,
 }
 

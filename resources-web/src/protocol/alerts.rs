@@ -16,10 +16,12 @@ pub const MAX_ACTIVE: usize = 1_000;
 /// it has a number and the changes since the one before. A page keeps the newest [`MAX_ACTIVE`],
 /// by `since_ms` and then by `id`, and for every host the number of its active alerts.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+#[cfg_attr(test, schemars(rename = "AlertsMessage"))]
 pub struct Alerts {
     /// One more than that of the message before; absent behind a snapshot.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(range(min = 1)))]
     pub number: Option<u64>,
     /// When it was sent.
     pub server_time_ms: u64,
@@ -38,6 +40,7 @@ pub struct Alerts {
     pub total: u64,
     /// The newest active ones, newest first; replaces those that the page had.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(length(max = MAX_ACTIVE)))]
     pub active: Option<Vec<AlertEntry>>,
     /// Active ones that changed, or that are new among the newest.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -79,19 +82,20 @@ impl Alerts {
 /// Whether the alerts are complete.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "state", rename_all = "lowercase")]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum AlertsStatus {
     /// They are.
     #[default]
     On,
-    /// The server still reads alerts from before its start, and sends none until then.
+    /// The server still reads alerts from before its start, for at most 30 s, and sends none until
+    /// then. Without a file of history this happens at each start.
     Reading,
     /// They cannot be stored now. Pages are sent them, and the stream keeps them.
     Lagging {
         /// Why, for people.
         reason: Box<str>,
     },
-    /// Too many could not be stored, so the server reads no more: later alerts are missing until it
+    /// 10,000 could not be stored, so the server reads no more: later alerts are missing until it
     /// can store them.
     Halted {
         /// Why, for people.
@@ -103,13 +107,14 @@ pub enum AlertsStatus {
 
 /// One episode of an alert, from raised to cleared.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct AlertEntry {
     /// Identifies the episode.
     pub id: Box<str>,
-    /// The host.
+    /// The host; `resources.pipeline` for the kind `pipeline`, and for a notification target that
+    /// keeps failing.
     pub host: HostName,
-    /// The resource; absent for the whole host.
+    /// Such as `cpu`, `disk:/var` or `service:nginx.service`; absent for the whole host.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Box<str>>,
     /// The kind of condition.
@@ -119,11 +124,13 @@ pub struct AlertEntry {
     pub level: Option<Level>,
     /// Usage at that moment, 0–100, if the condition has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(range(min = 0, max = 100)))]
     pub percentage: Option<f64>,
     /// Figures that explain it, and its cause, at that moment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub details: Option<Box<AlertDetails>>,
-    /// Its cause in words, where no metric explains it.
+    /// Its cause in words, where no metric explains it. Access links do not get that of a
+    /// notification target.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<Box<str>>,
     /// When the condition began.
@@ -133,11 +140,13 @@ pub struct AlertEntry {
     /// When it cleared; absent while it is active.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cleared_ms: Option<u64>,
-    /// Why it cleared; absent while it is active, and in entries stored without a reason.
+    /// Why it cleared; only `recovered` means that the problem is over. Absent while it is active,
+    /// and in entries stored without a reason.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<EndReason>,
     /// How many reminders there were.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(range(min = 1)))]
     pub repeat: Option<u64>,
     /// Who acknowledged it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -158,7 +167,7 @@ impl AlertEntry {
 
 /// The acknowledgement of an alert.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct Acknowledged {
     /// The name of the user.
     pub by: Box<str>,
@@ -171,7 +180,7 @@ pub struct Acknowledged {
 
 /// `GET /api/v1/alerts`.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct AlertList {
     /// Whether the alerts are complete.
     pub status: AlertsStatus,
@@ -180,6 +189,7 @@ pub struct AlertList {
     pub alerting: Alerting,
     /// Active ones first, by when they began; then cleared ones, by when they cleared. Both newest
     /// first.
+    #[cfg_attr(test, schemars(length(max = 1000)))]
     pub alerts: Vec<AlertEntry>,
     /// The parameter `before` of the next request; absent when there are no more.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -188,7 +198,7 @@ pub struct AlertList {
 
 /// `GET /api/v1/hosts/{host}/rules`.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct HostRules {
     /// When alerts of the host are raised.
     pub rules: Vec<RuleText>,
@@ -202,9 +212,9 @@ pub struct HostRules {
 /// `POST /api/v1/alerts/{id}/acknowledgement`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct NewAcknowledgement {
-    /// The name of the user; may be left out behind a proxy that sends it.
+    /// The name of the user, 1–64 characters; ignored if a login or a proxy names the user.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub by: Option<Box<str>>,
     /// A note, at most 500 characters.
@@ -215,7 +225,7 @@ pub struct NewAcknowledgement {
 /// `POST /api/v1/silences`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct NewSilence {
     /// The host.
     pub host: HostName,
@@ -226,8 +236,9 @@ pub struct NewSilence {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<AlertKind>,
     /// Its length, at most 30 days.
+    #[cfg_attr(test, schemars(range(min = 1, max = contract::Silence::MAX_LENGTH_MS)))]
     pub for_ms: u64,
-    /// The name of the user; may be left out behind a proxy that sends it.
+    /// The name of the user, 1–64 characters; ignored if a login or a proxy names the user.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub by: Option<Box<str>>,
     /// Why, at most 500 characters.
@@ -238,7 +249,7 @@ pub struct NewSilence {
 /// `POST /api/v1/label-silences`: a [`NewSilence`] for each host with a label.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct NewLabelSilence {
     /// The label, such as `role=db`.
     pub label: Box<str>,
@@ -249,8 +260,9 @@ pub struct NewLabelSilence {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<AlertKind>,
     /// Its length, at most 30 days.
+    #[cfg_attr(test, schemars(range(min = 1, max = contract::Silence::MAX_LENGTH_MS)))]
     pub for_ms: u64,
-    /// The name of the user; may be left out behind a proxy that sends it.
+    /// The name of the user, 1–64 characters; ignored if a login or a proxy names the user.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub by: Option<Box<str>>,
     /// Why, at most 500 characters.
@@ -260,7 +272,7 @@ pub struct NewLabelSilence {
 
 /// `GET /api/v1/silences`.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct Silences {
     /// The current ones; the one that ends first comes first.
     pub silences: Vec<Silence>,
@@ -268,7 +280,7 @@ pub struct Silences {
 
 /// A time without notifications about a host, or a part of it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct Silence {
     /// Identifies the silence.
     pub id: Box<str>,

@@ -10,7 +10,7 @@ use super::metrics::Metrics;
 
 /// The newest list of one kind of a host.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct HeldList {
     /// The list as it holds now. The items of an unknown list, and those that a shortened list left
     /// out, have no values and the state `unknown`.
@@ -31,7 +31,7 @@ pub struct HeldList {
 /// Why the items of a list are unknown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum UnknownReason {
     /// The observer calls its host silent or stopped.
     Silent,
@@ -43,7 +43,7 @@ pub enum UnknownReason {
 
 /// The items and lists of one host that need attention.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct ItemCounts {
     /// Failed items.
     pub failed: u32,
@@ -57,7 +57,7 @@ pub struct ItemCounts {
 
 /// The items of all hosts that match a request.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct FleetItems {
     /// When it was made.
     pub server_time_ms: u64,
@@ -75,7 +75,7 @@ pub struct FleetItems {
 
 /// One item of one host.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct FleetItem {
     /// Its host.
     pub host: HostName,
@@ -103,7 +103,7 @@ pub struct FleetItem {
 
 /// How many items of one kind the fleet has in each state.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct KindCounts {
     /// The kind.
     pub kind: Box<str>,
@@ -130,7 +130,7 @@ pub struct KindCounts {
 
 /// A list whose items are unknown.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct UnknownList {
     /// Its host.
     pub host: HostName,

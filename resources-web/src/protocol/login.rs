@@ -6,7 +6,7 @@ use crate::users::Role;
 
 /// `GET /api/v1/session`: who looks at the page, and what they may do.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct Login {
     /// Whether somebody has to sign in.
     pub state: LoginState,
@@ -33,7 +33,7 @@ pub struct Login {
 /// Whether somebody has to sign in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum LoginState {
     /// There is no user, so nobody has to.
     Off,

@@ -17,7 +17,7 @@ pub(super) const MAX_METRICS: usize = 16;
 /// One text frame from a page.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "lowercase")]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum PageMessage {
     /// The hosts that the page shows now.
     Look(Look),
@@ -25,11 +25,13 @@ pub enum PageMessage {
 
 /// The hosts that a page shows. Each `look` replaces the one before.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct Look {
     /// Hosts shown in rows, by index; at most 256.
+    #[cfg_attr(test, schemars(length(max = MAX_ROWS)))]
     pub rows: Vec<u32>,
     /// Hosts shown in detail, by name; at most 8.
+    #[cfg_attr(test, schemars(length(max = MAX_DETAILS)))]
     pub detail: Vec<Box<str>>,
     /// Metrics shown of all hosts, by name or by a pattern such as `container:*:memory`; at most 16.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

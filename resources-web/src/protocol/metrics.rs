@@ -10,7 +10,7 @@ pub type Metrics = BTreeMap<Box<str>, MetricValue>;
 
 /// The value of one metric.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct MetricValue {
     /// The value.
     pub value: f64,
@@ -20,7 +20,7 @@ pub struct MetricValue {
 
 /// The metrics that a `look` names, of all hosts.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct MetricColumns {
     /// When it was sent.
     pub server_time_ms: u64,
@@ -37,7 +37,7 @@ pub struct MetricColumns {
 
 /// The metrics that the hosts have now.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct FleetMetrics {
     /// Those that most hosts have come first; then by name.
     pub metrics: Vec<FleetMetric>,
@@ -47,7 +47,7 @@ pub struct FleetMetrics {
 
 /// One metric of the fleet. A name that hosts send in two units has two entries.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct FleetMetric {
     /// Its name.
     pub name: Box<str>,
@@ -61,7 +61,7 @@ pub struct FleetMetric {
 
 /// The series that history has of one host.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct HostSeries {
     /// The host.
     pub host: HostName,
@@ -75,7 +75,7 @@ pub struct HostSeries {
 
 /// One series in history.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct StoredSeries {
     /// The name of its metric.
     pub resource: Box<str>,
@@ -89,7 +89,7 @@ pub struct StoredSeries {
 
 /// The values of one sample that history did not store.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct SkippedValues {
     /// Why.
     pub reason: SkipReason,
@@ -104,7 +104,7 @@ pub struct SkippedValues {
 /// Why history did not store a value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum SkipReason {
     /// Its host or its list has too many series, or its name is too long.
     NoRoom,

@@ -21,7 +21,9 @@ pub const DEFAULT_INTERVAL_MS: u64 = 1_000;
 /// before, if that is not the host's interval. The time of receipt is in milliseconds before the
 /// message, if it is more than 150.
 #[derive(Clone, Copy, PartialEq, Eq)]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
+#[cfg_attr(test, schemars(with = "Vec<Option<i64>>"))]
+#[cfg_attr(test, schemars(extend("minItems" = 2, "maxItems" = 2 + FIELDS)))]
 #[cfg_attr(test, ts(type = "[index: number, mask: number, ...values: (number | null)[]]"))]
 pub struct Row {
     /// The index of the host.

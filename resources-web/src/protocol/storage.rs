@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 /// One problem of the server's disk or files.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct StorageProblem {
     /// What is wrong.
     pub kind: StorageProblemKind,
@@ -15,7 +15,7 @@ pub struct StorageProblem {
 /// What is wrong with a disk or a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum StorageProblemKind {
     /// The disk is nearly full.
     DiskLow,

@@ -1,11 +1,11 @@
-//! Generates the page's TypeScript types: `UPDATE_TYPES=1 cargo test -p resources-web types`.
+//! Generates the page's TypeScript types: `make reference`.
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::path::PathBuf;
 
 use resources_core::contract::{Acknowledgement, Analysis, MAX_HOST_BYTES, MAX_TIME_MS, Silence};
 use resources_core::metric::Family;
+use resources_testkit::generated::{NOTICE, keep_folder_current};
 use ts_rs::{Config, TS};
 
 use super::{
@@ -15,17 +15,9 @@ use super::{
 use crate::api::{MAX_FIGURES, MAX_NAMES};
 use crate::fleet::{CLOSEST_MS, POINTS_KEPT};
 
-const HEADER: &str =
-    "// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.\n";
-
-/// The folder of the page's types.
-fn folder() -> PathBuf {
-    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../static/src/lib/generated")
-}
-
 /// The constants that server and page share.
 fn constants() -> String {
-    let mut text = HEADER.to_owned();
+    let mut text = String::new();
     for (name, value, comment) in [
         ("PROTOCOL", u64::from(PROTOCOL), "Version of the protocol."),
         ("MAX_TIME_MS", MAX_TIME_MS, "The latest time in a message or a request."),
@@ -72,7 +64,7 @@ fn constants() -> String {
 
 /// The metrics in the fields of a sample.
 fn families() -> String {
-    let mut text = HEADER.to_owned();
+    let mut text = String::new();
     text += "
 /** One metric of a host, or the same metric of each of its disks, interfaces or sensors. */
 export type Family = {
@@ -97,7 +89,7 @@ export const FAMILIES: readonly Family[] = [
     text + "];\n"
 }
 
-/// Every file by its name.
+/// Every file by its name, without its first line.
 fn files() -> BTreeMap<String, String> {
     let written = tempfile::tempdir().unwrap();
     let config = Config::new().with_large_int("number").with_out_dir(written.path());
@@ -118,7 +110,7 @@ fn files() -> BTreeMap<String, String> {
         let file = file.unwrap();
         let text = fs::read_to_string(file.path()).unwrap();
         let text = text.split_once('\n').unwrap().1.trim_start();
-        files.insert(file.file_name().into_string().unwrap(), format!("{HEADER}{text}"));
+        files.insert(file.file_name().into_string().unwrap(), text.to_owned());
     }
     files.insert("constants.ts".to_owned(), constants());
     files.insert("families.ts".to_owned(), families());
@@ -126,26 +118,7 @@ fn files() -> BTreeMap<String, String> {
 }
 
 #[test]
-fn the_generated_types_of_the_page_are_up_to_date() {
-    let (folder, files) = (folder(), files());
-    if std::env::var_os("UPDATE_TYPES").is_some() {
-        if folder.is_dir() {
-            fs::remove_dir_all(&folder).unwrap();
-        }
-        fs::create_dir_all(&folder).unwrap();
-        for (name, text) in &files {
-            fs::write(folder.join(name), text).unwrap();
-        }
-    }
-    let mut found = BTreeMap::new();
-    for file in fs::read_dir(&folder).unwrap() {
-        let file = file.unwrap();
-        let text = fs::read_to_string(file.path()).unwrap();
-        found.insert(file.file_name().into_string().unwrap(), text);
-    }
-    let hint = "run `UPDATE_TYPES=1 cargo test -p resources-web types`";
-    assert!(found.keys().eq(files.keys()), "other files in {}: {hint}", folder.display());
-    for (name, text) in &files {
-        assert_eq!(&found[name], text, "{name} is not of these types: {hint}");
-    }
+fn generated_types_of_the_page_are_current() {
+    let files = files().into_iter().map(|(name, text)| (name, format!("// {NOTICE}\n{text}")));
+    keep_folder_current("static/src/lib/generated", &files.collect());
 }

@@ -11,9 +11,11 @@ use serde::Serialize;
 use crate::access::{Arrival, Way};
 use crate::api::Query;
 use crate::error::ApiError;
+#[cfg(test)]
+use crate::operation::{Operation, Parameter};
 use crate::server::AppState;
 
-pub(crate) const PARAMETERS: &[&str] = &["origin"];
+const PARAMETERS: &[&str] = &["origin"];
 
 const NO_UPGRADE: &str = "a proxy between browser and server does not pass WebSockets on; let it \
     forward the headers Upgrade and Connection over HTTP/1.1 (nginx: proxy_http_version 1.1; \
@@ -60,7 +62,9 @@ fn log(log: &SeldomLog, sentence: &str) {
 }
 
 #[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "SocketProblem"))]
 pub(crate) struct Problem {
+    /// The cause and its remedy.
     problem: String,
 }
 
@@ -89,4 +93,13 @@ pub(crate) async fn socket_problem(
         }
     };
     Ok(Json(Problem { problem }))
+}
+
+#[cfg(test)]
+pub(crate) fn describe() -> Operation {
+    let origin =
+        Parameter::text("origin", "The origin of the page.", "https://monitor.example.com");
+    Operation::new("The likely cause when a page reaches the server but gets no WebSocket.")
+        .query(PARAMETERS, [origin])
+        .json::<Problem>(200, "The cause, which the server also logs.")
 }

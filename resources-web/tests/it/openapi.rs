@@ -1,5 +1,6 @@
-//! The server against docs/openapi.json. That the file has every address and parameter, and no
-//! other, is tested beside the routes.
+//! The real answers of the server against docs/reference/openapi.json.
+
+mod schemas;
 
 use std::collections::BTreeSet;
 
@@ -11,85 +12,7 @@ use crate::alerts::raise;
 use crate::alerts::reports::report;
 use crate::archive::{Archive, past_hour_s};
 use crate::dashboard::{Dashboard, analysis};
-
-/// The part of JSON Schema that the file uses. Any other word fails the test.
-struct Schemas(Value);
-
-impl Schemas {
-    fn load() -> Self {
-        Self(serde_json::from_str(include_str!("../../../docs/openapi.json")).unwrap())
-    }
-
-    /// Panics unless `value` is what `schema` says, with every field it has described.
-    fn check(&self, schema: &Value, value: &Value, at: &str) {
-        for (word, rule) in schema.as_object().unwrap() {
-            let is_met = match word.as_str() {
-                "$ref" => {
-                    let pointer = rule.as_str().unwrap().strip_prefix('#').unwrap();
-                    let referred = self.0.pointer(pointer);
-                    self.check(referred.unwrap_or_else(|| panic!("no {rule}")), value, at);
-                    true
-                }
-                "type" => match rule {
-                    Value::Array(types) => types.iter().any(|one| is_of(one, value)),
-                    one => is_of(one, value),
-                },
-                "enum" => rule.as_array().unwrap().contains(value),
-                "minimum" => value.as_f64() >= rule.as_f64(),
-                "maximum" => value.as_f64() <= rule.as_f64(),
-                "minItems" => value.as_array().unwrap().len() as u64 >= rule.as_u64().unwrap(),
-                "maxItems" => value.as_array().unwrap().len() as u64 <= rule.as_u64().unwrap(),
-                "items" => {
-                    for (i, item) in value.as_array().unwrap().iter().enumerate() {
-                        self.check(rule, item, &format!("{at}[{i}]"));
-                    }
-                    true
-                }
-                "prefixItems" => {
-                    let schemas = rule.as_array().unwrap();
-                    for (i, schema) in schemas.iter().enumerate() {
-                        self.check(schema, &value[i], &format!("{at}[{i}]"));
-                    }
-                    true
-                }
-                "required" => rule
-                    .as_array()
-                    .unwrap()
-                    .iter()
-                    .all(|name| value.get(name.as_str().unwrap()).is_some()),
-                "properties" => {
-                    for (name, field) in value.as_object().unwrap() {
-                        let described = rule.get(name);
-                        let described =
-                            described.unwrap_or_else(|| panic!("{at}.{name} is not described"));
-                        self.check(described, field, &format!("{at}.{name}"));
-                    }
-                    true
-                }
-                "description" | "default" => true,
-                other => panic!("{at}: {other} is not checked by this test"),
-            };
-            assert!(is_met, "{at}: {value} is not {word} {rule}");
-        }
-    }
-
-    fn named(&self, name: &str) -> &Value {
-        &self.0["components"]["schemas"][name]
-    }
-}
-
-fn is_of(kind: &Value, value: &Value) -> bool {
-    match kind.as_str().unwrap() {
-        "object" => value.is_object(),
-        "array" => value.is_array(),
-        "string" => value.is_string(),
-        "boolean" => value.is_boolean(),
-        "null" => value.is_null(),
-        "integer" => value.is_u64() || value.is_i64(),
-        "number" => value.is_number(),
-        other => panic!("{other} is no type"),
-    }
-}
+use schemas::Schemas;
 
 /// The address with the examples of its parameters in it.
 fn example(path: &str, description: &Value) -> String {
@@ -216,7 +139,7 @@ async fn every_message_of_the_websocket_is_as_the_file_says() {
     let mut browser = dashboard.connect().await;
     let schemas = Schemas::load();
     let look = json!({"type": "look", "rows": [0], "detail": ["web-1", "web-9"]});
-    schemas.check(schemas.named("Look"), &look, "Look");
+    schemas.check(schemas.named("PageMessage"), &look, "Look");
     // The last one is an hour late, as after an outage.
     for (sequence, age_ms) in [(9, 0), (8, 1_000), (2, 3_600_000)] {
         let mut sample = analysis("web-1", sequence, 1.5);
@@ -226,19 +149,9 @@ async fn every_message_of_the_websocket_is_as_the_file_says() {
     let (mut seen, mut has_looked, mut has_analysis) = (BTreeSet::new(), false, false);
     loop {
         let message = browser.next().await;
-        let name = match message["type"].as_str().unwrap() {
-            "snapshot" => "Snapshot",
-            "changes" => "Changes",
-            "link" => "LinkMessage",
-            // A machine that is busy lags behind for a moment.
-            "history" => "HistoryMessage",
-            "pipeline" => "PipelineMessage",
-            "points" => "Points",
-            "detail" => "Detail",
-            other => panic!("{other}"),
-        };
-        schemas.check(schemas.named(name), &message, name);
-        seen.insert(name);
+        let kind = message["type"].as_str().unwrap().to_owned();
+        schemas.check(schemas.named("Message"), &message, &kind);
+        seen.insert(kind);
         let host = browser.view.host("web-1");
         let (is_known, late) = (host.is_some(), host.and_then(|(_, host)| host.info.late_samples));
         if is_known && !has_looked {
@@ -248,17 +161,17 @@ async fn every_message_of_the_websocket_is_as_the_file_says() {
         }
         // In any order.
         has_analysis |= message["analysis"].is_object();
-        if late == Some(1) && seen.contains("Points") && has_analysis {
+        if late == Some(1) && seen.contains("points") && has_analysis {
             break;
         }
     }
     raise(&dashboard.bus, "c1d8a04e92b7", "web-1").await;
     let alerts = browser.until_alerts(|alerts| alerts.total == 1).await;
-    schemas.check(schemas.named("AlertsMessage"), &alerts, "AlertsMessage");
+    schemas.check(schemas.named("Message"), &alerts, "AlertsMessage");
     let mut late = dashboard.connect().await;
     let alerts = late.until_alerts(|alerts| alerts.total == 1).await;
-    schemas.check(schemas.named("AlertsMessage"), &alerts, "AlertsMessage");
+    schemas.check(schemas.named("Message"), &alerts, "AlertsMessage");
     let mut browser = dashboard.resume(browser.view).await;
-    schemas.check(schemas.named("Resumed"), &browser.next().await, "Resumed");
+    schemas.check(schemas.named("Message"), &browser.next().await, "Resumed");
     dashboard.stop().await;
 }

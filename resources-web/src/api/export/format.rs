@@ -23,13 +23,22 @@ pub(super) enum Format {
 
 /// A row of an export.
 #[derive(Serialize)]
-struct Line<'a> {
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "ExportRow"))]
+pub(super) struct Line<'a> {
+    /// The name of the host.
     host: Cow<'a, str>,
+    /// The name of the metric.
     resource: Cow<'a, str>,
+    /// The start of the bucket.
     timestamp_ms: u64,
+    /// The lowest value in the bucket.
     minimum: f64,
+    /// The average of its values.
     average: f64,
+    /// The highest value.
     maximum: f64,
+    /// How many samples it has.
+    #[cfg_attr(test, schemars(range(min = 1)))]
     samples: u64,
     /// For people, in CSV only.
     #[serde(skip_serializing_if = "Option::is_none")]

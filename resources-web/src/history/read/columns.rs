@@ -53,6 +53,7 @@ pub(crate) fn from_hundredths(value: i64) -> f64 {
 
 /// One resource: columns of figures, `null` in a gap.
 #[derive(Debug)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(with = "Columns<'static>"))]
 pub(crate) struct Series {
     pub(crate) resource: Box<str>,
     pub(crate) cells: Vec<Cell>,
@@ -88,28 +89,36 @@ impl Series {
     }
 }
 
+/// One metric in columns. Each list has one entry for each column.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Series"))]
+struct Columns<'a> {
+    /// The name of the metric.
+    resource: &'a str,
+    /// The unit of its newest value; empty for a plain number, absent when it is unknown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unit: Option<&'a str>,
+    /// The period of its list. Values less than three periods apart have no gap between them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    every_ms: Option<u64>,
+    /// Time and average of its last bucket in the three periods before the first column.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    previous: Option<(u64, f64)>,
+    /// `true` for a metric that history never stores.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    live_only: bool,
+    /// The lowest value; `null` in a gap.
+    minimum: Vec<Option<f64>>,
+    /// The average; `null` in a gap.
+    average: Vec<Option<f64>>,
+    /// The highest value; `null` in a gap.
+    maximum: Vec<Option<f64>>,
+    /// How many samples the column has; 0 in a gap.
+    samples: Vec<u64>,
+}
+
 impl Serialize for Series {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        #[derive(Serialize)]
-        struct Columns<'a> {
-            resource: &'a str,
-            /// The unit of its newest value; empty for a plain number, absent when it is unknown.
-            #[serde(skip_serializing_if = "Option::is_none")]
-            unit: Option<&'a str>,
-            /// The period of its list. Values less than three periods apart have no gap between them.
-            #[serde(skip_serializing_if = "Option::is_none")]
-            every_ms: Option<u64>,
-            /// Time and average of its last bucket in the three periods before the first column.
-            #[serde(skip_serializing_if = "Option::is_none")]
-            previous: Option<(u64, f64)>,
-            /// `true` for a metric that history never stores.
-            #[serde(skip_serializing_if = "std::ops::Not::not")]
-            live_only: bool,
-            minimum: Vec<Option<f64>>,
-            average: Vec<Option<f64>>,
-            maximum: Vec<Option<f64>>,
-            samples: Vec<u64>,
-        }
         let column = |value: fn(&Cell) -> f64| {
             self.cells.iter().map(|cell| (cell.samples > 0).then(|| value(cell))).collect()
         };

@@ -5,10 +5,11 @@ use serde::Serialize;
 
 /// Figures of the database as a whole.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(crate) struct Overview {
-    /// Offset in the stream of the last message in it; `None` before the first.
+    /// Offset in the stream of the last analysis in the database; `null` before the first.
     pub(crate) position: Option<u64>,
-    /// Hosts in it.
+    /// Hosts in the database.
     pub(crate) hosts: u64,
     /// Size of the database, in bytes, without its log.
     pub(crate) database_bytes: u64,

@@ -11,11 +11,14 @@ use crate::history::busiest::{WIDTH_S, decoded};
 
 /// The busiest processes of one sample.
 #[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "BusySample"))]
 pub(crate) struct Busiest {
     /// When the host took it, by its own clock.
     pub(crate) timestamp_ms: u64,
     /// CPU of the host then.
+    #[cfg_attr(test, schemars(range(min = 0, max = 100)))]
     pub(crate) cpu_percentage: f64,
+    /// Those with most CPU first, then others with most memory.
     pub(crate) processes: Vec<Process>,
 }
 

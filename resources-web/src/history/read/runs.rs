@@ -13,23 +13,27 @@ const MAX_RANGES: usize = 200_000;
 
 /// The samples of one host that are in history.
 #[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(crate) struct Runs {
+    /// Its name.
     pub(crate) host: Box<str>,
-    /// Samples in the roll-ups of its CPU or memory, as one may be unknown; also those without run
-    /// or sequence.
+    /// Samples of `cpu`, or of `memory` if those are more, in the buckets of 1 hour; also those
+    /// without run or sequence.
     pub(crate) counted: u64,
-    /// The latest first.
+    /// The run that was received last comes first.
     pub(crate) runs: Vec<Run>,
-    /// Whether runs or ranges were omitted.
+    /// `true` when there are more than 10,000 runs or 200,000 ranges.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) truncated: bool,
 }
 
 /// One run of the host's tracker.
 #[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(crate) struct Run {
+    /// Identifies the run.
     pub(crate) run: Box<str>,
-    /// First and last of each range, ascending.
+    /// The first and the last sequence of each range, both included; ascending.
     pub(crate) sequences: Vec<(u64, u64)>,
     /// How many samples the ranges have.
     pub(crate) samples: u64,

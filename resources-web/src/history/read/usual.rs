@@ -11,10 +11,13 @@ use crate::history::tier::Tier;
 
 /// The usual range in one hour.
 #[derive(Debug, PartialEq, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "UsualHour"))]
 pub(crate) struct Band {
     /// The start of the hour.
     timestamp_ms: u64,
+    /// The lowest usual value.
     low: f64,
+    /// The highest usual value.
     high: f64,
 }
 

@@ -1,4 +1,4 @@
-// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+// Generated from the code by `make reference`; do not edit.
 import type { Acknowledged } from "./Acknowledged";
 import type { AlertDetails } from "./AlertDetails";
 import type { AlertKind } from "./AlertKind";
@@ -15,11 +15,12 @@ export type AlertEntry = {
  */
 id: string, 
 /**
- * The host.
+ * The host; `resources.pipeline` for the kind `pipeline`, and for a notification target that
+ * keeps failing.
  */
 host: HostName, 
 /**
- * The resource; absent for the whole host.
+ * Such as `cpu`, `disk:/var` or `service:nginx.service`; absent for the whole host.
  */
 resource?: string, 
 /**
@@ -39,7 +40,8 @@ percentage?: number,
  */
 details?: AlertDetails, 
 /**
- * Its cause in words, where no metric explains it.
+ * Its cause in words, where no metric explains it. Access links do not get that of a
+ * notification target.
  */
 note?: string, 
 /**
@@ -55,7 +57,8 @@ timestamp_ms: number,
  */
 cleared_ms?: number, 
 /**
- * Why it cleared; absent while it is active, and in entries stored without a reason.
+ * Why it cleared; only `recovered` means that the problem is over. Absent while it is active,
+ * and in entries stored without a reason.
  */
 reason?: EndReason, 
 /**

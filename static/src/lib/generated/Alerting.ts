@@ -1,4 +1,4 @@
-// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+// Generated from the code by `make reference`; do not edit.
 import type { AlertingState } from "./AlertingState";
 import type { FileMistake } from "./FileMistake";
 import type { TargetStatus } from "./TargetStatus";
@@ -16,10 +16,12 @@ state: AlertingState,
  */
 last_sign_ms?: number, 
 /**
- * The notification targets in the last sign of life.
+ * The notification targets in the last sign of life, with times by the observer's clock.
+ * Access links do not get `last_failure`.
  */
 targets: Array<TargetStatus>, 
 /**
- * The mistakes in settings files in the last sign of life, if it has any.
+ * The mistakes in settings files in the last sign of life, if it has any. Access links do not
+ * get their `cause`.
  */
 mistakes?: Array<FileMistake>, };

@@ -1,4 +1,4 @@
-// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+// Generated from the code by `make reference`; do not edit.
 import type { Analysis } from "./Analysis";
 import type { HeldList } from "./HeldList";
 import type { Labels } from "./Labels";
@@ -47,11 +47,12 @@ thresholds?: Array<ResourceThresholds>,
  */
 processes?: Array<Process>, 
 /**
- * The last value of each figure of its scripts, by name.
+ * The last value in the last week of each figure of its scripts, by name.
  */
 figures?: Array<LatestFigure>, 
 /**
- * The host's clock minus the server's. Delays make it smaller.
+ * The host's clock minus the server's, by the sample of the last minute that was delayed
+ * least.
  */
 clock_offset_ms?: number, 
 /**

@@ -1,4 +1,4 @@
-// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+// Generated from the code by `make reference`; do not edit.
 import type { HostName } from "./HostName";
 import type { ItemCounts } from "./ItemCounts";
 import type { Labels } from "./Labels";
@@ -12,7 +12,7 @@ export type Info = {
  */
 host: HostName, 
 /**
- * Time between samples, as the tracker promises it; above 0.
+ * Time between samples, as the tracker promises it; 1000 applies when it is absent.
  */
 interval_ms?: number, 
 /**

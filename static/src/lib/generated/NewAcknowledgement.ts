@@ -1,10 +1,10 @@
-// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+// Generated from the code by `make reference`; do not edit.
 /**
  * `POST /api/v1/alerts/{id}/acknowledgement`.
  */
 export type NewAcknowledgement = { 
 /**
- * The name of the user; may be left out behind a proxy that sends it.
+ * The name of the user, 1–64 characters; ignored if a login or a proxy names the user.
  */
 by?: string, 
 /**

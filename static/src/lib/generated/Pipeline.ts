@@ -1,8 +1,9 @@
-// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+// Generated from the code by `make reference`; do not edit.
 import type { PipelineState } from "./PipelineState";
 
 /**
- * The state of the way from trackers to this server.
+ * Whether analyses arrive. After three seconds without one, the server looks at the queue of
+ * measures, and again every three seconds.
  */
 export type Pipeline = { 
 /**

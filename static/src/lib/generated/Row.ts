@@ -1,4 +1,4 @@
-// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+// Generated from the code by `make reference`; do not edit.
 /**
  * Figures of one host: its index, a mask with a bit for each figure that follows, and their
  * values, lowest bit first; `null` for a figure that is now absent.

@@ -1,10 +1,10 @@
-// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+// Generated from the code by `make reference`; do not edit.
 /**
  * A source that a tracker cannot read, in the words of this server.
  */
 export type UnreadableSource = { 
 /**
- * The source and the cause.
+ * The source and the cause; `unknown` for the code of a newer tracker.
  */
 code: string, 
 /**

@@ -1,0 +1,25 @@
+//! Generates `docs/reference/openapi.json` and `routes.md` from the table of routes. The schemas are
+//! those of the types that the handlers send, with their doc comments.
+
+mod markdown;
+mod openapi;
+mod schemas;
+
+use resources_testkit::generated::keep_current;
+
+use super::routes;
+
+/// What holds for all routes.
+const CONVENTIONS: &str = include_str!("reference/conventions.md");
+
+#[test]
+fn generated_openapi_is_current() {
+    let text = serde_json::to_string_pretty(&openapi::document(&routes::all())).unwrap();
+    keep_current("docs/reference/openapi.json", &format!("{text}\n"));
+}
+
+#[test]
+fn generated_routes_are_current() {
+    let routes = routes::all();
+    markdown::page(&routes, &openapi::document(&routes)).keep_current("routes.md");
+}

@@ -1,0 +1,194 @@
+//! `routes.md`: the same as the OpenAPI document, for people.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use resources_testkit::generated::{Page, code, codes, escaped, link};
+use serde_json::Value;
+
+use super::CONVENTIONS;
+use super::openapi::COMMON_ERRORS;
+use crate::access::Needed;
+use crate::api::routes::Route;
+use crate::operation::{JSON, Parameter};
+
+pub(super) fn page(routes: &[Route], openapi: &Value) -> Page {
+    let mut page = Page::new("Routes");
+    page.text(
+        "The HTTP API of the web server. [openapi.json](openapi.json) has the same for programs.",
+    );
+    let overview = routes.iter().map(|route| {
+        [link(&heading(route)), role(route.needed), (route.describe)().summary.to_owned()]
+    });
+    page.table(["route", "role", "purpose"], overview);
+    page.text(CONVENTIONS);
+    page.text("A route can have these errors besides those that it lists:");
+    let errors = COMMON_ERRORS.iter().map(|one| [one.status.to_string(), one.meaning.to_owned()]);
+    page.table(["status", "cause"], errors);
+    page.text("## Requests");
+    for route in routes {
+        let described = &openapi["paths"][route.path][route.method.as_str().to_lowercase()];
+        request(&mut page, route, described);
+    }
+    page.text("## Types");
+    page.text("A field with `?` may be absent.");
+    let schemas = &openapi["components"]["schemas"];
+    let mut used = BTreeSet::new();
+    collect_names(&openapi["paths"], schemas, &mut used);
+    for name in used {
+        page.text(&format!("### {name}"));
+        definition(&mut page, &schemas[name]);
+    }
+    page
+}
+
+fn heading(route: &Route) -> String {
+    code(format!("{} {}", route.method, route.path))
+}
+
+fn role(needed: Needed) -> String {
+    match needed {
+        Needed::Nothing => "none".to_owned(),
+        Needed::Socket => "viewer".to_owned(),
+        Needed::Role(role) => role.name().to_owned(),
+    }
+}
+
+fn request(page: &mut Page, route: &Route, described: &Value) {
+    let own = (route.describe)();
+    page.text(&format!("### {}", heading(route)));
+    page.text(own.summary);
+    page.text(&own.details);
+    let parameters = own.parameters.iter().map(|Parameter { name, schema, meaning, .. }| {
+        let default = schema.get("default").map(|value| code(word(value))).unwrap_or_default();
+        let is_time = schema["type"].is_array();
+        [
+            code(name),
+            if is_time { "time".to_owned() } else { type_of(schema) },
+            default,
+            meaning.clone(),
+        ]
+    });
+    page.table(["parameter", "type", "default", "meaning"], parameters);
+    if own.body.is_some() {
+        let body = type_of(&described["requestBody"]["content"][JSON]["schema"]);
+        page.text(&format!("The body of the request is {body}."));
+    }
+    let responses = own.responses.iter().map(|(status, response)| {
+        let content = &described["responses"][status.to_string()]["content"];
+        let bodies = response.content.iter().map(|(media, _)| match &content[media]["schema"] {
+            schema if *media == JSON => type_of(schema),
+            schema if referred(schema).is_some() => format!("`{media}`: {}", type_of(schema)),
+            _ => code(media),
+        });
+        [status.to_string(), bodies.collect::<Vec<_>>().join(" or "), response.meaning.clone()]
+    });
+    page.table(["status", "body", "meaning"], responses);
+}
+
+/// Adds the names of all schemas that `value` refers to, directly or not.
+fn collect_names<'a>(value: &'a Value, schemas: &'a Value, names: &mut BTreeSet<&'a str>) {
+    if let Some(name) = referred(value)
+        && names.insert(name)
+    {
+        collect_names(&schemas[name], schemas, names);
+    }
+    let fields = value.as_object().into_iter().flat_map(|fields| fields.values());
+    fields.chain(each(value)).for_each(|inner| collect_names(inner, schemas, names));
+}
+
+fn definition(page: &mut Page, schema: &Value) {
+    page.text(&meaning(schema));
+    let variants: Vec<&Value> = each(&schema["oneOf"]).chain(each(&schema["anyOf"])).collect();
+    // The words of an enum, or of the field that tells its variants apart.
+    let tag =
+        variants.first().and_then(|first| fields(first).find(|(_, one)| one["const"].is_string()));
+    let tag = tag.map(|(name, _)| name);
+    let words = variants.iter().filter_map(|variant| {
+        let value = tag.map_or(*variant, |tag| &variant["properties"][tag]).get("const")?;
+        Some([code(word(value)), meaning(variant)])
+    });
+    let mut rows = BTreeMap::new();
+    for part in variants.iter().copied().chain([schema]) {
+        for (name, field) in fields(part) {
+            let requires = |part: &Value| each(&part["required"]).any(|one| one == name);
+            let is_required = requires(schema)
+                || (!variants.is_empty() && variants.iter().all(|one| requires(one)));
+            let shown = code(format!("{name}{}", if is_required { "" } else { "?" }));
+            let row = if tag == Some(name) {
+                [shown, "string".to_owned(), "One of the words below.".to_owned()]
+            } else {
+                [shown, type_of(field), meaning(field)]
+            };
+            rows.entry((!is_required, name)).or_insert(row);
+        }
+    }
+    if rows.is_empty() && variants.is_empty() {
+        page.text(&format!("Type: {}.", type_of(schema)));
+    }
+    page.table(["field", "type", "meaning"], rows.into_values());
+    page.table([&tag.map_or_else(|| "word".to_owned(), code), "meaning"], words);
+}
+
+/// A type in a few words, with its limits.
+fn type_of(schema: &Value) -> String {
+    let join = |list: &Value, with| each(list).map(type_of).collect::<Vec<_>>().join(with);
+    if let Some(name) = referred(schema) {
+        return link(name);
+    }
+    if schema["enum"].is_array() || schema["const"].is_string() {
+        return codes(each(&schema["enum"]).chain(schema.get("const")).map(word));
+    }
+    if schema["anyOf"].is_array() {
+        return join(&schema["anyOf"], " or ");
+    }
+    if schema["prefixItems"].is_array() {
+        return format!("({})", join(&schema["prefixItems"], ", "));
+    }
+    let types =
+        schema["type"].as_array().map_or(std::slice::from_ref(&schema["type"]), Vec::as_slice);
+    let types = types.iter().map(|kind| match kind.as_str().unwrap_or("any") {
+        "array" => {
+            let count = range(&schema["minItems"], &schema["maxItems"]);
+            let count = count.map(|count| format!("{count} ")).unwrap_or_default();
+            format!("list of {count}{}", type_of(&schema["items"]))
+        }
+        "object" if schema["additionalProperties"].is_object() => {
+            format!("{} by name", type_of(&schema["additionalProperties"]))
+        }
+        "null" => code("null"),
+        kind => range(&schema["minimum"], &schema["maximum"])
+            .map_or_else(|| kind.to_owned(), |range| format!("{kind}, {range}")),
+    });
+    types.collect::<Vec<_>>().join(" or ")
+}
+
+/// `None` if there is no limit but 0, which most numbers have.
+fn range(least: &Value, most: &Value) -> Option<String> {
+    match (least.as_f64(), most.as_f64()) {
+        (Some(least), Some(most)) if least < most => Some(format!("{least}–{most}")),
+        (Some(_), Some(only)) => Some(only.to_string()),
+        (None, Some(most)) => Some(format!("at most {most}")),
+        (Some(least), None) => (least > 0.0).then(|| format!("at least {least}")),
+        (None, None) => None,
+    }
+}
+
+fn referred(schema: &Value) -> Option<&str> {
+    schema.get("$ref")?.as_str()?.rsplit('/').next()
+}
+
+fn fields(schema: &Value) -> impl Iterator<Item = (&str, &Value)> {
+    schema["properties"].as_object().into_iter().flatten().map(|(name, field)| (&**name, field))
+}
+
+fn each(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
+}
+
+fn meaning(schema: &Value) -> String {
+    escaped(schema["description"].as_str().unwrap_or_default())
+}
+
+fn word(value: &Value) -> String {
+    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
+}

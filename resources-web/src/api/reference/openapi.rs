@@ -1,0 +1,174 @@
+//! The OpenAPI document.
+
+use axum::http::Method;
+use resources_testkit::generated::NOTICE;
+use schemars::SchemaGenerator;
+use serde_json::{Map, Value, json};
+
+use super::{CONVENTIONS, schemas};
+use crate::access::Needed;
+use crate::api::routes::Route;
+use crate::error::ErrorBody;
+use crate::operation::{JSON, Operation, Parameter, Response, Type};
+use crate::protocol::{Message, PageMessage};
+
+/// An error that is not raised by a handler, or by many of them.
+pub(super) struct CommonError {
+    pub(super) status: u16,
+    pub(super) meaning: &'static str,
+    applies: fn(&Route, &Operation) -> bool,
+}
+
+pub(super) const COMMON_ERRORS: [CommonError; 9] = [
+    CommonError {
+        status: 400,
+        meaning: "A parameter is unknown, given twice or not valid, or the body is not valid.",
+        applies: |_, one| one.checks_query || !one.parameters.is_empty() || one.body.is_some(),
+    },
+    CommonError {
+        status: 401,
+        meaning: "The sender has to sign in, or to send a valid token.",
+        applies: needs_role,
+    },
+    CommonError {
+        status: 403,
+        meaning: "The role does not allow the request, or it came without a token over plain HTTP \
+                  from another machine.",
+        applies: needs_role,
+    },
+    CommonError {
+        status: 403,
+        meaning: "The request comes from a page with a foreign origin.",
+        applies: |route, _| route.method != Method::GET || route.needed == Needed::Socket,
+    },
+    CommonError {
+        status: 403,
+        meaning: "A change lacks the header of `--user-header`, and its sender is not signed in.",
+        applies: |route, one| route.method != Method::GET && needs_role(route, one),
+    },
+    CommonError {
+        status: 413,
+        meaning: "The body has more than 16 KiB.",
+        applies: |_, one| one.body.is_some(),
+    },
+    CommonError {
+        status: 421,
+        meaning: "The `Host` header is not a name of this server.",
+        applies: |_, _| true,
+    },
+    CommonError {
+        status: 500,
+        meaning: "The server failed; its log says why.",
+        applies: needs_role,
+    },
+    CommonError {
+        status: 503,
+        meaning: "The file of users cannot be used.",
+        applies: |route, _| route.needed != Needed::Nothing,
+    },
+];
+
+fn needs_role(route: &Route, _: &Operation) -> bool {
+    matches!(route.needed, Needed::Role(_))
+}
+
+pub(super) fn document(routes: &[Route]) -> Value {
+    let mut generator = schemas::generator();
+    let mut paths = json!({});
+    for route in routes {
+        paths[route.path][route.method.as_str().to_lowercase()] = operation(route, &mut generator);
+    }
+    // OpenAPI has no place for the messages of a WebSocket but among the schemas.
+    generator.subschema_for::<Message>();
+    generator.subschema_for::<PageMessage>();
+    json!({
+        "openapi": "3.1.0",
+        "info": {
+            "title": "Resources",
+            "version": "1",
+            "summary": format!("The HTTP API of resources-web. {NOTICE}"),
+            "description": CONVENTIONS,
+        },
+        "security": [{"session": []}, {"token": []}, {}],
+        "paths": paths,
+        "components": {
+            "schemas": schemas::collected(generator),
+            "securitySchemes": {
+                "session": {
+                    "type": "apiKey",
+                    "in": "cookie",
+                    "name": "resources_session_8888",
+                    "description": "For browsers, from POST /api/v1/session. The name ends with the \
+                        port in the address; without one it is resources_session. No login is needed \
+                        as long as there is no user.",
+                },
+                "token": {
+                    "type": "http",
+                    "scheme": "bearer",
+                    "description": "For programs, from `resources user token`.",
+                },
+            },
+        },
+    })
+}
+
+fn operation(route: &Route, generator: &mut SchemaGenerator) -> Value {
+    let mut own = (route.describe)();
+    let in_path = own.parameters.iter().filter(|one| one.is_in_path).map(|one| one.name);
+    let segments = route.path.split('/').filter_map(|one| one.strip_prefix('{')?.strip_suffix('}'));
+    assert!(in_path.eq(segments), "describe the parameters in {}", route.path);
+    for error in &COMMON_ERRORS {
+        if (error.applies)(route, &own) {
+            let meaning = &mut own.responses.entry(error.status).or_default().meaning;
+            *meaning += if meaning.is_empty() { "" } else { " Or: " };
+            *meaning += error.meaning;
+        }
+    }
+    let responses = own.responses.iter();
+    let responses =
+        responses.map(|(status, one)| (status.to_string(), response(*status, one, generator)));
+    let mut described = json!({"summary": own.summary, "responses": Map::from_iter(responses)});
+    match route.needed {
+        Needed::Nothing if own.needs_session => described["security"] = json!([{"session": []}]),
+        Needed::Nothing => described["security"] = json!([]),
+        Needed::Role(role) => described["x-role"] = json!(role),
+        Needed::Socket => {}
+    }
+    if !own.details.is_empty() {
+        described["description"] = own.details.into();
+    }
+    if !own.parameters.is_empty() {
+        described["parameters"] = own.parameters.iter().map(parameter).collect();
+    }
+    if let Some(body) = own.body {
+        let content = content(&[(JSON, body)], generator);
+        described["requestBody"] = json!({"required": true, "content": content});
+    }
+    described
+}
+
+fn parameter(parameter: &Parameter) -> Value {
+    let Parameter { name, is_in_path, meaning, schema, example } = parameter;
+    json!({
+        "name": name,
+        "in": if *is_in_path { "path" } else { "query" },
+        "required": is_in_path,
+        "description": meaning,
+        "schema": schema,
+        "example": example,
+    })
+}
+
+fn response(status: u16, response: &Response, generator: &mut SchemaGenerator) -> Value {
+    let error: [(_, Type); 1] = [(JSON, SchemaGenerator::subschema_for::<ErrorBody<'_>>)];
+    let types = match &*response.content {
+        [] if status < 400 => return json!({"description": response.meaning}),
+        [] => &error,
+        types => types,
+    };
+    json!({"description": response.meaning, "content": content(types, generator)})
+}
+
+fn content(types: &[(&str, Type)], generator: &mut SchemaGenerator) -> Value {
+    types.iter().map(|(media, schema)| (*media, json!({"schema": schema(generator)}))).collect()
+}

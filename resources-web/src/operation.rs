@@ -1,0 +1,195 @@
+//! What the reference says about one route. Each handler has a function that returns an [`Operation`];
+//! like this module, it is compiled for tests only.
+
+use std::collections::BTreeMap;
+
+use resources_core::contract::MAX_TIME_MS;
+use schemars::{JsonSchema, Schema, SchemaGenerator};
+use serde_json::{Value, json};
+
+/// Returns a reference to the schema of a type, and adds that schema to the generator.
+pub(crate) type Type = fn(&mut SchemaGenerator) -> Schema;
+
+pub(crate) const JSON: &str = "application/json";
+
+/// The description of a route, without what follows from its method, path and rule of access.
+#[derive(Default)]
+pub(crate) struct Operation {
+    pub(crate) summary: &'static str,
+    /// Markdown.
+    pub(crate) details: String,
+    pub(crate) parameters: Vec<Parameter>,
+    /// Whether an unknown parameter is refused.
+    pub(crate) checks_query: bool,
+    /// Whether the handler wants a session, although anybody may ask.
+    pub(crate) needs_session: bool,
+    pub(crate) body: Option<Type>,
+    /// By status.
+    pub(crate) responses: BTreeMap<u16, Response>,
+}
+
+#[derive(Default)]
+pub(crate) struct Response {
+    pub(crate) meaning: String,
+    /// By media type. Empty for an error, and for a response without a body.
+    pub(crate) content: Vec<(&'static str, Type)>,
+}
+
+pub(crate) struct Parameter {
+    pub(crate) name: &'static str,
+    pub(crate) is_in_path: bool,
+    pub(crate) meaning: String,
+    pub(crate) schema: Value,
+    /// A test sends all examples of a route together, and expects an answer.
+    pub(crate) example: Value,
+}
+
+impl Operation {
+    pub(crate) fn new(summary: &'static str) -> Self {
+        Self { summary, ..Self::default() }
+    }
+
+    pub(crate) fn details(self, details: impl Into<String>) -> Self {
+        Self { details: details.into(), ..self }
+    }
+
+    /// Describes `{name}` in the path.
+    pub(crate) fn path(mut self, name: &'static str, meaning: &str, example: &str) -> Self {
+        self.parameters
+            .push(Parameter { is_in_path: true, ..Parameter::text(name, meaning, example) });
+        self
+    }
+
+    /// Describes `{host}` in the path.
+    pub(crate) fn host(self) -> Self {
+        self.path("host", "The name of the host.", "web-1")
+    }
+
+    /// Describes the parameters that the handler accepts, which are `known`.
+    #[track_caller]
+    pub(crate) fn query<const N: usize>(mut self, known: &[&str], all: [Parameter; N]) -> Self {
+        assert_eq!(all.each_ref().map(|one| one.name), known, "describe every parameter");
+        self.parameters.extend(all);
+        Self { checks_query: true, ..self }
+    }
+
+    pub(crate) fn body<T: JsonSchema>(self) -> Self {
+        Self { body: Some(SchemaGenerator::subschema_for::<T>), ..self }
+    }
+
+    /// A response with a body of JSON.
+    pub(crate) fn json<T: JsonSchema>(self, status: u16, meaning: &str) -> Self {
+        self.status(status, meaning).content::<T>(status, JSON)
+    }
+
+    /// An error, or a response whose [`content`](Self::content) follows, if it has any.
+    pub(crate) fn status(mut self, status: u16, meaning: &str) -> Self {
+        meaning.clone_into(&mut self.responses.entry(status).or_default().meaning);
+        self
+    }
+
+    pub(crate) fn content<T: JsonSchema>(mut self, status: u16, media_type: &'static str) -> Self {
+        let content = &mut self.responses.entry(status).or_default().content;
+        content.push((media_type, SchemaGenerator::subschema_for::<T>));
+        self
+    }
+
+    /// For a route that reads the database of history.
+    pub(crate) fn reads_history(self) -> Self {
+        self.status(503, "History is off or damaged, or too many requests wait for it.")
+    }
+
+    /// For a route that publishes an event.
+    pub(crate) fn publishes(self) -> Self {
+        self.status(503, "The broker did not confirm the event within 5 s.")
+    }
+}
+
+impl Parameter {
+    fn new(name: &'static str, meaning: &str, schema: Value, example: Value) -> Self {
+        Self { name, is_in_path: false, meaning: meaning.to_owned(), schema, example }
+    }
+
+    pub(crate) fn text(name: &'static str, meaning: &str, example: &str) -> Self {
+        Self::new(name, meaning, json!({"type": "string"}), example.into())
+    }
+
+    /// Names of `things`, with commas between them.
+    pub(crate) fn names(name: &'static str, things: &str, example: &str) -> Self {
+        let most = crate::api::MAX_NAMES;
+        Self::text(
+            name,
+            &format!("Names of {things}, separated by commas; at most {most}."),
+            example,
+        )
+    }
+
+    /// The words of a search `within` some texts.
+    pub(crate) fn words(name: &'static str, within: &str, example: &str) -> Self {
+        let most = crate::defaults::MAX_SEARCH_WORDS;
+        Self::text(
+            name,
+            &format!("At most {most} words; each must occur in {within}, in any case."),
+            example,
+        )
+    }
+
+    /// `metric`, which goes with `resource`.
+    pub(crate) fn metric() -> Self {
+        let meaning = "One whole name, which may contain commas. May be repeated; these names follow \
+                       those of `resource`, and replace its default.";
+        Self::text("metric", meaning, "cpu")
+    }
+
+    /// `limit`, which may be 0.
+    pub(crate) fn limit(meaning: &str, default: usize, most: usize) -> Self {
+        let schema = json!({"type": "integer", "minimum": 0, "maximum": most, "default": default});
+        Self::new("limit", meaning, schema, 10.into())
+    }
+
+    pub(crate) fn switch(name: &'static str, meaning: &str) -> Self {
+        Self::new(name, meaning, json!({"type": "boolean", "default": false}), true.into())
+    }
+
+    /// A whole number from 1 to `most`.
+    pub(crate) fn count(name: &'static str, meaning: &str, most: u64, example: u64) -> Self {
+        let schema = json!({"type": "integer", "minimum": 1, "maximum": most});
+        Self::new(name, meaning, schema, example.into())
+    }
+
+    /// One of `words`.
+    pub(crate) fn word(name: &'static str, meaning: &str, words: &[&str], example: &str) -> Self {
+        Self::new(name, meaning, json!({"type": "string", "enum": words}), example.into())
+    }
+
+    /// A word of the enum `T`, which the body of some route has too.
+    pub(crate) fn of<T: JsonSchema>(name: &'static str, meaning: &str, example: &str) -> Self {
+        let schema = json!({"$ref": format!("#/components/schemas/{}", T::schema_name())});
+        Self::new(name, meaning, schema, example.into())
+    }
+
+    pub(crate) fn time(name: &'static str, meaning: &str, example: u64) -> Self {
+        let schema = json!({"type": ["integer", "string"], "minimum": 0, "maximum": MAX_TIME_MS});
+        let meaning = format!("{meaning} Milliseconds, or an ISO date or time.");
+        Self::new(name, &meaning, schema, example.into())
+    }
+
+    /// `from`, with an example that fits that of [`to`](Self::to).
+    pub(crate) fn from(meaning: &str) -> Self {
+        Self::time("from", meaning, 1_790_000_000_000)
+    }
+
+    pub(crate) fn to(meaning: &str) -> Self {
+        Self::time("to", meaning, 1_790_003_600_000)
+    }
+
+    /// `to` of a range that ends now by default.
+    pub(crate) fn to_now() -> Self {
+        Self::to("The end of the range, not included; by default now.")
+    }
+
+    pub(crate) fn default(mut self, value: impl Into<Value>) -> Self {
+        self.schema["default"] = value.into();
+        self
+    }
+}
