@@ -8,6 +8,7 @@
 
 mod batch;
 mod classify;
+mod command_line;
 mod config;
 mod mistakes;
 mod pump;
@@ -15,6 +16,7 @@ mod rises;
 mod thresholds;
 
 pub use classify::classify;
+pub use command_line::CommandLine;
 pub use config::{AnalyzerArgs, Settings, ThresholdArgs};
 pub use mistakes::report_mistakes;
 pub use pump::{run, run_batched, run_reloading};

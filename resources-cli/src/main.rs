@@ -8,6 +8,8 @@ mod http;
 mod hub;
 mod ledger;
 mod output;
+#[cfg(all(test, unix))]
+mod reference;
 
 use std::process::ExitCode;
 

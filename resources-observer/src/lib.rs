@@ -14,6 +14,7 @@ mod amount;
 mod bounded;
 mod broker;
 mod check;
+mod command_line;
 mod config;
 mod defaults;
 mod direct;
@@ -32,6 +33,7 @@ mod trust;
 mod zone;
 
 pub use check::{Checked, check_rules, rules_of};
+pub use command_line::CommandLine;
 pub use config::{ObserverArgs, ReloadingSettings, Settings};
 pub use observer::{Event, Events, Observer, ObserverError, Reject, SendError, Sender};
 pub use resources_store::{Location, OpenError};

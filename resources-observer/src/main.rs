@@ -2,13 +2,11 @@
 //! library beside it.
 
 use std::io::Write as _;
-use std::path::PathBuf;
 use std::process::ExitCode;
 
-use clap::Parser;
-use resources_core::service::{self, Failure, ServiceArgs};
+use resources_core::service::{self, Failure};
 use resources_core::text::escape_direction_marks;
-use resources_observer::{ObserverArgs, check_rules};
+use resources_observer::{CommandLine, check_rules};
 use tokio_util::sync::CancellationToken;
 
 /// An analysis is some 40 allocations, made on one thread and freed on another, which the
@@ -18,35 +16,11 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const NAME: &str = "resources-observer";
 
-/// Watches the analyses of every host by rules, and publishes `<host>.alert` when a condition
-/// begins (raised) and when it ends (cleared). Then reacts as the rules say: calls web hooks, runs
-/// programs, sends e-mails.
-///
-/// Its state is stored in a file, so that after a restart no alert is raised twice or lost.
-#[derive(Debug, Parser)]
-#[command(name = NAME, version, after_help = service::EXIT_CODES)]
-struct Args {
-    /// Check all settings and the rules, with the secrets and programs they name, print in words
-    /// what they do, and exit. Needs no broker. Where systemd has resources-observer.service, these are
-    /// the settings of that service, unless a rules file is named.
-    #[arg(long)]
-    check: bool,
-
-    /// The rules file when `--rules` names none. It need not exist, and is used when it appears.
-    #[arg(long, value_name = "FILE", env = "RESOURCES_DEFAULT_RULES", help_heading = "Alerts")]
-    default_rules: Option<PathBuf>,
-
-    #[command(flatten)]
-    observer: ObserverArgs,
-    #[command(flatten)]
-    service: ServiceArgs,
-}
-
 fn main() -> ExitCode {
     service::report(NAME, start(&service::parse()))
 }
 
-fn start(args: &Args) -> Result<(), Failure> {
+fn start(args: &CommandLine) -> Result<(), Failure> {
     if args.check {
         return check(args);
     }
@@ -62,7 +36,7 @@ fn start(args: &Args) -> Result<(), Failure> {
 }
 
 /// Prints what the settings do, if they can be used.
-fn check(args: &Args) -> Result<(), Failure> {
+fn check(args: &CommandLine) -> Result<(), Failure> {
     args.service.log.init()?;
     let checked = check_rules(args.observer.rules.as_deref(), args.default_rules.as_deref())?;
     args.observer.location()?;

@@ -7,6 +7,7 @@
 
 mod collect;
 mod collectors;
+mod command_line;
 mod config;
 mod exposition;
 mod filter;
@@ -30,6 +31,7 @@ use self::sampler::Sampler;
 
 pub use self::collect::{CollectSettings, Machine, ProcessSettings};
 pub use self::collectors::collector_descriptions;
+pub use self::command_line::CommandLine;
 pub use self::config::{Settings, TrackerArgs};
 pub use self::filter::NameFilter;
 pub use self::lists::{ColumnDescription, Description};

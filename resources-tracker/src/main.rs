@@ -4,36 +4,17 @@
 use std::io::Write as _;
 use std::process::ExitCode;
 
-use clap::Parser;
-use resources_core::service::{self, Failure, ServiceArgs};
+use resources_core::service::{self, Failure};
 use resources_core::text::escape_direction_marks;
-use resources_tracker::{TrackerArgs, message_once};
+use resources_tracker::{CommandLine, message_once};
 
 const NAME: &str = "resources-tracker";
-
-/// Samples this machine (CPU, memory, disks, network, temperatures, load) at a steady interval
-/// and publishes each sample as `<host>.measure`.
-///
-/// Samples taken while the broker cannot be reached are stored and published when it is back; with
-/// --spool-dir also across a restart.
-#[derive(Debug, Parser)]
-#[command(name = NAME, version, after_help = service::EXIT_CODES)]
-struct Args {
-    /// Print one measure as JSON and exit, without a broker: what this machine would publish.
-    #[arg(long, help_heading = "Tracker")]
-    once: bool,
-
-    #[command(flatten)]
-    tracker: TrackerArgs,
-    #[command(flatten)]
-    service: ServiceArgs,
-}
 
 fn main() -> ExitCode {
     service::report(NAME, start(&service::parse()))
 }
 
-fn start(args: &Args) -> Result<(), Failure> {
+fn start(args: &CommandLine) -> Result<(), Failure> {
     if args.once {
         return print_once(args);
     }
@@ -49,7 +30,7 @@ fn start(args: &Args) -> Result<(), Failure> {
     })
 }
 
-fn print_once(args: &Args) -> Result<(), Failure> {
+fn print_once(args: &CommandLine) -> Result<(), Failure> {
     args.service.log.init()?;
     let measure = message_once(&args.tracker.settings()?)
         .ok_or_else(|| Failure::failed("neither CPU nor memory nor disks can be read"))?;

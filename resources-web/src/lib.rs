@@ -1,5 +1,5 @@
 //! The dashboard of Resources: the current state of every host over HTTP and WebSocket, and the page
-//! that shows it. `docs/reference/routes.md` describes every route.
+//! that shows it. `docs/reference/routes.md` describes every route, [`protocol`] the WebSocket.
 //!
 //! - `feed` applies analyses from the broker to the `fleet`, the current state of all hosts.
 //! - `live` sends it to every browser: a snapshot, then the changes, serialised once for all.
@@ -21,6 +21,7 @@ mod base_path;
 #[cfg(test)]
 #[path = "../../resources-testkit/src/client.rs"]
 pub mod client;
+mod command_line;
 mod config;
 mod defaults;
 mod error;
@@ -47,6 +48,7 @@ use tokio_util::sync::CancellationToken;
 pub use access::Network;
 pub use api::{HostMetric, host_metrics};
 pub use base_path::BasePath;
+pub use command_line::CommandLine;
 pub use config::{
     HistoryArgs, HistoryStorage, INSTALLER_PORT, LoginArgs, LoginMode, RelayArgs, Settings,
     WebArgs, check_users_path, default_users,

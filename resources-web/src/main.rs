@@ -2,39 +2,17 @@
 
 use std::process::ExitCode;
 
-use clap::Parser;
-use resources_core::bus::BusArgs;
-use resources_core::service::{self, Failure, HealthArgs, LogArgs, ServiceArgs};
-use resources_core::telemetry::TelemetryArgs;
-use resources_web::WebArgs;
+use resources_core::service::{self, Failure, HealthArgs, ServiceArgs};
+use resources_web::{CommandLine, WebArgs};
 
 const PROGRAM: &str = env!("CARGO_PKG_NAME");
-
-/// Shows every monitored host as it is now: a page, a WebSocket and JSON over HTTP.
-#[derive(Debug, Parser)]
-#[command(version)]
-struct Args {
-    #[command(flatten)]
-    web: WebArgs,
-    #[command(flatten)]
-    bus: BusArgs,
-    #[command(flatten)]
-    log: LogArgs,
-    #[command(flatten)]
-    telemetry: TelemetryArgs,
-
-    /// Ask the dashboard that runs at `--listen` whether it is ready, instead of starting one:
-    /// exit code 0 when its link to the broker is up, else 1.
-    #[arg(long, help_heading = "Health")]
-    health_check: bool,
-}
 
 fn main() -> ExitCode {
     service::report(PROGRAM, start(service::parse()))
 }
 
-fn start(args: Args) -> Result<(), Failure> {
-    let Args { web, bus, log, telemetry, health_check } = args;
+fn start(args: CommandLine) -> Result<(), Failure> {
+    let CommandLine { web, bus, log, telemetry, health_check } = args;
     if health_check {
         return check_health(&web);
     }

@@ -3,6 +3,7 @@
 
 mod installation;
 mod names;
+mod reference;
 mod sink;
 
 use std::num::NonZeroU16;
@@ -16,7 +17,6 @@ use resources_core::telemetry::TelemetryArgs;
 use resources_core::test_support::{
     Nats, bus_config, eventually, in_time, past_reports, shared_broker,
 };
-use resources_observer::Observer;
 
 use crate::support::{Broker, Running, must_fit_nats, over_both_brokers, run};
 use installation::Installation;
@@ -174,19 +174,11 @@ over_both_brokers! { served_and_documented_metrics_are_the_same }
 
 async fn served_and_documented_metrics_are_the_same(broker: Broker) {
     let installation = Installation::start(broker.config()).await;
-    let documented = names::documented();
-    // Metrics of the library, too.
-    let library = Observer::over(installation.bus.clone()).on("no.event", async |_| {});
-    let library = tokio::spawn(library.run_until(std::future::pending()));
-    eventually("metrics of a host and of an alert are served", || async {
-        let metrics = installation.metrics().await;
-        let alerts = "resources_messages_published_total{kind=\"alert\"} ";
-        metrics.contains("resources_host_cpu_ratio{")
-            && metrics.lines().any(|line| line.strip_prefix(alerts).is_some_and(|n| n != "0"))
-    })
-    .await;
-    let body = installation.metrics().await;
-    assert_eq!(names::served(&body), documented);
+    let body = installation.all_metrics().await;
+    let mut documented = names::documented();
+    assert_eq!(names::of_services(&body), documented, "run `make reference`");
+    documented.extend(resources_web::host_metrics().into_iter().map(|metric| metric.name));
+    assert!(names::served(&body).is_subset(&documented), "{body}");
     for (file, used) in names::used_in_deployment() {
         let unknown: Vec<_> = used.difference(&documented).collect();
         assert!(unknown.is_empty(), "{file} uses {unknown:?}");
@@ -212,6 +204,5 @@ async fn served_and_documented_metrics_are_the_same(broker: Broker) {
     assert!(value("resources_links_up", ("link", "publishing")) >= 1.0);
     let cpu = value("resources_host_cpu_ratio", ("host", installation::HOST));
     assert!((0.0..=1.0).contains(&cpu), "{cpu}");
-    library.abort();
     installation.stop().await;
 }

@@ -24,7 +24,7 @@ pub struct LogArgs {
     #[arg(long, value_name = "FILTER", env = "RESOURCES_LOG", default_value = "info")]
     pub log: String,
 
-    /// How to write it.
+    /// The format of the log.
     #[arg(long, value_name = "FORMAT", env = "RESOURCES_LOG_FORMAT", default_value = "text")]
     pub log_format: LogFormat,
 }

@@ -37,7 +37,9 @@ const OURS: &str = "a name of ours, registered once";
 static HANDLERS: LazyLock<HistogramVec> = LazyLock::new(|| {
     let options = HistogramOpts::new(
         "resources_handler_seconds",
-        "Time of the work on one message, by what works on it",
+        "Time of the work on one message: analyse (analyzer), judge and route (observer), show (web); \
+         on one batch: store, show_alerts, write_history; of one attempt of a reaction, by its type; \
+         or of one call of a handler of the library, by its pattern",
     );
     registered(HistogramVec::new(options.buckets(HANDLER_BUCKETS.to_vec()), &["handler"]))
 });

@@ -33,13 +33,17 @@ const PERMIT_LIMIT: Duration = Duration::from_secs(5);
 /// How long sending a scrape may take.
 const SEND_LIMIT: Duration = Duration::from_secs(10);
 
-static HOSTS: LazyLock<Gauge> = LazyLock::new(|| metrics::gauge("resources_web_hosts", "Hosts"));
+static HOSTS: LazyLock<Gauge> =
+    LazyLock::new(|| metrics::gauge("resources_web_hosts", "Known hosts"));
 
 static SOCKETS: LazyLock<Gauge> =
     LazyLock::new(|| metrics::gauge("resources_web_sockets", "Pages connected by a WebSocket"));
 
 static UNWRITTEN_ALERTS: LazyLock<Gauge> = LazyLock::new(|| {
-    metrics::gauge("resources_web_unwritten_alerts", "Alerts that are not in the database yet")
+    metrics::gauge(
+        "resources_web_unwritten_alerts",
+        "Alerts that are not in the database yet; at 10,000 no more are received",
+    )
 });
 
 static ALERTING_ON: LazyLock<Gauge> = LazyLock::new(|| {

@@ -51,7 +51,7 @@ pub(super) async fn processes(
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
     let from = format!(
-        "The start of the range, at most {MAX_RANGE_DAYS} days before its end; by default an hour."
+        "The start of the range, at most {MAX_RANGE_DAYS} days before its end; by default an hour before it."
     );
     Operation::new("The busiest processes of one host in the past.")
 .details("Of every five minutes, history keeps the processes of the sample with most CPU in use, for as \

@@ -14,7 +14,7 @@ const CONVENTIONS: &str = include_str!("reference/conventions.md");
 
 #[test]
 fn generated_openapi_is_current() {
-    let text = serde_json::to_string_pretty(&openapi::document(&routes::all())).unwrap();
+    let text = openapi::text(&openapi::document(&routes::all()), "");
     keep_current("docs/reference/openapi.json", &format!("{text}\n"));
 }
 

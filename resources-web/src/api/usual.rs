@@ -53,7 +53,7 @@ pub(super) async fn usual(
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
     let from = format!(
-        "The start of the range, at most {MAX_RANGE_DAYS} days before its end; by default 24 hours."
+        "The start of the range, at most {MAX_RANGE_DAYS} days before its end; by default a day before it."
     );
     let resource = Parameter::text("resource", "The name of one metric.", "cpu").default("cpu");
     Operation::new("The range in which a metric of one host usually is, hour by hour.")

@@ -18,7 +18,7 @@ pub(super) struct LateSamples {
     #[serde(rename = "late_samples")]
     #[cfg_attr(test, schemars(range(min = 1)))]
     count: u64,
-    /// When the last of them arrived, by the server's clock.
+    /// When the last of `late_samples` arrived, by the server's clock.
     #[serde(rename = "late_ms")]
     last_ms: u64,
     #[serde(skip)]

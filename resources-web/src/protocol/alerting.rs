@@ -30,7 +30,7 @@ pub enum AlertingState {
     /// 45 s for a sign.
     #[default]
     Unknown,
-    /// They do.
+    /// They arrive.
     On,
     /// None arrived for 45 s, so no alert is raised or cleared.
     Off,

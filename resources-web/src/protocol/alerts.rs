@@ -84,7 +84,7 @@ impl Alerts {
 #[serde(tag = "state", rename_all = "lowercase")]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum AlertsStatus {
-    /// They are.
+    /// They are complete.
     #[default]
     On,
     /// The server still reads alerts from before its start, for at most 30 s, and sends none until

@@ -4,6 +4,8 @@ mod schemas;
 
 use std::collections::BTreeSet;
 
+use resources_core::bus::Message;
+use resources_core::contract::{Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::eventually;
 use serde_json::{Value, json};
@@ -46,9 +48,24 @@ async fn every_address_answers_as_the_file_says() {
     eventually("its rules are stored", async || rules().await["rules"][0].is_object()).await;
     let mut sample = analysis("web-1", 3, 1.5);
     sample.timestamp_ms = now_ms();
-    dashboard.publish(&sample).await;
+    let mut body = json!(sample);
+    body["lists"] = json!([
+        {
+            "kind": "service", "title": "Services", "every_ms": 3_600_000,
+            "columns": [{"name": "memory", "unit": "B"}],
+            "items": [{
+                "name": "nginx.service", "state": "failed", "text": "exited", "values": [7],
+                "facts": {"user": "www-data"},
+            }],
+        },
+        {"kind": "backup", "every_ms": 3_600_000, "error": "the file is stale"},
+    ]);
+    let topic = Topic::new("web-1.analysis").unwrap();
+    let message = Message::json(topic, &body, sample.timestamp_ms, TraceParent::begin()).unwrap();
+    dashboard.bus.publisher().publish_until_confirmed(&message).await.unwrap();
     let mut browser = dashboard.connect().await;
     browser.until("web-1", sample.timestamp_ms).await;
+    assert_eq!(dashboard.get("/api/v1/items").await.json()["total"], 1);
     let schemas = Schemas::load();
     for (path, item) in schemas.0["paths"].as_object().unwrap() {
         let Some(description) = item.get("get") else { continue };

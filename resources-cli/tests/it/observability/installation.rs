@@ -93,6 +93,28 @@ impl Installation {
         body(&self.address.to_string(), "/metrics").await.expect("metrics")
     }
 
+    /// The same, once every part has worked on a message.
+    pub(super) async fn all_metrics(&self) -> String {
+        // Metrics of the library, too.
+        let library =
+            resources_observer::Observer::over(self.bus.clone()).on("no.event", async |_| {});
+        let library = tokio::spawn(library.run_until(std::future::pending()));
+        eventually("every part has counted", async || {
+            let metrics = self.metrics().await;
+            let has_counted = |series: &str| {
+                metrics.lines().any(|line| line.strip_prefix(series).is_some_and(|n| n != " 0"))
+            };
+            metrics.contains("resources_host_cpu_ratio{")
+                && has_counted("resources_messages_published_total{kind=\"alert\"}")
+                && has_counted("resources_reaction_told_total{reaction=\"say\"}")
+                && metrics.contains("resources_history_left_out_samples_total")
+                && metrics.contains("resources_observer_dropped_events_total")
+        })
+        .await;
+        library.abort();
+        self.metrics().await
+    }
+
     pub(super) async fn stop(mut self) {
         self.stop.cancel();
         in_time("all parts stop", async {

@@ -13,9 +13,9 @@ fn read(path: &Path) -> String {
     std::fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
-/// Names in the first column of the tables of docs/observability.md.
+/// Names in the first column of the tables of docs/reference/telemetry.md.
 pub(super) fn documented() -> Names {
-    let text = read(&in_repository("docs/observability.md"));
+    let text = read(&in_repository("docs/reference/telemetry.md"));
     let names = text.lines().filter_map(|line| {
         let name = line.strip_prefix("| `")?.split(['`', '{']).next()?;
         is_ours(name).then(|| name.to_owned())
@@ -41,6 +41,11 @@ pub(super) fn served(body: &str) -> Names {
         assert!(is_in_base_units, "{name}");
     }
     types
+}
+
+/// The names in `body` that are not about hosts.
+pub(super) fn of_services(body: &str) -> Names {
+    served(body).into_iter().filter(|name| !name.starts_with("resources_host_")).collect()
 }
 
 /// Each file for Prometheus and Grafana with the names it uses.

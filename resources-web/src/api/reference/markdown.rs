@@ -99,10 +99,7 @@ fn collect_names<'a>(value: &'a Value, schemas: &'a Value, names: &mut BTreeSet<
 fn definition(page: &mut Page, schema: &Value) {
     page.text(&meaning(schema));
     let variants: Vec<&Value> = each(&schema["oneOf"]).chain(each(&schema["anyOf"])).collect();
-    // The words of an enum, or of the field that tells its variants apart.
-    let tag =
-        variants.first().and_then(|first| fields(first).find(|(_, one)| one["const"].is_string()));
-    let tag = tag.map(|(name, _)| name);
+    let tag = tag_of(schema);
     let words = variants.iter().filter_map(|variant| {
         let value = tag.map_or(*variant, |tag| &variant["properties"][tag]).get("const")?;
         Some([code(word(value)), meaning(variant)])
@@ -117,7 +114,12 @@ fn definition(page: &mut Page, schema: &Value) {
             let row = if tag == Some(name) {
                 [shown, "string".to_owned(), "One of the words below.".to_owned()]
             } else {
-                [shown, type_of(field), meaning(field)]
+                let owners =
+                    variants.iter().filter(|variant| variant["properties"][name].is_object());
+                let words =
+                    codes(owners.filter_map(|one| one["properties"][tag?]["const"].as_str()));
+                let only = if words.is_empty() { words } else { format!(" Only with {words}.") };
+                [shown, type_of(field), meaning(field) + &only]
             };
             rows.entry((!is_required, name)).or_insert(row);
         }
@@ -140,6 +142,12 @@ fn type_of(schema: &Value) -> String {
     }
     if schema["anyOf"].is_array() {
         return join(&schema["anyOf"], " or ");
+    }
+    if let Some(variants) = schema["oneOf"].as_array() {
+        let Some(tag) = tag_of(schema) else { return join(&schema["oneOf"], " or ") };
+        let base = variants.iter().find_map(referred).map_or_else(|| "object".to_owned(), link);
+        let words = variants.iter().map(|variant| word(&variant["properties"][tag]["const"]));
+        return format!("{base} with `{tag}`: {}", codes(words));
     }
     if schema["prefixItems"].is_array() {
         return format!("({})", join(&schema["prefixItems"], ", "));
@@ -171,6 +179,11 @@ fn range(least: &Value, most: &Value) -> Option<String> {
         (Some(least), None) => (least > 0.0).then(|| format!("at least {least}")),
         (None, None) => None,
     }
+}
+
+/// The field that tells the variants of an enum apart.
+fn tag_of(schema: &Value) -> Option<&str> {
+    fields(&schema["oneOf"][0]).find(|(_, field)| field["const"].is_string()).map(|(name, _)| name)
 }
 
 fn referred(schema: &Value) -> Option<&str> {

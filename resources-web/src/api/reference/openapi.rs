@@ -172,3 +172,19 @@ fn response(status: u16, response: &Response, generator: &mut SchemaGenerator) -
 fn content(types: &[(&str, Type)], generator: &mut SchemaGenerator) -> Value {
     types.iter().map(|(media, schema)| (*media, json!({"schema": schema(generator)}))).collect()
 }
+
+/// `value` with each short part in one line, which makes the file a third as long.
+pub(super) fn text(value: &Value, indent: &str) -> String {
+    const LINE: usize = 200;
+    let (compact, inner) = (value.to_string(), format!("{indent}  "));
+    let (open, lines, close): (_, Vec<String>, _) = match value {
+        _ if compact.len() <= LINE => return compact,
+        Value::Array(items) => ('[', items.iter().map(|item| text(item, &inner)).collect(), ']'),
+        Value::Object(fields) => {
+            let line = |(name, field)| format!("{}: {}", json!(name), text(field, &inner));
+            ('{', fields.iter().map(line).collect(), '}')
+        }
+        _ => return compact,
+    };
+    format!("{open}\n{inner}{}\n{indent}{close}", lines.join(&format!(",\n{inner}")))
+}

@@ -1,4 +1,4 @@
-// Written by `UPDATE_TYPES=1 cargo test -p resources-web types`; do not edit.
+// Generated from the code by `make reference`; do not edit.
 
 /** One metric of a host, or the same metric of each of its disks, interfaces or sensors. */
 export type Family = {

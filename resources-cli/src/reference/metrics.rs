@@ -1,0 +1,98 @@
+//! `metrics.md` and `collectors.md`: what a host reports.
+
+use resources_core::contract::{Column, Item, ItemState, List};
+use resources_core::metric::Family;
+use resources_testkit::generated::{Page, code, codes, escaped, link};
+use resources_tracker::{Description, collector_descriptions};
+use resources_web::{HostMetric, host_metrics};
+
+pub(super) fn of_hosts() -> Page {
+    let exported = host_metrics();
+    let mut page = Page::new("Metrics of a host");
+    page.text(
+        "A metric has the same name in rules, alerts, history, the API and on the page. The services' own \
+         metrics are in [Telemetry](telemetry.md).",
+    );
+    page.text("## Metrics of every sample");
+    page.text(
+        "A metric without history can still have a rule, and the page shows its live value. In `/metrics` \
+         every series also has the label `host`, and a `_ratio` is the percentage divided by 100.",
+    );
+    let rows = Family::ALL.iter().map(|family| {
+        let is_own =
+            |one: &&HostMetric| one.family.is_some_and(|own| own.example() == family.example());
+        let series = codes(exported.iter().filter(is_own).map(series));
+        let history = if family.has_history { "yes" } else { "no" };
+        [code(family.example()), family.unit.into(), history.into(), escaped(family.help), series]
+    });
+    page.table(["name", "unit", "history", "meaning", "in `/metrics`"], rows);
+    page.text("## Metrics of lists");
+    page.text(
+        "[Collectors](collectors.md), scripts and exporters report lists. Each item has the metric \
+         `<kind>:<item>:<column>` for each column, in the unit that its list names. All have history.",
+    );
+    page.text(&format!(
+        "An item with a state also has `<kind>:<item>:{}`, whose average is its availability:",
+        Column::STATE
+    ));
+    let states = [ItemState::Ok, ItemState::Warning, ItemState::Failed, ItemState::Unknown];
+    let value =
+        |state: ItemState| state.availability().map_or("none".into(), |value| format!("{value} %"));
+    page.table(["state", "value"], states.map(|state| [word(state), value(state)]));
+    let limits = [
+        ("lists of a host", List::MOST),
+        ("items of a list", List::MOST_ITEMS),
+        ("columns of a list", List::MOST_COLUMNS),
+        ("facts of an item", Item::MOST_FACTS),
+        ("characters of an item's name or text", Item::MAX_TEXT),
+    ];
+    page.table(["limit", "at most"], limits.map(|(what, most)| [what.into(), most.to_string()]));
+    page.text(&format!("No list may have one of these kinds: {}.", codes(List::RESERVED_KINDS)));
+    page.text("## Other series of a host in `/metrics`");
+    let others = exported.iter().filter(|one| one.family.is_none());
+    page.table(["name", "meaning"], others.map(|one| [code(series(one)), escaped(&one.help)]));
+    page
+}
+
+/// Its name with the names of its labels.
+fn series(metric: &HostMetric) -> String {
+    match &*metric.labels {
+        [] => metric.name.to_string(),
+        labels => format!("{}{{{}}}", metric.name, labels.join(",")),
+    }
+}
+
+fn word(state: ItemState) -> String {
+    code(serde_json::json!(state).as_str().unwrap())
+}
+
+pub(super) fn of_collectors() -> Page {
+    let collectors = collector_descriptions();
+    let mut page = Page::new("Collectors");
+    page.text(
+        "Each collector of the tracker reports one [list](metrics.md#metrics-of-lists). All are on unless \
+         `--collectors-include` or `--collectors-exclude` says otherwise. A collector reports nothing on a \
+         machine that lacks its source.",
+    );
+    let overview = collectors.iter().map(|one| {
+        let period = humantime::format_duration(one.period).to_string();
+        [link(&code(one.kind)), one.title.into(), period]
+    });
+    page.table(["collector", "title", "read every"], overview);
+    for Description { kind, help, columns, states, examples, .. } in &collectors {
+        page.text(&format!("## `{kind}`"));
+        page.text(&escaped(help));
+        if !examples.is_empty() {
+            page.text(&format!("Typical items: {}.", codes(*examples)));
+        }
+        let metric = |column: &str| code(format!("{kind}:<item>:{column}"));
+        let columns =
+            columns.iter().map(|one| [metric(one.name), one.unit.into(), escaped(one.help)]);
+        page.table(["metric", "unit", "meaning"], columns);
+        page.table(
+            ["state", "when"],
+            states.iter().map(|(state, when)| [word(*state), escaped(when)]),
+        );
+    }
+    page
+}

@@ -1,0 +1,74 @@
+//! `rules.md`: the defaults of the observer and the analyzer, and the keys of their files.
+
+use resources_analyzer::Resource;
+use resources_observer::alerts::Rules;
+use resources_observer::reactions::Reactions;
+use resources_testkit::generated::{Page, code, codes, escaped};
+
+/// Tests of the observer keep the values in this file equal to the defaults.
+const RULES: &str = include_str!("../../../resources-observer/rules.example.toml");
+
+const THRESHOLDS: &str = include_str!("../../../resources-analyzer/thresholds.example.toml");
+
+pub(super) fn page() -> Page {
+    let mut page = Page::new("Rules and their defaults");
+    page.text("## Built-in rules");
+    page.text(
+        "These rules hold unless the [rules file](#the-rules-file) changes them. \
+         `resources observer check FILE --host NAME` prints the rules of one host.",
+    );
+    let rules = Rules::defaults().into_iter().map(|rule| [code(&rule.name), escaped(&rule.text)]);
+    page.table(["rule", "default"], rules);
+    page.text("## The rules file");
+    page.code("toml", RULES);
+    page.text("## Keys of reactions");
+    reactions(&mut page);
+    page.text("## Thresholds of the analyzer");
+    page.text("A resource has the level MEDIUM or HIGH from these percentages on. Levels colour the page.");
+    let resources =
+        [Resource::Cpu, Resource::Memory, Resource::Swap, Resource::Disk("<mount_point>")];
+    let thresholds = resources.map(|resource| {
+        let defaults = resource.default_thresholds();
+        [code(resource.name()), defaults.medium().to_string(), defaults.high().to_string()]
+    });
+    page.table(["resource", "MEDIUM", "HIGH"], thresholds);
+    page.text("An example of a file that changes them:");
+    page.code("toml", THRESHOLDS);
+    page
+}
+
+/// The parser is the one place that knows the keys, and its errors list them.
+fn reactions(page: &mut Page) {
+    let types = mistake("[reaction.a]");
+    let types = quoted(&types, '"');
+    assert!(types.contains(&"webhook"), "{types:?}");
+    let mut rows = Vec::new();
+    let mut common = String::new();
+    for kind in types {
+        let reason = mistake(&format!("[reaction.a]\ntype = '{kind}'\nzzz = 1"));
+        let (own, of_all) = reason.split_once("; every reaction takes").expect(&reason);
+        common = keys(of_all);
+        rows.push([code(kind), keys(own)]);
+    }
+    page.text(&format!(
+        "Every `[reaction.NAME]` takes `type`, {common}, and the keys of its type:"
+    ));
+    page.table(["type", "keys"], rows);
+    for (table, name) in [("[[route]]", "`route`"), ("[heartbeat]", "`heartbeat`")] {
+        let reason = mistake(&format!("{table}\nzzz = 1")).replace(name, "");
+        page.text(&format!("`{table}` takes {}.", keys(&reason)));
+    }
+}
+
+fn mistake(file: &str) -> String {
+    Reactions::parse("rules.toml", file).expect_err("a mistake").to_string()
+}
+
+/// The keys that an error about the unknown key `zzz` offers.
+fn keys(reason: &str) -> String {
+    codes(quoted(reason, '`').into_iter().filter(|key| *key != "zzz"))
+}
+
+fn quoted(text: &str, quote: char) -> Vec<&str> {
+    text.split(quote).skip(1).step_by(2).collect()
+}
