@@ -13,6 +13,8 @@ mod exposition;
 mod filter;
 mod host_name;
 mod lists;
+#[cfg(test)]
+mod manual;
 mod outbox;
 mod sample;
 mod sampler;
