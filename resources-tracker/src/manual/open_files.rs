@@ -12,12 +12,12 @@ pub(super) struct OpenFiles;
 impl Collector for OpenFiles {
     fn describe(&self) -> Description {
         Description {
-            kind: "files",
+            kind: "open_files",
             title: "Open files",
             help: "How many files are open, from `/proc/sys/fs/file-nr`.",
             period: Duration::from_secs(10),
             columns: &[ColumnDescription {
-                name: "open",
+                name: "count",
                 unit: "",
                 help: "Open files.",
                 typical: 1000.0..=5000.0,
