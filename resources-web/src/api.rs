@@ -30,11 +30,7 @@ use resources_core::contract::HostName;
 use crate::error::ApiError;
 use crate::history::{History, HistoryState, Reader};
 
-#[cfg(test)]
-pub(crate) use history::MAX_FIGURES;
 pub use metrics::{HostMetric, host_metrics};
-#[cfg(test)]
-pub(crate) use query::MAX_NAMES;
 pub(crate) use query::Query;
 pub(crate) use routes::{access_rules, health_router, router};
 

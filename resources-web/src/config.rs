@@ -15,6 +15,10 @@ use resources_core::text::{parse_listen_address, parse_switch};
 
 use crate::access::Network;
 use crate::base_path::BasePath;
+use crate::defaults::{
+    FORGET_AFTER, LISTEN, MAX_HOSTS, MAX_PUSH_INTERVAL, MAX_SOCKETS, MIN_FORGET_AFTER,
+    PUSH_INTERVAL,
+};
 use crate::history::{Location, Retention};
 use crate::security::{Guard, HostRule, OriginRule, is_loopback};
 
@@ -24,12 +28,6 @@ pub use login::{LoginArgs, LoginMode, check_users_path, default_users};
 pub(crate) use login::{Records, TlsPaths, UsersPath};
 pub(crate) use relay::Target;
 pub use relay::{INSTALLER_PORT, RelayArgs};
-
-/// With a longer interval a browser would take the connection for lost between two batches.
-const MAX_PUSH_INTERVAL: Duration = Duration::from_secs(5);
-
-/// With a shorter time a host would be forgotten between two of its samples.
-const MIN_FORGET_AFTER: Duration = Duration::from_secs(10);
 
 /// What the other containers of Docker Compose call the server.
 const NAME_IN_COMPOSE: &str = "resources-web";
@@ -45,7 +43,7 @@ pub struct WebArgs {
         long,
         value_name = "ADDRESS:PORT",
         env = "RESOURCES_LISTEN",
-        default_value = "127.0.0.1:8888",
+        default_value = LISTEN,
         value_parser = parse_address
     )]
     pub listen: SocketAddr,
@@ -150,7 +148,7 @@ pub struct WebArgs {
         long,
         value_name = "DURATION",
         env = "RESOURCES_PUSH_INTERVAL",
-        default_value = "80ms",
+        default_value = PUSH_INTERVAL,
         value_parser = parse_duration
     )]
     pub push_interval: Duration,
@@ -161,7 +159,7 @@ pub struct WebArgs {
         long,
         value_name = "COUNT",
         env = "RESOURCES_MAX_CONNECTIONS",
-        default_value_t = 1000,
+        default_value_t = MAX_SOCKETS,
         value_parser = clap::value_parser!(u32).range(1..=100_000)
     )]
     pub max_connections: u32,
@@ -172,7 +170,7 @@ pub struct WebArgs {
         long,
         value_name = "COUNT",
         env = "RESOURCES_MAX_HOSTS",
-        default_value_t = 20_000,
+        default_value_t = MAX_HOSTS,
         value_parser = clap::value_parser!(u32).range(1..=1_000_000)
     )]
     pub max_hosts: u32,
@@ -182,7 +180,7 @@ pub struct WebArgs {
         long,
         value_name = "DURATION",
         env = "RESOURCES_FORGET_AFTER",
-        default_value = "24h",
+        default_value = FORGET_AFTER,
         value_parser = parse_duration
     )]
     pub forget_after: Duration,

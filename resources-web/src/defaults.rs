@@ -1,4 +1,103 @@
-//! The defaults and limits of the server.
+//! The defaults and limits of the server that an operator may meet. Numbers that only tune one module,
+//! such as the size of a batch, stay in that module.
+//!
+//! The server has no rule for the silence of a host: only the observer calls a host silent, by
+//! `resources-observer/src/defaults.rs`. The page calls it late before that, by
+//! `static/src/lib/judgement.ts`. The limits of a message are in `resources_core::contract`, and those
+//! of the WebSocket in [`protocol`](crate::protocol).
+
+use std::time::Duration;
+
+// Signing in
+
+/// The length of a login: how long a browser stays signed in with a password.
+pub(crate) const LOGIN_LENGTH: Duration = Duration::from_secs(30 * 24 * 3_600);
+
+/// Most browsers that are signed in as one account. The one that signed in first makes room.
+pub(crate) const MAX_BROWSERS: u32 = 1_000;
+
+/// Shortest password.
+pub(crate) const MIN_PASSWORD_CHARACTERS: usize = 8;
+
+/// How many attempts to sign in there may be at once, and after how long there may be another one.
+pub(crate) type AttemptLimit = (u32, Duration);
+
+/// Over one peer, which may be a proxy.
+pub(crate) const ATTEMPTS_OF_PEER: AttemptLimit = (1_000, Duration::from_secs(10));
+
+/// From one address.
+pub(crate) const ATTEMPTS_OF_ADDRESS: AttemptLimit = (100, Duration::from_secs(15));
+
+/// At further names from one address.
+pub(crate) const NEW_NAMES_OF_ADDRESS: AttemptLimit = (20, Duration::from_secs(15));
+
+/// At one name from one address, before they count for the name itself.
+pub(crate) const ATTEMPTS_OF_NAME_AND_ADDRESS: AttemptLimit = (5, Duration::from_secs(5 * 3_600));
+
+/// At one name from all addresses.
+pub(crate) const ATTEMPTS_OF_NAME: AttemptLimit = (10, Duration::from_secs(30));
+
+// Connections
+
+/// `--listen`: only this machine reaches the page.
+pub(crate) const LISTEN: &str = "127.0.0.1:8888";
+
+/// `--max-connections`: WebSockets at a time.
+pub(crate) const MAX_SOCKETS: u32 = 1000;
+
+/// `--push-interval`: least time between two batches of changes.
+pub(crate) const PUSH_INTERVAL: &str = "80ms";
+
+/// With a longer interval a browser would take the connection for lost between two batches.
+pub(crate) const MAX_PUSH_INTERVAL: Duration = Duration::from_secs(5);
+
+/// Connections at a time, WebSockets not counted; further ones wait to be accepted.
+pub(crate) const MAX_CONNECTIONS: usize = 256;
+
+/// How long a client may take to send the head of a request, also of the next one on the same
+/// connection.
+pub(crate) const HEAD_LIMIT: Duration = Duration::from_secs(10);
+
+/// How long a connection may last, so that a client that reads its answer byte by byte loses its place
+/// in the end. A WebSocket may last longer.
+pub(crate) const CONNECTION_LIFETIME: Duration = Duration::from_secs(120);
+
+/// Most bytes of the body of a request.
+pub(crate) const MAX_BODY_BYTES: usize = 64 * 1024;
+
+/// `--relay-max-connections`: connections of trackers at a time.
+pub(crate) const MAX_RELAYED: u32 = 5000;
+
+/// `--relay-max-per-address`.
+pub(crate) const MAX_RELAYED_PER_ADDRESS: u32 = 250;
+
+// Hosts
+
+/// `--max-hosts`, on the page and in history.
+pub(crate) const MAX_HOSTS: u32 = 20_000;
+
+/// `--forget-after`: a host that sent nothing for this long leaves the page, unless it has an alert.
+pub(crate) const FORGET_AFTER: &str = "24h";
+
+/// With a shorter time a host would be forgotten between two of its samples.
+pub(crate) const MIN_FORGET_AFTER: Duration = Duration::from_secs(10);
+
+/// A figure without a value for this long is no longer shown.
+pub(crate) const FIGURE_SHOWN_MS: u64 = 7 * 24 * 3_600_000;
+
+// Alerts
+
+/// How long a cleared alert stays: a year.
+pub(crate) const CLEARED_RETENTION_MS: u64 = 365 * 24 * 60 * 60 * 1_000;
+
+/// Most cleared alerts in a file.
+pub(crate) const MAX_CLEARED: u32 = 100_000;
+
+/// Most cleared alerts in memory.
+pub(crate) const MAX_CLEARED_IN_MEMORY: u32 = 10_000;
+
+/// Most silences known at a time; further ones are dropped and counted.
+pub(crate) const MAX_SILENCES: usize = 10_000;
 
 // Lists
 
@@ -19,6 +118,15 @@ pub(crate) const LIST_BYTES_OF_HOST: usize = 4 << 20;
 pub(crate) const LIST_BYTES_WITHOUT_ROOM: usize = 2 << 10;
 
 // History
+
+/// `--history-keep-10s`, `-1m` and `-1h`: for how many days each tier is kept.
+pub(crate) const HISTORY_DAYS: [u64; 3] = [1, 14, 730];
+
+/// Shortest time the finest tier may be kept.
+pub(crate) const LEAST_KEPT: Duration = Duration::from_secs(3_600);
+
+/// Longest time a tier may be kept: 100 years.
+pub(crate) const MOST_KEPT: Duration = Duration::from_secs(36_525 * 24 * 3_600);
 
 /// Most series of a host at a time, apart from its lists. Interfaces get the room that is left.
 pub(crate) const MAX_SERIES: usize = 256;
@@ -42,6 +150,33 @@ pub(crate) const MAX_SERIES_NAME_BYTES: usize = 1_024;
 pub(crate) const MAX_STORED_VALUE: f64 = 1e13;
 
 // Answers of the API
+
+/// The range of a request for history or processes without `from`.
+pub(crate) const DEFAULT_RANGE_MS: u64 = 3_600_000;
+
+/// Columns of history without `points`.
+pub(crate) const DEFAULT_POINTS: u64 = 1_000;
+
+/// Most columns of history.
+pub(crate) const MAX_POINTS: u64 = 10_000;
+
+/// Most columns of all resources together: a few megabytes of text.
+pub(crate) const MAX_FIGURES: usize = 100_000;
+
+/// Most resources or hosts in one request.
+pub(crate) const MAX_NAMES: usize = 64;
+
+/// Longest range of a request for the usual range.
+pub(crate) const MAX_USUAL_DAYS: u64 = 32;
+
+/// Longest range of a request for processes: at five minutes each, less than a thousand lists.
+pub(crate) const MAX_PROCESSES_DAYS: u64 = 3;
+
+/// Alerts in an answer without `limit`.
+pub(crate) const ALERTS_IN_ANSWER: usize = 100;
+
+/// Most alerts in one answer.
+pub(crate) const MAX_ALERTS_IN_ANSWER: u64 = 1_000;
 
 /// Items in an answer without `limit`.
 pub(crate) const ITEMS_IN_ANSWER: usize = 500;

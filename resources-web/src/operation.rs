@@ -116,7 +116,7 @@ impl Parameter {
 
     /// Names of `things`, with commas between them.
     pub(crate) fn names(name: &'static str, things: &str, example: &str) -> Self {
-        let most = crate::api::MAX_NAMES;
+        let most = crate::defaults::MAX_NAMES;
         Self::text(
             name,
             &format!("Names of {things}, separated by commas; at most {most}."),

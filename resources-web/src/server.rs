@@ -33,15 +33,13 @@ use crate::alerts::{AlertsFeed, watch_signs};
 use crate::assets::Page;
 use crate::base_path::BasePath;
 use crate::config::Settings;
+use crate::defaults::MAX_BODY_BYTES;
 use crate::history::{History, OpenError, Reader, Recording};
 use crate::live::{Live, States};
 use crate::pipeline::PipelineWatch;
 use crate::protocol::{Alerting, AlertingState};
 use crate::relay::Relay;
 use crate::{api, assets, feed, security};
-
-/// Most bytes of the body of a request.
-const MAX_BODY_BYTES: usize = 64 * 1024;
 
 /// Connections that may wait to be accepted.
 const BACKLOG: u32 = 1024;

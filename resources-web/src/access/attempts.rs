@@ -12,6 +12,10 @@ use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
 use super::arrival::connection_of;
+use crate::defaults::{
+    ATTEMPTS_OF_ADDRESS, ATTEMPTS_OF_NAME, ATTEMPTS_OF_NAME_AND_ADDRESS, ATTEMPTS_OF_PEER,
+    AttemptLimit, NEW_NAMES_OF_ADDRESS,
+};
 use crate::users::{Digest, digest};
 
 /// Most counts, at about 100 bytes each. Above it, the one that ends first is dropped.
@@ -30,14 +34,13 @@ enum Key {
 }
 
 impl Key {
-    /// How many attempts there may be at once, and after how long there may be another one.
-    const fn limit(&self) -> (u32, Duration) {
+    const fn limit(&self) -> AttemptLimit {
         match self {
-            Self::Peer(_) => (1_000, Duration::from_secs(10)),
-            Self::Address(_) => (100, Duration::from_secs(15)),
-            Self::NewName(_) => (20, Duration::from_secs(15)),
-            Self::Name(_) => (10, Duration::from_secs(30)),
-            Self::NameFromAddress(..) => (5, Duration::from_secs(5 * 3_600)),
+            Self::Peer(_) => ATTEMPTS_OF_PEER,
+            Self::Address(_) => ATTEMPTS_OF_ADDRESS,
+            Self::NewName(_) => NEW_NAMES_OF_ADDRESS,
+            Self::Name(_) => ATTEMPTS_OF_NAME,
+            Self::NameFromAddress(..) => ATTEMPTS_OF_NAME_AND_ADDRESS,
         }
     }
 }

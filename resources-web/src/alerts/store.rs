@@ -12,19 +12,11 @@ use serde::de::DeserializeOwned;
 
 use super::board::{Board, Filter, MAX_AHEAD_MS, Unwritten};
 use super::rules;
+use crate::defaults::{CLEARED_RETENTION_MS, MAX_CLEARED, MAX_CLEARED_IN_MEMORY};
 use crate::history::{
     FORMAT, History, Reader, current_name, read_clock, read_position, write_position,
 };
 use crate::protocol::{Acknowledged, AlertEntry};
-
-/// How long a cleared alert stays: a year.
-const CLEARED_RETENTION_MS: u64 = 365 * 24 * 60 * 60 * 1_000;
-
-/// Most cleared alerts in a file.
-const MAX_CLEARED: u32 = 100_000;
-
-/// Most cleared alerts in memory.
-const MAX_CLEARED_IN_MEMORY: u32 = 10_000;
 
 /// How long a silence stays after its end.
 const SILENCE_RETENTION_MS: u64 = 24 * 60 * 60 * 1_000;

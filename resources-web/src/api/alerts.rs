@@ -15,6 +15,7 @@ use super::query::Query;
 use super::{alerting, host_name};
 use crate::access::Visitor;
 use crate::alerts::{Filter, Page, read_cleared, read_entry};
+use crate::defaults::{ALERTS_IN_ANSWER, MAX_ALERTS_IN_ANSWER};
 use crate::error::ApiError;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
@@ -22,11 +23,6 @@ use crate::protocol::{Acknowledged, AlertEntry, AlertList, NewAcknowledgement};
 use crate::server::AppState;
 
 const PARAMETERS: &[&str] = &["state", "host", "resource", "kind", "from", "to", "limit", "before"];
-
-const DEFAULT_LIMIT: usize = 100;
-
-/// Most alerts in one answer.
-const MAX_LIMIT: u64 = 1_000;
 
 pub(super) async fn alerts(
     State(state): State<Arc<AppState>>,
@@ -158,8 +154,8 @@ impl AlertQuery {
             from_ms: query.time("from")?,
             to_ms: query.time("to")?,
         };
-        let limit = query.number("limit", 1..=MAX_LIMIT)?;
-        let limit = limit.and_then(|limit| usize::try_from(limit).ok()).unwrap_or(DEFAULT_LIMIT);
+        let limit = query.number("limit", 1..=MAX_ALERTS_IN_ANSWER)?;
+        let limit = limit.and_then(|limit| usize::try_from(limit).ok()).unwrap_or(ALERTS_IN_ANSWER);
         let before = query.value("before").map(Cursor::read).transpose()?;
         Ok(Self { active, cleared, filter, limit, before })
     }
@@ -215,8 +211,8 @@ pub(super) fn describe() -> Operation {
         Parameter::of::<AlertKind>("kind", "Only alerts of this kind.", "level"),
         Parameter::from("Only alerts that were active at this time or later."),
         Parameter::time("to", "Only alerts that began before this time.", 4_102_444_800_000),
-        Parameter::count("limit", "Most alerts in the answer.", MAX_LIMIT, 50)
-            .default(DEFAULT_LIMIT),
+        Parameter::count("limit", "Most alerts in the answer.", MAX_ALERTS_IN_ANSWER, 50)
+            .default(ALERTS_IN_ANSWER),
         Parameter::text(
             "before",
             "`next` of the previous answer: continues after it.",

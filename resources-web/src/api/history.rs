@@ -11,6 +11,7 @@ use serde::Serialize;
 
 use super::query::Query;
 use super::{HostPath, reader, unknown_host};
+use crate::defaults::{DEFAULT_POINTS, DEFAULT_RANGE_MS, MAX_FIGURES, MAX_POINTS};
 use crate::error::ApiError;
 use crate::fleet::{self, RECENT_MS, RecentSamples};
 use crate::history::read::{self, Cell, Grid, Plan, Range, Recent, Series, Source};
@@ -19,16 +20,6 @@ use crate::operation::{Operation, Parameter};
 use crate::server::AppState;
 
 const PARAMETERS: &[&str] = &["from", "to", "points", "resource", "metric"];
-
-/// Most columns.
-const MAX_POINTS: u64 = 10_000;
-
-const DEFAULT_POINTS: u64 = 1_000;
-
-/// Most columns of all resources together: a few megabytes of text.
-pub(crate) const MAX_FIGURES: usize = 100_000;
-
-const DEFAULT_RANGE_MS: u64 = 3_600_000;
 
 const DEFAULT_RESOURCES: [&str; 3] = ["cpu", "memory", "swap"];
 
@@ -80,7 +71,7 @@ struct Answer {
     #[cfg_attr(test, schemars(length(min = 1, max = MAX_POINTS)))]
     timestamps_ms: Vec<u64>,
     /// One for each metric, in the order requested.
-    #[cfg_attr(test, schemars(length(min = 1, max = super::MAX_NAMES)))]
+    #[cfg_attr(test, schemars(length(min = 1, max = crate::defaults::MAX_NAMES)))]
     series: Vec<Series>,
 }
 

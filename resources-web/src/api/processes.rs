@@ -9,6 +9,7 @@ use serde::Serialize;
 
 use super::query::Query;
 use super::{HostPath, reader, unknown_host};
+use crate::defaults::{DEFAULT_RANGE_MS, MAX_PROCESSES_DAYS};
 use crate::error::ApiError;
 use crate::history::read::{self, Busiest};
 #[cfg(test)]
@@ -16,11 +17,6 @@ use crate::operation::{Operation, Parameter};
 use crate::server::AppState;
 
 const PARAMETERS: &[&str] = &["from", "to"];
-
-const DEFAULT_RANGE_MS: u64 = 3_600_000;
-
-/// At five minutes each, less than a thousand lists.
-const MAX_RANGE_DAYS: u64 = 3;
 
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "HostProcesses"))]
@@ -38,7 +34,7 @@ pub(super) async fn processes(
 ) -> Result<Json<Answer>, ApiError> {
     let reader = reader(&state.history)?;
     let query = Query::parse(sent.as_deref(), PARAMETERS)?;
-    let range = query.short_range(DEFAULT_RANGE_MS, MAX_RANGE_DAYS)?;
+    let range = query.short_range(DEFAULT_RANGE_MS, MAX_PROCESSES_DAYS)?;
     let name = host.clone();
     let samples = reader.read(move |connection| read::busiest(connection, name.as_str(), range));
     // A new host is on the page seconds before history has written it.
@@ -51,7 +47,7 @@ pub(super) async fn processes(
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
     let from = format!(
-        "The start of the range, at most {MAX_RANGE_DAYS} days before its end; by default an hour before it."
+        "The start of the range, at most {MAX_PROCESSES_DAYS} days before its end; by default an hour before it."
     );
     Operation::new("The busiest processes of one host in the past.")
 .details("Of every five minutes, history keeps the processes of the sample with most CPU in use, for as \

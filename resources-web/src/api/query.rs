@@ -5,14 +5,11 @@ use resources_core::service::now_ms;
 use resources_core::usual::HOUR_MS;
 use url::form_urlencoded;
 
-use crate::defaults::MAX_SEARCH_WORDS;
+use crate::defaults::{MAX_NAMES, MAX_SEARCH_WORDS};
 use crate::error::ApiError;
 use crate::history::Tier;
 use crate::history::read::{Range, tier_name};
 use crate::time_text::parse_time;
-
-/// Most resources or hosts in one request.
-pub(crate) const MAX_NAMES: usize = 64;
 
 /// The one parameter that may be repeated. It has a whole name, which may contain commas.
 const METRIC: &str = "metric";

@@ -1,7 +1,7 @@
 //! `/api/v1/session`: who looks at the page, signing in and signing out.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use axum::body::Bytes;
 use axum::extract::rejection::BytesRejection;
@@ -16,6 +16,7 @@ use serde::Deserialize;
 use super::events::read_secret_body;
 use super::query::Query;
 use crate::access::{Arrival, Credential, NoVisitor, UsersFile, Way, cookie_name, hash};
+use crate::defaults::LOGIN_LENGTH;
 use crate::error::ApiError;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
@@ -24,9 +25,6 @@ use crate::server::AppState;
 use crate::users::{HashedPassword, Proof, Secret, digest};
 
 const END_PARAMETERS: &[&str] = &["everywhere"];
-
-/// How long a browser stays signed in with a password.
-const LENGTH: Duration = Duration::from_secs(30 * 24 * 3_600);
 
 /// Either name and password of a user, or the secret of a link.
 // No `Debug`, as it must not be logged.
@@ -103,7 +101,7 @@ pub(super) async fn begin(
     let before = Credential::of(&headers, None);
     let holder = users.with(move |users| {
         let now_ms = now_ms();
-        let ends_ms = now_ms + u64::try_from(LENGTH.as_millis()).unwrap_or(u64::MAX);
+        let ends_ms = now_ms + u64::try_from(LOGIN_LENGTH.as_millis()).unwrap_or(u64::MAX);
         let holder = users.sign_in(&proof, &session, now_ms, ends_ms)?;
         // The new cookie replaces that of the session before.
         if holder.is_some()
@@ -223,7 +221,7 @@ pub(super) fn describe() -> Operation {
 
 #[cfg(test)]
 pub(super) fn describe_begin() -> Operation {
-    let days = LENGTH.as_secs() / (24 * 3_600);
+    let days = LOGIN_LENGTH.as_secs() / (24 * 3_600);
     Operation::new("Signs a browser in: the answer sets its cookie.")
         .details(format!("A login with a password lasts {days} days."))
         .body::<SignIn>()

@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use super::query::Query;
 use super::{HostPath, reader};
+use crate::defaults::MAX_USUAL_DAYS;
 use crate::error::ApiError;
 use crate::history::read::{self, Band};
 #[cfg(test)]
@@ -17,8 +18,6 @@ use crate::operation::{Operation, Parameter};
 use crate::server::AppState;
 
 const PARAMETERS: &[&str] = &["from", "to", "resource", "metric"];
-
-const MAX_RANGE_DAYS: u64 = 32;
 
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "HostUsual"))]
@@ -38,7 +37,7 @@ pub(super) async fn usual(
 ) -> Result<Json<Answer>, ApiError> {
     let reader = reader(&state.history)?;
     let query = Query::parse(sent.as_deref(), PARAMETERS)?;
-    let range = query.short_range(24 * HOUR_MS, MAX_RANGE_DAYS)?;
+    let range = query.short_range(24 * HOUR_MS, MAX_USUAL_DAYS)?;
     let resource: Box<str> = match &*query.resources()? {
         [] => "cpu".into(),
         [only] => only.clone(),
@@ -53,7 +52,7 @@ pub(super) async fn usual(
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
     let from = format!(
-        "The start of the range, at most {MAX_RANGE_DAYS} days before its end; by default a day before it."
+        "The start of the range, at most {MAX_USUAL_DAYS} days before its end; by default a day before it."
     );
     let resource = Parameter::text("resource", "The name of one metric.", "cpu").default("cpu");
     Operation::new("The range in which a metric of one host usually is, hour by hour.")

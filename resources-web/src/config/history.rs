@@ -10,17 +10,11 @@ use clap::Args;
 use resources_core::service::{Failure, parse_duration};
 use resources_core::text::Word;
 
+use crate::defaults::{HISTORY_DAYS, LEAST_KEPT, MOST_KEPT};
 use crate::history::{Location, Retention};
 
-/// Shortest time the finest tier may be kept.
-const LEAST_KEPT: Duration = Duration::from_secs(3_600);
-
-/// Longest time a tier may be kept: 100 years.
-const MOST_KEPT: Duration = Duration::from_secs(36_525 * 24 * 3_600);
-
-/// The flag of each tier, finest first, and for how many days it is kept by default.
-const TIERS: [(&str, u64); 3] =
-    [("--history-keep-10s", 1), ("--history-keep-1m", 14), ("--history-keep-1h", 730)];
+/// The flag of each tier, finest first.
+const TIERS: [&str; 3] = ["--history-keep-10s", "--history-keep-1m", "--history-keep-1h"];
 
 /// Name of the database in the default folder.
 const FILE_NAME: &str = "history.sqlite";
@@ -110,7 +104,7 @@ impl HistoryArgs {
         let show = humantime::format_duration;
         let given = [self.history_keep_10s, self.history_keep_1m, self.history_keep_1h];
         let mut finer: Option<(&str, Duration)> = None;
-        for ((name, _), kept) in TIERS.into_iter().zip(given) {
+        for (name, kept) in TIERS.into_iter().zip(given) {
             let Some(kept) = kept else { continue };
             let refuse = |reason| Err(Failure::settings(format!("{name} {} {reason}", show(kept))));
             if !(LEAST_KEPT..=MOST_KEPT).contains(&kept) {
@@ -130,7 +124,7 @@ impl HistoryArgs {
         }
         // A default gives way to what is set: coarser buckets are kept at least as long.
         let [ten_seconds, minute, hour] = std::array::from_fn(|tier| {
-            let default = Duration::from_secs(TIERS[tier].1 * 24 * 3_600);
+            let default = Duration::from_secs(HISTORY_DAYS[tier] * 24 * 3_600);
             let long_enough = given[..=tier].iter().flatten().copied().fold(default, Duration::max);
             given[tier..].iter().flatten().copied().fold(long_enough, Duration::min)
         });

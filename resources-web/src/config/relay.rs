@@ -6,6 +6,8 @@ use clap::Args;
 use resources_core::text::clean;
 use url::Host;
 
+use crate::defaults::{MAX_RELAYED, MAX_RELAYED_PER_ADDRESS};
+
 /// The port on which `resources host add` serves the installer by default.
 pub const INSTALLER_PORT: u16 = 5670;
 
@@ -26,7 +28,7 @@ pub struct RelayArgs {
         long,
         value_name = "COUNT",
         env = "RESOURCES_RELAY_MAX_CONNECTIONS",
-        default_value_t = 5000,
+        default_value_t = MAX_RELAYED,
         value_parser = clap::value_parser!(u32).range(1..=100_000)
     )]
     pub(crate) relay_max_connections: u32,
@@ -37,7 +39,7 @@ pub struct RelayArgs {
         long,
         value_name = "COUNT",
         env = "RESOURCES_RELAY_MAX_PER_ADDRESS",
-        default_value_t = 250,
+        default_value_t = MAX_RELAYED_PER_ADDRESS,
         value_parser = clap::value_parser!(u32).range(1..=100_000)
     )]
     pub(crate) relay_max_per_address: u32,

@@ -2,13 +2,11 @@
 
 use resources_core::contract::{Analysis, Figure};
 
+use crate::defaults::FIGURE_SHOWN_MS;
 use crate::protocol::LatestFigure;
 
 /// A value that is older than the last one by less than this came late; by more, a clock was set back.
 const LATE_MS: u64 = 3_600_000;
-
-/// A figure without a value for this long is no longer shown.
-const SHOWN_FOR_MS: u64 = 7 * 24 * 3_600_000;
 
 /// At most [`Figure::MOST`], by name; the oldest makes room for another.
 #[derive(Debug, Clone, Default)]
@@ -50,8 +48,9 @@ impl LatestFigures {
 
     /// Those to show beside a sample of `sampled_ms`; `None` without any.
     pub(super) fn shown(&self, sampled_ms: u64) -> Option<Vec<LatestFigure>> {
-        let is_shown =
-            |figure: &&LatestFigure| sampled_ms.saturating_sub(figure.timestamp_ms) < SHOWN_FOR_MS;
+        let is_shown = |figure: &&LatestFigure| {
+            sampled_ms.saturating_sub(figure.timestamp_ms) < FIGURE_SHOWN_MS
+        };
         Some(self.0.iter().filter(is_shown).cloned().collect())
             .filter(|all: &Vec<_>| !all.is_empty())
     }

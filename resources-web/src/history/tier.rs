@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use crate::defaults::HISTORY_DAYS;
+
 /// One resolution of history: the width of its buckets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Tier {
@@ -70,12 +72,9 @@ pub struct Retention {
 impl Default for Retention {
     /// A day, two weeks, two years.
     fn default() -> Self {
-        const DAY: u64 = 24 * 3_600;
-        Self {
-            ten_seconds: Duration::from_secs(DAY),
-            minute: Duration::from_secs(14 * DAY),
-            hour: Duration::from_secs(730 * DAY),
-        }
+        let [ten_seconds, minute, hour] =
+            HISTORY_DAYS.map(|days| Duration::from_secs(days * 24 * 3_600));
+        Self { ten_seconds, minute, hour }
     }
 }
 

@@ -12,7 +12,7 @@ use super::{
     AlertList, Field, FleetItems, FleetMetrics, HostRules, HostSeries, Login, MAX_ACTIVE, Message,
     NewAcknowledgement, NewLabelSilence, NewSilence, PROTOCOL, PageMessage, Silences, look,
 };
-use crate::api::{MAX_FIGURES, MAX_NAMES};
+use crate::defaults::{MAX_FIGURES, MAX_NAMES};
 use crate::fleet::{CLOSEST_MS, POINTS_KEPT};
 
 /// The constants that server and page share.

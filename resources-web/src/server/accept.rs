@@ -20,23 +20,13 @@ use tokio_util::task::TaskTracker;
 
 use super::tls::Acceptors;
 use crate::access::Peer;
-
-/// Connections at a time, WebSockets not counted; further ones wait to be accepted.
-const MAX_CONNECTIONS: usize = 256;
-
-/// How long a client may take to send the head of a request, also of the next one on the same
-/// connection.
-const HEAD_LIMIT: Duration = Duration::from_secs(10);
+use crate::defaults::{CONNECTION_LIFETIME, HEAD_LIMIT, MAX_CONNECTIONS};
 
 /// Size of the head of a request, in bytes.
 const MAX_HEAD_BYTES: usize = 16 * 1024;
 
 /// Headers of a request.
 const MAX_HEADERS: usize = 64;
-
-/// How long a connection may last, so that a client that reads its answer byte by byte loses its place
-/// in the end. A WebSocket may last longer.
-const LIFETIME: Duration = Duration::from_secs(120);
 
 /// How long an unfinished answer may take once the connection is to end.
 const DRAIN_LIMIT: Duration = Duration::from_secs(5);
@@ -137,7 +127,7 @@ pub(super) async fn serve(
     tokio::pin!(connection);
     let served = tokio::select! {
         served = &mut connection => Ok(served),
-        _ = stop.run_until_cancelled(sleep(LIFETIME)) => {
+        _ = stop.run_until_cancelled(sleep(CONNECTION_LIFETIME)) => {
             connection.as_mut().graceful_shutdown();
             timeout(DRAIN_LIMIT, connection).await
         }

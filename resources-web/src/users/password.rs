@@ -7,7 +7,7 @@ use argon2::password_hash::SaltString;
 use argon2::{Argon2, PasswordHash, PasswordHasher as _, PasswordVerifier as _};
 use ring::rand::{SecureRandom as _, SystemRandom};
 
-const MIN_CHARACTERS: usize = 8;
+use crate::defaults::MIN_PASSWORD_CHARACTERS;
 
 /// Longer ones would only take memory.
 const MAX_BYTES: usize = 1024;
@@ -26,7 +26,7 @@ pub struct HashedPassword(Box<str>);
 #[derive(Debug, thiserror::Error)]
 pub enum PasswordError {
     /// It is too short.
-    #[error("a password has at least {MIN_CHARACTERS} characters")]
+    #[error("a password has at least {MIN_PASSWORD_CHARACTERS} characters")]
     TooShort,
     /// It is too long.
     #[error("a password has at most {MAX_BYTES} bytes")]
@@ -43,7 +43,7 @@ impl HashedPassword {
     /// # Errors
     /// When the password is too short or too long.
     pub fn new(password: &str) -> Result<Self, PasswordError> {
-        if password.chars().count() < MIN_CHARACTERS {
+        if password.chars().count() < MIN_PASSWORD_CHARACTERS {
             return Err(PasswordError::TooShort);
         }
         if password.len() > MAX_BYTES {

@@ -7,15 +7,13 @@ use rusqlite::{Connection, OptionalExtension as _, Row};
 
 use super::unwritten::Unwritten;
 use super::{Account, AccountKind, Digest, HashedPassword, Mark, Role, Secret, is_same_name};
+use crate::defaults::MAX_BROWSERS;
 
 pub(super) const FORMAT: SharedFormat = SharedFormat {
     // "RUse"
     application_id: 0x5255_7365,
     versions: &[include_str!("version_1.sql")],
 };
-
-/// Most browsers that are signed in as one account. The one that signed in first makes room.
-const MAX_BROWSERS: u32 = 1_000;
 
 /// The file of users, opened.
 #[derive(Debug)]

@@ -4,10 +4,8 @@ use std::collections::{BTreeSet, HashMap};
 
 use resources_core::contract::{HostName, Silence};
 
+use crate::defaults::MAX_SILENCES;
 use crate::protocol::AlertEntry;
-
-/// Most silences known at a time; further ones are dropped and counted.
-const MAX_SILENCES: usize = 10_000;
 
 /// How long an ended silence stays known, so that its first message does not begin it again when it
 /// comes twice.
