@@ -98,7 +98,7 @@ describe('the page without a server', () => {
       if (request.url().includes('/history?')) asked += 1;
     });
     await open(`/hosts/${HOST}?range=1h`);
-    await hasFigures('temperatures-0');
+    await hasFigures('disks-0');
     const { port } = proxy;
     await proxy.stop();
     await page.locator('[data-freshness="unknown"]', { hasText: 'Last known' }).waitFor();

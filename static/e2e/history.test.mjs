@@ -196,11 +196,12 @@ describe('history on the page of a host', () => {
     const filled = late.filter((at) => at > last + 6 * INTERVAL_MS && at < again - 6 * INTERVAL_MS);
     assert.notEqual(filled.length, 0);
     await until(async () => (await pixelsAt(page, 'cpu', filled)).every((count) => count > 0));
+    await stage.picture('history-filled');
+    await page.getByRole('link', { name: 'System' }).click();
     await until(async () => {
       const counts = await page.getByText(/^\d+ samples$/).allTextContents();
       return counts.some((text) => Number.parseInt(text, 10) >= late.length);
     });
-    await stage.picture('history-filled');
 
     // The table marks the host while such samples come.
     await page.goto(`${server.url}#/`);

@@ -21,6 +21,9 @@ const RULES = `
 [default.metrics."container:*:memory"]
 raise = "2GiB"
 hold = "0s"
+
+[default.states.container]
+hold = "0s"
 `;
 
 const containers = (...items) => ({

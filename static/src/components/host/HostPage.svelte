@@ -9,6 +9,7 @@
   import { DEFAULT_INTERVAL_MS } from '../../lib/figures';
   import { fleet } from '../../lib/fleet.svelte';
   import type { HostSeries } from '../../lib/generated/HostSeries';
+  import type { StoredSeries } from '../../lib/generated/StoredSeries';
   import { hasOnlyCpu } from '../../lib/host/analysis';
   import { chartsOf, otherChartsOf } from '../../lib/host/charts';
   import { HistoryLoader } from '../../lib/host/history-loader.svelte';
@@ -104,11 +105,12 @@
   );
 
   /** The series that the host sends; those in its history while it sends none. */
-  const units = $derived(
-    timeline.units.size > 0 || detail
-      ? timeline.units
-      : new Map(stored.map(({ resource, unit }) => [resource, unit ?? familyUnit(resource)])),
-  );
+  const units = $derived.by(() => {
+    if (detail || timeline.units.size > 0) return timeline.units;
+    // One chart is enough to name a problem with history.
+    const known: readonly StoredSeries[] = inHistory?.series ?? [{ resource: 'cpu' }];
+    return new Map(known.map(({ resource, unit }) => [resource, unit ?? familyUnit(resource)]));
+  });
   const series = $derived([...units.keys()]);
   const charts = $derived.by(() => {
     const special = chartsOf(series, words.CHART_WORDS, timeline.duplicates);
