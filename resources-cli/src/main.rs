@@ -8,7 +8,8 @@ mod http;
 mod hub;
 mod ledger;
 mod output;
-#[cfg(all(test, unix))]
+#[cfg(test)]
+#[cfg(unix)]
 mod reference;
 
 use std::process::ExitCode;
