@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 const NOT_OURS: [&str; 8] =
     [".git", "target", "node_modules", "dist", "corpus", "artifacts", "coverage", "screenshots"];
 
-/// Becomes a page of the manual, so its links begin there.
-const TEMPLATE: &str = "resources-bench/benches/pipeline/benchmarks.md";
+/// Markdown in these folders becomes part of generated pages, where its links are checked.
+const TEMPLATES: [&str; 2] = ["resources-bench/benches", "resources-cli/src"];
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap()
@@ -77,10 +77,9 @@ fn every_link_and_every_mention_of_a_page_has_a_target() {
     let (mut count, mut broken) = (0, Vec::new());
     for (path, text) in texts(root()) {
         let is_page = path.extension().is_some_and(|extension| extension == "md");
-        let from =
-            if path.ends_with(TEMPLATE) { root().join("docs/benchmarks.md") } else { path.clone() };
-        let links = if is_page { links(&text) } else { Vec::new() };
-        let links = links.into_iter().map(|target| (&from, target));
+        let is_template = TEMPLATES.iter().any(|folder| path.starts_with(root().join(folder)));
+        let links = if is_page && !is_template { links(&text) } else { Vec::new() };
+        let links = links.into_iter().map(|target| (&path, target));
         for (from, target) in links.chain(mentions(&text).into_iter().map(|path| (&readme, path))) {
             count += 1;
             if !exists(from, target) {
