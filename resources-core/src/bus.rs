@@ -14,7 +14,10 @@ mod amqp;
 mod backoff;
 mod broker_url;
 mod catch_up;
+mod confirm;
 mod files;
+mod findings;
+mod host;
 pub mod inspect;
 mod link;
 mod memory;
@@ -27,10 +30,12 @@ pub(crate) mod relay;
 mod remote;
 mod session;
 mod settings;
+mod settings_error;
 mod source;
 mod subscription;
 mod tls;
 mod topology;
+mod via;
 
 use std::num::NonZeroU16;
 
@@ -39,19 +44,21 @@ use tokio::sync::watch;
 pub use backoff::{Backoff, BackoffError};
 pub use broker_url::{BrokerUrl, BrokerUrlError, Protocol};
 pub use catch_up::CatchUp;
+pub use confirm::PublishError;
 pub use files::BusFiles;
 pub(crate) use link::lock;
 pub use link::{Link, LinkState};
 pub use message::{Delivery, Message, Position, Receipt, fingerprint};
 pub use nats::{NatsServer, inbox_prefix};
 pub use pattern::{Pattern, PatternError};
-pub use publisher::{PublishError, Publisher};
-pub use relay::{RELAY_PATH, Via};
-pub use settings::{BusArgs, BusConfig, BusSettingsError};
+pub use publisher::Publisher;
+pub use settings::{BusArgs, BusConfig};
+pub use settings_error::BusSettingsError;
 pub use source::{Source, Start};
 pub use subscription::Subscription;
 pub use tls::TlsFiles;
 pub use topology::{ListenerName, ListenerNameError, Names};
+pub use via::{RELAY_PATH, Via};
 
 /// A bus, publisher or subscription over one of the transports, which offer the same methods.
 #[derive(Debug, Clone)]

@@ -17,12 +17,15 @@ pub mod bus;
 mod clock;
 pub mod contract;
 pub mod glob;
+mod journal;
 pub mod metric;
+mod secrets;
 pub mod service;
 pub mod telemetry;
 #[cfg(feature = "test-support")]
 pub mod test_support;
 pub mod text;
+mod text_file;
 pub mod usual;
 
 /// For fuzzing only; may change at any time.
@@ -31,7 +34,7 @@ pub mod fuzz {
     /// `text` without the secrets that the setting `value` seems to have.
     #[must_use]
     pub fn hide_secrets(value: &str, text: &str) -> String {
-        crate::service::Secrets::likely([value]).hide(text)
+        crate::secrets::Secrets::likely([value]).hide(text)
     }
 
     /// Reads `bytes` as what a relay or a proxy sends, and as their settings.

@@ -11,6 +11,7 @@ mod listen;
 pub mod metrics;
 mod settings;
 mod span;
+mod step_error;
 
 use std::time::Duration;
 
@@ -18,7 +19,8 @@ use tokio_util::task::AbortOnDropHandle;
 
 use export::Exporter;
 pub use settings::TelemetryArgs;
-pub use span::{MessageInfo, Span, StepError, begin_trace, next_of};
+pub use span::{MessageInfo, Span, begin_trace, next_of};
+pub use step_error::StepError;
 
 /// How long the last spans may take to leave when a program ends.
 const LAST_EXPORT_LIMIT: Duration = Duration::from_secs(2);

@@ -3,11 +3,11 @@
 use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use rusqlite::config::DbConfig;
 use rusqlite::{Connection, OpenFlags};
 
-use crate::database::BUSY_TIMEOUT;
 use crate::{Format, Location, OpenError, lacks_room};
 
 /// Files up to this size are checked as a whole, which takes less than a second.
@@ -15,8 +15,8 @@ const FULL_CHECK_BYTES: u64 = 64 << 20;
 
 pub(crate) const MAGIC: &[u8] = b"SQLite format 3\0";
 
-/// The reason for a file without the header of SQLite.
-pub(crate) const NO_DATABASE: &str = "it is not a database";
+/// How long a connection waits while another one writes.
+pub(crate) const BUSY_TIMEOUT: Duration = Duration::from_secs(1);
 
 const HEADER_BYTES: usize = 100;
 
@@ -38,7 +38,7 @@ pub(crate) fn check_header(path: &Path, format: &Format) -> Result<bool, OpenErr
         return Ok(false);
     }
     if !header.starts_with(MAGIC) {
-        return Err(foreign(NO_DATABASE));
+        return Err(foreign(OpenError::NO_DATABASE));
     }
     if header.len() < HEADER_BYTES {
         return Err(damaged(path, "its header is cut off".to_owned()));

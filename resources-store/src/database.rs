@@ -9,13 +9,10 @@ use std::time::Duration;
 use resources_core::service::FileLock;
 use rusqlite::{Connection, OpenFlags, Transaction, TransactionBehavior};
 
-use crate::check::{NO_DATABASE, check_content, check_header, damaged, with_suffix};
-use crate::{Location, OpenError, is_damage};
+use crate::check::{BUSY_TIMEOUT, check_content, check_header, damaged, with_suffix};
+use crate::{Format, Location, OpenError, is_damage};
 
-/// How long a connection waits while another one writes.
-pub(crate) const BUSY_TIMEOUT: Duration = Duration::from_secs(1);
-
-/// The same for a database in memory: there readers wait for a writer, too, and it for them. Only
+/// How long a connection to a database in memory waits: there readers wait for a writer, too, and it for them. Only
 /// this process can hold it, and each of its transactions ends.
 const MEMORY_BUSY_TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -24,31 +21,6 @@ const MEMORY_BYTES: u32 = 512 << 20;
 
 /// Statements that each connection keeps prepared.
 const PREPARED_STATEMENTS: usize = 64;
-
-/// The tables of one kind of database, and how it is written.
-#[derive(Debug)]
-pub struct Format {
-    /// The kind of program that uses such files, as in "another observer uses it".
-    pub program: &'static str,
-    /// Identifies such files, in their header.
-    pub application_id: u32,
-    /// SQL that makes each version of the tables of the one before it; the first is version 1. One
-    /// that is empty was replaced: the next script drops its tables.
-    pub versions: &'static [&'static str],
-    /// Size of a page.
-    pub page_bytes: u32,
-    /// Memory for the pages of a connection that writes.
-    pub cache_bytes: u32,
-    /// The write-ahead log is written back at this size, and cut to it.
-    pub log_bytes: u32,
-}
-
-impl Format {
-    /// The newest version of the tables.
-    pub(crate) fn version(&self) -> u32 {
-        u32::try_from(self.versions.len()).unwrap_or(u32::MAX)
-    }
-}
 
 /// A database that was checked, and that no other process writes to.
 #[derive(Debug)]
@@ -97,7 +69,7 @@ impl Database {
                 }
                 let lock = lock(path, format)?;
                 let has_content = check_header(path, format).map_err(|error| match error {
-                    OpenError::Foreign { reason: NO_DATABASE, .. } => {
+                    OpenError::Foreign { reason: OpenError::NO_DATABASE, .. } => {
                         damaged(path, "its header is overwritten".to_owned())
                     }
                     error => error,

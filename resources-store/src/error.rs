@@ -78,7 +78,7 @@ pub enum OpenError {
 
 impl OpenError {
     /// The reason of [`Foreign`](Self::Foreign) for a file without the header of SQLite.
-    pub const NO_DATABASE: &str = crate::check::NO_DATABASE;
+    pub const NO_DATABASE: &str = "it is not a database";
 
     /// The end of a service that cannot open this database, with `words`. systemd starts it again
     /// where waiting may help.

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use rusqlite::{Connection, ErrorCode, OpenFlags};
 
-use crate::check::{NO_DATABASE, check_pages, damaged};
+use crate::check::{check_pages, damaged};
 use crate::database::begin_write;
 use crate::{Location, OpenError};
 
@@ -38,7 +38,7 @@ pub fn open_shared(path: &Path, format: &SharedFormat) -> Result<Connection, Ope
     create(path).map_err(|source| OpenError::Io { path: path.to_owned(), source })?;
     let not_opened = |source: rusqlite::Error| match source.sqlite_error_code() {
         Some(ErrorCode::NotADatabase) => {
-            OpenError::Foreign { path: path.to_owned(), reason: NO_DATABASE }
+            OpenError::Foreign { path: path.to_owned(), reason: OpenError::NO_DATABASE }
         }
         _ => OpenError::of(Location::File(path.to_owned()), source),
     };

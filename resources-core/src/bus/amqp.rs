@@ -8,6 +8,7 @@ mod connect;
 mod consume;
 mod declare;
 mod delivery;
+mod handover;
 mod inspect;
 mod publisher;
 mod subscription;

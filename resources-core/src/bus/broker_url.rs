@@ -7,7 +7,8 @@ use std::net::IpAddr;
 use percent_encoding::percent_decode_str;
 use url::Url;
 
-use super::relay::Via;
+use super::host::Host;
+use super::via::Via;
 use crate::text::clean;
 
 /// Notices a dead peer within twice this; RabbitMQ recommends 5–20.
@@ -68,14 +69,6 @@ pub struct ServerUrl {
     pub(crate) inbox: Option<String>,
     /// On how many nodes a new stream is kept, if not on three of a cluster.
     pub(crate) replicas: Option<u8>,
-}
-
-/// One host of a URL.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Host {
-    /// Name or address, an IPv6 address without brackets.
-    pub(crate) name: String,
-    pub(crate) port: u16,
 }
 
 /// Why a text is not the URL of a broker.
@@ -385,13 +378,6 @@ fn one_host_each(text: &str) -> Result<Vec<String>, BrokerUrlError> {
 fn decode(text: &str, part: &'static str) -> Result<String, BrokerUrlError> {
     let decoded = percent_decode_str(text).decode_utf8().map(Cow::into_owned);
     decoded.or_else(|_| refuse(format!("its {part} is not percent-encoded UTF-8")))
-}
-
-impl fmt::Display for Host {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { name, port } = self;
-        if name.contains(':') { write!(f, "[{name}]:{port}") } else { write!(f, "{name}:{port}") }
-    }
 }
 
 impl fmt::Display for ServerUrl {

@@ -7,9 +7,9 @@ use tokio::task::spawn_blocking;
 
 use super::broker_url::{BrokerUrl, ServerUrl};
 use super::link::lock;
-use super::settings::{BusArgs, BusSettingsError};
+use super::settings_error::BusSettingsError;
 use super::tls::{Identity, TlsFiles, holds_certificates, holds_private_key};
-use crate::service::read_text;
+use crate::text_file::read_text;
 
 /// The files that settings of a bus were read from. They are read again for each connection, so a
 /// new password, certificate or authority needs no restart. Clones share what was read last.
@@ -45,13 +45,12 @@ struct LastRead {
 }
 
 impl BusFiles {
-    pub(super) fn of(args: &BusArgs) -> Self {
-        Self {
-            url: args.broker_url_file.clone(),
-            authorities: args.broker_ca_file.clone(),
-            identity: args.broker_cert_file.clone().zip(args.broker_key_file.clone()),
-            last: Arc::default(),
-        }
+    pub(super) fn new(
+        url: Option<PathBuf>,
+        authorities: Option<PathBuf>,
+        identity: Option<(PathBuf, PathBuf)>,
+    ) -> Self {
+        Self { url, authorities, identity, last: Arc::default() }
     }
 
     /// Without pipes, such as those of a shell's `<(…)`, which can be read only once.

@@ -1,177 +1,188 @@
 //! Looking at a broker without changing it: what is declared, what this user may do, and whether
 //! messages flow. For `resources doctor` and the page.
 
-mod inspector;
+use std::time::Duration;
 
-pub use self::inspector::Inspector;
-pub use super::tls::{certificate_end_ms, certificate_ends_ms};
+use futures_util::future::join_all;
 
-use super::Delivery;
+use super::broker_url::ServerUrl;
+use super::files::Access;
+use super::findings::Greeting;
+pub use super::findings::{
+    Backlog, Declaration, Fault, Flow, Glimpse, InspectError, Part, PartState, Presence, Product,
+    Right,
+};
 use super::session::SessionError;
+pub use super::tls::{certificate_end_ms, certificate_ends_ms};
 use super::topology::Queue;
+use super::{BusConfig, ListenerName, Protocol, amqp, nats};
 
-/// Why the broker cannot be inspected.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum InspectError {
-    /// No broker answered, or the connection broke.
-    #[error("{0}")]
-    Unreachable(String),
-    /// The broker refused the login, or this user may not see what was asked for.
-    #[error("{0}")]
-    Refused(String),
-}
-
-impl From<SessionError> for InspectError {
-    fn from(error: SessionError) -> Self {
-        match error {
-            SessionError::Unreachable(reason) => Self::Unreachable(reason),
-            SessionError::Refused(reason) => Self::Refused(reason),
-        }
-    }
-}
-
-/// What a broker shows before a login.
+/// A connection that only looks.
 #[derive(Debug)]
-pub(super) struct Greeting {
-    /// An error when it did not greet after the TLS handshake, as without a client's certificate.
-    pub(super) product: Result<Option<Product>, SessionError>,
-    /// As DER; `None` without TLS.
-    pub(super) certificate: Option<Vec<u8>>,
+pub struct Inspector(Client);
+
+#[derive(Debug)]
+enum Client {
+    Amqp(Box<amqp::Inspector>),
+    Nats(nats::Inspector),
 }
 
-/// The program of the broker.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Product {
-    /// Such as `RabbitMQ`.
-    pub name: String,
-    /// Such as `4.0.3`.
-    pub version: String,
+/// Evaluates an expression with what stands behind a [`Client`].
+macro_rules! over_client {
+    ($client:expr, $inner:ident => $expression:expr) => {
+        match $client {
+            Client::Amqp($inner) => $expression,
+            Client::Nats($inner) => $expression,
+        }
+    };
 }
 
-/// A part of the topology.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Part {
-    /// The exchange every message is published to.
-    Exchange,
-    /// The exchange for rejected messages.
-    RejectedExchange,
-    /// The queue of measures.
-    Measures,
-    /// The stream of analyses.
-    Analyses,
-    /// The stream of alerts.
-    Alerts,
-    /// The queue of rejected messages.
-    Rejected,
-    /// The queue of the listeners with one name; over NATS also the stream of events for all of them.
-    Named,
-}
+impl Inspector {
+    /// Connects and logs in; declares nothing.
+    ///
+    /// # Errors
+    /// Why there is no connection. A bus inside a process has no broker to connect to.
+    pub async fn connect(config: &BusConfig) -> Result<Self, InspectError> {
+        let Some(url) = config.url.server() else {
+            let reason = "a `memory:` bus has no broker to inspect";
+            return Err(InspectError::Unreachable(reason.to_owned()));
+        };
+        Ok(Self(match url.protocol {
+            Protocol::Amqp => Client::Amqp(Box::new(amqp::Inspector::connect(config, url).await?)),
+            Protocol::Nats => Client::Nats(nats::Inspector::connect(config, url).await?),
+        }))
+    }
 
-impl From<Queue> for Part {
-    fn from(queue: Queue) -> Self {
-        match queue {
-            Queue::Measures => Self::Measures,
-            Queue::Analyses => Self::Analyses,
-            Queue::Alerts => Self::Alerts,
-            Queue::Rejected => Self::Rejected,
+    /// The certificate by which the broker proves who it is, as DER; `None` without TLS. Makes a
+    /// connection of its own for it.
+    ///
+    /// # Errors
+    /// When that connection fails.
+    pub async fn certificate(config: &BusConfig) -> Result<Option<Vec<u8>>, InspectError> {
+        let Some(access) = access(config).await else { return Ok(None) };
+        Ok(greet(&access).await?.certificate)
+    }
+
+    /// Which program the broker is; `None` when it does not say so. Makes a connection of its own for
+    /// it, too, and does not log in.
+    ///
+    /// # Errors
+    /// When that connection fails.
+    pub async fn product(config: &BusConfig) -> Result<Option<Product>, InspectError> {
+        let Some(access) = access(config).await else { return Ok(None) };
+        Ok(greet(&access).await?.product?)
+    }
+
+    /// The hosts of a URL with several that do not answer, each with the reason. Makes a connection to
+    /// each, and does not log in.
+    pub async fn silent_hosts(config: &BusConfig) -> Vec<(String, String)> {
+        let several = access(config).await.filter(|access| access.url.hosts.len() > 1);
+        let Some(Access { url, tls }) = several else { return Vec::new() };
+        let hosts = url.hosts.iter().map(async |host| {
+            let url = ServerUrl { hosts: vec![host.clone()], ..url.clone() };
+            let greeting = greet(&Access { url, tls: tls.clone() }).await;
+            let error = greeting.and_then(|greeting| greeting.product).err()?;
+            Some((host.to_string(), InspectError::from(error).to_string()))
+        });
+        join_all(hosts).await.into_iter().flatten().collect()
+    }
+
+    /// Every part of the topology, compared with what the services declare. NATS has no exchanges.
+    ///
+    /// # Errors
+    /// When the connection breaks.
+    pub async fn topology(&mut self) -> Result<Vec<PartState>, InspectError> {
+        over_client!(&self.0, inspector => inspector.topology().await)
+    }
+
+    /// The faults of the parts that this user may see. RabbitMQ has none: its queues are used as they
+    /// are.
+    ///
+    /// # Errors
+    /// When the connection breaks.
+    pub async fn faults(&mut self) -> Result<Vec<Fault>, InspectError> {
+        match &self.0 {
+            Client::Amqp(_) => Ok(Vec::new()),
+            Client::Nats(inspector) => inspector.faults().await,
         }
     }
-}
 
-/// The state of one part.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct PartState {
-    /// Which part.
-    pub part: Part,
-    /// Its name at the broker.
-    pub name: String,
-    /// Whether it exists, and how.
-    pub presence: Presence,
-}
+    /// The queue of the listeners with this name, inspected like the parts of the topology.
+    ///
+    /// # Errors
+    /// When the connection breaks.
+    pub async fn named(&mut self, listener: &ListenerName) -> Result<PartState, InspectError> {
+        over_client!(&self.0, inspector => inspector.named(listener).await)
+    }
 
-/// Whether a part exists.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Presence {
-    /// It does not exist.
-    Missing,
-    /// This user may not see whether it exists; the broker's words.
-    Hidden(String),
-    /// It exists. Without messages and consumers neither is certain; see
-    /// [`Backlog::is_certain`].
-    There {
-        /// Messages ready for a consumer; 0 for exchanges and, whatever it holds, for a stream.
-        messages: u32,
-        /// Its consumers; 0 for exchanges. NATS does not count them: 1 stands for any number.
-        consumers: u32,
-        /// How it compares with what the services declare.
-        declaration: Declaration,
-    },
-}
+    /// The length of the queue of measures; `None` when the queue does not exist.
+    ///
+    /// # Errors
+    /// When the connection breaks, or this user may not see the queue.
+    pub async fn backlog(&mut self) -> Result<Option<Backlog>, InspectError> {
+        over_client!(&self.0, inspector => inspector.backlog().await)
+    }
 
-/// How an existing part compares with what the services declare.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Declaration {
-    /// The same.
-    Same,
-    /// Another kind, or other arguments; the broker's words.
-    Different(String),
-    /// This user may not declare, so it was not compared; the broker's words.
-    Forbidden(String),
-}
+    /// The length of the queue of rejected messages; `None` when it does not exist, or this user may
+    /// not see it.
+    ///
+    /// # Errors
+    /// When the connection breaks.
+    pub async fn rejected_count(&mut self) -> Result<Option<u32>, InspectError> {
+        over_client!(&self.0, inspector => inspector.rejected_count().await)
+    }
 
-/// Why services refuse a part as it is, or cannot create it.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Fault {
-    /// Which part.
-    pub part: Part,
-    /// The cause, then `; ` and the remedy.
-    pub reason: String,
-}
+    /// Whether this user may publish to the exchange. Rights that hold for some routing keys only are
+    /// not checked, and NATS has no others.
+    ///
+    /// # Errors
+    /// When the connection breaks.
+    pub async fn may_publish(&mut self) -> Result<Right, InspectError> {
+        over_client!(&self.0, inspector => inspector.may_publish().await)
+    }
 
-/// Whether this user may do something.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Right {
-    /// It may.
-    Granted,
-    /// It may not; the broker's words.
-    Denied(String),
-}
+    /// Whether published messages get through. While RabbitMQ holds them back, it answers nothing else
+    /// over this connection.
+    ///
+    /// # Errors
+    /// When the connection breaks.
+    pub async fn flow(&mut self) -> Result<Flow, InspectError> {
+        over_client!(&self.0, inspector => inspector.flow().await)
+    }
 
-/// Whether published messages get through.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Flow {
-    /// They do.
-    Free,
-    /// The broker holds them back (a memory or disk alarm); the broker's words.
-    HeldBack(String),
-    /// This user may not publish the probe message, so it is unknown; the broker's words.
-    Denied(String),
-}
+    /// Reads the last analyses of the stream and those that arrive within `time`; at most `most`.
+    ///
+    /// # Errors
+    /// When the connection breaks.
+    pub async fn glimpse(&mut self, time: Duration, most: usize) -> Result<Glimpse, InspectError> {
+        over_client!(&self.0, inspector => inspector.read_end(Queue::Analyses, time, most).await)
+    }
 
-/// How many measures wait, and for how many analyzers.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Backlog {
-    /// Measures in the queue that no analyzer has received.
-    pub measures: u32,
-    /// Analyzers that consume measures.
-    pub consumers: u32,
-}
+    /// The same for the stream of alerts.
+    ///
+    /// # Errors
+    /// When the connection breaks.
+    pub async fn glimpse_alerts(
+        &mut self,
+        time: Duration,
+        most: usize,
+    ) -> Result<Glimpse, InspectError> {
+        over_client!(&self.0, inspector => inspector.read_end(Queue::Alerts, time, most).await)
+    }
 
-impl Backlog {
-    /// Whether the broker knows it. Of a queue without a leader, or with one that does not answer in
-    /// time, RabbitMQ says the same as of an empty one without consumers.
-    #[must_use]
-    pub const fn is_certain(&self) -> bool {
-        self.measures > 0 || self.consumers > 0
+    /// Closes the connection, within a time limit.
+    pub async fn close(self) {
+        over_client!(self.0, inspector => inspector.close().await);
     }
 }
 
-/// What was read of a stream.
-#[derive(Debug, Clone)]
-pub enum Glimpse {
-    /// The last messages and those that arrived meanwhile, in order, each with the time of its
-    /// arrival: milliseconds since the Unix epoch, UTC.
-    Seen(Vec<(u64, Delivery)>),
-    /// It cannot be read; the broker's words.
-    Denied(String),
+async fn access(config: &BusConfig) -> Option<Access> {
+    Some(config.files.access(config.url.server()?, &config.tls).await)
+}
+
+async fn greet(access: &Access) -> Result<Greeting, SessionError> {
+    match access.url.protocol {
+        Protocol::Amqp => amqp::greet(access).await,
+        Protocol::Nats => nats::greet(access).await,
+    }
 }

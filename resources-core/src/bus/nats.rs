@@ -37,7 +37,6 @@ pub(super) use inspect::Inspector;
 pub use login::inbox_prefix;
 pub(super) use publisher::Publisher;
 pub use server::NatsServer;
-pub(super) use subjects::subject_of;
 pub(super) use subscription::Subscription;
 
 use self::connection::Connection;

@@ -1,19 +1,13 @@
-//! A TCP connection to one of the nodes of a broker.
+//! A TCP connection to a broker, directly or through a relay.
 
-use std::collections::BTreeSet;
 use std::net::SocketAddr;
-use std::time::Duration;
 
-use tokio::net::{TcpStream, lookup_host};
-use tokio::time::timeout;
+use tokio::net::TcpStream;
 
-use super::broker_url::Host;
 use super::files::Access;
+use super::host::{Host, reach_hosts};
 use super::relay::Tunnel;
 use super::session::SessionError;
-
-/// Time limit for looking the broker's name up, and for reaching each of its addresses.
-const TCP_LIMIT: Duration = Duration::from_secs(3);
 
 /// Connects to the broker: through its relay if it has one, or else as [`reach_hosts`] does.
 pub(super) async fn reach<'a>(
@@ -25,75 +19,4 @@ pub(super) async fn reach<'a>(
     }
     let reached = reach_hosts(&url.hosts, node).await;
     reached.map_err(|reasons| SessionError::unreachable(format_args!("cannot connect: {reasons}")))
-}
-
-/// Connects to the next node that answers; a silent one must not keep the others from being tried. An
-/// error has the reason of each, without its address, so that it is the same after each attempt.
-pub(super) async fn reach_hosts<'a>(
-    hosts: &'a [Host],
-    node: &mut Option<SocketAddr>,
-) -> Result<(TcpStream, &'a Host), String> {
-    let silent = || format!("no answer in {TCP_LIMIT:?}");
-    let mut reasons = BTreeSet::new();
-    let mut nodes = Vec::new();
-    for host in hosts {
-        match timeout(TCP_LIMIT, lookup_host((host.name.as_str(), host.port))).await {
-            Ok(Ok(addresses)) => nodes.extend(addresses.map(|address| (host, address))),
-            Ok(Err(error)) => {
-                reasons.insert(error.to_string());
-            }
-            Err(_) => {
-                reasons.insert(silent());
-            }
-        }
-    }
-    let addresses: Vec<SocketAddr> = nodes.iter().map(|(_, address)| *address).collect();
-    // Any of several hosts is the first, so that the nodes of a cluster share the load.
-    let first = if hosts.len() > 1 { fastrand::usize(..) } else { 0 };
-    nodes.rotate_left(next_node(&addresses, *node, first));
-    for (host, address) in nodes {
-        match timeout(TCP_LIMIT, TcpStream::connect(address)).await {
-            Ok(Ok(tcp)) => {
-                *node = Some(address);
-                return Ok((tcp, host));
-            }
-            Ok(Err(error)) => {
-                reasons.insert(error.to_string());
-            }
-            Err(_) => {
-                reasons.insert(silent());
-            }
-        }
-    }
-    if reasons.is_empty() {
-        reasons.insert("the name has no address".to_owned());
-    }
-    Err(reasons.into_iter().collect::<Vec<_>>().join("; "))
-}
-
-/// The index of the node to try first: the one behind `last`, or by the number `first` when `last` is
-/// not among them.
-fn next_node(nodes: &[SocketAddr], last: Option<SocketAddr>, first: usize) -> usize {
-    let behind_last = nodes.iter().rposition(|node| Some(*node) == last).map(|at| at + 1);
-    behind_last.unwrap_or(first).checked_rem(nodes.len()).unwrap_or(0)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_node_has_its_turn() {
-        let nodes = ["[::1]:5672", "192.0.2.1:5672", "192.0.2.1:5673"]
-            .map(|text| text.parse::<SocketAddr>().unwrap());
-        let mut last = None;
-        let tried = [1, 0, 0, 0].map(|first| {
-            let next = next_node(&nodes, last, first);
-            last = Some(nodes[next]);
-            next
-        });
-        assert_eq!(tried, [1, 2, 0, 1]);
-        assert_eq!(next_node(&nodes, "192.0.2.9:5672".parse().ok(), 5), 2, "its name has changed");
-        assert_eq!(next_node(&[], last, 7), 0);
-    }
 }

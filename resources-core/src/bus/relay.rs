@@ -8,7 +8,6 @@
 mod frames;
 mod http;
 mod proxy;
-mod via;
 
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -26,10 +25,10 @@ use tokio_rustls::client::TlsStream;
 use tokio_util::task::AbortOnDropHandle;
 
 use self::proxy::Proxy;
-pub use self::via::{RELAY_PATH, Via};
-use super::reach::reach_hosts;
+use super::host::reach_hosts;
 use super::session::SessionError;
 use super::tls::TlsFiles;
+use super::via::{self, Via};
 
 /// Time limit for each of the proxy's answer, the TLS handshake and the relay's answer.
 const STEP_LIMIT: Duration = Duration::from_secs(10);
@@ -163,7 +162,7 @@ pub(crate) fn read_any(bytes: &[u8]) {
     }
     drop((Via::parse(&text), via::header_lines(&text), Proxy::parse(&text)));
     for name in ["hub.example.com", "192.0.2.1", "2001:db8::1"] {
-        proxy::is_exempt(&super::broker_url::Host { name: name.to_owned(), port: 443 }, &text);
+        proxy::is_exempt(&super::host::Host { name: name.to_owned(), port: 443 }, &text);
     }
     let (mut rest, mut sink) = (bytes, tokio::io::sink());
     while let Some(Ok(_)) = frames::receive(&mut rest, &mut sink).now_or_never() {}

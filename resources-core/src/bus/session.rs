@@ -26,7 +26,7 @@ use tokio_util::task::TaskTracker;
 use self::outage_log::OutageLog;
 use super::link::{LinkBoard, lock};
 use super::{Backoff, Link, LinkState};
-use crate::service::is_journal;
+use crate::journal::is_journal;
 use crate::telemetry::metrics::{self, LinkMetrics};
 
 /// A session that was up for this long was healthy: the next wait is a short one again.

@@ -1,14 +1,14 @@
 //! Settings of a bus, checked before it is opened.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::Args;
 
 use super::broker_url::{BrokerUrl, BrokerUrlError, Protocol};
 use super::files::BusFiles;
+use super::settings_error::BusSettingsError;
 use super::tls::TlsFiles;
 use super::topology::Names;
-use crate::service::Secrets;
 use crate::telemetry::Exchanges;
 
 /// How to reach the broker.
@@ -104,49 +104,15 @@ impl From<&BusConfig> for Exchanges {
     }
 }
 
-/// Why the settings of a bus cannot be used.
-#[derive(Debug, thiserror::Error)]
-pub enum BusSettingsError {
-    /// The URL is not one of a broker.
-    #[error("broker URL: {0}")]
-    Url(#[from] BrokerUrlError),
-    /// A file cannot be read.
-    #[error("cannot read {}: {source}", without_secrets(.path))]
-    File {
-        /// The file.
-        path: PathBuf,
-        /// Why not.
-        source: std::io::Error,
-    },
-    /// A PEM file cannot be parsed, or holds something else.
-    #[error(
-        "{path} holds no {wanted} that can be read; PEM text begins with a line `-----BEGIN …-----` \
-         and needs its line breaks"
-    )]
-    Pem {
-        /// The file.
-        path: PathBuf,
-        /// What it should hold.
-        wanted: &'static str,
-    },
-    /// The exchange's name cannot be used.
-    #[error("exchange name {0:?}: use 1–200 letters, digits, '-', '_', '.' and ':'")]
-    Exchange(String),
-}
-
-/// A program that uses the library gets here with a URL or a key in place of its file.
-fn without_secrets(path: &Path) -> String {
-    let path = path.to_string_lossy();
-    Secrets::certain([&*path]).hide(&path)
-}
-
 impl BusArgs {
     /// Reads the files, checks everything, and returns the settings of a bus for `application`.
     ///
     /// # Errors
     /// Names the setting that cannot be used, never a password.
     pub fn config(&self, application: &str) -> Result<BusConfig, BusSettingsError> {
-        let files = BusFiles::of(self);
+        let identity = self.broker_cert_file.clone().zip(self.broker_key_file.clone());
+        let files =
+            BusFiles::new(self.broker_url_file.clone(), self.broker_ca_file.clone(), identity);
         let url = match files.read_url()? {
             Some(url) => url,
             None => BrokerUrl::parse(&self.broker_url)?,

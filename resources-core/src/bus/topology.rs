@@ -61,12 +61,6 @@ impl Names {
     pub fn on(&self, listener: &ListenerName) -> String {
         format!("{}.on.{listener}", self.exchange)
     }
-
-    /// The subject of the routing key `key` over NATS; `None` for a key that is reserved there.
-    #[must_use]
-    pub fn subject(&self, key: &str) -> Option<String> {
-        super::nats::subject_of(self, key)
-    }
 }
 
 impl Default for Names {

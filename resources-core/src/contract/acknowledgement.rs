@@ -26,7 +26,7 @@ pub struct Acknowledgement {
 
 impl Acknowledgement {
     /// Most characters of [`by`](Self::by), at least one of which is no space.
-    pub const MAX_BY_CHARACTERS: usize = 64;
+    pub const MAX_BY_CHARACTERS: usize = range::MAX_BY_CHARACTERS;
 
     /// Most characters of [`note`](Self::note).
     pub const MAX_NOTE_CHARACTERS: usize = 500;

@@ -3,70 +3,13 @@
 use std::fmt::Display;
 
 use bytes::Bytes;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use serde_json::{Map, json};
 
 use super::decode::{host_of, not_null, object};
+use super::join::joined;
 use super::range::{PERCENTAGE, percentage, snap_to_bounds, text, thresholds};
-use super::received::joined;
-use super::{Analysis, HostName, Kind, Level, Rejection, Thresholds, decode};
-
-/// What an analyzer adds to a measure.
-#[derive(Debug, Clone, PartialEq, Serialize)]
-pub struct Levels {
-    /// Level of the CPU.
-    pub cpu_result: Level,
-    /// The highest level of all resources.
-    pub level: Level,
-    /// Each resource with its level: `cpu`, `memory`, `swap`, `disk:<mount point>`.
-    pub resources: Vec<ResourceLevel>,
-    /// The thresholds by which they have their levels, for a measure with `system`; else none.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub thresholds: Vec<ResourceThresholds>,
-}
-
-impl Levels {
-    /// The names of its fields, which no measure has.
-    pub const FIELDS: [&str; 4] = ["cpu_result", "level", "resources", "thresholds"];
-}
-
-/// One resource and how heavily it is used.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
-#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
-pub struct ResourceLevel {
-    /// `cpu`, `memory`, `swap` or `disk:<mount point>`.
-    pub name: Box<str>,
-    /// Its usage, 0–100.
-    #[cfg_attr(feature = "json-schema", schemars(range(min = 0, max = 100)))]
-    pub percentage: f64,
-    /// Its level by the thresholds that hold for this host.
-    pub level: Level,
-}
-
-/// From which percentages one resource counts as MEDIUM and as HIGH.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
-#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
-#[cfg_attr(feature = "json-schema", schemars(rename = "Thresholds"))]
-pub struct ResourceThresholds {
-    /// Name of the resource, as in [`ResourceLevel::name`].
-    pub resource: Box<str>,
-    /// Percentage from which it is MEDIUM; at most `high`.
-    #[cfg_attr(feature = "json-schema", schemars(range(min = 0, max = 100)))]
-    pub medium: f64,
-    /// Percentage from which it is HIGH.
-    #[cfg_attr(feature = "json-schema", schemars(range(min = 0, max = 100)))]
-    pub high: f64,
-}
-
-impl ResourceThresholds {
-    /// `thresholds` of the resource called `resource`.
-    #[must_use]
-    pub const fn new(resource: Box<str>, thresholds: Thresholds) -> Self {
-        Self { resource, medium: thresholds.medium(), high: thresholds.high() }
-    }
-}
+use super::{Analysis, HostName, Kind, Level, Rejection, decode};
 
 impl Analysis {
     /// Reads and checks a message received on routing key `key`.

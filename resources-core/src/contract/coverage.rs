@@ -2,8 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::decode::or_false;
-use super::sample::is_false;
+use super::decode::{is_false, or_false};
 use super::{List, Measure};
 
 /// The whole message on `<host>.measure`. [`Measure`] reads the same bytes without coverage and lists.

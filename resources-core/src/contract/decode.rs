@@ -121,3 +121,8 @@ where
 pub(super) fn or_false<'de, D: Deserializer<'de>>(value: D) -> Result<bool, D::Error> {
     Option::deserialize(value).map(Option::unwrap_or_default)
 }
+
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde asks with a reference")]
+pub(super) const fn is_false(flag: &bool) -> bool {
+    !*flag
+}

@@ -6,10 +6,9 @@ use std::fmt::Display;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
-use super::decode::{object, or_false};
+use super::decode::{is_false, object, or_false};
 use super::figure::validate_unit;
 use super::range::{check, time};
-use super::sample::is_false;
 use super::{Figure, MAX_INTEGER, Rejection};
 
 /// Things of one kind on a host, such as its containers. An entry of the field `lists` of a measure.

@@ -1,20 +1,7 @@
 //! A measure: a sample as a tracker publishes it.
 
-use serde::de::Error as _;
-use serde::{Deserialize, Deserializer};
-
 use super::range::{integer, not_negative, percentage};
-use super::{HostName, Labels, Measure, ReceivedMeasure, Rejection};
-
-/// Stands for the levels in a measure, which only an analyzer adds: a body with one does not parse.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct NoLevels;
-
-impl<'de> Deserialize<'de> for NoLevels {
-    fn deserialize<D: Deserializer<'de>>(_: D) -> Result<Self, D::Error> {
-        Err(D::Error::custom("a measure has no levels: an analyzer adds them"))
-    }
-}
+use super::{HostName, Labels, Measure, NoLevels, ReceivedMeasure, Rejection};
 
 impl Measure {
     /// The smallest measure: a host, a time and its CPU figure.

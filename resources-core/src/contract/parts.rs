@@ -5,9 +5,8 @@ use std::fmt::Display;
 use serde::{Deserialize, Serialize};
 
 use super::Rejection;
-use super::decode::or_false;
+use super::decode::{is_false, or_false};
 use super::range::{at_most, celsius, integer, not_negative, percentage, text};
-use super::sample::is_false;
 
 /// How the CPU spent its time, all cores together, each 0–100. It was idle for the rest.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]

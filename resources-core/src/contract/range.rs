@@ -3,11 +3,14 @@
 use std::fmt::Display;
 use std::ops::RangeInclusive;
 
-use super::{Acknowledgement, MAX_INTEGER, MAX_TIME_MS, Rejection, Thresholds};
+use super::{MAX_INTEGER, MAX_TIME_MS, Rejection, Thresholds};
 
 /// How far past a bound a figure still counts as the bound. Senders that add up figures in single
 /// precision are off by this much.
 const ROUNDING_ERROR: f64 = 0.001;
+
+/// Most characters in the name of a person.
+pub(super) const MAX_BY_CHARACTERS: usize = 64;
 
 /// The bounds of a percentage.
 pub(super) const PERCENTAGE: RangeInclusive<f64> = 0.0..=100.0;
@@ -148,7 +151,7 @@ pub(super) fn by(value: &str) -> Result<(), Rejection> {
     const ALLOWED: &str = "a name of 1–64 characters without control characters";
     let characters = value.chars().count();
     let length = format_args!("a text of {characters} characters");
-    check(characters <= Acknowledgement::MAX_BY_CHARACTERS, "by", length, ALLOWED)?;
+    check(characters <= MAX_BY_CHARACTERS, "by", length, ALLOWED)?;
     let is_name = !value.trim().is_empty() && !value.contains(char::is_control);
     check(is_name, "by", format_args!("{value:?}"), ALLOWED)
 }

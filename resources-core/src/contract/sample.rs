@@ -4,7 +4,7 @@ use std::iter::once;
 
 use serde::{Deserialize, Serialize};
 
-use super::decode::or_false;
+use super::decode::{is_false, or_false};
 use super::range::{
     NOT_NEGATIVE, PERCENTAGE, integer, not_negative, percentage, snap_to_bounds, text, time_of_host,
 };
@@ -236,9 +236,4 @@ const fn unknown() -> f64 {
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde asks with a reference")]
 const fn is_unknown(percentage: &f64) -> bool {
     percentage.is_nan()
-}
-
-#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde asks with a reference")]
-pub(super) const fn is_false(flag: &bool) -> bool {
-    !*flag
 }

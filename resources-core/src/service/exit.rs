@@ -7,9 +7,9 @@ use std::process::ExitCode;
 use clap::Parser;
 use clap::error::{ContextKind, ErrorKind};
 
-use super::journal::{is_journal, with_priority};
-use super::secrets::{Secrets, check_options, given_values, without_values_in_help};
 use super::with_clean_variables;
+use crate::journal::{is_journal, with_priority};
+use crate::secrets::{Secrets, check_options, given_values, without_values_in_help};
 use crate::telemetry::TelemetryError;
 use crate::text::escape_direction_marks;
 

@@ -12,7 +12,7 @@ use tracing_subscriber::util::SubscriberInitExt as _;
 use tracing_subscriber::{Layer as _, fmt};
 
 use super::Failure;
-use super::journal::{is_journal, with_priority};
+use crate::journal::{is_journal, with_priority};
 use crate::text::{Word, escape_direction_marks, list};
 
 /// What to log and how.

@@ -1,27 +1,14 @@
-//! Files that people write: their text, and settings in TOML, which are read as typed tables. Each error
-//! names file and line.
+//! Settings in TOML, which are read as typed tables. Each error names file and line.
 
 use std::collections::BTreeMap;
-use std::io;
-use std::path::Path;
 
 use globset::Glob;
 use serde::{Deserialize, Deserializer};
 use toml::Spanned;
 
-use super::Secrets;
+use crate::secrets::Secrets;
 use crate::text;
-
-/// Reads the text of a file that people write, without a byte-order mark.
-///
-/// # Errors
-/// When it cannot be read, or is in another encoding than UTF-8.
-pub fn read_text(path: &Path) -> io::Result<String> {
-    let text = text::decode(std::fs::read(path)?)
-        .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
-    // Without any line feed, carriage returns are the line ends, as on old Macs.
-    Ok(if text.contains('\n') { text } else { text.replace('\r', "\n") })
-}
+pub use crate::text_file::read_text;
 
 /// Why a settings file cannot be used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

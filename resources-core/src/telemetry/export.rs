@@ -6,7 +6,7 @@
 mod client;
 
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, LazyLock, Once, OnceLock};
+use std::sync::{Arc, Once, OnceLock};
 use std::time::{Duration, SystemTime};
 
 use opentelemetry::trace::{
@@ -22,8 +22,8 @@ use opentelemetry_sdk::trace::{
 use url::Url;
 
 use self::client::Client;
-use super::metrics::{Counter, counter};
-use super::span::StepError;
+use super::metrics::DROPPED_SPANS;
+use super::step_error::StepError;
 use super::{Exchanges, TelemetryError};
 use crate::contract::TraceParent;
 
@@ -32,14 +32,6 @@ static EXPORTER: OnceLock<Exporter> = OnceLock::new();
 /// Most spans that wait, unless `OTEL_BSP_MAX_QUEUE_SIZE` is set: as many as the SDK has room for,
 /// which does not report what it drops.
 const MAX_WAITING: usize = 2_048;
-
-/// Spans that were not exported.
-pub(super) static DROPPED: LazyLock<Counter> = LazyLock::new(|| {
-    counter(
-        "resources_spans_dropped_total",
-        "Spans that no collector received: too many waited, or it did not accept their batch",
-    )
-});
 
 /// The exporter, when spans are exported.
 pub(super) fn exporter() -> Option<&'static Exporter> {
@@ -69,7 +61,7 @@ impl opentelemetry_sdk::trace::SpanExporter for Counted {
         let spans = batch.len();
         self.waiting.fetch_sub(spans, Ordering::Relaxed);
         // The client logs the failure.
-        self.exporter.export(batch).await.inspect_err(|_| DROPPED.inc_by(spans as u64))
+        self.exporter.export(batch).await.inspect_err(|_| DROPPED_SPANS.inc_by(spans as u64))
     }
 
     fn set_resource(&mut self, resource: &Resource) {
@@ -172,7 +164,7 @@ impl Exporter {
         let waiting = self.waiting.fetch_add(1, Ordering::Relaxed);
         if waiting >= self.max_waiting {
             self.waiting.fetch_sub(1, Ordering::Relaxed);
-            DROPPED.inc();
+            DROPPED_SPANS.inc();
             FIRST.call_once(|| {
                 tracing::warn!(
                     waiting,
@@ -253,12 +245,13 @@ mod tests {
                 failure: None,
             });
         }
-        let at_once = DROPPED.get();
+        let at_once = DROPPED_SPANS.get();
         assert!((1..offered).contains(&at_once), "{at_once} of {offered}");
         assert!(exporter.waiting.load(Ordering::Relaxed) <= MAX_WAITING);
         // Now connections are refused at once.
         drop(silent);
-        eventually("the batches are counted as well", async || DROPPED.get() == offered).await;
+        eventually("the batches are counted as well", async || DROPPED_SPANS.get() == offered)
+            .await;
     }
 
     #[test]

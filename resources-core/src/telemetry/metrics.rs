@@ -158,7 +158,7 @@ pub fn seconds_between(then_ms: u64, now_ms: u64) -> f64 {
 pub fn render() -> String {
     // Registers them, so that they are served before the first message.
     bus();
-    LazyLock::force(&super::export::DROPPED);
+    LazyLock::force(&DROPPED_SPANS);
     let mut text = String::new();
     let encoded = TextEncoder::new().encode_utf8(&REGISTRY.gather(), &mut text);
     if let Err(error) = encoded {
@@ -167,6 +167,14 @@ pub fn render() -> String {
     process::write(&mut text);
     text
 }
+
+/// Spans that were not exported.
+pub(super) static DROPPED_SPANS: LazyLock<Counter> = LazyLock::new(|| {
+    counter(
+        "resources_spans_dropped_total",
+        "Spans that no collector received: too many waited, or it did not accept their batch",
+    )
+});
 
 #[cfg(test)]
 mod tests {

@@ -11,26 +11,11 @@ use opentelemetry::trace::SpanKind;
 
 use super::Exchanges;
 use super::export::{Exporter, FinishedSpan, exporter};
+use super::step_error::StepError;
 use crate::contract::{TraceParent, last_word};
 
 /// Most links of a step, as OpenTelemetry has it.
 const MAX_LINKS: usize = 128;
-
-/// Why a step failed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct StepError<'a> {
-    /// The kind of failure, one of few words: `error.type`.
-    pub class: &'a str,
-    /// What happened, without any secret: the description of the status.
-    pub cause: &'a str,
-}
-
-impl<'a> From<&'a str> for StepError<'a> {
-    /// A failure without further details.
-    fn from(class: &'a str) -> Self {
-        Self { class, cause: class }
-    }
-}
 
 /// What spans record of a message.
 #[derive(Debug, Clone, Copy)]

@@ -22,7 +22,7 @@ use tokio::time::timeout;
 
 use crate::bus::broker_url::ServerUrl;
 use crate::bus::files::Access;
-use crate::bus::inspect::{Greeting, Product};
+use crate::bus::findings::{Greeting, Product};
 use crate::bus::link::lock;
 use crate::bus::reach::reach;
 use crate::bus::session::SessionError;

@@ -17,7 +17,7 @@ use tokio_util::sync::CancellationToken;
 use super::RabbitMq;
 use super::declare::{declare_named, table, text};
 use super::delivery::offset;
-use super::subscription::{LastRead, Session};
+use super::handover::{LastRead, Session};
 use crate::bus::link::lock;
 use crate::bus::session::{LinkStatus, SessionError, Worker};
 use crate::bus::source::{log_missed, log_recreated};

@@ -17,7 +17,7 @@ use super::connect::{connect, protocol_error, reason};
 use super::declare::{declare_exchange, named_arguments, queues, table, text};
 use super::delivery::received;
 use crate::bus::broker_url::ServerUrl;
-use crate::bus::inspect::{
+use crate::bus::findings::{
     Backlog, Declaration, Flow, Glimpse, InspectError, Part, PartState, Presence, Right,
 };
 use crate::bus::session::SessionError;

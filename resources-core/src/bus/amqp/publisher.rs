@@ -12,7 +12,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::confirms::{ConfirmChannel, Outcome, Outgoing};
 use super::{REASON_HEADER, RabbitMq};
-use crate::bus::publisher::WINDOW;
+use crate::bus::confirm::WINDOW;
 use crate::bus::session::{LinkStatus, Links, SessionError, Worker};
 use crate::bus::{Delivery, Link, Message, PublishError};
 use crate::contract::{TRACE_HEADER, Topic, TraceParent, last_word};

@@ -1,16 +1,15 @@
 //! The reader's side of a subscription: deliveries, and acknowledgements in batches.
 
 use std::num::NonZeroU16;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
-use bytes::Bytes;
 use futures_util::StreamExt as _;
+use lapin::Channel;
 use lapin::message::Delivery as AmqpDelivery;
 use lapin::options::BasicAckOptions;
-use lapin::{Channel, Consumer};
-use tokio::sync::{mpsc, oneshot, watch};
+use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
@@ -18,8 +17,9 @@ use super::RabbitMq;
 use super::connect::reason;
 use super::consume::{ConsumeWorker, consumer_ended};
 use super::delivery::received;
+use super::handover::{LastRead, Session};
 use crate::bus::link::lock;
-use crate::bus::session::{Links, SessionError};
+use crate::bus::session::Links;
 use crate::bus::{Delivery, Link, Receipt, Source};
 
 /// Most deliveries one acknowledgement covers.
@@ -43,30 +43,6 @@ pub(in crate::bus) struct Subscription {
     /// Deliveries one acknowledgement covers.
     batch: u64,
 }
-
-/// One session, as the link hands it to the reader.
-#[derive(Debug)]
-pub(super) struct Session {
-    pub(super) number: u64,
-    pub(super) channel: Channel,
-    pub(super) consumer: Consumer,
-    /// A delivery that was taken to see where a stream goes on.
-    pub(super) first: Option<AmqpDelivery>,
-    /// Cancelled when the session is over: what is left of it will be delivered again.
-    pub(super) over: CancellationToken,
-    /// Reports to the link how the consumer ended; used once.
-    pub(super) broken: Option<oneshot::Sender<SessionError>>,
-    /// Deliveries up to this tag were acknowledged. Tags count from 1.
-    pub(super) acknowledged: u64,
-    /// Deliveries up to this tag are to be acknowledged.
-    pub(super) due: u64,
-    /// When the first of them became due.
-    pub(super) due_since: Instant,
-}
-
-/// The last message of a stream that the reader has, with its offset. Kept whole, as its fingerprint
-/// is needed only after a reconnect.
-pub(super) type LastRead = Arc<Mutex<Option<(u64, Bytes)>>>;
 
 impl Subscription {
     pub(super) fn start(links: &Links<RabbitMq>, source: Source, prefetch: NonZeroU16) -> Self {

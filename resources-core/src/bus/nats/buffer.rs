@@ -1,10 +1,14 @@
 //! The messages of a subscription between their arrival and their acknowledgement. No I/O.
 
 use std::collections::VecDeque;
+use std::sync::{Mutex, MutexGuard};
 
 use async_nats::Subject;
 use bytes::Bytes;
 
+use tokio::sync::Notify;
+
+use crate::bus::link::lock;
 use crate::bus::topology::{PATTERNS_MAX_BYTES, PATTERNS_MAX_MESSAGES};
 use crate::bus::{Delivery, Position, Receipt};
 
@@ -115,6 +119,22 @@ impl Buffer {
     /// The position of the last message of a stream that the reader took since the last call.
     pub(super) fn take_position(&mut self) -> Option<Position> {
         self.last_read.take().map(|(offset, body)| Position::of(offset, &body))
+    }
+}
+
+/// What reader and link share.
+#[derive(Debug, Default)]
+pub(super) struct Shared {
+    buffer: Mutex<Buffer>,
+    /// Notified when the link has changed the buffer.
+    pub(super) for_reader: Notify,
+    /// Notified when the reader has acknowledged.
+    pub(super) for_link: Notify,
+}
+
+impl Shared {
+    pub(super) fn buffer(&self) -> MutexGuard<'_, Buffer> {
+        lock(&self.buffer)
     }
 }
 

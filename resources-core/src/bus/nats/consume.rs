@@ -20,7 +20,7 @@ use tokio::sync::watch;
 use tokio::time::{MissedTickBehavior, interval};
 
 use self::open::{Opened, Opener};
-use super::buffer::Claim;
+use super::buffer::{Claim, Shared};
 use super::connection::{Connection, RequestError};
 use super::consumers::ACK_WAIT;
 use super::listener::Listener;
@@ -28,7 +28,6 @@ use super::live::Published;
 use super::pull::{HEARTBEAT, Pull, Pulled};
 use super::store::{NotStored, Outgoing};
 use super::subjects::{is_plain, of_copy, stored_key};
-use super::subscription::Shared;
 use super::{Nats, api, headers, stream};
 use crate::bus::session::{LinkStatus, SessionError, Worker};
 use crate::bus::topology::{DELIVERED_TOO_OFTEN, MEASURES_DELIVERY_LIMIT};

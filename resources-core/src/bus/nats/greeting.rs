@@ -12,7 +12,7 @@ use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 
 use crate::bus::files::Access;
-use crate::bus::inspect::{Greeting, Product};
+use crate::bus::findings::{Greeting, Product};
 use crate::bus::reach::reach;
 use crate::bus::session::SessionError;
 

@@ -16,6 +16,12 @@ const TIME: HeaderName = HeaderName::from_static("Resources-Time");
 /// Why a message was rejected.
 pub(super) const REJECTION: HeaderName = HeaderName::from_static("Resources-Rejection");
 
+/// Most characters of the reason of a rejection.
+pub(super) const MAX_REASON_CHARS: usize = 2_000;
+
+/// Room for the headers of a rejected message.
+pub(super) const HEADER_BYTES: usize = 4 * MAX_REASON_CHARS + 512;
+
 /// The exchange for whose named listeners the sender of a plain event has stored the copies.
 pub(super) const COPIED: HeaderName = HeaderName::from_static("Resources-Copied");
 

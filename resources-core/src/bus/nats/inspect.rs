@@ -17,7 +17,7 @@ use super::stream::{self, Begin};
 use super::subjects::{Stream, consumer_name, stored_key};
 use super::{declare, headers};
 use crate::bus::broker_url::ServerUrl;
-use crate::bus::inspect::{
+use crate::bus::findings::{
     Backlog, Declaration, Fault, Flow, Glimpse, InspectError, Part, PartState, Presence, Right,
 };
 use crate::bus::session::SessionError;

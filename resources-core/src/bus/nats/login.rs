@@ -10,9 +10,10 @@ use async_nats::{Auth, AuthError, Client, ConnectErrorKind, ConnectOptions, Even
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use tokio::time::{sleep, timeout};
 
-use super::store::HEADER_BYTES;
-use crate::bus::broker_url::{Host, ServerUrl};
+use super::headers::HEADER_BYTES;
+use crate::bus::broker_url::ServerUrl;
 use crate::bus::files::Access;
+use crate::bus::host::Host;
 use crate::bus::relay::Tunnel;
 use crate::bus::session::SessionError;
 use crate::contract::MAX_BODY_BYTES;

@@ -10,7 +10,7 @@ use tokio::time::timeout;
 
 use super::api::Failure;
 use super::connection::{Connection, RequestError};
-use crate::bus::inspect::InspectError;
+use crate::bus::findings::InspectError;
 use crate::bus::{BusConfig, Protocol};
 
 /// A reload checks the password of every connection again, which takes seconds for each thousand.

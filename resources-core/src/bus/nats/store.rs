@@ -6,15 +6,9 @@ use serde_json::Value;
 
 use super::api::Failure;
 use super::connection::{Answer, Connection, RequestError};
-use super::headers::{self, COPY, REJECTION};
+use super::headers::{self, COPY, HEADER_BYTES, MAX_REASON_CHARS, REJECTION};
 use super::subjects::of_rejected;
 use crate::bus::Delivery;
-
-/// Most characters of the reason of a rejection.
-const MAX_REASON_CHARS: usize = 2_000;
-
-/// Room for the headers of a rejected message.
-pub(super) const HEADER_BYTES: usize = 4 * MAX_REASON_CHARS + 512;
 
 /// How a confirm begins, which saves parsing it. In a refusal the error comes first.
 const USUAL_CONFIRM: &[u8] = br#"{"stream":"#;

@@ -15,9 +15,17 @@ const COPY: &str = "on";
 /// How the subjects of the server and of answers begin.
 const SYSTEM_PREFIXES: [&str; 4] = ["$", "_INBOX", "_R_", "_GR_"];
 
+impl Names {
+    /// The subject of the routing key `key` over NATS; `None` for a key that is reserved there.
+    #[must_use]
+    pub fn subject(&self, key: &str) -> Option<String> {
+        subject_of(self, key)
+    }
+}
+
 /// The subject of `key`; `None` when NATS would read it as a wildcard, as a request to the server,
 /// or as another key.
-pub(in crate::bus) fn subject_of(names: &Names, key: &str) -> Option<String> {
+pub(super) fn subject_of(names: &Names, key: &str) -> Option<String> {
     if key.split('.').any(|word| word == ">") {
         return None;
     }

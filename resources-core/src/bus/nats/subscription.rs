@@ -1,15 +1,14 @@
 //! The reader's side of a subscription.
 
 use std::num::NonZeroU16;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
-use tokio::sync::{Notify, watch};
+use tokio::sync::watch;
 use tokio_util::sync::DropGuard;
 
 use super::Nats;
-use super::buffer::Buffer;
+use super::buffer::Shared;
 use super::consume::ConsumeWorker;
-use crate::bus::link::lock;
 use crate::bus::session::Links;
 use crate::bus::{Delivery, Link, Receipt, Source};
 
@@ -22,22 +21,6 @@ pub(in crate::bus) struct Subscription {
     _closing: DropGuard,
     is_ready: watch::Receiver<bool>,
     link: watch::Receiver<Link>,
-}
-
-/// What reader and link share.
-#[derive(Debug, Default)]
-pub(super) struct Shared {
-    buffer: Mutex<Buffer>,
-    /// Notified when the link has changed the buffer.
-    pub(super) for_reader: Notify,
-    /// Notified when the reader has acknowledged.
-    pub(super) for_link: Notify,
-}
-
-impl Shared {
-    pub(super) fn buffer(&self) -> MutexGuard<'_, Buffer> {
-        lock(&self.buffer)
-    }
 }
 
 impl Subscription {

@@ -7,7 +7,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 
-use super::via::{RELAY_PATH, Via};
+use crate::bus::via::{RELAY_PATH, Via};
 use crate::text::plain_line;
 
 /// Longest head of an answer. Those of sign-in services have long cookies.

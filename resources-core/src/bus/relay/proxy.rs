@@ -7,7 +7,7 @@ use base64::engine::general_purpose::STANDARD;
 use percent_encoding::percent_decode_str;
 use url::Url;
 
-use crate::bus::broker_url::Host;
+use crate::bus::host::Host;
 use crate::text::clean;
 
 /// The port of a proxy whose URL has none, as in curl, which fetches the installer.

@@ -5,7 +5,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, duplex, split};
 use super::frames::{Received, receive};
 use super::http::Answer;
 use super::*;
-use crate::bus::broker_url::Host;
+use crate::bus::host::Host;
 use crate::bus::{BrokerUrl, BusArgs};
 
 fn host(name: &str) -> Host {

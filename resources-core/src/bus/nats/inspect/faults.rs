@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use crate::bus::inspect::Fault;
+use crate::bus::findings::Fault;
 use crate::bus::nats::api::{self, ApiError};
 use crate::bus::nats::connection::Connection;
 use crate::bus::nats::consumers::{self, ANALYZERS, REJECTED_READERS};

@@ -6,7 +6,7 @@ use async_nats::HeaderMap;
 use bytes::Bytes;
 use tokio::time::timeout;
 
-use crate::bus::inspect::Flow;
+use crate::bus::findings::Flow;
 use crate::bus::nats::api::{self, ApiError, StreamInfo};
 use crate::bus::nats::connection::{Connection, RequestError};
 use crate::bus::nats::declare;

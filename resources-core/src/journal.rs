@@ -30,7 +30,7 @@ const fn standard_error() -> Option<String> {
 }
 
 /// `text` with the priority of `level` before each line, as the journal stores each by itself.
-pub(super) fn with_priority(level: Level, text: &str) -> String {
+pub(crate) fn with_priority(level: Level, text: &str) -> String {
     let prefix = match level {
         Level::ERROR => "<3>",
         Level::WARN => "<4>",

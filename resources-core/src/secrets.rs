@@ -146,7 +146,7 @@ fn is_like_path(value: &str) -> bool {
 
 /// The values on the command line and in the variables of this process, except for the broker's URL:
 /// its password is in the right place, and is often an ordinary word such as `guest`.
-pub(super) fn given_values() -> Vec<String> {
+pub(crate) fn given_values() -> Vec<String> {
     let mut values = Vec::new();
     let mut flag = String::new();
     for word in std::env::args_os().skip(1) {
@@ -169,7 +169,7 @@ pub(super) fn given_values() -> Vec<String> {
 }
 
 /// `command` with a help that names variables without their values.
-pub(super) fn without_values_in_help(command: Command) -> Command {
+pub(crate) fn without_values_in_help(command: Command) -> Command {
     command
         .mut_args(|argument| argument.hide_env_values(true))
         .mut_subcommands(without_values_in_help)
@@ -180,7 +180,7 @@ pub(super) fn without_values_in_help(command: Command) -> Command {
 ///
 /// # Errors
 /// Names the option, never its value.
-pub(super) fn check_options(command: &Command, matches: &ArgMatches) -> Result<(), String> {
+pub(crate) fn check_options(command: &Command, matches: &ArgMatches) -> Result<(), String> {
     for argument in command.get_arguments() {
         let id = argument.get_id().as_str();
         let (Some(name), Ok(Some(values))) = (argument.get_long(), matches.try_get_raw(id)) else {

@@ -5,8 +5,8 @@ use std::path::PathBuf;
 
 use url::Url;
 
-use crate::bus::broker_url::Host;
-use crate::service::read_text;
+use super::host::Host;
+use crate::text_file::read_text;
 
 /// The path of the relay, below that of the page.
 pub const RELAY_PATH: &str = "/relay";
@@ -23,7 +23,7 @@ pub struct Via {
     pub(super) authority: String,
     /// The path of the page, without a slash at its end.
     pub(super) base: String,
-    pub(in crate::bus) headers_file: Option<PathBuf>,
+    pub(super) headers_file: Option<PathBuf>,
 }
 
 impl Via {

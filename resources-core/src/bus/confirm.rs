@@ -1,0 +1,44 @@
+//! What all transports share about confirms: how many may be pending, and why one does not come.
+
+use crate::contract::Topic;
+
+/// Most messages published and not yet confirmed. Above about 1,000 throughput falls again.
+pub(super) const WINDOW: u32 = 512;
+
+/// Why a message was not published, sorted by what the caller can do about it.
+#[derive(Debug, Clone, thiserror::Error)]
+#[non_exhaustive]
+pub enum PublishError {
+    /// The link broke before the broker confirmed; it is being rebuilt. Publish again: the
+    /// broker may or may not have the message.
+    #[error("the link to the broker broke before it confirmed")]
+    LinkDown,
+    /// No queue is bound for this key, so the message would reach no one.
+    #[error("no queue is bound for `{0}`")]
+    Unroutable(Topic),
+    /// The broker would not take it now: its queue has no leader, as for a moment after the loss of a
+    /// node and while most nodes are away, or it is full and refuses more.
+    #[error("the broker did not accept the message: its queue has no leader now, or is full")]
+    NotAccepted,
+    /// The broker refused the message, in these words: this login has no right to its key. Only an
+    /// [isolated publisher](super::Bus::isolated_publisher) reports that; for others the link broke.
+    /// Over NATS every publisher reports a reserved key, and a message above the server's limit.
+    #[error("refused: {0}")]
+    Refused(String),
+    /// The bus was closed; it will not come back.
+    #[error("the bus is closed")]
+    Closed,
+}
+
+impl PublishError {
+    /// The name of the cause in metrics and spans.
+    pub(super) const fn cause(&self) -> &'static str {
+        match self {
+            Self::LinkDown => "link_down",
+            Self::Unroutable(_) => "unroutable",
+            Self::NotAccepted => "not_accepted",
+            Self::Refused(_) => "refused",
+            Self::Closed => "closed",
+        }
+    }
+}
