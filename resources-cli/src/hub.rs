@@ -19,5 +19,6 @@ pub(crate) mod place;
 pub(crate) mod prepare;
 pub(crate) mod record;
 pub(crate) mod renewal;
+mod stored_login;
 pub(crate) mod system;
 pub(crate) mod variables;

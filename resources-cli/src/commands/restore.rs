@@ -12,7 +12,8 @@ use tokio_util::sync::CancellationToken;
 
 use super::backup::{own_host, work_folder};
 use crate::hub::authority::{AUTHORITY, FOLDER};
-use crate::hub::backup::placing::{OLD, Placed};
+use crate::hub::backup::contents::OLD;
+use crate::hub::backup::placing::Placed;
 use crate::hub::backup::progress::{self, Counter};
 use crate::hub::backup::{BrokerKind, Manifest, archive, contents};
 use crate::hub::files::{cannot_read, delete, list, name, read};

@@ -14,12 +14,13 @@ use resources_core::bus::{BusConfig, Protocol};
 use resources_core::contract::HostName;
 use resources_core::service::Failure;
 use resources_web::users::Secret;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 pub(crate) use self::nats::reload_nats;
 pub(crate) use self::rabbitmq::free_bytes;
 use super::authority::FOLDER;
 use super::record::{Editor, Record};
+use super::stored_login::Stored;
 
 const PREFIX: &str = "tracker-";
 
@@ -42,14 +43,6 @@ pub(crate) struct Logins {
 enum Broker {
     RabbitMq(Box<rabbitmq::Users>),
     Nats(Box<nats::Accounts>),
-}
-
-/// A login as the record has it: the hash of its password, and its rights.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(tag = "broker", rename_all = "lowercase")]
-pub(crate) enum Stored {
-    RabbitMq(rabbitmq::Login),
-    Nats(nats::Login),
 }
 
 #[derive(Debug)]
@@ -303,7 +296,10 @@ mod tests {
     use super::*;
 
     fn stored(hash: &str) -> Stored {
-        Stored::Nats(nats::Login { password_hash: hash.to_owned(), subject: "a".to_owned() })
+        Stored::Nats(crate::hub::stored_login::NatsLogin {
+            password_hash: hash.to_owned(),
+            subject: "a".to_owned(),
+        })
     }
 
     #[test]

@@ -8,7 +8,7 @@ use resources_core::service::Failure;
 use serde::{Deserialize, Serialize};
 
 use super::files::{cannot_write, lock, read, write};
-use super::logins::Stored;
+use super::stored_login::Stored;
 
 /// Beside the folder of the certificates.
 pub(super) const FOLDER: &str = "hub";

@@ -32,9 +32,13 @@ const DATABASES: [&str; 3] = ["RESOURCES_OBSERVER_STATE", "RESOURCES_USERS", "RE
 /// The ends of the names of SQLite's logs, which a copy of their database includes.
 pub(super) const LOGS: [&str; 3] = ["-wal", "-shm", "-journal"];
 
+/// What a restore brings and what it replaces: a folder in each root, or the end of the name of a file
+/// elsewhere.
+pub(super) const NEW: &str = ".restoring";
+pub(crate) const OLD: &str = ".replaced";
+
 /// The ends of the names of files that only a running hub needs.
-const TRANSIENT: [&str; 5] =
-    [".lock", ".new", ".reserve", super::placing::NEW, super::placing::OLD];
+const TRANSIENT: [&str; 5] = [".lock", ".new", ".reserve", NEW, OLD];
 
 /// A folder that belongs to the hub alone.
 #[derive(Debug, Clone)]
@@ -183,6 +187,7 @@ pub(crate) fn copy(manifest: &Manifest, folder: &Path) -> Result<(), Failure> {
         let copy = folder.join(copy);
         let copied = match resources_store::is_database(path) {
             true => resources_store::copy_database(path, &copy).map_err(|error| error.to_string()),
+            false if is_named_as_database(path) => Err("its first page is damaged".to_owned()),
             false => fs::copy(path, &copy).map(drop).map_err(|error| error.to_string()),
         };
         copied.map_err(|reason| {
@@ -194,4 +199,9 @@ pub(crate) fn copy(manifest: &Manifest, folder: &Path) -> Result<(), Failure> {
         })?;
     }
     Ok(())
+}
+
+/// An empty file is a database that was never written.
+fn is_named_as_database(path: &Path) -> bool {
+    name(path).ends_with(".sqlite") && path.metadata().is_ok_and(|file| file.len() > 0)
 }

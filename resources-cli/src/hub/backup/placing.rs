@@ -10,14 +10,10 @@ use std::path::{Path, PathBuf};
 
 use resources_core::service::Failure;
 
-use super::contents::{LOGS, Root};
+use super::contents::{LOGS, NEW, OLD, Root};
 use super::{Entry, Kind, Manifest};
 use crate::hub::files::{cannot_write, delete, list, make_folder, name};
 use crate::hub::system::Names;
-
-/// A folder in each root, or the end of the name of a file elsewhere.
-pub(super) const NEW: &str = ".restoring";
-pub(crate) const OLD: &str = ".replaced";
 
 /// Files that wait beside their places. They are deleted unless they are swapped in.
 #[derive(Debug)]

@@ -174,3 +174,11 @@ fn only_a_newer_backup_is_refused() {
     }
     hub.place(&hub.backup((FORMAT, "0.1.1000"))).unwrap();
 }
+
+#[test]
+fn a_database_without_its_header_fails_the_backup() {
+    let (hub, work) = (Hub::new(), tempfile::tempdir().unwrap());
+    fs::write(hub.path("state/history.sqlite"), [0; 4096]).unwrap();
+    let error = contents::copy(&hub.manifest(), work.path()).unwrap_err().to_string();
+    assert!(error.contains("history.sqlite") && error.contains("damaged"), "{error}");
+}

@@ -16,10 +16,10 @@ use resources_core::bus::{BrokerUrl, BusConfig, NatsServer, TlsFiles};
 use resources_core::contract::{HostName, Kind, RoutingKey};
 use resources_core::service::{Failure, read_text};
 
-pub(crate) use self::trackers::Login;
 use super::{Connections, Held, Stored, Wanted, user};
 use crate::hub::authority::AUTHORITY;
 use crate::hub::files::{cannot_read, lock, read, write};
+use crate::hub::stored_login::NatsLogin;
 
 const FOLDER: &str = "nats";
 const TRACKERS: &str = "trackers.conf";
@@ -45,12 +45,12 @@ impl Accounts {
         Self { folder: certificates.with_file_name(FOLDER), services: services.clone() }
     }
 
-    pub(super) fn draft(&self, host: &HostName, password: &str) -> Result<Login, Failure> {
+    pub(super) fn draft(&self, host: &HostName, password: &str) -> Result<NatsLogin, Failure> {
         let key = RoutingKey::new(host.clone(), Kind::Measure).to_string();
         let subject = self.services.names.subject(&key);
         let subject = subject
             .ok_or_else(|| Failure::failed(format_args!("NATS has no subject for {key}")))?;
-        Ok(Login { password_hash: hash(password)?, subject })
+        Ok(NatsLogin { password_hash: hash(password)?, subject })
     }
 
     pub(super) fn held(&self) -> Result<Held, Failure> {
@@ -161,7 +161,7 @@ impl Accounts {
         let accounts = server.accounts().await.map_err(|error| {
             Failure::failed(format_args!("NATS does not show its accounts: {error}"))
         })?;
-        let differs = |(user, login): &(&String, &Option<&Login>)| {
+        let differs = |(user, login): &(&String, &Option<&NatsLogin>)| {
             accounts.contains(&trackers::account(user)) != login.is_some()
         };
         let Some((user, _)) = logins.iter().find(differs) else { return Ok(()) };

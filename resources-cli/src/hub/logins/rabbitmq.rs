@@ -15,9 +15,9 @@ use resources_core::service::Failure;
 use serde::Deserialize;
 
 use self::control::{parse, run, run_json};
-pub(crate) use self::definitions::Login;
-use self::definitions::{Definitions, Password, Rights, TopicRights};
+use self::definitions::Definitions;
 use super::{Connections, Held, Stored, Wanted, has, user};
+use crate::hub::stored_login::{Password, RabbitMqLogin, Rights, TopicRights};
 
 /// Where RabbitMQ listens for TLS.
 pub(super) const TLS_PORT: u16 = 5671;
@@ -78,9 +78,9 @@ impl Users {
         }
     }
 
-    pub(super) fn draft(&self, host: &HostName, password: &str) -> Result<Login, Failure> {
+    pub(super) fn draft(&self, host: &HostName, password: &str) -> Result<RabbitMqLogin, Failure> {
         let (exchange, nothing) = (self.exchange.clone(), || "^$".to_owned());
-        Ok(Login {
+        Ok(RabbitMqLogin {
             password: Password::hash(password)?,
             rights: Rights { configure: nothing(), write: only(&exchange), read: nothing() },
             topics: vec![TopicRights {
@@ -143,7 +143,7 @@ impl Users {
     }
 }
 
-impl Login {
+impl RabbitMqLogin {
     pub(super) fn has_password_of(&self, other: &Self) -> bool {
         self.password == other.password
     }

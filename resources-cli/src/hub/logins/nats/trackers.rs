@@ -7,9 +7,9 @@
 use std::collections::BTreeMap;
 
 use resources_core::bus::inbox_prefix;
-use serde::{Deserialize, Serialize};
 
 use crate::hub::logins::{Found, Held, PREFIX, Stored};
+use crate::hub::stored_login::NatsLogin;
 
 /// Ends the lines that the hub's record decides about.
 const MARK: &str = " # from hub.json";
@@ -17,15 +17,8 @@ const MARK: &str = " # from hub.json";
 /// The account that has the streams, and exports the subjects of measures.
 const HUB_ACCOUNT: &str = "RESOURCES";
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Login {
-    pub(in crate::hub::logins) password_hash: String,
-    /// The subject of its measures.
-    pub(in crate::hub::logins) subject: String,
-}
-
 /// The new login of each of some users, if any.
-pub(super) type Changes<'a> = BTreeMap<String, Option<&'a Login>>;
+pub(super) type Changes<'a> = BTreeMap<String, Option<&'a NatsLogin>>;
 
 /// The name of the account of `user`. NATS puts it into subjects, where a dot would split it.
 pub(super) fn account(user: &str) -> String {
@@ -33,7 +26,7 @@ pub(super) fn account(user: &str) -> String {
 }
 
 /// The line of `user`, who may publish measures and receive the acknowledgements.
-fn line(user: &str, Login { password_hash, subject }: &Login) -> String {
+fn line(user: &str, NatsLogin { password_hash, subject }: &NatsLogin) -> String {
     let (account, inbox) = (account(user), inbox_prefix(user));
     let permissions = format!(r#"{{publish: ["{subject}"], subscribe: ["{inbox}.>"]}}"#);
     let login =
@@ -52,7 +45,8 @@ pub(super) fn held(text: &str) -> Held {
     let found = |text: &str| {
         let (user, unmarked) = (user_of(text)?, text.strip_suffix(MARK));
         let value = |key: &str| Some(text.split_once(key)?.1.split_once('"')?.0.to_owned());
-        let login = Login { password_hash: value("password: \"")?, subject: value("subject: \"")? };
+        let login =
+            NatsLogin { password_hash: value("password: \"")?, subject: value("subject: \"")? };
         // Anything else is a password in plain text.
         let is_hashed = login.password_hash.starts_with("$2");
         let is_ours = is_hashed && line(&user, &login) == unmarked.unwrap_or(text);
@@ -78,8 +72,11 @@ fn user_of(line: &str) -> Option<String> {
 mod tests {
     use super::*;
 
-    fn login() -> Login {
-        Login { password_hash: "$2b$04$a/b".to_owned(), subject: "resources.measure.db".to_owned() }
+    fn login() -> NatsLogin {
+        NatsLogin {
+            password_hash: "$2b$04$a/b".to_owned(),
+            subject: "resources.measure.db".to_owned(),
+        }
     }
 
     #[test]

@@ -9,43 +9,13 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::hub::logins::{Found, Held, PREFIX, Stored};
+use crate::hub::stored_login::{Password, RabbitMqLogin, Rights, TopicRights};
 
 /// The tag of the users that the hub's file decides about.
 const TAG: &str = "resources-hub";
 
 const SALTED_SHA256: &str = "rabbit_password_hashing_sha256";
 const SALT_BYTES: usize = 4;
-
-/// A user with its rights on one virtual host.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Login {
-    #[serde(flatten)]
-    pub(super) password: Password,
-    pub(super) rights: Rights,
-    pub(super) topics: Vec<TopicRights>,
-}
-
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Password {
-    password_hash: String,
-    hashing_algorithm: Option<String>,
-}
-
-/// Patterns of names.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Rights {
-    pub(super) configure: String,
-    pub(super) write: String,
-    pub(super) read: String,
-}
-
-/// Patterns of routing keys.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct TopicRights {
-    pub(super) exchange: String,
-    pub(super) write: String,
-    pub(super) read: String,
-}
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -141,7 +111,7 @@ impl Definitions {
             let topics = self.topic_permissions.iter();
             let topics = topics.filter(|one| one.user == user.name && one.vhost == vhost);
             let login = self.rights(&user.name, vhost).map(|rights| {
-                Stored::RabbitMq(Login {
+                Stored::RabbitMq(RabbitMqLogin {
                     password: user.password.clone(),
                     rights: rights.clone(),
                     topics: topics.map(|granted| granted.rights.clone()).collect(),
@@ -155,11 +125,11 @@ impl Definitions {
     }
 
     /// Adds the user of a tracker, with the tag of the hub.
-    pub(super) fn add_tracker(&mut self, user: &str, vhost: &str, login: &Login) {
+    pub(super) fn add_tracker(&mut self, user: &str, vhost: &str, login: &RabbitMqLogin) {
         self.add(user, vhost, login, &[TAG]);
     }
 
-    pub(super) fn add(&mut self, user: &str, vhost: &str, login: &Login, tags: &[&str]) {
+    pub(super) fn add(&mut self, user: &str, vhost: &str, login: &RabbitMqLogin, tags: &[&str]) {
         fn grant<T: Clone>(user: &str, vhost: &str, rights: &T) -> Granted<T> {
             Granted { user: user.to_owned(), vhost: vhost.to_owned(), rights: rights.clone() }
         }

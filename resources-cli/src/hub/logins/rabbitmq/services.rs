@@ -3,9 +3,10 @@
 use resources_core::service::Failure;
 
 use super::control::run;
-use super::definitions::{Definitions, Login, Named, Password, Rights};
+use super::definitions::{Definitions, Named};
 use super::{delete, export, import};
 use crate::hub::logins::PREFIX;
+use crate::hub::stored_login::{Password, RabbitMqLogin, Rights};
 
 pub(crate) const USER: &str = "resources-services";
 pub(crate) const VIRTUAL_HOST: &str = "resources";
@@ -56,7 +57,8 @@ impl Contents {
         let own = r"^(resources(\..*)?|amq\.gen-.*)$".to_owned();
         let write = r"^(resources(\..*)?|amq\.(direct|gen-.*))$".to_owned();
         let rights = rights.cloned().unwrap_or(Rights { configure: own.clone(), write, read: own });
-        let login = Login { password: Password::hash(password)?, rights, topics: Vec::new() };
+        let login =
+            RabbitMqLogin { password: Password::hash(password)?, rights, topics: Vec::new() };
         let mut definitions = Definitions::default();
         definitions.add(USER, VIRTUAL_HOST, &login, &[]);
         import(definitions).await
@@ -83,7 +85,7 @@ impl Contents {
 pub(crate) fn administrator(user: &str, password: &str) -> Result<String, Failure> {
     let all = || ".*".to_owned();
     let rights = Rights { configure: all(), write: all(), read: all() };
-    let login = Login { password: Password::hash(password)?, rights, topics: Vec::new() };
+    let login = RabbitMqLogin { password: Password::hash(password)?, rights, topics: Vec::new() };
     let vhosts = vec![Named { name: "/".to_owned() }];
     let mut definitions = Definitions { vhosts, ..Definitions::default() };
     definitions.add(user, "/", &login, &["administrator"]);
