@@ -8,6 +8,7 @@ mod doctor;
 mod documented;
 #[cfg(unix)]
 mod host;
+mod imports;
 mod observability;
 mod pipeline;
 mod rejected;
