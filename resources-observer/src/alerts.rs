@@ -14,14 +14,10 @@ mod judge;
 mod publish;
 mod raised;
 mod report;
-mod rules;
 mod service;
 
+pub use crate::rules::{Rules, RulesError};
 pub(crate) use checkpoint::REPAIR;
 pub use engine::Engine;
-pub use rules::{Rules, RulesError};
 pub use service::run;
-pub(crate) use {
-    rules::HostRules,
-    service::{Wiring, run_with},
-};
+pub(crate) use service::{Wiring, run_with};

@@ -10,8 +10,9 @@ use tokio::sync::watch;
 
 use crate::alerts::Rules;
 use crate::check::source;
+use crate::reactions::InForce;
 use crate::reactions::Reactions;
-use crate::rules_file::{InForce, RulesFile, read_rules};
+use crate::rules_file::{RulesFile, read_rules};
 
 /// Rules for alerts, and where the state is stored.
 #[derive(Debug, Clone, Args)]

@@ -16,6 +16,7 @@ mod broker;
 mod check;
 mod command_line;
 mod config;
+mod databases;
 mod defaults;
 mod direct;
 pub mod filter;
@@ -24,6 +25,7 @@ pub mod http;
 pub mod observer;
 pub mod program;
 pub mod reactions;
+mod rules;
 mod rules_file;
 mod service;
 mod sign_of_life;
@@ -35,12 +37,12 @@ mod zone;
 pub use check::{Checked, check_rules, rules_of};
 pub use command_line::CommandLine;
 pub use config::{ObserverArgs, ReloadingSettings, Settings};
+#[doc(hidden)]
+pub use databases::DATABASES;
 pub use observer::{Event, Events, Observer, ObserverError, Reject, SendError, Sender};
 pub use resources_store::{Location, OpenError};
 pub use rules_file::{named_files, read_rules};
 pub use service::{run, run_reloading};
-#[doc(hidden)]
-pub use storage::DATABASES;
 
 /// For fuzzing only; may change at any time.
 #[doc(hidden)]

@@ -5,7 +5,7 @@
 //! 1. `router` decides whether an alert needs a notification: not while it is silenced, say.
 //!    `route` finds the reactions that send it.
 //! 2. `outbox` forms the notification. Alerts that arrive together share one.
-//! 3. `store` writes it to disk, in one transaction with the position in the stream of alerts.
+//! 3. `notifier/store` writes it to disk, in one transaction with the position in the stream of alerts.
 //! 4. `delivery` sends it and retries. What cannot be sent is rejected: it goes to the queue
 //!    `resources.rejected`. `sender` makes one attempt: a web hook, a program, an e-mail.
 //! 5. The outbox deletes it. If it was not delivered, its alerts that are still raised go to step 2
@@ -22,6 +22,7 @@ mod deliveries;
 mod delivery;
 mod explain;
 mod heartbeat;
+mod in_force;
 mod message;
 mod metrics;
 mod notification;
@@ -32,7 +33,6 @@ mod router;
 pub(crate) mod secret;
 mod sender;
 mod service;
-mod store;
 mod values;
 mod warnings;
 
@@ -46,11 +46,12 @@ use resources_core::service::{Failure, now_ms};
 use tokio::sync::watch;
 
 use self::config::{Config, Reaction, position};
+pub(crate) use self::in_force::InForce;
 use self::notification::Notification;
+pub(crate) use self::notifier::REPAIR;
 use self::sender::{Sender, Sent};
 pub use self::service::run;
 pub(crate) use self::service::{Wiring, run_with};
-pub(crate) use self::store::REPAIR;
 
 /// The reactions and routes of a rules file.
 #[derive(Debug, Clone, Default)]

@@ -6,16 +6,8 @@ use resources_core::service::Failure;
 use resources_core::service::reload::{Format, Source};
 use toml::de::{DeTable, DeValue};
 
-use crate::alerts::Rules;
-use crate::reactions::Reactions;
-
-/// The rules and reactions in force.
-#[derive(Debug, Clone)]
-pub(crate) struct InForce {
-    pub(crate) rules: Rules,
-    /// `None` while they cannot be used. Alerts and notifications wait until then.
-    pub(crate) reactions: Option<Reactions>,
-}
+use crate::reactions::{InForce, Reactions};
+use crate::rules::Rules;
 
 pub(crate) struct RulesFile;
 

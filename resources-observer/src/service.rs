@@ -9,7 +9,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::broker::Broker;
-use crate::rules_file::InForce;
+use crate::reactions::InForce;
 use crate::sign_of_life::Signs;
 use crate::storage::Storage;
 use crate::{ReloadingSettings, Settings, alerts, direct, reactions};

@@ -1,14 +1,10 @@
-//! The observer's own disk and files: what is wrong with them, and how they are repaired.
+//! The observer's own disk and files, and what is wrong with them.
 
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 
 use resources_core::bus::Bus;
-use resources_store::repair::Kind;
 use resources_store::{Disk, Displaced, Location, broker_limit};
-
-/// How the state of alerts and that of reactions are repaired.
-pub const DATABASES: [&Kind; 2] = [&crate::alerts::REPAIR, &crate::reactions::REPAIR];
 
 /// What the judge and the notifier know of their files. Clones share it.
 #[derive(Debug, Clone, Default)]

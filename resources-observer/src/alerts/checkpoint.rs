@@ -13,7 +13,7 @@ use rusqlite::{Connection, OptionalExtension as _, params};
 
 use super::engine::Engine;
 use super::hours;
-use super::rules::Rules;
+use crate::rules::Rules;
 
 const FORMAT: &Format = &Format {
     program: "observer",

@@ -28,8 +28,8 @@ use self::alert_slot::{Context, RaisedAlert};
 use self::fleet::Fleet;
 use self::host::{Arrival, Host};
 pub(super) use self::unusual::NewHour;
-use super::rules::{Findings, HostRules, Membership, Rules};
 use crate::defaults::MAX_HOSTS;
+use crate::rules::{Findings, HostRules, Membership, Rules};
 
 /// Most new hours that wait to be stored; further ones are dropped.
 const MAX_NEW_HOURS: usize = 10 * MAX_HOSTS;

@@ -7,8 +7,8 @@ use resources_core::contract::{HostName, parse_object};
 use serde::Deserialize;
 use tokio::sync::{mpsc, oneshot, watch};
 
-use super::rules::Rules;
-use crate::rules_file::InForce;
+use crate::reactions::InForce;
+use crate::rules::Rules;
 
 /// The queue `<exchange>.on.observer-events` keeps them while no observer runs.
 const LISTENER: &str = "observer-events";

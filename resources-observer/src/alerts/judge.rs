@@ -14,7 +14,7 @@ use resources_store::{Location, OpenError};
 use super::checkpoint::Checkpoint;
 use super::engine::Engine;
 use super::events::{host_of, names_of};
-use super::rules::Rules;
+use crate::rules::Rules;
 
 /// How far back a first start reads: trackers send their labels once a minute.
 const FIRST_LOOK_BACK: Duration = Duration::from_secs(60);

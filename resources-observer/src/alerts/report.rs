@@ -11,9 +11,8 @@ use resources_core::telemetry::begin_trace;
 use tokio::sync::{mpsc, watch};
 
 use super::engine::Reported;
-use super::rules::{Findings, HostRules};
-use crate::reactions::Reactions;
-use crate::rules_file::InForce;
+use crate::reactions::{InForce, Reactions};
+use crate::rules::{Findings, HostRules};
 
 /// Most hosts in one report, and of one second. With the longest names it has room in a message.
 pub(super) const MAX_HOSTS: usize = 500;

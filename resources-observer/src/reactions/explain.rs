@@ -11,7 +11,7 @@ use super::config::{Config, PERIODS, Reaction};
 use super::notification::example;
 use super::outbox::{Limits, Rate};
 use super::route::{Route, Target, listeners, targets};
-use crate::alerts::{HostRules, Rules};
+use crate::rules::{HostRules, Rules};
 
 impl Reactions {
     /// Each reaction and each route in words; nothing when there is none.

@@ -4,6 +4,7 @@
 mod own_alerts;
 mod resend;
 mod status;
+mod store;
 
 use std::sync::{Arc, LazyLock};
 use std::time::Instant;
@@ -16,17 +17,17 @@ use resources_core::contract::{
 use resources_core::telemetry::{Span, metrics};
 use resources_store::{Displaced, Location, OpenError};
 
-pub(super) use self::own_alerts::OwnAlerts;
-use self::own_alerts::failing_reaction;
+use self::own_alerts::{OwnAlerts, failing_reaction};
 use self::resend::Resend;
 pub(super) use self::status::Status;
+pub(crate) use self::store::REPAIR;
+use self::store::{Restored, Store, StoredReceiver};
 use super::Config;
 use super::metrics::{ReactionMetrics, SKIPPED_SILENCES};
 use super::notification::Listed;
 use super::outbox::{Entry, Formed, Outbox};
 use super::route::{Target, listeners, targets};
 use super::router::{Beginning, Listeners, MAX_SILENCES, NotifiedAlert, Router};
-use super::store::{Restored, Store, StoredReceiver};
 use crate::direct::Traced;
 
 /// Decides which reactions are notified of an alert, and stores that before anything is sent.

@@ -14,16 +14,16 @@ use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
+use super::InForce;
 use super::deliveries::Deliveries;
 use super::delivery::{FailedAttempt, Outcome, Settled};
 use super::notifier::Notifier;
 use super::outbox::MAX_PARALLEL;
 use super::sender::FAILED;
 use super::{Mode, Reactions};
-use crate::alerts::Rules;
 use crate::broker::Broker;
 use crate::direct::{self, DirectReceiver};
-use crate::rules_file::InForce;
+use crate::rules::Rules;
 use crate::sign_of_life::Questions;
 use crate::state_writer::StateWriter;
 use crate::storage::Storage;

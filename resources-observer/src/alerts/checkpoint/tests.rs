@@ -7,7 +7,7 @@ use rusqlite::Connection;
 
 use super::*;
 use crate::alerts::judge::Judge;
-use crate::alerts::rules::Rules;
+use crate::rules::Rules;
 
 const RULES: &str = "default.cpu = { raise = 90, clear = 50, hold = \"0s\", clear_hold = \"0s\" }\n\
      default.flapping.enabled = false";

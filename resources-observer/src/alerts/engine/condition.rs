@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use thin_vec::{ThinVec, thin_vec};
 
 use super::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
-use crate::alerts::rules::{Flapping, HostRules, LimitRule};
+use crate::rules::{Flapping, HostRules, LimitRule};
 
 /// What held for less than this must be over for this long, in milliseconds, whatever the rule
 /// says: a condition that changes each second is one alert from its first change on. Only where

@@ -5,7 +5,7 @@ use resources_core::contract::{AlertKind, EndReason};
 use serde::{Deserialize, Serialize};
 
 use super::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
-use crate::alerts::rules::HostRules;
+use crate::rules::HostRules;
 
 /// What the `resource` of an alert has before the name of the event.
 const PREFIX: &str = "event:";

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::alert_slot::{Context, Subject};
 use super::condition::{Condition, ConditionRule};
-use crate::alerts::rules::HostRules;
+use crate::rules::HostRules;
 
 const HOUR_S: f64 = 3_600.0;
 

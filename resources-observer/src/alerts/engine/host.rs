@@ -31,7 +31,7 @@ use super::problems::Problems;
 use super::resource::Resource;
 use super::survey::Survey;
 use super::unusual::{NewHour, Unusual};
-use crate::alerts::rules::HostRules;
+use crate::rules::HostRules;
 
 pub(super) use self::runs::Arrival;
 

@@ -9,8 +9,8 @@ use resources_core::metric::{Family, Metric, MetricName, Sample};
 use super::alert_slot::Context;
 use super::condition::ConditionRule;
 use super::problems::{About, LATE_MS, LastValue, Problem, Problems, is_of_script};
-use crate::alerts::rules::{HostRules, LimitRule};
 use crate::defaults::FORGET_AFTER_MS;
+use crate::rules::{HostRules, LimitRule};
 
 const HOTTEST: MetricName<'static> = MetricName::new("temperature", None, None);
 

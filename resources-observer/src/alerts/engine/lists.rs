@@ -14,8 +14,8 @@ use thin_vec::ThinVec;
 use super::alert_slot::{Context, Subject};
 use super::condition::{ConditionRule, is_default};
 use super::problems::{About, LATE_MS, Listed, News, Problem, Problems};
-use crate::alerts::rules::{HostRules, LimitRule, SERVICE};
 use crate::defaults::FORGET_AFTER_MS;
+use crate::rules::{HostRules, LimitRule, SERVICE};
 
 const STALE: &str = "no new list has come for three of its periods";
 

@@ -10,8 +10,8 @@ use thin_vec::ThinVec;
 
 use super::alert_slot::{Context, RaisedAlert, Subject};
 use super::condition::{Condition, Doubt, is_default};
-use crate::alerts::rules::{HostRules, LimitRule, SERVICE};
 use crate::defaults::MAX_PROBLEMS;
+use crate::rules::{HostRules, LimitRule, SERVICE};
 
 /// A script's sample that is older than its last one by less than this came late; by more, a clock was set
 /// back.

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::alert_slot::{Context, Subject};
 use super::condition::{Condition, ConditionRule};
 use super::filling::Filling;
-use crate::alerts::rules::HostRules;
+use crate::rules::HostRules;
 
 /// The state of one resource.
 #[derive(Debug, Clone, Serialize, Deserialize)]

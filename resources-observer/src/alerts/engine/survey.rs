@@ -7,8 +7,8 @@ use resources_core::contract::{Analysis, List};
 
 use super::limits::sample_of;
 use super::lists::Lists;
-use crate::alerts::rules::{Findings, HostRules, SERVICE};
 use crate::defaults::{HOUR_MS, MINUTE_MS};
+use crate::rules::{Findings, HostRules, SERVICE};
 
 const EVERY_MS: u64 = MINUTE_MS;
 

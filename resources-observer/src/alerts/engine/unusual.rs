@@ -17,8 +17,8 @@ use super::alert_slot::{Context, Subject};
 use super::condition::{Condition, ConditionRule, is_default};
 use super::limits::details;
 use super::problems::is_of_script;
-use crate::alerts::rules::HostRules;
 use crate::defaults::FORGET_AFTER_MS;
+use crate::rules::HostRules;
 
 /// The band is one of hourly means, so a metric is averaged over about this time before it is compared.
 const SMOOTHING_S: f32 = 10.0 * 60.0;

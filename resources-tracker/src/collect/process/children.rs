@@ -5,7 +5,19 @@
 
 use std::collections::HashMap;
 
-use super::table::LastReading;
+/// What a process had used when it was read last.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct LastReading {
+    pub(super) parent: u32,
+    pub(super) started: u64,
+    pub(super) ticks: u64,
+    /// Ticks of all cores at that time.
+    pub(super) total_ticks: u64,
+    /// Of its ended children, when all processes were read: only then are its other children known.
+    pub(super) children_ticks: u64,
+    /// The same at the last reading.
+    pub(super) last_children_ticks: u64,
+}
 
 /// Takes from `gained`, the ticks that parents got from their children since `before`, those that
 /// were known then. `has_ended` says whether a process of `before` is gone.

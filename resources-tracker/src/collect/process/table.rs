@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 use resources_core::contract::Process;
 
-use super::children::keep_unseen;
+use super::children::{LastReading, keep_unseen};
 use crate::collect::{CpuUse, ProcessUse};
 
 /// Most bytes read of a line: enough for its first 24 fields, as a name has at most 64 bytes and a
@@ -35,20 +35,6 @@ struct Line<'a> {
     /// When it started, in ticks; distinguishes it from a later process with the same id.
     started: u64,
     resident_pages: u64,
-}
-
-/// What a process had used when it was read last.
-#[derive(Debug, Clone, Copy, Default)]
-pub(super) struct LastReading {
-    pub(super) parent: u32,
-    pub(super) started: u64,
-    pub(super) ticks: u64,
-    /// Ticks of all cores at that time.
-    pub(super) total_ticks: u64,
-    /// Of its ended children, when all processes were read: only then are its other children known.
-    pub(super) children_ticks: u64,
-    /// The same at the last reading.
-    pub(super) last_children_ticks: u64,
 }
 
 /// The CPU each process had used at its last reading.

@@ -4,7 +4,7 @@ use resources_core::contract::{Alert, AlertKind, AlertMessage};
 
 use super::{Host, non_zero, resource_index};
 use crate::alerts::engine::alert_slot::RaisedAlert;
-use crate::alerts::rules::name_of_usage;
+use crate::rules::name_of_usage;
 
 impl Host {
     /// Takes over `alert`, which an earlier engine raised, as its own.

@@ -10,7 +10,7 @@ use super::runs::{Arrival, run_of};
 use crate::alerts::engine::alert_slot::Context;
 use crate::alerts::engine::lists::{Order, Origin};
 use crate::alerts::engine::survey::Survey;
-use crate::alerts::rules::Findings;
+use crate::rules::Findings;
 
 impl Host {
     /// Takes the lists of a sample that is not judged: a late one, or one of another run.

@@ -7,7 +7,7 @@ use resources_core::contract::{Analysis, FailedService, ResourceLevel};
 
 use super::Host;
 use super::twins::with_twins;
-use crate::alerts::rules::HostRules;
+use crate::rules::HostRules;
 
 impl Host {
     /// `analysis`, with the values of the twins of its machine where those are worse.

@@ -12,9 +12,10 @@ use rusqlite::{Connection, OptionalExtension as _, params};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::notifier::{OwnAlerts, Status};
-use super::outbox::Outbox;
-use super::router::{Changes, Router};
+use super::own_alerts::OwnAlerts;
+use super::status::Status;
+use crate::reactions::outbox::Outbox;
+use crate::reactions::router::{Changes, Router};
 
 const FORMAT: &Format = &Format {
     program: "observer",

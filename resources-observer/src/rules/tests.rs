@@ -4,7 +4,7 @@ use resources_core::metric::MetricName;
 use super::limit::{Bound, Limit};
 use super::*;
 
-const EXAMPLE: &str = include_str!("../../../rules.example.toml");
+const EXAMPLE: &str = include_str!("../../rules.example.toml");
 
 fn host(name: &str) -> HostName {
     HostName::new(name).unwrap()
@@ -38,7 +38,7 @@ fn without_a_file_every_host_has_good_rules() {
 
 #[test]
 fn the_rules_for_docker_compose_are_valid() {
-    let deployed = include_str!("../../../../deploy/rules.toml");
+    let deployed = include_str!("../../../deploy/rules.toml");
     let rules = Rules::parse("deploy/rules.toml", deployed).unwrap();
     let web = host("web");
     let repeat_ms = rule(&rules.for_host(&web, &Labels::default()), "cpu").repeat_ms;

@@ -1,0 +1,12 @@
+//! What the last good rules file says.
+
+use super::Reactions;
+use crate::rules::Rules;
+
+/// The rules and reactions in force.
+#[derive(Debug, Clone)]
+pub(crate) struct InForce {
+    pub(crate) rules: Rules,
+    /// `None` while they cannot be used. Alerts and notifications wait until then.
+    pub(crate) reactions: Option<Reactions>,
+}
