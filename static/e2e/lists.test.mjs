@@ -153,11 +153,11 @@ describe('lists', () => {
     const { page } = stage;
     await open('/alerts');
     await page.getByRole('link', { name: 'Container mail failed' }).waitFor();
-    await page.getByRole('link', { name: /Memory of container db at 3.0.GiB/ }).click();
+    await page.getByRole('link', { name: /Container db memory at 3.0.GiB/ }).click();
     await until(() => hash().endsWith('tab=lists&item=container:db'));
     await chart('Memory').getByText('Alert from 2.0 GiB').waitFor();
     await chart('Memory')
-      .getByRole('button', { name: /Memory of container db/ })
+      .getByRole('button', { name: /Container db memory/ })
       .waitFor();
     await page.getByRole('button', { name: '1 h', exact: true }).click();
     await hasValue('Memory', '1.0 GiB');
@@ -207,7 +207,7 @@ describe('lists', () => {
     await cell(ONE).getByText('3.0 GiB').waitFor();
     await stage.isAccessible('metric-column');
     await page.keyboard.press('Escape');
-    const heading = page.getByRole('button', { name: /^Memory of container db/ });
+    const heading = page.getByRole('button', { name: /^Container db memory/ });
     await heading.click();
     await heading.click();
     await lists(page, 'host', TWO, ONE, LATE);

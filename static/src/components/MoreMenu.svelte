@@ -64,7 +64,7 @@
   }
 
   /* With room, that view is beside table, map and alerts. */
-  @media (width > 40rem) {
+  @media (width > 48rem) {
     [data-to='items'] {
       display: none;
     }

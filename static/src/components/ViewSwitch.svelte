@@ -89,14 +89,19 @@
     border-radius: 99px;
   }
 
+  /* The menu beside it has that view then. */
+  @media (max-width: 48rem) {
+    [data-to='items'] {
+      display: none;
+    }
+  }
+
   @media (max-width: 40rem) {
     a {
       padding-inline: 0.5rem;
     }
 
-    /* The menu beside it has that view. */
-    svg,
-    [data-to='items'] {
+    svg {
       display: none;
     }
   }

@@ -109,38 +109,15 @@
     margin-right: 0.8rem;
   }
 
-  /* As in the table of hosts, narrow screens have cards. */
+  /* Of the headings, cards need only the time of the values. */
   @media screen and (max-width: 50rem) {
-    thead tr:not(:has(> :nth-child(6))),
+    .frame {
+      padding-inline: 0.2rem;
+    }
+
     thead th:not(:nth-child(6)) {
       position: absolute;
-      width: 1px;
-      overflow: hidden;
       clip-path: inset(50%);
-    }
-
-    tbody tr {
-      display: flex;
-      flex-wrap: wrap;
-      gap: 0.1rem 0.7rem;
-      align-items: baseline;
-      padding-block: 0.45rem;
-    }
-
-    tbody tr + tr {
-      border-top: 1px solid var(--line);
-    }
-
-    table.items tbody tr > * {
-      width: auto;
-      padding: 0;
-      white-space: normal;
-      overflow-wrap: anywhere;
-      border: 0;
-    }
-
-    table.items tbody tr > .item {
-      flex: 1 1 70%;
     }
   }
 </style>

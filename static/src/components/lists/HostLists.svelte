@@ -88,6 +88,11 @@
     scroll-margin-block: 0.75rem;
   }
 
+  /* With this room, a panel has as many charts side by side as the other tabs. */
+  section :global(.charts) {
+    margin-inline: -0.5rem;
+  }
+
   .head {
     display: flex;
     gap: 0.75rem;

@@ -16,7 +16,7 @@
 
 <style>
   .text {
-    margin-left: 0.5rem;
+    display: inline-block;
     color: var(--ink-soft);
   }
 

@@ -1,6 +1,6 @@
 <!-- Any list of a host, as a table that can be sorted and searched. -->
 <script lang="ts">
-  import type { Snippet } from 'svelte';
+  import { flushSync, type Snippet } from 'svelte';
   import * as format from '../../lib/format';
   import type { HeldList } from '../../lib/generated/HeldList';
   import { firstOrder, found, itemsOf, ordered, type RowKey } from '../../lib/lists/rows';
@@ -35,6 +35,7 @@
   let order = $state.raw(firstOrder('state'));
   let search = $state('');
   let showsAll = $state(false);
+  let isOnPaper = $state(false);
   let frame: HTMLElement | undefined = $state();
 
   const list = $derived(held.list);
@@ -44,7 +45,7 @@
   const hasStates = $derived(items.some(({ state }) => state !== undefined));
   const hasTimes = $derived(items.some(({ since_ms }) => since_ms !== undefined));
   const matching = $derived(ordered(found(items, search), order));
-  const rows = $derived(showsAll ? matching : matching.slice(0, FIRST_ROWS));
+  const rows = $derived(showsAll || isOnPaper ? matching : matching.slice(0, FIRST_ROWS));
 
   function sortBy(key: RowKey) {
     const reversed = order.direction === 'ascending' ? 'descending' : 'ascending';
@@ -56,7 +57,15 @@
     // The button is gone now.
     frame?.focus({ preventScroll: true });
   }
+
+  /** The browser prints right after its event, so all rows are drawn at once. */
+  function onprint({ type }: Event) {
+    isOnPaper = type === 'beforeprint';
+    flushSync();
+  }
 </script>
+
+<svelte:window onbeforeprint={onprint} onafterprint={onprint} />
 
 {#snippet heading(key: RowKey, name: string, style: string)}
   <th scope="col" class={style} aria-sort={order.key === key ? order.direction : undefined}>
@@ -136,6 +145,7 @@
               {#each columns as column (column.name)}
                 {@const metric = held.metrics[`${name}:${column.name}`]}
                 <td class="number value">
+                  <small class="label" aria-hidden="true">{columnName(column.name)}</small>
                   {#if metric}
                     {format.amount(metric.value, metric.unit)}
                   {:else}
@@ -283,6 +293,21 @@
     margin-top: 0.5rem;
     padding: 0.25rem 0.7rem;
     font-size: 0.85rem;
+  }
+
+  .label {
+    display: none;
+  }
+
+  /* A card has no headings above its values. */
+  @media screen and (max-width: 50rem) {
+    .label {
+      display: inline;
+    }
+
+    thead th {
+      position: static;
+    }
   }
 
   @media print {

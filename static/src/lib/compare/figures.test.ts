@@ -8,7 +8,7 @@ it('an unknown figure in the address is the CPU', () => {
 });
 
 it('any metric can be compared, also one that only its host knows', () => {
-  expect(figureOf('container:db:memory').name).toBe('Memory of container db');
+  expect(figureOf('container:db:memory').name).toBe('Container db memory');
   expect(figureOf('gpu', new Set(['gpu'])).id).toBe('gpu');
 });
 

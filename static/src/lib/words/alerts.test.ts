@@ -42,7 +42,7 @@ describe('an alert in words', () => {
       'level',
       'container:db:memory',
       { value: 2 ** 31, unit: 'B' },
-      'Memory of container db at 2.0 GiB',
+      'Container db memory at 2.0 GiB',
     ],
     ['level', 'disk_free:/var', { value: 2 ** 30, unit: 'B' }, 'Free space of /var at 1.0 GiB'],
     ['level', 'cpu_steal', { value: 12, unit: '%' }, 'Steal at 12%'],

@@ -43,7 +43,7 @@ const CONDITIONS: Readonly<Partial<Record<string, string>>> = {
   pipeline: 'Nothing arrives from any host',
 };
 
-/** `CPU`, `Disk /var`, `Memory of container db`. With the kind `failed` it is never a metric. */
+/** `CPU`, `Disk /var`, `Container db memory`. With the kind `failed` it is never a metric. */
 export function resourceName(resource: string, kind?: AlertKind): string {
   if (resource === SHARED_NAME) return 'Host name';
   const [family, part] = partsOf(resource);

@@ -91,7 +91,7 @@ export const FLEET = {
   heading: 'Items',
   text: 'Services, containers and everything else that hosts list.',
   search: 'Search items',
-  placeholder: 'Search: name, host or text',
+  placeholder: 'Name, host or text',
   kind: 'Kind',
   anyKind: 'All kinds',
   states: 'Show items by state',

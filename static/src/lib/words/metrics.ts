@@ -45,12 +45,14 @@ export function columnName(column: string): string {
   return column === 'cpu' ? 'CPU' : capitalised(column.replaceAll('_', ' '));
 }
 
-/** `CPU`, `Disk /var`, `Memory of container db` */
+/** `CPU`, `Disk /var`, `Container db memory` */
 export function metricName(name: string): string {
   const { kind, item, column, family } = readMetric(name);
   if (item === undefined) return OF_HOST.get(kind) ?? family?.help ?? capitalised(kind);
   // A single number of an item needs no name of its own.
   if (column === undefined || column === 'value') return itemName(kind, item);
   if (kind === 'network') return `Traffic ${column} by ${item}`;
-  return `${columnName(column)} of ${kind === 'service' ? '' : `${kind} `}${item}`;
+  // Columns need not be nouns, so the words stand in the order of the name.
+  const word = columnName(column).replace(/^.(?![A-Z])/, (first) => first.toLowerCase());
+  return `${itemName(kind, item)} ${word}`;
 }
