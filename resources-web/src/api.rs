@@ -1,4 +1,4 @@
-//! Every address but the page's, in the table of `routes`.
+//! The handler of every address, in the table of `routes`.
 
 mod alerting;
 mod alerts;
@@ -9,17 +9,21 @@ mod hosts;
 mod items;
 mod metric_names;
 mod metrics;
+pub(crate) mod page;
 mod processes;
 mod query;
 mod readiness;
 #[cfg(test)]
 mod reference;
+mod relay;
 mod routes;
 mod rules;
 mod runs;
 mod series;
 mod session;
 mod silences;
+mod socket;
+mod socket_problem;
 mod status;
 mod usual;
 
@@ -31,7 +35,6 @@ use crate::error::ApiError;
 use crate::history::{History, HistoryState, Reader};
 
 pub use metrics::{HostMetric, host_metrics};
-pub(crate) use query::Query;
 pub(crate) use routes::{access_rules, health_router, router};
 
 /// Reads the stored history.

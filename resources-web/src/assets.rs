@@ -4,19 +4,15 @@ mod embedded;
 
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 use axum::body::Body;
-use axum::extract::{Request, State};
+use axum::extract::Request;
 use axum::http::header::{ALLOW, CACHE_CONTROL};
 use axum::http::{HeaderValue, Method, StatusCode};
 use axum::response::{Html, IntoResponse as _, Response};
 use tower_http::services::ServeDir;
 
 use crate::error::ApiError;
-#[cfg(test)]
-use crate::operation::Operation;
-use crate::server::AppState;
 
 /// Names of files under this path contain a hash of the content, so they never change.
 const HASHED: &str = "/assets/";
@@ -67,36 +63,36 @@ impl Page {
             Self::Folder { folder, .. } => folder.display().to_string(),
         }
     }
-}
 
-/// Serves a file of the page: the fallback of all routes.
-pub(crate) async fn page(State(state): State<Arc<AppState>>, request: Request) -> Response {
-    if !matches!(*request.method(), Method::GET | Method::HEAD) {
-        let error =
-            ApiError::new(StatusCode::METHOD_NOT_ALLOWED, "only GET and HEAD are served here");
-        return ([(ALLOW, "GET, HEAD")], error).into_response();
-    }
-    let path = request.uri().path().to_owned();
-    // Hidden files are no part of a page, and `..` leads out of it.
-    let is_hidden = path.split('/').any(|name| name.starts_with('.'));
-    if is_hidden || path == "/api" || path.starts_with("/api/") {
-        return ApiError::not_found(&path).into_response();
-    }
-    let mut response = match &state.page {
-        Page::Embedded => embedded::serve(&path, request.headers()),
-        Page::Folder { files, .. } => from_folder(files.as_ref().clone(), request).await,
-    };
-    if response.status() == StatusCode::NOT_FOUND {
-        return match &*path {
-            "/" | "/index.html" => Html(NO_PAGE).into_response(),
-            _ => ApiError::not_found(&path).into_response(),
+    /// Serves one of its files.
+    pub(crate) async fn serve(&self, request: Request) -> Response {
+        if !matches!(*request.method(), Method::GET | Method::HEAD) {
+            let error =
+                ApiError::new(StatusCode::METHOD_NOT_ALLOWED, "only GET and HEAD are served here");
+            return ([(ALLOW, "GET, HEAD")], error).into_response();
+        }
+        let path = request.uri().path().to_owned();
+        // Hidden files are no part of a page, and `..` leads out of it.
+        let is_hidden = path.split('/').any(|name| name.starts_with('.'));
+        if is_hidden || path == "/api" || path.starts_with("/api/") {
+            return ApiError::not_found(&path).into_response();
+        }
+        let mut response = match self {
+            Self::Embedded => embedded::serve(&path, request.headers()),
+            Self::Folder { files, .. } => from_folder(files.as_ref().clone(), request).await,
         };
+        if response.status() == StatusCode::NOT_FOUND {
+            return match &*path {
+                "/" | "/index.html" => Html(NO_PAGE).into_response(),
+                _ => ApiError::not_found(&path).into_response(),
+            };
+        }
+        if response.status().is_success() || response.status() == StatusCode::NOT_MODIFIED {
+            let caching = if path.starts_with(HASHED) { FOR_A_YEAR } else { REVALIDATE };
+            response.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static(caching));
+        }
+        response
     }
-    if response.status().is_success() || response.status() == StatusCode::NOT_MODIFIED {
-        let caching = if path.starts_with(HASHED) { FOR_A_YEAR } else { REVALIDATE };
-        response.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static(caching));
-    }
-    response
 }
 
 async fn from_folder(mut files: ServeDir, request: Request) -> Response {
@@ -110,12 +106,4 @@ async fn from_folder(mut files: ServeDir, request: Request) -> Response {
             ApiError::internal().into_response()
         }
     }
-}
-
-#[cfg(test)]
-pub(crate) fn describe() -> Operation {
-    Operation::new("The page.")
-.details("Its files under `/assets/` never change and may be cached for a year. The page itself must be \
-             revalidated.")
-.status(200, "The page.").content::<String>(200, "text/html").status(304, "The page is unchanged.")
 }

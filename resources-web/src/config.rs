@@ -13,14 +13,13 @@ use clap::Args;
 use resources_core::service::{Failure, file_parser, parse_duration};
 use resources_core::text::{parse_listen_address, parse_switch};
 
-use crate::access::Network;
 use crate::base_path::BasePath;
 use crate::defaults::{
     FORGET_AFTER, LISTEN, MAX_HOSTS, MAX_PUSH_INTERVAL, MAX_SOCKETS, MIN_FORGET_AFTER,
     PUSH_INTERVAL,
 };
 use crate::history::{Location, Retention};
-use crate::security::{Guard, HostRule, OriginRule, is_loopback};
+use crate::security::{Guard, HostRule, Network, OriginRule, is_loopback};
 
 pub use history::{HistoryArgs, HistoryStorage};
 use login::Places;

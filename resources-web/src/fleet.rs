@@ -34,8 +34,6 @@ pub(crate) use host::{Host, Hosts, Judged};
 pub(crate) use latest_figures::LatestFigures;
 use listing::Listed;
 use lists::Lists;
-#[cfg(test)]
-pub(crate) use points::{CLOSEST_MS, POINTS_KEPT};
 pub(crate) use recent::{RECENT_MS, Sample, is_kept};
 use removed::Removed;
 

@@ -7,7 +7,9 @@
 //! and counts nothing twice. When a host is removed, the recorder deletes its rows or keeps them
 //! under another name, together with its cleared alerts. `retention` deletes old rows between
 //! batches, and `room` newer ones when the disk is full. A [`Reader`] reads beside it.
+//! `alerts` has the tables of alerts and silences, which are in the same file.
 
+pub(crate) mod alerts;
 mod busiest;
 mod counted;
 mod database;
@@ -34,14 +36,13 @@ use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
 pub use crate::protocol::HistoryState;
-pub(crate) use database::{FORMAT, read_clock, read_position, write_position};
 pub use reader::{ReadError, Reader};
-pub(crate) use recorder::current_name;
 pub use recorder::{Counts, Limits, Recorder};
 pub use repair::REPAIR;
 pub use resources_store::{Location, OpenError};
 pub use tier::{Retention, Tier};
 
+use database::read_position;
 use room::{Cuts, Reserve};
 use writer::{WAITING, Writer};
 

@@ -4,8 +4,10 @@
 //! - `feed` applies analyses from the broker to the `fleet`, the current state of all hosts.
 //! - `live` sends it to every browser: a snapshot, then the changes, serialised once for all.
 //! - `pipeline` watches whether analyses arrive.
-//! - `history` stores what the fleet forgets, and `alerts` stores alerts.
-//! - `server` binds, accepts and stops. `api` answers requests, and `assets` serves the page.
+//! - `alerts_feed` applies the stream of alerts to the board of `alerts`, which `live` sends too.
+//! - `history` stores what the fleet forgets, and alerts.
+//! - `server` binds, accepts, checks and stops. `api` answers requests from the `state`, and `assets`
+//!   has the page.
 //! - `defaults` has the defaults and limits of the server.
 //! - `relay` carries the connections of trackers to the broker.
 //! - `access` checks who sends a request, by the file of `users`. `security` checks which server and
@@ -13,6 +15,7 @@
 
 mod access;
 mod alerts;
+mod alerts_feed;
 mod api;
 mod assets;
 mod base_path;
@@ -38,6 +41,7 @@ mod rejecter;
 mod relay;
 mod security;
 mod server;
+mod state;
 mod time_text;
 pub mod users;
 
@@ -45,7 +49,6 @@ use resources_core::bus::Bus;
 use resources_core::service::Failure;
 use tokio_util::sync::CancellationToken;
 
-pub use access::Network;
 pub use api::{HostMetric, host_metrics};
 pub use base_path::BasePath;
 pub use command_line::CommandLine;
@@ -53,7 +56,7 @@ pub use config::{
     HistoryArgs, HistoryStorage, INSTALLER_PORT, LoginArgs, LoginMode, RelayArgs, Settings,
     WebArgs, check_users_path, default_users,
 };
-pub use security::{HostRule, OriginRule};
+pub use security::{HostRule, Network, OriginRule};
 pub use server::{Server, check_certificate};
 pub use time_text::{is_date, parse_time};
 

@@ -13,10 +13,9 @@ mod journal;
 mod message;
 mod on_screen;
 mod resume;
-mod session;
+pub(crate) mod session;
 mod slow_browser;
 mod snapshot;
-mod socket;
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -34,10 +33,9 @@ use crate::alerts::Board;
 use crate::fleet::{Applied, Current, Fleet, Hosts, Judged, ReceiveTime};
 use crate::history::HistoryState;
 use crate::protocol::{Detail, LatestFigure, Pipeline, RawAnalysis};
+pub(crate) use alerts::without_causes;
 use journal::{Journal, Next};
-#[cfg(test)]
-pub(crate) use socket::describe;
-pub(crate) use socket::socket;
+pub(crate) use resume::Resume;
 
 /// Hosts that a walk over the fleet reads at a time, in about a millisecond.
 const HOSTS_READ: usize = 64;

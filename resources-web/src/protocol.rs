@@ -72,6 +72,14 @@ pub use metrics::{
 pub use row::{DEFAULT_INTERVAL_MS, Row};
 pub use storage::{StorageProblem, StorageProblemKind};
 
+/// Points kept of each host. They cover at least two minutes: from any point to the one after the
+/// next it is at least [`CLOSEST_MS`].
+pub(crate) const POINTS_KEPT: usize = 161;
+
+/// A point is dropped when its neighbours are less than this apart. Otherwise the points of a host
+/// that samples ten times a second would cover a few seconds only.
+pub(crate) const CLOSEST_MS: u64 = 1_500;
+
 /// Version of the protocol. It changes when an older page could not read the messages.
 pub const PROTOCOL: u32 = 2;
 
@@ -287,9 +295,7 @@ pub struct Info {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 #[cfg_attr(test, schemars(rename = "PointSeries"))]
-pub struct Series(
-    #[cfg_attr(test, schemars(length(max = 2 * crate::fleet::POINTS_KEPT)))] pub Vec<u64>,
-);
+pub struct Series(#[cfg_attr(test, schemars(length(max = 2 * POINTS_KEPT)))] pub Vec<u64>);
 
 /// Everything about one host.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]

@@ -1,32 +1,27 @@
-//! `/relay`: carries a tracker's connection to the broker over a WebSocket, and passes on the installer
+//! Carries a tracker's connection to the broker over a WebSocket, and passes on the installer
 //! of `resources host add`. No request can choose where it connects.
 
 mod carry;
-mod installer;
+pub(crate) mod installer;
 mod slots;
 
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
-use axum::Extension;
 use axum::extract::ws::WebSocketUpgrade;
-use axum::extract::ws::rejection::WebSocketUpgradeRejection;
-use axum::extract::{RawQuery, State};
-use axum::http::header::{ORIGIN, RETRY_AFTER};
-use axum::http::{HeaderMap, StatusCode};
+use axum::http::StatusCode;
+use axum::http::header::RETRY_AFTER;
 use axum::response::{IntoResponse as _, Response};
 use resources_core::telemetry::metrics::{self, Counter, Gauge};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
+use tokio_util::sync::CancellationToken;
 
 use self::slots::{Full, Slot, Slots};
 use crate::access::Arrival;
 use crate::config::{RelayArgs, Target};
 use crate::error::ApiError;
-#[cfg(test)]
-use crate::operation::Operation;
-use crate::security::proxy::SeldomLog;
-use crate::server::AppState;
+use crate::security::SeldomLog;
 
 /// Time limit for a connection to the broker or the installer, with looking the name up.
 const CONNECT_LIMIT: Duration = Duration::from_secs(5);
@@ -80,7 +75,7 @@ impl Metrics {
 /// The state of the relay, also while it is off.
 #[derive(Debug)]
 pub(crate) struct Relay {
-    slots: Arc<Slots>,
+    pub(crate) slots: Arc<Slots>,
     full_log: SeldomLog,
     broker_log: SeldomLog,
 }
@@ -98,7 +93,7 @@ impl Relay {
         }
     }
 
-    fn refuse(&self, full: Full, arrival: Arrival) -> Response {
+    pub(crate) fn refuse(&self, full: Full, arrival: Arrival) -> Response {
         let (counter, status, sentence) = match full {
             Full::All => (
                 &METRICS.full,
@@ -120,12 +115,12 @@ impl Relay {
         ([(RETRY_AFTER, "10")], ApiError::new(status, sentence)).into_response()
     }
 
-    async fn open(
+    pub(crate) async fn open(
         &self,
-        state: &AppState,
         target: &Target,
         upgrade: WebSocketUpgrade,
         slot: Slot,
+        stop: CancellationToken,
     ) -> Result<Response, ApiError> {
         // Before the upgrade, so that the status tells the client.
         let broker = connect(target).await.map_err(|reason| {
@@ -134,7 +129,6 @@ impl Relay {
             self.broker_log.warn("the relay cannot reach the broker", &sentence);
             ApiError::new(StatusCode::BAD_GATEWAY, "the relay cannot reach the broker")
         })?;
-        let stop = state.closing.clone();
         let upgrade = upgrade
             .max_message_size(MAX_MESSAGE_BYTES)
             .max_frame_size(MAX_MESSAGE_BYTES)
@@ -152,61 +146,8 @@ impl Relay {
     }
 }
 
-pub(crate) async fn relay(
-    State(state): State<Arc<AppState>>,
-    Extension(arrival): Extension<Arrival>,
-    headers: HeaderMap,
-    RawQuery(query): RawQuery,
-    upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
-) -> Result<Response, ApiError> {
-    let args = &state.settings.args.relay;
-    let Some(broker) = &args.relay else {
-        return Err(ApiError::missing(
-            "the relay is off; on the hub, run `sudo resources setup --relay`",
-        ));
-    };
-    // Or any page could use a visitor's browser to reach a broker in a private network.
-    if headers.contains_key(ORIGIN) {
-        return Err(ApiError::new(
-            StatusCode::FORBIDDEN,
-            "the relay is for trackers, not for pages",
-        ));
-    }
-    let slot = match state.relay.slots.take(arrival.client) {
-        Ok(slot) => slot,
-        Err(full) => return Ok(state.relay.refuse(full, arrival)),
-    };
-    match (upgrade, query) {
-        (Ok(upgrade), _) => state.relay.open(&state, broker, upgrade, slot).await,
-        (Err(_), Some(query)) => {
-            let target = Target { port: args.relay_installer_port, ..broker.clone() };
-            installer::fetch(&target, &query, slot).await
-        }
-        (Err(_), None) => Err(ApiError::bad_request(
-            "a WebSocket is expected; each proxy must pass on the headers Upgrade and Connection",
-        )),
-    }
-}
-
 async fn connect(target: &Target) -> Result<TcpStream, String> {
     let tcp = timeout(CONNECT_LIMIT, TcpStream::connect(target.to_string())).await;
     let tcp = tcp.map_err(|_| format!("no answer in {CONNECT_LIMIT:?}"))?;
     tcp.and_then(|tcp| tcp.set_nodelay(true).map(|()| tcp)).map_err(|error| error.to_string())
-}
-
-#[cfg(test)]
-pub(crate) fn describe() -> Operation {
-    Operation::new(
-        "With `--relay`: a WebSocket whose binary frames carry a tracker's TLS to the broker.",
-    )
-    .details("Without an upgrade, the query is passed to a waiting `resources host add --via`.")
-    .status(101, "The connection is now a WebSocket.")
-    .status(200, "The answer of `resources host add`.")
-    .content::<String>(200, "application/octet-stream")
-    .status(400, "The request has neither an upgrade nor a query.")
-    .status(403, "The request comes from a page.")
-    .status(404, "The relay is off, or no `resources host add --via` waits.")
-    .status(429, "This address has too many connections.")
-    .status(502, "The broker cannot be reached.")
-    .status(503, "The relay is full.")
 }

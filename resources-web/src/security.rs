@@ -1,24 +1,27 @@
 //! Which requests are served: by the name of the server in them, and by the page they come from.
 
 mod headers;
-pub(crate) mod proxy;
+mod network;
+mod refusals;
 mod rules;
 
 use std::sync::Arc;
 
-use axum::extract::{Request, State};
+use axum::extract::Request;
 use axum::http::header::{HOST, ORIGIN};
 use axum::http::uri::Authority;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
-use axum::middleware::Next;
-use axum::response::{IntoResponse as _, Response};
 
 use crate::error::ApiError;
-use crate::server::AppState;
 pub(crate) use headers::add_headers;
-use proxy::RefusalLog;
+pub use network::Network;
+use refusals::RefusalLog;
+pub(crate) use refusals::SeldomLog;
 pub(crate) use rules::is_loopback;
 pub use rules::{HostRule, OriginRule};
+
+/// The first byte of a connection with TLS. That of a request is a letter.
+pub(crate) const TLS_HANDSHAKE: u8 = 0x16;
 
 /// The names and origins that are allowed.
 #[derive(Debug, Clone)]
@@ -38,7 +41,7 @@ impl Guard {
 
     /// Checks the name by which the request addresses the server. A foreign page can resolve its own
     /// name to this server's address to count as the same origin; the `Host` header reveals it.
-    fn check_host(&self, request: &Request) -> Result<(), ApiError> {
+    pub(crate) fn check_host(&self, request: &Request) -> Result<(), ApiError> {
         let authority = authority(request)?;
         let host = authority.host();
         if self.allows_host(host) {
@@ -115,18 +118,6 @@ pub(crate) fn single<'a>(headers: &'a HeaderMap, name: &HeaderName) -> Option<&'
     let mut values = headers.get_all(name).iter();
     let first = values.next();
     first.filter(|_| values.next().is_none())
-}
-
-/// Serves only requests that name this server.
-pub(crate) async fn check_host(
-    State(state): State<Arc<AppState>>,
-    request: Request,
-    next: Next,
-) -> Response {
-    match state.settings.guard.check_host(&request) {
-        Ok(()) => next.run(request).await,
-        Err(refusal) => refusal.into_response(),
-    }
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! The HTTP server: it binds, starts the parts of the service, and stops them.
 
 mod accept;
+mod checks;
 #[cfg(unix)]
 mod local;
 mod storage;
@@ -25,21 +26,21 @@ use tower_http::CompressionLevel;
 use tower_http::compression::CompressionLayer;
 use tower_http::limit::RequestBodyLimitLayer;
 
-pub(crate) use self::accept::TLS_HANDSHAKE;
 use self::storage::{Opened, Unopened, open_history};
 use self::tls::Tls;
-use crate::access::{self, Access, Gate, Served, UsersFile};
-use crate::alerts::{AlertsFeed, watch_signs};
+use crate::access::{Access, Gate, Served, UsersFile};
+use crate::alerts_feed::{AlertsFeed, watch_signs};
 use crate::assets::Page;
 use crate::base_path::BasePath;
 use crate::config::Settings;
 use crate::defaults::MAX_BODY_BYTES;
-use crate::history::{History, OpenError, Reader, Recording};
+use crate::history::{History, OpenError, Recording};
 use crate::live::{Live, States};
 use crate::pipeline::PipelineWatch;
 use crate::protocol::{Alerting, AlertingState};
 use crate::relay::Relay;
-use crate::{api, assets, feed, security};
+use crate::state::AppState;
+use crate::{api, feed, security};
 
 /// Connections that may wait to be accepted.
 const BACKLOG: u32 = 1024;
@@ -48,33 +49,12 @@ const BACKLOG: u32 = 1024;
 /// would be megabytes for each slow browser.
 const SEND_BUFFER_BYTES: u32 = 256 * 1024;
 
-/// The state that requests need.
-#[derive(Debug)]
-pub(crate) struct AppState {
-    pub(crate) settings: Settings,
-    pub(crate) live: Arc<Live>,
-    pub(crate) history: History,
-    /// Reads stored alerts.
-    pub(crate) alerts: Reader,
-    pub(crate) bus: Bus,
-    pub(crate) page: Page,
-    /// Knows who sends requests.
-    pub(crate) access: Access,
-    pub(crate) relay: Relay,
-    /// A permit for each WebSocket there may be.
-    pub(crate) socket_permits: Arc<Semaphore>,
-    /// Every open WebSocket.
-    pub(crate) sockets: TaskTracker,
-    /// Cancelled when the server stops.
-    pub(crate) closing: CancellationToken,
-}
-
 /// Every address and the page, without a socket.
 fn router(state: Arc<AppState>) -> Router {
     let rules = Arc::new(api::access_rules());
     let everything = api::router()
-        .fallback(assets::page)
-        .layer(from_fn_with_state((Arc::clone(&state), rules), access::check))
+        .fallback(api::page::page)
+        .layer(from_fn_with_state((Arc::clone(&state), rules), checks::access))
         .with_state(Arc::clone(&state));
     let health = api::health_router().with_state(Arc::clone(&state));
     let base_path = &state.settings.args.base_path;
@@ -82,8 +62,8 @@ fn router(state: Arc<AppState>) -> Router {
         .serve(everything, health)
         .layer(CompressionLayer::new().quality(CompressionLevel::Fastest))
         .layer(RequestBodyLimitLayer::new(MAX_BODY_BYTES))
-        .layer(from_fn_with_state(Arc::clone(&state), access::to_https))
-        .layer(from_fn_with_state(state, security::check_host))
+        .layer(from_fn_with_state(Arc::clone(&state), checks::to_https))
+        .layer(from_fn_with_state(state, checks::host))
         // Outermost, so that errors have them too.
         .layer(map_response(security::add_headers))
 }

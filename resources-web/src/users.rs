@@ -7,7 +7,6 @@ mod password;
 mod repair;
 mod secret;
 mod store;
-mod unwritten;
 
 use clap::ValueEnum;
 use resources_core::contract::Acknowledgement;

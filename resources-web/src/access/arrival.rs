@@ -4,11 +4,10 @@ use std::net::{IpAddr, Ipv6Addr};
 
 use axum::http::header::ORIGIN;
 use axum::http::{HeaderMap, HeaderValue};
-use resources_core::text::clean;
 use url::Url;
 
 use super::forwarded::{self, FORWARDED, FORWARDED_FOR, FORWARDED_PROTO, REAL_IP};
-use crate::security::is_loopback;
+use crate::security::{Network, is_loopback};
 
 /// The other end of a connection.
 #[derive(Debug, Clone, Copy)]
@@ -73,47 +72,6 @@ impl Arrival {
 fn is_local(page: &HeaderValue) -> bool {
     let page = page.to_str().ok().and_then(|page| Url::parse(page).ok());
     page.is_some_and(|page| page.host_str().is_some_and(is_loopback))
-}
-
-/// The addresses of a network.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Network {
-    address: IpAddr,
-    bits: u32,
-}
-
-impl Network {
-    /// Reads a network such as `172.16.0.0/12` or `fd00::/8`, or one address.
-    ///
-    /// # Errors
-    /// When it is none; says how to write one.
-    pub fn parse(text: &str) -> Result<Self, String> {
-        let text = clean(text);
-        let (address, bits) = match text.split_once('/') {
-            Some((address, bits)) => (address, Some(bits)),
-            None => (text, None),
-        };
-        let network = address.parse().ok().and_then(|address: IpAddr| {
-            let most = if address.is_ipv4() { 32 } else { 128 };
-            let bits = bits.map_or(Some(most), |bits| bits.parse().ok())?;
-            (bits <= most).then_some(Self { address, bits })
-        });
-        network.ok_or_else(|| "write an address or a network, such as 172.16.0.0/12".to_owned())
-    }
-
-    fn contains(&self, address: IpAddr) -> bool {
-        match (self.address, address) {
-            (IpAddr::V4(own), IpAddr::V4(other)) => {
-                let differing = own.to_bits() ^ other.to_bits();
-                differing.checked_shr(32 - self.bits).unwrap_or(0) == 0
-            }
-            (IpAddr::V6(own), IpAddr::V6(other)) => {
-                let differing = own.to_bits() ^ other.to_bits();
-                differing.checked_shr(128 - self.bits).unwrap_or(0) == 0
-            }
-            _ => false,
-        }
-    }
 }
 
 /// What one customer of a provider has: an IPv4 address, or up to a /48 of IPv6.
@@ -182,21 +140,6 @@ mod tests {
             let client = |peer| arrival(peer, false, "a", &[(FORWARDED_FOR, list)]).client;
             assert_eq!(client(LOOPBACK).to_string(), named);
             assert_eq!(client(REMOTE).to_string(), REMOTE);
-        }
-    }
-
-    #[test]
-    fn a_network_has_an_address_and_maybe_a_length() {
-        let contains = |network, address: &str| {
-            Network::parse(network).unwrap().contains(address.parse().unwrap())
-        };
-        assert!(contains("10.0.0.0/8", "10.9.8.7") && !contains("10.0.0.0/8", "11.0.0.0"));
-        assert!(contains("0.0.0.0/0", "192.0.2.7") && !contains("0.0.0.0/0", "::1"));
-        assert!(contains("192.0.2.7", "192.0.2.7") && !contains("192.0.2.7", "192.0.2.8"));
-        assert!(contains(" 10.0.0.0/8 ", "10.9.8.7"), "after a comma in a list");
-        assert!(contains("fd00::/8", "fd12::1") && !contains("fd00::/8", "fe80::1"));
-        for text in ["", "a", "10.0.0.0/33", "10.0.0.0/", "10.0.0.0/-1", "::/129", "/8"] {
-            assert!(Network::parse(text).is_err(), "{text:?}");
         }
     }
 

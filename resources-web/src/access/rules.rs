@@ -49,6 +49,6 @@ fn fits(pattern: &str, path: &str) -> bool {
 }
 
 /// Whether a request with this method changes nothing.
-pub(super) fn is_read(method: &Method) -> bool {
+pub(crate) fn is_read(method: &Method) -> bool {
     matches!(*method, Method::GET | Method::HEAD)
 }

@@ -1,3 +1,4 @@
+use std::net::Ipv4Addr;
 use std::pin::pin;
 
 use resources_core::test_support::in_time;

@@ -27,7 +27,7 @@ pub(crate) use unwritten::Unwritten;
 
 /// Old silences are forgotten by this machine's clock, unless it is further ahead of the newest
 /// event than this, in milliseconds: then the clock may be wrong.
-pub(super) const MAX_AHEAD_MS: u64 = 24 * 60 * 60 * 1_000;
+pub(crate) const MAX_AHEAD_MS: u64 = 24 * 60 * 60 * 1_000;
 
 /// All active alerts.
 #[derive(Debug, Default)]
@@ -75,7 +75,7 @@ impl ActiveAlert for ActiveEntry {
 impl Board {
     /// Takes what the database has: active alerts, the ids of those that ended last, oldest first,
     /// and silences.
-    pub(super) fn restore(
+    pub(crate) fn restore(
         &mut self,
         active: Vec<AlertEntry>,
         ended: Vec<Box<str>>,
@@ -98,11 +98,11 @@ impl Board {
 
     /// Events are of the past until [`has_caught_up`](Self::has_caught_up): pages do not see what
     /// follows from them.
-    pub(super) const fn catch_up(&mut self) {
+    pub(crate) const fn catch_up(&mut self) {
         self.is_catching_up = true;
     }
 
-    pub(super) fn has_caught_up(&mut self) {
+    pub(crate) fn has_caught_up(&mut self) {
         self.is_catching_up = false;
         self.overview.changed_hosts = self.active.hosts().cloned().collect();
         self.unsent_silences.extend(self.silences.hosts(self.now_ms));
@@ -110,7 +110,7 @@ impl Board {
     }
 
     /// Notes whether alerts can be written to the database.
-    pub(super) fn set_status(&mut self, status: AlertsStatus) {
+    pub(crate) fn set_status(&mut self, status: AlertsStatus) {
         if self.status != status {
             self.status = status;
             self.has_update = true;
@@ -145,7 +145,7 @@ impl Board {
     }
 
     /// When its newest event was published.
-    pub(super) const fn newest_ms(&self) -> u64 {
+    pub(crate) const fn newest_ms(&self) -> u64 {
         self.newest_ms
     }
 
@@ -328,7 +328,7 @@ impl Board {
     }
 
     /// Alerts and silences that found no room since the last call.
-    pub(super) fn take_dropped(&mut self) -> u64 {
+    pub(crate) fn take_dropped(&mut self) -> u64 {
         std::mem::take(&mut self.dropped) + self.silences.take_dropped()
     }
 }

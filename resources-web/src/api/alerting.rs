@@ -11,7 +11,7 @@ use crate::error::ApiError;
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::Alerting;
-use crate::server::AppState;
+use crate::state::AppState;
 
 pub(super) async fn alerting(
     State(state): State<Arc<AppState>>,

@@ -14,13 +14,14 @@ use super::events::{publish, read_body, user};
 use super::query::Query;
 use super::{alerting, host_name};
 use crate::access::Visitor;
-use crate::alerts::{Filter, Page, read_cleared, read_entry};
+use crate::alerts::Filter;
 use crate::defaults::{ALERTS_IN_ANSWER, MAX_ALERTS_IN_ANSWER};
 use crate::error::ApiError;
+use crate::history::alerts::{Page, read_cleared, read_entry};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Acknowledged, AlertEntry, AlertList, NewAcknowledgement};
-use crate::server::AppState;
+use crate::state::AppState;
 
 const PARAMETERS: &[&str] = &["state", "host", "resource", "kind", "from", "to", "limit", "before"];
 

@@ -16,7 +16,7 @@ use tokio::time::timeout;
 
 use crate::access::{Arrival, NoVisitor, Visitor, Way};
 use crate::error::ApiError;
-use crate::server::AppState;
+use crate::state::AppState;
 
 /// Most bytes of the body of a request.
 pub(super) const MAX_BODY_BYTES: usize = 16 * 1024;

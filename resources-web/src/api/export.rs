@@ -18,7 +18,7 @@ use crate::history::read::{self, Exporter, Hosts, Range, Wanted, tier_name};
 use crate::history::{Reader, Tier};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
-use crate::server::AppState;
+use crate::state::AppState;
 use format::Format;
 
 const PARAMETERS: &[&str] = &["host", "resource", "metric", "from", "to", "tier", "format"];

@@ -17,7 +17,7 @@ use crate::fleet::{self, RECENT_MS, RecentSamples};
 use crate::history::read::{self, Cell, Grid, Plan, Range, Recent, Series, Source};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
-use crate::server::AppState;
+use crate::state::AppState;
 
 const PARAMETERS: &[&str] = &["from", "to", "points", "resource", "metric"];
 

@@ -13,7 +13,7 @@ use crate::error::ApiError;
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::{Message, RawAnalysis};
-use crate::server::AppState;
+use crate::state::AppState;
 
 pub(super) async fn hosts(
     State(state): State<Arc<AppState>>,

@@ -16,7 +16,7 @@ use crate::fleet::{Fleet, Held};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{FleetItem, FleetItems, KindCounts, MetricValue, Metrics, UnknownList};
-use crate::server::AppState;
+use crate::state::AppState;
 
 const PARAMETERS: &[&str] = &["kind", "state", "host", "name", "text", "limit"];
 

@@ -15,7 +15,7 @@ use crate::live::Live;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{FleetMetric, FleetMetrics};
-use crate::server::AppState;
+use crate::state::AppState;
 
 const PARAMETERS: &[&str] = &["text", "limit"];
 

@@ -21,7 +21,7 @@ use crate::fleet::Fleet;
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::{Alerting, AlertingState};
-use crate::server::AppState;
+use crate::state::AppState;
 pub use names::{HostMetric, host_metrics};
 
 /// Scrapes at a time. Each holds the parsed analysis of every host until it is sent.

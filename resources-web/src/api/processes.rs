@@ -14,7 +14,7 @@ use crate::error::ApiError;
 use crate::history::read::{self, Busiest};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
-use crate::server::AppState;
+use crate::state::AppState;
 
 const PARAMETERS: &[&str] = &["from", "to"];
 

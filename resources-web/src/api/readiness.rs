@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::{AlertingState, AlertsStatus};
-use crate::server::AppState;
+use crate::state::AppState;
 
 /// `/healthz`: the process answers.
 pub(crate) async fn healthz() -> impl IntoResponse {

@@ -9,14 +9,13 @@ use axum::routing::{MethodFilter, MethodRouter, get, on};
 use resources_core::bus::RELAY_PATH;
 
 use super::{
-    alerting, alerts, events, export, history, hosts, items, metric_names, metrics, processes,
-    readiness, rules, runs, series, session, silences, status, usual,
+    alerting, alerts, events, export, history, hosts, items, metric_names, metrics, page,
+    processes, readiness, relay, rules, runs, series, session, silences, socket, socket_problem,
+    status, usual,
 };
 use crate::access::{AccessRules, Needed};
-use crate::security::proxy;
-use crate::server::AppState;
+use crate::state::AppState;
 use crate::users::Role;
-use crate::{assets, live, relay};
 
 const ANYBODY: Needed = Needed::Nothing;
 const VIEWER: Needed = Needed::Role(Role::Viewer);
@@ -73,9 +72,10 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/session", ANYBODY, session::show, session::describe;
         POST "/api/v1/session", ANYBODY, session::begin, session::describe_begin;
         DELETE "/api/v1/session", ANYBODY, session::end, session::describe_end;
-        GET "/api/v1/socket-problem", ANYBODY, proxy::socket_problem, proxy::describe;
-        GET "/", ANYBODY, assets::page, assets::describe;
-        GET "/ws", Needed::Socket, live::socket, live::describe;
+        GET "/api/v1/socket-problem", ANYBODY,
+            socket_problem::socket_problem, socket_problem::describe;
+        GET "/", ANYBODY, page::page, page::describe;
+        GET "/ws", Needed::Socket, socket::socket, socket::describe;
         // The broker checks the login, and `host add` its own secret.
         GET RELAY_PATH, ANYBODY, relay::relay, relay::describe;
         GET "/healthz", ANYBODY, readiness::healthz, readiness::describe_health;

@@ -6,12 +6,12 @@ use axum::Json;
 use axum::extract::State;
 
 use super::HostPath;
-use crate::alerts::read_rules;
 use crate::error::ApiError;
+use crate::history::alerts::read_rules;
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::HostRules;
-use crate::server::AppState;
+use crate::state::AppState;
 
 pub(super) async fn rules(
     State(state): State<Arc<AppState>>,

@@ -11,7 +11,7 @@ use crate::error::ApiError;
 use crate::history::read::Runs;
 #[cfg(test)]
 use crate::operation::Operation;
-use crate::server::AppState;
+use crate::state::AppState;
 
 pub(super) async fn runs(
     State(state): State<Arc<AppState>>,

@@ -12,7 +12,7 @@ use crate::history::read;
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::HostSeries;
-use crate::server::AppState;
+use crate::state::AppState;
 
 pub(super) async fn series(
     State(state): State<Arc<AppState>>,

@@ -21,7 +21,7 @@ use crate::error::ApiError;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Login, LoginState};
-use crate::server::AppState;
+use crate::state::AppState;
 use crate::users::{HashedPassword, Proof, Secret, digest};
 
 const END_PARAMETERS: &[&str] = &["everywhere"];

@@ -22,7 +22,7 @@ use crate::error::ApiError;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{self, NewLabelSilence, NewSilence, Silences};
-use crate::server::AppState;
+use crate::state::AppState;
 
 const END_PARAMETERS: &[&str] = &["by"];
 

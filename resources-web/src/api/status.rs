@@ -16,7 +16,7 @@ use crate::history::read::Overview;
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::StorageProblem;
-use crate::server::AppState;
+use crate::state::AppState;
 
 /// The state and the size of history.
 #[derive(Serialize)]

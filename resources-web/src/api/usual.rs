@@ -15,7 +15,7 @@ use crate::error::ApiError;
 use crate::history::read::{self, Band};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
-use crate::server::AppState;
+use crate::state::AppState;
 
 const PARAMETERS: &[&str] = &["from", "to", "resource", "metric"];
 

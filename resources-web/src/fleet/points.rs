@@ -4,18 +4,11 @@ use std::collections::VecDeque;
 
 use super::Insertion;
 use super::short_time::ShortTime;
-
-/// Points kept of each host. They cover at least two minutes: from any point to the one after the
-/// next it is at least [`CLOSEST_MS`].
-pub(crate) const POINTS_KEPT: usize = 161;
+use crate::protocol::{CLOSEST_MS, POINTS_KEPT};
 
 /// By how much the capacity grows. Three steps hold all points and a new one; doubled, over a third of
 /// it would stay empty.
 const GROWTH: usize = (POINTS_KEPT + 1).div_ceil(3);
-
-/// A point is dropped when its neighbours are less than this apart. Otherwise the points of a host
-/// that samples ten times a second would cover a few seconds only.
-pub(crate) const CLOSEST_MS: u64 = 1_500;
 
 /// At most [`POINTS_KEPT`] points in ascending time, one for each instant. The last one is the
 /// host's latest sample.

@@ -11,7 +11,7 @@ pub(crate) const FORMAT: &Format = &Format {
     application_id: 0x5273_7263,
     versions: &[
         include_str!("schema.sql"),
-        include_str!("../alerts/schema.sql"),
+        include_str!("alerts/schema.sql"),
         concat!(
             include_str!("latest.sql"),
             include_str!("removed.sql"),

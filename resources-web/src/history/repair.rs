@@ -7,9 +7,9 @@ use resources_store::repair::{Gap, Key, Kind, Saved};
 use rusqlite::Connection;
 use rusqlite::types::Value;
 
+use super::alerts::{delete_unreadable, read_stored};
 use super::database::{FORMAT, read_clock, read_position};
 use super::tier::Tier;
-use crate::alerts::{delete_unreadable, read_stored};
 
 /// Most gaps of a tier that are listed.
 const MAX_LISTED: usize = 10;

@@ -71,7 +71,7 @@ pub(super) fn all(board: &Board) -> Utf8Bytes {
 }
 
 /// A message to all browsers as an access link gets it: without why notifications failed.
-pub(super) fn without_causes(message: Utf8Bytes) -> Utf8Bytes {
+pub(crate) fn without_causes(message: Utf8Bytes) -> Utf8Bytes {
     if !message.starts_with(r#"{"type":"alerts""#) {
         return message;
     }

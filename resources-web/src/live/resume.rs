@@ -12,7 +12,7 @@ use crate::protocol::{PROTOCOL, Resumed};
 
 /// The last message that a page has.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Resume {
+pub(crate) struct Resume {
     /// The run of the server that sent it.
     session: Box<str>,
     number: u64,

@@ -39,7 +39,7 @@ const MAX_REASON_BYTES: usize = 123;
 
 /// Why a session ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum End {
+pub(crate) enum End {
     /// The server stops.
     Stopped,
     /// The visitor is signed out, or may do something else than before.
@@ -81,7 +81,7 @@ impl End {
 
 /// Serves one browser until either side ends the connection, or `signed_out` completes. It continues
 /// after `resume` if it can.
-pub(super) async fn run<S, E>(
+pub(crate) async fn run<S, E>(
     mut socket: S,
     live: Arc<Live>,
     resume: Option<Resume>,
@@ -97,7 +97,7 @@ where
 }
 
 /// Closes the connection with the reason of its end.
-pub(super) async fn close<S, E>(socket: &mut S, end: &End)
+pub(crate) async fn close<S, E>(socket: &mut S, end: &End)
 where
     S: Stream<Item = Result<Message, E>> + Sink<Message, Error = E> + Unpin,
 {

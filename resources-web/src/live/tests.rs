@@ -200,7 +200,7 @@ async fn a_browser_resumes_as_far_back_as_the_journal_reaches() {
     live.receive(analysis("a", 1), 1);
     live.push_changes(1);
     let session = read(&live.snapshot().text)["session"].as_str().unwrap().to_owned();
-    let at = |number: u64| format!("{session}.{number}").parse::<resume::Resume>().unwrap();
+    let at = |number: u64| format!("{session}.{number}").parse::<Resume>().unwrap();
     let begin = live.resume(&at(0)).unwrap();
     assert_eq!(begin.cursor, 0);
     let resumed = read(&begin.text);

@@ -9,11 +9,11 @@ use resources_testkit::generated::{NOTICE, keep_folder_current};
 use ts_rs::{Config, TS};
 
 use super::{
-    AlertList, Field, FleetItems, FleetMetrics, HostRules, HostSeries, Login, MAX_ACTIVE, Message,
-    NewAcknowledgement, NewLabelSilence, NewSilence, PROTOCOL, PageMessage, Silences, look,
+    AlertList, CLOSEST_MS, Field, FleetItems, FleetMetrics, HostRules, HostSeries, Login,
+    MAX_ACTIVE, Message, NewAcknowledgement, NewLabelSilence, NewSilence, POINTS_KEPT, PROTOCOL,
+    PageMessage, Silences, look,
 };
 use crate::defaults::{MAX_FIGURES, MAX_NAMES};
-use crate::fleet::{CLOSEST_MS, POINTS_KEPT};
 
 /// The constants that server and page share.
 fn constants() -> String {

@@ -10,7 +10,7 @@ use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::time::{Instant, MissedTickBehavior, interval_at, timeout, timeout_at};
 
 use super::METRICS;
-use crate::server::TLS_HANDSHAKE;
+use crate::security::TLS_HANDSHAKE;
 
 /// How long a client may take to begin TLS. From then on the broker limits handshake and login.
 const FIRST_BYTE_LIMIT: Duration = Duration::from_secs(10);

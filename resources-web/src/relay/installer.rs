@@ -27,7 +27,7 @@ const MAX_HEAD_BYTES: u64 = 1024;
 /// Requests at a time; further ones are refused. They must leave connections for the page.
 static PERMITS: Semaphore = Semaphore::const_new(16);
 
-pub(super) async fn fetch(target: &Target, query: &str, slot: Slot) -> Result<Response, ApiError> {
+pub(crate) async fn fetch(target: &Target, query: &str, slot: Slot) -> Result<Response, ApiError> {
     let busy = |_| ApiError::unavailable("too many installers are being fetched; try again");
     let permit = PERMITS.try_acquire().map_err(busy)?;
     let body = timeout(ANSWER_LIMIT, ask(target, query)).await.ok().flatten().ok_or_else(|| {

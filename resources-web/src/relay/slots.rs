@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use crate::access::connection_of;
 
 #[derive(Debug)]
-pub(super) struct Slots {
+pub(crate) struct Slots {
     max_total: u32,
     max_per_address: u32,
     taken: Mutex<Taken>,
@@ -22,14 +22,14 @@ struct Taken {
 
 /// Counts until it is dropped.
 #[derive(Debug)]
-pub(super) struct Slot {
+pub(crate) struct Slot {
     slots: Arc<Slots>,
     address: IpAddr,
 }
 
 /// The limit that is reached.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Full {
+pub(crate) enum Full {
     All,
     Address,
 }
@@ -39,7 +39,7 @@ impl Slots {
         Self { max_total, max_per_address, taken: Mutex::default() }
     }
 
-    pub(super) fn take(self: &Arc<Self>, client: IpAddr) -> Result<Slot, Full> {
+    pub(crate) fn take(self: &Arc<Self>, client: IpAddr) -> Result<Slot, Full> {
         let address = connection_of(client);
         let mut taken = self.taken();
         if taken.by_address.get(&address).is_some_and(|count| *count >= self.max_per_address) {

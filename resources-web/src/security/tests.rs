@@ -1,4 +1,5 @@
 use axum::body::Body;
+use axum::response::IntoResponse as _;
 
 use super::*;
 

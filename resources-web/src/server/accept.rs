@@ -21,6 +21,7 @@ use tokio_util::task::TaskTracker;
 use super::tls::Acceptors;
 use crate::access::Peer;
 use crate::defaults::{CONNECTION_LIFETIME, HEAD_LIMIT, MAX_CONNECTIONS};
+use crate::security::TLS_HANDSHAKE;
 
 /// Size of the head of a request, in bytes.
 const MAX_HEAD_BYTES: usize = 16 * 1024;
@@ -33,9 +34,6 @@ const DRAIN_LIMIT: Duration = Duration::from_secs(5);
 
 /// Pause after the system could not accept a connection, most likely for want of open files.
 pub(super) const FAILURE_PAUSE: Duration = Duration::from_millis(100);
-
-/// The first byte of a connection with TLS. That of a request is a letter.
-pub(crate) const TLS_HANDSHAKE: u8 = 0x16;
 
 /// Serves until `stop`, then finishes open answers. Without `tls`, only HTTP.
 pub(super) async fn run(

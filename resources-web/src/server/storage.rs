@@ -9,12 +9,14 @@ use resources_store::{Disk, Location, OpenError, broker_limit};
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
-use super::{AppState, cannot_open};
-use crate::alerts::{AlertsFeed, Board};
+use super::cannot_open;
+use crate::alerts::Board;
+use crate::alerts_feed::AlertsFeed;
 use crate::config::Settings;
 use crate::history::{History, Limits, Reader, Recording};
 use crate::protocol::StorageProblem;
 use crate::protocol::StorageProblemKind::{Damaged, DiskFull, DiskLow};
+use crate::state::AppState;
 
 /// No event says that a disk fills.
 const LOOK_EVERY: Duration = Duration::from_secs(2);

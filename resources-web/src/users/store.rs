@@ -1,11 +1,13 @@
 //! The file of users, links, tokens and sessions.
 
+mod unwritten;
+
 use std::path::{Path, PathBuf};
 
 use resources_store::{Location, OpenError, SharedFormat, begin_write, open_shared};
 use rusqlite::{Connection, OptionalExtension as _, Row};
 
-use super::unwritten::Unwritten;
+use self::unwritten::Unwritten;
 use super::{Account, AccountKind, Digest, HashedPassword, Mark, Role, Secret, is_same_name};
 use crate::defaults::MAX_BROWSERS;
 
@@ -20,7 +22,7 @@ pub(super) const FORMAT: SharedFormat = SharedFormat {
 pub struct Users {
     pub(super) connection: Connection,
     pub(super) path: PathBuf,
-    pub(super) unwritten: Unwritten,
+    unwritten: Unwritten,
 }
 
 /// What became of an account that was to be removed.
@@ -314,6 +316,6 @@ impl Users {
     }
 }
 
-pub(super) fn holder(row: &Row<'_>) -> rusqlite::Result<Holder> {
+fn holder(row: &Row<'_>) -> rusqlite::Result<Holder> {
     Ok(Holder { name: row.get(0)?, role: row.get(1)?, ends_ms: row.get(2)?, is_link: row.get(3)? })
 }

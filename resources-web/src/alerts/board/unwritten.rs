@@ -11,11 +11,11 @@ use crate::protocol::{Acknowledged, AlertEntry};
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Unwritten {
     /// Alerts, as they are now.
-    pub(in crate::alerts) entries: BTreeMap<Box<str>, AlertEntry>,
+    pub(crate) entries: BTreeMap<Box<str>, AlertEntry>,
     /// Acknowledgements of alerts that ended before.
-    pub(in crate::alerts) acknowledged: BTreeMap<Box<str>, (HostName, Acknowledged)>,
-    pub(in crate::alerts) silences: BTreeMap<Box<str>, Silence>,
-    pub(in crate::alerts) reports: Vec<Report>,
+    pub(crate) acknowledged: BTreeMap<Box<str>, (HostName, Acknowledged)>,
+    pub(crate) silences: BTreeMap<Box<str>, Silence>,
+    pub(crate) reports: Vec<Report>,
 }
 
 impl Board {
@@ -31,12 +31,12 @@ impl Board {
         self.unwritten.entries.values().filter(|entry| entry.cleared_ms.is_some())
     }
 
-    pub(in crate::alerts) const fn unwritten(&self) -> &Unwritten {
+    pub(crate) const fn unwritten(&self) -> &Unwritten {
         &self.unwritten
     }
 
     /// All changes are in the database.
-    pub(in crate::alerts) fn written(&mut self) {
+    pub(crate) fn written(&mut self) {
         self.unwritten = Unwritten::default();
     }
 }

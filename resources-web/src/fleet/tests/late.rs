@@ -1,6 +1,7 @@
 //! Samples that arrive late, or are replayed after a start.
 
 use super::*;
+use crate::protocol::POINTS_KEPT;
 
 #[test]
 fn replayed_samples_fill_the_charts_and_do_not_count_as_late() {

@@ -6,7 +6,7 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::client::View;
-use crate::protocol::{Field, Snapshot};
+use crate::protocol::{CLOSEST_MS, Field, POINTS_KEPT, Snapshot};
 
 proptest! {
     /// At any interval and in any order, the small chart of a host covers two minutes without a

@@ -7,7 +7,7 @@ const MINUTE_S: u64 = 60;
 /// Two hosts with two resources each, one minute apart, and a gap of minute 2.
 fn database() -> Connection {
     let connection = Connection::open_in_memory().unwrap();
-    connection.execute_batch(&crate::history::FORMAT.versions.concat()).unwrap();
+    connection.execute_batch(&crate::history::database::FORMAT.versions.concat()).unwrap();
     connection
         .execute_batch(
             "INSERT INTO host VALUES (1, 'web-1'), (2, 'web-2');

@@ -9,7 +9,6 @@ use rusqlite::{Connection, OptionalExtension as _, Transaction};
 use super::MAX_AHEAD_MS;
 use super::host::read_counted;
 use super::write::merge_statement;
-use crate::alerts::remove_cleared;
 use crate::history::database::{TABLES_OF_HOST, write_position};
 use crate::history::read::host_id;
 use crate::history::tier::Tier;
@@ -164,6 +163,27 @@ fn take_rows(connection: &mut Connection, id: i64, into: Option<i64>) -> rusqlit
         }
     }
     Ok(())
+}
+
+/// Deletes the cleared alerts of a host that was removed, or gives them to its successor. Active ones
+/// follow when they are written as cleared. `transaction` also stores the removal.
+fn remove_cleared(
+    transaction: &Transaction<'_>,
+    host: &HostName,
+    successor: Option<&HostName>,
+    until_ms: u64,
+) -> rusqlite::Result<()> {
+    // Later ones are of a host that was added again.
+    const OF_HOST: &str = "WHERE host = ?1 AND cleared_ms IS NOT NULL AND since_ms <= ?2";
+    let host = host.as_str();
+    match successor {
+        Some(successor) => transaction.execute(
+            &format!("UPDATE alert SET host = ?3 {OF_HOST}"),
+            (host, until_ms, successor.as_str()),
+        ),
+        None => transaction.execute(&format!("DELETE FROM alert {OF_HOST}"), (host, until_ms)),
+    }
+    .map(drop)
 }
 
 /// Deletes what a host has beside its buckets.

@@ -3,7 +3,9 @@
 use resources_core::bus::Position;
 
 use super::*;
-use crate::alerts::{AlertsFeed, Board, read_entry};
+use crate::alerts::Board;
+use crate::alerts_feed::AlertsFeed;
+use crate::history::alerts::read_entry;
 use crate::history::database::FORMAT;
 use crate::history::{OpenError, REPAIR, Reader, Recording};
 

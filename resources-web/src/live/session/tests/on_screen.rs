@@ -1,7 +1,7 @@
 //! What a page is sent because of the hosts that it shows.
 
 use super::*;
-use crate::fleet::POINTS_KEPT;
+use crate::protocol::POINTS_KEPT;
 
 #[tokio::test(start_paused = true)]
 async fn details_are_sent_at_once_and_with_each_newer_analysis() {

@@ -5,8 +5,8 @@ use std::collections::VecDeque;
 use resources_store::lacks_room;
 use rusqlite::OptionalExtension as _;
 
-use super::store::holder;
-use super::{Digest, Holder, Proof, Users};
+use super::{Holder, Proof, Users, holder};
+use crate::users::Digest;
 
 /// Most sessions of each list. The oldest one that began is dropped; a further end fails.
 const MAX_UNWRITTEN: usize = 1_000;

@@ -12,16 +12,15 @@ use axum::response::{IntoResponse as _, Response};
 use futures_util::SinkExt as _;
 use tokio::sync::Semaphore;
 
-use super::alerts::without_causes;
-use super::resume::Resume;
-use super::session::{self, End};
+use super::query::Query;
 use crate::access::{Arrival, NoVisitor, Visitor};
-use crate::api::Query;
 use crate::error::ApiError;
+use crate::live::session::{self, End};
+use crate::live::{Resume, without_causes};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::MAX_LOOK_BYTES;
-use crate::server::AppState;
+use crate::state::AppState;
 
 /// The parameters of the address.
 const PARAMETERS: &[&str] = &["resume"];
@@ -37,7 +36,7 @@ const READ_BUFFER_BYTES: usize = 512;
 /// further ones are refused.
 static REFUSALS: Semaphore = Semaphore::const_new(100);
 
-pub(crate) async fn socket(
+pub(super) async fn socket(
     State(state): State<Arc<AppState>>,
     Extension(arrival): Extension<Arrival>,
     Extension(visitor): Extension<Option<Visitor>>,
@@ -93,12 +92,14 @@ fn resume(sent: Option<&str>) -> Result<Option<Resume>, ApiError> {
 }
 
 #[cfg(test)]
-pub(crate) fn describe() -> Operation {
+pub(super) fn describe() -> Operation {
     let resume = "The session and the number of the last message received, separated by a dot.";
+    let details = "Its frames are JSON. In openapi.json, the schema `Message` has those of the \
+                   server and `PageMessage` those of a page. Without a login, the WebSocket closes \
+                   at once with code 4401.";
     Operation::new("The page's WebSocket: a snapshot of the fleet, then its changes.")
-.details("Its frames are JSON. In openapi.json, the schema `Message` has those of the server and \
-             `PageMessage` those of a page. Without a login, the WebSocket closes at once with code 4401.")
-.query(PARAMETERS, [Parameter::text("resume", resume, "5d0c4b1e00c0ffee.17")])
-.status(101, "The connection is now a WebSocket.")
-.status(503, "There are as many WebSockets as `--max-connections` allows.")
+        .details(details)
+        .query(PARAMETERS, [Parameter::text("resume", resume, "5d0c4b1e00c0ffee.17")])
+        .status(101, "The connection is now a WebSocket.")
+        .status(503, "There are as many WebSockets as `--max-connections` allows.")
 }

@@ -2,7 +2,7 @@
 //!
 //! The clocks of observer and server may differ, so the time in a sign is never used. A sign counts
 //! from its arrival, and the broker selects the recent ones by its own clock. That takes a
-//! subscription beside the one of `feed`, which may begin with a backlog of any age.
+//! subscription beside that of the board, which may begin with a backlog of any age.
 
 use std::num::NonZeroU16;
 use std::sync::Arc;

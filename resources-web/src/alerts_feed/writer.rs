@@ -7,9 +7,9 @@ use resources_core::service::{Failure, now_ms};
 use rusqlite::ErrorCode;
 use tokio::time::Instant;
 
-use super::board::Board;
-use super::store::Store;
+use crate::alerts::Board;
 use crate::history::Reader;
+use crate::history::alerts::Store;
 use crate::live::Live;
 use crate::protocol::AlertsStatus;
 

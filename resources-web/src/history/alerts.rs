@@ -1,5 +1,7 @@
 //! Alerts in the database, beside history.
 
+mod rules;
+
 use std::sync::Arc;
 
 use resources_core::bus::Position;
@@ -10,12 +12,12 @@ use rusqlite::{Connection, OptionalExtension as _, Row, Transaction, named_param
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::board::{Board, Filter, MAX_AHEAD_MS, Unwritten};
-use super::rules;
+pub(crate) use self::rules::read_rules;
+use super::database::{FORMAT, read_clock, read_position, write_position};
+use super::recorder::current_name;
+use super::{History, Reader};
+use crate::alerts::{Board, Filter, MAX_AHEAD_MS, Unwritten};
 use crate::defaults::{CLEARED_RETENTION_MS, MAX_CLEARED, MAX_CLEARED_IN_MEMORY};
-use crate::history::{
-    FORMAT, History, Reader, current_name, read_clock, read_position, write_position,
-};
 use crate::protocol::{Acknowledged, AlertEntry};
 
 /// How long a silence stays after its end.
@@ -36,7 +38,7 @@ const SILENCE_COLUMNS: &str =
 
 /// The connection that writes alerts.
 #[derive(Debug)]
-pub(super) struct Store {
+pub(crate) struct Store {
     connection: Connection,
     max_cleared: u32,
     clock: SteadyClock,
@@ -53,7 +55,7 @@ pub(crate) struct Page {
 
 impl Store {
     /// Opens the file of `history`, or a database in memory when history has no file.
-    pub(super) fn open(history: &History) -> Result<(Self, Reader), OpenError> {
+    pub(crate) fn open(history: &History) -> Result<(Self, Reader), OpenError> {
         let shared = history.reader().filter(|reader| !reader.database().is_in_memory());
         if let Some(reader) = shared {
             let database = reader.database();
@@ -69,7 +71,7 @@ impl Store {
     }
 
     /// Gives `board` the stored alerts. Returns their position in the stream.
-    pub(super) fn restore(
+    pub(crate) fn restore(
         &self,
         board: &mut Board,
         now_ms: u64,
@@ -78,7 +80,7 @@ impl Store {
     }
 
     /// Writes changes in one transaction with their position in the stream.
-    pub(super) fn write(
+    pub(crate) fn write(
         &mut self,
         unwritten: &Unwritten,
         position: Option<Position>,
@@ -110,7 +112,7 @@ impl Store {
     }
 
     /// Deletes old alerts and silences, and cleared alerts above the limit.
-    pub(super) fn delete_old(&mut self, now_ms: u64) -> rusqlite::Result<()> {
+    pub(crate) fn delete_old(&mut self, now_ms: u64) -> rusqlite::Result<()> {
         let now_ms = self.clock.follow(now_ms);
         let transaction = begin_write(&mut self.connection)?;
         rules::delete_old(&transaction, now_ms)?;
@@ -163,12 +165,12 @@ fn restore(
 }
 
 /// Reads what a server reads at its start.
-pub(crate) fn read_stored(connection: &Connection) -> rusqlite::Result<()> {
+pub(super) fn read_stored(connection: &Connection) -> rusqlite::Result<()> {
     restore(connection, &mut Board::default(), 0).map(drop)
 }
 
 /// Deletes the alerts and silences whose values are damaged. Returns how many.
-pub(crate) fn delete_unreadable(connection: &Connection) -> rusqlite::Result<usize> {
+pub(super) fn delete_unreadable(connection: &Connection) -> rusqlite::Result<usize> {
     let delete = |table: &str, columns: &str, is_readable: fn(&Row<'_>) -> bool| {
         let mut all = connection.prepare(&format!("SELECT {columns} FROM {table}"))?;
         let ids = all.query_map([], |row| (!is_readable(row)).then(|| row.get(0)).transpose())?;
@@ -178,27 +180,6 @@ pub(crate) fn delete_unreadable(connection: &Connection) -> rusqlite::Result<usi
     };
     Ok(delete("alert", COLUMNS, |row| entry(row).is_ok())?
         + delete("silence", SILENCE_COLUMNS, |row| silence(row).is_ok())?)
-}
-
-/// Deletes the cleared alerts of a host that was removed, or gives them to its successor. Active ones
-/// follow when they are written as cleared. `transaction` also stores the removal.
-pub(crate) fn remove_cleared(
-    transaction: &Transaction<'_>,
-    host: &HostName,
-    successor: Option<&HostName>,
-    until_ms: u64,
-) -> rusqlite::Result<()> {
-    // Later ones are of a host that was added again.
-    const OF_HOST: &str = "WHERE host = ?1 AND cleared_ms IS NOT NULL AND since_ms <= ?2";
-    let host = host.as_str();
-    match successor {
-        Some(successor) => transaction.execute(
-            &format!("UPDATE alert SET host = ?3 {OF_HOST}"),
-            (host, until_ms, successor.as_str()),
-        ),
-        None => transaction.execute(&format!("DELETE FROM alert {OF_HOST}"), (host, until_ms)),
-    }
-    .map(drop)
 }
 
 fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::Result<()> {

@@ -1,4 +1,10 @@
 //! Reads the stream of alerts into the board, and has the changes written.
+//!
+//! It begins at the stored position, and `writer` stores the changes with their position in one
+//! transaction. `signs` learns from the same stream whether the observer runs.
+
+mod signs;
+mod writer;
 
 use std::num::NonZeroU16;
 use std::sync::{Arc, LazyLock};
@@ -11,10 +17,10 @@ use resources_core::telemetry::metrics;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
 
-use super::Event;
-use super::board::Board;
-use super::store::Store;
-use super::writer::Writer;
+pub(crate) use self::signs::watch_signs;
+use self::writer::Writer;
+use crate::alerts::{Board, Event};
+use crate::history::alerts::Store;
 use crate::history::{History, OpenError, Reader};
 use crate::live::Live;
 use crate::rejecter::Rejecter;

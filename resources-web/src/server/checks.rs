@@ -1,0 +1,122 @@
+//! What every request and every WebSocket passes before its handler: the name of the server, HTTPS,
+//! and whether its sender may send it.
+
+use std::net::{IpAddr, Ipv4Addr};
+use std::sync::Arc;
+
+use axum::extract::{Request, State};
+use axum::http::header::{LOCATION, WWW_AUTHENTICATE};
+use axum::http::{HeaderValue, StatusCode};
+use axum::middleware::Next;
+use axum::response::{IntoResponse as _, Response};
+
+use crate::access::{
+    AccessRules, Arrival, Needed, NoVisitor, Owner, Peer, Visitor, Way, bearer, is_read,
+};
+use crate::error::ApiError;
+use crate::security::authority;
+use crate::state::AppState;
+
+/// Serves only requests that name this server.
+pub(super) async fn host(
+    State(state): State<Arc<AppState>>,
+    request: Request,
+    next: Next,
+) -> Response {
+    match state.settings.guard.check_host(&request) {
+        Ok(()) => next.run(request).await,
+        Err(refusal) => refusal.into_response(),
+    }
+}
+
+/// Serves a request if its sender may send it. Handlers get an [`Arrival`] and, for what needs one,
+/// a [`Visitor`] or an `Option<Visitor>`.
+pub(super) async fn access(
+    State((state, rules)): State<(Arc<AppState>, Arc<AccessRules>)>,
+    mut request: Request,
+    next: Next,
+) -> Response {
+    let needed = rules.needed(request.method(), request.uri().path());
+    let mut response = match admit(&state, needed, &mut request).await {
+        Ok(()) => next.run(request).await,
+        Err(refusal) => refusal.into_response(),
+    };
+    if response.status() == StatusCode::UNAUTHORIZED {
+        // Browsers show no dialog of their own for this scheme.
+        response.headers_mut().insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
+    }
+    response
+}
+
+async fn admit(state: &AppState, needed: Needed, request: &mut Request) -> Result<(), ApiError> {
+    let arrival = arrival(state, request);
+    if needed == Needed::Socket || !is_read(request.method()) {
+        let is_https = arrival.way == Way::Https;
+        let checked = state.settings.guard.check_origin(request.headers(), is_https);
+        checked.map_err(|sentence| ApiError::new(StatusCode::FORBIDDEN, sentence))?;
+    }
+    request.extensions_mut().insert(arrival);
+    if needed == Needed::Nothing {
+        return Ok(());
+    }
+    let (headers, user_header) = (request.headers(), state.settings.args.user_header.as_ref());
+    let sender = if request.extensions().get::<Owner>().is_some() {
+        Ok(Visitor::owner())
+    } else {
+        state.access.sender(headers, user_header, arrival).await
+    };
+    let visitor = match sender {
+        Ok(visitor) => Some(visitor),
+        Err(NoVisitor::SignIn | NoVisitor::NeedsHttps | NoVisitor::NoUsers)
+            if needed == Needed::Socket =>
+        {
+            None
+        }
+        Err(reason) => return Err(reason.into()),
+    };
+    if let (Needed::Role(role), Some(visitor)) = (needed, &visitor)
+        && visitor.role < role
+    {
+        let name = visitor.name.as_deref().unwrap_or_default();
+        let sentence =
+            format!("{name} is {}; this needs the role {}", visitor.role.name(), role.name());
+        return Err(ApiError::new(StatusCode::FORBIDDEN, sentence));
+    }
+    if let Some(visitor) = &visitor {
+        request.extensions_mut().insert(visitor.clone());
+    }
+    request.extensions_mut().insert(visitor);
+    Ok(())
+}
+
+fn arrival(state: &AppState, request: &Request) -> Arrival {
+    // Without one, the request counts as one that others could read.
+    let unknown = Peer { address: IpAddr::V4(Ipv4Addr::UNSPECIFIED), is_tls: false };
+    let peer = request.extensions().get::<Peer>().copied().unwrap_or(unknown);
+    let host = authority(request);
+    let host = host.as_ref().map_or("", |authority| authority.host());
+    Arrival::new(peer, host, request.headers(), &state.settings.args.trusted_proxy)
+}
+
+/// Sends browsers on other machines to HTTPS, if the server speaks it.
+pub(super) async fn to_https(
+    State(state): State<Arc<AppState>>,
+    request: Request,
+    next: Next,
+) -> Response {
+    let path = request.uri().path();
+    let is_health = path.ends_with("/healthz") || path.ends_with("/readyz");
+    // No browser sends a token, and programs may send theirs over plain HTTP.
+    let is_program = is_health || bearer(request.headers()).is_some();
+    if !state.settings.has_tls() || is_program || arrival(&state, &request).way != Way::Plain {
+        return next.run(request).await;
+    }
+    let target = request.uri().path_and_query().map_or("/", |path| path.as_str());
+    match authority(&request) {
+        Ok(host) if is_read(request.method()) => {
+            let target = format!("https://{host}{target}");
+            (StatusCode::TEMPORARY_REDIRECT, [(LOCATION, target)]).into_response()
+        }
+        _ => ApiError::from(NoVisitor::NeedsHttps).into_response(),
+    }
+}

@@ -1,0 +1,36 @@
+//! The parts of a running server, as the handlers of requests get them.
+
+use std::sync::Arc;
+
+use resources_core::bus::Bus;
+use tokio::sync::Semaphore;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+
+use crate::access::Access;
+use crate::assets::Page;
+use crate::config::Settings;
+use crate::history::{History, Reader};
+use crate::live::Live;
+use crate::relay::Relay;
+
+/// The state that requests need.
+#[derive(Debug)]
+pub(crate) struct AppState {
+    pub(crate) settings: Settings,
+    pub(crate) live: Arc<Live>,
+    pub(crate) history: History,
+    /// Reads stored alerts.
+    pub(crate) alerts: Reader,
+    pub(crate) bus: Bus,
+    pub(crate) page: Page,
+    /// Knows who sends requests.
+    pub(crate) access: Access,
+    pub(crate) relay: Relay,
+    /// A permit for each WebSocket there may be.
+    pub(crate) socket_permits: Arc<Semaphore>,
+    /// Every open WebSocket.
+    pub(crate) sockets: TaskTracker,
+    /// Cancelled when the server stops.
+    pub(crate) closing: CancellationToken,
+}
