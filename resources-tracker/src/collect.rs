@@ -23,6 +23,8 @@ mod proc_file;
 mod process;
 #[cfg(target_os = "linux")]
 mod sandbox;
+#[cfg_attr(not(target_os = "linux"), allow(dead_code, reason = "temperatures come from sysinfo"))]
+pub(crate) mod sensors;
 pub(crate) mod services;
 mod system;
 #[cfg(target_os = "linux")]

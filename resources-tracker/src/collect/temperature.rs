@@ -4,8 +4,6 @@
 //! thread for itself, and another one goes on with the others. sysinfo reads each sensor for its
 //! list, wakes devices that sleep, and takes sensors of the same name for one.
 
-mod sensors;
-
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -13,8 +11,8 @@ use std::time::{Duration, Instant};
 
 use resources_core::contract::{Temperature, Unreadable, UnreadableCode};
 
-use self::sensors::{Chip, Sleep};
 use super::background::{Background, WAIT};
+use super::sensors::{self, Chip, Sleep, SleepGuard};
 use super::{MOST_LISTED, due};
 
 /// How often sensors are read. A temperature in a sample is about as old at most, except one of a
@@ -41,10 +39,7 @@ pub(super) struct Temperatures {
 #[derive(Debug)]
 struct ChipState {
     chip: Arc<Chip>,
-    /// When it was read, or asked.
-    read: Option<Instant>,
-    /// Counters of a hard disk then.
-    disk_counters: Option<String>,
+    guard: SleepGuard,
     latest: Option<(Instant, Vec<Temperature>)>,
 }
 
@@ -155,12 +150,7 @@ impl Temperatures {
             let known = before.iter().position(|state| state.chip.folder == chip.folder);
             let state = match known.map(|at| before.swap_remove(at)) {
                 Some(state) if *state.chip == chip => state,
-                _ => ChipState {
-                    chip: Arc::new(chip),
-                    read: None,
-                    disk_counters: None,
-                    latest: None,
-                },
+                _ => ChipState { chip: Arc::new(chip), guard: SleepGuard::default(), latest: None },
             };
             self.chips.push(state);
         }
@@ -173,25 +163,7 @@ impl Temperatures {
 impl ChipState {
     /// The chip, if it may be read now.
     fn request(&mut self, now: Instant) -> Option<Arc<Chip>> {
-        match &self.chip.sleep {
-            Sleep::Never => {}
-            Sleep::WhenIdle { status, delay } => {
-                let is_off =
-                    sensors::line(status).is_none_or(|status| status.starts_with("suspend"));
-                if is_off || !due(self.read, now, *delay * 2) {
-                    return None;
-                }
-            }
-            Sleep::Disk { counters } => {
-                let counters = sensors::line(counters);
-                if self.read.is_some() && counters == self.disk_counters {
-                    return None;
-                }
-                self.disk_counters = counters;
-            }
-        }
-        self.read = Some(now);
-        Some(Arc::clone(&self.chip))
+        self.guard.admits(&self.chip, now).then(|| Arc::clone(&self.chip))
     }
 
     /// Its last temperatures, if they are new enough.
@@ -246,7 +218,7 @@ impl Reader {
 
 fn measure(chip: &Chip) -> Vec<Temperature> {
     let temperature = |sensor: &sensors::Sensor| {
-        Some(Temperature { celsius: sensor.read()?, label: sensor.label.clone() })
+        Some(Temperature { celsius: sensor.celsius()?, label: sensor.label.clone() })
     };
     chip.sensors.iter().filter_map(temperature).collect()
 }

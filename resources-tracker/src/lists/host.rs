@@ -5,6 +5,7 @@ use std::io::{self, Read as _, Seek as _};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+use crate::collect::sensors::{self, Chip, Sensor};
 use crate::collect::services::Services;
 
 /// Most bytes that are read of one file.
@@ -57,8 +58,7 @@ impl Host {
 
     /// The text of a file, without blanks around it.
     pub(crate) fn text(&self, path: &str) -> Result<String, ReadError> {
-        let path = self.path(path);
-        File::open(&path).and_then(|file| text(&file)).map_err(|error| ReadError::of(&path, &error))
+        text_at(&self.path(path))
     }
 
     /// The same for a file of the kernel that is read often: it stays open, which is much cheaper.
@@ -79,8 +79,17 @@ impl Host {
 
     /// The number that is the whole text of a file.
     pub(crate) fn number(&self, path: &str) -> Result<f64, ReadError> {
-        let number = self.text(path)?.parse().ok().filter(|number: &f64| number.is_finite());
-        number.ok_or_else(|| ReadError::Failed(format!("{path} holds no number")))
+        number_at(&self.path(path))
+    }
+
+    /// The chips of hwmon that have sensors of one type, such as `fan`. This wakes no device.
+    pub(crate) fn chips(&self, prefix: &str) -> Vec<Chip> {
+        sensors::of_type(&self.path("/sys/class"), prefix)
+    }
+
+    /// An attribute of a sensor, such as `input`. It may wake a device, so ask a `SleepGuard` first.
+    pub(crate) fn measure(sensor: &Sensor, attribute: &str) -> Result<f64, ReadError> {
+        number_at(&sensor.file(attribute))
     }
 
     /// The names in a folder, sorted.
@@ -130,6 +139,15 @@ impl Host {
         fs::create_dir_all(path.parent().unwrap()).unwrap();
         fs::write(path, text).unwrap();
     }
+}
+
+fn text_at(path: &Path) -> Result<String, ReadError> {
+    File::open(path).and_then(|file| text(&file)).map_err(|error| ReadError::of(path, &error))
+}
+
+fn number_at(path: &Path) -> Result<f64, ReadError> {
+    let number = text_at(path)?.parse().ok().filter(|number: &f64| number.is_finite());
+    number.ok_or_else(|| ReadError::Failed(format!("{} holds no number", path.display())))
 }
 
 fn text(file: &File) -> io::Result<String> {

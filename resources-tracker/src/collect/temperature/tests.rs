@@ -190,7 +190,7 @@ fn a_hard_disk_is_read_only_after_it_was_used() {
     sensors.write(disk, &[("queue/rotational", "1"), ("stat", "10 0 80 5 0 0 0 0")]);
     let mut temperatures = sensors.temperatures();
     let (chip, begun) = (&mut temperatures.chips[0], Instant::now());
-    assert!(chip.read.is_some(), "it is read once at the start");
+    assert!(chip.guard.read.is_some(), "it is read once at the start");
     assert!(!is_read_again(chip, begun, DISK_PERIOD));
     sensors.write(disk, &[("stat", "11 0 88 6 0 0 0 0")]);
     assert!(is_read_again(chip, begun, DISK_PERIOD));

@@ -1,32 +1,33 @@
 //! The sensors that the kernel lists, and how to read them.
 //!
-//! Names are read at once. A measurement may take long, and only [`Sensor::read`] makes one.
+//! Names are read at once. A measurement may take long, and only [`Sensor::celsius`] makes one.
 
 use std::collections::HashMap;
 use std::fs::{read_dir, read_link, read_to_string};
 use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use crate::collect::{CREDIBLE_CELSIUS, round, usable};
+use crate::collect::{CREDIBLE_CELSIUS, due, round, usable};
 
 /// A thermal zone with a smaller reading sends degrees instead of thousandths, as old kernels do.
 const LEAST_THOUSANDTHS: f64 = 200.0;
 
 /// A chip, or a thermal zone, with its sensors.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Chip {
+pub(crate) struct Chip {
     /// Its folder, which identifies it.
-    pub(super) folder: PathBuf,
+    pub(crate) folder: PathBuf,
     /// The device that it measures, or else its folder's name.
     device: Box<str>,
-    pub(super) sensors: Vec<Sensor>,
+    pub(crate) sensors: Vec<Sensor>,
     pub(super) sleep: Sleep,
 }
 
 /// One sensor.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Sensor {
-    pub(super) label: Box<str>,
+pub(crate) struct Sensor {
+    /// Unique on the machine. It has the number of its chip only if nothing else sets it apart.
+    pub(crate) label: Box<str>,
     input: PathBuf,
     /// Holds 1 while the sensor is broken.
     fault: Option<PathBuf>,
@@ -52,9 +53,54 @@ pub(super) enum Sleep {
     },
 }
 
+/// When a chip was last measured, so that no measurement wakes its device or keeps it awake.
+#[derive(Debug, Default)]
+pub(crate) struct SleepGuard {
+    pub(super) read: Option<Instant>,
+    /// Counters of a hard disk then.
+    disk_counters: Option<String>,
+}
+
+impl SleepGuard {
+    /// Whether `chip` may be measured now. If so, that counts as a measurement.
+    pub(crate) fn admits(&mut self, chip: &Chip, now: Instant) -> bool {
+        match &chip.sleep {
+            Sleep::Never => {}
+            Sleep::WhenIdle { delay, .. } => {
+                if chip.is_off() || !due(self.read, now, *delay * 2) {
+                    return false;
+                }
+            }
+            Sleep::Disk { counters } => {
+                let counters = line(counters);
+                if self.read.is_some() && counters == self.disk_counters {
+                    return false;
+                }
+                self.disk_counters = counters;
+            }
+        }
+        self.read = Some(now);
+        true
+    }
+}
+
+impl Chip {
+    /// Whether the kernel has switched its device off.
+    pub(crate) fn is_off(&self) -> bool {
+        let Sleep::WhenIdle { status, .. } = &self.sleep else { return false };
+        line(status).is_none_or(|status| status.starts_with("suspend"))
+    }
+}
+
 impl Sensor {
+    /// The file of an attribute, such as `fan1_min` for `min`.
+    pub(crate) fn file(&self, attribute: &str) -> PathBuf {
+        let input = file_name(&self.input);
+        self.input.with_file_name([input.trim_end_matches("input"), attribute].concat())
+    }
+
     /// Measures, in degrees Celsius. `None` when the sensor is broken or absurd.
-    pub(super) fn read(&self) -> Option<f64> {
+    pub(super) fn celsius(&self) -> Option<f64> {
         if self.fault.as_ref().is_some_and(|fault| line(fault).as_deref() == Some("1")) {
             return None;
         }
@@ -65,14 +111,26 @@ impl Sensor {
     }
 }
 
-/// The chips below `/sys/class`, and the thermal zones that measure something else: some boards have
+/// The chips of hwmon below `/sys/class` with their sensors of one type, such as `fan`.
+pub(crate) fn of_type(class: &Path, prefix: &str) -> Vec<Chip> {
+    sorted_and_apart(hwmon(class, prefix))
+}
+
+/// The chips with temperatures below `/sys/class`, and the thermal zones that measure something else: some boards have
 /// the processor only there.
 pub(super) fn list(class: &Path) -> Vec<Chip> {
-    let mut chips: Vec<Chip> = entries(&class.join("hwmon")).map(chip).collect();
-    chips.retain(|chip| !chip.sensors.is_empty());
+    let mut chips = hwmon(class, "temp");
     let mut zones: Vec<Chip> = entries(&class.join("thermal")).filter_map(zone).collect();
     zones.retain(|zone| chips.is_empty() || is_of_board(zone, &chips));
     chips.append(&mut zones);
+    sorted_and_apart(chips)
+}
+
+fn hwmon(class: &Path, prefix: &str) -> Vec<Chip> {
+    entries(&class.join("hwmon")).filter_map(|folder| chip(folder, prefix)).collect()
+}
+
+fn sorted_and_apart(mut chips: Vec<Chip>) -> Vec<Chip> {
     chips.sort_by(|a, b| a.folder.cmp(&b.folder));
     set_apart(&mut chips);
     chips
@@ -95,7 +153,8 @@ fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> {
     read_dir(folder).into_iter().flatten().filter_map(|entry| Some(entry.ok()?.path()))
 }
 
-fn chip(folder: PathBuf) -> Chip {
+/// `None` for a chip without sensors of this type.
+fn chip(folder: PathBuf, prefix: &str) -> Option<Chip> {
     let device = folder.join("device");
     // Old drivers have the files of the chip there.
     let is_old = !folder.join("name").exists() && device.join("name").exists();
@@ -103,27 +162,31 @@ fn chip(folder: PathBuf) -> Chip {
     let name = line(&files.join("name")).unwrap_or_default();
     let model = line(&device.join("model"));
     let sensor = |file: PathBuf| {
-        let number = file.file_name()?.to_str()?.strip_prefix("temp")?.strip_suffix("_input")?;
-        let label = line(&files.join(format!("temp{number}_label")));
+        let number = file.file_name()?.to_str()?.strip_prefix(prefix)?.strip_suffix("_input")?;
+        let label = line(&files.join(format!("{prefix}{number}_label")));
         let label = match (label.filter(|label| !label.is_empty()), &model) {
             (Some(label), Some(model)) => format!("{name} {label} {model}"),
             (Some(label), None) => format!("{name} {label}"),
             (None, Some(model)) => format!("{name} {model}"),
-            (None, None) => format!("{name} temp{number}"),
+            (None, None) => format!("{name} {prefix}{number}"),
         };
-        let fault = Some(files.join(format!("temp{number}_fault"))).filter(|file| file.exists());
+        let fault =
+            Some(files.join(format!("{prefix}{number}_fault"))).filter(|file| file.exists());
         Some(Sensor { label: label.into(), input: file, fault, is_zone: false })
     };
     let mut sensors: Vec<Sensor> = entries(files).filter_map(sensor).collect();
+    if sensors.is_empty() {
+        return None;
+    }
     sensors.sort_by(|a, b| a.input.cmp(&b.input));
     let disk = entries(&device.join("block")).next();
     let measured = disk.clone().or_else(|| read_link(&device).ok());
-    Chip {
+    Some(Chip {
         device: file_name(measured.as_deref().unwrap_or(&folder)),
         sensors,
         sleep: sleep(&device, disk),
         folder,
-    }
+    })
 }
 
 /// A thermal zone, which is called after its type.
@@ -185,6 +248,6 @@ fn file_name(path: &Path) -> Box<str> {
 }
 
 /// A file of one line.
-pub(super) fn line(file: &Path) -> Option<String> {
+fn line(file: &Path) -> Option<String> {
     read_to_string(file).ok().map(|text| text.trim().to_owned())
 }
