@@ -1,0 +1,196 @@
+//! The fans that the kernel's hwmon drivers know.
+//!
+//! Only the chip judges a fan. A speed of 0 alone is no fault: the header may be empty, or the fan may
+//! stop while its device is cool. Some fans also run a little below their `min`.
+
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+use resources_core::contract::{Item, ItemState};
+
+use crate::collect::sensors::{Chip, Sensor, SleepGuard};
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+
+#[derive(Default)]
+pub(super) struct Fan {
+    chips: Vec<Remembered>,
+}
+
+/// What earlier readings found of a chip.
+#[derive(Default)]
+struct Remembered {
+    folder: PathBuf,
+    guard: SleepGuard,
+    items: Vec<Item>,
+    /// The names of the fans that have turned, and so are connected.
+    connected: Vec<Box<str>>,
+}
+
+impl Collector for Fan {
+    fn describe(&self) -> Description {
+        Description {
+            kind: "fan",
+            title: "Fans",
+            help: "The fans in `/sys/class/hwmon`. A fan that stands still without an alarm has no \
+                   state, as its header may be empty. A graphics card that sleeps is not woken.",
+            period: Duration::from_secs(30),
+            columns: &[
+                ColumnDescription {
+                    name: "speed",
+                    unit: "rpm",
+                    help: "How fast it turns.",
+                    typical: 800.0..=1600.0,
+                },
+                ColumnDescription {
+                    name: "min",
+                    unit: "rpm",
+                    help: "The lowest speed that its chip allows, if one is set.",
+                    typical: 300.0..=300.0,
+                },
+            ],
+            states: &[
+                (ItemState::Failed, "its chip reports an alarm or a fault"),
+                (
+                    ItemState::Unknown,
+                    "its device sleeps, it cannot be read, or it has an alarm but a `min` of 0 and \
+                     has not turned since the tracker started, like many empty headers",
+                ),
+            ],
+            examples: &["nct6798 fan1", "nct6798 fan2"],
+        }
+    }
+
+    fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
+        let (chips, now) = (host.chips("fan"), Instant::now());
+        self.chips.retain(|known| chips.iter().any(|chip| chip.folder == known.folder));
+        let mut items = Vec::new();
+        for chip in &chips {
+            let at = self.chips.iter().position(|known| known.folder == chip.folder);
+            let at = at.unwrap_or_else(|| {
+                self.chips.push(Remembered { folder: chip.folder.clone(), ..Default::default() });
+                self.chips.len() - 1
+            });
+            items.extend_from_slice(self.chips[at].read(chip, now)?);
+        }
+        if items.is_empty() { Err(ReadError::Absent) } else { Ok(items) }
+    }
+}
+
+impl Remembered {
+    /// A device that is awake but must be left alone keeps its last items.
+    fn read(&mut self, chip: &Chip, now: Instant) -> Result<&[Item], ReadError> {
+        let fans = chip.sensors.iter();
+        if self.guard.admits(chip, now) {
+            self.items.clear();
+            self.items = fans.map(|fan| self.measure(fan)).collect::<Result<_, _>>()?;
+        } else if chip.is_off() || self.items.is_empty() {
+            let item = |fan: &Sensor| Item::new(&fan.label).with_state(ItemState::Unknown);
+            self.items = fans.map(|fan| item(fan).with_text("its device sleeps")).collect();
+        }
+        Ok(&self.items)
+    }
+
+    fn measure(&mut self, fan: &Sensor) -> Result<Item, ReadError> {
+        let speed = match Host::measure(fan, "input") {
+            Err(denied @ ReadError::Denied(_)) => return Err(denied),
+            speed => speed.ok().filter(|speed| *speed >= 0.0),
+        };
+        let is_set = |flag| Host::measure(fan, flag).is_ok_and(|value| value > 0.0);
+        let (min, has_fault) = (Host::measure(fan, "min").ok(), is_set("fault"));
+        // The speed of a fan with a fault cannot be trusted.
+        let speed = speed.filter(|_| !has_fault);
+        let is_turning = speed.is_some_and(|speed| speed > 0.0);
+        if is_turning && !self.connected.contains(&fan.label) {
+            self.connected.push(fan.label.clone());
+        }
+        let may_be_empty = min == Some(0.0) && !self.connected.contains(&fan.label);
+        let has_alarm = ["alarm", "min_alarm", "max_alarm"].into_iter().any(is_set);
+        let item = Item::new(&fan.label).with_value(speed).with_value(min.filter(|min| *min > 0.0));
+        let (state, text) = match speed {
+            _ if has_fault => (ItemState::Failed, "its chip reports a fault"),
+            _ if has_alarm && may_be_empty => {
+                (ItemState::Unknown, "has an alarm, but may not be connected")
+            }
+            _ if has_alarm => (ItemState::Failed, "its chip reports an alarm"),
+            None => (ItemState::Unknown, "its speed cannot be read"),
+            Some(_) if is_turning => return Ok(item.with_state(ItemState::Ok)),
+            Some(_) => return Ok(item.with_text("stands still, or is not connected")),
+        };
+        Ok(item.with_state(state).with_text(text))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ItemState::{Failed, Unknown};
+
+    use super::*;
+
+    /// Writes attributes of a chip, given as `fan1_input=0` with spaces between them.
+    fn write(host: &Host, chip: &str, attributes: &str) {
+        for (file, text) in attributes.split(' ').filter_map(|it| it.split_once('=')) {
+            host.write(&format!("/sys/class/hwmon/{chip}/{file}"), &format!("{text}\n"));
+        }
+    }
+
+    #[test]
+    fn only_an_alarm_or_a_fault_fails_a_fan() {
+        for (attributes, state, values) in [
+            ("fan1_input=900 fan1_min=300", Some(ItemState::Ok), [Some(900.0), Some(300.0)]),
+            ("fan1_input=0 fan1_min=0 fan1_alarm=0", None, [Some(0.0), None]),
+            ("fan1_input=0 fan1_alarm=1", Some(Failed), [Some(0.0), None]),
+            ("fan1_input=0 fan1_min=300 fan1_alarm=1", Some(Failed), [Some(0.0), Some(300.0)]),
+            ("fan1_input=90 fan1_min_alarm=1", Some(Failed), [Some(90.0), None]),
+            ("fan1_input=900 fan1_fault=1", Some(Failed), [None, None]),
+            ("fan1_input=", Some(Unknown), [None, None]),
+        ] {
+            let (_root, mut host) = Host::with_files(&[]);
+            write(&host, "hwmon0", attributes);
+            let item = Fan::default().read(&mut host).unwrap().remove(0);
+            assert_eq!((item.state, item.values), (state, values.into()), "{attributes}");
+        }
+    }
+
+    #[test]
+    fn an_alarm_without_a_limit_counts_once_the_fan_has_turned() {
+        let ((_root, mut host), mut fan) = (Host::with_files(&[]), Fan::default());
+        for (speed, alarm, state) in [(0, 1, Unknown), (900, 0, ItemState::Ok), (0, 1, Failed)] {
+            write(&host, "hwmon0", &format!("fan1_min=0 fan1_input={speed} fan1_alarm={alarm}"));
+            assert_eq!(fan.read(&mut host).unwrap()[0].state, Some(state));
+        }
+    }
+
+    #[cfg(unix)]
+    #[test]
+    fn fans_are_named_by_chip_and_label_and_on_equal_chips_by_device() {
+        let (_root, mut host) = Host::with_files(&[]);
+        write(&host, "hwmon0", "name=coretemp temp1_input=40000");
+        assert_eq!(Fan::default().read(&mut host), Err(ReadError::Absent));
+        write(&host, "hwmon1", "name=dell fan1_input=1 fan1_label=CPU");
+        for (chip, device) in [("hwmon2", "it87.2624"), ("hwmon3", "it87.2608")] {
+            write(&host, chip, "name=it87 fan1_input=1");
+            let link = host.path(&format!("/sys/class/hwmon/{chip}/device"));
+            std::os::unix::fs::symlink(device, link).unwrap();
+        }
+        let items = Fan::default().read(&mut host).unwrap();
+        let names: Vec<_> = items.iter().map(|item| &*item.name).collect();
+        assert_eq!(names, ["dell CPU", "it87 fan1 (it87.2624)", "it87 fan1 (it87.2608)"]);
+    }
+
+    #[test]
+    fn a_graphics_card_is_neither_woken_nor_kept_awake() {
+        let ((_root, mut host), mut fan) = (Host::with_files(&[]), Fan::default());
+        write(&host, "hwmon0", "name=amdgpu device/power/autosuspend_delay_ms=86400000");
+        for (status, speed, state, shown) in [
+            ("suspended", 1, Unknown, None),
+            ("active", 2, ItemState::Ok, Some(2.0)),
+            ("active", 3, ItemState::Ok, Some(2.0)),
+            ("suspended", 4, Unknown, None),
+        ] {
+            let attributes = format!("device/power/runtime_status={status} fan1_input={speed}");
+            write(&host, "hwmon0", &attributes);
+            let item = fan.read(&mut host).unwrap().remove(0);
+            assert_eq!((item.state, item.values.first().copied().flatten()), (Some(state), shown));
+        }
+    }
+}
