@@ -42,6 +42,9 @@ struct Schedule {
     requested: Option<Instant>,
     /// When its lists were last sent with an error, as the reading that is under way takes too long.
     timed_out: Option<Instant>,
+    /// A reading that came too late for its sample. The next sample carries it only for lack of a newer
+    /// one: a source that waits behind slow ones may be late every time.
+    late: Option<Vec<List>>,
 }
 
 impl Lists {
@@ -55,6 +58,7 @@ impl Lists {
                 period: Duration::from_millis(period_ms),
                 requested: None,
                 timed_out: None,
+                late: None,
             }
         });
         Self {
@@ -75,7 +79,7 @@ impl Lists {
     pub(crate) fn prepare(&mut self, now: Instant) -> bool {
         for (index, schedule) in self.schedules.iter_mut().enumerate() {
             let is_due = schedule.is_due(schedule.requested, now, self.interval);
-            if is_due && self.readers.request(index, now) {
+            if is_due && self.readers.request(index, now, &mut schedule.late) {
                 (schedule.requested, schedule.timed_out) = (Some(now), None);
             }
         }
@@ -85,6 +89,7 @@ impl Lists {
     /// The lists for the sample that is taken `now`.
     pub(crate) fn take(&mut self, now: Instant) -> Vec<List> {
         for (index, schedule) in self.schedules.iter_mut().enumerate() {
+            let late = schedule.late.take();
             let lists = match self.readers.take(index, now) {
                 Progress::Read(lists) => lists,
                 // A reading that began `TIMEOUT` before its sample has had a moment less.
@@ -95,7 +100,10 @@ impl Lists {
                     schedule.timed_out = Some(now);
                     schedule.hanging(self.kinds.outlines(index))
                 }
-                Progress::Idle | Progress::Requested | Progress::ReadingSince(_) => continue,
+                Progress::Idle | Progress::Requested | Progress::ReadingSince(_) => {
+                    let Some(late) = late else { continue };
+                    late
+                }
             };
             self.kinds.update(index, lists, schedule.period, now);
         }

@@ -39,8 +39,8 @@ impl Readers {
     }
 
     /// Asks for a reading of the source at `index`, unless one is under way or not needed. Returns
-    /// whether it asked.
-    pub(super) fn request(&self, index: usize, now: Instant) -> bool {
+    /// whether it asked. A reading that no sample has taken moves to `late`.
+    pub(super) fn request(&self, index: usize, now: Instant, late: &mut Option<Vec<List>>) -> bool {
         let mut stage = lock(&self.stages[index]);
         if let Stage::Idle(source) = &mut *stage
             && !source.is_due()
@@ -49,8 +49,11 @@ impl Readers {
         }
         let is_requested;
         (*stage, is_requested) = match std::mem::replace(&mut *stage, Stage::Reading(now)) {
-            // A reading that came too late for its sample would be an interval old in the next one.
-            Stage::Idle(source) | Stage::Read(source, _) => (Stage::Requested(source), true),
+            Stage::Idle(source) => (Stage::Requested(source), true),
+            Stage::Read(source, lists) => {
+                *late = Some(lists);
+                (Stage::Requested(source), true)
+            }
             other => (other, false),
         };
         is_requested

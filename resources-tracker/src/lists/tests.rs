@@ -56,12 +56,16 @@ impl Samples {
         Self { lists: Lists::new(sources.collect(), interval_ms), now: Instant::now() }
     }
 
-    fn next(&mut self) -> Vec<List> {
-        self.lists.prepare(self.now);
+    fn finish_readings(&mut self) {
         while self.lists.readers.is_busy() {
             self.lists.readers.start();
             std::thread::yield_now();
         }
+    }
+
+    fn next(&mut self) -> Vec<List> {
+        self.lists.prepare(self.now);
+        self.finish_readings();
         self.now += self.lists.interval;
         let lists = self.lists.take(self.now);
         lists.iter().for_each(|list| list.validate().unwrap());
@@ -143,6 +147,21 @@ fn a_source_that_hangs_gets_an_error_and_delays_neither_samples_nor_other_source
     drop(held);
     tracker.now += TIMEOUT;
     assert!(tracker.next().contains(&list("a", 10_000, ItemState::Ok)));
+}
+
+#[test]
+fn a_source_that_is_late_for_every_sample_is_still_sent() {
+    let slow = Fake::new(1_000, vec![list("a", 60_000, ItemState::Failed)]);
+    let mut tracker = Samples::new(&[&slow], 60_000);
+    let mut sent = Vec::new();
+    for minutes in [0, 1] {
+        let held = slow.lists.lock().unwrap();
+        tracker.lists.prepare(tracker.now + Duration::from_secs(60 * minutes));
+        sent.push(tracker.lists.take(tracker.now));
+        drop(held);
+        tracker.finish_readings();
+    }
+    assert_eq!(sent, [vec![], vec![list("a", 60_000, ItemState::Failed)]]);
 }
 
 #[test]
