@@ -1,11 +1,14 @@
 //! The units of systemd that failed or are wanted. `collect/services` follows them on D-Bus.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use resources_core::contract::{Item, ItemState};
 
 use crate::collect::services::{KIND, Unit};
 use crate::lists::{Collector, Description, Host, ReadError};
+
+/// An upgrade takes systemd off the bus for a moment. After this time its units are unknown.
+const LONGEST_ABSENCE: Duration = Duration::from_secs(30);
 
 #[derive(Default)]
 pub(super) struct Service;
@@ -31,17 +34,25 @@ impl Collector for Service {
     }
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
-        let mut known = host.services.lock();
-        known.has_news = false;
-        if let Some(error) = &known.error {
-            return Err(ReadError::Failed(error.clone()));
-        }
-        Ok(known.units.as_ref().ok_or(ReadError::Absent)?.iter().map(item).collect())
+        items(host, Instant::now())
     }
 
     fn has_news(&self, host: &Host) -> bool {
         host.services.lock().has_news
     }
+}
+
+fn items(host: &Host, now: Instant) -> Result<Vec<Item>, ReadError> {
+    let mut known = host.services.lock();
+    known.has_news = false;
+    if let Some(error) = &known.error {
+        return Err(ReadError::Failed(error.clone()));
+    }
+    if known.away_since.is_some_and(|since| now >= since + LONGEST_ABSENCE) {
+        let reason = "systemd no longer answers on D-Bus; run `systemctl daemon-reexec`";
+        return Err(ReadError::Failed(reason.into()));
+    }
+    Ok(known.units.as_ref().ok_or(ReadError::Absent)?.iter().map(item).collect())
 }
 
 fn item(unit: &Unit) -> Item {
@@ -101,6 +112,15 @@ mod tests {
                 item(&Unit { load_state, active_state, sub_state, job, result, ..Unit::default() });
             assert_eq!((item.state, item.text), (Some(state), Some(text.into())), "{states}");
         }
+    }
+
+    #[test]
+    fn the_units_become_unknown_when_systemd_stays_off_the_bus() {
+        let ((_root, host), now) = (Host::with_files(&[]), Instant::now());
+        host.services.lock().units = Some(Vec::new());
+        host.services.lock().away_since = Some(now);
+        assert_eq!(items(&host, now), Ok(Vec::new()));
+        assert!(matches!(items(&host, now + LONGEST_ABSENCE), Err(ReadError::Failed(_))));
     }
 
     #[test]

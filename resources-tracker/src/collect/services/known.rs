@@ -1,6 +1,7 @@
 //! What the tracker knows of systemd's units, shared between the thread that asks and the sampler.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
 
 use resources_core::contract::{FailedService, UnreadableCode};
 
@@ -31,6 +32,8 @@ pub(crate) struct Known {
     pub(crate) problem: Option<UnreadableCode>,
     /// The same as `cause; remedy`.
     pub(crate) error: Option<String>,
+    /// Since when the bus answers with errors in place of systemd.
+    pub(crate) away_since: Option<Instant>,
     /// Whether something changed that the collector has not read yet.
     pub(crate) has_news: bool,
 }

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, Weak};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use resources_core::contract::{FailedService, MAX_TIME_MS, Unreadable, UnreadableCode};
 
@@ -87,6 +87,9 @@ fn follow(mut bus: Connection, wanted: &[String], known: &Weak<Mutex<Known>>) ->
         let units = match units(&mut bus, wanted, &mut watched)? {
             // systemd leaves the bus while it is upgraded, and a signal says when it is back.
             Err(_) if has_answered => {
+                if let Some(services) = known.upgrade().map(Services) {
+                    services.lock().away_since.get_or_insert_with(Instant::now);
+                }
                 bus.wait_for_signal()?;
                 continue;
             }
@@ -95,7 +98,7 @@ fn follow(mut bus: Connection, wanted: &[String], known: &Weak<Mutex<Known>>) ->
         has_answered = true;
         let Some(services) = known.upgrade().map(Services) else { return Ok(()) };
         let mut known = services.lock();
-        if known.units != units || known.problem.is_some() {
+        if known.units != units || known.problem.is_some() || known.away_since.is_some() {
             *known = Known { units, has_news: true, ..Known::default() };
         }
         drop(known);

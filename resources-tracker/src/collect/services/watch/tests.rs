@@ -9,12 +9,13 @@ use crate::collect::services::dbus::{REPLY_SERIAL, SIGNAL, Writer, frame};
 use crate::collect::services::follow;
 
 const RETURN: u8 = 2;
+const ERROR: u8 = 3;
 const FAILED_AT_MS: u64 = 1_800_000_000_123;
 
 type Names = Arc<Mutex<Vec<&'static str>>>;
 
 /// Answers as the bus and systemd do, with `failed` as the list of failed units. The wanted
-/// `nginx.service` runs unless it is among them.
+/// `nginx.service` runs unless it is among them. The name `away` takes systemd off the bus.
 fn serve(stream: UnixStream, failed: &Names) -> io::Result<()> {
     let mut stream = BufReader::new(stream);
     for answer in ["DATA\r\n", "OK 1234\r\n", ""] {
@@ -49,7 +50,8 @@ fn serve(stream: UnixStream, failed: &Names) -> io::Result<()> {
         let mut fields = Writer::default();
         fields.begin_field(REPLY_SERIAL, "u");
         fields.u32(u32::from_le_bytes(call.bytes[8..12].try_into().unwrap()));
-        stream.get_mut().write_all(&frame(RETURN, 1, &fields, &body))?;
+        let kind = if failed.lock().unwrap().contains(&"away") { ERROR } else { RETURN };
+        stream.get_mut().write_all(&frame(kind, 1, &fields, &body))?;
     }
 }
 
@@ -87,6 +89,10 @@ async fn the_list_follows_the_signals_of_systemd() {
     eventually("both are listed", async || services.failed() == both).await;
     let units = services.lock().units.clone().unwrap();
     assert_eq!((units.len(), &*units[0].result), (2, "resources"));
+    *failed.lock().unwrap() = vec!["away"];
+    signals.write_all(&frame(SIGNAL, 1, &Writer::default(), &Writer::default())).unwrap();
+    eventually("systemd is away", async || services.lock().away_since.is_some()).await;
+    assert_eq!(services.failed(), both);
     services.lock().has_news = false;
     failed.lock().unwrap().clear();
     signals.write_all(&frame(SIGNAL, 1, &Writer::default(), &Writer::default())).unwrap();
@@ -94,6 +100,7 @@ async fn the_list_follows_the_signals_of_systemd() {
     let known = services.lock();
     let [wanted] = known.units.as_deref().unwrap() else { panic!("{known:?}") };
     assert_eq!((&*wanted.active_state, known.has_news, known.problem), ("active", true, None));
+    assert_eq!(known.away_since, None);
 }
 
 #[tokio::test]
