@@ -139,6 +139,13 @@ impl Host {
         &self.host
     }
 
+    /// Whether its tracker would notice a failed service.
+    pub(super) fn can_read_services(&self) -> bool {
+        use resources_core::contract::UnreadableCode::{DbusAbsent, DbusFailed, DbusRefused};
+        let mut sources = self.unreadable.as_deref().unwrap_or_default().iter();
+        !sources.any(|source| matches!(source.code, DbusAbsent | DbusRefused | DbusFailed))
+    }
+
     /// Whether `analysis`, of another machine with the same name, is to be shown instead.
     pub(super) fn yields_to(&self, analysis: &Analysis, received_ms: u64) -> bool {
         let late_ms = LATE_MS.max(self.interval_ms.unwrap_or(0).saturating_mul(LATE_INTERVALS));

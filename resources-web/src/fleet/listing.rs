@@ -36,7 +36,9 @@ impl Fleet {
         let revision = self.revision + 1;
         let Some(entry) = self.entry_mut(index) else { return };
         let (is_newest, has_failed) = (applied == Applied::Newest, !failed_services.is_empty());
+        // Without news of systemd, the failed services become stale, not healthy.
         let follows_services = is_newest
+            && (has_failed || entry.latest().can_read_services())
             && (std::mem::replace(&mut entry.has_failed_services, has_failed) || has_failed);
         if lists.is_empty() && !follows_services {
             return;
@@ -46,6 +48,8 @@ impl Fleet {
         // A late sample is as much older than the newest one as their timestamps say.
         let taken_ms = match latest.timestamp_ms.checked_sub(timestamp_ms) {
             Some(behind_ms) => latest.received_ms.saturating_sub(behind_ms),
+            // It was taken before the host's clock was set back, and so is older than it looks.
+            None if applied == Applied::Duplicate => return,
             None => time.received_ms,
         };
         let interval_ms = latest.interval_ms.unwrap_or_default();

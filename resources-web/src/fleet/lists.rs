@@ -83,7 +83,9 @@ impl Lists {
     /// Takes `list` unless a newer one of its kind is held. Returns whether it did.
     pub(super) fn put(&mut self, host: &HostName, list: List, arrival: Arrival) -> bool {
         let is_newer = self.find(host, &list.kind).is_none_or(|held| {
-            held.is_derived || arrival.live_ms.is_some() || arrival.timestamp_ms > held.timestamp_ms
+            arrival.live_ms.is_some()
+                || arrival.timestamp_ms > held.timestamp_ms
+                || (held.is_derived && has_failures_of(&list, &held.list))
         });
         if is_newer {
             self.hold(host, list, arrival, false);
@@ -289,6 +291,14 @@ fn services(failed: &[FailedService], interval_ms: u64) -> List {
     }
     list.keep_items(List::MOST_ITEMS);
     list
+}
+
+/// Whether every unit of the `derived` list is failed in `list` too. Only then may an older list take
+/// its place.
+fn has_failures_of(list: &List, derived: &List) -> bool {
+    let failed = list.items.iter().filter(|item| item.state == Some(ItemState::Failed));
+    let failed: BTreeSet<&str> = failed.map(|item| &*item.name).collect();
+    derived.items.iter().all(|unit| failed.contains(&*unit.name))
 }
 
 /// Adds the items of `before` that `list` says nothing about, as unknown ones.

@@ -143,6 +143,40 @@ fn failed_services_are_a_list_unless_the_host_sends_one() {
 }
 
 #[test]
+fn an_older_list_of_services_hides_no_failure() {
+    let mut fleet = Fleet::new(9);
+    fleet.receive_field("a", (9_000, 9_000), "failed_services", json!([{"name": "a.service"}]));
+    let late = |items| json!([list("service", items)]);
+    fleet.receive_field("a", (7_000, 9_000), "lists", late("a.service=ok b.service=ok"));
+    assert_eq!(fleet.shown("a"), "service: a.service=failed");
+    fleet.receive_field("a", (8_000, 9_000), "lists", late("a.service=failed b.service=ok"));
+    assert_eq!(fleet.shown("a"), "service: a.service=failed b.service=ok");
+}
+
+#[test]
+fn failed_services_become_unknown_while_systemd_cannot_be_read() {
+    let mut fleet = Fleet::new(9);
+    fleet.receive_field("a", (1_000, 1_000), "failed_services", json!([{"name": "a.service"}]));
+    let coverage = json!({"unreadable": [{"code": "dbus_failed"}]});
+    fleet.receive_field("a", (60_000, 60_000), "coverage", coverage);
+    fleet.expire_lists(60_000);
+    assert_eq!(fleet.shown("a"), "service Stale: a.service=unknown");
+    fleet.receive(analysis("a", 61_000, 1.0), 61_000);
+    assert_eq!(fleet.shown("a"), "");
+}
+
+#[test]
+fn a_late_sample_from_before_a_clock_was_set_back_replaces_no_list() {
+    let mut fleet = Fleet::new(9);
+    for (sequence, timestamp_ms, items) in [(2, 1_000, "a=failed"), (1, 900_000, "a=ok")] {
+        let analysis = sample("r", sequence, timestamp_ms);
+        let body = with(json_of(&analysis), "lists", json!([list("job", items)])).to_string();
+        fleet.apply(analysis, body.into(), ReceiveTime::at(1_000));
+    }
+    assert_eq!(fleet.shown("a"), "job: a=failed");
+}
+
+#[test]
 fn lists_follow_a_renamed_host_and_leave_with_a_removed_one() {
     let mut fleet = Fleet::new(9);
     fleet.receive_list(1_000, list("job", "a=failed"));
