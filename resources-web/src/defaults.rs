@@ -192,3 +192,12 @@ pub(crate) const MAX_METRIC_NAMES_IN_ANSWER: usize = 10_000;
 
 /// Most words in a search.
 pub(crate) const MAX_SEARCH_WORDS: usize = 8;
+
+/// Searches for items or for names of metrics at a time; further ones wait. Each reads all hosts.
+pub(crate) const MAX_SEARCHES: usize = 2;
+
+/// Longest pattern of a column, in bytes. A longer text only matches the metric of that name.
+pub(crate) const MAX_PATTERN_BYTES: usize = 256;
+
+/// Most of `*`, `?`, `[` and `{` in such a pattern, likewise.
+pub(crate) const MAX_WILDCARDS: usize = 8;

@@ -18,7 +18,7 @@ mod slow_browser;
 mod snapshot;
 
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use axum::extract::ws::Utf8Bytes;
@@ -26,10 +26,11 @@ use bytes::Bytes;
 use resources_core::bus::Link;
 use resources_core::contract::{Analysis, HostName, List};
 use resources_core::service::now_ms;
-use tokio::sync::{Notify, watch};
+use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, watch};
 use tokio::time::Instant;
 
 use crate::alerts::Board;
+use crate::defaults::MAX_SEARCHES;
 use crate::fleet::{Applied, Current, Fleet, Hosts, Judged, ReceiveTime};
 use crate::history::HistoryState;
 use crate::protocol::{Detail, LatestFigure, Pipeline, RawAnalysis};
@@ -61,6 +62,7 @@ pub(crate) struct Live {
     recent_complete_since_ms: AtomicU64,
     /// When the next page may read its columns. The page that does holds the lock.
     next_columns_turn: tokio::sync::Mutex<Instant>,
+    searches: Arc<Semaphore>,
 }
 
 /// The states of other parts that browsers are shown.
@@ -111,6 +113,7 @@ impl Live {
             end: watch::Sender::new(0),
             recent_complete_since_ms: AtomicU64::new(now_ms()),
             next_columns_turn: Instant::now().into(),
+            searches: Arc::new(Semaphore::new(MAX_SEARCHES)),
         }
     }
 
@@ -177,6 +180,11 @@ impl Live {
     /// Reads the fleet.
     pub(crate) fn fleet<T>(&self, read: impl FnOnce(&Fleet) -> T) -> T {
         read(&self.state().fleet)
+    }
+
+    /// Waits until one more search of all hosts may run. It may while the result is held.
+    pub(crate) async fn search_permit(&self) -> OwnedSemaphorePermit {
+        Arc::clone(&self.searches).acquire_owned().await.expect("it is never closed")
     }
 
     /// Calls `each` with every host, sorted by name, without delaying the live view.

@@ -13,6 +13,7 @@ use super::query::{Query, Words};
 use crate::defaults::{ITEMS_IN_ANSWER, MAX_ITEMS_IN_ANSWER};
 use crate::error::ApiError;
 use crate::fleet::{Fleet, Held};
+use crate::live::Live;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{FleetItem, FleetItems, KindCounts, MetricValue, Metrics, UnknownList};
@@ -24,11 +25,18 @@ pub(super) async fn items(
     State(state): State<Arc<AppState>>,
     RawQuery(sent): RawQuery,
 ) -> Result<Json<FleetItems>, ApiError> {
-    let search = Search::read(sent.as_deref())?;
-    let lists = state.live.fleet(Fleet::all_lists);
-    // A large fleet has a million items.
-    let found = tokio::task::spawn_blocking(move || search.run(&lists, now_ms())).await;
-    found.map(Json).map_err(|error| {
+    find(&state.live, Search::read(sent.as_deref())?).await.map(Json)
+}
+
+async fn find(live: &Live, search: Search) -> Result<FleetItems, ApiError> {
+    let permit = live.search_permit().await;
+    let lists = live.fleet(Fleet::all_lists);
+    // A large fleet has a million items. The thread has the permit, as it goes on when a client leaves.
+    let found = tokio::task::spawn_blocking(move || {
+        let _permit = permit;
+        search.run(&lists, now_ms())
+    });
+    found.await.map_err(|error| {
         tracing::error!(%error, "cannot search the items");
         ApiError::internal()
     })

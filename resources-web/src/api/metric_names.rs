@@ -33,6 +33,7 @@ pub(super) async fn metric_names(
 }
 
 async fn search(live: &Live, words: &Words, limit: usize) -> FleetMetrics {
+    let _permit = live.search_permit().await;
     // By name and unit, with the number of the last host that has it: a host may have it twice.
     let mut found: HashMap<(String, String), (FleetMetric, usize)> = HashMap::new();
     let mut key = (String::new(), String::new());
@@ -91,6 +92,12 @@ mod tests {
 
     use super::*;
     use crate::live::tests::{containers, live};
+
+    #[tokio::test(start_paused = true)]
+    async fn a_search_waits_while_others_run() {
+        let live = live(Duration::ZERO);
+        live.assert_waits_for_permit(search(&live, &Words::new(""), 1)).await;
+    }
 
     #[tokio::test]
     async fn the_metrics_that_most_hosts_have_come_first_with_their_units() {

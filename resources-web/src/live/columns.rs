@@ -11,11 +11,12 @@ use axum::extract::ws::Utf8Bytes;
 use resources_core::contract::HostName;
 use resources_core::metric::{MetricName, MetricPattern};
 use resources_core::service::now_ms;
-use tokio::sync::mpsc;
+use tokio::sync::{MutexGuard, mpsc};
 use tokio::time::{Instant, sleep, sleep_until};
 
 use super::Live;
 use super::message::{ServerMessage, text};
+use crate::defaults::{MAX_PATTERN_BYTES, MAX_WILDCARDS};
 use crate::fleet::Current;
 use crate::protocol::{MetricColumns, MetricValue};
 
@@ -72,18 +73,43 @@ async fn send_changes(live: &Live, mut table: Table, page: &mpsc::Sender<Utf8Byt
     let mut changes = live.end.subscribe();
     loop {
         let room = page.reserve().await.ok()?;
-        let mut next_turn = live.next_columns_turn.lock().await;
-        sleep_until(*next_turn).await;
-        let begun = Instant::now();
+        let turn = Turn::take(live).await;
         let message = table.update(live).await.map(|one| text(&ServerMessage::Metrics(one)));
-        *next_turn = Instant::now() + (begun.elapsed() * REST_FACTOR).min(LONGEST_REST);
-        drop(next_turn);
+        drop(turn);
         if let Some(message) = message {
             room.send(message);
         }
         sleep(SEND_EVERY).await;
         changes.changed().await.ok()?;
     }
+}
+
+/// One page's turn to read its columns. The rest follows also when the page gives it up half-way.
+struct Turn<'a> {
+    next: MutexGuard<'a, Instant>,
+    begun: Instant,
+}
+
+impl<'a> Turn<'a> {
+    async fn take(live: &'a Live) -> Self {
+        let next = live.next_columns_turn.lock().await;
+        sleep_until(*next).await;
+        Self { next, begun: Instant::now() }
+    }
+}
+
+impl Drop for Turn<'_> {
+    fn drop(&mut self) {
+        *self.next = Instant::now() + (self.begun.elapsed() * REST_FACTOR).min(LONGEST_REST);
+    }
+}
+
+/// Any viewer chooses `name`. Deeply nested braces would overflow the stack, and many wildcards take
+/// long for every metric of every host.
+fn pattern(name: &str) -> Option<MetricPattern> {
+    let wildcards = name.matches(['*', '?', '[', '{']).count();
+    let is_simple = name.len() <= MAX_PATTERN_BYTES && wildcards <= MAX_WILDCARDS;
+    is_simple.then(|| MetricPattern::new(name).ok()).flatten()
 }
 
 /// What a page was sent.
@@ -101,7 +127,7 @@ type Values = Vec<Option<MetricValue>>;
 
 impl Table {
     fn new(names: Vec<Box<str>>) -> Self {
-        let patterns = names.iter().map(|name| MetricPattern::new(name).ok()).collect();
+        let patterns = names.iter().map(|name| pattern(name)).collect();
         Self { names, patterns, units: None, hosts: BTreeMap::new() }
     }
 

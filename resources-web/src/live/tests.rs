@@ -90,6 +90,16 @@ impl Live {
         self.push_changes(now_ms());
     }
 
+    /// Runs `search`, which must wait while all permits are taken.
+    pub(crate) async fn assert_waits_for_permit<T>(&self, search: impl Future<Output = T>) -> T {
+        let taken = self.searches.acquire_many(MAX_SEARCHES.try_into().unwrap()).await.unwrap();
+        let mut search = std::pin::pin!(search);
+        // Paused time stands still while a blocking task runs.
+        assert!(tokio::time::timeout(Duration::from_secs(60), &mut search).await.is_err());
+        drop(taken);
+        search.await
+    }
+
     /// Acts as if the observer called `host` silent.
     pub(crate) fn silence(&self, host: &str) {
         self.state().fleet.set_silent(&HostName::new(host).unwrap(), true);

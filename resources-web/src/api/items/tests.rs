@@ -76,3 +76,9 @@ fn a_wrong_parameter_is_refused_with_what_is_allowed() {
         assert!(format!("{:?}", Search::read(Some(sent)).unwrap_err()).contains(words), "{sent}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_search_waits_while_others_run() {
+    let live = live(Duration::ZERO);
+    live.assert_waits_for_permit(find(&live, Search::read(None).unwrap())).await.unwrap();
+}

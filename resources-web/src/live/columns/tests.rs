@@ -53,3 +53,27 @@ async fn the_task_ends_with_its_page() {
     sleep(Duration::from_millis(1)).await;
     assert_eq!(Arc::strong_count(&live), 1);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_text_with_many_wildcards_is_only_a_name() {
+    let live = Arc::new(live(Duration::ZERO));
+    live.receive_now("a", 1, json!({"uptime_seconds": 1}));
+    let nested = |depth| format!("{}uptime{}", "{".repeat(depth), "}".repeat(depth));
+    let mut columns = follow(&live, &["up*", "*u*p*t*i*{m}*{e}*", &nested(8_000)]);
+    assert_eq!(next(&mut columns).await[2], json!([["a", [1.0, null, null]]]));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_rest_follows_a_turn_that_was_given_up() {
+    let live = live(Duration::ZERO);
+    // More hosts than are read without a pause.
+    live.state().fleet = crate::fleet::Fleet::new(100);
+    (0..100).for_each(|host| live.receive_now(&format!("h{host}"), 1, json!({})));
+    sleep(SEND_EVERY).await;
+    let (page, _messages) = mpsc::channel(1);
+    let mut task = Box::pin(send_changes(&live, Table::new(vec!["cpu".into()]), &page));
+    assert!(futures_util::FutureExt::now_or_never(&mut task).is_none());
+    sleep(LONGEST_REST).await;
+    drop(task);
+    assert_eq!(*live.next_columns_turn.lock().await, Instant::now() + LONGEST_REST);
+}
