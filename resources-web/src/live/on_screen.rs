@@ -69,6 +69,8 @@ impl OnScreen {
 
     /// Takes a look of the page, to be applied when it is due.
     pub(super) fn receive(&mut self, look: Look) {
+        // The page has dropped the lists of other hosts, even if the next look replaces this one.
+        self.details.retain(|shown| look.detail.contains(&shown.name));
         self.pending = Some(look);
     }
 
@@ -153,5 +155,23 @@ impl ShownHost {
             }
         };
         Some(text(&ServerMessage::Detail(detail)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Look, OnScreen, Sent};
+
+    #[test]
+    fn a_host_is_sent_whole_after_a_skipped_look_without_it() {
+        let look = || Look { detail: vec!["a".into()], ..Look::default() };
+        let mut screen = OnScreen::new();
+        screen.apply(look());
+        screen.details[0].sent = Sent::Revision(1);
+        screen.receive(look());
+        assert_eq!(screen.details[0].sent, Sent::Revision(1));
+        screen.receive(Look::default());
+        screen.apply(look());
+        assert_eq!(screen.details[0].sent, Sent::Nothing);
     }
 }
