@@ -108,6 +108,9 @@ export class Stage {
     page.on('console', (message) => {
       if (!['error', 'warning'].includes(message.type())) return;
       if (this.#expected.some((pattern) => pattern.test(message.text()))) return;
+      // History gets a new host a moment after the page does.
+      if (/status of 404/.test(message.text()) && message.location().url.endsWith('/series'))
+        return;
       this.problems.push(`console: ${message.text()}`);
     });
     page.on('pageerror', (error) => this.problems.push(`uncaught: ${error}`));

@@ -204,7 +204,9 @@ describe('the page of a host', () => {
     await page.reload();
     await hasHeading('Disk activity');
     assert.equal(await tab('Disks').getAttribute('aria-current'), 'page');
-    assert.equal(await charts(), 'disk-traffic,disk-operations,busy-0,disks-0,inodes-0');
+    await until(
+      async () => (await charts()) === 'disk-traffic,disk-operations,busy-0,disks-0,inodes-0',
+    );
     await page.goBack();
     await isDrawn('cpu');
     // The link of an alert names only the resource.

@@ -8,6 +8,7 @@ import {
   matcher,
   namedHost,
   parseFilter,
+  requestedItems,
   withAlerts,
   withLabel,
   withLevels,
@@ -33,10 +34,9 @@ store.metrics.take({
     ['web-2.ams', [2 ** 31 + 1, null, 3]],
   ],
 });
-store.owners.set(
-  itemKey({ kind: undefined, name: undefined, state: 'failed' }),
-  new Set(['db.fra']),
-);
+const NO_PROBLEMS = { failed: 0, warning: 0, unknown: 0, unknown_lists: 0 };
+store.setInfo(1, { host: 'web-2.ams', items: { ...NO_PROBLEMS, unknown_lists: 1 } });
+store.setInfo(2, { host: 'db.fra', items: { ...NO_PROBLEMS, failed: 1 } });
 store.owners.set(itemKey({ kind: 'service', name: 'a b', state: 'ok' }), new Set(['web-1.fra']));
 
 /** Names of the hosts that match a text. */
@@ -121,6 +121,8 @@ describe('a filter', () => {
     [`${metricTerm(SCRAPED)}2`, 'web-2.ams'],
     ['container:other:memory<1T', ''],
     ['has:failed', 'db.fra'],
+    ['has:warning', ''],
+    ['has:unknown', 'web-2.ams'],
     ['item:service:"A b"=OK', 'web-1.fra'],
     ['item:unanswered', ''],
     // An unreadable term is ignored; the others still filter.
@@ -246,4 +248,16 @@ it.each([
   ['cpu<50', 'web-9', false],
 ])('the filter %s answers an alert of %s with %s', (text, host, answer) => {
   expect(alertMatcher(parseFilter(text), store, 100_000)({ host })).toBe(answer);
+});
+
+it('the server is asked only for items that hosts do not count', () => {
+  const filter = parseFilter('has:failed item:=unknown item:=ok item:service:=failed');
+  expect(requestedItems(filter).map(({ state }) => state)).toEqual(['ok', 'failed']);
+});
+
+it('an alert is not ruled out by an item that the server has not searched for', () => {
+  const fits = (text: string) => alertMatcher(parseFilter(text), store, 0)({ host: 'db.fra' });
+  expect(fits('item:unanswered')).toBeUndefined();
+  expect(fits('item:unanswered web')).toBe(false);
+  expect(fits('item:service:"a b"=ok')).toBe(false);
 });

@@ -208,6 +208,16 @@ export function requestedMetrics({ comparisons }: Filter): string[] {
   return comparisons.map(({ metric }) => metric).filter((metric) => !isCompared(metric));
 }
 
+/** The items of a filter that the server must search for. Each host brings its own counts of problems. */
+export function requestedItems({ items }: Filter): WantedItem[] {
+  return items.filter((item) => countedState(item) === undefined);
+}
+
+/** The state of a term such as `has:failed`, which asks for nothing but a problem. */
+function countedState({ kind, name, state }: WantedItem) {
+  return (kind ?? name) === undefined && state !== 'ok' ? state : undefined;
+}
+
 /** Identifies the hosts with such an item in the store. */
 export const itemKey = ({ kind, name, state }: WantedItem): string =>
   JSON.stringify([kind, name, state]);
@@ -226,12 +236,12 @@ export function matcher(
   const hosts = filter.hosts.map(nameTest);
   const names = filter.names.map((wanted) => [nameTest(wanted), valueTest(wanted)] as const);
   const comparisons = filter.comparisons.map((one) => comparisonTest(one, store));
-  const owners = filter.items.map((item) => store.owners.get(itemKey(item)));
+  const items = filter.items.map((item) => itemTest(item, store));
   return (index) => {
     if (levels.length > 0 && !levels.includes(store.grade(index, serverNowMs))) return false;
     if (filter.hasAlerts && alerted?.has(index) === false) return false;
     if (!comparisons.every((holds) => holds(index))) return false;
-    if (!owners.every((hosts) => hosts?.has(store.info(index)?.host ?? ''))) return false;
+    if (!items.every((has) => has(store.info(index)))) return false;
     if (filter.states.length > 0) {
       if (!filter.states.includes(store.freshness(index, serverNowMs))) return false;
     }
@@ -251,19 +261,22 @@ export function matcher(
 
 /**
  * Returns a function that matches alerts by their own host, also one that is not in the fleet. Its
- * answer is `undefined` when that depends on labels, which are not known of such a host.
+ * answer is `undefined` when that depends on labels, which are not known of such a host, or on a search
+ * for items that the server has not answered.
  */
 export function alertMatcher(
   filter: Filter,
   store: Store,
   serverNowMs: number,
 ): (alert: Pick<AlertEntry, 'host'>) => boolean | undefined {
-  const matches = matcher(filter, store, serverNowMs);
+  const open = requestedItems(filter).filter((item) => !store.owners.has(itemKey(item)));
+  const items = filter.items.filter((item) => !open.includes(item));
+  const matches = matcher({ ...filter, items }, store, serverNowMs);
   const names = [...filter.names, ...filter.hosts].map(nameTest);
   const allows = <T>(wanted: readonly T[], one: T) => wanted.length === 0 || wanted.includes(one);
   return ({ host }) => {
     const index = store.indexOf(host);
-    if (index !== undefined) return matches(index);
+    if (index !== undefined) return matches(index) && (open.length === 0 ? true : undefined);
     const isSilent = store.isSilent(host);
     const mayMatch =
       names.every((fits) => fits(host.toLowerCase())) &&
@@ -451,6 +464,17 @@ function valueTest(wanted: string): (value: string) => boolean {
     }
     return fits;
   };
+}
+
+function itemTest(item: WantedItem, store: Store): (info: Info | undefined) => boolean {
+  const state = countedState(item);
+  if (state === undefined) {
+    const owners = store.owners.get(itemKey(item));
+    return (info) => owners?.has(info?.host ?? '') === true;
+  }
+  // An unknown list may have no item with a state.
+  return (info) =>
+    Boolean(info?.items?.[state]) || (state === 'unknown' && Boolean(info?.items?.unknown_lists));
 }
 
 function comparisonTest({ metric, operator, limit }: Comparison, store: Store) {

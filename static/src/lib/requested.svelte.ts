@@ -3,7 +3,7 @@
 import { SvelteMap } from 'svelte/reactivity';
 import { isMetricColumn, metricOf } from './columns';
 import { connection } from './connection.svelte';
-import { itemKey, requestedMetrics, type WantedItem } from './filter';
+import { itemKey, requestedItems, requestedMetrics, type WantedItem } from './filter';
 import { fleet } from './fleet.svelte';
 import { followItems } from './lists/fleet-items.svelte';
 import { RequestError } from './request';
@@ -25,7 +25,7 @@ export function followRequested(): void {
   });
 
   // As a text, so that typing another term does not read the items again.
-  const wanted = $derived(JSON.stringify(selection.filter.items));
+  const wanted = $derived(JSON.stringify(requestedItems(selection.filter)));
   $effect(() => {
     const items = JSON.parse(wanted) as WantedItem[];
     fleet.keepOwners(items.map(itemKey));

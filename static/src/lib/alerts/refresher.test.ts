@@ -63,3 +63,13 @@ it('stopping cancels the request and prevents others', async () => {
   await vi.advanceTimersByTimeAsync(10 * INTERVAL_MS);
   expect(signals.map(({ aborted }) => aborted)).toEqual([true]);
 });
+
+it('a reader that is stopped during its first wait sends no request', async () => {
+  const read = vi.fn(() => Promise.resolve());
+  const { want, stop } = refresher(read, INTERVAL_MS, 100);
+  want();
+  await vi.advanceTimersByTimeAsync(99);
+  stop();
+  await vi.advanceTimersByTimeAsync(INTERVAL_MS);
+  expect(read).not.toHaveBeenCalled();
+});

@@ -8,17 +8,18 @@ export interface Refresher {
 }
 
 /**
- * Calls `read` at once when an answer is first wanted, and then at most every `intervalMs`. Changes
- * in between share one request, which they do not delay; only one runs at a time. `read` must not
- * fail.
+ * Calls `read` `firstWaitMs` after an answer is first wanted, and then at most every `intervalMs`.
+ * Changes in between share one request, which they do not delay; only one runs at a time. `read` must
+ * not fail.
  */
 export function refresher(
   read: (signal: AbortSignal) => Promise<void>,
   intervalMs: number,
+  firstWaitMs = 0,
 ): Refresher {
   const control = new AbortController();
   let timer: ReturnType<typeof setTimeout> | undefined;
-  let waitMs = 0;
+  let waitMs = firstWaitMs;
   let isReading = false;
   let isWanted = false;
 

@@ -79,6 +79,8 @@ it.each([
   ['iowait', 'cpu-modes'],
   ['load', 'load'],
   ['disk:/var', 'disks-0'],
+  ['disk', 'disks-0'],
+  ['network', 'network'],
   ['disk_free:/var', 'disks-0'],
   ['load_15m', 'load'],
   ['core:3', 'cpu'],

@@ -30,7 +30,9 @@ export interface LimitLine {
 
 /** The first chart that shows the resource of an alert, such as `disk:/var` or `temperature`. */
 export function chartOfResource(charts: readonly Chart[], resource: string): Chart | undefined {
-  return charts.find((chart) => resourcesOf(chart).some((series) => shows(series, resource)));
+  // An address may name only the kind, such as `disk`.
+  const fits = (series: string) => shows(series, resource) || readMetric(series).kind === resource;
+  return charts.find((chart) => resourcesOf(chart).some(fits));
 }
 
 /** The limits of a chart's lines, each once. A sum has none: rules judge its parts. */

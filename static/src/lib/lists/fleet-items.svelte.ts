@@ -9,6 +9,9 @@ import { apiAddress, request, RequestError } from '../request';
 const REFRESH_MS = 1_000;
 const RETRY_MS = 5_000;
 
+/** The server searches all items even for a cancelled request, so a typist must pause first. */
+const PAUSE_MS = 150;
+
 /** The parameters of `GET /api/v1/items`; `undefined` means any. */
 export interface ItemQuestion {
   readonly kind?: string | undefined;
@@ -25,20 +28,25 @@ export function followItems(
 ): void {
   const fields = Object.entries(question).filter(([, value]) => value !== undefined);
   const search = fields.map(([name, value]) => `${name}=${encodeURIComponent(String(value))}`);
+  const pauseMs = (question.name ?? question.text) === undefined ? 0 : PAUSE_MS;
   let retry: ReturnType<typeof setTimeout> | undefined;
-  const { want, stop } = refresher(async (signal) => {
-    clearTimeout(retry);
-    try {
-      const answer = await request(apiAddress(`items?${search.join('&')}`), { signal }, fetch);
-      if (!signal.aborted) take(answer as FleetItems);
-    } catch (error) {
-      if (signal.aborted) return;
-      if (!(error instanceof RequestError)) throw error;
-      take(error);
-      // A request that the server refused stays wrong.
-      if (error.status !== 400) retry = setTimeout(want, RETRY_MS);
-    }
-  }, REFRESH_MS);
+  const { want, stop } = refresher(
+    async (signal) => {
+      clearTimeout(retry);
+      try {
+        const answer = await request(apiAddress(`items?${search.join('&')}`), { signal }, fetch);
+        if (!signal.aborted) take(answer as FleetItems);
+      } catch (error) {
+        if (signal.aborted) return;
+        if (!(error instanceof RequestError)) throw error;
+        take(error);
+        // A request that the server refused stays wrong.
+        if (error.status !== 400) retry = setTimeout(want, RETRY_MS);
+      }
+    },
+    REFRESH_MS,
+    pauseMs,
+  );
   $effect(() => {
     if (fleet.itemsVersion > 0) want();
   });
