@@ -4,6 +4,8 @@
 //! says of it, and every sample of the host judges that, until the list is stale. Healthy items need no
 //! room, and holds end between two lists.
 
+use std::mem::discriminant;
+
 use resources_core::contract::{
     AlertKind, AlertMessage, EndReason, FailedService, Item, ItemState, List,
 };
@@ -253,7 +255,7 @@ fn news_of(name: MetricName<'_>, list: &List) -> News {
         _ if list.ended => News::Gone,
         _ if list.error.is_some() || name.item.is_none() => News::Unknown,
         None if list.is_whole() => News::Gone,
-        None => News::Unknown,
+        None => News::Omitted,
         Some(item) if name.column.is_none() => state_of(item),
         Some(item) => {
             // A stopped container has no memory, but an unknown one may have any.
@@ -281,16 +283,25 @@ fn state_of(item: &Item) -> News {
 }
 
 impl News {
-    const fn state(&self) -> Option<ItemState> {
-        if let Self::State { state, .. } = self { Some(*state) } else { None }
+    /// Whether it says the same as `other`, values and texts aside.
+    fn is_like(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::State { state, .. }, Self::State { state: other, .. }) => state == other,
+            _ => discriminant(self) == discriminant(other),
+        }
     }
 }
 
 impl Problem {
+    /// For how long its list has said the same of it.
+    fn news_age_ms(&self, at_ms: u64) -> u64 {
+        at_ms.saturating_sub(self.listed.as_ref().map_or(0, |listed| listed.changed_ms))
+    }
+
     fn take(&mut self, news: News, origin: Origin<'_>) -> &mut Listed {
         self.sampled_ms = origin.at_ms;
         let listed = self.listed.get_or_insert_default();
-        if listed.news.state() != news.state() {
+        if !listed.news.is_like(&news) {
             listed.changed_ms = origin.at_ms;
         }
         (listed.news, listed.run, listed.is_exceeded) = (news, origin.run, false);
@@ -321,10 +332,15 @@ impl Problem {
             }
             _ => News::Unknown,
         };
+        let age_ms = self.news_age_ms(at_ms);
         match self.with_failed_services(news, status, failed, at_ms) {
             News::Value { value, unit } => self.judge_value(value, &unit, at_ms, rules, context),
             News::Unknown => self.condition.judge_unknown(at_ms),
-            News::Gone => {
+            // Only the worst items stay in a list that is too long, so a recovered one may never return.
+            News::Omitted if age_ms < FORGET_AFTER_MS => self.condition.judge_unknown(at_ms),
+            // The time in which it was unknown is no part of the clear hold.
+            News::Gone if age_ms < rule.clear_hold_ms => self.condition.judge_unknown(at_ms),
+            News::Gone | News::Omitted => {
                 let kind =
                     if self.about == About::Column { AlertKind::Level } else { AlertKind::Failed };
                 let (subject, condition) = self.split();
@@ -368,6 +384,11 @@ impl Problem {
             };
         }
         let is_in_list = status == Status::Known && self.listed.is_some();
+        // A wanted unit stays failed in the list after `systemctl reset-failed`.
+        if self.sampled_ms == at_ms && matches!(news, News::State { state: ItemState::Failed, .. })
+        {
+            self.listed.iter_mut().for_each(|listed| listed.is_only_listed |= !is_beyond);
+        }
         let is_only_listed = self.listed.as_ref().is_some_and(|listed| listed.is_only_listed);
         if is_in_list || !failed.is_empty() {
             self.condition.trust_tracker();
@@ -376,6 +397,7 @@ impl Problem {
             _ if is_only_listed => news,
             // Both sources drop a unit that works again.
             News::Gone if is_in_list => state(ItemState::Ok, None),
+            News::Omitted if !is_beyond => state(ItemState::Ok, None),
             _ if is_in_list => news,
             _ if is_beyond || matches!(status, Status::Error(_)) => News::Unknown,
             _ => state(ItemState::Ok, None),
@@ -392,7 +414,7 @@ impl Problem {
         rules: &HostRules,
         context: &mut Context<'_>,
     ) {
-        let lasted_ms = at_ms.saturating_sub(self.listed.as_ref().map_or(0, |it| it.changed_ms));
+        let lasted_ms = self.news_age_ms(at_ms);
         let hold_ms = if is_warning { rule.clear_hold_ms } else { rule.hold_ms };
         if self.is_warning != is_warning && lasted_ms >= hold_ms && !rules.is_quiet(context.now_ms)
         {

@@ -74,12 +74,13 @@ pub(super) struct LastValue {
 #[serde(default)]
 pub(super) struct Listed {
     pub(super) news: News,
-    /// Since when an item has its state, by the clock that times the condition.
+    /// Since when the news is the same, values aside, by the clock that times the condition.
     pub(super) changed_ms: u64,
     /// The run that sent it, and whether that was beyond the limit. A healthy twin must not outvote it.
     pub(super) run: u64,
     pub(super) is_exceeded: bool,
-    /// Whether `failed_services` never had this unit, and so says nothing about it.
+    /// Whether the list calls this unit failed though `failed_services` lacks it. That field then says
+    /// nothing about it.
     pub(super) is_only_listed: bool,
 }
 
@@ -97,6 +98,8 @@ pub(super) enum News {
     },
     #[default]
     Unknown,
+    /// A shortened list lacks the item.
+    Omitted,
     Gone,
 }
 
@@ -115,6 +118,11 @@ impl From<ThinVec<Problem>> for Problems {
 impl Problems {
     pub(super) fn is_empty(&self) -> bool {
         self.0.is_empty()
+    }
+
+    /// Whether any has news from a list.
+    pub(super) fn has_listed(&self) -> bool {
+        self.0.iter().any(|problem| problem.listed.is_some())
     }
 
     /// Whether a further problem would find no room.
@@ -141,7 +149,13 @@ impl Problems {
     }
 
     /// Takes over `alert` about `resource`, which an earlier engine raised.
-    pub(super) fn adopt(&mut self, resource: &str, alert: &Alert, raised: RaisedAlert) {
+    pub(super) fn adopt(
+        &mut self,
+        resource: &str,
+        alert: &Alert,
+        raised: RaisedAlert,
+        now_ms: u64,
+    ) {
         let name = MetricName::of_resource(resource);
         let about = match alert.kind {
             AlertKind::Failed if resource.starts_with(AlertMessage::UNKNOWN_LIST) => About::List,
@@ -150,7 +164,8 @@ impl Problems {
             _ => About::Column,
         };
         if let Some(problem) = self.state(about, name) {
-            problem.sampled_ms = raised.message_ms;
+            // However old the alert is, its list has a week from now on to come.
+            problem.sampled_ms = if about == About::Field { raised.message_ms } else { now_ms };
             problem.is_warning = about == About::Item && alert.level == Some(Level::Medium);
             problem.condition.adopt(raised);
         }

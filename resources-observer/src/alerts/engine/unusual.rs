@@ -6,7 +6,9 @@
 use std::ops::RangeInclusive;
 
 use compact_str::CompactString;
-use resources_core::contract::{AlertDetails, AlertKind, EndReason, HostName, List};
+use resources_core::contract::{
+    AlertDetails, AlertKind, EndReason, HostName, Item, ItemState, List,
+};
 use resources_core::metric::{Metric, MetricName, Sample};
 use resources_core::text::number;
 use resources_core::usual::HOUR_MS;
@@ -114,6 +116,11 @@ impl Unusual {
             }
             let list = values.list(parts);
             let Some(metric) = values.metric(parts) else {
+                // A list says nothing about the values of an unknown item.
+                let is_unknown = |item: &Item| {
+                    Some(&*item.name) == parts.item && item.state == Some(ItemState::Unknown)
+                };
+                let list = list.filter(|list| !list.items.iter().any(is_unknown));
                 let known = self.0.iter_mut().find(|compared| *compared.name == **name);
                 known.into_iter().for_each(|it| it.judge_absent(list, sampled_ms, rules, context));
                 continue;

@@ -23,7 +23,7 @@ impl Host {
                 self.resources[at].too_high.adopt(raised);
             }
             (AlertKind::Level | AlertKind::Flapping | AlertKind::Failed, Some(name)) => {
-                self.problems.adopt(name, alert, raised);
+                self.problems.adopt(name, alert, raised, now_ms);
             }
             (AlertKind::Filling, Some(name)) => {
                 let at = resource_index(&mut self.resources, name);

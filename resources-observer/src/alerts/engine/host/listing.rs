@@ -59,9 +59,10 @@ impl Host {
         }
     }
 
-    /// Whether time alone changes what its lists say, as no tracker sends samples.
+    /// Whether time alone changes what its lists say, as no tracker sends samples. The alerts of
+    /// a forgotten list outlive it by their clear hold.
     pub(super) fn has_lists_of_scripts(&self) -> bool {
-        self.run == 0 && !self.lists.is_empty()
+        self.run == 0 && (!self.lists.is_empty() || self.problems.has_listed())
     }
 
     pub(super) fn judge_lists_of_scripts(&mut self, context: &mut Context<'_>) {

@@ -149,10 +149,11 @@ impl Host {
     }
 
     /// Whether it has sent nothing for so long that it is forgotten. A host stays while it has an
-    /// alert or is about to get one, and so does one that never had a tracker and must send events.
+    /// alert or is about to get one. One without a tracker stays while it must send events, or has a
+    /// list: that may come once a month.
     pub(in super::super) fn is_forgotten(&mut self, fleet: &Fleet, now_ms: u64) -> bool {
         let quiet_ms = fleet.steady.limit(now_ms).saturating_sub(self.received_ms);
-        if quiet_ms < FORGET_AFTER_MS || self.needs_no_tracker() {
+        if quiet_ms < FORGET_AFTER_MS || self.needs_no_tracker() || self.has_lists_of_scripts() {
             return false;
         }
         let gets_alert = (self.is_live() && self.may_be_called_silent())

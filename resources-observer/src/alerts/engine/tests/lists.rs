@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use super::figures::{about, of_script, sample_with};
 use super::*;
-use crate::defaults::{DAY_MS, MAX_PROBLEMS};
+use crate::defaults::{DAY_MS, HOUR_MS, MAX_PROBLEMS};
 
 const FAILED: AlertKind = AlertKind::Failed;
 
@@ -21,6 +21,12 @@ pub(super) fn list(kind: &str, items: impl IntoIterator<Item = Item>) -> List {
 
 fn db(state: ItemState) -> List {
     list("container", [Item::new("db").with_state(state)])
+}
+
+fn shortened(kind: &str) -> List {
+    let mut list = list(kind, []);
+    list.omitted = 1;
+    list
 }
 
 fn daily(mut list: List) -> List {
@@ -87,10 +93,10 @@ fn a_failed_item_raises_an_alert_with_its_text_and_time() {
 
 #[test]
 fn what_is_unknown_clears_nothing() {
-    let mut shortened = list("container", []);
-    shortened.omitted = 1;
     let with_error = list("container", []).with_error("no socket");
-    for unknown in [vec![], vec![db(ItemState::Unknown)], vec![with_error], vec![shortened]] {
+    for unknown in
+        [vec![], vec![db(ItemState::Unknown)], vec![with_error], vec![shortened("container")]]
+    {
         let mut stage = Stage::new("");
         stage.send(0..100, &[db(ItemState::Failed)]);
         stage.send(100..500, &unknown);
@@ -123,6 +129,46 @@ fn an_item_is_gone_when_a_whole_list_lacks_it_or_the_list_ends() {
         stage.send(101..200, &[]);
         assert_eq!(stage.take_ends(), episode(FAILED, Gone), "{last:?}");
     }
+}
+
+#[test]
+fn an_item_that_is_gone_after_an_error_has_its_whole_clear_hold() {
+    let mut stage = Stage::new("");
+    stage.send(0..100, &[db(ItemState::Failed)]);
+    stage.send(100..300, &[list("container", []).with_error("no socket")]);
+    stage.send(300..360, &[list("container", [])]);
+    assert_eq!(stage.take_ends(), [(FAILED, None)]);
+    stage.send(360..361, &[]);
+    assert_eq!(stage.take_ends(), [(FAILED, Some(Gone))]);
+}
+
+#[test]
+fn an_item_that_a_list_has_no_room_for_is_gone_after_a_week() {
+    let mut stage = Stage::new("");
+    stage.send(0..100, &[daily(db(ItemState::Failed))]);
+    let lists = [daily(shortened("container"))];
+    for hour in 1..=170 {
+        let sample = sample_with(hour * 3_600, &json!({"interval_ms": 3_600_000}));
+        stage.observe_lists(&sample, &lists, hour * 3_600);
+        assert!(hour > 168 || stage.alerts.len() == 1, "{hour}");
+    }
+    assert_eq!(stage.take_ends(), episode(FAILED, Gone));
+}
+
+#[test]
+fn an_unknown_item_ends_no_alert_about_an_unusual_value() {
+    let mut lost = Stage::new("");
+    lost.send(0..100, &[db(ItemState::Failed)]);
+    let (kind, resource) = (AlertKind::Unusual, Some("container:db:cpu".into()));
+    let raised = Alert { kind, resource, ..lost.alerts.remove(0).alert };
+    let mut stage = Stage::new(
+        "default.unusual = { enabled = true, metrics = ['container:db:cpu'], clear_hold = '1m' }",
+    );
+    stage.adopt(&[raised], 100 * SECOND_MS);
+    stage.send(100..300, &[db(ItemState::Unknown)]);
+    assert_eq!(stage.take_ends(), []);
+    stage.send(300..400, &[list("container", [])]);
+    assert_eq!(stage.take_ends(), [(kind, Some(Gone))]);
 }
 
 #[test]
@@ -241,6 +287,28 @@ fn a_wanted_unit_is_not_cleared_by_failed_services() {
 }
 
 #[test]
+fn a_wanted_unit_that_was_reset_does_not_recover_when_its_list_is_stale() {
+    let mut stage = Stage::new("");
+    let lists = [list("service", [unit("sshd.service")])];
+    stage.send_with(0..100, &json!({"failed_services": [{"name": "sshd.service"}]}), &lists);
+    stage.send(100..200, &lists);
+    stage.send(200..500, &[]);
+    assert_eq!(stage.take_ends(), [(FAILED, None)]);
+    let running = Item::new("sshd.service").with_state(ItemState::Ok);
+    stage.send(500..600, &[list("service", [running])]);
+    assert_eq!(stage.take_ends(), [(FAILED, Some(Recovered))]);
+}
+
+#[test]
+fn failed_services_clear_a_unit_that_its_list_has_no_room_for() {
+    let mut stage = Stage::new("");
+    let lists = [shortened("service")];
+    stage.send_with(0..100, &json!({"failed_services": [{"name": "cron.service"}]}), &lists);
+    stage.send(100..200, &lists);
+    assert_eq!(stage.take_ends(), episode(FAILED, Recovered));
+}
+
+#[test]
 fn a_late_sample_brings_a_list_but_replaces_no_newer_one() {
     let mut stage = Stage::new("");
     stage.send(0..1, &[daily(db(ItemState::Ok))]);
@@ -332,6 +400,18 @@ fn adopted_alerts_of_lists_wait_for_their_list() {
 }
 
 #[test]
+fn an_adopted_alert_that_is_older_than_a_week_waits_for_its_list() {
+    let mut lost = Stage::new("");
+    lost.send(0..100, &[db(ItemState::Failed)]);
+    let (mut stage, second) = (Stage::new(""), 2 * WEEK_MS / SECOND_MS);
+    stage.adopt(&[lost.alerts.remove(0).alert], second * SECOND_MS);
+    stage.send(second..second + 200, &[]);
+    assert_eq!(stage.take_ends(), []);
+    stage.send(second + 200..second + 300, &[db(ItemState::Ok)]);
+    assert_eq!(stage.take_ends(), [(FAILED, Some(Recovered))]);
+}
+
+#[test]
 fn lists_of_a_host_without_a_tracker_are_judged_by_time() {
     let mut stage = Stage::new("default.lists.container.hold = '0s'");
     let mut failed = db(ItemState::Failed);
@@ -341,6 +421,17 @@ fn lists_of_a_host_without_a_tracker_are_judged_by_time() {
     assert_eq!(stage.take_resources(), about("container:db", true));
     stage.wait(100, 400);
     assert_eq!(stage.take_resources(), about("list:container", true));
+}
+
+#[test]
+fn a_host_without_a_tracker_is_kept_until_its_list_is_forgotten() {
+    let mut stage = Stage::new("default.lists.backup = {}");
+    stage.observe_lists(&of_script(0, 1.0), &[List::new("backup", 3 * DAY_MS)], 0);
+    for at_ms in (0..9 * DAY_MS + WEEK_MS + HOUR_MS).step_by(10_000) {
+        stage.tick(at_ms);
+    }
+    assert_eq!(stage.take_ends(), episode(FAILED, Gone));
+    assert!(stage.engine.hosts.is_empty());
 }
 
 #[test]
