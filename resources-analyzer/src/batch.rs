@@ -2,6 +2,10 @@
 //!
 //! A single message costs the broker a chunk of the stream, a confirm and a wake-up of each reader.
 //! Messages that arrive together share all of these.
+//!
+//! So a batch leaves at most every 25 ms by default, or when 64 analyses wait; after a quiet time
+//! it leaves at once. An analysis in which a resource becomes HIGH leaves at once and alone, and
+//! overtakes only those of other hosts.
 
 use std::future::{Ready, ready};
 use std::time::Duration;

@@ -1,4 +1,6 @@
 //! The time by which old data is deleted.
+//!
+//! It follows no step of the machine's clock of more than a day, and catches up at twice the speed.
 
 use serde::{Deserialize, Serialize};
 

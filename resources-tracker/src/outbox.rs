@@ -3,6 +3,10 @@
 //! They wait in memory, and with a spool also on disk. A window of them is published at a time,
 //! only while the link is up. After an outage new samples go before the backlog, which follows at
 //! a limited rate. Adding a sample never waits for the network or a disk.
+//!
+//! A thousand trackers that sent their backlog at once would delay every live sample by minutes. A
+//! sample goes to disk only when the link is down or its confirm is 2 s late, so a healthy tracker
+//! writes nothing.
 
 mod buffer;
 mod metrics;

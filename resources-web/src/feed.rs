@@ -1,4 +1,8 @@
 //! Applies analyses from the broker to the fleet.
+//!
+//! History reads the stream separately, so that a backlog of one never delays the other. At its
+//! start a server reads the last two seconds, then the five minutes before. After a lost connection
+//! it reads everything that it missed.
 
 mod replay;
 pub(crate) mod restore;

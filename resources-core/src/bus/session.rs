@@ -5,6 +5,10 @@
 //! Recovery by a broker's client library is not used: confirms may hang through an outage, and old
 //! acknowledgements may reach new messages. Here every error ends the session and all that is in
 //! flight at once.
+//!
+//! The wait before the next session is random: at first at most 0.1 s, later at most 3 s. In a
+//! cluster that session is with the next node. A login that is refused at the start ends the
+//! program, as somebody has to change it; later it is retried after at most 30 s.
 
 mod outage_log;
 

@@ -1,4 +1,7 @@
 //! The hourly means by which the engine knows what is usual.
+//!
+//! Four weeks of hours have no room in the state of a host. So the engine adds up only the present
+//! hour, and this module answers with the usual range of the next.
 
 use resources_core::contract::HostName;
 use resources_core::usual::{self, HOURS_BACK};

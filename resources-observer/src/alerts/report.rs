@@ -1,4 +1,7 @@
 //! Reports the rules of each host, so that the page can show them.
+//!
+//! Only the observer has the rules file, and services do not call each other. A report also says
+//! how far back it knows alerts, so that readers end older ones.
 
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -1,4 +1,7 @@
 //! One delivery worker for each receiver, also while receivers come and go.
+//!
+//! So one full mailbox delays no other. A worker outlives a reload: an attempt is never cut off and
+//! sent twice, and the next one has the new settings.
 
 use std::sync::{Arc, Mutex};
 

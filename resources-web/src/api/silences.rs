@@ -1,4 +1,7 @@
 //! `/api/v1/silences`: times without notifications.
+//!
+//! Alerts have no labels. So a label is silenced by one silence for each host that has the label
+//! then.
 
 mod subject;
 

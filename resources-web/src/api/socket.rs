@@ -1,4 +1,7 @@
 //! `/ws`: which requests get a WebSocket, and its limits.
+//!
+//! A page cannot see why a handshake was refused. So a refused WebSocket is opened, gets no data,
+//! and is closed with a code of its own.
 
 use std::future::ready;
 use std::sync::Arc;

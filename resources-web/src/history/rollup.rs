@@ -1,4 +1,6 @@
 //! All values of one bucket in four numbers. Pure.
+//!
+//! They are integers and can be merged, so late samples fit in any order, in every tier.
 
 use super::tier::Tier;
 

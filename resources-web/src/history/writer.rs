@@ -1,4 +1,7 @@
 //! The thread that writes history.
+//!
+//! A batch adds a row to every series, each on another page of the database. So pages have 1 KiB,
+//! and a batch is collected for ten times as long as the last one took to write.
 
 use std::ops::RangeInclusive;
 use std::path::Path;

@@ -1,4 +1,6 @@
 //! A row: the figures of one host that changed since its last row.
+//!
+//! Released readers expect tenths, so a row adds millionths only where tenths lose a digit.
 
 use std::fmt;
 

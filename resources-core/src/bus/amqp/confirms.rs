@@ -1,4 +1,7 @@
 //! A channel that publishes: each message is confirmed, returned or refused.
+//!
+//! Every message is mandatory, so one without a queue comes back as `Unroutable` instead of
+//! vanishing.
 
 use std::collections::HashSet;
 use std::pin::pin;

@@ -1,4 +1,7 @@
 //! The topology, declared idempotently by every part, so that start order does not matter.
+//!
+//! Existing queues are used as they are. Limits are arguments at creation, so operators may create
+//! queues first, or use policies.
 
 use std::collections::BTreeMap;
 use std::future::Future;

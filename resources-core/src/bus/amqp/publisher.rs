@@ -1,4 +1,11 @@
 //! Publishing with confirms, many in flight at once, over sessions that come and go.
+//!
+//! After the loss of a queue's leader, RabbitMQ may refuse messages on a channel until the lost
+//! node returns, while it accepts them on a new one. So a channel that keeps refusing is replaced.
+//!
+//! When a login has no right to a key, the broker closes the channel and does not name the message.
+//! So an isolated publisher publishes each affected message again alone, which finds the refused
+//! one.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -1,5 +1,9 @@
 //! The link's side of a subscription: receives from its source, sends acknowledgements, and gives back
 //! what the reader did not finish.
+//!
+//! The link receives, not the reader. The server delivers a message again after 10 s without a sign
+//! of life, so the link keeps reporting those that a slow reader holds. A dead analyzer's measures
+//! still come back soon.
 
 mod open;
 

@@ -1,4 +1,7 @@
 //! Looking at a NATS server without changing it.
+//!
+//! The server shows clients neither its limit nor a full store. So this publishes an event for a
+//! listener that cannot exist, and asks for a stream that is invalid; neither stores anything.
 
 mod faults;
 mod flow;

@@ -3,6 +3,10 @@
 //! Permissions alone do not confine a login. A publisher chooses the subject of its acknowledgement, and
 //! JetStream publishes there without checking rights. So each tracker has an account of its own, which
 //! imports one subject: whatever it chooses stays in that account.
+//!
+//! Each tracker has an account of its own. JetStream confirms on any subject that a publisher
+//! names, without checking rights: on 2.10 a tracker could purge a stream that way. The account
+//! imports one subject, and confirms stay inside it.
 
 use std::collections::BTreeMap;
 
