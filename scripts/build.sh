@@ -16,4 +16,7 @@ export RUSTC_WORKSPACE_WRAPPER
 RUSTC_WORKSPACE_WRAPPER=$(realpath "${BASH_SOURCE[0]}")
 # The libraries are compiled once, for both ways of linking.
 export RUSTFLAGS="${RUSTFLAGS-} -C embed-bitcode=yes"
-exec cargo "${@:-build}" --release --locked --bins
+cargo "${@:-build}" --release --locked --bin resources --bin=resources-{analyzer,observer,web}
+# A hub needs resources-core quick, and a tracker needs it small.
+cargo "${@:-build}" --release --locked --bin resources-tracker \
+  --config 'profile.release.package.resources-core.opt-level="z"'

@@ -4,11 +4,13 @@
 //! sysinfo opens four files per process; this one has everything.
 
 use std::collections::HashMap;
+use std::ffi::CStr;
 use std::fs::File;
-use std::io::{self, Read as _};
-use std::path::{Path, PathBuf};
+use std::io::{self, Read as _, Write as _};
+use std::path::Path;
 
 use resources_core::contract::Process;
+use rustix::fs::{Mode, OFlags, openat};
 
 use super::children::{LastReading, keep_unseen};
 use crate::collect::{CpuUse, ProcessUse};
@@ -101,11 +103,12 @@ impl Table {
         cpu: &CpuUse,
     ) -> Reading {
         let mut reading = Reading { now: HashMap::with_capacity(count), ..Reading::default() };
+        let Ok(proc) = File::open("/proc") else { return reading };
         let mut buffer = [0; LINE_BYTES];
         let page_bytes = rustix::param::page_size() as u64;
         for pid in pids {
             // It may have ended since it was listed.
-            let Ok(text) = read_line(pid, &mut buffer) else { continue };
+            let Ok(text) = read_line(&proc, pid, &mut buffer) else { continue };
             let Some(line) = parse(text) else { continue };
             let Line { started, ticks, parent, children_ticks, .. } = line;
             let new = LastReading { started, total_ticks: self.total_ticks, ..Default::default() };
@@ -189,9 +192,13 @@ fn pids() -> Vec<u32> {
     entries.filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok()).collect()
 }
 
-fn read_line(pid: u32, buffer: &mut [u8; LINE_BYTES]) -> io::Result<&[u8]> {
-    let path = PathBuf::from(format!("/proc/{pid}/stat"));
-    let length = File::open(path)?.read(buffer)?;
+/// Opens the file from the folder `proc`, which spares the kernel a walk from the root for each process.
+fn read_line<'a>(proc: &File, pid: u32, buffer: &'a mut [u8; LINE_BYTES]) -> io::Result<&'a [u8]> {
+    let mut path = io::Cursor::new([0; 16]);
+    write!(path, "{pid}/stat\0")?;
+    let path = CStr::from_bytes_until_nul(path.get_ref()).map_err(io::Error::other)?;
+    let file = openat(proc, path, OFlags::RDONLY | OFlags::CLOEXEC, Mode::empty())?;
+    let length = File::from(file).read(buffer)?;
     Ok(&buffer[..length])
 }
 
