@@ -69,7 +69,7 @@ impl Lists {
         }
     }
 
-    /// Tells readers in the next sample that this list, which an earlier run may have sent, has ended.
+    /// Reports in the next sample that this list, which an earlier run may have sent, has ended.
     pub(crate) fn end(&mut self, outline: List) {
         self.kinds.end(outline);
     }

@@ -45,7 +45,7 @@ pub(crate) struct Textfiles {
     taken: Vec<Box<str>>,
     #[cfg(target_os = "linux")]
     watch: Option<watch::Watch>,
-    /// Whether events tell of each change.
+    /// Whether events report each change.
     is_watched: bool,
     has_changed: bool,
     /// When the folder was last listed, and the lists last returned.

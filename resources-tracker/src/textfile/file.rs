@@ -224,7 +224,7 @@ pub(super) fn unreadable(error: &io::Error, mode: &str) -> String {
     }
 }
 
-/// The bytes of a regular file. A link is never followed: whoever may write the folder could make the
+/// The bytes of a regular file. A link is never followed: anyone who may write the folder could make the
 /// tracker publish a file that only the tracker may read, such as its password.
 pub(super) fn read(path: &Path, listed: &Metadata) -> io::Result<Vec<u8>> {
     let check = |file: &Metadata| match file.file_type() {

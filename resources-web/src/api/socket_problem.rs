@@ -1,5 +1,5 @@
 //! `/api/v1/socket-problem`: why a page at `origin` gets no WebSocket although it reaches the server.
-//! Browsers do not tell a page why a handshake failed.
+//! A page cannot see why a handshake failed.
 
 use std::sync::Arc;
 

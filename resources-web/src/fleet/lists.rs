@@ -37,7 +37,7 @@ pub(super) struct Lists {
     now_ms: u64,
     /// No list becomes stale or is forgotten before then.
     next_expiry_ms: Option<u64>,
-    /// Whether an item came, went or got another state or text since pages were last told.
+    /// Whether an item came, went or got another state or text since the last message to pages.
     pub(super) have_items_changed: bool,
 }
 

@@ -181,7 +181,7 @@ fn range(least: &Value, most: &Value) -> Option<String> {
     }
 }
 
-/// The field that tells the variants of an enum apart.
+/// The field that distinguishes the variants of an enum.
 fn tag_of(schema: &Value) -> Option<&str> {
     fields(&schema["oneOf"][0]).find(|(_, field)| field["const"].is_string()).map(|(name, _)| name)
 }
