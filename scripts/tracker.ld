@@ -19,6 +19,10 @@ SECTIONS {
     /* Each broker, and TLS. */
     *(.text.*lapin* .text.*amq_protocol* .text.*3bus4amqp* .text.*bus..amqp* .text.*3nom* .text.*flume*)
     *(.text.*async_nats* .text.*3bus4nats* .text.*bus..nats*)
-    *(.text.*rustls* .text.*webpki* .text.*4ring* .text.*$ring..*)
+    *(.text.*3bus5relay* .text.*bus..relay* .text.*rustls* .text.*webpki* .text.*4ring* .text.*$ring..*)
+    /* Other parts of libraries. */
+    *(.text.*multi_thread* .text.*4http* .text.*$http..* .text.*idna* .text.*icu_* .text.*regex_lite*)
+    *(.text.*tracing_serde* .text.*format*json* .text.*prometheus*encoder* .text.*sysinfo*)
+    *(.text.*serde_json*value* .text.*serde_json2de* .text.*serde_json..de* .text.*serde_json*read* .text.*serde_core*de*)
   }
 } INSERT AFTER .text;
