@@ -27,7 +27,10 @@ const HOST_LIMIT: Duration = Duration::from_secs(15);
 /// The third ping without an answer ends a connection: within 20 s, as over AMQP.
 const PING_INTERVAL: Duration = Duration::from_millis(6_500);
 
-/// How long a refused login waits for its second attempt.
+/// How often a refused login is retried. A change and its undoing are two reloads in a row.
+const RELOAD_RETRIES: u8 = 3;
+
+/// How long a refused login waits for its next attempt.
 const RELOAD_PAUSE: Duration = Duration::from_millis(500);
 
 /// RabbitMQ and web servers wait for the client, which waits for the greeting of NATS.
@@ -60,7 +63,7 @@ pub(super) async fn log_in(
     let mut hosts: Vec<&Host> = access.url.hosts.iter().collect();
     fastrand::shuffle(&mut hosts);
     let mut reasons = BTreeSet::new();
-    let mut was_refused = false;
+    let mut retries = 0;
     while let Some(host) = hosts.pop() {
         let on_event = on_event.clone();
         let options = options(access)?.name(name).event_callback(move |event| {
@@ -86,8 +89,8 @@ pub(super) async fn log_in(
             }
             Ok(Err(error)) => match error.kind() {
                 // A server that reloads its settings refuses every login that is under way.
-                ConnectErrorKind::AuthorizationViolation if !was_refused => {
-                    was_refused = true;
+                ConnectErrorKind::AuthorizationViolation if retries < RELOAD_RETRIES => {
+                    retries += 1;
                     hosts.push(host);
                     sleep(RELOAD_PAUSE).await;
                     continue;
