@@ -1,6 +1,8 @@
 //! The pure part: a measure and thresholds in, levels out.
 
-use resources_core::contract::{Level, Levels, Measure, ResourceLevel, ResourceThresholds};
+use resources_core::contract::{
+    Level, Levels, Measure, ReceivedMeasure, ResourceLevel, ResourceThresholds,
+};
 use resources_core::metric::{Family, Sample};
 
 use crate::thresholds::{HostThresholds, Resource, ThresholdRules};
@@ -12,6 +14,17 @@ use crate::thresholds::{HostThresholds, Resource, ThresholdRules};
 /// measure with `system`.
 #[must_use]
 pub fn classify(measure: &Measure, thresholds: &ThresholdRules) -> Levels {
+    levels(measure, thresholds, measure.system.is_some())
+}
+
+/// The same for a whole message. Its earlier samples stay unread: readers get the thresholds, and
+/// work out those levels themselves.
+pub(crate) fn classify_message(received: &ReceivedMeasure<'_>, rules: &ThresholdRules) -> Levels {
+    let measure = received.measure();
+    levels(measure, rules, measure.system.is_some() || received.has_earlier())
+}
+
+fn levels(measure: &Measure, thresholds: &ThresholdRules, states_thresholds: bool) -> Levels {
     let thresholds = thresholds.for_host(&measure.host);
     let (mut resources, mut stated) = (Vec::with_capacity(3 + measure.disks.len()), Vec::new());
     let sample = Sample::from(measure);
@@ -19,7 +32,7 @@ pub fn classify(measure: &Measure, thresholds: &ThresholdRules) -> Levels {
         sample.each_of(family, |metric| {
             let Some(resource) = Resource::of(metric.name) else { return };
             resources.push(level_of(resource, metric.value, &thresholds));
-            if measure.system.is_some() {
+            if states_thresholds {
                 stated.push(ResourceThresholds::new(resource.name(), thresholds.of(resource)));
             }
         });
@@ -36,7 +49,7 @@ fn level_of(
     thresholds: &HostThresholds<'_>,
 ) -> ResourceLevel {
     let level = thresholds.of(resource).level(percentage);
-    ResourceLevel { name: resource.name(), percentage: (percentage * 100.0).round() / 100.0, level }
+    ResourceLevel::new(resource.name(), percentage, level)
 }
 
 #[cfg(test)]

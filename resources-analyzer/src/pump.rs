@@ -18,7 +18,7 @@ use tokio::time::{Instant, MissedTickBehavior};
 use tokio_util::sync::CancellationToken;
 
 use crate::batch::Batch;
-use crate::classify::classify;
+use crate::classify::classify_message;
 use crate::config::Settings;
 use crate::rises::Rises;
 use crate::thresholds::ThresholdRules;
@@ -250,7 +250,7 @@ fn analyse(
     let received = ReceivedMeasure::decode(&delivery.topic, &delivery.body, now_ms)?;
     let measure = received.measure();
     figures.lag.observe(metrics::seconds_between(measure.timestamp_ms, now_ms));
-    let levels = classify(measure, rules);
+    let levels = classify_message(&received, rules);
     let body = received.analysis(&levels)?;
     let message = Message {
         topic: Topic::from(RoutingKey::new(measure.host.clone(), Kind::Analysis)),

@@ -212,3 +212,31 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn an_earlier_sample_gets_the_levels_that_it_would_get_alone() {
+    use resources_core::contract::{Analysis, AnalysisMessage, Earlier};
+
+    let text = "[default]\ncpu = { medium = 5, high = 30 }\ndisk = { medium = 1, high = 85 }";
+    let rules = ThresholdRules::parse("t.toml", text).unwrap();
+    let full = include_str!("../../../resources-core/tests/golden/measure_full.json");
+    let full: Measure = serde_json::from_str(full).unwrap();
+    let plain = Measure { system: None, ..full.clone() };
+    let mut empty = Measure { cpu_percentage: f64::NAN, ..plain.clone() };
+    empty.disks[0] = Disk { total_bytes: 0, used_bytes: 0, ..empty.disks[0].clone() };
+    empty.swap.iter_mut().for_each(|swap| swap.total_bytes = 0);
+    let newest = Measure { cpu_percentage: 1.0, ..plain.clone() };
+    let samples = [full, plain, empty, newest].map(|sample| serde_json::to_vec(&sample).unwrap());
+    let analysis = |body: &[u8]| {
+        let received = ReceivedMeasure::decode("web-1.eu.example.com.measure", body, 0).unwrap();
+        received.analysis(&classify_message(&received, &rules)).unwrap()
+    };
+    let key = "web-1.eu.example.com.analysis";
+    let message = AnalysisMessage::decode(key, &analysis(&Earlier::join(&samples))).unwrap();
+    assert_eq!(message.earlier.len(), 3);
+    for (earlier, sample) in message.earlier.iter().zip(&samples) {
+        let alone = Analysis::decode(key, &analysis(sample)).unwrap();
+        // As text, since an unknown percentage does not equal itself.
+        assert_eq!(format!("{:?}", earlier.analysis), format!("{alone:?}"));
+    }
+}

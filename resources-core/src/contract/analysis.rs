@@ -9,7 +9,7 @@ use serde_json::{Map, json};
 use super::decode::{host_of, not_null, object};
 use super::join::joined;
 use super::range::{PERCENTAGE, percentage, snap_to_bounds, text, thresholds};
-use super::{Analysis, HostName, Kind, Level, Rejection, decode};
+use super::{Analysis, HostName, Kind, Level, Levels, Measure, Rejection, decode};
 
 impl Analysis {
     /// Reads and checks a message received on routing key `key`.
@@ -17,8 +17,45 @@ impl Analysis {
     /// # Errors
     /// Says why the message does not follow the contract.
     pub fn decode(key: &str, body: &[u8]) -> Result<Self, Rejection> {
-        let mut analysis: Self =
-            decode::message(Kind::Analysis, key, body, |analysis: &Self| &analysis.host)?;
+        decode::message(Kind::Analysis, key, body, |analysis: &Self| &analysis.host)?.checked()
+    }
+
+    /// `measure` with its `levels`.
+    pub(super) fn of(measure: Measure, levels: Levels) -> Self {
+        Self {
+            cpu_result: levels.cpu_result,
+            level: levels.level,
+            resources: levels.resources,
+            thresholds: levels.thresholds,
+            host: measure.host,
+            run: measure.run,
+            sequence: measure.sequence,
+            timestamp_ms: measure.timestamp_ms,
+            interval_ms: measure.interval_ms,
+            dropped: measure.dropped,
+            stopping: measure.stopping,
+            cpu_percentage: measure.cpu_percentage,
+            cores_percentage: measure.cores_percentage,
+            cpu_modes_percentage: measure.cpu_modes_percentage,
+            load_average: measure.load_average,
+            memory: measure.memory,
+            swap: measure.swap,
+            disks: measure.disks,
+            block_devices: measure.block_devices,
+            networks: measure.networks,
+            temperatures: measure.temperatures,
+            uptime_seconds: measure.uptime_seconds,
+            processes: measure.processes,
+            failed_services: measure.failed_services,
+            figures: measure.figures,
+            system: measure.system,
+            labels: measure.labels,
+        }
+    }
+
+    /// The same without rounding errors, if it follows the contract.
+    pub(super) fn checked(self) -> Result<Self, Rejection> {
+        let mut analysis = self;
         let has_usage = !analysis.cpu_percentage.is_nan()
             || !analysis.resources.is_empty()
             || analysis.memory.is_some()

@@ -5,13 +5,17 @@ use serde::{Deserialize, Serialize};
 use super::decode::{is_false, or_false};
 use super::{List, Measure};
 
-/// The whole message on `<host>.measure`. [`Measure`] reads the same bytes without coverage and lists.
+/// A message on `<host>.measure` with one sample; [`Earlier`](super::Earlier) joins several.
+/// [`Measure`] reads the same bytes without coverage and lists.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct MeasureMessage {
     /// The sample.
     #[serde(flatten)]
     pub measure: Measure,
+    /// The time between samples in milliseconds, when `interval_ms` promises messages less often.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sample_interval_ms: Option<u64>,
     /// Its limits.
     #[serde(skip_serializing_if = "Coverage::is_complete")]
     pub coverage: Coverage,
@@ -24,7 +28,7 @@ impl MeasureMessage {
     /// `measure` with its limits.
     #[must_use]
     pub const fn new(measure: Measure, coverage: Coverage) -> Self {
-        Self { measure, coverage, lists: Vec::new() }
+        Self { measure, sample_interval_ms: None, coverage, lists: Vec::new() }
     }
 }
 
@@ -66,8 +70,12 @@ impl Coverage {
         let Some(Ok(Body { coverage })) = text.map(serde_json::from_str) else {
             return Self::default();
         };
+        coverage.within_limits()
+    }
+
+    pub(super) fn within_limits(self) -> Self {
         let shortened = |source: Unreadable| Unreadable::new(source.code, source.name.as_deref());
-        Self::new(coverage.unreadable.into_iter().map(shortened), coverage.shared_load)
+        Self::new(self.unreadable.into_iter().map(shortened), self.shared_load)
     }
 
     /// Whether the sample has no limit.

@@ -59,7 +59,7 @@ pub fn object<T: DeserializeOwned>(body: &[u8]) -> Result<T, Rejection> {
 }
 
 /// The same without a reason, which takes time to find: not every body that cannot be read is rejected.
-pub(super) fn readable<T: DeserializeOwned>(body: &[u8]) -> Option<T> {
+pub(super) fn readable<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Option<T> {
     text_of_object(body).ok().and_then(|text| serde_json::from_str(text).ok())
 }
 

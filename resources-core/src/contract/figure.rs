@@ -4,8 +4,8 @@ use std::fmt::Display;
 
 use serde::{Deserialize, Serialize};
 
-use super::Rejection;
 use super::range::{check, text, time_of_host};
+use super::{MAX_INTEGER, Rejection};
 
 /// A figure that a script of the user measures.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -14,7 +14,7 @@ use super::range::{check, text, time_of_host};
 pub struct Figure {
     /// 1–64 ASCII letters, digits, `_`, `-` and `.`.
     pub name: Box<str>,
-    /// From −10^13 to 10^13.
+    /// Within ±2^53.
     pub value: f64,
     /// Shown behind the value, such as `ms`; at most 16 characters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -28,9 +28,6 @@ impl Figure {
     /// What a name may be, for errors.
     pub const NAMES: &str = "a name of 1–64 letters, digits, '_', '-' and '.'";
 
-    /// The largest value that history can store.
-    const LARGEST: f64 = 1e13;
-
     /// Whether a figure can have this name.
     #[must_use]
     pub fn is_name(name: &str) -> bool {
@@ -43,8 +40,8 @@ impl Figure {
         let name_field = format_args!("{field}.name");
         text(name, 64, Self::NAMES, name_field)?;
         check(Self::is_name(name), name_field, format_args!("{name:?}"), Self::NAMES)?;
-        let allowed = "a number from −10^13 to 10^13";
-        check(value.abs() <= Self::LARGEST, format_args!("{field}.value"), value, allowed)?;
+        let allowed = "a number within ±2^53";
+        check(value.abs() <= MAX_INTEGER as f64, format_args!("{field}.value"), value, allowed)?;
         unit.as_deref().map_or(Ok(()), |unit| validate_unit(unit, format_args!("{field}.unit")))
     }
 
@@ -126,13 +123,18 @@ mod tests {
     }
 
     #[test]
+    fn a_figure_holds_20_terabytes() {
+        assert_eq!(decode(r#"{"name": "pool", "value": 2e13}"#).unwrap().figures[0].value, 2e13);
+    }
+
+    #[test]
     fn a_wrong_figure_is_rejected_with_its_field() {
         let many: Vec<_> = (0..65).map(|i| format!(r#"{{"name": "a{i}", "value": 1}}"#)).collect();
         for (figures, words) in [
             ("", "missing field `cpu_percentage`"),
             (r#"{"name": "a b", "value": 1}"#, "figures[0].name"),
             (r#"{"name": "a", "value": "1"}"#, "figures[0].value"),
-            (r#"{"name": "a", "value": 1e14}"#, "figures[0].value"),
+            (r#"{"name": "a", "value": 1e16}"#, "figures[0].value"),
             (r#"{"name": "a", "value": 1, "unit": "a\nb"}"#, "figures[0].unit"),
             (r#"{"name": "a", "value": 1}, {"name": "a", "value": 2}"#, "figures[1].name"),
             (&many.join(","), "at most 64"),

@@ -3,10 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 
+use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
 use super::decode::{is_false, object, or_false};
+use super::fields::{Field, WithFields};
 use super::figure::validate_unit;
 use super::range::{check, time};
 use super::{Figure, MAX_INTEGER, Rejection};
@@ -208,21 +210,25 @@ impl List {
         self.every_ms.saturating_mul(3)
     }
 
-    /// Reads the lists in the body of a measure or an analysis. Each of them is valid: a wrong list
+    /// Reads the lists of the newest sample in a measure or an analysis. Each of them is valid: a wrong list
     /// becomes one with an `error`, so it never costs its sample and never looks healthy.
     #[must_use]
     pub fn all_of_body(body: &[u8]) -> Vec<Self> {
-        #[derive(Deserialize)]
-        struct Body<'a> {
-            #[serde(borrow)]
-            lists: Option<Vec<&'a RawValue>>,
-        }
         // Most samples have none, and are not parsed a second time.
         let text = std::str::from_utf8(body).ok().filter(|text| text.contains("\"lists\""));
-        let entries = match text.map(serde_json::from_str) {
-            Some(Ok(Body { lists })) => lists.unwrap_or_default(),
-            Some(Err(_)) => return vec![Self::invalid("`lists` is not one array")],
-            None => return Vec::new(),
+        Self::all_of_field(match text.map(serde_json::from_str) {
+            Some(Ok(WithFields(IgnoredAny, fields))) => fields.lists,
+            Some(Err(_)) => Field::Wrong,
+            None => Field::Absent,
+        })
+    }
+
+    pub(super) fn all_of_field(field: Field<'_>) -> Vec<Self> {
+        if matches!(field, Field::Absent) {
+            return Vec::new();
+        }
+        let Some(entries) = field.value::<Vec<&RawValue>>() else {
+            return vec![Self::invalid("`lists` is not one array")];
         };
         let mut lists: Vec<Self> = Vec::new();
         for entry in entries.iter().take(Self::MOST) {

@@ -60,6 +60,12 @@ impl<'a> ReceivedMeasure<'a> {
         self.measure
     }
 
+    /// Whether it may have earlier samples. Readers need the thresholds for their levels.
+    #[must_use]
+    pub fn has_earlier(&self) -> bool {
+        std::str::from_utf8(&self.body).is_ok_and(|text| text.contains("\"earlier\""))
+    }
+
     /// The body of its analysis: the levels, then the bytes of the measure, so that fields of a
     /// newer tracker reach a newer reader through an older analyzer.
     ///

@@ -14,7 +14,7 @@ pub struct Levels {
     pub level: Level,
     /// Each resource with its level: `cpu`, `memory`, `swap`, `disk:<mount point>`.
     pub resources: Vec<ResourceLevel>,
-    /// The thresholds by which they have their levels, for a measure with `system`; else none.
+    /// The thresholds by which they have their levels, for a measure with `system` or `earlier`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub thresholds: Vec<ResourceThresholds>,
 }
@@ -36,6 +36,14 @@ pub struct ResourceLevel {
     pub percentage: f64,
     /// Its level by the thresholds that hold for this host.
     pub level: Level,
+}
+
+impl ResourceLevel {
+    /// The resource `name`, whose usage is rounded to 2 decimals.
+    #[must_use]
+    pub fn new(name: Box<str>, percentage: f64, level: Level) -> Self {
+        Self { name, percentage: (percentage * 100.0).round() / 100.0, level }
+    }
 }
 
 /// From which percentages one resource counts as MEDIUM and as HIGH.

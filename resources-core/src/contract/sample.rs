@@ -16,7 +16,7 @@ use super::{
 /// Declares a message that carries a sample, which is one reading of one host: first the fields of
 /// the message, then those of every sample.
 ///
-/// A new field of a sample is written here and in `Measure::new`, its range in `validate`.
+/// A new field of a sample is written here, in `Measure::new` and `Analysis::of`, its range in `validate`.
 macro_rules! sample {
     ($(#[$attribute:meta])* pub struct $name:ident { $($own:tt)* }) => {
         $(#[$attribute])*
@@ -35,7 +35,8 @@ macro_rules! sample {
             pub sequence: Option<u64>,
             /// When the host was read, by its own clock: milliseconds since the Unix epoch, UTC.
             pub timestamp_ms: u64,
-            /// Time between samples that the tracker promises, in milliseconds.
+            /// Longest time between two messages that the tracker promises, in milliseconds. That is
+            /// the time between samples, unless `sample_interval_ms` gives a shorter one.
             #[serde(skip_serializing_if = "Option::is_none")]
             pub interval_ms: Option<u64>,
             /// Samples that the tracker dropped, because its buffer was full, since the last sample
@@ -221,7 +222,7 @@ sample! {
         #[serde(default)]
         #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
         pub resources: Vec<ResourceLevel>,
-        /// The thresholds by which they have their levels; with `system` only.
+        /// The thresholds by which they have their levels; with `system` or `earlier` only.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
         pub thresholds: Vec<ResourceThresholds>,

@@ -84,6 +84,22 @@ proptest! {
     }
 
     #[test]
+    fn all_samples_are_read_from_what_the_newest_alone_is_read_from(entry in bodies()) {
+        use resources_core::contract::{AnalysisMessage, Earlier};
+
+        let key = "web-1.eu.example.com.analysis";
+        let newest = include_bytes!("../golden/analysis_full.json");
+        for body in [Earlier::join(&[&entry[..], newest]), entry] {
+            let message = AnalysisMessage::decode(key, &body);
+            for sample in message.iter().flat_map(AnalysisMessage::samples) {
+                prop_assert_eq!(sample.analysis.validate(), Ok(()));
+            }
+            let newest = message.map(|message| message.newest.analysis);
+            prop_assert_eq!(format!("{newest:?}"), format!("{:?}", Analysis::decode(key, &body)));
+        }
+    }
+
+    #[test]
     fn an_alert_is_valid_or_rejected(body in bodies()) {
         let decode = |body: &[u8]| Alert::decode("web.alert", body).ok();
         if let Some(alert) = decode(&body) {

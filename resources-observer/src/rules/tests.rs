@@ -318,7 +318,7 @@ fn a_rule_that_can_never_be_met_is_one_warning() {
         ("default.states.'disk:*'.hold = '1s'", "no list has this kind"),
         ("default.lists.'backup:*' = {}", "no list has this kind"),
         ("default.temperature.raise = 90000", "never reaches"),
-        ("default.figures.a.raise = 1e14", "never reaches"),
+        ("default.figures.a.raise = 1e16", "never reaches"),
         ("default.unusual.figures = ['load']", "enabled = true"),
         ("host.a.events.'a.backup.done'.every = '1h'", "events.\"backup.done\""),
         ("default.services.ignore = ['*']", "every unit"),

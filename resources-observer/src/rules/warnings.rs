@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use resources_core::contract::HostName;
+use resources_core::contract::{HostName, MAX_INTEGER};
 
 use super::Rules;
 use super::effective::HostRules;
@@ -14,7 +14,7 @@ use super::selector::Selector;
 
 /// The values that a measure may have for a temperature, and for a figure of a script.
 const CELSIUS: (f64, f64) = (-273.15, 10_000.0);
-const FIGURE: (f64, f64) = (-1e13, 1e13);
+const FIGURE: (f64, f64) = (-(MAX_INTEGER as f64), MAX_INTEGER as f64);
 
 impl Rules {
     /// One line for each rule that cannot work as it is written, with the remedy.

@@ -1,0 +1,100 @@
+//! Reads a sample and the fields that the released types lack, in one pass over its bytes.
+
+use std::borrow::Cow;
+use std::fmt;
+use std::marker::PhantomData;
+
+use serde::de::value::MapAccessDeserializer;
+use serde::de::{DeserializeSeed, IntoDeserializer as _, MapAccess, Visitor};
+use serde::{Deserialize, Deserializer};
+use serde_json::value::RawValue;
+
+/// A measure or an analysis `T`, and the other fields of its object.
+pub(super) struct WithFields<'a, T>(pub(super) T, pub(super) Fields<'a>);
+
+/// Kept as text, so that a wrong one does not cost its sample.
+#[derive(Default)]
+pub(super) struct Fields<'a> {
+    pub(super) coverage: Field<'a>,
+    pub(super) earlier: Field<'a>,
+    pub(super) lists: Field<'a>,
+    pub(super) sample_interval_ms: Field<'a>,
+}
+
+/// One field of an object. `null` counts as absent.
+#[derive(Clone, Copy, Default)]
+pub(super) enum Field<'a> {
+    #[default]
+    Absent,
+    Once(&'a str),
+    /// Repeated, or in an object that cannot be read.
+    Wrong,
+}
+
+impl<'a> Field<'a> {
+    /// Its value, unless it is absent or wrong.
+    pub(super) fn value<T: Deserialize<'a>>(self) -> Option<T> {
+        let Self::Once(json) = self else { return None };
+        serde_json::from_str(json).ok()
+    }
+}
+
+impl<'de, T: Deserialize<'de>> Deserialize<'de> for WithFields<'de, T> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_map(ObjectVisitor(PhantomData))
+    }
+}
+
+struct ObjectVisitor<T>(PhantomData<T>);
+
+impl<'de, T: Deserialize<'de>> Visitor<'de> for ObjectVisitor<T> {
+    type Value = WithFields<'de, T>;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("an object")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, object: A) -> Result<Self::Value, A::Error> {
+        let mut fields = Fields::default();
+        let rest = MapAccessDeserializer::new(Rest { object, fields: &mut fields });
+        Ok(WithFields(T::deserialize(rest)?, fields))
+    }
+}
+
+/// An object without the fields that go to `fields`.
+struct Rest<'f, 'de, A> {
+    object: A,
+    fields: &'f mut Fields<'de>,
+}
+
+/// Borrowed, unless it has an escape.
+#[derive(Deserialize)]
+struct Name<'a>(#[serde(borrow)] Cow<'a, str>);
+
+impl<'de, A: MapAccess<'de>> MapAccess<'de> for Rest<'_, 'de, A> {
+    type Error = A::Error;
+
+    fn next_key_seed<K: DeserializeSeed<'de>>(
+        &mut self,
+        seed: K,
+    ) -> Result<Option<K::Value>, A::Error> {
+        while let Some(Name(name)) = self.object.next_key()? {
+            let field = match &*name {
+                "coverage" => &mut self.fields.coverage,
+                "earlier" => &mut self.fields.earlier,
+                "lists" => &mut self.fields.lists,
+                "sample_interval_ms" => &mut self.fields.sample_interval_ms,
+                other => return seed.deserialize(other.into_deserializer()).map(Some),
+            };
+            if let Some(json) = self.object.next_value::<Option<&RawValue>>()? {
+                let is_first = matches!(field, Field::Absent);
+                *field = if is_first { Field::Once(json.get()) } else { Field::Wrong };
+            }
+        }
+        Ok(None)
+    }
+
+    fn next_value_seed<V: DeserializeSeed<'de>>(&mut self, seed: V) -> Result<V::Value, A::Error> {
+        self.object.next_value_seed(seed)
+    }
+}
