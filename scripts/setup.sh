@@ -81,6 +81,9 @@ look() {
     has_nats || { missing+=("$(name_missing_nats)"); lacks_nats=1; }
     has_browser || { missing+=('Chromium'); packages+=(chromium chromium-headless-shell fonts-dejavu-core); }
   fi
+  if [ "$what" = measure ]; then
+    has prometheus || { left_out+=('Prometheus'); packages+=(prometheus); }
+  fi
   if [ "$what" = test ]; then
     has curl || { missing+=(curl); packages+=(curl); }
     has_nginx || { left_out+=('nginx'); packages+=(nginx-light); }

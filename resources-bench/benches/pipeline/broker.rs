@@ -39,6 +39,13 @@ impl Broker {
         }
     }
 
+    pub(crate) fn process_id(&self) -> u32 {
+        match self {
+            Self::RabbitMq(node) => node.process_id(),
+            Self::Nats(server) => server.process_id(),
+        }
+    }
+
     /// For figures that only RabbitMQ has.
     pub(crate) fn node(&self) -> anyhow::Result<&RabbitMq> {
         match self {

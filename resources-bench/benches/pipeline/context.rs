@@ -1,6 +1,6 @@
 //! What each measurement needs: the broker, the programs, and its duration.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
@@ -25,11 +25,12 @@ pub(crate) struct Context {
 }
 
 impl Context {
-    /// Finds the programs.
-    pub(crate) fn new(broker: Broker, quick: bool) -> anyhow::Result<Self> {
+    /// Finds the programs, in `folder` or else in the build that has this bench.
+    pub(crate) fn new(broker: Broker, folder: Option<&Path>, quick: bool) -> anyhow::Result<Self> {
         // This runs as <target>/<profile>/deps/pipeline-…; the programs are two folders up.
         let own = std::env::current_exe()?;
-        let programs = own.ancestors().nth(2).context("this program has no folder")?.to_owned();
+        let programs =
+            folder.or(own.ancestors().nth(2)).context("this program has no folder")?.to_owned();
         for program in PROGRAMS {
             ensure!(
                 programs.join(program).is_file(),

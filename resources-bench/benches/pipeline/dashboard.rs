@@ -1,20 +1,17 @@
 //! The web server under measurement, and WebSocket clients of it.
 
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
-use std::time::{Duration, Instant};
+use std::net::SocketAddr;
+use std::time::Instant;
 
-use anyhow::{Context as _, bail};
+use anyhow::Context as _;
 use futures_util::StreamExt as _;
-use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use tokio_tungstenite::tungstenite::{Message, Utf8Bytes};
 use tokio_tungstenite::{WebSocketStream, client_async};
 
-use crate::context::{Context, PATIENCE};
+use crate::context::Context;
+use crate::http;
 use crate::process::Program;
-
-/// How often the readiness of the server is requested.
-const POLL_EVERY: Duration = Duration::from_millis(50);
 
 /// A running web server.
 pub(crate) struct Dashboard {
@@ -29,35 +26,15 @@ impl Dashboard {
         exchange: &str,
         arguments: &[&str],
     ) -> anyhow::Result<Self> {
-        // A port that was free a moment ago: the server shows its own choice only in its log.
-        let address = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
+        let address = http::free_address()?;
         let mut command = context.program("resources-web", exchange);
         // Only the live view is measured, and no file is written.
         command.env("RESOURCES_HISTORY", "off");
         command.args(["--listen", &address.to_string()]).args(arguments);
         let program = Program::start("resources-web", command)?;
-        let begun = Instant::now();
-        while !is_ready(address).await {
-            if begun.elapsed() > PATIENCE {
-                bail!("resources-web is not ready after {PATIENCE:?}");
-            }
-            tokio::time::sleep(POLL_EVERY).await;
-        }
+        http::ready(address, "/readyz").await.context("resources-web")?;
         Ok(Self { program, address })
     }
-}
-
-async fn is_ready(address: SocketAddr) -> bool {
-    let ask = async {
-        let mut tcp = TcpStream::connect(address).await?;
-        let request =
-            format!("GET /readyz HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n");
-        tcp.write_all(request.as_bytes()).await?;
-        let mut answer = String::new();
-        tcp.read_to_string(&mut answer).await?;
-        std::io::Result::Ok(answer.starts_with("HTTP/1.1 200 "))
-    };
-    ask.await.unwrap_or(false)
 }
 
 /// A WebSocket, as of one browser.

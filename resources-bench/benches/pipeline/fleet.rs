@@ -1,127 +1,192 @@
-//! What a whole installation costs as its fleet grows, on one broker and on a cluster.
+//! What a whole installation costs: beside Prometheus, as its fleet grows, and on a cluster.
 //!
 //! "Spread" and "aligned" are `resources simulate` over one connection. Real trackers have a connection
-//! each, without TLS and processes. The rate counts analyses in the stream; whether history and observer
-//! keep up is not checked. "Behind" is the age of a host's newest sample: p99 of the hosts at the worst
-//! moment. Bare is the forwarder with three consumers that drop each message. It does not batch, so the
-//! ratio can be below 1. A partition is an exchange with its own services, on another node.
+//! each, without TLS and processes. A hub keeps up when history has every sample of the checked hosts,
+//! and history, observer and page are at most 5 s later than the senders promise. The page's age is that
+//! of a host's newest sample: p99 of the hosts at the worst moment.
+//!
+//! On the cluster, bare is the forwarder with two consumers that drop each message. It does not batch,
+//! so the ratio can be below 1. A partition is an exchange with its own services, on another node.
 
+mod cost;
+mod history_age;
 mod installation;
 mod page_age;
+mod plan;
+mod prometheus;
 
-use std::slice;
-use std::time::Duration;
+use std::collections::btree_map::{BTreeMap, Entry};
+use std::path::{Path, PathBuf};
 
-use resources_core::test_support::RabbitMq;
+use resources_core::test_support::{Nats, RabbitMq};
+use tokio::task::spawn_blocking;
 
-use self::installation::{Cost, Pipeline, Plan, Senders};
+use self::cost::Cost;
+use self::installation::Pipeline;
+use self::plan::{Choice, Plan, Senders, Transport};
+use self::prometheus::Scraping;
+use crate::broker::Broker;
 use crate::context::Context;
 use crate::report::{Report, Row};
-use crate::statistics::{mebibytes, number};
+
+/// The rows of the table.
+const ROWS: [&str; 7] = [
+    "rabbitmq-1000-1s",
+    "rabbitmq-1000-5s",
+    "nats-1000-1s",
+    "nats-1000-5s",
+    "rabbitmq-1000-1s-trackers",
+    "rabbitmq-3000-1s",
+    "rabbitmq-10000-10s",
+];
+
+/// Fleets up to this size are compared with Prometheus, and like it they have no open page.
+const COMPARED_HOSTS: usize = 1_000;
+
+/// Fleets from this size on are measured for longer, and their memory is shown.
+const LARGE_HOSTS: usize = 10_000;
+
+/// The options of the figure `fleet`.
+#[derive(Debug, clap::Args)]
+#[command(next_help_heading = "Fleet")]
+pub(crate) struct FleetArgs {
+    /// Broker, hosts and the time between their messages; `-spread` or `-trackers` may follow.
+    #[arg(long, value_delimiter = ',', default_values = ROWS, conflicts_with = "write")]
+    rows: Vec<Choice>,
+
+    /// A folder with the programs of an older build, to compare the web server's CPU with.
+    #[arg(long, value_name = "FOLDER")]
+    before: Option<PathBuf>,
+
+    /// How long each fleet runs before it is measured [default: 5 to 20].
+    #[arg(long, value_name = "SECONDS")]
+    warm_up: Option<u64>,
+}
 
 /// One broker, and hosts that sample every second.
-pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
-    let nodes = slice::from_ref(context.broker.node()?);
-    for (hosts, senders) in [
-        (1_000, Senders::Spread),
-        (3_000, Senders::Spread),
-        (6_500, Senders::Spread),
-        (1_000, Senders::Aligned),
-        (6_500, Senders::Aligned),
-        (1_000, Senders::Trackers),
-    ] {
-        let (row, cost) = compare(context, nodes, &plan(context, hosts, senders)).await?;
-        let is_live = cost.page_age.is_some_and(|age| age <= Duration::from_millis(1_500));
-        let keeps_up = is_live && cost.per_second >= number(hosts) * 0.97;
-        let target = match (hosts, senders) {
-            (1_000, Senders::Spread) => Some(("≤ 0.6 cores", keeps_up && cost.cores() <= 0.6)),
-            (6_500, Senders::Spread) => Some(("page ≤ 1.5 s behind", keeps_up)),
-            _ => None,
-        };
-        report.add(Row { target, ..row });
+pub(crate) async fn measure(
+    context: &Context,
+    args: &FleetArgs,
+    report: &mut Report,
+) -> anyhow::Result<()> {
+    let mut scrapings = BTreeMap::new();
+    for choice in &args.rows {
+        let plan = plan(context, choice, args.warm_up);
+        let is_compared = plan.hosts <= COMPARED_HOSTS;
+        if is_compared && let Entry::Vacant(entry) = scrapings.entry(plan.hosts) {
+            entry.insert(prometheus::measure(plan.hosts, context.seconds(30, 5)).await?);
+        }
+        let nodes = [context.at(broker(context, choice).await?)];
+        let cost = installation::run(&nodes, &plan, Pipeline::Programs).await?;
+        report.add(row(choice, &cost, scrapings.get(&plan.hosts)));
+        if plan.hosts >= LARGE_HOSTS {
+            let seconds = plan.warm_up_seconds + plan.seconds;
+            let figure = format!("the same: resident memory after {seconds} s");
+            report.add(Row { figure, ours: cost.describe_memory(), ..Row::default() });
+        }
+        // Older builds send each second, and over NATS other processes disturb the least.
+        if let (Some(folder), Transport::Nats, 1) =
+            (&args.before, choice.transport, plan.send_seconds)
+        {
+            drop(nodes);
+            report
+                .add(web_beside(context.at(broker(context, choice).await?), folder, &cost).await?);
+        }
     }
-    memory(context, report).await
+    Ok(())
+}
+
+fn plan(context: &Context, choice: &Choice, warm_up_seconds: Option<u64>) -> Plan {
+    let Choice { hosts, senders, send_seconds, .. } = *choice;
+    let (usual_warm_up_seconds, seconds) = match (hosts, senders) {
+        _ if context.quick => (2, 3),
+        (LARGE_HOSTS.., _) => (20, 60),
+        (..=COMPARED_HOSTS, Senders::Aligned) => (8, 30_u64),
+        _ => (5, 20),
+    };
+    Plan {
+        hosts,
+        senders,
+        interval_seconds: 1,
+        send_seconds,
+        partitions: 1,
+        has_open_page: hosts > COMPARED_HOSTS,
+        warm_up_seconds: warm_up_seconds.unwrap_or(usual_warm_up_seconds).max(send_seconds),
+        // Each host sends equally often in it, whenever it begins.
+        seconds: seconds.next_multiple_of(send_seconds),
+    }
+}
+
+async fn broker(context: &Context, choice: &Choice) -> anyhow::Result<Broker> {
+    Ok(match (choice.transport, choice.hosts) {
+        (Transport::Nats, _) => Broker::Nats(spawn_blocking(Nats::start).await?),
+        // A new node, without the memory of the rows before.
+        (_, LARGE_HOSTS..) => Broker::RabbitMq(spawn_blocking(RabbitMq::start).await?),
+        _ => Broker::of(context.broker.node()?),
+    })
+}
+
+fn row(choice: &Choice, cost: &Cost, scraping: Option<&Scraping>) -> Row {
+    let ratio = scraping.map(|scraping| cost.cores() / scraping.cores);
+    let is_valid = cost.keeps_up() && scraping.is_none_or(Scraping::is_complete);
+    let at_most = |limit| is_valid && ratio.is_some_and(|ratio| ratio <= limit);
+    let Choice { transport, hosts, send_seconds, senders } = *choice;
+    let target = match (transport, hosts, send_seconds, senders) {
+        (Transport::RabbitMq, 1_000, 5, Senders::Aligned) => Some(("ratio ≤ 0.8", at_most(0.8))),
+        (Transport::Nats, 1_000, 1, Senders::Aligned) => Some(("ratio ≤ 0.6", at_most(0.6))),
+        (Transport::RabbitMq, 10_000, 10, Senders::Aligned) => Some(("keeps up", is_valid)),
+        _ => None,
+    };
+    Row {
+        figure: format!("{}, {}", transport.name(), cost.plan),
+        ours: cost.describe(),
+        bare: scraping.map(Scraping::describe).unwrap_or_default(),
+        ratio,
+        target,
+    }
+}
+
+/// The web server's CPU in `cost`, beside that of the programs in `folder` with the same fleet.
+async fn web_beside(context: Context, folder: &Path, cost: &Cost) -> anyhow::Result<Row> {
+    let nodes = [Context::new(context.broker, Some(folder), context.quick)?];
+    let older = installation::run(&nodes, &cost.plan, Pipeline::Programs).await?;
+    let warning = if older.keeps_up() { "" } else { ", which **falls behind**" };
+    let ratio = cost.microseconds("web") / older.microseconds("web");
+    Ok(Row {
+        figure: "the same: the web server's CPU a sample".to_owned(),
+        ours: format!("{:.0} µs", cost.microseconds("web")),
+        bare: format!("{:.0} µs in an older build{warning}", older.microseconds("web")),
+        ratio: Some(ratio),
+        target: Some(("ratio ≤ 0.5", cost.keeps_up() && older.keeps_up() && ratio <= 0.5)),
+    })
 }
 
 /// Three nodes, and the same 50,000 hosts in one queue and stream, and in three.
 pub(crate) async fn measure_cluster(context: &Context, report: &mut Report) -> anyhow::Result<()> {
-    let nodes = tokio::task::spawn_blocking(|| RabbitMq::start_cluster(3)).await?;
+    let cluster = spawn_blocking(|| RabbitMq::start_cluster(3)).await?;
+    let nodes: Vec<_> = cluster.iter().map(|node| context.at(Broker::of(node))).collect();
     // Always 1,000 measures per second: the nodes share this machine.
     for (hosts, interval_seconds, partitions) in [(1_000, 1, 1), (50_000, 50, 1), (50_000, 50, 3)] {
-        let mut plan =
-            Plan { interval_seconds, partitions, ..plan(context, hosts, Senders::Spread) };
-        // The first sample of a host costs more than the others.
-        plan.warm_up_seconds += context.seconds(interval_seconds, 0);
-        report.add(compare(context, &nodes, &plan).await?.0);
-    }
-    Ok(())
-}
-
-fn plan(context: &Context, hosts: usize, senders: Senders) -> Plan {
-    let warm_up_seconds = context.seconds(15, 2);
-    Plan { hosts, senders, interval_seconds: 1, partitions: 1, warm_up_seconds }
-}
-
-/// The row of the programs beside the bare pipeline, and the cost of the programs.
-async fn compare(
-    context: &Context,
-    nodes: &[RabbitMq],
-    plan: &Plan,
-) -> anyhow::Result<(Row, Cost)> {
-    let ours = installation::run(context, nodes, plan, Pipeline::Programs).await?;
-    let bare = installation::run(context, nodes, plan, Pipeline::Bare).await?;
-    let row = Row {
-        figure: describe_plan(plan),
-        ours: describe_cost(&ours),
-        bare: describe_cost(&bare),
-        ratio: Some((ours.cores() / ours.per_second) / (bare.cores() / bare.per_second)),
-        target: None,
-    };
-    Ok((row, ours))
-}
-
-async fn memory(context: &Context, report: &mut Report) -> anyhow::Result<()> {
-    // The web server keeps the samples of the last five minutes.
-    let warm_up_seconds = context.seconds(300, 2);
-    let plan = Plan { warm_up_seconds, ..plan(context, 5_000, Senders::Spread) };
-    // A new one, without the memory of the runs before.
-    let nodes = [tokio::task::spawn_blocking(RabbitMq::start).await?];
-    let cost = installation::run(context, &nodes, &plan, Pipeline::Programs).await?;
-    let figure = format!("{}, after {warm_up_seconds} s", describe_plan(&plan));
-    report.add(Row { figure, ours: describe_cost(&cost), ..Row::default() });
-    for (name, part) in &cost.parts {
-        let resident = mebibytes(part.resident_bytes);
+        let plan = Plan {
+            hosts,
+            senders: Senders::Spread,
+            interval_seconds,
+            send_seconds: interval_seconds,
+            partitions,
+            has_open_page: true,
+            // The first sample of a host costs more than the others.
+            warm_up_seconds: context.seconds(15 + interval_seconds, 2),
+            seconds: context.seconds(30, 3),
+        };
+        let ours = installation::run(&nodes, &plan, Pipeline::Programs).await?;
+        let bare = installation::run(&nodes, &plan, Pipeline::Bare).await?;
         report.add(Row {
-            figure: format!("the same: resident memory of {name}"),
-            ours: format!("{resident:.0} MiB"),
-            target: match *name {
-                "analyzer" => Some(("≤ 25 MiB", resident <= 25.0)),
-                "observer" => Some(("≤ 40 MiB", resident <= 40.0)),
-                "web" => Some(("≤ 100 MiB", resident <= 100.0)),
-                _ => None,
-            },
-            ..Row::default()
+            figure: plan.to_string(),
+            ours: ours.describe(),
+            bare: bare.describe(),
+            ratio: Some(ours.cores() / bare.cores()),
+            target: None,
         });
     }
     Ok(())
-}
-
-fn describe_plan(Plan { hosts, senders, interval_seconds, partitions, .. }: &Plan) -> String {
-    let senders = match senders {
-        Senders::Spread => "spread",
-        Senders::Aligned => "aligned",
-        Senders::Trackers => "real trackers",
-    };
-    let fleet = format!("{hosts} hosts every {interval_seconds} s, {senders}");
-    if *partitions > 1 { format!("{fleet}, in {partitions} partitions") } else { fleet }
-}
-
-fn describe_cost(cost: &Cost) -> String {
-    let Cost { per_second, parts, page_age } = cost;
-    let each =
-        parts.iter().map(|(name, part)| format!("{name} {:.0}", part.cores * 1e6 / per_second));
-    let each = each.collect::<Vec<_>>().join(", ");
-    let page = page_age.map(|age| format!("; page {:.1} s behind", age.as_secs_f64()));
-    let (cores, page) = (cost.cores(), page.unwrap_or_default());
-    format!("{cores:.2} cores for {per_second:.0} per second; µs each: {each}{page}")
 }

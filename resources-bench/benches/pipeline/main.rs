@@ -1,5 +1,5 @@
-//! Measures the whole pipeline. Each figure is compared with a bare program that does only the
-//! necessary work, in the same run on the same broker.
+//! Measures the whole pipeline. Each figure is compared with a baseline in the same run: mostly a
+//! bare program that does only the necessary work on the same broker.
 //!
 //! `make bench` builds the programs and runs this; `-- --help` lists the options.
 
@@ -11,6 +11,7 @@ mod context;
 mod dashboard;
 mod fan_out;
 mod fleet;
+mod http;
 mod latency;
 mod load;
 mod machine;
@@ -23,6 +24,7 @@ mod statistics;
 mod tracker;
 
 use std::cell::LazyCell;
+use std::path::PathBuf;
 use std::process::ExitCode;
 
 use anyhow::{Context as _, bail};
@@ -32,6 +34,7 @@ use resources_core::test_support::{Nats, RabbitMq};
 
 use crate::broker::Broker;
 use crate::context::Context;
+use crate::fleet::FleetArgs;
 use crate::report::Report;
 use crate::role::Role;
 
@@ -54,9 +57,16 @@ struct Args {
     #[arg(long, conflicts_with = "write")]
     quick: bool,
 
+    /// Measure the programs in this folder [default: those of this build].
+    #[arg(long, value_name = "FOLDER")]
+    programs: Option<PathBuf>,
+
     /// Passed by `cargo bench`.
     #[arg(long, hide = true)]
     bench: bool,
+
+    #[command(flatten)]
+    fleet: FleetArgs,
 
     #[command(subcommand)]
     role: Option<Role>,
@@ -68,13 +78,13 @@ enum Figure {
     Tracker,
     /// Measures per second through an analyzer.
     Analyzer,
-    /// The same over NATS; all others use RabbitMQ.
+    /// The same over NATS.
     Nats,
     /// From a sample to the browser.
     Latency,
     /// From a measure above its limit to the alert, and a large fleet that becomes silent.
     Alert,
-    /// A whole installation with a growing fleet.
+    /// A whole installation on both brokers, beside Prometheus.
     Fleet,
     /// The same on three nodes, with and without partitions.
     Cluster,
@@ -142,13 +152,13 @@ async fn figures(args: &Args, node: &LazyCell<RabbitMq>) -> anyhow::Result<Repor
             Figure::Nats => Broker::Nats(Nats::start()),
             _ => Broker::of(node),
         };
-        let context = &Context::new(broker, args.quick)?;
+        let context = &Context::new(broker, args.programs.as_deref(), args.quick)?;
         let outcome = match figure {
             Figure::Tracker => tracker::measure(context, &mut report).await,
             Figure::Analyzer | Figure::Nats => analyzer::measure(context, &mut report).await,
             Figure::Latency => latency::measure(context, &mut report).await,
             Figure::Alert => alert::measure(context, &mut report).await,
-            Figure::Fleet => fleet::measure(context, &mut report).await,
+            Figure::Fleet => fleet::measure(context, &args.fleet, &mut report).await,
             Figure::Cluster => fleet::measure_cluster(context, &mut report).await,
             Figure::FanOut => fan_out::measure(context, &mut report).await,
             Figure::Page => page::measure(context, &mut report).await,

@@ -112,6 +112,15 @@ impl Process {
         Ok(Duration::from_nanos(self.threads_ns.values().sum()))
     }
 
+    /// CPU time so far, with all of the threads that have ended, but only in steps of 10 ms.
+    pub(crate) fn lifetime_cpu(&self) -> anyhow::Result<Duration> {
+        let text = std::fs::read_to_string(self.file("stat"))?;
+        let (_, fields) = text.rsplit_once(") ").context("stat has no name")?;
+        let user_and_system = fields.split(' ').skip(11).take(2);
+        let ticks: u64 = user_and_system.map(str::parse::<u64>).sum::<Result<_, _>>()?;
+        Ok(Duration::from_millis(ticks * 10))
+    }
+
     pub(crate) fn memory(&self) -> anyhow::Result<Memory> {
         let text = std::fs::read_to_string(self.file("status"))?;
         let bytes = |name: &str| {

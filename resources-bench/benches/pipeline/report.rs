@@ -30,9 +30,9 @@ pub(crate) struct Row {
     pub(crate) figure: String,
     /// The result of the program.
     pub(crate) ours: String,
-    /// The result of the bare program; empty without one.
+    /// The result of the baseline; empty without one.
     pub(crate) bare: String,
-    /// Ours to bare.
+    /// Ours to the baseline.
     pub(crate) ratio: Option<f64>,
     /// The target, and whether it is met.
     pub(crate) target: Option<(&'static str, bool)>,
@@ -83,7 +83,7 @@ impl Report {
 impl Part {
     fn table(&self) -> String {
         let mut table =
-            "| figure | measured | bare | ratio | target | |\n|---|---|---|---|---|---|\n"
+            "| figure | measured | baseline | ratio | target | |\n|---|---|---|---|---|---|\n"
                 .to_owned();
         for row in &self.rows {
             table.push_str(&row.line());

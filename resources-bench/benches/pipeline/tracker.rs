@@ -97,14 +97,14 @@ fn cpu(programs: &mut [Program; 3]) -> anyhow::Result<[Duration; 3]> {
     Ok([first.cpu()?, second.cpu()?, third.cpu()?])
 }
 
-/// The sample of the usual tracker with this number. The other tracker started with it and
-/// samples at the same whole seconds.
+/// The sample of the usual tracker with this number, or a later one that brings it along. The other
+/// tracker started with it and samples at the same whole seconds.
 async fn wait_for_sample(measures: &mut Subscription, sequence: u64) -> anyhow::Result<Measure> {
     let arrive = async {
         while let Some(delivery) = measures.next().await {
             measures.acknowledge_through(delivery.receipt).await;
             let measure = Measure::decode(&delivery.topic, &delivery.body, 0)?;
-            if measure.host.as_str() == USUAL && measure.sequence == Some(sequence) {
+            if measure.host.as_str() == USUAL && measure.sequence >= Some(sequence) {
                 return Ok(measure);
             }
         }

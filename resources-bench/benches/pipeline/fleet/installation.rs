@@ -9,43 +9,28 @@ use std::time::{Duration, Instant};
 use anyhow::Context as _;
 use futures_util::future::try_join_all;
 use resources_core::bus::{Bus, Source, Start};
-use resources_core::test_support::{RabbitMq, unique_exchange};
+use resources_core::test_support::unique_exchange;
 use tempfile::TempDir;
 use tokio::time::{sleep, timeout};
 
-use super::page_age;
-use crate::amqp;
+use super::cost::{Cost, PartCost, Readers};
+use super::plan::{Plan, Senders};
+use super::{history_age, page_age};
 use crate::analyzer::{Worker, bytes_an_analysis_adds};
-use crate::broker::Broker;
 use crate::context::{Context, PATIENCE};
 use crate::dashboard::Dashboard;
+use crate::http;
 use crate::process::{Process, Program};
 use crate::statistics::number;
 
-/// Readers of the stream of analyses: the live view, history and the observer.
-const READERS: usize = 3;
+/// Readers of the stream of analyses: the web server and the observer.
+const READERS: usize = 2;
 
-/// A fleet.
-#[derive(Debug)]
-pub(super) struct Plan {
-    pub(super) hosts: usize,
-    pub(super) senders: Senders,
-    pub(super) interval_seconds: u64,
-    /// The hosts are divided among this many exchanges, each with its queue, stream and services.
-    pub(super) partitions: usize,
-    pub(super) warm_up_seconds: u64,
-}
+/// The name of the processes that publish measures.
+const SENDERS: &str = "senders";
 
-/// The programs that publish the measures.
-#[derive(Debug, Clone, Copy)]
-pub(super) enum Senders {
-    /// One simulation, whose hosts are evenly spread over the interval.
-    Spread,
-    /// One simulation, whose hosts sample at the same moment.
-    Aligned,
-    /// A tracker for each host, with a connection of its own.
-    Trackers,
-}
+/// A measurement begins this long after an analysis, when a round of aligned hosts is processed.
+const UNTIL_QUIET: Duration = Duration::from_millis(900);
 
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Pipeline {
@@ -55,124 +40,148 @@ pub(super) enum Pipeline {
     Bare,
 }
 
-/// CPU and memory of an installation, without its senders.
-#[derive(Debug)]
-pub(super) struct Cost {
-    /// Analyses that reached the streams.
-    pub(super) per_second: f64,
-    pub(super) parts: BTreeMap<&'static str, PartCost>,
-    /// `None` without a page.
-    pub(super) page_age: Option<Duration>,
-}
-
-/// CPU and memory of all processes of one name.
-#[derive(Debug, Default)]
-pub(super) struct PartCost {
-    pub(super) cores: f64,
-    pub(super) resident_bytes: u64,
-}
-
-impl Cost {
-    pub(super) fn cores(&self) -> f64 {
-        self.parts.values().map(|part| part.cores).sum()
-    }
-}
-
+/// Runs `plan`, with one of `nodes` for each node of the broker.
 pub(super) async fn run(
-    context: &Context,
-    nodes: &[RabbitMq],
+    nodes: &[Context],
     plan: &Plan,
     pipeline: Pipeline,
 ) -> anyhow::Result<Cost> {
     let mut partitions = Vec::new();
-    for node in nodes.iter().cycle().take(plan.partitions) {
-        partitions.push(Partition::start(&context.at(Broker::of(node)), plan, pipeline).await?);
+    for context in nodes.iter().cycle().take(plan.partitions) {
+        partitions.push(Partition::start(context, plan, pipeline).await?);
     }
-    let mut processes = Vec::new();
-    for node in nodes {
-        processes.push(("broker", Process::new(node.process_id())));
-    }
-    for (name, program) in partitions.iter().flat_map(|partition| &partition.services) {
-        processes.push((*name, Process::new(program.id())));
-    }
+    let brokers = nodes.iter().map(|context| ("broker", context.broker.process_id()));
+    let programs = partitions.iter().flat_map(|partition| &partition.programs);
+    let processes = brokers.chain(programs.map(|(name, program)| (*name, program.id())));
+    let processes: Vec<_> = processes.map(|(name, id)| (name, Process::new(id))).collect();
     sleep(Duration::from_secs(plan.warm_up_seconds)).await;
-    let time = Duration::from_secs(context.seconds(30, 3));
-    let cost = measure(&partitions, &mut processes, time).await?;
+    let cost = measure(&partitions, &processes, plan).await;
+    // First, as a program that has ended is the cause of any other error.
     for partition in partitions {
         partition.remove().await?;
     }
-    Ok(cost)
+    cost
 }
 
 async fn measure(
-    partitions: &[Partition],
-    processes: &mut [(&'static str, Process)],
-    time: Duration,
+    partitions: &[Partition<'_>],
+    processes: &[(&'static str, Process)],
+    plan: &Plan,
 ) -> anyhow::Result<Cost> {
-    let analysed = async || {
-        let counts = try_join_all(partitions.iter().map(Partition::analysed)).await?;
-        anyhow::Ok(counts.into_iter().sum::<usize>())
-    };
-    let (analysed_before, begun) = (analysed().await?, Instant::now());
-    let cpu_before = processes.iter_mut().map(|(_, process)| process.cpu());
-    let cpu_before = cpu_before.collect::<anyhow::Result<Vec<_>>>()?;
-    let pages = partitions.iter().filter_map(|partition| partition.page);
-    let ages = try_join_all(pages.map(|page| page_age::watch(page, time)));
-    let (ages, ()) = tokio::join!(ages, sleep(time));
-    let (count, time) = (analysed().await? - analysed_before, begun.elapsed());
+    let time = Duration::from_secs(plan.seconds);
+    let analysed = || sum(partitions.iter().map(Partition::analysed));
+    let counted = || sum(partitions.iter().map(Partition::counted));
+    let services = || partitions.iter().filter_map(|partition| partition.services);
+    analysed().await?;
+    sleep(UNTIL_QUIET).await;
+    let (counted_before, begun) = (counted().await?, Instant::now());
+    let pages = services().filter(|_| plan.has_open_page);
+    let pages = try_join_all(pages.map(|services| page_age::watch(services.web, time)));
+    let (mut parts, page_ages) = tokio::try_join!(use_of(processes, time), pages)?;
+    let messages_per_second =
+        number(counted().await? - counted_before) / begun.elapsed().as_secs_f64();
 
+    let unobserved = number(analysed().await?.saturating_sub(counted().await?));
+    let observer_delay = Duration::from_secs_f64(unobserved / messages_per_second.max(1.0));
+    let ages = try_join_all(services().map(|services| history_age::measure(services.web, plan)));
+    let worst = ages.await?.into_iter().reduce(|one, other| Some(one?.max(other?)));
+    Ok(Cost {
+        plan: *plan,
+        messages_per_second,
+        senders_cores: parts.remove(SENDERS).unwrap_or_default().cores,
+        parts,
+        page_age: page_ages.into_iter().max(),
+        readers: worst.map(|history_age| Readers { history_age, observer_delay }),
+    })
+}
+
+async fn sum(
+    counts: impl Iterator<Item = impl Future<Output = anyhow::Result<usize>>>,
+) -> anyhow::Result<usize> {
+    Ok(try_join_all(counts).await?.into_iter().sum())
+}
+
+/// The CPU of `processes` during `time` and their memory after it, by name.
+async fn use_of(
+    processes: &[(&'static str, Process)],
+    time: Duration,
+) -> anyhow::Result<BTreeMap<&'static str, PartCost>> {
+    let cpu = || {
+        let each = processes.iter().map(|(name, process)| process.lifetime_cpu().context(*name));
+        each.collect::<anyhow::Result<Vec<_>>>()
+    };
+    let (end, before) = (sleep(time), cpu()?);
+    end.await;
     let mut parts = BTreeMap::<_, PartCost>::new();
-    for ((name, process), before) in processes.iter_mut().zip(cpu_before) {
+    for ((name, process), (before, after)) in processes.iter().zip(before.into_iter().zip(cpu()?)) {
         let part = parts.entry(*name).or_default();
-        part.cores += (process.cpu()? - before).div_duration_f64(time);
+        part.cores += (after - before).div_duration_f64(time);
         part.resident_bytes += process.memory().context(*name)?.resident_bytes;
     }
-    let per_second = number(count) / time.as_secs_f64();
-    Ok(Cost { per_second, parts, page_age: ages?.into_iter().max() })
+    Ok(parts)
+}
+
+/// Where the programs of one partition answer.
+#[derive(Debug, Clone, Copy)]
+struct Services {
+    web: SocketAddr,
+    observer: SocketAddr,
 }
 
 /// One exchange, with its services and senders.
-struct Partition {
-    url: String,
+struct Partition<'a> {
+    context: &'a Context,
     exchange: String,
     bus: Bus,
-    services: Vec<(&'static str, Program)>,
-    senders: Vec<Program>,
-    page: Option<SocketAddr>,
+    programs: Vec<(&'static str, Program)>,
+    /// `None` in a bare pipeline.
+    services: Option<Services>,
     _state: TempDir,
 }
 
-impl Partition {
-    async fn start(context: &Context, plan: &Plan, pipeline: Pipeline) -> anyhow::Result<Self> {
-        let (url, exchange, state) = (context.broker.url(), unique_exchange(), TempDir::new()?);
+impl<'a> Partition<'a> {
+    async fn start(context: &'a Context, plan: &Plan, pipeline: Pipeline) -> anyhow::Result<Self> {
+        let (exchange, state) = (unique_exchange(), TempDir::new()?);
         let bus = context.bus(&exchange).await?;
-        let (mut services, mut page) = (Vec::new(), None);
+        let (mut programs, mut services) = (Vec::new(), None);
         match pipeline {
             Pipeline::Programs => {
-                services.push(("analyzer", Worker::Analyzer.start(context, &exchange)?));
-                let mut observer = context.program("resources-observer", &exchange);
-                observer.arg("--state").arg(state.path().join("alerts.sqlite"));
+                programs.push(("analyzer", Worker::Analyzer.start(context, &exchange)?));
+                let mut command = context.program("resources-observer", &exchange);
+                let observer = http::free_address()?;
+                command.arg("--state").arg(state.path().join("alerts.sqlite"));
                 // It logs each alert as a warning.
-                observer.args(["--log", "error"]);
-                services.push(("observer", Program::start("resources-observer", observer)?));
+                command.args(["--log=error", &format!("--metrics-listen={observer}")]);
+                programs.push(("observer", Program::start("resources-observer", command)?));
+                http::ready(observer, "/metrics").await.context("resources-observer")?;
                 let history = state.path().join("history.sqlite").display().to_string();
                 let arguments = ["--history", &history, "--max-hosts", &plan.hosts.to_string()];
                 let web = Dashboard::start(context, &exchange, &arguments).await?;
-                services.push(("web", web.program));
-                page = Some(web.address);
+                programs.push(("web", web.program));
+                services = Some(Services { web: web.address, observer });
             }
             Pipeline::Bare => {
                 let forwarder = Worker::BareForwarder { added_bytes: bytes_an_analysis_adds()? };
-                services.push(("forwarder", forwarder.start(context, &exchange)?));
+                programs.push(("forwarder", forwarder.start(context, &exchange)?));
                 for _ in 0..READERS {
-                    let reader = context.role(&["consumer", &url, &exchange])?;
-                    services.push(("readers", Program::start("a bare consumer", reader)?));
+                    let reader = context.role(&["consumer", &context.broker.url(), &exchange])?;
+                    programs.push(("readers", Program::start("a bare consumer", reader)?));
                 }
             }
         }
-        amqp::consumed(&url, &amqp::names(&exchange)?.measures()).await?;
+        context.broker.consumed(&exchange).await?;
         let senders = start_senders(context, &exchange, plan).await?;
-        Ok(Self { url, exchange, bus, services, senders, page, _state: state })
+        programs.extend(senders.into_iter().map(|sender| (SENDERS, sender)));
+        Ok(Self { context, exchange, bus, programs, services, _state: state })
+    }
+
+    /// How many analyses its observer has received, or without one its stream.
+    async fn counted(&self) -> anyhow::Result<usize> {
+        const COUNTER: &str = "resources_messages_received_total{kind=\"analysis\"} ";
+        let Some(Services { observer, .. }) = self.services else { return self.analysed().await };
+        let metrics = http::get(observer, "/metrics").await?;
+        let count = metrics.lines().find_map(|line| line.strip_prefix(COUNTER));
+        Ok(count.context("the observer does not count analyses")?.parse()?)
     }
 
     /// How many analyses its stream has got: the offset of the next one.
@@ -183,10 +192,10 @@ impl Partition {
     }
 
     async fn remove(mut self) -> anyhow::Result<()> {
-        self.senders.iter_mut().try_for_each(Program::must_run)?;
-        drop((self.senders, self.services));
+        self.programs.iter_mut().try_for_each(|(_, program)| program.must_run())?;
+        drop(self.programs);
         self.bus.close().await;
-        amqp::remove(&self.url, &self.exchange).await
+        self.context.broker.remove(&self.exchange).await
     }
 }
 
@@ -196,13 +205,16 @@ async fn start_senders(
     plan: &Plan,
 ) -> anyhow::Result<Vec<Program>> {
     let hosts = plan.hosts / plan.partitions;
-    let interval = format!("--interval={}s", plan.interval_seconds);
-    if let Senders::Trackers = plan.senders {
+    let mut pace = vec![format!("--interval={}s", plan.interval_seconds)];
+    if plan.send_seconds > plan.interval_seconds {
+        pace.push(format!("--send-every={}s", plan.send_seconds));
+    }
+    if plan.senders == Senders::Trackers {
         let mut trackers = Vec::new();
         for host in 0..hosts {
             let mut command = context.program("resources-tracker", exchange);
             // Each would read the processes of all others.
-            command.args([&format!("--host=host-{host}"), &interval, "--top-processes=0"]);
+            command.args([&format!("--host=host-{host}"), "--top-processes=0"]).args(&pace);
             trackers.push(Program::start("resources-tracker", command)?);
             // Logins all at once would outlast the warm-up.
             sleep(Duration::from_millis(25)).await;
@@ -210,7 +222,7 @@ async fn start_senders(
         return Ok(trackers);
     }
     let mut command = context.program("resources", exchange);
-    command.args(["simulate", &format!("--hosts={hosts}"), &interval]).stderr(Stdio::null());
-    command.args(matches!(plan.senders, Senders::Aligned).then_some("--aligned"));
+    command.args(["simulate", &format!("--hosts={hosts}")]).args(pace).stderr(Stdio::null());
+    command.args((plan.senders == Senders::Aligned).then_some("--aligned"));
     Ok(vec![Program::start("resources simulate", command)?])
 }

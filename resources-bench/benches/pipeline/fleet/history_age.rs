@@ -1,0 +1,82 @@
+//! Whether history has every sample of a fleet, and how old the newest ones are.
+
+use std::net::SocketAddr;
+use std::time::{Duration, Instant};
+
+use resources_core::service::now_ms;
+use serde::Deserialize;
+use tokio::time::sleep;
+
+use super::plan::Plan;
+use crate::http;
+
+/// Hosts whose samples are counted, evenly chosen.
+const CHECKED_HOSTS: usize = 50;
+
+/// Longer than history collects a batch.
+const LONGEST_WAIT: Duration = Duration::from_secs(35);
+
+/// How often history is asked for a sample: it has no event.
+const POLL_EVERY: Duration = Duration::from_millis(200);
+
+#[derive(Deserialize)]
+struct Hosts {
+    hosts: Vec<Host>,
+}
+
+/// The newest sample of a host in the live view.
+#[derive(Deserialize)]
+struct Host {
+    host: String,
+    sequence: u64,
+    timestamp_ms: u64,
+}
+
+#[derive(Deserialize)]
+struct Runs {
+    counted: u64,
+    runs: Vec<Run>,
+}
+
+#[derive(Deserialize)]
+struct Run {
+    sequences: Vec<(u64, u64)>,
+}
+
+/// Waits until history has all samples that were due to be sent by now, while the fleet goes on.
+/// Returns the age of the first sample that it then lacks, or `None` if it does not get that far.
+///
+/// The wait ends with the write of a batch, so the age does not include the time that batches collect.
+pub(super) async fn measure(address: SocketAddr, plan: &Plan) -> anyhow::Result<Option<Duration>> {
+    let (due_ms, begun) = (now_ms() - plan.send_seconds * 1_000, Instant::now());
+    let Hosts { hosts } = http::json(address, "/api/v1/hosts").await?;
+    if hosts.len() < plan.hosts / plan.partitions {
+        return Ok(None);
+    }
+    let mut worst_ms = 0;
+    for host in hosts.iter().step_by(hosts.len().div_ceil(CHECKED_HOSTS)) {
+        let missing_ms = loop {
+            match host.first_missing_ms(address, plan.interval_seconds * 1_000).await {
+                Ok(missing_ms) if missing_ms > due_ms => break missing_ms,
+                outcome if begun.elapsed() > LONGEST_WAIT => return outcome.map(|_| None),
+                // History refuses requests for a host that it does not have yet.
+                _ => sleep(POLL_EVERY).await,
+            }
+        };
+        worst_ms = worst_ms.max(now_ms().saturating_sub(missing_ms));
+    }
+    Ok(Some(Duration::from_millis(worst_ms)))
+}
+
+impl Host {
+    /// The time of its first sample that history lacks, as a sequence or as a value.
+    async fn first_missing_ms(&self, address: SocketAddr, interval_ms: u64) -> anyhow::Result<u64> {
+        let path = format!("/api/v1/hosts/{}/runs", self.host);
+        let Runs { counted, runs } = http::json(address, &path).await?;
+        let stored = match runs.first().and_then(|run| run.sequences.first()) {
+            Some((0, last)) => counted.min(last + 1),
+            _ => 0,
+        };
+        Ok(self.timestamp_ms + stored * interval_ms - self.sequence * interval_ms)
+    }
+}

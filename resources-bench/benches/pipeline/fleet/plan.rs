@@ -1,0 +1,114 @@
+//! The fleet of one row, and its name in `--rows`.
+
+use std::fmt::{self, Display};
+use std::num::{NonZeroU64, NonZeroUsize};
+use std::str::FromStr;
+
+use crate::statistics::number;
+
+/// A fleet, and how long it is measured.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Plan {
+    pub(super) hosts: usize,
+    pub(super) senders: Senders,
+    /// Time between two samples of a host.
+    pub(super) interval_seconds: u64,
+    /// Longest time between two messages of a host.
+    pub(super) send_seconds: u64,
+    /// The hosts are divided among this many exchanges, each with its queue, stream and services.
+    pub(super) partitions: usize,
+    pub(super) has_open_page: bool,
+    pub(super) warm_up_seconds: u64,
+    pub(super) seconds: u64,
+}
+
+/// The programs that publish the measures.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Senders {
+    /// One simulation, whose hosts are evenly spread over the interval.
+    Spread,
+    /// One simulation, whose hosts sample at the same moment.
+    Aligned,
+    /// A tracker for each host, with a connection of its own.
+    Trackers,
+}
+
+impl Plan {
+    pub(super) fn samples_per_second(&self) -> f64 {
+        number(self.hosts) / self.interval_seconds as f64
+    }
+}
+
+impl Display for Plan {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { hosts, interval_seconds, send_seconds, partitions, .. } = self;
+        let senders = match self.senders {
+            Senders::Spread => "spread",
+            Senders::Aligned => "aligned",
+            Senders::Trackers => "real trackers",
+        };
+        write!(f, "{hosts} hosts every {interval_seconds} s, {senders}")?;
+        if send_seconds > interval_seconds {
+            write!(f, ", sent every {send_seconds} s")?;
+        }
+        if *partitions > 1 {
+            write!(f, ", in {partitions} partitions")?;
+        }
+        Ok(())
+    }
+}
+
+/// One row of hosts that sample every second, such as `nats-1000-5s` or `rabbitmq-1000-1s-trackers`.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Choice {
+    pub(super) transport: Transport,
+    pub(super) hosts: usize,
+    pub(super) send_seconds: u64,
+    pub(super) senders: Senders,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Transport {
+    RabbitMq,
+    Nats,
+}
+
+impl Transport {
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::RabbitMq => "RabbitMQ",
+            Self::Nats => "NATS",
+        }
+    }
+}
+
+impl Choice {
+    fn parse(text: &str) -> Option<Self> {
+        let mut words = text.split('-');
+        let transport = match words.next()? {
+            "rabbitmq" => Transport::RabbitMq,
+            "nats" => Transport::Nats,
+            _ => return None,
+        };
+        let hosts = words.next()?.parse::<NonZeroUsize>().ok()?.get();
+        let send_seconds = words.next()?.strip_suffix('s')?.parse::<NonZeroU64>().ok()?.get();
+        let senders = match words.next() {
+            None => Senders::Aligned,
+            Some("spread") => Senders::Spread,
+            Some("trackers") => Senders::Trackers,
+            Some(_) => return None,
+        };
+        words.next().is_none().then_some(Self { transport, hosts, send_seconds, senders })
+    }
+}
+
+impl FromStr for Choice {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        Self::parse(text).ok_or(
+            "write broker, hosts and the time between messages, such as `rabbitmq-1000-1s` or \
+             `nats-3000-5s`; `-spread` or `-trackers` may follow",
+        )
+    }
+}

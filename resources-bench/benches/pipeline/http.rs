@@ -1,0 +1,56 @@
+//! A small HTTP client for the servers that the bench has started.
+
+use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, ensure};
+use serde::de::DeserializeOwned;
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::net::TcpStream;
+use tokio::time::{sleep, timeout};
+
+use crate::context::PATIENCE;
+
+/// How often the readiness of a server is requested: it has no event.
+const POLL_EVERY: Duration = Duration::from_millis(50);
+
+/// An address that was free a moment ago: servers show their own choice only in their logs.
+pub(crate) fn free_address() -> anyhow::Result<SocketAddr> {
+    Ok(TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?)
+}
+
+/// The body of the answer; an error unless its status is 200.
+pub(crate) async fn get(address: SocketAddr, path: &str) -> anyhow::Result<String> {
+    let request = async {
+        let mut tcp = TcpStream::connect(address).await?;
+        // An answer in HTTP/1.0 has no chunks.
+        tcp.write_all(format!("GET {path} HTTP/1.0\r\nHost: {address}\r\n\r\n").as_bytes()).await?;
+        let mut answer = String::new();
+        tcp.read_to_string(&mut answer).await?;
+        let (head, body) = answer.split_once("\r\n\r\n").context("the answer has no head")?;
+        ensure!(head.split(' ').nth(1) == Some("200"), "the answer is {answer}");
+        Ok(body.to_owned())
+    };
+    let answer = async { timeout(PATIENCE, request).await? };
+    answer.await.with_context(|| format!("cannot get http://{address}{path}"))
+}
+
+pub(crate) async fn json<T: DeserializeOwned>(
+    address: SocketAddr,
+    path: &str,
+) -> anyhow::Result<T> {
+    let body = get(address, path).await?;
+    serde_json::from_str(&body).with_context(|| format!("cannot read the answer to {path}"))
+}
+
+/// Waits until `path` is served.
+pub(crate) async fn ready(address: SocketAddr, path: &str) -> anyhow::Result<()> {
+    let begun = Instant::now();
+    while let Err(error) = get(address, path).await {
+        if begun.elapsed() > PATIENCE {
+            return Err(error.context(format!("not ready after {PATIENCE:?}")));
+        }
+        sleep(POLL_EVERY).await;
+    }
+    Ok(())
+}
