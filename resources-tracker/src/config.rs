@@ -15,6 +15,7 @@ use crate::collectors::collector_descriptions;
 use crate::filter::NameFilter;
 use crate::outbox::OutboxSettings;
 use crate::scrape::{self, Exporter};
+use crate::send_schedule::SendSchedule;
 use crate::spool::SpoolSettings;
 use crate::textfile;
 
@@ -57,6 +58,19 @@ pub struct TrackerArgs {
     )]
     pub interval: Duration,
 
+    /// Publish quiet samples together, in one message after this time, at most 1m [default: one
+    /// message for each sample]
+    ///
+    /// It spares the broker of a large fleet. A sample with news goes at once, with those before it: a
+    /// state has changed, or a resource is high or has moved far.
+    #[arg(
+        long,
+        value_name = "DURATION",
+        env = "RESOURCES_SEND_EVERY",
+        value_parser = SendSchedule::parse_period
+    )]
+    pub send_every: Option<Duration>,
+
     /// Samples held in memory while the broker is away, 128–1000000; beyond that the oldest are
     /// dropped [default: samples of one hour, at least 128]
     ///
@@ -71,6 +85,8 @@ pub struct TrackerArgs {
 
     /// Samples of the backlog to publish per second when the broker is back, 1–10000. New samples
     /// go first and do not count.
+    ///
+    /// The samples of one second travel in one message.
     #[arg(
         long,
         value_name = "COUNT",
@@ -84,7 +100,7 @@ pub struct TrackerArgs {
     /// the machine [default: only in memory]
     ///
     /// The folder must exist; each tracker needs its own. While the broker confirms samples within
-    /// 2 s, nothing is written to it.
+    /// 2 s, nothing is written to it. Samples that wait longer for --send-every are written, too.
     #[arg(long, value_name = "FOLDER", env = "RESOURCES_SPOOL_DIR")]
     pub spool_dir: Option<PathBuf>,
 
@@ -213,6 +229,8 @@ pub struct Settings {
     pub labels: Labels,
     /// Time between two samples.
     pub interval_ms: u64,
+    /// Longest time between two messages; without effect when it is below two intervals.
+    pub send_every: Duration,
     /// How samples are held and published.
     pub outbox: OutboxSettings,
     /// What to read of this machine.
@@ -239,6 +257,7 @@ impl TrackerArgs {
             limit_bytes: self.spool_bytes,
         };
         let exporters = self.exporters();
+        let send_every = self.send_every.unwrap_or_default();
         Ok(Settings {
             exporters: exporters
                 .map_err(|error| Failure::settings(format!("--scrape: {error}")))?,
@@ -247,7 +266,10 @@ impl TrackerArgs {
             host: self.host_name()?,
             labels: self.labels()?,
             interval_ms,
+            send_every,
             outbox: OutboxSettings {
+                replay_together: self.replay_rate.get() as usize,
+                longest_wait: send_every,
                 replay_rate: self.replay_rate,
                 spool: self.spool_dir.as_ref().map(spool),
                 ..OutboxSettings::new(usize::try_from(capacity).map_err(Failure::settings)?)

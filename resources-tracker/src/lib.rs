@@ -19,6 +19,7 @@ mod outbox;
 mod sample;
 mod sampler;
 mod scrape;
+mod send_schedule;
 mod size;
 mod sources;
 mod spool;
@@ -41,6 +42,7 @@ pub use self::outbox::{BusClosed, Outbox, OutboxCounts, OutboxSettings};
 pub use self::sample::Sample;
 pub use self::sampler::{SystemSchedule, measure_once, message_once};
 pub use self::scrape::Exporter;
+pub use self::send_schedule::SendSchedule;
 pub use self::spool::{SpoolError, SpoolSettings};
 
 /// For fuzzing only; may change at any time.

@@ -7,8 +7,13 @@
 //! A thousand trackers that sent their backlog at once would delay every live sample by minutes. A
 //! sample goes to disk only when the link is down or its confirm is 2 s late, so a healthy tracker
 //! writes nothing.
+//!
+//! A sample that can wait is deferred until a later one of its host cannot. Memory and disk hold
+//! single samples, and a message is joined from them for each attempt. So a deferred sample is
+//! counted and stored like any other, and goes to disk after 2 s, too.
 
 mod buffer;
+mod hosts;
 mod metrics;
 mod pace;
 mod queue;
@@ -52,7 +57,11 @@ pub struct OutboxSettings {
     /// came up (or the broker accepted samples again) and all later ones are live: they go first
     /// and do not count.
     pub replay_rate: NonZeroU32,
-    /// Most samples in flight, at least 2; the backlog uses at most half of it. Should be well
+    /// Most samples of the backlog in one message.
+    pub replay_together: usize,
+    /// Longest time that a sample waits for a later one of its host, which may never come.
+    pub longest_wait: Duration,
+    /// Most messages in flight, at least 2; the backlog has at most half as many samples. Should be well
     /// below `capacity`, or a full outbox drops samples in flight.
     pub window: usize,
     /// Where samples are stored on disk; `None` keeps them in memory only.
@@ -70,7 +79,8 @@ impl OutboxSettings {
     #[must_use]
     pub const fn new(capacity: usize) -> Self {
         let (replay_rate, window) = (Self::REPLAY_RATE, Self::WINDOW);
-        Self { capacity, replay_rate, window, spool: None }
+        let (replay_together, longest_wait) = (replay_rate.get() as usize, Duration::ZERO);
+        Self { capacity, replay_rate, replay_together, longest_wait, window, spool: None }
     }
 }
 
@@ -89,7 +99,7 @@ pub struct OutboxCounts {
 /// How one attempt to publish ended.
 #[derive(Debug)]
 struct Outcome {
-    id: u64,
+    ids: Vec<u64>,
     priority: Priority,
     result: Result<(), PublishError>,
 }
@@ -144,6 +154,9 @@ pub struct Outbox {
     up_since_ms: Option<u64>,
     in_flight: FuturesUnordered<BoxFuture<'static, Outcome>>,
     window: usize,
+    replay_together: usize,
+    longest_wait: Duration,
+    /// In samples.
     backlog_in_flight: usize,
     /// `None` while stopping: then the backlog has no limit.
     pace: Option<Pace>,
@@ -173,6 +186,8 @@ impl Outbox {
             up_since_ms: None,
             in_flight: FuturesUnordered::new(),
             window: settings.window.max(2),
+            replay_together: settings.replay_together,
+            longest_wait: settings.longest_wait,
             backlog_in_flight: 0,
             pace: Some(Pace::new(settings.replay_rate)),
             backoff: Backoff::default(),
@@ -192,10 +207,10 @@ impl Outbox {
 
     /// Adds a sample. When there is no more room, the oldest one is dropped.
     pub fn push(&mut self, sample: impl Into<Sample>) {
-        let Sample { mut message, dropped } = sample.into();
+        let mut sample = sample.into();
         // Frees the spare capacity of the body, which would add up over an hour of samples.
-        message.body = message.body.to_vec().into();
-        self.buffer.push(Sample { message, dropped }, Instant::now());
+        sample.message.body = sample.message.body.to_vec().into();
+        self.buffer.push(sample, Instant::now());
         self.metrics.update(&self.buffer.counts());
     }
 
@@ -213,6 +228,12 @@ impl Outbox {
         self.buffer.counts()
     }
 
+    /// How many of the held samples wait for a later one of their host.
+    #[must_use]
+    pub const fn deferred(&self) -> u64 {
+        self.buffer.deferred() as u64
+    }
+
     /// Publishes samples until the bus is closed. Safe to drop and call again.
     pub async fn drive(&mut self) -> BusClosed {
         loop {
@@ -227,6 +248,7 @@ impl Outbox {
     /// # Errors
     /// When the bus is closed before.
     pub async fn drained(&mut self) -> Result<(), BusClosed> {
+        self.buffer.release_while(|_| true);
         while self.buffer.queue.len() > 0 {
             self.step().await?;
         }
@@ -266,6 +288,8 @@ impl Outbox {
         self.check_link()?;
         let now = Instant::now();
         self.pause.take_if(|until| *until <= now);
+        let longest_wait = self.longest_wait;
+        self.buffer.release_while(|since| since + longest_wait <= now);
         self.publish_due(now);
         self.buffer.write_due(now, self.up_since_ms.is_some());
         self.metrics.update(&self.buffer.counts());
@@ -286,7 +310,8 @@ impl Outbox {
             (None, Some(pace)) if self.has_room_for_backlog() && has_backlog() => pace.next_at(),
             _ => None,
         };
-        publish_at.into_iter().chain(self.buffer.wake_at(now)).min()
+        let release_at = self.buffer.deferred_since().map(|since| since + self.longest_wait);
+        publish_at.into_iter().chain(release_at).chain(self.buffer.wake_at(now)).min()
     }
 
     fn check_link(&mut self) -> Result<(), BusClosed> {
@@ -303,7 +328,7 @@ impl Outbox {
         if up_since_ms != self.up_since_ms {
             self.up_since_ms = up_since_ms;
             if up_since_ms.is_some() {
-                self.buffer.queue.newest_is_live();
+                self.buffer.newest_is_live();
                 self.backoff.reset();
                 self.pause = None;
             }
@@ -321,46 +346,50 @@ impl Outbox {
         while self.has_room_for_backlog()
             && self.pace.as_ref().is_none_or(|pace| pace.allows(now))
             && self.publish_next(Priority::Backlog, now)
-        {
-            if let Some(pace) = &mut self.pace {
-                pace.pass(now);
-            }
-        }
+        {}
     }
 
-    /// Whether the backlog may publish one more sample: it leaves half of the window to live ones.
+    /// Whether the backlog may publish one more message: it leaves half of the window to live ones.
     fn has_room_for_backlog(&self) -> bool {
         self.up_since_ms.is_some()
             && self.in_flight.len() < self.window
             && (self.pace.is_none() || self.backlog_in_flight < self.window / 2)
     }
 
-    /// Publishes the next sample of this priority; `false` when there is none.
+    /// Publishes the next message of this priority; `false` when there is none.
     fn publish_next(&mut self, priority: Priority, now: Instant) -> bool {
-        let Some((id, message)) = self.buffer.start_next(priority, now) else { return false };
+        let next = self.buffer.start_next(priority, self.replay_together, now);
+        let Some((ids, message)) = next else { return false };
         let publisher = self.publisher.clone();
-        self.backlog_in_flight += usize::from(priority == Priority::Backlog);
+        if priority == Priority::Backlog {
+            self.backlog_in_flight += ids.len();
+            if let Some(pace) = &mut self.pace {
+                ids.iter().for_each(|_| pace.pass(now));
+            }
+        }
         self.in_flight.push(Box::pin(async move {
-            Outcome { id, priority, result: publisher.publish(&message).await }
+            Outcome { ids, priority, result: publisher.publish(&message).await }
         }));
         true
     }
 
     fn settle(&mut self, outcome: Outcome) -> Result<(), BusClosed> {
-        let Outcome { id, priority, result } = outcome;
-        self.backlog_in_flight -= usize::from(priority == Priority::Backlog);
+        let Outcome { ids, priority, result } = outcome;
+        if priority == Priority::Backlog {
+            self.backlog_in_flight -= ids.len();
+        }
         let Err(error) = result else {
-            self.buffer.confirm(id);
+            ids.into_iter().for_each(|id| self.buffer.confirm(id));
             self.backoff.reset();
             if self.refusal.take().is_some() {
                 self.problem = None;
                 tracing::info!("the broker accepts measures again");
                 // Samples that waited meanwhile are backlog, as after an outage.
-                self.buffer.queue.newest_is_live();
+                self.buffer.newest_is_live();
             }
             return Ok(());
         };
-        self.buffer.queue.requeue(id);
+        ids.into_iter().for_each(|id| self.buffer.queue.requeue(id));
         match error {
             PublishError::Closed => return Err(BusClosed),
             PublishError::LinkDown => {}

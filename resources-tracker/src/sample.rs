@@ -13,13 +13,20 @@ pub struct Sample {
     /// Samples dropped before this one, as its body reports them. If it is dropped itself, a later
     /// sample reports them again.
     pub dropped: u64,
+    /// Whether it waits for a later sample of its host, to be published in the same message.
+    pub can_wait: bool,
 }
 
 impl From<Message> for Sample {
-    /// A sample that reports no dropped ones.
+    /// A sample that reports no dropped ones and does not wait.
     fn from(message: Message) -> Self {
-        Self { message, dropped: 0 }
+        Self { message, dropped: 0, can_wait: false }
     }
+}
+
+#[derive(serde::Deserialize)]
+struct Period {
+    sample_interval_ms: Option<u64>,
 }
 
 /// The message of a measure as one of `host`, if it has another name: this machine was renamed
@@ -33,6 +40,8 @@ pub(crate) fn renamed(message: Message, host: &HostName) -> Message {
     let Ok(measure) = measure else { return message };
     let measure = Measure { host: host.clone(), ..measure };
     let mut measure = MeasureMessage::new(measure, Coverage::of_body(&message.body));
+    let period = serde_json::from_slice(&message.body).ok();
+    measure.sample_interval_ms = period.and_then(|period: Period| period.sample_interval_ms);
     measure.lists = List::all_of_body(&message.body);
     Message::json(topic, &measure, message.timestamp_ms, message.trace).unwrap_or(message)
 }

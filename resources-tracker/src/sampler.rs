@@ -18,6 +18,7 @@ use crate::collect::Machine;
 use crate::config::Settings;
 use crate::lists::{self, Lists};
 use crate::sample::Sample;
+use crate::send_schedule::SendSchedule;
 use crate::{host_name, sources};
 
 /// How often a sample includes what hardly ever changes.
@@ -88,10 +89,18 @@ pub struct SystemSchedule {
 impl SystemSchedule {
     /// Whether a sample includes it that is taken `elapsed` after the start, with a link that is up
     /// since `up_since_ms`, or down. To be called once for each sample.
-    pub fn is_due(&mut self, elapsed: Duration, up_since_ms: Option<u64>) -> bool {
+    ///
+    /// `wait_after` is [`SendSchedule::wait_after`] of the sample: a repetition waits for a sample that
+    /// is published anyway.
+    pub fn is_due(
+        &mut self,
+        elapsed: Duration,
+        up_since_ms: Option<u64>,
+        wait_after: Option<Duration>,
+    ) -> bool {
         let is_due = self.last.is_none_or(|(last, up_before_ms)| {
             let came_up = up_since_ms.is_some() && up_since_ms != up_before_ms;
-            came_up || elapsed - last >= SYSTEM_PERIOD
+            came_up || wait_after.is_some_and(|wait| elapsed - last + wait >= SYSTEM_PERIOD)
         });
         if is_due {
             self.last = Some((elapsed, up_since_ms));
@@ -106,7 +115,6 @@ struct Identity {
     host: HostName,
     topic: Topic,
     run: Box<str>,
-    interval_ms: u64,
     labels: Labels,
 }
 
@@ -115,14 +123,12 @@ impl Identity {
         let host = settings.host.clone();
         let topic = RoutingKey::new(host.clone(), Kind::Measure).into();
         let run = format!("{:016x}", fastrand::u64(..)).into();
-        let (interval_ms, labels) = (settings.interval_ms, settings.labels.clone());
-        Self { host, topic, run, interval_ms, labels }
+        Self { host, topic, run, labels: settings.labels.clone() }
     }
 
     fn mark(&self, measure: &mut Measure, sequence: u64) {
         measure.run = Some(self.run.clone());
         measure.sequence = Some(sequence);
-        measure.interval_ms = Some(self.interval_ms);
     }
 }
 
@@ -140,6 +146,7 @@ pub(crate) struct Sampler {
     up_since_ms: Option<u64>,
     started: Instant,
     system_schedule: SystemSchedule,
+    send_schedule: SendSchedule,
     /// CPU of the last sample; NaN when it was unknown.
     cpu_percentage: Option<f64>,
     /// Of the last reading.
@@ -162,6 +169,7 @@ impl Sampler {
             up_since_ms: None,
             started: Instant::now(),
             system_schedule: SystemSchedule::default(),
+            send_schedule: send_schedule(settings),
             cpu_percentage: None,
             coverage: Coverage::default(),
             host_name: host_name::Watch::new(&settings.host),
@@ -192,7 +200,8 @@ impl Sampler {
         };
         self.coverage = self.machine.coverage(&measure);
         let up_since_ms = self.link.borrow().up_since_ms();
-        if self.system_schedule.is_due(self.started.elapsed(), up_since_ms) {
+        let wait_after = self.send_schedule.wait_after(self.sequence);
+        if self.system_schedule.is_due(self.started.elapsed(), up_since_ms, wait_after) {
             measure.system = Some(self.machine.system().clone());
             measure.labels = self.identity.labels.clone();
         }
@@ -232,10 +241,17 @@ impl Sampler {
         measure.dropped = (dropped > 0).then_some(dropped);
         let mut whole = MeasureMessage::new(measure, self.coverage.clone());
         whole.lists = lists;
+        self.send_schedule.promise(&mut whole);
+        let can_wait = self.send_schedule.can_wait(&whole);
         let message = encode(&self.identity.topic, whole, &mut self.problems)?;
         self.sequence += 1;
-        Some(Sample { message, dropped })
+        Some(Sample { message, dropped, can_wait })
     }
+}
+
+/// With a random phase, so that trackers that start together do not publish together.
+fn send_schedule(settings: &Settings) -> SendSchedule {
+    SendSchedule::new(settings.interval_ms, settings.send_every, fastrand::u32(..))
 }
 
 /// What is wrong with samples. It comes back with each of them, and is logged once.
@@ -356,6 +372,7 @@ pub fn message_once(settings: &Settings) -> Option<MeasureMessage> {
     measure.remove_invalid();
     let coverage = machine.coverage(&measure);
     let mut whole = MeasureMessage::new(measure, coverage);
+    send_schedule(settings).promise(&mut whole);
     lists.wait();
     whole.lists = lists.take(Instant::now());
     whole.lists.retain(|list| !list.ended);

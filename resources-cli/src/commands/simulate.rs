@@ -15,7 +15,7 @@ use clap::Args;
 use resources_core::bus::BusArgs;
 use resources_core::service::{Failure, file_parser, parse_duration};
 use resources_core::text::parse_percentage;
-use resources_tracker::{Outbox, OutboxSettings};
+use resources_tracker::{Outbox, OutboxSettings, SendSchedule};
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 
@@ -39,12 +39,17 @@ pub(crate) struct SimulateArgs {
     #[arg(long, value_name = "COUNT", value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     hosts: u32,
 
-    /// Time between two measures of one host, at least 10ms.
+    /// Time between two samples of one host, at least 10ms.
     #[arg(long, value_name = "DURATION", default_value = "1s", value_parser = interval)]
     interval: Duration,
 
-    /// All hosts sample at the same moment, as trackers with synchronised clocks do [default:
-    /// evenly spread over the interval]
+    /// Publish the quiet samples of a host together, as the same flag of a tracker does; at most 1m
+    /// [default: one message for each sample]
+    #[arg(long, value_name = "DURATION", value_parser = SendSchedule::parse_period)]
+    send_every: Option<Duration>,
+
+    /// All hosts sample at the same moment, as trackers with synchronised clocks do, and publish at
+    /// the same moment [default: evenly spread over the interval and over --send-every]
     #[arg(long)]
     aligned: bool,
 
@@ -139,6 +144,7 @@ pub(crate) async fn run(args: SimulateArgs, stop: CancellationToken) -> Result<(
     let plan = FleetPlan {
         hosts: args.hosts,
         interval: args.interval,
+        send_every: args.send_every.unwrap_or_default(),
         is_aligned: args.aligned,
         name_prefix: &args.name_prefix,
         seed: args.seed,
@@ -187,6 +193,8 @@ fn outbox_settings(args: &SimulateArgs) -> OutboxSettings {
     let replay_rate = args.replay_rate.get().saturating_mul(args.hosts);
     OutboxSettings {
         replay_rate: NonZeroU32::new(replay_rate).unwrap_or(args.replay_rate),
+        replay_together: args.replay_rate.get() as usize,
+        longest_wait: args.send_every.unwrap_or_default(),
         window: usize::from(args.window),
         ..OutboxSettings::new(capacity)
     }
@@ -207,7 +215,7 @@ async fn publish(
             biased;
             () = stop.cancelled() => break,
             () = sleep_until(end), if args.duration.is_some() => break,
-            _ = tick.tick() => progress.show(fleet.sampled(), fleet.due_by_now(), outbox.counts()),
+            _ = tick.tick() => progress.show(fleet.sampled(), fleet.due_by_now(), outbox),
             outcome = fleet.publish(outbox) => return outcome,
         }
     }
@@ -215,7 +223,7 @@ async fn publish(
     loop {
         tokio::select! {
             drained = outbox.drained() => return drained.map_err(Failure::failed),
-            _ = tick.tick() => progress.show(fleet.sampled(), 0, outbox.counts()),
+            _ = tick.tick() => progress.show(fleet.sampled(), 0, outbox),
             () = sleep_until(end) => return Ok(()),
         }
     }

@@ -185,6 +185,7 @@ const fn plan(hosts: u32) -> FleetPlan<'static> {
     FleetPlan {
         hosts,
         interval,
+        send_every: Duration::ZERO,
         is_aligned: false,
         name_prefix: "sim-",
         seed: 1,

@@ -94,6 +94,7 @@ fn the_error_names_an_invalid_setting_and_its_allowed_values() {
         ("--host me --label web", "--label", "name=value"),
         ("--host me --label rôle=web", "--label", "allowed are letters"),
         ("--host me --label a=1,a=2", "--label", "twice"),
+        ("--host me --send-every 61s", "--send-every", "at most 1m"),
         ("--host me --buffer 5", "--buffer", "128"),
         ("--host me --replay-rate 0", "--replay-rate", "1–10000"),
         ("--host me --replay-rate 10001", "--replay-rate", "1–10000"),

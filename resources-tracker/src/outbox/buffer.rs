@@ -5,11 +5,12 @@ use std::io;
 use std::time::Duration;
 
 use resources_core::bus::Message;
-use resources_core::contract::HostName;
+use resources_core::contract::{Earlier, HostName};
 use tokio::task::JoinHandle;
 use tokio::time::Instant;
 
 use super::OutboxCounts;
+use super::hosts::Hosts;
 use super::queue::{Entry, Priority, Queue};
 use crate::sample::{Sample, renamed};
 use crate::spool::{Recovered, Spool};
@@ -25,6 +26,7 @@ const READ_RETRY_PERIOD: Duration = Duration::from_secs(5);
 #[derive(Debug)]
 pub(super) struct Buffer {
     pub(super) queue: Queue<Sample>,
+    hosts: Hosts,
     pub(super) spool: Option<Spool>,
     /// Samples from disk are published as those of this host; `None` leaves them as they are.
     pub(super) host: Option<HostName>,
@@ -49,6 +51,7 @@ impl Buffer {
         let (spool, recovered) = spool.unzip();
         let mut buffer = Self {
             queue: Queue::new(capacity),
+            hosts: Hosts::default(),
             spool,
             host: None,
             unwritten: BTreeMap::new(),
@@ -62,8 +65,9 @@ impl Buffer {
         };
         let Recovered { samples, dropped } = recovered.unwrap_or_default();
         for stored in samples {
-            let location = Some(stored.location);
-            buffer.queue.push(Entry { sample: None, location, reported_drops: stored.dropped });
+            let id = buffer.queue.push(Entry::new(None, Some(stored.location), stored.dropped));
+            // A spool is that of one host, unless reading shows otherwise.
+            id.checked_sub(1).into_iter().for_each(|before| buffer.queue.link(before, id));
         }
         for stored in dropped {
             buffer.count_dropped(stored.dropped);
@@ -81,11 +85,47 @@ impl Buffer {
         let reported_drops = sample.dropped;
         self.unreported_drops = self.unreported_drops.saturating_sub(reported_drops);
         self.make_room(now);
-        let sample = Some(Box::new(sample));
-        let id = self.queue.push(Entry { sample, location: None, reported_drops });
+        // Deferred samples must leave room for those in flight.
+        let waits = sample.can_wait && self.hosts.deferred() < self.queue.capacity() / 2;
+        let id = self.queue.next_id();
+        let (before, group) = self.hosts.add(&sample.message.topic, id, now);
+        self.queue.push(Entry::new(Some(Box::new(sample)), None, reported_drops));
+        self.queue.start(id);
+        if let Some(before) = before {
+            self.queue.link(before, id);
+        }
+        if !waits {
+            self.release(group);
+        }
         if self.spool.is_some() {
             self.unwritten.insert(id, now);
         }
+    }
+
+    fn release(&mut self, group: u64) {
+        self.hosts.release(group).into_iter().for_each(|id| self.queue.requeue(id));
+    }
+
+    /// Lets deferred samples be published, oldest first, while they are due by the time they came.
+    pub(super) fn release_while(&mut self, is_due: impl Fn(Instant) -> bool) {
+        while let Some((group, _)) = self.hosts.oldest().filter(|(_, since)| is_due(*since)) {
+            self.release(group);
+        }
+    }
+
+    /// Since when the oldest deferred sample waits.
+    pub(super) fn deferred_since(&self) -> Option<Instant> {
+        self.hosts.oldest().map(|(_, since)| since)
+    }
+
+    pub(super) const fn deferred(&self) -> usize {
+        self.hosts.deferred()
+    }
+
+    /// Makes the newest sample and all later ones live, and all others backlog.
+    pub(super) fn newest_is_live(&mut self) {
+        self.release_while(|_| true);
+        self.queue.newest_is_live();
     }
 
     fn make_room(&mut self, now: Instant) {
@@ -107,19 +147,42 @@ impl Buffer {
         self.queue.next(priority).filter(|id| disk_is_readable || in_memory(*id))
     }
 
-    /// Marks the next sample as in flight and returns its message.
+    /// Marks the samples of the next message as in flight; returns them and that message. Live
+    /// samples are joined only if they waited for each other, those of the backlog up to `together`.
     pub(super) fn start_next(
         &mut self,
         priority: Priority,
+        together: usize,
         now: Instant,
-    ) -> Option<(u64, Message)> {
-        loop {
+    ) -> Option<(Vec<u64>, Message)> {
+        let (mut id, mut newest) = loop {
             let id = self.next(priority, now)?;
             self.queue.start(id);
             if let Some(message) = self.read(id, now) {
-                return Some((id, message));
+                break (id, message);
             }
+        };
+        let (mut ids, mut bodies, mut bytes) = (vec![id], Vec::new(), newest.body.len());
+        while (if priority == Priority::Live { self.has_waited(id) } else { ids.len() < together })
+            && let Some(next) = self.queue.next_of_host(id, priority)
+            && let Some(message) = self.read(next, now)
+            && can_join(&newest, &message)
+            && Earlier::fits(ids.len() + 1, bytes + message.body.len())
+        {
+            self.queue.start(next);
+            (id, bytes) = (next, bytes + message.body.len());
+            ids.push(id);
+            bodies.push(std::mem::replace(&mut newest, message).body);
         }
+        if !bodies.is_empty() {
+            bodies.push(newest.body);
+            newest.body = Earlier::join(&bodies).into();
+        }
+        Some((ids, newest))
+    }
+
+    fn has_waited(&self, id: u64) -> bool {
+        self.queue.get(id).and_then(|entry| entry.sample.as_ref()).is_some_and(|it| it.can_wait)
     }
 
     /// The message of sample `id`. `None` when it cannot be read from disk: then it waits, or is
@@ -285,6 +348,11 @@ impl Buffer {
     pub(super) fn unwritten(&self) -> usize {
         self.unwritten.len()
     }
+}
+
+/// Whether both are JSON objects of one host.
+fn can_join(one: &Message, other: &Message) -> bool {
+    one.topic == other.topic && [one, other].iter().all(|message| message.body.ends_with(b"}"))
 }
 
 /// Whether the disk no longer has what was written; other errors may pass.

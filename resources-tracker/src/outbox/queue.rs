@@ -19,6 +19,18 @@ pub(super) struct Entry<T> {
     pub(super) location: Option<Location>,
     /// The number of dropped samples it reports.
     pub(super) reported_drops: u64,
+    /// The id of the next sample of its host, less its own; 0 while there is none.
+    pub(super) next_in: u32,
+}
+
+impl<T> Entry<T> {
+    pub(super) const fn new(
+        sample: Option<Box<T>>,
+        location: Option<Location>,
+        reported_drops: u64,
+    ) -> Self {
+        Self { sample, location, reported_drops, next_in: 0 }
+    }
 }
 
 /// Samples by age. Each has an id, and ids only grow. A sample stays until it is confirmed or
@@ -26,7 +38,7 @@ pub(super) struct Entry<T> {
 #[derive(Debug)]
 pub(super) struct Queue<T> {
     entries: BTreeMap<u64, Entry<T>>,
-    /// Samples that are not in flight.
+    /// Samples that are neither in flight nor deferred.
     waiting: BTreeSet<u64>,
     in_memory: BTreeSet<u64>,
     capacity: usize,
@@ -71,9 +83,14 @@ impl<T> Queue<T> {
         if self.in_memory.len() < self.capacity {
             return None;
         }
-        // Skips only samples in flight, which are a window at most.
+        // Skips only samples in flight, and deferred ones, which are the newest of their hosts.
         let waiting = self.in_memory.iter().find(|id| self.waiting.contains(*id));
         waiting.or_else(|| self.in_memory.first()).copied()
+    }
+
+    /// The id of the sample that is added next.
+    pub(super) const fn next_id(&self) -> u64 {
+        self.next_id
     }
 
     /// Adds the newest sample and returns its id.
@@ -86,6 +103,20 @@ impl<T> Queue<T> {
         self.entries.insert(id, entry);
         self.waiting.insert(id);
         id
+    }
+
+    /// Notes that `next` is the sample of the same host after sample `id`.
+    pub(super) fn link(&mut self, id: u64, next: u64) {
+        if let Some(entry) = self.entries.get_mut(&id) {
+            entry.next_in = u32::try_from(next - id).unwrap_or_default();
+        }
+    }
+
+    /// The sample of the same host after sample `id`, if it waits and has this priority.
+    pub(super) fn next_of_host(&self, id: u64, priority: Priority) -> Option<u64> {
+        let next = id + u64::from(self.get(id)?.next_in);
+        let has_priority = (next >= self.live_from) == (priority == Priority::Live);
+        (next > id && has_priority && self.waiting.contains(&next)).then_some(next)
     }
 
     /// Makes the newest sample and all later ones live, and all others backlog.
@@ -102,7 +133,7 @@ impl<T> Queue<T> {
         .copied()
     }
 
-    /// Sample `id` is in flight.
+    /// Sample `id` is in flight, or deferred.
     pub(super) fn start(&mut self, id: u64) {
         self.waiting.remove(&id);
     }

@@ -3,11 +3,13 @@ use std::path::Path;
 
 use proptest::prelude::*;
 use resources_core::bus::{BusConfig, Message, Pattern, Source, Subscription};
-use resources_core::contract::{Measure, Topic, TraceParent};
+use resources_core::contract::{Earlier, Topic, TraceParent};
 use resources_core::test_support::full_measure;
 use tempfile::TempDir;
 
 use super::*;
+
+mod together;
 
 fn message(number: u64) -> Message {
     on("me.measure", number)
@@ -182,7 +184,11 @@ async fn a_bus_closed_with_a_sample_in_flight_ends_the_outbox() {
 fn push_reporting(outbox: &mut Outbox, count: u64) {
     for number in 0..count {
         let dropped = outbox.unreported_drops();
-        outbox.push(Sample { message: unroutable(dropped * 1_000_000 + number), dropped });
+        outbox.push(Sample {
+            message: unroutable(dropped * 1_000_000 + number),
+            dropped,
+            can_wait: false,
+        });
     }
 }
 
@@ -261,10 +267,12 @@ async fn stored_samples_of_a_renamed_machine_get_its_new_name() {
     let host = HostName::new("store-01").unwrap();
     let outbox = with_spool(&bus, folder.path(), 128).for_host(host);
     assert_eq!(outbox.finish().await.confirmed, 3);
-    for sequence in [2, 0, 1] {
+    for sequences in [&[2][..], &[0, 1]] {
+        let expected = sequences.iter().map(|sequence| full_measure("store-01", *sequence));
+        let expected: Vec<_> = expected.map(|it| serde_json::to_vec(&it).unwrap()).collect();
         let delivery = received.next().await.unwrap();
-        let measure = Measure::decode(&delivery.topic, &delivery.body, 0).unwrap();
-        assert_eq!(measure, full_measure("store-01", sequence));
+        assert_eq!(&*delivery.topic, "store-01.measure");
+        assert_eq!(delivery.body, Earlier::join(&expected));
     }
 }
 

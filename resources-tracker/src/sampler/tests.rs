@@ -123,6 +123,7 @@ fn settings() -> Settings {
         host: HostName::new("me").unwrap(),
         labels: Labels::parse(["role=web"]).unwrap(),
         interval_ms: 100,
+        send_every: Duration::ZERO,
         outbox: OutboxSettings::new(128),
         collect: CollectSettings::default(),
         textfile_dir: None,
@@ -176,6 +177,23 @@ fn without_any_usage_there_is_no_sample() {
     let (topic, measure) = topic_and_measure();
     let measure = Measure { cpu_percentage: f64::NAN, ..measure };
     assert!(encode(&topic, whole(measure), &mut Problems::default()).is_none());
+}
+
+#[test]
+fn the_system_is_repeated_each_minute_in_a_sample_that_is_published_anyway() {
+    let (send, mut system) =
+        (SendSchedule::new(1_000, Duration::from_secs(10), 7), SystemSchedule::default());
+    let is_due = |at: &u64| system.is_due(Duration::from_secs(*at), None, send.wait_after(*at));
+    assert_eq!((0..180).filter(is_due).collect::<Vec<_>>(), [0, 53, 113, 173]);
+}
+
+#[test]
+fn the_sample_interval_survives_a_new_name() {
+    let mut sample = whole(resources_core::test_support::full_measure("old", 1));
+    sample.sample_interval_ms = Some(500);
+    let message = encode(&"old.measure".parse().unwrap(), sample, &mut Problems::default());
+    let message = crate::sample::renamed(message.unwrap(), &HostName::new("new").unwrap());
+    assert!(message.body.ends_with(br#""sample_interval_ms":500}"#));
 }
 
 #[test]

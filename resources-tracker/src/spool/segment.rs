@@ -70,7 +70,7 @@ pub(super) fn decode(record: &[u8]) -> Option<Sample> {
         timestamp_ms: u64::from_le_bytes(*timestamp_ms),
         trace: str::from_utf8(trace).ok()?.parse::<TraceParent>().ok()?,
     };
-    Some(Sample { message, dropped: u64::from_le_bytes(*dropped) })
+    Some(Sample { message, dropped: u64::from_le_bytes(*dropped), can_wait: false })
 }
 
 fn checksum(length: [u8; 4], payload: &[u8]) -> u32 {

@@ -15,7 +15,7 @@ fn sample(number: u64, body_bytes: usize) -> Sample {
         timestamp_ms: number,
         trace: TraceParent::begin(),
     };
-    Sample { message, dropped: 0 }
+    message.into()
 }
 
 fn settings(folder: &TempDir) -> SpoolSettings {

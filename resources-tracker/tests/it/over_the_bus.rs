@@ -36,6 +36,15 @@ async fn next(measures: &mut Subscription) -> (Delivery, Measure) {
     (delivery, measure)
 }
 
+/// All samples of a message, the newest last.
+pub(crate) fn samples_of(delivery: &Delivery) -> Vec<Measure> {
+    let body: serde_json::Value = serde_json::from_slice(&delivery.body).unwrap();
+    let samples = body["earlier"].as_array().into_iter().flatten().chain([&body]);
+    let decode =
+        |it: &serde_json::Value| Measure::decode(&delivery.topic, it.to_string().as_bytes(), 0);
+    samples.map(|sample| decode(sample).unwrap()).collect()
+}
+
 /// Runs a tracker over `bus` and checks its first samples.
 async fn measures_arrive_in_order(bus: Bus) {
     let mut measures = bus.subscribe(Source::Measures, PREFETCH);
@@ -104,6 +113,28 @@ async fn every_sample_is_published_before_the_tracker_ends() {
     let last = last.expect("a last sample");
     assert!(last.stopping, "the last sample reports the stop");
     assert_eq!(last.run, first.run);
+}
+
+#[tokio::test]
+async fn with_send_every_the_start_and_the_stop_go_at_once_and_no_sample_is_missing() {
+    let bus = Bus::open(BusConfig::in_memory("test"));
+    let mut measures = bus.subscribe(Source::Measures, PREFETCH);
+    let stop = CancellationToken::new();
+    let settings = settings("--host me --interval 100ms --send-every 500ms");
+    let tracker = tokio::spawn(resources_tracker::run(settings, bus.clone(), stop.clone()));
+    let mut samples = samples_of(&next(&mut measures).await.0);
+    assert_eq!(samples.len(), 1);
+    // How many wait depends on how busy this machine is.
+    while samples.last().is_some_and(|sample| !sample.stopping) {
+        samples.extend(samples_of(&next(&mut measures).await.0));
+        if samples.len() > 6 {
+            stop.cancel();
+        }
+    }
+    in_time("the tracker ends", tracker).await.unwrap().unwrap();
+    for (sequence, sample) in (0..).zip(samples) {
+        assert_eq!((sample.sequence, sample.interval_ms), (Some(sequence), Some(500)));
+    }
 }
 
 #[tokio::test]
@@ -183,15 +214,15 @@ async fn a_broker_that_was_away_has_every_sample() {
     in_time("the tracker is back", link.wait_for(|link| link.state.is_up())).await.unwrap();
     let came_back_ms = now_ms();
     loop {
-        let (_, measure) = next(&mut measures).await;
+        let (delivery, measure) = next(&mut measures).await;
         let sequence = measure.sequence.unwrap();
         if measure.timestamp_ms > came_back_ms {
             let late_ms = now_ms().saturating_sub(measure.timestamp_ms);
             // Only a busy machine may delay it.
             assert!(late_ms < 15_000, "a live sample waited for {late_ms} ms");
         }
-        live_before_backlog += u32::from(sequence > sequences.len() as u64);
-        sequences.insert(sequence);
+        sequences.extend(samples_of(&delivery).iter().filter_map(|sample| sample.sequence));
+        live_before_backlog += u32::from(sequence >= sequences.len() as u64);
         assert!(measure.timestamp_ms < came_back_ms + 120_000, "missing: have {sequences:?}");
         let last = sequences.last().copied().unwrap_or_default();
         if measure.timestamp_ms > came_back_ms && sequences.len() as u64 == last + 1 {

@@ -15,6 +15,7 @@ use resources_core::test_support::{
 };
 use tempfile::TempDir;
 
+use crate::over_the_bus::samples_of;
 use crate::program::{kill, tracker};
 
 const PREFETCH: NonZeroU16 = NonZeroU16::new(64).unwrap();
@@ -108,13 +109,14 @@ async fn receive_all(measures: &mut Subscription, runs: &mut BTreeMap<Box<str>, 
 /// Receives one measure; `false` when it is the one of host `end`.
 async fn receive(measures: &mut Subscription, runs: &mut BTreeMap<Box<str>, Run>) -> bool {
     let delivery = in_time("a measure arrives", measures.next()).await.unwrap();
-    let measure = Measure::decode(&delivery.topic, &delivery.body, 0).unwrap();
-    assert_eq!(measure.dropped, None, "no sample was dropped");
     measures.acknowledge_through(delivery.receipt).await;
-    let Some(run) = measure.run else { return false };
-    let run = runs.entry(run).or_default();
-    run.sequences.insert(measure.sequence.unwrap());
-    run.newest_ms = run.newest_ms.max(measure.timestamp_ms);
+    for measure in samples_of(&delivery) {
+        assert_eq!(measure.dropped, None, "no sample was dropped");
+        let Some(run) = measure.run else { return false };
+        let run = runs.entry(run).or_default();
+        run.sequences.insert(measure.sequence.unwrap());
+        run.newest_ms = run.newest_ms.max(measure.timestamp_ms);
+    }
     true
 }
 

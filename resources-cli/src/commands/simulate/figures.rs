@@ -11,7 +11,7 @@ use resources_core::contract::{
     BlockDevice, CpuModes, Disk, HostName, Inodes, Labels, Measure, Memory, Network, Temperature,
     Usage,
 };
-use resources_tracker::SystemSchedule;
+use resources_tracker::{SendSchedule, SystemSchedule};
 
 use self::machine::Machine;
 use self::profile::{Profile, Range};
@@ -73,6 +73,7 @@ pub(crate) struct SimulatedHost {
     booted_seconds_ago: u64,
     machine: Machine,
     system_schedule: SystemSchedule,
+    pub(super) send_schedule: SendSchedule,
     cpu: DailyWave,
     load: f64,
     memory_total: u64,
@@ -105,14 +106,16 @@ impl SimulatedHost {
         let network =
             |interface: &&'static str| (*interface, RandomWalk::new((1e3, 4e6), 5e4, &mut rng));
         let networks = INTERFACES[..network_count].iter().map(network).collect();
+        let interval_ms = u64::try_from(interval.as_millis()).unwrap_or(u64::MAX);
         Self {
             name,
             run: run.into(),
-            interval_ms: u64::try_from(interval.as_millis()).unwrap_or(u64::MAX),
+            interval_ms,
             sequence: 0,
             booted_seconds_ago: rng.u64(3_600..90 * 86_400),
             machine: Machine::new(&mut rng),
             system_schedule: SystemSchedule::default(),
+            send_schedule: SendSchedule::new(interval_ms, Duration::ZERO, 0),
             cpu: DailyWave::new(profile.cpu, &mut rng),
             load: 0.0,
             memory_total: GIB << rng.u32(2..=7),
@@ -124,6 +127,11 @@ impl SimulatedHost {
             networks,
             rng,
         }
+    }
+
+    /// The same host, which publishes quiet samples together; see [`SendSchedule::new`].
+    pub(super) fn sending_every(self, period: Duration, phase: u32) -> Self {
+        Self { send_schedule: SendSchedule::new(self.interval_ms, period, phase), ..self }
     }
 
     pub(crate) const fn name(&self) -> &HostName {
@@ -140,7 +148,8 @@ impl SimulatedHost {
     ) -> Measure {
         let elapsed_ms = self.sequence.saturating_mul(self.interval_ms);
         let elapsed = Duration::from_millis(elapsed_ms);
-        let sends_system = self.system_schedule.is_due(elapsed, up_since_ms);
+        let wait_after = self.send_schedule.wait_after(self.sequence);
+        let sends_system = self.system_schedule.is_due(elapsed, up_since_ms, wait_after);
         let rng = &mut self.rng;
         let cpu = load.apply(self.cpu.at(elapsed_ms, rng));
         let sends_processes =

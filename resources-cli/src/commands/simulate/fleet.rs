@@ -6,7 +6,7 @@ use resources_core::bus::{Bus, Link, Message};
 use resources_core::contract::{Coverage, HostName, Kind, MeasureMessage, RoutingKey, Topic};
 use resources_core::service::{Failure, now_ms};
 use resources_core::telemetry::begin_trace;
-use resources_tracker::{Outbox, OutboxSettings};
+use resources_tracker::{Outbox, OutboxSettings, Sample};
 use tokio::sync::watch;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -29,7 +29,9 @@ pub(crate) struct FleetPlan<'a> {
     pub(crate) hosts: u32,
     /// Time between two samples of one host.
     pub(crate) interval: Duration,
-    /// Whether all sample at the same moment, instead of evenly spread over the interval.
+    /// Longest time between two messages of one host; zero for one message for each sample.
+    pub(crate) send_every: Duration,
+    /// Whether all sample and publish at the same moment, instead of evenly spread.
     pub(crate) is_aligned: bool,
     /// Their names are this prefix and a number from 0001.
     pub(crate) name_prefix: &'a str,
@@ -73,7 +75,8 @@ impl SimulatedFleet {
         let host = |number| {
             let name = HostName::new(&format!("{}{number:04}", plan.name_prefix))
                 .map_err(|error| Failure::settings(format_args!("--name-prefix: {error}")))?;
-            Ok(SimulatedHost::new(name, &run, plan.interval, plan.seed, number))
+            let host = SimulatedHost::new(name, &run, plan.interval, plan.seed, number);
+            Ok(host.sending_every(plan.send_every, if plan.is_aligned { 0 } else { number }))
         };
         let start_ms = now_ms();
         let episodes = plan.episodes.into_iter().flat_map(|time| {
@@ -130,8 +133,8 @@ impl SimulatedFleet {
                 // Before sampling: with too many hosts a sample is always due.
                 closed = outbox.drive() => return Err(Failure::failed(closed)),
                 () = tokio::time::sleep_until(self.next_due()) => {
-                    if let Some(message) = self.sample()? {
-                        outbox.push(message);
+                    if let Some(sample) = self.sample()? {
+                        outbox.push(sample);
                     }
                 }
             }
@@ -139,7 +142,7 @@ impl SimulatedFleet {
     }
 
     /// The next sample; `None` when its host is away.
-    fn sample(&mut self) -> Result<Option<Message>, Failure> {
+    fn sample(&mut self) -> Result<Option<Sample>, Failure> {
         let up_since_ms = self.link.borrow().up_since_ms();
         let index = usize::try_from(self.handled % self.hosts.len() as u64).unwrap_or_default();
         let host = self.hosts.get_mut(index).ok_or_else(|| Failure::failed("no host"))?;
@@ -164,8 +167,11 @@ impl SimulatedFleet {
         let mut whole = MeasureMessage::new(measure, Coverage::default());
         let number = u32::try_from(index + 1).unwrap_or(u32::MAX);
         whole.lists = self.lists.of(number, whole.measure.sequence.unwrap_or_default());
-        let message = Message::json(topic, &whole, at_ms, begin_trace());
-        message.map(Some).map_err(Failure::failed)
+        host.send_schedule.promise(&mut whole);
+        let can_wait = host.send_schedule.can_wait(&whole);
+        let message =
+            Message::json(topic, &whole, at_ms, begin_trace()).map_err(Failure::failed)?;
+        Ok(Some(Sample { message, dropped: 0, can_wait }))
     }
 }
 
@@ -206,6 +212,7 @@ mod tests {
         FleetPlan {
             hosts: 4,
             interval,
+            send_every: Duration::ZERO,
             is_aligned,
             name_prefix: "sim-",
             seed: 1,
@@ -231,11 +238,27 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn hosts_publish_evenly_spread_or_all_at_once() {
+        let bus = open_bus("memory:", "resources");
+        for (is_aligned, expected) in [(false, [4, 1, 1, 1, 1]), (true, [4, 0, 0, 0, 4])] {
+            let plan = FleetPlan {
+                send_every: Duration::from_secs(4),
+                lists: ListPlan { hosts_percentage: 0.0, ..ListPlan::DEFAULT },
+                ..plan(Duration::from_secs(1), is_aligned)
+            };
+            let mut fleet = SimulatedFleet::new(&plan, bus.link()).unwrap();
+            let mut messages =
+                || (0..4).filter(|_| !fleet.sample().unwrap().unwrap().can_wait).count();
+            assert_eq!(expected.map(|_| messages()), expected);
+        }
+    }
+
+    #[tokio::test]
     async fn the_first_measure_has_lists() {
         let bus = open_bus("memory:", "resources");
         let mut fleet =
             SimulatedFleet::new(&plan(Duration::from_secs(1), true), bus.link()).unwrap();
-        let lists = List::all_of_body(&fleet.sample().unwrap().unwrap().body);
+        let lists = List::all_of_body(&fleet.sample().unwrap().unwrap().message.body);
         assert!(!lists.is_empty() && lists.iter().all(List::is_whole));
     }
 

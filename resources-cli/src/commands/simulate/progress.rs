@@ -4,7 +4,7 @@ use std::io::{IsTerminal as _, Write as _};
 use std::time::Duration;
 
 use resources_core::text::number;
-use resources_tracker::OutboxCounts;
+use resources_tracker::{Outbox, OutboxCounts};
 use tokio::time::{Instant, Interval, MissedTickBehavior};
 
 /// One line that is updated every second on a terminal, otherwise a new line every 10 s.
@@ -33,12 +33,12 @@ impl Progress {
     }
 
     /// Shows the counts. By now `sampled` measures were sampled, and `due` should have been.
-    pub(crate) fn show(&mut self, sampled: u64, due: u64, counts: OutboxCounts) {
-        let OutboxCounts { confirmed, dropped, .. } = counts;
+    pub(crate) fn show(&mut self, sampled: u64, due: u64, outbox: &Outbox) {
+        let OutboxCounts { confirmed, dropped, .. } = outbox.counts();
         let now = Instant::now();
         let (before, confirmed_before) = std::mem::replace(&mut self.shown, (now, confirmed));
         let rate = rate(confirmed - confirmed_before, now - before);
-        let behind = due.max(sampled).saturating_sub(confirmed + dropped);
+        let behind = due.max(sampled).saturating_sub(confirmed + dropped + outbox.deferred());
         let dropped = if dropped > 0 { format!("  dropped {dropped}") } else { String::new() };
         let line =
             format!("sampled {sampled}  confirmed {confirmed}  {rate}/s  behind {behind}{dropped}");

@@ -5,7 +5,7 @@ use proptest::prelude::*;
 use super::*;
 
 fn entry(sample: u64) -> Entry<u64> {
-    Entry { sample: Some(Box::new(sample)), location: None, reported_drops: 0 }
+    Entry::new(Some(Box::new(sample)), None, 0)
 }
 
 fn next(queue: &Queue<u64>) -> Option<u64> {

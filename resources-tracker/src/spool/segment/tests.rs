@@ -9,12 +9,12 @@ fn sample(number: u64, body: &[u8]) -> Sample {
         timestamp_ms: number,
         trace: TraceParent::begin(),
     };
-    Sample { message, dropped: number % 3 }
+    Sample { message, dropped: number % 3, can_wait: false }
 }
 
 /// Everything in a sample, to compare it.
 fn fields(sample: &Sample) -> (u64, u64, String, Vec<u8>, String) {
-    let Sample { message, dropped } = sample;
+    let Sample { message, dropped, .. } = sample;
     let trace = message.trace.to_string();
     let topic = message.topic.as_str().to_owned();
     (message.timestamp_ms, *dropped, topic, message.body.to_vec(), trace)

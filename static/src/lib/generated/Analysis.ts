@@ -35,7 +35,7 @@ level: Level,
  */
 resources?: Array<ResourceLevel>, 
 /**
- * The thresholds by which they have their levels; with `system` only.
+ * The thresholds by which they have their levels; with `system` or `earlier` only.
  */
 thresholds?: Array<ResourceThresholds>, 
 /**
@@ -55,7 +55,8 @@ sequence?: number,
  */
 timestamp_ms: number, 
 /**
- * Time between samples that the tracker promises, in milliseconds.
+ * Longest time between two messages that the tracker promises, in milliseconds. That is
+ * the time between samples, unless `sample_interval_ms` gives a shorter one.
  */
 interval_ms?: number, 
 /**

@@ -8,7 +8,7 @@ export type Figure = {
  */
 name: string, 
 /**
- * From −10^13 to 10^13.
+ * Within ±2^53.
  */
 value: number, 
 /**

@@ -1,0 +1,188 @@
+//! Finds the samples that people or alerts wait for.
+//!
+//! A tracker does not know the rules of its host, so the limits and times here are those of the
+//! observer's default rules. A test of the program `resources` compares the alerts of both ways to
+//! send.
+
+use std::collections::VecDeque;
+use std::hash::{DefaultHasher, Hash, Hasher as _};
+
+use resources_core::contract::{ItemState, List, Measure, MeasureMessage};
+
+/// An alert is raised so long after a state has changed, and cleared so long after a recovery.
+const HOLD_MS: u64 = 60_000;
+
+/// When the values of one kind are news.
+struct Limits {
+    /// A value is high from the first number on, and stays so down to the second.
+    high: [f64; 2],
+    /// By so much the highest value may differ from the last published one.
+    far: f64,
+    values: fn(&Measure, &mut dyn FnMut(f64)),
+}
+
+/// Swap is high only while memory is used to this percentage: a system keeps what it swapped out.
+const SWAP_COUNTS_FROM: f64 = 70.0;
+
+const LIMITS: [Limits; 7] = [
+    Limits { high: [90.0, 80.0], far: 25.0, values: |sample, each| each(sample.cpu_percentage) },
+    Limits {
+        high: [90.0, 85.0],
+        far: 5.0,
+        values: |sample, each| sample.memory.iter().for_each(|it| each(it.percentage())),
+    },
+    Limits {
+        high: [80.0, 70.0],
+        far: f64::INFINITY,
+        values: |sample, each| {
+            let counts =
+                sample.memory.is_none_or(|it| rounded(it.percentage()) >= SWAP_COUNTS_FROM);
+            sample.swap.iter().filter(|_| counts).for_each(|it| each(it.percentage()));
+        },
+    },
+    Limits {
+        high: [90.0, 88.0],
+        far: 5.0,
+        values: |sample, each| sample.disks.iter().for_each(|it| each(it.percentage())),
+    },
+    // The load of each core.
+    Limits {
+        high: [2.0, 1.5],
+        far: f64::INFINITY,
+        values: |sample, each| {
+            let cores = sample.cores_percentage.len() as f64;
+            let load = sample.load_average.filter(|_| cores > 0.0);
+            load.iter().for_each(|load| each(load[0] / cores));
+        },
+    },
+    Limits {
+        high: [50.0, 30.0],
+        far: 25.0,
+        values: |sample, each| sample.cpu_modes_percentage.iter().for_each(|it| each(it.iowait)),
+    },
+    Limits {
+        high: [90.0, 85.0],
+        far: 25.0,
+        values: |sample, each| sample.temperatures.iter().for_each(|it| each(it.celsius)),
+    },
+];
+
+/// What the samples of one host said so far.
+#[derive(Debug, Default)]
+pub(super) struct News {
+    values: [Values; LIMITS.len()],
+    /// See [`problems_of`].
+    problems: u64,
+    lists: Vec<KnownList>,
+    /// When holds end, oldest first. At most one for each sample of the last minute.
+    holds_end_ms: VecDeque<u64>,
+    timestamp_ms: u64,
+}
+
+#[derive(Debug, Default, Clone, Copy)]
+struct Values {
+    /// The highest one of the last published sample.
+    published: f64,
+    /// How many were high in the last sample.
+    high: usize,
+    /// Until then an alert may be raised, so that the lower limit counts.
+    alert_until_ms: u64,
+}
+
+#[derive(Debug)]
+struct KnownList {
+    kind: u64,
+    /// Hashes of the names of its items, and of those that are not well.
+    items: u64,
+    problems: u64,
+}
+
+impl News {
+    /// Takes the next sample. Returns whether it is published: it `is_due` anyway, or has news.
+    pub(super) fn take(&mut self, sample: &MeasureMessage, is_due: bool) -> bool {
+        let measure = &sample.measure;
+        let now_ms = measure.timestamp_ms;
+        let is_set_back = now_ms < std::mem::replace(&mut self.timestamp_ms, now_ms);
+        if is_set_back {
+            self.holds_end_ms.clear();
+            self.values.iter_mut().for_each(|values| values.alert_until_ms = 0);
+        }
+        // The first sample of a run and of a connection has `system`.
+        let mut is_news = is_due || is_set_back || measure.system.is_some() || measure.stopping;
+        let problems = problems_of(sample);
+        let mut begins_hold = std::mem::replace(&mut self.problems, problems) != problems;
+        for list in &sample.lists {
+            let (has_other_items, has_other_problems) = self.take_list(list);
+            is_news |= has_other_items;
+            begins_hold |= has_other_problems;
+        }
+        let mut highest = [0.0_f64; LIMITS.len()];
+        for ((limits, values), highest) in LIMITS.iter().zip(&mut self.values).zip(&mut highest) {
+            let limit = limits.high[usize::from(now_ms < values.alert_until_ms)];
+            let mut high = 0;
+            (limits.values)(measure, &mut |value| {
+                high += usize::from(rounded(value) >= limit || value >= limit);
+                *highest = highest.max(value);
+            });
+            let was_high = std::mem::replace(&mut values.high, high);
+            if high > 0 || was_high > 0 {
+                values.alert_until_ms = now_ms + HOLD_MS + 1;
+            }
+            begins_hold |= high < was_high;
+            is_news |= high > 0 || (*highest - values.published).abs() >= limits.far;
+        }
+        if begins_hold {
+            self.holds_end_ms.push_back(now_ms + HOLD_MS);
+        }
+        is_news |= begins_hold;
+        while self.holds_end_ms.front().is_some_and(|end_ms| *end_ms <= now_ms) {
+            self.holds_end_ms.pop_front();
+            is_news = true;
+        }
+        if is_news {
+            self.values.iter_mut().zip(highest).for_each(|(values, it)| values.published = it);
+        }
+        is_news
+    }
+
+    /// Returns whether `list` has other items than the last one of its kind, and other problems.
+    fn take_list(&mut self, list: &List) -> (bool, bool) {
+        let kind = hash(&list.kind);
+        let before = self.lists.iter().position(|known| known.kind == kind);
+        let before = before.map(|at| self.lists.swap_remove(at));
+        // Sums, as the order of items means nothing.
+        let (mut items, mut problems) = (0_u64, u64::from(list.error.is_some()));
+        for item in &list.items {
+            let name = hash(&item.name);
+            items = items.wrapping_add(name);
+            if let Some(state) = item.state.filter(|state| *state != ItemState::Ok) {
+                problems = problems.wrapping_add(name.rotate_left(state as u32));
+            }
+        }
+        if !list.ended {
+            self.lists.push(KnownList { kind, items, problems });
+        }
+        let (items_before, problems_before) = before.map_or((0, 0), |it| (it.items, it.problems));
+        (items != items_before, problems != problems_before)
+    }
+}
+
+/// A hash of the failed services and of what cannot be read; 0 when there are none.
+fn problems_of(sample: &MeasureMessage) -> u64 {
+    let services = sample.measure.failed_services.iter().map(|unit| hash(&unit.name));
+    let unreadable = sample.coverage.unreadable.iter().map(|source| {
+        hash(source.name.as_deref().unwrap_or_default()).rotate_left(source.code as u32)
+    });
+    services.chain(unreadable).fold(0, u64::wrapping_add)
+}
+
+fn hash(text: &str) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    text.hash(&mut hasher);
+    hasher.finish()
+}
+
+/// As an analysis has it.
+fn rounded(percentage: f64) -> f64 {
+    (percentage * 100.0).round() / 100.0
+}
