@@ -128,13 +128,14 @@ bench: instruments build ## Measure all, or ONLY=fan-out,page, beside baselines;
 # How long faults last, how long the broker is down, and how many hosts sample how often. The seed
 # decides the order of the faults and is printed, so that a run can be repeated. CHAOS_CLUSTER=1 kills
 # nodes of a cluster of three instead; they share the machine, so fewer samples are sent.
-# CHAOS_BROKER=nats runs the tests over NATS.
+# CHAOS_BROKER=nats runs the tests over NATS, CHAOS_SEND_EVERY=5s with that --send-every.
 IN_CLUSTER := $(filter-out 0,$(CHAOS_CLUSTER))
 CHAOS_BROKER ?= rabbitmq
 CHAOS_MINUTES ?= 10
 CHAOS_OUTAGE_MINUTES ?= $(CHAOS_MINUTES)
 CHAOS_HOSTS ?= $(if $(IN_CLUSTER),100,200)
 CHAOS_INTERVAL ?= $(if $(IN_CLUSTER),500ms,200ms)
+CHAOS_SEND_EVERY ?= 0s
 CHAOS_SEED ?= $(shell date +%s)
 
 # Before anything is built.
@@ -153,6 +154,7 @@ chaos: export CHAOS_MINUTES := $(CHAOS_MINUTES)
 chaos: export CHAOS_OUTAGE_MINUTES := $(CHAOS_OUTAGE_MINUTES)
 chaos: export CHAOS_HOSTS := $(CHAOS_HOSTS)
 chaos: export CHAOS_INTERVAL := $(CHAOS_INTERVAL)
+chaos: export CHAOS_SEND_EVERY := $(CHAOS_SEND_EVERY)
 chaos: export CHAOS_SEED := $(CHAOS_SEED)
 chaos: instruments build ## Kill and disconnect every part for CHAOS_MINUTES=10; no sample may be missing
 	cargo test --release --locked -p resources-cli --test chaos -- --nocapture --test-threads=1 \

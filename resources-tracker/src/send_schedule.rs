@@ -64,7 +64,7 @@ impl SendSchedule {
             return false;
         }
         let ends_period = self.wait_after(sample.measure.sequence.unwrap_or_default()).is_some();
-        !self.news.take(sample, ends_period)
+        !self.news.take(sample, self.interval_ms, ends_period)
     }
 }
 

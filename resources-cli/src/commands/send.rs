@@ -7,10 +7,11 @@ use std::io::Read as _;
 use std::time::Duration;
 
 use clap::Args;
+use resources_analyzer::{ThresholdRules, classify};
 use resources_core::bus::{BusArgs, Message, Protocol, PublishError};
 use resources_core::contract::{
-    Acknowledgement, Alert, Analysis, Kind, MAX_BODY_BYTES, Measure, Removal, Silence, Topic,
-    TraceParent,
+    Acknowledgement, Alert, Analysis, AnalysisMessage, Kind, MAX_BODY_BYTES, Measure,
+    ReceivedMeasure, Rejection, Removal, RoutingKey, Silence, Topic, TraceParent,
 };
 use resources_core::service::{Failure, now_ms, parse_duration};
 use resources_core::text::decode;
@@ -96,6 +97,22 @@ pub(crate) async fn run(args: SendArgs, stop: CancellationToken) -> Result<(), F
     outcome
 }
 
+/// Only the readers of its analysis check the earlier samples of a measure.
+fn check_measure(key: &str, body: &[u8]) -> Result<(), Rejection> {
+    let received = ReceivedMeasure::decode(key, body, now_ms())?;
+    if !received.has_earlier() {
+        return Ok(());
+    }
+    let measure = received.measure();
+    let analysis = received.analysis(&classify(measure, &ThresholdRules::default()))?;
+    check_analysis(&RoutingKey::new(measure.host.clone(), Kind::Analysis).to_string(), analysis)
+}
+
+fn check_analysis(key: &str, body: Vec<u8>) -> Result<(), Rejection> {
+    let (message, _) = AnalysisMessage::decode_received(key, &body.into(), now_ms())?;
+    message.skipped.map_or(Ok(()), |skipped| Err(skipped.reason))
+}
+
 /// Checks a message of a known kind as its receivers do.
 fn check(key: &str, body: &str) -> Result<(), String> {
     // A text that was not JSON became a JSON string.
@@ -109,8 +126,8 @@ fn check(key: &str, body: &str) -> Result<(), String> {
     };
     let bytes = body.as_bytes();
     let checked = match kind {
-        Kind::Measure => Measure::decode(key, bytes, now_ms()).err(),
-        Kind::Analysis => Analysis::decode_received(key, &bytes.to_vec().into(), now_ms()).err(),
+        Kind::Measure => check_measure(key, bytes).err(),
+        Kind::Analysis => check_analysis(key, bytes.to_vec()).err(),
         Kind::Alert => Alert::decode(key, bytes).err(),
         Kind::Acknowledgement => Acknowledgement::decode(key, bytes).err(),
         Kind::Silence => Silence::decode(key, bytes).err(),
@@ -184,6 +201,10 @@ mod tests {
         for (key, text) in [
             ("web.measure", r#"{"cpu_percentage": 80}"#),
             ("web.analysis", r#"{"cpu_result": "HIGH"}"#),
+            (
+                "a.measure",
+                r#"{"cpu_percentage":1,"earlier":[{"timestamp_ms":1,"cpu_percentage":1}]}"#,
+            ),
             ("terminator_detected", "any text"),
             ("web.other", "{cpu_percentage: 80}"),
         ] {
@@ -191,6 +212,7 @@ mod tests {
         }
         for (key, text, words) in [
             ("web.measure", r#"{"cpu_percentage": "80"}"#, "cpu_percentage"),
+            ("web.measure", r#"{"cpu_percentage": 1, "earlier": [{}]}"#, "earlier[0]"),
             ("web.measure", r#"{"cpu_percentage": 101}"#, "a percentage, 0–100"),
             ("web.measure", "{cpu_percentage: 80}", "in double quotes"),
             ("web.measure", "{'cpu_percentage': 80}", "in double quotes"),

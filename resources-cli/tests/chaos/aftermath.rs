@@ -1,6 +1,7 @@
 //! The time after the last fault. On a busy machine the backlog may outlast all planned absences.
 
 use std::num::NonZeroU16;
+use std::time::Duration;
 
 use resources_core::bus::{Bus, Pattern, Source, Subscription};
 use resources_core::contract::{Alert, AlertKind, AlertState};
@@ -11,7 +12,7 @@ use super::faults::Span;
 use super::ledger::Reading;
 use super::processes::Program;
 
-/// An older analysis, or a longer pause between two, shows a backlog.
+/// An older analysis, or a longer pause between two, shows a backlog. `--send-every` adds to it.
 const FRESH_MS: u64 = 2_000;
 
 /// Analyses must be fresh for this long: all links are back within that time.
@@ -19,7 +20,8 @@ const STEADY_MS: u64 = 5_000;
 
 /// Waits until all backlogs are sent and analysed. Returns the time until then, in which the
 /// connection of the simulation may be too slow for all its hosts.
-pub(crate) async fn backlog(url: &str) -> Span {
+pub(crate) async fn backlog(url: &str, send_every: Duration) -> Span {
+    let fresh_ms = FRESH_MS + send_every.as_millis() as u64;
     let mut span = Span { starves: true, ..Span::since(now_ms()) };
     let bus = open_bus(url, "resources");
     let mut analyses = subscribe(&bus, "*.analysis").await;
@@ -30,7 +32,7 @@ pub(crate) async fn backlog(url: &str) -> Span {
             analyses.acknowledge_through(delivery.receipt).await;
             let reading: Reading = serde_json::from_slice(&delivery.body).expect("an analysis");
             let before_ms = std::mem::replace(&mut received_ms, now_ms());
-            if before_ms.min(reading.timestamp_ms) + FRESH_MS < received_ms {
+            if before_ms.min(reading.timestamp_ms) + fresh_ms < received_ms {
                 span.until_ms = received_ms;
             } else if received_ms >= span.until_ms + STEADY_MS {
                 return;

@@ -8,7 +8,7 @@ use resources_core::bus::{Message, Source, Start};
 use resources_core::contract::{Topic, TraceParent};
 use resources_core::test_support::{in_time, open_bus};
 use serde::Deserialize;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::alerts::Levels;
 
@@ -25,6 +25,7 @@ struct Sample {
 pub(crate) struct Reading {
     pub(crate) timestamp_ms: u64,
     pub(crate) interval_ms: u64,
+    pub(crate) sample_interval_ms: Option<u64>,
     pub(crate) cpu_percentage: f64,
 }
 
@@ -38,6 +39,8 @@ pub(crate) struct Stream {
     /// When the CPU of each host was above its limit.
     pub(crate) levels: Levels,
     /// Analyses read.
+    pub(crate) messages: u64,
+    /// Their samples.
     pub(crate) read: u64,
     /// Of those, repeated ones. They are allowed, and history must not count them.
     pub(crate) repeated: u64,
@@ -86,9 +89,16 @@ impl Stream {
     }
 
     fn add(&mut self, body: &[u8]) {
+        let newest: Value = serde_json::from_slice(body).expect("an analysis");
+        let earlier = newest["earlier"].as_array().into_iter().flatten();
+        earlier.chain([&newest]).for_each(|sample| self.add_sample(sample));
+        self.messages += 1;
+    }
+
+    fn add_sample(&mut self, sample: &Value) {
         let Sample { host, run, sequence } =
-            serde_json::from_slice(body).expect("an analysis of a numbered sample");
-        let reading = serde_json::from_slice(body).expect("an analysis with a CPU");
+            Sample::deserialize(sample).expect("a numbered sample");
+        let reading = Reading::deserialize(sample).expect("a sample with a CPU");
         self.levels.add(&host, sequence, &reading);
         self.read += 1;
         if !self.samples.entry((host, run)).or_default().insert(sequence) {

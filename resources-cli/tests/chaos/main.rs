@@ -41,12 +41,12 @@ async fn faults_lose_no_sample_and_each_episode_has_one_alert() {
     stage.finish().await;
 }
 
-/// So that `make test` covers NATS, too. Planned episodes would double its time.
+/// So that `make test` covers NATS and `--send-every`, too. Planned episodes would double its time.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_short_run_over_nats_loses_no_sample_and_raises_no_false_alert() {
     let _alone = ALONE.lock().await;
-    let duration = Duration::from_secs(25);
-    let settings = Settings { broker: BrokerKind::Nats, duration, ..Settings::short() };
+    let (duration, send_every) = (Duration::from_secs(25), Duration::from_secs(2));
+    let settings = Settings { broker: BrokerKind::Nats, duration, send_every, ..Settings::short() };
     let mut stage = Stage::start(&settings).await;
     Faults::new(&settings).run(&mut stage).await;
     stage.finish().await;

@@ -3,6 +3,8 @@
 use std::str::FromStr;
 use std::time::Duration;
 
+use resources_tracker::SendSchedule;
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum BrokerKind {
     RabbitMq,
@@ -21,6 +23,8 @@ pub(crate) struct Settings {
     pub(crate) hosts: u32,
     /// Time between two samples of a host, as an argument of the programs.
     pub(crate) interval: String,
+    /// `--send-every` of the simulation and of one tracker; zero for one message for each sample.
+    pub(crate) send_every: Duration,
     /// For how long simulated hosts have planned episodes, if they have any.
     pub(crate) episodes: Option<Duration>,
     pub(crate) broker: BrokerKind,
@@ -37,6 +41,7 @@ impl Settings {
             seed: 1,
             hosts: 20,
             interval: "200ms".to_owned(),
+            send_every: Duration::ZERO,
             episodes: None,
             broker: broker_kind(),
             nodes: 1,
@@ -49,12 +54,14 @@ impl Settings {
             Duration::from_secs_f64(variable(name, default.as_secs_f64() / 60.0) * 60.0)
         };
         let short = Self::short();
+        let send_every = SendSchedule::parse_period(&variable("CHAOS_SEND_EVERY", "0s".to_owned()));
         Self {
             duration: minutes("CHAOS_MINUTES", short.duration),
             outage: minutes("CHAOS_OUTAGE_MINUTES", short.outage),
             seed: variable("CHAOS_SEED", short.seed),
             hosts: variable("CHAOS_HOSTS", short.hosts),
             interval: variable("CHAOS_INTERVAL", short.interval),
+            send_every: send_every.unwrap_or_else(|error| panic!("CHAOS_SEND_EVERY: {error}")),
             ..short
         }
     }

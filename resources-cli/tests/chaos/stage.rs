@@ -56,6 +56,7 @@ pub(crate) struct Stage {
     episodes: Option<PathBuf>,
     /// When the last of them is over.
     episodes_end: Option<Instant>,
+    send_every: Duration,
     /// Receives every alert.
     hook: Hook,
     /// Address of the web server.
@@ -103,6 +104,7 @@ impl Stage {
             stalls,
             episodes,
             episodes_end,
+            send_every: settings.send_every,
             hook,
             page,
             folder,
@@ -155,7 +157,8 @@ impl Stage {
         let alerts = alerts::read(&self.broker.url()).await;
         self.faults.extend(self.stalls.so_far());
         let episodes = self.episodes.as_deref();
-        let verdict = alerts::judge(&alerts, &stream.levels, episodes, &self.faults, ended_ms);
+        let (faults, period) = (&self.faults, self.send_every);
+        let verdict = alerts::judge(&alerts, &stream.levels, episodes, faults, period, ended_ms);
         alerts::must_reach(&self.hook, &alerts).await;
         self.audit(&ledgers).await;
         for name in ["analyzer-0", "analyzer-1", "web", "observer"] {
@@ -163,9 +166,10 @@ impl Stage {
         }
         let count: usize = sampled.values().map(std::collections::BTreeSet::len).sum();
         say(&format_args!(
-            "{count} simulated samples, all in the stream and in history; of the {} analyses in \
-             the stream {} came twice; the broker was killed {} times",
+            "{count} simulated samples, all in the stream and in history; of the {} samples in \
+             the {} analyses of the stream {} came twice; the broker was killed {} times",
             stream.read,
+            stream.messages,
             stream.repeated,
             self.broker.kills()
         ));
@@ -179,7 +183,7 @@ impl Stage {
     /// Adds an absence that no fault can hide, and waits until all episodes and their alerts are over.
     async fn end_episodes(&mut self, end: Instant) {
         let (url, host) = (self.broker.url(), "tracker-1");
-        self.faults.push(aftermath::backlog(&url).await);
+        self.faults.push(aftermath::backlog(&url, self.send_every).await);
         let Span { from_ms, until_ms, .. } = aftermath::absence(&url, self.program(host)).await;
         let line = json!({"host": host, "kind": "away", "from_ms": from_ms, "until_ms": until_ms});
         let mut list =
@@ -262,15 +266,17 @@ fn programs(
     }
     let history = file("history.sqlite");
     start("web", "resources-web", &web, &["--listen", listen, "--history", &history]);
-    for name in ["tracker-0", "tracker-1"] {
+    let send_every = format!("--send-every={}ms", settings.send_every.as_millis());
+    for (name, send_every) in [("tracker-0", "--send-every=0s"), ("tracker-1", &send_every)] {
+        let interval = &settings.interval;
         let arguments =
-            ["--host", name, "--interval", &settings.interval, "--collectors-exclude=*"];
+            ["--host", name, "--interval", interval, send_every, "--collectors-exclude=*"];
         start(name, "resources-tracker", &trackers, &arguments);
     }
     let (hosts, ledger) = (settings.hosts.to_string(), file("ledger"));
     let arguments = [
         &["simulate", "--hosts", &hosts, "--interval", &settings.interval][..],
-        &["--ledger", &ledger],
+        &["--ledger", &ledger, &send_every],
         // Large enough that the simulation itself never loses a sample.
         &["--buffer", "10000000", "--drain", "10m"],
     ];

@@ -14,6 +14,7 @@ mod pipeline;
 mod rejected;
 #[cfg(target_os = "linux")]
 mod reload;
+mod send_every;
 #[cfg(unix)]
 mod services;
 mod spellings;

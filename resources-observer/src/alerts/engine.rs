@@ -11,6 +11,7 @@ mod lists;
 mod pipeline;
 mod problems;
 mod resource;
+mod sending;
 mod survey;
 mod unusual;
 
@@ -20,13 +21,14 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use resources_core::contract::{
-    Alert, AlertKind, AlertMessage, Analysis, EndReason, HostName, Labels, List, Removal,
-    is_in_seconds,
+    Alert, AlertKind, AlertMessage, Analysis, AnalysisMessage, EndReason, HostName, Labels, List,
+    Removal, is_in_seconds,
 };
 
 use self::alert_slot::{Context, RaisedAlert};
 use self::fleet::Fleet;
 use self::host::{Arrival, Host};
+use self::sending::Sending;
 pub(super) use self::unusual::NewHour;
 use crate::defaults::MAX_HOSTS;
 use crate::rules::{Findings, HostRules, Membership, Rules};
@@ -119,14 +121,43 @@ impl Engine {
         now_ms: u64,
         alerts: &mut Vec<Alert>,
     ) {
-        without_reasons(alerts, |messages| self.judge_analysis(analysis, lists, now_ms, messages));
+        without_reasons(alerts, |messages| {
+            self.judge_sample(analysis, lists, Sending::default(), now_ms, messages);
+        });
+    }
+
+    /// Like [`observe`](Self::observe), for all samples of a message, with their lists.
+    pub fn observe_message(
+        &mut self,
+        message: AnalysisMessage,
+        now_ms: u64,
+        alerts: &mut Vec<Alert>,
+    ) {
+        without_reasons(alerts, |messages| self.judge_message(message, now_ms, messages));
     }
 
     /// The same with the reasons and notes of the alerts.
-    pub(super) fn judge_analysis(
+    pub(super) fn judge_message(
+        &mut self,
+        message: AnalysisMessage,
+        now_ms: u64,
+        alerts: &mut Vec<AlertMessage>,
+    ) {
+        let earlier = message.earlier.len();
+        for (at, mut sample) in message.into_samples().enumerate() {
+            let sending = Sending::take_from(&mut sample, at < earlier);
+            // No rule can judge the load of the machine around a container: the cores are those of
+            // the container.
+            sample.analysis.load_average.take_if(|_| sample.coverage.shared_load);
+            self.judge_sample(&sample.analysis, &sample.lists, sending, now_ms, alerts);
+        }
+    }
+
+    fn judge_sample(
         &mut self,
         analysis: &Analysis,
         lists: &[List],
+        sending: Sending,
         now_ms: u64,
         alerts: &mut Vec<AlertMessage>,
     ) {
@@ -155,8 +186,12 @@ impl Engine {
             }
             return;
         }
-        let arrival =
-            host.receive(analysis, &self.fleet, &mut Context { host: name, now_ms, alerts });
+        let arrival = host.receive(
+            analysis,
+            sending,
+            &self.fleet,
+            &mut Context { host: name, now_ms, alerts },
+        );
         if arrival == Arrival::Late && lists.is_empty() && !host.has_several_runs() {
             return;
         }
@@ -177,7 +212,8 @@ impl Engine {
                     self.has_unreported = true;
                 }
                 let context = &mut Context { host: name, now_ms, alerts };
-                host.judge(analysis, lists, arrival, &mut self.fleet, &mut self.hours, context);
+                let (fleet, hours) = (&mut self.fleet, &mut self.hours);
+                host.judge(analysis, lists, (arrival, sending), fleet, hours, context);
                 self.has_unreported |= !host.is_reported;
                 host.plan(&self.fleet, now_ms);
                 doubt_removed_rules(host, &mut alerts[first..]);

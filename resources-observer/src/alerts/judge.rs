@@ -5,8 +5,7 @@ use std::time::{Duration, Instant};
 
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::contract::{
-    Alert, AlertMessage, AlertState, Analysis, Coverage, Kind, List, Rejection, Removal,
-    TraceParent,
+    Alert, AlertMessage, AlertState, AnalysisMessage, Kind, Removal, Skipped, TraceParent,
 };
 use resources_core::telemetry::{Span, metrics};
 use resources_store::{Location, OpenError};
@@ -38,6 +37,8 @@ pub(super) struct Judge {
     confirmed: Vec<i64>,
     /// Messages since the last summary that are malformed or incomplete.
     invalid: u64,
+    /// Wrong earlier samples since the last summary, and the routing key of the first.
+    skipped: Option<(Skipped, Box<str>)>,
     /// Whether an event that no rule waits for was logged since the last summary.
     has_logged_event: bool,
     /// Analyses since the last summary that were dropped: too many hosts.
@@ -91,6 +92,7 @@ impl Judge {
             alerts: Vec::new(),
             confirmed: Vec::new(),
             invalid: 0,
+            skipped: None,
             has_logged_event: false,
             dropped: 0,
             judging: metrics::handler("judge"),
@@ -134,10 +136,13 @@ impl Judge {
         let judged = match Kind::of_key(topic) {
             Some(Kind::Removal) => Removal::decode(topic, body)
                 .map(|removal| self.engine.judge_removal(&removal, now_ms, &mut alerts)),
-            _ => decode(topic, body).map(|analysis| {
-                self.lag.observe(metrics::seconds_between(analysis.timestamp_ms, now_ms));
-                let lists = List::all_of_body(body);
-                self.engine.judge_analysis(&analysis, &lists, now_ms, &mut alerts);
+            _ => AnalysisMessage::decode(topic, body).map(|mut message| {
+                let sampled_ms = message.newest.analysis.timestamp_ms;
+                self.lag.observe(metrics::seconds_between(sampled_ms, now_ms));
+                if let Some(skipped) = message.skipped.take() {
+                    self.note_skipped(skipped, topic);
+                }
+                self.engine.judge_message(message, now_ms, &mut alerts);
             }),
         };
         // `resources-web` rejects it, or shows an analysis that is only incomplete.
@@ -146,6 +151,13 @@ impl Judge {
         self.judging.observe(begun.elapsed().as_secs_f64());
         self.alerts.extend(alerts.into_iter().map(|alert| (alert, Some(span.trace()))));
         self.position = delivery.position().or(self.position);
+    }
+
+    fn note_skipped(&mut self, skipped: Skipped, topic: &str) {
+        match &mut self.skipped {
+            Some((all, _)) => all.count += skipped.count,
+            None => self.skipped = Some((skipped, topic.into())),
+        }
     }
 
     /// Judges an event that rules may wait for.
@@ -232,19 +244,18 @@ impl Judge {
         if invalid > 0 {
             tracing::warn!(invalid, "skipped {invalid} messages that are malformed or incomplete");
         }
+        if let Some((Skipped { count, reason, .. }, topic)) = self.skipped.take() {
+            let reason = reason.to_string();
+            tracing::warn!(
+                count,
+                "skipped {count} wrong earlier samples, first in {topic}: {reason:?}"
+            );
+        }
         let dropped = std::mem::take(&mut self.dropped);
         if dropped > 0 {
             tracing::warn!(dropped, "dropped {dropped} analyses: there are too many hosts");
         }
     }
-}
-
-/// Reads an analysis without a load that may be that of the machine around a container. No rule can
-/// judge such a load: the cores are those of the container.
-fn decode(topic: &str, body: &[u8]) -> Result<Analysis, Rejection> {
-    let mut analysis = Analysis::decode(topic, body)?;
-    analysis.load_average.take_if(|_| Coverage::of_body(body).shared_load);
-    Ok(analysis)
 }
 
 fn as_gauge(count: usize) -> i64 {
@@ -290,6 +301,23 @@ mod tests {
             Message::json("web.analysis".parse().unwrap(), &body, now_ms, TraceParent::begin());
         judge.judge(&Delivery::from(&message.unwrap()), now_ms);
         assert_eq!(judge.alerts[0].0.resource.as_deref(), Some("container:db"));
+    }
+
+    #[test]
+    fn earlier_samples_are_judged_and_wrong_ones_are_counted() {
+        let rules = Rules::parse("r.toml", "default.cpu.hold = '2s'").unwrap();
+        let mut judge = Judge::open(rules, &Location::Memory).unwrap();
+        let now_ms = 1_800_000_000_000_u64;
+        let busy = |ago_ms: u64| json!({"timestamp_ms": now_ms - ago_ms, "cpu_percentage": 99});
+        let body = json!({
+            "host": "web", "timestamp_ms": now_ms, "cpu_percentage": 1, "cpu_result": "LOW",
+            "level": "LOW", "earlier": [busy(3_000), 7, busy(1_000), {}],
+        });
+        let message =
+            Message::json("web.analysis".parse().unwrap(), &body, now_ms, TraceParent::begin());
+        judge.judge(&Delivery::from(&message.unwrap()), now_ms);
+        assert_eq!(judge.alerts[0].0.since_ms, now_ms - 3_000);
+        assert_eq!(judge.skipped.unwrap().0.count, 2);
     }
 
     #[test]

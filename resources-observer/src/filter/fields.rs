@@ -133,6 +133,12 @@ impl Filter {
             } else if is_sample && name == "lists" {
                 let of_list = field.strip_prefix("lists.");
                 unknown.extend(of_list.filter(|path| !has_field::<List>(path)).map(|_| field));
+            } else if is_sample && matches!(name, "earlier" | "sample_interval_ms") {
+                let of_sample =
+                    field.strip_prefix("earlier.").filter(|it| !it.starts_with("lists"));
+                let is_unknown =
+                    |path: &&str| !has_field::<Measure>(path) || Levels::FIELDS.contains(path);
+                unknown.extend(of_sample.filter(is_unknown).map(|_| field));
             } else if !is_known(field) {
                 unknown.push(field);
             } else if let Some((_, values)) = fields.iter().find(|(known, _)| *known == field) {
@@ -440,6 +446,8 @@ mod tests {
             (Kind::Analysis, "cpu>90 level=HIGH gpu.load=1", "cpu gpu.load"),
             (Kind::Analysis, "memory.percentage>90 host.name=a", "memory.percentage host.name"),
             (Kind::Analysis, "lists=* lists.items.state=failed lists.state=ok", "lists.state"),
+            (Kind::Analysis, "earlier.cpu_percentage>9 earlier.level=LOW", "earlier.level"),
+            (Kind::Measure, "earlier=* sample_interval_ms>1 earlier.cpu=1", "earlier.cpu"),
             (Kind::Measure, "system.os=Debian* disk=1", "disk"),
             (Kind::Silence, "by=Ada kind=silent until=5", "until"),
             (Kind::Alert, "state=raised room=5", "room"),

@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use resources_core::bus::{Delivery, Message, PublishError, Publisher};
-use resources_core::contract::{List, MAX_BODY_BYTES, Topic, TopicError, TraceParent};
+use resources_core::contract::{
+    AnalysisMessage, List, MAX_BODY_BYTES, Rejection, Topic, TopicError, TraceParent,
+};
 use resources_core::service::now_ms;
 use resources_core::telemetry::{begin_trace, next_of};
 use serde::Serialize;
@@ -62,11 +64,28 @@ impl Event {
         T::deserialize(&self.inner.body)
     }
 
-    /// The lists in its body, if that is a measure or an analysis. An event without a list of some kind
-    /// says nothing about that kind, and a wrong list is one with an `error`.
+    /// All samples of an analysis, with their levels and lists. Its body and filters have the newest one
+    /// at the top level.
+    ///
+    /// # Errors
+    /// When it is no analysis.
+    pub fn analyses(&self) -> Result<AnalysisMessage, Rejection> {
+        let Delivery { topic, body, .. } = &self.inner.delivery;
+        AnalysisMessage::decode_received(topic, body, now_ms()).map(|(message, _)| message)
+    }
+
+    /// The newest list of each kind in its samples, if it is a measure or an analysis. An event without a
+    /// list of some kind says nothing about that kind, and a wrong list is one with an `error`.
     #[must_use]
     pub fn lists(&self) -> Vec<List> {
-        List::all_of_body(&self.inner.delivery.body)
+        let mut lists = List::all_of_body(&self.inner.delivery.body);
+        let earlier = self.inner.body["earlier"].as_array().into_iter().flatten().rev();
+        for sample in earlier.filter(|sample| sample.get("lists").is_some()) {
+            let mut older = List::all_of_body(sample.to_string().as_bytes());
+            older.retain(|list| lists.iter().all(|newer| newer.kind != list.kind));
+            lists.append(&mut older);
+        }
+        lists
     }
 
     /// When it was sent, by the sender's clock: milliseconds since the Unix epoch, UTC. RabbitMQ
@@ -163,9 +182,13 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn an_event_has_the_lists_of_its_analysis() {
-        let body =
-            json!({"lists": [{"kind": "container", "every_ms": 1, "items": [{"name": "db"}]}]});
+    async fn an_event_has_all_samples_and_the_newest_list_of_each_kind() {
+        let list = |kind, name| json!({"kind": kind, "every_ms": 1, "items": [{"name": name}]});
+        let lists = [list("container", "old"), list("fan", "cpu")];
+        let body = json!({
+            "cpu_result": "LOW", "lists": [list("container", "db")],
+            "earlier": [{"timestamp_ms": 1, "cpu_percentage": 1, "lists": lists}],
+        });
         let message =
             Message::json("web.analysis".parse().unwrap(), &body, 0, begin_trace()).unwrap();
         let event = Event::new(
@@ -173,6 +196,8 @@ mod tests {
             body,
             Bus::open(BusConfig::in_memory("test")).publisher(),
         );
-        assert_eq!(&*event.lists()[0].items[0].name, "db");
+        let names: Vec<_> = event.lists().iter().map(|it| it.items[0].name.to_string()).collect();
+        assert_eq!(names, ["db", "cpu"]);
+        assert_eq!(event.analyses().unwrap().samples().count(), 2);
     }
 }

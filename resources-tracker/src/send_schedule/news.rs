@@ -99,16 +99,20 @@ struct KnownList {
 
 impl News {
     /// Takes the next sample. Returns whether it is published: it `is_due` anyway, or has news.
-    pub(super) fn take(&mut self, sample: &MeasureMessage, is_due: bool) -> bool {
+    pub(super) fn take(&mut self, sample: &MeasureMessage, interval_ms: u64, is_due: bool) -> bool {
         let measure = &sample.measure;
         let now_ms = measure.timestamp_ms;
-        let is_set_back = now_ms < std::mem::replace(&mut self.timestamp_ms, now_ms);
+        let before_ms = std::mem::replace(&mut self.timestamp_ms, now_ms);
+        let is_set_back = now_ms < before_ms;
+        // After a suspend the host may be called silent.
+        let is_back = before_ms > 0 && now_ms > before_ms + 3 * interval_ms;
         if is_set_back {
             self.holds_end_ms.clear();
             self.values.iter_mut().for_each(|values| values.alert_until_ms = 0);
         }
         // The first sample of a run and of a connection has `system`.
-        let mut is_news = is_due || is_set_back || measure.system.is_some() || measure.stopping;
+        let mut is_news =
+            is_due || is_set_back || is_back || measure.system.is_some() || measure.stopping;
         let problems = problems_of(sample);
         let mut begins_hold = std::mem::replace(&mut self.problems, problems) != problems;
         for list in &sample.lists {

@@ -93,13 +93,14 @@ fn a_new_problem_is_news_and_so_is_the_end_of_its_hold() {
 }
 
 #[test]
-fn a_new_item_a_stop_and_a_clock_set_back_are_news_and_other_values_are_not() {
+fn a_new_item_a_stop_and_steps_of_the_clock_are_news_and_other_values_are_not() {
     let seconds = published(|second, it| {
         let mut list = List::new("container", 5_000);
         list.items.push(Item::new(if second < 15 { "a" } else { "b" }).with_value(second as f64));
         it.lists.extend(second.is_multiple_of(5).then_some(list));
         it.measure.timestamp_ms -= if second >= 41 { 30_000 } else { 0 };
+        it.measure.timestamp_ms += if second >= 80 { 5_000 } else { 0 };
         it.measure.stopping = second == 119;
     });
-    assert_eq!(seconds, [15, 41, 60, 119]);
+    assert_eq!(seconds, [15, 41, 60, 80, 119]);
 }

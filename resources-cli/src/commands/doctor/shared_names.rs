@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use resources_core::bus::Delivery;
-use resources_core::contract::{Analysis, HostName};
+use resources_core::contract::{Analysis, AnalysisMessage, HostName};
 
 use super::finding::Findings;
 
@@ -20,12 +20,10 @@ pub(super) fn report(host: &HostName, findings: &mut Findings) {
 /// neither an observer nor a web server. The backlog of an earlier run ends before the next begins.
 pub(super) fn judge(analyses: &[(u64, Delivery)], findings: &mut Findings) {
     let mut hosts: BTreeMap<HostName, BTreeMap<Box<str>, (u64, u64)>> = BTreeMap::new();
-    for (_, delivery) in analyses {
-        let analysis = Analysis::decode(&delivery.topic, &delivery.body).ok();
-        let analysis = analysis.filter(|analysis| !analysis.has_only_figures());
-        let Some(Analysis { host, run: Some(run), timestamp_ms: at_ms, .. }) = analysis else {
-            continue;
-        };
+    let messages = analyses.iter().flat_map(|(_, it)| AnalysisMessage::decode(&it.topic, &it.body));
+    let samples = messages.flat_map(AnalysisMessage::into_samples).map(|sample| sample.analysis);
+    for analysis in samples.filter(|analysis| !analysis.has_only_figures()) {
+        let Analysis { host, run: Some(run), timestamp_ms: at_ms, .. } = analysis else { continue };
         let (first_ms, last_ms) =
             hosts.entry(host).or_default().entry(run).or_insert((at_ms, at_ms));
         (*first_ms, *last_ms) = (at_ms.min(*first_ms), at_ms.max(*last_ms));
@@ -60,6 +58,23 @@ mod tests {
         let mut findings = Findings::default();
         judge(&samples.iter().map(delivery).collect::<Vec<_>>(), &mut findings);
         findings.has(|finding| finding.text.contains("name web"))
+    }
+
+    #[test]
+    fn one_message_of_each_machine_suffices_when_it_has_several_samples() {
+        let delivery = |(run, at_ms): (&str, u64)| {
+            let body = serde_json::json!({
+                "host": "web", "run": run, "cpu_percentage": 1, "timestamp_ms": at_ms,
+                "cpu_result": "LOW", "level": "LOW",
+                "earlier": [{"run": run, "cpu_percentage": 1, "timestamp_ms": at_ms - 9}],
+            });
+            let message =
+                Message::json("web.analysis".parse().unwrap(), &body, 1, TraceParent::begin());
+            (1, Delivery::from(&message.unwrap()))
+        };
+        let mut findings = Findings::default();
+        judge(&[("a", 10), ("b", 15)].map(delivery), &mut findings);
+        assert!(findings.has(|finding| finding.text.contains("name web")));
     }
 
     #[test]

@@ -55,6 +55,7 @@ pub(crate) fn judge(
     levels: &Levels,
     plan: Option<&Path>,
     faults: &[Span],
+    send_every: Duration,
     ended_ms: u64,
 ) -> Verdict {
     let planned = plan.map_or_else(Vec::new, |path| {
@@ -62,7 +63,7 @@ pub(crate) fn judge(
         text.lines().map(|line| serde_json::from_str(line).expect("a line of it")).collect()
     });
     let busy = judge_levels(alerts, levels, plan.is_some().then_some(&planned), faults);
-    let away = judge_silence(alerts, &planned, faults, ended_ms);
+    let away = judge_silence(alerts, &planned, faults, send_every, ended_ms);
     let pipeline = judge_pipeline(alerts, faults, ended_ms);
     for ((host, _, kind), episodes) in &alerts.episodes {
         let is_expected = ["Level", "Silent", "Pipeline"].contains(&kind.as_str());
@@ -127,7 +128,15 @@ fn judge_levels(
 }
 
 /// Each absence must have one alert, unless faults hid it. No other host may be silent.
-fn judge_silence(alerts: &Alerts, planned: &[Planned], faults: &[Span], ended_ms: u64) -> String {
+fn judge_silence(
+    alerts: &Alerts,
+    planned: &[Planned],
+    faults: &[Span],
+    send_every: Duration,
+    ended_ms: u64,
+) -> String {
+    // The last samples before an absence wait for a period, and the observer for the next one.
+    let noticed_after_ms = NOTICED_AFTER_MS + 2 * send_every.as_millis() as u64;
     let absences_of = |host: &str| {
         let is = |planned: &&Planned| planned.kind == "away" && planned.host == host;
         planned.iter().filter(is).cloned().collect::<Vec<_>>()
@@ -175,7 +184,7 @@ fn judge_silence(alerts: &Alerts, planned: &[Planned], faults: &[Span], ended_ms
         }
         for (absence, alert_count) in absences.iter().zip(alert_counts) {
             assert!(alert_count <= 1, "{absence:?} has {alert_count} alerts");
-            let must_be_seen = longest_time_without_fault(absence, faults) >= NOTICED_AFTER_MS;
+            let must_be_seen = longest_time_without_fault(absence, faults) >= noticed_after_ms;
             let is_seen = alert_count == 1;
             assert!(is_seen || !must_be_seen, "{absence:?} has no alert; faults {faults:?}");
             seen += alert_count;

@@ -43,9 +43,10 @@ impl HostLevel {
 }
 
 impl Levels {
-    /// Adds the next analysis of the stream.
+    /// Adds the next sample of the stream.
     pub(crate) fn add(&mut self, host: &str, sequence: u64, reading: &Reading) {
-        let Reading { timestamp_ms: at_ms, interval_ms, cpu_percentage: cpu } = *reading;
+        let Reading { timestamp_ms: at_ms, cpu_percentage: cpu, .. } = *reading;
+        let interval_ms = reading.sample_interval_ms.unwrap_or(reading.interval_ms);
         if host.starts_with("tracker-") {
             return;
         }

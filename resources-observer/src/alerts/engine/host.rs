@@ -29,6 +29,7 @@ use super::limits::cores_of;
 use super::lists::{Lists, Order};
 use super::problems::Problems;
 use super::resource::Resource;
+use super::sending::Sending;
 use super::survey::Survey;
 use super::unusual::{NewHour, Unusual};
 use crate::rules::HostRules;
@@ -95,6 +96,9 @@ pub(in crate::alerts) struct Host {
     delay_since_ms: u64,
     /// How often it promises a sample.
     interval_ms: Option<NonZeroU64>,
+    /// For how long a sample may wait for its message.
+    #[serde(skip_serializing_if = "is_default")]
+    wait_ms: u32,
     /// How often it sent lately, if it promises nothing; 0 while that is not known.
     #[serde(skip_serializing_if = "is_default")]
     recent_pace_ms: u32,
@@ -165,7 +169,7 @@ impl Host {
         &mut self,
         analysis: &Analysis,
         lists: &[List],
-        arrival: Arrival,
+        (arrival, sending): (Arrival, Sending),
         fleet: &mut Fleet,
         hours: &mut Vec<NewHour>,
         context: &mut Context<'_>,
@@ -197,6 +201,7 @@ impl Host {
         let is_back = self.note_delay(sampled_ms, may_clock_differ, now_ms);
         (self.timestamp_ms, self.received_ms) = (sampled_ms, now_ms);
         self.interval_ms = analysis.interval_ms.and_then(NonZeroU64::new);
+        self.wait_ms = sending.wait_ms;
         self.stopped_ms = analysis.stopping.then_some(non_zero(now_ms));
         if let Some(delay_ms) = self.trusted_delay_ms(now_ms) {
             let taken_ms = sampled_ms.saturating_add_signed(delay_ms);
@@ -216,7 +221,9 @@ impl Host {
         if !self.restarted.is_idle() {
             self.judge_restarted(None, EndReason::Recovered, context);
         }
-        self.judge_clock(fleet, context);
+        if !sending.is_earlier {
+            self.judge_clock(fleet, context);
+        }
         let (worst, first) = (&*self.worst(analysis), context.alerts.len());
         self.judge_resources(worst, context);
         self.cores = cores_of(analysis).unwrap_or(self.cores);

@@ -11,6 +11,7 @@ mod month;
 mod other_runs;
 mod properties;
 mod removal;
+mod several;
 mod silence;
 mod stored;
 mod trends;
@@ -66,7 +67,13 @@ impl Stage {
     }
 
     fn observe(&mut self, analysis: &Analysis, at_ms: u64) {
-        self.engine.judge_analysis(analysis, &[], START_MS + at_ms, &mut self.alerts);
+        self.engine.judge_sample(
+            analysis,
+            &[],
+            Sending::default(),
+            START_MS + at_ms,
+            &mut self.alerts,
+        );
     }
 
     fn adopt(&mut self, raised: &[Alert], at_ms: u64) {

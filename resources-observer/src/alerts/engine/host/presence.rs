@@ -218,7 +218,8 @@ impl Host {
 
     /// How long it may send nothing; `assumed_interval_ms` counts where it promises none.
     fn silent_after_ms(&self, assumed_interval_ms: u64) -> u64 {
-        self.rules.silent.after_ms(self.interval_or(assumed_interval_ms))
+        let after_ms = self.rules.silent.after_ms(self.interval_or(assumed_interval_ms));
+        after_ms.saturating_add(self.wait_ms.into())
     }
 
     /// Whether it has sent nothing for so long that the sender of its newest sample is gone.
@@ -239,7 +240,8 @@ impl Host {
 
     pub(super) fn late_after_ms(&self) -> u64 {
         let late_ms = self.interval_or(0).saturating_mul(3).max(LATE_AT_LEAST_MS);
-        late_ms.min(self.silent_after_ms(0) / 2)
+        let silent_ms = self.rules.silent.after_ms(self.interval_or(0));
+        late_ms.min(silent_ms / 2).saturating_add(self.wait_ms.into())
     }
 
     /// Whether its next sample should have arrived by now.

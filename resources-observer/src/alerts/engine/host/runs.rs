@@ -12,6 +12,7 @@ use super::Host;
 use super::twins::Uptime;
 use crate::alerts::engine::alert_slot::Context;
 use crate::alerts::engine::fleet::Fleet;
+use crate::alerts::engine::sending::Sending;
 
 /// The run of samples that name none.
 const UNNAMED: u64 = 1;
@@ -60,6 +61,7 @@ impl Host {
     pub(in super::super) fn receive(
         &mut self,
         analysis: &Analysis,
+        sending: Sending,
         fleet: &Fleet,
         context: &mut Context<'_>,
     ) -> Arrival {
@@ -73,9 +75,9 @@ impl Host {
             (self.run, self.sequence) = (run, sequence);
             return Arrival::Next;
         }
-        if (run != self.run || self.twins.is_some()) && run != UNNAMED && self.is_new(run, sequence)
-        {
-            self.follow_run(run, sequence, analysis, context);
+        let is_followed = run != UNNAMED && (run != self.run || self.twins.is_some());
+        if is_followed && !sending.is_earlier && self.is_new(run, sequence) {
+            self.follow_run(run, sequence, analysis, sending, context);
         }
         if run == self.run {
             if !self.follows(self.sequence, run, sequence, now_ms) {
@@ -85,7 +87,7 @@ impl Host {
             self.other_runs.iter_mut().for_each(|other| other.alone_since_ms = None);
             return Arrival::Next;
         }
-        self.receive_other(run, sequence, analysis, fleet, now_ms)
+        self.receive_other(run, sequence, analysis, sending, fleet, now_ms)
     }
 
     /// Whether a sample of a named run is newer than all that are known of that run.
@@ -100,6 +102,7 @@ impl Host {
         run: u64,
         sequence: u64,
         analysis: &Analysis,
+        sending: Sending,
         fleet: &Fleet,
         now_ms: u64,
     ) -> Arrival {
@@ -144,7 +147,9 @@ impl Host {
             is_twin || ran_before || uptimes.is_some_and(|(own, other)| own.excludes(other));
         // A run with one sample so far may have crashed at its start.
         let has_ended = has_ended || (!self.is_run_established && !is_other_machine);
-        if !self.is_replaced(has_ended, has_interval, sampled_ms - since_ms) {
+        // Its oldest sample may have waited since before the last message of the judged run.
+        let alone_ms = (sampled_ms - since_ms).saturating_sub(sending.wait_ms.into());
+        if !self.is_replaced(has_ended, has_interval, alone_ms) {
             self.remember(OtherRun { alone_since_ms: Some(since_ms), ..other });
             return Arrival::OtherRun { is_newest };
         }

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::Host;
 use crate::alerts::engine::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
 use crate::alerts::engine::condition::Doubt;
+use crate::alerts::engine::sending::Sending;
 use crate::amount::amount;
 use crate::defaults::ASSUMED_INTERVAL_MS;
 
@@ -44,6 +45,7 @@ pub(super) struct Twins {
 struct Run {
     fingerprint: u64,
     sequence: u64,
+    /// The time between its messages.
     interval_ms: u64,
     /// The sample since which it keeps the pace of our clock, and its newest one.
     first: Moment,
@@ -89,14 +91,16 @@ impl Host {
         run: u64,
         sequence: u64,
         analysis: &Analysis,
+        sending: Sending,
         context: &mut Context<'_>,
     ) {
         let twins = self.twins.get_or_insert_default();
         if twins.runs.iter().any(|known| known.fingerprint == run && known.sequence >= sequence) {
             return;
         }
-        let ended_twins = twins.drop_ended(run, analysis, context.now_ms);
-        twins.add(run, sequence, analysis, context.now_ms);
+        let period_ms = interval_ms(analysis).saturating_add(sending.wait_ms.into());
+        let ended_twins = twins.drop_ended(run, period_ms, context.now_ms);
+        twins.add(run, sequence, analysis, period_ms, context.now_ms);
         let subject = Subject::of(AlertMessage::SHARED_NAME);
         let live = twins.runs.iter().filter(|run| run.is_twin);
         let rule = &self.rules.shared_name;
@@ -165,11 +169,11 @@ impl Twins {
         self.alert.adopt(raised);
     }
 
-    /// Drops the runs that have ended, now that `run` sent `analysis`. Returns those that were
-    /// twins.
-    fn drop_ended(&mut self, run: u64, analysis: &Analysis, now_ms: u64) -> Vec<u64> {
+    /// Drops the runs that have ended, now that `run` sent, which does so every `period_ms`. Returns
+    /// those that were twins.
+    fn drop_ended(&mut self, run: u64, period_ms: u64, now_ms: u64) -> Vec<u64> {
         let before_ms = std::mem::replace(&mut self.received_ms, now_ms);
-        let longest_ms = if before_ms == 0 { 0 } else { interval_ms(analysis).saturating_mul(2) };
+        let longest_ms = if before_ms == 0 { 0 } else { period_ms.saturating_mul(2) };
         let passed_ms = now_ms.saturating_sub(before_ms).min(longest_ms);
         self.clear_in_ms = self.clear_in_ms.saturating_sub(passed_ms);
         let mut ended_twins = Vec::new();
@@ -182,13 +186,20 @@ impl Twins {
         ended_twins
     }
 
-    fn add(&mut self, fingerprint: u64, sequence: u64, analysis: &Analysis, now_ms: u64) {
+    fn add(
+        &mut self,
+        fingerprint: u64,
+        sequence: u64,
+        analysis: &Analysis,
+        period_ms: u64,
+        now_ms: u64,
+    ) {
         let now = Moment { sampled_ms: analysis.timestamp_ms, received_ms: now_ms };
         let known = self.runs.iter().position(|run| run.fingerprint == fingerprint);
         let new = || Run {
             fingerprint,
             sequence,
-            interval_ms: interval_ms(analysis),
+            interval_ms: period_ms,
             first: now,
             last: now,
             quiet_ms: 0,

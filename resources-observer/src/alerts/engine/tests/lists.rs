@@ -37,7 +37,7 @@ fn daily(mut list: List) -> List {
 impl Stage {
     pub(super) fn observe_lists(&mut self, analysis: &Analysis, lists: &[List], second: u64) {
         let now_ms = START_MS + second * SECOND_MS;
-        self.engine.judge_analysis(analysis, lists, now_ms, &mut self.alerts);
+        self.engine.judge_sample(analysis, lists, Sending::default(), now_ms, &mut self.alerts);
     }
 
     /// A sample in each of these seconds, of which each tenth has the `lists`.
