@@ -41,4 +41,4 @@ pub use position::{position_from_columns, position_to_columns};
 pub use retry::{Stopped, batch_time, retry};
 pub use shared::{SharedFormat, open_shared};
 pub use state::{Displaced, State};
-pub use stream::{Chunk, StreamReader};
+pub use stream::{Chunk, StreamReader, run_worker};

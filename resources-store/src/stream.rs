@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use resources_core::bus::{Bus, Delivery, Source, Subscription};
 use resources_core::service::{Failure, within};
-use resources_core::telemetry::metrics::Gauge;
 use tokio::sync::{mpsc, oneshot};
 use tokio_util::sync::CancellationToken;
 
@@ -36,27 +35,16 @@ pub struct Chunk {
 #[derive(Debug)]
 pub struct StreamReader {
     subscription: Subscription,
-    waiting: Option<Gauge>,
 }
 
 impl StreamReader {
     /// Subscribes to `source`.
     #[must_use]
     pub fn new(bus: &Bus, source: Source) -> Self {
-        Self { subscription: bus.subscribe(source, PREFETCH), waiting: None }
+        Self { subscription: bus.subscribe(source, PREFETCH) }
     }
 
-    /// Adds the messages of each chunk to `waiting`; the worker subtracts them.
-    #[must_use]
-    pub fn count_waiting(self, waiting: Gauge) -> Self {
-        Self { waiting: Some(waiting), ..self }
-    }
-
-    /// Runs `work` on a thread called `name`, where it may block, and gives it the stream until
-    /// `stop`. Its chunks end then, and this returns once the worker stored the rest and ended.
-    ///
-    /// Cancels `stop` when it stops reading for another reason, so that no worker keeps waiting for
-    /// a full disk.
+    /// Gives the stream to `work` until `stop`; see [`run_worker`].
     ///
     /// # Errors
     /// When the bus is closed before `stop`, or when the worker panics.
@@ -66,14 +54,7 @@ impl StreamReader {
         work: impl FnOnce(mpsc::Receiver<Chunk>) -> F + Send + 'static,
         stop: CancellationToken,
     ) -> Result<(), Failure> {
-        let (chunks, received) = mpsc::channel(MAX_CHUNKS);
-        let ended = spawn(name, move || work(received))?;
-        let outcome = self.read(name, chunks, &stop).await;
-        stop.cancel();
-        if ended.await.is_err() {
-            return Err(Failure::failed(format_args!("the thread `{name}` ended by itself")));
-        }
-        outcome
+        run_worker(name, work, |chunks| self.read(name, chunks, &stop), &stop).await
     }
 
     /// Reads until `stop`, or until the worker ended.
@@ -96,9 +77,6 @@ impl StreamReader {
                 })?,
             };
             let last = deliveries.last().map(|delivery| delivery.receipt);
-            if let Some(waiting) = &self.waiting {
-                waiting.add(i64::try_from(deliveries.len()).unwrap_or(i64::MAX));
-            }
             let link_is_up = link.borrow_and_update().state.is_up();
             tokio::select! {
                 // These messages are read again at the next start.
@@ -112,6 +90,34 @@ impl StreamReader {
         within(FLUSH_LIMIT, "acknowledging", self.subscription.flush()).await;
         Ok(())
     }
+}
+
+/// Runs `work` on a thread called `name`, where it may block, and `read` to send it chunks. Its chunks
+/// end with `read`, and this returns once the worker stored the rest and ended.
+///
+/// Cancels `stop` when `read` ends, so that no worker keeps waiting for a full disk.
+///
+/// # Errors
+/// That of `read`, or when the worker panics.
+pub async fn run_worker<T, W, R>(
+    name: &'static str,
+    work: impl FnOnce(mpsc::Receiver<T>) -> W + Send + 'static,
+    read: impl FnOnce(mpsc::Sender<T>) -> R,
+    stop: &CancellationToken,
+) -> Result<(), Failure>
+where
+    T: Send + 'static,
+    W: Future<Output = ()>,
+    R: Future<Output = Result<(), Failure>>,
+{
+    let (chunks, received) = mpsc::channel(MAX_CHUNKS);
+    let ended = spawn(name, move || work(received))?;
+    let outcome = read(chunks).await;
+    stop.cancel();
+    if ended.await.is_err() {
+        return Err(Failure::failed(format_args!("the thread `{name}` ended by itself")));
+    }
+    outcome
 }
 
 /// Runs `work` on a thread. The receiver resolves when it ended: with an error when it panicked.

@@ -1,8 +1,7 @@
-//! Applies analyses from the broker to the fleet.
+//! Applies analyses from the broker to the fleet, and hands them over to history.
 //!
-//! History reads the stream separately, so that a backlog of one never delays the other. At its
-//! start a server reads the last two seconds, then the five minutes before. After a lost connection
-//! it reads everything that it missed.
+//! At its start a server reads the last two seconds, then the five minutes before. After a lost
+//! connection it reads everything that it missed.
 
 mod replay;
 pub(crate) mod restore;
@@ -11,14 +10,16 @@ use std::num::NonZeroU16;
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
-use resources_core::bus::{Bus, Delivery, Source, Start, Subscription};
-use resources_core::contract::{Analysis, Kind, Rejection, Removal};
+use bytes::Bytes;
+use resources_core::bus::{Bus, Delivery, Position, Receipt, Source, Start, Subscription};
+use resources_core::contract::{Analysis, AnalysisMessage, Kind, Rejection, Removal};
 use resources_core::service::{Failure, now_ms, within};
 use resources_core::telemetry::{Span, metrics};
 use tokio::time::{Instant, MissedTickBehavior};
 use tokio_util::sync::CancellationToken;
 
 use crate::fleet::{Applied, Fleet, RECENT_MS, ReceiveTime};
+use crate::handover::{Handover, Received};
 use crate::live::Live;
 use crate::pipeline::Arrivals;
 use crate::rejecter::Rejecter;
@@ -45,7 +46,7 @@ const LAST_LIMIT: Duration = Duration::from_secs(2);
 /// How often counts of repeated faults are logged.
 const SUMMARY_EVERY: Duration = Duration::from_secs(60);
 
-/// Applies analyses until `stop`.
+/// Applies analyses until `stop`. Without history there is no `handover`.
 ///
 /// # Errors
 /// When the bus is closed before that.
@@ -53,6 +54,7 @@ pub(crate) async fn run(
     bus: Bus,
     live: Arc<Live>,
     arrivals: Arc<Arrivals>,
+    handover: Option<Arc<Handover>>,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
     let mut analyses = subscribe(&bus);
@@ -60,7 +62,7 @@ pub(crate) async fn run(
         return Ok(());
     }
     let mut replay = Replay::of_recent_minutes(&bus);
-    let mut feed = Feed::new(live, arrivals);
+    let mut feed = Feed::new(live, arrivals, handover);
     let mut rejecter = Rejecter::new(&bus);
     let mut summary = tokio::time::interval(SUMMARY_EVERY);
     summary.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -74,27 +76,20 @@ pub(crate) async fn run(
                 feed.log_summary();
             }
             () = rejecter.progress() => {}
-            delivery = analyses.next() => {
-                let Some(delivery) = delivery else {
+            chunk = analyses.next_chunk() => {
+                let Some(chunk) = chunk else {
                     return Err(Failure::failed("the bus was closed while analyses were read"));
                 };
-                if feed.was_away(&delivery, now_ms()) {
-                    // The replay reads this analysis again, with all that were missed.
+                if let Some(receipt) = feed.apply_chunk(chunk, &mut replay, &mut rejecter).await {
+                    // On a stream this only asks for more.
+                    analyses.acknowledge_through(receipt).await;
+                } else {
+                    // The replay reads the rest of the chunk again, with all that was missed.
                     analyses = subscribe(&bus);
                     // The replay waits a limited time, which a slow connect must not use up.
                     stop.run_until_cancelled(analyses.ready()).await;
                     feed.restart(&mut replay);
-                    continue;
                 }
-                let receipt = delivery.receipt;
-                match feed.apply(&delivery) {
-                    Ok(age_ms) => replay.note_live_age(age_ms),
-                    Err(rejection) => rejecter.reject(&delivery, rejection),
-                }
-                feed.last = Some((delivery, now_ms()));
-                // On a stream this only asks for more.
-                analyses.acknowledge_through(receipt).await;
-                tokio::task::consume_budget().await;
             }
             earlier = replay.next() => {
                 if !replay.continues(&earlier, feed.first_offset).await {
@@ -125,16 +120,35 @@ fn subscribe(bus: &Bus) -> Subscription {
 struct Feed {
     live: Arc<Live>,
     arrivals: Arc<Arrivals>,
+    handover: Option<Arc<Handover>>,
     /// Offset in the stream of the first analysis of the live view.
     first_offset: Option<u64>,
-    /// The last analysis of the live view, and when it was read.
-    last: Option<(Delivery, u64)>,
+    last: Option<Last>,
     /// Until then an analysis may be older: from before the start, or from a break of the link.
     catches_up_until_ms: u64,
     /// The next replayed analysis without a time of its own was received then, at the earliest.
     untimed_ms: u64,
     /// Analyses of hosts without room since the last summary.
     dropped: u64,
+}
+
+/// The last message of the live view.
+struct Last {
+    receipt: Receipt,
+    offset: Option<u64>,
+    /// Kept whole, as its fingerprint is needed only after a break of the link.
+    body: Bytes,
+    read_ms: u64,
+}
+
+/// What became of a valid message of the live view.
+struct Shown {
+    /// When its sender made it.
+    timestamp_ms: u64,
+    /// Its samples, unless it is a removal or had to be completed.
+    decoded: Option<Box<AnalysisMessage>>,
+    /// What is wrong with one of its earlier samples.
+    flaw: Option<Rejection>,
 }
 
 static SHOW: LazyLock<metrics::Histogram> = LazyLock::new(|| metrics::handler("show"));
@@ -149,7 +163,7 @@ static DROPPED: LazyLock<metrics::Counter> = LazyLock::new(|| {
 });
 
 impl Feed {
-    fn new(live: Arc<Live>, arrivals: Arc<Arrivals>) -> Self {
+    fn new(live: Arc<Live>, arrivals: Arc<Arrivals>, handover: Option<Arc<Handover>>) -> Self {
         // Registered before there is anything to count.
         LazyLock::force(&SHOW);
         LazyLock::force(&LAG);
@@ -157,6 +171,7 @@ impl Feed {
         Self {
             live,
             arrivals,
+            handover,
             first_offset: None,
             last: None,
             catches_up_until_ms: 0,
@@ -168,56 +183,97 @@ impl Feed {
     /// Whether `delivery` is the first after a long break of the link. Our clock shows a machine
     /// that slept; the sender's shows one that first reads what arrived before it slept.
     fn was_away(&self, delivery: &Delivery, now_ms: u64) -> bool {
-        self.last.as_ref().is_some_and(|(last, read_ms)| {
+        self.last.as_ref().is_some_and(|last| {
             let sent_ms = delivery.timestamp_ms.unwrap_or(now_ms);
-            let missed_ms = now_ms.abs_diff(*read_ms).max(now_ms.saturating_sub(sent_ms));
+            let missed_ms = now_ms.abs_diff(last.read_ms).max(now_ms.saturating_sub(sent_ms));
             !delivery.receipt.is_same_session(&last.receipt) && missed_ms > MAX_BREAK_MS
         })
     }
 
     /// Restarts the live view at the present; `replay` reads everything since its last analysis.
     fn restart(&mut self, replay: &mut Replay) {
-        if let Some((last, read_ms)) = self.last.take() {
-            replay.of_break(last.position(), read_ms);
+        if let Some(Last { offset, body, read_ms, .. }) = self.last.take() {
+            replay.of_break(offset.map(|offset| Position::of(offset, &body)), read_ms);
+        }
+        if let Some(handover) = &self.handover {
+            handover.interrupt();
         }
         self.first_offset = None;
         self.live.set_recent_complete_since(now_ms());
     }
 
-    /// Applies a message of the live view, and returns its age in milliseconds.
-    fn apply(&mut self, delivery: &Delivery) -> Result<u64, Rejection> {
-        let (begun, span) = (Instant::now(), Span::after(delivery.trace));
-        let applied = self.apply_live(delivery);
-        span.end_process(delivery, applied.as_ref().err().map(|rejection| rejection.kind().into()));
-        SHOW.observe(begun.elapsed().as_secs_f64());
-        applied
+    /// Applies messages of the live view, and returns the receipt of the last one. `None` when one
+    /// of them follows a long break of the link.
+    async fn apply_chunk(
+        &mut self,
+        chunk: Vec<Delivery>,
+        replay: &mut Replay,
+        rejecter: &mut Rejecter,
+    ) -> Option<Receipt> {
+        for delivery in chunk {
+            let read_ms = now_ms();
+            if self.was_away(&delivery, read_ms) {
+                return None;
+            }
+            let (decoded, rejection) = match self.apply(&delivery, read_ms) {
+                Ok(Shown { timestamp_ms, decoded, flaw }) => {
+                    replay.note_live_age(read_ms.saturating_sub(timestamp_ms));
+                    (decoded, flaw)
+                }
+                Err(rejection) => (None, Some(rejection)),
+            };
+            if let Some(rejection) = rejection {
+                rejecter.reject(&delivery, rejection);
+            }
+            let Delivery { receipt, offset, .. } = delivery;
+            self.last = Some(Last { receipt, offset, body: delivery.body.clone(), read_ms });
+            if let Some(handover) = &self.handover {
+                handover.push(Received { decoded, ..delivery.into() }, read_ms);
+            }
+            tokio::task::consume_budget().await;
+        }
+        self.last.as_ref().map(|last| last.receipt)
     }
 
-    fn apply_live(&mut self, delivery: &Delivery) -> Result<u64, Rejection> {
-        let now_ms = now_ms();
+    /// Applies a message of the live view, and measures that.
+    fn apply(&mut self, delivery: &Delivery, now_ms: u64) -> Result<Shown, Rejection> {
+        let (begun, span) = (Instant::now(), Span::after(delivery.trace));
+        let shown = self.apply_live(delivery, now_ms);
+        span.end_process(delivery, shown.as_ref().err().map(|rejection| rejection.kind().into()));
+        SHOW.observe(begun.elapsed().as_secs_f64());
+        shown
+    }
+
+    fn apply_live(&mut self, delivery: &Delivery, now_ms: u64) -> Result<Shown, Rejection> {
         if self.first_offset.is_none() {
             self.first_offset = delivery.offset;
         }
-        let is_new_session = |last: &Delivery| !delivery.receipt.is_same_session(&last.receipt);
-        if self.last.as_ref().is_none_or(|(last, _)| is_new_session(last)) {
+        if self.last.as_ref().is_none_or(|last| !delivery.receipt.is_same_session(&last.receipt)) {
             self.catches_up_until_ms = now_ms + CATCH_UP_MS;
         }
         if is_removal(delivery) {
-            return self.remove(delivery, now_ms);
+            let timestamp_ms = self.remove(delivery, now_ms)?;
+            return Ok(Shown { timestamp_ms, decoded: None, flaw: None });
         }
-        let (analysis, body) = Analysis::decode_received(&delivery.topic, &delivery.body, now_ms)?;
-        self.arrivals.note(now_ms, analysis.interval_ms);
+        let (message, body) =
+            AnalysisMessage::decode_received(&delivery.topic, &delivery.body, now_ms)?;
+        let newest = &message.newest.analysis;
+        let timestamp_ms = newest.timestamp_ms;
+        self.arrivals.note(now_ms, newest.interval_ms);
         let received_ms = if now_ms < self.catches_up_until_ms {
-            received_before(&analysis, now_ms.saturating_sub(RECENT_MS), now_ms)
+            received_before(newest, now_ms.saturating_sub(RECENT_MS), now_ms)
         } else {
             now_ms
         };
-        let age_ms = now_ms.saturating_sub(analysis.timestamp_ms);
-        LAG.observe(metrics::seconds_between(analysis.timestamp_ms, now_ms));
+        LAG.observe(metrics::seconds_between(timestamp_ms, now_ms));
         let time = ReceiveTime { received_ms, read_ms: Some(now_ms) };
-        let applied = self.live.apply(analysis, body, time);
+        let applied = self.live.apply(&message, &body, time);
         self.count_dropped(applied, delivery);
-        Ok(age_ms)
+        let flaw = message.skipped.as_ref().map(|skipped| skipped.reason.clone());
+        // History takes no completed analysis: it could not complete it in the same way when it is
+        // behind.
+        let is_as_sent = std::ptr::eq(body.as_ptr(), delivery.body.as_ptr());
+        Ok(Shown { timestamp_ms, decoded: is_as_sent.then(|| Box::new(message)), flaw })
     }
 
     /// Applies a message that may be known, and was received at `since_ms` at the earliest.
@@ -230,24 +286,25 @@ impl Feed {
         let sent_ms = delivery.timestamp_ms.unwrap_or(since_ms).max(since_ms);
         // Never later than now, however many there are: live ones have to count as newer.
         let untimed_ms = sent_ms.max(self.untimed_ms).min(now_ms);
-        let (analysis, body) =
-            Analysis::decode_received(&delivery.topic, &delivery.body, untimed_ms)?;
-        if analysis.timestamp_ms == untimed_ms {
+        let (message, body) =
+            AnalysisMessage::decode_received(&delivery.topic, &delivery.body, untimed_ms)?;
+        let newest = &message.newest.analysis;
+        if newest.timestamp_ms == untimed_ms {
             // Two of the same time would count as one.
             self.untimed_ms = untimed_ms + 1;
         }
-        let received_ms = received_before(&analysis, since_ms, now_ms);
+        let received_ms = received_before(newest, since_ms, now_ms);
         let time = ReceiveTime { received_ms, read_ms: None };
-        let applied = self.live.apply(analysis, body, time);
+        let applied = self.live.apply(&message, &body, time);
         self.count_dropped(applied, delivery);
-        Ok(())
+        message.skipped.map_or(Ok(()), |skipped| Err(skipped.reason))
     }
 
-    /// Forgets a host that was removed. Returns the age of the message in milliseconds.
+    /// Forgets a host that was removed. Returns the time of the message.
     fn remove(&self, delivery: &Delivery, now_ms: u64) -> Result<u64, Rejection> {
         let removal = Removal::decode(&delivery.topic, &delivery.body)?;
         self.live.remove(&removal.host, removal.successor.as_ref(), removal.until_ms(now_ms));
-        Ok(now_ms.saturating_sub(removal.timestamp_ms))
+        Ok(removal.timestamp_ms)
     }
 
     fn count_dropped(&mut self, applied: Applied, delivery: &Delivery) {

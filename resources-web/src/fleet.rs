@@ -3,6 +3,7 @@
 //! The fleet also knows what browsers were sent of it: [`Fleet::take_changes`] gives the changes
 //! since the last call, and [`Fleet::snapshot`] everything sent until then.
 
+mod between;
 mod clock;
 mod current;
 mod entry;
@@ -22,9 +23,10 @@ mod short_time;
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
+use std::sync::Arc;
 
 use bytes::Bytes;
-use resources_core::contract::{Analysis, HostName};
+use resources_core::contract::{AnalysedSample, Analysis, HostName};
 
 use crate::protocol::{Changes, Detail, Info, LatestFigure, RawAnalysis, Row, Series};
 pub(crate) use current::{Current, Fields};
@@ -32,7 +34,6 @@ use entry::Entry;
 pub(crate) use held::Held;
 pub(crate) use host::{Host, Hosts, Judged};
 pub(crate) use latest_figures::LatestFigures;
-use listing::Listed;
 use lists::Lists;
 pub(crate) use recent::{RECENT_MS, Sample, is_kept};
 use removed::Removed;
@@ -137,14 +138,19 @@ impl Fleet {
         }
     }
 
-    /// Applies an analysis and the body it was read from. An older sample never replaces a newer
-    /// one, whatever the order they arrive in.
-    pub(crate) fn apply(&mut self, analysis: Analysis, body: Bytes, time: ReceiveTime) -> Applied {
+    /// Applies a sample. `body` is that of the newest one in its message. An older sample never
+    /// replaces a newer one, whatever the order they arrive in.
+    pub(crate) fn apply(
+        &mut self,
+        sample: &AnalysedSample,
+        body: &Bytes,
+        time: ReceiveTime,
+    ) -> Applied {
+        let analysis = &sample.analysis;
         if self.removed.ignores(&analysis.host, analysis.timestamp_ms) {
             return Applied::Removed;
         }
         let revision = self.revision + 1;
-        let listed = Listed::of(&analysis, &body);
         let Some(index) = self.indices.get(&analysis.host).copied() else {
             let is_full = self.indices.len() >= self.max_hosts;
             let Some(index) = (!is_full).then(|| self.free_index()).flatten() else {
@@ -153,21 +159,21 @@ impl Fleet {
             self.revision = revision;
             let host = analysis.host.clone();
             self.indices.insert(host.clone(), index);
-            let entry = Entry::new(analysis, body, time, revision);
+            let entry = Entry::new(sample, body, time, revision);
             self.entries[index as usize] = Some(Box::new(entry));
             self.note_change(index);
-            self.apply_lists(index, listed, Applied::Newest, time);
+            self.apply_lists(index, sample, Applied::Newest, time);
             self.adopt_lists(&host);
             return Applied::Newest;
         };
         let Some(entry) = self.entry_mut(index) else { return Applied::Duplicate };
-        let applied = entry.apply(analysis, body, time, revision);
+        let applied = entry.apply(sample, body, time, revision);
         let reached = entry.revision();
         self.revision = self.revision.max(reached);
         if applied.has_changes() {
             self.note_change(index);
         }
-        self.apply_lists(index, listed, applied, time);
+        self.apply_lists(index, sample, applied, time);
         applied
     }
 
@@ -175,33 +181,39 @@ impl Fleet {
     /// higher level, so that a healthy one hides no problem, and otherwise stays with one of them.
     pub(crate) fn apply_of_shared_name(
         &mut self,
-        analysis: Analysis,
-        body: Bytes,
+        sample: &AnalysedSample,
+        body: &Bytes,
         time: ReceiveTime,
     ) -> Applied {
+        let analysis = &sample.analysis;
         let index = self.indices.get(&analysis.host).copied().filter(|_| !time.is_replay());
         let is_removed = self.removed.ignores(&analysis.host, analysis.timestamp_ms);
         let revision = self.revision + 1;
         let shown =
             index.filter(|_| !is_removed).and_then(|index| Some((index, self.entry_mut(index)?)));
-        let Some((index, entry)) = shown.filter(|(_, entry)| entry.is_of_other_run(&analysis))
+        let Some((index, entry)) = shown.filter(|(_, entry)| entry.is_of_other_run(analysis))
         else {
-            return self.apply(analysis, body, time);
+            return self.apply(sample, body, time);
         };
-        if !entry.latest().yields_to(&analysis, time.received_ms) {
+        if !entry.latest().yields_to(analysis, time.received_ms) {
             return Applied::OtherMachine;
         }
-        let listed = Listed::of(&analysis, &body);
-        entry.apply_newest(analysis, body, time, revision);
+        entry.apply_newest(sample, body, time, revision);
         self.revision = revision;
         self.note_change(index);
-        self.apply_lists(index, listed, Applied::Newest, time);
+        self.apply_lists(index, sample, Applied::Newest, time);
         Applied::Newest
     }
 
     /// Applies an analysis that history has, unless a newer one of its host is known. Returns
     /// whether it was applied.
-    pub(crate) fn restore(&mut self, analysis: Analysis, body: Bytes, received_ms: u64) -> bool {
+    pub(crate) fn restore(
+        &mut self,
+        sample: &AnalysedSample,
+        body: &Bytes,
+        received_ms: u64,
+    ) -> bool {
+        let analysis = &sample.analysis;
         if let Some(index) = self.indices.get(&analysis.host).copied()
             && let Some(entry) = self.entry_mut(index)
         {
@@ -211,7 +223,7 @@ impl Fleet {
             entry.forget_recent();
         }
         let time = ReceiveTime { received_ms, read_ms: None };
-        self.apply(analysis, body, time).has_changes()
+        self.apply(sample, body, time).has_changes()
     }
 
     /// Takes the last value of a script from history, if its host is known.
@@ -276,6 +288,19 @@ impl Fleet {
     /// All that `host` has now.
     pub(crate) fn current(&self, host: &str) -> Option<Current> {
         Some(self.named(host)?.current(&self.lists))
+    }
+
+    /// Notes that a page shows `host` in detail.
+    pub(crate) fn note_shown(&mut self, host: &str, now_ms: u64) {
+        if let Some(entry) = self.indices.get(host).copied().and_then(|index| self.entry_mut(index))
+        {
+            entry.between.note_shown(now_ms);
+        }
+    }
+
+    /// The samples of a shown host between the revision `known` and its latest one.
+    pub(crate) fn samples_after(&self, host: &str, known: u64) -> Vec<Arc<Analysis>> {
+        self.named(host).map(|entry| entry.between.after(known)).unwrap_or_default()
     }
 
     /// A number that changes with everything about `host`.

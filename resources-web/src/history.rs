@@ -1,7 +1,7 @@
 //! What every host reported, stored in SQLite.
 //!
-//! The `writer` reads the stream of analyses from where history ends, on a thread of its own: a
-//! backlog never holds up the live view, which has its own subscription. The `recorder` rolls
+//! The `intake` brings the stream of analyses from where history ends to the `writer`, which has a
+//! thread of its own: a backlog never holds up the live view. The `recorder` rolls
 //! samples up, skips those that arrived before (`counted`), and writes each batch in one
 //! transaction with its position in the stream. So a server that is killed continues without a gap
 //! and counts nothing twice. When a host is removed, the recorder deletes its rows or keeps them
@@ -13,6 +13,7 @@ pub(crate) mod alerts;
 mod busiest;
 mod counted;
 mod database;
+mod intake;
 pub(crate) mod read;
 mod reader;
 mod recorder;
@@ -29,9 +30,9 @@ mod tests;
 
 use std::sync::Arc;
 
-use resources_core::bus::{Bus, Source, Start};
+use resources_core::bus::Bus;
 use resources_core::service::{Failure, now_ms};
-use resources_store::{StreamReader, broker_limit};
+use resources_store::{broker_limit, run_worker};
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
@@ -42,9 +43,10 @@ pub use repair::REPAIR;
 pub use resources_store::{Location, OpenError};
 pub use tier::{Retention, Tier};
 
+use crate::handover::{Handover, WAITING};
 use database::read_position;
 use room::{Cuts, Reserve};
-use writer::{WAITING, Writer};
+use writer::Writer;
 
 /// The offset of the last analysis that the history in this file has, while its server runs.
 ///
@@ -183,11 +185,16 @@ impl Recording {
     ///
     /// # Errors
     /// When the bus is closed before that, or the thread ends by itself.
-    pub(crate) async fn run(self, bus: Bus, stop: CancellationToken) -> Result<(), Failure> {
+    pub(crate) async fn run(
+        self,
+        bus: Bus,
+        handover: Arc<Handover>,
+        stop: CancellationToken,
+    ) -> Result<(), Failure> {
         let Self { recorder, state, progress, reader } = self;
         // Ends with the server, and may end before it.
         let stop = stop.child_token();
-        let start = recorder.position().map_or(Start::First, Start::After);
+        let last = recorder.position();
         let mut writer = Writer::new(recorder, state, progress, stop.clone());
         writer.broker_limit = broker_limit(&bus);
         WAITING.set(0);
@@ -197,9 +204,7 @@ impl Recording {
             reader.close_idle();
             drop(recorder);
         };
-        StreamReader::new(&bus, Source::Analyses(start))
-            .count_waiting(WAITING.clone())
-            .run_worker("history", work, stop)
-            .await
+        let read = |chunks| intake::run(&bus, &handover, last, chunks, &stop);
+        run_worker("history", work, read, &stop).await
     }
 }

@@ -30,6 +30,7 @@ mod defaults;
 mod error;
 mod feed;
 mod fleet;
+mod handover;
 pub mod health;
 pub mod history;
 mod live;

@@ -24,7 +24,7 @@ use std::time::Duration;
 use axum::extract::ws::Utf8Bytes;
 use bytes::Bytes;
 use resources_core::bus::Link;
-use resources_core::contract::{Analysis, HostName, List};
+use resources_core::contract::{AnalysedSample, AnalysisMessage, HostName, List};
 use resources_core::service::now_ms;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, watch};
 use tokio::time::Instant;
@@ -117,17 +117,25 @@ impl Live {
         }
     }
 
-    /// Applies an analysis and the body it was read from.
-    pub(crate) fn apply(&self, analysis: Analysis, body: Bytes, time: ReceiveTime) -> Applied {
+    /// Applies all samples of a message, which was read from `body`. Returns what became of the
+    /// newest. Browsers see none of the others as the latest of its host.
+    pub(crate) fn apply(
+        &self,
+        message: &AnalysisMessage,
+        body: &Bytes,
+        time: ReceiveTime,
+    ) -> Applied {
+        let body = message.newest_body(body);
         let mut state = self.state();
         if time.read_ms.is_none() {
             state.fleet.expire_lists(now_ms());
         }
-        let applied = if state.alerts.is_name_shared(&analysis.host) {
-            state.fleet.apply_of_shared_name(analysis, body, time)
-        } else {
-            state.fleet.apply(analysis, body, time)
-        };
+        let is_shared = state.alerts.is_name_shared(&message.newest.analysis.host);
+        let apply = if is_shared { Fleet::apply_of_shared_name } else { Fleet::apply };
+        for sample in &message.earlier {
+            apply(&mut state.fleet, sample, &body, time);
+        }
+        let applied = apply(&mut state.fleet, &message.newest, &body, time);
         let has_changes = applied.has_changes() || state.fleet.has_changes();
         drop(state);
         if has_changes {
@@ -137,10 +145,10 @@ impl Live {
     }
 
     /// Shows the last analysis that history has of a host, unless a newer one is known.
-    pub(crate) fn restore(&self, analysis: Analysis, body: Bytes, received_ms: u64) {
+    pub(crate) fn restore(&self, sample: &AnalysedSample, body: &Bytes, received_ms: u64) {
         let mut state = self.state();
         state.fleet.expire_lists(now_ms());
-        let is_applied = state.fleet.restore(analysis, body, received_ms);
+        let is_applied = state.fleet.restore(sample, body, received_ms);
         drop(state);
         if is_applied {
             self.changed.notify_one();
@@ -210,10 +218,25 @@ impl Live {
         known: Option<u64>,
         server_time_ms: u64,
     ) -> Option<(u64, Detail<RawAnalysis>)> {
-        let read = |fleet: &Fleet| fleet.detail(host, server_time_ms).zip(fleet.current(host));
-        let ((revision, mut detail), current) = self.fleet(read)?;
+        let ((revision, mut detail), current, between) = self.fleet(|fleet| {
+            let between = known.map(|known| fleet.samples_after(host, known));
+            Some((fleet.detail(host, server_time_ms)?, fleet.current(host)?, between))
+        })?;
         current.complete(&mut detail, known);
+        let between = between.filter(|samples| !samples.is_empty());
+        detail.between = between.map(|all| all.iter().map(|one| current.values_of(one)).collect());
         Some((revision, detail))
+    }
+
+    /// The same for a page that shows `host`: from now on the samples between its details are kept.
+    fn follow(
+        &self,
+        host: &str,
+        known: Option<u64>,
+        server_time_ms: u64,
+    ) -> Option<(u64, Detail<RawAnalysis>)> {
+        self.state().fleet.note_shown(host, server_time_ms);
+        self.detail(host, known, server_time_ms)
     }
 
     /// The message after the first `cursor` of the journal. One older than `since` counts as lost.

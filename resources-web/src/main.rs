@@ -5,6 +5,11 @@ use std::process::ExitCode;
 use resources_core::service::{self, Failure, HealthArgs, ServiceArgs};
 use resources_web::{CommandLine, WebArgs};
 
+/// A sample is some 40 allocations, made on one thread and freed on another, which the system's
+/// allocator is slow at.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 const PROGRAM: &str = env!("CARGO_PKG_NAME");
 
 fn main() -> ExitCode {

@@ -66,8 +66,8 @@ pub use lists::{
 pub use login::{Login, LoginState};
 pub use look::{Look, LookError, MAX_LOOK_BYTES, PageMessage};
 pub use metrics::{
-    FleetMetric, FleetMetrics, HostSeries, MetricColumns, MetricValue, Metrics, SkipReason,
-    SkippedValues, StoredSeries,
+    FleetMetric, FleetMetrics, HostSeries, MetricColumns, MetricValue, Metrics, SampleValues,
+    SkipReason, SkippedValues, StoredSeries,
 };
 pub use row::{DEFAULT_INTERVAL_MS, Row};
 pub use storage::{StorageProblem, StorageProblemKind};
@@ -255,10 +255,14 @@ pub struct Changes {
 pub struct Info {
     /// Its name.
     pub host: HostName,
-    /// Time between samples, as the tracker promises it; 1000 applies when it is absent.
+    /// Longest time between two messages, as the tracker promises it; 1000 applies when it is absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(range(min = 1)))]
     pub interval_ms: Option<u64>,
+    /// Time between samples; absent unless that is less than `interval_ms`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(range(min = 1)))]
+    pub sample_interval_ms: Option<u64>,
     /// Its labels.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub labels: Option<Arc<Labels>>,
@@ -305,13 +309,20 @@ pub struct Detail<A = Analysis> {
     pub server_time_ms: u64,
     /// The name that the page asked for.
     pub host: Box<str>,
-    /// Its newest analysis as it arrived over the bus; `null` for an unknown host, without any
-    /// further field.
+    /// Its newest analysis as it arrived over the bus, without `earlier`; `null` for an unknown
+    /// host, without any further field.
     #[cfg_attr(test, ts(as = "Option<Analysis>", optional = false))]
     pub analysis: Option<A>,
     /// When the server received that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub received_ms: Option<u64>,
+    /// Time between samples; absent unless that is less than `interval_ms` of `analysis`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sample_interval_ms: Option<u64>,
+    /// With `sample_interval_ms`: the samples between the last `detail` of this host and `analysis`,
+    /// oldest first.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub between: Option<Vec<SampleValues>>,
     /// Its system; the tracker sends it about once a minute.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub system: Option<Arc<System>>,

@@ -34,6 +34,7 @@ use crate::assets::Page;
 use crate::base_path::BasePath;
 use crate::config::Settings;
 use crate::defaults::MAX_BODY_BYTES;
+use crate::handover::Handover;
 use crate::history::{History, OpenError, Recording};
 use crate::live::{Live, States};
 use crate::pipeline::PipelineWatch;
@@ -187,9 +188,11 @@ impl Server {
         let AppState { live, bus, sockets, closing, .. } = &*state;
         // The parts stop together: at `stop`, or when one of them ends.
         let mut parts = JoinSet::new();
-        if let Some(recording) = recording {
-            parts.spawn(recording.run(bus.clone(), closing.clone()));
-        }
+        let handover = recording.map(|recording| {
+            let handover = Arc::<Handover>::default();
+            parts.spawn(recording.run(bus.clone(), Arc::clone(&handover), closing.clone()));
+            handover
+        });
         parts.spawn(alerts_feed.run(bus.clone(), Arc::clone(live), closing.clone()));
         parts.spawn(watch_signs(bus.clone(), Arc::clone(live), closing.clone()));
         let forget_after = state.settings.args.forget_after;
@@ -202,7 +205,7 @@ impl Server {
         );
         parts.spawn(restoring.map(Ok));
         let arrivals = pipeline.arrivals();
-        parts.spawn(feed::run(bus.clone(), Arc::clone(live), arrivals, closing.clone()));
+        parts.spawn(feed::run(bus.clone(), Arc::clone(live), arrivals, handover, closing.clone()));
         parts.spawn(pipeline.run(closing.clone()).map(Ok));
         let acceptors = tls.as_ref().map(Tls::acceptors);
         if let Some(tls) = tls {

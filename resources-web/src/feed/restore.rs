@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use resources_core::contract::{Analysis, HostName, Kind, MAX_TIME_MS};
+use resources_core::contract::{AnalysisMessage, HostName, Kind, MAX_TIME_MS};
 use resources_core::service::now_ms;
 use tokio_util::sync::CancellationToken;
 
@@ -140,12 +140,12 @@ fn show(live: &Live, Latest { host, body, facts, .. }: Latest) {
     let key = format!("{host}.{}", Kind::Analysis.as_str());
     // In this order: the last one seldom has labels, and leaves those that are known.
     for body in facts.into_iter().chain([body]) {
-        if let Ok(analysis) = Analysis::decode(&key, &body) {
+        if let Ok(AnalysisMessage { newest, .. }) = AnalysisMessage::decode(&key, &body) {
             // It must not make the host look alive.
-            let sampled_ms = analysis.timestamp_ms;
+            let sampled_ms = newest.analysis.timestamp_ms;
             let received_ms =
                 if sampled_ms > now_ms { now_ms.saturating_sub(RECENT_MS) } else { sampled_ms };
-            live.restore(analysis, body, received_ms);
+            live.restore(&newest, &body, received_ms);
         }
     }
 }
@@ -199,9 +199,9 @@ fn restore_without_tracker(live: &Live, host: &str, figure: &LatestFigure) {
         "figures": [{"name": figure.name, "value": figure.value, "unit": figure.unit}],
     });
     let (key, body) = (format!("{host}.{}", Kind::Analysis.as_str()), body.to_string());
-    if let Ok(analysis) = Analysis::decode(&key, body.as_bytes()) {
+    if let Ok(AnalysisMessage { newest, .. }) = AnalysisMessage::decode(&key, body.as_bytes()) {
         let received_ms = figure.timestamp_ms.min(now_ms().saturating_sub(RECENT_MS));
-        live.restore(analysis, body.into(), received_ms);
+        live.restore(&newest, &body.into(), received_ms);
     }
 }
 
@@ -233,7 +233,7 @@ mod tests {
         let limits = Limits { retention: Retention::default(), max_hosts: 10 };
         let (recording, history) = Recording::open(&location, limits).unwrap();
         let (bus, stop) = (Bus::open(BusConfig::in_memory("test")), CancellationToken::new());
-        let recording = tokio::spawn(recording.run(bus.clone(), stop.clone()));
+        let recording = tokio::spawn(recording.run(bus.clone(), Arc::default(), stop.clone()));
         let states = States {
             link: watch::channel(Link { state: LinkState::Up, since_ms: 1 }).1,
             history: history.state(),

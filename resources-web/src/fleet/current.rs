@@ -7,7 +7,7 @@ use resources_core::contract::{Analysis, Figure, HostName, Level, Process};
 use resources_core::metric::{Metric, Sample};
 
 use super::held::{Held, insert};
-use crate::protocol::{Detail, LatestFigure, Metrics};
+use crate::protocol::{Detail, LatestFigure, Metrics, SampleValues};
 
 /// A cheap copy of one host, to be read while the fleet goes on.
 #[derive(Debug)]
@@ -37,6 +37,14 @@ pub(crate) struct Fields {
 }
 
 impl Fields {
+    fn new(mut analysis: Analysis, cores: Option<u16>) -> Self {
+        if !analysis.cpu_percentage.is_nan() {
+            // There the analyzer has rounded it.
+            analysis.resources.retain(|resource| &*resource.name != "cpu");
+        }
+        Self { analysis, cores }
+    }
+
     pub(crate) fn sample(&self) -> Sample<'_> {
         let sample = Sample::from(&self.analysis);
         self.cores.map_or(sample, |cores| sample.with_cores(cores))
@@ -51,14 +59,10 @@ impl Current {
 
     fn last_fields(&self) -> Option<Fields> {
         let mut analysis: Analysis = serde_json::from_slice(&self.body).ok()?;
-        if !analysis.cpu_percentage.is_nan() {
-            // There the analyzer has rounded it.
-            analysis.resources.retain(|resource| &*resource.name != "cpu");
-        }
         analysis.processes = self.processes.as_deref().unwrap_or_default().to_vec();
         let figure = |LatestFigure { name, value, unit, .. }| Figure { name, value, unit };
         analysis.figures = self.figures.iter().cloned().map(figure).collect();
-        Some(Fields { analysis, cores: self.cores })
+        Some(Fields::new(analysis, self.cores))
     }
 
     /// Calls `each` with every metric that is known now.
@@ -67,6 +71,15 @@ impl Current {
             fields.sample().each_metric(&mut each);
         }
         self.lists.iter().for_each(|held| held.each_metric(&mut each));
+    }
+
+    /// The values of `analysis`, one of its earlier samples.
+    pub(crate) fn values_of(&self, analysis: &Analysis) -> SampleValues {
+        let mut metrics = Metrics::new();
+        let fields = Fields::new(analysis.clone(), self.cores);
+        fields.sample().each_metric(|metric| insert(&mut metrics, metric));
+        let values = metrics.into_iter().map(|(name, metric)| (name, metric.value)).collect();
+        SampleValues { timestamp_ms: analysis.timestamp_ms, sequence: analysis.sequence, values }
     }
 
     /// Adds its metrics to `detail`, and the lists that changed after the revision `known`.

@@ -1,8 +1,9 @@
 //! The state of one host, and what browsers were sent of it.
 
 use bytes::Bytes;
-use resources_core::contract::{Analysis, Coverage, Level};
+use resources_core::contract::{AnalysedSample, Analysis, Level};
 
+use super::between::Between;
 use super::clock::ClockOffset;
 use super::current::Current;
 use super::facts::Facts;
@@ -25,7 +26,7 @@ const BOOTED_ACCURACY_MS: u64 = 5_000;
 #[derive(Debug)]
 pub(super) struct Entry {
     latest: Host,
-    /// What `latest` was read from.
+    /// The newest sample in the message of `latest`.
     body: Bytes,
     /// That of the fleet when this host last changed.
     revision: u64,
@@ -36,6 +37,7 @@ pub(super) struct Entry {
     introduced_in: u64,
     points: Points,
     recent: Recent,
+    pub(super) between: Between,
     facts: Facts,
     script_figures: LatestFigures,
     /// Whether `latest` is from a script, as the host has no tracker.
@@ -55,9 +57,14 @@ pub(super) struct Entry {
 
 impl Entry {
     /// A host, from its first analysis.
-    pub(super) fn new(analysis: Analysis, body: Bytes, time: ReceiveTime, revision: u64) -> Self {
+    pub(super) fn new(
+        sample: &AnalysedSample,
+        body: &Bytes,
+        time: ReceiveTime,
+        revision: u64,
+    ) -> Self {
         let mut entry = Self {
-            latest: Host::new(analysis.clone(), Coverage::default(), time.received_ms),
+            latest: Host::new(sample, time.received_ms),
             body: Bytes::new(),
             revision,
             figures: Figures::new(0, 0),
@@ -65,6 +72,7 @@ impl Entry {
             introduced_in: 0,
             points: Points::default(),
             recent: Recent::default(),
+            between: Between::default(),
             facts: Facts::default(),
             script_figures: LatestFigures::default(),
             has_only_figures: false,
@@ -78,8 +86,8 @@ impl Entry {
             is_info_due: true,
             is_row_due: true,
         };
-        entry.script_figures.update(&analysis);
-        entry.apply_newest(analysis, body, time, revision);
+        entry.script_figures.update(&sample.analysis);
+        entry.apply_newest(sample, body, time, revision);
         entry
     }
 
@@ -116,29 +124,30 @@ impl Entry {
     /// Applies a further analysis.
     pub(super) fn apply(
         &mut self,
-        analysis: Analysis,
-        body: Bytes,
+        sample: &AnalysedSample,
+        body: &Bytes,
         time: ReceiveTime,
         revision: u64,
     ) -> Applied {
+        let analysis = &sample.analysis;
         let age = match (self.has_only_figures, analysis.has_only_figures()) {
             (false, true) => {
-                self.script_figures.update(&analysis);
+                self.script_figures.update(analysis);
                 self.revision = revision;
                 return Applied::Late { has_changes: true };
             }
             (true, false) => Age::Newer,
-            _ => self.latest.age_of(&analysis, time.received_ms),
+            _ => self.latest.age_of(analysis, time.received_ms),
         };
         // Several scripts may send in the same millisecond.
-        self.script_figures.update(&analysis);
+        self.script_figures.update(analysis);
         match age {
             Age::Same => Applied::Duplicate,
             Age::Newer => {
-                self.apply_newest(analysis, body, time, revision);
+                self.apply_newest(sample, body, time, revision);
                 Applied::Newest
             }
-            Age::Older => self.apply_late(&analysis, time, revision),
+            Age::Older => self.apply_late(analysis, time, revision),
         }
     }
 
@@ -147,36 +156,43 @@ impl Entry {
         !self.has_only_figures && !analysis.has_only_figures() && analysis.run != self.latest.run
     }
 
-    /// Makes `analysis` the latest one.
+    /// Makes `sample` the latest one.
     pub(super) fn apply_newest(
         &mut self,
-        analysis: Analysis,
-        body: Bytes,
+        sample: &AnalysedSample,
+        body: &Bytes,
         time: ReceiveTime,
         revision: u64,
     ) {
+        let analysis = &sample.analysis;
+        self.between.push(sample, revision, time.received_ms);
         self.points.push_newest(analysis.timestamp_ms, analysis.cpu_percentage);
-        self.recent.push_newest(Sample::of(&analysis));
-        self.figures = figures(&analysis, time.received_ms);
+        self.recent.push_newest(Sample::of(analysis));
+        self.figures = figures(analysis, time.received_ms);
         if let Some(read_ms) = time.read_ms {
             self.clock.note(analysis.timestamp_ms, read_ms);
         }
         self.has_only_figures = analysis.has_only_figures();
-        self.count_dropped(&analysis);
-        self.update_boot_time(&analysis);
-        let causes = causes(&analysis);
+        self.count_dropped(analysis);
+        self.update_boot_time(analysis);
+        let causes = causes(analysis);
         self.is_info_due |= self.causes != causes;
         self.causes = causes;
-        self.is_info_due |= self.facts.update(&analysis);
-        self.facts.update_processes(&analysis);
-        let in_info =
-            |host: &Host| (host.interval_ms, host.memory.map(|memory| memory.total_bytes));
+        self.is_info_due |= self.facts.update(analysis);
+        self.facts.update_processes(analysis);
+        let in_info = |host: &Host| {
+            (
+                host.interval_ms,
+                host.sample_interval_ms,
+                host.memory.map(|memory| memory.total_bytes),
+            )
+        };
         let before = in_info(&self.latest);
-        self.latest.replace(analysis, Coverage::of_body(&body), time.received_ms);
+        self.latest.replace(sample, time.received_ms);
         self.is_info_due |= before != in_info(&self.latest);
         self.is_info_due |= self.latest.late.is_due(time.received_ms);
         self.is_row_due = true;
-        self.body = body;
+        self.body = body.clone();
         self.revision = revision;
     }
 
@@ -283,6 +299,7 @@ impl Entry {
         Info {
             host: self.latest.host.clone(),
             interval_ms: self.latest.interval_ms,
+            sample_interval_ms: self.latest.sample_interval_ms,
             labels: self.facts.labels.clone(),
             memory_total_bytes: self.latest.memory.map(|memory| memory.total_bytes),
             booted_ms: self.booted_ms,
@@ -321,6 +338,7 @@ impl Entry {
             host: self.latest.host.as_str().into(),
             analysis: Some(RawAnalysis(self.body.clone())),
             received_ms: Some(self.latest.received_ms),
+            sample_interval_ms: self.latest.sample_interval_ms,
             system: self.facts.system.clone(),
             labels: self.facts.labels.clone(),
             thresholds: self.facts.thresholds.clone(),
@@ -343,7 +361,7 @@ impl Entry {
     pub(super) fn recent(&self, from_ms: u64, to_ms: u64) -> RecentSamples {
         RecentSamples {
             since_ms: self.recent.since_ms(),
-            interval_ms: self.latest.interval_ms,
+            interval_ms: self.latest.sample_interval_ms.or(self.latest.interval_ms),
             samples: self.recent.between(from_ms, to_ms),
         }
     }

@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use resources_core::contract::{Analysis, Coverage, HostName, Level, Memory, ResourceLevel};
+use resources_core::contract::{AnalysedSample, Analysis, HostName, Level, Memory, ResourceLevel};
 use serde::Serialize;
 
 use super::late::LateSamples;
@@ -78,10 +78,14 @@ pub(crate) struct Host {
     /// When the server received it; for an analysis that it read late, `timestamp_ms` if that is
     /// earlier.
     pub(super) received_ms: u64,
-    /// Time between samples that the tracker promises.
+    /// Longest time between two messages that the tracker promises.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(range(min = 1)))]
     pub(super) interval_ms: Option<u64>,
+    /// Time between samples; absent unless that is less than `interval_ms`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(range(min = 1)))]
+    pub(super) sample_interval_ms: Option<u64>,
     /// Whether its tracker was asked to stop after this sample.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     stopping: bool,
@@ -111,25 +115,29 @@ pub(super) enum Age {
 }
 
 impl Host {
-    pub(super) fn new(analysis: Analysis, coverage: Coverage, received_ms: u64) -> Self {
-        let unreadable = Some(coverage.unreadable).filter(|sources| !sources.is_empty());
+    pub(super) fn new(sample: &AnalysedSample, received_ms: u64) -> Self {
+        let AnalysedSample { analysis, coverage, .. } = sample;
+        let unreadable = Some(&coverage.unreadable).filter(|sources| !sources.is_empty());
         Self {
-            level: host_level(&analysis),
-            cpu_result: cpu_level(&analysis),
-            host: analysis.host,
+            level: host_level(analysis),
+            cpu_result: cpu_level(analysis),
+            host: analysis.host.clone(),
             cpu_percentage: Some(analysis.cpu_percentage).filter(|cpu| !cpu.is_nan()),
             // No percentage can be computed of 0 bytes.
             memory: analysis.memory.filter(|memory| memory.total_bytes > 0),
             load_average: analysis.load_average,
-            resources: analysis.resources,
+            resources: analysis.resources.clone(),
             uptime_seconds: analysis.uptime_seconds,
             timestamp_ms: analysis.timestamp_ms,
             received_ms,
             interval_ms: analysis.interval_ms.filter(|interval| *interval > 0),
+            sample_interval_ms: sample
+                .sample_interval_ms
+                .filter(|ms| Some(*ms) != analysis.interval_ms),
             stopping: analysis.stopping,
-            run: analysis.run,
+            run: analysis.run.clone(),
             sequence: analysis.sequence,
-            unreadable: unreadable.map(|sources| sources.into_iter().map(Into::into).collect()),
+            unreadable: unreadable.map(|sources| sources.iter().cloned().map(Into::into).collect()),
             shared_load: coverage.shared_load,
             late: LateSamples::default(),
         }
@@ -154,8 +162,8 @@ impl Host {
     }
 
     /// Takes the values of a newer analysis of the same host.
-    pub(super) fn replace(&mut self, analysis: Analysis, coverage: Coverage, received_ms: u64) {
-        *self = Self { late: self.late, ..Self::new(analysis, coverage, received_ms) };
+    pub(super) fn replace(&mut self, sample: &AnalysedSample, received_ms: u64) {
+        *self = Self { late: self.late, ..Self::new(sample, received_ms) };
     }
 
     /// Counts a sample that is older than this one.

@@ -1,38 +1,22 @@
 //! What the fleet does with lists: takes them from samples and from history, and notes their changes
 //! in the entries of their hosts.
 
-use resources_core::contract::{Analysis, FailedService, HostName, List};
+use resources_core::contract::{AnalysedSample, Analysis, HostName, List};
 
 use super::held::Held;
 use super::lists::Arrival;
 use super::{Applied, Fleet, ReceiveTime};
-
-/// The things that one sample lists.
-pub(super) struct Listed {
-    timestamp_ms: u64,
-    lists: Vec<List>,
-    failed_services: Vec<FailedService>,
-}
-
-impl Listed {
-    pub(super) fn of(analysis: &Analysis, body: &[u8]) -> Self {
-        Self {
-            timestamp_ms: analysis.timestamp_ms,
-            lists: List::all_of_body(body),
-            failed_services: analysis.failed_services.clone(),
-        }
-    }
-}
 
 impl Fleet {
     /// Takes what a sample lists, after it was `applied` to the host at `index`.
     pub(super) fn apply_lists(
         &mut self,
         index: u32,
-        Listed { timestamp_ms, lists, failed_services }: Listed,
+        AnalysedSample { analysis, lists, .. }: &AnalysedSample,
         applied: Applied,
         time: ReceiveTime,
     ) {
+        let Analysis { timestamp_ms, ref failed_services, .. } = *analysis;
         let revision = self.revision + 1;
         let Some(entry) = self.entry_mut(index) else { return };
         let (is_newest, has_failed) = (applied == Applied::Newest, !failed_services.is_empty());
@@ -57,10 +41,10 @@ impl Fleet {
         let arrival = Arrival { timestamp_ms, taken_ms, interval_ms, live_ms, revision };
         let mut has_changed = false;
         for list in lists {
-            has_changed |= self.lists.put(&host, list, arrival);
+            has_changed |= self.lists.put(&host, list.clone(), arrival);
         }
         if follows_services {
-            has_changed |= self.lists.follow_services(&host, &failed_services, arrival);
+            has_changed |= self.lists.follow_services(&host, failed_services, arrival);
         }
         if has_changed {
             self.note_lists(&host, revision);

@@ -8,7 +8,7 @@ mod sent;
 mod shared_name;
 mod unknown;
 
-use resources_core::contract::Level;
+use resources_core::contract::{Coverage, Level, List};
 use serde_json::{Value, json};
 
 use super::*;
@@ -31,14 +31,21 @@ fn sample(run: &str, sequence: u64, timestamp_ms: u64) -> Analysis {
 const LATE: Applied = Applied::Late { has_changes: true };
 
 impl Fleet {
+    /// Applies `analysis` with the lists and the coverage of `body`.
+    fn apply_read(&mut self, analysis: Analysis, body: Bytes, time: ReceiveTime) -> Applied {
+        let mut sample = AnalysedSample::from(analysis);
+        (sample.lists, sample.coverage) = (List::all_of_body(&body), Coverage::of_body(&body));
+        self.apply(&sample, &body, time)
+    }
+
     fn receive(&mut self, analysis: Analysis, received_ms: u64) -> Applied {
         let body = serde_json::to_vec(&analysis).unwrap().into();
-        self.apply(analysis, body, ReceiveTime::at(received_ms))
+        self.apply_read(analysis, body, ReceiveTime::at(received_ms))
     }
 
     fn replay(&mut self, analysis: Analysis, received_ms: u64) -> Applied {
         let body = serde_json::to_vec(&analysis).unwrap().into();
-        self.apply(analysis, body, ReceiveTime { received_ms, read_ms: None })
+        self.apply_read(analysis, body, ReceiveTime { received_ms, read_ms: None })
     }
 
     /// The points of these hosts for a page that has all messages.

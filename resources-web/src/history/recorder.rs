@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use resources_core::bus::Position;
-use resources_core::contract::{Analysis, Kind, List, Removal};
+use resources_core::contract::{AnalysedSample, Analysis, AnalysisMessage, Kind, List, Removal};
 use resources_store::{Database, Location, OpenError, SteadyClock, begin_write};
 use rusqlite::Connection;
 
@@ -69,6 +69,8 @@ pub struct Recorder {
     /// Ranges in memory of all runs, and the runs themselves.
     range_count: usize,
     batch: Batch,
+    /// Samples that the batch has of a message that failed half-way.
+    samples_added: usize,
     /// A removal that came after the batch.
     removal: Option<removal::Unwritten>,
     position: Option<Position>,
@@ -133,6 +135,7 @@ impl Recorder {
             host_count,
             range_count: 0,
             batch: Batch::default(),
+            samples_added: 0,
             removal: None,
             position,
             newest_ms: None,
@@ -189,7 +192,8 @@ impl Recorder {
     /// one is skipped: the live feed rejects it.
     ///
     /// # Errors
-    /// When the database cannot be read. Nothing was added then, and the call may be repeated.
+    /// When the database cannot be read. The call must then be repeated before a commit; it goes on at
+    /// the sample that failed.
     pub fn receive(
         &mut self,
         topic: &str,
@@ -204,8 +208,30 @@ impl Recorder {
             self.removal = Some(removal::Unwritten::new(removal, now_ms, position));
             return Ok(());
         }
-        if let Ok(analysis) = Analysis::decode(topic, body) {
-            self.add_analysis(&analysis, body, now_ms)?;
+        let message = AnalysisMessage::decode(topic, body).ok();
+        self.receive_decoded(message.as_ref(), body, offset, now_ms)
+    }
+
+    /// The same for the `message` that was decoded from `body`; `None` when it is invalid.
+    pub(super) fn receive_decoded(
+        &mut self,
+        message: Option<&AnalysisMessage>,
+        body: &Bytes,
+        offset: Option<u64>,
+        now_ms: u64,
+    ) -> rusqlite::Result<()> {
+        if let Some(message) = message {
+            for sample in message.earlier.iter().skip(self.samples_added) {
+                let AnalysedSample { analysis, lists, .. } = sample;
+                // Without a body it is not stored whole. Only its facts outlive the newest sample.
+                let facts =
+                    analysis.system.as_ref().and_then(|_| serde_json::to_vec(analysis).ok());
+                self.add_analysis(analysis, lists, &facts.unwrap_or_default().into(), now_ms)?;
+                self.samples_added += 1;
+            }
+            let AnalysedSample { analysis, lists, .. } = &message.newest;
+            self.add_analysis(analysis, lists, &message.newest_body(body), now_ms)?;
+            self.samples_added = 0;
         }
         self.batch.messages += 1;
         if let Some(offset) = offset {
@@ -251,6 +277,7 @@ impl Recorder {
     fn add_analysis(
         &mut self,
         analysis: &Analysis,
+        lists: &[List],
         body: &Bytes,
         now_ms: u64,
     ) -> rusqlite::Result<()> {
@@ -294,8 +321,7 @@ impl Recorder {
         if name == sent_as {
             host.note_latest(analysis, body);
         }
-        let lists = List::all_of_body(body);
-        each_value(analysis, &lists, &mut self.name, |value| {
+        each_value(analysis, lists, &mut self.name, |value| {
             match host.series.add(value, &mut self.series_names, now_ms) {
                 Ok(began_bucket) => self.batch.buckets += usize::from(began_bucket),
                 Err(reason) => {
@@ -309,7 +335,7 @@ impl Recorder {
         });
         if !lists.is_empty() {
             self.batch.buckets += body.len().div_ceil(BUCKET_BYTES);
-            host.note_lists(lists, analysis.timestamp_ms);
+            host.note_lists(lists.to_vec(), analysis.timestamp_ms);
         }
         Ok(())
     }

@@ -1,6 +1,7 @@
 //! Tests of history with real databases.
 
 mod broker;
+mod earlier;
 mod files;
 mod lagging;
 mod latest;

@@ -8,10 +8,9 @@ use std::path::Path;
 use std::sync::LazyLock;
 use std::time::Duration;
 
-use resources_core::bus::Delivery;
 use resources_core::service::now_ms;
-use resources_core::telemetry::metrics::{self, Counter, Gauge, Histogram};
-use resources_store::{Chunk, Disk, Stopped, batch_time, lacks_room, retry};
+use resources_core::telemetry::metrics::{self, Counter, Histogram};
+use resources_store::{Disk, Stopped, batch_time, lacks_room, retry};
 use rusqlite::ErrorCode;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
@@ -20,6 +19,7 @@ use tokio_util::sync::CancellationToken;
 use super::recorder::{Counts, Recorder};
 use super::room::{Need, Reserve};
 use super::{HistoryState, Progress};
+use crate::handover::{Received, WAITING};
 
 /// How long a batch stays open: all its samples share the cost of one write.
 const BATCH_TIME: RangeInclusive<Duration> = Duration::from_secs(1)..=Duration::from_secs(30);
@@ -39,14 +39,6 @@ const LONGEST_SHRINK: Duration = Duration::from_secs(1);
 
 /// How often skipped samples are summed up in the log.
 const SUMMARY_EVERY: Duration = Duration::from_secs(60);
-
-/// Analyses that wait for the thread.
-pub(super) static WAITING: LazyLock<Gauge> = LazyLock::new(|| {
-    metrics::gauge(
-        "resources_history_waiting_analyses",
-        "Analyses read for history that its thread has not yet received",
-    )
-});
 
 /// How long writing a batch takes.
 static WRITE: LazyLock<Histogram> = LazyLock::new(|| metrics::handler("write_history"));
@@ -112,7 +104,7 @@ impl Writer {
     }
 
     /// Writes until `chunks` ends, then what is left. Returns the recorder, to be closed.
-    pub(super) async fn run(mut self, chunks: mpsc::Receiver<Chunk>) -> Recorder {
+    pub(super) async fn run(mut self, chunks: mpsc::Receiver<Vec<Received>>) -> Recorder {
         if self.write_all(chunks).await.is_err() {
             tracing::warn!(
                 "stopping while history cannot be written; what is missing is read from the \
@@ -123,7 +115,10 @@ impl Writer {
         self.recorder
     }
 
-    async fn write_all(&mut self, mut chunks: mpsc::Receiver<Chunk>) -> Result<(), Stopped> {
+    async fn write_all(
+        &mut self,
+        mut chunks: mpsc::Receiver<Vec<Received>>,
+    ) -> Result<(), Stopped> {
         let mut sweep = interval(SWEEP_EVERY);
         sweep.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut summary = interval(SUMMARY_EVERY);
@@ -131,12 +126,12 @@ impl Writer {
         loop {
             tokio::select! {
                 chunk = chunks.recv() => {
-                    let Some(Chunk { deliveries, .. }) = chunk else { break };
-                    WAITING.sub(i64::try_from(deliveries.len()).unwrap_or(i64::MAX));
+                    let Some(chunk) = chunk else { break };
+                    WAITING.sub(i64::try_from(chunk.len()).unwrap_or(i64::MAX));
                     if !self.recorder.has_batch() {
                         due = Instant::now() + batch_time(self.last_write, &BATCH_TIME);
                     }
-                    self.receive(&deliveries).await?;
+                    self.receive(chunk).await?;
                 }
                 () = sleep_until(due), if self.recorder.has_batch() => self.commit().await?,
                 _ = sweep.tick() => {
@@ -149,10 +144,14 @@ impl Writer {
         self.commit().await
     }
 
-    async fn receive(&mut self, deliveries: &[Delivery]) -> Result<(), Stopped> {
+    async fn receive(&mut self, chunk: Vec<Received>) -> Result<(), Stopped> {
         self.set_waiting(true);
-        for Delivery { topic, body, offset, .. } in deliveries {
-            self.retry(|recorder| recorder.receive(topic, body, *offset, now_ms())).await?;
+        for Received { topic, body, offset, decoded } in chunk {
+            self.retry(|recorder| match &decoded {
+                Some(message) => recorder.receive_decoded(Some(message), &body, offset, now_ms()),
+                None => recorder.receive(&topic, &body, offset, now_ms()),
+            })
+            .await?;
             if self.recorder.is_full() {
                 self.commit().await?;
                 self.set_waiting(true);

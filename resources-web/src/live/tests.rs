@@ -1,10 +1,12 @@
 //! What browsers read, from the journal and in snapshots.
 
+mod earlier;
 mod properties;
 
 use std::sync::Arc;
 
 use resources_core::bus::LinkState;
+use resources_core::contract::Analysis;
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
@@ -84,9 +86,7 @@ impl Live {
         let mut body = serde_json::to_value(analysis(host, timestamp_ms)).unwrap();
         let Value::Object(fields) = fields else { panic!("no object") };
         body.as_object_mut().unwrap().extend(fields);
-        let body = Bytes::from(body.to_string());
-        let analysis = Analysis::decode(&format!("{host}.analysis"), &body).unwrap();
-        self.apply(analysis, body, ReceiveTime::at(now_ms()));
+        self.receive_body(host, body.to_string(), now_ms());
         self.push_changes(now_ms());
     }
 
@@ -107,8 +107,15 @@ impl Live {
     }
 
     fn receive(&self, analysis: Analysis, received_ms: u64) {
-        let body = serde_json::to_vec(&analysis).unwrap().into();
-        self.apply(analysis, body, ReceiveTime::at(received_ms));
+        let body = serde_json::to_vec(&analysis).unwrap();
+        self.receive_body(analysis.host.as_str(), body, received_ms);
+    }
+
+    pub(super) fn receive_body(&self, host: &str, body: impl Into<Bytes>, received_ms: u64) {
+        let key = format!("{host}.analysis");
+        let (message, body) =
+            AnalysisMessage::decode_received(&key, &body.into(), received_ms).unwrap();
+        self.apply(&message, &body, ReceiveTime::at(received_ms));
     }
 }
 

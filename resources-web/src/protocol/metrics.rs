@@ -18,6 +18,19 @@ pub struct MetricValue {
     pub unit: Box<str>,
 }
 
+/// The values of one sample.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+pub struct SampleValues {
+    /// When its host took it, by its own clock.
+    pub timestamp_ms: u64,
+    /// Its number in the run of its tracker.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sequence: Option<u64>,
+    /// By the names of their metrics.
+    pub values: BTreeMap<Box<str>, f64>,
+}
+
 /// The metrics that a `look` names, of all hosts.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]

@@ -10,6 +10,7 @@ mod broker;
 mod dashboard;
 mod feed;
 mod figures;
+mod handover;
 mod history;
 mod lists;
 mod live;

@@ -17,7 +17,7 @@ fn analysis_now(host: &str, sequence: u64) -> Analysis {
 }
 
 /// How many samples of a host are in history; none before there are tables.
-fn counted(file: &Path, host: &str) -> i64 {
+pub(crate) fn counted(file: &Path, host: &str) -> i64 {
     let sql = "SELECT coalesce(sum(samples), 0) FROM rollup_1h
                WHERE host_id = (SELECT id FROM host WHERE name = ?1)
                  AND resource_id = (SELECT id FROM resource WHERE name = 'cpu')";

@@ -19,7 +19,8 @@
     return {
       tick,
       series: fleet.series(index),
-      intervalMs: intervalMs[index] ?? DEFAULT_INTERVAL_MS,
+      intervalMs:
+        fleet.store.info(index)?.sample_interval_ms ?? intervalMs[index] ?? DEFAULT_INTERVAL_MS,
       colours: theme.charts[levelOfNumber(cpuLevel[index])],
     };
   });

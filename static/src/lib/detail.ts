@@ -44,6 +44,11 @@ export function withLists(before: Detail | null | undefined, next: Detail | null
   return { ...next, lists: isSame ? old : lists };
 }
 
+/** The time between samples of a host, which may send several in one message. */
+export function sampleIntervalMs(detail: Detail | null | undefined): number | undefined {
+  return detail?.sample_interval_ms ?? detail?.analysis.interval_ms;
+}
+
 /** The present value of any metric of a host. */
 export function metricOf(detail: Detail | null | undefined, name: string): MetricValue | undefined {
   const sources = [detail, ...(detail?.lists ?? [])].map((one) => one?.metrics ?? {});

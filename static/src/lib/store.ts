@@ -33,13 +33,13 @@ export interface Columns {
   readonly timestampMs: Float64Array;
   /** When the server received it, by the server's clock. */
   readonly receivedMs: Float64Array;
-  /** Time between samples: as promised, else as measured, else a second. */
+  /** Time between messages: as promised, else as measured, else a second. */
   readonly intervalMs: Float64Array;
 }
 
 export type Freshness = 'fresh' | 'late' | 'silent';
 
-/** After this many intervals without a sample a host is late. */
+/** After this many intervals without a message a host is late. */
 export const LATE_INTERVALS = 3;
 
 export interface Store {

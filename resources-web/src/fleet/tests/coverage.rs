@@ -6,7 +6,7 @@ fn receive(fleet: &mut Fleet, timestamp_ms: u64, coverage: &Value) {
     let analysis = analysis("a", timestamp_ms, 1.0);
     let mut body = serde_json::to_value(&analysis).unwrap();
     body["coverage"] = coverage.clone();
-    fleet.apply(analysis, body.to_string().into(), ReceiveTime::at(timestamp_ms));
+    fleet.apply_read(analysis, body.to_string().into(), ReceiveTime::at(timestamp_ms));
 }
 
 fn detail(fleet: &Fleet) -> Value {

@@ -28,7 +28,7 @@ impl Fleet {
         let analysis = analysis(host, times_ms.0, 1.0);
         let body = with(json_of(analysis), field, value).to_string();
         let analysis = serde_json::from_str(&body).unwrap();
-        self.apply(analysis, body.into(), ReceiveTime::at(times_ms.1));
+        self.apply_read(analysis, body.into(), ReceiveTime::at(times_ms.1));
     }
 
     fn receive_list(&mut self, at_ms: u64, list: Value) {
@@ -171,7 +171,7 @@ fn a_late_sample_from_before_a_clock_was_set_back_replaces_no_list() {
     for (sequence, timestamp_ms, items) in [(2, 1_000, "a=failed"), (1, 900_000, "a=ok")] {
         let analysis = sample("r", sequence, timestamp_ms);
         let body = with(json_of(&analysis), "lists", json!([list("job", items)])).to_string();
-        fleet.apply(analysis, body.into(), ReceiveTime::at(1_000));
+        fleet.apply_read(analysis, body.into(), ReceiveTime::at(1_000));
     }
     assert_eq!(fleet.shown("a"), "job: a=failed");
 }

@@ -31,7 +31,7 @@ fn a_host_of_history_replaces_nothing_newer() {
     let restore = |fleet: &mut Fleet, analysis: Analysis| {
         let body = serde_json::to_vec(&analysis).unwrap().into();
         let received_ms = analysis.timestamp_ms;
-        fleet.restore(analysis, body, received_ms)
+        fleet.restore(&analysis.into(), &body, received_ms)
     };
     fleet.receive(analysis("alive", 9_000, 1.0), 9_000);
     assert!(!restore(&mut fleet, analysis("alive", 8_000, 2.0)));

@@ -73,7 +73,7 @@ proptest! {
                 Step::Receive(body) => {
                     let bytes = serde_json::to_vec(body).unwrap();
                     let analysis = serde_json::from_slice(&bytes).unwrap();
-                    fleet.apply(analysis, bytes.into(), ReceiveTime::at(now_ms));
+                    fleet.apply_read(analysis, bytes.into(), ReceiveTime::at(now_ms));
                 }
                 Step::Forget(ago_ms) => {
                     fleet.forget_unseen_since(now_ms - ago_ms, |_| false);

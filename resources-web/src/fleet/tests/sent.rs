@@ -37,7 +37,11 @@ fn info_is_sent_first_and_when_it_changes() {
     let receive = |fleet: &mut Fleet, body: &Value| {
         let bytes = serde_json::to_vec(body).unwrap();
         let analysis = serde_json::from_slice(&bytes).unwrap();
-        fleet.apply(analysis, bytes.into(), ReceiveTime { received_ms: 7, read_ms: Some(99_000) });
+        fleet.apply_read(
+            analysis,
+            bytes.into(),
+            ReceiveTime { received_ms: 7, read_ms: Some(99_000) },
+        );
     };
     receive(&mut fleet, &body);
     let mut info = json!({
@@ -198,7 +202,7 @@ fn a_page_gets_an_analysis_that_has_no_percentage() {
     let mut fleet = Fleet::new(1);
     let body = Bytes::from_static(br#"{"cpu_result":"HIGH"}"#);
     let (analysis, body) = Analysis::decode_received("a.analysis", &body, 5).unwrap();
-    fleet.apply(analysis, body, ReceiveTime::at(5));
+    fleet.apply_read(analysis, body, ReceiveTime::at(5));
     let expected = json!({
         "host": "a", "timestamp_ms": 5, "cpu_result": "HIGH", "level": "HIGH", "resources": [],
     });
@@ -214,6 +218,6 @@ fn a_page_gets_no_null_for_a_field_that_does_not_apply() {
         sent[name] = Value::Null;
     }
     let bytes = serde_json::to_vec(&sent).unwrap();
-    fleet.apply(serde_json::from_slice(&bytes).unwrap(), bytes.into(), ReceiveTime::at(0));
+    fleet.apply_read(serde_json::from_slice(&bytes).unwrap(), bytes.into(), ReceiveTime::at(0));
     assert_eq!(json_of(fleet.detail("a", 0).unwrap().1.analysis), expected);
 }

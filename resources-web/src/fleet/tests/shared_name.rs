@@ -4,7 +4,7 @@ use super::*;
 
 fn receive(fleet: &mut Fleet, run: &str, level: Level, timestamp_ms: u64, at_ms: u64) -> Value {
     let analysis = Analysis { level, ..sample(run, at_ms, timestamp_ms) };
-    fleet.apply_of_shared_name(analysis, Bytes::new(), ReceiveTime::at(at_ms));
+    fleet.apply_of_shared_name(&analysis.into(), &Bytes::new(), ReceiveTime::at(at_ms));
     hosts(fleet)[0]["run"].clone()
 }
 

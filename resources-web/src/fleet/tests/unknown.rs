@@ -10,7 +10,7 @@ fn levels(more: Value) -> Value {
     let body = serde_json::to_vec(&body).unwrap().into();
     let (analysis, body) = Analysis::decode_received("a.analysis", &body, 5).unwrap();
     let mut fleet = Fleet::new(1);
-    fleet.apply(analysis, body, ReceiveTime::at(5));
+    fleet.apply_read(analysis, body, ReceiveTime::at(5));
     let (host, row) = (&hosts(&fleet)[0], fleet.named("a").unwrap().figures());
     assert_eq!(row.get(Field::Level).is_some(), host.get("level").is_some());
     assert_eq!(row.get(Field::CpuLevel).is_some(), host.get("cpu_result").is_some());

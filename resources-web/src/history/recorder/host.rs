@@ -109,7 +109,7 @@ impl Host {
 
     /// Notes an analysis, which may be the newest one, and the body it was read from.
     pub(super) fn note_latest(&mut self, analysis: &Analysis, body: &Bytes) {
-        if analysis.has_only_figures() {
+        if analysis.has_only_figures() || body.is_empty() {
             return;
         }
         let note = |newest: &mut Option<(u64, Bytes)>| {

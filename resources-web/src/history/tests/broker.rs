@@ -1,5 +1,7 @@
 //! History, written from a stream.
 
+use std::sync::Arc;
+
 use resources_core::bus::{Bus, BusConfig, Message};
 use resources_core::contract::{Topic, TraceParent};
 use resources_core::test_support::{eventually, in_time};
@@ -25,7 +27,7 @@ async fn a_published_sample_is_soon_in_history_and_a_stop_closes_the_files() {
     let bus = Bus::open(BusConfig::in_memory("test"));
     let (recording, history) = Recording::open(&folder.location(), LIMITS).unwrap();
     let stop = CancellationToken::new();
-    let running = tokio::spawn(recording.run(bus.clone(), stop.clone()));
+    let running = tokio::spawn(recording.run(bus.clone(), Arc::default(), stop.clone()));
     publish(&bus, &Sample::of("a", 0, now_ms())).await;
     let reader = history.reader().unwrap();
     eventually("it is written", async || {
@@ -47,7 +49,8 @@ async fn a_closed_bus_is_a_failure() {
     let bus = Bus::open(BusConfig::in_memory("test"));
     let (recording, _history) = Recording::open(&Location::Memory, LIMITS).unwrap();
     bus.close().await;
-    let ended = in_time("it ends", recording.run(bus, CancellationToken::new())).await;
+    let ended =
+        in_time("it ends", recording.run(bus, Arc::default(), CancellationToken::new())).await;
     assert!(ended.unwrap_err().to_string().contains("bus was closed"));
 }
 
@@ -59,7 +62,7 @@ async fn old_rows_are_deleted_while_samples_keep_arriving() {
     let connection = folder.connect();
     connection.execute("INSERT INTO rollup_10s VALUES (900, 900, 0, 1, 1, 1, 1)", []).unwrap();
     let stop = CancellationToken::new();
-    let running = tokio::spawn(recording.run(bus.clone(), stop.clone()));
+    let running = tokio::spawn(recording.run(bus.clone(), Arc::default(), stop.clone()));
     let left = "SELECT count(*) FROM rollup_10s WHERE host_id = 900";
     in_time("the old row is gone", async {
         let mut sequence = 0;

@@ -3,16 +3,17 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use resources_core::bus::{Bus, BusConfig, Delivery, Source, Start};
+use resources_core::bus::{Bus, BusConfig, Source, Start};
 use resources_core::test_support::{eventually, in_time};
-use resources_store::{Chunk, StreamReader};
+use resources_store::run_worker;
 use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
 use super::broker::publish;
 use super::*;
+use crate::handover::{Handover, Received};
 use crate::history::writer::Writer;
-use crate::history::{HistoryState, Progress};
+use crate::history::{HistoryState, Progress, intake};
 
 #[test]
 fn a_batch_without_room_can_be_written_later() {
@@ -61,8 +62,12 @@ async fn history_without_room_lags_with_a_reason_and_then_catches_up() {
     writer.before_each_attempt =
         Some(Box::new(move |recorder| set_full(recorder, is_full.load(Ordering::Relaxed))));
     let work = move |chunks| async move { drop(writer.run(chunks).await) };
-    let analyses = StreamReader::new(&bus, Source::Analyses(Start::First));
-    let writing = tokio::spawn(analyses.run_worker("history", work, stop.clone()));
+    let (its_bus, its_stop) = (bus.clone(), stop.clone());
+    let writing = tokio::spawn(async move {
+        let handover = Handover::default();
+        let read = |chunks| intake::run(&its_bus, &handover, None, chunks, &its_stop);
+        run_worker("history", work, read, &its_stop).await
+    });
     for sequence in 0..3_000 {
         publish(&bus, &Sample::of("a", sequence, now_ms() - sequence * 10_000)).await;
     }
@@ -118,7 +123,7 @@ async fn history_is_behind_while_the_rest_of_a_chunk_waits() {
     let mut delivery = first.unwrap();
     delivery.body = Bytes::from_static(b"{");
     let offsets = (0..=FULL_BATCH).map(Some);
-    let deliveries = offsets.map(|offset| Delivery { offset, ..delivery.clone() }).collect();
+    let chunk = offsets.map(|offset| Received { offset, ..delivery.clone().into() }).collect();
 
     let folder = Folder::new();
     let (state, _watched) = watch::channel(HistoryState::On);
@@ -135,7 +140,7 @@ async fn history_is_behind_while_the_rest_of_a_chunk_waits() {
         }
     }));
     let (chunks, received) = mpsc::channel(1);
-    chunks.send(Chunk { deliveries, link_is_up: true }).await.unwrap();
+    chunks.send(chunk).await.unwrap();
     drop(chunks);
     in_time("all is written", writer.run(received)).await;
     assert!(seen.load(Ordering::Relaxed));

@@ -1,10 +1,9 @@
 use proptest::prelude::*;
-use resources_core::contract::{AlertKind, AlertState, Analysis};
+use resources_core::contract::{AlertKind, AlertState};
 
 use super::*;
 use crate::alerts::Event;
 use crate::client::View;
-use crate::fleet::ReceiveTime;
 use crate::live::journal::Next;
 
 fn live() -> Live {
@@ -105,9 +104,7 @@ proptest! {
 fn a_host_is_not_forgotten_until_its_alert_is_cleared() {
     let live = live();
     for host in ["web-1", "web-2"] {
-        let (key, body) = (format!("{host}.analysis"), r#"{"cpu_result":"LOW"}"#.into());
-        let (analysis, body) = Analysis::decode_received(&key, &body, 5).unwrap();
-        live.apply(analysis, body, ReceiveTime::at(5));
+        live.receive_body(host, r#"{"cpu_result":"LOW"}"#, 5);
     }
     let known_after = |state| {
         live.change_alerts(|board| board.apply(alert(1, state), 6));

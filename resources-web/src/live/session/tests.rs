@@ -7,7 +7,6 @@ use std::convert::Infallible;
 use std::pin::Pin;
 use std::task::{Context, Poll};
 
-use resources_core::contract::Analysis;
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
@@ -15,7 +14,6 @@ use tokio::time::sleep;
 use tokio_util::sync::PollSender;
 
 use super::*;
-use crate::fleet::ReceiveTime;
 
 /// The server's end. It takes one message more than the browser has read.
 struct Socket {
@@ -122,9 +120,7 @@ impl Browser {
             "host": "a", "timestamp_ms": timestamp_ms, "cpu_percentage": 1.0,
             "cpu_result": "LOW", "level": "LOW",
         });
-        let analysis: Analysis = serde_json::from_value(body).unwrap();
-        let body = serde_json::to_vec(&analysis).unwrap().into();
-        self.live.apply(analysis, body, ReceiveTime::at(timestamp_ms));
+        self.live.receive_body("a", body.to_string(), timestamp_ms);
         self.live.push_changes(timestamp_ms);
     }
 }

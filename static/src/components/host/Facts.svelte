@@ -57,7 +57,11 @@
     <dd>{words.ago(clock.serverNowMs - detail.received_ms)}</dd>
     {#if analysis.interval_ms !== undefined}
       <dt>{words.FACTS.interval}</dt>
-      <dd>{format.duration(analysis.interval_ms)}</dd>
+      <dd>{format.duration(detail.sample_interval_ms ?? analysis.interval_ms)}</dd>
+      {#if detail.sample_interval_ms !== undefined}
+        <dt>{words.FACTS.sendPeriod}</dt>
+        <dd>{format.duration(analysis.interval_ms)}</dd>
+      {/if}
     {/if}
     <dt>{words.FACTS.clock}</dt>
     <dd class:off={isOffBy}>{words.clockOffset(detail.clock_offset_ms)}</dd>

@@ -6,6 +6,7 @@
   import { LIST } from '../../lib/alerts/kinds';
   import { clock } from '../../lib/clock.svelte';
   import { connection } from '../../lib/connection.svelte';
+  import { sampleIntervalMs } from '../../lib/detail';
   import { DEFAULT_INTERVAL_MS } from '../../lib/figures';
   import { fleet } from '../../lib/fleet.svelte';
   import type { HostSeries } from '../../lib/generated/HostSeries';
@@ -73,7 +74,7 @@
     return detail && index !== undefined ? fleet.store.grade(index, clock.serverNowMs) : 'UNKNOWN';
   });
   const intervalMs = $derived(
-    detail?.analysis.interval_ms ??
+    sampleIntervalMs(detail) ??
       (index === undefined ? undefined : fleet.store.columns.intervalMs[index]) ??
       DEFAULT_INTERVAL_MS,
   );

@@ -3,7 +3,7 @@
 import { untrack } from 'svelte';
 import { clock } from '../clock.svelte';
 import { connection } from '../connection.svelte';
-import { metricOf } from '../detail';
+import { metricOf, sampleIntervalMs } from '../detail';
 import { DEFAULT_INTERVAL_MS } from '../figures';
 import { fleet } from '../fleet.svelte';
 import { readHostName } from '../host-name';
@@ -42,7 +42,7 @@ export class HostLine {
   readonly #detail = $derived.by(() => fleet.detail(this.host));
   readonly #limitMs = $derived.by(() => {
     const intervalMs = fleet.store.columns.intervalMs[fleet.indexOf(this.host) ?? -1];
-    const promisedMs = this.#detail?.analysis.interval_ms;
+    const promisedMs = sampleIntervalMs(this.#detail);
     return gapMs(promisedMs ?? intervalMs ?? DEFAULT_INTERVAL_MS, connection.pushIntervalMs);
   });
   readonly #resources = $derived.by(() =>

@@ -6,6 +6,7 @@ import type { LatestFigure } from "./LatestFigure";
 import type { MetricValue } from "./MetricValue";
 import type { Process } from "./Process";
 import type { ResourceThresholds } from "./ResourceThresholds";
+import type { SampleValues } from "./SampleValues";
 import type { System } from "./System";
 import type { UnreadableSource } from "./UnreadableSource";
 
@@ -22,14 +23,23 @@ server_time_ms: number,
  */
 host: string, 
 /**
- * Its newest analysis as it arrived over the bus; `null` for an unknown host, without any
- * further field.
+ * Its newest analysis as it arrived over the bus, without `earlier`; `null` for an unknown
+ * host, without any further field.
  */
 analysis: Analysis | null, 
 /**
  * When the server received that.
  */
 received_ms?: number, 
+/**
+ * Time between samples; absent unless that is less than `interval_ms` of `analysis`.
+ */
+sample_interval_ms?: number, 
+/**
+ * With `sample_interval_ms`: the samples between the last `detail` of this host and `analysis`,
+ * oldest first.
+ */
+between?: Array<SampleValues>, 
 /**
  * Its system; the tracker sends it about once a minute.
  */

@@ -12,9 +12,13 @@ export type Info = {
  */
 host: HostName, 
 /**
- * Time between samples, as the tracker promises it; 1000 applies when it is absent.
+ * Longest time between two messages, as the tracker promises it; 1000 applies when it is absent.
  */
 interval_ms?: number, 
+/**
+ * Time between samples; absent unless that is less than `interval_ms`.
+ */
+sample_interval_ms?: number, 
 /**
  * Its labels.
  */

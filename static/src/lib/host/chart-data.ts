@@ -47,9 +47,9 @@ export function joined(
   const seamMs = Math.max(limitMs, GAP_DISTANCES * (answer?.stepMs ?? 0));
   let beforeMs = historyEndMs;
   let allowedMs = seamMs;
-  for (const { timestampMs, values, isContinued } of tail) {
+  for (const { timestampMs, values, isContinued, unseenMs = 0 } of tail) {
     if (historyEndMs !== undefined && timestampMs <= historyEndMs) continue;
-    if (beforeMs !== undefined && timestampMs - beforeMs > allowedMs && !isContinued) {
+    if (beforeMs !== undefined && timestampMs - beforeMs > allowedMs + unseenMs && !isContinued) {
       timesMs.push((beforeMs + timestampMs) / 2);
       for (const line of grown) push(line, null, null, null, 0);
     }

@@ -1,13 +1,21 @@
 /** The newest samples of a host since its page was opened, at full resolution. */
 
-import type { Analysis } from '../detail';
-
 export interface TailSample {
   readonly timestampMs: number;
   /** Figures by their names in history. */
   readonly values: ReadonlyMap<string, number>;
   /** Whether the host took every sample since the one before, even if the page did not get them. */
   readonly isContinued?: boolean;
+  /** For how long before it the host sent samples in the same message that the page did not get. */
+  readonly unseenMs?: number;
+}
+
+/** The place of a sample among those of its host. `interval_ms` is the time between samples. */
+export interface Numbered {
+  readonly timestamp_ms: number;
+  readonly run?: string | undefined;
+  readonly sequence?: number | undefined;
+  readonly interval_ms?: number | undefined;
 }
 
 /** A sample of one figure. */
@@ -43,8 +51,8 @@ export function gapMs(intervalMs: number, pushIntervalMs: number): number {
  * gets only some analyses; their numbers show that the others exist.
  */
 export function isContinued(
-  before: Analysis | undefined,
-  next: Analysis,
+  before: Numbered | undefined,
+  next: Numbered,
   limitMs: number,
 ): boolean {
   if (before?.sequence === undefined || next.sequence === undefined) return false;

@@ -23,6 +23,40 @@ describe('a timeline', () => {
     vi.useRealTimers();
   });
 
+  it('has every second of a host that sends every five, and no gap behind history', () => {
+    const send = (second: number, between: number[]) => {
+      take(
+        { timestamp_ms: second * 1_000, run: 'r', sequence: second, interval_ms: 5_000 },
+        {
+          sample_interval_ms: 1_000,
+          metrics: { cpu: { value: second, unit: '%' } },
+          between: between.map((cpu) => ({
+            timestamp_ms: cpu * 1_000,
+            sequence: cpu,
+            values: { cpu },
+          })),
+        },
+      );
+    };
+    send(5, []);
+    send(10, [6, 7, 8, 9]);
+    send(10, [6, 7, 8, 9]);
+    // The tab was frozen for one message; then the host paused.
+    send(17, [16]);
+    take({ timestamp_ms: 21_000, run: 'r', sequence: 18 }, { metrics: {} });
+    const cpu = { minimum: [0], average: [0], maximum: [0], samples: [1] };
+    const history = {
+      fromMs: 0,
+      toMs: 5_000,
+      stepMs: 1_000,
+      tier: 'raw',
+      timestampsMs: [0],
+      series: new Map([['cpu', cpu]]),
+    };
+    const { lines } = timeline.dataOf([['cpu']], history, true, LIMIT_MS);
+    expect(lines[0]?.average).toEqual([0, 5, 6, 7, 8, 9, 10, 16, 17, null, null]);
+  });
+
   it('keeps each value of a script once, and its series after it is gone', () => {
     const metrics = { 'figure:queue': { value: 7, unit: 'jobs' } };
     for (const timestamp_ms of [1, 1, 2]) {

@@ -2,7 +2,7 @@
 
 import { untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
-import type { Analysis, Detail } from '../detail';
+import { sampleIntervalMs, type Detail } from '../detail';
 import type { HeldList } from '../generated/HeldList';
 import type { LatestFigure } from '../generated/LatestFigure';
 import { hasHistory, isSparse, readMetric } from '../metrics';
@@ -10,7 +10,14 @@ import { duplicatesIn } from './analysis';
 import type { BusySample } from './busy-samples';
 import { joined, joinedSparse, type ChartData } from './chart-data';
 import type { HistoryAnswer, HistoryError } from './history';
-import { isContinued, LiveTail, MAX_SAMPLES, sampleOf, type TailSample } from './live-tail';
+import {
+  isContinued,
+  LiveTail,
+  MAX_SAMPLES,
+  sampleOf,
+  type Numbered,
+  type TailSample,
+} from './live-tail';
 import { Semaphore } from './semaphore';
 
 const MAX_REQUESTS = 3;
@@ -35,7 +42,7 @@ type Metrics = NonNullable<Detail['metrics']>;
 export class Timeline {
   readonly semaphore = new Semaphore(MAX_REQUESTS);
   readonly #tail = new LiveTail();
-  #newest: Analysis | undefined;
+  #newest: Numbered | undefined;
   #hasTakenFigures = false;
   #samplesSinceReload = 0;
   #reloadedMs = Date.now();
@@ -65,14 +72,14 @@ export class Timeline {
 
   /** Takes the newest detail of the host. Samples further apart than `limitMs` have a gap. */
   take(detail: Detail, limitMs: number): void {
-    const { analysis, metrics = {}, late_samples: lateSamples } = detail;
+    const { metrics = {}, late_samples: lateSamples } = detail;
     // Only history has the samples that came late.
     if (this.#lateSamples !== undefined && lateSamples > this.#lateSamples) this.#markOutdated();
     this.#lateSamples = lateSamples;
     this.#lists = detail.lists ?? [];
     this.#takeFigures(detail.figures ?? []);
     this.#addSeries(metrics);
-    this.#add(analysis, metrics, limitMs);
+    this.#addSamples(detail, limitMs);
     if (this.#isReloadDue()) this.reload();
   }
 
@@ -124,26 +131,47 @@ export class Timeline {
     this.sparseTails.set(series, [...earlier, sample].slice(-MAX_SAMPLES));
   }
 
-  #add(analysis: Analysis, metrics: Metrics, limitMs: number): void {
-    // eslint-disable-next-line svelte/prefer-svelte-reactivity -- never changed
-    const values = new Map(Object.entries(metrics).map(([name, { value }]) => [name, value]));
-    const { timestamp_ms, cpu_percentage = NaN, processes = [] } = analysis;
-    const continuity = this.#tail.add(
-      {
-        timestampMs: timestamp_ms,
-        values,
-        isContinued: isContinued(this.#newest, analysis, limitMs),
-      },
-      limitMs,
-    );
-    if (continuity === 'duplicate') return;
-    this.#newest = analysis;
+  #addSamples(detail: Detail, limitMs: number): void {
+    const { analysis, metrics = {}, between = [] } = detail;
+    const { run, timestamp_ms, sequence, cpu_percentage = NaN, processes = [] } = analysis;
+    // An effect may run again for the same detail.
+    if (timestamp_ms === this.#newest?.timestamp_ms) return;
+    const interval_ms = sampleIntervalMs(detail);
+    // The first detail has only the newest sample of its message. History gets the others soon.
+    const unseenMs =
+      this.#newest === undefined ? (analysis.interval_ms ?? 0) - (interval_ms ?? 0) : 0;
+    if (unseenMs > 0) this.#markOutdated();
+    for (const { values, ...numbers } of between) {
+      this.#add({ ...numbers, run, interval_ms }, Object.entries(values), limitMs, 0);
+    }
+    const values = Object.entries(metrics).map(([name, { value }]) => [name, value] as const);
+    this.#add({ timestamp_ms, sequence, run, interval_ms }, values, limitMs, unseenMs);
     this.tail = [...this.#tail.samples];
     if (processes.length > 0) {
       const sample = { timestamp_ms, cpu_percentage, processes };
       this.busySamples = [...this.busySamples, sample].slice(-MAX_BUSY_SAMPLES);
     }
     this.duplicates = duplicatesIn(analysis, this.duplicates);
+  }
+
+  #add(
+    sample: Numbered,
+    values: readonly (readonly [name: string, value: number])[],
+    limitMs: number,
+    unseenMs: number,
+  ): void {
+    const continuity = this.#tail.add(
+      {
+        timestampMs: sample.timestamp_ms,
+        // eslint-disable-next-line svelte/prefer-svelte-reactivity -- never changed
+        values: new Map(values),
+        isContinued: isContinued(this.#newest, sample, limitMs),
+        ...(unseenMs > 0 && { unseenMs }),
+      },
+      limitMs,
+    );
+    if (continuity === 'duplicate') return;
+    this.#newest = sample;
     this.#samplesSinceReload += 1;
     if (continuity !== 'next' || this.#samplesSinceReload === RELOAD_AFTER_SAMPLES) {
       this.#markOutdated();

@@ -437,6 +437,7 @@ export const FACTS = {
   sampled: 'Sampled',
   received: 'Received',
   interval: 'One sample every',
+  sendPeriod: 'Sent at least every',
   clock: 'Clock',
   late: 'Late samples',
   dropped: 'Dropped samples',

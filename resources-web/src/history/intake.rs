@@ -1,0 +1,124 @@
+//! Brings the stream of analyses to the writer: from the live view while history keeps up, and over a
+//! subscription of its own while it is behind.
+
+use std::num::NonZeroU16;
+use std::time::Duration;
+
+use resources_core::bus::{Bus, Position, Source, Start};
+use resources_core::service::Failure;
+use tokio::sync::mpsc::{Permit, Sender};
+use tokio_util::sync::CancellationToken;
+
+use crate::handover::{Handover, Received, WAITING};
+
+/// Messages that the broker sends ahead of their acknowledgement.
+const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
+
+/// How long messages of the live view gather, so that they share one wake-up of the writer.
+const LINGER: Duration = Duration::from_millis(50);
+
+/// Sends the writer every message after `last` once, in order, until `stop` or the writer's end.
+///
+/// # Errors
+/// When the bus is closed before that.
+pub(super) async fn run(
+    bus: &Bus,
+    handover: &Handover,
+    last: Option<Position>,
+    chunks: Sender<Vec<Received>>,
+    stop: &CancellationToken,
+) -> Result<(), Failure> {
+    let mut intake = Intake { handover, chunks: &chunks, last };
+    tokio::select! {
+        biased;
+        () = stop.cancelled() => {}
+        () = chunks.closed() => {}
+        failure = intake.alternate(bus) => return Err(failure),
+    }
+    // A stream in memory ends with this process, so the next start could not read these again.
+    while let Some(chunk) = handover.take().filter(|chunk| !chunk.is_empty())
+        && let Ok(room) = chunks.reserve().await
+    {
+        intake.send(room, chunk);
+    }
+    Ok(())
+}
+
+struct Intake<'a> {
+    handover: &'a Handover,
+    chunks: &'a Sender<Vec<Received>>,
+    /// The last message that the writer was sent, or that history had at the start.
+    last: Option<Position>,
+}
+
+impl<'a> Intake<'a> {
+    async fn alternate(&mut self, bus: &Bus) -> Failure {
+        loop {
+            if let Err(failure) = self.catch_up(bus).await {
+                return failure;
+            }
+            tracing::debug!("history has caught up and shares the subscription of the live view");
+            self.follow().await;
+            tracing::info!("history is behind the live view and reads the stream by itself");
+        }
+    }
+
+    /// Reads the stream until the live view has the last message that was read.
+    async fn catch_up(&mut self, bus: &Bus) -> Result<(), Failure> {
+        let start = self.last.map_or(Start::First, Start::After);
+        let mut analyses = bus.subscribe(Source::Analyses(start), PREFETCH);
+        loop {
+            let room = self.room().await;
+            if self.last.is_some_and(|last| self.handover.join(last)) {
+                return Ok(());
+            }
+            let deliveries = tokio::select! {
+                biased;
+                // History may be ahead of the live view.
+                () = self.handover.changed() => continue,
+                deliveries = analyses.next_chunk() => deliveries,
+            };
+            let deliveries = deliveries.ok_or_else(|| {
+                Failure::failed("the bus was closed while `history` read from it")
+            })?;
+            let receipt = deliveries.last().map(|delivery| delivery.receipt);
+            self.send(room, deliveries.into_iter().map(Received::from).collect());
+            if let Some(receipt) = receipt {
+                // On a stream this only asks for more.
+                analyses.acknowledge_through(receipt).await;
+            }
+        }
+    }
+
+    /// Takes the messages of the live view until some are missing.
+    async fn follow(&mut self) {
+        loop {
+            let room = self.room().await;
+            let Some(chunk) = self.handover.take() else { return };
+            if chunk.is_empty() {
+                self.handover.changed().await;
+                tokio::time::sleep(LINGER).await;
+            } else {
+                self.send(room, chunk);
+            }
+        }
+    }
+
+    /// Room for one chunk. It is reserved before messages are taken, so that a stop loses none.
+    async fn room(&self) -> Permit<'a, Vec<Received>> {
+        match self.chunks.reserve().await {
+            Ok(room) => room,
+            // `run` ends with the writer.
+            Err(_) => std::future::pending().await,
+        }
+    }
+
+    fn send(&mut self, room: Permit<'_, Vec<Received>>, chunk: Vec<Received>) {
+        self.last = chunk.last().and_then(Received::position).or(self.last);
+        WAITING.add(i64::try_from(chunk.len()).unwrap_or(i64::MAX));
+        room.send(chunk);
+    }
+}
+
+#[cfg(test)]
+mod tests;
