@@ -119,35 +119,38 @@ pub(crate) const LIST_BYTES_WITHOUT_ROOM: usize = 2 << 10;
 
 // History
 
-/// `--history-keep-10s`, `-1m` and `-1h`: for how many days each tier is kept.
-pub(crate) const HISTORY_DAYS: [u64; 3] = [1, 14, 730];
+/// `--history-keep-raw`, `-10s`, `-1m` and `-1h`: for how many days each tier is kept.
+pub(crate) const HISTORY_DAYS: [u64; 4] = [3, 1, 14, 730];
 
-/// Shortest time the finest tier may be kept.
+/// An alert keeps every sample of its host from this long before its start until this long after it.
+pub(crate) const ALERT_MINUTES_MS: u64 = 600_000;
+
+/// Smallest `--history-max-size`.
+pub(crate) const LEAST_HISTORY_BYTES: u64 = 10_000_000;
+
+/// Shortest time a tier may be kept.
 pub(crate) const LEAST_KEPT: Duration = Duration::from_secs(3_600);
 
 /// Longest time a tier may be kept: 100 years.
 pub(crate) const MOST_KEPT: Duration = Duration::from_secs(36_525 * 24 * 3_600);
 
-/// Most series of a host at a time, apart from its lists. Interfaces get the room that is left.
+/// Most values of a sample, apart from figures and lists. Interfaces get the room that is left.
 pub(crate) const MAX_SERIES: usize = 256;
 
-/// One of them may be replaced by another after this long without a value, in milliseconds.
-pub(crate) const SERIES_UNUSED_MS: u64 = 24 * 3_600_000;
-
-/// Most series of the lists and failed services of a host at a time.
+/// Most values of one list.
 pub(crate) const MAX_LIST_SERIES: usize = 1_024;
 
-/// Most of them for one kind, so that one long list leaves room for others.
-pub(crate) const MAX_SERIES_OF_KIND: usize = 512;
+/// A host gives up its room in history after three intervals without a sample, and at least this long.
+pub(crate) const HOST_GONE_MS: u64 = 60_000;
 
-/// A series of a list gives up its room after three periods without a value, and at least this long.
-pub(crate) const LIST_SERIES_UNUSED_MS: u64 = 600_000;
+/// What history left out is named for this long.
+pub(crate) const LEFT_OUT_NAMED_MS: u64 = 3_600_000;
+
+/// Most hosts that are named for whole samples, and for single values.
+pub(crate) const MAX_LEFT_OUT: usize = 20;
 
 /// Longest name of a series, in bytes.
 pub(crate) const MAX_SERIES_NAME_BYTES: usize = 1_024;
-
-/// Largest value that history stores. Larger ones are left out and reported.
-pub(crate) const MAX_STORED_VALUE: f64 = 1e13;
 
 // Answers of the API
 

@@ -92,9 +92,9 @@ pub(crate) async fn run(
                 }
             }
             earlier = replay.next() => {
-                if !replay.continues(&earlier, feed.first_offset).await {
-                    feed.live.set_recent_complete_since(0);
-                } else if let Err(rejection) = feed.apply_replayed(&earlier, replay.since_ms()) {
+                if replay.continues(&earlier, feed.first_offset).await
+                    && let Err(rejection) = feed.apply_replayed(&earlier, replay.since_ms())
+                {
                     if replay.was_missed(&earlier) {
                         rejecter.reject(&earlier, rejection);
                     } else {
@@ -199,7 +199,6 @@ impl Feed {
             handover.interrupt();
         }
         self.first_offset = None;
-        self.live.set_recent_complete_since(now_ms());
     }
 
     /// Applies messages of the live view, and returns the receipt of the last one. `None` when one

@@ -102,8 +102,6 @@ enum Insertion {
 /// Samples of one host at full resolution.
 #[derive(Debug)]
 pub(crate) struct RecentSamples {
-    /// From here on no sample that arrived is missing.
-    pub(crate) since_ms: u64,
     /// Time between samples, as the tracker promises it; above 0.
     pub(crate) interval_ms: Option<u64>,
     /// Oldest first.

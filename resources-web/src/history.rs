@@ -1,34 +1,55 @@
 //! What every host reported, stored in SQLite.
 //!
 //! The `intake` brings the stream of analyses from where history ends to the `writer`, which has a
-//! thread of its own: a backlog never holds up the live view. The `recorder` rolls
-//! samples up, skips those that arrived before (`counted`), and writes each batch in one
-//! transaction with its position in the stream. So a server that is killed continues without a gap
-//! and counts nothing twice. When a host is removed, the recorder deletes its rows or keeps them
-//! under another name, together with its cleared alerts. `retention` deletes old rows between
-//! batches, and `room` newer ones when the disk is full. A [`Reader`] reads beside it.
-//! `alerts` has the tables of alerts and silences, which are in the same file.
+//! thread of its own: a backlog never holds up the live view. Its `recorder`
+//! skips samples that arrived before (`counted`), and writes each batch in one transaction with its
+//! position in the stream. So a server that is killed continues without a gap and counts nothing twice.
+//!
+//! A value moves through three places, and `values` reads them as one:
+//!
+//! 1. `unwritten`: the open batch, in memory.
+//! 2. `fresh`: one row for each batch and host.
+//! 3. `packed`: a compressed `block` for each series, `tier` and span of time, which the `packer` makes
+//!    when an hour is over.
+//!
+//! `rows` migrates older formats. `retention` deletes what is old, except the `alert_minutes`, and `room`
+//! newer blocks when the disk is full or history too large. `alerts` has the tables of alerts and
+//! silences, which are in the same file.
 
+mod alert_minutes;
 pub(crate) mod alerts;
+mod block;
 mod busiest;
+mod catalog;
 mod counted;
 mod database;
+mod decimal;
+mod encoding;
+mod fresh;
 mod intake;
+mod packed;
+mod packer;
 pub(crate) mod read;
 mod reader;
 mod recorder;
 mod repair;
+mod reserve;
 mod retention;
 mod rollup;
 mod room;
+mod rows;
 mod series;
+mod size;
 mod tier;
+mod unwritten;
+mod values;
 mod writer;
 
 #[cfg(test)]
 mod tests;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use resources_core::bus::Bus;
 use resources_core::service::{Failure, now_ms};
@@ -44,8 +65,11 @@ pub use resources_store::{Location, OpenError};
 pub use tier::{Retention, Tier};
 
 use crate::handover::{Handover, WAITING};
+use crate::protocol::{HistoryExtent, TierExtent};
 use database::read_position;
-use room::{Cuts, Reserve};
+use recorder::LeftOutHosts;
+use reserve::Reserve;
+use room::Cuts;
 use writer::Writer;
 
 /// The offset of the last analysis that the history in this file has, while its server runs.
@@ -62,6 +86,26 @@ pub fn stored_offset(file: &std::path::Path) -> Result<Option<u64>, OpenError> {
     Ok(position.map(|position| position.offset))
 }
 
+/// How many samples of a host the history in this file counts, while its server runs.
+///
+/// # Errors
+/// When the file cannot be read.
+pub fn stored_samples(file: &std::path::Path, host: &str) -> rusqlite::Result<u64> {
+    let connection = resources_store::open_beside(file)?;
+    let view = values::View { connection: &connection, unwritten: None, on_damage: &|_| {} };
+    Ok(read::Runs::of(view, host)?.map_or(0, |runs| runs.counted))
+}
+
+/// Decodes bytes as a block and as fresh samples, whatever their checksum. Returns how many buckets and
+/// values they have.
+pub(crate) fn decode_any(bytes: &[u8]) -> usize {
+    let buckets =
+        block::decode(Tier::Raw, 0, &encoding::sealed(bytes.to_vec())).unwrap_or_default();
+    let mut count = buckets.iter().filter(|(_, rollup)| rollup.average().is_finite()).count();
+    fresh::decode(0, bytes, |_| count += 1).ok();
+    count
+}
+
 /// History as the rest of the server sees it. Cloning is cheap.
 #[derive(Debug, Clone)]
 pub struct History {
@@ -73,6 +117,8 @@ pub struct History {
 struct Stored {
     reader: Reader,
     progress: watch::Receiver<Progress>,
+    left_out: Arc<LeftOutHosts>,
+    max_bytes: Option<u64>,
 }
 
 impl History {
@@ -94,6 +140,31 @@ impl History {
     pub(crate) fn deleted(&self) -> Option<String> {
         let progress = self.progress()?;
         progress.cuts.describe(progress.retention, now_ms())
+    }
+
+    /// Its limits, how far back its tiers reach, and what it lacks; `None` when it is off.
+    pub(crate) async fn extent(&self) -> Option<HistoryExtent> {
+        let (Stored { reader, left_out, max_bytes, .. }, now_ms) =
+            (self.stored.as_ref()?, now_ms());
+        let Progress { retention, cuts, migrated_percentage, is_above_limit, .. } =
+            self.progress()?;
+        let limited = cuts.limit(retention, now_ms);
+        let ms = |time: Duration| u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
+        let tier = |tier: Tier| TierExtent {
+            tier: tier.name().into(),
+            kept_ms: ms(retention.of(tier)),
+            since_ms: (limited.of(tier) < retention.of(tier))
+                .then(|| now_ms / 1_000 * 1_000 - ms(limited.of(tier))),
+        };
+        // A file that cannot be read is reported as such.
+        let values = reader.read(move |connection| read::left_out_values(connection, now_ms)).await;
+        Some(HistoryExtent {
+            tiers: Tier::ALL.map(tier).into(),
+            max_bytes: *max_bytes,
+            is_above_limit,
+            migrated_percentage,
+            left_out: [left_out.all(now_ms), values.unwrap_or_default()].concat(),
+        })
     }
 
     /// Whether it is written, now and whenever that changes.
@@ -148,6 +219,10 @@ struct Progress {
     is_waiting: bool,
     retention: Retention,
     cuts: Cuts,
+    /// How far the migration of an older format is, while there is one.
+    migrated_percentage: Option<u8>,
+    /// Whether history is too large, and nothing more may be deleted.
+    is_above_limit: bool,
 }
 
 /// An open history, before [`run`](Self::run) writes it.
@@ -169,14 +244,17 @@ impl Recording {
             _ => Err(error),
         })?;
         let (state, watched) = watch::channel(HistoryState::On);
-        let progress = Progress {
-            retention: limits.retention,
-            cuts: recorder.room().cuts,
-            ..Progress::default()
-        };
+        let progress =
+            Progress { retention: limits.retention, cuts: recorder.cuts(), ..Progress::default() };
         let (progress, watched_progress) = watch::channel(progress);
-        let reader = Reader::new(Arc::clone(recorder.database()));
-        let stored = Stored { reader: reader.clone(), progress: watched_progress };
+        let reader =
+            Reader::beside(Arc::clone(recorder.database()), Arc::clone(recorder.unwritten()));
+        let stored = Stored {
+            reader: reader.clone(),
+            progress: watched_progress,
+            left_out: Arc::clone(recorder.left_out()),
+            max_bytes: limits.max_bytes,
+        };
         let history = History { state: watched, stored: Some(stored) };
         Ok((Self { recorder, state, progress, reader }, history))
     }

@@ -70,6 +70,12 @@ pub mod fuzz {
 
     use crate::access::forwarded;
 
+    /// How many buckets and values there are in the bytes of a block of history, or of fresh samples.
+    #[must_use]
+    pub fn history_block(bytes: &[u8]) -> usize {
+        crate::history::decode_any(bytes)
+    }
+
     /// The client of a request with these headers, and whether it used HTTPS. Proxies are in
     /// 10.0.0.0/8. `None` when HTTP does not allow one of the headers.
     #[must_use]

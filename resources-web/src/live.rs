@@ -17,7 +17,6 @@ pub(crate) mod session;
 mod slow_browser;
 mod snapshot;
 
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -58,8 +57,6 @@ pub(crate) struct Live {
     alert_without_host: Notify,
     /// The end of the journal, for sessions that have read all of it.
     end: watch::Sender<u64>,
-    /// From here on no recent sample of any host is missing, in milliseconds since the epoch.
-    recent_complete_since_ms: AtomicU64,
     /// When the next page may read its columns. The page that does holds the lock.
     next_columns_turn: tokio::sync::Mutex<Instant>,
     searches: Arc<Semaphore>,
@@ -111,7 +108,6 @@ impl Live {
             changed: Notify::new(),
             alert_without_host: Notify::new(),
             end: watch::Sender::new(0),
-            recent_complete_since_ms: AtomicU64::new(now_ms()),
             next_columns_turn: Instant::now().into(),
             searches: Arc::new(Semaphore::new(MAX_SEARCHES)),
         }
@@ -250,16 +246,6 @@ impl Live {
         let hosts =
             fleet.hosts().map(|host| Judged { host, silent: alerts.is_silent(host.name()) });
         serde_json::to_vec(&Hosts { server_time_ms: now_ms(), hosts: hosts.collect() })
-    }
-
-    /// Notes from when on no recent sample is missing.
-    pub(crate) fn set_recent_complete_since(&self, since_ms: u64) {
-        self.recent_complete_since_ms.store(since_ms, Ordering::Relaxed);
-    }
-
-    /// From when on no recent sample is missing.
-    pub(crate) fn recent_complete_since_ms(&self) -> u64 {
-        self.recent_complete_since_ms.load(Ordering::Relaxed)
     }
 
     // No holder panics half-way through a change.

@@ -37,6 +37,7 @@
 mod alerting;
 mod alerts;
 mod figures;
+mod history;
 mod lists;
 mod login;
 mod look;
@@ -60,6 +61,7 @@ pub use alerts::{
     NewAcknowledgement, NewLabelSilence, NewSilence, Silence, Silences,
 };
 pub use figures::{Field, Figures};
+pub use history::{HistoryExtent, LeftOut, LeftOutReason, TierExtent};
 pub use lists::{
     FleetItem, FleetItems, HeldList, ItemCounts, KindCounts, UnknownList, UnknownReason,
 };
@@ -67,7 +69,7 @@ pub use login::{Login, LoginState};
 pub use look::{Look, LookError, MAX_LOOK_BYTES, PageMessage};
 pub use metrics::{
     FleetMetric, FleetMetrics, HostSeries, MetricColumns, MetricValue, Metrics, SampleValues,
-    SkipReason, SkippedValues, StoredSeries,
+    SkippedValues, StoredSeries,
 };
 pub use row::{DEFAULT_INTERVAL_MS, Row};
 pub use storage::{StorageProblem, StorageProblemKind};

@@ -14,7 +14,7 @@ use futures_util::stream;
 use super::query::Query;
 use super::{host_name, reader, unknown_host};
 use crate::error::ApiError;
-use crate::history::read::{self, Exporter, Hosts, Range, Wanted, tier_name};
+use crate::history::read::{self, Exporter, Hosts, Range, Wanted};
 use crate::history::{Reader, Tier};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
@@ -37,8 +37,7 @@ pub(super) async fn export(
     let range = query.range(Range::ALL.to_ms, |_| Range::ALL.from_ms)?;
     let hosts = hosts(reader, query.names("host")?).await?;
     let wanted = Wanted { tier, range, hosts, resources: query.resources()? };
-    let file =
-        format!("attachment; filename=\"resources-{}.{}\"", tier_name(tier), format.extension());
+    let file = format!("attachment; filename=\"resources-{}.{}\"", tier.name(), format.extension());
     let headers = [(CONTENT_TYPE, format.content_type().to_owned()), (CONTENT_DISPOSITION, file)];
     Ok((headers, Body::from_stream(pages(reader.clone(), wanted, format))))
 }
@@ -77,10 +76,10 @@ fn pages(
     let begin = Some((reader, Exporter::new(wanted), Vec::from(format.head())));
     stream::try_unfold(begin, move |step| async move {
         let Some((reader, mut exporter, text)) = step else { return Ok(None) };
-        let page = reader.read(move |connection| {
+        let page = reader.read_values(move |view| {
             let mut rows = format.writer(text);
             let mut written = Ok(());
-            exporter.page(connection, PAGE_ROWS, |row| {
+            exporter.page(view, PAGE_ROWS, |row| {
                 if written.is_ok() {
                     written = rows.write(&row);
                 }
@@ -104,7 +103,7 @@ pub(super) fn describe() -> Operation {
         Parameter::metric(),
         Parameter::from("Only buckets that start at this time or later."),
         Parameter::to("Only buckets that start before this time."),
-        Parameter::word("tier", "The width of the buckets.", &Tier::ALL.map(tier_name), "10s")
+        Parameter::word("tier", "The width of the buckets; `raw` has every sample, with its time cut to a tenth of a second.", &Tier::ALL.map(Tier::name), "10s")
             .default("1m"),
         Parameter::word(
             "format",

@@ -13,8 +13,9 @@ use super::query::Query;
 use super::{HostPath, reader, unknown_host};
 use crate::defaults::{DEFAULT_POINTS, DEFAULT_RANGE_MS, MAX_FIGURES, MAX_POINTS};
 use crate::error::ApiError;
-use crate::fleet::{self, RECENT_MS, RecentSamples};
-use crate::history::read::{self, Cell, Grid, Plan, Range, Recent, Series, Source};
+use crate::fleet::{self, RecentSamples};
+use crate::history::Tier;
+use crate::history::read::{self, Decimal, Grid, Plan, Range, Rollup, Samples, Series};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::state::AppState;
@@ -84,31 +85,29 @@ pub(super) async fn history(
     let now_ms = now_ms();
     let HistoryQuery { range, points, resources } = HistoryQuery::read(sent.as_deref(), now_ms)?;
     let recent = state.live.fleet(|fleet| fleet.recent(host.as_str(), 0, 0));
-    let complete_since_ms = state.live.recent_complete_since_ms();
-    let at_full_resolution = recent
-        .as_ref()
-        .and_then(|recent| at_full_resolution(recent, &resources, complete_since_ms, now_ms));
+    let interval_ms = recent.as_ref().and_then(|recent| recent.interval_ms);
     let retention = state.history.retention().unwrap_or_default();
-    let plan = Plan::new(range, points, &retention, at_full_resolution, now_ms);
-    let grid = plan.grid;
-    let stored = match plan.source {
-        Source::Raw => None,
-        Source::Tier(tier) => {
-            let (host_name, resources) = (host.clone(), resources.clone());
-            let stored = reader.read(move |connection| {
-                read::series(connection, tier, host_name.as_str(), &resources, grid)
-            });
-            let stored = stored.await?;
-            if stored.is_none() && recent.is_none() {
-                return Err(unknown_host(host.as_str()));
-            }
-            stored
-        }
-    };
+    let (name, names) = (host.clone(), resources.clone());
+    let answer = reader.read_values(move |view| {
+        let is_kept_for_alert =
+            read::is_kept_for_alert(view.connection, name.as_str(), &range.ms())?;
+        let plan = Plan::new(
+            range,
+            points,
+            &retention,
+            Samples { interval_ms, is_kept_for_alert },
+            now_ms,
+        );
+        Ok((plan, read::series(view, plan.tier, name.as_str(), &names, plan.grid)?))
+    });
+    let (Plan { tier, grid }, stored) = answer.await?;
+    if stored.is_none() && recent.is_none() {
+        return Err(unknown_host(host.as_str()));
+    }
     let mut series = stored.unwrap_or_else(|| {
         resources.iter().map(|resource| Series::empty(resource, grid.columns)).collect()
     });
-    // Samples that are not in the database yet are in memory, so the newest columns have no gap.
+    // While history lags, the live view still has the last minutes of a few metrics.
     let (start_ms, end_ms) = (grid.start_ms, grid.end_ms());
     if let Some(recent) = state.live.fleet(|fleet| fleet.recent(host.as_str(), start_ms, end_ms)) {
         complete(&mut series, &recent, grid);
@@ -119,36 +118,22 @@ pub(super) async fn history(
         from_ms,
         to_ms,
         step_ms: grid.step_ms,
-        tier: plan.source.name(),
+        tier: tier.name(),
         timestamps_ms: grid.starts_ms().collect(),
         series,
     }))
 }
 
-/// The time for which memory has samples of all `resources`; `None` if it lacks one of them, or the
-/// interval is not known.
-fn at_full_resolution(
-    recent: &RecentSamples,
-    resources: &[Box<str>],
-    complete_since_ms: u64,
-    now_ms: u64,
-) -> Option<Recent> {
-    let has_all = resources.iter().all(|resource| fleet::is_kept(resource));
-    let interval_ms = recent.interval_ms.filter(|_| has_all)?;
-    let since_ms = recent.since_ms.max(complete_since_ms).max(now_ms.saturating_sub(RECENT_MS));
-    Some(Recent { since_ms, interval_ms })
-}
-
 /// Completes the columns from the database with samples in memory.
 fn complete(series: &mut [Series], recent: &RecentSamples, grid: Grid) {
-    let mut cells = vec![Cell::default(); grid.columns];
+    let mut cells = vec![Rollup::default(); grid.columns];
     for one in series.iter_mut().filter(|one| fleet::is_kept(&one.resource)) {
-        cells.fill(Cell::default());
+        cells.fill(Rollup::default());
         for sample in &recent.samples {
             if let Some(value) = sample.hundredths(&one.resource)
-                && let Some(column) = grid.column(sample.timestamp_ms())
+                && let Some(column) = grid.column(Tier::Raw.bucket_ms(sample.timestamp_ms()))
             {
-                cells[column].merge(Cell::one(value));
+                cells[column].merge(&Rollup::of(Decimal::hundredths(value.into())));
             }
         }
         one.complete_with(&cells);
@@ -168,9 +153,9 @@ pub(super) fn describe() -> Operation {
     ];
     Operation::new("The history of one host, in columns.")
 .details("Of the tiers that still have the beginning of the range, the coarsest answers whose buckets are \
-             no wider than the range divided by `points`. If none is that narrow, `raw` answers with every \
-             sample from memory. That needs a range within the last 5 minutes, only `cpu`, `memory` and \
-             `swap`, and a tracker that promises its interval; otherwise the finest tier answers.\n\n\
+             no wider than the range divided by `points`. If none is that narrow, the finest answers. `raw` \
+             has every sample; it also answers for a range within 10 minutes of the start of an alert, for as \
+             long as the alert is kept.\n\n\
              The newest columns include samples that are not in the database yet. A metric without \
              samples has only gaps.")
 .host().query(PARAMETERS, parameters).json::<Answer>(200, "The columns.")

@@ -8,7 +8,7 @@ use url::form_urlencoded;
 use crate::defaults::{MAX_NAMES, MAX_SEARCH_WORDS};
 use crate::error::ApiError;
 use crate::history::Tier;
-use crate::history::read::{Range, tier_name};
+use crate::history::read::Range;
 use crate::time_text::parse_time;
 
 /// The one parameter that may be repeated. It has a whole name, which may contain commas.
@@ -175,9 +175,9 @@ impl Query {
     /// A tier.
     pub(super) fn tier(&self) -> Result<Option<Tier>, ApiError> {
         let Some(value) = self.value("tier") else { return Ok(None) };
-        let tier = Tier::ALL.into_iter().find(|tier| tier_name(*tier) == value);
+        let tier = Tier::ALL.into_iter().find(|tier| tier.name() == value);
         tier.map(Some).ok_or_else(|| {
-            ApiError::bad_request(format!("tier must be 10s, 1m or 1h, not {value:?}"))
+            ApiError::bad_request(format!("tier must be raw, 10s, 1m or 1h, not {value:?}"))
         })
     }
 }

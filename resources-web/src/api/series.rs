@@ -22,7 +22,7 @@ pub(super) async fn series(
     let reader = reader(&state.history)?;
     Query::parse(sent.as_deref(), &[])?;
     let name = host.clone();
-    let series = reader.read(move |connection| read::series_of_host(connection, name)).await?;
+    let series = reader.read_values(move |view| read::series_of_host(view, name)).await?;
     series.map(Json).ok_or_else(|| unknown_host(host.as_str()))
 }
 

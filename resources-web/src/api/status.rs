@@ -15,7 +15,7 @@ use crate::history::HistoryState;
 use crate::history::read::Overview;
 #[cfg(test)]
 use crate::operation::Operation;
-use crate::protocol::StorageProblem;
+use crate::protocol::{HistoryExtent, StorageProblem};
 use crate::state::AppState;
 
 /// The state and the size of history.
@@ -26,6 +26,9 @@ struct Answer {
     state: HistoryState,
     #[serde(flatten)]
     overview: Overview,
+    /// Absent when history is off.
+    #[serde(flatten)]
+    extent: Option<HistoryExtent>,
     /// Age of the newest sample in the database while others wait to be written, else 0; `null`
     /// when nothing was written since the start.
     behind_ms: Option<u64>,
@@ -51,8 +54,9 @@ pub(super) async fn status(
         },
         None => Overview::default(),
     };
+    let extent = history.extent().await;
     let state = history.state().borrow().clone();
-    Ok(Json(Answer { state, overview, behind_ms: history.behind_ms(now_ms()), storage }))
+    Ok(Json(Answer { state, overview, extent, behind_ms: history.behind_ms(now_ms()), storage }))
 }
 
 #[cfg(test)]

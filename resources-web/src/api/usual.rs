@@ -44,8 +44,7 @@ pub(super) async fn usual(
         _ => return Err(ApiError::bad_request("resource is one name; ask for each by itself")),
     };
     let (name, series) = (host.clone(), resource.clone());
-    let hours =
-        reader.read(move |connection| read::usual(connection, name.as_str(), &series, range));
+    let hours = reader.read_values(move |view| read::usual(view, name.as_str(), &series, range));
     Ok(Json(Answer { host, resource, hours: hours.await? }))
 }
 

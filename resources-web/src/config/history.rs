@@ -8,13 +8,10 @@ use std::time::Duration;
 
 use clap::Args;
 use resources_core::service::{Failure, parse_duration};
-use resources_core::text::Word;
+use resources_core::text::{Word, parse_size};
 
-use crate::defaults::{HISTORY_DAYS, LEAST_KEPT, MOST_KEPT};
-use crate::history::{Location, Retention};
-
-/// The flag of each tier, finest first.
-const TIERS: [&str; 3] = ["--history-keep-10s", "--history-keep-1m", "--history-keep-1h"];
+use crate::defaults::{LEAST_HISTORY_BYTES, LEAST_KEPT, MOST_KEPT};
+use crate::history::{Location, Retention, Tier};
 
 /// Name of the database in the default folder.
 const FILE_NAME: &str = "history.sqlite";
@@ -31,7 +28,16 @@ pub struct HistoryArgs {
     #[arg(long, value_name = "off|memory|PATH", env = "RESOURCES_HISTORY")]
     pub history: Option<HistoryStorage>,
 
-    /// How long to keep buckets of 10 seconds, at least 1h. By default 24h, or as the others need.
+    /// How long to keep every sample, at least 1h. By default 3d.
+    #[arg(
+        long,
+        value_name = "DURATION",
+        env = "RESOURCES_HISTORY_KEEP_RAW",
+        value_parser = parse_duration
+    )]
+    pub history_keep_raw: Option<Duration>,
+
+    /// How long to keep buckets of 10 seconds, at least 1h. By default 24h.
     #[arg(
         long,
         value_name = "DURATION",
@@ -40,8 +46,7 @@ pub struct HistoryArgs {
     )]
     pub history_keep_10s: Option<Duration>,
 
-    /// How long to keep buckets of a minute; at least as long as those of 10 seconds. By default
-    /// 14d, or as the others need.
+    /// How long to keep buckets of a minute, at least 1h. By default 14d.
     #[arg(
         long,
         value_name = "DURATION",
@@ -50,8 +55,7 @@ pub struct HistoryArgs {
     )]
     pub history_keep_1m: Option<Duration>,
 
-    /// How long to keep buckets of an hour; at least as long as those of a minute. By default
-    /// 730d, or as the others need.
+    /// How long to keep buckets of an hour, at least 1h. By default 730d.
     #[arg(
         long,
         value_name = "DURATION",
@@ -59,6 +63,11 @@ pub struct HistoryArgs {
         value_parser = parse_duration
     )]
     pub history_keep_1h: Option<Duration>,
+
+    /// Most that history may take, such as `20GB`; at least 10MB. Above it the oldest values are
+    /// deleted, the finest first. By default there is no limit.
+    #[arg(long, value_name = "SIZE", env = "RESOURCES_HISTORY_MAX_SIZE", value_parser = parse_max_size)]
+    pub history_max_size: Option<u64>,
 }
 
 /// The value of `--history`.
@@ -100,36 +109,33 @@ impl HistoryArgs {
         })
     }
 
+    /// Each tier by its own setting: a chart reads whichever tier still has its time.
     pub(super) fn retention(&self) -> Result<Retention, Failure> {
-        let show = humantime::format_duration;
-        let given = [self.history_keep_10s, self.history_keep_1m, self.history_keep_1h];
-        let mut finer: Option<(&str, Duration)> = None;
-        for (name, kept) in TIERS.into_iter().zip(given) {
-            let Some(kept) = kept else { continue };
-            let refuse = |reason| Err(Failure::settings(format!("{name} {} {reason}", show(kept))));
-            if !(LEAST_KEPT..=MOST_KEPT).contains(&kept) {
-                return refuse(format!(
-                    "cannot be used; write {} to {}",
-                    show(LEAST_KEPT),
-                    show(MOST_KEPT)
-                ));
+        let given = [
+            self.history_keep_raw,
+            self.history_keep_10s,
+            self.history_keep_1m,
+            self.history_keep_1h,
+        ];
+        let mut retention = Retention::DEFAULT;
+        for ((tier, given), kept) in Tier::ALL.into_iter().zip(given).zip(&mut retention.0) {
+            *kept = given.unwrap_or(*kept);
+            if !(LEAST_KEPT..=MOST_KEPT).contains(kept) {
+                let [kept, least, most] =
+                    [*kept, LEAST_KEPT, MOST_KEPT].map(humantime::format_duration);
+                return Err(Failure::settings(format!(
+                    "--history-keep-{} {kept} cannot be used; write {least} to {most}",
+                    tier.name()
+                )));
             }
-            if let Some((finer, longer)) = finer.filter(|(_, finer)| *finer > kept) {
-                let longer = show(longer);
-                return refuse(format!(
-                    "is shorter than {finer} {longer}; keep coarser buckets at least as long"
-                ));
-            }
-            finer = Some((name, kept));
         }
-        // A default gives way to what is set: coarser buckets are kept at least as long.
-        let [ten_seconds, minute, hour] = std::array::from_fn(|tier| {
-            let default = Duration::from_secs(HISTORY_DAYS[tier] * 24 * 3_600);
-            let long_enough = given[..=tier].iter().flatten().copied().fold(default, Duration::max);
-            given[tier..].iter().flatten().copied().fold(long_enough, Duration::min)
-        });
-        Ok(Retention { ten_seconds, minute, hour })
+        Ok(retention)
     }
+}
+
+fn parse_max_size(text: &str) -> Result<u64, String> {
+    let bytes = Some(parse_size(text)?).filter(|bytes| *bytes >= LEAST_HISTORY_BYTES);
+    bytes.ok_or_else(|| "history needs at least 10MB; write a size such as 20GB".to_owned())
 }
 
 /// The file of this name when no setting gives another one.
@@ -207,24 +213,31 @@ mod tests {
     }
 
     #[test]
-    fn defaults_of_retention_give_way_to_what_is_set() {
-        let days = |given: [Option<u64>; 3]| {
-            let [history_keep_10s, history_keep_1m, history_keep_1h] =
+    fn the_retention_of_each_tier_is_set_alone() {
+        let days = |given: [Option<u64>; 4]| {
+            let [history_keep_raw, history_keep_10s, history_keep_1m, history_keep_1h] =
                 given.map(|days| days.map(|days| Duration::from_secs(days * 86_400)));
-            let args =
-                HistoryArgs { history: None, history_keep_10s, history_keep_1m, history_keep_1h };
+            let args = HistoryArgs {
+                history: None,
+                history_keep_raw,
+                history_keep_10s,
+                history_keep_1m,
+                history_keep_1h,
+                history_max_size: None,
+            };
             let kept = args.retention().map_err(|error| error.to_string())?;
-            Ok::<_, String>(
-                [kept.ten_seconds, kept.minute, kept.hour].map(|it| it.as_secs() / 86_400),
-            )
+            Ok::<_, String>(kept.0.map(|time| time.as_secs() / 86_400))
         };
-        assert_eq!(days([None; 3]), Ok([1, 14, 730]));
-        assert_eq!(days([Some(30), None, None]), Ok([30, 30, 730]));
-        assert_eq!(days([None, None, Some(7)]), Ok([1, 7, 7]));
-        let error = days([Some(20), None, Some(7)]).unwrap_err();
-        assert!(
-            error.starts_with("--history-keep-1h 7days is shorter than --history-keep-10s"),
-            "{error}"
-        );
+        assert_eq!(days([None; 4]), Ok([3, 1, 14, 730]));
+        assert_eq!(days([None, Some(30), None, None]), Ok([3, 30, 14, 730]));
+        assert_eq!(days([Some(20), None, None, Some(7)]), Ok([20, 1, 14, 7]));
+        let error = days([Some(0), None, None, None]).unwrap_err();
+        assert!(error.starts_with("--history-keep-raw 0s cannot be used"), "{error}");
+    }
+
+    #[test]
+    fn a_size_that_holds_next_to_nothing_is_refused() {
+        assert_eq!(parse_max_size("20GB"), Ok(20_000_000_000));
+        assert!(parse_max_size("1MB").unwrap_err().contains("at least 10MB"));
     }
 }

@@ -216,7 +216,7 @@ mod tests {
     use super::*;
     use crate::alerts::Board;
     use crate::fleet::Fleet;
-    use crate::history::{Limits, Location, Recording, Retention};
+    use crate::history::{Limits, Location, Recording};
     use crate::live::States;
     use crate::protocol::{Pipeline, PipelineState};
 
@@ -230,7 +230,7 @@ mod tests {
     async fn silent_hosts_are_shown_until_history_finds_that_they_were_removed() {
         let folder = tempfile::tempdir().unwrap();
         let location = Location::File(folder.path().join("history.sqlite"));
-        let limits = Limits { retention: Retention::default(), max_hosts: 10 };
+        let limits = Limits { max_hosts: 10, ..Limits::default() };
         let (recording, history) = Recording::open(&location, limits).unwrap();
         let (bus, stop) = (Bus::open(BusConfig::in_memory("test")), CancellationToken::new());
         let recording = tokio::spawn(recording.run(bus.clone(), Arc::default(), stop.clone()));

@@ -360,7 +360,6 @@ impl Entry {
 
     pub(super) fn recent(&self, from_ms: u64, to_ms: u64) -> RecentSamples {
         RecentSamples {
-            since_ms: self.recent.since_ms(),
             interval_ms: self.latest.sample_interval_ms.or(self.latest.interval_ms),
             samples: self.recent.between(from_ms, to_ms),
         }

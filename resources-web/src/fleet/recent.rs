@@ -148,13 +148,6 @@ impl Recent {
         }
     }
 
-    /// From here on no sample that arrived is missing, in milliseconds since the epoch. Nothing
-    /// is known of the time before the first one.
-    pub(super) fn since_ms(&self) -> u64 {
-        let first_ms = self.samples.front().map_or(u64::MAX, |first| first.timestamp_ms());
-        if self.since_ms > 0 { self.since_ms } else { first_ms }
-    }
-
     /// The samples from one instant to before another, oldest first.
     pub(super) fn between(&self, from_ms: u64, to_ms: u64) -> Vec<Sample> {
         let first = self.samples.partition_point(|one| one.timestamp_ms() < from_ms);

@@ -355,7 +355,7 @@ mod tests {
     use resources_core::contract::{AlertKind, Removal};
 
     use super::*;
-    use crate::history::{Limits, Recorder, Retention};
+    use crate::history::{Limits, Recorder};
 
     fn ended(id: &str, cleared_ms: u64) -> AlertEntry {
         AlertEntry {
@@ -409,7 +409,7 @@ mod tests {
     fn cleared_alerts_are_renamed_and_deleted_with_their_host() {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("history.sqlite");
-        let limits = Limits { retention: Retention::default(), max_hosts: 10 };
+        let limits = Limits { max_hosts: 10, ..Limits::default() };
         let mut recorder = Recorder::open(&Location::File(file.clone()), limits).unwrap();
         let connection = Connection::open(file).unwrap();
         let mut store =

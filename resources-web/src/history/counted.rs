@@ -31,6 +31,11 @@ impl Counted {
         &self.0
     }
 
+    pub(super) fn contains(&self, sequence: u64) -> bool {
+        let behind = self.0.partition_point(|range| range.first <= sequence);
+        self.0[..behind].last().is_some_and(|range| sequence <= range.last)
+    }
+
     /// Counts `sequence`. Returns `None` when it was counted before, else how many missing
     /// sequences were lost because their gap had to be closed. Sequences are below 2^53.
     pub(super) fn insert(&mut self, sequence: u64) -> Option<u64> {

@@ -21,9 +21,10 @@ pub(crate) const FORMAT: &Format = &Format {
         include_str!("version_5.sql"),
         include_str!("version_6.sql"),
         include_str!("version_7.sql"),
+        concat!(include_str!("version_8.sql"), include_str!("raw_since.sql")),
     ],
-    // A batch adds a row to every series, and so writes a page of each. With small pages the disk
-    // does not write far more than was added.
+    // A batch changes a few pages for each host, and a block fills its last page only in part. Small
+    // pages waste little on both.
     page_bytes: 1_024,
     // A batch of a large fleet changes more pages than any cache holds, each of them once.
     cache_bytes: 4 << 20,
@@ -31,9 +32,24 @@ pub(crate) const FORMAT: &Format = &Format {
     log_bytes: 64 << 20,
 };
 
-/// The tables whose rows are deleted with their host, apart from buckets and runs.
-pub(super) const TABLES_OF_HOST: [&str; 7] =
-    ["latest", "facts", "processes", "figure", "list", "series", "skipped"];
+/// The tables whose rows are deleted with their host, apart from blocks and runs.
+pub(super) const TABLES_OF_HOST: [&str; 9] =
+    ["latest", "facts", "processes", "figure", "list", "series", "skipped", "fresh", "host_series"];
+
+/// The id of a host; `None` when it is not in history.
+pub(crate) fn host_id(connection: &Connection, host: &str) -> rusqlite::Result<Option<i64>> {
+    let mut find = connection.prepare_cached("SELECT id FROM host WHERE name = ?1")?;
+    find.query_row([host], |row| row.get(0)).optional()
+}
+
+/// The id of a resource; `None` when no host has it.
+pub(super) fn resource_id(
+    connection: &Connection,
+    resource: &str,
+) -> rusqlite::Result<Option<i64>> {
+    let mut find = connection.prepare_cached("SELECT id FROM resource WHERE name = ?1")?;
+    find.query_row([resource], |row| row.get(0)).optional()
+}
 
 /// Reads the position that `table` holds.
 pub(crate) fn read_position(

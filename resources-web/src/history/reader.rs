@@ -8,6 +8,9 @@ use rusqlite::Connection;
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
+use super::unwritten::Unwritten;
+use super::values::View;
+
 /// Most reads at a time. Each needs a thread, and the writer shares its cores with them.
 const MAX_READS: usize = 4;
 
@@ -22,6 +25,7 @@ pub struct Reader(Arc<Shared>);
 struct Shared {
     permits: Arc<Semaphore>,
     idle: Mutex<Vec<Connection>>,
+    unwritten: Arc<Unwritten>,
     /// After the connections, which are closed first.
     database: Arc<Database>,
 }
@@ -41,9 +45,15 @@ pub enum ReadError {
 }
 
 impl Reader {
+    /// Reads a database without a recorder.
     pub(crate) fn new(database: Arc<Database>) -> Self {
-        let idle = Mutex::new(Vec::with_capacity(MAX_READS));
-        Self(Arc::new(Shared { permits: Arc::new(Semaphore::new(MAX_READS)), idle, database }))
+        Self::beside(database, Arc::default())
+    }
+
+    /// Reads a database and the open batch of its recorder.
+    pub(super) fn beside(database: Arc<Database>, unwritten: Arc<Unwritten>) -> Self {
+        let (permits, idle) = (Arc::new(Semaphore::new(MAX_READS)), Mutex::default());
+        Self(Arc::new(Shared { permits, idle, unwritten, database }))
     }
 
     /// The database it reads.
@@ -88,6 +98,20 @@ impl Reader {
             outcome
         });
         Ok(read.await.map_err(|_| ReadError::Aborted)??)
+    }
+
+    /// As [`read`](Self::read), for values: `work` also sees the samples that are not written yet.
+    pub(crate) async fn read_values<T, W>(&self, work: W) -> Result<T, ReadError>
+    where
+        T: Send + 'static,
+        W: FnOnce(View<'_>) -> rusqlite::Result<T> + Send + 'static,
+    {
+        let shared = Arc::clone(&self.0);
+        self.read(move |connection| {
+            let on_damage = &|error: &_| shared.database.note(error);
+            work(View { connection, unwritten: Some(&shared.unwritten), on_damage })
+        })
+        .await
     }
 
     /// Closes the connections that are not in use.

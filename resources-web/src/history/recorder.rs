@@ -1,12 +1,15 @@
-//! Rolls up analyses, and writes each batch in one transaction.
+//! Collects samples, and writes each batch in one transaction.
 
 mod host;
+mod hosts;
+mod left_out;
+mod names;
 mod removal;
 mod series;
+mod upkeep;
 mod write;
 
 use std::borrow::Cow;
-use std::collections::HashMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -16,24 +19,30 @@ use resources_store::{Database, Location, OpenError, SteadyClock, begin_write};
 use rusqlite::Connection;
 
 use super::database::{FORMAT, read_clock, read_position, write_clock, write_position};
-use super::retention::{Sweep, delete_old_rows};
-use super::room::{Need, Room};
+use super::decimal::Decimal;
+use super::packer::Packer;
+use super::retention::Sweep;
+use super::room::Room;
+use super::rows::Migration;
 use super::series::each_value;
+use super::size::Growth;
 use super::tier::Retention;
-use crate::protocol::SkipReason;
-use host::Host;
+use super::unwritten::Unwritten;
+use crate::defaults::{HOST_GONE_MS, MAX_HOSTS};
+use crate::protocol::LeftOutReason;
+use hosts::Hosts;
+pub(super) use left_out::LeftOutHosts;
 pub(crate) use removal::current_name;
 use removal::removed_ms;
-use series::SeriesNames;
 
 /// A sample may be this far ahead of our clock, in milliseconds. Beyond that its clock is wrong.
 const MAX_AHEAD_MS: u64 = 24 * 3_600 * 1_000;
 
-/// Buckets after which a batch is full. Lists count by their size.
-const MAX_BUCKETS: usize = 250_000;
+/// Bytes in memory after which a batch is full.
+const MAX_BYTES: usize = 32 << 20;
 
-/// About what a bucket takes in memory.
-const BUCKET_BYTES: usize = 100;
+/// About what a series takes in memory.
+const SERIES_BYTES: usize = 150;
 
 /// Messages after which a batch is full: a server that is killed reads at most so many again.
 const MAX_MESSAGES: u64 = 100_000;
@@ -47,14 +56,22 @@ const MAX_RANGES: usize = 250_000;
 pub struct Limits {
     /// How long rows are kept.
     pub retention: Retention,
-    /// Most hosts in it.
+    /// Most hosts that send at a time.
     pub max_hosts: usize,
+    /// Above this size the oldest values are deleted, the finest first.
+    pub max_bytes: Option<u64>,
+}
+
+impl Default for Limits {
+    fn default() -> Self {
+        Self { retention: Retention::DEFAULT, max_hosts: MAX_HOSTS as usize, max_bytes: None }
+    }
 }
 
 /// Writes history. Analyses are in the database once [`commit`](Self::commit) returned. A recorder
 /// that is dropped before that leaves no trace of the batch, nor of its position in the stream.
 ///
-/// Memory is bounded: by the hosts and their limited series, a batch by its buckets,
+/// Memory is bounded: by the hosts and their limited series, a batch by its bytes,
 /// runs by their ranges.
 #[derive(Debug)]
 pub struct Recorder {
@@ -62,12 +79,10 @@ pub struct Recorder {
     /// After the connection, which is closed first.
     database: Arc<Database>,
     limits: Limits,
-    hosts: HashMap<Box<str>, Host>,
-    series_names: SeriesNames,
-    /// Hosts in the database, and those that will be with the next batch.
-    host_count: usize,
-    /// Ranges in memory of all runs, and the runs themselves.
-    range_count: usize,
+    hosts: Hosts,
+    /// The samples of the batch.
+    unwritten: Arc<Unwritten>,
+    left_out: Arc<LeftOutHosts>,
     batch: Batch,
     /// Samples that the batch has of a message that failed half-way.
     samples_added: usize,
@@ -77,25 +92,31 @@ pub struct Recorder {
     /// Time of the newest sample since the start, by its host's clock.
     newest_ms: Option<u64>,
     clock: SteadyClock,
+    packer: Packer,
+    migration: Migration,
+    growth: Growth,
     sweep: Sweep,
     room: Room,
     counts: Counts,
     /// Reused for the names of series.
     name: String,
+    /// Reused for the values of a sample, with the ids of their resources.
+    values: Vec<(i64, Decimal)>,
 }
 
-/// The messages since the last commit. Their samples are with the hosts.
+/// The messages since the last commit.
 #[derive(Debug, Default)]
 struct Batch {
     messages: u64,
-    buckets: usize,
+    bytes: usize,
+    hosts: usize,
     /// Offset and body of the last message.
     last: Option<(u64, Bytes)>,
     /// Time of the newest sample, by its host's clock.
     newest_ms: Option<u64>,
 }
 
-/// Samples and values that were not rolled up.
+/// Samples and values that were not stored.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
 pub struct Counts {
     /// Samples that arrived before.
@@ -106,10 +127,8 @@ pub struct Counts {
     pub skipped_hosts: u64,
     /// Missing samples of runs with too many gaps. They will be skipped if they still arrive.
     pub closed_gaps: u64,
-    /// Values skipped because their host has too many series.
+    /// Values skipped because their sample has too many.
     pub skipped_series: u64,
-    /// Values skipped because they are beyond what history can store.
-    pub too_large_values: u64,
 }
 
 impl Recorder {
@@ -121,7 +140,8 @@ impl Recorder {
         let (database, connection) = Database::open(location, FORMAT)?;
         let position =
             read_position(&connection, "position").map_err(|error| database.read_error(error))?;
-        let host_count = count_hosts(&connection).map_err(|error| database.read_error(error))?;
+        let unwritten =
+            Unwritten::after(&connection).map_err(|error| database.read_error(error))?;
         let clock = read_clock(&connection).map_err(|error| database.read_error(error))?;
         let room = Room::open(&connection).map_err(|error| database.read_error(error))?;
         Ok(Self {
@@ -130,23 +150,44 @@ impl Recorder {
             connection,
             database: Arc::new(database),
             limits,
-            hosts: HashMap::new(),
-            series_names: SeriesNames::default(),
-            host_count,
-            range_count: 0,
+            hosts: Hosts::default(),
+            unwritten: Arc::new(unwritten),
+            left_out: Arc::default(),
             batch: Batch::default(),
             samples_added: 0,
             removal: None,
             position,
             newest_ms: None,
+            packer: Packer::default(),
+            migration: Migration::default(),
+            growth: Growth::default(),
             sweep: Sweep::default(),
             counts: Counts::default(),
             name: String::new(),
+            values: Vec::new(),
         })
     }
 
     pub(super) const fn database(&self) -> &Arc<Database> {
         &self.database
+    }
+
+    pub(super) const fn unwritten(&self) -> &Arc<Unwritten> {
+        &self.unwritten
+    }
+
+    pub(super) const fn left_out(&self) -> &Arc<LeftOutHosts> {
+        &self.left_out
+    }
+
+    /// How long values are kept, and how large history may be.
+    pub(super) const fn limits(&self) -> Limits {
+        self.limits
+    }
+
+    /// How many hosts have samples in the batch.
+    pub(super) const fn hosts_in_batch(&self) -> usize {
+        self.batch.hosts
     }
 
     /// Whether history ends with this process.
@@ -160,7 +201,7 @@ impl Recorder {
         self.position
     }
 
-    /// What was not rolled up since the last call.
+    /// What was not stored since the last call.
     pub fn take_counts(&mut self) -> Counts {
         std::mem::take(&mut self.counts)
     }
@@ -176,8 +217,8 @@ impl Recorder {
     pub const fn is_full(&self) -> bool {
         self.has_batch()
             && (self.batch.messages >= MAX_MESSAGES
-                || self.batch.buckets >= MAX_BUCKETS
-                || self.range_count >= MAX_RANGES
+                || self.batch.bytes >= MAX_BYTES
+                || self.hosts.range_count >= MAX_RANGES
                 || self.removal.is_some())
     }
 
@@ -264,7 +305,7 @@ impl Recorder {
         host: &'a str,
         sampled_ms: u64,
     ) -> rusqlite::Result<Option<Cow<'a, str>>> {
-        let removed_ms = match self.hosts.get(host) {
+        let removed_ms = match self.hosts.by_name.get(host) {
             Some(known) => known.removed_ms,
             None => removed_ms(&self.connection, host)?,
         };
@@ -274,6 +315,7 @@ impl Recorder {
         Ok(current_name(&self.connection, host, sampled_ms)?.map(Cow::Owned))
     }
 
+    /// Adds one sample to the batch. After an error it is not in it.
     fn add_analysis(
         &mut self,
         analysis: &Analysis,
@@ -281,61 +323,72 @@ impl Recorder {
         body: &Bytes,
         now_ms: u64,
     ) -> rusqlite::Result<()> {
+        let (sent_as, timestamp_ms) = (analysis.host.as_str(), analysis.timestamp_ms);
         // Before its sequence counts as seen: it may arrive again once the clocks are right.
-        if !self.is_possible(analysis.timestamp_ms, now_ms) {
+        if !self.is_possible(timestamp_ms, now_ms) {
             self.counts.impossible_times += 1;
+            self.left_out.note(sent_as, LeftOutReason::ImpossibleTime, now_ms);
             return Ok(());
         }
-        let sent_as = analysis.host.as_str();
-        let Some(name) = self.name_now(sent_as, analysis.timestamp_ms)? else { return Ok(()) };
-        let name = &*name;
-        if !self.hosts.contains_key(name) {
-            let removed_ms = removed_ms(&self.connection, name)?;
-            let known = Host::load(&self.connection, name, &mut self.series_names, now_ms)?;
-            if known.is_none() {
-                if self.host_count >= self.limits.max_hosts {
-                    self.counts.skipped_hosts += 1;
-                    return Ok(());
-                }
-                self.host_count += 1;
-            }
-            let known = known.unwrap_or_default();
-            self.hosts.insert(name.into(), Host { removed_ms, ..known });
-        }
-        let Some(host) = self.hosts.get_mut(name) else { return Ok(()) };
-        if let (Some(run), Some(sequence)) = (&analysis.run, analysis.sequence) {
-            let (closed, ranges_more) = host.count_sequence(&self.connection, run, sequence)?;
-            self.range_count = self.range_count.saturating_add_signed(ranges_more);
-            let Some(closed) = closed else {
+        let Some(name) = self.name_now(sent_as, timestamp_ms)? else { return Ok(()) };
+        let (name, connection) = (&*name, &self.connection);
+        // By the times of samples, as a backlog has days of coming and going hosts within minutes.
+        let present_ms = self.newest_ms.unwrap_or_default().min(now_ms);
+        let silence_ms = HOST_GONE_MS.max(analysis.interval_ms.unwrap_or(0).saturating_mul(3));
+        let sending = (name, timestamp_ms.min(now_ms).saturating_add(silence_ms));
+        let room = (self.limits.max_hosts, present_ms);
+        let Some((host, range_count)) = self.hosts.admit(connection, sending, room)? else {
+            self.counts.skipped_hosts += 1;
+            self.left_out.note(name, LeftOutReason::TooManyHosts, now_ms);
+            return Ok(());
+        };
+        let sequence = analysis.run.as_deref().zip(analysis.sequence);
+        if let Some(sequence) = sequence {
+            let (is_counted, ranges_read) = host.has_counted(connection, sequence)?;
+            *range_count += ranges_read;
+            if is_counted {
                 self.counts.duplicates += 1;
                 return Ok(());
-            };
+            }
+        }
+
+        let (mut added, mut skipped, series_before) = (Ok(()), None, host.series.len());
+        self.values.clear();
+        host.series.begin_sample(timestamp_ms);
+        each_value(analysis, lists, &mut self.name, |value| {
+            if !value.has_room {
+                skipped.get_or_insert_with(|| (value.name.to_owned(), 0)).1 += 1;
+            } else if added.is_ok() && value.value.is_finite() {
+                added = host.series.add(connection, value, now_ms).map(|id| {
+                    self.values.extend(id.map(|id| (id, Decimal::of(value.value))));
+                });
+            }
+        });
+        added?;
+
+        // Nothing fails from here on.
+        if let Some(sequence) = sequence {
+            let (closed, ranges_more) = host.count(sequence);
+            *range_count = range_count.saturating_add_signed(ranges_more);
             self.counts.closed_gaps += closed;
         }
-        self.batch.newest_ms = self.batch.newest_ms.max(Some(analysis.timestamp_ms.min(now_ms)));
-        host.in_batch = true;
-        host.series.begin_sample(analysis.timestamp_ms);
-        self.batch.buckets += host.busiest.note(analysis).div_ceil(BUCKET_BYTES);
+        self.batch.hosts += usize::from(!std::mem::replace(&mut host.in_batch, true));
+        self.batch.newest_ms = self.batch.newest_ms.max(Some(timestamp_ms.min(now_ms)));
+        self.batch.bytes += self.unwritten.add(name, timestamp_ms, &self.values)
+            + (host.series.len() - series_before) * SERIES_BYTES
+            + host.busiest.note(analysis);
+        if let Some((first, count)) = skipped {
+            host.note_skipped(&first, count, timestamp_ms);
+            self.counts.skipped_series += u64::from(count);
+        }
         host.figures.update(analysis);
         // One with a former name in it is of no use after a restart.
         if name == sent_as {
             host.note_latest(analysis, body);
         }
-        each_value(analysis, lists, &mut self.name, |value| {
-            match host.series.add(value, &mut self.series_names, now_ms) {
-                Ok(began_bucket) => self.batch.buckets += usize::from(began_bucket),
-                Err(reason) => {
-                    host.note_skipped(reason, value.name, analysis.timestamp_ms);
-                    match reason {
-                        SkipReason::NoRoom => self.counts.skipped_series += 1,
-                        SkipReason::TooLarge => self.counts.too_large_values += 1,
-                    }
-                }
-            }
-        });
         if !lists.is_empty() {
-            self.batch.buckets += body.len().div_ceil(BUCKET_BYTES);
-            host.note_lists(lists.to_vec(), analysis.timestamp_ms);
+            self.batch.bytes += body.len();
+            host.note_lists(lists.to_vec(), timestamp_ms);
         }
         Ok(())
     }
@@ -351,14 +404,11 @@ impl Recorder {
             self.commit_batch(now_ms)?;
         }
         let Some(removal) = &self.removal else { return Ok(()) };
-        removal.write(&mut self.connection)?;
-        self.host_count = count_hosts(&self.connection)?;
+        removal.write(&mut self.connection, &|error| self.database.note(error))?;
         self.position = removal.position.or(self.position);
-        // Both are read again when they send something.
-        for host in [&removal.host].into_iter().chain(&removal.successor) {
-            self.hosts.remove(host.as_str());
-        }
-        self.range_count = self.hosts.values().map(Host::range_count).sum();
+        let both = [Some(&removal.host), removal.successor.as_ref()];
+        self.hosts.retain(|name, _| !both.iter().flatten().any(|host| host.as_str() == name));
+        self.packer.look_again();
         self.removal = None;
         Ok(())
     }
@@ -369,7 +419,8 @@ impl Recorder {
         let position = last.map(|(offset, body)| Position::of(*offset, body));
         let by_ms = self.retention_now_ms(now_ms).unwrap_or(now_ms);
         let transaction = begin_write(&mut self.connection)?;
-        write::rollups(&transaction, &self.hosts, &self.limits.retention, by_ms)?;
+        let batch = self.unwritten.read();
+        write::samples(&transaction, &self.hosts, &batch)?;
         write::processes(&transaction, &self.hosts, &self.limits.retention, by_ms)?;
         write::runs(&transaction, &self.hosts, now_ms)?;
         write::descriptions(&transaction, &self.hosts, now_ms)?;
@@ -384,68 +435,16 @@ impl Recorder {
         }
         transaction.commit()?;
 
+        for (host_id, _, hours) in write::in_order(&self.hosts, &batch) {
+            for (hour_s, samples) in hours {
+                self.packer.note(*hour_s, host_id, samples.len(), now_ms);
+            }
+        }
+        drop(batch);
+        self.unwritten.begin_next();
         self.position = position.or(self.position);
         self.batch = Batch::default();
-        self.hosts.values_mut().for_each(Host::committed);
-        self.series_names.drop_unused();
-        if self.range_count >= MAX_RANGES {
-            self.hosts.values_mut().for_each(Host::forget_runs);
-            self.range_count = 0;
-        }
-        Ok(())
-    }
-
-    /// Whether there is nothing to delete for a while.
-    pub(super) fn is_swept(&mut self, now_ms: u64) -> bool {
-        self.retention_now_ms(now_ms).is_none_or(|by_ms| self.sweep.is_paused(by_ms))
-    }
-
-    /// How long rows are kept.
-    pub(super) const fn retention(&self) -> Retention {
-        self.limits.retention
-    }
-
-    /// Deletes all old rows, also while a batch waits. A database in memory keeps rows a fifth less
-    /// long from now on.
-    ///
-    /// # Errors
-    /// When there is no room even for that.
-    pub(super) fn make_room(&mut self, now_ms: u64) -> rusqlite::Result<()> {
-        if self.is_in_memory() {
-            self.limits.retention = self.limits.retention.shortened();
-        }
-        let Some(by_ms) = self.retention_now_ms(now_ms) else { return Ok(()) };
-        delete_old_rows(&mut self.connection, &self.limits.retention, by_ms)
-    }
-
-    /// Deletes a few rows that are not old yet, also while a batch waits. Says whether there were any.
-    pub(super) fn shrink(&mut self, need: Need, now_ms: u64) -> rusqlite::Result<bool> {
-        let by_ms = self.retention_now_ms(now_ms).unwrap_or_else(|| self.clock.limit(now_ms));
-        self.room.step(&mut self.connection, need, by_ms)
-    }
-
-    pub(super) const fn room(&self) -> &Room {
-        &self.room
-    }
-
-    /// Deletes a few old rows. Does nothing while a batch waits, or before the first sample.
-    ///
-    /// # Errors
-    /// When the database cannot be written. The call may be repeated.
-    pub fn sweep(&mut self, now_ms: u64) -> rusqlite::Result<()> {
-        let by_ms = self.retention_now_ms(now_ms).filter(|_| !self.has_batch());
-        let Some(by_ms) = by_ms else { return Ok(()) };
-        let deleted = self.sweep.step(&mut self.connection, &self.limits.retention, by_ms);
-        let deleted = deleted.inspect_err(|error| self.sweep.skip_damage(error, by_ms))?;
-        if deleted.is_empty() {
-            return Ok(());
-        }
-        self.host_count = self.host_count.saturating_sub(deleted.hosts.len());
-        self.hosts.retain(|_, host| !host.id.is_some_and(|id| deleted.hosts.contains(&id)));
-        for host in self.hosts.values_mut() {
-            host.forget(&deleted);
-        }
-        self.range_count = self.hosts.values().map(Host::range_count).sum();
+        self.hosts.committed(MAX_RANGES);
         Ok(())
     }
 
@@ -460,8 +459,4 @@ impl Recorder {
     pub(super) const fn connection(&self) -> &Connection {
         &self.connection
     }
-}
-
-fn count_hosts(connection: &Connection) -> rusqlite::Result<usize> {
-    connection.query_row("SELECT count(*) FROM host", [], |row| row.get(0))
 }

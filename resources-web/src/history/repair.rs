@@ -1,15 +1,17 @@
 //! Repairs the file of history, and says which hosts lost which time.
 
-use std::time::{Duration, SystemTime};
+mod values;
 
-use humantime::format_rfc3339_seconds;
 use resources_store::repair::{Gap, Key, Kind, Saved};
 use rusqlite::Connection;
 use rusqlite::types::Value;
 
 use super::alerts::{delete_unreadable, read_stored};
 use super::database::{FORMAT, read_clock, read_position};
+use super::encoding::Damaged;
 use super::tier::Tier;
+use super::{catalog, rows};
+use values::{delete_damaged, missing_blocks, read_values, series_name, time};
 
 /// Most gaps of a tier that are listed.
 const MAX_LISTED: usize = 10;
@@ -22,7 +24,8 @@ pub const REPAIR: Kind = Kind {
     read: |connection| {
         read_position(connection, "position")?;
         read_clock(connection)?;
-        read_stored(connection)
+        read_stored(connection)?;
+        if read_values(connection)?.damaged.is_empty() { Ok(()) } else { Err(Damaged.into()) }
     },
     finish,
 };
@@ -39,17 +42,35 @@ fn finish(new: &Connection, old: &Connection, saved: &[Saved]) -> rusqlite::Resu
         new.execute("DELETE FROM clock", [])?;
     }
     let unreadable = delete_unreadable(new)?;
+    let read = read_values(new)?;
+    let mut lost = delete_damaged(new, &read.damaged)?;
+    let has_blocks =
+        old.pragma_query_value(None, "user_version", |row| row.get(0)).unwrap_or(8) >= 8;
+    if !has_blocks {
+        new.execute_batch(include_str!("raw_since.sql"))?;
+    } else if !is_whole("block") {
+        lost.extend(missing_blocks(new, old)?);
+    }
+    for (series, hour_s) in read.series {
+        catalog::note(new, series, hour_s)?;
+    }
     let count =
         |table| saved.iter().filter(|one| one.table == table).map(|one| one.rows).sum::<u64>();
     let hosts: u64 = new.query_row("SELECT count(*) FROM host", [], |row| row.get(0))?;
-    let values: u64 = Tier::ALL.map(|tier| count(tier.table())).iter().sum();
+    let values = read.count + rows::TABLES.map(|(_, table)| count(table)).iter().sum::<u64>();
     let mut report =
         vec![format!("saved {values} values of {hosts} hosts, and {} alerts", count("alert"))];
+    report.extend(lost.iter().take(MAX_LISTED).cloned());
+    let more = lost.len().checked_sub(MAX_LISTED).filter(|more| *more > 0);
+    report.extend(more.map(|more| format!("lost values in {more} more places")));
     for Saved { table, gaps, rows } in saved.iter().filter(|one| !one.gaps.is_empty()) {
-        if let Some(tier) = Tier::ALL.into_iter().find(|tier| tier.table() == table) {
+        if matches!(&**table, "block" | "fresh") && !has_blocks {
+            continue;
+        }
+        if let Some((tier, _)) = rows::TABLES.into_iter().find(|(_, name)| name == table) {
             report.extend(gaps.iter().take(MAX_LISTED).map(|gap| describe(new, tier, gap)));
             let more = gaps.len().checked_sub(MAX_LISTED).filter(|more| *more > 0);
-            report.extend(more.map(|more| format!("lost {} in {more} more places", tier.name())));
+            report.extend(more.map(|more| format!("lost {} in {more} more places", tier.words())));
         } else {
             let amount = if *rows == 0 { "all" } else { "some" };
             report.extend(content(table).map(|content| format!("lost {amount} {content}")));
@@ -74,6 +95,8 @@ fn finish(new: &Connection, old: &Connection, saved: &[Saved]) -> rusqlite::Resu
 /// What people miss when rows of `table` are lost; `None` for what comes again by itself.
 fn content(table: &str) -> Option<&'static str> {
     match table {
+        "block" => Some("blocks of values"),
+        "fresh" => Some("samples of the last hour"),
         "alert" => Some("alerts"),
         "silence" => Some("silences"),
         "processes" => Some("lists of the busiest processes"),
@@ -112,17 +135,13 @@ fn restore_names(new: &Connection, old: &Connection, names: &str) -> rusqlite::R
     tables.iter().map(|table| new.execute(&delete(table), [])).sum()
 }
 
+/// A gap in a table of an older format.
 fn describe(connection: &Connection, tier: Tier, gap: &Gap) -> String {
     let place = |key: &Option<Key>| {
         let [host, resource, Value::Integer(time_s)] = key.as_deref()? else { return None };
-        let names = "SELECT resource.name || ' of ' || host.name FROM host, resource WHERE host.id = ?1 AND resource.id = ?2";
-        let series: String =
-            connection.query_row(names, [host, resource], |row| row.get(0)).ok()?;
-        let time =
-            SystemTime::UNIX_EPOCH + Duration::from_secs(u32::try_from(*time_s).ok()?.into());
-        Some((series, format_rfc3339_seconds(time)))
+        Some((series_name(connection, host, resource)?, time(u64::try_from(*time_s).ok()?)))
     };
-    let name = tier.name();
+    let name = tier.words();
     match (place(&gap.after), place(&gap.before)) {
         (Some((one, from)), Some((other, to))) if one == other => {
             format!("lost the {name} of {one} between {from} and {to}")

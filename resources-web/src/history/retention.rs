@@ -1,4 +1,6 @@
-//! Deletes old rows, a few at a time, in repeated walks through all tables.
+//! Deletes what is old, a little at a time, in repeated walks through all tables.
+//!
+//! A block is deleted when all of it is old, so a tier holds up to one span more than it has to.
 
 use std::time::Duration;
 
@@ -6,26 +8,23 @@ use resources_store::{begin_write, is_damage};
 use rusqlite::{Connection, OptionalExtension as _, Transaction};
 
 use super::database::TABLES_OF_HOST;
+use super::encoding::OnDamage;
+use super::packed::{SeriesId, Shelf};
+use super::size::return_spare_pages;
 use super::tier::{Retention, Tier};
+use super::{alert_minutes, rows};
 
 /// Most rows a step deletes.
-const MAX_ROWS: usize = 2_000;
+pub(super) const MAX_ROWS: usize = 2_000;
 
-/// Most series, runs or hosts a step looks at.
+/// Most runs, hosts or resources a step looks at.
 const MAX_LOOKS: usize = 500;
 
-/// Most resources a step looks at: for each it may look at every host.
-const MAX_RESOURCE_LOOKS: usize = 4;
+/// Most old series a step looks at: for each it may look for every block.
+const MAX_SERIES_LOOKS: usize = 50;
 
-/// Most pages that a step returns to the system.
-const MAX_FREED_PAGES: u32 = 256;
-
-/// Free pages that stay for new rows, at least.
-const MIN_FREE_PAGES: u64 = 1_024;
-
-/// Pause between two walks. Rows stay longer than configured by this and the time of a walk, at
-/// most.
-const PAUSE: Duration = Duration::from_secs(600);
+/// Pause between two walks.
+const PAUSE_MS: u64 = 600_000;
 
 /// A run without a sample for this long is deleted: the stream keeps messages for a day by default,
 /// and a tracker its backlog for as long as its buffer lasts.
@@ -39,12 +38,16 @@ pub(super) struct Sweep {
 
 #[derive(Debug, Clone, Copy)]
 enum Stage {
-    /// After this series of this tier.
-    Series(usize, (i64, i64)),
+    /// At the blocks of the tier with this index.
+    Blocks(usize),
     /// After the lists of processes of this host.
     Processes(i64),
+    /// At the samples that alerts keep of this hour and host.
+    AlertMinutes((u64, i64)),
     /// After this run.
     Runs(i64),
+    /// After this series.
+    Series(SeriesId),
     /// After this host.
     Hosts(i64),
     /// After this resource.
@@ -55,24 +58,21 @@ enum Stage {
 
 impl Default for Stage {
     fn default() -> Self {
-        Self::Series(0, BEFORE_ALL)
+        Self::Blocks(0)
     }
 }
-
-/// Comes before every series.
-const BEFORE_ALL: (i64, i64) = (i64::MIN, i64::MIN);
 
 /// Ids of deleted rows that the recorder has in memory.
 #[derive(Debug, Default)]
 pub(super) struct Deleted {
     pub(super) runs: Vec<i64>,
+    pub(super) series: Vec<SeriesId>,
     pub(super) hosts: Vec<i64>,
-    pub(super) resources: Vec<i64>,
 }
 
 impl Deleted {
     pub(super) const fn is_empty(&self) -> bool {
-        self.runs.is_empty() && self.hosts.is_empty() && self.resources.is_empty()
+        self.runs.is_empty() && self.series.is_empty() && self.hosts.is_empty()
     }
 }
 
@@ -83,25 +83,47 @@ impl Sweep {
         connection: &mut Connection,
         retention: &Retention,
         now_ms: u64,
+        on_damage: OnDamage<'_>,
     ) -> rusqlite::Result<Deleted> {
         let mut deleted = Deleted::default();
         if self.is_paused(now_ms) {
             return Ok(deleted);
         }
+        let paused = Stage::Paused(now_ms.saturating_add(PAUSE_MS));
         let transaction = begin_write(connection)?;
         let next = match self.stage {
-            Stage::Series(tier, after) => series(&transaction, tier, after, retention, now_ms)?,
-            Stage::Processes(after) => processes(&transaction, after, retention, now_ms)?,
+            Stage::Blocks(index) => match Tier::ALL.get(index) {
+                Some(tier) => {
+                    let before_s = retention.oldest_s(*tier, now_ms);
+                    let has_more = blocks(&transaction, Shelf::Of(*tier), before_s, on_damage)?;
+                    Stage::Blocks(if has_more { index } else { index + 1 })
+                }
+                None => Stage::Processes(i64::MIN),
+            },
+            Stage::Processes(after) => {
+                let last =
+                    processes(&transaction, after, retention.oldest_s(Tier::Minute, now_ms))?;
+                last.map_or(Stage::AlertMinutes((0, i64::MIN)), Stage::Processes)
+            }
+            Stage::AlertMinutes(from) => minutes_without_alert(&transaction, from)?,
             Stage::Runs(after) => runs(&transaction, after, now_ms, &mut deleted.runs)?,
+            // Until they are migrated, rows may be all that refers to a host or a resource.
+            Stage::Series(_) if rows::exist(&transaction)? => paused,
+            Stage::Series(after) => {
+                series(&transaction, after, retention.oldest_of_all_s(now_ms), &mut deleted.series)?
+            }
             Stage::Hosts(after) => hosts(&transaction, after, &mut deleted.hosts)?,
             Stage::Resources(after) => {
-                resources(&transaction, after, now_ms, &mut deleted.resources)?
+                resources(&transaction, after)?.map_or(paused, Stage::Resources)
             }
             Stage::Paused(_) => Stage::default(),
         };
         transaction.commit()?;
         self.stage = next;
-        free_pages(connection)?;
+        // The recorder has to learn of what is deleted. The next step tries this again.
+        if let Err(error) = return_spare_pages(connection) {
+            on_damage(&error);
+        }
         Ok(deleted)
     }
 
@@ -109,8 +131,8 @@ impl Sweep {
     pub(super) fn skip_damage(&mut self, error: &rusqlite::Error, now_ms: u64) {
         if is_damage(error) {
             self.stage = match self.stage {
-                Stage::Series(tier, _) => Stage::Series(tier + 1, BEFORE_ALL),
-                _ => Stage::Paused(now_ms.saturating_add(PAUSE.as_secs() * 1_000)),
+                Stage::Blocks(index) => Stage::Blocks(index + 1),
+                _ => Stage::Paused(now_ms.saturating_add(PAUSE_MS)),
             };
         }
     }
@@ -121,140 +143,74 @@ impl Sweep {
     }
 }
 
-/// Deletes the old rows of all series, and the old lists of processes. Hosts, runs and resources
-/// stay, so a batch may be open.
-pub(super) fn delete_old_rows(
+/// Deletes all old blocks and lists of processes. Hosts, runs and resources stay, so a batch may be
+/// open.
+pub(super) fn delete_old_values(
     connection: &mut Connection,
     retention: &Retention,
     now_ms: u64,
+    on_damage: OnDamage<'_>,
 ) -> rusqlite::Result<()> {
-    let mut stage = Stage::default();
-    while let Stage::Series(..) | Stage::Processes(_) = stage {
-        let transaction = begin_write(connection)?;
-        stage = match stage {
-            Stage::Series(tier, after) => series(&transaction, tier, after, retention, now_ms)?,
-            Stage::Processes(after) => processes(&transaction, after, retention, now_ms)?,
-            other => other,
-        };
-        transaction.commit()?;
+    let mut sweep = Sweep::default();
+    while let Stage::Blocks(_) | Stage::Processes(_) = sweep.stage {
+        sweep.step(connection, retention, now_ms, on_damage)?;
     }
     Ok(())
 }
 
-/// A walk that deletes the rows of one tier before a time, to make room.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Cut {
-    pub(super) tier: Tier,
-    pub(super) before_s: u64,
-    stage: Stage,
-}
-
-impl Cut {
-    pub(super) const fn new(tier: Tier, before_s: u64) -> Self {
-        Self { tier, before_s, stage: Stage::Series(tier as usize, BEFORE_ALL) }
-    }
-
-    /// Deletes a few rows, and returns the rest of the walk. Lists of processes go with the minutes.
-    pub(super) fn step(self, transaction: &Transaction<'_>) -> rusqlite::Result<Option<Self>> {
-        let none =
-            Retention { ten_seconds: Duration::ZERO, minute: Duration::ZERO, hour: Duration::ZERO };
-        let before_ms = self.before_s * 1_000;
-        let next = match self.stage {
-            Stage::Series(tier, after) => series(transaction, tier, after, &none, before_ms)?,
-            Stage::Processes(after) => processes(transaction, after, &none, before_ms)?,
-            other => other,
-        };
-        let stage = match next {
-            Stage::Series(tier, _) if tier == self.tier as usize => next,
-            Stage::Series(..) if self.tier == Tier::Minute => Stage::Processes(i64::MIN),
-            Stage::Processes(_) => next,
-            _ => return Ok(None),
-        };
-        Ok(Some(Self { stage, ..self }))
-    }
-}
-
-/// Start of the oldest bucket of `tier`, of any series.
-pub(super) fn oldest_s(connection: &Connection, tier: Tier) -> rusqlite::Result<Option<u64>> {
-    let mut next = connection.prepare_cached(&next_series(tier))?;
-    let (mut after, mut oldest_s) = (BEFORE_ALL, None);
-    while let Some((host_id, resource_id, bucket_s)) =
-        next.query_row(after, |row| row.try_into()).optional()?
-    {
-        after = (host_id, resource_id);
-        oldest_s = Some(oldest_s.map_or(bucket_s, |oldest_s: u64| oldest_s.min(bucket_s)));
-    }
-    Ok(oldest_s)
-}
-
-/// Finds the next series and its oldest bucket, by primary key.
-fn next_series(tier: Tier) -> String {
-    format!(
-        "SELECT host_id, resource_id, bucket_s FROM {}
-         WHERE (host_id, resource_id) > (?1, ?2)
-         ORDER BY host_id, resource_id, bucket_s LIMIT 1",
-        tier.table()
-    )
-}
-
-/// Deletes the old rows of the next few series of a tier.
-fn series(
+/// Deletes a few of the blocks that end before a time. Says whether there may be more.
+pub(super) fn blocks(
     transaction: &Transaction<'_>,
-    tier_index: usize,
-    mut after: (i64, i64),
-    retention: &Retention,
-    now_ms: u64,
-) -> rusqlite::Result<Stage> {
-    let Some(tier) = Tier::ALL.get(tier_index).copied() else {
-        return Ok(Stage::Processes(i64::MIN));
-    };
-    let table = tier.table();
-    let mut next = transaction.prepare_cached(&next_series(tier))?;
-    let mut delete = transaction.prepare_cached(&format!(
-        "DELETE FROM {table} WHERE host_id = ?1 AND resource_id = ?2 AND bucket_s < ?3"
-    ))?;
-    let keep_from_s = retention.oldest_s(tier, now_ms);
-    let mut rows_left = MAX_ROWS;
-    for _ in 0..MAX_LOOKS {
-        let found: Option<(i64, i64, u64)> =
-            next.query_row(after, |row| row.try_into()).optional()?;
-        let Some((host_id, resource_id, oldest_s)) = found else {
-            return Ok(Stage::Series(tier_index + 1, BEFORE_ALL));
+    shelf: Shelf,
+    before_s: u64,
+    on_damage: OnDamage<'_>,
+) -> rusqlite::Result<bool> {
+    let mut left = MAX_ROWS;
+    while left > 0 {
+        let oldest = shelf.next(transaction, (0, i64::MIN))?;
+        let is_old = |(start_s, _): &(u64, i64)| start_s + shelf.tier().span_s() <= before_s;
+        let Some(oldest) = oldest.filter(is_old) else { return Ok(false) };
+        let count = match shelf {
+            Shelf::Of(Tier::Raw) => alert_minutes::expire(transaction, oldest, left, on_damage)?,
+            _ => shelf.delete(transaction, oldest, left, |_| Ok(()))?,
         };
-        if oldest_s >= keep_from_s {
-            after = (host_id, resource_id);
-            continue;
-        }
-        // Up to here there are at most `rows_left` buckets.
-        let reach_s = oldest_s + rows_left as u64 * tier.width_s();
-        let deleted = delete.execute((host_id, resource_id, keep_from_s.min(reach_s)))?;
-        if reach_s < keep_from_s {
-            // The next step deletes the rest of this series.
-            return Ok(Stage::Series(tier_index, after));
-        }
-        after = (host_id, resource_id);
-        rows_left = rows_left.saturating_sub(deleted);
-        if rows_left == 0 {
-            break;
-        }
+        left -= count.max(1);
     }
-    Ok(Stage::Series(tier_index, after))
+    Ok(true)
 }
 
-/// Deletes the old lists of processes of the next few hosts.
-fn processes(
+/// Deletes the lists of processes before a time, of the next few hosts. Returns the last of those, or
+/// `None` after the last of all.
+pub(super) fn processes(
     transaction: &Transaction<'_>,
     after: i64,
-    retention: &Retention,
-    now_ms: u64,
-) -> rusqlite::Result<Stage> {
-    let keep_from_s = retention.oldest_s(Tier::Minute, now_ms);
+    before_s: u64,
+) -> rusqlite::Result<Option<i64>> {
     let mut delete =
         transaction.prepare_cached("DELETE FROM processes WHERE host_id = ?1 AND bucket_s < ?2")?;
-    let delete = |id| delete.execute((id, keep_from_s));
     // The hosts themselves stay.
-    let last = walk(transaction, "host", MAX_LOOKS, after, delete, &mut Vec::new())?;
-    Ok(last.map_or(Stage::Runs(i64::MIN), Stage::Processes))
+    walk(transaction, "host", after, |id| delete.execute((id, before_s)), &mut Vec::new())
+}
+
+/// Deletes those of the next few hours whose alerts are gone.
+fn minutes_without_alert(
+    transaction: &Transaction<'_>,
+    mut from: (u64, i64),
+) -> rusqlite::Result<Stage> {
+    let mut left = MAX_ROWS;
+    for _ in 0..MAX_LOOKS {
+        let Some(found) = Shelf::AlertMinutes.next(transaction, from)? else {
+            return Ok(Stage::Runs(i64::MIN));
+        };
+        if !alert_minutes::has_alert(transaction, found)? {
+            left -= Shelf::AlertMinutes.delete(transaction, found, left, |_| Ok(()))?;
+        }
+        if left == 0 {
+            break;
+        }
+        from = (found.0, found.1 + 1);
+    }
+    Ok(Stage::AlertMinutes(from))
 }
 
 /// Deletes those of the next few runs that had no sample for long.
@@ -272,8 +228,42 @@ fn runs(
         0 => Ok(0),
         run => Ok(run + delete_ranges.execute([id])?),
     };
-    let last = walk(transaction, "run", MAX_LOOKS, after, delete, deleted)?;
-    Ok(last.map_or(Stage::Hosts(i64::MIN), Stage::Runs))
+    let last = walk(transaction, "run", after, delete, deleted)?;
+    Ok(last.map_or(Stage::Series((i64::MIN, i64::MIN)), Stage::Runs))
+}
+
+/// Deletes those of the next few series without a value since `before_s` that have none left.
+fn series(
+    transaction: &Transaction<'_>,
+    after: SeriesId,
+    before_s: u64,
+    deleted: &mut Vec<SeriesId>,
+) -> rusqlite::Result<Stage> {
+    let old: Vec<(i64, i64, u64)> = transaction
+        .prepare_cached(
+            "SELECT host_id, resource_id, hour_s FROM host_series AS series
+             WHERE (host_id, resource_id) > (?1, ?2) AND hour_s < ?3 AND NOT EXISTS (
+                 SELECT 1 FROM fresh WHERE host_id = series.host_id AND hour_s <= series.hour_s)
+             ORDER BY host_id, resource_id LIMIT ?4",
+        )?
+        .query_map((after.0, after.1, before_s, MAX_SERIES_LOOKS), |row| row.try_into())?
+        .collect::<Result<_, _>>()?;
+    let mut next = Stage::Hosts(i64::MIN);
+    'series: for (host_id, resource_id, hour_s) in old {
+        let series = (host_id, resource_id);
+        next = Stage::Series(series);
+        for shelf in Shelf::ALL {
+            if shelf.has(transaction, series, hour_s)? {
+                continue 'series;
+            }
+        }
+        for table in ["host_series", "series"] {
+            let delete = format!("DELETE FROM {table} WHERE host_id = ?1 AND resource_id = ?2");
+            transaction.prepare_cached(&delete)?.execute(series)?;
+        }
+        deleted.push(series);
+    }
+    Ok(next)
 }
 
 /// Deletes those of the next few hosts that have no data.
@@ -284,9 +274,7 @@ fn hosts(
 ) -> rusqlite::Result<Stage> {
     let mut delete = transaction.prepare_cached(
         "DELETE FROM host WHERE id = ?1
-            AND NOT EXISTS (SELECT 1 FROM rollup_1h WHERE host_id = ?1)
-            AND NOT EXISTS (SELECT 1 FROM rollup_1m WHERE host_id = ?1)
-            AND NOT EXISTS (SELECT 1 FROM rollup_10s WHERE host_id = ?1)
+            AND NOT EXISTS (SELECT 1 FROM host_series WHERE host_id = ?1)
             AND NOT EXISTS (SELECT 1 FROM run WHERE host_id = ?1)",
     )?;
     let delete_from =
@@ -297,45 +285,24 @@ fn hosts(
             TABLES_OF_HOST.iter().try_fold(host, |rows, table| Ok(rows + delete_from(table, id)?))
         }
     };
-    let last = walk(transaction, "host", MAX_LOOKS, after, delete, deleted)?;
+    let last = walk(transaction, "host", after, delete, deleted)?;
     Ok(last.map_or(Stage::Resources(i64::MIN), Stage::Hosts))
 }
 
 /// Deletes those of the next few resources that no host has.
-fn resources(
-    transaction: &Transaction<'_>,
-    after: i64,
-    now_ms: u64,
-    deleted: &mut Vec<i64>,
-) -> rusqlite::Result<Stage> {
-    // Host by host, so that the primary key leads to each row.
+fn resources(transaction: &Transaction<'_>, after: i64) -> rusqlite::Result<Option<i64>> {
     let mut delete = transaction.prepare_cached(
-        "DELETE FROM resource WHERE id = ?1 AND NOT EXISTS (
-            SELECT 1 FROM host WHERE
-                EXISTS (SELECT 1 FROM rollup_1h WHERE host_id = host.id AND resource_id = ?1)
-                OR EXISTS (SELECT 1 FROM rollup_1m WHERE host_id = host.id AND resource_id = ?1)
-                OR EXISTS (SELECT 1 FROM rollup_10s WHERE host_id = host.id AND resource_id = ?1)
-        )",
+        "DELETE FROM resource WHERE id = ?1
+            AND NOT EXISTS (SELECT 1 FROM host_series WHERE resource_id = ?1)",
     )?;
-    // Its id will be given to another name.
-    let mut delete_units = transaction.prepare_cached(
-        "DELETE FROM series WHERE host_id IN (SELECT id FROM host) AND resource_id = ?1",
-    )?;
-    let delete = |id| match delete.execute([id])? {
-        0 => Ok(0),
-        resource => Ok(resource + delete_units.execute([id])?),
-    };
-    let last = walk(transaction, "resource", MAX_RESOURCE_LOOKS, after, delete, deleted)?;
-    let pause_ms = u64::try_from(PAUSE.as_millis()).unwrap_or(u64::MAX);
-    Ok(last.map_or(Stage::Paused(now_ms.saturating_add(pause_ms)), Stage::Resources))
+    walk(transaction, "resource", after, |id| delete.execute([id]), &mut Vec::new())
 }
 
 /// Calls `delete`, which spares rows in use and returns how many it deleted, with the id of each of
-/// the next `looks` rows of `table`. Returns the last id, or `None` at the end of the table.
+/// the next few rows of `table`. Returns the last id, or `None` at the end of the table.
 fn walk(
     transaction: &Transaction<'_>,
     table: &str,
-    looks: usize,
     mut after: i64,
     mut delete: impl FnMut(i64) -> rusqlite::Result<usize>,
     deleted: &mut Vec<i64>,
@@ -343,7 +310,7 @@ fn walk(
     let mut next = transaction
         .prepare_cached(&format!("SELECT id FROM {table} WHERE id > ?1 ORDER BY id LIMIT 1"))?;
     let mut rows = 0;
-    for _ in 0..looks {
+    for _ in 0..MAX_LOOKS {
         let Some(id) = next.query_row([after], |row| row.get(0)).optional()? else {
             return Ok(None);
         };
@@ -358,31 +325,4 @@ fn walk(
         }
     }
     Ok(Some(after))
-}
-
-/// Returns some free pages to the system, when there are far more than new rows will need.
-fn free_pages(connection: &Connection) -> rusqlite::Result<()> {
-    let count = |pragma| connection.pragma_query_value(None, pragma, |row| row.get::<_, u64>(0));
-    let free = count("freelist_count")?;
-    if free < MIN_FREE_PAGES {
-        return Ok(());
-    }
-    if free < MIN_FREE_PAGES + count("page_count")? / 4 {
-        return Ok(());
-    }
-    return_pages(connection).map(drop)
-}
-
-/// Returns a few free pages to the system, except those that stay for new rows. Says whether there
-/// were any.
-pub(super) fn return_pages(connection: &Connection) -> rusqlite::Result<bool> {
-    let free: u64 = connection.pragma_query_value(None, "freelist_count", |row| row.get(0))?;
-    let count = free.saturating_sub(MIN_FREE_PAGES).min(MAX_FREED_PAGES.into());
-    if count > 0 {
-        // It frees a page for each row that is read.
-        let mut vacuum = connection.prepare(&format!("PRAGMA incremental_vacuum({count})"))?;
-        let mut pages = vacuum.query([])?;
-        while pages.next()?.is_some() {}
-    }
-    Ok(count > 0)
 }

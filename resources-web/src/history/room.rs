@@ -1,80 +1,89 @@
-//! Makes room on a full disk by deleting old history.
+//! Deletes history that is not old yet: on a full disk, and above the limit of its size.
 //!
-//! The oldest rows of the finest tier go first, as the coarser tiers still have their time. Each tier
+//! The oldest blocks of the finest tier go first, as the coarser tiers still have their time. Each tier
 //! has a floor, so that another program that fills the disk does not cost all of history.
 
-use std::fs;
-use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
 use humantime::format_rfc3339_seconds;
-use resources_store::{Disk, begin_write};
+use resources_store::begin_write;
 use rusqlite::Connection;
 
-use super::retention::{Cut, oldest_s, return_pages};
+use super::encoding::OnDamage;
+use super::packed::Shelf;
+use super::retention;
 use super::tier::{Retention, Tier};
 
 /// What is never deleted to make room.
-const FLOOR: Retention = Retention {
-    ten_seconds: Duration::from_hours(1),
-    minute: Duration::from_hours(24),
-    hour: Duration::from_hours(90 * 24),
-};
-
-/// Size of the reserve, on a disk that is at least 20 times as large.
-const RESERVE_BYTES: u64 = 16 << 20;
-
-/// How long it waits after it found nothing more to delete, in milliseconds: looking reads every series.
-const REST_MS: u64 = 60_000;
+const FLOOR: Retention = Retention([
+    Duration::from_hours(1),
+    Duration::from_hours(1),
+    Duration::from_hours(24),
+    Duration::from_hours(90 * 24),
+]);
 
 /// Why room is needed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Need {
-    /// The disk is nearly full. Finer tiers are deleted, and their pages returned to the system.
+    /// The disk is nearly full. Hours and the minutes of alerts stay.
     Scarce,
-    /// History cannot be written. Hours are deleted too, and the pages stay in the file, where no
-    /// other program can take them.
+    /// History is larger than it may be.
+    Limit,
+    /// History cannot be written. Freed pages stay in the file, where no other program can take them.
     Full,
 }
 
-/// The time before which each tier was deleted to make room, in seconds; 0 when it never was.
+/// Where tiers begin later than their retention says, in seconds; 0 where they do not.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Cuts([u64; 3]);
+pub(super) struct Cuts {
+    /// What was before these times is deleted, in the order of [`Shelf::ALL`].
+    before_s: [u64; 5],
+    /// Before this time an older format stored no single samples.
+    raw_since_s: u64,
+}
 
 impl Cuts {
     fn read(connection: &Connection) -> rusqlite::Result<Self> {
-        let mut cuts = Self::default();
+        let raw_since = "SELECT coalesce(max(since_s), 0) FROM raw_since";
+        let raw_since_s = connection.query_row(raw_since, [], |row| row.get(0))?;
+        let mut cuts = Self { raw_since_s, ..Self::default() };
         let mut before = connection
             .prepare("SELECT coalesce(max(before_s), 0) FROM deleted WHERE width_s = ?1")?;
-        for tier in Tier::ALL {
-            cuts.0[tier as usize] = before.query_row([tier.width_s()], |row| row.get(0))?;
+        for (shelf, before_s) in Shelf::ALL.into_iter().zip(&mut cuts.before_s) {
+            *before_s = before.query_row([shelf.key()], |row| row.get(0))?;
         }
         Ok(cuts)
     }
 
     /// How far back each tier reaches that is `configured` so.
     pub(super) fn limit(self, configured: Retention, now_ms: u64) -> Retention {
-        let [ten_seconds, minute, hour] = Tier::ALL.map(|tier| match self.0[tier as usize] {
-            0 => configured.of(tier),
-            before_s => configured
-                .of(tier)
-                .min(Duration::from_secs((now_ms / 1_000).saturating_sub(before_s))),
-        });
-        Retention { ten_seconds, minute, hour }
+        let mut limited = configured;
+        let cuts = Shelf::ALL.into_iter().zip(self.before_s);
+        for (shelf, before_s) in cuts.chain([(Shelf::Of(Tier::Raw), self.raw_since_s)]) {
+            if let Shelf::Of(tier) = shelf
+                && before_s > 0
+            {
+                let since = Duration::from_secs((now_ms / 1_000).saturating_sub(before_s));
+                limited.0[tier as usize] = limited.of(tier).min(since);
+            }
+        }
+        limited
     }
 
-    /// What is missing of what is `configured`, for people; `None` when nothing is.
+    /// What was deleted of what is `configured`, for people; `None` when nothing was.
     pub(super) fn describe(self, configured: Retention, now_ms: u64) -> Option<String> {
-        let cut = Tier::ALL.into_iter().zip(self.0);
-        let cut = cut.filter(|(tier, before_s)| *before_s > configured.oldest_s(*tier, now_ms));
-        let parts: Vec<_> = cut.map(|(tier, before_s)| words(tier, before_s)).collect();
+        let cut = Shelf::ALL.into_iter().zip(self.before_s).filter(|(shelf, before_s)| {
+            let tier = if let Shelf::Of(tier) = shelf { *tier } else { Tier::Hour };
+            *before_s > configured.oldest_s(tier, now_ms)
+        });
+        let parts: Vec<_> = cut.map(|(shelf, before_s)| words(shelf, before_s)).collect();
         (!parts.is_empty()).then(|| parts.join(", "))
     }
 }
 
-fn words(tier: Tier, before_s: u64) -> String {
+fn words(shelf: Shelf, before_s: u64) -> String {
     let time = SystemTime::UNIX_EPOCH + Duration::from_secs(before_s);
-    format!("{} before {}", tier.name(), format_rfc3339_seconds(time))
+    format!("{} before {}", shelf.words(), format_rfc3339_seconds(time))
 }
 
 /// Deletes history in steps.
@@ -82,102 +91,75 @@ fn words(tier: Tier, before_s: u64) -> String {
 pub(super) struct Room {
     pub(super) cuts: Cuts,
     cut: Option<Cut>,
-    /// For which need nothing was left to delete, and when.
-    at_floor: Option<(Need, u64)>,
+}
+
+/// The deletion of the oldest span of one shelf.
+#[derive(Debug, Clone, Copy)]
+struct Cut {
+    /// Its index in [`Shelf::ALL`].
+    shelf: usize,
+    before_s: u64,
+    /// Lists of processes go with the minutes: after this host.
+    processes: Option<i64>,
 }
 
 impl Room {
     pub(super) fn open(connection: &Connection) -> rusqlite::Result<Self> {
-        Ok(Self { cuts: Cuts::read(connection)?, cut: None, at_floor: None })
+        Ok(Self { cuts: Cuts::read(connection)?, cut: None })
     }
 
-    /// Whether some series lack rows that others of the same tier still have.
+    /// Whether some series lack blocks that others of the same tier still have.
     pub(super) const fn is_cutting(&self) -> bool {
         self.cut.is_some()
     }
 
-    /// Deletes a few rows, or returns a few pages. Says whether there was anything to do.
+    /// Deletes a few blocks. Says whether there were any above the floor.
     pub(super) fn step(
         &mut self,
         connection: &mut Connection,
         need: Need,
         now_ms: u64,
+        on_damage: OnDamage<'_>,
     ) -> rusqlite::Result<bool> {
-        // The log is then written from its beginning, and needs no more room.
-        connection.query_row("PRAGMA wal_checkpoint(PASSIVE)", [], |_| Ok(())).ok();
-        if need == Need::Scarce && return_pages(connection)? {
-            return Ok(true);
-        }
         if self.cut.is_none() {
-            let rests = |(rested, at_ms): (Need, u64)| {
-                (rested == need || rested == Need::Full) && now_ms.abs_diff(at_ms) < REST_MS
-            };
-            if self.at_floor.is_some_and(rests) {
-                return Ok(false);
-            }
             self.cut = next_cut(connection, need, now_ms)?;
         }
-        let Some(cut) = self.cut else {
-            self.at_floor = Some((need, now_ms));
-            return Ok(false);
-        };
+        let Some(mut cut) = self.cut else { return Ok(false) };
+        let shelf = Shelf::ALL[cut.shelf];
+        // Late samples may have begun a span that was deleted before.
+        let before_s = cut.before_s.max(self.cuts.before_s[cut.shelf]);
         let transaction = begin_write(connection)?;
-        transaction
-            .execute("REPLACE INTO deleted VALUES (?1, ?2)", (cut.tier.width_s(), cut.before_s))?;
-        let rest = cut.step(&transaction)?;
+        transaction.execute("REPLACE INTO deleted VALUES (?1, ?2)", (shelf.key(), before_s))?;
+        let has_more = retention::blocks(&transaction, shelf, cut.before_s, on_damage)?;
+        if let Some(after) = cut.processes {
+            cut.processes = retention::processes(&transaction, after, cut.before_s)?;
+        }
         transaction.commit()?;
-        self.cut = rest;
-        if std::mem::replace(&mut self.cuts.0[cut.tier as usize], cut.before_s) != cut.before_s {
-            tracing::warn!(
-                "the disk is nearly full: deleting the {} from history",
-                words(cut.tier, cut.before_s)
-            );
+        self.cut = (has_more || cut.processes.is_some()).then_some(cut);
+        if std::mem::replace(&mut self.cuts.before_s[cut.shelf], before_s) != before_s {
+            let what = words(shelf, before_s);
+            if need == Need::Limit {
+                tracing::info!("history has reached --history-max-size: deleting the {what}");
+            } else {
+                tracing::warn!("the disk is nearly full: deleting the {what} from history");
+            }
         }
         Ok(true)
     }
 }
 
-/// The oldest quarter of the finest tier that is above its floor.
+/// The oldest span of the first shelf that is above its floor.
 fn next_cut(connection: &Connection, need: Need, now_ms: u64) -> rusqlite::Result<Option<Cut>> {
-    for tier in Tier::ALL.into_iter().filter(|tier| *tier != Tier::Hour || need == Need::Full) {
-        let Some(oldest_s) = oldest_s(connection, tier)? else { continue };
-        let quarter_s = (now_ms / 1_000).saturating_sub(oldest_s) / 4;
-        let before_s = tier.bucket_s(oldest_s + quarter_s).min(FLOOR.oldest_s(tier, now_ms));
-        // The floor moves with the time. A few rows behind it are not worth a walk.
-        if before_s > oldest_s + FLOOR.of(tier).as_secs() / 10 {
-            return Ok(Some(Cut::new(tier, before_s)));
+    for (index, shelf) in Shelf::ALL.into_iter().enumerate() {
+        if need == Need::Scarce && shelf == Shelf::AlertMinutes {
+            break;
+        }
+        let Some(oldest_s) = shelf.next_start_s(connection, 0)? else { continue };
+        let before_s = oldest_s + shelf.tier().span_s();
+        if before_s <= FLOOR.oldest_s(shelf.tier(), now_ms) {
+            let processes = (shelf == Shelf::Of(Tier::Minute)).then_some(i64::MIN);
+            return Ok(Some(Cut { shelf: index, before_s, processes }));
         }
     }
     Ok(None)
-}
-
-/// A file that holds room for the day when the disk is full: deleting rows needs some, too.
-#[derive(Debug)]
-pub(super) struct Reserve(PathBuf);
-
-impl Reserve {
-    pub(super) fn of(history: &Path) -> Self {
-        Self(history.with_added_extension("reserve"))
-    }
-
-    /// Gives its room back. Returns whether it had any.
-    pub(super) fn release(&self) -> bool {
-        fs::remove_file(&self.0).is_ok()
-    }
-
-    /// Takes its room, if `disk` can spare it.
-    pub(super) fn keep(&self, disk: Disk) {
-        let bytes = RESERVE_BYTES.min(disk.total_bytes / 20);
-        if disk.free_bytes > disk.scarce_bytes() + bytes
-            && let Ok(file) = fs::File::create_new(&self.0)
-        {
-            #[cfg(target_os = "linux")]
-            if let Err(error) =
-                rustix::fs::fallocate(&file, rustix::fs::FallocateFlags::empty(), 0, bytes)
-            {
-                tracing::debug!(%error, "this file system reserves no room");
-            }
-            drop(file);
-        }
-    }
 }

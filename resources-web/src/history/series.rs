@@ -1,14 +1,19 @@
 //! Which metrics of a sample history stores, and in which order they get its room. Pure.
+//!
+//! Room is counted in each sample, so names that are no longer sent take none. The host's own metrics,
+//! the figures of scripts and each list have room of their own.
 
 use std::fmt::Write as _;
 
-use resources_core::contract::{Analysis, Column, List, Network};
+use resources_core::contract::{Analysis, Column, Figure, List, Network};
 use resources_core::metric::{Family, Metric, Sample};
+
+use crate::defaults::{MAX_LIST_SERIES, MAX_SERIES, MAX_SERIES_NAME_BYTES};
 
 /// The family of the figures of scripts, which bring units of their own.
 const FIGURE: &str = "figure";
 
-/// The family of failed services. They come and go as items do, so they share the room of lists.
+/// The family of failed services. They come and go as items do, and have the room of a list.
 const FAILED: &str = "failed";
 
 /// One value of one series.
@@ -21,18 +26,18 @@ pub(super) struct Value<'a> {
     pub(super) unit: Option<&'a str>,
     /// The period of its list.
     pub(super) every_ms: Option<u64>,
-    /// Whether it takes the room of lists.
-    pub(super) is_listed: bool,
+    /// Otherwise it is left out.
+    pub(super) has_room: bool,
 }
 
-/// Calls `each` with every value to store, those that matter most first. `name` is a buffer to reuse.
+/// Calls `each` with every value for history, those that matter most first. `name` is a buffer to reuse.
 pub(super) fn each_value(
     analysis: &Analysis,
     lists: &[List],
     name: &mut String,
     mut each: impl FnMut(Value<'_>),
 ) {
-    let mut store = |metric: Metric<'_>, every_ms: Option<u64>| {
+    let mut store = |metric: Metric<'_>, every_ms: Option<u64>, room: &mut usize| {
         let name = if metric.name.item.is_none() {
             metric.name.kind
         } else {
@@ -43,28 +48,33 @@ pub(super) fn each_value(
         };
         let family = metric.family.map(|family| family.kind);
         let unit = family.is_none_or(|kind| kind == FIGURE).then_some(metric.unit);
-        let is_listed = every_ms.is_some() || family == Some(FAILED);
-        each(Value { name, value: metric.value, unit, every_ms, is_listed });
+        let has_room = *room > 0 && name.len() <= MAX_SERIES_NAME_BYTES;
+        *room -= usize::from(has_room);
+        each(Value { name, value: metric.value, unit, every_ms, has_room });
     };
+    let (mut own, mut figures, mut failed) = (MAX_SERIES, Figure::MOST, MAX_LIST_SERIES);
     // Last, as there may be hundreds.
     let mut traffic = Vec::new();
-    Sample::from(analysis).each_metric(|metric| match metric.family {
+    Sample::from(analysis).each_metric(|metric| match metric.family.map(|family| family.kind) {
         _ if !metric.has_history() => {}
-        Some(family) if family.kind == "network" => traffic.push((traffic.len(), metric)),
-        _ => store(metric, None),
+        Some("network") => traffic.push((traffic.len(), metric)),
+        Some(FIGURE) => store(metric, None, &mut figures),
+        Some(FAILED) => store(metric, None, &mut failed),
+        _ => store(metric, None, &mut own),
     });
     busiest_first(&mut traffic, &analysis.networks);
-    traffic.into_iter().for_each(|(_, metric)| store(metric, None));
-    // States first, so that every item of a long list has its availability.
-    for wants_states in [true, false] {
-        for (list, item) in
-            lists.iter().flat_map(|list| list.items.iter().map(move |it| (list, it)))
-        {
-            list.each_metric_of(item, |metric| {
-                if (metric.name.column == Some(Column::STATE)) == wants_states {
-                    store(metric, Some(list.every_ms));
-                }
-            });
+    traffic.into_iter().for_each(|(_, metric)| store(metric, None, &mut own));
+    for list in lists {
+        let mut room = MAX_LIST_SERIES;
+        // States first, so that every item of a long list has its availability.
+        for wants_states in [true, false] {
+            for item in &list.items {
+                list.each_metric_of(item, |metric| {
+                    if (metric.name.column == Some(Column::STATE)) == wants_states {
+                        store(metric, Some(list.every_ms), &mut room);
+                    }
+                });
+            }
         }
     }
 }
@@ -78,12 +88,6 @@ fn busiest_first(metrics: &mut [(usize, Metric<'_>)], networks: &[Network]) {
         let by_traffic = traffic(&networks[b]).total_cmp(&traffic(&networks[a]));
         by_traffic.then((networks[a].interface.len(), a).cmp(&(networks[b].interface.len(), b)))
     });
-}
-
-/// Whether the stored series `name` takes the room of lists.
-pub(super) fn is_listed(name: &str) -> bool {
-    Family::of(name)
-        .map_or_else(|| name.matches(':').count() > 1, |(family, _)| family.kind == FAILED)
 }
 
 /// The unit of the series `name`, if it is the same on every host.

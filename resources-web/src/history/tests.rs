@@ -1,14 +1,18 @@
 //! Tests of history with real databases.
 
+mod alert_minutes;
+mod blocks;
 mod broker;
 mod earlier;
 mod files;
 mod lagging;
 mod latest;
 mod lists;
+mod migration;
 mod processes;
 mod removal;
 mod retention;
+mod room;
 mod samples;
 
 use std::path::{Path, PathBuf};
@@ -18,15 +22,17 @@ use resources_core::service::now_ms;
 use rusqlite::Connection;
 use tempfile::TempDir;
 
+use super::database::resource_id;
+use super::decimal::Decimal;
+use super::rollup::Bucket;
+use super::values::View;
 use super::{Limits, Location, Recorder, Retention, Tier, read};
 
-const LIMITS: Limits = Limits { retention: DEFAULT_RETENTION, max_hosts: 100 };
+const LIMITS: Limits = Limits { retention: Retention::DEFAULT, max_hosts: 100, max_bytes: None };
 
-const DEFAULT_RETENTION: Retention = Retention {
-    ten_seconds: std::time::Duration::from_secs(24 * 3_600),
-    minute: std::time::Duration::from_secs(14 * 24 * 3_600),
-    hour: std::time::Duration::from_secs(730 * 24 * 3_600),
-};
+const HOUR_MS: u64 = 3_600_000;
+
+const DAY_MS: u64 = 24 * HOUR_MS;
 
 /// A temporary folder with a database.
 struct Folder(TempDir);
@@ -112,25 +118,46 @@ impl Recorder {
     fn receive_sample(&mut self, sample: &Sample, offset: u64) {
         self.receive(&sample.topic(), &sample.body(), Some(offset), now_ms()).unwrap();
     }
+
+    /// Packs and migrates all that is written.
+    fn pack_all(&mut self) {
+        while self.pack(u64::MAX >> 1).unwrap() {}
+    }
+
+    /// Adds a sample of now, of another host: before that the clock may be wrong.
+    fn add_present(&mut self, now_ms: u64) {
+        self.run_until(now_ms);
+        let sample = Sample { run: None, ..Sample::of("present", 0, now_ms) };
+        self.receive(&sample.topic(), &sample.body(), None, now_ms).unwrap();
+        self.commit(now_ms).unwrap();
+    }
+
+    /// Packs, and then deletes what is old at `now_ms`.
+    fn sweep_all(&mut self, now_ms: u64) {
+        self.add_present(now_ms);
+        self.pack_all();
+        while !self.is_swept(now_ms) {
+            self.sweep(now_ms).unwrap();
+        }
+    }
 }
 
-/// A row of a roll-up: start, minimum, maximum, total, samples.
+fn buckets(view: View<'_>, tier: Tier, host: &str, resource: &str) -> Vec<Bucket> {
+    let found = view.of(host).unwrap().zip(resource_id(view.connection, resource).unwrap());
+    let all = found.map(|(values, id)| values.first(tier, id, read::Range::ALL.ms(), usize::MAX));
+    all.transpose().unwrap().unwrap_or_default()
+}
+
+/// A bucket: its start in seconds; minimum, maximum and total in hundredths; samples.
 type Row = (u64, i64, i64, i64, i64);
 
 fn rows(connection: &Connection, tier: Tier, host: &str, resource: &str) -> Vec<Row> {
-    let sql = format!(
-        "SELECT bucket_s, minimum, maximum, total, samples FROM {}
-         WHERE host_id = (SELECT id FROM host WHERE name = ?1)
-           AND resource_id = (SELECT id FROM resource WHERE name = ?2)
-         ORDER BY bucket_s",
-        tier.table()
-    );
-    let mut statement = connection.prepare(&sql).unwrap();
-    let rows = statement.query_map((host, resource), |row| {
-        let bucket_s: i64 = row.get(0)?;
-        Ok((bucket_s.cast_unsigned(), row.get(1)?, row.get(2)?, row.get(3)?, row.get(4)?))
-    });
-    rows.unwrap().map(Result::unwrap).collect()
+    let hundredths = |number: Decimal| number.with_exponent(-2).unwrap().digits;
+    let row = |(time_ms, one): Bucket| {
+        let [minimum, maximum, total] = [one.minimum, one.maximum, one.total].map(hundredths);
+        (time_ms / 1_000, minimum, maximum, total, one.samples.cast_signed())
+    };
+    buckets(View::new(connection), tier, host, resource).into_iter().map(row).collect()
 }
 
 /// The busiest process in each list of a host, oldest first.
@@ -140,7 +167,7 @@ fn busiest(connection: &Connection, host: &str) -> Vec<Box<str>> {
 }
 
 /// How many samples of a host each tier counts.
-fn counted(connection: &Connection, host: &str) -> [i64; 3] {
+fn counted(connection: &Connection, host: &str) -> [i64; 4] {
     Tier::ALL.map(|tier| rows(connection, tier, host, "cpu").iter().map(|row| row.4).sum())
 }
 

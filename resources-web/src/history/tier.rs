@@ -4,9 +4,19 @@ use std::time::Duration;
 
 use crate::defaults::HISTORY_DAYS;
 
+pub(super) const HOUR_S: u64 = 3_600;
+
+/// Start of the hour that holds `time_ms`, in seconds.
+pub(super) const fn hour_s(time_ms: u64) -> u64 {
+    Tier::Hour.bucket_ms(time_ms) / 1_000
+}
+
 /// One resolution of history: the width of its buckets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Tier {
+    /// Every sample. Its buckets of a tenth of a second, the shortest interval of a tracker, hide the
+    /// jitter of a timer, which would take more room than many values do.
+    Raw,
     /// Buckets of 10 s.
     TenSeconds,
     /// Buckets of a minute.
@@ -17,93 +27,99 @@ pub enum Tier {
 
 impl Tier {
     /// Every tier, the finest first. A bucket of one holds whole buckets of the one before it.
-    pub const ALL: [Self; 3] = [Self::TenSeconds, Self::Minute, Self::Hour];
+    pub const ALL: [Self; 4] = [Self::Raw, Self::TenSeconds, Self::Minute, Self::Hour];
 
-    /// The finest.
-    pub(super) const FINEST: Self = Self::ALL[0];
-
-    /// Width of a bucket, in seconds.
+    /// Width of a bucket.
     #[must_use]
-    pub const fn width_s(self) -> u64 {
+    pub const fn width_ms(self) -> u64 {
         match self {
-            Self::TenSeconds => 10,
-            Self::Minute => 60,
-            Self::Hour => 3_600,
+            Self::Raw => 100,
+            Self::TenSeconds => 10_000,
+            Self::Minute => 60_000,
+            Self::Hour => 3_600_000,
         }
     }
 
-    /// Start of the bucket that holds `time_s`, in seconds since the Unix epoch.
+    /// Start of the bucket that holds `time_ms`.
     #[must_use]
-    pub const fn bucket_s(self, time_s: u64) -> u64 {
-        time_s - time_s % self.width_s()
+    pub const fn bucket_ms(self, time_ms: u64) -> u64 {
+        time_ms - time_ms % self.width_ms()
+    }
+
+    /// The time that one block holds; part of the format. A longer block is smaller for each value, but
+    /// takes longer to write again each hour, and is deleted later.
+    #[must_use]
+    pub const fn span_s(self) -> u64 {
+        match self {
+            Self::Raw => HOUR_S,
+            Self::TenSeconds => 3 * HOUR_S,
+            Self::Minute => 12 * HOUR_S,
+            Self::Hour => 7 * 24 * HOUR_S,
+        }
+    }
+
+    /// Its name in the API and in flags.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Raw => "raw",
+            Self::TenSeconds => "10s",
+            Self::Minute => "1m",
+            Self::Hour => "1h",
+        }
     }
 
     /// Its buckets, for people.
-    pub(super) const fn name(self) -> &'static str {
+    pub(super) const fn words(self) -> &'static str {
         match self {
+            Self::Raw => "single samples",
             Self::TenSeconds => "10-second values",
             Self::Minute => "minute values",
             Self::Hour => "hourly values",
         }
     }
-
-    /// The table of this tier.
-    #[must_use]
-    pub const fn table(self) -> &'static str {
-        match self {
-            Self::TenSeconds => "rollup_10s",
-            Self::Minute => "rollup_1m",
-            Self::Hour => "rollup_1h",
-        }
-    }
 }
 
-/// How long the buckets of each tier are kept.
+/// How long the buckets of each tier are kept, in the order of [`Tier::ALL`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Retention {
-    /// Buckets of 10 s.
-    pub ten_seconds: Duration,
-    /// Buckets of a minute.
-    pub minute: Duration,
-    /// Buckets of an hour.
-    pub hour: Duration,
-}
-
-impl Default for Retention {
-    /// A day, two weeks, two years.
-    fn default() -> Self {
-        let [ten_seconds, minute, hour] =
-            HISTORY_DAYS.map(|days| Duration::from_secs(days * 24 * 3_600));
-        Self { ten_seconds, minute, hour }
-    }
-}
+pub struct Retention(pub [Duration; 4]);
 
 impl Retention {
+    /// Three days, a day, two weeks, two years.
+    pub const DEFAULT: Self = {
+        let [raw, ten_seconds, minute, hour] = HISTORY_DAYS;
+        Self([days(raw), days(ten_seconds), days(minute), days(hour)])
+    };
+
     /// How long the buckets of `tier` are kept.
     #[must_use]
     pub const fn of(&self, tier: Tier) -> Duration {
-        match tier {
-            Tier::TenSeconds => self.ten_seconds,
-            Tier::Minute => self.minute,
-            Tier::Hour => self.hour,
-        }
+        self.0[tier as usize]
     }
 
     /// Start of the oldest bucket of `tier` that is kept, in seconds since the Unix epoch.
     #[must_use]
-    pub fn oldest_s(&self, tier: Tier, now_ms: u64) -> u64 {
-        tier.bucket_s((now_ms / 1000).saturating_sub(self.of(tier).as_secs()))
+    pub const fn oldest_s(&self, tier: Tier, now_ms: u64) -> u64 {
+        tier.bucket_ms((now_ms / 1_000).saturating_sub(self.of(tier).as_secs()) * 1_000) / 1_000
     }
 
     /// A fifth less of every tier.
     pub(super) fn shortened(&self) -> Self {
-        let less = |time: Duration| time * 4 / 5;
-        let Self { ten_seconds, minute, hour } = *self;
-        Self { ten_seconds: less(ten_seconds), minute: less(minute), hour: less(hour) }
+        Self(self.0.map(|time| time * 4 / 5))
     }
 
     /// Start of the oldest bucket that any tier keeps.
     pub(super) fn oldest_of_all_s(&self, now_ms: u64) -> u64 {
         Tier::ALL.map(|tier| self.oldest_s(tier, now_ms)).into_iter().min().unwrap_or_default()
     }
+}
+
+impl Default for Retention {
+    fn default() -> Self {
+        Self::DEFAULT
+    }
+}
+
+const fn days(count: u64) -> Duration {
+    Duration::from_hours(24 * count)
 }

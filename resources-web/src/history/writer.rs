@@ -1,7 +1,7 @@
 //! The thread that writes history.
 //!
-//! A batch adds a row to every series, each on another page of the database. So pages have 1 KiB,
-//! and a batch is collected for ten times as long as the last one took to write.
+//! A batch costs a few pages for each host, however many samples it has. So the larger the fleet, the
+//! longer a batch is collected; readers see it meanwhile.
 
 use std::ops::RangeInclusive;
 use std::path::Path;
@@ -17,12 +17,23 @@ use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
 use tokio_util::sync::CancellationToken;
 
 use super::recorder::{Counts, Recorder};
-use super::room::{Need, Reserve};
+use super::reserve::Reserve;
+use super::room::Need;
 use super::{HistoryState, Progress};
 use crate::handover::{Received, WAITING};
 
 /// How long a batch stays open: all its samples share the cost of one write.
 const BATCH_TIME: RangeInclusive<Duration> = Duration::from_secs(1)..=Duration::from_secs(30);
+
+/// A batch stays open for this long for each host of the last one, up to the second time.
+const BATCH_TIME_OF_HOST: Duration = Duration::from_millis(10);
+const BATCH_TIME_OF_FLEET: Duration = Duration::from_secs(10);
+
+/// How often it looks for hours to pack, and for room.
+const UPKEEP_EVERY: Duration = Duration::from_millis(500);
+
+/// How long packing and migrating may take at a time; samples wait meanwhile.
+const LONGEST_PACKING: Duration = Duration::from_millis(200);
 
 /// How often old rows are deleted, a few at a time.
 const SWEEP_EVERY: Duration = Duration::from_secs(2);
@@ -32,10 +43,10 @@ const SWEEP_EVERY: Duration = Duration::from_secs(2);
 const SWEEP_SHARE: u32 = 10;
 
 /// How long deleting may take at a time.
-const LONGEST_SWEEP: Duration = Duration::from_secs(2);
+const LONGEST_SWEEP: Duration = Duration::from_millis(500);
 
 /// How long deleting to make room may take at a time.
-const LONGEST_SHRINK: Duration = Duration::from_secs(1);
+const LONGEST_SHRINK: Duration = Duration::from_millis(250);
 
 /// How often skipped samples are summed up in the log.
 const SUMMARY_EVERY: Duration = Duration::from_secs(60);
@@ -52,23 +63,23 @@ static SKIPPED: LazyLock<[Counter; 3]> = LazyLock::new(|| {
     )
 });
 
-static SKIPPED_VALUES: LazyLock<[Counter; 2]> = LazyLock::new(|| {
+static SKIPPED_VALUES: LazyLock<[Counter; 1]> = LazyLock::new(|| {
     metrics::counters(
         "resources_history_left_out_values_total",
         "Single values of samples that are not in history, by cause; counted once a minute",
         "cause",
-        ["no_room_for_series", "too_large"],
+        ["no_room_for_series"],
     )
 });
 
-/// Rolls up analyses and writes them in batches.
+/// Writes samples in batches.
 pub(super) struct Writer {
     recorder: Recorder,
     state: watch::Sender<HistoryState>,
     progress: watch::Sender<Progress>,
     stop: CancellationToken,
-    /// How long the last batch took to write.
-    last_write: Duration,
+    /// How long the next batch stays open.
+    batch_time: Duration,
     last_sweep: Instant,
     /// See [`Disk::broker_limit`].
     pub(super) broker_limit: u64,
@@ -95,7 +106,7 @@ impl Writer {
             state,
             progress,
             stop,
-            last_write: Duration::ZERO,
+            batch_time: *BATCH_TIME.start(),
             last_sweep: Instant::now(),
             broker_limit: 0,
             #[cfg(test)]
@@ -119,7 +130,7 @@ impl Writer {
         &mut self,
         mut chunks: mpsc::Receiver<Vec<Received>>,
     ) -> Result<(), Stopped> {
-        let mut sweep = interval(SWEEP_EVERY);
+        let mut sweep = interval(UPKEEP_EVERY);
         sweep.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut summary = interval(SUMMARY_EVERY);
         let mut due = Instant::now();
@@ -129,15 +140,12 @@ impl Writer {
                     let Some(chunk) = chunk else { break };
                     WAITING.sub(i64::try_from(chunk.len()).unwrap_or(i64::MAX));
                     if !self.recorder.has_batch() {
-                        due = Instant::now() + batch_time(self.last_write, &BATCH_TIME);
+                        due = Instant::now() + self.batch_time;
                     }
                     self.receive(chunk).await?;
                 }
                 () = sleep_until(due), if self.recorder.has_batch() => self.commit().await?,
-                _ = sweep.tick() => {
-                    self.keep_room();
-                    self.sweep();
-                }
+                _ = sweep.tick() => self.upkeep(),
                 _ = summary.tick() => self.log_summary(),
             }
         }
@@ -167,14 +175,17 @@ impl Writer {
 
     async fn commit(&mut self) -> Result<(), Stopped> {
         let newest_ms = self.recorder.newest_ms();
+        let hosts = u32::try_from(self.recorder.hosts_in_batch()).unwrap_or(u32::MAX);
         let mut begun = Instant::now();
         self.retry(|recorder| {
             begun = Instant::now();
             recorder.commit(now_ms())
         })
         .await?;
-        self.last_write = begun.elapsed();
-        WRITE.observe(self.last_write.as_secs_f64());
+        let took = begun.elapsed();
+        WRITE.observe(took.as_secs_f64());
+        let of_fleet = BATCH_TIME_OF_HOST.saturating_mul(hosts).min(BATCH_TIME_OF_FLEET);
+        self.batch_time = batch_time(took, &BATCH_TIME).max(of_fleet);
         self.progress.send_modify(|progress| {
             progress.newest_ms = newest_ms.max(progress.newest_ms);
             progress.is_waiting = false;
@@ -224,6 +235,56 @@ impl Writer {
         .await
     }
 
+    fn upkeep(&mut self) {
+        self.keep_room();
+        self.keep_size();
+        self.pack();
+        self.sweep();
+    }
+
+    /// Packs and migrates for a while. A failure is retried later.
+    fn pack(&mut self) {
+        let begun = Instant::now();
+        while begun.elapsed() < LONGEST_PACKING {
+            match self.recorder.pack(now_ms()) {
+                Ok(true) => {}
+                Ok(false) => break,
+                Err(error) => {
+                    self.recorder.database().note(&error);
+                    tracing::debug!(%error, "history could not be packed");
+                    break;
+                }
+            }
+        }
+        let migrated = self.recorder.migrated_percentage();
+        self.progress.send_if_modified(|progress| {
+            std::mem::replace(&mut progress.migrated_percentage, migrated) != migrated
+        });
+    }
+
+    /// Deletes history while it is larger than it may be.
+    fn keep_size(&mut self) {
+        if self.recorder.limits().max_bytes.is_none() {
+            return;
+        }
+        let (begun, mut is_above_limit) = (Instant::now(), false);
+        while begun.elapsed() < LONGEST_SHRINK
+            && !is_above_limit
+            && (self.recorder.is_too_large() || self.recorder.is_cutting())
+        {
+            is_above_limit = !shrink(&mut self.recorder, Need::Limit, &self.progress);
+        }
+        let has_changed = self.progress.send_if_modified(|progress| {
+            std::mem::replace(&mut progress.is_above_limit, is_above_limit) != is_above_limit
+        });
+        if has_changed && is_above_limit {
+            tracing::warn!(
+                "history is larger than --history-max-size, and the rest is too new to delete; raise \
+                 the limit"
+            );
+        }
+    }
+
     /// Deletes history while the disk is nearly full, and otherwise keeps the reserve.
     fn keep_room(&mut self) {
         let Some(file) = self.recorder.database().file().map(Path::to_owned) else { return };
@@ -231,7 +292,7 @@ impl Writer {
         while let Some(disk) =
             Disk::of(&file, self.broker_limit).filter(|_| begun.elapsed() < LONGEST_SHRINK)
         {
-            if disk.free_bytes >= disk.scarce_bytes() && !self.recorder.room().is_cutting() {
+            if disk.free_bytes >= disk.scarce_bytes() && !self.recorder.is_cutting() {
                 return Reserve::of(&file).keep(disk);
             }
             if !shrink(&mut self.recorder, Need::Scarce, &self.progress) {
@@ -260,18 +321,12 @@ impl Writer {
     }
 
     fn log_summary(&mut self) {
-        let Counts {
-            duplicates,
-            impossible_times,
-            skipped_hosts,
-            closed_gaps,
-            skipped_series,
-            too_large_values,
-        } = self.recorder.take_counts();
+        let Counts { duplicates, impossible_times, skipped_hosts, closed_gaps, skipped_series } =
+            self.recorder.take_counts();
         for (counter, count) in SKIPPED.iter().zip([impossible_times, skipped_hosts, closed_gaps]) {
             counter.inc_by(count);
         }
-        for (counter, count) in SKIPPED_VALUES.iter().zip([skipped_series, too_large_values]) {
+        for (counter, count) in SKIPPED_VALUES.iter().zip([skipped_series]) {
             counter.inc_by(count);
         }
         if duplicates > 0 {
@@ -301,15 +356,8 @@ impl Writer {
         if skipped_series > 0 {
             tracing::warn!(
                 values = skipped_series,
-                "{skipped_series} values are not in history: their hosts have more than 256 series, \
-                 or more than 1,024 in lists and 512 in one; the page of each host names them"
-            );
-        }
-        if too_large_values > 0 {
-            tracing::warn!(
-                values = too_large_values,
-                "{too_large_values} values are not in history: they are beyond 10^13; the page of \
-                 each host names them. Send them in a larger unit"
+                "{skipped_series} values are not in history: their samples have more than 256, or \
+                 more than 1,024 in one list; the page of each host names them"
             );
         }
     }
@@ -325,7 +373,7 @@ fn make_room(recorder: &mut Recorder, progress: &watch::Sender<Progress>) {
         // One cut at a time: the batch may fit after it.
         while !has_released
             && shrink(recorder, Need::Full, progress)
-            && recorder.room().is_cutting()
+            && recorder.is_cutting()
             && begun.elapsed() < LONGEST_SHRINK
         {}
         return;
@@ -333,13 +381,13 @@ fn make_room(recorder: &mut Recorder, progress: &watch::Sender<Progress>) {
     if let Err(error) = recorder.make_room(now_ms()) {
         tracing::debug!(%error, "no room could be made");
     }
-    progress.send_modify(|progress| progress.retention = recorder.retention());
+    progress.send_modify(|progress| progress.retention = recorder.limits().retention);
 }
 
 /// One step of deleting history that is not old yet. Returns whether another one may follow.
 fn shrink(recorder: &mut Recorder, need: Need, progress: &watch::Sender<Progress>) -> bool {
     let shrunk = recorder.shrink(need, now_ms());
-    progress.send_modify(|progress| progress.cuts = recorder.room().cuts);
+    progress.send_modify(|progress| progress.cuts = recorder.cuts());
     shrunk.unwrap_or_else(|error| {
         let database = recorder.database();
         database.note(&error);

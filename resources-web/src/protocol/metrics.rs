@@ -80,10 +80,12 @@ pub struct HostSeries {
     pub host: HostName,
     /// Sorted by name.
     pub series: Vec<StoredSeries>,
-    /// Whether it has further series, which began later.
+    /// Whether it has further series, whose values are older.
     pub truncated: bool,
-    /// The values that history last did not store, for each reason.
-    pub skipped: Vec<SkippedValues>,
+    /// The values that history last did not store: their sample or list had too many.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(optional))]
+    pub skipped: Option<SkippedValues>,
 }
 
 /// One series in history.
@@ -104,23 +106,10 @@ pub struct StoredSeries {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct SkippedValues {
-    /// Why.
-    pub reason: SkipReason,
     /// The name of the first of them.
     pub resource: Box<str>,
     /// How many there were.
     pub count: u32,
     /// When the sample was taken, by the host's clock.
     pub timestamp_ms: u64,
-}
-
-/// Why history did not store a value.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
-pub enum SkipReason {
-    /// Its host or its list has too many series, or its name is too long.
-    NoRoom,
-    /// It is beyond ±10^13.
-    TooLarge,
 }

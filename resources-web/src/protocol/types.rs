@@ -9,9 +9,9 @@ use resources_testkit::generated::{NOTICE, keep_folder_current};
 use ts_rs::{Config, TS};
 
 use super::{
-    AlertList, CLOSEST_MS, Field, FleetItems, FleetMetrics, HostRules, HostSeries, Login,
-    MAX_ACTIVE, Message, NewAcknowledgement, NewLabelSilence, NewSilence, POINTS_KEPT, PROTOCOL,
-    PageMessage, Silences, look,
+    AlertList, CLOSEST_MS, Field, FleetItems, FleetMetrics, HistoryExtent, HostRules, HostSeries,
+    Login, MAX_ACTIVE, Message, NewAcknowledgement, NewLabelSilence, NewSilence, POINTS_KEPT,
+    PROTOCOL, PageMessage, Silences, look,
 };
 use crate::defaults::{MAX_FIGURES, MAX_NAMES};
 
@@ -104,6 +104,7 @@ fn files() -> BTreeMap<String, String> {
     FleetItems::export_all(&config).unwrap();
     FleetMetrics::export_all(&config).unwrap();
     HostSeries::export_all(&config).unwrap();
+    HistoryExtent::export_all(&config).unwrap();
     Login::export_all(&config).unwrap();
     let mut files = BTreeMap::new();
     for file in fs::read_dir(written.path()).unwrap() {

@@ -30,7 +30,11 @@ pub(super) enum Unopened {
 }
 
 fn limits(settings: &Settings) -> Limits {
-    Limits { retention: settings.retention, max_hosts: settings.args.max_hosts as usize }
+    Limits {
+        retention: settings.retention,
+        max_hosts: settings.args.max_hosts as usize,
+        max_bytes: settings.args.history.history_max_size,
+    }
 }
 
 fn history_file(settings: &Settings) -> Option<&Path> {

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use resources_core::service::now_ms;
-use resources_web::history::{Limits, Location, Recorder, Retention};
+use resources_web::history::{Limits, Location, Recorder};
 use rusqlite::Connection;
 use tempfile::TempDir;
 
@@ -20,7 +20,7 @@ impl Archive {
     /// `disk:/a,b` (id 2), and nothing about them.
     pub(crate) fn new() -> Self {
         let archive = Self { folder: tempfile::tempdir().unwrap() };
-        let limits = Limits { retention: Retention::default(), max_hosts: 100 };
+        let limits = Limits { max_hosts: 100, ..Limits::default() };
         drop(Recorder::open(&Location::File(archive.file()), limits).unwrap());
         archive.execute(
             "INSERT INTO host VALUES (1, 'web-1'), (2, 'web-2');

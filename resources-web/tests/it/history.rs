@@ -97,20 +97,13 @@ async fn unwritten_samples_are_no_gap_and_count_once() {
     };
 
     let hour = ask("resource=cpu").await;
-    assert_eq!((&hour["tier"], &hour["step_ms"]), (&json!("10s"), &json!(10_000)));
+    assert_eq!((&hour["tier"], &hour["step_ms"]), (&json!("raw"), &json!(4_000)));
     assert_eq!(sum(&hour["series"][0]["samples"]), 3);
     let newest = hour["series"][0]["average"].as_array().unwrap().iter().rev();
     assert_eq!(newest.clone().find(|figure| !figure.is_null()), Some(&json!(12.34)));
     assert!(newest.take(2).any(|figure| !figure.is_null()), "the right edge is no gap");
 
-    // Memory has nothing from before its first sample, but the database may.
-    let minute = ask(&format!("from={}", now_ms() - 60_000)).await;
-    assert_eq!((&minute["tier"], sum(&minute["series"][0]["samples"])), (&json!("10s"), 3));
-    let first_ms = first.timestamp_ms;
-    // Once the replay has read the minutes before the start.
-    let since_first = async || ask(&format!("from={first_ms}")).await;
-    eventually("memory is whole", async || since_first().await["tier"] == "raw").await;
-    let since = since_first().await;
+    let since = ask(&format!("from={}", first.timestamp_ms)).await;
     assert_eq!((&since["tier"], &since["step_ms"]), (&json!("raw"), &json!(1_000)));
     assert_eq!(sum(&since["series"][0]["samples"]), 3);
 
@@ -268,7 +261,7 @@ async fn answers_are_compressed_for_clients_that_accept_gzip() {
     let archive = Archive::new();
     archive.fill(1, past_hour_s(), 360);
     let dashboard = start(&archive).await;
-    for path in ["/api/v1/export?tier=10s", "/api/v1/hosts/web-1/history"] {
+    for path in ["/api/v1/export?tier=10s", "/api/v1/hosts/web-1/history?points=300"] {
         let plain = dashboard.get(path).await;
         let small = dashboard.ask("GET", path, &[("accept-encoding", "gzip")]).await;
         assert_eq!(plain.header("content-encoding"), None, "{path}");

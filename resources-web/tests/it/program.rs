@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::{Child, Command, Output, Stdio};
 
 use resources_core::test_support::{eventually, free_port};
-use resources_web::history::{Limits, Location, Recorder, Retention};
+use resources_web::history::{Limits, Location, Recorder};
 
 use crate::dashboard::Dashboard;
 
@@ -96,7 +96,7 @@ fn a_foreign_history_file_is_exit_code_2_and_one_in_use_is_1() {
     ends(&with_history(Path::new("/dev/null/history.sqlite")), 2, "--history /dev/null");
 
     let file = folder.path().join("history.sqlite");
-    let limits = Limits { retention: Retention::default(), max_hosts: 1 };
+    let limits = Limits { max_hosts: 1, ..Limits::default() };
     let _other = Recorder::open(&Location::File(file.clone()), limits).unwrap();
     ends(&with_history(&file), 1, "another server");
 }

@@ -7,7 +7,7 @@ use resources_core::contract::Analysis;
 use resources_core::service::now_ms;
 use resources_core::test_support::{eventually, in_time, open_bus, shared_broker, unique_exchange};
 use resources_web::history::HistoryState;
-use rusqlite::{Connection, OpenFlags};
+use rusqlite::Connection;
 
 use crate::dashboard::{Dashboard, analysis, publish};
 use crate::program::Program;
@@ -18,13 +18,8 @@ fn analysis_now(host: &str, sequence: u64) -> Analysis {
 
 /// How many samples of a host are in history; none before there are tables.
 pub(crate) fn counted(file: &Path, host: &str) -> i64 {
-    let sql = "SELECT coalesce(sum(samples), 0) FROM rollup_1h
-               WHERE host_id = (SELECT id FROM host WHERE name = ?1)
-                 AND resource_id = (SELECT id FROM resource WHERE name = 'cpu')";
-    let flags = OpenFlags::SQLITE_OPEN_READ_WRITE;
-    Connection::open_with_flags(file, flags)
-        .and_then(|connection| connection.query_row(sql, [host], |row| row.get(0)))
-        .unwrap_or(0)
+    let count = resources_web::history::stored_samples(file, host).unwrap_or(0);
+    count.cast_signed()
 }
 
 #[tokio::test]

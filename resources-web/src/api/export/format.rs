@@ -8,7 +8,7 @@ use resources_core::text::escape_direction_marks;
 use serde::Serialize;
 
 use crate::error::ApiError;
-use crate::history::read::{Row, from_hundredths};
+use crate::history::read::Row;
 use crate::time_text::in_table;
 
 /// The format of an export.
@@ -115,12 +115,12 @@ impl RowWriter {
         let line = Line {
             host: name(row.host),
             resource: name(&resource),
-            timestamp_ms: row.bucket_s.saturating_mul(1000),
-            minimum: from_hundredths(row.cell.minimum),
+            timestamp_ms: row.time_ms,
+            minimum: row.cell.minimum.to_f64(),
             average: row.cell.average(),
-            maximum: from_hundredths(row.cell.maximum),
+            maximum: row.cell.maximum.to_f64(),
             samples: row.cell.samples,
-            time_utc: is_csv.then(|| in_table(row.bucket_s)),
+            time_utc: is_csv.then(|| in_table(row.time_ms / 1_000)),
             unit: if is_csv { Some(unit_as_text(&unit)) } else { row.unit.map(Cow::Borrowed) },
         };
         match self {
@@ -187,11 +187,12 @@ fn unit_as_text(unit: &str) -> Cow<'_, str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::history::read::Cell;
+    use crate::history::read::{Decimal, Rollup};
 
     fn written(format: Format, resource: &str) -> String {
-        let cell = Cell { minimum: 0, maximum: 10_000, total: 12_345.0, samples: 2 };
-        let row = Row { host: "web-1", resource, unit: Some("%"), bucket_s: 60, cell };
+        let [minimum, maximum, total] = [0, 10_000, 12_345].map(Decimal::hundredths);
+        let cell = Rollup { minimum, maximum, total, samples: 2 };
+        let row = Row { host: "web-1", resource, unit: Some("%"), time_ms: 60_000, cell };
         let mut rows = format.writer(format.head().to_vec());
         rows.write(&row).unwrap();
         String::from_utf8(rows.into_text().unwrap()).unwrap()

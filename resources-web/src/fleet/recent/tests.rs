@@ -30,10 +30,9 @@ fn five_minutes_are_kept_in_a_bounded_number_of_samples() {
     let mut recent = Recent::default();
     for second in 1..1_000 {
         recent.push_newest(sample(second * 1_000));
-        assert!(second > 300 || recent.since_ms() == 1_000, "nothing was dropped yet");
     }
     assert_eq!((times(&recent).len(), times(&recent)[0]), (301, 699_000));
-    assert_eq!(recent.since_ms(), 698_001);
+    assert_eq!(recent.since_ms, 698_001);
     assert!(recent.samples.capacity() <= 304, "{}", recent.samples.capacity());
     for tick in 0..1_000 {
         recent.push_newest(sample(2_000_000 + tick * 100));
@@ -67,7 +66,7 @@ fn a_clock_set_back_drops_the_samples_with_later_times() {
     recent.push_newest(sample(9_000_000));
     recent.push_newest(sample(9_400_000));
     recent.push_newest(sample(1_000));
-    assert_eq!((times(&recent), recent.since_ms()), (vec![1_000], 1_000));
+    assert_eq!(times(&recent), [1_000]);
 }
 
 proptest! {

@@ -83,6 +83,6 @@ fn recent_samples_are_kept_at_full_resolution() {
     assert!(fleet.recent("nobody", 0, u64::MAX).is_none());
     let recent = fleet.recent("a", 0, u64::MAX).unwrap();
     let kept: Vec<_> = recent.samples.iter().map(|sample| sample.timestamp_ms()).collect();
-    assert_eq!((kept, recent.since_ms, recent.interval_ms), (vec![400_000], 2_001, None));
+    assert_eq!((kept, recent.interval_ms), (vec![400_000], None));
     assert_eq!(recent.samples[0].hundredths("cpu"), Some(0));
 }

@@ -43,7 +43,7 @@ fn a_host_of_history_replaces_nothing_newer() {
     assert_eq!((&alive["cpu_percentage"], &dead["cpu_percentage"]), (&json!(1.0), &json!(4.0)));
     assert_eq!(dead["received_ms"], 5_000);
     let recent = fleet.recent("dead", 0, 9_000).unwrap();
-    assert_eq!((recent.since_ms, recent.samples.len()), (5_000, 1), "between them some may miss");
+    assert_eq!(recent.samples.len(), 1, "between them some may miss");
 }
 
 #[test]

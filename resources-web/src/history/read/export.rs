@@ -1,14 +1,17 @@
 //! Reads all rows of a tier in order, a page at a time.
 
-use rusqlite::{Connection, OptionalExtension as _, params};
+use rusqlite::{Connection, OptionalExtension as _};
 
 use super::plan::Range;
-use super::series::describe;
-use super::{Cell, cell, resource_id, tables};
+use super::series::{describe, resource_name};
+use super::tables;
+use crate::history::database::resource_id;
+use crate::history::rollup::Rollup;
 use crate::history::tier::Tier;
+use crate::history::values::View;
 
 /// Most series that one page looks at: many may be empty.
-const MAX_SERIES: usize = 1_000;
+const MAX_SERIES: usize = 100;
 
 /// Which rows to export.
 #[derive(Debug)]
@@ -54,8 +57,8 @@ pub(crate) struct Row<'a> {
     pub(crate) resource: &'a str,
     /// `None` when it is unknown.
     pub(crate) unit: Option<&'a str>,
-    pub(crate) bucket_s: u64,
-    pub(crate) cell: Cell,
+    pub(crate) time_ms: u64,
+    pub(crate) cell: Rollup,
 }
 
 /// Reads the rows by host, resource and time. No statement stays open between two pages: each
@@ -72,7 +75,7 @@ pub(crate) struct Exporter {
 struct Cursor {
     host_id: i64,
     host: Box<str>,
-    /// The id and name of the current resource, and the second from which on its rows are missing.
+    /// The id and name of the current resource, and the time from which on its rows are missing.
     series: Option<(i64, Box<str>, u64)>,
     /// Its unit.
     unit: Option<Box<str>>,
@@ -96,11 +99,11 @@ impl Exporter {
     /// Calls `receive` with up to `most` rows. There may be none although more follow.
     pub(crate) fn page(
         &mut self,
-        connection: &Connection,
+        view: View<'_>,
         most: usize,
         mut receive: impl FnMut(Row<'_>),
     ) -> rusqlite::Result<()> {
-        let mut room = most;
+        let (connection, mut room) = (view.connection, most);
         for _ in 0..MAX_SERIES {
             if room == 0 {
                 break;
@@ -114,7 +117,7 @@ impl Exporter {
                 continue;
             };
             if cursor.series.is_none() {
-                cursor.series = cursor.following_resource(connection, &self.wanted)?;
+                cursor.series = cursor.following_resource(view, &self.wanted)?;
                 match &cursor.series {
                     Some((id, name, _)) => {
                         cursor.unit = describe(connection, (cursor.host_id, *id), name)?.unit;
@@ -123,7 +126,7 @@ impl Exporter {
                 }
                 continue;
             }
-            room -= cursor.rows(connection, &self.wanted, room, &mut receive)?;
+            room -= cursor.rows(view, &self.wanted, room, &mut receive)?;
         }
         Ok(())
     }
@@ -136,26 +139,22 @@ impl Cursor {
 
     fn following_resource(
         &mut self,
-        connection: &Connection,
+        view: View<'_>,
         wanted: &Wanted,
     ) -> rusqlite::Result<Option<(i64, Box<str>, u64)>> {
-        let first_s = wanted.range.from_ms.div_ceil(1000);
-        if wanted.resources.is_empty() {
-            let mut statement = connection.prepare_cached(&tables::next_resource(wanted.tier))?;
-            let following: Option<i64> = statement
-                .query_row(params![self.host_id, self.last_resource_id], |row| row.get(0))
-                .optional()?;
-            let Some(id) = following else { return Ok(None) };
+        let (connection, from_ms) = (view.connection, wanted.range.from_ms);
+        while wanted.resources.is_empty()
+            && let Some(id) = view.next_resource((self.host_id, self.last_resource_id))?
+        {
             self.last_resource_id = id;
-            let name = connection
-                .prepare_cached(tables::RESOURCE_NAME)?
-                .query_row([id], |row| row.get(0))?;
-            return Ok(Some((id, name, first_s)));
+            if let Some(name) = resource_name(connection, id)? {
+                return Ok(Some((id, name, from_ms)));
+            }
         }
         while let Some(name) = wanted.resources.get(self.next_resource) {
             self.next_resource += 1;
             if let Some(id) = resource_id(connection, name)? {
-                return Ok(Some((id, name.clone(), first_s)));
+                return Ok(Some((id, name.clone(), from_ms)));
             }
         }
         Ok(None)
@@ -164,29 +163,23 @@ impl Cursor {
     /// Reads up to `room` rows of the current series. Returns how many there were.
     fn rows(
         &mut self,
-        connection: &Connection,
+        view: View<'_>,
         wanted: &Wanted,
         room: usize,
         receive: &mut impl FnMut(Row<'_>),
     ) -> rusqlite::Result<usize> {
-        let Some((resource_id, resource, next_s)) = &mut self.series else { return Ok(0) };
-        let to_s = wanted.range.to_ms.div_ceil(1000);
-        let mut statement = connection.prepare_cached(&tables::page(wanted.tier))?;
-        let mut rows = statement.query(params![self.host_id, *resource_id, *next_s, to_s, room])?;
-        let mut count = 0;
-        while let Some(row) = rows.next()? {
-            let bucket_s: u64 = row.get(0)?;
-            receive(Row {
-                host: &self.host,
-                resource,
-                unit: self.unit.as_deref(),
-                bucket_s,
-                cell: cell(row)?,
-            });
-            *next_s = bucket_s + 1;
-            count += 1;
+        let Some((resource_id, resource, next_ms)) = &mut self.series else { return Ok(0) };
+        let buckets = match view.of(&self.host)? {
+            Some(values) => {
+                values.first(wanted.tier, *resource_id, *next_ms..wanted.range.to_ms, room)?
+            }
+            None => Vec::new(),
+        };
+        let count = buckets.len();
+        for (time_ms, cell) in buckets {
+            receive(Row { host: &self.host, resource, unit: self.unit.as_deref(), time_ms, cell });
+            *next_ms = time_ms + 1;
         }
-        drop(rows);
         if count < room {
             self.series = None;
         }

@@ -1,7 +1,11 @@
-//! The size of history.
+//! The size of history, and what it lacks.
 
 use rusqlite::Connection;
 use serde::Serialize;
+
+use crate::defaults::{LEFT_OUT_NAMED_MS, MAX_LEFT_OUT};
+use crate::history::size::growth_bytes_per_day;
+use crate::protocol::{LeftOut, LeftOutReason};
 
 /// Figures of the database as a whole.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
@@ -13,10 +17,15 @@ pub(crate) struct Overview {
     pub(crate) hosts: u64,
     /// Size of the database, in bytes, without its log.
     pub(crate) database_bytes: u64,
+    /// By how much it grew in the last 24 hours, or would at the rate of the hours that are known.
+    /// Absent in its first two hours, and during a migration.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) growth_bytes_per_day: Option<i64>,
 }
 
 impl Overview {
     pub(crate) fn read(connection: &Connection) -> rusqlite::Result<Self> {
+        let growth_bytes_per_day = growth_bytes_per_day(connection)?;
         connection.query_row(
             "SELECT (SELECT max(stream_offset) FROM position), (SELECT count(*) FROM host),
                     page_count * page_size
@@ -24,8 +33,31 @@ impl Overview {
             [],
             |row| {
                 let (position, hosts, database_bytes) = row.try_into()?;
-                Ok(Self { position, hosts, database_bytes })
+                Ok(Self { position, hosts, database_bytes, growth_bytes_per_day })
             },
         )
     }
+}
+
+/// The first few hosts that lately had values without room, in the order of their names.
+pub(crate) fn left_out_values(
+    connection: &Connection,
+    now_ms: u64,
+) -> rusqlite::Result<Vec<LeftOut>> {
+    let mut lately = connection.prepare_cached(
+        "SELECT name, resource, count, timestamp_ms FROM skipped JOIN host ON id = host_id
+         WHERE timestamp_ms >= ?1 ORDER BY name LIMIT ?2",
+    )?;
+    let found =
+        lately.query_map((now_ms.saturating_sub(LEFT_OUT_NAMED_MS), MAX_LEFT_OUT), |row| {
+            let (host, resource, count, timestamp_ms) = row.try_into()?;
+            Ok(LeftOut {
+                host,
+                reason: LeftOutReason::TooManyValues,
+                resource,
+                count,
+                timestamp_ms,
+            })
+        })?;
+    found.collect()
 }

@@ -6,18 +6,11 @@ use crate::history::tier::{Retention, Tier};
 /// tier.
 const SLACK_MS: u64 = 60_000;
 
-/// The name of a tier in the API.
-pub(crate) const fn tier_name(tier: Tier) -> &'static str {
-    match tier {
-        Tier::TenSeconds => "10s",
-        Tier::Minute => "1m",
-        Tier::Hour => "1h",
-    }
-}
+/// The narrowest columns of a host that promises no interval.
+const DEFAULT_INTERVAL_MS: u64 = 1_000;
 
-const fn width_ms(tier: Tier) -> u64 {
-    tier.width_s() * 1000
-}
+/// A longer interval does not widen columns further.
+const LONGEST_INTERVAL_MS: u64 = 3_600_000;
 
 /// A range of time, in milliseconds since the epoch: from `from_ms` up to, not including,
 /// `to_ms`, which is later.
@@ -30,6 +23,10 @@ pub(crate) struct Range {
 impl Range {
     /// All times.
     pub(crate) const ALL: Self = Self { from_ms: 0, to_ms: u64::MAX / 2 };
+
+    pub(crate) const fn ms(self) -> std::ops::Range<u64> {
+        self.from_ms..self.to_ms
+    }
 
     const fn length_ms(self) -> u64 {
         self.to_ms - self.from_ms
@@ -92,73 +89,48 @@ impl Grid {
     }
 }
 
-/// The samples of a host that are in memory at full resolution, when they have all resources of the
-/// query.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct Recent {
-    /// Since when none is missing.
-    pub(crate) since_ms: u64,
-    /// Time between samples, as the tracker declares it; above 0.
-    pub(crate) interval_ms: u64,
-}
-
-/// Where the samples are read.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Source {
-    /// Memory, at full resolution.
-    Raw,
-    Tier(Tier),
-}
-
-impl Source {
-    /// Its name in the API.
-    pub(crate) const fn name(self) -> &'static str {
-        match self {
-            Self::Raw => "raw",
-            Self::Tier(tier) => tier_name(tier),
-        }
-    }
+/// What is known of the single samples of a host.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Samples {
+    /// The time between them, if its tracker promises one.
+    pub(crate) interval_ms: Option<u64>,
+    /// Whether an alert keeps those of the range.
+    pub(crate) is_kept_for_alert: bool,
 }
 
 /// How a query is answered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Plan {
-    pub(crate) source: Source,
+    pub(crate) tier: Tier,
     pub(crate) grid: Grid,
 }
 
 impl Plan {
     /// Chooses among the tiers that still have the start of `range`: the coarsest that is fine
     /// enough for `points` columns, as a finer one gives the same figures for more work. When none
-    /// is fine enough, the finest, memory included.
+    /// is fine enough, the finest.
     pub(crate) fn new(
         range: Range,
         points: usize,
         retention: &Retention,
-        recent: Option<Recent>,
+        samples: Samples,
         now_ms: u64,
     ) -> Self {
         let wanted_ms = (range.length_ms() / u64::try_from(points).unwrap_or(u64::MAX)).max(1);
         let covers = |tier: &Tier| {
             let kept_ms = retention.oldest_s(*tier, now_ms).saturating_mul(1000);
             range.from_ms.saturating_add(SLACK_MS) >= kept_ms
+                || (*tier == Tier::Raw && samples.is_kept_for_alert)
         };
         let tiers = || Tier::ALL.into_iter().filter(covers);
-        if let Some(tier) = tiers().rev().find(|tier| width_ms(*tier) <= wanted_ms) {
-            return Self::of_tier(tier, range, points);
-        }
-        if let Some(recent) = recent.filter(|recent| range.from_ms >= recent.since_ms) {
-            let grid = Grid::over(range, points, recent.interval_ms);
-            return Self { source: Source::Raw, grid };
-        }
+        let fine_enough = tiers().rev().find(|tier| tier.width_ms() <= wanted_ms);
         // Older than every tier: the one that is kept longest has the most of it.
         let longest = Tier::ALL.into_iter().max_by_key(|tier| retention.of(*tier));
-        let tier = tiers().next().or(longest).unwrap_or(Tier::Hour);
-        Self::of_tier(tier, range, points)
-    }
-
-    fn of_tier(tier: Tier, range: Range, points: usize) -> Self {
-        Self { source: Source::Tier(tier), grid: Grid::over(range, points, width_ms(tier)) }
+        let tier = fine_enough.or_else(|| tiers().next()).or(longest).unwrap_or(Tier::Hour);
+        // Columns that are narrower than the interval would look like gaps.
+        let interval_ms = samples.interval_ms.filter(|ms| *ms > 0).unwrap_or(DEFAULT_INTERVAL_MS);
+        let least_ms = if tier == Tier::Raw { interval_ms.min(LONGEST_INTERVAL_MS) } else { 1 };
+        Self { tier, grid: Grid::over(range, points, least_ms.next_multiple_of(tier.width_ms())) }
     }
 }
 

@@ -6,8 +6,10 @@ use rusqlite::{Connection, Error, params};
 use serde::Serialize;
 
 use super::plan::Range;
-use super::{from_hundredths, host_id, tables};
+use super::tables;
 use crate::history::busiest::{WIDTH_S, decoded};
+use crate::history::database::host_id;
+use crate::history::decimal::Decimal;
 
 /// The busiest processes of one sample.
 #[derive(Debug, Serialize)]
@@ -37,7 +39,7 @@ pub(crate) fn busiest(
         let (timestamp_ms, cpu, list): (_, _, String) = row.try_into()?;
         let processes = decoded(&list)
             .map_err(|error| Error::FromSqlConversionFailure(2, Type::Text, Box::new(error)))?;
-        Ok(Busiest { timestamp_ms, cpu_percentage: from_hundredths(cpu), processes })
+        Ok(Busiest { timestamp_ms, cpu_percentage: Decimal::hundredths(cpu).to_f64(), processes })
     })?;
     rows.collect::<Result<_, _>>().map(Some)
 }

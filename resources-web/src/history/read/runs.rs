@@ -1,9 +1,13 @@
 //! Which samples of a host are in history.
 
-use rusqlite::{Connection, params};
+use rusqlite::params;
 use serde::Serialize;
 
-use super::{host_id, resource_id, tables};
+use super::plan::Range;
+use super::tables;
+use crate::history::database::resource_id;
+use crate::history::tier::Tier;
+use crate::history::values::View;
 
 /// Most runs in a response, the latest ones; a tracker begins one at each start.
 const MAX_RUNS: usize = 10_000;
@@ -41,18 +45,15 @@ pub(crate) struct Run {
 
 impl Runs {
     /// Reads the runs of `host`; `None` when it is not in history.
-    pub(crate) fn of(connection: &Connection, host: &str) -> rusqlite::Result<Option<Self>> {
-        // One transaction, so that roll-ups and ranges are of the same moment.
-        let connection = connection.unchecked_transaction()?;
-        let Some(host_id) = host_id(&connection, host)? else { return Ok(None) };
-        let mut counted = 0;
-        for resource in ["cpu", "memory"] {
-            if let Some(resource) = resource_id(&connection, resource)? {
-                let mut statement = connection.prepare_cached(tables::COUNTED)?;
-                let samples = statement.query_row(params![host_id, resource], |row| row.get(0))?;
-                counted = u64::max(counted, samples);
-            }
-        }
+    pub(crate) fn of(view: View<'_>, host: &str) -> rusqlite::Result<Option<Self>> {
+        // Without the open batch, and in one transaction: values and ranges are of the same moment.
+        let Some(values) = view.written().of(host)? else { return Ok(None) };
+        let (connection, host_id) = (view.connection, values.host_id);
+        let ids = [resource_id(connection, "cpu")?, resource_id(connection, "memory")?];
+        let mut counts = [0, 0];
+        values
+            .each(Tier::Hour, &ids, &Range::ALL.ms(), |at, (_, one)| counts[at] += one.samples)?;
+        let counted = counts[0].max(counts[1]);
         let named: Vec<(i64, Box<str>)> = connection
             .prepare_cached(tables::RUNS)?
             .query_map(params![host_id, MAX_RUNS + 1], |row| row.try_into())?

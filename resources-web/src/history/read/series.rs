@@ -3,11 +3,14 @@
 use resources_core::contract::HostName;
 use rusqlite::{Connection, OptionalExtension as _};
 
-use super::{host_id, tables};
+use super::tables;
 use crate::defaults::MAX_METRIC_NAMES_IN_ANSWER;
+use crate::history::database::host_id;
+use crate::history::encoding::unless_damaged;
 use crate::history::series::unit_of_family;
-use crate::history::tier::Tier;
-use crate::protocol::{HostSeries, SkipReason, SkippedValues, StoredSeries};
+use crate::history::values::View;
+use crate::history::{catalog, rows};
+use crate::protocol::{HostSeries, SkippedValues, StoredSeries};
 
 /// The unit and period of the series `resource`; `ids` are those of its host and its name.
 pub(super) fn describe(
@@ -24,30 +27,40 @@ pub(super) fn describe(
 
 /// The series of `host`; `None` when it is not in history.
 pub(crate) fn series_of_host(
-    connection: &Connection,
+    view: View<'_>,
     host: HostName,
 ) -> rusqlite::Result<Option<HostSeries>> {
-    let Some(host_id) = host_id(connection, host.as_str())? else { return Ok(None) };
-    let mut next = connection.prepare_cached(&tables::next_resource(Tier::Hour))?;
-    let mut name_of = connection.prepare_cached(tables::RESOURCE_NAME)?;
-    let (mut series, mut last_id, mut truncated) = (Vec::new(), 0, false);
-    while let Some(id) = next.query_row((host_id, last_id), |row| row.get(0)).optional()? {
-        truncated = series.len() == MAX_METRIC_NAMES_IN_ANSWER;
-        if truncated {
-            break;
+    let connection = view.connection.unchecked_transaction()?;
+    let Some(host_id) = host_id(&connection, host.as_str())? else { return Ok(None) };
+    let mut ids = catalog::newest(&connection, host_id, MAX_METRIC_NAMES_IN_ANSWER + 1)?;
+    let mut last = 0;
+    while ids.len() <= MAX_METRIC_NAMES_IN_ANSWER
+        && let Some(Some(id)) =
+            unless_damaged(rows::next_resource(&connection, (host_id, last)), view.on_damage)?
+    {
+        if !ids.contains(&id) {
+            ids.push(id);
         }
-        let name: String = name_of.query_row([id], |row| row.get(0))?;
-        series.push(describe(connection, (host_id, id), &name)?);
-        last_id = id;
+        last = id;
+    }
+    let truncated = ids.len() > MAX_METRIC_NAMES_IN_ANSWER;
+    let mut series = Vec::new();
+    for id in ids.into_iter().take(MAX_METRIC_NAMES_IN_ANSWER) {
+        if let Some(name) = resource_name(&connection, id)? {
+            series.push(describe(&connection, (host_id, id), &name)?);
+        }
     }
     series.sort_unstable_by(|one, other| one.resource.cmp(&other.resource));
-    let skipped = connection
-        .prepare_cached(tables::SKIPPED)?
-        .query_map([host_id], |row| {
-            let (is_too_large, resource, count, timestamp_ms) = row.try_into()?;
-            let reason = if is_too_large { SkipReason::TooLarge } else { SkipReason::NoRoom };
-            Ok(SkippedValues { reason, resource, count, timestamp_ms })
-        })?
-        .collect::<Result<_, _>>()?;
-    Ok(Some(HostSeries { host, series, truncated, skipped }))
+    let skipped = connection.prepare_cached(tables::SKIPPED)?.query_row([host_id], |row| {
+        let (resource, count, timestamp_ms) = row.try_into()?;
+        Ok(SkippedValues { resource, count, timestamp_ms })
+    });
+    Ok(Some(HostSeries { host, series, truncated, skipped: skipped.optional()? }))
+}
+
+pub(super) fn resource_name(
+    connection: &Connection,
+    id: i64,
+) -> rusqlite::Result<Option<Box<str>>> {
+    connection.prepare_cached(tables::RESOURCE_NAME)?.query_row([id], |row| row.get(0)).optional()
 }

@@ -1,41 +1,7 @@
-//! All statements that read. A test checks that each uses a key.
-
-use crate::history::tier::Tier;
-
-/// Rows of a host (1) and resource (2) with buckets from (3) to before (4).
-pub(super) fn range(tier: Tier) -> String {
-    format!(
-        "SELECT bucket_s, minimum, maximum, total, samples FROM {} \
-         WHERE host_id = ?1 AND resource_id = ?2 AND bucket_s >= ?3 AND bucket_s < ?4",
-        tier.table()
-    )
-}
-
-/// As [`range`], at most (5) of them, in order.
-pub(super) fn page(tier: Tier) -> String {
-    range(tier) + " ORDER BY bucket_s LIMIT ?5"
-}
-
-/// As [`range`], the last of them.
-pub(super) fn last(tier: Tier) -> String {
-    range(tier) + " ORDER BY bucket_s DESC LIMIT 1"
-}
-
-/// The first resource of a host (1) after another (2).
-pub(super) fn next_resource(tier: Tier) -> String {
-    format!(
-        "SELECT resource_id FROM {} \
-         WHERE host_id = ?1 AND resource_id > ?2 ORDER BY resource_id LIMIT 1",
-        tier.table()
-    )
-}
-
-pub(super) const HOST_ID: &str = "SELECT id FROM host WHERE name = ?1";
+//! Statements that read. A test checks that each uses a key.
 
 /// The first host after an id.
 pub(super) const NEXT_HOST: &str = "SELECT id, name FROM host WHERE id > ?1 ORDER BY id LIMIT 1";
-
-pub(super) const RESOURCE_ID: &str = "SELECT id FROM resource WHERE name = ?1";
 
 pub(super) const RESOURCE_NAME: &str = "SELECT name FROM resource WHERE id = ?1";
 
@@ -45,7 +11,7 @@ pub(super) const DESCRIPTION: &str =
 
 /// The values of a host (1) that were last not stored.
 pub(super) const SKIPPED: &str =
-    "SELECT is_too_large, resource, count, timestamp_ms FROM skipped WHERE host_id = ?1";
+    "SELECT resource, count, timestamp_ms FROM skipped WHERE host_id = ?1";
 
 /// Runs of a host (1), the one seen last first, at most (2).
 pub(super) const RUNS: &str =
@@ -58,10 +24,6 @@ pub(super) const TAKEN: &str =
 /// Busiest processes of a host (1) in buckets from (2) to before (3), in order.
 pub(super) const PROCESSES: &str = "SELECT timestamp_ms, cpu, list FROM processes \
      WHERE host_id = ?1 AND bucket_s >= ?2 AND bucket_s < ?3 ORDER BY bucket_s";
-
-/// How many samples the roll-ups of a host (1) and resource (2) count.
-pub(super) const COUNTED: &str =
-    "SELECT COALESCE(SUM(samples), 0) FROM rollup_1h WHERE host_id = ?1 AND resource_id = ?2";
 
 /// Hosts that were removed; their number is limited.
 pub(super) const REMOVED: &str = "SELECT host, until_ms FROM removed";

@@ -1,12 +1,14 @@
-use rusqlite::Connection;
+use rusqlite::{Connection, params};
 
 use super::*;
+use crate::history::values::View;
+use crate::history::{Tier, catalog, fresh, packed, rows};
 
 const MINUTE_S: u64 = 60;
 
 /// Two hosts with two resources each, one minute apart, and a gap of minute 2.
 fn database() -> Connection {
-    let connection = Connection::open_in_memory().unwrap();
+    let mut connection = Connection::open_in_memory().unwrap();
     connection.execute_batch(&crate::history::database::FORMAT.versions.concat()).unwrap();
     connection
         .execute_batch(
@@ -25,6 +27,8 @@ fn database() -> Connection {
                 .unwrap();
         }
     }
+    // The other host keeps the rows of an older format.
+    rows::migrate_host(&mut connection, 2, &|error| panic!("{error}")).unwrap();
     connection
 }
 
@@ -41,12 +45,16 @@ fn rows_become_columns_with_their_gaps() {
     let connection = database();
     let resources = names(&["disk:/a,b", "swap"]);
     let found =
-        series(&connection, Tier::Minute, "web-1", &resources, grid(MINUTE_S * 1000, 5)).unwrap();
+        series(View::new(&connection), Tier::Minute, "web-1", &resources, grid(MINUTE_S * 1000, 5))
+            .unwrap();
     let found = found.unwrap();
     let samples: Vec<u64> = found[0].cells.iter().map(|cell| cell.samples).collect();
     assert_eq!(samples, [2, 2, 0, 2, 2], "the sixth minute is not asked for");
     let third = found[0].cells[3];
-    assert_eq!((third.minimum, third.average(), third.maximum), (302, 4.02, 502));
+    assert_eq!(
+        (third.minimum.to_f64(), third.average(), third.maximum.to_f64()),
+        (3.02, 4.02, 5.02)
+    );
     assert!(found[1].cells.iter().all(|cell| cell.samples == 0), "no host has swap");
 }
 
@@ -54,10 +62,12 @@ fn rows_become_columns_with_their_gaps() {
 fn a_wider_column_merges_its_buckets() {
     let connection = database();
     let wide = grid(3 * MINUTE_S * 1000, 2);
-    let found =
-        series(&connection, Tier::Minute, "web-1", &names(&["cpu"]), wide).unwrap().unwrap();
-    let merged: Vec<_> = found[0].cells.iter().map(|cell| (cell.minimum, cell.maximum)).collect();
-    assert_eq!(merged, [(1, 301), (301, 701)]);
+    let found = series(View::new(&connection), Tier::Minute, "web-1", &names(&["cpu"]), wide)
+        .unwrap()
+        .unwrap();
+    let merged: Vec<_> =
+        found[0].cells.iter().map(|cell| (cell.minimum.to_f64(), cell.maximum.to_f64())).collect();
+    assert_eq!(merged, [(0.01, 3.01), (3.01, 7.01)]);
     let samples: Vec<_> = found[0].cells.iter().map(|cell| cell.samples).collect();
     assert_eq!(samples, [4, 6]);
     assert_eq!(found[0].cells[0].average(), 1.51);
@@ -69,8 +79,8 @@ fn export(connection: &Connection, wanted: Wanted, most: usize) -> Vec<(String, 
     while !exporter.is_done() {
         let before = rows.len();
         let receive =
-            |row: Row<'_>| rows.push((row.host.into(), row.resource.into(), row.bucket_s));
-        exporter.page(connection, most, receive).unwrap();
+            |row: Row<'_>| rows.push((row.host.into(), row.resource.into(), row.time_ms / 1_000));
+        exporter.page(View::new(connection), most, receive).unwrap();
         assert!(rows.len() - before <= most, "a page is bounded");
     }
     rows
@@ -112,10 +122,10 @@ fn rows_inserted_during_an_export_neither_repeat_nor_shift_others() {
     let connection = database();
     let mut exporter = Exporter::new(everything());
     let mut buckets = Vec::new();
-    exporter.page(&connection, 3, |row| buckets.push(row.bucket_s)).unwrap();
+    exporter.page(View::new(&connection), 3, |row| buckets.push(row.time_ms / 1_000)).unwrap();
     let insert = "INSERT INTO rollup_1m VALUES (1, 1, 120, 0, 0, 0, 1), (1, 1, 360, 0, 0, 0, 1)";
     connection.execute(insert, []).unwrap();
-    exporter.page(&connection, 3, |row| buckets.push(row.bucket_s)).unwrap();
+    exporter.page(View::new(&connection), 3, |row| buckets.push(row.time_ms / 1_000)).unwrap();
     assert_eq!(buckets, [0, 60, 180, 240, 300, 360]);
 }
 
@@ -130,7 +140,7 @@ fn runs_have_counted_sequences_and_the_count_of_the_roll_ups() {
                  (1, 2, 0, 0, 0, 0, 99);",
         )
         .unwrap();
-    let runs = Runs::of(&connection, "web-1").unwrap().unwrap();
+    let runs = Runs::of(View::new(&connection), "web-1").unwrap().unwrap();
     let expected = serde_json::json!({
         "host": "web-1", "counted": 15, "runs": [
             {"run": "newer", "sequences": [[0, 3], [5, 5]], "samples": 5},
@@ -138,7 +148,7 @@ fn runs_have_counted_sequences_and_the_count_of_the_roll_ups() {
         ],
     });
     assert_eq!(serde_json::to_value(&runs).unwrap(), expected);
-    assert!(Runs::of(&connection, "nobody").unwrap().is_none());
+    assert!(Runs::of(View::new(&connection), "nobody").unwrap().is_none());
 }
 
 #[test]
@@ -185,23 +195,21 @@ fn an_overview_has_the_hosts_and_the_position_in_the_stream() {
 #[test]
 fn no_statement_reads_a_table_from_end_to_end() {
     let connection = database();
-    let of_tiers = Tier::ALL.iter().flat_map(|tier| {
-        [tables::range, tables::page, tables::last, tables::next_resource].map(|sql| sql(*tier))
-    });
-    let others = [
-        tables::HOST_ID,
+    let all = [
+        packed::NEXT_START,
+        packed::BLOCK,
+        fresh::ROWS,
+        catalog::NEXT,
         tables::NEXT_HOST,
-        tables::RESOURCE_ID,
         tables::RESOURCE_NAME,
         tables::DESCRIPTION,
         tables::SKIPPED,
         tables::RUNS,
         tables::TAKEN,
-        tables::COUNTED,
         tables::PROCESSES,
         tables::LATEST,
     ];
-    for sql in of_tiers.chain(others.map(str::to_owned)) {
+    for sql in all {
         let mut statement = connection.prepare(&format!("EXPLAIN QUERY PLAN {sql}")).unwrap();
         for number in 1..=statement.parameter_count() {
             statement.raw_bind_parameter(number, 1).unwrap();
@@ -213,11 +221,6 @@ fn no_statement_reads_a_table_from_end_to_end() {
         }
         assert!(
             steps[0].starts_with("SEARCH") && !steps[0].contains("AUTOMATIC"),
-            "{sql}: {steps:?}"
-        );
-        let is_rollup = sql.contains("FROM rollup");
-        assert!(
-            !is_rollup || steps[0].contains("USING PRIMARY KEY (host_id=?"),
             "{sql}: {steps:?}"
         );
         let sorts = steps.iter().any(|step| step.contains("TEMP B-TREE"));

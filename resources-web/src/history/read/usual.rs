@@ -3,11 +3,13 @@
 use std::collections::HashMap;
 
 use resources_core::usual::{self, HOUR_MS, HOURS_BACK};
-use rusqlite::{Connection, params};
 use serde::Serialize;
 
-use super::{Range, cell, host_id, resource_id, tables};
+use super::plan::Range;
+use crate::history::database::resource_id;
+use crate::history::decimal::Decimal;
 use crate::history::tier::Tier;
+use crate::history::values::View;
 
 /// The usual range in one hour.
 #[derive(Debug, PartialEq, Serialize)]
@@ -23,26 +25,22 @@ pub(crate) struct Band {
 
 /// The hours of `range` of which enough earlier weeks are known.
 pub(crate) fn usual(
-    connection: &Connection,
+    view: View<'_>,
     host: &str,
     resource: &str,
     range: Range,
 ) -> rusqlite::Result<Vec<Band>> {
-    let Some(host_id) = host_id(connection, host)? else { return Ok(Vec::new()) };
-    let Some(resource_id) = resource_id(connection, resource)? else { return Ok(Vec::new()) };
+    let Some(values) = view.of(host)? else { return Ok(Vec::new()) };
+    let Some(id) = resource_id(view.connection, resource)? else { return Ok(Vec::new()) };
     let hours = range.from_ms / HOUR_MS..range.to_ms.div_ceil(HOUR_MS);
-    let hour_s = Tier::Hour.width_s();
-    let (from_s, to_s) = (hours.start.saturating_sub(HOURS_BACK) * hour_s, hours.end * hour_s);
-    let means: HashMap<u64, f64> = connection
-        .prepare_cached(&tables::range(Tier::Hour))?
-        .query_map(params![host_id, resource_id, from_s, to_s], |row| {
-            Ok((row.get::<_, u64>(0)? / hour_s, cell(row)?.average()))
-        })?
-        .collect::<Result<_, _>>()?;
+    let weeks_ms = hours.start.saturating_sub(HOURS_BACK) * HOUR_MS..hours.end * HOUR_MS;
+    let buckets = values.first(Tier::Hour, id, weeks_ms, usize::MAX)?.into_iter();
+    let means: HashMap<u64, f64> =
+        buckets.map(|(time_ms, rollup)| (time_ms / HOUR_MS, rollup.average())).collect();
     let band = |hour: u64| {
         let (low, high) =
             usual::band(resource, hour, |hour| means.get(&hour).copied())?.into_inner();
-        let [low, high] = [low, high].map(|value| (value * 100.0).round() / 100.0);
+        let [low, high] = [low, high].map(|value| Decimal::of(value).to_f64());
         Some(Band { timestamp_ms: hour * HOUR_MS, low, high })
     };
     Ok(hours.filter_map(band).collect())

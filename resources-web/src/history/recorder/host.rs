@@ -6,20 +6,18 @@ use bytes::Bytes;
 use resources_core::contract::{Analysis, List};
 use rusqlite::{Connection, OptionalExtension as _};
 
-use super::series::{SeriesNames, SeriesOfHost};
-use crate::defaults::{MAX_SERIES, MAX_SERIES_NAME_BYTES};
+use super::series::SeriesOfHost;
+use crate::defaults::MAX_SERIES_NAME_BYTES;
 use crate::fleet::LatestFigures;
 use crate::history::busiest::BusiestOfBatch;
 use crate::history::counted::{Counted, Range};
-use crate::history::read::host_id;
 use crate::history::retention::Deleted;
-use crate::history::series::is_listed;
-use crate::protocol::{SkipReason, SkippedValues};
+use crate::protocol::SkippedValues;
 
 /// Most kinds of lists that are stored of a host: those that it may have, and as many that ended.
 pub(super) const MAX_KINDS: usize = 2 * List::MOST;
 
-/// A host: its series with the buckets of the batch, and the runs it sent samples of.
+/// A host: its series, and the runs it sent samples of.
 #[derive(Debug, Default)]
 pub(super) struct Host {
     /// Its row; `None` until there is one.
@@ -40,8 +38,10 @@ pub(super) struct Host {
     pub(super) removed_ms: Option<u64>,
     /// The newest list of each kind in the batch, with the time of its sample.
     pub(super) lists: Vec<(u64, List)>,
-    /// The last values of the batch that were not stored, for each reason.
-    pub(super) skipped: Vec<SkippedValues>,
+    /// The last values of the batch that were not stored.
+    pub(super) skipped: Option<SkippedValues>,
+    /// From then on it counts as gone, unless it sends again.
+    pub(super) gone_ms: u64,
 }
 
 #[derive(Debug, Default)]
@@ -55,56 +55,32 @@ pub(super) struct Run {
 }
 
 impl Host {
-    /// Reads a host from the database; `None` when it has no row.
-    pub(super) fn load(
-        connection: &Connection,
-        name: &str,
-        names: &mut SeriesNames,
-        now_ms: u64,
-    ) -> rusqlite::Result<Option<Self>> {
-        let Some(id) = host_id(connection, name)? else { return Ok(None) };
-        // Looks up each series once, instead of reading all rows.
-        let mut known = connection.prepare_cached(
-            "WITH RECURSIVE known (id) AS (
-                 SELECT min(resource_id) FROM rollup_1h WHERE host_id = ?1
-                 UNION ALL
-                 SELECT (SELECT min(resource_id) FROM rollup_1h
-                         WHERE host_id = ?1 AND resource_id > known.id)
-                 FROM known WHERE known.id IS NOT NULL
-             )
-             SELECT name, id FROM known JOIN resource USING (id)",
-        )?;
-        let stored = known.query_map([id], |row| <(String, i64)>::try_from(row))?;
-        // The series of lists take their room again with their next values.
-        let own = stored.filter(|row| !row.as_ref().is_ok_and(|(name, _)| is_listed(name)));
-        let own = own.take(MAX_SERIES).collect::<Result<_, _>>()?;
-        let series = SeriesOfHost::stored(own, names, now_ms);
-        Ok(Some(Self { id: Some(id), series, ..Self::default() }))
-    }
-
-    /// Counts a sequence of a run. Returns what [`Counted::insert`] does, and how many ranges were
-    /// added in memory.
-    pub(super) fn count_sequence(
+    /// Whether a sequence of a run is counted, and how many ranges were read into memory to know.
+    pub(super) fn has_counted(
         &mut self,
         connection: &Connection,
-        name: &str,
-        sequence: u64,
-    ) -> rusqlite::Result<(Option<u64>, isize)> {
-        let mut more = 0;
-        if !self.runs.contains_key(name) {
-            let run = match self.id {
-                Some(host_id) => Run::load(connection, host_id, name)?,
-                None => Run::default(),
-            };
-            more += run.size().cast_signed();
-            self.runs.insert(name.into(), run);
+        (name, sequence): (&str, u64),
+    ) -> rusqlite::Result<(bool, usize)> {
+        if let Some(run) = self.runs.get(name) {
+            return Ok((run.counted.contains(sequence), 0));
         }
-        self.in_batch = true;
-        let Some(run) = self.runs.get_mut(name) else { return Ok((Some(0), more)) };
+        let run = match self.id {
+            Some(host_id) => Run::load(connection, host_id, name)?,
+            None => Run::default(),
+        };
+        let found = (run.counted.contains(sequence), run.size());
+        self.runs.insert(name.into(), run);
+        Ok(found)
+    }
+
+    /// Counts a sequence of a run that is in memory. Returns how many sequences were lost because a gap
+    /// had to be closed, and how many ranges were added.
+    pub(super) fn count(&mut self, (name, sequence): (&str, u64)) -> (u64, isize) {
+        let Some(run) = self.runs.get_mut(name) else { return (0, 0) };
         run.in_batch = true;
         let before = run.size();
-        let closed = run.counted.insert(sequence);
-        Ok((closed, more + run.size().cast_signed() - before.cast_signed()))
+        let closed = run.counted.insert(sequence).unwrap_or_default();
+        (closed, run.size().cast_signed() - before.cast_signed())
     }
 
     /// Notes an analysis, which may be the newest one, and the body it was read from.
@@ -136,15 +112,10 @@ impl Host {
         }
     }
 
-    /// Notes that the sample of `timestamp_ms` has a value of `resource` that is not stored.
-    pub(super) fn note_skipped(&mut self, reason: SkipReason, resource: &str, timestamp_ms: u64) {
-        self.skipped.retain(|known| known.reason != reason || known.timestamp_ms == timestamp_ms);
-        if let Some(known) = self.skipped.iter_mut().find(|known| known.reason == reason) {
-            known.count = known.count.saturating_add(1);
-        } else {
-            let resource = resource[..resource.floor_char_boundary(MAX_SERIES_NAME_BYTES)].into();
-            self.skipped.push(SkippedValues { reason, resource, count: 1, timestamp_ms });
-        }
+    /// Notes that the sample of `timestamp_ms` has `count` values without room, `resource` first.
+    pub(super) fn note_skipped(&mut self, resource: &str, count: u32, timestamp_ms: u64) {
+        let resource = resource[..resource.floor_char_boundary(MAX_SERIES_NAME_BYTES)].into();
+        self.skipped = Some(SkippedValues { resource, count, timestamp_ms });
     }
 
     /// Notes that the batch is in the database.
@@ -155,7 +126,7 @@ impl Host {
         (self.latest, self.facts) = (None, None);
         self.busiest.clear();
         self.figures = LatestFigures::default();
-        (self.lists, self.skipped) = (Vec::new(), Vec::new());
+        (self.lists, self.skipped) = (Vec::new(), None);
         self.series.committed();
         for run in self.runs.values_mut().filter(|run| run.in_batch) {
             run.in_batch = false;
@@ -170,9 +141,10 @@ impl Host {
 
     /// Drops what was deleted from the database. Not to be called while a batch waits.
     pub(super) fn forget(&mut self, deleted: &Deleted) {
-        let stays = |id: Option<i64>, deleted: &[i64]| !id.is_some_and(|id| deleted.contains(&id));
-        self.runs.retain(|_, run| stays(run.id, &deleted.runs));
-        self.series.retain(|series| stays(series.id, &deleted.resources));
+        self.runs.retain(|_, run| !run.id.is_some_and(|id| deleted.runs.contains(&id)));
+        for (_, resource_id) in deleted.series.iter().filter(|(id, _)| Some(*id) == self.id) {
+            self.series.forget(*resource_id);
+        }
     }
 
     /// What its runs add to the bound of all ranges.

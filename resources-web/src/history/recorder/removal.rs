@@ -8,13 +8,13 @@ use rusqlite::{Connection, OptionalExtension as _, Transaction};
 
 use super::MAX_AHEAD_MS;
 use super::host::read_counted;
-use super::write::merge_statement;
-use crate::history::database::{TABLES_OF_HOST, write_position};
-use crate::history::read::host_id;
-use crate::history::tier::Tier;
+use crate::history::database::{TABLES_OF_HOST, host_id, write_position};
+use crate::history::encoding::OnDamage;
+use crate::history::packed::Shelf;
+use crate::history::rows::migrate_host;
 
-/// Most rows that a transaction moves or deletes: alerts are written to the same file meanwhile.
-const MAX_ROWS: usize = 10_000;
+/// Most blocks that a transaction moves or deletes: alerts are written to the same file meanwhile.
+const MAX_BLOCKS: usize = 1_000;
 
 /// Most removals that are stored. The first one makes room.
 const MAX_REMOVALS: usize = 10_000;
@@ -67,18 +67,25 @@ impl Unwritten {
 
     /// Writes it, in several transactions when there are many rows. The last one has its position:
     /// after a failure, or in another process, the next call continues.
-    pub(super) fn write(&self, connection: &mut Connection) -> rusqlite::Result<()> {
+    pub(super) fn write(
+        &self,
+        connection: &mut Connection,
+        on_damage: OnDamage<'_>,
+    ) -> rusqlite::Result<()> {
         // The same message may come twice.
         let is_new = removed_ms(connection, self.host.as_str())? < Some(self.until_ms);
-        let id = if is_new { self.host_id(connection)? } else { None };
+        let id = if is_new { self.host_id(connection, on_damage)? } else { None };
         let successor_id = match &self.successor {
             Some(successor) => host_id(connection, successor.as_str())?,
             None => None,
         };
         match (id, &self.successor, successor_id) {
-            (Some(id), None, _) => take_rows(connection, id, None)?,
-            // In this direction, as the new name has few rows in general.
-            (Some(id), _, Some(successor_id)) => take_rows(connection, successor_id, Some(id))?,
+            (Some(id), None, _) => take_blocks(connection, id, None, on_damage)?,
+            // In this direction, as the new name has few blocks in general.
+            (Some(id), _, Some(successor_id)) => {
+                migrate_host(connection, successor_id, on_damage)?;
+                take_blocks(connection, successor_id, Some(id), on_damage)?;
+            }
             _ => {}
         }
         let transaction = begin_write(connection)?;
@@ -98,14 +105,19 @@ impl Unwritten {
     }
 
     /// The id of the host; `None` when history has nothing of it from before the removal.
-    fn host_id(&self, connection: &Connection) -> rusqlite::Result<Option<i64>> {
+    fn host_id(
+        &self,
+        connection: &mut Connection,
+        on_damage: OnDamage<'_>,
+    ) -> rusqlite::Result<Option<i64>> {
         let Some(id) = host_id(connection, self.host.as_str())? else { return Ok(None) };
+        migrate_host(connection, id, on_damage)?;
         // All samples so far were published before the removal, whatever the host's clock says. Far
         // newer ones are of a host that was added again: the message is an old one.
         let newest_s = self.until_ms.saturating_add(MAX_AHEAD_MS) / 1_000;
         let was_added_again: bool = connection
             .prepare_cached(
-                "SELECT EXISTS (SELECT 1 FROM rollup_1h WHERE host_id = ?1 AND bucket_s > ?2)",
+                "SELECT EXISTS (SELECT 1 FROM host_series WHERE host_id = ?1 AND hour_s > ?2)",
             )?
             .query_row((id, newest_s), |row| row.get(0))?;
         Ok((!was_added_again).then_some(id))
@@ -133,33 +145,24 @@ impl Unwritten {
     }
 }
 
-/// Merges all buckets of a host into those of the host `into`, if there is one, and deletes them.
-fn take_rows(connection: &mut Connection, id: i64, into: Option<i64>) -> rusqlite::Result<()> {
-    const ROWS: &str = "WHERE host_id = ?1 AND (resource_id, bucket_s) <= (?2, ?3)";
-    for tier in Tier::ALL {
-        let table = tier.table();
-        let find_last = format!(
-            "SELECT resource_id, bucket_s FROM {table} WHERE host_id = ?1
-             ORDER BY resource_id, bucket_s LIMIT 1 OFFSET ?2"
-        );
-        let columns = "resource_id, bucket_s, minimum, maximum, total, samples";
-        let merge = merge_statement(tier, &format!("SELECT ?4, {columns} FROM {table} {ROWS}"));
-        let delete = format!("DELETE FROM {table} {ROWS}");
-        loop {
+/// Merges all blocks of a host into those of the host `into`, if there is one, and deletes them.
+fn take_blocks(
+    connection: &mut Connection,
+    id: i64,
+    into: Option<i64>,
+    on_damage: OnDamage<'_>,
+) -> rusqlite::Result<()> {
+    for shelf in Shelf::ALL {
+        let mut from_s = 0;
+        while let Some(start_s) = shelf.next_start_s(connection, from_s)? {
             let transaction = begin_write(connection)?;
-            let last: Option<(i64, i64)> = transaction
-                .prepare_cached(&find_last)?
-                .query_row((id, MAX_ROWS - 1), |row| row.try_into())
-                .optional()?;
-            let (resource_id, bucket_s) = last.unwrap_or((i64::MAX, i64::MAX));
-            if let Some(into) = into {
-                transaction.prepare_cached(&merge)?.execute((id, resource_id, bucket_s, into))?;
-            }
-            transaction.prepare_cached(&delete)?.execute((id, resource_id, bucket_s))?;
+            let count = shelf.delete(&transaction, (start_s, id), MAX_BLOCKS, |resource_id| {
+                let Some(into) = into else { return Ok(()) };
+                let buckets = shelf.get(&transaction, start_s, (id, resource_id), on_damage)?;
+                shelf.merge(&transaction, (into, resource_id), &buckets, on_damage)
+            })?;
             transaction.commit()?;
-            if last.is_none() {
-                break;
-            }
+            from_s = if count < MAX_BLOCKS { start_s + 1 } else { start_s };
         }
     }
     Ok(())
@@ -186,7 +189,7 @@ fn remove_cleared(
     .map(drop)
 }
 
-/// Deletes what a host has beside its buckets.
+/// Deletes what a host has beside its blocks.
 fn delete(transaction: &Transaction<'_>, id: i64) -> rusqlite::Result<()> {
     for table in TABLES_OF_HOST {
         transaction.execute(&format!("DELETE FROM {table} WHERE host_id = ?1"), [id])?;
@@ -201,7 +204,7 @@ fn delete(transaction: &Transaction<'_>, id: i64) -> rusqlite::Result<()> {
     Ok(())
 }
 
-/// Gives a host the name of its successor, with all that the successor has beside its buckets.
+/// Gives a host the name of its successor, with all that the successor has beside its blocks.
 fn rename(
     transaction: &Transaction<'_>,
     id: i64,
@@ -212,6 +215,11 @@ fn rename(
     transaction.execute("DELETE FROM latest WHERE host_id = ?1", [id])?;
     transaction.execute("DELETE FROM facts WHERE host_id = ?1", [id])?;
     if let Some(successor_id) = successor_id {
+        transaction.execute(
+            "UPDATE host_series AS new SET hour_s = max(new.hour_s, old.hour_s) FROM host_series AS old
+             WHERE new.host_id = ?1 AND old.host_id = ?2 AND old.resource_id = new.resource_id",
+            (successor_id, id),
+        )?;
         // Where both names have a row, that of the new name stays.
         for table in TABLES_OF_HOST {
             let take = format!("UPDATE OR REPLACE {table} SET host_id = ?2 WHERE host_id = ?1");

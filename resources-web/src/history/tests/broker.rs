@@ -31,7 +31,7 @@ async fn a_published_sample_is_soon_in_history_and_a_stop_closes_the_files() {
     publish(&bus, &Sample::of("a", 0, now_ms())).await;
     let reader = history.reader().unwrap();
     eventually("it is written", async || {
-        reader.read(|connection| Ok(counted(connection, "a"))).await.unwrap() == [1; 3]
+        reader.read(|connection| Ok(counted(connection, "a"))).await.unwrap() == [1; 4]
     })
     .await;
     eventually("it is up to date", async || history.behind_ms(now_ms()) == Some(0)).await;
@@ -60,10 +60,10 @@ async fn old_rows_are_deleted_while_samples_keep_arriving() {
     let bus = Bus::open(BusConfig::in_memory("test"));
     let (recording, _history) = Recording::open(&folder.location(), LIMITS).unwrap();
     let connection = folder.connect();
-    connection.execute("INSERT INTO rollup_10s VALUES (900, 900, 0, 1, 1, 1, 1)", []).unwrap();
+    connection.execute("INSERT INTO block VALUES (10, 0, 900, 900, x'')", []).unwrap();
     let stop = CancellationToken::new();
     let running = tokio::spawn(recording.run(bus.clone(), Arc::default(), stop.clone()));
-    let left = "SELECT count(*) FROM rollup_10s WHERE host_id = 900";
+    let left = "SELECT count(*) FROM block WHERE host_id = 900";
     in_time("the old row is gone", async {
         let mut sequence = 0;
         while number(&connection, left) > 0 {

@@ -25,7 +25,7 @@ fn every_sample_counts_once_and_the_stored_analyses_have_one_sample_each() {
     }
     recorder.commit(now).unwrap();
     let connection = folder.connect();
-    assert_eq!(counted(&connection, "a"), [4; 3]);
+    assert_eq!(counted(&connection, "a"), [4; 4]);
     let latest = read::latest(&connection, 0, &(0..now), 10).unwrap().remove(0);
     assert_eq!(latest.body, samples[3].body());
     let facts = Analysis::decode("a.analysis", &latest.facts.unwrap()).unwrap();
@@ -48,5 +48,5 @@ fn a_retry_goes_on_at_the_sample_that_failed() {
     let next = message(&[unnumbered(1_000), unnumbered(0)]);
     recorder.receive("a.analysis", &next, Some(2), now).unwrap();
     recorder.commit(now).unwrap();
-    assert_eq!(counted(&folder.connect(), "a"), [6; 3]);
+    assert_eq!(counted(&folder.connect(), "a"), [6; 4]);
 }

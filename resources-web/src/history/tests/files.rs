@@ -54,7 +54,7 @@ fn a_foreign_or_newer_file_is_refused_and_not_changed() {
         (b"notes to myself\n".to_vec(), "not a database"),
         (b"SQLite format 3\0 and then nothing".to_vec(), "damaged"),
         (database(7, 1), "another program"),
-        (database(ours, 8), "newer version"),
+        (database(ours, 9), "newer version"),
     ] {
         let folder = Folder::new();
         std::fs::write(folder.file(), &bytes).unwrap();
@@ -77,6 +77,8 @@ fn a_database_of_version_1_gets_the_tables_of_later_ones() {
                   DROP TABLE rules; DROP TABLE host_rules; DROP TABLE figure;
                   DROP TABLE clock; DROP TABLE deleted;
                   DROP TABLE series; DROP TABLE list; DROP TABLE skipped;
+                  DROP TABLE block; DROP TABLE fresh; DROP TABLE host_series; DROP TABLE batch;
+                  DROP TABLE size; DROP TABLE raw_since;
                   PRAGMA user_version = 1";
     folder.connect().execute_batch(before).unwrap();
     drop(folder.recorder());
@@ -103,7 +105,7 @@ fn a_database_of_version_2_keeps_all_of_its_data() {
     for tier in [Tier::Minute, Tier::Hour] {
         assert_eq!(web(tier), [(AT_S, 1_000, 9_000, 14_000, 4)]);
     }
-    for tier in Tier::ALL {
+    for tier in [Tier::TenSeconds, Tier::Minute, Tier::Hour] {
         assert_eq!(stored(tier, "db-1", "disk:/mnt/Büro 1"), [(AT_S, 8_000, 8_000, 8_000, 1)]);
     }
     assert_eq!(ranges(&connection, "db-1"), [("run-1".into(), 0, 0)]);
@@ -119,7 +121,7 @@ fn a_database_of_version_2_keeps_all_of_its_data() {
     }
     recorder.commit(now_ms).unwrap();
     assert_eq!(recorder.take_counts().duplicates, 1);
-    assert_eq!(counted(&connection, "web-1.example.com"), [5; 3]);
+    assert_eq!(counted(&connection, "web-1.example.com"), [1, 5, 5, 5]);
     assert_eq!(ranges(&connection, "web-1.example.com"), [("run-1".into(), 0, 4)]);
     assert_eq!(number(&connection, "SELECT count(*) FROM processes"), 1);
     drop(recorder);
@@ -145,7 +147,7 @@ fn the_alerts_of_a_database_of_version_4_are_kept_and_get_no_reason() {
     drop(connection);
     drop(folder.recorder());
     let connection = folder.connect();
-    assert_eq!(number(&connection, "PRAGMA user_version"), 7);
+    assert_eq!(number(&connection, "PRAGMA user_version"), 8);
     let cleared = read_entry(&connection, "cleared").unwrap().unwrap();
     assert_eq!((cleared.cleared_ms.is_some(), cleared.reason, cleared.note), (true, None, None));
     assert_eq!(cleared.acknowledged.unwrap().note.as_deref(), Some("It restarts."));
@@ -172,7 +174,7 @@ fn tables_that_were_half_written_when_the_server_was_killed_are_written_again() 
     std::fs::write(folder.file(), [&after[..1_024], &before[1_024..]].concat()).unwrap();
     drop(folder.recorder());
     let connection = folder.connect();
-    assert_eq!(counted(&connection, "web-1.example.com"), [4; 3]);
+    assert_eq!(counted(&connection, "web-1.example.com"), [0, 4, 4, 4]);
     assert_eq!(number(&connection, "SELECT count(*) FROM processes"), 0);
 }
 
@@ -187,6 +189,7 @@ fn a_damaged_database_is_refused_and_not_changed_until_it_is_repaired() {
             recorder.receive_sample(&sample, sequence);
         }
         recorder.commit(now_ms()).unwrap();
+        recorder.pack_all();
         drop(recorder);
         bytes_of(&folder.file())
     };
@@ -229,7 +232,7 @@ fn the_log_of_a_killed_server_is_read() {
     }
     let recorder = folder.recorder();
     assert_eq!(recorder.position().map(|position| position.offset), Some(0));
-    assert_eq!(counted(&folder.connect(), "a"), [1; 3]);
+    assert_eq!(counted(&folder.connect(), "a"), [1; 4]);
 }
 
 #[tokio::test]
@@ -239,11 +242,11 @@ async fn readers_see_commits_in_a_file_and_in_memory() {
         let mut recorder = Recorder::open(&location, LIMITS).unwrap();
         let reader = Reader::new(std::sync::Arc::clone(recorder.database()));
         let count = async || reader.read(|connection| Ok(counted(connection, "a"))).await.unwrap();
-        assert_eq!(count().await, [0; 3]);
+        assert_eq!(count().await, [0; 4]);
         recorder.receive_sample(&Sample::of("a", 0, now_ms()), 0);
-        assert_eq!(count().await, [0; 3]);
+        assert_eq!(count().await, [0; 4]);
         recorder.commit(now_ms()).unwrap();
-        assert_eq!(count().await, [1; 3]);
+        assert_eq!(count().await, [1; 4]);
         let write = reader.read(|connection| connection.execute("DELETE FROM host", [])).await;
         assert!(write.is_err(), "{write:?}");
     }

@@ -27,11 +27,11 @@ fn a_batch_without_room_can_be_written_later() {
     assert_eq!(refused.sqlite_error_code(), Some(rusqlite::ErrorCode::DiskFull), "{refused}");
     assert_eq!(recorder.position().map(|position| position.offset), Some(0));
     assert_eq!(number(&folder.connect(), "SELECT stream_offset FROM position"), 0);
-    assert_eq!(counted(&folder.connect(), "a"), [1; 3]);
+    assert_eq!(counted(&folder.connect(), "a"), [1; 4]);
 
     set_full(&recorder, false);
     recorder.commit(now_ms()).unwrap();
-    assert_eq!(counted(&folder.connect(), "a"), [2_001; 3]);
+    assert_eq!(counted(&folder.connect(), "a"), [2_001; 4]);
     assert_eq!(ranges(&folder.connect(), "a"), [("run-1".into(), 0, 2_000)]);
 }
 
@@ -84,8 +84,8 @@ async fn history_without_room_lags_with_a_reason_and_then_catches_up() {
     full.store(false, Ordering::Relaxed);
     in_time("it is on", watched.wait_for(|state| *state == HistoryState::On)).await.unwrap();
     let connection = folder.connect();
-    eventually("it caught up", async || counted(&connection, "b") == [1; 3]).await;
-    assert_eq!(counted(&connection, "a"), [3_000; 3]);
+    eventually("it caught up", async || counted(&connection, "b") == [1; 4]).await;
+    assert_eq!(counted(&connection, "a"), [3_000; 4]);
     stop.cancel();
     in_time("it stops", writing).await.unwrap().unwrap();
 }

@@ -4,12 +4,10 @@ use resources_core::contract::HostName;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::defaults::{MAX_LIST_SERIES, MAX_SERIES, MAX_SERIES_OF_KIND};
+use crate::defaults::{MAX_LIST_SERIES, MAX_SERIES};
 use crate::history::database::{FORMAT, TABLES_OF_HOST};
 use crate::history::read::Grid;
-use crate::protocol::{HostSeries, SkipReason};
-
-const HOUR_MS: u64 = 3_600_000;
+use crate::protocol::HostSeries;
 
 /// An hourly list whose items are named by `numbers`, and have `value` in each of two columns.
 fn list(kind: &str, numbers: std::ops::Range<u32>, value: f64) -> Value {
@@ -29,7 +27,9 @@ fn store(recorder: &mut Recorder, timestamp_ms: u64, fields: &Value) {
 }
 
 fn series(folder: &Folder, host: &str) -> HostSeries {
-    read::series_of_host(&folder.connect(), HostName::new(host).unwrap()).unwrap().unwrap()
+    read::series_of_host(View::new(&folder.connect()), HostName::new(host).unwrap())
+        .unwrap()
+        .unwrap()
 }
 
 fn units(folder: &Folder, host: &str) -> Value {
@@ -64,7 +64,8 @@ fn a_range_between_two_lists_has_their_period_and_the_value_before_it() {
     store(&mut folder.recorder(), at_ms, &json!({"lists": [list("job", 0..1, 5.0)]}));
     let grid = Grid { start_ms: at_ms + 600_000, step_ms: 10_000, columns: 1 };
     let names = ["job:0:size".into()];
-    let found = read::series(&folder.connect(), Tier::TenSeconds, "a", &names, grid).unwrap();
+    let found =
+        read::series(View::new(&folder.connect()), Tier::TenSeconds, "a", &names, grid).unwrap();
     let found = json!(found.unwrap()[0]);
     assert_eq!(
         json!([found["unit"], found["every_ms"], found["previous"], found["samples"]]),
@@ -73,57 +74,72 @@ fn a_range_between_two_lists_has_their_period_and_the_value_before_it() {
 }
 
 #[test]
-fn lists_and_interfaces_do_not_starve_each_other() {
-    let (folder, at_ms) = (Folder::new(), this_hour_ms());
-    let mut recorder = folder.recorder();
+fn lists_figures_and_interfaces_do_not_starve_each_other() {
+    let (folder, at_ms) = (Folder::new(), now_ms());
     let network = |at: u32| {
         json!({"interface": format!("veth{at}"), "received_bytes_per_second": 1,
             "transmitted_bytes_per_second": 1})
     };
     let networks: Vec<Value> = (0..200).map(network).collect();
-    store(&mut recorder, at_ms - 2, &json!({"lists": [list("long", 0..256, 1.0)]}));
-    store(&mut recorder, at_ms - 1, &json!({"networks": networks}));
-    store(
-        &mut recorder,
-        at_ms,
-        &json!({"lists": [list("b", 0..100, 1.0), list("c", 0..100, 1.0)]}),
-    );
+    let mut long = list("long", 0..256, 1.0);
+    long["columns"] = json!(["a", "b", "c", "d"].map(|name| json!({"name": name})));
+    long["items"]
+        .as_array_mut()
+        .unwrap()
+        .iter_mut()
+        .for_each(|item| item["values"] = json!([1, 1, 1, 1]));
+    let fields = json!({
+        "networks": networks, "lists": [long, list("b", 0..100, 1.0)],
+        "figures": [{"name": "lag", "value": 1}],
+    });
+    store(&mut folder.recorder(), at_ms, &fields);
     let stored = series(&folder, "a");
     assert_eq!(count(&stored, |name| name.starts_with("network:")), MAX_SERIES - 1);
-    assert_eq!(count(&stored, |name| name.starts_with("long:")), MAX_SERIES_OF_KIND);
-    assert_eq!(count(&stored, |name| name.ends_with(":state")), 256 + 200);
-    assert_eq!(stored.series.len(), MAX_SERIES + MAX_LIST_SERIES);
-    let skipped = &stored.skipped[0];
-    assert_eq!(
-        (skipped.reason, &*skipped.resource, skipped.count, skipped.timestamp_ms),
-        (SkipReason::NoRoom, "c:56:size", 88, at_ms)
-    );
+    assert_eq!(count(&stored, |name| name.starts_with("long:")), MAX_LIST_SERIES);
+    assert_eq!(count(&stored, |name| name.ends_with(":state")), 256 + 100);
+    assert_eq!(stored.series.len(), MAX_SERIES + MAX_LIST_SERIES + 300 + 1);
+    let skipped = stored.skipped.unwrap();
+    assert_eq!((skipped.count, skipped.timestamp_ms), (145 + 256, at_ms));
+    let named = read::left_out_values(&folder.connect(), at_ms).unwrap().remove(0);
+    assert_eq!((&*named.host, named.resource), ("a", Some(skipped.resource)));
 }
 
 #[test]
-fn items_that_are_gone_give_up_their_room() {
+fn names_that_were_sent_once_keep_no_other_out() {
     let (folder, at_ms) = (Folder::new(), this_hour_ms());
+    for job in 0..10 {
+        let figure = |at| json!({"name": format!("job_{job}_{at}"), "value": 1});
+        let figures: Vec<_> = (0..60).map(figure).collect();
+        let items = list("job", job * 200..job * 200 + 200, 1.0);
+        store(&mut folder.recorder(), at_ms, &json!({"figures": figures, "lists": [items]}));
+    }
     let mut recorder = folder.recorder();
-    store(&mut recorder, at_ms - 4 * HOUR_MS, &json!({"lists": [list("job", 0..170, 1.0)]}));
-    store(&mut recorder, at_ms - 1, &json!({"uptime_seconds": 1}));
-    store(&mut recorder, at_ms, &json!({"lists": [list("job", 170..340, 1.0)]}));
-    assert_eq!(recorder.take_counts().skipped_series, 0);
+    let living = json!({
+        "load_average": [1, 1, 1], "figures": [{"name": "lag", "value": 1}],
+        "lists": [list("job", 9_000..9_001, 1.0)],
+    });
+    store(&mut recorder, at_ms + HOUR_MS, &living);
+    let listed = series(&folder, "a");
+    for name in ["load_1m", "figure:lag", "job:9000:size"] {
+        assert_eq!(rows(&folder.connect(), Tier::Raw, "a", name).len(), 1, "{name}");
+        assert_eq!(count(&listed, |listed| listed == name), 1, "{name}");
+    }
 }
 
 #[test]
-fn a_value_that_is_too_large_is_named_and_not_stored() {
+fn small_and_large_values_are_stored_in_every_tier() {
     let (folder, at_ms) = (Folder::new(), this_hour_ms());
     let mut recorder = folder.recorder();
-    store(&mut recorder, at_ms - 1, &json!({"lists": [list("pool", 0..1, 1e13)]}));
-    store(&mut recorder, at_ms, &json!({"lists": [list("pool", 0..1, 2e13)]}));
-    let largest = 1_000_000_000_000_000;
-    assert_eq!(
-        rows(&folder.connect(), Tier::Hour, "a", "pool:0:size"),
-        [(at_ms / 1_000 - 3_600, largest, largest, largest, 1)]
-    );
-    assert_eq!(recorder.take_counts().too_large_values, 2);
-    let skipped = series(&folder, "a").skipped.remove(0);
-    assert_eq!((skipped.reason, &*skipped.resource), (SkipReason::TooLarge, "pool:0:size"));
+    let figures = [("errors", 0.004), ("pool", 20e12 + 1.0)];
+    let sent = figures.map(|(name, value)| json!({"name": name, "value": value}));
+    store(&mut recorder, at_ms, &json!({"figures": sent}));
+    recorder.pack_all();
+    for ((name, value), tier) in
+        figures.into_iter().flat_map(|one| Tier::ALL.map(|tier| (one, tier)))
+    {
+        let stored = buckets(View::new(&folder.connect()), tier, "a", &format!("figure:{name}"));
+        assert_eq!(stored[0].1.average().to_string(), value.to_string());
+    }
 }
 
 #[test]

@@ -2,8 +2,6 @@
 
 use super::*;
 
-const DAY_MS: u64 = 24 * 3_600_000;
-
 /// A sample with this CPU usage and one process.
 fn busy(host: &'static str, sequence: u64, at_ms: u64, cpu: f64, name: &str) -> Sample {
     Sample { cpu, more: processes(name), ..Sample::of(host, sequence, at_ms) }
@@ -53,7 +51,7 @@ fn lists_of_processes_are_kept_as_long_as_buckets_of_a_minute() {
         recorder.sweep(later).unwrap();
     }
     assert!(busiest(&folder.connect(), "a").is_empty());
-    assert!(counted(&folder.connect(), "a")[2] > 0, "the host is still there");
+    assert!(counted(&folder.connect(), "a")[3] > 0, "the host is still there");
 }
 
 #[test]

@@ -3,8 +3,6 @@
 use super::*;
 use crate::history::read;
 
-const DAY_MS: u64 = 24 * 3_600_000;
-
 /// Adds the removal of a host to the batch.
 fn receive_removal(recorder: &mut Recorder, host: &str, successor: Option<&str>, removed_ms: u64) {
     let successor = successor.map(|name| format!(r#""successor":"{name}","#)).unwrap_or_default();
@@ -29,13 +27,17 @@ fn the_history_of_a_removed_host_is_deleted() {
     let mut recorder = folder.recorder();
     let removed_ms = now_ms() - 10_000;
     recorder.receive_sample(&Sample::of("a", 0, removed_ms - 5_000), 0);
+    recorder.commit(now_ms()).unwrap();
+    recorder.pack_all();
+    recorder.receive_sample(&Sample::of("a", 1, removed_ms - 4_000), 0);
     recorder.receive_sample(&Sample::of("b", 0, removed_ms), 1);
     remove(&mut recorder, "a", None, removed_ms);
     let connection = folder.connect();
-    assert_eq!((counted(&connection, "a"), counted(&connection, "b")), ([0; 3], [1; 3]));
-    for table in ["host", "run", "taken", "latest", "rollup_1h"] {
+    assert_eq!((counted(&connection, "a"), counted(&connection, "b")), ([0; 4], [1; 4]));
+    for table in ["host", "run", "taken", "latest", "fresh", "host_series"] {
         assert_eq!(count(&folder, table), 1, "{table}");
     }
+    assert_eq!(count(&folder, "block"), 0);
     // Unknown to history.
     remove(&mut recorder, "nobody", Some("a"), removed_ms);
     assert_eq!(count(&folder, "host"), 1);
@@ -60,10 +62,10 @@ fn a_sample_from_before_the_removal_is_skipped_whenever_it_arrives() {
     recorder.receive_sample(&Sample::of("a", 0, removed_ms + 1), 3);
     recorder.receive_sample(&late, 4);
     recorder.commit(now_ms()).unwrap();
-    assert_eq!(counted(&folder.connect(), "a"), [1; 3]);
+    assert_eq!(counted(&folder.connect(), "a"), [1; 4]);
     // The same message again.
     remove(&mut recorder, "a", None, removed_ms);
-    assert_eq!(counted(&folder.connect(), "a"), [1; 3]);
+    assert_eq!(counted(&folder.connect(), "a"), [1; 4]);
 }
 
 #[test]
@@ -72,7 +74,7 @@ fn a_removal_of_long_ago_deletes_nothing_newer() {
     let mut recorder = folder.recorder();
     recorder.receive_sample(&Sample::of("a", 0, now_ms()), 0);
     remove(&mut recorder, "a", None, now_ms() - 3 * DAY_MS);
-    assert_eq!(counted(&folder.connect(), "a"), [1; 3]);
+    assert_eq!(counted(&folder.connect(), "a"), [1; 4]);
 }
 
 #[test]
@@ -101,7 +103,7 @@ fn a_renamed_host_keeps_its_history_together_with_that_of_its_new_name() {
         rows(&connection, Tier::Minute, "new", "cpu"),
         [(hour_s, 1_000, 5_000, 6_000, 2), (hour_s + 60, 3_000, 9_000, 12_000, 2)]
     );
-    assert_eq!(counted(&connection, "new"), [4; 3]);
+    assert_eq!(counted(&connection, "new"), [4; 4]);
     let runs = [("run-1".into(), 0, 1), ("run-1".into(), 3, 3), ("run-2".into(), 0, 0)];
     assert_eq!(ranges(&connection, "new"), runs);
     assert_eq!(count(&folder, "host"), 1);
@@ -114,7 +116,7 @@ fn a_renamed_host_keeps_its_history_together_with_that_of_its_new_name() {
     recorder.receive_sample(&sample("new", ("run-2", 1), 80, 1.0), 0);
     remove(&mut recorder, "new", Some("newest"), hour_ms + 100_000);
     assert_eq!(recorder.take_counts().duplicates, 1);
-    assert_eq!(counted(&connection, "newest"), [5; 3]);
+    assert_eq!(counted(&connection, "newest"), [5; 4]);
 }
 
 #[test]
@@ -132,7 +134,7 @@ fn a_late_sample_of_a_renamed_host_counts_for_the_name_it_has_now() {
     }
     recorder.commit(now_ms()).unwrap();
     let connection = folder.connect();
-    assert_eq!((counted(&connection, "c"), counted(&connection, "a")), ([2; 3], [1; 3]));
+    assert_eq!((counted(&connection, "c"), counted(&connection, "a")), ([2; 4], [1; 4]));
     assert_eq!((count(&folder, "host"), recorder.take_counts().duplicates), (2, 1));
     let latest = read::latest(&connection, 0, &(0..u64::MAX >> 1), 10).unwrap();
     assert_eq!(latest.into_iter().map(|latest| latest.host).collect::<Vec<_>>(), ["a".into()]);
@@ -141,16 +143,16 @@ fn a_late_sample_of_a_renamed_host_counts_for_the_name_it_has_now() {
     remove(&mut recorder, "c", Some("a"), renamed_ms + 2_000);
     recorder.receive_sample(&Sample::of("a", 2, renamed_ms - 1_000), 2);
     recorder.commit(now_ms()).unwrap();
-    assert_eq!((counted(&connection, "a"), count(&folder, "host")), ([4; 3], 1));
+    assert_eq!((counted(&connection, "a"), count(&folder, "host")), ([4; 4], 1));
 }
 
 #[test]
 fn an_interrupted_rename_is_completed_after_a_restart() {
-    const SAMPLES: u64 = 8_000;
+    const SAMPLES: u64 = 1_000;
     let folder = Folder::new();
     let mut recorder = folder.recorder();
     let now = now_ms();
-    // With two series there are more buckets than one transaction moves.
+    // Each span of blocks is moved in a transaction of its own.
     let more = r#","load_average":[1,1,1]"#;
     for sequence in 0..SAMPLES {
         for host in ["old", "new"] {
@@ -158,6 +160,8 @@ fn an_interrupted_rename_is_completed_after_a_restart() {
             recorder.receive_sample(&Sample { more: more.into(), ..sample }, sequence);
         }
     }
+    recorder.commit(now).unwrap();
+    recorder.pack_all();
     receive_removal(&mut recorder, "old", Some("new"), now);
     let connection = folder.connect();
     let fail = "CREATE TRIGGER fail BEFORE INSERT ON removed
@@ -170,6 +174,6 @@ fn an_interrupted_rename_is_completed_after_a_restart() {
     let mut recorder = folder.recorder();
     assert_eq!(recorder.position().map(|position| position.offset), Some(SAMPLES - 1));
     remove(&mut recorder, "old", Some("new"), now);
-    assert_eq!(counted(&connection, "new"), [2 * i64::try_from(SAMPLES).unwrap(); 3]);
+    assert_eq!(counted(&connection, "new"), [2 * i64::try_from(SAMPLES).unwrap(); 4]);
     assert_eq!(count(&folder, "host"), 1);
 }

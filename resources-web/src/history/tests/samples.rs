@@ -1,6 +1,7 @@
 //! Which samples count, and in which buckets.
 
 use super::*;
+use crate::protocol::LeftOutReason;
 
 #[test]
 fn samples_are_rolled_up_in_every_tier() {
@@ -78,7 +79,7 @@ fn a_repeated_sample_counts_once_across_batches_and_restarts() {
     recorder.receive_sample(&other_run, 6);
     recorder.commit(now_ms()).unwrap();
     let connection = folder.connect();
-    assert_eq!(counted(&connection, "a"), [4; 3]);
+    assert_eq!(counted(&connection, "a"), [4; 4]);
     let expected = [("run-1".into(), 5, 7), ("run-2".into(), 5, 5)];
     assert_eq!(ranges(&connection, "a"), expected);
 }
@@ -91,7 +92,7 @@ fn samples_without_a_run_all_count() {
     recorder.receive_sample(&sample, 0);
     recorder.receive_sample(&sample, 1);
     recorder.commit(now_ms()).unwrap();
-    assert_eq!(counted(&folder.connect(), "a"), [2; 3]);
+    assert_eq!(counted(&folder.connect(), "a"), [2; 4]);
 }
 
 #[test]
@@ -123,7 +124,7 @@ fn a_recorder_killed_between_batches_continues_without_gap_or_duplicate() {
     }
     assert!(reads > 50, "what was not written is read again");
     let connection = folder.connect();
-    assert_eq!(counted(&connection, "a"), [50; 3]);
+    assert_eq!(counted(&connection, "a"), [50; 4]);
     assert_eq!(ranges(&connection, "a"), [("run-1".into(), 0, 49)]);
 }
 
@@ -155,20 +156,8 @@ fn samples_with_impossible_times_are_skipped() {
     recorder.commit(now_ms()).unwrap();
     assert_eq!(recorder.take_counts().impossible_times, 3);
     let connection = folder.connect();
-    assert_eq!(counted(&connection, "a"), [1; 3]);
+    assert_eq!(counted(&connection, "a"), [1; 4]);
     assert_eq!(ranges(&connection, "a"), [("run-1".into(), 0, 0)]);
-}
-
-#[test]
-fn a_bucket_older_than_its_tier_is_not_written() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
-    let days_ago = |days: u64| now_ms() - days * 24 * 3_600_000;
-    for (sequence, days) in [(0, 0), (1, 2), (2, 20)] {
-        recorder.receive_sample(&Sample::of("a", sequence, days_ago(days)), sequence);
-    }
-    recorder.commit(now_ms()).unwrap();
-    assert_eq!(counted(&folder.connect(), "a"), [1, 2, 3]);
 }
 
 #[test]
@@ -183,12 +172,11 @@ fn a_host_has_at_most_256_series() {
         let sample = Sample { more: more.clone(), ..Sample::of("a", sequence, now_ms()) };
         recorder.receive_sample(&sample, sequence);
         recorder.commit(now_ms()).unwrap();
-        // A restarted server finds them again.
         drop(recorder);
         recorder = folder.recorder();
     }
     let connection = folder.connect();
-    assert_eq!(number(&connection, "SELECT count(DISTINCT resource_id) FROM rollup_1h"), 256);
+    assert_eq!(number(&connection, "SELECT count(*) FROM host_series"), 256);
 }
 
 #[test]
@@ -199,21 +187,37 @@ fn a_series_named_twice_in_a_sample_counts_once() {
     let more = format!(r#","resources":[{cpu},{cpu}]"#);
     recorder.receive_sample(&Sample { more, ..Sample::of("a", 0, now_ms()) }, 0);
     recorder.commit(now_ms()).unwrap();
-    assert_eq!(counted(&folder.connect(), "a"), [1; 3]);
+    assert_eq!(counted(&folder.connect(), "a"), [1; 4]);
 }
 
 #[test]
-fn hosts_above_the_limit_are_skipped_after_a_restart_too() {
+fn a_host_above_the_limit_is_named_and_gets_the_room_of_one_that_is_gone() {
     let folder = Folder::new();
-    let limits = Limits { max_hosts: 1, ..LIMITS };
-    for offset in 0..2 {
-        let mut recorder = Recorder::open(&folder.location(), limits).unwrap();
-        recorder.receive_sample(&Sample::of("a", offset, now_ms()), offset * 2);
-        recorder.receive_sample(&Sample::of("b", offset, now_ms()), offset * 2 + 1);
-        recorder.commit(now_ms()).unwrap();
-        assert_eq!(recorder.take_counts().skipped_hosts, 1);
+    let mut recorder =
+        Recorder::open(&folder.location(), Limits { max_hosts: 1, ..LIMITS }).unwrap();
+    let begin_ms = now_ms() - HOUR_MS;
+    // In one batch, as when a backlog is read.
+    for (host, after_s) in [("a", 0), ("b", 1), ("a", 30), ("b", 89), ("b", 90), ("c", 91)] {
+        recorder.receive_sample(&Sample::of(host, after_s, begin_ms + after_s * 1_000), 0);
     }
+    recorder.commit(now_ms()).unwrap();
     let connection = folder.connect();
-    assert_eq!(number(&connection, "SELECT count(*) FROM host"), 1);
-    assert_eq!(counted(&connection, "a"), [2; 3]);
+    assert_eq!(["a", "b", "c"].map(|host| counted(&connection, host)[0]), [2, 1, 0]);
+    let named = recorder.left_out().all(now_ms()).into_iter();
+    let named: Vec<_> = named.map(|one| (one.host, one.reason, one.count)).collect();
+    let too_many = LeftOutReason::TooManyHosts;
+    assert_eq!(named, [("b".into(), too_many, 2), ("c".into(), too_many, 1)]);
+    assert_eq!(recorder.left_out().all(now_ms() + 2 * HOUR_MS), []);
+}
+
+#[test]
+fn hosts_that_are_gone_take_no_room_after_a_restart() {
+    let folder = Folder::new();
+    for host in ["a", "b"] {
+        let limits = Limits { max_hosts: 1, ..LIMITS };
+        let mut recorder = Recorder::open(&folder.location(), limits).unwrap();
+        recorder.receive_sample(&Sample::of(host, 0, now_ms()), 0);
+        recorder.commit(now_ms()).unwrap();
+        assert_eq!(counted(&folder.connect(), host), [1; 4]);
+    }
 }

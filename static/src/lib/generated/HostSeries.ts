@@ -16,10 +16,10 @@ host: HostName,
  */
 series: Array<StoredSeries>, 
 /**
- * Whether it has further series, which began later.
+ * Whether it has further series, whose values are older.
  */
 truncated: boolean, 
 /**
- * The values that history last did not store, for each reason.
+ * The values that history last did not store: their sample or list had too many.
  */
-skipped: Array<SkippedValues>, };
+skipped?: SkippedValues, };

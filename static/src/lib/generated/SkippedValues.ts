@@ -1,14 +1,8 @@
 // Generated from the code by `make reference`; do not edit.
-import type { SkipReason } from "./SkipReason";
-
 /**
  * The values of one sample that history did not store.
  */
 export type SkippedValues = { 
-/**
- * Why.
- */
-reason: SkipReason, 
 /**
  * The name of the first of them.
  */

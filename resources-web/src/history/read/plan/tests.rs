@@ -12,9 +12,8 @@ fn last(length_ms: u64) -> Range {
 }
 
 fn planned(range: Range, points: usize) -> (&'static str, u64) {
-    let recent = Recent { since_ms: NOW_MS - 5 * MINUTE_MS, interval_ms: 1_000 };
-    let plan = Plan::new(range, points, &Retention::default(), Some(recent), NOW_MS);
-    (plan.source.name(), plan.grid.step_ms)
+    let plan = Plan::new(range, points, &Retention::default(), Samples::default(), NOW_MS);
+    (plan.tier.name(), plan.grid.step_ms)
 }
 
 #[test]
@@ -23,7 +22,8 @@ fn the_tier_follows_from_range_and_points() {
         (last(2 * MINUTE_MS), 1000, ("raw", 1_000)),
         (last(5 * MINUTE_MS), 100, ("raw", 4_000)),
         (last(5 * MINUTE_MS), 10, ("10s", 40_000)),
-        (last(HOUR_MS), 1000, ("10s", 10_000)),
+        (last(HOUR_MS), 1000, ("raw", 4_000)),
+        (last(3 * HOUR_MS), 1000, ("10s", 20_000)),
         (last(DAY_MS), 1000, ("1m", 120_000)),
         (last(DAY_MS), 2000, ("10s", 50_000)),
         (last(14 * DAY_MS), 1000, ("1m", 21 * MINUTE_MS)),
@@ -36,7 +36,7 @@ fn the_tier_follows_from_range_and_points() {
 
 #[test]
 fn an_old_short_range_is_read_from_a_tier_that_still_has_it() {
-    for (days, expected) in [(0, "10s"), (3, "1m"), (30, "1h"), (3000, "1h")] {
+    for (days, expected) in [(0, "raw"), (2, "raw"), (3, "1m"), (30, "1h"), (3000, "1h")] {
         let to_ms = NOW_MS - days * DAY_MS - 10 * MINUTE_MS;
         let range = Range { from_ms: to_ms - 10 * MINUTE_MS, to_ms };
         assert_eq!(planned(range, 1000).0, expected, "{days} days ago");
@@ -44,9 +44,21 @@ fn an_old_short_range_is_read_from_a_tier_that_still_has_it() {
 }
 
 #[test]
-fn without_recent_samples_the_finest_tier_answers() {
-    let plan = Plan::new(last(MINUTE_MS), 1000, &Retention::default(), None, NOW_MS);
-    assert_eq!(plan.source, Source::Tier(Tier::TenSeconds));
+fn single_samples_have_columns_of_their_interval() {
+    for (interval_ms, step_ms) in
+        [(None, 1_000), (Some(100), 100), (Some(333), 400), (Some(5_000), 5_000)]
+    {
+        let samples = Samples { interval_ms, ..Samples::default() };
+        let plan = Plan::new(last(MINUTE_MS), 1000, &Retention::default(), samples, NOW_MS);
+        assert_eq!((plan.tier, plan.grid.step_ms), (Tier::Raw, step_ms));
+    }
+}
+
+#[test]
+fn the_minutes_of_an_old_alert_have_single_samples() {
+    let range = Range { from_ms: NOW_MS - 99 * DAY_MS, to_ms: NOW_MS - 99 * DAY_MS + MINUTE_MS };
+    let samples = Samples { is_kept_for_alert: true, ..Samples::default() };
+    assert_eq!(Plan::new(range, 1000, &Retention::default(), samples, NOW_MS).tier, Tier::Raw);
 }
 
 #[test]
@@ -85,13 +97,13 @@ proptest! {
     ) {
         let to_ms = NOW_MS - ago_ms;
         let range = Range { from_ms: to_ms - length_ms, to_ms };
-        let plan = Plan::new(range, points, &Retention::default(), None, NOW_MS);
-        let Source::Tier(tier) = plan.source else { panic!("there is nothing in memory") };
+        let plan = Plan::new(range, points, &Retention::default(), Samples::default(), NOW_MS);
+        let tier = plan.tier;
         let wanted_ms = length_ms / points as u64;
         let oldest_s = |tier| Retention::default().oldest_s(tier, NOW_MS);
         let covers = |tier| range.from_ms + SLACK_MS >= oldest_s(tier) * 1000;
         for finer in Tier::ALL.into_iter().filter(|finer| *finer < tier) {
-            prop_assert!(width_ms(tier) <= wanted_ms || !covers(finer), "{plan:?}");
+            prop_assert!(tier.width_ms() <= wanted_ms || !covers(finer), "{plan:?}");
         }
         prop_assert!(covers(tier) || tier == Tier::Hour);
     }

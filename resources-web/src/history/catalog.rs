@@ -1,0 +1,40 @@
+//! Which series each host has: the table `host_series`.
+
+use rusqlite::{Connection, OptionalExtension as _};
+
+use super::packed::SeriesId;
+
+/// The first resource of a host (1) after another (2).
+pub(super) const NEXT: &str = "SELECT resource_id FROM host_series \
+     WHERE host_id = ?1 AND resource_id > ?2 ORDER BY resource_id LIMIT 1";
+
+/// Notes that a series has a value in the hour that begins at `hour_s`.
+pub(super) fn note(
+    connection: &Connection,
+    (host_id, resource_id): SeriesId,
+    hour_s: u64,
+) -> rusqlite::Result<()> {
+    let mut put = connection.prepare_cached(
+        "INSERT INTO host_series VALUES (?1, ?2, ?3)
+         ON CONFLICT DO UPDATE SET hour_s = excluded.hour_s WHERE excluded.hour_s > hour_s",
+    )?;
+    put.execute((host_id, resource_id, hour_s)).map(drop)
+}
+
+/// The resource of the host that follows this one.
+pub(super) fn next(connection: &Connection, after: SeriesId) -> rusqlite::Result<Option<i64>> {
+    connection.prepare_cached(NEXT)?.query_row(after, |row| row.get(0)).optional()
+}
+
+/// Up to `most` resources of a host, those with the newest values first.
+pub(super) fn newest(
+    connection: &Connection,
+    host_id: i64,
+    most: usize,
+) -> rusqlite::Result<Vec<i64>> {
+    let mut newest = connection.prepare_cached(
+        "SELECT resource_id FROM host_series WHERE host_id = ?1
+         ORDER BY hour_s DESC, resource_id LIMIT ?2",
+    )?;
+    newest.query_map((host_id, most), |row| row.get(0))?.collect()
+}

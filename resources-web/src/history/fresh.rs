@@ -1,0 +1,127 @@
+//! Samples that are not in blocks yet, and their table.
+//!
+//! A batch adds one row for each host, where it would change a block of each series and tier. A row
+//! holds samples of one hour, in the order of their arrival:
+//!
+//! ```text
+//! each sample: milliseconds since the start of the hour
+//!              each value: id of the resource, exponent, digits
+//!              0
+//! CRC-32
+//! ```
+
+use std::ops::RangeInclusive;
+
+use rusqlite::{Connection, Row};
+
+use super::decimal::Decimal;
+use super::encoding::{
+    Damaged, Input, OnDamage, put, put_signed, sealed, unless_damaged, unsealed,
+};
+use super::tier::HOUR_S;
+
+/// The rows of a host (1) in the hours from (2) to (3).
+pub(super) const ROWS: &str =
+    "SELECT hour_s, data, rowid FROM fresh WHERE host_id = ?1 AND hour_s BETWEEN ?2 AND ?3";
+
+const HOUR_MS: u64 = HOUR_S * 1_000;
+
+/// One value of a sample.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Value {
+    pub(super) time_ms: u64,
+    pub(super) resource_id: i64,
+    pub(super) value: Decimal,
+}
+
+/// Appends a sample to those of its hour. The ids of resources are above 0.
+pub(super) fn append(samples: &mut Vec<u8>, time_ms: u64, values: &[(i64, Decimal)]) {
+    put(samples, time_ms % HOUR_MS);
+    for (resource_id, value) in values {
+        put(samples, resource_id.cast_unsigned());
+        put_signed(samples, value.exponent.into());
+        put_signed(samples, value.digits);
+    }
+    put(samples, 0);
+}
+
+/// Calls `each` with every value that was appended to `samples`.
+pub(super) fn decode(
+    hour_s: u64,
+    samples: &[u8],
+    mut each: impl FnMut(Value),
+) -> Result<(), Damaged> {
+    let mut input = Input(samples);
+    while !input.0.is_empty() {
+        let time_ms = hour_s * 1_000 + input.number()? % HOUR_MS;
+        while let resource_id @ 1.. = input.number()? {
+            let exponent = input.signed()?.try_into().map_err(|_| Damaged)?;
+            let value = Decimal { exponent, digits: input.signed()? };
+            each(Value { time_ms, resource_id: resource_id.cast_signed(), value });
+        }
+    }
+    Ok(())
+}
+
+/// Calls `each` with every value of a row that begins with the columns `hour_s` and `data`.
+pub(super) fn decode_row(row: &Row<'_>, each: impl FnMut(Value)) -> rusqlite::Result<()> {
+    let samples = unsealed(row.get_ref(1)?.as_blob().unwrap_or_default())?;
+    Ok(decode(row.get(0)?, samples, each)?)
+}
+
+pub(super) fn write(
+    connection: &Connection,
+    host_id: i64,
+    hour_s: u64,
+    samples: &[u8],
+) -> rusqlite::Result<()> {
+    let mut insert = connection.prepare_cached("INSERT INTO fresh VALUES (?1, ?2, ?3)")?;
+    insert.execute((host_id, hour_s, sealed(samples.to_vec()))).map(drop)
+}
+
+/// Calls `each` with every value of a host in these hours.
+pub(super) fn read(
+    connection: &Connection,
+    host_id: i64,
+    hours_s: &RangeInclusive<u64>,
+    on_damage: OnDamage<'_>,
+    mut each: impl FnMut(Value),
+) -> rusqlite::Result<()> {
+    let mut statement = connection.prepare_cached(ROWS)?;
+    let mut rows = statement.query((host_id, hours_s.start(), hours_s.end()))?;
+    while let Some(Some(row)) = unless_damaged(rows.next(), on_damage)? {
+        unless_damaged(decode_row(row, &mut each), on_damage)?;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
+    use super::*;
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(27), ..ProptestConfig::default() })]
+
+        #[test]
+        fn samples_are_read_as_they_were_appended_and_a_part_of_one_is_noticed(
+            samples in prop::collection::vec(
+                (HOUR_MS..2 * HOUR_MS, prop::collection::vec((1_i64.., any::<i64>(), any::<i16>()), 0..5)),
+                1..5,
+            ),
+        ) {
+            let (mut bytes, mut expected, mut read) = (Vec::new(), Vec::new(), Vec::new());
+            for (time_ms, values) in samples {
+                let value = |(id, digits, exponent)| (id, Decimal { digits, exponent });
+                let values: Vec<_> = values.into_iter().map(value).collect();
+                append(&mut bytes, time_ms, &values);
+                expected.extend(values.into_iter().map(|(resource_id, value)| Value { time_ms, resource_id, value }));
+            }
+            prop_assert_eq!(decode(HOUR_S, &bytes, |value| read.push(value)), Ok(()));
+            prop_assert_eq!(read, expected);
+            prop_assert_eq!(decode(HOUR_S, &bytes[..bytes.len() - 1], |_| {}), Err(Damaged));
+        }
+    }
+}

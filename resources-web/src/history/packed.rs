@@ -1,0 +1,196 @@
+//! The table of blocks.
+
+use std::ops::{ControlFlow, Range};
+
+use rusqlite::{Connection, OptionalExtension as _};
+
+use super::block;
+use super::encoding::{OnDamage, unless_damaged};
+use super::rollup::{Bucket, roll_up};
+use super::tier::Tier;
+
+/// The ids of a host and of a resource.
+pub(super) type SeriesId = (i64, i64);
+
+/// The first start from (2) on of any block on a shelf (1), with the first host that has one there.
+pub(super) const NEXT_START: &str = "SELECT start_s, host_id FROM block \
+     WHERE width_s = ?1 AND (start_s, host_id) >= (?2, ?3) ORDER BY start_s, host_id LIMIT 1";
+
+/// The block on a shelf (1) with a start (2), of a host (3) and resource (4).
+pub(super) const BLOCK: &str = "SELECT data FROM block \
+     WHERE width_s = ?1 AND start_s = ?2 AND host_id = ?3 AND resource_id = ?4";
+
+/// Blocks that are read and deleted together.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Shelf {
+    Of(Tier),
+    /// Single samples that their tier no longer has, from around the starts of alerts.
+    AlertMinutes,
+}
+
+impl Shelf {
+    /// All, in the order in which they give up their room.
+    pub(super) const ALL: [Self; 5] = [
+        Self::Of(Tier::Raw),
+        Self::Of(Tier::TenSeconds),
+        Self::Of(Tier::Minute),
+        Self::AlertMinutes,
+        Self::Of(Tier::Hour),
+    ];
+
+    pub(super) const fn tier(self) -> Tier {
+        match self {
+            Self::Of(tier) => tier,
+            Self::AlertMinutes => Tier::Raw,
+        }
+    }
+
+    /// Its value in the columns `width_s`.
+    pub(super) const fn key(self) -> i64 {
+        match self {
+            Self::Of(tier) => (tier.width_ms() / 1_000).cast_signed(),
+            Self::AlertMinutes => -1,
+        }
+    }
+
+    /// Its content, for people.
+    pub(super) const fn words(self) -> &'static str {
+        match self {
+            Self::Of(tier) => tier.words(),
+            Self::AlertMinutes => "samples around alerts",
+        }
+    }
+
+    /// Start of the block that holds `time_ms`.
+    pub(super) const fn start_s(self, time_ms: u64) -> u64 {
+        time_ms / 1_000 - time_ms / 1_000 % self.tier().span_s()
+    }
+
+    /// The first start and host, from these on, that have a block.
+    pub(super) fn next(
+        self,
+        connection: &Connection,
+        (start_s, host_id): (u64, i64),
+    ) -> rusqlite::Result<Option<(u64, i64)>> {
+        let mut next = connection.prepare_cached(NEXT_START)?;
+        next.query_row((self.key(), start_s, host_id), |row| row.try_into()).optional()
+    }
+
+    /// The first start from `from_s` on that has a block.
+    pub(super) fn next_start_s(
+        self,
+        connection: &Connection,
+        from_s: u64,
+    ) -> rusqlite::Result<Option<u64>> {
+        Ok(self.next(connection, (from_s, i64::MIN))?.map(|(start_s, _)| start_s))
+    }
+
+    /// The buckets of one block; none when it is missing or damaged.
+    pub(super) fn get(
+        self,
+        connection: &Connection,
+        start_s: u64,
+        (host_id, resource_id): SeriesId,
+        on_damage: OnDamage<'_>,
+    ) -> rusqlite::Result<Vec<Bucket>> {
+        let found = connection.prepare_cached(BLOCK)?.query_row(
+            (self.key(), start_s, host_id, resource_id),
+            |row| {
+                let bytes = row.get_ref(0)?.as_blob().unwrap_or_default();
+                Ok(block::decode(self.tier(), start_s, bytes)?)
+            },
+        );
+        Ok(unless_damaged(found.optional(), on_damage)?.flatten().unwrap_or_default())
+    }
+
+    /// Calls `each` with the buckets of a series that start in `range_ms`, oldest first.
+    pub(super) fn read(
+        self,
+        connection: &Connection,
+        series: SeriesId,
+        range_ms: &Range<u64>,
+        on_damage: OnDamage<'_>,
+        mut each: impl FnMut(Bucket) -> ControlFlow<()>,
+    ) -> rusqlite::Result<()> {
+        let mut from_s = self.start_s(range_ms.start);
+        while let Some(start_s) = self.next_start_s(connection, from_s)?
+            && start_s.saturating_mul(1_000) < range_ms.end
+        {
+            let buckets = self.get(connection, start_s, series, on_damage)?.into_iter();
+            let mut wanted = buckets.filter(|(time_ms, _)| range_ms.contains(time_ms));
+            if wanted.try_for_each(&mut each).is_break() {
+                break;
+            }
+            from_s = start_s + 1;
+        }
+        Ok(())
+    }
+
+    /// Whether it has a block of a series.
+    pub(super) fn has(
+        self,
+        connection: &Connection,
+        (host_id, resource_id): SeriesId,
+        until_s: u64,
+    ) -> rusqlite::Result<bool> {
+        let mut find = connection.prepare_cached(BLOCK)?;
+        let mut from_s = 0;
+        while let Some(start_s) = self.next_start_s(connection, from_s)?
+            && start_s <= until_s
+        {
+            if find.exists((self.key(), start_s, host_id, resource_id))? {
+                return Ok(true);
+            }
+            from_s = start_s + 1;
+        }
+        Ok(false)
+    }
+
+    /// Merges buckets of its tier, which are in order, into the blocks of a series. A damaged block
+    /// is replaced.
+    pub(super) fn merge(
+        self,
+        connection: &Connection,
+        series @ (host_id, resource_id): SeriesId,
+        buckets: &[Bucket],
+        on_damage: OnDamage<'_>,
+    ) -> rusqlite::Result<()> {
+        let mut put =
+            connection.prepare_cached("REPLACE INTO block VALUES (?1, ?2, ?3, ?4, ?5)")?;
+        for new in buckets.chunk_by(|one, next| self.start_s(one.0) == self.start_s(next.0)) {
+            let start_s = self.start_s(new[0].0);
+            let mut all = self.get(connection, start_s, series, on_damage)?;
+            if !all.is_empty() {
+                all.extend_from_slice(new);
+                roll_up(&mut all, self.tier());
+            }
+            let data = block::encode(self.tier(), start_s, if all.is_empty() { new } else { &all });
+            put.execute((self.key(), start_s, host_id, resource_id, data))?;
+        }
+        Ok(())
+    }
+
+    /// Deletes up to `most` blocks of a host that have one start, and calls `before` with the resource
+    /// of each. Returns how many there were.
+    pub(super) fn delete(
+        self,
+        connection: &Connection,
+        (start_s, host_id): (u64, i64),
+        most: usize,
+        mut before: impl FnMut(i64) -> rusqlite::Result<()>,
+    ) -> rusqlite::Result<usize> {
+        let blocks: Vec<(i64, i64)> = connection
+            .prepare_cached(
+                "SELECT rowid, resource_id FROM block
+                 WHERE width_s = ?1 AND start_s = ?2 AND host_id = ?3 LIMIT ?4",
+            )?
+            .query_map((self.key(), start_s, host_id, most), |row| row.try_into())?
+            .collect::<Result<_, _>>()?;
+        let mut delete = connection.prepare_cached("DELETE FROM block WHERE rowid = ?1")?;
+        for (row, resource_id) in &blocks {
+            before(*resource_id)?;
+            delete.execute([row])?;
+        }
+        Ok(blocks.len())
+    }
+}

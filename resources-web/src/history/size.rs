@@ -1,0 +1,86 @@
+//! How large the database is, how it grows, and how it returns pages to the system.
+
+use rusqlite::Connection;
+
+use super::tier::{HOUR_S, hour_s};
+
+/// Most pages that a step returns to the system.
+const MAX_FREED_PAGES: u64 = 1_024;
+
+/// Free pages that stay for new rows, at least.
+const MIN_FREE_PAGES: u64 = 1_024;
+
+const DAY_S: u64 = 24 * HOUR_S;
+
+fn pragma(connection: &Connection, name: &str) -> rusqlite::Result<u64> {
+    connection.pragma_query_value(None, name, |row| row.get(0))
+}
+
+/// The bytes of the pages that hold something.
+pub(super) fn used_bytes(connection: &Connection) -> rusqlite::Result<u64> {
+    let pages = pragma(connection, "page_count")?;
+    Ok(pages.saturating_sub(pragma(connection, "freelist_count")?)
+        * pragma(connection, "page_size")?)
+}
+
+/// Returns some free pages to the system, when there are far more than new rows will need.
+pub(super) fn return_spare_pages(connection: &Connection) -> rusqlite::Result<()> {
+    let free = pragma(connection, "freelist_count")?;
+    if free >= MIN_FREE_PAGES + pragma(connection, "page_count")? / 4 {
+        return_pages(connection)?;
+    }
+    Ok(())
+}
+
+/// Returns a few free pages to the system, except those that stay for new rows. Says whether there
+/// were any.
+pub(super) fn return_pages(connection: &Connection) -> rusqlite::Result<bool> {
+    let free = pragma(connection, "freelist_count")?;
+    let count = free.saturating_sub(MIN_FREE_PAGES).min(MAX_FREED_PAGES);
+    if count == 0 {
+        return Ok(false);
+    }
+    // It frees a page for each row that is read.
+    let mut vacuum = connection.prepare(&format!("PRAGMA incremental_vacuum({count})"))?;
+    let mut pages = vacuum.query([])?;
+    let mut has_freed = false;
+    while pages.next()?.is_some() {
+        has_freed = true;
+    }
+    Ok(has_freed)
+}
+
+/// Notes the size once an hour.
+#[derive(Debug, Default)]
+pub(super) struct Growth {
+    noted_hour_s: u64,
+}
+
+impl Growth {
+    /// Fresh samples grow through each hour and are then packed, so all sizes are of the half hour.
+    pub(super) fn note(&mut self, connection: &Connection, now_ms: u64) -> rusqlite::Result<()> {
+        let hour_s = hour_s(now_ms);
+        let minute = (now_ms / 1_000 - hour_s) / 60;
+        if self.noted_hour_s == hour_s || !(30..35).contains(&minute) {
+            return Ok(());
+        }
+        let others = "DELETE FROM size WHERE hour_s NOT BETWEEN ?1 AND ?2";
+        connection.execute(others, (hour_s.saturating_sub(DAY_S), hour_s))?;
+        let size = (hour_s, used_bytes(connection)?);
+        connection.execute("INSERT OR IGNORE INTO size VALUES (?1, ?2)", size)?;
+        self.noted_hour_s = hour_s;
+        Ok(())
+    }
+}
+
+/// The growth in the last day, or in the hours that are known of it; `None` before the second one.
+pub(super) fn growth_bytes_per_day(connection: &Connection) -> rusqlite::Result<Option<i64>> {
+    connection.query_row(
+        "SELECT ((SELECT bytes FROM size ORDER BY hour_s DESC LIMIT 1)
+                 - (SELECT bytes FROM size ORDER BY hour_s LIMIT 1))
+                * ?1 / (max(hour_s) - min(hour_s))
+         FROM size",
+        [DAY_S],
+        |row| row.get(0),
+    )
+}
