@@ -74,15 +74,17 @@ impl Hub {
 #[tokio::test(flavor = "multi_thread")]
 async fn rabbitmq_has_one_reader_and_a_new_stream_is_read_from_its_beginning() {
     let host = spawn_blocking(VirtualHost::new).await.unwrap();
-    let mut hub = Hub::new(open_bus(&host.url(), "hub"));
+    let url = host.url();
+    let (_, name) = url.rsplit_once('/').unwrap();
+    let mut hub = Hub::new(open_bus(&url, "hub"));
     let readers = async || {
-        // `list_consumers` leaves out the readers of streams.
-        let queues = block_in_place(|| host.ctl(&["list_queues", "name", "consumers"]));
-        let count = queues.lines().find_map(|line| line.strip_prefix("hub.analyses"));
-        count.and_then(|count| count.trim().parse().ok()).unwrap_or(0)
+        // RabbitMQ counts the closed consumers of a stream for up to two more minutes.
+        let all = block_in_place(|| host.ctl(&["list_connections", "vhost", "client_properties"]));
+        all.lines().filter(|line| line.starts_with(name) && line.contains(" analyses\"")).count()
+            as u64
     };
     hub.send(20).await;
-    let dashboard = hub.serve(open_bus(&host.url(), "hub")).await;
+    let dashboard = hub.serve(open_bus(&url, "hub")).await;
     hub.settle(readers).await;
 
     block_in_place(|| host.ctl(&["delete_queue", "hub.analyses"]));
