@@ -119,11 +119,12 @@ test-browser: test-programs static/dist/index.html
 	cd static && RESOURCES_BIN=$(TARGET_DIR)/debug/resources node e2e/run.mjs
 
 # A thousand trackers need more open files than a shell usually allows. docs/benchmarks.md
-# explains ROWS, BEFORE and WARM_UP.
+# explains ROWS, BEFORE, WARM_UP and RECORDING.
 .PHONY: bench
 bench: instruments build ## Measure all, or ONLY=fan-out,page, beside baselines; WRITE=1 writes docs/benchmarks.md
 	ulimit -n $$(ulimit -H -n) && cargo bench --locked --bench pipeline -- $(if $(ONLY),--only $(ONLY)) $(if $(WRITE),--write) \
-		$(if $(ROWS),--rows $(ROWS)) $(if $(BEFORE),--before $(abspath $(BEFORE))) $(if $(WARM_UP),--warm-up $(WARM_UP))
+		$(if $(ROWS),--rows $(ROWS)) $(if $(BEFORE),--before $(abspath $(BEFORE))) $(if $(WARM_UP),--warm-up $(WARM_UP)) \
+		$(if $(RECORDING),--recording $(abspath $(RECORDING)))
 
 # How long faults last, how long the broker is down, and how many hosts sample how often. The seed
 # decides the order of the faults and is printed, so that a run can be repeated. CHAOS_CLUSTER=1 kills

@@ -21,15 +21,29 @@ pub(crate) fn free_address() -> anyhow::Result<SocketAddr> {
 
 /// The body of the answer; an error unless its status is 200.
 pub(crate) async fn get(address: SocketAddr, path: &str) -> anyhow::Result<String> {
+    Ok(String::from_utf8(request(address, path, "identity").await?)?)
+}
+
+/// The body as a browser gets it.
+pub(crate) async fn get_compressed(address: SocketAddr, path: &str) -> anyhow::Result<Vec<u8>> {
+    request(address, path, "gzip").await
+}
+
+async fn request(address: SocketAddr, path: &str, encoding: &str) -> anyhow::Result<Vec<u8>> {
+    const END_OF_HEAD: &[u8] = b"\r\n\r\n";
     let request = async {
         let mut tcp = TcpStream::connect(address).await?;
         // An answer in HTTP/1.0 has no chunks.
-        tcp.write_all(format!("GET {path} HTTP/1.0\r\nHost: {address}\r\n\r\n").as_bytes()).await?;
-        let mut answer = String::new();
-        tcp.read_to_string(&mut answer).await?;
-        let (head, body) = answer.split_once("\r\n\r\n").context("the answer has no head")?;
-        ensure!(head.split(' ').nth(1) == Some("200"), "the answer is {answer}");
-        Ok(body.to_owned())
+        let head = format!(
+            "GET {path} HTTP/1.0\r\nHost: {address}\r\nAccept-Encoding: {encoding}\r\n\r\n"
+        );
+        tcp.write_all(head.as_bytes()).await?;
+        let mut answer = Vec::new();
+        tcp.read_to_end(&mut answer).await?;
+        let is_ok = answer.split(|byte| *byte == b' ').nth(1) == Some(b"200");
+        ensure!(is_ok, "the answer is {}", String::from_utf8_lossy(&answer));
+        let head = answer.windows(END_OF_HEAD.len()).position(|bytes| bytes == END_OF_HEAD);
+        Ok(answer.split_off(head.context("the answer has no head")? + END_OF_HEAD.len()))
     };
     let answer = async { timeout(PATIENCE, request).await? };
     answer.await.with_context(|| format!("cannot get http://{address}{path}"))

@@ -11,6 +11,7 @@ mod context;
 mod dashboard;
 mod fan_out;
 mod fleet;
+mod history;
 mod http;
 mod latency;
 mod load;
@@ -35,6 +36,7 @@ use resources_core::test_support::{Nats, RabbitMq};
 use crate::broker::Broker;
 use crate::context::Context;
 use crate::fleet::FleetArgs;
+use crate::history::HistoryArgs;
 use crate::report::Report;
 use crate::role::Role;
 
@@ -68,6 +70,9 @@ struct Args {
     #[command(flatten)]
     fleet: FleetArgs,
 
+    #[command(flatten)]
+    history: HistoryArgs,
+
     #[command(subcommand)]
     role: Option<Role>,
 }
@@ -96,6 +101,10 @@ enum Figure {
     LargePage,
     /// The page's memory over ten minutes.
     Memory,
+    /// The size of a host in history, and the CPU of writing it.
+    History,
+    /// Charts from the history of a thousand hosts, in a temporary file of about 10 GB.
+    Query,
 }
 
 impl Figure {
@@ -149,7 +158,7 @@ async fn figures(args: &Args, node: &LazyCell<RabbitMq>) -> anyhow::Result<Repor
         report::say(&format!("measuring: {}", figure.name()));
         report.begin(&figure.name());
         let broker = match figure {
-            Figure::Nats => Broker::Nats(Nats::start()),
+            Figure::Nats | Figure::History | Figure::Query => Broker::Nats(Nats::start()),
             _ => Broker::of(node),
         };
         let context = &Context::new(broker, args.programs.as_deref(), args.quick)?;
@@ -164,6 +173,8 @@ async fn figures(args: &Args, node: &LazyCell<RabbitMq>) -> anyhow::Result<Repor
             Figure::Page => page::measure(context, &mut report).await,
             Figure::LargePage => page::measure_large(context, &mut report).await,
             Figure::Memory => page::measure_memory(context, &mut report).await,
+            Figure::History => history::measure(context, &args.history, &mut report),
+            Figure::Query => history::measure_queries(context, &args.history, &mut report).await,
         };
         outcome.with_context(|| figure.name())?;
     }

@@ -35,6 +35,10 @@ impl Times {
         Self(times)
     }
 
+    pub(crate) fn p50_ms(&self) -> f64 {
+        percentile_ms(&self.0, 50)
+    }
+
     pub(crate) fn p99_ms(&self) -> f64 {
         percentile_ms(&self.0, 99)
     }
@@ -46,7 +50,7 @@ impl Times {
     pub(crate) fn describe(&self) -> String {
         format!(
             "p50 {:.0} ms, p99 {:.0} ms, worst {:.0} ms",
-            percentile_ms(&self.0, 50),
+            self.p50_ms(),
             self.p99_ms(),
             self.worst_ms(),
         )

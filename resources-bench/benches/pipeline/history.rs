@@ -1,0 +1,72 @@
+//! What history costs, on the recorded samples of a real machine: room, CPU, and the time of a chart.
+//!
+//! `recording` says how a short recording becomes weeks of samples. `model` stores them for one host
+//! with the web server's own code, and `copies` makes a fleet of that host.
+
+mod copies;
+mod model;
+mod query;
+mod recording;
+mod size;
+mod write;
+
+use std::path::PathBuf;
+
+use tempfile::TempDir;
+use tokio::task::block_in_place;
+
+use self::model::{Model, Pace};
+use self::recording::Recording;
+use crate::context::Context;
+use crate::report::{self, Report};
+
+/// An hour in the middle of a block of each tier, where packing has its average cost.
+const MIDDLE_HOUR_S: u64 = 2_900 * model::WEEK_S + 91 * model::HOUR_S;
+
+/// The options of the figures `history` and `query`.
+#[derive(Debug, clap::Args)]
+#[command(next_help_heading = "History")]
+pub(crate) struct HistoryArgs {
+    /// The output of `resources listen '#.analysis'`, best an hour or more of a busy machine.
+    #[arg(long, value_name = "FILE")]
+    recording: Option<PathBuf>,
+}
+
+impl HistoryArgs {
+    /// `None`, after a hint, when no recording is named.
+    fn recording(&self) -> anyhow::Result<Option<Recording>> {
+        if self.recording.is_none() {
+            report::say(
+                "  skipped: it needs real samples. Beside a running hub, record an hour with \
+                 `resources listen 'HOST.analysis' > FILE`, and add RECORDING=FILE",
+            );
+        }
+        self.recording.as_deref().map(Recording::read).transpose()
+    }
+}
+
+/// The size of a host, and the CPU that writing and packing take.
+pub(crate) fn measure(
+    context: &Context,
+    args: &HistoryArgs,
+    report: &mut Report,
+) -> anyhow::Result<()> {
+    let Some(recording) = args.recording()? else { return Ok(()) };
+    let folder = TempDir::new()?;
+    block_in_place(|| {
+        let pace = if context.quick { Pace::QUICK } else { Pace::EVERY_SAMPLE };
+        let model = Model::record(folder.path(), &recording, MIDDLE_HOUR_S, pace)?;
+        size::measure(folder.path(), &recording, &model, report)?;
+        write::measure(context, folder.path(), &recording, &model, report)
+    })
+}
+
+/// The time of charts.
+pub(crate) async fn measure_queries(
+    context: &Context,
+    args: &HistoryArgs,
+    report: &mut Report,
+) -> anyhow::Result<()> {
+    let Some(recording) = args.recording()? else { return Ok(()) };
+    query::measure(context, &recording, report).await
+}

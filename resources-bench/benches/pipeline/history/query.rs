@@ -1,0 +1,208 @@
+//! Charts of 1,000 points from the web server, with 1,000 hosts and 14 days in its file.
+//!
+//! This is the worst moment and the costliest choice: the present hour is complete and not packed yet, and
+//! the metrics are those with the largest blocks. Each of 100 hosts is requested once for each chart,
+//! compressed as for a browser; only these hosts have hourly values beyond the 14 days. The file is in the
+//! system's cache. Bare reads the same rows from SQLite, without decoding them and without HTTP.
+
+use std::fs::File;
+use std::net::SocketAddr;
+use std::ops::Range;
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, ensure};
+use resources_core::service::now_ms;
+use resources_core::test_support::unique_exchange;
+use resources_web::history::Tier;
+use rusqlite::{Connection, OptionalExtension as _};
+use serde::Deserialize;
+use tempfile::TempDir;
+use tokio::task::block_in_place;
+
+use super::copies::Copies;
+use super::model::{DAY_S, HOUR_S, Model, Pace, start_s, width_s};
+use super::recording::{Recording, host_name};
+use crate::context::Context;
+use crate::dashboard::Dashboard;
+use crate::http;
+use crate::report::{self, Report, Row};
+use crate::statistics::Times;
+
+const STORED_S: u64 = 14 * DAY_S;
+
+/// Each chart: its name, its length, and how long before the end of the present hour it ends.
+const CHARTS: [(&str, u64, u64); 10] = [
+    ("the last 5 minutes", 300, 0),
+    ("the last hour", HOUR_S, 0),
+    ("the last 2 hours", 2 * HOUR_S, 0),
+    ("the last 6 hours", 6 * HOUR_S, 0),
+    ("the last day", DAY_S, 0),
+    ("the last 7 days", 7 * DAY_S, 0),
+    ("the last 14 days", STORED_S, 0),
+    ("the last year", 365 * DAY_S, 0),
+    ("10 minutes of two days ago", 600, 2 * DAY_S - 300),
+    ("12 hours of two days ago", 12 * HOUR_S, 2 * DAY_S - 6 * HOUR_S),
+];
+
+/// The metrics of the larger chart; the smaller has the first of them.
+const METRICS: usize = 8;
+
+/// One host in this many is requested.
+const REQUESTED_EVERY: usize = 10;
+
+/// The present hour lasts at least this long, as the server would pack it after its end.
+const TIME_NEEDED_S: u64 = 900;
+
+/// The id and the name of a metric.
+type Metric = (i64, String);
+
+#[derive(Deserialize)]
+struct Answer {
+    tier: String,
+    series: Vec<Series>,
+}
+
+#[derive(Deserialize)]
+struct Series {
+    samples: Vec<u64>,
+}
+
+pub(super) async fn measure(
+    context: &Context,
+    recording: &Recording,
+    report: &mut Report,
+) -> anyhow::Result<()> {
+    let (folder, hosts) = (TempDir::new()?, context.count(1_000, 30));
+    let file = folder.path().join("history.sqlite");
+    let hour_s = (now_ms() / 1_000 + TIME_NEEDED_S) / HOUR_S * HOUR_S;
+    let metrics = block_in_place(|| {
+        let pace = if context.quick { Pace::QUICK } else { Pace::EVERY_BUCKET };
+        let model = Model::record(folder.path(), recording, hour_s, pace)?;
+        fill(&file, &model, hosts)?;
+        largest_metrics(&model)
+    })?;
+    let size = format!("{:.1} GB", file.metadata()?.len() as f64 / 1e9);
+    report.add(Row { figure: format!("the file of {hosts} hosts"), ours: size, ..Row::default() });
+
+    let arguments = ["--history", file.to_str().context("a path that is not UTF-8")?];
+    let web = Dashboard::start(context, &unique_exchange(), &arguments).await?;
+    let connection = Connection::open(&file)?;
+    for (name, length_s, ago_s) in CHARTS {
+        let end_s = hour_s + HOUR_S - ago_s;
+        let chart = |metrics| Chart { range_s: end_s - length_s..end_s, metrics };
+        let (small, large) = (chart(&metrics[..1]), chart(&metrics));
+        let tier = large.check(web.address, context.quick).await.context(name)?;
+        let requested = || (REQUESTED_EVERY..=hosts).step_by(REQUESTED_EVERY);
+        let one = small.request(web.address, requested()).await?;
+        let all = large.request(web.address, requested()).await?;
+        let bare = requested().map(|host| large.read_bare(&connection, tier, host));
+        let bare = Times::of(bare.collect::<anyhow::Result<_>>()?);
+        let describe =
+            |times: &Times| format!("p50 {:.1} ms, p99 {:.1} ms", times.p50_ms(), times.p99_ms());
+        report.add(Row {
+            figure: format!("{name}, from `{}`", tier.name()),
+            ours: format!("one metric {}; {METRICS} metrics {}", describe(&one), describe(&all)),
+            bare: format!("{METRICS} metrics {}", describe(&bare)),
+            ratio: Some(all.p50_ms() / bare.p50_ms()),
+            target: (length_s <= STORED_S)
+                .then(|| ("p99 ≤ 20 ms", all.p99_ms().max(one.p99_ms()) <= 20.0)),
+        });
+    }
+    web.program.end().await
+}
+
+fn fill(file: &Path, model: &Model, hosts: usize) -> anyhow::Result<()> {
+    let begun = Instant::now();
+    let copies = Copies::create(file, model, hosts)?;
+    copies.add_blocks(model.hour_s - STORED_S, 1)?;
+    copies.add_blocks(0, REQUESTED_EVERY)?;
+    copies.add_fresh_and_close()?;
+    // Otherwise the system would write it during the requests.
+    File::open(file)?.sync_all()?;
+    report::say(&format!("  copied it to {hosts} hosts in {:.0?}", begun.elapsed()));
+    Ok(())
+}
+
+fn largest_metrics(model: &Model) -> anyhow::Result<Vec<Metric>> {
+    let connection = Connection::open(&model.file)?;
+    let mut largest = connection.prepare(
+        "SELECT id, name FROM resource JOIN block ON resource_id = id
+         GROUP BY id ORDER BY sum(length(data)) DESC LIMIT ?1",
+    )?;
+    let metrics: Vec<_> =
+        largest.query_map([METRICS], |row| row.try_into())?.collect::<Result<_, _>>()?;
+    ensure!(metrics.len() == METRICS, "the recording has fewer than {METRICS} metrics");
+    Ok(metrics)
+}
+
+struct Chart<'a> {
+    range_s: Range<u64>,
+    metrics: &'a [Metric],
+}
+
+impl Chart<'_> {
+    fn path(&self, host: usize) -> String {
+        let (host, Range { start, end }) = (host_name(host), &self.range_s);
+        let mut path =
+            format!("/api/v1/hosts/{host}/history?from={start}000&to={end}000&points=1000");
+        for (_, name) in self.metrics {
+            path.push_str("&metric=");
+            path.extend(name.bytes().map(|byte| format!("%{byte:02X}")));
+        }
+        path
+    }
+
+    /// The tier that answers. An error if the chart has gaps, as it would then be too cheap.
+    async fn check(&self, address: SocketAddr, allows_gaps: bool) -> anyhow::Result<Tier> {
+        let Answer { tier, series } = http::json(address, &self.path(REQUESTED_EVERY)).await?;
+        for (Series { samples }, (_, name)) in series.iter().zip(self.metrics) {
+            let (filled, columns) =
+                (samples.iter().filter(|count| **count > 0).count(), samples.len());
+            let is_full = if allows_gaps { filled > 0 } else { filled * 10 >= columns * 9 };
+            ensure!(is_full, "`{name}` has values in {filled} of {columns} columns of `{tier}`");
+        }
+        Tier::ALL.into_iter().find(|known| known.name() == tier).context("an unknown tier")
+    }
+
+    async fn request(
+        &self,
+        address: SocketAddr,
+        hosts: impl Iterator<Item = usize>,
+    ) -> anyhow::Result<Times> {
+        let mut times = Vec::new();
+        for path in hosts.map(|host| self.path(host)) {
+            let begun = Instant::now();
+            http::get_compressed(address, &path).await?;
+            times.push(begun.elapsed());
+        }
+        Ok(Times::of(times))
+    }
+
+    fn read_bare(
+        &self,
+        connection: &Connection,
+        tier: Tier,
+        host: usize,
+    ) -> anyhow::Result<Duration> {
+        let (begun, Range { start, end }) = (Instant::now(), self.range_s.clone());
+        let transaction = connection.unchecked_transaction()?;
+        let length = |row: &rusqlite::Row<'_>| Ok(row.get_ref(0)?.as_blob()?.len());
+        let mut block = transaction.prepare_cached(
+            "SELECT data FROM block
+             WHERE width_s = ?1 AND start_s = ?2 AND host_id = ?3 AND resource_id = ?4",
+        )?;
+        for (metric, _) in self.metrics {
+            for start_s in (start_s(tier, start)..end).step_by(tier.span_s().try_into()?) {
+                block.query_row((width_s(tier), start_s, host, metric), length).optional()?;
+            }
+        }
+        let mut fresh = transaction.prepare_cached(
+            "SELECT data FROM fresh WHERE host_id = ?1 AND hour_s BETWEEN ?2 AND ?3",
+        )?;
+        fresh
+            .query_map((host, start_s(Tier::Raw, start), end - 1), length)?
+            .try_for_each(|row| row.map(drop))?;
+        Ok(begun.elapsed())
+    }
+}

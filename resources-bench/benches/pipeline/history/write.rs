@@ -1,0 +1,123 @@
+//! The CPU that storing a sample takes on one core: when it arrives, and when its hour is packed.
+//!
+//! Receiving includes reading the JSON. Bare inserts the resulting rows into the same table, in one
+//! transaction. A fleet's row is too short to include packing, which happens once an hour.
+
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, ensure};
+use rusqlite::Connection;
+
+use super::copies::Copies;
+use super::model::{HOUR_S, Model, Writer};
+use super::recording::Recording;
+use crate::context::Context;
+use crate::report::{Report, Row};
+use crate::statistics::number;
+
+pub(super) fn measure(
+    context: &Context,
+    folder: &Path,
+    recording: &Recording,
+    model: &Model,
+    report: &mut Report,
+) -> anyhow::Result<()> {
+    let (hosts, seconds) = (context.count(1_000, 20), context.seconds(120, 10));
+    let samples = number(hosts) * seconds as f64;
+    for (name, batch_seconds) in [("while catching up", seconds), ("with a batch each second", 1)] {
+        let file = folder.join(format!("batches-of-{batch_seconds}.sqlite"));
+        let mut writer = Writer::open(&file)?;
+        let mut ours = Took::default();
+        for second in 0..seconds {
+            let analyses =
+                (1..=hosts).map(|host| recording.play(host, second, model.hour_s + second));
+            let analyses = analyses.collect::<anyhow::Result<Vec<_>>>()?;
+            ours.add(|| {
+                analyses.iter().try_for_each(|analysis| writer.receive(analysis))?;
+                if (second + 1).is_multiple_of(batch_seconds) { writer.commit() } else { Ok(()) }
+            })?;
+        }
+        writer.close()?;
+        let bare = insert_bare(&file, &file.with_extension("bare"))?;
+        report.add(Row {
+            figure: format!("writing the samples of {hosts} hosts {name}"),
+            ours: ours.describe(samples),
+            bare: bare.describe(samples),
+            ratio: Some(ours.cpu.div_duration_f64(bare.cpu)),
+            target: None,
+        });
+    }
+
+    let hosts = context.count(100, 2);
+    let packing = pack(&folder.join("packed.sqlite"), model, hosts)?;
+    report.add(Row {
+        figure: format!("packing an hour of {hosts} hosts into half-full blocks"),
+        ours: packing.describe(number(hosts) * HOUR_S as f64),
+        ..Row::default()
+    });
+    Ok(())
+}
+
+fn insert_bare(source: &Path, file: &Path) -> anyhow::Result<Took> {
+    let source = Connection::open(source)?;
+    let mut rows = source.prepare("SELECT host_id, hour_s, data FROM fresh")?;
+    let rows: Vec<(i64, i64, Vec<u8>)> =
+        rows.query_map([], |row| row.try_into())?.collect::<Result<_, _>>()?;
+    ensure!(!rows.is_empty(), "history stored no samples");
+    Writer::open(file)?.close()?;
+    let mut connection = Connection::open(file)?;
+    connection.pragma_update(None, "synchronous", "NORMAL")?;
+    let mut took = Took::default();
+    took.add(|| {
+        let transaction = connection.transaction()?;
+        for row in rows {
+            transaction.prepare_cached("INSERT INTO fresh VALUES (?1, ?2, ?3)")?.execute(row)?;
+        }
+        Ok(transaction.commit()?)
+    })?;
+    Ok(took)
+}
+
+fn pack(file: &Path, model: &Model, hosts: usize) -> anyhow::Result<Took> {
+    let copies = Copies::create(file, model, hosts)?;
+    copies.add_blocks(model.hour_s, 1)?;
+    copies.add_fresh_and_close()?;
+    let (mut writer, mut took) = (Writer::open(file)?, Took::default());
+    took.add(|| writer.pack(model.hour_s))?;
+    writer.close()?;
+    let left: usize =
+        Connection::open(file)?.query_row("SELECT count(*) FROM fresh", [], |row| row.get(0))?;
+    ensure!(left == 0, "{left} rows of samples were not packed");
+    Ok(took)
+}
+
+/// The time of some work on this thread.
+#[derive(Debug, Default)]
+struct Took {
+    clock: Duration,
+    cpu: Duration,
+}
+
+impl Took {
+    fn add(&mut self, work: impl FnOnce() -> anyhow::Result<()>) -> anyhow::Result<()> {
+        let (begun, before) = (Instant::now(), thread_cpu()?);
+        work()?;
+        self.cpu += thread_cpu()? - before;
+        self.clock += begun.elapsed();
+        Ok(())
+    }
+
+    fn describe(&self, samples: f64) -> String {
+        let (each, rate) =
+            (self.cpu.as_secs_f64() * 1e6 / samples, samples / self.clock.as_secs_f64());
+        format!("{each:.1} µs of CPU a sample; {rate:.0} samples per second")
+    }
+}
+
+fn thread_cpu() -> anyhow::Result<Duration> {
+    // The kernel updates the time of a running thread only at ticks, and when it schedules.
+    std::thread::yield_now();
+    let text = std::fs::read_to_string("/proc/thread-self/schedstat")?;
+    Ok(Duration::from_nanos(text.split(' ').next().context("schedstat is empty")?.parse()?))
+}
