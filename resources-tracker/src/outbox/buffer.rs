@@ -122,10 +122,14 @@ impl Buffer {
         self.hosts.deferred()
     }
 
-    /// Makes the newest sample and all later ones live, and all others backlog.
+    /// Makes the newest sample and all later ones live, and all others backlog. Deferred ones stay
+    /// live: behind a newer sample, the rules would pass over them.
     pub(super) fn newest_is_live(&mut self) {
-        self.release_while(|_| true);
         self.queue.newest_is_live();
+        if let Some((first, _)) = self.hosts.oldest() {
+            self.queue.make_live_from(first);
+        }
+        self.release_while(|_| true);
     }
 
     fn make_room(&mut self, now: Instant) {

@@ -124,6 +124,11 @@ impl<T> Queue<T> {
         self.live_from = self.entries.last_key_value().map_or(self.next_id, |(&id, _)| id);
     }
 
+    /// Makes this sample and all later ones live, too.
+    pub(super) fn make_live_from(&mut self, id: u64) {
+        self.live_from = self.live_from.min(id);
+    }
+
     /// The oldest waiting sample of this priority.
     pub(super) fn next(&self, priority: Priority) -> Option<u64> {
         match priority {

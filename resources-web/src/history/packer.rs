@@ -20,7 +20,7 @@ const GRACE_S: u64 = 60;
 
 /// How long late samples are collected before their blocks are written again, and how long an hour
 /// waits after it failed.
-const COLLECT_MS: u64 = 600_000;
+pub(super) const COLLECT_MS: u64 = 600_000;
 
 /// An hour of one host does not wait with more bytes than these: every chart of it reads them all.
 const MAX_WAITING_BYTES: usize = 2 << 20;
@@ -57,11 +57,12 @@ impl Packer {
         self.has_looked = false;
     }
 
-    /// Packs one hour of one host that is due at `now_ms`. Says whether there was one.
+    /// Packs one hour of one host that is over at `now_ms`, and has waited for `collect_ms`. Says
+    /// whether there was one.
     pub(super) fn step(
         &mut self,
         connection: &mut Connection,
-        now_ms: u64,
+        (now_ms, collect_ms): (u64, u64),
         on_damage: OnDamage<'_>,
     ) -> rusqlite::Result<bool> {
         if !self.has_looked {
@@ -70,7 +71,7 @@ impl Packer {
         }
         let due = self.waiting.iter_mut().find(|((hour_s, _), waiting)| {
             let is_over = hour_s + HOUR_S + GRACE_S <= now_ms / 1_000;
-            (is_over && waiting.since_ms.abs_diff(now_ms) >= COLLECT_MS)
+            (is_over && waiting.since_ms.abs_diff(now_ms) >= collect_ms)
                 || waiting.bytes > MAX_WAITING_BYTES
         });
         let Some((&(hour_s, host_id), waiting)) = due else { return Ok(false) };

@@ -81,14 +81,16 @@ pub(super) fn exist(connection: &Connection) -> rusqlite::Result<bool> {
     connection.prepare_cached(any)?.exists([])
 }
 
-/// Moves all rows of one host.
+/// Moves all rows of one host, up to any damage.
 pub(super) fn migrate_host(
     connection: &mut Connection,
     host_id: i64,
     on_damage: OnDamage<'_>,
 ) -> rusqlite::Result<()> {
     for table in TABLES {
-        while move_rows(connection, table, host_id, on_damage)? {}
+        while unless_damaged(move_rows(connection, table, host_id, on_damage), on_damage)?
+            == Some(true)
+        {}
     }
     Ok(())
 }

@@ -10,6 +10,9 @@ const MAX_FREED_PAGES: u64 = 1_024;
 /// Free pages that stay for new rows, at least.
 const MIN_FREE_PAGES: u64 = 1_024;
 
+/// Room that stays for each host: packing frees what its fresh samples need again in the next hour.
+const FRESH_BYTES: u64 = 1 << 20;
+
 const DAY_S: u64 = 24 * HOUR_S;
 
 fn pragma(connection: &Connection, name: &str) -> rusqlite::Result<u64> {
@@ -26,7 +29,11 @@ pub(super) fn used_bytes(connection: &Connection) -> rusqlite::Result<u64> {
 /// Returns some free pages to the system, when there are far more than new rows will need.
 pub(super) fn return_spare_pages(connection: &Connection) -> rusqlite::Result<()> {
     let free = pragma(connection, "freelist_count")?;
-    if free >= MIN_FREE_PAGES + pragma(connection, "page_count")? / 4 {
+    if free < MIN_FREE_PAGES + pragma(connection, "page_count")? / 4 {
+        return Ok(());
+    }
+    let hosts: u64 = connection.query_row("SELECT count(*) FROM host", [], |row| row.get(0))?;
+    if free * pragma(connection, "page_size")? > hosts * FRESH_BYTES {
         return_pages(connection)?;
     }
     Ok(())

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::defaults::HISTORY_DAYS;
+use crate::defaults::{HISTORY_DAYS, LEAST_KEPT};
 
 pub(super) const HOUR_S: u64 = 3_600;
 
@@ -103,9 +103,9 @@ impl Retention {
         tier.bucket_ms((now_ms / 1_000).saturating_sub(self.of(tier).as_secs()) * 1_000) / 1_000
     }
 
-    /// A fifth less of every tier.
+    /// A fifth less of every tier, down to the least that can be set.
     pub(super) fn shortened(&self) -> Self {
-        Self(self.0.map(|time| time * 4 / 5))
+        Self(self.0.map(|time| (time * 4 / 5).max(LEAST_KEPT)))
     }
 
     /// Start of the oldest bucket that any tier keeps.

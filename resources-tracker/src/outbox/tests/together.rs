@@ -72,6 +72,17 @@ async fn deferred_samples_are_on_disk_after_two_seconds_and_are_replayed_togethe
 }
 
 #[tokio::test(start_paused = true)]
+async fn deferred_samples_keep_their_order_when_the_link_comes_up() {
+    let bus = in_memory();
+    let mut measures = bus.subscribe(Source::Measures, PREFETCH);
+    let mut outbox = connected(&bus, None).await;
+    (0..3).for_each(|number| outbox.push(sample("me.measure", number, true)));
+    outbox.buffer.newest_is_live();
+    drive_for(&mut outbox, MOMENT).await;
+    assert_eq!(messages(&mut measures).await, [[0, 1, 2]]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_refused_message_is_published_again_with_all_its_samples() {
     let bus = in_memory();
     let mut outbox = connected(&bus, None).await;

@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use super::Recorder;
+use crate::history::packer::COLLECT_MS;
 use crate::history::retention::delete_old_values;
 use crate::history::room::{Cuts, Need};
 use crate::history::size::{return_pages, used_bytes};
@@ -18,12 +19,12 @@ impl Recorder {
     /// When the database cannot be written. The call may be repeated.
     pub fn pack(&mut self, now_ms: u64) -> rusqlite::Result<bool> {
         let on_damage = &|error: &_| self.database.note(error);
-        if self.packer.step(&mut self.connection, now_ms, on_damage)? {
+        if self.packer.step(&mut self.connection, (now_ms, COLLECT_MS), on_damage)? {
             return Ok(true);
         }
         if self.migration.step(&mut self.connection, on_damage)? {
             // At once: to return a page, SQLite searches all free ones.
-            while return_pages(&self.connection)? {}
+            return_pages(&self.connection)?;
             return Ok(true);
         }
         self.growth.note(&self.connection, now_ms)?;
@@ -61,7 +62,7 @@ impl Recorder {
         if self.is_in_memory() {
             let (begun, mut has_packed) = (Instant::now(), false);
             while begun.elapsed() < LONGEST_PACKING
-                && self.packer.step(&mut self.connection, u64::MAX, &|_| {}).unwrap_or(false)
+                && self.packer.step(&mut self.connection, (u64::MAX, 0), &|_| {}).unwrap_or(false)
             {
                 has_packed = true;
             }
@@ -75,7 +76,8 @@ impl Recorder {
     }
 
     /// Frees a little room, also while a batch waits. Says whether it found a way. Values that are not
-    /// old are the last resort: migrating frees most of the room of older rows, and loses nothing.
+    /// old are the last resort: packing and migrating free most of the room of their rows, and lose
+    /// nothing.
     pub(in crate::history) fn shrink(&mut self, need: Need, now_ms: u64) -> rusqlite::Result<bool> {
         let by_ms = self.retention_now_ms(now_ms).unwrap_or_else(|| self.clock.limit(now_ms));
         let (connection, on_damage) =
@@ -87,9 +89,17 @@ impl Recorder {
         if need == Need::Scarce && return_pages(connection)? {
             return Ok(true);
         }
-        let has_freed = self.migration.step(connection, on_damage)?
+        let has_packed = match self.packer.step(connection, (now_ms, 0), on_damage) {
+            // A disk cannot wait for a repair, as a limit can.
+            Err(_) if need != Need::Limit => false,
+            packed => packed?,
+        };
+        let has_freed = has_packed
+            || self.migration.step(connection, on_damage)?
             || self.room.step(connection, need, by_ms, on_damage)?;
-        while need == Need::Limit && return_pages(connection)? {}
+        if need == Need::Limit {
+            return_pages(connection)?;
+        }
         Ok(has_freed)
     }
 

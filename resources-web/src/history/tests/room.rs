@@ -63,6 +63,23 @@ fn history_above_its_limit_loses_only_as_much_as_it_has_to() {
 }
 
 #[test]
+fn hours_that_are_over_are_packed_before_anything_is_deleted() {
+    let folder = Folder::new();
+    let now = this_hour_ms();
+    let mut recorder = folder.recorder();
+    fill(&mut recorder, now);
+    recorder.receive_sample(&Sample::of("late", 0, now - 5 * HOUR_MS), 0);
+    recorder.commit(now).unwrap();
+    let connection = folder.connect();
+    let before = counted(&connection, "a");
+    assert!(recorder.shrink(Need::Limit, now).unwrap());
+    assert_eq!(
+        (counted(&connection, "a"), number(&connection, "SELECT count(*) FROM fresh")),
+        (before, 0)
+    );
+}
+
+#[test]
 fn growth_is_known_from_the_second_half_hour_on() {
     let folder = Folder::new();
     let (mut recorder, connection) = (folder.recorder(), folder.connect());
