@@ -102,6 +102,39 @@ describe('history on the page of a host', () => {
     await stage.picture('history-two-years');
   });
 
+  it('shows a spike of one second of the day before, and zooms in to that second', async () => {
+    const { page } = stage;
+    const spikeMs = Math.floor((Date.now() - DAY_MS - HOUR_MS) / INTERVAL_MS) * INTERVAL_MS;
+    const [fromMs, toMs] = [spikeMs - 30_000, spikeMs + 30_000];
+    const sample = (timestamp_ms) => [
+      'spiky',
+      {
+        timestamp_ms,
+        cpu_percentage: timestamp_ms === spikeMs ? 97 : 2,
+        load_average: [0.004, 1, 1],
+      },
+    ];
+    await publisher.measures([Date.now(), ...instantsOf(fromMs, toMs, INTERVAL_MS)].map(sample));
+    await until(async () => (await samplesIn('spiky', fromMs, toMs)) === 60);
+    const hasCell = (id, name) =>
+      page
+        .locator(`[data-chart="${id}"]`)
+        .getByRole('cell', { name, exact: true })
+        .first()
+        .waitFor();
+    await open('spiky', 'range=7d');
+    await hasCell('cpu', '97.0%');
+    await open('spiky', `from=${fromMs}&to=${toMs}&tab=all`);
+    await chart().getByText('every sample').waitFor();
+    await hasCell('load', '0.004');
+    await stage.picture('history-seconds');
+    const plot = chart().locator('[data-plot]');
+    await plot.press('Home');
+    for (let i = 0; i < 3; i += 1) await plot.press('PageUp');
+    await until(async () => (await plot.getAttribute('aria-valuenow')) === String(spikeMs));
+    assert.match(await plot.getAttribute('aria-valuetext'), /97\.0%/);
+  });
+
   it('draws a line at 100 % as wide as any other', async () => {
     const page = await stage.useNewPage({ deviceScaleFactor: 3 });
     const firstMs = Math.floor((Date.now() - 2 * DAY_MS) / HOUR_MS) * HOUR_MS;

@@ -47,6 +47,23 @@ describe('the status', () => {
     assert.ok((await overflow(page)) <= 0);
   });
 
+  it('has the size of history, its tiers, and what it leaves out', async () => {
+    const page = await stage.useNewPage({ width: 390, height: 844 });
+    const real = await (await fetch(`${fleetAddress()}api/v1/history`)).json();
+    const left_out = [{ host: 'web-9', reason: 'too_many_hosts', count: 3, timestamp_ms: 1 }];
+    const json = { ...real, left_out, migrated_percentage: 40 };
+    await page.route('**/api/v1/history', (route) => route.fulfill({ json }));
+    await page.goto(`${fleetAddress()}#/status`);
+    const history = page.getByRole('region', { name: 'History' });
+    await history.getByText(/^[\d.]+\s[KM]iB$/).waitFor();
+    await history.getByText(/^kept for 3\sd/).waitFor();
+    await history.getByText('40% done').waitFor();
+    await history.getByRole('listitem').filter({ hasText: '3 samples of web-9' }).waitFor();
+    await history.scrollIntoViewIfNeeded();
+    await stage.isAccessible('status-history');
+    assert.ok((await overflow(page)) <= 0);
+  });
+
   it('has the right rate of updates after the tab was frozen', async () => {
     const { page } = stage;
     await page.addInitScript(steadyUpdates);

@@ -8,6 +8,7 @@ mod broker;
 mod certificates;
 mod finding;
 mod flow;
+mod history_extent;
 mod hosts;
 mod hub;
 mod installation;

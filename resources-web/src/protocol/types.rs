@@ -49,6 +49,11 @@ fn constants() -> String {
             Acknowledgement::MAX_NOTE_CHARACTERS.min(Silence::MAX_REASON_CHARACTERS) as u64,
             "Longest note to an alert, and longest reason of a silence.",
         ),
+        (
+            "ALERT_MINUTES_MS",
+            crate::defaults::ALERT_MINUTES_MS,
+            "An alert keeps every sample from this long before its start until this long after it.",
+        ),
     ] {
         text += &format!("\n/** {comment} */\nexport const {name} = {value};\n");
     }

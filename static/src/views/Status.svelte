@@ -1,6 +1,7 @@
 <!-- The page for operators: whether each part of Resources works. -->
 <script lang="ts">
   import Command from '../components/Command.svelte';
+  import HistoryStatus from '../components/HistoryStatus.svelte';
   import LinkStatus from '../components/LinkStatus.svelte';
   import { connection } from '../lib/connection.svelte';
   import { focusNewView } from '../lib/view-focus';
@@ -18,6 +19,7 @@
   </h2>
   <p>{STATUS.text}</p>
   <LinkStatus isFull />
+  <HistoryStatus />
   <p>{STATUS.doctor}</p>
   <Command command={STATUS.command} />
 </section>

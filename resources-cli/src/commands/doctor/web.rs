@@ -5,12 +5,12 @@ use reqwest::StatusCode;
 use resources_core::bus::BusConfig;
 use resources_core::contract::AlertMessage;
 use resources_core::service::now_ms;
-use resources_web::protocol::AlertList;
+use resources_web::protocol::{AlertList, HistoryExtent};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
 use super::finding::Findings;
-use super::{alerting, certificates, hosts, hub, shared_names};
+use super::{alerting, certificates, history_extent, hosts, hub, shared_names};
 use crate::http::{ApiClient, ApiError};
 
 /// History further behind than this does not keep up.
@@ -23,6 +23,9 @@ struct History {
     reason: Option<String>,
     hosts: Option<u64>,
     behind_ms: Option<u64>,
+    /// Absent when history is off, and from an older server.
+    #[serde(flatten)]
+    extent: Option<HistoryExtent>,
 }
 
 pub(super) async fn check(client: &ApiClient, config: &BusConfig, findings: &mut Findings) {
@@ -128,6 +131,9 @@ fn judge(answer: Result<History, ApiError>, findings: &mut Findings) {
             "fix the cause, or see the server's log; then it catches up by itself",
         ),
     }
+    if let Some(extent) = &history.extent {
+        history_extent::judge(extent, findings);
+    }
 }
 
 #[cfg(test)]
@@ -152,6 +158,13 @@ mod tests {
         assert_eq!(judged(r#"{"state":"on","hosts":3,"behind_ms":60000}"#), Status::Warning);
         assert_eq!(judged(r#"{"state":"off","behind_ms":null}"#), Status::Warning);
         assert_eq!(judged(r#"{"state":"lagging","reason":"disk full"}"#), Status::Wrong);
+    }
+
+    #[test]
+    fn the_extent_of_history_is_judged_when_the_server_reports_it() {
+        let answer = r#"{"state":"on","tiers":[],"is_above_limit":true,"left_out":[]}"#;
+        assert_eq!(found(answer).all()[1].status, Status::Warning);
+        assert_eq!(found(r#"{"state":"on"}"#).all().len(), 1);
     }
 
     #[test]

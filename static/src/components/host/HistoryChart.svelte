@@ -14,7 +14,7 @@
   import type { ChartPalette } from '../../lib/host/palette';
   import { columnsFor, plot } from '../../lib/host/plot.svelte';
   import type { Picture } from '../../lib/host/plot-options';
-  import { isIn, loadedFromMs, rangeKey, rangeQuery } from '../../lib/host/range';
+  import { isIn, rangeKey, rangeQuery } from '../../lib/host/range';
   import type { Timeline } from '../../lib/host/timeline.svelte';
   import * as times from '../../lib/host/times';
   import { figure } from '../../lib/host/units';
@@ -134,7 +134,7 @@
   $effect(() => {
     if (question === null) return;
     return untrack(() => {
-      const fromMs = loadedFromMs(range, span);
+      const { fromMs } = span;
       // The span ends at a round time, which may be in the future.
       const toMs = Math.max(fromMs + 1, Math.min(span.toMs, hostNowMs()));
       return loader.load({ host, resources, fromMs, toMs, points });

@@ -25,6 +25,7 @@
   import { familyUnit } from '../../lib/metrics';
   import { link, route } from '../../lib/route.svelte';
   import { focusNewView } from '../../lib/view-focus';
+  import { skippedValues } from '../../lib/words/history';
   import * as words from '../../lib/words/host';
   import { metricName } from '../../lib/words/metrics';
   import { NO_SERVER } from '../../lib/words/page';
@@ -99,11 +100,10 @@
 
   let inHistory: HostSeries | undefined = $state.raw();
   const stored = $derived(inHistory?.series ?? []);
-  const skipped = $derived(
-    (inHistory?.skipped ?? []).filter(
-      (one) => navigation.nowMs - one.timestamp_ms < SKIPPED_FOR_MS,
-    ),
-  );
+  const skipped = $derived.by(() => {
+    const last = inHistory?.skipped;
+    return last && navigation.nowMs - last.timestamp_ms < SKIPPED_FOR_MS ? last : undefined;
+  });
 
   /** The series that the host sends; those in its history while it sends none. */
   const units = $derived.by(() => {
@@ -248,7 +248,7 @@
     {/if}
 
     {#if tab !== 'system' && tab !== 'rules'}
-      {#each skipped as one (one.reason)}<HistoryNotice sentence={words.skipped(one)} />{/each}
+      {#if skipped}<HistoryNotice sentence={skippedValues(skipped)} />{/if}
       <div class="over-time">
         <HostProcesses
           {host}

@@ -76,6 +76,10 @@ describe('the charts at the time of an alert', () => {
     expect(range(alertOf({ cleared_ms: 300 * MINUTE_MS }))).toEqual([50, 350]);
   });
 
+  it('stay inside the minutes whose samples it keeps, if it ended in them', () => {
+    expect(range(alertOf({ cleared_ms: 108 * MINUTE_MS }))).toEqual([95, 110]);
+  });
+
   it('end now for an active alert, and never later', () => {
     expect(range(alertOf({ since_ms: 996 * MINUTE_MS }))).toEqual([991, 1_000]);
     expect(range(alertOf({ since_ms: 990 * MINUTE_MS, cleared_ms: 999 * MINUTE_MS }))).toEqual([

@@ -1,6 +1,7 @@
 /** Selects and sorts alerts, and finds the chart range that shows one. Pure. */
 
 import type { AlertEntry } from '../generated/AlertEntry';
+import { ALERT_MINUTES_MS } from '../generated/constants';
 import { between, rangeQuery, type RangeQuery } from '../host/range';
 import type { Grade } from '../levels';
 import { compareNames } from '../names';
@@ -102,7 +103,10 @@ export function chartRange({ since_ms, cleared_ms }: AlertEntry, serverNowMs: nu
   const endMs = cleared_ms ?? nowMs;
   const share = (endMs - since_ms) / 4;
   const marginMs = Math.min(MAX_MARGIN_MS, Math.max(MIN_MARGIN_MS, share));
-  const toMs = Math.max(since_ms + MINUTE_MS, Math.min(nowMs, endMs + marginMs));
+  // Of an old alert, only a range inside its kept minutes has single samples.
+  const keptMs = since_ms + ALERT_MINUTES_MS;
+  const latestMs = endMs <= keptMs ? Math.min(nowMs, keptMs) : nowMs;
+  const toMs = Math.max(since_ms + MINUTE_MS, Math.min(latestMs, endMs + marginMs));
   const range = between(Math.max(0, since_ms - marginMs), toMs);
   return range === null ? {} : rangeQuery(range);
 }

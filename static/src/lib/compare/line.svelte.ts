@@ -11,7 +11,7 @@ import type { ChartData } from '../host/chart-data';
 import { HistoryLoader } from '../host/history-loader.svelte';
 import { gapMs } from '../host/live-tail';
 import type { Navigation } from '../host/navigation.svelte';
-import { loadedFromMs, rangeKey } from '../host/range';
+import { rangeKey } from '../host/range';
 import { Timeline } from '../host/timeline.svelte';
 import { summands, type Figure } from './figures';
 
@@ -115,8 +115,8 @@ export class HostLine {
     $effect(() => {
       if (this.#question === '') return;
       return untrack(() => {
-        const { range, span } = this.#shared.navigation;
-        const fromMs = loadedFromMs(range, span);
+        const { span } = this.#shared.navigation;
+        const { fromMs } = span;
         const toMs = Math.max(fromMs + 1, Math.min(span.toMs, clock.serverNowMs));
         const { columns: points } = this.#shared;
         return this.loader.load({ host: this.host, resources: this.#asked, fromMs, toMs, points });

@@ -42,6 +42,9 @@ export const MAX_BY_CHARACTERS = 64;
 /** Longest note to an alert, and longest reason of a silence. */
 export const MAX_NOTE_CHARACTERS = 500;
 
+/** An alert keeps every sample from this long before its start until this long after it. */
+export const ALERT_MINUTES_MS = 600000;
+
 /** The figures of a row, in the order of their bits in the mask. */
 export const ROW_FIELDS = [
   'timestamp',

@@ -33,6 +33,13 @@ const sample = (timestampMs: number, values: Record<string, number>): TailSample
 
 const CPU = [['cpu']];
 
+/** Three columns of single samples. */
+const rawAnswer = (stepMs: number): HistoryAnswer =>
+  answerOf(
+    { cpu: ofAverages(5, 99, 6) },
+    { tier: 'raw', stepMs, toMs: 3 * stepMs, timestampsMs: [0, stepMs, 2 * stepMs] },
+  );
+
 describe('history', () => {
   it('is drawn in the middle of its columns, with gaps as gaps', () => {
     const { timesMs, lines } = joined(CPU, answerOf({ cpu: ofAverages(5, null, 7) }), [], 1_000);
@@ -47,9 +54,18 @@ describe('history', () => {
     expect(joined(CPU, answer, [], 1_000).timesMs).toEqual([5_000, 12_000]);
   });
 
-  it('at full resolution is drawn at the times of the samples', () => {
-    const answer = answerOf({ cpu: ofAverages(5, 6) }, { tier: 'raw' });
-    expect(joined(CPU, answer, [], 10_000).timesMs).toEqual([0, 10_000]);
+  it('of single seconds is drawn at those seconds', () => {
+    expect(joined(CPU, rawAnswer(1_000), [], 1_500).timesMs).toEqual([0, 1_000, 2_000]);
+  });
+
+  it('of single samples in wider columns is drawn in their middle', () => {
+    expect(joined(CPU, rawAnswer(4_000), [], 1_500).timesMs).toEqual([2_000, 6_000, 10_000]);
+  });
+
+  it('of a host with a long interval is drawn inside a shorter range', () => {
+    const range = { tier: 'raw', stepMs: 60_000, fromMs: 40_000, toMs: 50_000 };
+    const answer = answerOf({ cpu: ofAverages(5) }, range);
+    expect(joined(CPU, answer, [], 90_000).timesMs).toEqual([45_000]);
   });
 
   it('of several resources is their sum', () => {
@@ -73,6 +89,15 @@ describe('the live tail', () => {
     const { timesMs, lines } = joined(CPU, answer, tail, 1_000);
     expect(timesMs).toEqual([5_000, 15_000, 16_000, 17_000]);
     expect(lines[0]?.average).toEqual([5, 6, 16, 17]);
+  });
+
+  it('neither repeats the last second of history nor leaves a gap after it', () => {
+    const timesAfter = (...instantsMs: number[]) => {
+      const tail = instantsMs.map((at) => sample(at, { cpu: 6 }));
+      return joined(CPU, rawAnswer(1_000), tail, 1_500).timesMs.slice(2);
+    };
+    expect(timesAfter(2_900, 3_900)).toEqual([2_000, 3_900]);
+    expect(timesAfter(3_900)).toEqual([2_000, 3_900]);
   });
 
   it('is drawn alone without history', () => {

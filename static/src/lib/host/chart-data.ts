@@ -43,7 +43,10 @@ export function joined(
     samples: [],
   }));
   if (answer !== undefined) addHistory(lines, answer, limitMs, timesMs, grown);
-  const historyEndMs = timesMs.at(-1);
+  const lastMs = timesMs.at(-1);
+  // The last second has its samples already, and they may be from its very end.
+  const restMs = answer !== undefined && hasSeconds(answer) ? answer.stepMs - 1 : 0;
+  const historyEndMs = lastMs === undefined ? undefined : lastMs + restMs;
   const seamMs = Math.max(limitMs, GAP_DISTANCES * (answer?.stepMs ?? 0));
   let beforeMs = historyEndMs;
   let allowedMs = seamMs;
@@ -84,7 +87,7 @@ function addHistory(
     // Nor are those between two samples of a host that samples less often than once a column.
     const isDue = (distance - 0.5) * answer.stepMs < limitMs || isRegular(distances, i);
     for (let column = isDue ? end : end - distance + 1; column <= end; column += 1) {
-      timesMs.push(middleMs(answer, column));
+      timesMs.push(placeMs(answer, column));
       all.forEach((parts, line) => {
         if (grown[line] !== undefined) pushColumn(grown[line], parts, column);
       });
@@ -103,11 +106,22 @@ function isRegular(distances: readonly number[], place: number): boolean {
   });
 }
 
-/** A column is drawn in its middle, and the last one in the middle of the part that has passed. */
-function middleMs({ tier, timestampsMs, stepMs, toMs }: HistoryAnswer, column: number): number {
+/** Whether the columns are so narrow that their start names the second of their samples. */
+function hasSeconds({ tier, stepMs }: HistoryAnswer): boolean {
+  return tier === 'raw' && stepMs <= 1_000;
+}
+
+/**
+ * Where a column is drawn: a second at its start, a wider column in its middle, and the last one in
+ * the middle of the part that has passed.
+ */
+function placeMs(answer: HistoryAnswer, column: number): number {
+  const { tier, timestampsMs, stepMs, fromMs, toMs } = answer;
   const startMs = timestampsMs[column] ?? 0;
-  if (tier === 'raw') return startMs;
-  return startMs + Math.min(stepMs, Math.max(0, toMs - startMs)) / 2;
+  if (hasSeconds(answer)) return startMs;
+  // The interval of a host may be longer than the range, which must still show its sample.
+  const firstMs = tier === 'raw' ? Math.max(startMs, fromMs) : startMs;
+  return (firstMs + Math.max(firstMs, Math.min(startMs + stepMs, toMs))) / 2;
 }
 
 function pushColumn(

@@ -30,7 +30,7 @@ export interface HistoryAnswer {
   readonly toMs: number;
   /** Width of a column. */
   readonly stepMs: number;
-  /** Where the figures come from: `raw`, or the width of the roll-ups. */
+  /** The width of the stored buckets, or `raw` for single samples. A column may merge several. */
   readonly tier: string;
   /** Starts of the columns. */
   readonly timestampsMs: readonly number[];

@@ -3,7 +3,6 @@ import {
   between,
   DEFAULT_RANGE,
   LENGTHS,
-  loadedFromMs,
   moved,
   neighbour,
   parseRange,
@@ -38,17 +37,6 @@ describe('the range in an address', () => {
     { from: '5', to: '1e300' },
   ])('is the default when it is invalid: %o', (query) => {
     expect(parseRange(query)).toEqual(DEFAULT_RANGE);
-  });
-});
-
-describe('five minutes', () => {
-  const NOW_MS = 400_000;
-
-  it('begin a moment later, so that the server has all of them at full resolution', () => {
-    const five = { kind: 'last', length: '5m' } as const;
-    expect(loadedFromMs(five, spanAt(five, NOW_MS))).toBe(102_000);
-    const still = { kind: 'between', fromMs: 100_000, toMs: NOW_MS } as const;
-    expect(loadedFromMs(still, still)).toBe(100_000);
   });
 });
 

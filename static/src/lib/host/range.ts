@@ -29,8 +29,6 @@ export const DEFAULT_RANGE: TimeRange = { kind: 'last', length: '15m' };
 /** The shortest range to zoom to; a shorter one would have hardly a sample. */
 export const SHORTEST_MS = 10_000;
 
-const MEMORY_MARGIN_MS = 2_000;
-
 /** From one time up to, but not including, a later one. */
 export interface Span {
   readonly fromMs: number;
@@ -94,14 +92,6 @@ export function rangeKey(range: TimeRange): string {
 export function spanAt(range: TimeRange, nowMs: number): Span {
   if (range.kind === 'between') return range;
   return { fromMs: nowMs - LENGTHS_MS[range.length], toMs: nowMs };
-}
-
-/**
- * From when on to load history for a span. The server has exactly five minutes at full resolution,
- * so a range of that length must begin a moment later.
- */
-export function loadedFromMs(range: TimeRange, { fromMs }: Span): number {
-  return range.kind === 'last' && range.length === '5m' ? fromMs + MEMORY_MARGIN_MS : fromMs;
 }
 
 /**

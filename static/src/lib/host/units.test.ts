@@ -6,6 +6,7 @@ it.each([
   ['rate', 1_050, '1.05\u00a0kB/s'],
   ['rate', 0.25, '0.25\u00a0B/s'],
   ['operations', 0.05, '0.05/s'],
+  ['plain', 0.004, '0.004'],
   ['plain', 2e-9, '2e-9'],
 ] as const)('an axis of %s writes %d as %s', (unit, value, text) => {
   expect(axisFigure(unit, value)).toBe(text);

@@ -6,7 +6,6 @@ import type { BlockDevice } from '../generated/BlockDevice';
 import type { Inodes } from '../generated/Inodes';
 import type { Memory } from '../generated/Memory';
 import type { RuleLimit } from '../generated/RuleLimit';
-import type { SkippedValues } from '../generated/SkippedValues';
 import type { UnreadableSource } from '../generated/UnreadableSource';
 import type { Chart, ChartWords } from '../host/charts';
 import type { Trouble } from '../host/history';
@@ -181,14 +180,6 @@ export const METRIC = {
   name: 'The name of this metric in rules, search and columns',
   compare: 'Compare hosts',
 } as const;
-
-/** Why history lacks values that the host sent. */
-export function skipped({ reason, resource, count }: SkippedValues): string {
-  const names = count > 1 ? `${resource} and ${format.count(count - 1)} more` : resource;
-  return reason === 'too_large'
-    ? `History does not store ${names}: the value is too large. Send it in a larger unit.`
-    : `History does not store ${names}: the host has too many series, or the name is too long. Send fewer items or columns.`;
-}
 
 export const EACH_INTERFACE = (count: number) => `Each of the ${format.count(count)} interfaces`;
 

@@ -1,0 +1,82 @@
+/** What the page says about the size of history, how far it reaches, and what it lacks. */
+
+import * as format from '../format';
+import type { HistoryExtent } from '../generated/HistoryExtent';
+import type { LeftOut } from '../generated/LeftOut';
+import type { SkippedValues } from '../generated/SkippedValues';
+import type { TierExtent } from '../generated/TierExtent';
+import { withoutStop } from './common';
+import { wordedDuration } from './host';
+
+/** The answer of `GET /api/v1/history` while history is on, as far as the page shows it. */
+export interface HistoryReport extends HistoryExtent {
+  readonly database_bytes: number;
+  readonly growth_bytes_per_day?: number;
+}
+
+export const HISTORY = {
+  heading: 'History',
+  failed: (reason: string) => `The size of history could not be read: ${withoutStop(reason)}.`,
+} as const;
+
+export type Fact = readonly [name: string, value: string];
+
+const TIERS: Readonly<Partial<Record<string, string>>> = {
+  raw: 'Every sample',
+  '10s': '10-second values',
+  '1m': 'Minute values',
+  '1h': 'Hourly values',
+};
+
+export function historyFacts(report: HistoryReport): Fact[] {
+  const { database_bytes, growth_bytes_per_day, max_bytes, migrated_percentage, tiers } = report;
+  const facts: Fact[] = [
+    ['Size', format.bytes(database_bytes)],
+    ['Growth', growth(growth_bytes_per_day)],
+    ['Limit', max_bytes === undefined ? 'none' : format.bytes(max_bytes)],
+    ...tiers.map((tier): Fact => [TIERS[tier.tier] ?? tier.tier, reach(tier)]),
+  ];
+  if (migrated_percentage !== undefined) {
+    facts.push(['Migration', `${migrated_percentage}% done; it runs in the background`]);
+  }
+  return facts;
+}
+
+function growth(bytesPerDay: number | undefined): string {
+  return bytesPerDay === undefined ? 'not known yet' : `${format.amount(bytesPerDay, 'B')} a day`;
+}
+
+function reach({ kept_ms, since_ms }: TierExtent): string {
+  const kept = `kept for ${wordedDuration(kept_ms)}`;
+  return since_ms === undefined ? kept : `${kept}, but only since ${format.localTime(since_ms)}`;
+}
+
+const ABOVE_LIMIT =
+  'History is larger than its limit, and the rest is too new to delete. Raise --history-max-size, or store fewer hosts or metrics.';
+
+const CAUSES: Readonly<Record<LeftOut['reason'], string>> = {
+  too_many_hosts: 'too many hosts are sending. Raise --max-hosts.',
+  impossible_time:
+    'the time is more than a day ahead, or older than history is kept. Correct the clock of the host or of the server.',
+  too_many_values:
+    'a sample or a list has too many values, or a name is too long. Send fewer items or columns, or shorter names.',
+};
+
+const valueNames = (first: string, count: number) =>
+  count > 1 ? `${first} and ${format.count(count - 1)} more` : first;
+
+/** Each problem with its cause and its remedy. */
+export function historyProblems({ is_above_limit, left_out }: HistoryExtent): string[] {
+  return [...(is_above_limit ? [ABOVE_LIMIT] : []), ...left_out.map(leftOut)];
+}
+
+function leftOut({ host, reason, resource, count }: LeftOut): string {
+  const samples = `${format.count(count)} ${count === 1 ? 'sample' : 'samples'}`;
+  const what = resource === undefined ? samples : valueNames(resource, count);
+  return `History left out ${what} of ${host}: ${CAUSES[reason]}`;
+}
+
+/** On the page of the host that sent them. */
+export function skippedValues({ resource, count }: SkippedValues): string {
+  return `History does not store ${valueNames(resource, count)}: ${CAUSES.too_many_values}`;
+}
