@@ -20,6 +20,9 @@ pub(super) const WEEK_S: u64 = 7 * DAY_S;
 /// How long after its end an hour is surely due to be packed.
 const PACKED_AFTER_S: u64 = 900;
 
+/// Time between samples that only have to fill the buckets of a minute and of an hour.
+pub(super) const SPARSE_STEP_S: usize = 11;
+
 /// Which samples are played.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Pace {
@@ -35,7 +38,7 @@ impl Pace {
         Self { hours: 14 * 24 + 1, dense_hours: 0, sparse_step_s: 1 };
     /// As many buckets in every tier, in a quarter of the time.
     pub(super) const EVERY_BUCKET: Self =
-        Self { dense_hours: 3 * 24 + 1, sparse_step_s: 11, ..Self::EVERY_SAMPLE };
+        Self { dense_hours: 3 * 24 + 1, sparse_step_s: SPARSE_STEP_S, ..Self::EVERY_SAMPLE };
     /// Leaves the tiers far from full.
     pub(super) const QUICK: Self = Self { hours: 50, dense_hours: 2, sparse_step_s: 601 };
 }

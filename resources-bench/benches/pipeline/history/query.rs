@@ -21,7 +21,7 @@ use tempfile::TempDir;
 use tokio::task::block_in_place;
 
 use super::copies::Copies;
-use super::model::{DAY_S, HOUR_S, Model, Pace, start_s, width_s};
+use super::model::{DAY_S, HOUR_S, Model, Pace, SPARSE_STEP_S, start_s, width_s};
 use super::recording::{Recording, host_name};
 use crate::context::Context;
 use crate::dashboard::Dashboard;
@@ -153,14 +153,14 @@ impl Chart<'_> {
         path
     }
 
-    /// The tier that answers. An error if the chart has gaps, as it would then be too cheap.
+    /// The tier that answers. An error if the chart lacks samples, as it would then be too cheap.
     async fn check(&self, address: SocketAddr, allows_gaps: bool) -> anyhow::Result<Tier> {
         let Answer { tier, series } = http::json(address, &self.path(REQUESTED_EVERY)).await?;
         for (Series { samples }, (_, name)) in series.iter().zip(self.metrics) {
-            let (filled, columns) =
-                (samples.iter().filter(|count| **count > 0).count(), samples.len());
-            let is_full = if allows_gaps { filled > 0 } else { filled * 10 >= columns * 9 };
-            ensure!(is_full, "`{name}` has values in {filled} of {columns} columns of `{tier}`");
+            let (count, length_s) =
+                (samples.iter().sum::<u64>(), self.range_s.end - self.range_s.start);
+            let fewest = if allows_gaps { 1 } else { length_s / SPARSE_STEP_S as u64 * 9 / 10 };
+            ensure!(count >= fewest, "`{name}` has only {count} samples in `{tier}`");
         }
         Tier::ALL.into_iter().find(|known| known.name() == tier).context("an unknown tier")
     }
