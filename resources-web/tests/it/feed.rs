@@ -184,7 +184,6 @@ async fn a_closed_bus_ends_the_dashboard_with_an_error() {
 #[tokio::test]
 async fn the_replay_completes_the_minutes_before_the_start() {
     let bus = Bus::open(BusConfig::in_memory("test"));
-    let from_ms = now_ms();
     let at_now =
         |host, sequence, cpu| Analysis { timestamp_ms: now_ms(), ..analysis(host, sequence, cpu) };
     publish(&bus, &at_now("a", 1, 41.0)).await;
@@ -192,18 +191,11 @@ async fn the_replay_completes_the_minutes_before_the_start() {
     // Until they are older than the start of the live view, by the clock of the stream.
     tokio::time::sleep(Duration::from_millis(2_500)).await;
 
-    let dashboard = Dashboard::start_over(bus, &["--history", "memory"]).await;
-    let ask = async || {
-        let to_ms = now_ms();
-        let path = format!("/api/v1/hosts/a/history?from={from_ms}&to={to_ms}&resource=cpu");
-        dashboard.get(&path).await.json()
-    };
-    assert_ne!(ask().await["tier"], "raw", "the replay is not over");
-    // The replay ends where the live view began.
-    dashboard.publish(&at_now("b", 1, 1.0)).await;
-    eventually("the minutes before are in memory", async || ask().await["tier"] == "raw").await;
-    let cpu = ask().await["series"][0]["maximum"].clone();
-    let known: Vec<f64> = cpu.as_array().unwrap().iter().filter_map(Value::as_f64).collect();
-    assert!(known.contains(&42.0), "{cpu}");
+    // Without history, only the replay can bring the host.
+    let dashboard = Dashboard::start_over(bus, &[]).await;
+    let hosts = async || dashboard.get("/api/v1/hosts").await.json()["hosts"].clone();
+    let is_newest = |host: &Value| host["host"] == "a" && host["cpu_percentage"] == 42.0;
+    let is_shown = async || hosts().await.as_array().unwrap().iter().any(is_newest);
+    eventually("the minutes before are in memory", is_shown).await;
     dashboard.stop().await;
 }

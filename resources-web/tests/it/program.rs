@@ -58,7 +58,7 @@ fn an_invalid_setting_is_exit_code_2_and_one_line() {
         (&["--max-hosts", "x"], "--max-hosts"),
         (&["--page-dir", "/nonexistent"], "/nonexistent"),
         (&["--history-keep-10s", "59m"], "--history-keep-10s"),
-        (&["--history-keep-10s", "2h", "--history-keep-1m", "1h"], "--history-keep-1m"),
+        (&["--history-max-size", "1MB"], "--history-max-size"),
         (&["--history-keep-1h", "101y"], "--history-keep-1h"),
         (&["--allowed-origin", "example.com"], "https://"),
         (&["--allowed-host", "http://example.com"], "--allowed-host"),

@@ -96,9 +96,10 @@ pub(in crate::alerts) struct Host {
     delay_since_ms: u64,
     /// How often it promises a sample.
     interval_ms: Option<NonZeroU64>,
-    /// For how long a sample may wait for its message.
+    /// For how long a sample may wait for its message. One byte is all that fits the padding, and a
+    /// tracker waits for at most a minute.
     #[serde(skip_serializing_if = "is_default")]
-    wait_ms: u32,
+    wait_s: u8,
     /// How often it sent lately, if it promises nothing; 0 while that is not known.
     #[serde(skip_serializing_if = "is_default")]
     recent_pace_ms: u32,
@@ -201,7 +202,7 @@ impl Host {
         let is_back = self.note_delay(sampled_ms, may_clock_differ, now_ms);
         (self.timestamp_ms, self.received_ms) = (sampled_ms, now_ms);
         self.interval_ms = analysis.interval_ms.and_then(NonZeroU64::new);
-        self.wait_ms = sending.wait_ms;
+        self.wait_s = sending.wait_ms.div_ceil(1_000).try_into().unwrap_or(u8::MAX);
         self.stopped_ms = analysis.stopping.then_some(non_zero(now_ms));
         if let Some(delay_ms) = self.trusted_delay_ms(now_ms) {
             let taken_ms = sampled_ms.saturating_add_signed(delay_ms);

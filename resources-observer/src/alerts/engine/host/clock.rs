@@ -26,7 +26,8 @@ impl Host {
     ) -> bool {
         let delay_ms = now_ms.cast_signed().saturating_sub(sampled_ms.cast_signed());
         let waited_ms = now_ms.saturating_sub(self.received_ms);
-        let period_ms = self.interval_or(ASSUMED_INTERVAL_MS).saturating_add(self.wait_ms.into());
+        let period_ms =
+            self.interval_or(ASSUMED_INTERVAL_MS).saturating_add(u64::from(self.wait_s) * 1_000);
         let longest_step_ms = period_ms.saturating_mul(2);
         let passed_ms = waited_ms.min(longest_step_ms);
         // Two samples that were held up, with an outage between them, are no wrong clock.

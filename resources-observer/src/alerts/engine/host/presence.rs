@@ -219,7 +219,7 @@ impl Host {
     /// How long it may send nothing; `assumed_interval_ms` counts where it promises none.
     fn silent_after_ms(&self, assumed_interval_ms: u64) -> u64 {
         let after_ms = self.rules.silent.after_ms(self.interval_or(assumed_interval_ms));
-        after_ms.saturating_add(self.wait_ms.into())
+        after_ms.saturating_add(u64::from(self.wait_s) * 1_000)
     }
 
     /// Whether it has sent nothing for so long that the sender of its newest sample is gone.
@@ -241,7 +241,7 @@ impl Host {
     pub(super) fn late_after_ms(&self) -> u64 {
         let late_ms = self.interval_or(0).saturating_mul(3).max(LATE_AT_LEAST_MS);
         let silent_ms = self.rules.silent.after_ms(self.interval_or(0));
-        late_ms.min(silent_ms / 2).saturating_add(self.wait_ms.into())
+        late_ms.min(silent_ms / 2).saturating_add(u64::from(self.wait_s) * 1_000)
     }
 
     /// Whether its next sample should have arrived by now.
