@@ -86,7 +86,7 @@ pub struct TrackerArgs {
     /// Samples of the backlog to publish per second when the broker is back, 1–10000. New samples
     /// go first and do not count.
     ///
-    /// The samples of one second travel in one message.
+    /// With --send-every, the samples of one second travel in one message.
     #[arg(
         long,
         value_name = "COUNT",
@@ -268,12 +268,11 @@ impl TrackerArgs {
             interval_ms,
             send_every,
             outbox: OutboxSettings {
-                replay_together: self.replay_rate.get() as usize,
-                longest_wait: send_every,
                 replay_rate: self.replay_rate,
                 spool: self.spool_dir.as_ref().map(spool),
                 ..OutboxSettings::new(usize::try_from(capacity).map_err(Failure::settings)?)
-            },
+            }
+            .sending_every(send_every),
             collect: self.collect_settings()?,
         })
     }

@@ -79,8 +79,16 @@ impl OutboxSettings {
     #[must_use]
     pub const fn new(capacity: usize) -> Self {
         let (replay_rate, window) = (Self::REPLAY_RATE, Self::WINDOW);
-        let (replay_together, longest_wait) = (replay_rate.get() as usize, Duration::ZERO);
+        let (replay_together, longest_wait) = (1, Duration::ZERO);
         Self { capacity, replay_rate, replay_together, longest_wait, window, spool: None }
+    }
+
+    /// The same for `--send-every`: a message of the backlog has the samples of one second of its replay.
+    /// Without a `period` each has one sample, as a reader may not know `earlier`.
+    #[must_use]
+    pub fn sending_every(self, period: Duration) -> Self {
+        let replay_together = if period.is_zero() { 1 } else { self.replay_rate.get() as usize };
+        Self { replay_together, longest_wait: period, ..self }
     }
 }
 

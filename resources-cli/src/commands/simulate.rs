@@ -48,8 +48,8 @@ pub(crate) struct SimulateArgs {
     #[arg(long, value_name = "DURATION", value_parser = SendSchedule::parse_period)]
     send_every: Option<Duration>,
 
-    /// All hosts sample at the same moment, as trackers with synchronised clocks do, and publish at
-    /// the same moment [default: evenly spread over the interval and over --send-every]
+    /// All hosts sample at the same moment, as trackers with synchronised clocks do. Like trackers
+    /// they take turns within --send-every [default: evenly spread over the interval]
     #[arg(long)]
     aligned: bool,
 
@@ -191,12 +191,11 @@ pub(crate) async fn run(args: SimulateArgs, stop: CancellationToken) -> Result<(
 fn outbox_settings(args: &SimulateArgs) -> OutboxSettings {
     let capacity = usize::try_from(args.buffer).unwrap_or(usize::MAX);
     let replay_rate = args.replay_rate.get().saturating_mul(args.hosts);
+    let of_one = OutboxSettings { replay_rate: args.replay_rate, ..OutboxSettings::new(capacity) };
     OutboxSettings {
         replay_rate: NonZeroU32::new(replay_rate).unwrap_or(args.replay_rate),
-        replay_together: args.replay_rate.get() as usize,
-        longest_wait: args.send_every.unwrap_or_default(),
         window: usize::from(args.window),
-        ..OutboxSettings::new(capacity)
+        ..of_one.sending_every(args.send_every.unwrap_or_default())
     }
 }
 

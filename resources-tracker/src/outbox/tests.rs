@@ -3,7 +3,7 @@ use std::path::Path;
 
 use proptest::prelude::*;
 use resources_core::bus::{BusConfig, Message, Pattern, Source, Subscription};
-use resources_core::contract::{Earlier, Topic, TraceParent};
+use resources_core::contract::{Topic, TraceParent};
 use resources_core::test_support::full_measure;
 use tempfile::TempDir;
 
@@ -267,12 +267,10 @@ async fn stored_samples_of_a_renamed_machine_get_its_new_name() {
     let host = HostName::new("store-01").unwrap();
     let outbox = with_spool(&bus, folder.path(), 128).for_host(host);
     assert_eq!(outbox.finish().await.confirmed, 3);
-    for sequences in [&[2][..], &[0, 1]] {
-        let expected = sequences.iter().map(|sequence| full_measure("store-01", *sequence));
-        let expected: Vec<_> = expected.map(|it| serde_json::to_vec(&it).unwrap()).collect();
+    for sequence in [2, 0, 1] {
         let delivery = received.next().await.unwrap();
         assert_eq!(&*delivery.topic, "store-01.measure");
-        assert_eq!(delivery.body, Earlier::join(&expected));
+        assert_eq!(delivery.body, serde_json::to_vec(&full_measure("store-01", sequence)).unwrap());
     }
 }
 

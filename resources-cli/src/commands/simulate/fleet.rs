@@ -31,7 +31,7 @@ pub(crate) struct FleetPlan<'a> {
     pub(crate) interval: Duration,
     /// Longest time between two messages of one host; zero for one message for each sample.
     pub(crate) send_every: Duration,
-    /// Whether all sample and publish at the same moment, instead of evenly spread.
+    /// Whether all sample at the same moment, instead of evenly spread.
     pub(crate) is_aligned: bool,
     /// Their names are this prefix and a number from 0001.
     pub(crate) name_prefix: &'a str,
@@ -76,7 +76,7 @@ impl SimulatedFleet {
             let name = HostName::new(&format!("{}{number:04}", plan.name_prefix))
                 .map_err(|error| Failure::settings(format_args!("--name-prefix: {error}")))?;
             let host = SimulatedHost::new(name, &run, plan.interval, plan.seed, number);
-            Ok(host.sending_every(plan.send_every, if plan.is_aligned { 0 } else { number }))
+            Ok(host.sending_every(plan.send_every, number))
         };
         let start_ms = now_ms();
         let episodes = plan.episodes.into_iter().flat_map(|time| {
@@ -238,9 +238,9 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn hosts_publish_evenly_spread_or_all_at_once() {
+    async fn hosts_take_turns_within_the_period_of_their_messages() {
         let bus = open_bus("memory:", "resources");
-        for (is_aligned, expected) in [(false, [4, 1, 1, 1, 1]), (true, [4, 0, 0, 0, 4])] {
+        for is_aligned in [false, true] {
             let plan = FleetPlan {
                 send_every: Duration::from_secs(4),
                 lists: ListPlan { hosts_percentage: 0.0, ..ListPlan::DEFAULT },
@@ -249,7 +249,7 @@ mod tests {
             let mut fleet = SimulatedFleet::new(&plan, bus.link()).unwrap();
             let mut messages =
                 || (0..4).filter(|_| !fleet.sample().unwrap().unwrap().can_wait).count();
-            assert_eq!(expected.map(|_| messages()), expected);
+            assert_eq!([(); 5].map(|()| messages()), [4, 1, 1, 1, 1]);
         }
     }
 

@@ -1,5 +1,6 @@
 //! Several samples in one message.
 
+use resources_core::contract::Earlier;
 use serde_json::{Value, json};
 
 use super::*;
@@ -16,7 +17,7 @@ fn sample(key: &str, number: u64, can_wait: bool) -> Sample {
 /// An outbox that knows that its link is up.
 async fn connected(bus: &Bus, spool: Option<&Path>) -> Outbox {
     let spool = spool.map(|it| SpoolSettings { folder: it.to_owned(), limit_bytes: 1 << 20 });
-    let settings = OutboxSettings { spool, longest_wait: PERIOD, ..OutboxSettings::new(128) };
+    let settings = OutboxSettings { spool, ..OutboxSettings::new(128) }.sending_every(PERIOD);
     let mut outbox = Outbox::open(bus, settings).unwrap();
     drive_for(&mut outbox, MOMENT).await;
     outbox
