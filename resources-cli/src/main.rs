@@ -21,6 +21,11 @@ use crate::commands::{audit, doctor, listen, observer, rejected, send, simulate,
 #[cfg(unix)]
 use crate::commands::{backup, certificate, host, restore, setup};
 
+/// `up` runs the services, and `simulate` makes samples by the thousand. The system's allocator would take
+/// a third of their time.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 const NAME: &str = "resources";
 
 /// Monitors machines: everything in one process with `up`, and tools to send messages, to listen to

@@ -3,6 +3,7 @@
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
+use bytes::Bytes;
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::contract::{
     Alert, AlertMessage, AlertState, AnalysisMessage, Kind, Removal, Skipped, TraceParent,
@@ -29,8 +30,9 @@ pub(super) struct Judge {
     pub(super) checkpoint: Checkpoint,
     /// The names of the events that rules wait for.
     event_names: Vec<Box<str>>,
-    /// The last message that is judged and not stored.
-    position: Option<Position>,
+    /// Offset and body of the last message that is judged and not stored. Only its fingerprint is needed,
+    /// and computing one for each message would take a tenth of the time.
+    last: Option<(u64, Bytes)>,
     /// Alerts that are not stored.
     alerts: Vec<(AlertMessage, Option<TraceParent>)>,
     /// Numbers of alerts that are confirmed and still stored.
@@ -88,7 +90,7 @@ impl Judge {
             engine,
             checkpoint,
             event_names,
-            position: None,
+            last: None,
             alerts: Vec::new(),
             confirmed: Vec::new(),
             invalid: 0,
@@ -150,7 +152,9 @@ impl Judge {
         span.end_process(delivery, judged.err().map(|rejection| rejection.kind().into()));
         self.judging.observe(begun.elapsed().as_secs_f64());
         self.alerts.extend(alerts.into_iter().map(|alert| (alert, Some(span.trace()))));
-        self.position = delivery.position().or(self.position);
+        if let Some(offset) = delivery.offset {
+            self.last = Some((offset, delivery.body.clone()));
+        }
     }
 
     fn note_skipped(&mut self, skipped: Skipped, topic: &str) {
@@ -207,13 +211,14 @@ impl Judge {
 
     /// Whether anything was judged or confirmed that is not stored.
     pub(super) const fn has_changes(&self) -> bool {
-        self.position.is_some() || self.has_alerts() || !self.confirmed.is_empty()
+        self.last.is_some() || self.has_alerts() || !self.confirmed.is_empty()
     }
 
     /// Stores all changes; to be called again when it fails.
     pub(super) fn store(&mut self) -> rusqlite::Result<()> {
         let begun = Instant::now();
-        self.checkpoint.store(&mut self.engine, self.position, &self.alerts, &self.confirmed)?;
+        let position = self.last.as_ref().map(|(offset, body)| Position::of(*offset, body));
+        self.checkpoint.store(&mut self.engine, position, &self.alerts, &self.confirmed)?;
         self.storing.observe(begun.elapsed().as_secs_f64());
         UNPUBLISHED.set(as_gauge(self.checkpoint.unconfirmed));
         let [raised, cleared] = &*ALERTS;
@@ -223,7 +228,7 @@ impl Judge {
                 AlertState::Cleared => cleared.inc(),
             }
         }
-        self.position = None;
+        self.last = None;
         self.confirmed.clear();
         let dropped = self.engine.take_dropped();
         DROPPED.inc_by(dropped);
