@@ -99,9 +99,10 @@ pub fn stored_samples(file: &std::path::Path, host: &str) -> rusqlite::Result<u6
 /// Decodes bytes as a block and as fresh samples, whatever their checksum. Returns how many buckets and
 /// values they have.
 pub(crate) fn decode_any(bytes: &[u8]) -> usize {
-    let buckets =
-        block::decode(Tier::Raw, 0, &encoding::sealed(bytes.to_vec())).unwrap_or_default();
-    let mut count = buckets.iter().filter(|(_, rollup)| rollup.average().is_finite()).count();
+    let block = block::Block::decode(Tier::Raw, 0, &encoding::sealed(bytes.to_vec()));
+    let steps = rollup::Steps { range_ms: 0..u64::MAX / 2, step_ms: 1_000 };
+    let buckets = block.iter().flat_map(|block| block.merged(&steps));
+    let mut count = buckets.filter(|(_, rollup)| rollup.average().is_finite()).count();
     fresh::decode(0, bytes, |_| count += 1).ok();
     count
 }
@@ -198,14 +199,17 @@ impl History {
         written.ok()?.newest_ms
     }
 
-    /// How far it is behind, in milliseconds: the age of the newest sample in it while others
-    /// wait to be written, else 0. `None` when it is off, or when nothing was written since the
+    /// How far it is behind, in milliseconds: the age of the newest sample that can be read while
+    /// some wait to be written, else 0. `None` when it is off, or when nothing was written since the
     /// start.
     #[must_use]
     pub fn behind_ms(&self, now_ms: u64) -> Option<u64> {
         match self.progress()? {
             Progress { is_waiting: false, .. } => Some(0),
-            Progress { newest_ms, .. } => newest_ms.map(|newest| now_ms.saturating_sub(newest)),
+            Progress { newest_ms, newest_in_batch_ms, .. } => {
+                let readable_ms = newest_ms?.max(newest_in_batch_ms.unwrap_or_default());
+                Some(now_ms.saturating_sub(readable_ms))
+            }
         }
     }
 }
@@ -215,6 +219,8 @@ impl History {
 struct Progress {
     /// Time of the newest sample or removal written since the start.
     newest_ms: Option<u64>,
+    /// The same of the open batch, which a large fleet keeps open for seconds.
+    newest_in_batch_ms: Option<u64>,
     /// Whether samples were received that are not written.
     is_waiting: bool,
     retention: Retention,

@@ -29,7 +29,7 @@ struct Answer {
     /// Absent when history is off.
     #[serde(flatten)]
     extent: Option<HistoryExtent>,
-    /// Age of the newest sample in the database while others wait to be written, else 0; `null`
+    /// Age of the newest sample that charts have while some wait to be written, else 0; `null`
     /// when nothing was written since the start.
     behind_ms: Option<u64>,
     /// The problems of the server's disk and files; absent without any.

@@ -11,22 +11,15 @@
 //! All numbers get one exponent where their digits allow it. So most columns are constant and take two
 //! bytes; a block of single samples has one that is not. The crate `pco` compresses those.
 
-use pco::ChunkConfig;
-use pco::standalone::{simple_compress, simple_decompress_into};
+mod column;
 
+use std::ops::Range;
+
+use self::column::Column;
 use super::decimal::Decimal;
-use super::encoding::{Damaged, Input, put, put_signed, sealed, unsealed};
-use super::rollup::{Bucket, Rollup};
+use super::encoding::{Damaged, Input, put, sealed, unsealed};
+use super::rollup::{Bucket, Rollup, Steps};
 use super::tier::Tier;
-
-/// How a column is stored: one number; the difference of each to the one before it; a length and the
-/// output of `pco`.
-const CONSTANT: u64 = 0;
-const DIFFERENCES: u64 = 1;
-const COMPRESSED: u64 = 2;
-
-/// A shorter column is not worth the header and the time of `pco`.
-const FEWEST_COMPRESSED: usize = 32;
 
 /// `buckets` are of `tier`, in order, each once, in the span that begins at `start_s`, and not none.
 pub(super) fn encode(tier: Tier, start_s: u64, buckets: &[Bucket]) -> Vec<u8> {
@@ -35,7 +28,7 @@ pub(super) fn encode(tier: Tier, start_s: u64, buckets: &[Bucket]) -> Vec<u8> {
     put(&mut bytes, buckets.len() as u64);
     put(&mut bytes, buckets.first().map_or(0, number));
     let distances = buckets.windows(2).map(|pair| number(&pair[1]) - number(&pair[0]));
-    put_column(&mut bytes, distances.map(u64::cast_signed));
+    Column::put(&mut bytes, distances.map(u64::cast_signed));
 
     let rollups = with_one_exponent(buckets);
     let columns: [fn(&Rollup) -> i64; 7] = [
@@ -48,46 +41,109 @@ pub(super) fn encode(tier: Tier, start_s: u64, buckets: &[Bucket]) -> Vec<u8> {
         |one| one.total.exponent.into(),
     ];
     for column in columns {
-        put_column(&mut bytes, rollups.iter().map(column));
+        Column::put(&mut bytes, rollups.iter().map(column));
     }
     sealed(bytes)
 }
 
-/// The buckets that [`encode`] was given.
-pub(super) fn decode(tier: Tier, start_s: u64, bytes: &[u8]) -> Result<Vec<Bucket>, Damaged> {
-    let most = tier.span_s() * 1_000 / tier.width_ms();
-    let mut input = Input(unsealed(bytes)?);
-    let count = input.number().ok().filter(|count| (1..=most).contains(count)).ok_or(Damaged)?;
-    let count = usize::try_from(count).map_err(|_| Damaged)?;
-    let mut number = input.number()?;
-    let distances = take_column(&mut input, count - 1)?;
-    let mut next = || take_column(&mut input, count);
-    let (samples, minimum, above, rest) = (next()?, next()?, next()?, next()?);
-    let exponents = [next()?, next()?, next()?];
+/// A block that was read and checked.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Block {
+    /// The start of each bucket.
+    times_ms: Vec<u64>,
+    samples: Column,
+    digits: [Column; 3],
+    exponents: [Column; 3],
+}
 
-    let bucket = |at: usize| {
-        if at > 0 {
-            let distance =
-                u64::try_from(distances[at - 1]).ok().filter(|distance| *distance > 0)?;
-            number = number.checked_add(distance)?;
-        }
-        let decimal = |digits, column: usize| {
-            Some(Decimal { digits, exponent: exponents[column][at].try_into().ok()? })
+impl Block {
+    pub(super) fn decode(tier: Tier, start_s: u64, bytes: &[u8]) -> Result<Self, Damaged> {
+        let most = tier.span_s() * 1_000 / tier.width_ms();
+        let mut input = Input(unsealed(bytes)?);
+        let count = input.number().ok().filter(|count| (1..=most).contains(count));
+        let count = count.and_then(|count| usize::try_from(count).ok()).ok_or(Damaged)?;
+        let mut number = input.number()?;
+        let distances = Column::take(&mut input, count - 1)?;
+        let mut next = || Column::take(&mut input, count);
+        let (samples, digits) = (next()?, [next()?, next()?, next()?]);
+        let exponents = [next()?, next()?, next()?];
+        let is_valid = (count == 1 || distances.all(|distance| distance > 0))
+            && samples.all(|samples| samples != 0)
+            && exponents.iter().all(|all| all.all(|exponent| i16::try_from(exponent).is_ok()));
+        let (start_ms, width_ms) = (start_s * 1_000, tier.width_ms());
+        let time_ms = |at: usize| {
+            if at > 0 {
+                number = number.saturating_add(distances.at(at - 1).cast_unsigned());
+            }
+            start_ms + number.min(most) * width_ms
         };
-        let samples = samples[at].cast_unsigned();
-        let rollup = Rollup {
-            minimum: decimal(minimum[at], 0)?,
-            maximum: decimal(above[at].wrapping_add(minimum[at]), 1)?,
-            total: decimal(rest[at].wrapping_add(least_total(minimum[at], samples)), 2)?,
-            samples,
-        };
-        (number < most && samples > 0).then(|| (start_s * 1_000 + number * tier.width_ms(), rollup))
-    };
-    let mut buckets = Vec::with_capacity(count);
-    for one in (0..count).map(bucket) {
-        buckets.push(one.ok_or(Damaged)?);
+        let times_ms = (0..count).map(time_ms).collect();
+        (is_valid && number < most)
+            .then_some(Self { times_ms, samples, digits, exponents })
+            .ok_or(Damaged)
     }
-    Ok(buckets)
+
+    /// The buckets that [`encode`] was given.
+    pub(super) fn buckets(&self) -> Vec<Bucket> {
+        self.times_ms.iter().enumerate().map(|(at, time_ms)| (*time_ms, self.rollup(at))).collect()
+    }
+
+    /// The buckets that start in the range of `steps`, oldest first. Those of one step are merged, and have
+    /// the time of the first.
+    pub(super) fn merged(&self, steps: &Steps) -> impl Iterator<Item = Bucket> {
+        let index = |of_ms: u64| self.times_ms.partition_point(|time_ms| *time_ms < of_ms);
+        let mut rest = index(steps.range_ms.start)..index(steps.range_ms.end);
+        std::iter::from_fn(move || {
+            let times_ms = self.times_ms.get(rest.clone())?;
+            let time_ms = *times_ms.first()?;
+            let end_ms = steps.end_of_step_ms(time_ms);
+            let count = times_ms.iter().take_while(|time_ms| **time_ms < end_ms).count();
+            let run = rest.start..rest.start + count;
+            rest.start = run.end;
+            let rollup = self.merge_digits(run.clone()).unwrap_or_else(|| {
+                let mut rollup = Rollup::default();
+                run.for_each(|at| rollup.merge(&self.rollup(at)));
+                rollup
+            });
+            Some((time_ms, rollup))
+        })
+    }
+
+    /// Merges buckets as integers, several times as fast as [`Rollup::merge`]; `None` when their exponents
+    /// differ or their sum is too large.
+    fn merge_digits(&self, run: Range<usize>) -> Option<Rollup> {
+        if !self.exponents.iter().all(|column| matches!(column, Column::Constant(_))) {
+            return None;
+        }
+        let mut all = self.rollup(run.start);
+        for at in run.start + 1..run.end {
+            let ([minimum, maximum, total], samples) = self.digits(at);
+            all.minimum.digits = all.minimum.digits.min(minimum);
+            all.maximum.digits = all.maximum.digits.max(maximum);
+            all.total.digits = all.total.digits.checked_add(total)?;
+            all.samples = all.samples.saturating_add(samples);
+        }
+        Some(all)
+    }
+
+    /// Those of minimum, maximum and total of one bucket, and its samples.
+    #[inline]
+    fn digits(&self, at: usize) -> ([i64; 3], u64) {
+        let [minimum, above, rest] = &self.digits;
+        let (minimum, samples) = (minimum.at(at), self.samples.at(at).cast_unsigned());
+        let total = rest.at(at).wrapping_add(least_total(minimum, samples));
+        ([minimum, above.at(at).wrapping_add(minimum), total], samples)
+    }
+
+    fn rollup(&self, at: usize) -> Rollup {
+        let (digits, samples) = self.digits(at);
+        #[expect(clippy::cast_possible_truncation, reason = "checked when it was read")]
+        let decimal = |column: usize| Decimal {
+            digits: digits[column],
+            exponent: self.exponents[column].at(at) as i16,
+        };
+        Rollup { minimum: decimal(0), maximum: decimal(1), total: decimal(2), samples }
+    }
 }
 
 /// How many buckets a block has. Checks its bytes, and is much quicker than decoding them.
@@ -114,50 +170,6 @@ fn with_one_exponent(buckets: &[Bucket]) -> Vec<Rollup> {
         samples: one.samples,
     };
     buckets.iter().map(rollup).collect()
-}
-
-fn put_column(bytes: &mut Vec<u8>, numbers: impl Iterator<Item = i64> + Clone) {
-    let first = numbers.clone().next().unwrap_or_default();
-    if numbers.clone().all(|number| number == first) {
-        put(bytes, CONSTANT);
-        return put_signed(bytes, first);
-    }
-    let numbers: Vec<i64> = numbers.collect();
-    if numbers.len() >= FEWEST_COMPRESSED
-        && let Ok(compressed) = simple_compress(&numbers, &ChunkConfig::default())
-    {
-        put(bytes, COMPRESSED);
-        put(bytes, compressed.len() as u64);
-        return bytes.extend(compressed);
-    }
-    put(bytes, DIFFERENCES);
-    let mut before = 0;
-    for number in numbers {
-        put_signed(bytes, number.wrapping_sub(std::mem::replace(&mut before, number)));
-    }
-}
-
-fn take_column(input: &mut Input<'_>, count: usize) -> Result<Vec<i64>, Damaged> {
-    match input.number()? {
-        CONSTANT => Ok(vec![input.signed()?; count]),
-        DIFFERENCES => {
-            let mut number = 0_i64;
-            let mut next = |_| {
-                number = number.wrapping_add(input.signed()?);
-                Ok(number)
-            };
-            (0..count).map(&mut next).collect()
-        }
-        COMPRESSED => {
-            let length = input.number()?;
-            let mut numbers = vec![0; count];
-            match simple_decompress_into(input.bytes(length)?, &mut numbers) {
-                Ok(progress) if progress.n_processed == count => Ok(numbers),
-                _ => Err(Damaged),
-            }
-        }
-        _ => Err(Damaged),
-    }
 }
 
 #[cfg(test)]

@@ -1,12 +1,12 @@
 //! The table of blocks.
 
-use std::ops::{ControlFlow, Range};
+use std::ops::ControlFlow;
 
 use rusqlite::{Connection, OptionalExtension as _};
 
-use super::block;
+use super::block::{self, Block};
 use super::encoding::{OnDamage, unless_damaged};
-use super::rollup::{Bucket, roll_up};
+use super::rollup::{Bucket, Steps, roll_up};
 use super::tier::Tier;
 
 /// The ids of a host and of a resource.
@@ -90,35 +90,46 @@ impl Shelf {
         self,
         connection: &Connection,
         start_s: u64,
-        (host_id, resource_id): SeriesId,
+        series: SeriesId,
         on_damage: OnDamage<'_>,
     ) -> rusqlite::Result<Vec<Bucket>> {
+        let block = self.block(connection, start_s, series, on_damage)?;
+        Ok(block.map(|block| block.buckets()).unwrap_or_default())
+    }
+
+    fn block(
+        self,
+        connection: &Connection,
+        start_s: u64,
+        (host_id, resource_id): SeriesId,
+        on_damage: OnDamage<'_>,
+    ) -> rusqlite::Result<Option<Block>> {
         let found = connection.prepare_cached(BLOCK)?.query_row(
             (self.key(), start_s, host_id, resource_id),
             |row| {
                 let bytes = row.get_ref(0)?.as_blob().unwrap_or_default();
-                Ok(block::decode(self.tier(), start_s, bytes)?)
+                Ok(Block::decode(self.tier(), start_s, bytes)?)
             },
         );
-        Ok(unless_damaged(found.optional(), on_damage)?.flatten().unwrap_or_default())
+        Ok(unless_damaged(found.optional(), on_damage)?.flatten())
     }
 
-    /// Calls `each` with the buckets of a series that start in `range_ms`, oldest first.
+    /// Calls `each` with the buckets of a series in `steps`, as [`Block::merged`] gives them.
     pub(super) fn read(
         self,
         connection: &Connection,
         series: SeriesId,
-        range_ms: &Range<u64>,
+        steps: &Steps,
         on_damage: OnDamage<'_>,
         mut each: impl FnMut(Bucket) -> ControlFlow<()>,
     ) -> rusqlite::Result<()> {
-        let mut from_s = self.start_s(range_ms.start);
+        let mut from_s = self.start_s(steps.range_ms.start);
         while let Some(start_s) = self.next_start_s(connection, from_s)?
-            && start_s.saturating_mul(1_000) < range_ms.end
+            && start_s.saturating_mul(1_000) < steps.range_ms.end
         {
-            let buckets = self.get(connection, start_s, series, on_damage)?.into_iter();
-            let mut wanted = buckets.filter(|(time_ms, _)| range_ms.contains(time_ms));
-            if wanted.try_for_each(&mut each).is_break() {
+            if let Some(block) = self.block(connection, start_s, series, on_damage)?
+                && block.merged(steps).try_for_each(&mut each).is_break()
+            {
                 break;
             }
             from_s = start_s + 1;

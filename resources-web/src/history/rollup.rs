@@ -2,6 +2,8 @@
 //!
 //! They can be merged, so late samples fit in any order, in every tier.
 
+use std::ops::Range;
+
 use super::decimal::Decimal;
 use super::tier::Tier;
 
@@ -17,6 +19,26 @@ pub(crate) struct Rollup {
 
 /// A roll-up with the start of its time, in milliseconds since the Unix epoch.
 pub(crate) type Bucket = (u64, Rollup);
+
+/// A range of time, divided from its start on. A read may merge the buckets of one step.
+#[derive(Debug, Clone)]
+pub(super) struct Steps {
+    pub(super) range_ms: Range<u64>,
+    /// Above 0.
+    pub(super) step_ms: u64,
+}
+
+impl Steps {
+    /// Steps so narrow that no buckets are merged.
+    pub(super) const fn of_each_bucket(range_ms: Range<u64>) -> Self {
+        Self { range_ms, step_ms: 1 }
+    }
+
+    /// `time_ms` is in the range.
+    pub(super) const fn end_of_step_ms(&self, time_ms: u64) -> u64 {
+        time_ms - (time_ms - self.range_ms.start) % self.step_ms + self.step_ms
+    }
+}
 
 impl Rollup {
     /// One that holds one value.
@@ -38,6 +60,9 @@ impl Rollup {
 
     /// The mean of its values, of which it has some.
     pub(crate) fn average(&self) -> f64 {
+        if self.minimum == self.maximum {
+            return self.minimum.to_f64();
+        }
         self.total.divided_by(self.samples.max(1)).max(self.minimum).min(self.maximum).to_f64()
     }
 }

@@ -8,7 +8,7 @@ use rusqlite::{Connection, Transaction};
 use super::database::host_id;
 use super::encoding::{OnDamage, unless_damaged};
 use super::packed::{SeriesId, Shelf};
-use super::rollup::{Bucket, Rollup, roll_up};
+use super::rollup::{Bucket, Rollup, Steps, roll_up};
 use super::tier::{Tier, hour_s};
 use super::unwritten::{Hours, Unwritten, last_written};
 use super::{catalog, fresh, rows};
@@ -64,21 +64,21 @@ pub(super) struct Values<'a> {
 }
 
 impl Values<'_> {
-    /// Calls `each` with the index of a resource and a bucket of it that starts in `range_ms`. They
-    /// come in any order, and a bucket may come in parts.
+    /// Calls `each` with the index of a resource and a bucket of it that starts in `steps`. They
+    /// come in any order; a bucket may come in parts, or merged with others of its step.
     pub(super) fn each(
         &self,
         tier: Tier,
         resource_ids: &[Option<i64>],
-        range_ms: &Range<u64>,
+        steps: &Steps,
         mut each: impl FnMut(usize, Bucket),
     ) -> rusqlite::Result<()> {
         for (index, resource_id) in resource_ids.iter().enumerate() {
             if let Some(resource_id) = *resource_id {
-                self.packed(tier, resource_id, range_ms, usize::MAX, |one| each(index, one))?;
+                self.packed(tier, resource_id, steps, usize::MAX, |one| each(index, one))?;
             }
         }
-        self.fresh(tier, resource_ids, range_ms, each)
+        self.fresh(tier, resource_ids, &steps.range_ms, each)
     }
 
     /// The first `most` buckets of a resource that start in `range_ms`, oldest first.
@@ -90,7 +90,8 @@ impl Values<'_> {
         most: usize,
     ) -> rusqlite::Result<Vec<Bucket>> {
         let mut buckets = Vec::new();
-        self.packed(tier, resource_id, &range_ms, most, |one| buckets.push(one))?;
+        let steps = Steps::of_each_bucket(range_ms.clone());
+        self.packed(tier, resource_id, &steps, most, |one| buckets.push(one))?;
         roll_up(&mut buckets, tier);
         if let Some((last_ms, _)) = most.checked_sub(1).and_then(|last| buckets.get(last)) {
             range_ms.end = last_ms + 1;
@@ -106,7 +107,7 @@ impl Values<'_> {
         &self,
         tier: Tier,
         resource_id: i64,
-        range_ms: &Range<u64>,
+        steps: &Steps,
         most: usize,
         mut each: impl FnMut(Bucket),
     ) -> rusqlite::Result<()> {
@@ -114,13 +115,13 @@ impl Values<'_> {
         let series = (host_id, resource_id);
         for shelf in Shelf::ALL.into_iter().filter(|shelf| shelf.tier() == tier) {
             let mut count = 0;
-            shelf.read(&self.transaction, series, range_ms, self.on_damage, |bucket| {
+            shelf.read(&self.transaction, series, steps, self.on_damage, |bucket| {
                 each(bucket);
                 count += 1;
                 if count < most { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
             })?;
         }
-        let read = rows::read(&self.transaction, tier, series, (range_ms, most), each);
+        let read = rows::read(&self.transaction, tier, series, (&steps.range_ms, most), each);
         unless_damaged(read, self.on_damage).map(drop)
     }
 

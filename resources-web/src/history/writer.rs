@@ -170,7 +170,10 @@ impl Writer {
     }
 
     fn set_waiting(&self, is_waiting: bool) {
-        self.progress.send_modify(|progress| progress.is_waiting = is_waiting);
+        self.progress.send_modify(|progress| {
+            (progress.is_waiting, progress.newest_in_batch_ms) =
+                (is_waiting, self.recorder.newest_ms());
+        });
     }
 
     async fn commit(&mut self) -> Result<(), Stopped> {

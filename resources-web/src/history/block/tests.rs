@@ -20,6 +20,10 @@ fn buckets() -> impl Strategy<Value = Vec<Bucket>> {
     })
 }
 
+fn decode(tier: Tier, start_s: u64, bytes: &[u8]) -> Result<Vec<Bucket>, Damaged> {
+    Block::decode(tier, start_s, bytes).map(|block| block.buckets())
+}
+
 fn an_hour_of(value: impl Fn(u32) -> f64) -> Vec<Bucket> {
     let one = |second| (u64::from(second) * 1_000, Rollup::of(Decimal::of(value(second))));
     (0..3_600).map(one).collect()
@@ -32,6 +36,16 @@ fn an_hour_takes_about_the_bits_in_which_its_values_differ() {
         |second: u32| 40.0 + f64::from(fastrand::Rng::with_seed(second.into()).u8(..16)) / 10.0;
     let bytes = encode(Tier::Raw, 0, &an_hour_of(noise)).len();
     assert!((1_800..2_000).contains(&bytes), "{bytes}");
+}
+
+#[test]
+fn merged_buckets_keep_a_sum_that_is_too_large_for_their_digits() {
+    let large = Rollup::of(Decimal { digits: i64::MAX, exponent: 0 });
+    let bytes = encode(Tier::Raw, 0, &[(0, large), (100, large)]);
+    let (block, steps) =
+        (Block::decode(Tier::Raw, 0, &bytes), Steps { range_ms: 0..200, step_ms: 200 });
+    let sums: Vec<_> = block.unwrap().merged(&steps).map(|(_, all)| all.total).collect();
+    assert_eq!(sums, [Decimal { digits: 1_844_674_407_370_955_161, exponent: 1 }]);
 }
 
 /// Stored files depend on this, also after an update of `pco`.
@@ -53,6 +67,24 @@ proptest! {
         let bytes = encode(Tier::TenSeconds, START_S, &buckets);
         prop_assert_eq!(count(&bytes), Ok(buckets.len() as u64));
         prop_assert_eq!(decode(Tier::TenSeconds, START_S, &bytes), Ok(buckets));
+    }
+
+    #[test]
+    fn the_buckets_of_each_step_are_merged(
+        buckets in buckets(), from_s in 0..2 * START_S, length_s in 0..2 * START_S, step_ms in 1..900_000_u64,
+    ) {
+        let steps = Steps { range_ms: from_s * 1_000..(from_s + length_s) * 1_000, step_ms };
+        let step = |time_ms: u64| (time_ms - from_s * 1_000) / step_ms;
+        let mut expected: Vec<Bucket> = Vec::new();
+        for (time_ms, rollup) in buckets.iter().filter(|(ms, _)| steps.range_ms.contains(ms)) {
+            match expected.last_mut().filter(|last| step(last.0) == step(*time_ms)) {
+                Some((_, all)) => all.merge(rollup),
+                None => expected.push((*time_ms, *rollup)),
+            }
+        }
+        let bytes = encode(Tier::TenSeconds, START_S, &buckets);
+        let block = Block::decode(Tier::TenSeconds, START_S, &bytes).unwrap();
+        prop_assert_eq!(block.merged(&steps).collect::<Vec<_>>(), expected);
     }
 
     #[test]

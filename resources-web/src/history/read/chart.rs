@@ -4,7 +4,7 @@ use super::columns::Series;
 use super::plan::Grid;
 use super::series::describe;
 use crate::history::database::resource_id;
-use crate::history::rollup::Bucket;
+use crate::history::rollup::{Bucket, Steps};
 use crate::history::tier::Tier;
 use crate::history::values::View;
 use crate::protocol::StoredSeries;
@@ -30,7 +30,8 @@ pub(crate) fn series(
         all.push(series);
         ids.push(id);
     }
-    values.each(tier, &ids, &(grid.start_ms..grid.end_ms()), |index, (time_ms, rollup)| {
+    let columns = Steps { range_ms: grid.start_ms..grid.end_ms(), step_ms: grid.step_ms };
+    values.each(tier, &ids, &columns, |index, (time_ms, rollup)| {
         if let Some(column) = grid.column(time_ms) {
             all[index].cells[column].merge(&rollup);
         }
@@ -43,9 +44,8 @@ pub(crate) fn series(
     let Some(earliest_ms) = all.iter().filter_map(since_ms).min() else { return Ok(Some(all)) };
     let of_lists: Vec<_> = ids.iter().zip(&all).map(|(id, one)| one.every_ms.and(*id)).collect();
     let mut last = vec![Bucket::default(); all.len()];
-    values.each(tier, &of_lists, &(earliest_ms..grid.start_ms), |index, bucket| match &mut last
-        [index]
-    {
+    let before = Steps::of_each_bucket(earliest_ms..grid.start_ms);
+    values.each(tier, &of_lists, &before, |index, bucket| match &mut last[index] {
         (last_ms, rollup) if *last_ms == bucket.0 => rollup.merge(&bucket.1),
         last if last.0 < bucket.0 => *last = bucket,
         _ => {}

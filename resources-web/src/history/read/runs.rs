@@ -6,6 +6,7 @@ use serde::Serialize;
 use super::plan::Range;
 use super::tables;
 use crate::history::database::resource_id;
+use crate::history::rollup::Steps;
 use crate::history::tier::Tier;
 use crate::history::values::View;
 
@@ -51,8 +52,12 @@ impl Runs {
         let (connection, host_id) = (view.connection, values.host_id);
         let ids = [resource_id(connection, "cpu")?, resource_id(connection, "memory")?];
         let mut counts = [0, 0];
-        values
-            .each(Tier::Hour, &ids, &Range::ALL.ms(), |at, (_, one)| counts[at] += one.samples)?;
+        values.each(
+            Tier::Hour,
+            &ids,
+            &Steps::of_each_bucket(Range::ALL.ms()),
+            |at, (_, one)| counts[at] += one.samples,
+        )?;
         let counted = counts[0].max(counts[1]);
         let named: Vec<(i64, Box<str>)> = connection
             .prepare_cached(tables::RUNS)?

@@ -44,6 +44,17 @@ async fn a_published_sample_is_soon_in_history_and_a_stop_closes_the_files() {
     assert_eq!(files.collect::<Vec<_>>(), ["history.sqlite", "history.sqlite.lock"]);
 }
 
+#[test]
+fn history_is_not_behind_by_the_time_that_its_batch_stays_open() {
+    let (recording, history) = Recording::open(&Location::Memory, LIMITS).unwrap();
+    recording.progress.send_modify(|progress| {
+        (progress.is_waiting, progress.newest_ms) = (true, Some(1_000));
+    });
+    assert_eq!(history.behind_ms(12_000), Some(11_000));
+    recording.progress.send_modify(|progress| progress.newest_in_batch_ms = Some(11_000));
+    assert_eq!(history.behind_ms(12_000), Some(1_000));
+}
+
 #[tokio::test]
 async fn a_closed_bus_is_a_failure() {
     let bus = Bus::open(BusConfig::in_memory("test"));

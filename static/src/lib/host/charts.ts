@@ -122,7 +122,7 @@ export function chartsOf(
       ...only('memory', words.memory),
       ...only('swap', words.swap),
     ),
-    // Not in the chart above: the server has every sample of the last minutes only for those two.
+    // Not in the chart above: the live view keeps the last minutes only of those two.
     chart(
       MEMORY_PARTS,
       'cpu',
