@@ -31,16 +31,23 @@ pub(super) struct Pace {
     dense_hours: u64,
     /// Time between the samples of the others.
     sparse_step_s: usize,
+    /// Time between two batches: 1 s in a small hub, 10 s with 1,000 hosts.
+    batch_s: u64,
 }
 
 impl Pace {
     pub(super) const EVERY_SAMPLE: Self =
-        Self { hours: 14 * 24 + 1, dense_hours: 0, sparse_step_s: 1 };
-    /// As many buckets in every tier, in a quarter of the time.
-    pub(super) const EVERY_BUCKET: Self =
-        Self { dense_hours: 3 * 24 + 1, sparse_step_s: SPARSE_STEP_S, ..Self::EVERY_SAMPLE };
+        Self { hours: 14 * 24 + 1, dense_hours: 0, sparse_step_s: 1, batch_s: 1 };
+    /// As many buckets in every tier, in a quarter of the time, and the batches of a fleet.
+    pub(super) const EVERY_BUCKET: Self = Self {
+        dense_hours: 3 * 24 + 1,
+        sparse_step_s: SPARSE_STEP_S,
+        batch_s: 10,
+        ..Self::EVERY_SAMPLE
+    };
     /// Leaves the tiers far from full.
-    pub(super) const QUICK: Self = Self { hours: 50, dense_hours: 2, sparse_step_s: 601 };
+    pub(super) const QUICK: Self =
+        Self { hours: 50, dense_hours: 2, sparse_step_s: 601, batch_s: 10 };
 }
 
 pub(super) struct Model {
@@ -63,8 +70,8 @@ impl Model {
             let step_s = if hours_ago < pace.dense_hours { 1 } else { pace.sparse_step_s };
             for time_s in (start_s..start_s + HOUR_S).step_by(step_s) {
                 writer.receive(&recording.play(1, writer.received, time_s)?)?;
-                // A server writes a batch each second. That matters only until they are packed.
-                if hours_ago == 0 {
+                // Batches matter only until they are packed.
+                if hours_ago == 0 && (time_s + 1).is_multiple_of(pace.batch_s) {
                     writer.commit()?;
                 }
             }

@@ -1,4 +1,4 @@
-//! Charts of 1,000 points from the web server, with 1,000 hosts and 14 days in its file.
+//! Charts of 1,200 points from the web server, with 1,000 hosts and 14 days in its file.
 //!
 //! This is the worst moment and the costliest choice: the present hour is complete and not packed yet, and
 //! the metrics are those with the largest blocks. Each of 100 hosts is requested once for each chart,
@@ -31,8 +31,11 @@ use crate::statistics::Times;
 
 const STORED_S: u64 = 14 * DAY_S;
 
+/// The newest days, which have every sample.
+const DENSE_S: u64 = 3 * DAY_S;
+
 /// Each chart: its name, its length, and how long before the end of the present hour it ends.
-const CHARTS: [(&str, u64, u64); 10] = [
+const CHARTS: [(&str, u64, u64); 11] = [
     ("the last 5 minutes", 300, 0),
     ("the last hour", HOUR_S, 0),
     ("the last 2 hours", 2 * HOUR_S, 0),
@@ -43,6 +46,8 @@ const CHARTS: [(&str, u64, u64); 10] = [
     ("the last year", 365 * DAY_S, 0),
     ("10 minutes of two days ago", 600, 2 * DAY_S - 300),
     ("12 hours of two days ago", 12 * HOUR_S, 2 * DAY_S - 6 * HOUR_S),
+    // From 20 hours on, minutes answer.
+    ("19 hours of two days ago", 19 * HOUR_S, 2 * DAY_S - 6 * HOUR_S),
 ];
 
 /// The metrics of the larger chart; the smaller has the first of them.
@@ -92,7 +97,9 @@ pub(super) async fn measure(
         let end_s = hour_s + HOUR_S - ago_s;
         let chart = |metrics| Chart { range_s: end_s - length_s..end_s, metrics };
         let (small, large) = (chart(&metrics[..1]), chart(&metrics));
-        let tier = large.check(web.address, context.quick).await.context(name)?;
+        let step_s = if length_s + ago_s <= DENSE_S { 1 } else { SPARSE_STEP_S as u64 };
+        let fewest = if context.quick { 1 } else { length_s / step_s * 9 / 10 };
+        let tier = large.check(web.address, fewest).await.context(name)?;
         let requested = || (REQUESTED_EVERY..=hosts).step_by(REQUESTED_EVERY);
         let one = small.request(web.address, requested()).await?;
         let all = large.request(web.address, requested()).await?;
@@ -145,7 +152,7 @@ impl Chart<'_> {
     fn path(&self, host: usize) -> String {
         let (host, Range { start, end }) = (host_name(host), &self.range_s);
         let mut path =
-            format!("/api/v1/hosts/{host}/history?from={start}000&to={end}000&points=1000");
+            format!("/api/v1/hosts/{host}/history?from={start}000&to={end}000&points=1200");
         for (_, name) in self.metrics {
             path.push_str("&metric=");
             path.extend(name.bytes().map(|byte| format!("%{byte:02X}")));
@@ -153,13 +160,11 @@ impl Chart<'_> {
         path
     }
 
-    /// The tier that answers. An error if the chart lacks samples, as it would then be too cheap.
-    async fn check(&self, address: SocketAddr, allows_gaps: bool) -> anyhow::Result<Tier> {
+    /// The tier that answers. An error if a metric has fewer samples than `fewest`, as it would then be too cheap.
+    async fn check(&self, address: SocketAddr, fewest: u64) -> anyhow::Result<Tier> {
         let Answer { tier, series } = http::json(address, &self.path(REQUESTED_EVERY)).await?;
         for (Series { samples }, (_, name)) in series.iter().zip(self.metrics) {
-            let (count, length_s) =
-                (samples.iter().sum::<u64>(), self.range_s.end - self.range_s.start);
-            let fewest = if allows_gaps { 1 } else { length_s / SPARSE_STEP_S as u64 * 9 / 10 };
+            let count: u64 = samples.iter().sum();
             ensure!(count >= fewest, "`{name}` has only {count} samples in `{tier}`");
         }
         Tier::ALL.into_iter().find(|known| known.name() == tier).context("an unknown tier")
