@@ -22,7 +22,7 @@ use crate::commands::{audit, doctor, listen, observer, rejected, send, simulate,
 use crate::commands::{backup, certificate, host, restore, setup};
 
 /// `up` runs the services, and `simulate` makes samples by the thousand. The system's allocator would take
-/// a third of their time.
+/// a quarter of the simulator's time.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

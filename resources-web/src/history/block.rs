@@ -109,7 +109,7 @@ impl Block {
         })
     }
 
-    /// Merges buckets as integers, several times as fast as [`Rollup::merge`]; `None` when their exponents
+    /// Merges buckets as integers, which is quicker than [`Rollup::merge`]; `None` when their exponents
     /// differ or their sum is too large.
     fn merge_digits(&self, run: Range<usize>) -> Option<Rollup> {
         if !self.exponents.iter().all(|column| matches!(column, Column::Constant(_))) {

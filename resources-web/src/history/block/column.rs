@@ -1,4 +1,4 @@
-//! One column of a block: integers, in the shortest of three forms.
+//! One column of a block: integers, stored in one of three forms.
 
 use pco::ChunkConfig;
 use pco::standalone::{simple_compress, simple_decompress_into};
