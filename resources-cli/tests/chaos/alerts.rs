@@ -17,7 +17,7 @@ use tokio::time::timeout;
 use super::faults::say;
 use super::hook::{self, Hook};
 
-pub(crate) use judge::{LONG_RUN, Verdict, judge};
+pub(crate) use judge::{Verdict, judge};
 pub(crate) use levels::Levels;
 
 /// The rules of a run: short holds, and no alert that depends on chance.

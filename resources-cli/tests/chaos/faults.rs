@@ -1,16 +1,20 @@
 //! Faults, in an order that the seed decides. Three sequences run at the same time: faults of the
 //! broker, of the observer, and of the other programs and connections.
+//!
+//! Together they stop the flow of samples for most of the time, and no host can be called silent. So
+//! a long run has calm times, in which all three pause.
 
 use std::time::Duration;
 
 use fastrand::Rng;
 use resources_core::service::now_ms;
+use tokio::sync::Barrier;
 use tokio::time::Instant;
 
 use super::broker::Broker;
 use super::pass;
 use super::processes::Program;
-use super::settings::Settings;
+use super::settings::{Calms, Settings};
 use super::stage::{Line, Stage};
 use resources_core::test_support::{Mode, Proxy};
 
@@ -106,22 +110,27 @@ pub(crate) struct Faults {
     duration: Duration,
     /// Longest fault of this run.
     longest: Duration,
+    calms: Calms,
     rng: Rng,
 }
 
 impl Faults {
     pub(crate) fn new(settings: &Settings) -> Self {
         let longest = (settings.duration / 15).clamp(Duration::from_secs(1), LONGEST);
-        Self { duration: settings.duration, longest, rng: Rng::with_seed(settings.seed) }
+        let rng = Rng::with_seed(settings.seed);
+        Self { duration: settings.duration, longest, calms: settings.calms(), rng }
     }
 
     /// Causes faults until the time is over. All have ended when this returns.
     pub(crate) async fn run(mut self, stage: &mut Stage) {
-        let end = Instant::now() + self.duration;
-        let longest = self.longest;
+        let (longest, calms) = (self.longest, self.calms);
+        let round = self.duration / (calms.count + 1);
+        let end = Instant::now() + round;
+        let all_paused = &Barrier::new(3);
         let mut sequence = |longest_pause: Duration| {
             let rng = self.rng.fork();
-            FaultSequence { rng, end, longest, longest_pause, spans: Vec::new() }
+            let spans = Vec::new();
+            FaultSequence { rng, round, end, calms, all_paused, longest, longest_pause, spans }
         };
         let Stage { broker, programs, lines, faults, .. } = stage;
         let (observer, others) = programs.split_last_mut().expect("there are some");
@@ -135,9 +144,15 @@ impl Faults {
     }
 }
 
-struct FaultSequence {
+struct FaultSequence<'a> {
     rng: Rng,
+    /// How long faults occur between two calm times.
+    round: Duration,
+    /// The end of this round.
     end: Instant,
+    /// The calm times that are still to come.
+    calms: Calms,
+    all_paused: &'a Barrier,
     longest: Duration,
     /// Longest time between two faults.
     longest_pause: Duration,
@@ -145,7 +160,7 @@ struct FaultSequence {
     spans: Vec<Span>,
 }
 
-impl FaultSequence {
+impl FaultSequence<'_> {
     async fn at_broker(mut self, broker: &mut Broker) -> Vec<Span> {
         let mut bag = Vec::new();
         let all = match broker {
@@ -230,7 +245,15 @@ impl FaultSequence {
             self.rng.shuffle(bag);
         }
         pass(pause).await;
-        if Instant::now() >= self.end { None } else { bag.pop().map(|fault| (fault, time)) }
+        if Instant::now() >= self.end {
+            self.calms.count = self.calms.count.checked_sub(1)?;
+            if self.all_paused.wait().await.is_leader() {
+                say(&format_args!("calm for {:.1?}", self.calms.time));
+            }
+            pass(self.calms.time).await;
+            self.end = Instant::now() + self.round;
+        }
+        bag.pop().map(|fault| (fault, time))
     }
 }
 

@@ -11,6 +11,18 @@ pub(crate) enum BrokerKind {
     Nats,
 }
 
+/// In a run of this length a part of all planned episodes must have an alert, in a shorter one at
+/// least one.
+pub(crate) const LONG_RUN: Duration = Duration::from_secs(5 * 60);
+
+/// The times without any fault in the middle of a run.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Calms {
+    pub(crate) count: u32,
+    /// Long enough that each absence in it must have its alert.
+    pub(crate) time: Duration,
+}
+
 #[derive(Debug, Clone)]
 pub(crate) struct Settings {
     /// How long faults occur.
@@ -68,9 +80,21 @@ impl Settings {
 
     /// With planned episodes, which go on for a while after the last fault.
     pub(crate) fn with_episodes(self) -> Self {
-        let after = (self.duration / 3).max(Duration::from_secs(45));
-        Self { episodes: Some(self.duration + after), ..self }
+        let after = after(self.duration);
+        let calms = self.calms();
+        Self { episodes: Some(self.duration + calms.time * calms.count + after), ..self }
     }
+
+    /// A short run has no calm time: most of its episodes are after the last fault.
+    pub(crate) fn calms(&self) -> Calms {
+        let count = if self.duration + after(self.duration) >= LONG_RUN { 2 } else { 0 };
+        Calms { count, time: Duration::from_secs(25) + 2 * self.send_every }
+    }
+}
+
+/// For how long episodes go on after faults of this `duration`.
+fn after(duration: Duration) -> Duration {
+    (duration / 3).max(Duration::from_secs(45))
 }
 
 /// The broker that the environment asks for.

@@ -20,7 +20,7 @@ use super::hook::Hook;
 use super::ledger::{Stream, sampled};
 use super::pass;
 use super::processes::Program;
-use super::settings::Settings;
+use super::settings::{LONG_RUN, Settings};
 use super::stalls::Stalls;
 
 /// A queue of measures is stuck when it does not get shorter for this long.
@@ -113,7 +113,7 @@ impl Stage {
         stage.broker.settle().await;
         // A slow machine may take all the time of a short run to restart the broker twice. Samples
         // that arrive late raise no alert, so the faults wait for the first one.
-        if settings.episodes.is_some_and(|time| time < alerts::LONG_RUN) {
+        if settings.episodes.is_some_and(|time| time < LONG_RUN) {
             alerts::first_busy(&stage.broker.url()).await;
         }
         stage.note_resident();

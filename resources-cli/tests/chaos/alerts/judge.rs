@@ -10,6 +10,7 @@ use serde::Deserialize;
 use super::levels::BusyTime;
 use super::{AlertEpisode, Alerts, Levels, OF_NOTIFIER};
 use crate::faults::{Span, say};
+use crate::settings::LONG_RUN;
 
 /// As in [`RULES`](super::RULES).
 const SILENT_AFTER_MS: u64 = 8_000;
@@ -24,11 +25,7 @@ const SAME_TICK_MS: u64 = 1_000;
 /// A fault has effects for this much longer: links come back, and waiting messages are read.
 const AFTERMATH_MS: u64 = 30_000;
 
-/// In a run of this length a part of all planned episodes must have an alert, in a shorter one at
-/// least one.
-pub(crate) const LONG_RUN: Duration = Duration::from_secs(5 * 60);
-
-/// One in this many.
+/// In a long run one in this many planned episodes must have an alert.
 const SEEN_OF: usize = 4;
 
 /// A planned episode, as `resources simulate --episode-list` writes it.
