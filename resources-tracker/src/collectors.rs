@@ -5,6 +5,7 @@
 
 mod battery;
 mod fan;
+mod inspector;
 mod oom;
 mod pressure;
 mod reboot;

@@ -16,6 +16,7 @@ mod lists;
 #[cfg(test)]
 mod manual;
 mod outbox;
+mod regular_file;
 mod sample;
 mod sampler;
 mod scrape;

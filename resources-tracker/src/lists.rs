@@ -5,6 +5,7 @@
 
 mod collector;
 mod host;
+mod inspection;
 mod kinds;
 mod readers;
 mod repair;
@@ -21,6 +22,7 @@ use self::readers::{Progress, Readers};
 pub(crate) use self::collector::{Collector, CollectorSource};
 pub use self::collector::{ColumnDescription, Description};
 pub(crate) use self::host::{Host, ReadError};
+pub(crate) use self::inspection::Inspection;
 pub(crate) use self::source::Source;
 
 /// The lists of a source get an error while its reading takes longer than this.

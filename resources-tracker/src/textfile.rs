@@ -18,8 +18,9 @@ use resources_core::contract::{Item, ItemState, List};
 use resources_core::service::now_ms;
 
 use self::content::{RESEND, is_skipped, kind_and_format};
-use self::file::{Change, File, Found, GRACE_MS, modified_ms, unreadable};
+use self::file::{Change, File, Found, GRACE_MS, unreadable};
 use crate::lists::Source;
+use crate::regular_file::modified_ms;
 
 pub(crate) use self::content::{Content, Format};
 

@@ -47,6 +47,12 @@ pub struct List {
     #[serde(default, deserialize_with = "or_false", skip_serializing_if = "is_false")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub ended: bool,
+    /// What a person can do to see more, such as to start the inspector; at most 512 characters.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hint: Option<Box<str>>,
+    /// The name of the fact by which its items belong together, such as `project`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub group_by: Option<Box<str>>,
 }
 
 /// One number of the items of a list.
@@ -60,6 +66,10 @@ pub struct Column {
     /// Such as `%`, `B`, `B/s`, `s` or `rpm`; at most 16 characters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unit: Option<Box<str>>,
+    /// The resource of the host that the items share, `cpu` or `memory`, if this is their use of it. The
+    /// page stacks such values, and an alert about the resource names the item that uses most.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub part_of: Option<Box<str>>,
 }
 
 /// One thing in a list.
@@ -141,7 +151,7 @@ impl From<Box<str>> for ItemState {
 
 impl List {
     /// Most lists in one measure, and of one host.
-    pub const MOST: usize = 32;
+    pub const MOST: usize = 48;
 
     /// Most items in one list.
     pub const MOST_ITEMS: usize = 256;
@@ -189,6 +199,8 @@ impl List {
             error: None,
             omitted: 0,
             ended: false,
+            hint: None,
+            group_by: None,
         }
     }
 
@@ -242,7 +254,7 @@ impl List {
         if entries.len() > Self::MOST {
             lists.retain(|list| &*list.kind != Self::INVALID);
             lists.truncate(Self::MOST - 1);
-            lists.push(Self::invalid("the measure has more than 32 lists"));
+            lists.push(Self::invalid("the measure has more than 48 lists"));
         }
         lists
     }
@@ -289,18 +301,22 @@ impl List {
         Self::validate_kind(&self.kind)?;
         one_line(self.title.as_deref(), 64, "title", "a line of at most 64 characters")?;
         one_line(self.error.as_deref(), MAX_ERROR, "error", "a line of at most 512 characters")?;
+        one_line(self.hint.as_deref(), MAX_ERROR, "hint", "a line of at most 512 characters")?;
+        self.group_by.as_deref().map_or(Ok(()), |name| word(name, "group_by"))?;
         let is_period = (1..=Self::LONGEST_PERIOD_MS).contains(&self.every_ms);
         check(is_period, "every_ms", self.every_ms, "from 1 ms to 31 days")?;
         let (columns, items) = (self.columns.len(), self.items.len());
         check(columns <= Self::MOST_COLUMNS, "columns", columns, "a count of at most 16")?;
         check(items <= Self::MOST_ITEMS, "items", items, "a count of at most 256")?;
-        for (i, Column { name, unit }) in self.columns.iter().enumerate() {
+        for (i, Column { name, unit, part_of }) in self.columns.iter().enumerate() {
             let field = format_args!("columns[{i}].name");
             word(name, field)?;
             let is_own = self.columns[..i].iter().all(|other| other.name != *name);
             let allowed = "a name of its own, other than `state`";
             check(is_own && &**name != Column::STATE, field, name, allowed)?;
             validate_unit(unit.as_deref().unwrap_or_default(), format_args!("columns[{i}].unit"))?;
+            let field = format_args!("columns[{i}].part_of");
+            part_of.as_deref().map_or(Ok(()), |name| word(name, field))?;
         }
         let mut names = BTreeSet::new();
         self.items.iter().enumerate().try_for_each(|(i, item)| {
@@ -338,7 +354,7 @@ impl Column {
     /// The column `name`; `unit` may be empty.
     #[must_use]
     pub fn new(name: &str, unit: &str) -> Self {
-        Self { name: name.into(), unit: (!unit.is_empty()).then(|| unit.into()) }
+        Self { name: name.into(), unit: (!unit.is_empty()).then(|| unit.into()), part_of: None }
     }
 }
 

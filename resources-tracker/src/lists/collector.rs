@@ -21,6 +21,9 @@ pub(crate) trait Collector: Send {
     /// [`ReadError::Absent`] on a machine that has no such things.
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError>;
 
+    /// Adds to its list what is no item, such as a hint. Called after each reading.
+    fn annotate(&self, _: &mut List) {}
+
     /// Only for a collector that is driven by events: see [`Source::has_news`].
     fn has_news(&self, _: &Host) -> bool {
         false
@@ -62,6 +65,11 @@ pub struct ColumnDescription {
 }
 
 impl Description {
+    /// The names of its columns.
+    pub(crate) fn column_names(&self) -> impl Iterator<Item = &'static str> + Clone + use<> {
+        self.columns.iter().map(|column| column.name)
+    }
+
     /// Its list, without items.
     #[must_use]
     pub fn list(&self) -> List {
@@ -99,6 +107,7 @@ impl Source for CollectorSource {
                 list = list.with_error(&reason);
             }
         }
+        self.collector.annotate(&mut list);
         vec![list]
     }
 

@@ -5,6 +5,9 @@ use std::io::{self, Read as _, Seek as _};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+use resources_core::contract::Item;
+
+use super::inspection::{self, Inspection};
 use crate::collect::sensors::{self, Chip, Sensor};
 use crate::collect::services::Services;
 
@@ -41,6 +44,8 @@ impl ReadError {
 pub(crate) struct Host {
     root: PathBuf,
     open: Vec<(PathBuf, File)>,
+    /// The folder of the inspector's lists, unless that for scripts is off.
+    inspector: Option<PathBuf>,
     /// The units of systemd.
     pub(crate) services: Services,
 }
@@ -48,7 +53,35 @@ pub(crate) struct Host {
 impl Host {
     /// The machine whose `/` is at `root`.
     pub(crate) fn new(root: &Path, services: Services) -> Self {
-        Self { root: root.to_owned(), open: Vec::new(), services }
+        Self { root: root.to_owned(), open: Vec::new(), inspector: None, services }
+    }
+
+    /// The same with the lists that the inspector writes below `folder`, that for scripts.
+    pub(crate) fn with_inspector_in(self, folder: Option<&Path>) -> Self {
+        Self { inspector: folder.map(|folder| folder.join(inspection::FOLDER)), ..self }
+    }
+
+    /// What the inspector last wrote of `kind`, also if that no longer holds.
+    pub(crate) fn inspection(&self, kind: &str) -> Option<Inspection> {
+        Inspection::read(self.inspector.as_ref()?, kind)
+    }
+
+    /// The inspector's items of `kind`, with their values in the order of `columns`.
+    pub(crate) fn inspected<'a>(
+        &self,
+        kind: &str,
+        columns: impl Iterator<Item = &'a str> + Clone,
+    ) -> Result<Vec<Item>, ReadError> {
+        let inspection = self.inspection(kind).ok_or(ReadError::Absent)?;
+        if let Some(error) = &inspection.list.error {
+            return Err(ReadError::Failed(error.to_string()));
+        }
+        let items = inspection.list.items.iter().map(|found| {
+            let mut item = found.clone();
+            item.values = columns.clone().map(|name| inspection.value(found, name)).collect();
+            item
+        });
+        Ok(items.collect())
     }
 
     /// Where the tracker finds the host's `path`.
@@ -127,7 +160,7 @@ impl Host {
     #[cfg(test)]
     pub(crate) fn with_files(files: &[(&str, &str)]) -> (tempfile::TempDir, Self) {
         let root = tempfile::tempdir().unwrap();
-        let host = Self::new(root.path(), Services::default());
+        let host = Self::new(root.path(), Services::default()).with_inspector_in(Some(root.path()));
         files.iter().for_each(|(path, text)| host.write(path, text));
         (root, host)
     }
@@ -138,6 +171,20 @@ impl Host {
         let path = self.path(path);
         fs::create_dir_all(path.parent().unwrap()).unwrap();
         fs::write(path, text).unwrap();
+    }
+
+    /// Writes `list` as the inspector of a machine from [`with_files`](Self::with_files).
+    #[cfg(test)]
+    pub(crate) fn write_inspection(&self, list: &resources_core::contract::List) {
+        let path = format!("{}/{}.json", inspection::FOLDER, list.kind);
+        self.write(&path, &serde_json::to_string(list).unwrap());
+    }
+
+    /// Makes that list of `kind` stale.
+    #[cfg(test)]
+    pub(crate) fn age_inspection(&self, kind: &str) {
+        let file = File::open(self.path(&format!("{}/{kind}.json", inspection::FOLDER))).unwrap();
+        file.set_modified(SystemTime::UNIX_EPOCH).unwrap();
     }
 }
 

@@ -90,7 +90,7 @@ impl Kinds {
                     format!("two lists have the kind `{kind}`; give one of them another kind")
                 }
                 Ok(()) if lists.len() >= room => {
-                    format!("the list `{kind}` is left out: a host has at most 31 kinds; join some")
+                    format!("the list `{kind}` is left out: a host has at most 47 kinds; join some")
                 }
                 Ok(()) => {
                     lists.push(list);

@@ -1,14 +1,15 @@
 //! One file over time: which of its readings is shown, and when that is stale.
 
-use std::fs::{Metadata, OpenOptions};
-use std::io::{self, Read as _};
+use std::fs::Metadata;
+use std::io;
 use std::path::Path;
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::Duration;
 
 use resources_core::contract::List;
 
 use super::content::{Content, Format, RESEND};
 use crate::exposition::Reading;
+use crate::regular_file::{modified_ms, read};
 
 /// Largest file, in bytes. A measure can carry no more.
 const MOST_BYTES: u64 = 256 * 1024;
@@ -39,6 +40,7 @@ pub(super) enum Change {
 
 /// What a listing of the folder found under a name.
 #[derive(Debug)]
+#[expect(clippy::large_enum_variant, reason = "nearly every file has content")]
 pub(super) enum Found {
     Content {
         content: Content,
@@ -93,7 +95,7 @@ impl File {
         self.stamp = listed.as_ref().ok().map(stamp);
         // A time in the future must not keep a file fresh.
         let written_ms = self.stamp.map_or(now_ms, |(modified_ms, _)| modified_ms.min(now_ms));
-        let found = match listed.and_then(|file| read(path, &file)) {
+        let found = match listed.and_then(|file| read(path, &file, MOST_BYTES)) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Found::Nothing,
             Err(error) => {
                 self.note(Change::Closed);
@@ -208,11 +210,6 @@ impl File {
     }
 }
 
-pub(super) fn modified_ms(file: &Metadata) -> u64 {
-    let time = file.modified().ok().and_then(|time| time.duration_since(UNIX_EPOCH).ok());
-    time.map_or(0, |time| time.as_millis().try_into().unwrap_or(u64::MAX))
-}
-
 /// Why a file or the folder cannot be read; `mode` is the one that would let the tracker read it.
 pub(super) fn unreadable(error: &io::Error, mode: &str) -> String {
     match error.kind() {
@@ -222,31 +219,4 @@ pub(super) fn unreadable(error: &io::Error, mode: &str) -> String {
         io::ErrorKind::Other => error.to_string(),
         _ => format!("it cannot be read: {error}"),
     }
-}
-
-/// The bytes of a regular file. A link is never followed: anyone who may write the folder could make the
-/// tracker publish a file that only the tracker may read, such as its password.
-pub(super) fn read(path: &Path, listed: &Metadata) -> io::Result<Vec<u8>> {
-    let check = |file: &Metadata| match file.file_type() {
-        kind if kind.is_file() => Ok(()),
-        kind if kind.is_symlink() => Err(io::Error::other(
-            "it is a symbolic link, which is not followed; copy the file here",
-        )),
-        _ => Err(io::Error::other("it is no regular file; remove it")),
-    };
-    check(listed)?;
-    let mut options = OpenOptions::new();
-    // It may have been replaced since, also by a named pipe, whose opening would wait for a writer.
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::custom_flags(&mut options, {
-        use rustix::fs::OFlags;
-        (OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::NOCTTY).bits().cast_signed()
-    });
-    let file = options.read(true).open(path)?;
-    check(&file.metadata()?)?;
-    let mut bytes = Vec::new();
-    if file.take(MOST_BYTES + 1).read_to_end(&mut bytes)? as u64 > MOST_BYTES {
-        return Err(io::Error::other("it is larger than 256 KiB; write less, or several files"));
-    }
-    Ok(bytes)
 }

@@ -188,7 +188,7 @@ fn a_new_file_takes_no_room_of_another_and_gets_the_next_free_one() {
     folder.write("a.txt", "a 1\n");
     let lists = folder.after(5);
     assert_eq!(lists.len(), room + 1);
-    assert_has(&lists, "a.txt warning (this host has room for the lists of 29 files");
+    assert_has(&lists, "a.txt warning (this host has room for the lists of 45 files");
     fs::remove_file(folder.path("b0.txt")).unwrap();
     folder.after(1);
     folder.after(5);
@@ -224,7 +224,7 @@ fn links_and_pipes_are_named_and_not_read() {
     // The same when they replace a regular file between its listing and its opening.
     let regular = folder.path(".password").metadata().unwrap();
     for name in ["link.txt", "pipe.txt"] {
-        assert!(file::read(&folder.path(name), &regular).is_err(), "{name}");
+        assert!(crate::regular_file::read(&folder.path(name), &regular, 1024).is_err(), "{name}");
     }
 }
 

@@ -56,7 +56,8 @@ fn a_wrong_list_has_an_error_and_costs_no_other() {
 
 #[test]
 fn lists_without_a_usable_kind_are_reported_as_invalid() {
-    let many: Vec<_> = (0..33).map(|i| json!({"kind": format!("k{i}"), "every_ms": 1})).collect();
+    let many: Vec<_> =
+        (0..=List::MOST).map(|i| json!({"kind": format!("k{i}"), "every_ms": 1})).collect();
     for lists in [json!(7), json!([7, 8]), json!([{"kind": "disk", "every_ms": 1}]), json!(many)] {
         let lists = read(&lists);
         let last = lists.last().unwrap();

@@ -1,0 +1,64 @@
+//! The trait of jobs.
+
+use std::time::Duration;
+
+use resources_core::contract::{Column, Item, List};
+
+use crate::machine::Machine;
+
+/// How often each file is written or touched. The tracker calls it stale after three times as long.
+pub(crate) const HEARTBEAT: Duration = Duration::from_secs(10);
+
+/// Most items in one file. The tracker chooses those that a measure has room for.
+const MOST_ITEMS: usize = 1024;
+
+/// Inspects the things of one kind. The tracker's collector of that kind describes and publishes them.
+pub(crate) trait Job: Send {
+    /// The name of its collector, and of its file.
+    fn kind(&self) -> &'static str;
+
+    /// The names of the values of each item, as the collector has them.
+    fn columns(&self) -> &'static [&'static str];
+
+    /// The longest time between the end of one inspection and the start of the next.
+    fn period(&self) -> Duration;
+
+    /// What it finds to inspect, in a few words such as `2 disks`. Runs no program and wakes no device.
+    fn detect(&self, machine: &Machine) -> Option<String>;
+
+    /// The items now. It may wait, but each wait needs a time limit.
+    fn inspect(&mut self, machine: &Machine) -> Result<Vec<Item>, JobError>;
+
+    /// Returns when the next inspection is due. A job that is driven by events returns earlier.
+    fn wait(&mut self) {
+        std::thread::sleep(self.period());
+    }
+}
+
+/// Why a job has no items.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum JobError {
+    /// The machine has no such things.
+    Absent,
+    /// As `cause; remedy`.
+    Failed(String),
+}
+
+/// The list of `job`, without items.
+pub(crate) fn outline(job: &dyn Job) -> List {
+    let mut list = List::new(job.kind(), HEARTBEAT.as_millis() as u64);
+    list.columns = job.columns().iter().map(|name| Column::new(name, "")).collect();
+    list
+}
+
+/// Inspects once. `None` on a machine without such things.
+pub(crate) fn list_of(job: &mut dyn Job, machine: &Machine) -> Option<List> {
+    let mut list = outline(job);
+    match job.inspect(machine) {
+        Ok(items) => list.items = items,
+        Err(JobError::Absent) => return None,
+        Err(JobError::Failed(reason)) => list = list.with_error(&reason),
+    }
+    list.keep_items(MOST_ITEMS);
+    Some(list)
+}

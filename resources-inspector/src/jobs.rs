@@ -1,0 +1,36 @@
+//! The registry of jobs.
+
+use crate::job::Job;
+
+/// A new instance of each job.
+pub(crate) fn all() -> Vec<Box<dyn Job>> {
+    Vec::new()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::job::JobError;
+    use crate::machine::Machine;
+
+    #[test]
+    fn every_job_is_silent_on_a_machine_without_its_things() {
+        for mut job in all() {
+            let (_root, machine) = Machine::with_files(&[]);
+            assert_eq!(job.detect(&machine), None, "{}", job.kind());
+            assert_eq!(job.inspect(&machine), Err(JobError::Absent), "{}", job.kind());
+        }
+    }
+
+    #[test]
+    fn every_column_of_a_job_is_one_of_its_collector() {
+        let collectors = resources_tracker::collector_descriptions();
+        // The collector of containers derives its columns from those of the job.
+        for job in all().iter().filter(|job| job.kind() != "container") {
+            let collector = collectors.iter().find(|it| it.kind == job.kind()).unwrap();
+            for name in job.columns() {
+                assert!(collector.columns.iter().any(|it| it.name == *name), "{name}");
+            }
+        }
+    }
+}

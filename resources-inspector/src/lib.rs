@@ -1,0 +1,64 @@
+//! Reads what needs root on a machine, and writes it as lists into the tracker's folder.
+//!
+//! The tracker talks to the network and so has no rights. The inspector has rights and so has no network,
+//! and reads nothing that the tracker can write. Each of its `jobs` runs on a thread of its own, and
+//! `supervisor` writes what they find.
+
+mod command_line;
+mod folder;
+mod job;
+mod jobs;
+mod machine;
+mod program;
+mod supervisor;
+
+use std::io::Write as _;
+
+use resources_core::service::Failure;
+use resources_core::text::escape_direction_marks;
+
+use self::folder::Folder;
+use self::job::Job;
+use self::machine::Machine;
+
+pub use self::command_line::CommandLine;
+
+/// Does what the command line asks. Without `--once` or `--detect` it ends only with an error.
+///
+/// # Errors
+/// When a setting is wrong, the folder cannot be opened, or `--detect` finds nothing.
+pub fn start(args: &CommandLine) -> Result<(), Failure> {
+    args.log.init()?;
+    let jobs = args.select(jobs::all())?;
+    if args.detect {
+        return detect(&jobs, &Machine::new(args.host_root.as_deref(), None));
+    }
+    if args.once {
+        return print_once(jobs, &Machine::new(args.host_root.as_deref(), None));
+    }
+    let folder = Folder::open(&args.textfile_dir)?;
+    for kind in &args.exclude {
+        folder.remove(kind).map_err(Failure::failed)?;
+    }
+    let machine = Machine::new(args.host_root.as_deref(), args.state_dir.as_deref());
+    supervisor::run(jobs, &machine, &folder)
+}
+
+fn detect(jobs: &[Box<dyn Job>], machine: &Machine) -> Result<(), Failure> {
+    let found: Vec<String> = jobs.iter().filter_map(|job| job.detect(machine)).collect();
+    if found.is_empty() {
+        return Err(Failure::failed("this machine has nothing to inspect"));
+    }
+    print(&found.join(", "))
+}
+
+fn print_once(jobs: Vec<Box<dyn Job>>, machine: &Machine) -> Result<(), Failure> {
+    for list in jobs.into_iter().filter_map(|mut job| job::list_of(&mut *job, machine)) {
+        print(&serde_json::to_string(&list).map_err(Failure::failed)?)?;
+    }
+    Ok(())
+}
+
+fn print(line: &str) -> Result<(), Failure> {
+    writeln!(std::io::stdout(), "{}", escape_direction_marks(line)).map_err(Failure::failed)
+}

@@ -1,0 +1,106 @@
+//! The machine as a job sees it: its files, its programs, and a place for what must outlast a restart.
+
+use std::fs::{self, File};
+use std::io::{self, Write as _};
+use std::path::{Path, PathBuf};
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use crate::program::Program;
+
+/// Paths are the host's own, also with `--host-root`.
+#[derive(Debug, Clone)]
+pub(crate) struct Machine {
+    root: PathBuf,
+    /// The folders with programs. With `--host-root` they are the container's, as are their libraries.
+    programs: Vec<PathBuf>,
+    state: Option<PathBuf>,
+}
+
+impl Machine {
+    pub(crate) fn new(root: Option<&Path>, state: Option<&Path>) -> Self {
+        let path = std::env::var_os("PATH").unwrap_or_else(|| "/usr/sbin:/usr/bin".into());
+        Self {
+            root: root.unwrap_or(Path::new("/")).to_owned(),
+            programs: std::env::split_paths(&path).filter(|it| it.is_absolute()).collect(),
+            state: state.map(Path::to_owned),
+        }
+    }
+
+    /// Where the inspector finds the host's `path`.
+    pub(crate) fn path(&self, path: &str) -> PathBuf {
+        self.root.join(path.trim_start_matches('/'))
+    }
+
+    /// The text of a file of the kernel, without blanks around it.
+    pub(crate) fn text(&self, path: &str) -> Option<String> {
+        Some(String::from_utf8_lossy(fs::read(self.path(path)).ok()?.trim_ascii()).into_owned())
+    }
+
+    /// The sorted names in a folder; none if it cannot be read.
+    pub(crate) fn names(&self, folder: &str) -> Vec<String> {
+        let entries = fs::read_dir(self.path(folder)).into_iter().flatten().flatten();
+        let mut names: Vec<_> =
+            entries.filter_map(|it| it.file_name().into_string().ok()).collect();
+        names.sort();
+        names
+    }
+
+    /// The program `name`, if it is installed.
+    pub(crate) fn program(&self, name: &str) -> Option<Program> {
+        let mut paths = self.programs.iter().map(|folder| folder.join(name));
+        paths.find(|path| path.is_file()).map(Program::new)
+    }
+
+    /// What the job `kind` has stored. A file that cannot be used is logged, and counts as none.
+    pub(crate) fn load<T: DeserializeOwned>(&self, kind: &str) -> Option<T> {
+        let path = self.state.as_ref()?.join(format!("{kind}.json"));
+        match fs::read(&path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)) {
+            Ok(state) => Some(state),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => None,
+            Err(error) => {
+                tracing::warn!("cannot read {}: {error}; beginning without it", path.display());
+                None
+            }
+        }
+    }
+
+    /// Stores `state` for the next start of the job `kind`. A failure is logged.
+    pub(crate) fn store(&self, kind: &str, state: &impl Serialize) {
+        let Some(folder) = &self.state else { return };
+        let (path, new) = (folder.join(format!("{kind}.json")), folder.join(format!("{kind}.new")));
+        let stored = File::create(&new).and_then(|mut file| {
+            file.write_all(&serde_json::to_vec(state)?)?;
+            file.sync_all()?;
+            fs::rename(&new, &path)
+        });
+        if let Err(error) = stored {
+            tracing::warn!("cannot write {}: {error}; a restart forgets it", path.display());
+        }
+    }
+
+    /// A machine with only these files, by path and text. Those in `/bin` are its programs.
+    #[cfg(test)]
+    pub(crate) fn with_files(files: &[(&str, &str)]) -> (tempfile::TempDir, Self) {
+        let folder = tempfile::tempdir().unwrap();
+        let root = folder.path().to_owned();
+        let machine = Self { programs: vec![root.join("bin")], state: Some(root.clone()), root };
+        files.iter().for_each(|(path, text)| machine.write(path, text));
+        (folder, machine)
+    }
+
+    /// Changes a file of a machine from [`with_files`](Self::with_files).
+    #[cfg(test)]
+    pub(crate) fn write(&self, path: &str, text: &str) {
+        let target = self.path(path);
+        fs::create_dir_all(target.parent().unwrap()).unwrap();
+        if !path.starts_with("/bin/") {
+            return fs::write(target, text).unwrap();
+        }
+        // A child of another test would inherit the open file, which then cannot be executed.
+        let script = r#"printf %s "$1" > "$0" && chmod 755 "$0""#;
+        let mut shell = std::process::Command::new("sh");
+        assert!(shell.args(["-c", script]).arg(target).arg(text).status().unwrap().success());
+    }
+}

@@ -1,0 +1,133 @@
+//! Runs the programs that jobs ask, with limits on time and output.
+
+use std::io::Read;
+use std::path::PathBuf;
+use std::process::{Child, Command, Stdio};
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use rustix::event::{PollFd, PollFlags, Timespec, poll};
+
+/// Most bytes that a program may print on each of its outputs.
+const MOST_BYTES: usize = 4 << 20;
+
+/// Most killed processes of one program that may still exist. One that waits for a dead device does not
+/// end, and each further one would wait behind it.
+const MOST_STUCK: usize = 8;
+
+/// Killed processes that have not ended yet, with their command lines.
+static STUCK: Mutex<Vec<(PathBuf, String, Child)>> = Mutex::new(Vec::new());
+
+/// An installed program.
+#[derive(Debug, Clone)]
+pub(crate) struct Program(PathBuf);
+
+/// What a program printed, and its exit code; `None` after a signal.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Output {
+    pub(crate) code: Option<i32>,
+    pub(crate) stdout: String,
+    pub(crate) stderr: String,
+}
+
+impl Program {
+    pub(crate) const fn new(path: PathBuf) -> Self {
+        Self(path)
+    }
+
+    /// Runs it without input and environment, and kills it after `limit`.
+    ///
+    /// # Errors
+    /// A sentence that names the command. An exit code other than 0 is no error.
+    pub(crate) fn run(&self, arguments: &[&str], limit: Duration) -> Result<Output, String> {
+        let name = self.0.file_name().unwrap_or_default().to_string_lossy();
+        let line = format!("`{name} {}`", arguments.join(" "));
+        if self.is_stuck(&line) {
+            return Err(format!("{line} hangs, and cannot be killed"));
+        }
+        let mut command = Command::new(&self.0);
+        command.args(arguments).env_clear().env("LC_ALL", "C").env("TZ", "UTC");
+        command.envs(
+            ["PATH", "LD_LIBRARY_PATH"].iter().filter_map(|it| Some((it, std::env::var_os(it)?))),
+        );
+        command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        let mut child = command.spawn().map_err(|error| format!("{line} cannot start: {error}"))?;
+        collect(&mut child, limit).map_err(|reason| {
+            child.kill().ok();
+            let mut stuck = STUCK.lock().unwrap_or_else(PoisonError::into_inner);
+            stuck.push((self.0.clone(), line.clone(), child));
+            format!("{line} {reason}")
+        })
+    }
+
+    fn is_stuck(&self, line: &str) -> bool {
+        let mut stuck = STUCK.lock().unwrap_or_else(PoisonError::into_inner);
+        stuck.retain_mut(|(.., child)| matches!(child.try_wait(), Ok(None)));
+        let mut own = stuck.iter().filter(|(path, ..)| *path == self.0);
+        own.clone().count() >= MOST_STUCK || own.any(|(_, other, _)| other == line)
+    }
+}
+
+fn collect(child: &mut Child, limit: Duration) -> Result<Output, String> {
+    let end = Instant::now() + limit;
+    let left = || {
+        let left = end.checked_duration_since(Instant::now());
+        left.ok_or_else(|| format!("did not end within {}", humantime::format_duration(limit)))
+    };
+    let as_file = |pipe: Option<std::os::fd::OwnedFd>| (pipe.map(std::fs::File::from), Vec::new());
+    let mut outputs =
+        [child.stdout.take().map(Into::into), child.stderr.take().map(Into::into)].map(as_file);
+    while outputs.iter().any(|(pipe, _)| pipe.is_some()) {
+        let open = outputs.iter().filter_map(|(pipe, _)| pipe.as_ref());
+        let mut waits: Vec<PollFd<'_>> =
+            open.map(|pipe| PollFd::new(pipe, PollFlags::IN)).collect();
+        poll(&mut waits, Timespec::try_from(left()?).ok().as_ref()).ok();
+        let ready: Vec<bool> = waits.iter().map(|wait| !wait.revents().is_empty()).collect();
+        let open = outputs.iter_mut().filter(|(pipe, _)| pipe.is_some());
+        for ((pipe, bytes), _) in open.zip(ready).filter(|(_, is_ready)| *is_ready) {
+            let mut part = [0; 8192];
+            match pipe.as_mut().map(|pipe| pipe.read(&mut part)) {
+                Some(Ok(count @ 1..)) => bytes.extend(&part[..count]),
+                _ => *pipe = None,
+            }
+            if bytes.len() > MOST_BYTES {
+                return Err("printed more than 4 MiB".to_owned());
+            }
+        }
+    }
+    // A program closes its outputs a moment before it has ended, and `wait` has no time limit.
+    let status = loop {
+        match child.try_wait().map_err(|error| format!("was lost: {error}"))? {
+            Some(status) => break status,
+            None => std::thread::sleep(left()?.min(Duration::from_millis(5))),
+        }
+    };
+    let [stdout, stderr] = outputs.map(|(_, bytes)| String::from_utf8_lossy(&bytes).into_owned());
+    Ok(Output { code: status.code(), stdout, stderr })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn shell(script: &str, limit: Duration) -> Result<Output, String> {
+        Program::new("/bin/sh".into()).run(&["-c", script], limit)
+    }
+
+    const LONG: Duration = Duration::from_secs(120);
+
+    #[test]
+    fn a_program_gives_both_outputs_and_its_code_and_gets_no_environment() {
+        let output = shell("echo \"a$HOME\"; echo b >&2; exit 4", LONG).unwrap();
+        assert_eq!(output, Output { code: Some(4), stdout: "a\n".into(), stderr: "b\n".into() });
+    }
+
+    #[test]
+    fn a_program_that_hangs_or_floods_is_ended() {
+        for script in ["exec sleep 600", "exec sleep 600 >&- 2>&-"] {
+            let error = shell(script, Duration::from_millis(50)).unwrap_err();
+            assert!(error.ends_with("did not end within 50ms"), "{error}");
+        }
+        assert!(shell("exec yes", LONG).unwrap_err().ends_with("printed more than 4 MiB"));
+    }
+}

@@ -1,0 +1,170 @@
+//! Runs each job on a thread, writes what it finds, and touches its file while that still holds.
+//!
+//! So the tracker needs one rule: an old file is unknown. That covers an inspector that is dead, frozen or
+//! unable to write, and a job that hangs gets an error here.
+
+use std::sync::mpsc::{self, SyncSender};
+use std::time::{Duration, Instant};
+
+use resources_core::contract::List;
+use resources_core::service::Failure;
+
+use crate::folder::Folder;
+use crate::job::{self, HEARTBEAT, Job};
+use crate::machine::Machine;
+
+/// Longest inspection. `smartctl` may use its whole time limit on several disks.
+const LONGEST: Duration = Duration::from_secs(5 * 60);
+
+/// What a job has found, with its index.
+type Finding = (usize, Option<List>);
+
+/// The file of one job.
+#[derive(Debug)]
+struct Output {
+    outline: List,
+    /// The longest time between two findings.
+    patience: Duration,
+    found: Instant,
+    /// `None` before the first finding, and on a machine without such things.
+    list: Option<List>,
+    is_written: bool,
+    /// What is wrong, as it was logged.
+    problem: Option<String>,
+}
+
+/// Ends only with an error.
+pub(crate) fn run(
+    jobs: Vec<Box<dyn Job>>,
+    machine: &Machine,
+    folder: &Folder,
+) -> Result<(), Failure> {
+    tracing::info!("writing lists into {}", folder.path().display());
+    // A job waits while the queue is full.
+    let (sender, findings) = mpsc::sync_channel(jobs.len());
+    let (mut outputs, mut threads) = (Vec::new(), Vec::new());
+    for (index, job) in jobs.into_iter().enumerate() {
+        outputs.push(Output::new(job::outline(&*job), job.period() + LONGEST));
+        let (machine, sender) = (machine.clone(), sender.clone());
+        let thread = std::thread::Builder::new().name(job.kind().to_owned());
+        let thread = thread.spawn(move || repeat(index, job, &machine, &sender));
+        threads.push(thread.map_err(Failure::failed)?);
+    }
+    let mut beat = Instant::now() + HEARTBEAT;
+    loop {
+        if let Ok((index, list)) =
+            findings.recv_timeout(beat.saturating_duration_since(Instant::now()))
+        {
+            outputs[index].take(list, folder);
+        }
+        let now = Instant::now();
+        if now < beat {
+            continue;
+        }
+        beat = now + HEARTBEAT;
+        if threads.iter().any(|thread| thread.is_finished()) {
+            return Err(Failure::failed("a job has crashed; see the lines above"));
+        }
+        if folder.is_gone() {
+            return Err(Failure::failed(format!("{} was removed", folder.path().display())));
+        }
+        outputs.iter_mut().for_each(|output| output.confirm(now, folder));
+    }
+}
+
+fn repeat(index: usize, mut job: Box<dyn Job>, machine: &Machine, findings: &SyncSender<Finding>) {
+    while findings.send((index, job::list_of(&mut *job, machine))).is_ok() {
+        job.wait();
+    }
+}
+
+impl Output {
+    fn new(outline: List, patience: Duration) -> Self {
+        let found = Instant::now();
+        Self { outline, patience, found, list: None, is_written: false, problem: None }
+    }
+
+    fn take(&mut self, list: Option<List>, folder: &Folder) {
+        self.found = Instant::now();
+        self.show(list, folder);
+    }
+
+    fn show(&mut self, list: Option<List>, folder: &Folder) {
+        if self.is_written && self.list == list {
+            return;
+        }
+        if self.list.is_none() && list.is_some() {
+            tracing::info!("inspecting {}", self.outline.kind);
+        }
+        let written = match &list {
+            Some(list) => folder.write(list),
+            None => folder.remove(&self.outline.kind),
+        };
+        self.is_written = written.is_ok();
+        let unwritten = written.err().map(|error| format!("its file cannot be written: {error}"));
+        self.log(unwritten.or_else(|| Some(list.as_ref()?.error.as_deref()?.to_owned())));
+        self.list = list;
+    }
+
+    /// Keeps the file fresh, with an error if the job hangs.
+    fn confirm(&mut self, now: Instant, folder: &Folder) {
+        if now.saturating_duration_since(self.found) > self.patience {
+            let reason = "an inspection has not ended for 5 minutes; check the devices behind it";
+            self.show(Some(self.outline.clone().with_error(reason)), folder);
+        }
+        if self.list.is_some() && (!self.is_written || folder.touch(&self.outline.kind).is_err()) {
+            self.is_written = false;
+            self.show(self.list.clone(), folder);
+        }
+    }
+
+    fn log(&mut self, problem: Option<String>) {
+        let kind = &*self.outline.kind;
+        match &problem {
+            same if *same == self.problem => return,
+            Some(problem) => tracing::warn!(kind, "the list {kind} is unknown: {problem}"),
+            None => tracing::info!(kind, "the list {kind} is known again"),
+        }
+        self.problem = problem;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use resources_core::contract::Item;
+
+    use super::*;
+
+    #[test]
+    fn a_file_follows_its_job_and_gets_an_error_when_the_job_hangs() {
+        let root = tempfile::tempdir().unwrap();
+        let folder = Folder::open(root.path()).unwrap();
+        let path = folder.path().join("smart.json");
+        let read = || serde_json::from_slice::<List>(&std::fs::read(&path).ok()?).ok();
+        let mut list = List::new("smart", 1000);
+        let mut output = Output::new(list.clone(), LONGEST);
+        list.items.push(Item::new("disk"));
+
+        output.take(Some(list.clone()), &folder);
+        assert_eq!(read().as_ref(), Some(&list));
+        std::fs::remove_file(&path).unwrap();
+        output.confirm(Instant::now(), &folder);
+        assert_eq!(read().as_ref(), Some(&list), "a removed file is written again");
+
+        output.confirm(Instant::now() + 2 * LONGEST, &folder);
+        assert!(read().is_some_and(|list| list.error.is_some() && list.items.is_empty()));
+        output.take(None, &folder);
+        assert!(!path.exists());
+    }
+
+    #[test]
+    fn the_file_of_an_earlier_run_is_not_kept_fresh() {
+        let root = tempfile::tempdir().unwrap();
+        let folder = Folder::open(root.path()).unwrap();
+        let (list, path) = (List::new("smart", 1000), folder.path().join("smart.json"));
+        folder.write(&list).unwrap();
+        std::fs::File::open(&path).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
+        Output::new(list, LONGEST).confirm(Instant::now(), &folder);
+        assert_eq!(path.metadata().unwrap().modified().unwrap(), std::time::UNIX_EPOCH);
+    }
+}

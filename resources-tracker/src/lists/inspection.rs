@@ -1,0 +1,60 @@
+//! The lists that the inspector writes into the tracker's folder, one file for each kind.
+
+use std::io;
+use std::path::Path;
+
+use resources_core::contract::{Item, List};
+use resources_core::service::now_ms;
+
+use crate::regular_file::{self, modified_ms};
+
+/// The inspector's folder, in that for scripts.
+pub(crate) const FOLDER: &str = "inspector";
+
+/// Largest file, in bytes.
+const MOST_BYTES: u64 = 1 << 20;
+
+const STALE: &str =
+    "the inspector has stopped; start it with `systemctl start resources-inspector`";
+
+/// What the inspector last wrote of one kind.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct Inspection {
+    /// Its `error` says why the items no longer hold. Their names may still be of use.
+    pub(crate) list: List,
+    /// Whether the inspector no longer keeps the file fresh.
+    pub(crate) is_stale: bool,
+}
+
+impl Inspection {
+    /// Reads the file of `kind`. `None` if there is none.
+    pub(crate) fn read(folder: &Path, kind: &str) -> Option<Self> {
+        if !folder.symlink_metadata().ok()?.is_dir() {
+            return None;
+        }
+        let path = folder.join(format!("{kind}.json"));
+        let read = path.symlink_metadata().and_then(|file| {
+            let list: List =
+                serde_json::from_slice(&regular_file::read(&path, &file, MOST_BYTES)?)?;
+            // The clock may have been set back.
+            Ok((now_ms().abs_diff(modified_ms(&file)) > list.stale_after_ms(), list))
+        });
+        Some(match read {
+            Ok((false, list)) => Self { list, is_stale: false },
+            Ok((true, mut list)) => {
+                list.error = Some(STALE.into());
+                Self { list, is_stale: true }
+            }
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return None,
+            Err(error) => {
+                let reason = format!("cannot read {}: {error}", path.display());
+                Self { list: List::new(kind, 1).with_error(&reason), is_stale: false }
+            }
+        })
+    }
+
+    /// The value of `item` in the column `name`.
+    pub(crate) fn value(&self, item: &Item, name: &str) -> Option<f64> {
+        *item.values.get(self.list.columns.iter().position(|column| &*column.name == name)?)?
+    }
+}
