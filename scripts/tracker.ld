@@ -20,9 +20,12 @@ SECTIONS {
     *(.text.*lapin* .text.*amq_protocol* .text.*3bus4amqp* .text.*bus..amqp* .text.*3nom* .text.*flume*)
     *(.text.*async_nats* .text.*3bus4nats* .text.*bus..nats*)
     *(.text.*3bus5relay* .text.*bus..relay* .text.*rustls* .text.*webpki* .text.*4ring* .text.*$ring..*)
+    /* --collector sysinfo. On Arm every tracker asks sysinfo for the model of the CPU, which comes last. */
+    *(.text.*sysinfo*process* .text.*sysinfo*disk* .text.*sysinfo*network* .text.*sysinfo*component*)
+    *(.text.*sysinfo* .text.*collect*portable*)
     /* Other parts of libraries. */
     *(.text.*multi_thread* .text.*4http* .text.*$http..* .text.*idna* .text.*icu_* .text.*regex_lite*)
-    *(.text.*tracing_serde* .text.*format*json* .text.*prometheus*encoder* .text.*sysinfo*)
+    *(.text.*tracing_serde* .text.*format*json* .text.*prometheus*encoder*)
     *(.text.*serde_json*value* .text.*serde_json2de* .text.*serde_json..de* .text.*serde_json*read* .text.*serde_core*de*)
   }
 } INSERT AFTER .text;

@@ -15,12 +15,14 @@ mod disk;
 mod load;
 #[cfg(target_os = "linux")]
 mod memory;
+#[cfg(target_os = "linux")]
+mod native;
 mod network;
-#[cfg(any(test, not(target_os = "linux")))]
 mod portable;
 #[cfg(target_os = "linux")]
 mod proc_file;
 mod process;
+mod reader;
 #[cfg(target_os = "linux")]
 mod sandbox;
 #[cfg_attr(not(target_os = "linux"), allow(dead_code, reason = "temperatures come from sysinfo"))]
@@ -41,18 +43,13 @@ use resources_core::contract::{
 };
 
 use self::load::Load;
-#[cfg(not(target_os = "linux"))]
-use self::portable::{BlockDevices, Cpu, Disks, MemoryReader, Networks, Temperatures};
 use self::process::Processes;
+use self::reader::Reader;
 use self::services::Services;
-#[cfg(target_os = "linux")]
-use self::{
-    block_device::BlockDevices, cpu::Cpu, disk::Disks, memory::MemoryReader, network::Networks,
-    temperature::Temperatures,
-};
 use crate::filter::NameFilter;
 
 pub use self::process::ProcessSettings;
+pub use self::reader::ReaderKind;
 
 /// Most disks, interfaces and sensors that one measure lists, each. Keeps a message far below its
 /// largest size.
@@ -64,6 +61,8 @@ const CREDIBLE_CELSIUS: RangeInclusive<f64> = -100.0..=1000.0;
 /// What to collect.
 #[derive(Debug, Clone, Default)]
 pub struct CollectSettings {
+    /// Which code reads the metrics that are no lists.
+    pub reader: ReaderKind,
     /// Disks to report, by mount point.
     pub disks: NameFilter,
     /// Network interfaces to report.
@@ -128,16 +127,11 @@ const LONGEST_CPU_GAP: Duration = Duration::from_secs(3);
 /// repeat the last figures. Processes are listed when they were read.
 #[derive(Debug)]
 pub struct Machine {
-    cpu: Cpu,
+    reader: Box<dyn Reader>,
     /// When the CPU had a figure last.
     cpu_read: Instant,
     cpu_gap_logged: bool,
     load: Load,
-    memory: MemoryReader,
-    disks: Disks,
-    block_devices: BlockDevices,
-    networks: Networks,
-    temperatures: Temperatures,
     processes: Processes,
     pub(crate) services: Services,
     #[cfg(target_os = "linux")]
@@ -149,20 +143,18 @@ impl Machine {
     /// Reads the counters, so that the first [`read`](Self::read) covers the time since now.
     #[must_use]
     pub fn new(settings: &CollectSettings) -> Self {
-        let mut cpu = Cpu::new();
+        let mut reader: Box<dyn Reader> = match settings.reader {
+            #[cfg(target_os = "linux")]
+            ReaderKind::Native => Box::new(native::Native::new(settings)),
+            ReaderKind::Sysinfo => portable::open(settings),
+        };
         // The first reading of counters gives no figures.
-        drop(cpu.read());
+        drop(reader.cpu(Instant::now()));
         let mut machine = Self {
-            processes: Processes::new(settings.processes, cpu.unknown().total_ticks),
-            cpu,
+            processes: Processes::new(settings.processes, || reader.processes()),
             cpu_read: Instant::now(),
             cpu_gap_logged: false,
             load: Load::default(),
-            memory: MemoryReader::new(),
-            disks: Disks::new(settings.disks.clone(), settings.host_root.clone()),
-            block_devices: BlockDevices::new(),
-            networks: Networks::new(settings.networks.clone()),
-            temperatures: Temperatures::new(),
             services: if settings.collectors.admits(services::KIND) {
                 services::follow(settings.root(), &settings.wanted_services)
             } else {
@@ -170,11 +162,12 @@ impl Machine {
             },
             #[cfg(target_os = "linux")]
             sandbox: sandbox::Sandbox::new(settings.processes.is_some()),
-            system: system::read(settings.host_root.as_deref()),
+            system: system::read(reader.names(), settings.host_root.as_deref()),
+            reader,
         };
         let now = Instant::now();
-        drop(machine.block_devices.read(now));
-        drop(machine.networks.read(now));
+        drop(machine.reader.block_devices(now));
+        drop(machine.reader.networks(now));
         machine
     }
 
@@ -189,12 +182,12 @@ impl Machine {
     pub fn read_at(&mut self, host: &HostName, timestamp_ms: u64, now: Instant) -> Option<Measure> {
         let cpu = self.read_cpu(now)?;
         // Counters are read before disks and sensors, which samples may wait for.
-        let networks = self.networks.read(now);
-        let block_devices = self.block_devices.read(now);
-        let memory = self.memory.read(now);
+        let networks = self.reader.networks(now);
+        let block_devices = self.reader.block_devices(now);
+        let memory = self.reader.memory(now);
         let memory_percentage = memory.main.map_or(0.0, |memory| memory.percentage());
         let processes = self.processes.read(&cpu, memory_percentage, now).to_vec();
-        self.load.refresh(now);
+        self.load.refresh(self.reader.as_mut(), now);
         #[cfg(target_os = "linux")]
         self.sandbox.refresh(now);
         self.system.cores = u64::try_from(cpu.cores).ok().filter(|cores| *cores > 0);
@@ -202,10 +195,10 @@ impl Machine {
             load_average: self.load.average,
             memory: memory.main,
             swap: memory.swap,
-            disks: self.disks.read(now).to_vec(),
+            disks: self.reader.disks(now).to_vec(),
             block_devices,
             networks,
-            temperatures: self.temperatures.read(now),
+            temperatures: self.reader.temperatures(now),
             uptime_seconds: self.load.uptime_seconds(now),
             processes,
             failed_services: self.services.failed(),
@@ -220,30 +213,29 @@ impl Machine {
     pub(crate) fn coverage(&self, measure: &Measure) -> Coverage {
         use resources_core::contract::{Unreadable, UnreadableCode};
 
-        let cpu = (!self.cpu.is_counted()).then_some(UnreadableCode::CpuMissing);
+        let cpu = (!self.reader.is_cpu_counted()).then_some(UnreadableCode::CpuMissing);
         let memory = measure.memory.is_none().then_some(UnreadableCode::MemoryMissing);
         let codes = [cpu, memory, self.services.lock().problem].into_iter().flatten();
         // Disks last, as they may be more than a sample lists.
         let unreadable = codes
             .map(Unreadable::from)
             .chain(self.sandbox.unreadable())
-            .chain(self.temperatures.unreadable())
-            .chain(self.disks.unreadable());
+            .chain(self.reader.unreadable());
         Coverage::new(unreadable, self.sandbox.has_shared_load)
     }
 
-    /// The limits of a reading: other systems name none.
+    /// The limits of a reading: the other causes are those of Linux.
     #[cfg(not(target_os = "linux"))]
     pub(crate) fn coverage(&self, _: &Measure) -> Coverage {
-        Coverage::default()
+        Coverage::new(self.reader.unreadable(), false)
     }
 
     fn read_cpu(&mut self, now: Instant) -> Option<CpuUse> {
-        if let Some(cpu) = self.cpu.read() {
+        if let Some(cpu) = self.reader.cpu(now) {
             self.cpu_read = now;
             return Some(cpu);
         }
-        if self.cpu.is_counted() {
+        if self.reader.is_cpu_counted() {
             if now.saturating_duration_since(self.cpu_read) < LONGEST_CPU_GAP {
                 return None;
             }
@@ -253,7 +245,7 @@ impl Machine {
                 );
             }
         }
-        Some(self.cpu.unknown())
+        Some(self.reader.unknown_cpu())
     }
 
     /// The description of this machine, which hardly ever changes.
@@ -324,25 +316,29 @@ mod tests {
             if let Some(measure) = machine.read(&host, 1) {
                 return measure;
             }
-            std::thread::yield_now();
+            std::thread::sleep(Duration::from_millis(1));
         }
     }
 
     #[test]
     fn every_reading_of_this_machine_is_a_valid_measure() {
-        let mut machine = Machine::new(&CollectSettings {
-            processes: Some(ProcessSettings { above_percentage: 0.0, count: 5 }),
-            ..CollectSettings::default()
-        });
-        for _ in 0..3 {
-            let mut measure = measure(&mut machine);
-            measure.system = Some(machine.system().clone());
-            measure.validate().unwrap();
-            assert!(measure.memory.is_some() && measure.load_average.is_some());
-            assert!(measure.uptime_seconds.is_some());
-            // The threshold is 0, so that every sample lists them.
-            assert!(!measure.processes.is_empty());
-            assert!(measure.system.unwrap().cores.unwrap() > 0);
+        for reader in [ReaderKind::default(), ReaderKind::Sysinfo] {
+            let mut machine = Machine::new(&CollectSettings {
+                reader,
+                processes: Some(ProcessSettings { above_percentage: 0.0, count: 5 }),
+                ..CollectSettings::default()
+            });
+            for _ in 0..3 {
+                let mut measure = measure(&mut machine);
+                measure.system = Some(machine.system().clone());
+                measure.validate().unwrap();
+                assert!(measure.memory.is_some() && measure.uptime_seconds.is_some());
+                assert_eq!(measure.load_average.is_none(), cfg!(windows));
+                // The threshold is 0, so that every sample lists them.
+                assert!(!measure.processes.is_empty());
+                let system = measure.system.unwrap();
+                assert!(system.cores.unwrap() > 0 && system.kernel.is_some());
+            }
         }
     }
 
@@ -353,7 +349,7 @@ mod tests {
         std::fs::write(file.path(), "cpu 1 2 3 4\n").unwrap();
         let path: &'static str = file.path().to_str().unwrap().to_owned().leak();
         let mut machine = Machine::new(&CollectSettings::default());
-        machine.cpu = Cpu::from_file(path);
+        machine.reader = native::Native::with_cpu_file(path);
         let (host, begun) = (HostName::new("me").unwrap(), Instant::now());
         assert!(machine.read_at(&host, 1, begun).is_none(), "it may be a short moment");
         let measure = machine.read_at(&host, 1, begun + LONGEST_CPU_GAP).unwrap();
@@ -366,8 +362,9 @@ mod tests {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(file.path(), "cpu 900 0 0 900\ncpu0 900 0 0 900\n").unwrap();
         let mut machine = Machine::new(&CollectSettings::default());
-        machine.cpu = Cpu::from_file(file.path().to_str().unwrap().to_owned().leak());
-        machine.cpu.read();
+        machine.reader =
+            native::Native::with_cpu_file(file.path().to_str().unwrap().to_owned().leak());
+        machine.reader.cpu(Instant::now());
         std::fs::write(file.path(), "cpu 1 0 0 1\ncpu0 1 0 0 1\n").unwrap();
         let measure = machine.read(&HostName::new("me").unwrap(), 1).unwrap();
         assert!(measure.cpu_percentage.is_nan() && measure.memory.is_some());
@@ -385,7 +382,7 @@ mod tests {
             machine.coverage(&measure).unreadable.contains(&UnreadableCode::CpuMissing.into())
         };
         assert!(!is_named(&mut machine));
-        machine.cpu = Cpu::from_file("/proc/no-such-file");
+        machine.reader = native::Native::with_cpu_file("/proc/no-such-file");
         assert!(is_named(&mut machine));
     }
 

@@ -10,7 +10,7 @@ use resources_core::glob::Glob;
 use resources_core::service::{Failure, parse_duration};
 use resources_core::text::{Word, list, parse_percentage, parse_size};
 
-use crate::collect::{CollectSettings, ProcessSettings, services};
+use crate::collect::{CollectSettings, ProcessSettings, ReaderKind, services};
 use crate::collectors::collector_descriptions;
 use crate::filter::NameFilter;
 use crate::outbox::OutboxSettings;
@@ -157,7 +157,7 @@ pub struct TrackerArgs {
         long,
         value_name = "GLOB",
         env = "RESOURCES_NETWORKS_EXCLUDE",
-        default_value = "lo,veth*,docker*,br-*,virbr*,cni*,flannel*,cali*,tap*"
+        default_value = "lo,lo0,veth*,docker*,br-*,virbr*,cni*,flannel*,cali*,tap*"
     )]
     pub networks_exclude: Vec<String>,
 
@@ -177,6 +177,14 @@ pub struct TrackerArgs {
     /// being named here.
     #[arg(long, value_name = "UNIT", env = "RESOURCES_SERVICES_WANTED")]
     pub services_wanted: Vec<String>,
+
+    /// How CPU, memory, disks, network, temperatures and processes are read: `native` or `sysinfo`
+    /// [default: native on Linux, else sysinfo]
+    ///
+    /// The library sysinfo reads fewer metrics, at a higher cost. Lists are not affected: select them
+    /// with --collectors-include.
+    #[arg(long, value_name = "READER", env = "RESOURCES_COLLECTOR", value_parser = ReaderKind::parse)]
+    pub collector: Option<ReaderKind>,
 
     /// Where the host's `/` is mounted, when the tracker runs in a container. Only disks mounted
     /// there are reported, under the host's mount points. Collectors read `/proc`, `/sys` and `/run`
@@ -367,6 +375,13 @@ impl TrackerArgs {
                 root.display()
             )));
         }
+        let reader = self.collector.unwrap_or_default();
+        if reader == ReaderKind::Sysinfo && self.host_root.is_some() {
+            return Err(Failure::settings(
+                "--host-root needs --collector native, on Linux: sysinfo would report the disks of \
+                 the container",
+            ));
+        }
         let (networks_include, networks_exclude) = (&self.networks_include, &self.networks_exclude);
         let collectors =
             filter("collectors", collector, &self.collectors_include, &self.collectors_exclude)?;
@@ -374,6 +389,7 @@ impl TrackerArgs {
             .wanted_services(&collectors)
             .map_err(|error| Failure::settings(format!("--services-wanted: {error}")))?;
         Ok(CollectSettings {
+            reader,
             disks: filter("disks", mount_point, &self.disks_include, &self.disks_exclude)?,
             networks: filter("networks", interface, networks_include, networks_exclude)?,
             collectors,

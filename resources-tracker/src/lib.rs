@@ -33,7 +33,7 @@ use tokio_util::sync::CancellationToken;
 
 use self::sampler::Sampler;
 
-pub use self::collect::{CollectSettings, Machine, ProcessSettings};
+pub use self::collect::{CollectSettings, Machine, ProcessSettings, ReaderKind};
 pub use self::collectors::collector_descriptions;
 pub use self::command_line::CommandLine;
 pub use self::config::{Settings, TrackerArgs};

@@ -1,192 +1,186 @@
-//! Every figure through sysinfo, for systems other than Linux.
+//! Every metric through sysinfo: the reader for macOS and Windows, and with `--collector sysinfo` for
+//! Linux.
 //!
-//! Tests on Linux build it too, so that it keeps working.
+//! `scripts/tracker.ld` keeps this module away from the code that runs by default. So nothing of it may
+//! be inlined into a caller.
 
-use std::path::PathBuf;
+mod cpu;
+mod os;
+
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{BlockDevice, Disk, Memory, Network, Process, Temperature, Usage};
+use resources_core::contract::{
+    BlockDevice, Disk, Network, Process, Temperature, Unreadable, Usage,
+};
 use sysinfo::{
-    Component, Components, DiskRefreshKind, Pid, ProcessRefreshKind, ProcessesToUpdate, System,
+    Component, Components, CpuRefreshKind, DiskRefreshKind, Disks, Networks, Pid,
+    ProcessRefreshKind, ProcessesToUpdate, System,
 };
 
+use self::cpu::Cpu;
+use self::os::{Os, Ram};
 use super::network::{Counters, Rates};
+use super::reader::{Names, ProcessTable, Reader};
 use super::{
-    CREDIBLE_CELSIUS, CpuUse, MOST_LISTED, MemoryUse, ProcessUse, due, round, usable, usage,
+    CREDIBLE_CELSIUS, CollectSettings, CpuUse, MOST_LISTED, MemoryUse, ProcessUse, due, round,
+    usable, usage,
 };
 use crate::filter::NameFilter;
 
 /// How often disks are read: a disk in a sample is at most this old.
 const DISK_PERIOD: Duration = Duration::from_secs(1);
 
-/// Reads the CPU in use between one reading and the next.
-#[derive(Debug)]
-pub(super) struct Cpu {
+/// How often sensors are read: a temperature in a sample is at most this old.
+const SENSOR_PERIOD: Duration = Duration::from_secs(5);
+
+/// A part is `None` where sysinfo cannot read it.
+struct Portable {
     system: Option<System>,
-    first: bool,
+    cpu: Cpu,
+    volumes: Option<Disks>,
+    disk_filter: NameFilter,
+    disks_read: Option<Instant>,
+    disks: Vec<Disk>,
+    interfaces: Option<Networks>,
+    rates: Rates,
+    sensors: Option<Components>,
+    sensors_read: Option<Instant>,
+    temperatures: Vec<Temperature>,
 }
 
-impl Cpu {
-    pub(super) fn new() -> Self {
-        let unreadable = |error: &sysinfo::Error| tracing::warn!(%error, "cannot read the CPU");
-        Self { system: System::new().inspect_err(unreadable).ok(), first: true }
-    }
-
-    /// CPU in use since the last call; `None` at the first call.
-    pub(super) fn read(&mut self) -> Option<CpuUse> {
-        let system = self.system.as_mut()?;
-        system.refresh_cpu_usage();
-        if std::mem::take(&mut self.first) {
-            return None;
-        }
-        let share = |value: f32| usable("cpu_percentage", round(f64::from(value)), 0.0..=100.0);
-        let cores: Option<Vec<f64>> =
-            system.cpus().iter().map(|core| share(core.usage())).collect();
-        Some(CpuUse {
-            percentage: share(system.global_cpu_usage())?,
-            modes: None,
-            cores: system.cpus().len(),
-            total_ticks: 0,
-            cores_percentage: cores.unwrap_or_default(),
-        })
-    }
-
-    /// Whether the system counts the CPU in use.
-    pub(super) const fn is_counted(&self) -> bool {
-        self.system.is_some()
-    }
-
-    /// What is known without the use of the CPU.
-    pub(super) fn unknown(&self) -> CpuUse {
-        let cores = self.system.as_ref().map_or(0, |system| system.cpus().len());
-        CpuUse { percentage: f64::NAN, cores, ..CpuUse::default() }
-    }
+/// The reader of this machine.
+#[inline(never)]
+pub(super) fn open(settings: &CollectSettings) -> Box<dyn Reader> {
+    let unreadable = |error: &sysinfo::Error| tracing::warn!(%error, "cannot read CPU and memory");
+    Box::new(Portable {
+        system: System::new().inspect_err(unreadable).ok(),
+        cpu: Cpu::new(Os::THIS),
+        volumes: Disks::new().ok(),
+        disk_filter: settings.disks.clone(),
+        disks_read: None,
+        disks: Vec::new(),
+        interfaces: Networks::new().ok(),
+        rates: Rates::new(settings.networks.clone()),
+        sensors: Components::new().ok(),
+        sensors_read: None,
+        temperatures: Vec::new(),
+    })
 }
 
-/// Reads main memory and swap.
-#[derive(Debug)]
-pub(super) struct MemoryReader(Option<System>);
+/// The name and the version of the system.
+#[inline(never)]
+pub(super) fn os_name() -> Option<String> {
+    let name = System::name().ok()?;
+    Some(System::os_version().map_or_else(|_| name.clone(), |version| format!("{name} {version}")))
+}
 
-impl MemoryReader {
-    pub(super) fn new() -> Self {
-        let unreadable = |error: &sysinfo::Error| tracing::warn!(%error, "cannot read memory");
-        Self(System::new().inspect_err(unreadable).ok())
+#[inline(never)]
+pub(super) fn cpu_model() -> Option<String> {
+    let mut system = System::new().ok()?;
+    system.refresh_cpu_list(CpuRefreshKind::nothing());
+    system.cpus().first().map(|cpu| cpu.brand().to_owned())
+}
+
+impl Reader for Portable {
+    fn cpu(&mut self, now: Instant) -> Option<CpuUse> {
+        self.cpu.read(self.system.as_mut()?, now)
     }
 
-    pub(super) fn read(&mut self, _now: Instant) -> MemoryUse {
-        let Some(system) = &mut self.0 else { return MemoryUse::default() };
+    fn is_cpu_counted(&self) -> bool {
+        self.cpu.is_counted()
+    }
+
+    fn unknown_cpu(&self) -> CpuUse {
+        self.cpu.unknown()
+    }
+
+    fn memory(&mut self, _: Instant) -> MemoryUse {
+        let Some(system) = &mut self.system else { return MemoryUse::default() };
         system.refresh_memory();
-        let main = usage(system.total_memory(), system.available_memory());
-        let main = main.map(|Usage { total_bytes, used_bytes }| Memory {
-            total_bytes,
-            used_bytes,
-            cached_bytes: None,
-            free_bytes: Some(system.free_memory().min(total_bytes)),
+        let ram = Ram {
+            total: system.total_memory(),
+            used: system.used_memory(),
+            available: system.available_memory(),
+            free: system.free_memory(),
+        };
+        Os::THIS.memory(ram, || [system.total_swap(), system.free_swap()])
+    }
+
+    fn disks(&mut self, now: Instant) -> &[Disk] {
+        if let Some(volumes) = &mut self.volumes
+            && due(self.disks_read, now, DISK_PERIOD)
+        {
+            self.disks_read = Some(now);
+            volumes.refresh_specifics(true, DiskRefreshKind::nothing().with_storage());
+            self.disks = volumes.iter().filter_map(|it| disk(it, &self.disk_filter)).collect();
+            self.disks.sort_by(|a, b| a.mount_point.cmp(&b.mount_point));
+            // A mount that another one covers is listed, too.
+            self.disks.dedup_by(|a, b| a.mount_point == b.mount_point);
+            self.disks.truncate(MOST_LISTED);
+        }
+        &self.disks
+    }
+
+    /// sysinfo counts neither operations nor busy time.
+    fn block_devices(&mut self, _: Instant) -> Vec<BlockDevice> {
+        Vec::new()
+    }
+
+    fn networks(&mut self, now: Instant) -> Vec<Network> {
+        let Some(interfaces) = &mut self.interfaces else { return Vec::new() };
+        interfaces.refresh(true);
+        let counters = interfaces.iter().filter_map(|(name, data)| {
+            let received_bytes = data.total_received();
+            let transmitted_bytes = data.total_transmitted();
+            Some((name.to_str()?, Counters { received_bytes, transmitted_bytes }))
         });
-        MemoryUse { main, swap: usage(system.total_swap(), system.free_swap()) }
-    }
-}
-
-/// What disks do, which sysinfo does not read.
-#[derive(Debug)]
-pub(super) struct BlockDevices;
-
-impl BlockDevices {
-    pub(super) const fn new() -> Self {
-        Self
+        self.rates.update(counters, now)
     }
 
-    pub(super) const fn read(&mut self, _now: Instant) -> Vec<BlockDevice> {
+    fn temperatures(&mut self, now: Instant) -> Vec<Temperature> {
+        if let Some(sensors) = &mut self.sensors
+            && due(self.sensors_read, now, SENSOR_PERIOD)
+        {
+            self.sensors_read = Some(now);
+            sensors.refresh(true);
+            self.temperatures = hottest(sensors.iter().filter_map(temperature));
+        }
+        self.temperatures.clone()
+    }
+
+    fn load_average(&mut self) -> Option<[f64; 3]> {
+        let load = System::load_average().ok()?;
+        Os::THIS.load([load.one, load.five, load.fifteen])
+    }
+
+    fn uptime_seconds(&mut self) -> Option<u64> {
+        System::uptime().ok()
+    }
+
+    fn processes(&self) -> Option<Box<dyn ProcessTable>> {
+        let unreadable = |error: &sysinfo::Error| tracing::debug!(%error, "cannot read processes");
+        let mut table = Table(System::new().inspect_err(unreadable).ok()?);
+        table.refresh(ProcessesToUpdate::All);
+        Some(Box::new(table))
+    }
+
+    fn names(&self) -> Names {
+        Names { os: os_name(), kernel: System::kernel_version().ok(), cpu_model: cpu_model() }
+    }
+
+    /// sysinfo leaves out what it cannot read, without a word.
+    fn unreadable(&self) -> Vec<Unreadable> {
         Vec::new()
     }
 }
 
-/// Reads the disks of this machine.
-#[derive(Debug)]
-pub(super) struct Disks {
-    filter: NameFilter,
-    disks: Option<sysinfo::Disks>,
-    read: Option<Instant>,
-    last: Vec<Disk>,
-}
-
-impl Disks {
-    /// Only Linux has a host root.
-    pub(super) fn new(filter: NameFilter, _host_root: Option<PathBuf>) -> Self {
-        Self { filter, disks: sysinfo::Disks::new().ok(), read: None, last: Vec::new() }
+fn disk(volume: &sysinfo::Disk, filter: &NameFilter) -> Option<Disk> {
+    let name = volume.mount_point().to_string_lossy();
+    if !Os::THIS.is_disk(&name, volume.is_read_only()) || !filter.admits(&name) {
+        return None;
     }
-
-    pub(super) fn read(&mut self, now: Instant) -> &[Disk] {
-        if let Some(disks) = self.disks.as_mut().filter(|_| due(self.read, now, DISK_PERIOD)) {
-            self.read = Some(now);
-            disks.refresh_specifics(true, DiskRefreshKind::nothing().with_storage());
-            let filter = &self.filter;
-            self.last = disks.iter().filter_map(|disk| checked(disk, filter)).collect();
-            self.last.sort_by(|a, b| a.mount_point.cmp(&b.mount_point));
-            self.last.truncate(MOST_LISTED);
-        }
-        &self.last
-    }
-}
-
-fn checked(disk: &sysinfo::Disk, filter: &NameFilter) -> Option<Disk> {
-    let name = disk.mount_point().to_string_lossy();
-    let Usage { total_bytes, used_bytes } = usage(disk.total_space(), disk.available_space())?;
-    let mount_point = filter.admits(&name).then(|| name.into())?;
-    Some(Disk { mount_point, total_bytes, used_bytes, inodes: None })
-}
-
-/// Reads the traffic of this machine's interfaces.
-#[derive(Debug)]
-pub(super) struct Networks {
-    networks: Option<sysinfo::Networks>,
-    rates: Rates,
-}
-
-impl Networks {
-    pub(super) fn new(filter: NameFilter) -> Self {
-        Self { networks: sysinfo::Networks::new().ok(), rates: Rates::new(filter) }
-    }
-
-    pub(super) fn read(&mut self, now: Instant) -> Vec<Network> {
-        let Some(networks) = &mut self.networks else { return Vec::new() };
-        networks.refresh(true);
-        let counters = networks.iter().map(|(name, data)| {
-            let received_bytes = data.total_received();
-            let transmitted_bytes = data.total_transmitted();
-            (name.to_str().unwrap_or_default(), Counters { received_bytes, transmitted_bytes })
-        });
-        self.rates.update(counters, now)
-    }
-}
-
-/// How often sensors are read: a temperature in a sample is at most this old.
-const SENSOR_PERIOD: Duration = Duration::from_secs(5);
-
-/// Reads the temperature sensors of this machine.
-#[derive(Debug)]
-pub(super) struct Temperatures {
-    components: Option<Components>,
-    read: Option<Instant>,
-    last: Vec<Temperature>,
-}
-
-impl Temperatures {
-    pub(super) fn new() -> Self {
-        Self { components: Components::new().ok(), read: None, last: Vec::new() }
-    }
-
-    pub(super) fn read(&mut self, now: Instant) -> Vec<Temperature> {
-        if let Some(components) =
-            self.components.as_mut().filter(|_| due(self.read, now, SENSOR_PERIOD))
-        {
-            self.read = Some(now);
-            components.refresh(true);
-            self.last = components.iter().filter_map(temperature).take(MOST_LISTED).collect();
-            self.last.sort_by(|a, b| a.label.cmp(&b.label));
-        }
-        self.last.clone()
-    }
+    let Usage { total_bytes, used_bytes } = usage(volume.total_space(), volume.available_space())?;
+    Some(Disk { mount_point: name.into(), total_bytes, used_bytes, inodes: None })
 }
 
 fn temperature(sensor: &Component) -> Option<Temperature> {
@@ -195,42 +189,44 @@ fn temperature(sensor: &Component) -> Option<Temperature> {
     Some(Temperature { label: label.into(), celsius })
 }
 
-/// The CPU each process had used at the last reading.
-#[derive(Debug)]
-pub(super) struct Table(System);
+/// The highest temperature of each label, by label. Several sensors may have one label.
+fn hottest(sensors: impl Iterator<Item = Temperature>) -> Vec<Temperature> {
+    let mut hottest: Vec<Temperature> = Vec::new();
+    for sensor in sensors {
+        match hottest.binary_search_by(|known| known.label.cmp(&sensor.label)) {
+            Ok(at) => hottest[at].celsius = hottest[at].celsius.max(sensor.celsius),
+            Err(at) => hottest.insert(at, sensor),
+        }
+    }
+    hottest.truncate(MOST_LISTED);
+    hottest
+}
+
+struct Table(System);
 
 impl Table {
-    /// Takes the first reading of all processes, so that the next one gives figures.
-    pub(super) fn prime(_total_ticks: u64) -> Option<Self> {
-        let unreadable = |error: &sysinfo::Error| tracing::debug!(%error, "cannot read processes");
-        let mut table = Self(System::new().inspect_err(unreadable).ok()?);
-        table.refresh(ProcessesToUpdate::All);
-        Some(table)
+    fn refresh(&mut self, processes: ProcessesToUpdate<'_>) {
+        let kind = ProcessRefreshKind::nothing().with_cpu().with_memory().without_tasks();
+        self.0.refresh_processes_specifics(processes, true, kind);
     }
+}
 
-    /// How many processes there are.
-    pub(super) fn count(&self) -> usize {
+impl ProcessTable for Table {
+    fn count(&self) -> usize {
         self.0.processes().len()
     }
 
-    /// Reads all processes: what each used since the last reading.
-    pub(super) fn read(&mut self, cpu: &CpuUse) -> Vec<ProcessUse> {
+    fn read(&mut self, cpu: &CpuUse) -> Vec<ProcessUse> {
         self.refresh(ProcessesToUpdate::All);
         self.0.processes().values().map(|process| process_use(process, cpu)).collect()
     }
 
-    /// Reads only these processes.
-    pub(super) fn read_listed(&mut self, listed: &[Process], cpu: &CpuUse) -> Vec<ProcessUse> {
+    fn read_listed(&mut self, listed: &[Process], cpu: &CpuUse) -> Vec<ProcessUse> {
         let pids = listed.iter().filter_map(|process| u32::try_from(process.pid).ok());
         let pids: Vec<Pid> = pids.map(Pid::from_u32).collect();
         self.refresh(ProcessesToUpdate::Some(&pids));
         let listed = pids.iter().filter_map(|pid| self.0.process(*pid));
         listed.map(|process| process_use(process, cpu)).collect()
-    }
-
-    fn refresh(&mut self, processes: ProcessesToUpdate<'_>) {
-        let kind = ProcessRefreshKind::nothing().with_cpu().with_memory().without_tasks();
-        self.0.refresh_processes_specifics(processes, true, kind);
     }
 }
 
@@ -241,7 +237,7 @@ fn process_use(process: &sysinfo::Process, cpu: &CpuUse) -> ProcessUse {
         pid: u64::from(process.pid().as_u32()),
         name: process.name().to_string_lossy().into(),
         // sysinfo counts 100 % per core.
-        percentage: f64::from(process.cpu_usage()) / cores,
+        percentage: (f64::from(process.cpu_usage()) / cores).clamp(0.0, 100.0),
         memory_bytes: process.memory(),
     }
 }
@@ -251,44 +247,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reads_this_machine_in_the_units_of_the_contract() {
-        let mut cpu = Cpu::new();
-        assert!(cpu.read().is_none(), "the first reading gives no figures");
-        assert!(cpu.is_counted());
-        assert!((0.0..=100.0).contains(&cpu.read().unwrap().percentage));
-
-        let memory = MemoryReader::new().read(Instant::now()).main.unwrap();
-        assert!(memory.used_bytes > 0 && memory.used_bytes < memory.total_bytes, "{memory:?}");
-        assert!(memory.free_bytes.is_some(), "{memory:?}");
-
-        for sensor in Temperatures::new().read(Instant::now()) {
-            assert!(CREDIBLE_CELSIUS.contains(&sensor.celsius), "{sensor:?}");
-        }
-
-        let mut disks = Disks::new(NameFilter::default(), None);
-        for disk in disks.read(Instant::now()) {
-            assert!(disk.used_bytes <= disk.total_bytes, "{disk:?}");
-        }
-
-        assert_eq!(BlockDevices::new().read(Instant::now()), []);
-
-        let one_core = CpuUse { cores: 1, ..CpuUse::default() };
-        let mut table = Table::prime(cpu.unknown().total_ticks).unwrap();
-        let processes = table.read(&one_core);
-        let me = processes.iter().find(|p| p.pid == u64::from(std::process::id())).unwrap();
-        assert!(me.memory_bytes > 0 && processes.len() == table.count());
-        let listed = Process {
-            pid: me.pid,
-            name: me.name.clone(),
-            cpu_percentage: 0.0,
-            memory_bytes: me.memory_bytes,
-        };
-        assert_eq!(table.read_listed(&[listed], &one_core).len(), 1);
-
-        let mut networks = Networks::new(NameFilter::default());
-        let now = Instant::now();
-        assert!(networks.read(now).is_empty());
-        let rates = networks.read(now + Duration::from_secs(1));
-        assert!(rates.iter().all(|network| network.received_bytes_per_second >= 0.0));
+    fn sensors_with_one_label_give_their_highest_temperature() {
+        let sensor = |(label, celsius): (&str, f64)| Temperature { label: label.into(), celsius };
+        let sensors = [("die", 40.0), ("battery", 30.0), ("die", 55.0), ("die", 50.0)].map(sensor);
+        assert_eq!(hottest(sensors.into_iter()), [("battery", 30.0), ("die", 55.0)].map(sensor));
     }
 }

@@ -13,11 +13,11 @@ use std::time::{Duration, Instant};
 
 use resources_core::contract::{MAX_INTEGER, Process};
 
-#[cfg(not(target_os = "linux"))]
-use super::portable::Table;
+use super::reader::ProcessTable;
 use super::{CpuUse, ProcessUse, due, round, usable};
+
 #[cfg(target_os = "linux")]
-use table::Table;
+pub(super) use self::table::Table;
 
 /// Time between two readings of all processes while the host is busy.
 const BUSY_PERIOD: Duration = Duration::from_secs(5);
@@ -47,7 +47,7 @@ pub struct ProcessSettings {
 pub(super) struct Processes {
     settings: Option<ProcessSettings>,
     /// `None` when they are never read.
-    table: Option<Table>,
+    table: Option<Box<dyn ProcessTable>>,
     usual: Usual,
     /// When all processes were read.
     all_read: Option<Instant>,
@@ -57,12 +57,14 @@ pub(super) struct Processes {
 }
 
 impl Processes {
-    /// Takes the first reading, so that the next one has figures. `total_ticks` is that of
-    /// [`CpuUse`] now.
-    pub(super) fn new(settings: Option<ProcessSettings>, total_ticks: u64) -> Self {
+    /// Takes the first reading with `prime`, so that the next one has figures.
+    pub(super) fn new(
+        settings: Option<ProcessSettings>,
+        prime: impl FnOnce() -> Option<Box<dyn ProcessTable>>,
+    ) -> Self {
         Self {
             settings,
-            table: settings.and_then(|_| Table::prime(total_ticks)),
+            table: settings.and_then(|_| prime()),
             usual: Usual::default(),
             all_read: None,
             list_read: None,

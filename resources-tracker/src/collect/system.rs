@@ -4,7 +4,8 @@ use std::ffi::OsString;
 use std::path::{Component, Path, PathBuf};
 
 use resources_core::contract;
-use sysinfo::{CpuRefreshKind, System};
+
+use super::reader::Names;
 
 /// Longest text, in characters: a damaged file must not fill the message.
 const LONGEST_TEXT: usize = 200;
@@ -12,33 +13,27 @@ const LONGEST_TEXT: usize = 200;
 /// Most links that lead to a file.
 const MOST_LINKS: usize = 40;
 
-/// Reads everything but the number of cores, which comes with each reading. The name of the system
-/// is read below `host_root`, if given.
-pub(super) fn read(host_root: Option<&Path>) -> contract::System {
+/// Everything but the number of cores, which comes with each reading. The name of the system is read
+/// below `host_root`, if given.
+pub(super) fn read(names: Names, host_root: Option<&Path>) -> contract::System {
     let text = |text: String| {
         let text: String = text.trim().chars().take(LONGEST_TEXT).collect();
         (!text.is_empty()).then(|| text.into())
     };
     contract::System {
-        os: os_of(host_root).and_then(text),
-        kernel: System::kernel_version().ok().and_then(text),
-        cpu_model: cpu_model().and_then(text),
+        os: host_root.map_or(names.os, os_below).and_then(text),
+        kernel: names.kernel.and_then(text),
+        cpu_model: names.cpu_model.and_then(text),
         cores: None,
         tracker_version: Some(env!("CARGO_PKG_VERSION").into()),
     }
 }
 
-fn os_of(host_root: Option<&Path>) -> Option<String> {
-    match host_root {
-        Some(root) => ["etc/os-release", "usr/lib/os-release"]
-            .iter()
-            .find_map(|path| std::fs::read_to_string(below(root, Path::new(path))?).ok())
-            .and_then(|text| pretty_name(&text)),
-        None => {
-            let name = System::name().ok()?;
-            Some(System::os_version().map_or_else(|_| name.clone(), |v| format!("{name} {v}")))
-        }
-    }
+fn os_below(root: &Path) -> Option<String> {
+    let text = ["etc/os-release", "usr/lib/os-release"]
+        .iter()
+        .find_map(|path| std::fs::read_to_string(below(root, Path::new(path))?).ok())?;
+    release_value(&text, "PRETTY_NAME").map(str::to_owned)
 }
 
 /// Where `path` leads for a system whose `/` is `root`: absolute links stay below it. `None` when
@@ -72,16 +67,10 @@ fn below(root: &Path, path: &Path) -> Option<PathBuf> {
     Some(root.join(found))
 }
 
-/// `PRETTY_NAME` in the text of an `os-release` file.
-fn pretty_name(text: &str) -> Option<String> {
-    let value = text.lines().find_map(|line| line.strip_prefix("PRETTY_NAME="))?;
-    Some(value.trim().trim_matches(['"', '\'']).to_owned())
-}
-
-fn cpu_model() -> Option<String> {
-    let mut system = System::new().ok()?;
-    system.refresh_cpu_list(CpuRefreshKind::nothing());
-    system.cpus().first().map(|cpu| cpu.brand().to_owned())
+/// The value of `key` in the text of an `os-release` file.
+pub(super) fn release_value<'a>(text: &'a str, key: &str) -> Option<&'a str> {
+    let value = text.lines().find_map(|line| line.strip_prefix(key)?.strip_prefix('='))?;
+    Some(value.trim().trim_matches(['"', '\'']))
 }
 
 #[cfg(test)]
@@ -90,6 +79,7 @@ mod tests {
 
     #[test]
     fn reads_the_pretty_name_from_an_os_release_file() {
+        let pretty_name = |text| release_value(text, "PRETTY_NAME");
         let text = "NAME=\"Debian GNU/Linux\"\nPRETTY_NAME=\"Debian GNU/Linux 12 (bookworm)\"\n";
         assert_eq!(pretty_name(text).unwrap(), "Debian GNU/Linux 12 (bookworm)");
         assert_eq!(pretty_name("PRETTY_NAME=Alpine\n").unwrap(), "Alpine");
@@ -101,7 +91,7 @@ mod tests {
         let root = tempfile::tempdir().unwrap();
         std::fs::create_dir(root.path().join("etc")).unwrap();
         std::fs::write(root.path().join("etc/os-release"), "PRETTY_NAME=\"Host OS 7\"\n").unwrap();
-        assert_eq!(read(Some(root.path())).os.as_deref(), Some("Host OS 7"));
+        assert_eq!(read(Names::default(), Some(root.path())).os.as_deref(), Some("Host OS 7"));
     }
 
     #[cfg(unix)]
@@ -117,17 +107,18 @@ mod tests {
         symlink("/etc/static/os-release", at("etc/os-release")).unwrap();
         symlink("/store/etc", at("etc/static")).unwrap();
         symlink("../../../store/release", at("store/etc/os-release")).unwrap();
-        assert_eq!(read(Some(root.path())).os.as_deref(), Some("Linked OS 25"));
+        assert_eq!(read(Names::default(), Some(root.path())).os.as_deref(), Some("Linked OS 25"));
         // A link to itself ends.
         std::fs::remove_file(at("etc/os-release")).unwrap();
         symlink("/etc/os-release", at("etc/os-release")).unwrap();
-        assert_eq!(read(Some(root.path())).os, None);
+        assert_eq!(read(Names::default(), Some(root.path())).os, None);
     }
 
     #[test]
-    fn this_machine_has_a_kernel_and_a_tracker_version() {
-        let system = read(None);
-        assert!(system.kernel.is_some());
+    fn blank_names_are_left_out_and_the_version_is_added() {
+        let (os, kernel) = (Some(" ".to_owned()), Some("6.1\n".to_owned()));
+        let system = read(Names { os, kernel, cpu_model: None }, None);
+        assert_eq!((system.os, system.kernel), (None, Some("6.1".into())));
         assert_eq!(system.tracker_version.as_deref(), Some(env!("CARGO_PKG_VERSION")));
     }
 }

@@ -30,7 +30,7 @@ fn defaults_are_an_interval_of_a_second_an_hour_of_samples_and_five_processes() 
     }
     let processes = settings.collect.processes.unwrap();
     assert!((processes.above_percentage - 75.0).abs() < f64::EPSILON && processes.count == 5);
-    for name in ["lo", "veth12ab", "docker0", "br-01ef", "tap0"] {
+    for name in ["lo", "lo0", "veth12ab", "docker0", "br-01ef", "tap0"] {
         assert!(!settings.collect.networks.admits(name), "{name}");
     }
     assert!(settings.collect.networks.admits("eth0"));

@@ -56,6 +56,21 @@ fn once_prints_one_valid_measure_and_ends() {
 }
 
 #[test]
+fn sysinfo_is_selected_by_flag_or_variable() {
+    let once = "--once --host me --interval 100ms";
+    let mut by_variable = tracker(once);
+    by_variable.env("RESOURCES_COLLECTOR", " Sysinfo");
+    for mut command in [tracker(&format!("{once} --collector sysinfo")), by_variable] {
+        let output = run(&mut command);
+        assert!(output.status.success(), "{output:?}");
+        let measure = Measure::decode("me.measure", &output.stdout, 0).unwrap();
+        // Only the native reader knows the cache and the modes of the CPU.
+        assert_eq!(measure.memory.unwrap().cached_bytes, None);
+        assert_eq!(measure.cpu_modes_percentage, None);
+    }
+}
+
+#[test]
 fn an_invalid_setting_is_one_line_and_exit_code_2() {
     for (line, named) in [
         ("--colour red", "--colour"),
@@ -68,6 +83,8 @@ fn an_invalid_setting_is_one_line_and_exit_code_2() {
         ("--host me --log resources_tracker=loud", "--log"),
         ("--buffer 0", "--buffer"),
         ("--host me --host-root nowhere", "--host-root nowhere"),
+        ("--host me --collector battery", "--collectors-include"),
+        ("--host me --collector sysinfo --host-root /", "--host-root needs --collector native"),
         ("--host me --replay-rate 0", "--replay-rate"),
         ("--host me --spool-bytes 1", "--spool-bytes"),
         ("--host me --spool-dir /no/such/folder", "--spool-dir /no/such/folder"),

@@ -13,6 +13,7 @@ use resources_core::contract::Process;
 use rustix::fs::{Mode, OFlags, openat};
 
 use super::children::{LastReading, keep_unseen};
+use crate::collect::reader::ProcessTable;
 use crate::collect::{CpuUse, ProcessUse};
 
 /// Most bytes read of a line: enough for its first 24 fields, as a name has at most 64 bytes and a
@@ -50,50 +51,10 @@ pub(in crate::collect) struct Table {
 
 impl Table {
     /// Takes the first reading of all processes, so that the next one gives figures.
-    pub(in crate::collect) fn prime(total_ticks: u64) -> Option<Self> {
+    pub(in crate::collect) fn prime(total_ticks: u64) -> Self {
         let mut table = Self::default();
         table.read(&CpuUse { total_ticks, ..CpuUse::default() });
-        Some(table)
-    }
-
-    /// How many processes there are.
-    pub(in crate::collect) fn count(&self) -> usize {
-        self.before.len()
-    }
-
-    /// Reads all processes: what each used since its last reading, or since its start if that was
-    /// later.
-    pub(in crate::collect) fn read(&mut self, cpu: &CpuUse) -> Vec<ProcessUse> {
-        let mut reading = self.read_each(pids(), self.before.len(), cpu);
-        keep_unseen(&mut reading.gained, &self.before, |pid, before| {
-            reading.now.get(&pid).is_none_or(|now| now.started != before.started)
-        });
-        let processes = reading.take_processes(cpu.total_ticks.saturating_sub(self.total_ticks));
-        reading.now.values_mut().for_each(|now| now.children_ticks = now.last_children_ticks);
-        self.before = reading.now;
-        self.total_ticks = cpu.total_ticks;
-        processes
-    }
-
-    /// Reads only these processes. While children of one keep ending, their CPU is the average since
-    /// all were read.
-    pub(in crate::collect) fn read_listed(
-        &mut self,
-        listed: &[Process],
-        cpu: &CpuUse,
-    ) -> Vec<ProcessUse> {
-        let pids = listed.iter().filter_map(|process| u32::try_from(process.pid).ok());
-        let mut reading = self.read_each(pids, listed.len(), cpu);
-        let elapsed_ticks = cpu.total_ticks.saturating_sub(self.total_ticks);
-        reading.gained.retain(|pid, ticks| {
-            let last =
-                |all: &HashMap<u32, LastReading>| all.get(pid).map(|p| p.last_children_ticks);
-            last(&reading.now) != last(&self.before) && share(*ticks, elapsed_ticks) >= WORTH_A_LOOK
-        });
-        keep_unseen(&mut reading.gained, &self.before, |pid, _| !exists(pid));
-        let processes = reading.take_processes(elapsed_ticks);
-        self.before.extend(reading.now);
-        processes
+        table
     }
 
     fn read_each(
@@ -134,6 +95,43 @@ impl Table {
             }
         }
         reading
+    }
+}
+
+impl ProcessTable for Table {
+    fn count(&self) -> usize {
+        self.before.len()
+    }
+
+    /// Reads all processes: what each used since its last reading, or since its start if that was
+    /// later.
+    fn read(&mut self, cpu: &CpuUse) -> Vec<ProcessUse> {
+        let mut reading = self.read_each(pids(), self.before.len(), cpu);
+        keep_unseen(&mut reading.gained, &self.before, |pid, before| {
+            reading.now.get(&pid).is_none_or(|now| now.started != before.started)
+        });
+        let processes = reading.take_processes(cpu.total_ticks.saturating_sub(self.total_ticks));
+        reading.now.values_mut().for_each(|now| now.children_ticks = now.last_children_ticks);
+        self.before = reading.now;
+        self.total_ticks = cpu.total_ticks;
+        processes
+    }
+
+    /// Reads only these processes. While children of one keep ending, their CPU is the average since
+    /// all were read.
+    fn read_listed(&mut self, listed: &[Process], cpu: &CpuUse) -> Vec<ProcessUse> {
+        let pids = listed.iter().filter_map(|process| u32::try_from(process.pid).ok());
+        let mut reading = self.read_each(pids, listed.len(), cpu);
+        let elapsed_ticks = cpu.total_ticks.saturating_sub(self.total_ticks);
+        reading.gained.retain(|pid, ticks| {
+            let last =
+                |all: &HashMap<u32, LastReading>| all.get(pid).map(|p| p.last_children_ticks);
+            last(&reading.now) != last(&self.before) && share(*ticks, elapsed_ticks) >= WORTH_A_LOOK
+        });
+        keep_unseen(&mut reading.gained, &self.before, |pid, _| !exists(pid));
+        let processes = reading.take_processes(elapsed_ticks);
+        self.before.extend(reading.now);
+        processes
     }
 }
 

@@ -34,7 +34,7 @@ fn a_process_with_an_impossible_percentage_is_skipped() {
 
 #[test]
 fn without_settings_processes_are_never_read() {
-    let mut processes = Processes::new(None, 0);
+    let mut processes = Processes::new(None, || panic!("the processes were read"));
     let busy = CpuUse { percentage: 100.0, ..CpuUse::default() };
     assert!(processes.read(&busy, 0.0, Instant::now()).is_empty());
     assert!(processes.table.is_none());
@@ -43,7 +43,7 @@ fn without_settings_processes_are_never_read() {
 /// Reads after each of these seconds with this use of CPU. Returns when all processes were read.
 fn all_read_after(cpu_percentages: &[(u64, f64)]) -> Vec<u64> {
     let settings = ProcessSettings { above_percentage: 75.0, count: 5 };
-    let mut processes = Processes::new(Some(settings), 1_000);
+    let mut processes = Processes::new(Some(settings), || Some(Box::new(Table::prime(1_000))));
     let begun = Instant::now();
     let mut seconds = Vec::new();
     for (second, percentage) in cpu_percentages {

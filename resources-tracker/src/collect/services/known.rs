@@ -29,6 +29,7 @@ pub(crate) struct Known {
     /// has answered.
     pub(crate) units: Option<Vec<Unit>>,
     /// Why `units` is not kept up to date.
+    #[cfg_attr(not(target_os = "linux"), expect(dead_code, reason = "only Linux has D-Bus"))]
     pub(crate) problem: Option<UnreadableCode>,
     /// The same as `cause; remedy`.
     pub(crate) error: Option<String>,

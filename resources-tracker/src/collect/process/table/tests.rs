@@ -46,7 +46,7 @@ fn a_share_is_of_all_cores() {
 #[test]
 fn this_process_is_found_with_its_memory_among_all_and_alone() {
     let cpu = |total_ticks| CpuUse { total_ticks, ..CpuUse::default() };
-    let mut table = Table::prime(100).unwrap();
+    let mut table = Table::prime(100);
     let me = std::process::id();
     let is_me = |process: &&ProcessUse| process.pid == u64::from(me);
     work();
@@ -71,7 +71,7 @@ fn this_process_is_found_with_its_memory_among_all_and_alone() {
 
 #[test]
 fn a_process_that_is_new_counts_since_all_were_read() {
-    let mut table = Table::prime(100).unwrap();
+    let mut table = Table::prime(100);
     // As if it had started after that.
     table.before.clear();
     work();
@@ -104,7 +104,7 @@ fn a_script_has_the_cpu_of_its_ended_children() {
     let of_script = |all: Vec<ProcessUse>| all.iter().find(|it| it.pid == pid).unwrap().percentage;
     let listed = [Process { pid, name: "sh".into(), cpu_percentage: 0.0, memory_bytes: 0 }];
 
-    let mut table = Table::prime(0).unwrap();
+    let mut table = Table::prime(0);
     run_child();
     assert!(of_script(table.read(&cpu(2_000))) >= 1.0);
     run_child();
