@@ -26,6 +26,9 @@ const INTERVALS: std::ops::RangeInclusive<Duration> =
 /// Smallest `--buffer`.
 const LEAST_BUFFER: u32 = 128;
 
+/// The inspector's folder, in that for scripts.
+const INSPECTOR_FOLDER: &str = "inspector";
+
 const HOUR_MS: u64 = 60 * 60 * 1000;
 
 /// What to sample, how often, and under which name.
@@ -208,6 +211,11 @@ pub struct TrackerArgs {
     )]
     pub textfile_dir: PathBuf,
 
+    /// Folder in which the inspector leaves its lists, or `off` [default: `inspector` in the folder for
+    /// scripts]
+    #[arg(long, value_name = "FOLDER", env = "RESOURCES_INSPECTOR_DIR")]
+    pub inspector_dir: Option<PathBuf>,
+
     /// Exporter of Prometheus on this machine, as `NAME PORT SERIES…`, such as `node 9100
     /// node_load*`. Repeat it or separate exporters by commas; at most 8 [default: none]
     ///
@@ -245,6 +253,8 @@ pub struct Settings {
     pub collect: CollectSettings,
     /// The absolute path of the folder for scripts, unless it is off.
     pub textfile_dir: Option<PathBuf>,
+    /// The folder with the inspector's lists, unless it is off.
+    pub inspector_dir: Option<PathBuf>,
     /// The exporters to scrape.
     pub exporters: Vec<Exporter>,
     /// Time between two scrapes.
@@ -271,6 +281,7 @@ impl TrackerArgs {
                 .map_err(|error| Failure::settings(format!("--scrape: {error}")))?,
             scrape_interval: self.scrape_interval,
             textfile_dir: self.textfile_dir()?,
+            inspector_dir: self.inspector_dir()?,
             host: self.host_name()?,
             labels: self.labels()?,
             interval_ms,
@@ -295,6 +306,15 @@ impl TrackerArgs {
                 Failure::settings(format!("--textfile-dir: {error}; give an absolute path, or off"))
             }),
         }
+    }
+
+    fn inspector_dir(&self) -> Result<Option<PathBuf>, Failure> {
+        let named = self.inspector_dir.as_ref();
+        Ok(match named.map(|folder| folder.to_str().and_then(Word::of)) {
+            Some(Some(Word::Off)) => None,
+            None | Some(Some(Word::On)) => self.textfile_dir()?.map(|it| it.join(INSPECTOR_FOLDER)),
+            Some(_) => named.cloned(),
+        })
     }
 
     fn exporters(&self) -> Result<Vec<Exporter>, String> {

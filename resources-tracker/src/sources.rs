@@ -15,7 +15,7 @@ pub(crate) fn lists(settings: &Settings, machine: &Machine) -> Lists {
         let description = collector.describe();
         if collect.collectors.admits(description.kind) {
             let host = Host::new(collect.root(), machine.services.clone())
-                .with_inspector_in(settings.textfile_dir.as_deref());
+                .with_inspector_in(settings.inspector_dir.as_deref());
             sources.push(Box::new(CollectorSource { collector, host }));
         } else {
             turned_off.push(description.list());

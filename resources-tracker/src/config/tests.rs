@@ -140,6 +140,20 @@ fn the_folder_for_scripts_is_the_one_that_the_unit_creates_unless_it_is_off() {
 }
 
 #[test]
+fn the_lists_of_the_inspector_are_in_the_folder_for_scripts_unless_another_is_named() {
+    let folder = |flags: &str| settings(&format!("--host me {flags}")).unwrap().inspector_dir;
+    assert_eq!(folder("--textfile-dir /a"), Some("/a/inspector".into()));
+    assert_eq!(folder("--textfile-dir off --inspector-dir /b"), Some("/b".into()));
+    assert_eq!([folder("--textfile-dir off"), folder("--inspector-dir off")], [None, None]);
+
+    let usual = folder("--interval 1s").unwrap().display().to_string();
+    let tracker = include_str!("../../../deploy/resources-tracker.service");
+    let inspector = include_str!("../../../deploy/resources-inspector.service");
+    assert!(tracker.contains(&format!("Environment=RESOURCES_INSPECTOR_DIR={usual}\n")));
+    assert!(inspector.contains(&format!("ReadWritePaths=-{usual}\n")));
+}
+
+#[test]
 fn exporters_have_commas_between_them_wanted_series_and_names_of_their_own() {
     let scrape = |text: &str| settings_of(&["--host", "me", "--scrape", text]);
     assert_eq!(scrape("node 9100 node_load{1,5} up, db 9187 pg_*").unwrap().exporters.len(), 2);

@@ -7,7 +7,7 @@ use std::time::SystemTime;
 
 use resources_core::contract::Item;
 
-use super::inspection::{self, Inspection};
+use super::inspection::Inspection;
 use crate::collect::sensors::{self, Chip, Sensor};
 use crate::collect::services::Services;
 
@@ -44,7 +44,7 @@ impl ReadError {
 pub(crate) struct Host {
     root: PathBuf,
     open: Vec<(PathBuf, File)>,
-    /// The folder of the inspector's lists, unless that for scripts is off.
+    /// The folder of the inspector's lists, unless it is off.
     inspector: Option<PathBuf>,
     /// The units of systemd.
     pub(crate) services: Services,
@@ -56,9 +56,9 @@ impl Host {
         Self { root: root.to_owned(), open: Vec::new(), inspector: None, services }
     }
 
-    /// The same with the lists that the inspector writes below `folder`, that for scripts.
+    /// The same with the lists that the inspector writes into `folder`.
     pub(crate) fn with_inspector_in(self, folder: Option<&Path>) -> Self {
-        Self { inspector: folder.map(|folder| folder.join(inspection::FOLDER)), ..self }
+        Self { inspector: folder.map(Path::to_owned), ..self }
     }
 
     /// What the inspector last wrote of `kind`, also if that no longer holds.
@@ -160,7 +160,8 @@ impl Host {
     #[cfg(test)]
     pub(crate) fn with_files(files: &[(&str, &str)]) -> (tempfile::TempDir, Self) {
         let root = tempfile::tempdir().unwrap();
-        let host = Self::new(root.path(), Services::default()).with_inspector_in(Some(root.path()));
+        let lists = root.path().join("inspector");
+        let host = Self::new(root.path(), Services::default()).with_inspector_in(Some(&lists));
         files.iter().for_each(|(path, text)| host.write(path, text));
         (root, host)
     }
@@ -176,14 +177,14 @@ impl Host {
     /// Writes `list` as the inspector of a machine from [`with_files`](Self::with_files).
     #[cfg(test)]
     pub(crate) fn write_inspection(&self, list: &resources_core::contract::List) {
-        let path = format!("{}/{}.json", inspection::FOLDER, list.kind);
+        let path = format!("inspector/{}.json", list.kind);
         self.write(&path, &serde_json::to_string(list).unwrap());
     }
 
     /// Makes that list of `kind` stale.
     #[cfg(test)]
     pub(crate) fn age_inspection(&self, kind: &str) {
-        let file = File::open(self.path(&format!("{}/{kind}.json", inspection::FOLDER))).unwrap();
+        let file = File::open(self.path(&format!("inspector/{kind}.json"))).unwrap();
         file.set_modified(SystemTime::UNIX_EPOCH).unwrap();
     }
 }

@@ -8,9 +8,6 @@ use resources_core::service::now_ms;
 
 use crate::regular_file::{self, modified_ms};
 
-/// The inspector's folder, in that for scripts.
-pub(crate) const FOLDER: &str = "inspector";
-
 /// Largest file, in bytes.
 const MOST_BYTES: u64 = 1 << 20;
 
