@@ -1,10 +1,12 @@
 //! The registry of jobs.
 
+pub(crate) mod container;
+
 use crate::job::Job;
 
 /// A new instance of each job.
 pub(crate) fn all() -> Vec<Box<dyn Job>> {
-    Vec::new()
+    vec![Box::<container::Containers>::default()]
 }
 
 #[cfg(test)]

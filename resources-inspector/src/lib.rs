@@ -23,6 +23,18 @@ use self::machine::Machine;
 
 pub use self::command_line::CommandLine;
 
+/// For fuzzing only; may change at any time.
+#[doc(hidden)]
+pub mod fuzz {
+    use resources_core::contract::Item;
+
+    /// Reads any bytes as an event of an engine, and as its answer about a container.
+    #[must_use]
+    pub fn engine_answer(bytes: &[u8]) -> Option<Item> {
+        crate::jobs::container::fuzz(bytes)
+    }
+}
+
 /// Does what the command line asks. Without `--once` or `--detect` it ends only with an error.
 ///
 /// # Errors

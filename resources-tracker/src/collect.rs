@@ -17,7 +17,7 @@ mod load;
 mod memory;
 #[cfg(target_os = "linux")]
 mod native;
-mod network;
+pub(crate) mod network;
 mod portable;
 #[cfg(target_os = "linux")]
 mod proc_file;

@@ -1,7 +1,6 @@
 //! Counters of a device, which wrap, fall and jump on some kernels and drivers.
 
 /// Stands for a counter that is no number. It never moves, as every step to it and from it is odd.
-#[cfg(any(test, target_os = "linux"))]
 pub(super) const UNREADABLE: u64 = u64::MAX;
 
 /// More than any counter moves between two readings.

@@ -177,8 +177,16 @@ impl Networks {
     }
 }
 
+/// The bytes that all interfaces in a `net/dev` but loopback have received and transmitted. `None` if there
+/// is no other.
+pub(crate) fn total(text: &str) -> Option<[u64; 2]> {
+    let all = parse(text).filter(|(name, _)| *name != "lo");
+    let all = all.map(|(_, it)| [it.received_bytes, it.transmitted_bytes]);
+    let all = all.filter(|counters| !counters.contains(&counter::UNREADABLE));
+    all.reduce(|sum, next| [0, 1].map(|at| sum[at].saturating_add(next[at])))
+}
+
 /// Each interface with its counters.
-#[cfg(target_os = "linux")]
 fn parse(text: &str) -> impl Iterator<Item = (&str, Counters)> {
     text.lines().filter_map(|line| {
         // The name may contain a colon too (an old-style alias).

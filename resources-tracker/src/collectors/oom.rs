@@ -15,8 +15,6 @@ const RECENT: Duration = Duration::from_secs(600);
 
 #[derive(Default)]
 pub(super) struct Oom {
-    /// The file with the counter; known from the first reading.
-    path: Option<&'static str>,
     /// The counter at the last reading.
     total: Option<u32>,
     /// When the counter rose, and by how much: at most one entry for each reading within [`RECENT`].
@@ -44,17 +42,20 @@ impl Collector for Oom {
     }
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
-        let path = *self.path.get_or_insert_with(|| {
-            if host.is_system_container() { "/sys/fs/cgroup/memory.events" } else { "/proc/vmstat" }
-        });
-        let text = host.text_kept_open(path)?;
-        // Kernels before 4.13 do not count kills.
-        let (_, rest) = text.split_once("\noom_kill ").ok_or(ReadError::Absent)?;
-        let total = rest.lines().next().and_then(|number| number.parse().ok());
-        let total =
-            total.ok_or_else(|| ReadError::Failed(format!("{path}: oom_kill is no count")))?;
+        let total = since_boot(host)?;
         Ok(vec![self.item(total, Instant::now())])
     }
+}
+
+/// The kills on this machine since it was started.
+pub(super) fn since_boot(host: &mut Host) -> Result<u32, ReadError> {
+    let path =
+        if host.is_system_container() { "/sys/fs/cgroup/memory.events" } else { "/proc/vmstat" };
+    let text = host.text_kept_open(path)?;
+    // Kernels before 4.13 do not count kills.
+    let (_, rest) = text.split_once("\noom_kill ").ok_or(ReadError::Absent)?;
+    let total = rest.lines().next().and_then(|number| number.parse().ok());
+    total.ok_or_else(|| ReadError::Failed(format!("{path}: oom_kill is no count")))
 }
 
 impl Oom {

@@ -192,9 +192,9 @@ fn a_wrong_item_costs_only_its_numbers_and_a_wrong_list_only_itself() {
 #[test]
 fn a_kind_that_is_reserved_taken_or_one_too_many_is_named() {
     let ok = |kind: &str| list(kind, 1_000, ItemState::Ok);
-    let many = (0..40).map(|number| ok(&format!("k{number}"))).collect();
+    let many = (0..60).map(|number| ok(&format!("k{number}"))).collect();
     for (lists, count, named) in
-        [(vec![ok("disk")], 2, "disk"), (vec![ok("a"), ok("b")], 3, "`a`"), (many, 32, "`k30`")]
+        [(vec![ok("disk")], 2, "disk"), (vec![ok("a"), ok("b")], 3, "`a`"), (many, 48, "`k46`")]
     {
         let (first, second) = (Fake::new(1_000, vec![ok("a")]), Fake::new(1_000, lists));
         let sent = Samples::new(&[&first, &second], 1_000).next();

@@ -1,0 +1,143 @@
+//! The containers of Docker and Podman: their names, health, exits and restarts.
+//!
+//! Numbers are left to the tracker, which reads them from cgroups: engines are slow or wrong about them.
+//! `socket` finds the engines, `engine` follows each on a thread, `api` talks to it over `http`, and `history` judges
+//! one container.
+
+mod api;
+mod engine;
+mod history;
+mod http;
+mod socket;
+
+use std::cmp::Reverse;
+use std::sync::mpsc::{self, Receiver, SyncSender};
+use std::time::{Duration, Instant};
+
+use resources_core::contract::Item;
+use resources_core::service::now_ms;
+
+use self::engine::Engine;
+use crate::job::{Job, JobError};
+use crate::machine::Machine;
+
+pub(crate) use self::engine::fuzz;
+
+/// How long a new engine may take for its first answer, before a list without its containers is written.
+const FIRST_ANSWER: Duration = Duration::from_secs(20);
+
+/// Events come in bursts, such as from `docker compose up`. One list is written for all within this time.
+const BURST: Duration = Duration::from_millis(500);
+
+pub(super) struct Containers {
+    engines: Vec<Engine>,
+    /// Engines report here that something has changed. One waiting report stands for all.
+    changed: (SyncSender<()>, Receiver<()>),
+}
+
+impl Default for Containers {
+    fn default() -> Self {
+        Self { engines: Vec::new(), changed: mpsc::sync_channel(1) }
+    }
+}
+
+impl Job for Containers {
+    fn kind(&self) -> &'static str {
+        "container"
+    }
+
+    fn columns(&self) -> &'static [&'static str] {
+        history::COLUMNS
+    }
+
+    fn period(&self) -> Duration {
+        Duration::from_secs(10)
+    }
+
+    fn detect(&self, machine: &Machine) -> Option<String> {
+        let sockets = socket::find(machine);
+        let is_there = |name: &&str| {
+            sockets.iter().any(|socket| socket.engine == *name)
+                || machine.program(if *name == "Docker" { "dockerd" } else { "podman" }).is_some()
+        };
+        let names: Vec<&str> = ["Docker", "Podman"].into_iter().filter(is_there).collect();
+        (!names.is_empty()).then(|| names.join(", "))
+    }
+
+    fn inspect(&mut self, machine: &Machine) -> Result<Vec<Item>, JobError> {
+        self.follow_new_engines(machine)?;
+        if self.engines.is_empty() {
+            return Err(JobError::Absent);
+        }
+        let now_ms = now_ms();
+        let mut items: Vec<Item> = self.engines.iter().flat_map(|it| it.items(now_ms)).collect();
+        make_names_unique(&mut items);
+        Ok(items)
+    }
+
+    fn wait(&mut self) {
+        if self.changed.1.recv_timeout(self.period()).is_ok() {
+            std::thread::sleep(BURST);
+            self.changed.1.try_recv().ok();
+        }
+    }
+}
+
+impl Containers {
+    fn follow_new_engines(&mut self, machine: &Machine) -> Result<(), JobError> {
+        let sockets = socket::find(machine);
+        self.engines
+            .retain(|engine| sockets.contains(engine.socket()) || engine.is_missed(now_ms()));
+        for socket in sockets {
+            if self.engines.iter().all(|engine| *engine.socket() != socket) {
+                let engine = Engine::follow(socket, self.changed.0.clone());
+                let failed = |error| JobError::Failed(format!("cannot start a thread: {error}"));
+                self.engines.push(engine.map_err(failed)?);
+            }
+        }
+        let end = Instant::now() + FIRST_ANSWER;
+        while self.engines.iter().any(Engine::is_starting)
+            && let Some(left) = end.checked_duration_since(Instant::now())
+        {
+            self.changed.1.recv_timeout(left).ok();
+        }
+        Ok(())
+    }
+}
+
+/// Sorts running containers first. Of several with one name, such as the tasks of a service in a swarm,
+/// the newest stays; one of another engine gets that as a prefix.
+fn make_names_unique(items: &mut Vec<Item>) {
+    let engine = |item: &Item| item.facts.get("engine").cloned().unwrap_or_default();
+    items.sort_by_cached_key(|it| {
+        (it.name.clone(), engine(it), it.state.is_none(), Reverse(it.since_ms))
+    });
+    items.dedup_by(|next, first| next.name == first.name && engine(next) == engine(first));
+    for at in (1..items.len()).rev() {
+        if items[at].name == items[at - 1].name {
+            let name = format!("{}/{}", engine(&items[at]).to_lowercase(), items[at].name);
+            items[at].name = Item::new(&name).name;
+        }
+    }
+    items.sort_by_key(|item| item.state.is_none());
+}
+
+#[cfg(test)]
+mod tests {
+    use resources_core::contract::ItemState;
+
+    use super::*;
+
+    #[test]
+    fn a_name_belongs_to_the_running_container_and_to_the_first_engine() {
+        let item = |engine, id| Item::new("web").with_fact("engine", engine).with_fact("id", id);
+        let mut items = vec![
+            item("Podman", "3").with_state(ItemState::Ok),
+            item("Docker", "1"),
+            item("Docker", "2").with_state(ItemState::Ok),
+        ];
+        make_names_unique(&mut items);
+        let names: Vec<_> = items.iter().map(|it| (&*it.name, &*it.facts["id"])).collect();
+        assert_eq!(names, [("web", "2"), ("podman/web", "3")]);
+    }
+}

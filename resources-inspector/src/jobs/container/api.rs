@@ -1,0 +1,201 @@
+//! The three requests to an engine, and the few fields that are read of its answers.
+//!
+//! Only fields that are named here are kept, so no environment or command line gets further. Requests name
+//! no version of the API, as engines refuse old ones.
+
+use std::io;
+use std::time::Instant;
+
+use serde::Deserialize;
+use serde::de::{DeserializeOwned, IgnoredAny};
+
+use super::http::{Answer, Connection};
+use super::socket::Socket;
+
+/// The events that change what is reported, by the names of both engines. Each health check would
+/// otherwise cause three.
+const EVENTS: &str = "create start restart die died stop kill oom pause unpause rename health_status \
+                      destroy remove";
+
+/// What `GET /containers/ID/json` says. Engines write `null` for any part that they lack.
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+pub(super) struct Container {
+    pub(super) name: String,
+    pub(super) created: Option<String>,
+    pub(super) restart_count: u32,
+    pub(super) state: State,
+    pub(super) config: Option<Config>,
+    pub(super) host_config: Option<HostConfig>,
+}
+
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+pub(super) struct State {
+    pub(super) status: String,
+    pub(super) exit_code: i64,
+    #[serde(rename = "OOMKilled")]
+    pub(super) oom_killed: bool,
+    /// Only Podman has it, from 4.6 on.
+    pub(super) stopped_by_user: bool,
+    /// Whether it could not be started. The engine's words may quote the command.
+    #[serde(rename = "Error", deserialize_with = "is_not_empty")]
+    pub(super) has_error: bool,
+    pub(super) started_at: Option<String>,
+    pub(super) finished_at: Option<String>,
+    pub(super) health: Option<Health>,
+}
+
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+pub(super) struct Health {
+    pub(super) status: String,
+}
+
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+pub(super) struct Config {
+    pub(super) image: String,
+    pub(super) labels: Option<Labels>,
+}
+
+#[derive(Debug, Clone, Default, Deserialize)]
+pub(super) struct Labels {
+    #[serde(rename = "com.docker.compose.project")]
+    pub(super) project: Option<String>,
+    #[serde(rename = "com.docker.stack.namespace")]
+    pub(super) stack: Option<String>,
+    #[serde(rename = "com.docker.swarm.task.id")]
+    pub(super) task: Option<String>,
+    #[serde(rename = "io.kubernetes.pod.uid")]
+    pub(super) pod: Option<IgnoredAny>,
+}
+
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+pub(super) struct HostConfig {
+    pub(super) restart_policy: Option<RestartPolicy>,
+}
+
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+pub(super) struct RestartPolicy {
+    pub(super) name: String,
+    pub(super) maximum_retry_count: u32,
+}
+
+/// One line of `GET /events`.
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+pub(super) struct Event {
+    pub(super) action: String,
+    pub(super) actor: Actor,
+}
+
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+pub(super) struct Actor {
+    #[serde(rename = "ID")]
+    pub(super) id: String,
+    pub(super) attributes: Option<Attributes>,
+}
+
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub(super) struct Attributes {
+    exit_code: Option<String>,
+    container_exit_code: Option<String>,
+}
+
+impl Event {
+    pub(super) fn exit_code(&self) -> Option<i64> {
+        let Attributes { exit_code, container_exit_code } = self.actor.attributes.as_ref()?;
+        exit_code.as_ref().or(container_exit_code.as_ref())?.parse().ok()
+    }
+}
+
+fn is_not_empty<'de, D: serde::Deserializer<'de>>(text: D) -> Result<bool, D::Error> {
+    Ok(Option::<String>::deserialize(text)?.is_some_and(|text| !text.is_empty()))
+}
+
+/// Whether `id` is that of a container, and so safe in a request.
+pub(super) fn is_id(id: &str) -> bool {
+    id.len() == 64 && id.bytes().all(|byte| byte.is_ascii_hexdigit())
+}
+
+/// Asks an engine about its containers.
+#[derive(Debug)]
+pub(super) struct Api<'a> {
+    socket: &'a Socket,
+    /// Kept where a new connection could start an engine that is shutting down.
+    kept: Option<Connection>,
+}
+
+impl<'a> Api<'a> {
+    pub(super) const fn new(socket: &'a Socket) -> Self {
+        Self { socket, kept: None }
+    }
+
+    /// The ids of all containers, also the stopped ones, the newest first.
+    pub(super) fn ids(&mut self) -> io::Result<Vec<String>> {
+        #[derive(Deserialize)]
+        struct Listed {
+            #[serde(rename = "Id")]
+            id: String,
+        }
+        let listed: Option<Vec<Listed>> = self.get("/containers/json?all=1")?;
+        let listed = listed.ok_or_else(|| io::Error::other("it has no list of containers"))?;
+        Ok(listed.into_iter().map(|it| it.id).filter(|id| is_id(id)).collect())
+    }
+
+    /// `None` if the container was removed.
+    pub(super) fn container(&mut self, id: &str) -> io::Result<Option<Container>> {
+        self.get(&format!("/containers/{id}/json"))
+    }
+
+    fn get<T: DeserializeOwned>(&mut self, path: &str) -> io::Result<Option<T>> {
+        let mut connection = self.kept.take().map_or_else(|| Connection::open(self.socket), Ok)?;
+        let answer = connection.get(path)?;
+        self.kept = self.socket.activation().map(|_| connection);
+        content(&answer)
+    }
+}
+
+/// `None` for "not found". An answer that cannot be used is `InvalidData`, and no error quotes it.
+pub(super) fn content<T: DeserializeOwned>(answer: &Answer) -> io::Result<Option<T>> {
+    let invalid = |reason| io::Error::new(io::ErrorKind::InvalidData, reason);
+    match answer.status {
+        200 => serde_json::from_slice(&answer.body).map(Some).map_err(|error| {
+            invalid(format!("its answer is unreadable at byte {}", error.column()))
+        }),
+        404 => Ok(None),
+        status => Err(invalid(format!("it answers with status {status}"))),
+    }
+}
+
+/// The events of an engine, from its opening on.
+#[derive(Debug)]
+pub(super) struct Events(Connection);
+
+impl Events {
+    pub(super) fn open(socket: &Socket) -> io::Result<Self> {
+        let names: Vec<String> = EVENTS.split(' ').map(|name| format!("%22{name}%22")).collect();
+        let filters =
+            format!("%7B%22type%22:%5B%22container%22%5D,%22event%22:%5B{}%5D%7D", names.join(","));
+        let mut connection = Connection::open(socket)?;
+        connection.stream(&format!("/events?filters={filters}"))?;
+        Ok(Self(connection))
+    }
+
+    /// The next event, or `None` at `end`. An error is the end of the stream.
+    pub(super) fn next(&mut self, end: Instant) -> io::Result<Option<Event>> {
+        while let Some(line) = self.0.line(end)? {
+            // The head of the answer is no event. Some engines send it only with their first one.
+            let event = serde_json::from_slice::<Event>(&line).ok();
+            if let Some(event) = event.filter(|event| is_id(&event.actor.id)) {
+                return Ok(Some(event));
+            }
+        }
+        Ok(None)
+    }
+}

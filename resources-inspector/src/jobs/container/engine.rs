@@ -1,0 +1,237 @@
+//! Follows one engine on a thread of its own, so that one which hangs holds up no other.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::sync::mpsc::SyncSender;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::time::{Duration, Instant};
+
+use resources_core::contract::{Item, ItemState};
+use resources_core::service::now_ms;
+
+use super::api::{self, Api, Events};
+use super::history::History;
+use super::http::Answer;
+use super::socket::{Activation, Socket};
+
+/// How often all containers are asked for, in case an event was lost or the engine hangs…
+const POLL: Duration = Duration::from_secs(60);
+/// … and the pause before another attempt, which is also the period of an engine without events.
+const RETRY: Duration = Duration::from_secs(5);
+
+/// How long Docker may take to shut down. A connection in that time would make systemd start it again.
+const SHUTDOWN: Duration = Duration::from_secs(120);
+
+/// Most containers of one engine, the newest ones.
+const MOST_CONTAINERS: usize = 2048;
+
+/// For this long an engine whose socket is gone counts as failed, and one that is back as recovered.
+const REMEMBERED_MS: u64 = 60 * 60_000;
+
+/// Dropping it ends its thread.
+#[derive(Debug)]
+pub(super) struct Engine {
+    socket: Socket,
+    known: Arc<Mutex<Known>>,
+}
+
+#[derive(Debug, Default)]
+struct Known {
+    /// By id.
+    containers: BTreeMap<String, History>,
+    has_answered: bool,
+    /// Why it does not answer, and since when.
+    error: Option<(io::Error, u64)>,
+    /// When it last answered again after an error.
+    recovered_ms: Option<u64>,
+}
+
+impl Engine {
+    pub(super) fn follow(socket: Socket, changed: SyncSender<()>) -> io::Result<Self> {
+        let known = Arc::default();
+        let follower = Follower { socket: socket.clone(), known: Arc::downgrade(&known), changed };
+        std::thread::Builder::new()
+            .name(socket.engine.to_lowercase())
+            .spawn(move || follower.run())?;
+        Ok(Self { socket, known })
+    }
+
+    pub(super) const fn socket(&self) -> &Socket {
+        &self.socket
+    }
+
+    /// Whether it has neither answered nor failed yet.
+    pub(super) fn is_starting(&self) -> bool {
+        let known = lock(&self.known);
+        !known.has_answered && known.error.is_none()
+    }
+
+    /// Whether it is still reported without its socket. That of a user goes at each logout.
+    pub(super) fn is_missed(&self, now_ms: u64) -> bool {
+        let known = lock(&self.known);
+        let is_recent = |(_, since_ms): &(_, u64)| now_ms.abs_diff(*since_ms) < REMEMBERED_MS;
+        self.socket.user.is_none()
+            && known.has_answered
+            && known.error.as_ref().is_none_or(is_recent)
+    }
+
+    /// Its containers, and an item for itself while it does not answer.
+    pub(super) fn items(&self, now_ms: u64) -> Vec<Item> {
+        let (known, engine) = (lock(&self.known), self.socket.engine);
+        let prefix =
+            self.socket.user.as_ref().map(|(_, name)| format!("{name}/")).unwrap_or_default();
+        let containers = known.containers.iter().filter_map(|(id, history)| {
+            let mut item =
+                history.item(&prefix, now_ms)?.with_fact("id", id).with_fact("engine", engine);
+            if known.error.is_some() {
+                item = item
+                    .with_state(ItemState::Unknown)
+                    .with_text(&format!("{engine} does not answer"));
+                item.facts.remove("health");
+                item.since_ms = None;
+            }
+            Some(item)
+        });
+        let own = Item::new(&format!("{prefix}{engine} engine")).with_fact("engine", engine);
+        let own = match &known.error {
+            Some((error, _)) => {
+                // A socket may be left over from an engine that is no longer used.
+                let is_unused =
+                    !known.has_answered && error.kind() == io::ErrorKind::ConnectionRefused;
+                let is_minor = is_unused || self.socket.user.is_some();
+                let own =
+                    own.with_state(if is_minor { ItemState::Warning } else { ItemState::Failed });
+                Some(own.with_text(&format!(
+                    "does not answer on {}: {error}",
+                    self.socket.path.display()
+                )))
+            }
+            None if !known.has_answered => {
+                Some(own.with_state(ItemState::Unknown).with_text("is slow to answer"))
+            }
+            None if known.recovered_ms.is_some_and(|ms| now_ms.abs_diff(ms) < REMEMBERED_MS) => {
+                Some(own.with_state(ItemState::Ok).with_text("answers again"))
+            }
+            None => None,
+        };
+        containers.chain(own).collect()
+    }
+}
+
+/// The thread's side of an [`Engine`].
+struct Follower {
+    socket: Socket,
+    known: Weak<Mutex<Known>>,
+    changed: SyncSender<()>,
+}
+
+impl Follower {
+    fn run(&self) {
+        while self.known.strong_count() > 0 {
+            let run = self.socket.activation().filter(|it| *it != Activation::Stopped);
+            match self.follow() {
+                Ok(()) if run.is_none() => {}
+                Ok(()) => self.fail(io::Error::other("it has closed the connection")),
+                Err(error) => self.fail(error),
+            }
+            let end = Instant::now() + SHUTDOWN;
+            std::thread::sleep(RETRY);
+            while run.is_some() && run == self.socket.activation() && Instant::now() < end {
+                std::thread::sleep(RETRY);
+            }
+        }
+    }
+
+    fn fail(&self, error: io::Error) {
+        self.change(|known| {
+            if known.error.is_none() {
+                tracing::warn!("{} does not answer: {error}", self.socket.path.display());
+            }
+            let since_ms = known.error.take().map_or_else(now_ms, |(_, since_ms)| since_ms);
+            known.error = Some((error, since_ms));
+        });
+    }
+
+    /// Returns when the events end.
+    fn follow(&self) -> io::Result<()> {
+        // First, so that nothing happens unseen after the list.
+        let mut events = Events::open(&self.socket)?;
+        let api = &mut Api::new(&self.socket);
+        while self.known.strong_count() > 0 {
+            self.ask_for_all(api)?;
+            let end = Instant::now() + POLL;
+            loop {
+                match events.next(end) {
+                    Ok(Some(event)) => {
+                        let id = &event.actor.id;
+                        self.change_container(id, |history| history.note(&event, now_ms()));
+                        self.ask_for(api, id)?;
+                    }
+                    Ok(None) => break,
+                    Err(_) => return Ok(()),
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn ask_for_all(&self, api: &mut Api<'_>) -> io::Result<()> {
+        let mut ids = api.ids()?;
+        ids.truncate(MOST_CONTAINERS);
+        ids.sort_unstable();
+        self.change(|known| known.containers.retain(|id, _| ids.binary_search(id).is_ok()));
+        ids.iter().try_for_each(|id| self.ask_for(api, id))?;
+        self.change(|known| {
+            if known.error.take().is_some() {
+                tracing::info!("{} answers again", self.socket.path.display());
+                known.recovered_ms = Some(now_ms());
+            }
+            known.has_answered = true;
+        });
+        Ok(())
+    }
+
+    fn ask_for(&self, api: &mut Api<'_>, id: &str) -> io::Result<()> {
+        match api.container(id) {
+            Ok(Some(container)) => self.change_container(id, |it| it.update(container, now_ms())),
+            Ok(None) => self.change(|known| drop(known.containers.remove(id))),
+            // An engine that works may refuse one container, such as one with damaged storage.
+            Err(error) if error.kind() == io::ErrorKind::InvalidData => {
+                self.change_container(id, History::doubt);
+            }
+            Err(error) => return Err(error),
+        }
+        Ok(())
+    }
+
+    /// A new container beyond the limit is skipped.
+    fn change_container(&self, id: &str, change: impl FnOnce(&mut History)) {
+        self.change(|Known { containers, .. }| {
+            if containers.len() < MOST_CONTAINERS || containers.contains_key(id) {
+                change(containers.entry(id.to_owned()).or_default());
+            }
+        });
+    }
+
+    fn change(&self, change: impl FnOnce(&mut Known)) {
+        if let Some(known) = self.known.upgrade() {
+            change(&mut lock(&known));
+            self.changed.try_send(()).ok();
+        }
+    }
+}
+
+fn lock(known: &Mutex<Known>) -> MutexGuard<'_, Known> {
+    known.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Reads any bytes as an event and as the answer about a container.
+pub(crate) fn fuzz(bytes: &[u8]) -> Option<Item> {
+    let mut history = History::default();
+    history.note(&serde_json::from_slice(bytes).unwrap_or_default(), 1);
+    history.update(api::content(&Answer::read(bytes).ok()?).ok()??, 2);
+    history.item("", 3)
+}
+
+#[cfg(test)]
+mod tests;

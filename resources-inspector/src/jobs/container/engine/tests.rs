@@ -1,0 +1,118 @@
+use std::io::{BufRead as _, BufReader, Write as _};
+use std::os::unix::net::{UnixListener, UnixStream};
+use std::sync::mpsc::{self, Receiver};
+
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
+use resources_core::contract::List;
+use serde_json::json;
+
+use super::super::socket;
+use super::*;
+use crate::machine::Machine;
+
+const HEAD: &str = "HTTP/1.0 200 OK\r\nServer: test\r\n\r\n";
+
+fn id() -> String {
+    "ab".repeat(32)
+}
+
+fn inspected(health: &str) -> String {
+    let state =
+        json!({"Status": "running", "Health": {"Status": health, "Log": [{"Output": "secret"}]}});
+    let config = json!({"Image": "db:1", "Env": ["KEY=secret"], "Cmd": ["secret"], "Labels": {"a": "secret"}});
+    format!(
+        "{HEAD}{}",
+        json!({"Name": "/db", "Args": ["secret"], "State": state, "Config": config})
+    )
+}
+
+/// An engine that the test answers for, one request at a time.
+struct Stage {
+    listener: UnixListener,
+    engine: Engine,
+    changed: Receiver<()>,
+    _root: tempfile::TempDir,
+}
+
+impl Stage {
+    /// With one healthy container. Returns the stream of events, too.
+    fn start() -> (Self, UnixStream) {
+        let (_root, machine) = Machine::with_files(&[("/run/x", "")]);
+        let listener = UnixListener::bind(machine.path("/run/docker.sock")).unwrap();
+        let (sender, changed) = mpsc::sync_channel(1);
+        let engine = Engine::follow(socket::find(&machine).remove(0), sender).unwrap();
+        let stage = Self { listener, engine, changed, _root };
+        let events = stage.answer("/events?", HEAD);
+        stage.answer(
+            "/containers/json?all=1 ",
+            &format!("{HEAD}{}", json!([{"Id": id()}, {"Id": "../x"}])),
+        );
+        stage.answer(&format!("/containers/{}/json ", id()), &inspected("healthy"));
+        stage.until(&["db ok"]);
+        (stage, events)
+    }
+
+    fn answer(&self, path: &str, answer: &str) -> UnixStream {
+        let (mut stream, _) = self.listener.accept().unwrap();
+        let mut lines = BufReader::new(&stream).lines().map(Result::unwrap);
+        let request = lines.next().unwrap();
+        assert!(request.starts_with(&format!("GET {path}")), "{request}");
+        lines.find(String::is_empty);
+        stream.write_all(answer.as_bytes()).unwrap();
+        stream
+    }
+
+    fn until(&self, expected: &[&str]) {
+        let said = |item: Item| format!("{} {}", item.name, item.state.unwrap().as_str());
+        while self.engine.items(now_ms()).into_iter().map(said).ne(expected.iter().copied()) {
+            self.changed.recv_timeout(Duration::from_secs(120)).unwrap();
+        }
+    }
+}
+
+fn send(events: &mut UnixStream, action: &str) {
+    writeln!(events, "{}", json!({"Action": action, "Actor": {"ID": id()}})).unwrap();
+}
+
+#[test]
+fn an_event_brings_the_new_state_and_no_secret() {
+    let (stage, mut events) = Stage::start();
+    send(&mut events, "health_status: unhealthy");
+    stage.answer("/containers/ab", &inspected("unhealthy"));
+    stage.until(&["db failed"]);
+    assert!(!format!("{:?}", stage.engine).contains("secret"));
+
+    send(&mut events, "die");
+    stage.answer("/containers/ab", "HTTP/1.0 500 secret\r\n\r\n");
+    stage.until(&["db unknown"]);
+
+    send(&mut events, "destroy");
+    stage.answer("/containers/ab", "HTTP/1.0 404 Not Found\r\n\r\n");
+    stage.until(&[]);
+}
+
+#[test]
+fn an_engine_that_fails_makes_its_containers_unknown() {
+    let (stage, mut events) = Stage::start();
+    send(&mut events, "die");
+    stage.answer("/containers/ab", "");
+    stage.until(&["db unknown", "Docker engine failed"]);
+    assert!(
+        stage.engine.is_missed(now_ms()) && !stage.engine.is_missed(now_ms() + 2 * REMEMBERED_MS)
+    );
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+    #[test]
+    fn any_answer_gives_a_valid_item_or_none(name: String, time: String, count: u32, cut in 0..800_usize) {
+        let state = json!({"Status": "exited", "FinishedAt": time, "ExitCode": 137});
+        let answer = format!("{HEAD}{}", json!({"Name": name, "RestartCount": count, "State": state}));
+        let mut list = List::new("container", 1);
+        list.columns = super::super::history::COLUMNS.iter().map(|it| resources_core::contract::Column::new(it, "")).collect();
+        list.items.extend(fuzz(&answer.as_bytes()[..cut.min(answer.len())]));
+        prop_assert_eq!(list.validate(), Ok(()));
+    }
+}

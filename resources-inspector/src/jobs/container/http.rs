@@ -1,0 +1,154 @@
+//! As much of HTTP as an engine needs, with limits on time and size.
+//!
+//! The workspace's clients need a runtime, or bring TCP and TLS into a program that must have no network.
+
+use std::io::{self, BufRead, BufReader, Read, Write as _};
+use std::os::unix::net::UnixStream;
+use std::time::{Duration, Instant};
+
+use super::socket::Socket;
+
+/// Longest time for a whole answer.
+const LIMIT: Duration = Duration::from_secs(15);
+
+/// Largest answer, and longest line of a stream, in bytes.
+const MOST_BYTES: u64 = 16 << 20;
+
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Answer {
+    pub(super) status: u16,
+    pub(super) body: Vec<u8>,
+}
+
+#[derive(Debug)]
+pub(super) struct Connection {
+    reader: BufReader<Timed>,
+    /// The part of a line that arrived before a wait ended.
+    line: Vec<u8>,
+}
+
+impl Connection {
+    pub(super) fn open(socket: &Socket) -> io::Result<Self> {
+        let timed = Timed { stream: socket.connect(LIMIT)?, end: Instant::now() };
+        Ok(Self { reader: BufReader::new(timed), line: Vec::new() })
+    }
+
+    pub(super) fn get(&mut self, path: &str) -> io::Result<Answer> {
+        self.send(path, "1.1")?;
+        self.reader.get_mut().end = Instant::now() + LIMIT;
+        Answer::read(&mut self.reader)
+    }
+
+    /// Asks for an endless answer, to be read with [`line`](Self::line). In HTTP/1.0 it has no chunks.
+    pub(super) fn stream(&mut self, path: &str) -> io::Result<()> {
+        self.send(path, "1.0")
+    }
+
+    /// The next line, or `None` at `end`.
+    pub(super) fn line(&mut self, end: Instant) -> io::Result<Option<Vec<u8>>> {
+        self.reader.get_mut().end = end;
+        let room = MOST_BYTES.saturating_sub(self.line.len() as u64);
+        match (&mut self.reader).take(room).read_until(b'\n', &mut self.line) {
+            Ok(_) if self.line.ends_with(b"\n") => Ok(Some(std::mem::take(&mut self.line))),
+            Ok(_) => Err(cut_off()),
+            Err(error) if error.kind() == io::ErrorKind::TimedOut => Ok(None),
+            Err(error) => Err(error),
+        }
+    }
+
+    fn send(&mut self, path: &str, version: &str) -> io::Result<()> {
+        let request = format!("GET {path} HTTP/{version}\r\nHost: localhost\r\n\r\n");
+        self.reader.get_mut().stream.write_all(request.as_bytes())
+    }
+}
+
+impl Answer {
+    pub(super) fn read(reader: impl BufRead) -> io::Result<Self> {
+        let reader = &mut reader.take(MOST_BYTES);
+        let no_http = || io::Error::other("its answer is no HTTP");
+        let first = line(reader)?;
+        let status = first.strip_prefix("http/").and_then(|rest| rest.get(4..7)?.parse().ok());
+        let (status, mut body) = (status.ok_or_else(no_http)?, Vec::new());
+        let (mut length, mut has_chunks) = (None, false);
+        while let Some((name, value)) = line(reader)?.split_once(':') {
+            match name {
+                "content-length" => length = Some(value.trim().parse().map_err(|_| no_http())?),
+                "transfer-encoding" => has_chunks = true,
+                _ => {}
+            }
+        }
+        match length {
+            _ if has_chunks => loop {
+                let length = u64::from_str_radix(&line(reader)?, 16).map_err(|_| no_http())?;
+                append(reader, length, &mut body)?;
+                line(reader)?;
+                if length == 0 {
+                    break;
+                }
+            },
+            Some(length) => append(reader, length, &mut body)?,
+            None => drop(reader.read_to_end(&mut body)?),
+        }
+        Ok(Self { status, body })
+    }
+}
+
+/// In lower case, without its end.
+fn line(reader: &mut impl BufRead) -> io::Result<String> {
+    let mut line = Vec::new();
+    reader.read_until(b'\n', &mut line)?;
+    let line = line.strip_suffix(b"\n").ok_or_else(cut_off)?;
+    Ok(String::from_utf8_lossy(line.trim_ascii()).to_ascii_lowercase())
+}
+
+fn append(reader: &mut impl BufRead, length: u64, body: &mut Vec<u8>) -> io::Result<()> {
+    if reader.take(length).read_to_end(body)? as u64 == length { Ok(()) } else { Err(cut_off()) }
+}
+
+fn cut_off() -> io::Error {
+    io::Error::other("its answer is cut off, or larger than 16 MiB")
+}
+
+/// A connection that is read until a moment, however slowly its bytes come.
+#[derive(Debug)]
+struct Timed {
+    stream: UnixStream,
+    end: Instant,
+}
+
+impl Read for Timed {
+    fn read(&mut self, bytes: &mut [u8]) -> io::Result<usize> {
+        let late = || io::Error::new(io::ErrorKind::TimedOut, "no answer within 15 s");
+        let left = self.end.saturating_duration_since(Instant::now());
+        if left.is_zero() {
+            return Err(late());
+        }
+        self.stream.set_read_timeout(Some(left))?;
+        let read = self.stream.read(bytes);
+        read.map_err(|error| if error.kind() == io::ErrorKind::WouldBlock { late() } else { error })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_answer_ends_by_its_length_or_its_chunks_and_is_never_taken_in_part() {
+        for rest in [
+            "Content-Length: 3\r\n\r\nabc",
+            "Transfer-Encoding: chunked\r\n\r\n1\r\na\r\n2\r\nbc\r\n0\r\n\r\n",
+        ] {
+            let answer = format!("HTTP/1.1 200 OK\r\n{rest}");
+            let two = answer.repeat(2);
+            let mut bytes = two.as_bytes();
+            for _ in 0..2 {
+                assert_eq!(
+                    Answer::read(&mut bytes).unwrap(),
+                    Answer { status: 200, body: b"abc".into() }
+                );
+            }
+            assert!((0..answer.len()).all(|cut| Answer::read(&answer.as_bytes()[..cut]).is_err()));
+        }
+    }
+}

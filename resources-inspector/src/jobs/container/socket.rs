@@ -1,0 +1,142 @@
+//! Finds the sockets of engines, and connects to them.
+
+use std::io;
+use std::os::unix::fs::{FileTypeExt as _, MetadataExt as _};
+use std::os::unix::net::UnixStream;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use rustix::net::sockopt::{self, Timeout};
+use rustix::net::{AddressFamily, SocketAddrUnix, SocketFlags, SocketType};
+
+use crate::machine::Machine;
+
+/// Each engine, and its socket below `/run` or a user's own folder there.
+const PLACES: [(&str, &str); 2] = [("Docker", "docker.sock"), ("Podman", "podman/podman.sock")];
+
+/// Most engines that are followed. Each takes a thread.
+const MOST: usize = 32;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Socket {
+    /// `Docker` or `Podman`.
+    pub(super) engine: &'static str,
+    pub(super) path: PathBuf,
+    /// The id and name of the user of a rootless engine.
+    pub(super) user: Option<(u32, String)>,
+    /// The folder in which systemd notes its active units, for an engine that a connection would start.
+    units: Option<PathBuf>,
+}
+
+/// The unit of an engine whose socket systemd holds.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Activation {
+    Stopped,
+    /// With the id of this run. It may be shutting down.
+    Running(PathBuf),
+}
+
+/// The sockets of this machine, those of root first. Links are skipped: one usually gives Podman the name
+/// of Docker.
+pub(super) fn find(machine: &Machine) -> Vec<Socket> {
+    let users = machine.names("/run/user").into_iter().filter_map(|name| name.parse().ok());
+    let mut sockets = Vec::new();
+    for uid in [None].into_iter().chain(users.map(Some::<u32>)) {
+        let folder = uid.map_or_else(|| "/run".to_owned(), |uid| format!("/run/user/{uid}"));
+        for (engine, name) in PLACES {
+            let path = machine.path(&format!("{folder}/{name}"));
+            let Ok(file) = path.symlink_metadata() else { continue };
+            if !file.file_type().is_socket() || uid.is_some_and(|uid| uid != file.uid()) {
+                continue;
+            }
+            let user = uid.map(|uid| (uid, user_name(machine, uid)));
+            let units =
+                (engine == "Docker").then(|| machine.path(&format!("{folder}/systemd/units")));
+            let socket = Socket { engine, path, user, units };
+            if !socket.is_stopped() {
+                sockets.push(socket);
+            }
+        }
+    }
+    sockets.truncate(MOST);
+    sockets
+}
+
+fn user_name(machine: &Machine, uid: u32) -> String {
+    let (users, uid) = (machine.text("/etc/passwd").unwrap_or_default(), uid.to_string());
+    let line = users.lines().find(|line| line.split(':').nth(2) == Some(&uid));
+    line.and_then(|line| line.split(':').next()).map_or_else(|| uid.clone(), str::to_owned)
+}
+
+impl Socket {
+    /// `None` unless systemd holds the socket, and starts a stopped Docker for any connection.
+    pub(super) fn activation(&self) -> Option<Activation> {
+        let units = self.units.as_ref()?;
+        let run = |unit| units.join(format!("invocation:docker.{unit}")).read_link().ok();
+        run("socket")?;
+        Some(run("service").map_or(Activation::Stopped, Activation::Running))
+    }
+
+    fn is_stopped(&self) -> bool {
+        self.activation() == Some(Activation::Stopped)
+    }
+
+    /// A connection on which each wait ends after `limit`.
+    pub(super) fn connect(&self, limit: Duration) -> io::Result<UnixStream> {
+        if self.is_stopped() {
+            return Err(io::Error::other("it is stopped"));
+        }
+        let (family, kind) = (AddressFamily::UNIX, SocketType::STREAM);
+        let socket = rustix::net::socket_with(family, kind, SocketFlags::CLOEXEC, None)?;
+        // This also limits `connect`, which waits while the listener's queue is full.
+        sockopt::set_socket_timeout(&socket, Timeout::Send, Some(limit))?;
+        rustix::net::connect(&socket, &SocketAddrUnix::new(&self.path)?)?;
+        // A user could have replaced the path by a link to a socket that only root may use.
+        let listener = sockopt::socket_peercred(&socket).map(|peer| peer.uid.as_raw());
+        if self.user.as_ref().is_some_and(|(uid, _)| listener != Ok(*uid)) {
+            return Err(io::Error::other("another user listens on its socket"));
+        }
+        Ok(socket.into())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::os::unix::fs::symlink;
+    use std::os::unix::net::UnixListener;
+
+    use super::*;
+
+    const LIMIT: Duration = Duration::from_secs(60);
+
+    #[test]
+    fn a_rootless_socket_counts_only_for_its_own_user() {
+        let uid = rustix::process::geteuid().as_raw();
+        let (_root, machine) =
+            Machine::with_files(&[("/etc/passwd", &format!("ada:x:{uid}:0::/:"))]);
+        let _listeners = [uid, uid + 1].map(|uid| {
+            machine.write(&format!("/run/user/{uid}/podman/x"), "");
+            UnixListener::bind(machine.path(&format!("/run/user/{uid}/podman/podman.sock")))
+                .unwrap()
+        });
+        symlink(format!("user/{uid}/podman/podman.sock"), machine.path("/run/docker.sock"))
+            .unwrap();
+        let [mut socket] = find(&machine).try_into().unwrap();
+        assert_eq!((socket.engine, &socket.user), ("Podman", &Some((uid, "ada".into()))));
+        assert!(socket.connect(LIMIT).is_ok());
+        socket.user = Some((uid + 1, "other".into()));
+        assert!(socket.connect(LIMIT).is_err());
+    }
+
+    #[test]
+    fn a_stopped_docker_is_not_started_through_its_socket() {
+        let (_root, machine) = Machine::with_files(&[("/run/systemd/units/x", "")]);
+        let _listener = UnixListener::bind(machine.path("/run/docker.sock")).unwrap();
+        let unit = |kind| machine.path(&format!("/run/systemd/units/invocation:docker.{kind}"));
+        symlink("1", unit("socket")).unwrap();
+        symlink("2", unit("service")).unwrap();
+        let [socket] = find(&machine).try_into().unwrap();
+        std::fs::remove_file(unit("service")).unwrap();
+        assert!(socket.connect(LIMIT).is_err() && find(&machine).is_empty());
+    }
+}

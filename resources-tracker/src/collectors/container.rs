@@ -1,0 +1,284 @@
+//! Containers and guests: their numbers from cgroups, joined with what the inspector heard from engines.
+//!
+//! `runs` reads the kernel, through `cgroups` and `usage`. This module decides what is listed under each
+//! name, and `kills` which container was killed for lack of memory.
+
+mod cgroups;
+mod description;
+mod kills;
+mod runs;
+mod usage;
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use resources_core::contract::{Item, ItemState, List};
+use resources_core::service::now_ms;
+
+use self::kills::Kills;
+use self::runs::{Namer, Run, Runs};
+use super::oom;
+use crate::lists::{Collector, Description, Host, Inspection, ReadError};
+
+/// A container has numbers from this age on, so that those of short jobs leave no series in history.
+const SETTLED: Duration = Duration::from_secs(30);
+
+/// A name that was settled stays so for this long without a container, such as during an update.
+const REMEMBERED: Duration = Duration::from_secs(3600);
+
+/// The first list is read twice, this far apart, so that it has rates. `--once` prints no other.
+const FIRST_RATES: Duration = Duration::from_millis(500);
+
+const NO_INSPECTOR: &str = "Names, health and restarts need the inspector: run `systemctl enable --now \
+                            resources-inspector` on this host.";
+const NO_ENGINE: &str = "The inspector reaches no engine for some containers, so they lack names and health. \
+                         For Podman, enable `podman.socket` for the user who runs them.";
+
+#[derive(Default)]
+pub(super) struct Container {
+    runs: Runs,
+    names: BTreeMap<Box<str>, Named>,
+    /// The kernel's count of kills at the last reading, and when it last rose by more than the cgroups'.
+    total_kills: Option<u32>,
+    unexplained_ms: Option<u64>,
+    hint: Option<&'static str>,
+    has_read: bool,
+}
+
+/// What is remembered of a name, which outlasts its containers.
+#[derive(Default)]
+struct Named {
+    /// When it was last listed with numbers or as failed.
+    settled: Option<Instant>,
+    kills: Kills,
+    /// Whether it ever was killed. Only then is there an alert that a state must end.
+    was_killed: bool,
+}
+
+impl Collector for Container {
+    fn describe(&self) -> Description {
+        description::CONTAINER
+    }
+
+    fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
+        let is_first = !std::mem::replace(&mut self.has_read, true);
+        let items = self.read_at(host, Instant::now(), now_ms());
+        if !is_first || self.runs.all.is_empty() {
+            return items;
+        }
+        std::thread::sleep(FIRST_RATES);
+        self.read_at(host, Instant::now(), now_ms())
+    }
+
+    fn annotate(&self, list: &mut List) {
+        list.hint = self.hint.map(Into::into);
+        list.group_by = Some("project".into());
+        for column in list.columns.iter_mut().filter(|it| matches!(&*it.name, "cpu" | "memory")) {
+            column.part_of = Some(column.name.clone());
+        }
+    }
+}
+
+impl Container {
+    fn read_at(
+        &mut self,
+        host: &mut Host,
+        now: Instant,
+        now_ms: u64,
+    ) -> Result<Vec<Item>, ReadError> {
+        let inspection = host.inspection("container");
+        let reported = inspection.as_ref().map_or(&[][..], |it| &it.list.items);
+        let is_missing = |item: &Item| {
+            item.state.is_some()
+                && item.since_ms.is_some_and(|ms| now_ms.abs_diff(ms) < SETTLED.as_millis() as u64)
+                && self.runs.all.iter().all(|run| id(item) != Some(&run.cgroup.id))
+        };
+        let is_missing = reported.iter().any(is_missing);
+        self.runs.read(host, is_missing, now)?;
+        if inspection.is_none() && self.runs.all.is_empty() && self.names.is_empty() {
+            self.total_kills = None;
+            return Err(ReadError::Absent);
+        }
+        self.count_kills(host, now_ms);
+        self.hint = None;
+        let mut items = self.join(inspection.as_ref(), now, now_ms);
+        self.add_kills(&mut items, inspection.as_ref(), now, now_ms);
+        // Stopped containers take only the room that is left, the newest first.
+        let is_stopped = |item: &Item| item.state.is_none() && item.values.is_empty();
+        let mut stopped: Vec<Item> = items.extract_if(.., |item| is_stopped(item)).collect();
+        stopped.sort_by_key(|item| Reverse(item.since_ms.unwrap_or(u64::MAX)));
+        items.sort_by(|one, other| one.name.cmp(&other.name));
+        items.extend(stopped.into_iter().take(List::MOST_ITEMS.saturating_sub(items.len())));
+        match inspection.and_then(|it| it.list.error) {
+            Some(error) if items.is_empty() => Err(ReadError::Failed(error.into())),
+            _ => Ok(items),
+        }
+    }
+
+    fn count_kills(&mut self, host: &mut Host, now_ms: u64) {
+        let total = oom::since_boot(host).ok();
+        let before = std::mem::replace(&mut self.total_kills, total);
+        let explained: u64 = self.runs.all.iter().filter_map(|run| run.kills).sum();
+        if total
+            .zip(before)
+            .is_some_and(|(total, before)| u64::from(total.saturating_sub(before)) > explained)
+        {
+            self.unexplained_ms = Some(now_ms);
+        }
+    }
+
+    /// An item for each container that an engine reports, and for each other one that runs.
+    fn join(&mut self, inspection: Option<&Inspection>, now: Instant, now_ms: u64) -> Vec<Item> {
+        let Self { runs, names, unexplained_ms, hint, .. } = self;
+        let mut items = Vec::new();
+        let mut runs: BTreeMap<String, &mut Run> =
+            runs.all.iter_mut().map(|run| (run.cgroup.id.clone(), run)).collect();
+        for (inspection, found) in
+            inspection.iter().flat_map(|it| it.list.items.iter().map(move |item| (it, item)))
+        {
+            let named = names.entry(found.name.clone()).or_default();
+            let time_ms = |column| inspection.value(found, column).map(|ms| ms as u64);
+            let mut run = id(found).and_then(|id| runs.remove(id));
+            if let Some(run) = &mut run {
+                (run.name, run.namer) = (found.name.to_string(), Namer::Engine);
+                named.kills.counted(run.kills.unwrap_or(0), now_ms);
+            }
+            time_ms("killed_ms").into_iter().for_each(|ms| named.kills.reported(ms));
+            time_ms("sigkill_ms")
+                .into_iter()
+                .for_each(|ms| named.kills.suspected(ms, *unexplained_ms));
+            let mut item = found.clone();
+            item.facts.get_mut("id").into_iter().for_each(|id| *id = short(id).into());
+            let mut restarts = inspection.value(found, "restarts");
+            if let Some(error) = &inspection.list.error {
+                (item, restarts) = (item.with_state(ItemState::Unknown).with_text(error), None);
+                item.since_ms = None;
+                item.facts.remove("health");
+            }
+            let run = run.as_deref().filter(|run| !run.has_ended);
+            items.push(named.fill(item, run, restarts, now, now_ms));
+        }
+        for run in runs.into_values() {
+            let named = names.entry(run.name.as_str().into()).or_default();
+            named.kills.counted(run.kills.unwrap_or(0), now_ms);
+            if run.may_be_killed && named.settled.is_some() {
+                named.kills.suspected(now_ms, *unexplained_ms);
+            }
+            if run.has_ended || items.iter().any(|item| *item.name == run.name) {
+                continue;
+            }
+            let mut item =
+                Item::new(&run.name).with_fact("engine", run.cgroup.engine).with_text("running");
+            if !run.cgroup.is_guest {
+                item = item.with_fact("id", short(&run.cgroup.id));
+            }
+            match &run.namer {
+                Namer::Pod { namespace } => item = item.with_fact("project", namespace),
+                Namer::Engine if inspection.is_some() => {
+                    item = item
+                        .with_state(ItemState::Unknown)
+                        .with_text("its engine no longer reports it");
+                }
+                Namer::Guess | Namer::Engine
+                    if matches!(run.cgroup.engine, "Docker" | "Podman") =>
+                {
+                    match inspection {
+                        None => *hint = Some(NO_INSPECTOR),
+                        Some(it) if it.list.error.is_none() && run.age >= SETTLED => {
+                            *hint = Some(NO_ENGINE);
+                        }
+                        Some(_) => {}
+                    }
+                }
+                _ => {}
+            }
+            items.push(named.fill(item, Some(run), None, now, now_ms));
+        }
+        items
+    }
+
+    /// Fails the items with a recent kill, and adds those that it ended. Forgets names that are long gone.
+    fn add_kills(
+        &mut self,
+        items: &mut Vec<Item>,
+        inspection: Option<&Inspection>,
+        now: Instant,
+        now_ms: u64,
+    ) {
+        let reported = inspection.iter().flat_map(|it| &it.list.items);
+        let ids: BTreeMap<&str, &str> =
+            reported.filter_map(|item| Some((&*item.name, id(item)?))).collect();
+        self.names.retain(|name, named| {
+            named.kills.follow(ids.get(&**name).copied(), now_ms);
+            let count = named.kills.count();
+            if count > 0 {
+                let at = items.iter().position(|item| item.name == *name);
+                let item = at.map_or_else(|| Item::new(name), |at| items.swap_remove(at));
+                items.push(killed(item, count, named.kills.first_ms()));
+                (named.settled, named.was_killed) = (Some(now), true);
+            }
+            named.settled.is_some_and(|settled| now < settled + REMEMBERED)
+        });
+    }
+}
+
+impl Named {
+    /// Gives `item` its numbers, or takes its state away if it is too young for a series.
+    fn fill(
+        &mut self,
+        mut item: Item,
+        run: Option<&Run>,
+        restarts: Option<f64>,
+        now: Instant,
+        now_ms: u64,
+    ) -> Item {
+        let is_ok = item.state == Some(ItemState::Ok);
+        let reported_age = item
+            .since_ms
+            .filter(|_| is_ok)
+            .map(|ms| Duration::from_millis(now_ms.saturating_sub(ms)));
+        let age = run.map(|run| run.age).max(reported_age);
+        item.values.clear();
+        if item.state.is_none() && run.is_none() {
+            return item;
+        }
+        if self.settled.is_none() && age < Some(SETTLED) && item.state != Some(ItemState::Failed) {
+            if is_ok || item.state.is_none() {
+                (item.state, item.text) = (None, Some("new: numbers follow after 30 s".into()));
+            }
+            return item;
+        }
+        self.settled = Some(now);
+        if self.was_killed && item.state.is_none() && restarts.is_none() {
+            item.state = Some(ItemState::Ok);
+        }
+        item.values.extend(run.map(|run| run.values).unwrap_or_default());
+        item.values.extend([restarts, run.and_then(|run| run.kills).map(|_| 0.0)]);
+        item
+    }
+}
+
+fn killed(mut item: Item, count: u64, since_ms: Option<u64>) -> Item {
+    let columns = description::CONTAINER.columns.len();
+    item.values.resize(columns - 1, None);
+    let times = if count > 1 { format!(" {count} times") } else { String::new() };
+    let mut text = format!("killed for lack of memory{times} in the last 10 minutes");
+    if let Some(more) = item.text.as_deref().filter(|_| item.state != Some(ItemState::Ok)) {
+        text = format!("{text}; {more}");
+    }
+    item.since_ms = since_ms;
+    item.with_value(count as f64).with_state(ItemState::Failed).with_text(&text)
+}
+
+fn id(item: &Item) -> Option<&str> {
+    item.facts.get("id").map(|id| &**id)
+}
+
+/// An id as engines show it.
+fn short(id: &str) -> &str {
+    id.get(..12).unwrap_or(id)
+}
+
+#[cfg(test)]
+mod tests;

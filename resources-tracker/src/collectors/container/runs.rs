@@ -1,0 +1,209 @@
+//! The containers that run, by their cgroups alone.
+
+use std::time::{Duration, Instant};
+
+use super::cgroups::{Cgroup, Version};
+use super::usage::{Usage, Values};
+use crate::collect::network;
+use crate::lists::{Host, ReadError};
+
+/// Cgroups are searched when their number changes, and after this time: one may come as another goes.
+const SEARCH_EVERY: Duration = Duration::from_secs(120);
+
+/// Kubernetes links the log of each container here, as `POD_NAMESPACE_CONTAINER-ID.log`.
+const POD_LOGS: &str = "/var/log/containers";
+
+#[derive(Debug, Default)]
+pub(super) struct Runs {
+    pub(super) all: Vec<Run>,
+    /// The last search: when, the version of cgroups, and their census.
+    searched: Option<(Instant, Version, Option<String>)>,
+    cores: usize,
+}
+
+/// One container, from the start of its cgroup to its end.
+#[derive(Debug)]
+pub(super) struct Run {
+    pub(super) cgroup: Cgroup,
+    /// The best name without an engine. The name that an engine gives replaces it.
+    pub(super) name: String,
+    pub(super) namer: Namer,
+    /// For how long it has run, at least.
+    pub(super) age: Duration,
+    pub(super) values: Values,
+    /// Kills for lack of memory since the reading before; `None` if the kernel counts none.
+    pub(super) kills: Option<u64>,
+    /// Whether it ended since the reading before. It stays for this one reading.
+    pub(super) has_ended: bool,
+    /// Whether it ended, or was started again, while it had a limit of memory.
+    pub(super) may_be_killed: bool,
+    last: Option<(Usage, Instant)>,
+    pid: Option<u32>,
+}
+
+/// Where the name of a run is from.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Namer {
+    /// From its program and id.
+    Guess,
+    Guest,
+    Pod {
+        namespace: String,
+    },
+    Engine,
+}
+
+impl Runs {
+    /// Reads all containers. `is_missing` says that an engine runs a new one which is not among them.
+    pub(super) fn read(
+        &mut self,
+        host: &mut Host,
+        is_missing: bool,
+        now: Instant,
+    ) -> Result<(), ReadError> {
+        self.all.retain(|run| !run.has_ended);
+        let is_first = self.searched.is_none();
+        let version = self.searched.as_ref().map(|(_, version, _)| *version);
+        let Some(version) = version.or_else(|| Version::of(host)) else { return Ok(()) };
+        let census = version.census(host);
+        let is_current = self.searched.as_ref().is_some_and(|(at, _, before)| {
+            census.is_some() && census == *before && now < *at + SEARCH_EVERY
+        });
+        if !is_current || is_missing {
+            self.add_new(host, version)?;
+            self.searched = Some((now, version, census));
+        }
+        if self.all.is_empty() {
+            return Ok(());
+        }
+        // The host's own traffic is no container's.
+        let mut networks: Vec<u64> = network_id(host, 1).into_iter().collect();
+        for run in &mut self.all {
+            run.read(host, version, &mut networks, self.cores, now);
+            // Kills before the tracker's start have no known time.
+            run.kills = run.kills.map(|kills| if is_first { 0 } else { kills });
+        }
+        if let Some((.., census)) =
+            self.searched.as_mut().filter(|_| self.all.iter().any(|run| run.has_ended))
+        {
+            *census = None;
+        }
+        Ok(())
+    }
+
+    fn add_new(&mut self, host: &Host, version: Version) -> Result<(), ReadError> {
+        let mut cgroups = version.search(host)?;
+        cgroups.retain(|cgroup| self.all.iter().all(|run| run.cgroup.id != cgroup.id));
+        if cgroups.is_empty() {
+            return Ok(());
+        }
+        let is_core = |line: &&str| line.starts_with("cpu") && !line.starts_with("cpu ");
+        self.cores = host.text("/proc/stat")?.lines().filter(is_core).count().max(1);
+        let logs = host.names(POD_LOGS).unwrap_or_default();
+        for cgroup in cgroups {
+            let (name, namer) = match logs.iter().find_map(|log| pod(log, &cgroup.id)) {
+                Some(named) => named,
+                // The sandbox of a pod has no log. That of a new container comes a moment after its cgroup.
+                None if !logs.is_empty() && cgroup.path.contains("kubepods") => continue,
+                None if cgroup.is_guest => (cgroup.id.clone(), Namer::Guest),
+                None => (String::new(), Namer::Guess),
+            };
+            let pid = version.process(host, &cgroup.path);
+            let mut run = Run {
+                name,
+                namer,
+                pid,
+                age: pid.and_then(|pid| age(host, pid)).unwrap_or_default(),
+                values: Values::default(),
+                kills: None,
+                has_ended: false,
+                may_be_killed: false,
+                last: None,
+                cgroup,
+            };
+            if run.namer == Namer::Guess {
+                let program = pid.and_then(|pid| host.text(&format!("/proc/{pid}/comm")).ok());
+                run.name = format!(
+                    "{}-{}",
+                    program.as_deref().unwrap_or("container"),
+                    &run.cgroup.id[..12]
+                );
+            }
+            self.all.push(run);
+        }
+        Ok(())
+    }
+}
+
+impl Run {
+    /// `networks` has the namespaces whose traffic is counted already.
+    fn read(
+        &mut self,
+        host: &Host,
+        version: Version,
+        networks: &mut Vec<u64>,
+        cores: usize,
+        now: Instant,
+    ) {
+        let usage = Usage::read(host, version, &self.cgroup.path);
+        // A restart may create the cgroup again between two readings.
+        let is_same =
+            |(last, _): &(Usage, _)| usage.is_some_and(|usage| usage.cpu_us >= last.cpu_us);
+        let had_limit = self.last.is_some_and(|(last, _)| last.limit_bytes.is_some());
+        let before = self.last.take().filter(is_same);
+        self.may_be_killed = had_limit && before.is_none();
+        let Some(mut usage) = usage else {
+            (self.has_ended, self.kills) = (true, None);
+            return;
+        };
+        usage.network = self.traffic(host, version, networks);
+        let before = before.as_ref().map(|(last, at)| (last, now.saturating_duration_since(*at)));
+        self.age += before.map_or(Duration::ZERO, |(_, elapsed)| elapsed);
+        self.values = usage.values(before, cores);
+        let kills_before = before.and_then(|(last, _)| last.kills).unwrap_or(0);
+        self.kills = usage.kills.map(|kills| kills.saturating_sub(kills_before));
+        self.last = Some((usage, now));
+    }
+
+    fn traffic(
+        &mut self,
+        host: &Host,
+        version: Version,
+        networks: &mut Vec<u64>,
+    ) -> Option<[u64; 2]> {
+        let of = |pid: Option<u32>| Some((pid?, network_id(host, pid?)?));
+        let (pid, id) = of(self.pid).or_else(|| of(version.process(host, &self.cgroup.path)))?;
+        self.pid = Some(pid);
+        if networks.contains(&id) {
+            return None;
+        }
+        networks.push(id);
+        network::total(&host.text(&format!("/proc/{pid}/net/dev")).ok()?)
+    }
+}
+
+/// A number for the network namespace of a process. `ns/net` is closed to other users, but each namespace
+/// has its own inode for `net/dev`.
+fn network_id(host: &Host, pid: u32) -> Option<u64> {
+    let file = host.path(&format!("/proc/{pid}/net/dev")).metadata().ok()?;
+    #[cfg(unix)]
+    return Some(std::os::unix::fs::MetadataExt::ino(&file));
+    #[cfg(not(unix))]
+    return Some(file.len());
+}
+
+fn age(host: &Host, pid: u32) -> Option<Duration> {
+    const TICKS_PER_SECOND: f64 = 100.0;
+    let stat = host.text(&format!("/proc/{pid}/stat")).ok()?;
+    let ticks: f64 = stat.rsplit_once(')')?.1.split_ascii_whitespace().nth(19)?.parse().ok()?;
+    let uptime: f64 = host.text("/proc/uptime").ok()?.split(' ').next()?.parse().ok()?;
+    Duration::try_from_secs_f64(uptime - ticks / TICKS_PER_SECOND).ok()
+}
+
+/// `NAMESPACE/POD/CONTAINER`, if `log` is that of the container `id`.
+fn pod(log: &str, id: &str) -> Option<(String, Namer)> {
+    let (pod, rest) =
+        log.strip_suffix(".log")?.strip_suffix(id)?.strip_suffix('-')?.split_once('_')?;
+    let (namespace, container) = rest.split_once('_')?;
+    Some((format!("{namespace}/{pod}/{container}"), Namer::Pod { namespace: namespace.to_owned() }))
+}

@@ -1,0 +1,230 @@
+use resources_core::contract::Column;
+
+use super::*;
+
+const START_MS: u64 = 1_800_000_000_000;
+
+/// A machine with cgroups of version 2 and two cores, whose clock moves by 5 s at each reading.
+struct Stage {
+    host: Host,
+    collector: Container,
+    begun: Instant,
+    seconds: u64,
+    _root: tempfile::TempDir,
+}
+
+fn id_of(number: u32) -> String {
+    format!("{number:012}{}", "f".repeat(52))
+}
+
+fn folder(number: u32) -> String {
+    format!("/sys/fs/cgroup/kubepods/docker-{}.scope", id_of(number))
+}
+
+impl Stage {
+    fn new() -> Self {
+        let (_root, host) = Host::with_files(&[
+            ("/sys/fs/cgroup/cgroup.controllers", "cpu memory"),
+            ("/proc/stat", "cpu  1\ncpu0 1\ncpu1 1\nctxt 1"),
+            ("/proc/uptime", "1000.00 1"),
+            ("/proc/1/net/dev", "eth0: 9 0 0 0 0 0 0 0 9"),
+        ]);
+        let stage = Self {
+            host,
+            collector: Container::default(),
+            begun: Instant::now(),
+            seconds: 0,
+            _root,
+        };
+        stage.kernel_kills(0);
+        stage
+    }
+
+    fn now_ms(&self) -> u64 {
+        START_MS + self.seconds * 1000
+    }
+
+    /// Starts the container `number`, whose process has the same number and is `age_s` old.
+    fn start(&self, number: u32, age_s: u32) {
+        let files = [
+            "cpu.stat=usage_usec 1000",
+            "memory.current=50",
+            "memory.stat=inactive_file 0",
+            "memory.max=100",
+            "memory.events=oom_kill 0",
+        ];
+        files.iter().for_each(|file| self.set(number, file));
+        self.set(number, &format!("cgroup.procs={number}"));
+        let stat = format!("{number} (a) b) S{} {}", " 0".repeat(18), (1000 - age_s) * 100);
+        self.host.write(&format!("/proc/{number}/stat"), &stat);
+        self.host.write(&format!("/proc/{number}/comm"), "nginx\n");
+    }
+
+    fn set(&self, number: u32, file: &str) {
+        let (name, text) = file.split_once('=').unwrap();
+        self.host.write(&format!("{}/{name}", folder(number)), text);
+    }
+
+    fn stop(&self, number: u32) {
+        std::fs::remove_dir_all(self.host.path(&folder(number))).unwrap();
+    }
+
+    fn kernel_kills(&self, total: u32) {
+        self.host.write("/proc/vmstat", &format!("a 1\noom_kill {total}"));
+    }
+
+    fn report(&self, items: impl IntoIterator<Item = Item>) {
+        let mut list = List::new("container", 600_000);
+        list.columns = ["restarts", "killed_ms", "sigkill_ms"].map(|it| Column::new(it, "")).into();
+        list.items.extend(items);
+        self.host.write_inspection(&list);
+    }
+
+    fn read(&mut self) -> Vec<Item> {
+        self.seconds += 5;
+        let (now, now_ms) = (self.begun + Duration::from_secs(self.seconds), self.now_ms());
+        self.collector.read_at(&mut self.host, now, now_ms).unwrap()
+    }
+
+    /// `NAME STATE` of each item, with `+` if it has numbers.
+    fn said(&mut self) -> String {
+        let said = self.read().into_iter().map(|item| {
+            let numbers = if item.values.is_empty() { "" } else { "+" };
+            format!("{} {}{numbers}", item.name, item.state.map_or("none", ItemState::as_str))
+        });
+        said.collect::<Vec<_>>().join(", ")
+    }
+}
+
+fn stopped(name: &str, number: u32) -> Item {
+    Item::new(name).with_fact("id", &id_of(number)).with_value(0.0)
+}
+
+fn running(name: &str, number: u32) -> Item {
+    stopped(name, number).with_state(ItemState::Ok)
+}
+
+#[test]
+fn without_the_inspector_a_container_has_numbers_a_name_and_a_hint_but_no_state() {
+    let mut stage = Stage::new();
+    stage.start(2, 100);
+    assert_eq!(stage.said(), "nginx-000000000002 none+");
+    stage.set(2, "cpu.stat=usage_usec 2501000");
+    assert_eq!(stage.read()[0].values[..4], [25.0, 50.0, 100.0, 50.0].map(Some));
+    let mut list = description::CONTAINER.list();
+    stage.collector.annotate(&mut list);
+    assert_eq!((list.hint.as_deref(), list.validate()), (Some(NO_INSPECTOR), Ok(())));
+
+    stage.set(2, "cpu.stat=usage_usec 7");
+    assert_eq!(stage.read()[0].values[0], None, "counters fall at a restart");
+}
+
+#[test]
+fn a_short_job_has_no_series_and_an_update_has_no_gap() {
+    let mut stage = Stage::new();
+    stage.start(2, 1);
+    stage.report([running("web", 2)]);
+    for _ in 0..6 {
+        assert_eq!(stage.said(), "web none");
+    }
+    assert_eq!(stage.said(), "web ok+");
+    stage.stop(2);
+    stage.start(3, 1);
+    stage.report([running("web", 3)]);
+    assert_eq!(stage.said(), "web ok+");
+    assert_eq!(stage.collector.hint, None);
+}
+
+#[test]
+fn a_dead_inspector_leaves_names_and_numbers_and_makes_each_state_unknown() {
+    let mut stage = Stage::new();
+    stage.start(2, 100);
+    stage.report([running("web", 2).with_fact("health", "healthy"), stopped("job", 3)]);
+    assert_eq!(stage.said(), "web ok+, job none");
+    stage.host.age_inspection("container");
+    assert_eq!(stage.said(), "job unknown, web unknown+");
+    assert!(!stage.read()[1].facts.contains_key("health"));
+    stage.report([]);
+    assert_eq!(stage.said(), "web unknown+", "a new inspector that its engine does not answer");
+}
+
+#[test]
+fn a_kill_that_two_sources_report_counts_once_and_for_ten_minutes() {
+    let mut stage = Stage::new();
+    stage.start(2, 100);
+    stage.set(2, "memory.events=oom_kill 4");
+    stage.report([running("web", 2)]);
+    assert_eq!(stage.said(), "web ok+", "earlier kills have no time");
+    stage.set(2, "memory.events=oom_kill 5");
+    stage.report([running("web", 2).with_value(stage.now_ms() as f64)]);
+    let item = stage.read().remove(0);
+    assert_eq!(item.text.as_deref(), Some("killed for lack of memory in the last 10 minutes"));
+    assert_eq!(item.values[9..], [Some(0.0), Some(1.0)]);
+    stage.seconds += 590;
+    assert_eq!(stage.said(), "web failed+");
+    assert_eq!(stage.said(), "web ok+");
+}
+
+#[test]
+fn a_kill_is_found_after_its_cgroup_has_vanished() {
+    for (kernel_kills, expected) in [(1, "db failed+"), (0, "db none")] {
+        let mut stage = Stage::new();
+        stage.report([]);
+        stage.read();
+        stage.kernel_kills(kernel_kills);
+        stage.read();
+        stage.report([stopped("db", 2).with_value(None).with_value(stage.now_ms() as f64)]);
+        assert_eq!(stage.said(), expected);
+        stage.seconds += 60;
+        assert_eq!(stage.said(), expected);
+        stage.report([]);
+        assert_eq!(stage.said(), "", "a person has removed it");
+    }
+
+    for (kernel_kills, expected) in [(1, "nginx-000000000002 failed+"), (0, "")] {
+        let mut stage = Stage::new();
+        stage.start(2, 100);
+        stage.read();
+        stage.stop(2);
+        stage.kernel_kills(kernel_kills);
+        assert_eq!([stage.said(), stage.said()], [expected; 2], "without an engine");
+    }
+}
+
+#[test]
+fn a_shared_network_counts_once_and_that_of_the_host_never() {
+    let mut stage = Stage::new();
+    let traffic =
+        |bytes: u32| format!("lo: 999 0 0 0 0 0 0 0 {bytes}\neth0: {bytes} 0 0 0 0 0 0 0 7");
+    (2..5).for_each(|number| stage.start(number, 100));
+    stage.host.write("/proc/2/net/dev", &traffic(0));
+    for (pid, owner) in [(3, 2), (4, 1)] {
+        let file = |pid| stage.host.path(&format!("/proc/{pid}/net/dev"));
+        std::fs::create_dir(file(pid).parent().unwrap()).unwrap();
+        std::fs::hard_link(file(owner), file(pid)).unwrap();
+    }
+    stage.read();
+    stage.host.write("/proc/2/net/dev", &traffic(500));
+    let rates: Vec<_> = stage.read().iter().map(|item| (item.values[7], item.values[8])).collect();
+    assert_eq!(rates, [(Some(100.0), Some(0.0)), (None, None), (None, None)]);
+}
+
+#[test]
+fn a_pod_is_named_by_its_log_and_its_sandbox_is_left_out() {
+    let mut stage = Stage::new();
+    (2..4).for_each(|number| stage.start(number, 100));
+    stage.host.write(&format!("/var/log/containers/db-0_shop_pg-main-{}.log", id_of(3)), "");
+    assert_eq!(stage.said(), "shop/db-0/pg-main none+");
+    assert_eq!((&*stage.read()[0].facts["project"], stage.collector.hint), ("shop", None));
+}
+
+#[test]
+fn stopped_containers_take_only_the_room_that_is_left() {
+    let mut stage = Stage::new();
+    stage.start(2, 100);
+    stage.report(
+        (3..400).map(|number| stopped(&format!("a{number}"), number)).chain([running("z", 2)]),
+    );
+    let items = stage.read();
+    assert_eq!((items.len(), &*items[0].name), (List::MOST_ITEMS, "z"));
+}
