@@ -1,12 +1,13 @@
 //! The registry of jobs.
 
 pub(crate) mod container;
+pub(crate) mod gpu;
 
 use crate::job::Job;
 
 /// A new instance of each job.
 pub(crate) fn all() -> Vec<Box<dyn Job>> {
-    vec![Box::<container::Containers>::default()]
+    vec![Box::<container::Containers>::default(), Box::<gpu::Gpu>::default()]
 }
 
 #[cfg(test)]

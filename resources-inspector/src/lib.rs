@@ -26,12 +26,20 @@ pub use self::command_line::CommandLine;
 /// For fuzzing only; may change at any time.
 #[doc(hidden)]
 pub mod fuzz {
-    use resources_core::contract::Item;
+    use resources_core::contract::{Item, List};
 
     /// Reads any bytes as an event of an engine, and as its answer about a container.
     #[must_use]
     pub fn engine_answer(bytes: &[u8]) -> Option<Item> {
         crate::jobs::container::fuzz(bytes)
+    }
+
+    /// Reads any text as the output of `nvidia-smi`.
+    #[must_use]
+    pub fn nvidia_smi(printed: &str) -> List {
+        let mut list = crate::job::outline(&crate::jobs::gpu::Gpu::default());
+        list.items = crate::jobs::gpu::parse(printed);
+        list
     }
 }
 

@@ -7,7 +7,8 @@
 pub(crate) mod background;
 #[cfg(target_os = "linux")]
 mod block_device;
-mod counter;
+mod collector_args;
+pub(crate) mod counter;
 #[cfg(target_os = "linux")]
 mod cpu;
 #[cfg(target_os = "linux")]
@@ -48,6 +49,8 @@ use self::reader::Reader;
 use self::services::Services;
 use crate::filter::NameFilter;
 
+pub use self::collector_args::CollectorArgs;
+pub(crate) use self::collector_args::Direction;
 pub use self::process::ProcessSettings;
 pub use self::reader::ReaderKind;
 
@@ -71,6 +74,8 @@ pub struct CollectSettings {
     pub collectors: NameFilter,
     /// Units of systemd that must be active, by their whole names.
     pub wanted_services: Vec<String>,
+    /// The settings of single collectors.
+    pub of_collectors: CollectorArgs,
     /// Where the host's `/` is mounted, when the tracker runs in a container; Linux only.
     pub host_root: Option<PathBuf>,
     /// When to read processes, and how many to list; `None` is never.

@@ -6,11 +6,14 @@
 mod battery;
 mod container;
 mod fan;
+mod gpu;
 mod inspector;
 mod oom;
 mod pressure;
 mod reboot;
 mod service;
+mod traffic;
+mod ups;
 
 use crate::lists::{Collector, Description};
 

@@ -10,7 +10,7 @@ use resources_core::glob::Glob;
 use resources_core::service::{Failure, parse_duration};
 use resources_core::text::{Word, list, parse_percentage, parse_size};
 
-use crate::collect::{CollectSettings, ProcessSettings, ReaderKind, services};
+use crate::collect::{CollectSettings, CollectorArgs, ProcessSettings, ReaderKind, services};
 use crate::collectors::collector_descriptions;
 use crate::filter::NameFilter;
 use crate::outbox::OutboxSettings;
@@ -103,7 +103,8 @@ pub struct TrackerArgs {
     /// the machine [default: only in memory]
     ///
     /// The folder must exist; each tracker needs its own. While the broker confirms samples within
-    /// 2 s, nothing is written to it. Samples that wait longer for --send-every are written, too.
+    /// 2 s, none is written to it. Samples that wait longer for --send-every are written, too. The
+    /// count of this month's traffic is stored there once an hour.
     #[arg(long, value_name = "FOLDER", env = "RESOURCES_SPOOL_DIR")]
     pub spool_dir: Option<PathBuf>,
 
@@ -188,6 +189,10 @@ pub struct TrackerArgs {
     /// with --collectors-include.
     #[arg(long, value_name = "READER", env = "RESOURCES_COLLECTOR", value_parser = ReaderKind::parse)]
     pub collector: Option<ReaderKind>,
+
+    /// The flags of single collectors.
+    #[command(flatten)]
+    pub of_collectors: CollectorArgs,
 
     /// Where the host's `/` is mounted, when the tracker runs in a container. Only disks mounted
     /// there are reported, under the host's mount points. Collectors read `/proc`, `/sys` and `/run`
@@ -414,6 +419,7 @@ impl TrackerArgs {
             networks: filter("networks", interface, networks_include, networks_exclude)?,
             collectors,
             wanted_services,
+            of_collectors: self.of_collectors.clone(),
             host_root: self.host_root.clone(),
             processes,
         })

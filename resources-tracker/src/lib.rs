@@ -13,8 +13,10 @@ mod exposition;
 mod filter;
 mod host_name;
 mod lists;
+mod loopback;
 #[cfg(test)]
 mod manual;
+mod nut;
 mod outbox;
 mod regular_file;
 mod sample;
@@ -33,7 +35,7 @@ use tokio_util::sync::CancellationToken;
 
 use self::sampler::Sampler;
 
-pub use self::collect::{CollectSettings, Machine, ProcessSettings, ReaderKind};
+pub use self::collect::{CollectSettings, CollectorArgs, Machine, ProcessSettings, ReaderKind};
 pub use self::collectors::collector_descriptions;
 pub use self::command_line::CommandLine;
 pub use self::config::{Settings, TrackerArgs};
@@ -67,6 +69,16 @@ pub mod fuzz {
         let reading = crate::scrape::parse_answer(&exporter, answer).ok()?.ok()?;
         let mut list = List::new(&exporter.name, 1000);
         reading.fill(&mut list, Some((&reading, std::time::Duration::from_secs(1))));
+        Some(list)
+    }
+
+    /// Reads any bytes as the answers of a server of NUT; returns the list of its devices.
+    #[must_use]
+    pub fn nut(answers: &[u8]) -> Option<List> {
+        let mut list = List::new("ups", 1000);
+        let devices = crate::nut::converse(answers, std::io::sink()).ok()?;
+        list.items =
+            devices.iter().map(|it| resources_core::contract::Item::new(&it.name)).collect();
         Some(list)
     }
 
@@ -107,6 +119,7 @@ pub async fn run(settings: Settings, bus: Bus, stop: CancellationToken) -> Resul
         }
     };
     outbox.finish().await;
+    sampler.stop();
     outcome
 }
 

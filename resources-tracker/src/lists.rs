@@ -10,6 +10,7 @@ mod kinds;
 mod readers;
 mod repair;
 mod source;
+mod store;
 
 use std::fmt;
 use std::time::{Duration, Instant};
@@ -24,6 +25,7 @@ pub use self::collector::{ColumnDescription, Description};
 pub(crate) use self::host::{Host, ReadError};
 pub(crate) use self::inspection::Inspection;
 pub(crate) use self::source::Source;
+pub(crate) use self::store::Store;
 
 /// The lists of a source get an error while its reading takes longer than this.
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(5);
@@ -116,6 +118,11 @@ impl Lists {
     pub(crate) fn send_again(&mut self) {
         self.schedules.iter_mut().for_each(|schedule| schedule.requested = None);
         self.kinds.send_again();
+    }
+
+    /// Tells the sources that the tracker stops.
+    pub(crate) fn stop(self) {
+        self.readers.stop();
     }
 
     /// Blocks until the readings have finished or timed out.

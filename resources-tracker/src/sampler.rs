@@ -159,7 +159,7 @@ impl Sampler {
     pub(crate) fn new(settings: &Settings, link: watch::Receiver<Link>) -> Self {
         let machine = Machine::new(&settings.collect);
         Self {
-            lists: sources::lists(settings, &machine),
+            lists: sources::lists(settings, &machine, &store(settings)),
             machine,
             identity: Identity::new(settings),
             grid: Grid::new(settings.interval_ms, now_ms()),
@@ -235,6 +235,11 @@ impl Sampler {
         self.number(measure, Vec::new(), dropped)
     }
 
+    /// Lets collectors store what the next run needs.
+    pub(crate) fn stop(self) {
+        self.lists.stop();
+    }
+
     /// Makes `measure` the next sample of this run.
     fn number(&mut self, mut measure: Measure, lists: Vec<List>, dropped: u64) -> Option<Sample> {
         self.identity.mark(&mut measure, self.sequence);
@@ -247,6 +252,11 @@ impl Sampler {
         self.sequence += 1;
         Some(Sample { message, dropped, can_wait })
     }
+}
+
+/// Collectors store their state beside the spool, whose lock keeps other trackers out.
+fn store(settings: &Settings) -> lists::Store {
+    lists::Store::new(settings.outbox.spool.as_ref().map(|spool| spool.folder.clone()))
 }
 
 /// With a random phase, so that trackers that start together do not publish together.
@@ -358,7 +368,7 @@ pub fn message_once(settings: &Settings) -> Option<MeasureMessage> {
     let wait = Duration::from_millis(settings.interval_ms).min(Duration::from_secs(1));
     let identity = Identity::new(settings);
     let mut machine = Machine::new(&settings.collect);
-    let mut lists = sources::lists(settings, &machine);
+    let mut lists = sources::lists(settings, &machine, &store(settings).read_only());
     lists.prepare(Instant::now());
     let mut measure = loop {
         std::thread::sleep(wait);

@@ -2,19 +2,21 @@
 
 use crate::collect::Machine;
 use crate::config::Settings;
-use crate::lists::{CollectorSource, Host, Lists, Source};
+use crate::lists::{CollectorSource, Host, Lists, Source, Store};
 use crate::textfile::Textfiles;
 use crate::{collectors, scrape};
 
 /// The frame with all sources of a tracker.
-pub(crate) fn lists(settings: &Settings, machine: &Machine) -> Lists {
+pub(crate) fn lists(settings: &Settings, machine: &Machine, store: &Store) -> Lists {
     let collect = &settings.collect;
     let mut sources: Vec<Box<dyn Source>> = Vec::new();
     let mut turned_off = Vec::new();
-    for collector in collectors::all() {
+    for mut collector in collectors::all() {
         let description = collector.describe();
         if collect.collectors.admits(description.kind) {
+            collector.configure(collect);
             let host = Host::new(collect.root(), machine.services.clone())
+                .with_store(store.clone())
                 .with_inspector_in(settings.inspector_dir.as_deref());
             sources.push(Box::new(CollectorSource { collector, host }));
         } else {

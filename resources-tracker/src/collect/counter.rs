@@ -13,7 +13,7 @@ const WRAP: u64 = 1 << 32;
 ///
 /// A single odd counter counts as not moved. The contract has no entry without one of its numbers,
 /// and the others must not be lost with it.
-pub(super) fn moved<const N: usize>(before: [u64; N], now: [u64; N]) -> Option<[f64; N]> {
+pub(crate) fn moved<const N: usize>(before: [u64; N], now: [u64; N]) -> Option<[f64; N]> {
     if before.iter().zip(&now).filter(|(before, now)| now < before).count() > 1 {
         return None;
     }

@@ -85,6 +85,17 @@ impl SleepGuard {
 }
 
 impl Chip {
+    /// A device whose driver has measurements outside hwmon, for a [`SleepGuard`].
+    pub(crate) fn of_device(folder: PathBuf) -> Self {
+        let sleep = sleep(&folder, None);
+        Self { device: file_name(&folder), sensors: Vec::new(), sleep, folder }
+    }
+
+    /// Whether its device goes to sleep when it is left alone.
+    pub(crate) fn can_sleep(&self) -> bool {
+        self.sleep != Sleep::Never
+    }
+
     /// Whether the kernel has switched its device off.
     pub(crate) fn is_off(&self) -> bool {
         let Sleep::WhenIdle { status, .. } = &self.sleep else { return false };

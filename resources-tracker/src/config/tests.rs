@@ -207,3 +207,25 @@ fn wanted_services_get_their_whole_names() {
         assert!(wanted(wrong).unwrap_err().starts_with("--services-wanted: "), "{wrong}");
     }
 }
+
+#[test]
+fn the_flags_of_collectors_are_read_and_a_mistake_names_its_remedy() {
+    let line = "--host me --nut-address 4000 --traffic-quota 20TB --traffic-direction OUT \
+                --traffic-day 31 --traffic-interfaces eth0,ppp*";
+    let flags = settings(line).unwrap().collect.of_collectors;
+    assert_eq!(flags.nut_address, "127.0.0.1:4000".parse().ok());
+    assert_eq!((flags.traffic_quota, flags.traffic_day), (Some(20_000_000_000_000), Some(31)));
+    assert_eq!(flags.traffic_direction, crate::collect::Direction::Transmitted);
+    assert!(flags.traffic_interfaces.is_some_and(|it| it.admits("ppp0") && !it.admits("eth1")));
+    for (flag, remedy) in [
+        ("--nut-address 192.0.2.1:3493", "only its own machine"),
+        ("--nut-address off", "--collectors-exclude ups"),
+        ("--traffic-quota 1000", "with its unit"),
+        ("--traffic-direction up", "transmitted"),
+        ("--traffic-day 32", "1 to 31"),
+        ("--traffic-interfaces eth0;eth1", "commas"),
+    ] {
+        let error = settings(&format!("--host me {flag}")).unwrap_err();
+        assert!(error.contains(remedy), "{error}");
+    }
+}

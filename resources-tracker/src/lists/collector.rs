@@ -7,6 +7,7 @@ use resources_core::contract::{Column, Item, ItemState, List};
 
 use super::host::{Host, ReadError};
 use super::source::Source;
+use crate::collect::CollectSettings;
 
 /// Reports the things of one kind on this machine.
 ///
@@ -14,6 +15,14 @@ use super::source::Source;
 pub(crate) trait Collector: Send {
     /// What it reports.
     fn describe(&self) -> Description;
+
+    /// Takes its settings, before the first reading.
+    fn configure(&mut self, _: &CollectSettings) {}
+
+    /// Only for a collector with a short period that often has nothing to read: see [`Source::is_due`].
+    fn is_due(&self) -> bool {
+        true
+    }
 
     /// The items now, each with a value for every column. Runs on another thread, so it may wait.
     ///
@@ -28,6 +37,9 @@ pub(crate) trait Collector: Send {
     fn has_news(&self, _: &Host) -> bool {
         false
     }
+
+    /// Stores what the next run needs, when the tracker stops.
+    fn stop(&mut self, _: &mut Host) {}
 }
 
 /// What a collector reports. Its lists, the reference and the simulator are made from this.
@@ -111,7 +123,15 @@ impl Source for CollectorSource {
         vec![list]
     }
 
+    fn is_due(&mut self) -> bool {
+        self.collector.is_due()
+    }
+
     fn has_news(&self) -> bool {
         self.collector.has_news(&self.host)
+    }
+
+    fn stop(&mut self) {
+        self.collector.stop(&mut self.host);
     }
 }

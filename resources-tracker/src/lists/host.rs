@@ -8,6 +8,7 @@ use std::time::SystemTime;
 use resources_core::contract::Item;
 
 use super::inspection::Inspection;
+use super::store::Store;
 use crate::collect::sensors::{self, Chip, Sensor};
 use crate::collect::services::Services;
 
@@ -48,12 +49,25 @@ pub(crate) struct Host {
     inspector: Option<PathBuf>,
     /// The units of systemd.
     pub(crate) services: Services,
+    /// The state of collectors that outlasts a restart.
+    pub(crate) store: Store,
 }
 
 impl Host {
     /// The machine whose `/` is at `root`.
     pub(crate) fn new(root: &Path, services: Services) -> Self {
-        Self { root: root.to_owned(), open: Vec::new(), inspector: None, services }
+        Self {
+            root: root.to_owned(),
+            open: Vec::new(),
+            inspector: None,
+            services,
+            store: Store::default(),
+        }
+    }
+
+    /// The same with a place for the state of its collector.
+    pub(crate) fn with_store(self, store: Store) -> Self {
+        Self { store, ..self }
     }
 
     /// The same with the lists that the inspector writes into `folder`.
@@ -162,6 +176,7 @@ impl Host {
         let root = tempfile::tempdir().unwrap();
         let lists = root.path().join("inspector");
         let host = Self::new(root.path(), Services::default()).with_inspector_in(Some(&lists));
+        let host = host.with_store(Store::new(Some(root.path().to_owned())));
         files.iter().for_each(|(path, text)| host.write(path, text));
         (root, host)
     }

@@ -99,6 +99,19 @@ impl Readers {
         progress
     }
 
+    /// Stops each source that is not being read.
+    pub(super) fn stop(self) {
+        for stage in self.stages.iter() {
+            let stage = std::mem::replace(&mut *lock(stage), Stage::Reading(Instant::now()));
+            if let Stage::Idle(mut source)
+            | Stage::Requested(mut source)
+            | Stage::Read(mut source, _) = stage
+            {
+                source.stop();
+            }
+        }
+    }
+
     /// Whether a reading waits or is under way.
     pub(super) fn is_busy(&self) -> bool {
         let is_busy = |stage| matches!(*lock(stage), Stage::Requested(_) | Stage::Reading(_));

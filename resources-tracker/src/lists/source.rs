@@ -26,4 +26,7 @@ pub(crate) trait Source: Send {
     fn has_news(&self) -> bool {
         false
     }
+
+    /// Called when the tracker stops, unless a reading is under way.
+    fn stop(&mut self) {}
 }

@@ -1,11 +1,12 @@
 //! An exporter as `--scrape` names it.
 
 use std::fmt;
-use std::net::{Ipv4Addr, SocketAddr};
+use std::net::SocketAddr;
 
 use resources_core::contract::List;
 
 use crate::exposition::Wanted;
+use crate::loopback;
 
 const EXAMPLE: &str = "\"node 9100 node_load* node_memory_*_bytes(B)\"";
 
@@ -52,11 +53,7 @@ impl Exporter {
 fn address_and_path(url: &str) -> Result<(SocketAddr, &str), &'static str> {
     let url = url.strip_prefix("http://").unwrap_or(url);
     let (authority, path) = url.find('/').map_or((url, "/metrics"), |at| url.split_at(at));
-    let port = authority.strip_prefix("localhost:").unwrap_or(authority).parse::<u16>();
-    let address =
-        port.map(|port| (Ipv4Addr::LOCALHOST, port).into()).or_else(|_| authority.parse());
-    let address = address.ok().filter(|it: &SocketAddr| it.ip().is_loopback() && it.port() != 0);
-    let address = address.ok_or(
+    let address = loopback::address(authority).ok_or(
         "the tracker scrapes only its own machine, over plain HTTP and without a login; write a \
          port such as 9100, or localhost:9100, [::1]:9100 or http://127.0.0.1:9100/metrics",
     )?;

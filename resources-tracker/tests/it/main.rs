@@ -6,3 +6,4 @@ mod program;
 mod scripts;
 mod spool;
 mod telemetry;
+mod traffic;

@@ -1,0 +1,248 @@
+//! NVIDIA cards, from `nvidia-smi`.
+//!
+//! Asking wakes a card and keeps it awake for a while. So the cards are first looked up in sysfs, which wakes
+//! none. A card that sleeps is not asked, and an idle one that can sleep only once a minute. That is also why
+//! the program is started for each inspection: one that loops holds its cards open.
+
+mod answer;
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::Read as _;
+use std::time::{Duration, Instant};
+
+use resources_core::contract::{Item, ItemState};
+
+pub(crate) use self::answer::parse;
+use self::answer::{COLUMNS, QUERY, lost};
+use crate::job::{Job, JobError};
+use crate::machine::Machine;
+use crate::program::Program;
+
+const PROGRAM: &str = "nvidia-smi";
+const PCI: &str = "/sys/bus/pci/devices";
+
+/// Without its persistence daemon, the driver takes seconds to start each card.
+const TIME_LIMIT: Duration = Duration::from_secs(30);
+
+/// A card with less usage is idle, in percent.
+const IDLE_BELOW: f64 = 5.0;
+const IDLE_PAUSE: Duration = Duration::from_secs(60);
+
+/// How often the program is tried on a machine that seems to have no card.
+const SEARCH_PERIOD: Duration = Duration::from_secs(600);
+
+#[derive(Default)]
+pub(crate) struct Gpu {
+    /// By address.
+    cards: BTreeMap<String, Card>,
+    /// When the program last found no card.
+    searched: Option<Instant>,
+}
+
+/// What the last inspection found of a card.
+struct Card {
+    item: Item,
+    /// When it was last asked, if it was idle then and can sleep.
+    idle: Option<Instant>,
+    place: Place,
+}
+
+#[derive(PartialEq)]
+enum Place {
+    BuiltIn,
+    /// It may be unplugged.
+    External,
+    /// Only the program knows it.
+    Hidden,
+}
+
+impl Job for Gpu {
+    fn kind(&self) -> &'static str {
+        "gpu"
+    }
+
+    fn columns(&self) -> &'static [&'static str] {
+        &COLUMNS
+    }
+
+    fn period(&self) -> Duration {
+        Duration::from_secs(10)
+    }
+
+    fn detect(&self, machine: &Machine) -> Option<String> {
+        machine.program(PROGRAM)?;
+        Some(match addresses(machine).len() {
+            0 => PROGRAM.to_owned(),
+            1 => "1 NVIDIA card".to_owned(),
+            count => format!("{count} NVIDIA cards"),
+        })
+    }
+
+    fn inspect(&mut self, machine: &Machine) -> Result<Vec<Item>, JobError> {
+        self.inspect_at(machine, Instant::now())
+    }
+}
+
+impl Gpu {
+    fn inspect_at(&mut self, machine: &Machine, now: Instant) -> Result<Vec<Item>, JobError> {
+        let program = machine.program(PROGRAM).ok_or(JobError::Absent)?;
+        let mut present = addresses(machine);
+        let is_hidden = present.is_empty();
+        present.retain(|address| !has_other_driver(machine, address));
+        let mut found = Vec::new();
+        let mut due = Vec::new();
+        for address in &present {
+            match self.without_asking(machine, address, now) {
+                Some(item) => found.push(item),
+                None => due.push(address.as_str()),
+            }
+        }
+        let answered = if !due.is_empty() {
+            ask(&program, &due, due.len() == present.len())?
+        } else if is_hidden {
+            self.search(&program, now)?
+        } else {
+            Vec::new()
+        };
+        let was_asked = |name: &str| is_hidden || due.contains(&name);
+        for item in answered.into_iter().filter(|item| was_asked(&item.name)) {
+            let usage = item.values.first().copied().flatten();
+            let is_idle = usage.is_none_or(|usage| usage < IDLE_BELOW);
+            let can_sleep = attribute(machine, &item.name, "power/control") == "auto";
+            self.card(machine, &item.name).idle = (is_idle && can_sleep).then_some(now);
+            found.push(item);
+        }
+        self.remember(machine, &present, found);
+        let items: Vec<Item> = self.cards.values().map(|card| card.item.clone()).collect();
+        if items.is_empty() { Err(JobError::Absent) } else { Ok(items) }
+    }
+
+    /// The item of a card that must not be asked now.
+    fn without_asking(&mut self, machine: &Machine, address: &str, now: Instant) -> Option<Item> {
+        let card = self.card(machine, address);
+        if attribute(machine, address, "power/runtime_status").starts_with("suspend") {
+            card.idle = None;
+            return Some(Item::new(address).with_text("sleeps"));
+        }
+        if card.idle.is_some_and(|at| now.saturating_duration_since(at) < IDLE_PAUSE) {
+            return Some(card.item.clone());
+        }
+        is_off_the_bus(machine, address).then(|| lost(address))
+    }
+
+    /// Asks for cards that sysfs does not show, as in WSL. The program may also be installed without a card.
+    fn search(&mut self, program: &Program, now: Instant) -> Result<Vec<Item>, JobError> {
+        if self.searched.is_some_and(|at| now.saturating_duration_since(at) < SEARCH_PERIOD) {
+            return Ok(Vec::new());
+        }
+        let answered = ask(program, &[], true);
+        if answered.is_ok() || self.cards.values().any(|card| card.place == Place::Hidden) {
+            return answered;
+        }
+        self.searched = Some(now);
+        Ok(Vec::new())
+    }
+
+    /// Takes the items that were `found`, and judges the cards without one.
+    fn remember(&mut self, machine: &Machine, present: &[String], mut found: Vec<Item>) {
+        self.cards.retain(|address, card| {
+            let item = match found.iter().position(|item| *item.name == **address) {
+                Some(at) => found.swap_remove(at),
+                None if present.contains(address) => Item::new(address)
+                    .with_state(ItemState::Unknown)
+                    .with_text("`nvidia-smi` does not list it; see `dmesg | grep NVRM`"),
+                None if card.place == Place::BuiltIn
+                    && attribute(machine, address, "vendor").is_empty() =>
+                {
+                    lost(address)
+                }
+                // It was unplugged, or given to a virtual machine.
+                None => return false,
+            };
+            let mut before = std::mem::replace(&mut card.item, item);
+            if card.item.facts.is_empty() {
+                card.item.facts.append(&mut before.facts);
+            }
+            true
+        });
+    }
+
+    fn card(&mut self, machine: &Machine, address: &str) -> &mut Card {
+        self.cards.entry(address.to_owned()).or_insert_with(|| {
+            let place = if attribute(machine, address, "vendor").is_empty() {
+                Place::Hidden
+            } else if attribute(machine, address, "removable") == "removable" {
+                Place::External
+            } else {
+                Place::BuiltIn
+            };
+            Card { item: Item::new(address), idle: None, place }
+        })
+    }
+}
+
+/// The items of the cards that are `due`. With `is_all` the program is not told their addresses.
+fn ask(program: &Program, due: &[&str], is_all: bool) -> Result<Vec<Item>, JobError> {
+    let mut items = query(program, if is_all { &[] } else { due })?;
+    // Older versions end at the first card that is lost.
+    if items.iter().all(|item| item.values.is_empty()) {
+        let is_missing = |address: &&str| items.iter().all(|item| *item.name != **address);
+        let missing: Vec<&str> = due.iter().copied().filter(is_missing).collect();
+        if !missing.is_empty() {
+            items.extend(query(program, &missing).unwrap_or_default());
+        }
+    }
+    Ok(items)
+}
+
+/// At least one item, of the cards at `addresses` or else of all.
+fn query(program: &Program, addresses: &[&str]) -> Result<Vec<Item>, JobError> {
+    let only = (!addresses.is_empty()).then(|| format!("--id={}", addresses.join(",")));
+    let arguments = [QUERY, "--format=csv,noheader,nounits"].into_iter().chain(only.as_deref());
+    let failed = |cause: &str| {
+        JobError::Failed(format!(
+            "{cause:.300}; run `nvidia-smi` to see more. An upgrade of its driver needs a reboot"
+        ))
+    };
+    let output =
+        program.run(&arguments.collect::<Vec<_>>(), TIME_LIMIT).map_err(|it| failed(&it))?;
+    let printed = format!("{}\n{}", output.stdout, output.stderr);
+    let items = parse(&printed);
+    if items.is_empty() {
+        let first = printed.trim().lines().next().unwrap_or_default();
+        return Err(failed(&format!("`nvidia-smi` lists no card and prints \"{first:.200}\"")));
+    }
+    Ok(items)
+}
+
+/// The NVIDIA cards in sysfs.
+fn addresses(machine: &Machine) -> Vec<String> {
+    let mut addresses = machine.names(PCI);
+    addresses.retain(|address| {
+        attribute(machine, address, "vendor") == "0x10de"
+            && attribute(machine, address, "class").starts_with("0x03")
+    });
+    addresses
+}
+
+/// Such as nouveau, or that for virtual machines.
+fn has_other_driver(machine: &Machine, address: &str) -> bool {
+    let driver = machine.path(&format!("{PCI}/{address}/driver")).read_link();
+    driver.is_ok_and(|driver| !driver.ends_with("nvidia"))
+}
+
+/// Empty for one that the device lacks.
+fn attribute(machine: &Machine, address: &str, name: &str) -> String {
+    machine.text(&format!("{PCI}/{address}/{name}")).unwrap_or_default()
+}
+
+/// A PCI device that does not answer reads as all ones. A virtual function does so only in its first
+/// four bytes. This would wake a card.
+fn is_off_the_bus(machine: &Machine, address: &str) -> bool {
+    let (file, mut head) = (File::open(machine.path(&format!("{PCI}/{address}/config"))), [0; 8]);
+    file.and_then(|mut file| file.read_exact(&mut head)).is_ok() && head == [0xff; 8]
+}
+
+#[cfg(test)]
+mod tests;

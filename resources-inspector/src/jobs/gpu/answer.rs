@@ -1,0 +1,85 @@
+//! What `nvidia-smi` prints.
+
+use resources_core::contract::{Item, ItemState};
+
+/// The name is last, as it may contain commas.
+pub(super) const QUERY: &str = "--query-gpu=pci.bus_id,utilization.gpu,memory.used,memory.total,temperature.gpu,power.draw,name";
+
+pub(super) const COLUMNS: [&str; 5] = ["usage", "memory", "memory_used", "temperature", "power"];
+
+const MOST_CARDS: usize = 256;
+const MEBIBYTE: f64 = 1_048_576.0;
+
+/// An item for each row, and for each card that an error names. Other lines are skipped.
+pub(crate) fn parse(printed: &str) -> Vec<Item> {
+    let mut items: Vec<Item> = Vec::new();
+    for item in printed.lines().filter_map(|line| row(line).or_else(|| unreachable_card(line))) {
+        if items.len() < MOST_CARDS && items.iter().all(|other| other.name != item.name) {
+            items.push(item);
+        }
+    }
+    items
+}
+
+/// A card that no longer answers.
+pub(super) fn lost(address: &str) -> Item {
+    Item::new(address)
+        .with_state(ItemState::Failed)
+        .with_text("fell off the bus; reboot, and check its power supply and cooling")
+}
+
+fn row(line: &str) -> Option<Item> {
+    let cells: Vec<&str> = line.splitn(7, ',').map(str::trim).collect();
+    let [bus_id, usage, used, total, celsius, watts, model] = cells[..] else { return None };
+    let address = address(bus_id)?;
+    if line.contains("GPU is lost") {
+        return Some(lost(&address));
+    }
+    let (used, total) = (number(used), number(total));
+    let mut item = Item::new(&address)
+        .with_value(number(usage))
+        .with_value(used.map(|mebibytes| mebibytes * MEBIBYTE))
+        .with_value(share(used, total))
+        .with_value(number(celsius))
+        .with_value(number(watts));
+    if !model.starts_with('[') {
+        item = item.with_fact("model", model);
+    }
+    Some(if line.contains("requires reset") {
+        item.with_state(ItemState::Failed)
+            .with_text("needs a reset; run `nvidia-smi --gpu-reset`, or reboot")
+    } else if item.values.iter().all(Option::is_none) {
+        item.with_state(ItemState::Unknown).with_text("its driver gives no values")
+    } else {
+        item.with_state(ItemState::Ok)
+    })
+}
+
+/// Reads `Unable to determine the device handle for GPU0000:01:00.0: Unknown Error`. Some versions
+/// have a space behind `GPU`, and some an index.
+fn unreachable_card(line: &str) -> Option<Item> {
+    let (_, rest) = line.split_once("device handle for GPU")?;
+    let address = rest.split(' ').find_map(|word| address(word.trim_end_matches(':')))?;
+    Some(lost(&address)).filter(|_| rest.contains("Unknown Error") || rest.contains("is lost"))
+}
+
+/// `00000000:0B:00.0` as the kernel writes it: `0000:0b:00.0`.
+fn address(bus_id: &str) -> Option<String> {
+    let (rest, function) = bus_id.split_once('.')?;
+    let parts = rest.split(':').chain([function]).map(|part| u32::from_str_radix(part, 16).ok());
+    let [domain, bus, device, function] = parts.collect::<Option<Vec<_>>>()?[..] else {
+        return None;
+    };
+    Some(format!("{domain:04x}:{bus:02x}:{device:02x}.{function:x}"))
+}
+
+/// A number with or without its unit. `[N/A]`, `[Not Supported]` and the like are none.
+fn number(cell: &str) -> Option<f64> {
+    let digits = cell.trim_end_matches(|it: char| it.is_alphabetic() || it == ' ' || it == '%');
+    digits.parse().ok().filter(|number| (0.0..1e9).contains(number))
+}
+
+fn share(used: Option<f64>, total: Option<f64>) -> Option<f64> {
+    let (used, total) = used.zip(total).filter(|(used, total)| used <= total)?;
+    Some((used / total * 1e4).round() / 100.0)
+}

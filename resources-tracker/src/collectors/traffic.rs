@@ -1,0 +1,181 @@
+//! The traffic of this month, which providers bill.
+//!
+//! It is on by default, as a count that begins when somebody asks for it is of no use for weeks. It costs one
+//! list a minute and one small file an hour.
+
+mod calendar;
+mod count;
+mod interfaces;
+
+use std::time::Duration;
+
+use resources_core::contract::{Item, ItemState, List, MAX_INTEGER};
+use resources_core::service::now_ms;
+use resources_core::text::number;
+
+use self::count::{Count, Month, Reading};
+use crate::collect::{CollectSettings, CollectorArgs, Direction};
+use crate::filter::NameFilter;
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+
+const KIND: &str = "traffic";
+
+/// The share of the quota from which the state is a warning, in percent.
+const WARNING_FROM: f64 = 90.0;
+
+/// Seconds between two writes. A crash of the machine loses the traffic of this time.
+const SAVE_PERIOD: u64 = 3600;
+
+#[derive(Default)]
+pub(super) struct Traffic {
+    settings: CollectorArgs,
+    networks: NameFilter,
+    count: Option<Count>,
+    /// The uptime at the last write.
+    saved: Option<u64>,
+    /// Whether a part of the month is missing, and nothing is stored.
+    needs_folder: bool,
+}
+
+impl Collector for Traffic {
+    fn describe(&self) -> Description {
+        Description {
+            kind: KIND,
+            title: "Traffic",
+            help: "The bytes that passed the machine's network cards in this month, from \
+                   `/sys/class/net`. It has a state only with `--traffic-quota`.",
+            period: Duration::from_secs(60),
+            columns: &[
+                ColumnDescription {
+                    name: "received",
+                    unit: "B",
+                    help: "Received in this month.",
+                    typical: 2e11..=2e11,
+                },
+                ColumnDescription {
+                    name: "transmitted",
+                    unit: "B",
+                    help: "Transmitted in this month.",
+                    typical: 6e11..=6e11,
+                },
+                ColumnDescription {
+                    name: "total",
+                    unit: "B",
+                    help: "Both together.",
+                    typical: 8e11..=8e11,
+                },
+                ColumnDescription {
+                    name: "quota_used",
+                    unit: "%",
+                    help: "The share of the quota that is used, if one is set.",
+                    typical: 40.0..=40.0,
+                },
+            ],
+            states: &[
+                (ItemState::Warning, "90 % of the quota is used"),
+                (ItemState::Failed, "the quota is exceeded"),
+            ],
+            examples: &["month"],
+        }
+    }
+
+    fn configure(&mut self, settings: &CollectSettings) {
+        (self.settings, self.networks) =
+            (settings.of_collectors.clone(), settings.networks.clone());
+    }
+
+    fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
+        self.read_at(host, now_ms() / 1000).map(|item| vec![item])
+    }
+
+    fn annotate(&self, list: &mut List) {
+        let hint = "To keep the count across reboots, give the tracker a folder with --spool-dir";
+        list.hint = self.needs_folder.then(|| hint.into());
+    }
+
+    fn stop(&mut self, host: &mut Host) {
+        if self.saved.take().is_some() {
+            self.read(host).ok();
+        }
+    }
+}
+
+impl Traffic {
+    fn read_at(&mut self, host: &mut Host, time: u64) -> Result<Item, ReadError> {
+        let named = self.settings.traffic_interfaces.as_ref();
+        let names = interfaces::select(host, named, &self.networks)?;
+        if names.is_empty() && named.is_some() {
+            let reason = "no interface matches --traffic-interfaces; see `ip link` for their names";
+            return Err(ReadError::Failed(reason.to_owned()));
+        } else if names.is_empty() && self.count.is_none() {
+            return Err(ReadError::Absent);
+        }
+        let uptime = host.text("/proc/uptime")?;
+        let uptime = uptime.split(['.', ' ']).next().and_then(|seconds| seconds.parse().ok());
+        let uptime = uptime.ok_or_else(|| ReadError::Failed("/proc/uptime has no time".into()))?;
+        let reading = Reading {
+            boot: host.text("/proc/sys/kernel/random/boot_id").unwrap_or_default(),
+            time,
+            uptime,
+            counters: names.iter().filter_map(|name| interfaces::counters(host, name)).collect(),
+        };
+        let day = self.settings.traffic_day.unwrap_or(1);
+        let before = self.count.take().or_else(|| host.store.load(KIND));
+        let count = self.count.insert(match before {
+            Some(count) => count.advanced(reading, day),
+            None => Count::new(reading, day),
+        });
+        if self.saved.is_none_or(|saved| uptime.abs_diff(saved) >= SAVE_PERIOD) {
+            self.saved = Some(uptime);
+            host.store.save(KIND, count);
+        }
+        self.needs_folder = !count.month.is_whole() && !host.store.lasts();
+        Ok(item(&count.month, &self.settings).with_fact("interfaces", &names.join(", ")))
+    }
+}
+
+fn item(month: &Month, settings: &CollectorArgs) -> Item {
+    let [received, transmitted] = month.bytes.map(|bytes| bytes.min(MAX_INTEGER / 2) as f64);
+    let (billed, words) = match settings.traffic_direction {
+        Direction::Total => (received + transmitted, "in total"),
+        Direction::Received => (received, "received"),
+        Direction::Larger if received > transmitted => (received, "received"),
+        Direction::Transmitted | Direction::Larger => (transmitted, "transmitted"),
+    };
+    let quota = settings.traffic_quota.map(|bytes| bytes as f64);
+    let used = quota.map(|quota| billed / quota * 100.0);
+    let mut item = Item::new("month")
+        .with_value(received)
+        .with_value(transmitted)
+        .with_value(received + transmitted)
+        .with_value(used.map(|used| (used * 100.0).round() / 100.0));
+    item.state = used.and_then(|used| match used {
+        _ if used > 100.0 => Some(ItemState::Failed),
+        _ if used >= WARNING_FROM => Some(ItemState::Warning),
+        // Not `Unknown`, which would keep the alert of the last month raised for all of this one.
+        _ => month.is_whole().then_some(ItemState::Ok),
+    });
+    let share =
+        quota.map(|quota| format!("{} {words}, of a quota of {}, ", size(billed), size(quota)));
+    let mut text = format!("{}since {}", share.unwrap_or_default(), calendar::date(month.since));
+    if !month.is_whole() {
+        text += &format!("; not the whole month, which began on {}", calendar::date(month.start));
+    }
+    if let hours @ 1.. = month.gap / 3600 {
+        text += &format!("; without {hours} h in which the machine was off or the tracker stopped");
+    }
+    item.with_text(&text)
+}
+
+/// In the decimal units of providers.
+fn size(bytes: f64) -> String {
+    let (unit, factor) = match bytes {
+        1e12.. => ("TB", 1e12),
+        1e9.. => ("GB", 1e9),
+        _ => ("MB", 1e6),
+    };
+    format!("{} {unit}", number(bytes / factor, 1))
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,89 @@
+use ItemState::{Failed, Unknown, Warning};
+
+use super::*;
+
+/// A UPS with these variables, written as `ups.status=OL`, with commas between them.
+fn device(variables: &str) -> Device {
+    let pairs = variables.split(", ").filter_map(|it| it.split_once('='));
+    Device {
+        name: "rack".into(),
+        variables: Ok(pairs.map(|(a, b)| (a.into(), b.into())).collect()),
+    }
+}
+
+fn refused(_: SocketAddr) -> io::Result<Vec<Device>> {
+    Err(io::ErrorKind::ConnectionRefused.into())
+}
+
+#[test]
+fn the_status_is_a_set_of_words_and_a_worn_battery_hides_no_power_cut() {
+    let ok = ItemState::Ok;
+    for (status, states) in [
+        ("OL CHRG", [ok, ok]),
+        ("OL DISCHRG TRIM", [ok, ok]),
+        ("DISCHRG OB", [Failed, ok]),
+        ("OL RB", [ok, Failed]),
+        ("ALARM OB RB", [Failed, Failed]),
+        ("OB CAL", [Warning, ok]),
+        ("OB CAL LB", [Failed, ok]),
+        ("FSD OL", [Failed, ok]),
+        ("OL LB", [Warning, ok]),
+        ("OL OVER", [Warning, ok]),
+        ("WAIT", [Unknown, Unknown]),
+        ("", [Unknown, Unknown]),
+    ] {
+        let items = items(&device(&format!("ups.status={status}")));
+        assert_eq!(items.map(|item| item.state), states.map(Some), "{status}");
+    }
+}
+
+#[test]
+fn a_power_cut_names_charge_and_runtime_and_missing_values_are_absent() {
+    let [ups, battery] =
+        items(&device("ups.status=OB, battery.charge=080, battery.runtime=1250.0"));
+    assert_eq!(ups.text.as_deref(), Some("on battery, 80 % charge, 20 min left"));
+    assert_eq!(ups.values, [Some(80.0), Some(1250.0), None]);
+    assert_eq!(&*battery.name, "rack battery");
+    let [ups, _] = items(&device("ups.status=OB, battery.runtime=-1, ups.load=12"));
+    assert_eq!(ups.text.as_deref(), Some("on battery"));
+    assert_eq!(ups.values, [None, None, Some(12.0)]);
+}
+
+#[test]
+fn stale_data_leaves_both_items_listed_as_unknown() {
+    for item in items(&Device { name: "rack".into(), variables: Err("DATA-STALE".into()) }) {
+        assert_eq!(item.state, Some(Unknown));
+        assert!(item.text.unwrap().contains("DATA-STALE; check the cable"));
+    }
+}
+
+#[test]
+fn a_machine_without_nut_connects_to_nothing_and_is_checked_seldom() {
+    let ((_root, host), mut ups) = (Host::with_files(&[]), Ups::default());
+    assert_eq!(ups.read_with(&host, |_| panic!("it connects")), Err(ReadError::Absent));
+    assert!(!ups.is_due());
+}
+
+#[test]
+fn a_server_is_missed_once_it_had_a_ups() {
+    let ((_root, host), mut ups) = (Host::with_files(&[("/run/nut/x", "")]), Ups::default());
+    assert_eq!(ups.read_with(&host, refused), Err(ReadError::Absent));
+    let items = ups.read_with(&host, |address| {
+        assert_eq!(address.to_string(), "127.0.0.1:3493");
+        Ok(vec![device("ups.status=OB")])
+    });
+    assert_eq!(items.unwrap()[0].state, Some(Failed));
+    std::fs::remove_dir_all(host.path("/run/nut")).unwrap();
+    assert!(matches!(ups.read_with(&host, refused), Err(ReadError::Failed(_))));
+    assert!(ups.is_due());
+}
+
+#[test]
+fn a_server_that_the_settings_name_is_missed_from_the_start() {
+    let ((_root, host), mut ups) = (Host::with_files(&[]), Ups::default());
+    let mut settings = CollectSettings::default();
+    settings.of_collectors.nut_address = "[::1]:4000".parse().ok();
+    ups.configure(&settings);
+    let Err(ReadError::Failed(error)) = ups.read_with(&host, refused) else { panic!("no error") };
+    assert!(error.contains("[::1]:4000"), "{error}");
+}

@@ -1,0 +1,84 @@
+//! The state of collectors that outlasts a restart: one file of JSON for each.
+
+use std::fs::{self, File};
+use std::io::{self, Write as _};
+use std::path::{Path, PathBuf};
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+/// A problem with a file is logged, and never keeps a collector from working.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Store {
+    folder: Option<PathBuf>,
+    is_read_only: bool,
+    has_failed: bool,
+}
+
+impl Store {
+    /// Without a folder nothing is stored.
+    pub(crate) fn new(folder: Option<PathBuf>) -> Self {
+        Self { folder, ..Self::default() }
+    }
+
+    /// The same for `--once`, beside which a tracker may be running.
+    pub(crate) fn read_only(self) -> Self {
+        Self { is_read_only: true, ..self }
+    }
+
+    /// Whether it has a folder.
+    pub(crate) const fn lasts(&self) -> bool {
+        self.folder.is_some()
+    }
+
+    /// What the collector `kind` has saved.
+    pub(crate) fn load<T: DeserializeOwned>(&self, kind: &str) -> Option<T> {
+        let path = self.path(kind)?;
+        let state = fs::read(&path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
+        if let Some(error) = state.as_ref().err().filter(|it| it.kind() != io::ErrorKind::NotFound)
+        {
+            tracing::warn!("cannot read {}: {error}; beginning without it", path.display());
+        }
+        state.ok()
+    }
+
+    /// Replaces the file of `kind` in one step, and waits for the disk.
+    pub(crate) fn save(&mut self, kind: &str, state: &impl Serialize) {
+        let Some(path) = self.path(kind).filter(|_| !self.is_read_only) else { return };
+        let saved =
+            serde_json::to_vec(state).map_err(Into::into).and_then(|it| replace(&path, &it));
+        let had_failed = std::mem::replace(&mut self.has_failed, saved.is_err());
+        if let (Err(error), false) = (saved, had_failed) {
+            tracing::warn!("cannot write {}: {error}; a restart forgets its news", path.display());
+        }
+    }
+
+    fn path(&self, kind: &str) -> Option<PathBuf> {
+        Some(self.folder.as_ref()?.join(format!("{kind}.json")))
+    }
+}
+
+fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    let new = path.with_extension("new");
+    let mut file = File::create(&new)?;
+    file.write_all(bytes)?;
+    file.sync_all()?;
+    fs::rename(new, path)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_read_only_store_loads_and_never_saves_and_a_damaged_file_counts_as_none() {
+        let folder = tempfile::tempdir().unwrap();
+        let mut store = Store::new(Some(folder.path().to_owned()));
+        store.save("a", &1);
+        let mut reader = store.clone().read_only();
+        reader.save("a", &2);
+        assert_eq!(reader.load("a"), Some(1));
+        fs::write(folder.path().join("a.json"), "\0\0").unwrap();
+        assert_eq!(store.load::<u8>("a"), None);
+    }
+}

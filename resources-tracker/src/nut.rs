@@ -1,0 +1,122 @@
+//! Asks `upsd`, the server of Network UPS Tools, for the variables of its devices (RFC 9271).
+//!
+//! Both requests only read, and need no login.
+
+use std::io::{self, BufRead, BufReader, Read, Write};
+use std::net::{SocketAddr, TcpStream};
+use std::time::{Duration, Instant};
+
+/// Most bytes of all answers on one connection. A UPS has about 3 KiB.
+const MOST_BYTES: u64 = 1 << 20;
+
+const MOST_DEVICES: usize = 64;
+
+/// One UPS.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Device {
+    pub(crate) name: String,
+    pub(crate) variables: Answer,
+}
+
+/// The names and values of a list, or the server's word for an error, such as `DATA-STALE`.
+pub(crate) type Answer = Result<Vec<(String, String)>, String>;
+
+/// The devices of the server at `address`, within `limit`.
+pub(crate) fn ask(address: SocketAddr, limit: Duration) -> io::Result<Vec<Device>> {
+    let end = Instant::now() + limit;
+    let stream = TcpStream::connect_timeout(&address, limit)?;
+    stream.set_write_timeout(Some(limit))?;
+    converse(Timed { stream: &stream, end }, &stream)
+}
+
+/// The same over any connection.
+pub(crate) fn converse(answers: impl Read, mut requests: impl Write) -> io::Result<Vec<Device>> {
+    let mut answers = BufReader::new(answers.take(MOST_BYTES));
+    let names = list("UPS", &mut answers, &mut requests)?;
+    let names = names.map_err(|word| io::Error::other(format!("it answers ERR {word:.40}")))?;
+    if names.len() > MOST_DEVICES {
+        return Err(io::Error::other("it has more than 64 devices"));
+    }
+    let mut devices: Vec<Device> = Vec::new();
+    for (name, _) in names {
+        // The name goes into a request.
+        let is_word = name.len() <= 128 && name.bytes().all(|byte| byte.is_ascii_graphic());
+        if !is_word || devices.iter().any(|other| other.name == name) {
+            return Err(foreign());
+        }
+        let variables = list(&format!("VAR {name}"), &mut answers, &mut requests)?;
+        devices.push(Device { name, variables });
+    }
+    Ok(devices)
+}
+
+/// Requests one list. Each of its lines is the `subject`, a name, and a value in quotes.
+fn list(
+    subject: &str,
+    answers: &mut impl BufRead,
+    requests: &mut impl Write,
+) -> io::Result<Answer> {
+    let request = format!("LIST {subject}\n");
+    requests.write_all(request.as_bytes())?;
+    let is_mark = |line: &str, mark| line.strip_prefix(mark) == Some(request.trim_end());
+    let first = line(answers)?;
+    if let Some(word) = first.strip_prefix("ERR ") {
+        return Ok(Err(word.to_owned()));
+    } else if !is_mark(&first, "BEGIN ") {
+        return Err(foreign());
+    }
+    let mut entries = Vec::new();
+    loop {
+        let line = line(answers)?;
+        if is_mark(&line, "END ") {
+            return Ok(Ok(entries));
+        }
+        entries.push(line.strip_prefix(subject).and_then(entry).ok_or_else(foreign)?);
+    }
+}
+
+fn line(answers: &mut impl BufRead) -> io::Result<String> {
+    let mut line = Vec::new();
+    answers.read_until(b'\n', &mut line)?;
+    if !line.ends_with(b"\n") {
+        return Err(io::Error::other("its answer is cut off, or larger than 1 MiB"));
+    }
+    Ok(String::from_utf8_lossy(line.trim_ascii_end()).into_owned())
+}
+
+/// Reads ` name "value"`, where a backslash escapes the next character.
+fn entry(text: &str) -> Option<(String, String)> {
+    let (name, quoted) = text.strip_prefix(' ')?.split_once(" \"")?;
+    let (mut characters, mut value) = (quoted.chars(), String::new());
+    loop {
+        match characters.next()? {
+            '"' => return (!name.is_empty()).then(|| (name.to_owned(), value)),
+            '\\' => value.push(characters.next()?),
+            other => value.push(other),
+        }
+    }
+}
+
+fn foreign() -> io::Error {
+    io::Error::other("its answer is not one of NUT")
+}
+
+/// A connection with one time limit for all reads, which a server that answers slowly cannot extend.
+struct Timed<'a> {
+    stream: &'a TcpStream,
+    end: Instant,
+}
+
+impl Read for Timed<'_> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let left = self.end.checked_duration_since(Instant::now()).filter(|left| !left.is_zero());
+        self.stream.set_read_timeout(Some(left.ok_or(io::ErrorKind::TimedOut)?))?;
+        self.stream.read(buffer).map_err(|error| match error.kind() {
+            io::ErrorKind::WouldBlock => io::ErrorKind::TimedOut.into(),
+            _ => error,
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,55 @@
+use std::net::TcpListener;
+
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
+
+use super::*;
+
+#[test]
+fn an_error_about_one_device_costs_no_other() {
+    let answers = "BEGIN LIST UPS\nUPS a \"Rack\"\nUPS b \"\"\nEND LIST UPS\nERR DATA-STALE\n\
+                   BEGIN LIST VAR b\r\nVAR b ups.status \"OL CHRG\"\r\nEND LIST VAR b\r\n";
+    let mut requests = Vec::new();
+    let devices = converse(answers.as_bytes(), &mut requests).unwrap();
+    assert_eq!(requests, b"LIST UPS\nLIST VAR a\nLIST VAR b\n");
+    assert_eq!(devices[0].variables, Err("DATA-STALE".into()));
+    assert_eq!(devices[1].variables, Ok(vec![("ups.status".into(), "OL CHRG".into())]));
+}
+
+#[test]
+fn a_foreign_cut_or_endless_answer_is_an_error() {
+    for (answers, cause) in [
+        ("HTTP/1.1 400 Bad Request\r\n", "not one of NUT"),
+        ("BEGIN LIST UPS\nUPS a b \"\"\nEND LIST UPS\n", "not one of NUT"),
+        ("BEGIN LIST UPS\nUPS a \"\"\nEND LIST UPS\nBEGIN LIST VAR a\n", "cut off"),
+        ("ERR ACCESS-DENIED\n", "ERR ACCESS-DENIED"),
+    ] {
+        let error = converse(answers.as_bytes(), io::sink()).unwrap_err().to_string();
+        assert!(error.contains(cause), "{error}");
+    }
+    assert!(converse(io::repeat(b'x'), io::sink()).unwrap_err().to_string().contains("1 MiB"));
+}
+
+#[test]
+fn a_server_that_never_answers_is_given_up() {
+    let server = TcpListener::bind("127.0.0.1:0").unwrap();
+    let error = ask(server.local_addr().unwrap(), Duration::from_millis(20)).unwrap_err();
+    assert_eq!(error.kind(), io::ErrorKind::TimedOut);
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+    #[test]
+    fn an_escaped_value_reads_back(value in r#"[a ü"\\#]{0,8}"#) {
+        let escaped = value.replace('\\', r"\\").replace('"', "\\\"");
+        prop_assert_eq!(entry(&format!(" name \"{escaped}\"")), Some(("name".into(), value)));
+    }
+
+    #[test]
+    fn any_names_give_a_valid_list_or_an_error(names in prop::collection::vec("a|.{0,3}", 0..4)) {
+        let lines: String = names.iter().map(|name| format!("UPS {name} \"\"\n")).collect();
+        let answers = format!("BEGIN LIST UPS\n{lines}END LIST UPS\n{}", "ERR X\n".repeat(4));
+        prop_assert!(crate::fuzz::nut(answers.as_bytes()).is_none_or(|it| it.validate().is_ok()));
+    }
+}
