@@ -176,7 +176,8 @@ impl Reader for Portable {
 
 fn disk(volume: &sysinfo::Disk, filter: &NameFilter) -> Option<Disk> {
     let name = volume.mount_point().to_string_lossy();
-    if !Os::THIS.is_disk(&name, volume.is_read_only()) || !filter.admits(&name) {
+    let file_system = volume.file_system().to_string_lossy();
+    if !Os::THIS.is_disk(&name, &file_system, volume.is_read_only()) || !filter.admits(&name) {
         return None;
     }
     let Usage { total_bytes, used_bytes } = usage(volume.total_space(), volume.available_space())?;

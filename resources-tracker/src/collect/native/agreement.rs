@@ -193,8 +193,10 @@ fn both_read_the_same_process() {
 
 #[test]
 fn both_read_the_same_load_uptime_and_names() {
+    // sysinfo keeps single quotes, which some systems write around their name.
+    let names = |names: Names| Names { os: names.os.map(|os| os.replace('\'', "")), ..names };
     agree(
-        |readers| each(readers, |it| (it.load_average(), it.uptime_seconds(), it.names())),
+        |readers| each(readers, |it| (it.load_average(), it.uptime_seconds(), names(it.names()))),
         |ours, theirs| ours == theirs && ours.0.is_some() && ours.1.is_some(),
     );
 }

@@ -69,13 +69,15 @@ impl Os {
     }
 
     /// Whether a volume is reported.
-    ///
-    /// On macOS, `/` is read-only and has the size and the free space of its APFS container, which
-    /// the system's other volumes would repeat. Other read-only volumes are images, and always full.
-    pub(super) fn is_disk(self, mount_point: &str, is_read_only: bool) -> bool {
-        self != Self::Mac
-            || mount_point == "/"
-            || !(is_read_only || mount_point.starts_with("/System/Volumes/"))
+    pub(super) fn is_disk(self, mount_point: &str, file_system: &str, is_read_only: bool) -> bool {
+        match self {
+            // On macOS it is read-only, and has the size and the free space of its APFS container.
+            _ if mount_point == "/" => true,
+            // The system's other volumes would repeat that. Read-only ones are images, and full.
+            Self::Mac => !is_read_only && !mount_point.starts_with("/System/Volumes/"),
+            // Each container has one, on a disk that is reported already.
+            Self::Windows | Self::Other => file_system != "overlay",
+        }
     }
 }
 
@@ -115,9 +117,16 @@ mod tests {
 
     #[test]
     fn macos_has_its_system_disk_once_and_no_images() {
-        assert!(Os::Mac.is_disk("/", true) && Os::Mac.is_disk("/Volumes/Backup", false));
-        assert!(!Os::Mac.is_disk("/System/Volumes/Data", false));
-        assert!(!Os::Mac.is_disk("/Volumes/Installer", true));
-        assert!(Os::Other.is_disk("/srv", true) && Os::Windows.is_disk(r"C:\", false));
+        let is_disk =
+            |mount_point, is_read_only| Os::Mac.is_disk(mount_point, "apfs", is_read_only);
+        assert!(is_disk("/", true) && is_disk("/Volumes/Backup", false));
+        assert!(!is_disk("/System/Volumes/Data", false) && !is_disk("/Volumes/Installer", true));
+    }
+
+    #[test]
+    fn the_file_systems_of_containers_are_no_disks() {
+        assert!(!Os::Other.is_disk("/var/lib/docker/overlay2/9e/merged", "overlay", false));
+        assert!(Os::Other.is_disk("/", "overlay", false) && Os::Other.is_disk("/srv", "xfs", true));
+        assert!(Os::Windows.is_disk(r"C:\", "NTFS", false));
     }
 }
