@@ -50,6 +50,10 @@ test-packages: packages ## Use the packages on booted Debian machines, with both
 	DEBIAN_RELEASE=trixie scripts/test-packages.sh rabbitmq
 	scripts/test-packages.sh nats
 
+.PHONY: test-arm64
+test-arm64: ## Build the tracker and the inspector for arm64, and run them under qemu-user
+	scripts/test-arm64.sh
+
 .PHONY: run
 run: page ## Show this machine on http://localhost:8888/ (options: ARGS="--interval 500ms")
 	cargo run --locked -p resources-cli --bin resources -- up $(ARGS)

@@ -33,6 +33,22 @@ jobs:
       - name: What fuzzes still builds
         run: cargo check --locked --manifest-path fuzz/Cargo.toml
 
+  # A release needs these trackers, and `make test` compiles none of their code.
+  systems:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-15, windows-2025]
+    name: tracker on ${{ matrix.runner }}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: rustup toolchain install stable --profile minimal --no-self-update
+      - run: cargo +stable check --locked -p resources-tracker
+
   images:
     name: docker compose up
     runs-on: ubuntu-latest

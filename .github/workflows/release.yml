@@ -35,6 +35,11 @@ jobs:
           sudo apt-get update &&
           sudo apt-get install -y debian-archive-keyring debootstrap python3-venv rpm systemd-container
       - run: make packages
+      - name: The tracker's archive has a tracker and an inspector that run
+        run: |
+          tar -xzf target/packages/resources-tracker-*-linux-*.tar.gz --strip-components=1 -C "$RUNNER_TEMP"
+          scripts/check-tracker.sh linux "$RUNNER_TEMP/resources-tracker"
+          "$RUNNER_TEMP/resources-inspector" --once
       - name: Get the packages of the latest release, if there is one
         env:
           GH_TOKEN: ${{ github.token }}
@@ -52,7 +57,7 @@ jobs:
       - name: Images
         run: |
           images=()
-          for target in tracker analyzer observer web broker nats cli; do
+          for target in tracker inspector analyzer observer web broker nats cli; do
             image=resources-$target
             [ $target != cli ] || image=resources
             docker build --target $target --tag $image --tag "$image:${GITHUB_REF_NAME#v}" .
@@ -66,8 +71,53 @@ jobs:
           path: target/packages
           if-no-files-found: error
 
+  tracker:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { system: macos, arch: arm64, runner: macos-15, suffix: "", rustflags: "" }
+          # With its own C runtime, the program needs no Visual C++ Redistributable.
+          - { system: windows, arch: amd64, runner: windows-2025, suffix: .exe, rustflags: -C target-feature=+crt-static }
+    name: tracker for ${{ matrix.system }}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 45
+    defaults:
+      run:
+        shell: bash
+    env:
+      CARGO_PROFILE_RELEASE_LTO: fat
+      RUSTFLAGS: ${{ matrix.rustflags }}
+      SYSTEM: ${{ matrix.system }}
+      PROGRAM: target/release/resources-tracker${{ matrix.suffix }}
+    steps:
+      - name: Scripts keep their line ends
+        run: git config --global core.autocrlf false
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: rustup toolchain install stable --profile minimal --no-self-update && rustup default stable
+      - run: cargo build --release --locked -p resources-tracker
+      - name: The tracker reads this machine
+        run: scripts/check-tracker.sh "$SYSTEM" "$PROGRAM"
+      - name: Archive
+        run: |
+          name=resources-tracker-${GITHUB_REF_NAME#v}-$SYSTEM-${{ matrix.arch }}
+          mkdir "$name" archives
+          cp "$PROGRAM" LICENSE* "$name"
+          if [ "$SYSTEM" = windows ]; then
+            7z a "archives/$name.zip" "$name"
+          else
+            COPYFILE_DISABLE=1 tar -czf "archives/$name.tar.gz" "$name"
+          fi
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.system }}
+          path: archives
+          if-no-files-found: error
+
   publish:
-    needs: build
+    needs: [build, tracker]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
