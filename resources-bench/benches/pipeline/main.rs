@@ -7,6 +7,7 @@ mod alert;
 mod amqp;
 mod analyzer;
 mod broker;
+mod containers;
 mod context;
 mod dashboard;
 mod fan_out;
@@ -81,6 +82,8 @@ struct Args {
 enum Figure {
     /// CPU and memory of a tracker.
     Tracker,
+    /// Tracker and inspector with 50 containers, beside `docker stats` and netdata.
+    Containers,
     /// Measures per second through an analyzer.
     Analyzer,
     /// The same over NATS.
@@ -158,12 +161,15 @@ async fn figures(args: &Args, node: &LazyCell<RabbitMq>) -> anyhow::Result<Repor
         report::say(&format!("measuring: {}", figure.name()));
         report.begin(&figure.name());
         let broker = match figure {
-            Figure::Nats | Figure::History | Figure::Query => Broker::Nats(Nats::start()),
+            Figure::Containers | Figure::Nats | Figure::History | Figure::Query => {
+                Broker::Nats(Nats::start())
+            }
             _ => Broker::of(node),
         };
         let context = &Context::new(broker, args.programs.as_deref(), args.quick)?;
         let outcome = match figure {
             Figure::Tracker => tracker::measure(context, &mut report).await,
+            Figure::Containers => containers::measure(context, &mut report).await,
             Figure::Analyzer | Figure::Nats => analyzer::measure(context, &mut report).await,
             Figure::Latency => latency::measure(context, &mut report).await,
             Figure::Alert => alert::measure(context, &mut report).await,

@@ -1,0 +1,125 @@
+//! What watching 50 containers of Docker costs: tracker and inspector, `docker stats`, and netdata.
+//!
+//! They take turns on the same containers. Each is charged with what it makes the engine's processes spend
+//! beyond their idle use.
+
+mod peers;
+
+use std::num::NonZeroU16;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, bail, ensure};
+use resources_core::bus::Source;
+use resources_core::contract::{Item, ItemState, List};
+use tokio::time::{sleep, timeout};
+
+use self::peers::{Containers, Cost, Engine};
+use crate::context::{Context, PATIENCE};
+use crate::process::Program;
+use crate::report::{Report, Row, say};
+use crate::statistics::mebibytes;
+
+const EXCHANGE: &str = "bench-containers";
+
+const COUNT: usize = 50;
+
+/// The collectors for things that most machines lack.
+const RARE: &str = "btrfs,container,gpu,inspector,raid,smart,ups,zpool";
+
+pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
+    if !peers::are_installed().await {
+        say("  skipped: this needs root, a running Docker, netdata-core and netdata-plugins-bash");
+        return Ok(());
+    }
+    // Two whole periods of the inspector's poll.
+    let time = Duration::from_secs(context.seconds(120, 5));
+    report.add(without_containers(context, time / 2).await?);
+
+    let _containers = Containers::start(COUNT).await?;
+    let engine = &mut Engine::find(time / 4).await?;
+    let ours = ours(context, engine, time).await?;
+    let stats = peers::docker_stats(engine, COUNT, time / 2).await?;
+    let netdata = peers::netdata(engine, COUNT, time / 2).await?;
+
+    let mut add = |what: &str, of: fn(&Cost) -> f64, unit: &str| {
+        let (ours, stats, netdata) = (of(&ours), of(&stats), of(&netdata));
+        let ratio = ours / stats.min(netdata);
+        report.add(Row {
+            figure: format!("tracker and inspector, {COUNT} containers: {what}"),
+            ours: format!("{ours:.1} {unit}"),
+            bare: format!("`docker stats` {stats:.1}, netdata {netdata:.1}"),
+            ratio: Some(ratio),
+            target: Some(("ratio to the lighter ≤ 0.25", ratio <= 0.25)),
+        });
+    };
+    add("CPU", |cost| cost.cores * 1000.0, "ms a second");
+    add("resident memory", |cost| mebibytes(cost.memory_bytes), "MiB");
+    Ok(())
+}
+
+async fn without_containers(context: &Context, time: Duration) -> anyhow::Result<Row> {
+    let mut with = tracker(context, "with", &[])?;
+    let mut without = tracker(context, "without", &["--collectors-exclude", RARE])?;
+    sleep(Duration::from_secs(5)).await;
+    let before = [with.cpu()?, without.cpu()?];
+    sleep(time).await;
+    let spent = [with.cpu()? - before[0], without.cpu()? - before[1]];
+    let [ours, bare] = spent.map(|spent| spent.as_secs_f64() * 1e6 / time.as_secs_f64());
+    let [memory, bare_memory] =
+        [with.memory()?, without.memory()?].map(|it| mebibytes(it.resident_bytes));
+    Ok(Row {
+        figure: "tracker on a machine without containers, RAID, GPUs or UPS".to_owned(),
+        ours: format!("{ours:.0} µs a second, {memory:.1} MiB"),
+        bare: format!("{bare:.0} µs, {bare_memory:.1} MiB with those collectors off"),
+        ratio: Some(ours / bare),
+        target: None,
+    })
+}
+
+async fn ours(context: &Context, engine: &mut Engine, time: Duration) -> anyhow::Result<Cost> {
+    let folder = tempfile::tempdir()?;
+    let path = folder.path().to_str().context("a temporary folder")?;
+    let mut command = context.program("resources-inspector", EXCHANGE);
+    command.args(["--textfile-dir", path]);
+    let mut inspector = Program::start("resources-inspector", command)?;
+
+    let bus = context.bus(EXCHANGE).await?;
+    let mut measures = bus.subscribe(Source::Measures, NonZeroU16::MAX);
+    let mut tracker = tracker(context, "docker", &["--textfile-dir", path])?;
+    let has_all = |list: &List| {
+        let is_whole =
+            |it: &&Item| it.state == Some(ItemState::Ok) && matches!(it.values[..], [Some(_), ..]);
+        &*list.kind == "container" && list.items.iter().filter(is_whole).count() >= COUNT
+    };
+    let all_are_listed = async {
+        while let Some(delivery) = measures.next().await {
+            measures.acknowledge_through(delivery.receipt).await;
+            if List::all_of_body(&delivery.body).iter().any(has_all) {
+                return Ok(());
+            }
+        }
+        bail!("the bus was closed")
+    };
+    timeout(2 * PATIENCE, all_are_listed).await.context("no list has all containers")??;
+
+    let (begun, before) = (Instant::now(), tracker.cpu()? + inspector.cpu()?);
+    engine.begin()?;
+    sleep(time).await;
+    let spent = tracker.cpu()? + inspector.cpu()? - before;
+    let (own, engine) =
+        (spent.as_secs_f64() / begun.elapsed().as_secs_f64(), engine.extra_cores()?);
+    let memory = [tracker.memory()?, inspector.memory()?].map(|it| it.resident_bytes);
+    say(&format!(
+        "  ours: {own:.5} cores, the engine {engine:.5}; {:.1?} MiB",
+        memory.map(mebibytes)
+    ));
+    ensure!(own > 0.0, "no CPU time was counted");
+    bus.close().await;
+    Ok(Cost { cores: own + engine, memory_bytes: memory.iter().sum() })
+}
+
+fn tracker(context: &Context, host: &str, arguments: &[&str]) -> anyhow::Result<Program> {
+    let mut command = context.program("resources-tracker", EXCHANGE);
+    command.args(["--host", host]).args(arguments);
+    Program::start("resources-tracker", command)
+}

@@ -1,0 +1,221 @@
+//! The containers, their engine, and the two programs that ours are compared with.
+
+use std::fs;
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, ensure};
+use tokio::io::AsyncReadExt as _;
+use tokio::process::Command;
+use tokio::time::{sleep, sleep_until};
+
+use crate::context::PATIENCE;
+use crate::process::{Process, Program};
+
+const NAME: &str = "resources-bench";
+
+/// The base of the project's own images.
+const IMAGE: &str = "debian:bookworm-slim";
+
+/// As often as the tracker reads containers.
+const PERIOD: Duration = Duration::from_secs(5);
+
+#[derive(Debug)]
+pub(super) struct Cost {
+    pub(super) cores: f64,
+    pub(super) memory_bytes: u64,
+}
+
+pub(super) async fn are_installed() -> bool {
+    output("docker", &["version"]).await.is_ok()
+        && output("unshare", &["--net", "netdata", "-v"]).await.is_ok()
+}
+
+/// Idle containers. Dropping it removes them.
+pub(super) struct Containers(Vec<String>);
+
+impl Containers {
+    pub(super) async fn start(count: usize) -> anyhow::Result<Self> {
+        let mut all = Self(Vec::new());
+        for number in 0..count {
+            let name = format!("{NAME}-{number}");
+            output(
+                "docker",
+                &["run", "-d", "--name", &name, "--memory=64m", IMAGE, "sleep", "3600"],
+            )
+            .await?;
+            all.0.push(name);
+        }
+        Ok(all)
+    }
+}
+
+impl Drop for Containers {
+    fn drop(&mut self) {
+        std::process::Command::new("docker").args(["rm", "-f"]).args(&self.0).output().ok();
+    }
+}
+
+/// `dockerd`, containerd and its shims.
+pub(super) struct Engine {
+    processes: Vec<Process>,
+    idle_cores: f64,
+    begun: (Instant, Duration),
+}
+
+impl Engine {
+    /// Takes `time` to measure their idle use.
+    pub(super) async fn find(time: Duration) -> anyhow::Result<Self> {
+        let is_engine = |it: &Stat| it.name == "dockerd" || it.name.starts_with("containerd");
+        let processes =
+            all_processes()?.into_iter().filter(is_engine).map(|it| Process::new(it.id)).collect();
+        let mut engine =
+            Self { processes, idle_cores: 0.0, begun: (Instant::now(), Duration::ZERO) };
+        // The start of the containers still causes work.
+        sleep(time).await;
+        engine.begin()?;
+        sleep(time).await;
+        engine.idle_cores = engine.extra_cores()?;
+        Ok(engine)
+    }
+
+    pub(super) fn begin(&mut self) -> anyhow::Result<()> {
+        self.begun = (Instant::now(), self.cpu()?);
+        Ok(())
+    }
+
+    /// Their use since [`begin`](Self::begin), beyond the idle one.
+    pub(super) fn extra_cores(&mut self) -> anyhow::Result<f64> {
+        let cores =
+            (self.cpu()? - self.begun.1).as_secs_f64() / self.begun.0.elapsed().as_secs_f64();
+        Ok((cores - self.idle_cores).max(0.0))
+    }
+
+    fn cpu(&mut self) -> anyhow::Result<Duration> {
+        self.processes.iter_mut().map(Process::cpu).sum()
+    }
+}
+
+/// `docker stats --no-stream` at each period. Its memory is the peak of the client alone.
+pub(super) async fn docker_stats(
+    engine: &mut Engine,
+    count: usize,
+    time: Duration,
+) -> anyhow::Result<Cost> {
+    let children = || Stat::of(std::process::id()).map(|own| own.children).context("no stat");
+    let (begun, before, mut memory_bytes) = (Instant::now(), children()?, 0);
+    engine.begin()?;
+    while begun.elapsed() < time {
+        let next = Instant::now() + PERIOD;
+        let mut command = Command::new("docker");
+        command.args(["stats", "--no-stream"]);
+        let mut client = Program::start("docker stats", command)?;
+        let (mut table, mut text) = (client.output()?, String::new());
+        while let Ok(memory) = client.memory() {
+            memory_bytes = memory_bytes.max(memory.peak_bytes);
+            sleep(Duration::from_millis(50)).await;
+        }
+        table.read_to_string(&mut text).await?;
+        client.wait(PATIENCE).await?;
+        ensure!(text.matches(NAME).count() == count, "`docker stats` lacks containers: {text}");
+        sleep_until(next.into()).await;
+    }
+    let own = (children()? - before).as_secs_f64() / begun.elapsed().as_secs_f64();
+    Ok(Cost { cores: own + engine.extra_cores()?, memory_bytes })
+}
+
+/// netdata with Debian's defaults, in a network of its own so that it reaches nobody.
+pub(super) async fn netdata(
+    engine: &mut Engine,
+    count: usize,
+    time: Duration,
+) -> anyhow::Result<Cost> {
+    let folder = tempfile::tempdir()?;
+    let path = folder.path().display();
+    let config = format!(
+        "[global]\nrun as user = root\n[directories]\ncache = {path}\nlib = {path}\nlog = {path}\n\
+         [web]\nbind to = unix:{path}/socket\n[plugin:cgroups]\nupdate every = {}\n",
+        PERIOD.as_secs()
+    );
+    fs::write(folder.path().join("netdata.conf"), config)?;
+    let mut command = Command::new("unshare");
+    command.args(["--net", "netdata", "-D", "-c"]).arg(folder.path().join("netdata.conf"));
+    command.env("DO_NOT_TRACK", "1");
+    let program = Program::start("netdata", command)?;
+    let begun = Instant::now();
+    while charted(&folder.path().join("socket")).await < count {
+        ensure!(begun.elapsed() < 6 * PATIENCE, "netdata does not chart all containers");
+        sleep(Duration::from_secs(2)).await;
+    }
+    sleep(time / 4).await;
+    let cpu = || {
+        anyhow::Ok(family(program.id())?.iter().map(|it| it.own + it.children).sum::<Duration>())
+    };
+    let (begun, before) = (Instant::now(), cpu()?);
+    engine.begin()?;
+    sleep(time).await;
+    let own = cpu()?.saturating_sub(before).as_secs_f64() / begun.elapsed().as_secs_f64();
+    let memories =
+        family(program.id())?.into_iter().filter_map(|it| Process::new(it.id).memory().ok());
+    let cost = Cost {
+        cores: own + engine.extra_cores()?,
+        memory_bytes: memories.map(|it| it.resident_bytes).sum(),
+    };
+    program.end().await?;
+    Ok(cost)
+}
+
+/// How many of the containers netdata has a chart of the CPU for.
+async fn charted(socket: &Path) -> usize {
+    let socket = socket.to_string_lossy();
+    let charts =
+        output("curl", &["-s", "--unix-socket", &socket, "http://localhost/api/v1/charts"]).await;
+    let charts: serde_json::Value =
+        serde_json::from_str(&charts.unwrap_or_default()).unwrap_or_default();
+    let names = charts["charts"].as_object().into_iter().flat_map(|charts| charts.keys());
+    names.filter(|name| name.contains(NAME) && name.ends_with(".cpu")).count()
+}
+
+async fn output(program: &str, arguments: &[&str]) -> anyhow::Result<String> {
+    let output = Command::new(program).args(arguments).output().await?;
+    ensure!(output.status.success(), "{program}: {}", String::from_utf8_lossy(&output.stderr));
+    Ok(String::from_utf8(output.stdout)?)
+}
+
+/// A line of `/proc/PID/stat`.
+struct Stat {
+    id: u32,
+    name: String,
+    parent: u32,
+    /// CPU time of itself, and of its children that have ended.
+    own: Duration,
+    children: Duration,
+}
+
+impl Stat {
+    fn of(id: u32) -> Option<Self> {
+        let text = fs::read_to_string(format!("/proc/{id}/stat")).ok()?;
+        let (name, fields) = text.split_once('(')?.1.rsplit_once(") ")?;
+        let fields: Vec<u32> = fields.split(' ').map(|it| it.parse().unwrap_or(0)).collect();
+        let time =
+            |at: usize| Some(Duration::from_millis(10) * fields.get(at..at + 2)?.iter().sum());
+        Some(Self {
+            id,
+            name: name.to_owned(),
+            parent: *fields.get(1)?,
+            own: time(11)?,
+            children: time(13)?,
+        })
+    }
+}
+
+fn all_processes() -> anyhow::Result<Vec<Stat>> {
+    let ids =
+        fs::read_dir("/proc")?.filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok());
+    Ok(ids.filter_map(Stat::of).collect())
+}
+
+/// The process `id` and its children.
+fn family(id: u32) -> anyhow::Result<Vec<Stat>> {
+    Ok(all_processes()?.into_iter().filter(|it| it.id == id || it.parent == id).collect())
+}
