@@ -6,6 +6,7 @@ use clap::Parser;
 use resources_core::service::{self, Failure, LogArgs};
 
 use crate::job::Job;
+use crate::jobs::smart::SmartDevice;
 
 /// Reads what needs root, and writes it into the tracker's folder: containers of Docker and Podman,
 /// SMART, ZFS pools and NVIDIA cards. It uses no network, and takes no input from the tracker.
@@ -38,6 +39,17 @@ pub struct CommandLine {
     /// [default: none]
     #[arg(long, value_name = "KIND", env = "RESOURCES_INSPECTOR_EXCLUDE", value_delimiter = ',')]
     pub exclude: Vec<String>,
+
+    /// A disk that `smartctl --scan` misses or misjudges, with its type for `smartctl -d`, such as
+    /// `/dev/sg0:cciss,1`. The type `ignore` leaves a disk alone. Repeat it or separate them by blanks
+    /// [default: none]
+    #[arg(
+        long = "smart-device",
+        value_name = "PATH:TYPE",
+        env = "RESOURCES_INSPECTOR_SMART_DEVICES",
+        value_delimiter = ' '
+    )]
+    pub(crate) smart_devices: Vec<SmartDevice>,
 
     /// Where the host's `/` is mounted, when the inspector runs in a container [default: /]
     #[arg(long, value_name = "FOLDER", env = "RESOURCES_HOST_ROOT")]

@@ -2,12 +2,19 @@
 
 pub(crate) mod container;
 pub(crate) mod gpu;
+pub(crate) mod smart;
+pub(crate) mod zpool;
 
 use crate::job::Job;
 
-/// A new instance of each job.
-pub(crate) fn all() -> Vec<Box<dyn Job>> {
-    vec![Box::<container::Containers>::default(), Box::<gpu::Gpu>::default()]
+/// A new instance of each job, with the devices of `--smart-device`.
+pub(crate) fn all(smart_devices: &[smart::SmartDevice]) -> Vec<Box<dyn Job>> {
+    vec![
+        Box::<container::Containers>::default(),
+        Box::<gpu::Gpu>::default(),
+        Box::new(smart::Smart::new(smart_devices)),
+        Box::<zpool::Zpool>::default(),
+    ]
 }
 
 #[cfg(test)]
@@ -18,7 +25,7 @@ mod tests {
 
     #[test]
     fn every_job_is_silent_on_a_machine_without_its_things() {
-        for mut job in all() {
+        for mut job in all(&[]) {
             let (_root, machine) = Machine::with_files(&[]);
             assert_eq!(job.detect(&machine), None, "{}", job.kind());
             assert_eq!(job.inspect(&machine), Err(JobError::Absent), "{}", job.kind());
@@ -29,7 +36,7 @@ mod tests {
     fn every_column_of_a_job_is_one_of_its_collector() {
         let collectors = resources_tracker::collector_descriptions();
         // The collector of containers derives its columns from those of the job.
-        for job in all().iter().filter(|job| job.kind() != "container") {
+        for job in all(&[]).iter().filter(|job| job.kind() != "container") {
             let collector = collectors.iter().find(|it| it.kind == job.kind()).unwrap();
             for name in job.columns() {
                 assert!(collector.columns.iter().any(|it| it.name == *name), "{name}");

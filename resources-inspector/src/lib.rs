@@ -41,6 +41,12 @@ pub mod fuzz {
         list.items = crate::jobs::gpu::parse(printed);
         list
     }
+
+    /// Reads any text as the output of `smartctl`, and as that of `zpool` and `zfs`.
+    #[must_use]
+    pub fn disk_tools(text: &str) -> Vec<Item> {
+        [crate::jobs::smart::fuzz(text), crate::jobs::zpool::fuzz(text)].concat()
+    }
 }
 
 /// Does what the command line asks. Without `--once` or `--detect` it ends only with an error.
@@ -49,7 +55,7 @@ pub mod fuzz {
 /// When a setting is wrong, the folder cannot be opened, or `--detect` finds nothing.
 pub fn start(args: &CommandLine) -> Result<(), Failure> {
     args.log.init()?;
-    let jobs = args.select(jobs::all())?;
+    let jobs = args.select(jobs::all(&args.smart_devices))?;
     if args.detect {
         return detect(&jobs, &Machine::new(args.host_root.as_deref(), None));
     }

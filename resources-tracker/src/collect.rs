@@ -78,6 +78,8 @@ pub struct CollectSettings {
     pub of_collectors: CollectorArgs,
     /// Where the host's `/` is mounted, when the tracker runs in a container; Linux only.
     pub host_root: Option<PathBuf>,
+    /// The folder with the inspector's lists, unless it is off.
+    pub inspector_dir: Option<PathBuf>,
     /// When to read processes, and how many to list; `None` is never.
     pub processes: Option<ProcessSettings>,
 }

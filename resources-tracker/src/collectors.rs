@@ -10,11 +10,15 @@ mod gpu;
 mod inspector;
 mod oom;
 mod pressure;
+mod raid;
 mod reboot;
 mod service;
+mod smart;
 mod traffic;
 mod ups;
+mod zpool;
 
+pub(crate) use self::raid::fuzz as fuzz_mdstat;
 use crate::lists::{Collector, Description};
 
 /// A new instance of each collector.

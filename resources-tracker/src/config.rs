@@ -258,8 +258,6 @@ pub struct Settings {
     pub collect: CollectSettings,
     /// The absolute path of the folder for scripts, unless it is off.
     pub textfile_dir: Option<PathBuf>,
-    /// The folder with the inspector's lists, unless it is off.
-    pub inspector_dir: Option<PathBuf>,
     /// The exporters to scrape.
     pub exporters: Vec<Exporter>,
     /// Time between two scrapes.
@@ -286,7 +284,6 @@ impl TrackerArgs {
                 .map_err(|error| Failure::settings(format!("--scrape: {error}")))?,
             scrape_interval: self.scrape_interval,
             textfile_dir: self.textfile_dir()?,
-            inspector_dir: self.inspector_dir()?,
             host: self.host_name()?,
             labels: self.labels()?,
             interval_ms,
@@ -421,6 +418,7 @@ impl TrackerArgs {
             wanted_services,
             of_collectors: self.of_collectors.clone(),
             host_root: self.host_root.clone(),
+            inspector_dir: self.inspector_dir()?,
             processes,
         })
     }

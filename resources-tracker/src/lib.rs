@@ -12,6 +12,7 @@ mod config;
 mod exposition;
 mod filter;
 mod host_name;
+mod inspection;
 mod lists;
 mod loopback;
 #[cfg(test)]
@@ -80,6 +81,12 @@ pub mod fuzz {
         list.items =
             devices.iter().map(|it| resources_core::contract::Item::new(&it.name)).collect();
         Some(list)
+    }
+
+    /// Reads any text as `/proc/mdstat`.
+    #[must_use]
+    pub fn mdstat(text: &str) -> List {
+        crate::collectors::fuzz_mdstat(text)
     }
 
     /// Reads any bytes as a segment of a spool; returns how many samples it holds.

@@ -5,7 +5,6 @@
 
 mod collector;
 mod host;
-mod inspection;
 mod kinds;
 mod readers;
 mod repair;
@@ -23,9 +22,9 @@ use self::readers::{Progress, Readers};
 pub(crate) use self::collector::{Collector, CollectorSource};
 pub use self::collector::{ColumnDescription, Description};
 pub(crate) use self::host::{Host, ReadError};
-pub(crate) use self::inspection::Inspection;
 pub(crate) use self::source::Source;
 pub(crate) use self::store::Store;
+pub(crate) use crate::inspection::Inspection;
 
 /// The lists of a source get an error while its reading takes longer than this.
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(5);

@@ -17,7 +17,7 @@ pub(crate) fn lists(settings: &Settings, machine: &Machine, store: &Store) -> Li
             collector.configure(collect);
             let host = Host::new(collect.root(), machine.services.clone())
                 .with_store(store.clone())
-                .with_inspector_in(settings.inspector_dir.as_deref());
+                .with_inspector_in(collect.inspector_dir.as_deref());
             sources.push(Box::new(CollectorSource { collector, host }));
         } else {
             turned_off.push(description.list());

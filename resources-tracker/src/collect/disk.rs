@@ -4,6 +4,7 @@
 //! with the first network mount that does.
 
 mod mounts;
+mod pools;
 mod readers;
 
 use std::io;
@@ -15,6 +16,7 @@ use resources_core::contract::{Disk, Inodes, MAX_INTEGER, Unreadable, Unreadable
 use rustix::event::{PollFd, PollFlags, poll};
 
 use self::mounts::DiskMount;
+use self::pools::Pools;
 use self::readers::DiskReaders;
 use super::proc_file::ProcFile;
 use super::{MOST_LISTED, due};
@@ -35,6 +37,7 @@ pub(super) struct Disks {
     host_root: Option<PathBuf>,
     listed: Option<Instant>,
     readers: DiskReaders,
+    pools: Pools,
     read: Option<Instant>,
     last: Vec<Disk>,
     warned: bool,
@@ -50,11 +53,17 @@ impl Disks {
             host_root,
             listed: None,
             readers: DiskReaders::new(space),
+            pools: Pools::new(None),
             read: None,
             last: Vec::new(),
             warned: false,
             is_host_root_empty: false,
         }
+    }
+
+    /// The same with the room of ZFS pools, from the inspector's lists in `folder`.
+    pub(super) fn with_inspector_in(self, folder: Option<PathBuf>) -> Self {
+        Self { pools: Pools::new(folder), ..self }
     }
 
     /// The disks, at most [`PERIOD`] old, by mount point.
@@ -63,6 +72,7 @@ impl Disks {
             self.read = Some(now);
             self.list(now);
             self.last = self.readers.read(now);
+            self.pools.apply(&mut self.last, &self.filter, now);
             self.last.sort_by(|a, b| a.mount_point.cmp(&b.mount_point));
         }
         &self.last
@@ -103,6 +113,7 @@ impl Disks {
             disks.sort_by_key(|disk| disk.name.len());
             disks.truncate(MOST_LISTED);
         }
+        self.pools.set_mounts(&disks);
         self.readers.set_mounts(disks);
     }
 

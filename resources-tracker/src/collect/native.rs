@@ -35,7 +35,8 @@ impl Native {
         Self {
             cpu: Cpu::new(),
             memory: MemoryReader::new(),
-            disks: Disks::new(settings.disks.clone(), settings.host_root.clone()),
+            disks: Disks::new(settings.disks.clone(), settings.host_root.clone())
+                .with_inspector_in(settings.inspector_dir.clone()),
             block_devices: BlockDevices::new(),
             networks: Networks::new(settings.networks.clone()),
             temperatures: Temperatures::new(),

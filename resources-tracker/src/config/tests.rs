@@ -141,7 +141,8 @@ fn the_folder_for_scripts_is_the_one_that_the_unit_creates_unless_it_is_off() {
 
 #[test]
 fn the_lists_of_the_inspector_are_in_the_folder_for_scripts_unless_another_is_named() {
-    let folder = |flags: &str| settings(&format!("--host me {flags}")).unwrap().inspector_dir;
+    let folder =
+        |flags: &str| settings(&format!("--host me {flags}")).unwrap().collect.inspector_dir;
     assert_eq!(folder("--textfile-dir /a"), Some("/a/inspector".into()));
     assert_eq!(folder("--textfile-dir off --inspector-dir /b"), Some("/b".into()));
     assert_eq!([folder("--textfile-dir off"), folder("--inspector-dir off")], [None, None]);

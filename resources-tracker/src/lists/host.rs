@@ -7,10 +7,10 @@ use std::time::SystemTime;
 
 use resources_core::contract::Item;
 
-use super::inspection::Inspection;
 use super::store::Store;
 use crate::collect::sensors::{self, Chip, Sensor};
 use crate::collect::services::Services;
+use crate::inspection::Inspection;
 
 /// Most bytes that are read of one file.
 const MOST_BYTES: u64 = 1 << 20;

@@ -127,7 +127,6 @@ fn settings() -> Settings {
         outbox: OutboxSettings::new(128),
         collect: CollectSettings::default(),
         textfile_dir: None,
-        inspector_dir: None,
         exporters: Vec::new(),
         scrape_interval: Duration::from_secs(15),
     }

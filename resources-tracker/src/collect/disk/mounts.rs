@@ -63,6 +63,8 @@ pub(super) struct DiskMount {
     pub(super) rest: Duration,
     /// If it is full, it is an image that another process shows.
     pub(super) is_read_only_fuse: bool,
+    /// Its name in ZFS, which begins with that of its pool.
+    pub(super) dataset: Option<Box<str>>,
 }
 
 /// Parses the table and skips invalid lines.
@@ -136,7 +138,8 @@ const CONTAINER_FILES: &[&str] =
 impl Mount {
     /// `None` when it is no disk.
     fn kind(&self, is_root: bool) -> Option<MountKind> {
-        if self.is_image {
+        // A snapshot of ZFS is mounted whenever somebody looks into it, and has no free room.
+        if self.is_image || self.dataset().is_some_and(|name| name.contains('@')) {
             return None;
         }
         if let Some(fuse_type) = self.fs_type.strip_prefix("fuse.") {
@@ -168,6 +171,10 @@ impl Mount {
             | "tmpfs" | "udf" => None,
             _ => self.source.starts_with("/dev/").then_some(MountKind::Local),
         }
+    }
+
+    fn dataset(&self) -> Option<&str> {
+        matches!(&*self.fs_type, "zfs" | "fuse.zfs").then_some(&self.source)
     }
 
     /// Its mount point as the host sees it; `None` when the host does not.
@@ -286,6 +293,7 @@ pub(super) fn select(
             rest: idle_timeout.unwrap_or_default() * 2,
             is_read_only_fuse: mount.is_read_only
                 && mount.fs_type.split('.').next() == Some("fuse"),
+            dataset: mount.dataset().map(Into::into),
         };
         devices.insert(&mount.device, (mount, disk));
     }

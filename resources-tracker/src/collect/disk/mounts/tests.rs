@@ -20,6 +20,7 @@ const DESKTOP: &str = r"22 27 0:21 / /proc rw,relatime shared:12 - proc proc rw
 48 27 0:53 / /var/lib/docker/overlay2/x/merged rw,relatime shared:37 - overlay overlay rw
 49 27 11:0 / /media/cdrom ro,relatime shared:38 - iso9660 /dev/sr0 ro
 50 27 0:54 / /tank rw,relatime shared:39 - zfs tank rw
+53 50 0:57 / /tank/.zfs/snapshot/old ro,relatime shared:42 - zfs tank@old ro
 51 27 0:55 / /net rw,relatime shared:40 - autofs systemd-1 rw
 52 27 0:56 / /sys/fs/cgroup rw,relatime shared:41 - cgroup2 cgroup2 rw
 ";

@@ -41,6 +41,7 @@ fn mount(path: &str, kind: MountKind) -> DiskMount {
         kind,
         rest: Duration::ZERO,
         is_read_only_fuse: false,
+        dataset: None,
     }
 }
 

@@ -1,0 +1,183 @@
+//! The health of disks, from `smartctl`.
+//!
+//! `devices` finds what to ask, `report` reads an answer, and `disks` remembers and judges the disks.
+
+mod devices;
+mod disks;
+mod report;
+mod setting;
+
+use std::collections::HashMap;
+use std::time::Duration;
+
+use resources_core::contract::Item;
+use resources_core::service::now_ms;
+
+use self::devices::Device;
+use self::disks::Disks;
+use self::report::Answer;
+use crate::job::{Job, JobError};
+use crate::machine::Machine;
+use crate::program::Program;
+
+pub(crate) use self::setting::SmartDevice;
+
+const KIND: &str = "smart";
+
+/// Longest run of `smartctl`. A disk that has to spin up takes about ten seconds.
+const LIMIT: Duration = Duration::from_secs(20);
+
+/// How long a hard disk that nobody uses is left alone. Some count a question as use, and would never
+/// stop turning; some USB bridges start their disk at any command.
+const REST_MS: u64 = 2 * 3_600_000;
+
+const NO_PROGRAM: &str = "smartctl is not installed; install the package smartmontools";
+
+pub(super) struct Smart {
+    named: Vec<SmartDevice>,
+    /// The last usable answer to `--scan`.
+    scanned: Vec<SmartDevice>,
+    /// Loaded at the first inspection.
+    disks: Option<Disks>,
+    /// By the place of each device that is present.
+    visits: HashMap<String, Visit>,
+}
+
+/// How a device was last asked.
+#[derive(Debug, Default)]
+struct Visit {
+    at_ms: u64,
+    /// Its use until then, if it answered.
+    activity: Option<String>,
+    was_asleep: bool,
+    /// Whether `-d sat` helps; `None` until that was tried.
+    needs_sat: Option<bool>,
+}
+
+impl Job for Smart {
+    fn kind(&self) -> &'static str {
+        KIND
+    }
+
+    fn columns(&self) -> &'static [&'static str] {
+        disks::COLUMNS
+    }
+
+    fn period(&self) -> Duration {
+        // With the default hold of a minute, an alert comes within five.
+        Duration::from_secs(4 * 60)
+    }
+
+    fn detect(&self, machine: &Machine) -> Option<String> {
+        let count = match devices::all(machine, &[], &self.named).len() {
+            0 => return None,
+            1 => "1 disk".to_owned(),
+            count => format!("{count} disks"),
+        };
+        let has_program = machine.program("smartctl").is_some();
+        Some(if has_program { count } else { count + " (once smartmontools is installed)" })
+    }
+
+    fn inspect(&mut self, machine: &Machine) -> Result<Vec<Item>, JobError> {
+        self.inspect_at(machine, now_ms())
+    }
+}
+
+impl Smart {
+    /// The job, with the devices that the operator has named.
+    pub(super) fn new(named: &[SmartDevice]) -> Self {
+        Self { named: named.to_vec(), scanned: Vec::new(), disks: None, visits: HashMap::new() }
+    }
+
+    fn inspect_at(&mut self, machine: &Machine, now_ms: u64) -> Result<Vec<Item>, JobError> {
+        let smartctl = machine.program("smartctl");
+        if let Some(smartctl) = &smartctl {
+            // Unlike `--scan-open`, this opens no disk.
+            let output = smartctl.run(&["--json=c", "--scan"], LIMIT).map_err(|reason| {
+                JobError::Failed(format!("{reason}; check the controllers with `journalctl -k`"))
+            })?;
+            if let Some(scanned) = report::scanned(&output.stdout) {
+                self.scanned = scanned;
+            }
+        }
+        let devices = devices::all(machine, &self.scanned, &self.named);
+        let disks = self.disks.get_or_insert_with(|| machine.load(KIND).unwrap_or_default());
+        self.visits.retain(|place, _| devices.iter().any(|device| device.place == *place));
+        let answers = devices.iter().map(|device| {
+            let visit = self.visits.entry(device.place.clone()).or_default();
+            let answer = match &smartctl {
+                None => Answer::Unreadable(NO_PROGRAM.to_owned()),
+                Some(_) if device.is_suspended(machine) => Answer::Asleep,
+                Some(_) if visit.may_rest(device, machine, now_ms) && !disks.has_failed(device) => {
+                    if visit.was_asleep {
+                        Answer::Asleep
+                    } else {
+                        Answer::Idle
+                    }
+                }
+                Some(smartctl) => visit.ask(smartctl, device, machine, now_ms),
+            };
+            (device, answer)
+        });
+        let answers = answers.collect();
+        let before = disks.clone();
+        let items = disks.judge(answers, now_ms);
+        if *disks != before {
+            machine.store(KIND, disks);
+        }
+        if items.is_empty() { Err(JobError::Absent) } else { Ok(items) }
+    }
+}
+
+impl Visit {
+    fn may_rest(&self, device: &Device, machine: &Machine, now_ms: u64) -> bool {
+        self.activity.is_some()
+            && self.activity == device.activity(machine)
+            && now_ms.abs_diff(self.at_ms) < REST_MS
+    }
+
+    fn ask(
+        &mut self,
+        smartctl: &Program,
+        device: &Device,
+        machine: &Machine,
+        now_ms: u64,
+    ) -> Answer {
+        let sat = (self.needs_sat == Some(true)).then_some("sat");
+        let mut answer = ask(smartctl, &device.path, device.kind.as_deref().or(sat));
+        // Only once, as a bridge that does not know the command may have to be reset.
+        if matches!(answer, Answer::Unsupported(_))
+            && self.needs_sat.is_none()
+            && device.may_need_sat()
+        {
+            let second = ask(smartctl, &device.path, Some("sat"));
+            let helps = matches!(second, Answer::Report(_) | Answer::Asleep);
+            self.needs_sat = Some(helps);
+            if helps {
+                answer = second;
+            }
+        }
+        self.at_ms = now_ms;
+        self.was_asleep = answer == Answer::Asleep;
+        let has_answered = self.was_asleep || matches!(answer, Answer::Report(_));
+        self.activity = device.activity(machine).filter(|_| has_answered);
+        answer
+    }
+}
+
+fn ask(smartctl: &Program, path: &str, kind: Option<&str>) -> Answer {
+    let mut arguments = vec!["--json=c", "-a", "-n", "standby"];
+    arguments.extend(kind.into_iter().flat_map(|kind| ["-d", kind]));
+    arguments.push(path);
+    // The exit code is a set of bits, and most of them come with a full report.
+    smartctl.run(&arguments, LIMIT).map_or_else(Answer::Unreadable, |it| Answer::parse(&it.stdout))
+}
+
+/// Reads `text` as each answer of `smartctl`.
+pub(crate) fn fuzz(text: &str) -> Vec<Item> {
+    report::scanned(text);
+    Disks::default().judge(vec![(&Device::at("/dev/sda", None), Answer::parse(text))], 0)
+}
+
+#[cfg(test)]
+mod tests;

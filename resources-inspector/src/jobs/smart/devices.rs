@@ -1,0 +1,156 @@
+//! The devices to ask: those of `smartctl --scan`, of the kernel, and of the operator. Opens none of them.
+//!
+//! The scan alone knows the disks behind MegaRAID. The kernel alone knows those behind an unknown USB
+//! bridge, and all of them while `smartctl` is missing.
+
+use super::setting::SmartDevice;
+use crate::machine::Machine;
+
+/// Parts of the vendor or model of disks that a hypervisor or a storage server provides.
+const VIRTUAL: &[&str] = &[
+    "alibaba cloud",
+    "amazon elastic",
+    "bhyve",
+    "blockvolume",
+    "do volume",
+    "google",
+    "iscsi",
+    "lio-org",
+    "msft",
+    "nutanix",
+    "nvme_card",
+    "qemu",
+    "scw ",
+    "vbox",
+    "virtual",
+    "vmware",
+    "xen",
+];
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Device {
+    pub(super) path: String,
+    /// The type for `-d`, unless `smartctl` finds it.
+    pub(super) kind: Option<String>,
+    /// Tells which disk it is while that cannot be asked: the kernel's identifier, which outlasts a
+    /// reboot, or else its label.
+    pub(super) place: String,
+    /// Whether it is virtual or a memory card, so that nobody misses its SMART.
+    pub(super) is_optional: bool,
+    /// Its folder in `/sys/block`.
+    block: Option<String>,
+}
+
+impl Device {
+    /// A device of which the kernel says nothing.
+    pub(super) fn at(path: &str, kind: Option<&str>) -> Self {
+        let (path, kind) = (path.to_owned(), kind.map(str::to_owned));
+        let device = Self { path, kind, place: String::new(), is_optional: false, block: None };
+        Self { place: device.label(), ..device }
+    }
+
+    fn new(machine: &Machine, path: &str, kind: Option<&str>) -> Self {
+        let mut device = Self::at(path, kind);
+        let name = path.trim_start_matches("/dev/");
+        if device.is_behind_controller() {
+            return device;
+        }
+        let (folder, identifier) = if name.starts_with("nvme") {
+            (format!("/sys/class/nvme/{name}"), "serial")
+        } else {
+            device.block = Some(format!("/sys/block/{name}"));
+            (format!("/sys/block/{name}/device"), "wwid")
+        };
+        let text = |file: &str| machine.text(&format!("{folder}/{file}")).unwrap_or_default();
+        let model = format!("{} {}", text("vendor"), text("model")).to_lowercase();
+        device.is_optional = VIRTUAL.iter().any(|part| model.contains(part))
+            || device.text(machine, "removable").as_deref() == Some("1");
+        let identifier = text(identifier);
+        if !identifier.is_empty() {
+            device.place = identifier;
+        }
+        device
+    }
+
+    /// Its path, and its number at a controller whose disks share that path.
+    pub(super) fn label(&self) -> String {
+        match &self.kind {
+            Some(kind) if self.is_behind_controller() => format!("{} {kind}", self.path),
+            _ => self.path.clone(),
+        }
+    }
+
+    pub(super) fn is_behind_controller(&self) -> bool {
+        let parts = self.kind.iter().flat_map(|kind| kind.split('+'));
+        // The other types with a comma, such as `sat,12`, have options there.
+        parts
+            .filter_map(|part| part.split_once(','))
+            .any(|(name, _)| !["sat", "nvme", "usbcypress", "sntjmicron"].contains(&name))
+    }
+
+    /// Whether it may be a SATA disk that `smartctl` does not recognise behind its bridge.
+    pub(super) fn may_need_sat(&self) -> bool {
+        self.kind.is_none() && self.block.is_some() && !self.is_optional
+    }
+
+    /// Whether the kernel has stopped it. To open it would start it, whatever `smartctl -n` says.
+    pub(super) fn is_suspended(&self, machine: &Machine) -> bool {
+        self.text(machine, "device/power/runtime_status").as_deref() == Some("suspended")
+    }
+
+    /// For a hard disk, a text that changes when it is read or written.
+    pub(super) fn activity(&self, machine: &Machine) -> Option<String> {
+        self.text(machine, "queue/rotational").filter(|turns| turns == "1")?;
+        let counters = self.text(machine, "stat")?;
+        let mut counters = counters.split_whitespace();
+        // Sectors, as some kernels count a command of `smartctl` as a request.
+        Some(format!("{} {}", counters.nth(2)?, counters.nth(3)?))
+    }
+
+    fn text(&self, machine: &Machine, file: &str) -> Option<String> {
+        machine.text(&format!("{}/{file}", self.block.as_ref()?))
+    }
+}
+
+/// Each device once. Those that are `named` replace the others.
+pub(super) fn all(
+    machine: &Machine,
+    scanned: &[SmartDevice],
+    named: &[SmartDevice],
+) -> Vec<Device> {
+    let named: Vec<SmartDevice> = named.iter().map(|it| without_link(machine, it)).collect();
+    let is_ignored = |path: &str| named.iter().any(|it| it.is_ignored() && it.path == path);
+    let device = |it: &SmartDevice| Device::new(machine, &it.path, it.kind.as_deref());
+    let own = named.iter().map(|it| Device { is_optional: false, ..device(it) });
+    let mut devices: Vec<Device> = Vec::new();
+    for found in own.chain(scanned.iter().map(device)).chain(of_kernel(machine)) {
+        let is_same = |other: &Device| other.label() == found.label();
+        if !is_ignored(&found.path) && !devices.iter().any(is_same) {
+            devices.push(found);
+        }
+    }
+    // Cheap enclosures share an identifier, and so do two paths to one disk.
+    let places: Vec<String> = devices.iter().map(|device| device.place.clone()).collect();
+    for device in &mut devices {
+        if places.iter().filter(|place| **place == device.place).count() > 1 {
+            device.place = device.label();
+        }
+    }
+    devices
+}
+
+/// The same with the path that a link, as in `/dev/disk/by-id`, leads to.
+fn without_link(machine: &Machine, device: &SmartDevice) -> SmartDevice {
+    let target = machine.path(&device.path).read_link().ok();
+    let path = target.and_then(|it| Some(format!("/dev/{}", it.file_name()?.to_str()?)));
+    SmartDevice { path: path.unwrap_or_else(|| device.path.clone()), kind: device.kind.clone() }
+}
+
+/// The real disks that the kernel lists.
+fn of_kernel(machine: &Machine) -> impl Iterator<Item = Device> {
+    let scsi = machine.names("/sys/block").into_iter().filter(|name| name.starts_with("sd"));
+    let paths = scsi.chain(machine.names("/sys/class/nvme")).map(|name| format!("/dev/{name}"));
+    // A container sees the disks of its host in `/sys`, but not in `/dev`.
+    let paths = paths.filter(|path| machine.path(path).exists());
+    paths.map(|path| Device::new(machine, &path, None)).filter(|device| !device.is_optional)
+}

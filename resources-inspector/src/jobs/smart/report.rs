@@ -1,0 +1,216 @@
+//! Reads the JSON of `smartctl`. Any field may be missing or odd, and then costs no other.
+
+use resources_core::contract::MAX_INTEGER;
+use serde_json::Value;
+
+use super::setting::SmartDevice;
+
+/// What came of asking a device.
+#[derive(Debug, Clone, PartialEq)]
+pub(super) enum Answer {
+    Report(Box<Report>),
+    Asleep,
+    /// It was not asked, as nothing has used it since its last report.
+    Idle,
+    /// It has no SMART, or not by the way that was tried. As `cause; remedy`.
+    Unsupported(String),
+    Unreadable(String),
+}
+
+/// Counts of errors, in this order: reallocated, pending and uncorrectable sectors, and media errors.
+pub(super) type Counts = [Option<u64>; 4];
+
+/// What a disk says of itself.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub(super) struct Report {
+    pub(super) model: Option<String>,
+    pub(super) serial: Option<String>,
+    /// Its world wide name, in no particular form.
+    pub(super) wwn: Option<String>,
+    pub(super) firmware: Option<String>,
+    pub(super) protocol: Option<String>,
+    pub(super) passed: Option<bool>,
+    /// Why it is failing, by its own limits.
+    pub(super) failures: Vec<String>,
+    pub(super) has_failed_self_test: bool,
+    pub(super) celsius: Option<f64>,
+    /// The share of its rated life that is used, in percent; may be above 100.
+    pub(super) wear: Option<u64>,
+    pub(super) spare: Option<u64>,
+    pub(super) hours: Option<u64>,
+    pub(super) counts: Counts,
+}
+
+/// The bits of `critical_warning` of NVMe, from the lowest.
+const NVME_WARNINGS: [&str; 6] = [
+    "spare blocks are used up",
+    "its temperature is beyond its limit",
+    "its reliability is degraded",
+    "it has become read-only",
+    "the backup of its cache has failed",
+    "its persistent memory has become read-only",
+];
+
+/// Attributes of ATA whose normalised value is the life that is left, in percent. The best come first.
+const LIFE_LEFT: [(u64, &str); 7] = [
+    (202, "Percent_Lifetime_Remain"),
+    (231, "SSD_Life_Left"),
+    (169, "Remaining_Lifetime_Perc"),
+    (245, "Percent_Life_Remaining"),
+    (173, "Media_Wearout_Indicator"),
+    (177, "Wear_Leveling_Count"),
+    (233, "Media_Wearout_Indicator"),
+];
+
+const OTHER_TYPE: &str = "behind a bridge or controller, name it with --smart-device";
+
+impl Answer {
+    /// Reads the output of `smartctl --json -a -n standby`.
+    pub(super) fn parse(output: &str) -> Self {
+        let Some(json) = json(output) else {
+            return Self::Unreadable("smartctl prints no JSON; install version 7 or newer".into());
+        };
+        let report = Report::of(&json);
+        if report.passed.is_some() || report.counts.iter().any(Option::is_some) {
+            return Self::Report(Box::new(report));
+        }
+        let messages = entries(&json["smartctl"]["messages"]).filter_map(|it| text(&it["string"]));
+        let messages: Vec<String> = messages.collect();
+        let with = |part: &str| messages.iter().find(|message| message.contains(part));
+        if with("is in SLEEP mode").is_some() {
+            // smartctl also says so of any disk that fails to answer.
+            return Self::Unreadable("in deep sleep, or does not answer".into());
+        }
+        if with(" mode, exit(").is_some() {
+            return Self::Asleep;
+        }
+        if let Some(message) = with("-d ").or_else(|| with("Unknown USB bridge")) {
+            return Self::Unsupported(format!("{message}; {OTHER_TYPE}"));
+        }
+        if json["smart_support"]["enabled"] == false {
+            return Self::Unsupported("SMART is off; turn it on with `smartctl -s on`".into());
+        }
+        match with("failed").or(messages.first()) {
+            Some(message) if report.model.is_none() => Self::Unreadable(message.clone()),
+            _ => Self::Unsupported(format!("gives no SMART data; {OTHER_TYPE}")),
+        }
+    }
+}
+
+impl Report {
+    fn of(json: &Value) -> Self {
+        let nvme = &json["nvme_smart_health_information_log"];
+        let attributes = || entries(&json["ata_smart_attributes"]["table"]);
+        let uncorrected = ["read", "write", "verify"]
+            .iter()
+            .filter_map(|it| count(&json["scsi_error_counter_log"][it]["total_uncorrected_errors"]))
+            .reduce(|sum, errors| (sum + errors).min(MAX_INTEGER));
+        let life_left = LIFE_LEFT.iter().find_map(|(id, name)| {
+            let attribute = attributes().find(|it| it["id"] == *id && it["name"] == *name)?;
+            count(&attribute["value"]).filter(|left| *left <= 100)
+        });
+        // A logical volume or a bridge without SMART says "passed" whatever its disks do.
+        let has_smart = json["smart_support"]["available"] != false;
+        let tests = entries(&json["ata_smart_self_test_log"]["standard"]["table"]);
+        Self {
+            model: ["model_name", "scsi_model_name", "scsi_product", "product"]
+                .iter()
+                .find_map(|key| text(&json[key])),
+            serial: text(&json["serial_number"]),
+            wwn: json.get("wwn").or_else(|| json.get("logical_unit_id")).map(Value::to_string),
+            firmware: ["firmware_version", "scsi_revision", "revision"]
+                .iter()
+                .find_map(|key| text(&json[key])),
+            protocol: text(&json["device"]["protocol"]),
+            passed: json["smart_status"]["passed"].as_bool().filter(|passed| has_smart || !passed),
+            failures: failures(json),
+            // The newest comes first. One that was interrupted has no result.
+            has_failed_self_test: tests.filter_map(|it| it["status"]["passed"].as_bool()).next()
+                == Some(false),
+            // A device without a sensor says 0, in Celsius or in Kelvin.
+            celsius: json["temperature"]["current"]
+                .as_f64()
+                .filter(|celsius| *celsius != 0.0 && (-60.0..200.0).contains(celsius)),
+            wear: count(&nvme["percentage_used"])
+                .or_else(|| count(&json["scsi_percentage_used_endurance_indicator"]))
+                .or_else(|| count(&json["endurance_used"]["current_percent"]))
+                .or(life_left.map(|left| 100 - left)),
+            spare: count(&nvme["available_spare"]),
+            hours: count(&json["power_on_time"]["hours"]),
+            counts: [
+                raw(json, 5, &["realloc", "retire", "bad"])
+                    .or_else(|| count(&json["scsi_grown_defect_list"])),
+                raw(json, 197, &["pending_sector"])
+                    .or_else(|| count(&json["scsi_pending_defects"]["count"])),
+                raw(json, 198, &["uncorr"]),
+                raw(json, 187, &["uncorr", "reported_ue"])
+                    .or_else(|| count(&nvme["media_errors"]))
+                    .or(uncorrected),
+            ],
+        }
+    }
+}
+
+fn failures(json: &Value) -> Vec<String> {
+    let nvme = &json["nvme_smart_health_information_log"];
+    let spare = count(&nvme["available_spare"]).zip(count(&nvme["available_spare_threshold"]));
+    let lacks_spare = spare.is_some_and(|(spare, least)| spare < least);
+    let bits = count(&nvme["critical_warning"]).unwrap_or(0) | u64::from(lacks_spare);
+    let warnings = NVME_WARNINGS.iter().enumerate().filter(|(bit, _)| bits >> bit & 1 == 1);
+    let mut failures: Vec<String> = warnings.map(|(_, text)| (*text).to_owned()).collect();
+    if bits >> NVME_WARNINGS.len() != 0 {
+        failures.push(format!("critical warning {bits:#x}"));
+    }
+    // The other attributes only tell of age or of the surroundings.
+    let attributes = entries(&json["ata_smart_attributes"]["table"])
+        .filter(|it| it["when_failed"] == "now" && it["flags"]["prefailure"] == true);
+    let names = attributes.filter_map(|attribute| text(&attribute["name"]));
+    failures.extend(names.map(|name| format!("{name} is beyond its limit")));
+    failures.extend(text(&json["smart_status"]["scsi"]["ie_string"]));
+    failures
+}
+
+/// The count in an attribute of ATA. Some SSDs use its number for something else, such as the data that
+/// was read, so its name must have one of these `parts`.
+fn raw(json: &Value, id: u64, parts: &[&str]) -> Option<u64> {
+    let attribute = entries(&json["ata_smart_attributes"]["table"]).find(|it| it["id"] == id)?;
+    let name = text(&attribute["name"]).map(|name| name.to_lowercase());
+    if name.is_some_and(|name| !parts.iter().any(|part| name.contains(part))) {
+        return None;
+    }
+    // The value may pack several numbers. Its text begins with the count, as in `8 (2000 0)`.
+    let shown = attribute["raw"]["string"].as_str().and_then(|text| text.split([' ', '/']).next());
+    let shown = shown.and_then(|number| number.parse().ok());
+    shown.filter(|count| *count <= MAX_INTEGER).or_else(|| count(&attribute["raw"]["value"]))
+}
+
+/// Reads the output of `smartctl --json --scan`.
+pub(super) fn scanned(output: &str) -> Option<Vec<SmartDevice>> {
+    let device = |entry: &Value| {
+        let path = text(&entry["name"]).filter(|path| path.starts_with('/'))?;
+        // The scan calls SATA disks `scsi`, and with that type they give no attributes.
+        let is_detected = |kind: &String| ["scsi", "ata", "nvme"].contains(&kind.as_str());
+        Some(SmartDevice { path, kind: text(&entry["type"]).filter(|kind| !is_detected(kind)) })
+    };
+    Some(entries(&json(output)?["devices"]).filter_map(device).collect())
+}
+
+/// The first object, as some versions print a line before or after it.
+fn json(output: &str) -> Option<Value> {
+    serde_json::Deserializer::from_str(&output[output.find('{')?..]).into_iter().next()?.ok()
+}
+
+fn entries(array: &Value) -> impl Iterator<Item = &Value> {
+    array.as_array().into_iter().flatten()
+}
+
+/// `None` also for a negative or impossible number.
+fn count(value: &Value) -> Option<u64> {
+    value.as_u64().filter(|count| *count <= MAX_INTEGER)
+}
+
+/// With single blanks between its words.
+fn text(value: &Value) -> Option<String> {
+    let words: Vec<&str> = value.as_str()?.split_whitespace().collect();
+    (!words.is_empty()).then(|| words.join(" "))
+}

@@ -1,0 +1,142 @@
+use proptest::prelude::*;
+use proptest::test_runner::{Config, RngSeed};
+
+use super::*;
+
+const HEALTHY: &str = "  pool: tank
+ state: ONLINE
+status: Some supported and requested features are not enabled on the pool.
+\tThe pool can still be used: some features are unavailable.
+  scan: scrub repaired 0B in 01:02:03 with 0 errors on Sun Mar  8 00:24:02 2026
+config:
+
+\tNAME                 STATE     READ WRITE CKSUM
+\ttank                 ONLINE       0     0     0
+\t  mirror-0           ONLINE       0     0     0
+\t    sda              ONLINE       0     0     0
+\t    pci-0:1f.2-ata-2 ONLINE       0     0     0
+\tcache
+\t  sdc                ONLINE       0     0     0
+\tspares
+\t  sdd                AVAIL
+
+errors: No known data errors
+";
+
+const SCRUBBED_S: u64 = 1_772_929_442;
+
+const RESILVERING: &str = "  pool: tank
+ state: DEGRADED
+  scan: resilver in progress since Mon Mar  9 10:00:00 2026
+\t1.2T / 4T scanned at 1G/s, 500G / 4T issued at 400M/s
+\t250G resilvered, 12.21% done, 02:30:00 to go
+config:
+
+\tNAME              STATE     READ WRITE CKSUM
+\ttank              DEGRADED     0     0     0
+\t  mirror-0        DEGRADED     0     0     0
+\t    sda           ONLINE       0     0     0
+\t    replacing-1   DEGRADED     0     0     0
+\t      8137412345  UNAVAIL      0     0     0  was /dev/sdb1
+\t      sde         ONLINE       0     0     0  (resilvering)
+
+errors: No known data errors
+";
+
+const STATE: &str = "/proc/spl/kstat/zfs/tank/state";
+
+fn printing(text: &str) -> String {
+    format!("#!/bin/sh\nprintf %s '{text}'")
+}
+
+#[test]
+fn a_pool_full_of_zvols_shows_that_and_keeps_its_last_scrub_during_a_resilver() {
+    let (_root, machine) = Machine::with_files(&[
+        (STATE, "ONLINE"),
+        ("/bin/zpool", &printing(HEALTHY)),
+        ("/bin/zfs", &printing("tank\tused\t950\ntank\tavailable\t50\n")),
+    ]);
+    assert_eq!(Zpool::default().detect(&machine).unwrap(), "1 ZFS pool");
+    let read = || Zpool::default().inspect_at(&machine, SCRUBBED_S + 7300).unwrap().remove(0);
+    let item = read();
+    assert_eq!((&*item.name, item.state), ("tank", Some(ItemState::Ok)));
+    assert_eq!(item.values[..6], [95.0, 1000.0, 50.0, 0.0, 0.0, 7200.0].map(Some));
+
+    machine.write("/bin/zpool", &printing(RESILVERING));
+    let item = read();
+    assert_eq!(item.values[5..], [Some(7200.0), Some(12.21)]);
+    let text = "DEGRADED, /dev/sdb1 is UNAVAIL, resilver at 12.21 %; see `zpool status`";
+    assert_eq!((item.state, item.text.as_deref()), (Some(ItemState::Failed), Some(text)));
+}
+
+#[test]
+fn an_online_pool_fails_by_its_errors() {
+    use ItemState::{Failed, Ok, Warning};
+    let disk = "ata-2 ONLINE       0     0     0";
+    for (from, to, state, text) in [
+        (
+            disk,
+            "ata-2 ONLINE 1 0 1.50K",
+            Failed,
+            "ONLINE, pci-0:1f.2-ata-2 has 1 read error, pci-0:1f.2-ata-2 has 1536 checksum errors; check",
+        ),
+        (
+            "No known data errors",
+            "3 data errors, use -v for a list",
+            Failed,
+            "ONLINE, 3 data errors; `zpool status -v`",
+        ),
+        ("state: ONLINE", "state: SUSPENDED", Failed, "SUSPENDED; see"),
+        ("sdc                ONLINE", "sdc UNAVAIL", Warning, "ONLINE, sdc is UNAVAIL; see"),
+        (
+            "scan: scrub repaired",
+            "scrub: scrub in progress for 0h1m, 40.5% done,",
+            Ok,
+            "ONLINE, scrub at 40.5 %",
+        ),
+    ] {
+        let [item] = fuzz(&HEALTHY.replace(from, to)).try_into().unwrap();
+        assert_eq!(item.state, Some(state), "{to}");
+        assert!(item.text.as_ref().unwrap().starts_with(text), "{item:?}");
+    }
+}
+
+#[test]
+fn zfs_is_not_asked_about_a_suspended_pool() {
+    let suspended = HEALTHY.replace("tank", "usb").replace("state: ONLINE", "state: SUSPENDED");
+    let (_root, machine) = Machine::with_files(&[
+        ("/bin/zpool", &printing(&format!("{HEALTHY}\n{suspended}"))),
+        ("/bin/zfs", "#!/bin/sh\nshift 5; echo \"$*\" > \"$0.asked\""),
+    ]);
+    assert_eq!(Zpool::default().inspect(&machine).unwrap().len(), 2);
+    assert_eq!(machine.text("/bin/zfs.asked").unwrap(), "tank");
+}
+
+#[test]
+fn zpool_is_run_only_once_and_may_fail_until_the_kernel_has_a_pool() {
+    let failing = "#!/bin/sh\necho run >> \"$0.runs\"; echo /dev/zfs is required >&2; exit 1";
+    let (_root, machine) = Machine::with_files(&[("/bin/zpool", failing)]);
+    let mut job = Zpool::default();
+    assert_eq!([(); 2].map(|()| job.inspect(&machine)), [(); 2].map(|()| Err(JobError::Absent)));
+    assert_eq!(machine.text("/bin/zpool.runs").unwrap(), "run");
+    machine.write(STATE, "ONLINE");
+    let Err(JobError::Failed(reason)) = job.inspect(&machine) else { panic!("it did not fail") };
+    assert!(reason.starts_with("`zpool status` failed: /dev/zfs is required; "), "{reason}");
+}
+
+proptest! {
+    #![proptest_config(Config { rng_seed: RngSeed::Fixed(1), ..Config::default() })]
+
+    #[test]
+    fn any_word_in_a_status_gives_valid_items(
+        at in any::<prop::sample::Index>(),
+        odd in r"-?[0-9]{1,25}[KE]?|inf|NaN|\n|\PC{0,9}",
+        status in prop::sample::select(&[HEALTHY, RESILVERING][..]),
+    ) {
+        let mut words: Vec<&str> = status.split(' ').filter(|word| !word.is_empty()).collect();
+        *at.get_mut(&mut words) = &odd;
+        let mut list = crate::job::outline(&Zpool::default());
+        list.items = fuzz(&words.join(" "));
+        prop_assert_eq!(list.validate(), Ok(()));
+    }
+}

@@ -1,0 +1,153 @@
+//! Makes each pool of ZFS one disk.
+//!
+//! A dataset reports only its own files as used, and the room of the whole pool as free. So no dataset shows
+//! a pool that zvols or snapshots fill, and in the end all of them reach 100 % together.
+//!
+//! - The root dataset stands for the pool. If that is not mounted, a disk with the pool's name does, as long
+//!   as the inspector reports it.
+//! - Other datasets keep their numbers, which are right for quotas and for rules on bytes. They are left out
+//!   only while they would repeat the alert about their pool.
+
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+use resources_core::contract::{Disk, Item, MAX_INTEGER};
+
+use super::mounts::DiskMount;
+use crate::collect::due;
+use crate::filter::NameFilter;
+use crate::inspection::Inspection;
+
+/// How often the inspector's list is read.
+const PERIOD: Duration = Duration::from_secs(15);
+
+/// From this percentage the default rule raises an alert about a disk, once it is rounded.
+const FULL: f64 = 89.9;
+
+/// A dataset below this percentage stays, however full its pool is.
+const FAR_FROM_FULL: f64 = 50.0;
+
+#[derive(Debug)]
+pub(super) struct Pools {
+    inspector: Option<PathBuf>,
+    read: Option<Instant>,
+    /// The mount point and the name of each dataset.
+    datasets: Vec<(Box<str>, Box<str>)>,
+    /// Each pool as the inspector last saw it, as a disk with the pool's name. A size outlasts the inspector,
+    /// or its death would end the alert about a full pool as recovered.
+    inspected: Vec<Disk>,
+    /// Those of them whose use is still known.
+    current: Vec<Box<str>>,
+}
+
+impl Pools {
+    /// With the folder of the inspector's lists.
+    pub(super) fn new(inspector: Option<PathBuf>) -> Self {
+        let (datasets, inspected, current) = Default::default();
+        Self { inspector, read: None, datasets, inspected, current }
+    }
+
+    pub(super) fn set_mounts(&mut self, mounts: &[DiskMount]) {
+        let dataset = |mount: &DiskMount| Some((mount.name.clone(), mount.dataset.clone()?));
+        self.datasets = mounts.iter().filter_map(dataset).collect();
+    }
+
+    /// Corrects the datasets among `disks`. `filter` decides on a disk with the name of a pool.
+    pub(super) fn apply(&mut self, disks: &mut Vec<Disk>, filter: &NameFilter, now: Instant) {
+        if due(self.read, now, PERIOD) {
+            self.read = Some(now);
+            self.take(self.inspector.as_ref().and_then(|folder| Inspection::read(folder, "zpool")));
+        }
+        let mut pools: Vec<&str> = Vec::new();
+        let names = self.datasets.iter().map(|(_, dataset)| pool_of(dataset));
+        for pool in names.chain(self.current.iter().map(|pool| &**pool)) {
+            if !pools.contains(&pool) {
+                pools.push(pool);
+                self.apply_to(pool, disks, filter);
+            }
+        }
+    }
+
+    fn take(&mut self, inspection: Option<Inspection>) {
+        self.current.clear();
+        let Some(inspection) = inspection else { return self.inspected.clear() };
+        let Inspection { list, .. } = &inspection;
+        let is_listed = |name: &str| list.items.iter().any(|item| &*item.name == name);
+        self.inspected.retain(|pool| list.error.is_some() || is_listed(&pool.mount_point));
+        for pool in list.items.iter().filter_map(|item| as_disk(&inspection, item)) {
+            self.current.extend(list.error.is_none().then(|| pool.mount_point.clone()));
+            self.inspected.retain(|other| other.mount_point != pool.mount_point);
+            self.inspected.push(pool);
+        }
+    }
+
+    fn apply_to(&self, pool: &str, disks: &mut Vec<Disk>, filter: &NameFilter) {
+        // The places of its datasets in `disks`, in rising order.
+        let (mut members, mut root) = (Vec::new(), None);
+        for (at, disk) in disks.iter().enumerate() {
+            let dataset = self.datasets.iter().find(|(name, _)| *name == disk.mount_point);
+            if let Some((_, dataset)) = dataset.filter(|(_, dataset)| pool_of(dataset) == pool) {
+                members.push(at);
+                root = root.or((&**dataset == pool).then_some(at));
+            }
+        }
+        let inspected = self.inspected.iter().find(|it| &*it.mount_point == pool);
+        let is_current = self.current.iter().any(|name| &**name == pool);
+        let leader = match (root, inspected) {
+            (Some(root), _) => {
+                let free = free(&disks[root]);
+                let used = match inspected {
+                    Some(pool) => pool.total_bytes.saturating_sub(free).max(disks[root].used_bytes),
+                    None => members.iter().map(|at| disks[*at].used_bytes).sum(),
+                };
+                let used = used.min(MAX_INTEGER - free);
+                (disks[root].used_bytes, disks[root].total_bytes) = (used, used + free);
+                root
+            }
+            (None, Some(whole)) if is_current && filter.admits(pool) => {
+                disks.push(whole.clone());
+                disks.len() - 1
+            }
+            // A quota leaves a dataset less room than the pool has. The largest of the others is the fullest.
+            (None, _) => {
+                let Some(most) = members.iter().map(|at| free(&disks[*at])).max() else { return };
+                let sharing = members.iter().filter(|at| shares(&disks[**at], most));
+                let Some(at) = sharing.max_by_key(|at| disks[**at].used_bytes) else { return };
+                *at
+            }
+        };
+        if disks[leader].percentage() < FULL {
+            return;
+        }
+        let room = free(&disks[leader]);
+        for at in members.into_iter().rev().filter(|at| *at != leader) {
+            if disks[at].percentage() >= FAR_FROM_FULL && shares(&disks[at], room) {
+                disks.remove(at);
+            }
+        }
+    }
+}
+
+fn as_disk(inspection: &Inspection, pool: &Item) -> Option<Disk> {
+    let bytes = |column| Some((inspection.value(pool, column)? as u64).min(MAX_INTEGER));
+    let total_bytes = bytes("size").filter(|size| *size > 0)?;
+    let used_bytes = total_bytes.checked_sub(bytes("free")?)?;
+    Some(Disk { mount_point: pool.name.clone(), total_bytes, used_bytes, inodes: None })
+}
+
+fn pool_of(dataset: &str) -> &str {
+    dataset.split_once('/').map_or(dataset, |(pool, _)| pool)
+}
+
+const fn free(disk: &Disk) -> u64 {
+    disk.total_bytes - disk.used_bytes
+}
+
+/// Whether `dataset` is limited by the `room` of its pool, not by a quota. The two are read at different
+/// moments, so they may differ a little.
+const fn shares(dataset: &Disk, room: u64) -> bool {
+    free(dataset) + dataset.total_bytes / 100 >= room
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,220 @@
+//! Arrays of the kernel's software RAID, md.
+//!
+//! `/proc/mdstat` has all of them in one file. `array_state` in sysfs stays `clean` with a dead disk, and
+//! `mismatch_cnt` is not 0 on healthy mirrors.
+
+use std::time::Duration;
+
+use resources_core::contract::{Item, ItemState, List};
+
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+
+#[derive(Default)]
+pub(super) struct Raid {
+    /// Each array with its members when it was last whole. The kernel does not name one that was removed.
+    members: Vec<(String, Vec<String>)>,
+}
+
+/// One paragraph of `/proc/mdstat`.
+#[derive(Default)]
+struct Array<'a> {
+    name: &'a str,
+    /// `active`, `inactive` or `broken`.
+    status: &'a str,
+    level: &'a str,
+    /// Members that are neither failed nor spare. One of them may be being rebuilt.
+    members: Vec<&'a str>,
+    failed: Vec<&'a str>,
+    spares: u32,
+    /// How many members it should have, and how many work. Levels without redundancy lack it.
+    counts: Option<(u32, u32)>,
+    /// Such as `recovery` or `check`; with its progress in percent, unless it waits.
+    work: Option<(&'a str, Option<f64>)>,
+    /// It only holds the metadata of Intel or DDF arrays, and is always inactive.
+    is_container: bool,
+}
+
+impl Collector for Raid {
+    fn describe(&self) -> Description {
+        Description {
+            kind: "raid",
+            title: "RAID",
+            help: "Arrays of software RAID (md), from `/proc/mdstat`.",
+            period: Duration::from_secs(15),
+            columns: &[
+                ColumnDescription {
+                    name: "disks",
+                    unit: "",
+                    help: "The members that it should have.",
+                    typical: 2.0..=2.0,
+                },
+                ColumnDescription {
+                    name: "active",
+                    unit: "",
+                    help: "Members that work and have all their data.",
+                    typical: 2.0..=2.0,
+                },
+                ColumnDescription {
+                    name: "failed",
+                    unit: "",
+                    help: "Members that failed and were not removed.",
+                    typical: 0.0..=0.0,
+                },
+                ColumnDescription {
+                    name: "spare",
+                    unit: "",
+                    help: "Members that stand by.",
+                    typical: 0.0..=0.0,
+                },
+                ColumnDescription {
+                    name: "progress",
+                    unit: "%",
+                    help: "How much of a running rebuild, resync, reshape or check is done.",
+                    typical: 0.0..=0.0,
+                },
+            ],
+            states: &[
+                (ItemState::Failed, "it is degraded, also while it is rebuilt, or does not run"),
+                (ItemState::Warning, "it is whole, but a failed member is still attached"),
+                (ItemState::Unknown, "the kernel does not say how many members work"),
+            ],
+            examples: &["md0"],
+        }
+    }
+
+    fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
+        let items = self.items(&host.text("/proc/mdstat")?);
+        // A container sees the arrays of its host, which reports them itself.
+        if items.is_empty() || host.is_system_container() {
+            return Err(ReadError::Absent);
+        }
+        Ok(items)
+    }
+}
+
+impl Raid {
+    fn items(&mut self, mdstat: &str) -> Vec<Item> {
+        let mut before = std::mem::take(&mut self.members);
+        let mut items = Vec::new();
+        for array in parse(mdstat).iter().filter(|array| !array.is_container) {
+            let known = before.iter_mut().find(|(name, _)| name == array.name);
+            let members = match known {
+                Some((_, members)) if array.is_degraded() => std::mem::take(members),
+                _ => array.members.iter().map(|member| (*member).to_owned()).collect(),
+            };
+            items.push(array.item(&members));
+            self.members.push((array.name.to_owned(), members));
+        }
+        items
+    }
+}
+
+fn parse(mdstat: &str) -> Vec<Array<'_>> {
+    let mut arrays: Vec<Array<'_>> = Vec::new();
+    for line in mdstat.lines() {
+        if let Some((name, rest)) = line.split_once(" : ").filter(|_| line.starts_with("md")) {
+            arrays.push(Array::new(name, rest));
+        } else if let Some(array) = arrays.last_mut() {
+            array.read_detail(line);
+        }
+    }
+    arrays
+}
+
+impl<'a> Array<'a> {
+    /// From a line such as `md0 : active (auto-read-only) raid1 sdb1[1](F) sda1[0]`.
+    fn new(name: &'a str, rest: &'a str) -> Self {
+        let mut words = rest.split_whitespace();
+        let mut array = Self { name, status: words.next().unwrap_or_default(), ..Self::default() };
+        for word in words {
+            match word.split_once('[') {
+                Some((member, flags)) if flags.contains("(F)") => array.failed.push(member),
+                Some((_, flags)) if flags.contains("(S)") => array.spares += 1,
+                Some((member, _)) => array.members.push(member),
+                None if word.starts_with('(') => {}
+                None => array.level = word,
+            }
+        }
+        array
+    }
+
+    fn read_detail(&mut self, line: &'a str) {
+        for word in line.split_whitespace() {
+            // An array inside a container has `external:/md127/0`.
+            self.is_container |= matches!(word, "external:imsm" | "external:ddf");
+            self.counts = self.counts.or_else(|| {
+                let (disks, active) = word.strip_prefix('[')?.strip_suffix(']')?.split_once('/')?;
+                disks.parse().ok().zip(active.parse().ok())
+            });
+        }
+        // `[=>...]  recovery =  8.5% (…)`, or `resync=DELAYED`.
+        for work in ["recovery", "recover", "resync", "reshape", "check", "repair"] {
+            let rest = line.split_once(work).and_then(|it| it.1.trim_start().strip_prefix('='));
+            let Some(rest) = rest else { continue };
+            let progress = rest.split_once('%').and_then(|(number, _)| number.trim().parse().ok());
+            self.work = Some((work, progress.filter(|it| (0.0..=100.0).contains(it))));
+        }
+    }
+
+    fn is_degraded(&self) -> bool {
+        self.counts.map_or(!self.failed.is_empty(), |(disks, active)| active < disks)
+    }
+
+    /// `former` are its members when it was last whole.
+    fn item(&self, former: &[String]) -> Item {
+        let (working, failed) = (self.members.len() as u32, self.failed.len() as u32);
+        let is_plain = matches!(self.level, "raid0" | "linear");
+        let counts = self.counts.or(is_plain.then_some((working + failed, working)));
+        let is_inactive = self.status == "inactive";
+        let mut parts = Vec::new();
+        let (state, remedy) = match counts {
+            _ if self.status != "active" => {
+                parts.push(self.status.to_owned());
+                (ItemState::Failed, "; see `mdadm --detail`")
+            }
+            Some((disks, active)) if active < disks => {
+                parts.push(format!("degraded, {active} of {disks} disks work"));
+                let is_rebuilt = self.work.is_some_and(|(work, _)| work.starts_with("recover"));
+                (ItemState::Failed, if is_rebuilt { "" } else { "; add a disk with `mdadm --add`" })
+            }
+            Some(_) if failed > 0 => (ItemState::Warning, "; the array is whole again"),
+            Some(_) => (ItemState::Ok, ""),
+            None => (ItemState::Unknown, "the kernel gives no count of its disks"),
+        };
+        parts.extend(self.failed.iter().map(|member| format!("{member} has failed")));
+        let is_gone =
+            |it: &&String| !self.members.contains(&&***it) && !self.failed.contains(&&***it);
+        parts.extend(former.iter().filter(is_gone).map(|member| format!("{member} is missing")));
+        if let Some((work, progress)) = self.work {
+            let work = if work.starts_with("recover") { "rebuild" } else { work };
+            parts.push(match progress {
+                Some(progress) => format!("{work} at {progress} %"),
+                None => format!("{work} waits"),
+            });
+        }
+        let mut item = Item::new(self.name)
+            .with_state(state)
+            .with_value(counts.map(|(disks, _)| f64::from(disks)))
+            .with_value(if is_inactive { Some(0.0) } else { counts.map(|it| f64::from(it.1)) })
+            .with_value(f64::from(failed))
+            .with_value(f64::from(self.spares))
+            .with_value(self.work.and_then(|(_, progress)| progress));
+        for (fact, text) in [("level", self.level), ("members", &self.members.join(" "))] {
+            if !text.is_empty() {
+                item = item.with_fact(fact, text);
+            }
+        }
+        let text = parts.join(", ") + remedy;
+        if text.is_empty() { item } else { item.with_text(&text) }
+    }
+}
+
+/// Reads any text as `/proc/mdstat`.
+pub(crate) fn fuzz(text: &str) -> List {
+    let mut list = Raid::default().describe().list();
+    list.items = Raid::default().items(text);
+    list
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,156 @@
+//! Pools of ZFS. The kernel gives their state to anybody, and the inspector adds errors, scrubs and room.
+//!
+//! No default rule judges `used`: each pool is also one of the disks of a sample, and alerts as such.
+
+use std::time::Duration;
+
+use resources_core::contract::{Item, ItemState, List};
+
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+
+const FOLDER: &str = "/proc/spl/kstat/zfs";
+
+#[derive(Default)]
+pub(super) struct Zpool {
+    lacks_inspector: bool,
+}
+
+impl Collector for Zpool {
+    fn describe(&self) -> Description {
+        Description {
+            kind: "zpool",
+            title: "ZFS pools",
+            help: "The state of each pool, from `/proc/spl/kstat/zfs`. All numbers need the inspector.",
+            period: Duration::from_secs(15),
+            columns: &[
+                ColumnDescription {
+                    name: "used",
+                    unit: "%",
+                    help: "How full it is, with zvols, snapshots and reservations.",
+                    typical: 55.0..=56.0,
+                },
+                ColumnDescription {
+                    name: "size",
+                    unit: "B",
+                    help: "Its room without parity.",
+                    typical: 4e12..=4e12,
+                },
+                ColumnDescription {
+                    name: "free",
+                    unit: "B",
+                    help: "What can still be written.",
+                    typical: 1.76e12..=1.8e12,
+                },
+                ColumnDescription {
+                    name: "device_errors",
+                    unit: "",
+                    help: "Errors of reading, writing and checksums since `zpool clear`.",
+                    typical: 0.0..=0.0,
+                },
+                ColumnDescription {
+                    name: "data_errors",
+                    unit: "",
+                    help: "Damage that could not be repaired.",
+                    typical: 0.0..=0.0,
+                },
+                ColumnDescription {
+                    name: "scrub_age",
+                    unit: "s",
+                    help: "The time since the last whole scrub; absent before the first.",
+                    typical: 864_000.0..=864_000.0,
+                },
+                ColumnDescription {
+                    name: "progress",
+                    unit: "%",
+                    help: "How much of a running scrub or resilver is done.",
+                    typical: 0.0..=0.0,
+                },
+            ],
+            states: &[
+                (ItemState::Failed, "it is not `ONLINE`, or has errors"),
+                (ItemState::Warning, "a cache or spare is missing"),
+                (
+                    ItemState::Unknown,
+                    "it is `ONLINE`, but the inspector no longer reads its errors",
+                ),
+            ],
+            examples: &["tank"],
+        }
+    }
+
+    fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
+        let inspected = host.inspected("zpool", self.describe().column_names());
+        self.lacks_inspector = inspected == Err(ReadError::Absent);
+        let (mut items, error) = match inspected {
+            Ok(items) => (items, None),
+            Err(error) => (Vec::new(), Some(error)),
+        };
+        let names = host.names(FOLDER).unwrap_or_default();
+        // A container sees the pools of its host, which reports them itself.
+        if !names.is_empty() && !host.is_system_container() {
+            for name in names {
+                let Ok(state) = host.text(&format!("{FOLDER}/{name}/state")) else { continue };
+                merge(&mut items, &name, &state, error.as_ref());
+            }
+        }
+        if items.is_empty() { Err(error.unwrap_or(ReadError::Absent)) } else { Ok(items) }
+    }
+
+    fn annotate(&self, list: &mut List) {
+        let hint = "Errors, scrubs and the room of zvols need the inspector: start it with \
+                    `systemctl enable --now resources-inspector`.";
+        list.hint = self.lacks_inspector.then(|| hint.into());
+    }
+}
+
+/// Adds the kernel's `state` of a pool, which is newer than the inspector's.
+fn merge(items: &mut Vec<Item>, name: &str, state: &str, error: Option<&ReadError>) {
+    let at = items.iter().position(|item| &*item.name == name);
+    let is_failed = at.is_some_and(|at| items[at].state == Some(ItemState::Failed));
+    let (state, text) = match (state, error) {
+        _ if is_failed => return,
+        ("ONLINE", _) if at.is_some() => return,
+        ("ONLINE", Some(ReadError::Absent)) => (ItemState::Ok, state.to_owned()),
+        // An alert about its errors must not end as recovered.
+        ("ONLINE", _) => (ItemState::Unknown, "ONLINE; its errors are unknown".to_owned()),
+        // The kernel's word while a pool is imported or exported.
+        ("TRANSITIONING" | "", _) => (ItemState::Unknown, state.to_owned()),
+        _ => (ItemState::Failed, format!("{state}; see `zpool status`")),
+    };
+    let item = at.map_or_else(|| Item::new(name), |at| items.remove(at));
+    items.insert(at.unwrap_or(items.len()), item.with_state(state).with_text(&text));
+}
+
+#[cfg(test)]
+mod tests {
+    use resources_core::contract::ItemState::{Failed, Ok, Unknown};
+
+    use super::*;
+
+    #[test]
+    fn the_kernel_can_fail_a_pool_but_never_clears_the_errors_that_the_inspector_saw() {
+        let (_root, mut host) = Host::with_files(&[("/proc/spl/kstat/zfs/arcstats", "")]);
+        let read = |kernel: &str, host: &mut Host| {
+            host.write("/proc/spl/kstat/zfs/tank/state", kernel);
+            let (mut zpool, mut list) = (Zpool::default(), List::new("zpool", 1));
+            let [item] = zpool.read(host).unwrap().try_into().unwrap();
+            zpool.annotate(&mut list);
+            (item.state.unwrap(), item.values.first().copied().flatten(), list.hint.is_some())
+        };
+        assert_eq!(read("ONLINE\n", &mut host), (Ok, None, true));
+        assert_eq!(read("SUSPENDED\n", &mut host), (Failed, None, true));
+
+        let mut list = Zpool::default().describe().list();
+        list.every_ms = 600_000;
+        for (inspector, kernel, state) in
+            [(Ok, "ONLINE", Ok), (Ok, "DEGRADED", Failed), (Failed, "ONLINE", Failed)]
+        {
+            list.items = vec![Item::new("tank").with_state(inspector).with_value(95.0)];
+            host.write_inspection(&list);
+            assert_eq!(read(kernel, &mut host), (state, Some(95.0), false));
+        }
+        host.age_inspection("zpool");
+        assert_eq!(read("ONLINE", &mut host), (Unknown, None, false));
+        assert_eq!(read("DEGRADED", &mut host), (Failed, None, false));
+    }
+}
