@@ -4,6 +4,7 @@
 //! and [`Collector`], and add `mod disk_health;` below. `build.rs` registers every such line.
 
 mod battery;
+mod btrfs;
 mod container;
 mod fan;
 mod gpu;

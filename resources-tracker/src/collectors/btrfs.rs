@@ -1,0 +1,238 @@
+//! File systems of btrfs: missing devices, errors, and room for metadata.
+//!
+//! The counts of errors are kept on the disks, so a count alone may be years old and is only a warning. A
+//! count that grows is a failure for a day, as for SMART.
+
+use std::time::Duration;
+
+use resources_core::contract::{Item, ItemState};
+use resources_core::service::now_ms;
+
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+
+const KIND: &str = "btrfs";
+const FOLDER: &str = "/sys/fs/btrfs";
+const DAY_MS: u64 = 24 * 3_600_000;
+
+/// From this percentage metadata has no room, unless another chunk fits.
+const FULL: f64 = 90.0;
+
+/// The largest chunk of metadata, in bytes.
+const CHUNK: f64 = (1 << 30) as f64;
+
+/// Most file systems whose counts are kept. That which was unmounted for longest makes room.
+const MOST_KEPT: usize = 64;
+
+/// The UUID of a file system, its errors, their count before the recent growth, and the time of that.
+type Errors = (String, u64, u64, u64);
+
+#[derive(Default)]
+pub(super) struct Btrfs {
+    /// Loaded at the first file system.
+    errors: Option<Vec<Errors>>,
+}
+
+/// What the kernel says of the devices of one file system.
+#[derive(Default)]
+struct Devices {
+    /// The numbers of the missing ones; `None` before Linux 5.6.
+    missing: Option<Vec<String>>,
+    /// `None` before Linux 5.14.
+    errors: Option<u64>,
+    /// The numbers of those with errors.
+    faulty: Vec<String>,
+}
+
+impl Collector for Btrfs {
+    fn describe(&self) -> Description {
+        Description {
+            kind: KIND,
+            title: "btrfs",
+            help: "Mounted file systems of btrfs, by their label or else their UUID, from `/sys/fs/btrfs`.",
+            period: Duration::from_secs(30),
+            columns: &[
+                ColumnDescription {
+                    name: "missing",
+                    unit: "",
+                    help: "Devices that are missing.",
+                    typical: 0.0..=0.0,
+                },
+                ColumnDescription {
+                    name: "errors",
+                    unit: "",
+                    help: "The sum of all counters of `btrfs device stats`.",
+                    typical: 0.0..=0.0,
+                },
+                ColumnDescription {
+                    name: "metadata",
+                    unit: "%",
+                    help: "How full the room for metadata is, with all that it can still allocate.",
+                    typical: 2.0..=3.0,
+                },
+                ColumnDescription {
+                    name: "unallocated",
+                    unit: "B",
+                    help: "Room on the devices that belongs to neither data nor metadata.",
+                    typical: 2e11..=2e11,
+                },
+            ],
+            states: &[
+                (
+                    ItemState::Failed,
+                    "a device is missing, errors grew in the last day, or metadata has no room",
+                ),
+                (ItemState::Warning, "it has older errors"),
+                (ItemState::Unknown, "the kernel is older than 5.6"),
+            ],
+            examples: &["data"],
+        }
+    }
+
+    fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
+        self.read_at(host, now_ms())
+    }
+}
+
+impl Btrfs {
+    fn read_at(&mut self, host: &mut Host, now_ms: u64) -> Result<Vec<Item>, ReadError> {
+        let mut uuids = host.names(FOLDER)?;
+        uuids.retain(|name| name.contains('-'));
+        // A container sees the file systems of its host, which reports them itself.
+        if uuids.is_empty() || host.is_system_container() {
+            return Err(ReadError::Absent);
+        }
+        let label =
+            |uuid: &String| host.text(&format!("{FOLDER}/{uuid}/label")).unwrap_or_default();
+        let labels: Vec<String> = uuids.iter().map(label).collect();
+        let mut items = Vec::new();
+        for (uuid, label) in uuids.iter().zip(&labels) {
+            let is_own = !label.is_empty() && labels.iter().filter(|it| *it == label).count() == 1;
+            let name = if is_own { label.clone() } else { format!("{label} {uuid}") };
+            let devices = Devices::read(host, uuid)?;
+            let base = devices.errors.map(|count| self.base(host, uuid, count, now_ms));
+            items.push(item(host, name.trim_start(), uuid, &devices, base));
+        }
+        Ok(items)
+    }
+
+    /// The errors of `uuid` before their growth of the last day; without growth `count` itself.
+    fn base(&mut self, host: &mut Host, uuid: &str, count: u64, now_ms: u64) -> u64 {
+        let all = self.errors.get_or_insert_with(|| host.store.load(KIND).unwrap_or_default());
+        let last = all.iter().position(|it| it.0 == uuid).map(|at| all.remove(at));
+        let (base, grown_ms) = match last {
+            Some((_, last, base, grown_ms)) if count >= last => {
+                let is_recent = now_ms.saturating_sub(grown_ms) < DAY_MS;
+                (if is_recent { base } else { last }, if count > last { now_ms } else { grown_ms })
+            }
+            // The first reading, or the counters were reset.
+            _ => (count, 0),
+        };
+        all.drain(..all.len().saturating_sub(MOST_KEPT - 1));
+        all.push((uuid.to_owned(), count, base, grown_ms));
+        if all.last() != last.as_ref() {
+            host.store.save(KIND, all);
+        }
+        base
+    }
+}
+
+impl Devices {
+    fn read(host: &Host, uuid: &str) -> Result<Self, ReadError> {
+        let folder = format!("{FOLDER}/{uuid}/devinfo");
+        let numbers = match host.names(&folder) {
+            Err(ReadError::Absent) => return Ok(Self::default()),
+            numbers => numbers?,
+        };
+        let (mut devices, mut missing) = (Self::default(), Vec::new());
+        for number in numbers {
+            let text = |file: &str| match host.text(&format!("{folder}/{number}/{file}")) {
+                Err(ReadError::Absent) => Ok(String::new()),
+                text => text,
+            };
+            // Five lines such as `write_errs 0`, or the word `invalid`.
+            let stats = text("error_stats")?;
+            let counts = stats.split_whitespace().filter_map(|word| word.parse::<u32>().ok());
+            if let Some(count) = counts.map(u64::from).reduce(|sum, count| sum + count) {
+                *devices.errors.get_or_insert(0) += count;
+                devices.faulty.extend((count > 0).then(|| number.clone()));
+            }
+            missing.extend((text("missing")? == "1").then_some(number));
+        }
+        Ok(Self { missing: Some(missing), ..devices })
+    }
+}
+
+fn item(host: &Host, name: &str, uuid: &str, devices: &Devices, base: Option<u64>) -> Item {
+    let disks = host.names(&format!("{FOLDER}/{uuid}/devices")).unwrap_or_default();
+    let missing = devices.missing.as_deref().unwrap_or_default();
+    // The size of a missing device is unknown.
+    let room = Room::read(host, uuid, &disks).filter(|_| missing.is_empty());
+    let mut parts = Vec::new();
+    if !missing.is_empty() {
+        let (missing, disks) = (missing.join(" and "), disks.join(", "));
+        parts.push(format!("device {missing} is missing beside {disks}; run `btrfs replace`"));
+    }
+    if let Some(Room { metadata, .. }) = room.as_ref().filter(|room| room.is_full) {
+        parts.push(format!(
+            "metadata is {metadata:.0} % full and cannot grow; run `btrfs balance start -dusage=50`"
+        ));
+    }
+    let is_failed = !parts.is_empty() || base < devices.errors;
+    if let Some((base, count @ 1..)) = base.zip(devices.errors) {
+        let faulty = devices.faulty.join(" and ");
+        let change = if base < count { format!("grew from {base} to") } else { "stay at".into() };
+        parts.push(format!("errors of device {faulty} {change} {count}; see `btrfs device stats`"));
+    }
+    let state = match &devices.missing {
+        _ if is_failed => ItemState::Failed,
+        None => {
+            parts.push("this kernel does not report missing devices".to_owned());
+            ItemState::Unknown
+        }
+        Some(_) if parts.is_empty() => ItemState::Ok,
+        Some(_) => ItemState::Warning,
+    };
+    let item = Item::new(name)
+        .with_state(state)
+        .with_value(devices.missing.as_ref().map(|missing| missing.len() as f64))
+        .with_value(devices.errors.map(|count| count as f64))
+        .with_value(room.as_ref().map(|room| room.metadata))
+        .with_value(room.map(|room| room.unallocated))
+        .with_fact("devices", &disks.join(" "))
+        .with_fact("uuid", uuid);
+    if parts.is_empty() { item } else { item.with_text(&parts.join(". ")) }
+}
+
+/// Writes fail when metadata is full and nothing is left to allocate, whatever `df` says.
+struct Room {
+    /// In percent.
+    metadata: f64,
+    unallocated: f64,
+    is_full: bool,
+}
+
+impl Room {
+    /// `None` also where data and metadata share their chunks, as `df` is right there.
+    fn read(host: &Host, uuid: &str, disks: &[String]) -> Option<Self> {
+        let number = |file: &str| host.number(&format!("{FOLDER}/{uuid}/{file}")).ok();
+        let allocation = |file: &str| number(&format!("allocation/{file}"));
+        let (total, on_disks) =
+            (allocation("metadata/total_bytes")?, allocation("metadata/disk_total")?);
+        let used = allocation("metadata/bytes_used")? + allocation("global_rsv_size")?;
+        let mut unallocated =
+            -on_disks - allocation("data/disk_total")? - allocation("system/disk_total")?;
+        for disk in disks {
+            unallocated += number(&format!("devices/{disk}/size"))? * 512.0;
+        }
+        let unallocated = unallocated.max(0.0);
+        // Metadata is usually stored twice.
+        let growth = unallocated * total / on_disks;
+        let metadata = (used / (total + growth) * 1000.0).round() / 10.0;
+        let is_full = metadata >= FULL && growth < CHUNK;
+        Some(Self { metadata: metadata.min(100.0), unallocated, is_full })
+            .filter(|_| metadata.is_finite())
+    }
+}
+
+#[cfg(test)]
+mod tests;
