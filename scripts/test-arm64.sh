@@ -16,11 +16,19 @@ CARGO_TARGET_AARCH64_UNKNOWN_LINUX_GNU_LINKER=aarch64-linux-gnu-gcc \
   cargo build --locked --target $target -p resources-tracker -p resources-inspector --bins "$@"
 
 programs=${CARGO_TARGET_DIR:-target}/$target/debug
-qemu=(qemu-aarch64 -L /usr/aarch64-linux-gnu)
+qemu=("$(command -v qemu-aarch64)" -L /usr/aarch64-linux-gnu)
 for reader in native sysinfo; do
   scripts/check-tracker.sh linux "${qemu[@]}" "$programs/resources-tracker" --collector $reader
 done
+
+# The inspector gets an empty machine whose only program reports a card.
 root=$(mktemp -d)
 trap 'rm -r "$root"' EXIT
-"${qemu[@]}" "$programs/resources-inspector" --once --host-root "$root" | jq --exit-status --slurp 'all(.kind)' >/dev/null
-echo "$programs/resources-inspector: ok"
+printf '#!/bin/sh\necho 00000000:01:00.0, 40, 2048, 8192, 61, 120.50, T1000\n' >"$root/nvidia-smi"
+chmod +x "$root/nvidia-smi"
+lists=$(PATH=$root "${qemu[@]}" "$programs/resources-inspector" --once --host-root "$root")
+if ! jq --exit-status --slurp 'map([.kind, .items[0].values[0]]) == [["gpu", 40]]' <<<"$lists" >/dev/null; then
+  echo "$0: the inspector must report one card at 40 %, and printed: $lists" >&2
+  exit 1
+fi
+echo "${qemu[*]} $programs/resources-inspector: ok"
