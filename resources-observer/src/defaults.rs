@@ -30,6 +30,75 @@ pub(crate) const METRICS: &[MetricDefault] = &[
     MetricDefault { pattern: "network:*", limit: None, hold_ms: 5 * MINUTE_MS },
 ];
 
+/// The default rule of one column of a list.
+#[derive(Debug)]
+pub(crate) struct ColumnDefault {
+    pub(crate) kind: &'static str,
+    pub(crate) column: &'static str,
+    /// The rule skips a script's column that has the same name and another unit.
+    pub(crate) unit: &'static str,
+    /// Raised from the first value on, and cleared below the second.
+    pub(crate) limit: [f64; 2],
+    pub(crate) hold_ms: u64,
+    /// The note of its alerts, where the metric's name does not explain them.
+    pub(crate) note: Option<&'static str>,
+}
+
+impl ColumnDefault {
+    pub(crate) fn pattern(&self) -> String {
+        format!("{}:*:{}", self.kind, self.column)
+    }
+}
+
+pub(crate) const COLUMNS: &[ColumnDefault] = &[
+    ColumnDefault {
+        kind: "container",
+        column: "memory_used",
+        unit: "%",
+        limit: [90.0, 85.0],
+        hold_ms: 2 * MINUTE_MS,
+        note: Some("100 % is its memory limit, at which it is killed"),
+    },
+    ColumnDefault {
+        kind: "gpu",
+        column: "temperature",
+        unit: "°C",
+        limit: [90.0, 85.0],
+        hold_ms: 5 * MINUTE_MS,
+        note: None,
+    },
+    ColumnDefault {
+        kind: "zpool",
+        column: "used",
+        unit: "%",
+        limit: [90.0, 88.0],
+        hold_ms: MINUTE_MS,
+        note: None,
+    },
+];
+
+/// The default rule for the states of the items of one kind.
+#[derive(Debug)]
+pub(crate) struct StateDefault {
+    pub(crate) kind: &'static str,
+    pub(crate) hold_ms: u64,
+    /// Whether its alerts wait for no others, on a route that names no `group`.
+    pub(crate) is_urgent: bool,
+}
+
+impl StateDefault {
+    pub(crate) fn pattern(&self) -> String {
+        format!("{}:*", self.kind)
+    }
+}
+
+pub(crate) const STATES: &[StateDefault] = &[
+    // The engine has already waited before it calls a container unhealthy.
+    StateDefault { kind: "container", hold_ms: 15 * SECOND_MS, is_urgent: false },
+    // A battery lasts minutes, and may also feed the hub.
+    StateDefault { kind: "ups", hold_ms: 0, is_urgent: true },
+];
+
 /// How long any other metric must be beyond its limit, an item failed, or a list unknown…
 pub(crate) const HOLD_MS: u64 = MINUTE_MS;
 /// … and how long each of them must be over.
@@ -46,6 +115,11 @@ pub(crate) const CLEAR_POINTS: f64 = 5.0;
 pub(crate) const SWAP_MEMORY_ABOVE: u8 = 80;
 /// … until that is lower by so many points.
 pub(crate) const SWAP_MEMORY_CLEARS_BELOW: u8 = 10;
+
+/// An alert about CPU or memory names at most so many items…
+pub(crate) const CAUSE_ITEMS: usize = 3;
+/// … that each use at least this percentage of what the host has.
+pub(crate) const CAUSE_LEAST_PERCENTAGE: f64 = 10.0;
 
 // Rules for trends
 

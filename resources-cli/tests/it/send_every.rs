@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use resources_analyzer::{ThresholdRules, classify};
 use resources_core::contract::{
-    AlertState, AnalysisMessage, Coverage, Earlier, Item, ItemState, List, MeasureMessage,
+    AlertState, AnalysisMessage, Column, Coverage, Earlier, Item, ItemState, List, MeasureMessage,
     ReceivedMeasure,
 };
 use resources_observer::alerts::{Engine, Rules};
@@ -15,7 +15,7 @@ const START_MS: u64 = 1_800_000_000_000;
 const INTERVAL_MS: u64 = 10_000;
 
 /// Each problem, and the seconds that it lasts: a little longer than its hold.
-const PROBLEMS: [(&str, u64); 9] = [
+const PROBLEMS: [(&str, u64); 13] = [
     ("cpu", 310),
     ("memory", 130),
     ("swap", 310),
@@ -25,6 +25,10 @@ const PROBLEMS: [(&str, u64); 9] = [
     ("temperature", 310),
     ("service:a.service", 70),
     ("container:db", 70),
+    ("ups:main", 10),
+    ("container:db:memory_used", 130),
+    ("gpu:0:temperature", 310),
+    ("zpool:tank:used", 70),
 ];
 
 /// A host whose `problem` is just at the limit that raises, then at the one that clears, then below.
@@ -55,10 +59,20 @@ fn sample(sequence: u64, (problem, lasts_s): (&str, u64)) -> MeasureMessage {
         serde_json::from_value(measure).expect("a measure"),
         Coverage::default(),
     );
-    let mut list = List::new("container", INTERVAL_MS);
-    let state = if is_on("container:db") { ItemState::Failed } else { ItemState::Ok };
-    list.items.push(Item::new("db").with_state(state));
-    sample.lists.push(list);
+    for (kind, item, column, unit, clear) in [
+        ("container", "db", "memory_used", "%", 85.0),
+        ("gpu", "0", "temperature", "°C", 85.0),
+        ("zpool", "tank", "used", "%", 88.0),
+        ("ups", "main", "load", "%", 85.0),
+    ] {
+        let mut list = List::new(kind, INTERVAL_MS);
+        let state =
+            if is_on(&format!("{kind}:{item}")) { ItemState::Failed } else { ItemState::Ok };
+        let value = value(&format!("{kind}:{item}:{column}"), 90.0, clear);
+        list.columns.push(Column::new(column, unit));
+        list.items.push(Item::new(item).with_state(state).with_value(value));
+        sample.lists.push(list);
+    }
     sample
 }
 

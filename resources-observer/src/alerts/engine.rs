@@ -12,6 +12,7 @@ mod pipeline;
 mod problems;
 mod resource;
 mod sending;
+mod shares;
 mod survey;
 mod unusual;
 

@@ -19,7 +19,7 @@ use super::route::Route;
 use super::sender::{Sender, TYPES};
 use super::values::{HttpUrl, mistake, read};
 use crate::bounded::{DurationWithin, NumberWithin};
-use crate::defaults::{self, GROUP_MS, LISTED, LONGEST_GROUP_MS, LONGEST_RETRY_MS};
+use crate::defaults::{self, LISTED, LONGEST_GROUP_MS, LONGEST_RETRY_MS};
 use crate::filter::Filter;
 use crate::zone::Zone;
 
@@ -297,7 +297,7 @@ fn route(table: Spanned<RouteTable>, reactions: &[Reaction]) -> Result<Route, Mi
     Ok(Route {
         to,
         filter: filter.as_ref().map(|filter| filter.get_ref().clone()).unwrap_or_default(),
-        group_ms: group.map_or(GROUP_MS, |group| group.0),
+        group_ms: group.map(|group| group.0),
         stop: *stop,
     })
 }

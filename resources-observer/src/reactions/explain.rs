@@ -51,7 +51,7 @@ impl Reactions {
         };
         let to: Vec<&str> = route.to.iter().map(|index| &*self.0.reactions[*index].name).collect();
         let stop = if route.stop { "; later routes are skipped" } else { "" };
-        format!("{filter} to {}, {}{stop}", to.join(", "), group_words(route.group_ms))
+        format!("{filter} to {}, {}{stop}", to.join(", "), group_words(route.usual_group_ms()))
     }
 
     /// Which reactions notify of each kind of alert for `host`, by the default rules.

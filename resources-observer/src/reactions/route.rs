@@ -1,8 +1,9 @@
 //! Which reactions notify of an alert.
 
-use resources_core::contract::{Alert, AlertState, Kind, RoutingKey};
+use resources_core::contract::{Alert, AlertKind, AlertState, Kind, RoutingKey};
 use serde_json::Value;
 
+use crate::defaults::{GROUP_MS, STATES};
 use crate::filter::Filter;
 
 /// Leads alerts to reactions.
@@ -11,10 +12,29 @@ pub(super) struct Route {
     pub(super) filter: Filter,
     /// The indexes of the reactions.
     pub(super) to: Vec<usize>,
-    /// How long an alert waits for others.
-    pub(super) group_ms: u64,
+    /// How long an alert waits for others, if the file says so.
+    pub(super) group_ms: Option<u64>,
     /// Whether later routes are skipped.
     pub(super) stop: bool,
+}
+
+impl Route {
+    /// How long an alert that is not urgent waits for others.
+    pub(super) fn usual_group_ms(&self) -> u64 {
+        self.group_ms.unwrap_or(GROUP_MS)
+    }
+
+    fn group_ms_of(&self, alert: &Alert) -> u64 {
+        self.group_ms.unwrap_or_else(|| if is_urgent(alert) { 0 } else { GROUP_MS })
+    }
+}
+
+/// Whether `alert` says that an item of an urgent kind has just failed. A warning has a level.
+fn is_urgent(alert: &Alert) -> bool {
+    let kind = alert.resource.as_deref().and_then(|it| it.split_once(':')).map(|(kind, _)| kind);
+    (alert.kind, alert.state, alert.level, alert.repeat)
+        == (AlertKind::Failed, AlertState::Raised, None, None)
+        && STATES.iter().any(|state| state.is_urgent && Some(state.kind) == kind)
 }
 
 /// A reaction that notifies of an alert.
@@ -39,10 +59,11 @@ pub(super) fn targets(routes: &[Route], alert: &Alert, raised: Option<&Alert>) -
         if !route.filter.matches(&key, &fields) {
             continue;
         }
+        let group_ms = route.group_ms_of(alert);
         for &reaction in &route.to {
             match targets.iter_mut().find(|target| target.reaction == reaction) {
-                Some(known) => known.group_ms = known.group_ms.min(route.group_ms),
-                None => targets.push(Target { reaction, group_ms: route.group_ms }),
+                Some(known) => known.group_ms = known.group_ms.min(group_ms),
+                None => targets.push(Target { reaction, group_ms }),
             }
         }
         if route.stop {
@@ -81,12 +102,30 @@ mod tests {
 
     fn route(filter: &str, to: &[usize], group_ms: u64, stop: bool) -> Route {
         let filter = if filter.is_empty() { Filter::default() } else { filter.parse().unwrap() };
-        Route { filter, to: to.to_vec(), group_ms, stop }
+        Route { filter, to: to.to_vec(), group_ms: Some(group_ms), stop }
     }
 
     fn names(routes: &[Route], alert: &Alert, raised: Option<&Alert>) -> Vec<(usize, u64)> {
         let found = targets(routes, alert, raised);
         found.iter().map(|target| (target.reaction, target.group_ms)).collect()
+    }
+
+    #[test]
+    fn a_ups_on_battery_waits_for_other_alerts_only_if_its_route_says_so() {
+        let any = Notification::made_up("x", 0, None, false).alerts.remove(0).alert.alert;
+        let failed = |resource: &str| Alert {
+            resource: Some(resource.into()),
+            kind: AlertKind::Failed,
+            level: None,
+            ..any.clone()
+        };
+        let routes =
+            [Route { group_ms: None, ..route("", &[0], 0, false) }, route("", &[1], 7, false)];
+        assert_eq!(names(&routes, &failed("ups:main"), None), [(0, 0), (1, 7)]);
+        let end = Alert { state: AlertState::Cleared, ..failed("ups:main") };
+        for usual in [end, failed("container:ups")] {
+            assert_eq!(names(&routes, &usual, None), [(0, GROUP_MS), (1, 7)]);
+        }
     }
 
     #[test]

@@ -10,6 +10,7 @@ use super::file::Table;
 use super::findings::Findings;
 use super::kinds::PipelineRule;
 use super::words::{held, repeated, time};
+use crate::defaults::STATES;
 
 impl Rules {
     /// The rules that hold without a file, in words. The name of each is its key in the file.
@@ -20,6 +21,10 @@ impl Rules {
             match &*line.name {
                 "each disk" => line.name = "disk".into(),
                 "name" => line.name = "shared_name".into(),
+                name if name.starts_with("state ") => {
+                    line.name = name.replace("state ", "states.").replace(":*", "").into();
+                }
+                name if name.contains(':') => line.name = format!("metrics.{name:?}").into(),
                 _ => {}
             }
         }
@@ -138,7 +143,13 @@ impl HostRules {
         let events = (self.events.keys())
             .map(|name| (format!("event {name}"), Missing, Some(format!("event:{name}"))));
         let mut examples = self.examples_of_metrics();
-        examples.extend(fixed.chain(events));
+        // Their notifications differ from those of other states.
+        let urgent =
+            STATES.iter().filter(|it| it.is_urgent && self.of_item(it.kind, "*").is_some());
+        let urgent = urgent.map(|it| {
+            (format!("state {}", it.pattern()), Failed, Some(format!("{}:example", it.kind)))
+        });
+        examples.extend(fixed.chain(urgent).chain(events));
         examples
     }
 

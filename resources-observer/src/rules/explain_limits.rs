@@ -12,7 +12,7 @@ use super::limit::{Limit, LimitRule};
 use super::limits::LimitRules;
 use super::words::{held, repeated};
 use crate::amount::amount;
-use crate::defaults::{MAX_PROBLEMS, MAX_REPORTED_METRICS};
+use crate::defaults::{COLUMNS, MAX_PROBLEMS, MAX_REPORTED_METRICS};
 
 /// The patterns that always have a line: its name, the name of its notifications, and an example of an item.
 const ALWAYS: [(&str, &str, &str, &str); 9] = [
@@ -30,7 +30,7 @@ const ALWAYS: [(&str, &str, &str, &str); 9] = [
 impl HostRules {
     /// The patterns and names that have a line: each of [`ALWAYS`] with those of its kind, then the others.
     fn selected_metrics<'a>(&'a self, findings: &'a Findings) -> Vec<&'a str> {
-        let written = self.metrics.rules.written().map(Entry::text);
+        let written = self.metrics.rules.with_a_line().map(Entry::text);
         let found = findings.metrics.keys().map(|name| &**name).filter(|name| *name != "iowait");
         let mut all: Vec<&str> = ALWAYS.iter().map(|it| it.0).chain(written).chain(found).collect();
         let kind = |text: &'a str| text.split(':').next();
@@ -54,7 +54,9 @@ impl HostRules {
             let last = rules.entries().filter(|it| it.limit.is_some() && it.matches(name)).last();
             let written_unit = last.and_then(|entry| entry.unit.as_ref()).map(|unit| &*unit.text);
             let rule = rules.resolve(name, unit).unwrap_or(LimitRule::FIRST);
-            let words = rule.words_of_metric(unit.or(written_unit).unwrap_or_default(), text);
+            let of_default = COLUMNS.iter().find(|it| it.pattern() == text).map(|it| it.unit);
+            let shown_unit = unit.or(written_unit).or(of_default).unwrap_or_default();
+            let words = rule.words_of_metric(shown_unit, text);
             let words = words + &findings.remarks(rules, text);
 
             let always = ALWAYS.iter().find(|it| it.0 == text);
@@ -64,6 +66,8 @@ impl HostRules {
                 None if is_one && (unit.is_some() || written_unit.is_none()) => {
                     Some(rule.drawn(&resource))
                 }
+                // A default is not surveyed, so the page applies it to the items.
+                None if of_default == Some(shown_unit) => Some(rule.drawn(&resource)),
                 None => None,
             };
             RuleText {
@@ -107,7 +111,7 @@ impl HostRules {
             (&self.states, &[("service:*", "services"), ("*:*", "states")][..], "state"),
             (&self.lists, &[("*", "lists")], "list"),
         ] {
-            let others = rules.written().map(Entry::text);
+            let others = rules.with_a_line().map(Entry::text);
             let others = others.filter(|text| always.iter().all(|(usual, _)| usual != text));
             let others: BTreeMap<_, _> = others.map(|it| (it, format!("{prefix} {it}"))).collect();
             for (text, title) in always.iter().map(|(text, it)| (*text, (*it).into())).chain(others)
@@ -137,6 +141,12 @@ fn title(text: &str) -> String {
 }
 
 impl LimitRules {
+    /// The entries that stand in the file, and the built-in ones for lists.
+    fn with_a_line(&self) -> impl Iterator<Item = &Entry> {
+        let is_for_lists = |it: &&Entry| it.selector.is_some() && it.families.is_empty();
+        self.written().chain(self.entries().filter(|it| it.key.is_empty()).filter(is_for_lists))
+    }
+
     /// The entries that stand in the file.
     fn written(&self) -> impl Iterator<Item = &Entry> {
         self.entries().filter(|entry| !entry.key.is_empty() && !entry.is_inherited)

@@ -12,7 +12,8 @@ use resources_core::metric::{Family, Metric, MetricName};
 use super::entry::Entry;
 use super::limit::{Bound, Limit, LimitRule};
 use super::selector::Selector;
-use crate::defaults::{self, MetricDefault};
+use super::units::Unit;
+use crate::defaults::{self, ColumnDefault, MetricDefault, StateDefault};
 
 /// Entries in the order in which they apply.
 #[derive(Debug, Clone, Default)]
@@ -22,11 +23,18 @@ impl LimitRules {
     /// The built-in entries for metrics.
     pub(super) fn of_metrics() -> Self {
         static ALL: LazyLock<LimitRules> = LazyLock::new(|| {
+            let upper = |[raise, clear]: [f64; 2]| Limit::Values {
+                upper: Some(Bound { raise, clear }),
+                lower: None,
+            };
+            let of_column = |column: &ColumnDefault| Entry {
+                limit: Some(upper(column.limit)),
+                unit: Some(Unit::new(column.unit)),
+                hold_ms: Some(column.hold_ms),
+                ..Entry::new(Selector::built_in(&column.pattern()))
+            };
             let entry = |MetricDefault { pattern, limit, hold_ms }: &MetricDefault| Entry {
-                limit: limit.map(|[raise, clear]| Limit::Values {
-                    upper: Some(Bound { raise, clear }),
-                    lower: None,
-                }),
+                limit: limit.map(upper),
                 hold_ms: Some(*hold_ms),
                 memory_above: (*pattern == "swap").then_some(defaults::SWAP_MEMORY_ABOVE),
                 ..Entry::new(Selector::built_in(pattern))
@@ -36,15 +44,22 @@ impl LimitRules {
                 clear_hold_ms: Some(defaults::FIGURE_HOLD_MS),
                 ..Entry::new(Selector::built_in("figure:*"))
             };
-            LimitRules::sorted(defaults::METRICS.iter().map(entry).chain([figures]).collect(), true)
+            let columns = defaults::COLUMNS.iter().map(of_column);
+            let entries = defaults::METRICS.iter().map(entry).chain(columns).chain([figures]);
+            LimitRules::sorted(entries.collect(), true)
         });
         ALL.clone()
     }
 
-    /// The built-in entry for states: every item that failed raises an alert.
+    /// The built-in entries for states: every item that failed raises an alert.
     pub(super) fn of_states() -> Self {
         let limit = Some(Limit::State(ItemState::Failed));
-        Self(vec![Arc::new(Entry { limit, ..Entry::default() })])
+        let of_kinds = defaults::STATES.iter().map(|state: &StateDefault| Entry {
+            hold_ms: Some(state.hold_ms),
+            ..Entry::new(Selector::built_in(&state.pattern()))
+        });
+        let all = Entry { limit, ..Entry::default() };
+        Self(std::iter::once(all).chain(of_kinds).map(Arc::new).collect())
     }
 
     /// The built-in entry for lists. It is no rule: a list may well be unreadable for lack of a right.

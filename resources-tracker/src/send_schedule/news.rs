@@ -4,13 +4,22 @@
 //! observer's default rules. A test of the program `resources` compares the alerts of both ways to
 //! send.
 
-use std::collections::VecDeque;
 use std::hash::{DefaultHasher, Hash, Hasher as _};
 
 use resources_core::contract::{ItemState, List, Measure, MeasureMessage};
 
 /// An alert is raised so long after a state has changed, and cleared so long after a recovery.
 const HOLD_MS: u64 = 60_000;
+
+/// The hold of a container's state.
+const SHORT_HOLD_MS: u64 = 15_000;
+
+/// Kinds and columns of lists, with the two limits of [`Limits::high`].
+const COLUMNS: [(&str, &str, [f64; 2]); 3] = [
+    ("container", "memory_used", [90.0, 85.0]),
+    ("gpu", "temperature", [90.0, 85.0]),
+    ("zpool", "used", [90.0, 88.0]),
+];
 
 /// When the values of one kind are news.
 struct Limits {
@@ -74,8 +83,8 @@ pub(super) struct News {
     /// See [`problems_of`].
     problems: u64,
     lists: Vec<KnownList>,
-    /// When holds end, oldest first. At most one for each sample of the last minute.
-    holds_end_ms: VecDeque<u64>,
+    /// When holds end; at most two for each sample of the last minute.
+    holds_end_ms: Vec<u64>,
     timestamp_ms: u64,
 }
 
@@ -95,6 +104,8 @@ struct KnownList {
     /// Hashes of the names of its items, and of those that are not well.
     items: u64,
     problems: u64,
+    /// How many of its values are high.
+    high: usize,
 }
 
 impl News {
@@ -115,11 +126,14 @@ impl News {
             is_due || is_set_back || is_back || measure.system.is_some() || measure.stopping;
         let problems = problems_of(sample);
         let mut begins_hold = std::mem::replace(&mut self.problems, problems) != problems;
+        let mut has_short_hold = false;
         for list in &sample.lists {
             let (has_other_items, has_other_problems) = self.take_list(list);
             is_news |= has_other_items;
             begins_hold |= has_other_problems;
+            has_short_hold |= has_other_problems && &*list.kind == "container";
         }
+        is_news |= self.lists.iter().any(|list| list.high > 0);
         let mut highest = [0.0_f64; LIMITS.len()];
         for ((limits, values), highest) in LIMITS.iter().zip(&mut self.values).zip(&mut highest) {
             let limit = limits.high[usize::from(now_ms < values.alert_until_ms)];
@@ -136,13 +150,13 @@ impl News {
             is_news |= high > 0 || (*highest - values.published).abs() >= limits.far;
         }
         if begins_hold {
-            self.holds_end_ms.push_back(now_ms + HOLD_MS);
+            self.holds_end_ms.push(now_ms + HOLD_MS);
         }
-        is_news |= begins_hold;
-        while self.holds_end_ms.front().is_some_and(|end_ms| *end_ms <= now_ms) {
-            self.holds_end_ms.pop_front();
-            is_news = true;
+        if has_short_hold {
+            self.holds_end_ms.push(now_ms + SHORT_HOLD_MS);
         }
+        is_news |= begins_hold || self.holds_end_ms.iter().any(|end_ms| *end_ms <= now_ms);
+        self.holds_end_ms.retain(|end_ms| *end_ms > now_ms);
         if is_news {
             self.values.iter_mut().zip(highest).for_each(|(values, it)| values.published = it);
         }
@@ -163,12 +177,22 @@ impl News {
                 problems = problems.wrapping_add(name.rotate_left(state as u32));
             }
         }
+        let (items_before, problems_before, was_high) =
+            before.map_or((0, 0, 0), |it| (it.items, it.problems, it.high));
+        let high = high_values(list, was_high > 0);
         if !list.ended {
-            self.lists.push(KnownList { kind, items, problems });
+            self.lists.push(KnownList { kind, items, problems, high });
         }
-        let (items_before, problems_before) = before.map_or((0, 0), |it| (it.items, it.problems));
-        (items != items_before, problems != problems_before)
+        (items != items_before, problems != problems_before || high < was_high)
     }
+}
+
+/// How many values of `list` are at a limit of [`COLUMNS`].
+fn high_values(list: &List, was_high: bool) -> usize {
+    let Some((_, name, limits)) = COLUMNS.iter().find(|it| *it.0 == *list.kind) else { return 0 };
+    let Some(at) = list.columns.iter().position(|column| *column.name == **name) else { return 0 };
+    let values = list.items.iter().filter_map(|item| *item.values.get(at)?);
+    values.filter(|value| *value >= limits[usize::from(was_high)]).count()
 }
 
 /// A hash of the failed services and of what cannot be read; 0 when there are none.

@@ -71,7 +71,7 @@ fn a_full_swap_is_no_news_while_memory_is_plenty() {
 #[test]
 fn a_new_problem_is_news_and_so_is_the_end_of_its_hold() {
     fn list(state: ItemState) -> List {
-        let mut list = List::new("container", 1_000);
+        let mut list = List::new("raid", 1_000);
         list.items.push(Item::new("db").with_state(state));
         list
     }

@@ -16,6 +16,7 @@ use thin_vec::ThinVec;
 use super::alert_slot::{Context, Subject};
 use super::condition::{ConditionRule, is_default};
 use super::problems::{About, LATE_MS, Listed, News, Problem, Problems};
+use super::shares::{self, Share};
 use crate::defaults::FORGET_AFTER_MS;
 use crate::rules::{HostRules, LimitRule, SERVICE};
 
@@ -38,6 +39,9 @@ struct Held {
     /// An ended list is kept, so that a late sample does not bring it back.
     #[serde(default, skip_serializing_if = "is_default")]
     ended: bool,
+    /// Not stored: the next list brings them again.
+    #[serde(skip)]
+    shares: ThinVec<Share>,
 }
 
 /// The sample that brings lists.
@@ -96,6 +100,12 @@ impl Lists {
         self.0.iter().filter(|held| !held.ended).map(|held| &*held.kind)
     }
 
+    /// The largest shares in the lists that are known at `at_ms`, each with the kind of its list.
+    pub(super) fn shares(&self, at_ms: u64) -> impl Iterator<Item = (&str, &Share)> {
+        let known = self.0.iter().filter(move |held| held.status(at_ms) == Status::Known);
+        known.flat_map(|held| held.shares.iter().map(|share| (&*held.kind, share)))
+    }
+
     /// Takes `list`, unless a newer one of its kind is known. Returns whether its kind found room.
     pub(super) fn take(
         &mut self,
@@ -111,6 +121,7 @@ impl Lists {
             stale_ms: at_ms.saturating_add(list.stale_after_ms()).saturating_add(slack_ms),
             error: list.error.as_ref().map(|it| it.chars().take(AlertMessage::MAX_NOTE).collect()),
             ended: list.ended,
+            shares: shares::largest(list),
         };
         if let Some(held) = self.0.iter_mut().find(|held| held.kind == list.kind) {
             let is_old = match order {

@@ -1,10 +1,12 @@
 mod adopted;
+mod causes;
 mod clock;
 mod ends;
 mod events;
 mod figures;
 mod flapping;
 mod gaps;
+mod list_defaults;
 mod lists;
 mod metrics;
 mod month;

@@ -277,7 +277,7 @@ fn a_route_groups_alerts_for_30_seconds_by_default() {
                 [[route]]\nto = [\"b\"]";
     let reactions = parse(text);
     let routes: Vec<_> =
-        reactions.0.routes.iter().map(|route| (route.group_ms, route.stop)).collect();
+        reactions.0.routes.iter().map(|route| (route.usual_group_ms(), route.stop)).collect();
     assert_eq!(routes, [(0, true), (30_000, false)]);
     let rate = reactions.0.reactions[0].limits.rate;
     assert_eq!(rate, Some(Rate { count: 5, period_ms: 3_600_000 }));

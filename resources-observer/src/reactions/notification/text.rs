@@ -8,6 +8,7 @@ use resources_core::text::{number, plain_line};
 
 use super::{Counts, Notification};
 use crate::amount::amount;
+use crate::rules::SERVICE;
 use crate::zone::Zone;
 
 const MINUTE_MS: u64 = 60_000;
@@ -111,7 +112,10 @@ fn line_without_delay(alert: &AlertMessage, clock: &Clock) -> String {
             let reminder = if alert.repeat.is_some() { "reminder: " } else { "" };
             let problem = raised(alert, &details, &clock.time(alert.since_ms));
             let causes = causes(alert, &details).into_iter().map(|cause| format!(", {cause}"));
-            format!("{reminder}{problem}{}{note}", causes.collect::<String>())
+            let causes: String = causes.collect();
+            // After a list of processes, a colon would tie the note to the last one.
+            let note = if causes.is_empty() { note } else { note.replacen(':', ";", 1) };
+            format!("{reminder}{problem}{causes}{note}")
         }
         // The value may still be beyond its limit, and the note says why that does no harm.
         Some(EndReason::Recovered) if alert.kind == AlertKind::Level && alert.note.is_some() => {
@@ -152,7 +156,9 @@ fn why_ended(reason: EndReason, name: &str) -> String {
 
 /// What a `failed` alert is about.
 enum Failed<'a> {
-    /// An item of a list, such as a unit of systemd.
+    /// A unit of systemd.
+    Service,
+    /// Another item of a list. It may still work, as a degraded RAID or a UPS on battery does.
     Item,
     /// An item that works, and needs attention.
     Warning,
@@ -173,6 +179,9 @@ impl<'a> Failed<'a> {
             None if resource == AlertMessage::HUB_DATABASE => Self::HubDatabase,
             None if resource.starts_with(AlertMessage::UNKNOWN_LIST) => Self::List,
             None if alert.level == Some(Level::Medium) => Self::Warning,
+            None if resource.split_once(':').is_none_or(|(kind, _)| kind == SERVICE) => {
+                Self::Service
+            }
             None => Self::Item,
         }
     }
@@ -190,7 +199,8 @@ fn problem(alert: &Alert, name: &str) -> String {
         AlertKind::Unusual => format!("{name} is unusual"),
         AlertKind::Missing => format!("no {name}"),
         AlertKind::Failed => match Failed::of(alert) {
-            Failed::Item => format!("{name} failed"),
+            Failed::Service => format!("{name} failed"),
+            Failed::Item => format!("{name} has a problem"),
             Failed::Warning => format!("{name} needs attention"),
             Failed::List => format!("the {name} is unknown"),
             Failed::SharedName => "two machines use this name".to_owned(),
@@ -216,7 +226,7 @@ fn raised(alert: &AlertMessage, details: &AlertDetails, since: &str) -> String {
         }
         (AlertKind::Filling, _) => format!("{host}: {name}{at} is filling since {since}"),
         (AlertKind::Unusual, _) => format!("{host}: {name}{at} is unusual since {since}"),
-        (AlertKind::Failed, Failed::Item) | (AlertKind::Stopped, _) => {
+        (AlertKind::Failed, Failed::Service) | (AlertKind::Stopped, _) => {
             format!("{host}: {problem} at {since}")
         }
         // The note says what failed; samples may well arrive at the broker.
@@ -241,7 +251,8 @@ fn recovered(alert: &AlertMessage, details: &AlertDetails) -> String {
         AlertKind::Filling => format!("{host}: {name}{at} is no longer filling fast"),
         AlertKind::Missing => format!("{host}: {name} is no longer missing"),
         AlertKind::Failed => match Failed::of(alert) {
-            Failed::Item => format!("{host}: {name} is no longer failed"),
+            Failed::Service => format!("{host}: {name} is no longer failed"),
+            Failed::Item => format!("{host}: {name} is back to normal"),
             Failed::Warning => format!("{host}: {name} no longer needs attention"),
             Failed::List => format!("{host}: the {name} is known again"),
             Failed::SharedName => format!("{host}: only one machine uses this name"),
@@ -265,7 +276,11 @@ fn name_of(alert: &Alert, details: &AlertDetails) -> String {
     if let Some((item, column)) =
         name.item.zip(name.column).filter(|_| alert.kind != AlertKind::Failed)
     {
-        return format!("{column} of {} {item}", name.kind);
+        // The value says that it is a usage, as it does for a disk.
+        return match column.strip_suffix("_used").unwrap_or(column) {
+            "used" => format!("{} {item}", name.kind),
+            column => format!("{} of {} {item}", column.replace('_', " "), name.kind),
+        };
     }
     match (resource.split_once(':').unwrap_or((resource, "")), details.sensor.as_deref()) {
         (("cpu", ""), _) => "CPU".to_owned(),

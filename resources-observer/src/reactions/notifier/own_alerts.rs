@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use super::Notifier;
 use super::status::{Status, note_of};
 use crate::broker::BrokerState;
-use crate::reactions::route::{Target, targets};
+use crate::reactions::route::{Route, Target, targets};
 use crate::reactions::sender::Sender;
 
 /// How their ids begin. The engine adopts no alert with such an id.
@@ -172,7 +172,7 @@ impl Notifier {
             // A program or a subscriber may act on whatever it gets, such as restart a service.
             let is_for_people = !matches!(other.sender, Sender::Exec(_) | Sender::Publish(_));
             let own_routes = routes.iter().filter(|route| route.to.contains(&reaction));
-            if let Some(group_ms) = own_routes.map(|route| route.group_ms).min()
+            if let Some(group_ms) = own_routes.map(Route::usual_group_ms).min()
                 && is_for_people
                 && *other.name != *failing
                 && !found.iter().any(|target| target.reaction == reaction)

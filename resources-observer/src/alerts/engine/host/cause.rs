@@ -2,10 +2,15 @@
 
 use std::cmp::Reverse;
 
-use resources_core::contract::{Alert, AlertDetails, AlertState, Analysis, Process, Usage};
+use resources_core::contract::{
+    AlertDetails, AlertKind, AlertMessage, AlertState, Analysis, Process, Usage,
+};
+use resources_core::metric::MetricName;
 use thin_vec::ThinVec;
 
 use super::Host;
+use crate::alerts::engine::shares::{self, Whole};
+use crate::defaults::COLUMNS;
 
 /// Processes that an alert names.
 const NAMED: usize = 3;
@@ -34,22 +39,40 @@ impl Host {
     }
 
     /// Adds what is known of the cause to `alert`, which follows from `analysis`.
-    pub(super) fn add_cause(&self, alert: &mut Alert, analysis: &Analysis) {
+    pub(super) fn add_cause(&self, message: &mut AlertMessage, analysis: &Analysis) {
+        let AlertMessage { alert, note, .. } = message;
         let (Some(resource), AlertState::Raised) = (alert.resource.as_deref(), alert.state) else {
             return;
         };
         let listed =
             if analysis.processes.is_empty() { &*self.busiest } else { &analysis.processes };
         let mut details = alert.details.take().unwrap_or_default();
-        match resource {
-            "cpu" | "load" => details.processes = by_cpu(listed),
-            "memory" | "swap" => details.processes = by_memory(listed),
-            _ if details.growth_bytes_per_hour.is_none() => {
-                self.add_cause_of_disk(resource, analysis, &mut details);
+        let cause = match resource {
+            "cpu" | "load" => {
+                details.processes = by_cpu(listed);
+                self.largest_items(Whole::Cpu, analysis)
             }
-            _ => {}
-        }
+            "memory" | "swap" => {
+                details.processes = by_memory(listed);
+                self.largest_items(Whole::Memory, analysis)
+            }
+            _ => {
+                if details.growth_bytes_per_hour.is_none() {
+                    self.add_cause_of_disk(resource, analysis, &mut details);
+                }
+                note_of_column(resource, &details).filter(|_| alert.kind == AlertKind::Level)
+            }
+        };
+        *note = note.take().or(cause);
         alert.details = Some(details).filter(|details| **details != AlertDetails::default());
+    }
+
+    fn largest_items(&self, whole: Whole, analysis: &Analysis) -> Option<Box<str>> {
+        // The newest list may be that of the other machine with this name.
+        if self.runs_of_twins().next().is_some() {
+            return None;
+        }
+        shares::in_words(self.lists.shares(self.timestamp_ms), whole, analysis)
     }
 
     fn add_cause_of_disk(&self, name: &str, analysis: &Analysis, details: &mut AlertDetails) {
@@ -65,6 +88,12 @@ impl Host {
         details.growth_bytes_per_hour =
             filling.and_then(|filling| filling.growth_bytes_per_hour(disk, analysis.timestamp_ms));
     }
+}
+
+fn note_of_column(resource: &str, details: &AlertDetails) -> Option<Box<str>> {
+    let name = MetricName::of_resource(resource);
+    let metric = (name.kind, name.column?, details.unit.as_deref()?);
+    COLUMNS.iter().find(|it| (it.kind, it.column, it.unit) == metric)?.note.map(Into::into)
 }
 
 fn by_cpu(processes: &[Process]) -> Vec<Process> {

@@ -20,7 +20,7 @@ pub(super) fn list(kind: &str, items: impl IntoIterator<Item = Item>) -> List {
 }
 
 fn db(state: ItemState) -> List {
-    list("container", [Item::new("db").with_state(state)])
+    list("machine", [Item::new("db").with_state(state)])
 }
 
 fn shortened(kind: &str) -> List {
@@ -76,26 +76,24 @@ fn a_failed_item_raises_an_alert_with_its_text_and_time() {
     let mut stage = Stage::new("");
     let mut mail = Item::new("mail").with_state(ItemState::Failed).with_text("exited with 137");
     mail.since_ms = Some(START_MS - MINUTE_MS);
-    let lists = [list(
-        "container",
-        [mail, Item::new("numbers"), Item::new("db").with_state(ItemState::Ok)],
-    )];
+    let lists =
+        [list("machine", [mail, Item::new("numbers"), Item::new("db").with_state(ItemState::Ok)])];
     stage.send(0..60, &lists);
     assert_eq!(stage.take(), []);
     stage.send(60..200, &lists);
     let raised = &stage.alerts[0];
     assert_eq!((raised.kind, raised.level, raised.since_ms), (FAILED, None, START_MS - MINUTE_MS));
     assert_eq!(raised.note.as_deref(), Some("exited with 137"));
-    assert_eq!(stage.take_resources(), about("container:mail", true));
-    stage.send(200..300, &[list("container", [Item::new("mail").with_state(ItemState::Ok)])]);
+    assert_eq!(stage.take_resources(), about("machine:mail", true));
+    stage.send(200..300, &[list("machine", [Item::new("mail").with_state(ItemState::Ok)])]);
     assert_eq!(stage.take_ends(), [(FAILED, Some(Recovered))]);
 }
 
 #[test]
 fn what_is_unknown_clears_nothing() {
-    let with_error = list("container", []).with_error("no socket");
+    let with_error = list("machine", []).with_error("no socket");
     for unknown in
-        [vec![], vec![db(ItemState::Unknown)], vec![with_error], vec![shortened("container")]]
+        [vec![], vec![db(ItemState::Unknown)], vec![with_error], vec![shortened("machine")]]
     {
         let mut stage = Stage::new("");
         stage.send(0..100, &[db(ItemState::Failed)]);
@@ -120,9 +118,9 @@ fn a_stale_list_ends_neither_a_hold_nor_a_clear_hold() {
 
 #[test]
 fn an_item_is_gone_when_a_whole_list_lacks_it_or_the_list_ends() {
-    let mut ended = list("container", []);
+    let mut ended = list("machine", []);
     ended.ended = true;
-    for last in [list("container", []), ended, list("container", [Item::new("db")])] {
+    for last in [list("machine", []), ended, list("machine", [Item::new("db")])] {
         let mut stage = Stage::new("");
         stage.send(0..100, &[db(ItemState::Failed)]);
         stage.send(100..101, std::slice::from_ref(&last));
@@ -135,8 +133,8 @@ fn an_item_is_gone_when_a_whole_list_lacks_it_or_the_list_ends() {
 fn an_item_that_is_gone_after_an_error_has_its_whole_clear_hold() {
     let mut stage = Stage::new("");
     stage.send(0..100, &[db(ItemState::Failed)]);
-    stage.send(100..300, &[list("container", []).with_error("no socket")]);
-    stage.send(300..360, &[list("container", [])]);
+    stage.send(100..300, &[list("machine", []).with_error("no socket")]);
+    stage.send(300..360, &[list("machine", [])]);
     assert_eq!(stage.take_ends(), [(FAILED, None)]);
     stage.send(360..361, &[]);
     assert_eq!(stage.take_ends(), [(FAILED, Some(Gone))]);
@@ -146,7 +144,7 @@ fn an_item_that_is_gone_after_an_error_has_its_whole_clear_hold() {
 fn an_item_that_a_list_has_no_room_for_is_gone_after_a_week() {
     let mut stage = Stage::new("");
     stage.send(0..100, &[daily(db(ItemState::Failed))]);
-    let lists = [daily(shortened("container"))];
+    let lists = [daily(shortened("machine"))];
     for hour in 1..=170 {
         let sample = sample_with(hour * 3_600, &json!({"interval_ms": 3_600_000}));
         stage.observe_lists(&sample, &lists, hour * 3_600);
@@ -159,15 +157,15 @@ fn an_item_that_a_list_has_no_room_for_is_gone_after_a_week() {
 fn an_unknown_item_ends_no_alert_about_an_unusual_value() {
     let mut lost = Stage::new("");
     lost.send(0..100, &[db(ItemState::Failed)]);
-    let (kind, resource) = (AlertKind::Unusual, Some("container:db:cpu".into()));
+    let (kind, resource) = (AlertKind::Unusual, Some("machine:db:cpu".into()));
     let raised = Alert { kind, resource, ..lost.alerts.remove(0).alert };
     let mut stage = Stage::new(
-        "default.unusual = { enabled = true, metrics = ['container:db:cpu'], clear_hold = '1m' }",
+        "default.unusual = { enabled = true, metrics = ['machine:db:cpu'], clear_hold = '1m' }",
     );
     stage.adopt(&[raised], 100 * SECOND_MS);
     stage.send(100..300, &[db(ItemState::Unknown)]);
     assert_eq!(stage.take_ends(), []);
-    stage.send(300..400, &[list("container", [])]);
+    stage.send(300..400, &[list("machine", [])]);
     assert_eq!(stage.take_ends(), [(kind, Some(Gone))]);
 }
 
@@ -185,12 +183,12 @@ fn holds_end_between_two_daily_lists_also_after_a_restart() {
 
 #[test]
 fn a_list_that_stays_stale_is_forgotten_after_a_week() {
-    let mut stage = Stage::new("default.lists.container = {}");
+    let mut stage = Stage::new("default.lists.machine = {}");
     stage.send(0..1, &[daily(db(ItemState::Failed))]);
     stage.send_hourly(1..72);
-    assert_eq!(stage.take_resources(), about("container:db", true));
+    assert_eq!(stage.take_resources(), about("machine:db", true));
     stage.send_hourly(72..240);
-    assert_eq!(stage.take_resources(), about("list:container", true));
+    assert_eq!(stage.take_resources(), about("list:machine", true));
     stage.send_hourly(240..244);
     assert_eq!(stage.take_ends(), [(FAILED, Some(Gone)); 2]);
 }
@@ -214,7 +212,7 @@ fn a_warning_raises_an_alert_only_by_a_rule_and_a_failure_replaces_it() {
     let mut stage = Stage::new("");
     stage.send(0..200, &[db(ItemState::Warning)]);
     assert_eq!(stage.take(), []);
-    let mut stage = Stage::new("default.states.container.raise = 'warning'");
+    let mut stage = Stage::new("default.states.machine.raise = 'warning'");
     for (from, state) in [
         (0, ItemState::Warning),
         (700, ItemState::Failed),
@@ -240,14 +238,12 @@ fn a_warning_raises_an_alert_only_by_a_rule_and_a_failure_replaces_it() {
 
 #[test]
 fn patterns_turn_states_off_and_set_hold_and_repeat() {
-    let rules = "[default.states]\n'container:*' = { hold = '0s', repeat = '1m' }\n'container:ci-*'.enabled = false";
+    let rules = "[default.states]\n'machine:*' = { hold = '0s', repeat = '1m' }\n'machine:ci-*'.enabled = false";
     let mut stage = Stage::new(rules);
-    let lists = [list(
-        "container",
-        ["db", "ci-1"].map(|name| Item::new(name).with_state(ItemState::Failed)),
-    )];
+    let lists =
+        [list("machine", ["db", "ci-1"].map(|name| Item::new(name).with_state(ItemState::Failed)))];
     stage.send(0..1, &lists);
-    assert_eq!(stage.take_resources(), about("container:db", true));
+    assert_eq!(stage.take_resources(), about("machine:db", true));
     stage.send(1..61, &lists);
     assert_eq!(stage.alerts.drain(..).map(|alert| alert.repeat).collect::<Vec<_>>(), [Some(1)]);
     stage.engine.set_rules(Rules::parse("r", "host.web.states.'*'.enabled = false").unwrap());
@@ -317,7 +313,7 @@ fn a_late_sample_brings_a_list_but_replaces_no_newer_one() {
     stage.observe_lists(&sample_with(400, &json!({})), &[daily(db(ItemState::Ok))], 1_001);
     assert_eq!(stage.take(), []);
     stage.send(1_001..1_100, &[]);
-    assert_eq!(stage.take_resources(), about("container:db", true));
+    assert_eq!(stage.take_resources(), about("machine:db", true));
 }
 
 #[test]
@@ -331,7 +327,7 @@ fn a_gap_or_a_step_of_the_clock_ends_no_hold_and_makes_no_list_stale() {
             stage.observe_lists(&sample, &[], second);
             assert!(second > 58 || stage.alerts.is_empty(), "{step_ms} {second}");
         }
-        assert_eq!(stage.take_resources(), about("container:db", true), "{step_ms}");
+        assert_eq!(stage.take_resources(), about("machine:db", true), "{step_ms}");
     }
 }
 
@@ -342,7 +338,7 @@ fn a_failure_in_quiet_hours_is_raised_after_them() {
     stage.send(1..300, &[]);
     assert_eq!(stage.take(), []);
     stage.send(300..301, &[]);
-    assert_eq!(stage.take_resources(), about("container:db", true));
+    assert_eq!(stage.take_resources(), about("machine:db", true));
 }
 
 #[test]
@@ -377,12 +373,11 @@ fn a_healthy_twin_neither_hides_nor_clears_a_failed_item() {
 
 #[test]
 fn adopted_alerts_of_lists_wait_for_their_list() {
-    let rules = "[default]\nstates.container.raise = 'warning'\nlists.backup = {}\nmetrics.'container:*:cpu'.raise = 50";
+    let rules = "[default]\nstates.machine.raise = 'warning'\nlists.backup = {}\nmetrics.'machine:*:cpu'.raise = 50";
     let lists = |state, cpu, backup: List| {
-        let mut containers =
-            list("container", [Item::new("a:b").with_state(state).with_value(cpu)]);
-        containers.columns.push(resources_core::contract::Column::new("cpu", "%"));
-        [containers, backup]
+        let mut machines = list("machine", [Item::new("a:b").with_state(state).with_value(cpu)]);
+        machines.columns.push(resources_core::contract::Column::new("cpu", "%"));
+        [machines, backup]
     };
     let sick = lists(ItemState::Warning, 99.0, list("backup", []).with_error("no file"));
     let mut lost = Stage::new(rules);
@@ -413,14 +408,14 @@ fn an_adopted_alert_that_is_older_than_a_week_waits_for_its_list() {
 
 #[test]
 fn lists_of_a_host_without_a_tracker_are_judged_by_time() {
-    let mut stage = Stage::new("default.lists.container.hold = '0s'");
+    let mut stage = Stage::new("default.lists.machine.hold = '0s'");
     let mut failed = db(ItemState::Failed);
     failed.every_ms = MINUTE_MS;
     stage.observe_lists(&of_script(0, 1.0), &[failed], 0);
     stage.wait(0, 100);
-    assert_eq!(stage.take_resources(), about("container:db", true));
+    assert_eq!(stage.take_resources(), about("machine:db", true));
     stage.wait(100, 400);
-    assert_eq!(stage.take_resources(), about("list:container", true));
+    assert_eq!(stage.take_resources(), about("list:machine", true));
 }
 
 #[test]

@@ -167,7 +167,7 @@ fn the_report_has_the_limit_of_each_metric_that_a_pattern_matches() {
         stage.send(seconds, &containers("MiB", &memory));
         let Reported { rules, findings, .. } = stage.engine.take_unreported(1).pop().unwrap();
         let limits = rules.lines(&findings).into_iter().filter_map(|line| line.limit);
-        json!(limits.filter(|limit| limit.resource.starts_with("container")).collect::<Vec<_>>())
+        json!(limits.filter(|limit| limit.resource.ends_with(":memory")).collect::<Vec<_>>())
     };
     let db = json!({"resource": "container:db:memory", "from": 8192.0});
     let web = json!({"resource": "container:web:memory", "from": 2048.0, "below": 1.0});

@@ -57,7 +57,24 @@ fn a_line_has_the_figure_the_time_and_the_cause() {
         ),
         (
             json!({"resource": "container:a:b", "kind": "failed", "note": "exited with 137"}),
-            "db-1: container a:b failed at 03:12: exited with 137",
+            "db-1: container a:b has a problem since 03:12: exited with 137",
+        ),
+        (
+            json!({"resource": "ups:main", "kind": "failed", "state": "cleared"}),
+            "db-1: ups main is back to normal since 03:17, after 5 min",
+        ),
+        (
+            json!({"resource": "zpool:tank:used", "details": {"value": 95, "unit": "%"}}),
+            "db-1: zpool tank at 95 % since 03:12",
+        ),
+        (
+            json!({"resource": "container:db:memory_used", "details": {"value": 93, "unit": "%"}}),
+            "db-1: memory of container db at 93 % since 03:12",
+        ),
+        (
+            json!({"resource": "cpu", "percentage": 97, "note": "container db uses 62 % of the CPU",
+                "details": {"processes": [{"pid": 1, "name": "pg", "cpu_percentage": 99, "memory_bytes": 1}]}}),
+            "db-1: CPU at 97 % since 03:12, pg 99 %; container db uses 62 % of the CPU",
         ),
         (
             json!({"resource": "reboot:required", "kind": "failed", "level": "MEDIUM", "note": "new kernel"}),
