@@ -33,6 +33,17 @@ pub fn collector_descriptions() -> Vec<Description> {
     all().iter().map(|collector| collector.describe()).collect()
 }
 
+/// The list of each collector without items, in the same order. It has what only `annotate` adds.
+#[must_use]
+pub fn collector_outlines() -> Vec<resources_core::contract::List> {
+    let outline = |collector: Box<dyn Collector>| {
+        let mut list = collector.describe().list();
+        collector.annotate(&mut list);
+        list
+    };
+    all().into_iter().map(outline).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use resources_core::contract::ItemState;

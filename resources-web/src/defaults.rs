@@ -137,8 +137,8 @@ pub(crate) const MOST_KEPT: Duration = Duration::from_secs(36_525 * 24 * 3_600);
 /// Most values of a sample, apart from figures and lists. Interfaces get the room that is left.
 pub(crate) const MAX_SERIES: usize = 256;
 
-/// Most values of one list.
-pub(crate) const MAX_LIST_SERIES: usize = 1_024;
+/// Most values of one list: 256 items, each with a state and 11 numbers.
+pub(crate) const MAX_LIST_SERIES: usize = 3_072;
 
 /// A host gives up its room in history after three intervals without a sample, and at least this long.
 pub(crate) const HOST_GONE_MS: u64 = 60_000;
@@ -168,6 +168,9 @@ pub(crate) const MAX_FIGURES: usize = 100_000;
 
 /// Most resources or hosts in one request.
 pub(crate) const MAX_NAMES: usize = 64;
+
+/// Items that a stack names; the others are one sum. The page draws fewer, and chooses among these.
+pub(crate) const ITEMS_IN_STACK: usize = 10;
 
 /// Longest range of a request for the usual range.
 pub(crate) const MAX_USUAL_DAYS: u64 = 32;

@@ -63,7 +63,7 @@ pub use alerts::{
 pub use figures::{Field, Figures};
 pub use history::{HistoryExtent, LeftOut, LeftOutReason, TierExtent};
 pub use lists::{
-    FleetItem, FleetItems, HeldList, ItemCounts, KindCounts, UnknownList, UnknownReason,
+    FleetItem, FleetItems, HeldList, ItemCounts, ItemGroup, KindCounts, UnknownList, UnknownReason,
 };
 pub use login::{Login, LoginState};
 pub use look::{Look, LookError, MAX_LOOK_BYTES, PageMessage};

@@ -30,9 +30,12 @@ const containers = (...items) => ({
   kind: 'container',
   title: 'Containers',
   every_ms: HOUR_MS,
+  hint: 'Start the inspector.',
+  group_by: 'image',
   columns: [
     { name: 'cpu', unit: '%' },
-    { name: 'memory', unit: 'B' },
+    { name: 'memory', unit: 'B', part_of: 'memory' },
+    { name: 'limit', unit: 'B' },
   ],
   items,
 });
@@ -84,6 +87,7 @@ describe('lists', () => {
     const ago = (minutes) => ({ timestamp_ms: Date.now() - minutes * MINUTE_MS });
     await publisher.measures([
       measure(ONE, [ofOne(GIB), { ...backups, items: [{ name: 'home', state: 'ok' }] }], ago(9)),
+      measure(ONE, [containers({ name: 'job', values: [1, 5 * GIB] })], ago(8)),
       ...[6, 3].map((minutes) => measure(ONE, [ofOne(1.5 * GIB)], ago(minutes))),
       measure(ONE, [ofOne(3 * GIB), PORTS, { ...backups, error: HOSTILE }]),
       measure(TWO, [containers(db(GIB / 2))]),
@@ -134,6 +138,8 @@ describe('lists', () => {
     await lists(all, 'item', 'web', 'db', HOSTILE, 'mail');
     await all.getByRole('searchbox').fill('postgres');
     await lists(all, 'item', 'db');
+    await all.getByText('Start the inspector.').waitFor();
+    assert.equal(await all.getByRole('button', { name: 'Limit' }).count(), 0);
     await panel('port').getByText('7 items are left out and unknown').waitFor();
     assert.equal(await panel('port').locator('[data-item]').count(), 25);
     await panel('port').getByRole('button', { name: 'Show all 256 items' }).click();
@@ -152,7 +158,7 @@ describe('lists', () => {
   it('have charts of each item, to which its alert leads', async () => {
     const { page } = stage;
     await open('/alerts');
-    await page.getByRole('link', { name: 'Container mail failed' }).waitFor();
+    await page.getByRole('link', { name: 'Container mail has a problem' }).waitFor();
     await page.getByRole('link', { name: /Container db memory at 3.0.GiB/ }).click();
     await until(() => hash().endsWith('tab=lists&item=container:db'));
     await chart('Memory').getByText('Alert from 2.0 GiB').waitFor();
@@ -170,6 +176,13 @@ describe('lists', () => {
     await fitsAPhone('lists-charts');
   });
 
+  it('stack what their items use of the host, also an item that is gone', async () => {
+    await open(`/hosts/${ONE}?range=1h`);
+    const stack = chart('Containers: Memory');
+    await stack.getByRole('row', { name: /^job – 5.0.GiB/ }).waitFor();
+    await stack.getByRole('row', { name: /^db 3.0.GiB/ }).waitFor();
+  });
+
   it('are in one view of the fleet, which is live', async () => {
     const { page } = stage;
     await open('/');
@@ -180,7 +193,12 @@ describe('lists', () => {
     await page.locator('[data-item=cache][data-state=unknown]').waitFor();
     await kind.selectOption('Containers');
     await lists(page, 'item', 'mail', HOSTILE, 'db', 'web', 'db');
+    const grouping = page.getByRole('button', { name: 'Group by image' });
+    await grouping.click();
+    await page.getByRole('row', { name: 'postgres:17 2 items on 2 hosts' }).waitFor();
+    await lists(page, 'item', 'mail', 'web', HOSTILE, 'db', 'db');
     await stage.isAccessible('items');
+    await grouping.click();
     await fitsAPhone('items');
     await page.getByRole('button', { name: /^Failed/ }).click();
     await until(() => hash() === '#/items?kind=container&state=failed');

@@ -74,7 +74,7 @@ pub(crate) struct SimulateArgs {
     #[arg(long, value_name = "FILE", requires = "episodes", value_parser = file_parser())]
     episode_list: Option<PathBuf>,
 
-    /// Percentage of the hosts that send a list for each collector of the tracker, 0–100. Real trackers
+    /// Percentage of the hosts that send the lists of an ordinary machine, 0–100. Real trackers
     /// all send lists: use 100 to size a hub.
     #[arg(
         long,
@@ -83,6 +83,11 @@ pub(crate) struct SimulateArgs {
         value_parser = parse_percentage
     )]
     with_lists: f64,
+
+    /// Those hosts also have containers, RAID, pools, disks with SMART, GPUs, a UPS and the traffic
+    /// of the month.
+    #[arg(long)]
+    all_lists: bool,
 
     /// Percentage of the items in those lists that are not `ok`, 0–100. Each item gets a new state
     /// every 2 minutes.
@@ -151,6 +156,7 @@ pub(crate) async fn run(args: SimulateArgs, stop: CancellationToken) -> Result<(
         episodes: args.episodes,
         lists: ListPlan {
             hosts_percentage: args.with_lists,
+            has_all_kinds: args.all_lists,
             failing_percentage: args.failing_items,
         },
     };

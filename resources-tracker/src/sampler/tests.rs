@@ -237,7 +237,7 @@ async fn samples_carry_the_lists_of_the_host_root_and_end_those_that_are_turned_
     std::fs::write(root.path().join("run/reboot-required"), "").unwrap();
     let collect = CollectSettings {
         host_root: Some(root.path().into()),
-        collectors: crate::NameFilter::new(&[], &["battery".into()]).unwrap(),
+        collectors: crate::NameFilter::new(&["reboot".into()], &[]).unwrap(),
         ..CollectSettings::default()
     };
     let settings = Settings { collect, ..settings() };

@@ -21,6 +21,8 @@ struct Written {
     error: Option<String>,
     #[serde(default)]
     omitted: u32,
+    hint: Option<Box<str>>,
+    group_by: Option<Box<str>>,
 }
 
 #[derive(Deserialize)]
@@ -59,7 +61,7 @@ pub(super) fn read(text: &str, list: &mut List) -> Result<Option<String>, String
         list.items.push(item(written).map_err(|mistake| format!("items[{i}].{mistake}"))?);
     }
     list.title = written.title.map(Into::into);
-    list.omitted = written.omitted;
+    (list.omitted, list.hint, list.group_by) = (written.omitted, written.hint, written.group_by);
     list.columns = written.columns;
     if list.columns.is_empty() && list.items.iter().any(|item| !item.values.is_empty()) {
         list.columns.push(value_column());

@@ -5,13 +5,13 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{RawQuery, State};
 use axum::response::IntoResponse;
-use resources_core::contract::HostName;
+use resources_core::contract::{Figure, HostName};
 use resources_core::service::now_ms;
 use serde::Serialize;
 
 use super::query::Query;
 use super::{HostPath, reader, unknown_host};
-use crate::defaults::{DEFAULT_POINTS, DEFAULT_RANGE_MS, MAX_FIGURES, MAX_POINTS};
+use crate::defaults::{DEFAULT_POINTS, DEFAULT_RANGE_MS, ITEMS_IN_STACK, MAX_FIGURES, MAX_POINTS};
 use crate::error::ApiError;
 use crate::fleet::{self, RecentSamples};
 use crate::history::Tier;
@@ -20,7 +20,7 @@ use crate::history::read::{self, Decimal, Grid, Plan, Range, Rollup, Samples, Se
 use crate::operation::{Operation, Parameter};
 use crate::state::AppState;
 
-const PARAMETERS: &[&str] = &["from", "to", "points", "resource", "metric"];
+const PARAMETERS: &[&str] = &["from", "to", "points", "resource", "metric", "stack"];
 
 const DEFAULT_RESOURCES: [&str; 3] = ["cpu", "memory", "swap"];
 
@@ -29,6 +29,8 @@ struct HistoryQuery {
     range: Range,
     points: usize,
     resources: Vec<Box<str>>,
+    /// The kind of a list, and one of its columns.
+    stack: Option<(String, String)>,
 }
 
 impl HistoryQuery {
@@ -38,16 +40,29 @@ impl HistoryQuery {
         let points = query.number("points", 1..=MAX_POINTS)?.unwrap_or(DEFAULT_POINTS);
         let points = usize::try_from(points).unwrap_or(usize::MAX);
         let mut resources = query.resources()?;
-        if resources.is_empty() {
+        let stack = query.value("stack").map(kind_and_column).transpose()?;
+        if resources.is_empty() && stack.is_none() {
             resources = DEFAULT_RESOURCES.map(Into::into).into();
         }
-        if points.saturating_mul(resources.len()) > MAX_FIGURES {
+        let stacked = if stack.is_some() { ITEMS_IN_STACK + 1 } else { 0 };
+        if points.saturating_mul(resources.len() + stacked) > MAX_FIGURES {
             return Err(ApiError::bad_request(format!(
                 "points times resources may be at most {MAX_FIGURES}; ask for fewer points or in \
                  several requests"
             )));
         }
-        Ok(Self { range, points, resources })
+        Ok(Self { range, points, resources, stack })
+    }
+}
+
+fn kind_and_column(pattern: &str) -> Result<(String, String), ApiError> {
+    match pattern.split_once(":*:") {
+        Some((kind, column)) if Figure::is_name(kind) && Figure::is_name(column) => {
+            Ok((kind.into(), column.into()))
+        }
+        _ => Err(ApiError::bad_request(format!(
+            "stack must be KIND:*:COLUMN, such as container:*:memory, not {pattern:?}"
+        ))),
     }
 }
 
@@ -71,8 +86,8 @@ struct Answer {
     /// the last column may reach beyond the range.
     #[cfg_attr(test, schemars(length(min = 1, max = MAX_POINTS)))]
     timestamps_ms: Vec<u64>,
-    /// One for each metric, in the order requested.
-    #[cfg_attr(test, schemars(length(min = 1, max = crate::defaults::MAX_NAMES)))]
+    /// One for each metric, in the order requested; then those of `stack`.
+    #[cfg_attr(test, schemars(length(max = crate::defaults::MAX_NAMES + ITEMS_IN_STACK + 1)))]
     series: Vec<Series>,
 }
 
@@ -83,7 +98,8 @@ pub(super) async fn history(
 ) -> Result<impl IntoResponse, ApiError> {
     let reader = reader(&state.history)?;
     let now_ms = now_ms();
-    let HistoryQuery { range, points, resources } = HistoryQuery::read(sent.as_deref(), now_ms)?;
+    let HistoryQuery { range, points, resources, stack } =
+        HistoryQuery::read(sent.as_deref(), now_ms)?;
     let recent = state.live.fleet(|fleet| fleet.recent(host.as_str(), 0, 0));
     let interval_ms = recent.as_ref().and_then(|recent| recent.interval_ms);
     let retention = state.history.retention().unwrap_or_default();
@@ -98,7 +114,17 @@ pub(super) async fn history(
             Samples { interval_ms, is_kept_for_alert },
             now_ms,
         );
-        Ok((plan, read::series(view, plan.tier, name.as_str(), &names, plan.grid)?))
+        let mut series = read::series(view, plan.tier, name.as_str(), &names, plan.grid)?;
+        if let Some((series, (kind, column))) = series.as_mut().zip(stack) {
+            series.extend(read::stack(
+                view,
+                plan.tier,
+                name.as_str(),
+                (&kind, &column),
+                plan.grid,
+            )?);
+        }
+        Ok((plan, series))
     });
     let (Plan { tier, grid }, stored) = answer.await?;
     if stored.is_none() && recent.is_none() {
@@ -143,6 +169,11 @@ fn complete(series: &mut [Series], recent: &RecentSamples, grid: Grid) {
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
     let points = format!("Most columns. Points times metrics may be at most {MAX_FIGURES}.");
+    let stack = format!(
+        "One column of all items of a list, in place of the default metrics: the {ITEMS_IN_STACK} items with the \
+         highest peaks in the range, then the sum of the others under this pattern. An item counts as 0 \
+         while it is absent, and minimum and maximum equal the average."
+    );
     let parameters = [
         Parameter::from("The start of the range; by default an hour before its end."),
         Parameter::to_now(),
@@ -150,6 +181,7 @@ pub(super) fn describe() -> Operation {
         Parameter::names("resource", "metrics", "cpu,memory,swap")
             .default(DEFAULT_RESOURCES.join(",")),
         Parameter::metric(),
+        Parameter::text("stack", &stack, "container:*:memory"),
     ];
     Operation::new("The history of one host, in columns.")
 .details("Of the tiers that still have the beginning of the range, the coarsest answers whose buckets are \
@@ -160,4 +192,22 @@ pub(super) fn describe() -> Operation {
              samples has only gaps.")
 .host().query(PARAMETERS, parameters).json::<Answer>(200, "The columns.")
 .status(404, "The host is not in the database, and has not sent since this server started.").reads_history()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_stack_is_one_column_of_all_items_and_replaces_the_default_metrics() {
+        let read = |stack: &str| HistoryQuery::read(Some(&format!("stack={stack}")), 9_000_000);
+        let query = read("container:*:cpu").unwrap();
+        assert_eq!(
+            (query.stack, query.resources),
+            (Some(("container".into(), "cpu".into())), vec![])
+        );
+        for wrong in ["container:db:cpu", "*:*:cpu", "container:*:[a", ""] {
+            assert!(format!("{:?}", read(wrong).err()).contains("KIND:*:COLUMN"), "{wrong}");
+        }
+    }
 }

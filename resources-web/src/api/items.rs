@@ -16,10 +16,12 @@ use crate::fleet::{Fleet, Held};
 use crate::live::Live;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
-use crate::protocol::{FleetItem, FleetItems, KindCounts, MetricValue, Metrics, UnknownList};
+use crate::protocol::{
+    FleetItem, FleetItems, ItemGroup, KindCounts, MetricValue, Metrics, UnknownList,
+};
 use crate::state::AppState;
 
-const PARAMETERS: &[&str] = &["kind", "state", "host", "name", "text", "limit"];
+const PARAMETERS: &[&str] = &["kind", "state", "host", "name", "text", "group", "limit"];
 
 pub(super) async fn items(
     State(state): State<Arc<AppState>>,
@@ -50,6 +52,8 @@ struct Search {
     hosts: Vec<Box<str>>,
     name: Words,
     text: Words,
+    /// The fact by which the items are grouped.
+    group: Option<Box<str>>,
     limit: usize,
 }
 
@@ -62,6 +66,7 @@ impl Search {
             hosts: query.names("host")?,
             name: query.words("name")?,
             text: query.words("text")?,
+            group: query.value("group").filter(|fact| !fact.is_empty()).map(Into::into),
             limit: query.limit(ITEMS_IN_ANSWER, MAX_ITEMS_IN_ANSWER)?,
         })
     }
@@ -94,15 +99,32 @@ impl Search {
             }
         }
         answer.total = found.len();
-        if found.len() > self.limit {
-            found.select_nth_unstable_by_key(self.limit, order);
-            found.truncate(self.limit);
+        match &self.group {
+            None => answer.items = first(found, self.limit).collect(),
+            Some(fact) => self.add_groups(found, fact, &mut answer),
         }
-        found.sort_unstable_by_key(order);
-        answer.items = found.into_iter().map(fleet_item).collect();
         let named = |(kind, counts): (&str, _)| KindCounts { kind: kind.into(), ..counts };
         answer.kinds = kinds.into_iter().map(named).collect();
         answer
+    }
+
+    /// Adds the items that were `found`, which are sorted by host, group after group.
+    fn add_groups(&self, found: Vec<Found<'_>>, fact: &str, answer: &mut FleetItems) {
+        let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for one @ (.., item) in found {
+            groups.entry(item.facts.get(fact)).or_default().push(one);
+        }
+        let mut groups = Vec::from_iter(groups);
+        groups.sort_by_cached_key(|(name, found)| {
+            let worst = found.iter().filter_map(|(_, held, item)| held.state_of(item)).max();
+            (Reverse(worst), name.is_none())
+        });
+        for (name, found) in groups {
+            let room @ 1.. = self.limit - answer.items.len() else { return };
+            let hosts = found.chunk_by(|one, other| one.0 == other.0).count();
+            answer.groups.push(ItemGroup { name: name.cloned(), total: found.len(), hosts });
+            answer.items.extend(first(found, room));
+        }
     }
 
     fn has_words(&self, host: &HostName, held: &Held, item: &Item) -> bool {
@@ -129,12 +151,24 @@ fn order<'a>(&(host, held, item): &Found<'a>) -> impl Ord + use<'a> {
     (Reverse(held.state_of(item)), &held.list.kind, host, &item.name)
 }
 
+fn first(mut found: Vec<Found<'_>>, limit: usize) -> impl Iterator<Item = FleetItem> {
+    if found.len() > limit {
+        found.select_nth_unstable_by_key(limit, order);
+        found.truncate(limit);
+    }
+    found.sort_unstable_by_key(order);
+    found.into_iter().map(fleet_item)
+}
+
 fn count_list(counts: &mut KindCounts, held: &Held) {
     counts.lists += 1;
     counts.unknown_lists += u64::from(held.unknown().is_some());
     counts.omitted += u64::from(held.list.omitted);
     if counts.title.is_none() {
         counts.title.clone_from(&held.list.title);
+    }
+    if counts.group_by.is_none() {
+        counts.group_by.clone_from(&held.list.group_by);
     }
 }
 
@@ -192,6 +226,7 @@ pub(super) fn describe() -> Operation {
         Parameter::names("host", "hosts", "web-1"),
         Parameter::words("name", "the name of the item", "nginx"),
         Parameter::words("text", "host, kind, name, text or a fact", "nginx"),
+        Parameter::text("group", "The name of a fact by which the items are grouped.", "project"),
         Parameter::limit("Most items in the answer.", ITEMS_IN_ANSWER, MAX_ITEMS_IN_ANSWER),
     ];
     Operation::new("The items of the lists of all hosts, such as all failed services.")

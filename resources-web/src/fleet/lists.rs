@@ -313,6 +313,7 @@ fn keep_unlisted(list: &mut List, before: &List) {
         // The description of a list that could not be parsed is lost with it.
         list.title.clone_from(&before.title);
         list.columns.clone_from(&before.columns);
+        list.group_by.clone_from(&before.group_by);
     }
     let listed: BTreeSet<&str> = list.items.iter().map(|item| &*item.name).collect();
     let unlisted = before.items.iter().filter(|item| !listed.contains(&*item.name));
@@ -353,6 +354,7 @@ fn bytes_of(list: &List) -> usize {
     };
     size_of::<(Held, List)>()
         + text(list.error.as_deref())
+        + text(list.hint.as_deref())
         + list.columns.iter().map(column).sum::<usize>()
         + list.items.iter().map(item).sum::<usize>()
 }

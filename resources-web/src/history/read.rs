@@ -10,6 +10,7 @@ mod plan;
 mod processes;
 mod runs;
 mod series;
+mod stack;
 mod tables;
 mod usual;
 
@@ -26,6 +27,7 @@ pub(crate) use plan::{Grid, Plan, Range, Samples};
 pub(crate) use processes::{Busiest, busiest};
 pub(crate) use runs::Runs;
 pub(crate) use series::series_of_host;
+pub(crate) use stack::stack;
 pub(crate) use usual::{Band, usual};
 
 #[cfg(test)]

@@ -136,9 +136,12 @@ impl Values<'_> {
         if range_ms.is_empty() || resource_ids.iter().all(Option::is_none) {
             return Ok(());
         }
+        // Sorted, as a stack looks for many series among thousands of values in each sample.
+        let mut wanted: Vec<_> = resource_ids.iter().copied().zip(0..).collect();
+        wanted.sort_unstable();
         let mut take = |fresh::Value { time_ms, resource_id, value }| {
-            for (index, _) in
-                resource_ids.iter().enumerate().filter(|(_, id)| **id == Some(resource_id))
+            let first = wanted.partition_point(|(id, _)| *id < Some(resource_id));
+            for &(_, index) in wanted[first..].iter().take_while(|(id, _)| *id == Some(resource_id))
             {
                 let bucket_ms = tier.bucket_ms(time_ms);
                 if range_ms.contains(&bucket_ms) {

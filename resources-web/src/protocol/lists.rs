@@ -64,13 +64,30 @@ pub struct FleetItems {
     /// How many items match, whatever the limit.
     pub total: usize,
     /// The first of them: failed, warning, unknown, ok, without a state; then by kind, host and name.
+    /// With `group` in the request, group after group.
     pub items: Vec<FleetItem>,
+    /// With `group` in the request, the groups of `items`: that with the worst item first, then by name.
+    #[serde(default)]
+    pub groups: Vec<ItemGroup>,
     /// Every host with a matching item, whatever the limit; sorted by name.
     pub hosts: Vec<HostName>,
     /// Counts for each kind, sorted by kind. Only `host` and `text` of the request narrow them.
     pub kinds: Vec<KindCounts>,
     /// The unknown lists of the requested kinds and hosts, up to the limit.
     pub unknown_lists: Vec<UnknownList>,
+}
+
+/// The matching items that have the same text in one fact, whatever the limit.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+pub struct ItemGroup {
+    /// That text; absent for the items that lack the fact.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<Box<str>>,
+    /// How many items it has.
+    pub total: usize,
+    /// On how many hosts they are.
+    pub hosts: usize,
 }
 
 /// One item of one host.
@@ -110,6 +127,9 @@ pub struct KindCounts {
     /// The title of the first list that has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub title: Option<Box<str>>,
+    /// The fact by which its items belong together, of the first list that names one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub group_by: Option<Box<str>>,
     /// Failed items.
     pub failed: u64,
     /// Items with a warning.

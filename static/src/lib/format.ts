@@ -67,6 +67,13 @@ export function duration(milliseconds: number): string {
   return age(milliseconds);
 }
 
+/** A longer time in the unit that suits it: `25 min`, `2.5 h`, `12 d`. */
+export function seconds(value: number): string {
+  const [size, symbol] =
+    value < 7_200 ? [60, 'min'] : value < 172_800 ? [3_600, 'h'] : [86_400, 'd'];
+  return `${DECIMAL.format(Math.round((value / size) * 10) / 10)}${SPACE}${symbol}`;
+}
+
 /** `512 B`, `6.2 GiB` */
 export function bytes(value: number): string {
   const power = bytePower(value);

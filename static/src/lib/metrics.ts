@@ -48,6 +48,12 @@ export function isOfList(name: string): boolean {
   return family === undefined && column !== undefined;
 }
 
+/** `container:*:cpu` for `container:db:cpu`; `undefined` for a metric that is not of a list. */
+export function columnPattern(name: string): string | undefined {
+  const { kind, column, family } = readMetric(name);
+  return family === undefined && column !== undefined ? `${kind}:*:${column}` : undefined;
+}
+
 /** Whether its values come at their own times, and not with every sample. */
 export function isSparse(name: string): boolean {
   return isOfList(name) || readMetric(name).kind === 'figure';

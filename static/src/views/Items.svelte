@@ -1,4 +1,4 @@
-<!-- The items of all hosts. Kind, state and search are in the address. -->
+<!-- The items of all hosts. Kind, state, search and grouping are in the address. -->
 <script lang="ts">
   import EmptyState from '../components/EmptyState.svelte';
   import HistoryNotice from '../components/host/HistoryNotice.svelte';
@@ -23,6 +23,7 @@
   const MAX_ROWS = 2_000;
 
   let answer: FleetItems | undefined = $state.raw();
+  let groupOfAnswer: string | undefined = $state();
   let problem: RequestError | undefined = $state.raw();
   let limit = $state(ROWS_AT_A_TIME);
   let field: HTMLInputElement;
@@ -30,9 +31,13 @@
   const kind = $derived(route.query.kind);
   const wanted = $derived(isItemState(route.query.state) ? route.query.state : undefined);
   const text = $derived(route.query.find);
+  const group = $derived(route.query.group);
   const isLive = $derived(connection.isLive && problem === undefined);
 
   const kinds = $derived(answer?.kinds ?? []);
+  /** The kind whose items say by which fact they belong together. */
+  const grouped = $derived(kinds.find((one) => (kind ?? one.kind) === one.kind && one.group_by));
+  const fact = $derived(group ?? grouped?.group_by);
   const sum = (count: (counts: KindCounts) => number) =>
     kinds.reduce((all, one) => all + ((kind ?? one.kind) === one.kind ? count(one) : 0), 0);
   const total = $derived(sum((one) => one.failed + one.warning + one.unknown + one.ok + one.none));
@@ -44,14 +49,15 @@
   });
 
   $effect(() => {
-    followItems({ kind, state: wanted, text, limit }, (next) => {
+    const question = { kind, state: wanted, text, group, limit };
+    followItems(question, (next) => {
       if (next instanceof RequestError) problem = next;
-      else [answer, problem] = [next, undefined];
+      else [answer, groupOfAnswer, problem] = [next, question.group, undefined];
     });
   });
 
   function showAll() {
-    route.change({ kind: undefined, state: undefined, find: undefined });
+    route.change({ kind: undefined, state: undefined, find: undefined, group: undefined });
     field.focus();
   }
 </script>
@@ -89,7 +95,7 @@
     aria-label={words.FLEET.kind}
     value={kind ?? ''}
     onchange={({ currentTarget }) => {
-      route.change({ kind: currentTarget.value });
+      route.change({ kind: currentTarget.value, group: undefined });
     }}
   >
     <option value="">{words.FLEET.anyKind}</option>
@@ -98,6 +104,17 @@
       <option value={kind}>{kind}</option>
     {/if}
   </select>
+  {#if fact !== undefined}
+    <button
+      type="button"
+      aria-pressed={group !== undefined}
+      onclick={() => {
+        route.change(
+          group === undefined ? { group: fact, kind: grouped?.kind } : { group: undefined },
+        );
+      }}>{words.FLEET.groupBy(fact)}</button
+    >
+  {/if}
   <input
     type="search"
     aria-label={words.FLEET.search}
@@ -144,7 +161,7 @@
     <EmptyState {...LOADING} quiet />
   {/if}
 {:else if answer.items.length > 0}
-  <FleetItemTable {answer} {isLive} />
+  <FleetItemTable {answer} fact={groupOfAnswer} {isLive} />
   {#if answer.items.length < Math.min(answer.total, MAX_ROWS)}
     <button type="button" class="plain" onclick={() => (limit += ROWS_AT_A_TIME)}>
       {words.FLEET.more}

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use fastrand::Rng;
 use resources_core::contract::{Item, ItemState, List};
-use resources_tracker::{Description, collector_descriptions};
+use resources_tracker::{Description, collector_descriptions, collector_outlines};
 
 /// A value rises and falls once in this time.
 const WAVE_MS: u32 = 600_000;
@@ -15,22 +15,33 @@ const WAVE_MS: u32 = 600_000;
 /// An item keeps its state for this time.
 const STATE_MS: u64 = 120_000;
 
+/// Kinds that are sent only on request, so that the load of a simulation stays comparable.
+const ON_REQUEST: [&str; 9] =
+    ["btrfs", "container", "gpu", "inspector", "raid", "smart", "traffic", "ups", "zpool"];
+
+/// The groups of the items of a list that has `group_by`.
+const GROUPS: [&str; 3] = ["blog", "mail", "shop"];
+
 /// How many hosts have lists, and how many of their items are not `ok`.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ListPlan {
     pub(crate) hosts_percentage: f64,
+    /// Whether they also have those of [`ON_REQUEST`].
+    pub(crate) has_all_kinds: bool,
     pub(crate) failing_percentage: f64,
 }
 
 impl ListPlan {
     /// Adds little to the load of a simulation, and raises no alert.
-    pub(crate) const DEFAULT: Self = Self { hosts_percentage: 20.0, failing_percentage: 0.0 };
+    pub(crate) const DEFAULT: Self =
+        Self { hosts_percentage: 20.0, has_all_kinds: false, failing_percentage: 0.0 };
 }
 
 /// The lists of a whole fleet.
 #[derive(Debug)]
 pub(super) struct SimulatedLists {
-    descriptions: Vec<Description>,
+    /// Each with its list without items.
+    descriptions: Vec<(Description, List)>,
     plan: ListPlan,
     seed: u64,
     interval_ms: u64,
@@ -39,7 +50,9 @@ pub(super) struct SimulatedLists {
 impl SimulatedLists {
     pub(super) fn new(plan: ListPlan, seed: u64, interval: Duration) -> Self {
         let interval_ms = milliseconds(interval).max(1);
-        Self { descriptions: collector_descriptions(), plan, seed, interval_ms }
+        let all = collector_descriptions().into_iter().zip(collector_outlines());
+        let sent = all.filter(|(it, _)| plan.has_all_kinds || !ON_REQUEST.contains(&it.kind));
+        Self { descriptions: sent.collect(), plan, seed, interval_ms }
     }
 
     /// The lists in sample `sequence` of host `number` (from 1).
@@ -52,15 +65,20 @@ impl SimulatedLists {
         // Trackers did not start together, so their lists are not due together.
         let shifted = sequence + u64::from(Rng::with_seed(host).u16(..));
         let elapsed_ms = sequence.saturating_mul(self.interval_ms);
-        let list = |(description, index): (&Description, u64)| {
+        let list = |((description, outline), index): (&(Description, List), u64)| {
             let samples = milliseconds(description.period).div_ceil(self.interval_ms).max(1);
             (sequence == 0 || shifted.is_multiple_of(samples)).then(|| {
-                let mut list = description.list();
+                let mut list = outline.clone();
+                // It is about a machine that was never read.
+                list.hint = None;
                 list.every_ms =
                     samples.saturating_mul(self.interval_ms).min(List::LONGEST_PERIOD_MS);
                 let mut rng = Rng::with_seed(host ^ index);
                 let item = |name: &&str| self.item(description, name, elapsed_ms, &mut rng);
                 list.items = description.examples.iter().map(item).collect();
+                for (item, fact) in list.items.iter_mut().zip(outline.group_by.iter().cycle()) {
+                    item.facts.insert(fact.clone(), GROUPS[rng.usize(..GROUPS.len())].into());
+                }
                 list
             })
         };
@@ -103,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn one_host_in_five_has_a_list_of_every_collector() {
+    fn one_host_in_five_has_lists() {
         let fleet = fleet(ListPlan::DEFAULT, 1);
         let has_all = |number: &u32| fleet.of(*number, 0).len() == fleet.descriptions.len();
         assert_eq!((1..=12).filter(has_all).collect::<Vec<_>>(), [1, 6, 11]);
@@ -113,10 +131,11 @@ mod tests {
     #[test]
     fn lists_are_valid_typical_healthy_and_as_frequent_as_they_say() {
         for seconds in [1, 7, 300] {
-            let fleet = fleet(ListPlan::DEFAULT, seconds);
-            for description in &fleet.descriptions {
-                let all = (1..=1_000).flat_map(|sequence| fleet.of(1, sequence));
-                let lists: Vec<_> = all.filter(|list| *list.kind == *description.kind).collect();
+            let fleet = fleet(ListPlan { has_all_kinds: true, ..ListPlan::DEFAULT }, seconds);
+            let all: Vec<_> = (1..=1_000).flat_map(|sequence| fleet.of(1, sequence)).collect();
+            for (description, _) in &fleet.descriptions {
+                let lists: Vec<_> =
+                    all.iter().filter(|list| *list.kind == *description.kind).collect();
                 for list in &lists {
                     assert_eq!(list.validate(), Ok(()));
                     assert!(
@@ -130,6 +149,16 @@ mod tests {
                 }
             }
         }
+    }
+
+    #[test]
+    fn rare_kinds_are_sent_only_on_request() {
+        let kinds = |has_all_kinds| {
+            let lists = fleet(ListPlan { has_all_kinds, ..ListPlan::DEFAULT }, 1).of(1, 0);
+            lists.into_iter().map(|list| list.kind).collect::<Vec<_>>()
+        };
+        assert!(kinds(false).iter().all(|kind| !ON_REQUEST.contains(&&**kind)));
+        assert_eq!(kinds(true).len(), collector_descriptions().len());
     }
 
     #[test]

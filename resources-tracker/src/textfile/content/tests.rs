@@ -32,7 +32,8 @@ fn lines_have_numbers_with_units_and_states_with_texts() {
 #[test]
 fn json_is_the_list_of_a_measure_and_needs_only_items() {
     let whole = json!({"kind": "backup", "title": "Backups", "every_ms": 10_000, "omitted": 2,
-        "columns": [{"name": "size", "unit": "B"}, {"name": "files"}],
+        "hint": "Insert a tape.", "group_by": "to",
+        "columns": [{"name": "size", "unit": "B", "part_of": "memory"}, {"name": "files"}],
         "items": [{"name": "home", "state": "ok", "text": "done", "since_ms": 1_790_000_000_000_u64,
             "values": [null, 3.0], "facts": {"to": "tape"}}]});
     assert_eq!(list(Json, &whole.to_string()), whole);

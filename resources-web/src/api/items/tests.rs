@@ -56,6 +56,28 @@ async fn the_limit_shortens_neither_hosts_nor_counts() {
 }
 
 #[tokio::test]
+async fn groups_span_hosts_and_that_with_the_worst_item_comes_first() {
+    let live = live(Duration::ZERO);
+    for (host, state) in [("a", "ok"), ("b", "failed")] {
+        let mut list = containers(&[("alone", "ok", 1), ("cms", "ok", 1), ("db", state, 1)]);
+        list["group_by"] = "project".into();
+        list["items"][1]["facts"] = json!({"project": "blog"});
+        list["items"][2]["facts"] = json!({"project": "shop"});
+        live.receive_now(host, 1, json!({"lists": [list]}));
+    }
+    let search = Search::read(Some("group=project&limit=5")).unwrap();
+    let found = search.run(&live.fleet(Fleet::all_lists), 0);
+    let names: Vec<_> = found.items.iter().map(|it| format!("{}/{}", it.host, it.name)).collect();
+    assert_eq!(names.join(" "), "b/db a/db a/cms b/cms a/alone");
+    let groups = json!([{"name": "shop", "total": 2, "hosts": 2}, {"name": "blog", "total": 2, "hosts": 2},
+        {"total": 2, "hosts": 2}]);
+    assert_eq!(
+        (json!(found.groups), found.kinds[0].group_by.as_deref()),
+        (groups, Some("project"))
+    );
+}
+
+#[tokio::test]
 async fn an_item_of_a_silent_host_has_no_values() {
     let found = serde_json::to_value(search("host=c")).unwrap();
     let item = json!({"host": "c", "kind": "container", "name": "db", "state": "unknown",

@@ -203,6 +203,7 @@ fn no_statement_reads_a_table_from_end_to_end() {
         tables::NEXT_HOST,
         tables::RESOURCE_NAME,
         tables::DESCRIPTION,
+        tables::SERIES_LIKE,
         tables::SKIPPED,
         tables::RUNS,
         tables::TAKEN,

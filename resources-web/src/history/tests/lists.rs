@@ -1,6 +1,6 @@
 //! The metrics of lists, units, and the room for series.
 
-use resources_core::contract::HostName;
+use resources_core::contract::{HostName, MAX_BODY_BYTES};
 use serde_json::{Value, json};
 
 use super::*;
@@ -82,12 +82,12 @@ fn lists_figures_and_interfaces_do_not_starve_each_other() {
     };
     let networks: Vec<Value> = (0..200).map(network).collect();
     let mut long = list("long", 0..256, 1.0);
-    long["columns"] = json!(["a", "b", "c", "d"].map(|name| json!({"name": name})));
+    long["columns"] = (0..12).map(|at| json!({"name": format!("c{at}")})).collect();
     long["items"]
         .as_array_mut()
         .unwrap()
         .iter_mut()
-        .for_each(|item| item["values"] = json!([1, 1, 1, 1]));
+        .for_each(|item| item["values"] = json!(vec![1; 12]));
     let fields = json!({
         "networks": networks, "lists": [long, list("b", 0..100, 1.0)],
         "figures": [{"name": "lag", "value": 1}],
@@ -102,6 +102,59 @@ fn lists_figures_and_interfaces_do_not_starve_each_other() {
     assert_eq!((skipped.count, skipped.timestamp_ms), (145 + 256, at_ms));
     let named = read::left_out_values(&folder.connect(), at_ms).unwrap().remove(0);
     assert_eq!((&*named.host, named.resource), ("a", Some(skipped.resource)));
+}
+
+#[test]
+fn the_longest_list_of_containers_fits_a_measure_and_is_stored_whole() {
+    let item = |at: u32| {
+        json!({"name": format!("a-compose-project-a-service-{at}"), "state": "ok",
+        "text": "running and healthy", "since_ms": 1_790_000_000_000_u64, "values": vec![123_456_789.25; 11],
+        "facts": {"image": "registry.example.com/a-team/a-service:2026.12.1", "id": "0123456789ab",
+            "project": "a-compose-project", "engine": "docker", "health": "healthy"}})
+    };
+    let mut columns: Vec<_> = (0..11).map(|at| json!({"name": format!("c{at}")})).collect();
+    columns[0]["part_of"] = "cpu".into();
+    let list = json!({"kind": "container", "every_ms": 5_000, "hint": "start it", "group_by": "project",
+        "columns": columns, "items": (0..256).map(item).collect::<Vec<_>>()});
+    assert!(list.to_string().len() < MAX_BODY_BYTES / 2);
+    let folder = Folder::new();
+    store(&mut folder.recorder(), now_ms(), &json!({"lists": [list]}));
+    let stored = series(&folder, "a");
+    assert_eq!((stored.series.len(), stored.skipped), (256 * 12 + 1, None));
+    assert_eq!(json!(read::lists(&folder.connect(), 0, 0, 9).unwrap()[0].list), list);
+}
+
+/// The names and averages of the stack of `job` and `size`, in three columns of a minute.
+fn stack(folder: &Folder, start_ms: u64) -> Vec<(String, Value)> {
+    let (grid, connection) = (Grid { start_ms, step_ms: 60_000, columns: 3 }, folder.connect());
+    let found = read::stack(View::new(&connection), Tier::Raw, "a", ("job", "size"), grid);
+    let named = |one: read::Series| (one.resource.to_string(), json!(one)["average"].take());
+    found.unwrap().into_iter().map(named).collect()
+}
+
+#[test]
+fn a_stack_names_its_largest_items_also_those_that_are_gone_and_adds_up_the_others() {
+    let (folder, at_ms) = (Folder::new(), this_hour_ms() - HOUR_MS);
+    let mut recorder = folder.recorder();
+    store(&mut recorder, at_ms, &json!({"lists": [list("job", 900..910, 50.0)]}));
+    let later = [list("job", 0..256, 1.0), list("jobs", 0..1, 99.0)];
+    store(&mut recorder, at_ms + 120_000, &json!({"lists": later}));
+    let mut found = stack(&folder, at_ms);
+    assert_eq!(found.pop(), Some(("job:*:size".into(), json!([null, null, 256.0]))));
+    let gone = (900..910).map(|at| (format!("job:{at}:size"), json!([50.0, null, null])));
+    assert_eq!(found, gone.collect::<Vec<_>>());
+}
+
+#[test]
+fn an_item_counts_in_a_stack_only_for_the_time_that_it_had_values() {
+    let (folder, at_ms) = (Folder::new(), this_hour_ms() - HOUR_MS);
+    let mut recorder = folder.recorder();
+    for (second, items) in [(0, 1), (15, 1), (30, 1), (45, 2)] {
+        let lists = json!({"lists": [list("job", 0..items, 8.0)]});
+        store(&mut recorder, at_ms + second * 1_000, &lists);
+    }
+    let averages: Vec<_> = stack(&folder, at_ms).into_iter().map(|(_, it)| it[0].clone()).collect();
+    assert_eq!(averages, [8.0, 2.0]);
 }
 
 #[test]

@@ -10,10 +10,12 @@
     chart: Chart;
     /** One for each line; `null` for a line without samples in the range. */
     summaries: readonly (Summary | null)[];
+    /** For each line, whether it has ended before the others. */
+    areGone: readonly boolean[];
     /** The figure of each line at the cursor; `undefined` without a cursor. */
     atCursor: readonly string[] | undefined;
   }
-  const { chart, summaries, atCursor }: Props = $props();
+  const { chart, summaries, areGone, atCursor }: Props = $props();
 </script>
 
 {#snippet extreme(value: number, { parts }: Line)}
@@ -34,16 +36,23 @@
     </tr>
   </thead>
   <tbody>
-    {#each chart.lines as line, i (line.name)}
+    {#each chart.lines as line, i (line.isOthers ? 0 : line.name)}
       {@const summary = summaries[i]}
       <tr>
         <th scope="row"
           ><span class="name"
-            ><LineSwatch index={i} /> <span title={line.name}>{line.name}</span></span
+            ><LineSwatch
+              index={i}
+              isArea={chart.stack !== undefined}
+              isOthers={line.isOthers ?? false}
+            /> <span title={line.name}>{line.name}</span></span
           ></th
         >
         {#if summary}
-          <td class="main">{atCursor?.[i] ?? figure(chart.unit, summary.latest, chart.symbol)}</td>
+          <td class="main"
+            >{atCursor?.[i] ??
+              (areGone[i] ? '–' : figure(chart.unit, summary.latest, chart.symbol))}</td
+          >
           {@render extreme(summary.minimum, line)}
           <td>{figure(chart.unit, summary.average, chart.symbol)}</td>
           {@render extreme(summary.maximum, line)}

@@ -19,6 +19,7 @@
   import * as times from '../../lib/host/times';
   import { figure } from '../../lib/host/units';
   import { hoursIn, readUsual, usualPath, type UsualHour } from '../../lib/host/usual';
+  import { linesOfStack } from '../../lib/lists/stacks';
   import { link } from '../../lib/route.svelte';
   import * as words from '../../lib/words/host';
   import ChartMarks from './ChartMarks.svelte';
@@ -46,7 +47,7 @@
     pin?: (atMs: number) => void;
   }
   const {
-    chart,
+    chart: outline,
     host,
     timeline,
     navigation,
@@ -62,7 +63,7 @@
     pin,
   }: Props = $props();
 
-  const loader = untrack(() => new HistoryLoader(timeline, chart.id));
+  const loader = untrack(() => new HistoryLoader(timeline, outline.id));
   let width = $state(0);
   let isBroken = $state(false);
   let usualHours: readonly UsualHour[] = $state.raw([]);
@@ -70,7 +71,15 @@
   const range = $derived(navigation.range);
   const span = $derived(navigation.span);
   const points = $derived(width === 0 ? 0 : columnsFor(width));
-  const resources = $derived(resourcesOf(chart));
+  const resources = $derived(resourcesOf(outline));
+  const pattern = $derived(outline.stack?.pattern);
+  const stacked = $derived(
+    pattern !== undefined && range.kind === 'last' ? timeline.sparseTails.get(pattern) : undefined,
+  );
+  const stackLines = $derived(
+    pattern === undefined ? undefined : linesOfStack(pattern, loader.answer, stacked ?? []),
+  );
+  const chart = $derived(stackLines ? { ...outline, lines: stackLines } : outline);
   /** Changes when history has to be loaded again, which a range that only moves on does not need. */
   const question = $derived(
     hasHistory && points > 0
@@ -79,18 +88,30 @@
   );
 
   const data = $derived.by(() => {
+    if (pattern !== undefined && stackLines !== undefined) {
+      const lines = stackLines.map((line) => line.parts);
+      return timeline.dataOfStack(pattern, lines, loader.answer, stacked ?? []);
+    }
     const lines = chart.lines.map((line) => line.parts);
     return timeline.dataOf(lines, loader.answer, range.kind === 'last', limitMs);
   });
   /** The band waits for the lines, which matter more. */
-  const usualQuestion = $derived(loader.answer === undefined ? null : usualPath(host, chart, span));
+  const usualQuestion = $derived(
+    loader.answer === undefined || chart.stack ? null : usualPath(host, chart, span),
+  );
   const usual = $derived(usualQuestion === null ? [] : hoursIn(usualHours, span));
   const isRaw = $derived(loader.answer?.tier === 'raw' && loader.answer.stepMs <= intervalMs);
   const summaries = $derived(chart.lines.map((_, i) => summarised(data, i, span)));
+  /** An item of a stack that is gone has no latest value. */
+  const areGone = $derived(
+    data.lines.map(({ average }) => chart.stack !== undefined && average.at(-1) === null),
+  );
   const isEmpty = $derived(summaries.every((summary) => summary === null));
-  const marked = $derived(alertsOfChart(alerts, resources, span));
+  const marked = $derived(
+    alertsOfChart(alerts, chart.stack ? [chart.stack.partOf] : resources, span),
+  );
   const limits = $derived(
-    limitLines(chart, { rules, thresholds, cores, duplicates: timeline.duplicates }),
+    limitLines(outline, { rules, thresholds, cores, duplicates: timeline.duplicates }),
   );
   const pinnedMs = $derived.by(() => {
     const atMs = navigation.pinnedMs;
@@ -129,6 +150,7 @@
 
   $effect(() => {
     for (const series of resources) timeline.follow(series);
+    if (pattern !== undefined) timeline.followStack(pattern);
   });
 
   $effect(() => {
@@ -137,7 +159,7 @@
       const { fromMs } = span;
       // The span ends at a round time, which may be in the future.
       const toMs = Math.max(fromMs + 1, Math.min(span.toMs, hostNowMs()));
-      return loader.load({ host, resources, fromMs, toMs, points });
+      return loader.load({ host, resources, stack: pattern, fromMs, toMs, points });
     });
   });
 
@@ -270,7 +292,7 @@
     {/if}
   </div>
 
-  <ChartTable {chart} {summaries} {atCursor} />
+  {#if chart.lines.length > 0}<ChartTable {chart} {summaries} {areGone} {atCursor} />{/if}
   {#each limits as limit (`${limit.isBelow} ${limit.value}`)}
     <small class="limit" title={limit.text}>{words.limitLine(chart, limit, cores)}</small>
   {/each}
@@ -279,7 +301,7 @@
       >{words.usualBand(chart.lines.length > 1 ? chart.lines[0]?.name : undefined)}</small
     >
   {/if}
-  {#if chart.symbol !== undefined}
+  {#if chart.symbol !== undefined && !chart.stack}
     {@const [resource = ''] = resources}
     <small class="metric">
       <code title={words.METRIC.name}>{resource}</code>

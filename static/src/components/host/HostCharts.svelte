@@ -33,6 +33,8 @@
     tab: Tab;
     /** The charts of that tab, without those of interfaces and lists. */
     charts: readonly Chart[];
+    /** All its stacks. The tab of lists draws them in their panels. */
+    stacks: readonly Chart[];
     /** The series that the host sends, or else those in its history. */
     series: readonly string[];
     stored: readonly StoredSeries[];
@@ -52,6 +54,7 @@
     detail,
     tab,
     charts,
+    stacks,
     series,
     stored,
     timeline,
@@ -276,7 +279,14 @@
   {/if}
   {#if showsLists}
     <div class:below={charts.length > 0}>
-      <HostLists {lists} {stored} {isFresh} {nowMs} draw={chartList} />
+      <HostLists
+        {lists}
+        {stored}
+        stacks={tab === 'lists' ? stacks : []}
+        {isFresh}
+        {nowMs}
+        draw={chartList}
+      />
     </div>
   {/if}
 </section>

@@ -22,6 +22,7 @@
   import { Timeline } from '../../lib/host/timeline.svelte';
   import { itemOfResource } from '../../lib/lists/item-charts';
   import { worstOf } from '../../lib/lists/rows';
+  import { stacksOf } from '../../lib/lists/stacks';
   import { familyUnit } from '../../lib/metrics';
   import { link, route } from '../../lib/route.svelte';
   import { focusNewView } from '../../lib/view-focus';
@@ -31,7 +32,7 @@
   import { NO_SERVER } from '../../lib/words/page';
   import Silences from '../alerts/Silences.svelte';
   import EmptyState from '../EmptyState.svelte';
-  import ListProblems from '../lists/ListProblems.svelte';
+  import ListLinks from '../lists/ListLinks.svelte';
   import Gauges from './Gauges.svelte';
   import HistoryNotice from './HistoryNotice.svelte';
   import HostAlerts from './HostAlerts.svelte';
@@ -113,11 +114,20 @@
     return new Map(known.map(({ resource, unit }) => [resource, unit ?? familyUnit(resource)]));
   });
   const series = $derived([...units.keys()]);
-  const charts = $derived.by(() => {
+  const lists = $derived(detail?.lists ?? []);
+  const stacks = $derived(stacksOf(lists, stored));
+  const ownCharts = $derived.by(() => {
     const special = chartsOf(series, words.CHART_WORDS, timeline.duplicates);
     return [...special, ...otherChartsOf(units, special, metricName)];
   });
-  const lists = $derived(detail?.lists ?? []);
+  /** Stacks follow the charts of CPU and memory, which they explain. */
+  const charts = $derived(
+    ownCharts.toSpliced(
+      ownCharts.findLastIndex(({ id, topic }) => topic === 'cpu' && id !== 'load') + 1,
+      0,
+      ...stacks,
+    ),
+  );
 
   const isLive = $derived(Boolean(detail));
   const hasLists = $derived(lists.length > 0 || route.query.item !== undefined);
@@ -239,7 +249,7 @@
       {#each detail.unreadable ?? [] as source}
         <HistoryNotice sentence={words.unreadable(source)} />
       {/each}
-      <ListProblems {lists} />
+      <ListLinks {lists} />
       {#if isAlone}<RulesSummary answer={rules.answer} showAll={() => void showRules()} />{/if}
     {/if}
     {#if isOn('overview')}
@@ -264,6 +274,7 @@
           {detail}
           {tab}
           charts={chartsOn(tab, charts)}
+          {stacks}
           {series}
           {stored}
           {timeline}

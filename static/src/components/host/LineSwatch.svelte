@@ -2,11 +2,24 @@
 <script lang="ts">
   import { DASHES } from '../../lib/host/palette';
 
-  const { index }: { index: number } = $props();
+  interface Props {
+    index: number;
+    /** Whether the line is an area of a stack, and whether that of its other items. */
+    isArea?: boolean;
+    isOthers?: boolean;
+  }
+  const { index, isArea = false, isOthers = false }: Props = $props();
+
+  const dashes = $derived(isArea ? [] : (DASHES[index % DASHES.length] ?? []));
 </script>
 
-<svg viewBox="0 0 22 4" aria-hidden="true" data-line={index + 1}>
-  <path d="M0 2h22" stroke-dasharray={(DASHES[index % DASHES.length] ?? []).join(' ')} />
+<svg
+  viewBox="0 0 22 4"
+  aria-hidden="true"
+  data-line={isOthers ? 'others' : index + 1}
+  class:area={isArea}
+>
+  <path d="M0 2h22" stroke-dasharray={dashes.join(' ')} />
 </svg>
 
 <style>
@@ -15,6 +28,16 @@
     width: 1.375rem;
     height: 0.25rem;
     stroke-width: 2.5;
+  }
+
+  .area {
+    height: 0.6rem;
+    stroke-width: 10;
+    stroke-opacity: 0.7;
+  }
+
+  svg[data-line='others'] {
+    stroke: var(--ink-soft);
   }
 
   svg[data-line='1'] {

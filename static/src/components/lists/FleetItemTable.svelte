@@ -3,7 +3,6 @@
   import { LIST } from '../../lib/alerts/kinds';
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet.svelte';
-  import * as format from '../../lib/format';
   import type { FleetItems } from '../../lib/generated/FleetItems';
   import { shownState } from '../../lib/lists/states';
   import { link } from '../../lib/route.svelte';
@@ -16,14 +15,25 @@
 
   interface Props {
     answer: FleetItems;
+    /** The fact by which the answer is grouped. */
+    fact: string | undefined;
     /** Whether changes of items reach this page. */
     isLive: boolean;
   }
-  const { answer, isLive }: Props = $props();
+  const { answer, fact, isLive }: Props = $props();
 
   const nowMs = $derived(Math.floor(clock.serverNowMs / 1_000) * 1_000);
   const titles = $derived(new Map(answer.kinds.map((one) => [one.kind, words.titleOf(one)])));
   const hasValues = $derived(answer.items.some(({ values }) => Object.keys(values).length > 0));
+
+  const sections = $derived.by(() => {
+    if (fact === undefined || answer.groups.length === 0)
+      return [{ group: undefined, items: answer.items }];
+    return answer.groups.map((group) => ({
+      group,
+      items: answer.items.filter(({ facts }) => facts[fact] === group.name),
+    }));
+  });
 
   function isFresh(host: string): boolean {
     const index = fleet.indexOf(host);
@@ -45,33 +55,43 @@
         {#if hasValues}<th scope="col">{words.FLEET.valuesAt(answer.server_time_ms)}</th>{/if}
       </tr>
     </thead>
-    <tbody>
-      {#each answer.items as item (`${item.host} ${item.kind}:${item.name}`)}
-        {@const { host, kind, name } = item}
-        {@const state = item.state && shownState(item.state, isFresh(host))}
-        <tr data-item={name} data-state={state}>
-          <td class="state">
-            {#if state}<StateBadge {state} />{/if}
-          </td>
-          <th scope="row" class="item">
-            <a href={link({ host }, { tab: 'lists', item: `${kind}:${name}` })}>{name}</a>
-            <ItemText {item} />
-          </th>
-          <td class="host">
-            <a href={link({ host }, { tab: 'lists', resource: `${LIST}:${kind}` })}>{host}</a>
-          </td>
-          <td class="kind">{titles.get(kind) ?? kind}</td>
-          <td class="number"><Since sinceMs={item.since_ms} {nowMs} /></td>
-          {#if hasValues}
-            <td class="values">
-              {#each Object.entries(item.values) as [column, { value, unit }] (column)}
-                <span><small>{columnName(column)}</small> {format.amount(value, unit)}</span>
-              {/each}
+    {#each sections as { group, items } (group?.name ?? 0)}
+      <tbody>
+        {#if group && fact !== undefined}
+          <tr class="group">
+            <th scope="rowgroup" colspan={hasValues ? 6 : 5}>
+              <strong>{words.FLEET.group(fact, group.name)}</strong>
+              <small>{words.FLEET.inGroup(group.total, group.hosts)}</small>
+            </th>
+          </tr>
+        {/if}
+        {#each items as item (`${item.host} ${item.kind}:${item.name}`)}
+          {@const { host, kind, name } = item}
+          {@const state = item.state && shownState(item.state, isFresh(host))}
+          <tr data-item={name} data-state={state}>
+            <td class="state">
+              <StateBadge {state} />
             </td>
-          {/if}
-        </tr>
-      {/each}
-    </tbody>
+            <th scope="row" class="item">
+              <a href={link({ host }, { tab: 'lists', item: `${kind}:${name}` })}>{name}</a>
+              <ItemText {item} without={fact === undefined ? [] : [fact]} />
+            </th>
+            <td class="host">
+              <a href={link({ host }, { tab: 'lists', resource: `${LIST}:${kind}` })}>{host}</a>
+            </td>
+            <td class="kind">{titles.get(kind) ?? kind}</td>
+            <td class="number"><Since sinceMs={item.since_ms} {nowMs} /></td>
+            {#if hasValues}
+              <td class="values">
+                {#each Object.entries(item.values) as [column, metric] (column)}
+                  <span><small>{columnName(column)}</small> {words.itemValue(metric)}</span>
+                {/each}
+              </td>
+            {/if}
+          </tr>
+        {/each}
+      </tbody>
+    {/each}
   </table>
 </div>
 
@@ -92,6 +112,15 @@
   table .host a {
     font-weight: 400;
     color: inherit;
+  }
+
+  .group {
+    background: color-mix(in srgb, var(--ink-soft) 8%, var(--surface));
+  }
+
+  strong {
+    margin-right: 0.5rem;
+    font-weight: 650;
   }
 
   .kind,

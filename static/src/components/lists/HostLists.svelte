@@ -6,6 +6,7 @@
   import type { StoredSeries } from '../../lib/generated/StoredSeries';
   import type { Chart } from '../../lib/host/charts';
   import { chartsOfItem, listOf } from '../../lib/lists/item-charts';
+  import { hasParts } from '../../lib/lists/stacks';
   import { route } from '../../lib/route.svelte';
   import * as words from '../../lib/words/lists';
   import ListPanel from './ListPanel.svelte';
@@ -13,12 +14,14 @@
   interface Props {
     lists: readonly HeldList[];
     stored: readonly StoredSeries[];
+    /** Each is drawn below its list, while no item of that is open. */
+    stacks: readonly Chart[];
     isFresh: boolean;
     /** By the host's clock. */
     nowMs: number;
     draw: Snippet<[charts: readonly Chart[]]>;
   }
-  const { lists, stored, isFresh, nowMs, draw }: Props = $props();
+  const { lists, stored, stacks, isFresh, nowMs, draw }: Props = $props();
 
   let all: HTMLElement;
 
@@ -26,6 +29,9 @@
   const [kind, name] = $derived(partsOf(opened ?? ''));
   const charts = $derived(opened === undefined ? [] : chartsOfItem(opened, lists, stored));
   const isListed = $derived(listOf(kind, lists)?.list.items.some((item) => item.name === name));
+
+  /** What runs on the host comes before its hardware. */
+  const ordered = $derived(lists.toSorted((a, b) => Number(hasParts(b)) - Number(hasParts(a))));
 
   /** The list that a link leads to. */
   const sought = $derived.by(() => {
@@ -69,9 +75,14 @@
 
 <div class="lists" bind:this={all}>
   {#if opened !== undefined && listOf(kind, lists) === undefined}{@render itemCharts()}{/if}
-  {#each lists as held (held.list.kind)}
+  {#each ordered as held (held.list.kind)}
+    {@const own = stacks.filter(({ stack }) => stack?.pattern.startsWith(`${held.list.kind}:`))}
     <ListPanel {held} {isFresh} {nowMs} {opened}>
-      {#if opened !== undefined && held.list.kind === kind}{@render itemCharts()}{/if}
+      {#if opened !== undefined && held.list.kind === kind}
+        {@render itemCharts()}
+      {:else if own.length > 0}
+        <div class="stacks">{@render draw(own)}</div>
+      {/if}
     </ListPanel>
   {/each}
 </div>
@@ -83,13 +94,14 @@
     gap: 0.75rem;
   }
 
-  section {
+  section,
+  .stacks {
     margin-top: 0.6rem;
     scroll-margin-block: 0.75rem;
   }
 
   /* With this room, a panel has as many charts side by side as the other tabs. */
-  section :global(.charts) {
+  :is(section, .stacks) :global(.charts) {
     margin-inline: -0.5rem;
   }
 

@@ -1,9 +1,16 @@
 <!-- Any list of a host, as a table that can be sorted and searched. -->
 <script lang="ts">
   import { flushSync, type Snippet } from 'svelte';
-  import * as format from '../../lib/format';
   import type { HeldList } from '../../lib/generated/HeldList';
-  import { firstOrder, found, itemsOf, ordered, type RowKey } from '../../lib/lists/rows';
+  import {
+    commonFacts,
+    filledColumns,
+    firstOrder,
+    found,
+    itemsOf,
+    ordered,
+    type RowKey,
+  } from '../../lib/lists/rows';
   import { route } from '../../lib/route.svelte';
   import * as words from '../../lib/words/lists';
   import { columnName } from '../../lib/words/metrics';
@@ -40,7 +47,9 @@
 
   const list = $derived(held.list);
   const title = $derived(words.titleOf(list));
-  const columns = $derived(list.columns ?? []);
+  const columns = $derived(filledColumns(list));
+  const facts = $derived(commonFacts(list.items));
+  const common = $derived(Object.keys(facts));
   const items = $derived(itemsOf(held, isFresh));
   const hasStates = $derived(items.some(({ state }) => state !== undefined));
   const hasTimes = $derived(items.some(({ since_ms }) => since_ms !== undefined));
@@ -86,6 +95,7 @@
     <small role="status">
       {items.length > 0 ? words.PANEL.count(matching.length, items.length) : ''}
     </small>
+    <ItemText item={{ facts }} />
     {#if items.length >= SEARCHED_FROM || search !== ''}
       <input
         type="search"
@@ -107,6 +117,7 @@
     <p class="doubt">{words.PANEL.old}</p>
   {/if}
   {#if list.omitted}<p class="doubt">{words.PANEL.omitted(list.omitted)}</p>{/if}
+  {#if list.hint}<p class="hint">{list.hint}</p>{/if}
 
   {#if rows.length > 0}
     <div class="frame" tabindex="-1" bind:this={frame}>
@@ -117,7 +128,7 @@
             {#if hasStates}{@render heading('state', words.HEADINGS.state, '')}{/if}
             {@render heading('name', words.HEADINGS.name, 'item')}
             {#if hasTimes}{@render heading('since', words.HEADINGS.since, 'number')}{/if}
-            {#each columns as { name }, place (name)}
+            {#each columns as { name, place } (name)}
               {@render heading(place, columnName(name), 'number')}
             {/each}
           </tr>
@@ -128,7 +139,7 @@
             <tr data-item={item.name} data-state={item.state} class:opened={name === opened}>
               {#if hasStates}
                 <td class="state">
-                  {#if item.state}<StateBadge state={item.state} />{/if}
+                  <StateBadge state={item.state} />
                 </td>
               {/if}
               <th scope="row" class="item">
@@ -139,15 +150,15 @@
                   })}
                   aria-expanded={name === opened}>{item.name}</a
                 >
-                <ItemText {item} />
+                <ItemText {item} without={common} />
               </th>
               {#if hasTimes}<td class="number"><Since sinceMs={item.since_ms} {nowMs} /></td>{/if}
               {#each columns as column (column.name)}
                 {@const metric = held.metrics[`${name}:${column.name}`]}
-                <td class="number value">
+                <td class="number value" class:absent={!metric}>
                   <small class="label" aria-hidden="true">{columnName(column.name)}</small>
                   {#if metric}
-                    {format.amount(metric.value, metric.unit)}
+                    {words.itemValue(metric)}
                   {:else}
                     <span aria-hidden="true">–</span><span class="unseen"
                       >{words.PANEL.noValue}</span
@@ -215,6 +226,11 @@
     border-radius: 7px;
   }
 
+  .hint {
+    padding-left: 0.6rem;
+    border-left: 3px solid var(--accent);
+  }
+
   q {
     font-style: italic;
   }
@@ -255,7 +271,10 @@
     border: 0;
   }
 
+  /* Many columns have room only if their headings wrap. */
   th.number button {
+    text-align: right;
+    white-space: normal;
     flex-direction: row-reverse;
   }
 
@@ -303,6 +322,10 @@
   @media screen and (max-width: 50rem) {
     .label {
       display: inline;
+    }
+
+    .absent {
+      display: none;
     }
 
     thead th {

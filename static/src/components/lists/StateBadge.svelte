@@ -2,10 +2,22 @@
 <script lang="ts">
   import type { ItemState } from '../../lib/generated/ItemState';
   import { STATE_GRADES } from '../../lib/lists/states';
-  import { STATE_WORDS } from '../../lib/words/lists';
+  import { PANEL, STATE_WORDS } from '../../lib/words/lists';
   import LevelBadge from '../LevelBadge.svelte';
 
-  const { state }: { state: ItemState } = $props();
+  const { state }: { state: ItemState | undefined } = $props();
 </script>
 
-<LevelBadge level={STATE_GRADES[state]} word={STATE_WORDS[state]} />
+{#if state}
+  <LevelBadge level={STATE_GRADES[state]} word={STATE_WORDS[state]} />
+{:else}
+  <small>{PANEL.noState}</small>
+{/if}
+
+<style>
+  small {
+    padding-left: 0.4rem;
+    font-size: 0.78rem;
+    color: var(--ink-soft);
+  }
+</style>

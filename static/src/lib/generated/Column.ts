@@ -10,4 +10,9 @@ name: string,
 /**
  * Such as `%`, `B`, `B/s`, `s` or `rpm`; at most 16 characters.
  */
-unit?: string, };
+unit?: string, 
+/**
+ * The resource of the host that the items share, `cpu` or `memory`, if this is their use of it. The
+ * page stacks such values, and an alert about the resource names the item that uses most.
+ */
+part_of?: string, };

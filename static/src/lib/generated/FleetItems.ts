@@ -1,6 +1,7 @@
 // Generated from the code by `make reference`; do not edit.
 import type { FleetItem } from "./FleetItem";
 import type { HostName } from "./HostName";
+import type { ItemGroup } from "./ItemGroup";
 import type { KindCounts } from "./KindCounts";
 import type { UnknownList } from "./UnknownList";
 
@@ -18,8 +19,13 @@ server_time_ms: number,
 total: number, 
 /**
  * The first of them: failed, warning, unknown, ok, without a state; then by kind, host and name.
+ * With `group` in the request, group after group.
  */
 items: Array<FleetItem>, 
+/**
+ * With `group` in the request, the groups of `items`: that with the worst item first, then by name.
+ */
+groups: Array<ItemGroup>, 
 /**
  * Every host with a matching item, whatever the limit; sorted by name.
  */

@@ -12,6 +12,10 @@ kind: string,
  */
 title?: string, 
 /**
+ * The fact by which its items belong together, of the first list that names one.
+ */
+group_by?: string, 
+/**
  * Failed items.
  */
 failed: number, 

@@ -40,4 +40,12 @@ omitted?: number,
 /**
  * Whether no further list of this kind will follow, as its source was removed.
  */
-ended?: boolean, };
+ended?: boolean, 
+/**
+ * What a person can do to see more, such as to start the inspector; at most 512 characters.
+ */
+hint?: string, 
+/**
+ * The name of the fact by which its items belong together, such as `project`.
+ */
+group_by?: string, };

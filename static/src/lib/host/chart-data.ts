@@ -25,6 +25,8 @@ interface GrowingLine {
   samples: number[];
 }
 
+const emptyLine = (): GrowingLine => ({ minimum: [], average: [], maximum: [], samples: [] });
+
 /**
  * The data of some lines, each the sum of one or more resources. Live samples begin where history
  * ends; those further apart than `limitMs` have a gap between them, unless only the page missed some.
@@ -36,12 +38,7 @@ export function joined(
   limitMs: number,
 ): ChartData {
   const timesMs: number[] = [];
-  const grown: GrowingLine[] = lines.map(() => ({
-    minimum: [],
-    average: [],
-    maximum: [],
-    samples: [],
-  }));
+  const grown: GrowingLine[] = lines.map(emptyLine);
   if (answer !== undefined) addHistory(lines, answer, limitMs, timesMs, grown);
   const lastMs = timesMs.at(-1);
   // The last second has its samples already, and they may be from its very end.
@@ -183,36 +180,80 @@ export function joinedSparse(
   tail: readonly TailSample[],
   everyMs = answer?.series.get(series)?.every_ms,
 ): ChartData {
-  const { timesMs: allMs, lines } = joined([[series]], answer, tail, Infinity);
-  const [all] = lines;
-  const points = allMs.flatMap((timeMs, column) => {
-    const average = all?.average[column] ?? null;
-    return average === null ? [] : [{ timeMs, column, average }];
-  });
+  const data = joined([[series]], answer, tail, Infinity);
+  const points = pointsOf(data);
   const [timeMs, average] = answer?.series.get(series)?.previous ?? [];
   // The line enters the chart from the left.
   if (timeMs !== undefined && average !== undefined && timeMs < (points[0]?.timeMs ?? 0)) {
     points.unshift({ timeMs, column: -1, average });
   }
+  return withGaps(data, points, answer?.stepMs ?? 0, everyMs);
+}
+
+/** The data of the lines of a stack. It has a gap where its list was unknown, or had no values. */
+export function joinedStack(
+  lines: readonly (readonly string[])[],
+  answer: HistoryAnswer | undefined,
+  tail: readonly TailSample[],
+  everyMs: number | undefined,
+): ChartData {
+  const data = joined(lines, answer, tail, Infinity);
+  return withGaps(data, pointsOf(data), answer?.stepMs ?? 0, everyMs);
+}
+
+/** A column in which some line has a value. That before the range has an `average` of its own. */
+interface Point {
+  readonly timeMs: number;
+  readonly column: number;
+  readonly average?: number;
+}
+
+function pointsOf({ timesMs, lines }: ChartData): Point[] {
+  return timesMs.flatMap((timeMs, column) =>
+    lines.some(({ average }) => (average[column] ?? null) !== null) ? [{ timeMs, column }] : [],
+  );
+}
+
+/** The `points` of `data`, with a gap between those that are too far apart. */
+function withGaps(
+  data: ChartData,
+  points: readonly Point[],
+  stepMs: number,
+  everyMs: number | undefined,
+): ChartData {
   const distancesMs = points.slice(1).map(({ timeMs }, i) => timeMs - (points[i]?.timeMs ?? 0));
   const medianMs = distancesMs.toSorted((one, other) => one - other)[distancesMs.length >> 1] ?? 0;
-  const stepMs = answer?.stepMs ?? 0;
   const limitMs =
     everyMs === undefined
       ? SCRIPT_GAP_DISTANCES * Math.max(medianMs, stepMs)
       : LIST_GAP_PERIODS * everyMs + GAP_DISTANCES * stepMs;
   const timesMs: number[] = [];
-  const line: GrowingLine = { minimum: [], average: [], maximum: [], samples: [] };
+  const lines = data.lines.map(emptyLine);
   points.forEach(({ timeMs, column, average }, i) => {
     const distanceMs = distancesMs[i - 1] ?? 0;
     if (distanceMs > limitMs) {
       timesMs.push(timeMs - distanceMs / 2);
-      push(line, null, null, null, 0);
+      for (const line of lines) push(line, null, null, null, 0);
     }
     timesMs.push(timeMs);
-    push(line, all?.minimum[column], average, all?.maximum[column], all?.samples[column] ?? 1);
+    lines.forEach((line, place) => {
+      const all = data.lines[place];
+      const value = average ?? all?.average[column] ?? null;
+      push(line, all?.minimum[column], value, all?.maximum[column], all?.samples[column] ?? 1);
+    });
   });
-  return { timesMs, lines: [line] };
+  return { timesMs, lines };
+}
+
+/** The upper edge of each line, on top of those before it. An absent item has no height. */
+export function edgesOfStack({ timesMs, lines }: ChartData): (number | null)[][] {
+  const isGap = timesMs.map((_, column) => lines.every(({ average }) => average[column] === null));
+  const tops = timesMs.map(() => 0);
+  return lines.map(({ average }) =>
+    tops.map((top, column) =>
+      isGap[column] ? null : (tops[column] = top + (average[column] ?? 0)),
+    ),
+  );
 }
 
 /** The figures of a line over a range, for the table below its chart. */

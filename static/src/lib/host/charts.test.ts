@@ -85,6 +85,6 @@ it('each series without a special chart has a plain one, with a free unit in its
   expect(charts.map((chart) => [chart.heading, chart.symbol, ...resourcesOf(chart)])).toEqual([
     ['dump', 'B', 'figure:dump'],
     ['queue (jobs)', '', 'figure:queue'],
-    ['Gpu 0', '%', 'gpu:0'],
+    ['GPU 0', '%', 'gpu:0'],
   ]);
 });

@@ -24,6 +24,16 @@ export interface Line {
   readonly name: string;
   /** Resources that the line is the sum of; mostly one. */
   readonly parts: readonly string[];
+  /** Whether it stands for all items of a stack that have no line of their own. */
+  readonly isOthers?: boolean;
+}
+
+/** One column of all items of a list, drawn on top of each other. */
+export interface Stack {
+  /** Such as `container:*:cpu`. */
+  readonly pattern: string;
+  /** The metric of the host that the items share. */
+  readonly partOf: string;
 }
 
 export interface Chart {
@@ -34,6 +44,8 @@ export interface Chart {
   /** The unit of a plain chart, if it is written behind each value. */
   readonly symbol?: string;
   readonly lines: readonly Line[];
+  /** The lines of a stack follow from its values in the range; until then it has none. */
+  readonly stack?: Stack;
 }
 
 /** The names of charts and lines. */
@@ -67,7 +79,7 @@ export interface ChartWords {
 }
 
 /** More lines cannot be distinguished in one chart. */
-const MAX_LINES = 6;
+export const MAX_LINES = 6;
 
 /** The id of the chart of used, cached and free memory. */
 export const MEMORY_PARTS = 'memory-parts';

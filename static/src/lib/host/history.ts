@@ -7,6 +7,8 @@ import { request, RequestError, type Fetch } from '../request';
 export interface HistoryQuestion {
   readonly host: string;
   readonly resources: readonly string[];
+  /** In place of resources: the largest series that match this pattern, and the sum of the others. */
+  readonly stack?: string | undefined;
   readonly fromMs: number;
   readonly toMs: number;
   readonly points: number;
@@ -74,7 +76,8 @@ export class HistoryError extends Error {
 export function addresses(question: HistoryQuestion, baseUri: string): string[] {
   const names = [...new Set(question.resources)];
   const requests: string[] = [];
-  for (let first = 0; first < names.length; first += MAX_HISTORY_NAMES) {
+  const count = question.stack === undefined ? names.length : 1;
+  for (let first = 0; first < count; first += MAX_HISTORY_NAMES) {
     const some = names.slice(first, first + MAX_HISTORY_NAMES);
     const address = new URL(`api/v1/hosts/${encodeURIComponent(question.host)}/history`, baseUri);
     address.hash = '';
@@ -83,6 +86,7 @@ export function addresses(question: HistoryQuestion, baseUri: string): string[] 
       to: String(Math.ceil(question.toMs)),
       points: String(pointsFor(question)),
     }).toString();
+    if (question.stack !== undefined) address.searchParams.set('stack', question.stack);
     // A comma separates the names in `resource`, so a name that has one needs `metric`.
     const plain = some.filter((name) => !name.includes(','));
     if (plain.length > 0) address.searchParams.set('resource', plain.join(','));

@@ -43,6 +43,12 @@ describe('the limits in a chart', () => {
     expect(legends(['cpu'], [], { thresholds })).toEqual([]);
   });
 
+  it('follow the rule of a column, unless the item has its own', () => {
+    const each = { resource: 'service:*:memory', from: 90 };
+    expect(legends([], [each])).toEqual(['Alert from 90']);
+    expect(legends([], [each, { resource: 'service:db:memory' }])).toEqual([]);
+  });
+
   it('count load per core', () => {
     const rules = [{ resource: 'load', from: 1.5 }];
     expect(legends(['load_1m'], rules)).toEqual(['Alert from 6.00 (1.5 per core)']);

@@ -3,7 +3,7 @@
 import { resourcesFor, shows } from '../alerts/series';
 import type { ResourceThresholds } from '../generated/ResourceThresholds';
 import type { RuleText } from '../generated/RuleText';
-import { readMetric } from '../metrics';
+import { columnPattern, readMetric } from '../metrics';
 import { resourcesOf, type Chart } from './charts';
 
 /** The rules of a host, and what is needed to turn them into values. */
@@ -60,7 +60,8 @@ function limitsOf(
     // The rule of a kind, such as `disk`, is for each item without a rule of its own.
     const isOfKind = family !== undefined && column === undefined;
     const isDuplicate = kind === 'network' && duplicates.includes(item);
-    const rule = ruleOf(resource) ?? (isOfKind && !isDuplicate ? ruleOf(kind) : undefined);
+    const general = isOfKind && !isDuplicate ? kind : columnPattern(resource);
+    const rule = ruleOf(resource) ?? (general === undefined ? undefined : ruleOf(general));
     const factor = resource === 'load' ? cores : 1;
     if (rule?.limit === undefined || factor === undefined) return [];
     const { from, from_level, below } = rule.limit;

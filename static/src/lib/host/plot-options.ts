@@ -3,7 +3,7 @@
 import type uPlot from 'uplot';
 import type { AlertEntry } from '../generated/AlertEntry';
 import { isolated } from '../series';
-import type { ChartData } from './chart-data';
+import { edgesOfStack, type ChartData } from './chart-data';
 import type { Chart, Unit } from './charts';
 import { DASHES, faded, type ChartPalette } from './palette';
 import { HOUR_MS, type Span } from './range';
@@ -73,9 +73,19 @@ const TOP_PERCENTAGE = 102;
 /** An axis grows at most this many times to show a limit; more would flatten the lines. */
 const MAX_STRETCH = 3;
 
-export function alignedData({ timesMs, lines }: ChartData): uPlot.AlignedData {
-  const columns = lines.flatMap((line) => [line.maximum, line.minimum, line.average]);
-  return [timesMs, ...columns] as uPlot.AlignedData;
+/** Areas of a stack do not overlap, so they can be strong. */
+const STACK_OPACITY = 0.55;
+
+/** The band of a line is its range; in a stack it reaches down to the line below. */
+export function alignedData({ chart, data }: Picture): uPlot.AlignedData {
+  const columns = chart.stack
+    ? edgesOfStack(data).flatMap((edge, i, all) => [
+        edge,
+        all[i - 1] ?? edge.map((value) => (value === null ? null : 0)),
+        edge,
+      ])
+    : data.lines.flatMap((line) => [line.maximum, line.minimum, line.average]);
+  return [data.timesMs, ...columns] as uPlot.AlignedData;
 }
 
 export function plotOptions(
@@ -85,7 +95,7 @@ export function plotOptions(
 ): uPlot.Options {
   const { chart } = picture();
   // The bands of many lines overlap.
-  const opacity = chart.lines.length > 2 ? 0.13 : 0.22;
+  const opacity = chart.stack ? STACK_OPACITY : chart.lines.length > 2 ? 0.13 : 0.22;
   const ink = () => picture().palette.ink;
   const grid = { stroke: () => picture().palette.grid, width: 1 };
   return {
@@ -185,14 +195,15 @@ export function plotOptions(
 
 function lineSeries(picture: () => Picture, index: number): uPlot.Series[] {
   const colour = () => colourOf(picture(), index);
+  const isStacked = picture().chart.stack !== undefined;
   const edge: uPlot.Series = { width: 0, points: { show: false } };
   return [
     edge,
     edge,
     {
-      width: 1.5,
+      width: isStacked ? 1 : 1.5,
       stroke: colour,
-      dash: [...(DASHES[index % DASHES.length] ?? [])],
+      dash: isStacked ? [] : [...(DASHES[index % DASHES.length] ?? [])],
       points: {
         show: true,
         size: DOT_PX,
@@ -208,7 +219,8 @@ function lineSeries(picture: () => Picture, index: number): uPlot.Series[] {
   ];
 }
 
-function colourOf({ palette }: Picture, line: number): string {
+function colourOf({ chart, palette }: Picture, line: number): string {
+  if (chart.lines[line]?.isOthers) return palette.ink;
   return palette.lines[line % palette.lines.length] ?? palette.ink;
 }
 

@@ -73,12 +73,12 @@ export function plot(input: PlotInput): Attachment<HTMLElement> {
         createdFor = shape;
         chart = new library(
           plotOptions(() => picture ?? first, { width, height }, ofMouse),
-          alignedData(picture.data),
+          alignedData(picture),
           element,
         );
       } else {
         const current = chart;
-        const data = alignedData(picture.data);
+        const data = alignedData(picture);
         current.batch(() => {
           if (current.width !== width || current.height !== height)
             current.setSize({ width, height });

@@ -22,8 +22,8 @@ const IN_OVERVIEW = ['cpu', 'memory', 'load', 'network', 'disk-traffic', 'disks-
 
 export function chartsOn(tab: Tab, charts: readonly Chart[]): readonly Chart[] {
   if (tab === 'all') return charts;
-  return charts.filter(({ id, topic }) =>
-    tab === 'overview' ? IN_OVERVIEW.includes(id) : topic === tab,
+  return charts.filter(({ id, topic, stack }) =>
+    tab === 'overview' ? stack !== undefined || IN_OVERVIEW.includes(id) : topic === tab,
   );
 }
 

@@ -5,10 +5,11 @@ import { SvelteMap } from 'svelte/reactivity';
 import { sampleIntervalMs, type Detail } from '../detail';
 import type { HeldList } from '../generated/HeldList';
 import type { LatestFigure } from '../generated/LatestFigure';
+import { valuesOfStack } from '../lists/stacks';
 import { hasHistory, isSparse, readMetric } from '../metrics';
 import { duplicatesIn } from './analysis';
 import type { BusySample } from './busy-samples';
-import { joined, joinedSparse, type ChartData } from './chart-data';
+import { joined, joinedSparse, joinedStack, type ChartData } from './chart-data';
 import type { HistoryAnswer, HistoryError } from './history';
 import {
   isContinued,
@@ -37,6 +38,9 @@ const WRITTEN_AFTER_MS = 2_000;
 /** 20 minutes of a tracker that lists its processes every ten seconds. */
 const MAX_BUSY_SAMPLES = 120;
 
+/** 20 minutes of a list that comes every five seconds. Each may have hundreds of values. */
+const MAX_STACKED = 240;
+
 type Metrics = NonNullable<Detail['metrics']>;
 
 export class Timeline {
@@ -45,6 +49,7 @@ export class Timeline {
   #newest: Numbered | undefined;
   #hasTakenFigures = false;
   #samplesSinceReload = 0;
+  #stackedSinceReload = 0;
   #reloadedMs = Date.now();
   #lateSamples: number | undefined;
   /** When history first, and last, got samples that the charts lack. */
@@ -89,8 +94,32 @@ export class Timeline {
     const value = held?.metrics[series]?.value;
     if (held === undefined || value === undefined) return;
     untrack(() => {
-      this.#addSparse(series, held.timestamp_ms, value);
+      this.#addSparse(series, sampleOf(held.timestamp_ms, series, value));
     });
+  }
+
+  /** The same for all series of a stack, which are kept together under its pattern. */
+  followStack(pattern: string): void {
+    const held = this.#listOf(pattern);
+    if (held === undefined || held.unknown !== undefined) return;
+    untrack(() => {
+      const timestampMs = held.timestamp_ms;
+      if (this.sparseTails.get(pattern)?.at(-1)?.timestampMs === timestampMs) return;
+      this.#addSparse(pattern, { timestampMs, values: valuesOfStack(pattern, held) }, MAX_STACKED);
+      // History must have the oldest ones before they are dropped here.
+      this.#stackedSinceReload += 1;
+      if (this.#stackedSinceReload === MAX_STACKED - 10) this.#markOutdated();
+    });
+  }
+
+  /** The data of the lines of a stack: their history, then the live samples of `tail`. */
+  dataOfStack(
+    pattern: string,
+    lines: readonly (readonly string[])[],
+    answer: HistoryAnswer | undefined,
+    tail: readonly TailSample[],
+  ): ChartData {
+    return joinedStack(lines, answer, tail, untrack(() => this.#listOf(pattern))?.list.every_ms);
   }
 
   /** The data of lines, each the sum of some series: their history, then their live values. */
@@ -118,17 +147,17 @@ export class Timeline {
         // A script may begin with older values, which only history has.
         if (this.#hasTakenFigures) this.#markOutdated();
       }
-      this.#addSparse(series, timestamp_ms, value);
+      this.#addSparse(series, sampleOf(timestamp_ms, series, value));
     }
     this.#hasTakenFigures = true;
   }
 
-  #addSparse(series: string, timestampMs: number, value: number): void {
+  #addSparse(series: string, sample: TailSample, most = MAX_SAMPLES): void {
+    const { timestampMs } = sample;
     const tail = this.sparseTails.get(series) ?? [];
     if (tail.at(-1)?.timestampMs === timestampMs) return;
-    const earlier = tail.filter((sample) => sample.timestampMs < timestampMs);
-    const sample = sampleOf(timestampMs, series, value);
-    this.sparseTails.set(series, [...earlier, sample].slice(-MAX_SAMPLES));
+    const earlier = tail.filter((one) => one.timestampMs < timestampMs);
+    this.sparseTails.set(series, [...earlier, sample].slice(-most));
   }
 
   #addSamples(detail: Detail, limitMs: number): void {
@@ -197,6 +226,7 @@ export class Timeline {
   reload(): void {
     this.generation += 1;
     this.#samplesSinceReload = 0;
+    this.#stackedSinceReload = 0;
     const nowMs = Date.now();
     this.#reloadedMs = nowMs;
     // Samples of the last moments may not be written yet, and need another load.

@@ -18,6 +18,7 @@ export interface ItemQuestion {
   readonly state?: string | undefined;
   readonly name?: string | undefined;
   readonly text?: string | undefined;
+  readonly group?: string | undefined;
   readonly limit: number;
 }
 

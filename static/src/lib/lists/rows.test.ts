@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Item } from '../generated/Item';
-import { problemsOf } from '../words/lists';
-import { firstOrder, found, itemsOf, ordered, worstOf } from './rows';
+import { itemValue, problemsOf } from '../words/lists';
+import { commonFacts, filledColumns, firstOrder, found, itemsOf, ordered, worstOf } from './rows';
 import { heldOf } from './sample';
 
 const HELD = heldOf([
@@ -57,4 +57,25 @@ it('the problems of a list name its items', () => {
   expect(problemsOf(HELD)).toBe('Failed: mail. Warning: db. Unknown: new.');
   expect(problemsOf(heldOf([], { unknown: 'stale' }))).toBe('The list is out of date.');
   expect(problemsOf(heldOf([], {}, { omitted: 3 }))).toBe('Left out: 3 items.');
+});
+
+it('a column without any value is left out, and a fact that all items share stands once', () => {
+  const items = [
+    { name: 'a', values: [null, 0], facts: { engine: 'docker', image: 'x' } },
+    { name: 'b', facts: { engine: 'docker', image: 'y' } },
+  ];
+  const { list } = heldOf(items, {}, { columns: [{ name: 'limit' }, { name: 'restarts' }] });
+  expect(filledColumns(list)).toEqual([{ name: 'restarts', place: 1 }]);
+  expect([commonFacts(items), commonFacts(items.slice(1))]).toEqual([{ engine: 'docker' }, {}]);
+});
+
+it.each([
+  [12.345, '%', '12.3%'],
+  [0.004, '%', '0.004%'],
+  [90, 's', '90 s'],
+  [1_500, 's', '25 min'],
+  [9_000, 's', '2.5 h'],
+  [43_210, 'h', '43,210 h'],
+])('%d %s reads %s', (value, unit, text) => {
+  expect(itemValue({ value, unit }).replace('\u00a0', ' ')).toBe(text);
 });

@@ -1,9 +1,11 @@
 /** The rows of the panel of a list: their states, order and search. Pure. */
 
 import type { Direction } from '../columns';
+import type { Column } from '../generated/Column';
 import type { HeldList } from '../generated/HeldList';
 import type { Item } from '../generated/Item';
 import type { ItemState } from '../generated/ItemState';
+import type { List } from '../generated/List';
 import { sortByName } from '../names';
 import { ITEM_STATES, shownState } from './states';
 
@@ -50,6 +52,20 @@ export function ordered(byName: readonly Item[], { key, direction }: RowOrder): 
     if (left !== undefined && right !== undefined) return sign * (left - right);
     return Number(left === undefined) - Number(right === undefined);
   });
+}
+
+/** The columns in which some item has a value, each with its place. */
+export function filledColumns({ columns = [], items }: List): (Column & { place: number })[] {
+  const all = columns.map((column, place) => ({ ...column, place }));
+  return all.filter(({ place }) => items.some(({ values }) => typeof values?.[place] === 'number'));
+}
+
+/** The facts that are the same for all of several items. */
+export function commonFacts([first, ...others]: readonly Item[]): Record<string, string> {
+  const facts = others.length === 0 ? [] : Object.entries(first?.facts ?? {});
+  return Object.fromEntries(
+    facts.filter(([name, text]) => others.every((item) => item.facts?.[name] === text)),
+  );
 }
 
 /** The worst state in lists; `undefined` when nothing needs attention. */

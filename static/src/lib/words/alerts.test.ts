@@ -35,8 +35,8 @@ describe('an alert in words', () => {
     ['filling', 'disk:/', {}, 'Disk / is filling'],
     ['missing', 'event:backup.done', {}, 'backup.done is missing'],
     ['failed', 'service:nginx.service', {}, 'nginx.service failed'],
-    ['failed', 'container:mail', {}, 'Container mail failed'],
-    ['failed', 'check:db.example.com:5432', {}, 'Check db.example.com:5432 failed'],
+    ['failed', 'container:mail', {}, 'Container mail has a problem'],
+    ['failed', 'check:db.example.com:5432', {}, 'Check db.example.com:5432 has a problem'],
     ['failed', 'list:container', {}, 'List “container” is unknown'],
     [
       'level',

@@ -79,7 +79,11 @@ export function condition(alert: AlertEntry): string {
       if (alert.host === PIPELINE_HOST)
         return HUB_ALERTS[resource ?? ''] ?? `${subject} keep failing`;
       if (resource?.startsWith(`${LIST}:`)) return `${subject} is unknown`;
-      return alert.level === 'MEDIUM' ? `${subject} needs attention` : `${subject} failed`;
+      if (alert.level === 'MEDIUM') return `${subject} needs attention`;
+      // Other items may still work, as a degraded RAID or a UPS on battery does.
+      return /^(?!service:).+:/.test(resource ?? '')
+        ? `${subject} has a problem`
+        : `${subject} failed`;
     default:
       return value === undefined ? `${subject}: ${kind}` : valued;
   }

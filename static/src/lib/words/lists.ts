@@ -5,6 +5,7 @@ import type { HeldList } from '../generated/HeldList';
 import type { ItemState } from '../generated/ItemState';
 import type { UnknownReason } from '../generated/UnknownReason';
 import { hosts, withoutStop } from './common';
+import { columnName } from './metrics';
 
 export const STATE_WORDS: Readonly<Record<ItemState, string>> = {
   failed: 'Failed',
@@ -17,6 +18,15 @@ export const items = (count: number) => `${format.count(count)} ${count === 1 ? 
 
 export const titleOf = ({ kind, title = '' }: { kind: string; title?: string }) =>
   title.trim() || kind;
+
+export const factName = (name: string) => name.replaceAll('_', ' ');
+
+/** A value in a table of items, where more digits would be noise: `12.3%`, `25 min`, `41 °C`. */
+export function itemValue({ value, unit }: { value: number; unit: string }): string {
+  if (unit === 's' && value >= 120) return format.seconds(value);
+  const isRounded = unit === '%' && Math.abs(value) >= 0.05;
+  return format.amount(isRounded ? Math.round(value * 10) / 10 : value, unit);
+}
 
 export const HEADINGS = {
   state: 'State',
@@ -37,6 +47,7 @@ export const PANEL = {
   empty: 'The host lists nothing here.',
   noMatch: 'No item matches the search.',
   noValue: 'unknown',
+  noState: 'No state',
   hint: 'Choose the name of an item to see its charts.',
   omitted: (count: number) =>
     `This list was too long, so ${items(count)} ${count === 1 ? 'is' : 'are'} left out and unknown.`,
@@ -48,6 +59,12 @@ export const CHARTS = {
   close: 'Close charts',
   gone: 'The host no longer lists this item. The charts show its history.',
   none: 'The host does not list this item, and history has nothing of it.',
+} as const;
+
+export const STACK = {
+  heading: (list: { kind: string; title?: string }, column: string) =>
+    `${titleOf(list)}: ${columnName(column)}`,
+  others: 'Others',
 } as const;
 
 export const WHILE_FAILED = '1 while failed';
@@ -72,7 +89,15 @@ export function whyUnknown(reason: UnknownReason, ageMs: number, everyMs: number
 
 export const PROBLEMS_LABEL = 'Lists that need attention';
 
+export const RUNNING_LABEL = 'What runs on this host';
+
 const MAX_NAMED = 3;
+
+/** `3 items: db, mail, web`, `12 items` */
+export function summaryOf({ list }: HeldList): string {
+  const names = list.items.map(({ name }) => name).sort();
+  return items(names.length) + (names.length <= MAX_NAMED ? `: ${names.join(', ')}` : '');
+}
 
 /** `Failed: mail, queue. Warning: db.` */
 export function problemsOf({ list, unknown }: HeldList): string {
@@ -91,7 +116,7 @@ export const FLEET = {
   heading: 'Items',
   text: 'Services, containers and everything else that hosts list.',
   search: 'Search items',
-  placeholder: 'Name, host or text',
+  placeholder: 'Name, host, image or text',
   kind: 'Kind',
   anyKind: 'All kinds',
   states: 'Show items by state',
@@ -100,6 +125,9 @@ export const FLEET = {
   listed: (shown: number, total: number, hostCount: number) =>
     `${shown < total ? `The first ${format.count(shown)} of ` : ''}${items(total)} on ${hosts(hostCount)}`,
   valuesAt: (atMs: number) => `Values at ${format.recentTime(atMs, Date.now())}`,
+  groupBy: (fact: string) => `Group by ${factName(fact)}`,
+  group: (fact: string, name: string | undefined) => name ?? `No ${factName(fact)}`,
+  inGroup: (total: number, hostCount: number) => `${items(total)} on ${hosts(hostCount)}`,
   more: 'Show more',
   unknownLists: (count: number) =>
     `${format.count(count)} ${count === 1 ? 'list is' : 'lists are'} unknown, so failed items may be missing here`,

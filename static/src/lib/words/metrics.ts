@@ -4,6 +4,9 @@ import { readMetric, STATE_COLUMN } from '../metrics';
 
 const capitalised = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
 
+const withAcronyms = (text: string) =>
+  text.replace(/\b(cpu|crc|gpu|oom|raid|smart|ups)\b/g, (word) => word.toUpperCase());
+
 /** Shorter than the descriptions of their families. */
 const OF_HOST = new Map([
   ['cpu', 'CPU'],
@@ -36,13 +39,13 @@ const OF_ITEM = new Map([
 
 /** `Container db`, `Free space of /var`, `nginx.service` */
 export function itemName(kind: string, item: string): string {
-  return (OF_ITEM.get(kind) ?? `${capitalised(kind)} `) + item;
+  return (OF_ITEM.get(kind) ?? `${capitalised(withAcronyms(kind))} `) + item;
 }
 
-/** `Memory`, `Read bytes`, `CPU` */
+/** `Memory`, `Read bytes`, `OOM kills` */
 export function columnName(column: string): string {
   if (column === STATE_COLUMN) return 'Availability';
-  return column === 'cpu' ? 'CPU' : capitalised(column.replaceAll('_', ' '));
+  return capitalised(withAcronyms(column.replaceAll('_', ' ')));
 }
 
 /** `CPU`, `Disk /var`, `Container db memory` */

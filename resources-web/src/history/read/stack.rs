@@ -1,0 +1,94 @@
+//! One column of all items of a list, for a stacked chart: the largest items, and the sum of the others.
+//!
+//! An item that has values for half of a column counts half there. So many short jobs do not
+//! add up to more than the host has.
+
+use super::columns::Series;
+use super::plan::Grid;
+use super::series::describe;
+use super::tables;
+use crate::defaults::{ITEMS_IN_STACK, MAX_METRIC_NAMES_IN_ANSWER};
+use crate::history::decimal::Decimal;
+use crate::history::rollup::{Rollup, Steps};
+use crate::history::tier::{Tier, hour_s};
+use crate::history::values::View;
+use crate::protocol::StoredSeries;
+
+/// So many series are in memory at a time.
+const AT_A_TIME: usize = 128;
+
+/// The sum of the values in each column; `None` in a gap.
+type Totals = Vec<Option<Decimal>>;
+
+/// The series `<kind>:<item>:<column>` with the highest peaks in `grid`, the highest first. Then, if
+/// there are more, the sum of the others as `<kind>:*:<column>`.
+pub(crate) fn stack(
+    view: View<'_>,
+    tier: Tier,
+    host: &str,
+    (kind, column): (&str, &str),
+    grid: Grid,
+) -> rusqlite::Result<Vec<Series>> {
+    let Some(values) = view.of(host)? else { return Ok(Vec::new()) };
+    let Some(host_id) = values.host_id else { return Ok(Vec::new()) };
+    let of_others = format!("{kind}:*:{column}");
+    let mut statement = view.connection.prepare_cached(tables::SERIES_LIKE)?;
+    let wanted = (host_id, hour_s(grid.start_ms), &of_others, MAX_METRIC_NAMES_IN_ANSWER);
+    let found = statement.query_map(wanted, |row| row.try_into())?;
+    let found: Vec<(i64, Box<str>)> = found.collect::<Result<_, _>>()?;
+
+    let steps = Steps { range_ms: grid.start_ms..grid.end_ms(), step_ms: grid.step_ms };
+    // The lists of a column are counted by the item that is in most of them.
+    let mut lists = vec![0; grid.columns];
+    let mut largest: Vec<(&str, Totals)> = Vec::new();
+    let mut others: Totals = vec![None; grid.columns];
+    for some in found.chunks(AT_A_TIME) {
+        let ids: Vec<_> = some.iter().map(|(id, _)| Some(*id)).collect();
+        let mut cells = vec![vec![Rollup::default(); grid.columns]; some.len()];
+        values.each(tier, &ids, &steps, |index, (time_ms, rollup)| {
+            if let Some(column) = grid.column(time_ms) {
+                cells[index][column].merge(&rollup);
+                lists[column] = cells[index][column].samples.max(lists[column]);
+            }
+        })?;
+        for ((_, name), cells) in some.iter().zip(cells) {
+            let totals = cells.iter().map(|cell| (cell.samples > 0).then_some(cell.total));
+            largest.push((name, totals.collect()));
+        }
+        largest.retain(|(_, totals)| totals.iter().any(Option::is_some));
+        // An item may be named `*`, and must not pass for the sum.
+        let rank = |(name, totals): &(&str, Totals)| {
+            totals.iter().max().copied().flatten().filter(|_| *name != of_others)
+        };
+        largest.sort_by_cached_key(|one| std::cmp::Reverse(rank(one)));
+        let named = largest.iter().take(ITEMS_IN_STACK).filter(|one| rank(one).is_some()).count();
+        largest.drain(named..).for_each(|(_, totals)| add(&mut others, &totals));
+    }
+    if others.iter().any(Option::is_some) {
+        largest.push((&of_others, others));
+    }
+    let Some((id, name)) = found.first() else { return Ok(Vec::new()) };
+    let StoredSeries { unit, every_ms, .. } = describe(view.connection, (host_id, *id), name)?;
+    let series = largest.into_iter().map(|(name, totals)| Series {
+        resource: name.into(),
+        cells: totals.into_iter().zip(&lists).map(|(total, lists)| spread(total, *lists)).collect(),
+        unit: unit.clone(),
+        every_ms,
+        previous: None,
+    });
+    Ok(series.collect())
+}
+
+fn add(sums: &mut Totals, totals: &Totals) {
+    for (sum, total) in sums.iter_mut().zip(totals) {
+        *sum = sum.iter().chain(total).copied().reduce(Decimal::plus);
+    }
+}
+
+/// The average of `total` over so many lists. Extremes of parts do not add up, so it has none.
+fn spread(total: Option<Decimal>, lists: u64) -> Rollup {
+    total.map_or_else(Rollup::default, |total| {
+        let average = total.divided_by(lists);
+        Rollup { minimum: average, maximum: average, total, samples: lists }
+    })
+}

@@ -1,0 +1,67 @@
+import { expect, it } from 'vitest';
+import { edgesOfStack, joinedStack } from '../host/chart-data';
+import type { HistoryAnswer } from '../host/history';
+import type { TailSample } from '../host/live-tail';
+import { heldOf } from './sample';
+import { linesOfStack, stacksOf, valuesOfStack } from './stacks';
+
+const PATTERN = 'vm:*:cpu';
+const COLUMNS = [{ name: 'disk' }, { name: 'cpu', unit: '%', part_of: 'cpu' }];
+
+const live = (timestampMs: number, values: Record<string, number>): TailSample => ({
+  timestampMs,
+  values: new Map(Object.entries(values).map(([item, value]) => [`vm:${item}:cpu`, value])),
+});
+
+function history(items: Record<string, (number | null)[]>): HistoryAnswer {
+  const series = Object.entries(items).map(([item, average]) => {
+    const columns = { average, minimum: average, maximum: average, samples: [1, 1] };
+    return [`vm:${item}:cpu`, columns] as const;
+  });
+  const timestampsMs = [0, 1_000];
+  return {
+    fromMs: 0,
+    toMs: 2_000,
+    stepMs: 1_000,
+    tier: 'raw',
+    timestampsMs,
+    series: new Map(series),
+  };
+}
+
+it('a column that is part of something has a stack while it has items or history', () => {
+  const held = (...names: string[]) =>
+    heldOf(
+      names.map((name) => ({ name, values: [1, 2] })),
+      {},
+      { kind: 'vm', columns: COLUMNS },
+    );
+  expect(stacksOf([held('a'), heldOf([{ name: 'b' }])], [])).toMatchObject([
+    { heading: 'vm: CPU', symbol: '%', stack: { pattern: PATTERN, partOf: 'cpu' } },
+  ]);
+  expect(stacksOf([held()], [])).toEqual([]);
+  expect(stacksOf([held()], [{ resource: 'vm:gone:cpu' }])).toHaveLength(1);
+  expect([...valuesOfStack(PATTERN, held('a'))]).toEqual([['vm:a:cpu', 2]]);
+});
+
+it('the five highest peaks of history and live values have lines, and the rest has one', () => {
+  const answer = history({ gone: [9, null], a: [1, 1], b: [5, 5], '*': [50, 50] });
+  const lines = linesOfStack(PATTERN, answer, [live(2_000, { c: 6, d: 7, e: 8, f: 2 })]);
+  expect(lines.map(({ name }) => name)).toEqual(['b', 'c', 'd', 'e', 'gone', 'Others']);
+  expect(lines.at(-1)?.parts).toEqual([PATTERN, 'vm:f:cpu', 'vm:a:cpu']);
+});
+
+it('six items need no line for others', () => {
+  const tail = [live(0, { a: 1, b: 1, c: 1, d: 1, e: 1, f: 1 })];
+  expect(linesOfStack(PATTERN, undefined, tail).map(({ name }) => name)).toContain('f');
+});
+
+it('an absent item has no height, and a time without lists is a gap', () => {
+  const answer = history({ gone: [3, null], db: [1, 2] });
+  const tail = [live(2_000, { db: 4 }), live(60_000, { db: 5 })];
+  const data = joinedStack([['vm:gone:cpu'], ['vm:db:cpu']], answer, tail, 1_000);
+  expect(edgesOfStack(data)).toEqual([
+    [3, 0, 0, null, 0],
+    [4, 2, 4, null, 5],
+  ]);
+});

@@ -1,0 +1,68 @@
+/** The charts that stack the items of a list, such as the CPU of containers. Pure. */
+
+import type { HeldList } from '../generated/HeldList';
+import type { StoredSeries } from '../generated/StoredSeries';
+import { MAX_LINES, plainChart, type Chart, type Line } from '../host/charts';
+import type { HistoryAnswer } from '../host/history';
+import type { TailSample } from '../host/live-tail';
+import { columnPattern, readMetric } from '../metrics';
+import { sortByName } from '../names';
+import { STACK } from '../words/lists';
+
+/** Whether the items of a list share the CPU or the memory of their host. */
+export const hasParts = ({ list }: HeldList): boolean =>
+  list.columns?.some(({ part_of }) => part_of !== undefined) ?? false;
+
+/** A chart for each column that is part of something, if it has items now or had some. */
+export function stacksOf(lists: readonly HeldList[], stored: readonly StoredSeries[]): Chart[] {
+  return lists.flatMap(({ list }) => {
+    const isStored = ({ resource }: StoredSeries) => resource.startsWith(`${list.kind}:`);
+    return (list.columns ?? []).flatMap(({ name, unit = '', part_of: partOf }) => {
+      if (partOf === undefined || (list.items.length === 0 && !stored.some(isStored))) return [];
+      const pattern = `${list.kind}:*:${name}`;
+      const chart = plainChart(pattern, STACK.heading(list, name), unit, 'cpu');
+      return [{ ...chart, lines: [], stack: { pattern, partOf } }];
+    });
+  });
+}
+
+/** The values of a list that a stack draws, by their series. */
+export function valuesOfStack(pattern: string, { list }: HeldList): Map<string, number> {
+  const { column } = readMetric(pattern);
+  const place = list.columns?.findIndex(({ name }) => name === column) ?? -1;
+  return new Map(
+    list.items.flatMap(({ name, values }) => {
+      const value = values?.[place] ?? undefined;
+      return value === undefined ? [] : [[`${list.kind}:${name}:${column ?? ''}`, value]];
+    }),
+  );
+}
+
+/**
+ * The lines of a stack: the items with the highest peaks in history and in the live samples, then
+ * the others. They are in the order of their names, so that colours stay while values change.
+ */
+export function linesOfStack(
+  pattern: string,
+  answer: HistoryAnswer | undefined,
+  tail: readonly TailSample[],
+): Line[] {
+  const peaks = new Map<string, number>();
+  const note = (series: string, value: number | null) => {
+    if (value !== null) peaks.set(series, Math.max(value, peaks.get(series) ?? value));
+  };
+  for (const [series, { average }] of answer?.series ?? []) {
+    if (columnPattern(series) === pattern) for (const value of average) note(series, value);
+  }
+  for (const { values } of tail) for (const [series, value] of values) note(series, value);
+  const ranked = [...peaks].sort((a, b) => b[1] - a[1]).map(([series]) => series);
+  // The server sends its sum of the small items under the pattern itself.
+  const hasRoom = ranked.length <= MAX_LINES && !peaks.has(pattern);
+  const named = ranked
+    .filter((series) => series !== pattern)
+    .slice(0, MAX_LINES - Number(!hasRoom));
+  const lines = named.map((series) => ({ name: readMetric(series).item ?? '', parts: [series] }));
+  const parts = ranked.filter((series) => !named.includes(series));
+  const others = hasRoom ? [] : [{ name: STACK.others, parts, isOthers: true }];
+  return [...sortByName(lines, ({ name }) => name), ...others];
+}
