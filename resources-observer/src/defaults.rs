@@ -50,6 +50,7 @@ impl ColumnDefault {
     }
 }
 
+/// A ZFS pool needs none: its tracker also reports it as a disk.
 pub(crate) const COLUMNS: &[ColumnDefault] = &[
     ColumnDefault {
         kind: "container",
@@ -65,14 +66,6 @@ pub(crate) const COLUMNS: &[ColumnDefault] = &[
         unit: "°C",
         limit: [90.0, 85.0],
         hold_ms: 5 * MINUTE_MS,
-        note: None,
-    },
-    ColumnDefault {
-        kind: "zpool",
-        column: "used",
-        unit: "%",
-        limit: [90.0, 88.0],
-        hold_ms: MINUTE_MS,
         note: None,
     },
 ];

@@ -15,7 +15,7 @@ const START_MS: u64 = 1_800_000_000_000;
 const INTERVAL_MS: u64 = 10_000;
 
 /// Each problem, and the seconds that it lasts: a little longer than its hold.
-const PROBLEMS: [(&str, u64); 13] = [
+const PROBLEMS: [(&str, u64); 12] = [
     ("cpu", 310),
     ("memory", 130),
     ("swap", 310),
@@ -28,7 +28,6 @@ const PROBLEMS: [(&str, u64); 13] = [
     ("ups:main", 10),
     ("container:db:memory_used", 130),
     ("gpu:0:temperature", 310),
-    ("zpool:tank:used", 70),
 ];
 
 /// A host whose `problem` is just at the limit that raises, then at the one that clears, then below.
@@ -62,7 +61,6 @@ fn sample(sequence: u64, (problem, lasts_s): (&str, u64)) -> MeasureMessage {
     for (kind, item, column, unit, clear) in [
         ("container", "db", "memory_used", "%", 85.0),
         ("gpu", "0", "temperature", "°C", 85.0),
-        ("zpool", "tank", "used", "%", 88.0),
         ("ups", "main", "load", "%", 85.0),
     ] {
         let mut list = List::new(kind, INTERVAL_MS);

@@ -15,11 +15,8 @@ const HOLD_MS: u64 = 60_000;
 const SHORT_HOLD_MS: u64 = 15_000;
 
 /// Kinds and columns of lists, with the two limits of [`Limits::high`].
-const COLUMNS: [(&str, &str, [f64; 2]); 3] = [
-    ("container", "memory_used", [90.0, 85.0]),
-    ("gpu", "temperature", [90.0, 85.0]),
-    ("zpool", "used", [90.0, 88.0]),
-];
+const COLUMNS: [(&str, &str, [f64; 2]); 2] =
+    [("container", "memory_used", [90.0, 85.0]), ("gpu", "temperature", [90.0, 85.0])];
 
 /// When the values of one kind are news.
 struct Limits {

@@ -35,7 +35,6 @@ fn each_kind_has_its_hold_and_limit() {
         (failed("raid"), Some(60)),
         (measured("container", "memory_used", "%", 90.0), Some(120)),
         (measured("container", "memory_used", "%", 89.0), None),
-        (measured("zpool", "used", "%", 95.0), Some(60)),
         (measured("gpu", "temperature", "°C", 90.0), Some(300)),
     ] {
         assert_eq!(raised_after("", &list), second, "{list:?}");
@@ -44,7 +43,7 @@ fn each_kind_has_its_hold_and_limit() {
 
 #[test]
 fn a_default_skips_a_column_in_another_unit() {
-    assert_eq!(raised_after("", &measured("zpool", "used", "B", 5e9)), None);
+    assert_eq!(raised_after("", &measured("container", "memory_used", "B", 5e9)), None);
 }
 
 #[test]
@@ -75,7 +74,7 @@ fn defaults_that_match_nothing_are_no_finding() {
     let Reported { rules, findings, .. } = stage.engine.take_unreported(1).pop().unwrap();
     assert!(findings.is_empty() && !rules.need_survey);
     let lines = rules.lines(&findings);
-    let pool = lines.iter().find(|line| &*line.name == "zpool:*:used").unwrap();
-    assert_eq!(&*pool.text, "raised from 90 % for 1 min, cleared below 88 % for 1 min");
-    assert_eq!(pool.limit.as_ref().unwrap().from, Some(90.0));
+    let gpu = lines.iter().find(|line| &*line.name == "gpu:*:temperature").unwrap();
+    assert_eq!(&*gpu.text, "raised from 90 °C for 5 min, cleared below 85 °C for 1 min");
+    assert_eq!(gpu.limit.as_ref().unwrap().from, Some(90.0));
 }
