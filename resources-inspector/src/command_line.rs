@@ -6,7 +6,7 @@ use clap::Parser;
 use resources_core::service::{self, Failure, LogArgs};
 
 use crate::job::Job;
-use crate::jobs::smart::SmartDevice;
+use crate::jobs::smart::SmartDevices;
 
 /// Reads what needs root, and writes it into the tracker's folder: containers of Docker and Podman,
 /// SMART, ZFS pools and NVIDIA cards. It uses no network, and takes no input from the tracker.
@@ -46,10 +46,9 @@ pub struct CommandLine {
     #[arg(
         long = "smart-device",
         value_name = "PATH:TYPE",
-        env = "RESOURCES_INSPECTOR_SMART_DEVICES",
-        value_delimiter = ' '
+        env = "RESOURCES_INSPECTOR_SMART_DEVICES"
     )]
-    pub(crate) smart_devices: Vec<SmartDevice>,
+    pub(crate) smart_devices: Vec<SmartDevices>,
 
     /// Where the host's `/` is mounted, when the inspector runs in a container [default: /]
     #[arg(long, value_name = "FOLDER", env = "RESOURCES_HOST_ROOT")]

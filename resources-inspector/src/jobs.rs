@@ -8,7 +8,7 @@ pub(crate) mod zpool;
 use crate::job::Job;
 
 /// A new instance of each job, with the devices of `--smart-device`.
-pub(crate) fn all(smart_devices: &[smart::SmartDevice]) -> Vec<Box<dyn Job>> {
+pub(crate) fn all(smart_devices: &[smart::SmartDevices]) -> Vec<Box<dyn Job>> {
     vec![
         Box::<container::Containers>::default(),
         Box::<gpu::Gpu>::default(),

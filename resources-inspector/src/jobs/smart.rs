@@ -20,7 +20,7 @@ use crate::job::{Job, JobError};
 use crate::machine::Machine;
 use crate::program::Program;
 
-pub(crate) use self::setting::SmartDevice;
+pub(crate) use self::setting::{SmartDevice, SmartDevices};
 
 const KIND: &str = "smart";
 
@@ -85,8 +85,9 @@ impl Job for Smart {
 
 impl Smart {
     /// The job, with the devices that the operator has named.
-    pub(super) fn new(named: &[SmartDevice]) -> Self {
-        Self { named: named.to_vec(), scanned: Vec::new(), disks: None, visits: HashMap::new() }
+    pub(super) fn new(named: &[SmartDevices]) -> Self {
+        let named = named.iter().flat_map(|devices| devices.0.clone()).collect();
+        Self { named, scanned: Vec::new(), disks: None, visits: HashMap::new() }
     }
 
     fn inspect_at(&mut self, machine: &Machine, now_ms: u64) -> Result<Vec<Item>, JobError> {

@@ -81,7 +81,7 @@ impl Answer {
             // smartctl also says so of any disk that fails to answer.
             return Self::Unreadable("in deep sleep, or does not answer".into());
         }
-        if with(" mode, exit(").is_some() {
+        if with("Device is in ").is_some() {
             return Self::Asleep;
         }
         if let Some(message) = with("-d ").or_else(|| with("Unknown USB bridge")) {

@@ -16,6 +16,18 @@ impl SmartDevice {
     }
 }
 
+/// One value of `--smart-device`: devices with any blanks between them.
+#[derive(Debug, Clone)]
+pub(crate) struct SmartDevices(pub(crate) Vec<SmartDevice>);
+
+impl FromStr for SmartDevices {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        text.split_whitespace().map(str::parse).collect::<Result<_, _>>().map(Self)
+    }
+}
+
 impl FromStr for SmartDevice {
     type Err = String;
 

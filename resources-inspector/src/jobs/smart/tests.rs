@@ -346,7 +346,7 @@ fn the_operator_adds_and_ignores_devices() {
     let mut rig = Rig::new(&[("/dev/sda", "scsi"), ("/dev/sdb", "scsi")]);
     rig.sysfs("sdb", &[("device/model", "Enclosure")]);
     std::os::unix::fs::symlink("../sdb", rig.machine.path("/dev/usb-0:0")).unwrap();
-    let named = ["/dev/sg0:cciss,1", "/dev/sda:sat,12", "/dev/usb-0:0:ignore"];
+    let named = ["/dev/sg0:cciss,1  /dev/sda:sat,12 ", "/dev/usb-0:0:ignore"];
     rig.job = Smart::new(&named.map(|text| text.parse().unwrap()));
     rig.items();
     assert_eq!(rig.calls(), ["-d cciss,1 /dev/sg0", "-d sat,12 /dev/sda"]);

@@ -3,8 +3,8 @@
 //! A dataset reports only its own files as used, and the room of the whole pool as free. So no dataset shows
 //! a pool that zvols or snapshots fill, and in the end all of them reach 100 % together.
 //!
-//! - The root dataset stands for the pool. If that is not mounted, a disk with the pool's name does, as long
-//!   as the inspector reports it.
+//! - The root dataset stands for the pool. If that is not mounted, a disk such as `/tank (pool)` does, as
+//!   long as the inspector reports it. Rules and filters take only names that begin as a mount point does.
 //! - Other datasets keep their numbers, which are right for quotas and for rules on bytes. They are left out
 //!   only while they would repeat the alert about their pool.
 
@@ -52,7 +52,7 @@ impl Pools {
         self.datasets = mounts.iter().filter_map(dataset).collect();
     }
 
-    /// Corrects the datasets among `disks`. `filter` decides on a disk with the name of a pool.
+    /// Corrects the datasets among `disks`. `filter` decides on the disk of a pool without a mount.
     pub(super) fn apply(&mut self, disks: &mut Vec<Disk>, filter: &NameFilter, now: Instant) {
         if due(self.read, now, PERIOD) {
             self.read = Some(now);
@@ -93,6 +93,7 @@ impl Pools {
         }
         let inspected = self.inspected.iter().find(|it| &*it.mount_point == pool);
         let is_current = self.current.iter().any(|name| &**name == pool);
+        let mount_point = format!("/{pool} (pool)").into_boxed_str();
         let leader = match (root, inspected) {
             (Some(root), _) => {
                 let free = free(&disks[root]);
@@ -104,8 +105,8 @@ impl Pools {
                 (disks[root].used_bytes, disks[root].total_bytes) = (used, used + free);
                 root
             }
-            (None, Some(whole)) if is_current && filter.admits(pool) => {
-                disks.push(whole.clone());
+            (None, Some(whole)) if is_current && filter.admits(&mount_point) => {
+                disks.push(Disk { mount_point, ..whole.clone() });
                 disks.len() - 1
             }
             // A quota leaves a dataset less room than the pool has. The largest of the others is the fullest.

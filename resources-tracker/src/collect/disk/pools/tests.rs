@@ -60,7 +60,7 @@ impl Rig {
 fn a_pool_full_of_zvols_is_a_full_disk_also_after_the_inspector_fails() {
     let mut rig = Rig::new(Some(&inspection(1000.0, 50.0)));
     assert_eq!(rig.disks(&datasets(&[("tank", 30, 50)])), ["/tank 95"]);
-    assert_eq!(rig.disks(&[]), ["tank 95"], "without a mount");
+    assert_eq!(rig.disks(&[]), ["/tank (pool) 95"], "without a mount");
     rig.write(&inspection(0.0, 0.0).with_error("it hangs"));
     assert_eq!(rig.disks(&datasets(&[("tank", 30, 40)])), ["/tank 96"]);
     assert!(rig.disks(&[]).is_empty(), "its use is unknown");
@@ -73,7 +73,7 @@ fn thirty_datasets_of_a_full_pool_are_one_full_disk() {
     assert_eq!(Rig::new(None).disks(&with_root), ["/tank 100"]);
     assert_eq!(Rig::new(Some(&list)).disks(&with_root), ["/tank 100"]);
     assert_eq!(Rig::new(None).disks(&thirty(10)), ["/tank-29 99"]);
-    assert_eq!(Rig::new(Some(&list)).disks(&thirty(10)), ["tank 100"]);
+    assert_eq!(Rig::new(Some(&list)).disks(&thirty(10)), ["/tank (pool) 100"]);
 }
 
 #[test]
