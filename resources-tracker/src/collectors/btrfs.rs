@@ -14,8 +14,8 @@ const KIND: &str = "btrfs";
 const FOLDER: &str = "/sys/fs/btrfs";
 const DAY_MS: u64 = 24 * 3_600_000;
 
-/// From this percentage metadata has no room, unless another chunk fits.
-const FULL: f64 = 90.0;
+/// From this percentage metadata has no room, unless another chunk fits. Writes can fail from about 90.
+const FULL: f64 = 80.0;
 
 /// The largest chunk of metadata, in bytes.
 const CHUNK: f64 = (1 << 30) as f64;

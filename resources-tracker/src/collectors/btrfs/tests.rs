@@ -20,7 +20,7 @@ fn mirror() -> (tempfile::TempDir, Host) {
     for (file, bytes) in [
         ("metadata/total_bytes", 4 * GIB),
         ("metadata/disk_total", 8 * GIB),
-        ("metadata/bytes_used", 3 * GIB + GIB / 4),
+        ("metadata/bytes_used", 3 * GIB - GIB / 4),
         ("global_rsv_size", GIB / 2),
         ("data/disk_total", 180 * GIB),
         ("system/disk_total", 0),
@@ -41,11 +41,11 @@ fn metadata_is_full_only_when_it_cannot_grow() {
     let (_root, mut host) = mirror();
     let item = read(&mut host, 0);
     assert_eq!((&*item.name, item.state), ("data", Some(Ok)));
-    assert_eq!(item.values, [0.0, 0.0, 37.5, 12.0 * GIB as f64].map(Some));
+    assert_eq!(item.values, [0.0, 0.0, 32.5, 12.0 * GIB as f64].map(Some));
     write(&host, "allocation/data/disk_total", 192 * GIB - (2 << 20));
     let item = read(&mut host, 0);
     assert_eq!(item.state, Some(Failed));
-    assert!(item.text.unwrap().starts_with("metadata is 94 % full and cannot grow"));
+    assert!(item.text.unwrap().starts_with("metadata is 81 % full and cannot grow"));
     write(&host, "allocation/metadata/bytes_used", GIB);
     assert_eq!(read(&mut host, 0).state, Some(Ok));
 }
