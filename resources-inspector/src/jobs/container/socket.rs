@@ -24,8 +24,8 @@ pub(super) struct Socket {
     pub(super) path: PathBuf,
     /// The id and name of the user of a rootless engine.
     pub(super) user: Option<(u32, String)>,
-    /// The folder in which systemd notes its active units, for an engine that a connection would start.
-    units: Option<PathBuf>,
+    /// The link that systemd has while the unit runs, for an engine that a connection would start.
+    invocation: Option<PathBuf>,
 }
 
 /// The unit of an engine whose socket systemd holds.
@@ -50,9 +50,9 @@ pub(super) fn find(machine: &Machine) -> Vec<Socket> {
                 continue;
             }
             let user = uid.map(|uid| (uid, user_name(machine, uid)));
-            let units =
-                (engine == "Docker").then(|| machine.path(&format!("{folder}/systemd/units")));
-            let socket = Socket { engine, path, user, units };
+            let invocation = (engine == "Docker" && uid.is_none() && has_socket_unit(machine))
+                .then(|| machine.path("/run/systemd/units/invocation:docker.service"));
+            let socket = Socket { engine, path, user, invocation };
             if !socket.is_stopped() {
                 sockets.push(socket);
             }
@@ -60,6 +60,13 @@ pub(super) fn find(machine: &Machine) -> Vec<Socket> {
     }
     sockets.truncate(MOST);
     sockets
+}
+
+/// Whether systemd may hold Docker's socket. No file says whether that unit is active.
+fn has_socket_unit(machine: &Machine) -> bool {
+    let has_unit = |top| machine.path(&format!("{top}/systemd/system/docker.socket")).exists();
+    machine.path("/run/systemd/units").exists()
+        && ["/etc", "/lib", "/usr/lib"].into_iter().any(has_unit)
 }
 
 fn user_name(machine: &Machine, uid: u32) -> String {
@@ -71,10 +78,12 @@ fn user_name(machine: &Machine, uid: u32) -> String {
 impl Socket {
     /// `None` unless systemd holds the socket, and starts a stopped Docker for any connection.
     pub(super) fn activation(&self) -> Option<Activation> {
-        let units = self.units.as_ref()?;
-        let run = |unit| units.join(format!("invocation:docker.{unit}")).read_link().ok();
-        run("socket")?;
-        Some(run("service").map_or(Activation::Stopped, Activation::Running))
+        match self.invocation.as_ref()?.read_link() {
+            Ok(run) => Some(Activation::Running(run)),
+            // Somebody has started it without systemd.
+            Err(_) if self.path.with_file_name("docker.pid").exists() => None,
+            Err(_) => Some(Activation::Stopped),
+        }
     }
 
     fn is_stopped(&self) -> bool {
@@ -130,13 +139,17 @@ mod tests {
 
     #[test]
     fn a_stopped_docker_is_not_started_through_its_socket() {
-        let (_root, machine) = Machine::with_files(&[("/run/systemd/units/x", "")]);
+        let (_root, machine) = Machine::with_files(&[
+            ("/run/systemd/units/x", ""),
+            ("/lib/systemd/system/docker.socket", ""),
+        ]);
         let _listener = UnixListener::bind(machine.path("/run/docker.sock")).unwrap();
-        let unit = |kind| machine.path(&format!("/run/systemd/units/invocation:docker.{kind}"));
-        symlink("1", unit("socket")).unwrap();
-        symlink("2", unit("service")).unwrap();
+        let invocation = machine.path("/run/systemd/units/invocation:docker.service");
+        symlink("1", &invocation).unwrap();
         let [socket] = find(&machine).try_into().unwrap();
-        std::fs::remove_file(unit("service")).unwrap();
+        std::fs::remove_file(invocation).unwrap();
         assert!(socket.connect(LIMIT).is_err() && find(&machine).is_empty());
+        machine.write("/run/docker.pid", "7");
+        assert!(socket.connect(LIMIT).is_ok(), "it was started by hand");
     }
 }
