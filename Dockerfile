@@ -1,4 +1,5 @@
-# All programs of Resources, one target each: tracker, analyzer, observer, web, broker, nats, hub, cli.
+# All programs of Resources, one target each: tracker, inspector, analyzer, observer, web, broker, nats,
+# hub, cli.
 #
 #   docker build --target tracker --tag resources-tracker .
 
@@ -29,8 +30,8 @@ RUN --mount=type=cache,id=resources-registry,target=/usr/local/cargo/registry \
     && scripts/build.sh \
     && mkdir /programs \
     && cd target/release \
-    && cp resources resources-tracker resources-analyzer resources-observer resources-web \
-        /programs/
+    && cp resources resources-tracker resources-inspector resources-analyzer resources-observer \
+        resources-web /programs/
 
 
 FROM debian:bookworm-slim AS runtime
@@ -50,10 +51,30 @@ FROM runtime AS tracker
 LABEL org.opencontainers.image.title="resources-tracker" \
     org.opencontainers.image.description="Measures this machine and publishes what it measured"
 COPY --from=programs /programs/resources-tracker /usr/local/bin/
+# A volume for --spool-dir takes its owner from this folder when it is made.
+USER root
+RUN install -d -o 10001 -g 10001 -m 700 /var/lib/resources
+USER 10001:10001
 ENV RESOURCES_HEALTH_FILE=/tmp/health
 HEALTHCHECK --interval=10s --timeout=5s --start-period=30s --retries=3 \
     CMD ["resources-tracker", "--health-check"]
 ENTRYPOINT ["resources-tracker"]
+
+
+FROM runtime AS inspector
+LABEL org.opencontainers.image.title="resources-inspector" \
+    org.opencontainers.image.description="Asks Docker about its containers, for the tracker"
+COPY --from=programs /programs/resources-inspector /usr/local/bin/
+# Root owns Docker's socket. The volume takes its mode from this folder, so the tracker can read it.
+USER root
+RUN install -d -m 755 /var/lib/resources
+# The image has no smartctl, zpool or nvidia-smi.
+ENV RESOURCES_TEXTFILE_DIR=/var/lib/resources \
+    RESOURCES_INSPECTOR_STATE_DIR=/var/lib/resources \
+    RESOURCES_INSPECTOR_EXCLUDE=gpu,smart,zpool
+# It has no work to finish, and as the first process it would ignore SIGTERM.
+STOPSIGNAL SIGKILL
+ENTRYPOINT ["resources-inspector"]
 
 
 FROM runtime AS analyzer
@@ -107,8 +128,9 @@ ENTRYPOINT ["resources-web"]
 FROM $RABBITMQ_IMAGE AS broker
 LABEL org.opencontainers.image.title="resources-broker" \
     org.opencontainers.image.description="RabbitMQ with TLS, and the command that adds machines"
-# `resources host add` gives the tracker to the machines.
-COPY --from=programs /programs/resources /programs/resources-tracker /usr/bin/
+# `resources host add` gives the tracker and the inspector to the machines.
+COPY --from=programs /programs/resources /programs/resources-tracker /programs/resources-inspector \
+    /usr/bin/
 ENV RESOURCES_HUB_IN_COMPOSE=true
 EXPOSE 5670
 ENTRYPOINT ["resources", "hub", "run", "--", "docker-entrypoint.sh"]
@@ -122,8 +144,9 @@ FROM runtime AS nats
 LABEL org.opencontainers.image.title="resources-nats" \
     org.opencontainers.image.description="NATS with TLS, and the command that adds machines"
 COPY --from=nats-program /nats-server /usr/local/bin/
-# `resources host add` gives the tracker to the machines.
-COPY --from=programs /programs/resources /programs/resources-tracker /usr/bin/
+# `resources host add` gives the tracker and the inspector to the machines.
+COPY --from=programs /programs/resources /programs/resources-tracker /programs/resources-inspector \
+    /usr/bin/
 # Root keeps the key of the authority; the server runs as a user of its own.
 USER root
 RUN groupadd --gid 10002 nats \

@@ -36,6 +36,7 @@
 #   RESOURCES_HOST                         name of this machine, if not its own
 #   RESOURCES_LABELS                       what it is, such as role=web,zone=eu-1
 #   RESOURCES_INTERVAL          1s         time between samples
+#   DOCKER_SOCKET               /var/run/docker.sock   for the inspector: docs/inspector.md
 #   RESOURCES_RULES_FILE        deploy/rules.toml   what is worth an alert, see docs/alerts.md
 #   RESOURCES_LOG               info       what the services log
 #   RESOURCES_METRICS_LISTEN               address the tracker serves its own figures on, such as
@@ -154,6 +155,7 @@ services:
   # Measures the machine, not its container: it shares the machine's network (its interfaces, and
   # the broker on its published port), host name and processes, and sees its disks read-only
   # below /host. It has no rights there: its user is nobody's, and it has no capabilities.
+  # So it can open neither Docker's socket nor a disk.
   resources-tracker:
     <<: *service
     image: resources-tracker
@@ -167,9 +169,16 @@ services:
       RESOURCES_HOST:
       RESOURCES_LABELS:
       RESOURCES_HOST_ROOT: /host
+      RESOURCES_INSPECTOR_DIR: /var/lib/resources-inspector/inspector
+      RESOURCES_SPOOL_DIR: /var/lib/resources
       RESOURCES_COLLECTORS_INCLUDE:
       RESOURCES_COLLECTORS_EXCLUDE:
       RESOURCES_SERVICES_WANTED:
+      RESOURCES_NUT_ADDRESS:
+      RESOURCES_TRAFFIC_QUOTA:
+      RESOURCES_TRAFFIC_DIRECTION:
+      RESOURCES_TRAFFIC_DAY:
+      RESOURCES_TRAFFIC_INTERFACES:
       RESOURCES_SCRAPE:
       RESOURCES_SCRAPE_INTERVAL:
       RESOURCES_METRICS_LISTEN:
@@ -180,6 +189,24 @@ services:
       - /:/host:ro
       # The folder for the files of scripts. Docker creates it.
       - ${RESOURCES_TEXTFILE_DIR:-./textfile}:/var/lib/resources-textfile:ro
+      - inspector:/var/lib/resources-inspector:ro
+      # Unconfirmed samples, and the traffic of this month.
+      - spool:/var/lib/resources
+
+  # Asks Docker for the names, health and exits of its containers, and leaves them in a volume for
+  # the tracker. Docker's socket is as good as root on the machine, so this service has no network.
+  inspector:
+    <<: *service
+    image: resources-inspector
+    build: { context: ., target: inspector }
+    network_mode: none
+    # SELinux keeps containers from the socket.
+    security_opt: ["no-new-privileges:true", "label:disable"]
+    environment:
+      RESOURCES_LOG: ${RESOURCES_LOG:-info}
+    volumes:
+      - ${DOCKER_SOCKET:-/var/run/docker.sock}:/run/docker.sock:ro
+      - inspector:/var/lib/resources
 
   # Runs only for `backup` and `restore`: docs/operate.md#back-up.
   hub:
@@ -243,3 +270,5 @@ volumes:
   nats-logins:
   history:
   alerts:
+  inspector:
+  spool:

@@ -18,6 +18,8 @@ machines=${TEST_MACHINES-}
 output=$machines/output
 # A sparse file. A broker wants some gigabytes to be free.
 disk_size=12G
+# More options for systemd-nspawn, which a script may set.
+nspawn_options=()
 clean_environment=(env -i HOME=/root PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LANG=C.UTF-8
   DEBIAN_FRONTEND=noninteractive)
 
@@ -142,7 +144,7 @@ power_on() {
     env SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 systemd-nspawn --boot --machine="$1" \
     --directory="$machines/$1" --network-namespace-path="/run/netns/$1" \
     --bind-ro="$machines/hosts:/etc/hosts" --resolv-conf=off --timezone=off \
-    --register=no --keep-unit --link-journal=no --console=read-only \
+    --register=no --keep-unit --link-journal=no --console=read-only "${nspawn_options[@]}" \
     </dev/null >>"$machines/$1.console" 2>&1
   wait_for 180 has_booted "$1"
 }

@@ -74,7 +74,7 @@ build() {
   work=$target_dir/package-files/$arch
   rm -rf "$work"
 
-  local all=("$programs"/resources{,-tracker,-analyzer,-observer,-web})
+  local all=("$programs"/resources{,-tracker,-inspector,-analyzer,-observer,-web})
   local examples=(deploy/{rules.toml,nginx.conf,Caddyfile,rabbitmq-tls.conf} resources-*/*.example.toml)
 
   local name=resources-$VERSION-linux-$arch
@@ -84,8 +84,9 @@ build() {
   put 644 deploy/nats/server.conf "$work/$name/nats"
   archive "$name"
   name=resources-tracker-$VERSION-linux-$arch
-  put 755 "$programs/resources-tracker" "$work/$name"
-  put 644 deploy/resources-tracker.{service,sysusers} LICENSE* "$work/$name"
+  put 755 "$programs"/resources-{tracker,inspector} "$work/$name"
+  put 644 deploy/resources-tracker.{service,sysusers} deploy/resources-inspector.service LICENSE* \
+    "$work/$name"
   archive "$name"
 
   local root=$work/resources units=usr/lib/systemd/system
@@ -99,12 +100,13 @@ build() {
   put 644 deploy/packages/hub.conf "$root/$units/resources-web.service.d"
   put 644 "${examples[@]}" "$root/usr/share/doc/resources/examples"
   root=$work/resources-tracker
-  put 755 "$programs/resources-tracker" "$root/usr/bin"
-  put 644 deploy/resources-tracker.service "$root/$units"
+  put 755 "$programs"/resources-{tracker,inspector} "$root/usr/bin"
+  put 644 deploy/resources-{tracker,inspector}.service "$root/$units"
   for name in resources resources-tracker; do
     sed -i 's,/usr/local/bin/,/usr/bin/,' "$work/$name/$units"/*.service
     install -D -m 644 deploy/resources-tracker.sysusers \
       "$work/$name/usr/lib/sysusers.d/resources-tracker.conf"
+    put 644 deploy/packages/inspector.sh "$work/$name/usr/lib/resources"
     install -d "$work/$name"/{etc/resources,"usr/share/doc/$name"}
     cat LICENSE LICENSE-MIT LICENSE-APACHE >"$work/$name/usr/share/doc/$name/copyright"
     deb "$name"

@@ -7,6 +7,7 @@ License: MIT OR Apache-2.0
 # The libraries are found in the program.
 Requires: systemd >= 247
 Recommends: ca-certificates
+Suggests: smartmontools
 
 # The program stays as it was built, and the same files give the same package.
 %global __os_install_post %{nil}
@@ -25,13 +26,16 @@ find %{buildroot} -exec touch --date="@$SOURCE_DATE_EPOCH" {} +
 
 %files
 %dir /etc/resources
+/usr/bin/resources-inspector
 /usr/bin/resources-tracker
+/usr/lib/resources
+/usr/lib/systemd/system/resources-inspector.service
 /usr/lib/systemd/system/resources-tracker.service
 /usr/lib/sysusers.d/resources-tracker.conf
 /usr/share/doc/resources-tracker
 
 %post
-# Starts the tracker if it has a broker, or restarts it after an upgrade.
+# Starts the tracker if it has a broker, or restarts it after an upgrade. Then sets up the inspector.
 unit=resources-tracker.service
 url_file=/etc/resources/tracker-broker-url
 
@@ -49,12 +53,16 @@ elif [ -e "$url_file" ]; then
 else
   echo "resources-tracker: write the broker's URL into $url_file, then run: systemctl enable --now $unit"
 fi
+. /usr/lib/resources/inspector.sh
+set_up_inspector /usr/bin/resources-inspector systemctl
 exit 0
 
 %preun
-# Stops the tracker, unless this is an upgrade.
+# Stops the tracker and the inspector, unless this is an upgrade.
 [ "$1" = 0 ] || exit 0
 systemctl disable --now resources-tracker.service
+. /usr/lib/resources/inspector.sh
+remove_inspector
 # Files of scripts stay.
 rmdir /var/lib/resources-textfile 2>/dev/null
 exit 0

@@ -9,9 +9,10 @@ mod variables;
 use clap::{Command, CommandFactory as _};
 
 /// Every program, as it reads its command line.
-fn programs() -> [Command; 5] {
+fn programs() -> [Command; 6] {
     [
         resources_tracker::CommandLine::command(),
+        resources_inspector::CommandLine::command(),
         resources_analyzer::CommandLine::command(),
         resources_observer::CommandLine::command(),
         resources_web::CommandLine::command(),

@@ -107,7 +107,11 @@ echo 'RESOURCES_HOST=by-hand' >"$machines/shop-01/etc/resources/tracker.env"
 paste_line web-01 add web-01
 grep -q '^rm resources-tracker' "$machines/web-01/root/docker" ||
   fail 'the tracker in the container still runs'
-paste_line shop-01 add shop-01
+# The stand-in for Docker also claims to have the inspector's container, which a service replaces.
+quiet on web-01 systemctl is-active resources-inspector
+paste_line shop-01 add shop-01 --no-inspector
+printed 'inspector is declined' || fail 'the line does not confirm the refusal'
+! on shop-01 systemctl --quiet is-enabled resources-inspector || fail 'the inspector is enabled'
 wait_until_live web-01 shop-01
 quiet on hub resources host list
 printed '^web-01 *192.0.2.2$' || fail "web-01 is not listed: $(cat "$output")"
@@ -121,6 +125,11 @@ printed 'resources-observer/health: works' || fail 'doctor does not see the obse
 if ! printed 'as root' || [ "$(wc -l <"$output")" != 1 ]; then
   fail "doctor without rights says: $(cat "$output")"
 fi
+quiet on hub systemctl enable resources-inspector
+on hub systemctl stop resources-inspector
+quiet reports 'resources-inspector is enabled, but does not run'
+on hub systemctl start resources-inspector
+quiet reports 'resources-inspector runs'
 on hub systemctl stop resources-observer
 quiet reports 'resources-observer/health does not exist'
 on hub systemctl start resources-observer

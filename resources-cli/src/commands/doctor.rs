@@ -11,6 +11,7 @@ mod flow;
 mod history_extent;
 mod hosts;
 mod hub;
+mod inspector;
 mod installation;
 mod login;
 mod measures;
@@ -92,6 +93,7 @@ pub(crate) async fn run(args: DoctorArgs, stop: CancellationToken) -> Result<(),
             web::check(&web, &config, &mut findings).await;
         }
         services::check(&args.health_file, &mut findings);
+        inspector::check(&mut findings).await;
         settings_files::check(&installation, &mut findings).await;
         installation.check(&mut findings);
         Ok::<_, Failure>(findings)

@@ -59,6 +59,11 @@ enum Action {
         #[arg(long, requires = "host")]
         print: bool,
 
+        /// Print a Secret for the DaemonSet of Kubernetes instead, and do not wait. HOST names the
+        /// cluster. Its login may publish the measures of every host whose name is `HOST.…`.
+        #[arg(long, requires = "host", conflicts_with_all = ["print", "no_inspector", "tracker"])]
+        kubernetes: bool,
+
         /// Take a name that is in use: this is the machine that sends under it, or replaces it.
         #[arg(long, requires = "host")]
         replace: bool,
@@ -121,9 +126,15 @@ struct OfferArgs {
     #[arg(long, value_name = "PORT", env = "RESOURCES_HUB_BROKER_PORT")]
     broker_port: Option<u16>,
 
-    /// The tracker that other machines get; by default the one beside this program.
+    /// The tracker that other machines get; by default the one beside this program. They also get the
+    /// `resources-inspector` beside it.
     #[arg(long, value_name = "PATH")]
     tracker: Option<PathBuf>,
+
+    /// Decline the inspector on that machine, also for later upgrades. It runs as root, and is otherwise
+    /// enabled where there are containers, disks, ZFS pools or NVIDIA cards to inspect.
+    #[arg(long)]
+    no_inspector: bool,
 }
 
 pub(crate) async fn run(args: HostArgs, stop: CancellationToken) -> Result<(), Failure> {
@@ -132,10 +143,11 @@ pub(crate) async fn run(args: HostArgs, stop: CancellationToken) -> Result<(), F
     let logins = Logins::beside(certificates, &config);
     let hub = |args| Hub { config: &config, logins: &logins, certificates, args };
     match &args.action {
-        Action::Add { host, offer, print, replace } => {
+        Action::Add { host, offer, print, kubernetes, replace } => {
             let wanted =
                 Wanted { host: host.clone(), before: None, is_live: false, replaces: *replace };
             match host {
+                Some(cluster) if *kubernetes => hub(offer).print_secret(cluster, *replace).await,
                 Some(host) if *print => hub(offer).print_installer(host, &wanted).await,
                 _ => hub(offer).add(&wanted, stop).await,
             }
@@ -155,16 +167,23 @@ pub(crate) async fn run(args: HostArgs, stop: CancellationToken) -> Result<(), F
             let broker = Broker::open(config.clone());
             let work = async {
                 logins.between_reloads(broker.reach()).await?;
+                let is_shared = logins.is_shared(host)?;
                 let had_login = logins.remove(host).await?;
                 remove(&broker, host, None).await?;
-                Ok::<_, Failure>(had_login)
+                Ok::<_, Failure>((had_login, is_shared))
             };
             let removed = tokio::select! {
                 removed = work => removed,
                 () = stop.cancelled() => Err(Failure::failed("stopped; run this again to finish")),
             };
             broker.close().await;
-            print(&if removed? {
+            let (had_login, is_shared) = removed?;
+            print(&if is_shared {
+                format!(
+                    "the login of the cluster {host} was removed; its trackers can no longer connect\n\
+                     To delete the history of a node: resources host remove {host}.NODE\n"
+                )
+            } else if had_login {
                 format!(
                     "{host} was removed; its tracker can no longer connect\n\
                      To take the tracker off, run this on {host}: sudo {UNINSTALLER_PATH}\n"
@@ -202,10 +221,12 @@ fn table(logins: &[Login]) -> String {
     if logins.is_empty() {
         return "no other machine was added; see `resources host add --help`\n".to_owned();
     }
-    let width = logins.iter().map(|login| login.host.len()).max().unwrap_or(0).max(4);
+    let hosts =
+        |login: &Login| format!("{}{}", login.host, if login.is_shared { ".*" } else { "" });
+    let width = logins.iter().map(|login| hosts(login).len()).max().unwrap_or(0).max(4);
     let mut text = format!("{:width$}  connected from\n", "host");
-    for Login { host, connected_from } in logins {
-        let from = connected_from.as_deref().unwrap_or("-");
+    for login in logins {
+        let (host, from) = (hosts(login), login.connected_from.as_deref().unwrap_or("-"));
         text += &format!("{host:width$}  {from}\n");
     }
     text
@@ -220,11 +241,13 @@ mod tests {
         let login = |host: &str, from: Option<&str>| Login {
             host: host.into(),
             connected_from: from.map(Into::into),
+            is_shared: host == "prod",
         };
         assert_eq!(
-            table(&[login("db", None), login("web-01", Some("192.0.2.7"))]),
+            table(&[login("db", None), login("prod", None), login("web-01", Some("192.0.2.7"))]),
             "host    connected from\n\
              db      -\n\
+             prod.*  -\n\
              web-01  192.0.2.7\n"
         );
     }

@@ -1,16 +1,19 @@
-//! The files of a container image for the tracker: the program and the libraries that it needs, so that
-//! no registry has to be reached.
+//! The files of a container image for the tracker: the programs and the libraries that they need, so
+//! that no registry has to be reached.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use resources_core::service::Failure;
 use tokio::process::Command;
 
-/// A compressed archive of a file system with `program` at its path on this machine.
-pub(super) async fn archive(program: &Path) -> Result<Vec<u8>, Failure> {
-    let program_text = program.to_string_lossy();
-    let libraries = libraries(&run("ldd", &[&program_text]).await?);
-    let files = [vec![program.to_owned()], libraries].concat();
+/// A compressed archive of a file system with `programs` at their paths on this machine.
+pub(super) async fn archive(programs: impl Iterator<Item = &Path>) -> Result<Vec<u8>, Failure> {
+    let mut files = BTreeSet::new();
+    for program in programs {
+        files.insert(program.to_owned());
+        files.extend(libraries(&run("ldd", &[&program.to_string_lossy()]).await?));
+    }
     let names: Vec<_> = files
         .iter()
         .map(|path| path.strip_prefix("/").unwrap_or(path).to_string_lossy().into_owned())

@@ -21,6 +21,8 @@ const COMMON: &str = include_str!("installer/common.sh");
 const HUB: &str = include_str!("installer/hub.sh");
 const SYSTEMD: &str = include_str!("installer/systemd.sh");
 const DOCKER: &str = include_str!("installer/docker.sh");
+const INSPECTOR: &str = include_str!("../../../deploy/packages/inspector.sh");
+const INSPECTOR_UNIT: &str = include_str!("../../../deploy/resources-inspector.service");
 const UNIT: &str = include_str!("../../../deploy/resources-tracker.service");
 const USER: &str = include_str!("../../../deploy/resources-tracker.sysusers");
 const UNINSTALLER: &str = include_str!("installer/uninstall.sh");
@@ -46,6 +48,7 @@ pub(crate) struct Installer<'a> {
     /// The hub's authority, in PEM.
     pub(crate) authority: &'a str,
     pub(crate) program: &'a Program,
+    pub(crate) declines_inspector: bool,
     pub(crate) relay: Option<&'a Relay>,
     /// `None` for an installer whose login is valid already.
     pub(crate) reports: Option<Reports<'a>>,
@@ -81,7 +84,7 @@ impl Relay {
     }
 
     /// The query of the tracker's URL.
-    fn query(&self) -> String {
+    pub(crate) fn query(&self) -> String {
         let headers = if self.headers.is_empty() {
             String::new()
         } else {
@@ -96,22 +99,34 @@ pub(crate) fn quoted(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
 }
 
-/// A tracker, compressed for an installer.
+/// A tracker and its inspector, compressed for an installer.
 pub(crate) struct Program {
     path: PathBuf,
+    /// `None` if the tracker has no inspector beside it.
+    inspector_path: Option<PathBuf>,
     runner: Runner,
+    /// For Docker an image with both programs.
     archive: Vec<u8>,
+    /// Empty for Docker.
+    inspector_archive: Vec<u8>,
 }
 
 impl Program {
-    /// Reads the tracker at `path`; for Docker with the libraries it needs.
+    /// Reads the tracker at `path` and the inspector beside it; for Docker with their libraries.
     pub(crate) async fn read(path: &Path, runner: Runner) -> Result<Self, Failure> {
         let path = path.canonicalize().map_err(|error| cannot_read(path, &error))?;
-        let archive = match runner {
-            Runner::Systemd => compressed(&path)?,
-            Runner::Docker => image::archive(&path).await?,
+        let beside = path.with_file_name("resources-inspector");
+        let inspector_path = Some(beside).filter(|path| path.is_file());
+        let inspector = inspector_path.as_deref();
+        let (archive, inspector_archive) = match runner {
+            Runner::Systemd => {
+                (compressed(&path)?, inspector.map(compressed).transpose()?.unwrap_or_default())
+            }
+            Runner::Docker => {
+                (image::archive([&*path].into_iter().chain(inspector)).await?, vec![])
+            }
         };
-        Ok(Self { path, runner, archive })
+        Ok(Self { path, inspector_path, runner, archive, inspector_archive })
     }
 }
 
@@ -127,16 +142,21 @@ impl Installer<'_> {
         if let Some(reports) = &self.reports {
             url = url.replace(reports.password, r#"'"$(derive password)"'"#);
         }
-        [COMMON, HUB, template]
+        let inspector_path = self.program.inspector_path.as_deref().unwrap_or(Path::new(""));
+        let refusal = if self.declines_inspector { "RESOURCES_INSPECTOR=off\n" } else { "" };
+        [COMMON, refusal, INSPECTOR, "\n", HUB, template]
             .concat()
             .replace("@HOST@", self.host.as_str())
             .replace("@BROKER_URL@", &url)
             .replace("@AUTHORITY@", self.authority.trim_end())
             .replace("@UNIT@", UNIT.trim_end())
+            .replace("@INSPECTOR_UNIT@", INSPECTOR_UNIT.trim_end())
             .replace("@USER@", USER.trim_end())
             .replace("@UNINSTALLER@", UNINSTALLER.trim_end())
             .replace("@UNINSTALLER_PATH@", UNINSTALLER_PATH)
             .replace("@PROGRAM_PATH@", &self.program.path.to_string_lossy())
+            .replace("@INSPECTOR_PATH@", &inspector_path.to_string_lossy())
+            .replace("@INSPECTOR@", &STANDARD.encode(&self.program.inspector_archive))
             .replace("@PROGRAM@", &STANDARD.encode(&self.program.archive))
             // The last one, as a header may look like any of the others.
             .replacen("@VARIABLES@", &self.variables(), 1)
@@ -201,6 +221,9 @@ fn cannot_read(path: &Path, error: &io::Error) -> Failure {
     Failure::failed(format_args!("cannot read {}: {error}", path.display()))
 }
 
+#[cfg(test)]
+#[cfg(unix)]
+mod inspector_tests;
 #[cfg(test)]
 #[cfg(unix)]
 mod uninstall_tests;

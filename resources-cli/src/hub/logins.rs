@@ -1,8 +1,10 @@
 //! The logins of trackers at the broker of this machine.
 //!
-//! The user `tracker-<host>` may publish `<host>.measure` and do nothing else. The hub's record is the
-//! list of logins, and the broker is made to agree with it. The broker's copies have a mark. A login
-//! without it was made by hand or by an older version, and is taken over into the record.
+//! The user `tracker-<host>` may publish `<host>.measure` and do nothing else. The shared login of a
+//! cluster, `tracker-<cluster>`, may publish `<cluster>.<node>.measure` for any node.
+//!
+//! The hub's record is the list of logins, and the broker is made to agree with it. The broker's copies have
+//! a mark. A login without it was made by hand or by an older version, and is taken over into the record.
 
 pub(super) mod nats;
 pub(crate) mod rabbitmq;
@@ -65,6 +67,9 @@ pub(crate) struct Login {
     pub(crate) host: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) connected_from: Option<String>,
+    /// Whether `host` is a cluster, whose nodes share the login.
+    #[serde(rename = "shared", skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_shared: bool,
 }
 
 impl Logins {
@@ -95,6 +100,19 @@ impl Logins {
             Broker::Nats(accounts) => Stored::Nats(accounts.draft(host, password)?),
         };
         Ok(Draft { host: host.clone(), password: password.to_owned(), stored })
+    }
+
+    /// A login for all hosts `<cluster>.<node>`, with a random password. Changes nothing.
+    pub(crate) fn draft_shared(&self, cluster: &HostName) -> Result<Draft, Failure> {
+        let mut draft = self.draft(cluster)?;
+        draft.stored.share();
+        Ok(draft)
+    }
+
+    /// Whether `host` is a cluster with a shared login.
+    pub(crate) fn is_shared(&self, host: &HostName) -> Result<bool, Failure> {
+        let record = Record::read(&self.certificates)?;
+        Ok(record.logins.get(host.as_str()).is_some_and(Stored::is_shared))
     }
 
     /// The URL for a tracker that has `login` and reaches the broker at `address`.
@@ -167,8 +185,9 @@ impl Logins {
             Broker::RabbitMq(_) => rabbitmq::connections().await?,
             Broker::Nats(accounts) => accounts.connections().await?,
         };
-        users.extend(Record::read(&self.certificates)?.logins.keys().map(|host| user(host)));
-        Ok(logins(&users, &connections))
+        let record = Record::read(&self.certificates)?;
+        users.extend(record.logins.keys().map(|host| user(host)));
+        Ok(logins(&users, &connections, &record))
     }
 
     async fn users(&self) -> Result<Vec<String>, Failure> {
@@ -280,10 +299,11 @@ fn user(host: &str) -> String {
     format!("{PREFIX}{host}")
 }
 
-fn logins(users: &[String], connections: &Connections) -> Vec<Login> {
+fn logins(users: &[String], connections: &Connections, record: &Record) -> Vec<Login> {
     let login = |user: &String| {
         let host = user.strip_prefix(PREFIX)?.to_owned();
-        Some(Login { host, connected_from: connections.get(user).cloned() })
+        let is_shared = record.logins.get(&host).is_some_and(Stored::is_shared);
+        Some(Login { host, connected_from: connections.get(user).cloned(), is_shared })
     };
     let mut logins: Vec<_> = users.iter().filter_map(login).collect();
     logins.sort_unstable_by(|one, other| one.host.cmp(&other.host));
@@ -337,10 +357,14 @@ mod tests {
         let connections = [("guest", "127.0.0.1"), ("tracker-web-01", "192.0.2.7")];
         let connections = connections.map(|(user, from)| (user.to_owned(), from.to_owned()));
         assert_eq!(
-            logins(&users, &connections.into()),
+            logins(&users, &connections.into(), &Record::default()),
             [
-                Login { host: "old".into(), connected_from: None },
-                Login { host: "web-01".into(), connected_from: Some("192.0.2.7".into()) },
+                Login { host: "old".into(), connected_from: None, is_shared: false },
+                Login {
+                    host: "web-01".into(),
+                    connected_from: Some("192.0.2.7".into()),
+                    is_shared: false
+                },
             ]
         );
     }

@@ -10,6 +10,34 @@ pub(crate) enum Stored {
     Nats(NatsLogin),
 }
 
+/// How the pattern of RabbitMQ ends in the login of one host, and in that of a cluster.
+const ONE_HOST: &str = r"\.measure$";
+const ANY_NODE: &str = r"\..+\.measure$";
+
+/// How the subject of NATS ends in the login of a cluster.
+const ANY_SUBJECT: &str = ".>";
+
+impl Stored {
+    /// Changes the rights for one host into those for all hosts `<host>.<node>`.
+    pub(super) fn share(&mut self) {
+        match self {
+            Self::RabbitMq(login) => {
+                for topic in &mut login.topics {
+                    topic.write = topic.write.replace(ONE_HOST, ANY_NODE);
+                }
+            }
+            Self::Nats(login) => login.subject += ANY_SUBJECT,
+        }
+    }
+
+    pub(super) fn is_shared(&self) -> bool {
+        match self {
+            Self::RabbitMq(login) => login.topics.iter().any(|it| it.write.ends_with(ANY_NODE)),
+            Self::Nats(login) => login.subject.ends_with(ANY_SUBJECT),
+        }
+    }
+}
+
 /// A user with its rights on one virtual host.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct RabbitMqLogin {

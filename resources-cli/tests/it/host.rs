@@ -320,10 +320,37 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
     services.close().await;
 }
 
+/// Needs the queue or stream of measures.
+async fn a_cluster_publishes_only_its_own_nodes(hub: &Hub<impl Broker>) {
+    let add = ["add", "prod", "--kubernetes", "--address", "127.0.0.1"];
+    let secret: Value = serde_json::from_str(&hub.run(&add).await).expect("JSON");
+    let file = |name: &str| secret["stringData"][name].as_str().expect("a text").to_owned();
+    let mut config = bus_config(&file("tracker-broker-url"), "resources");
+    config.tls = TlsFiles { authorities: Some(file("hub-ca.pem")), identity: None };
+    let nodes = Bus::open(config);
+    for host in ["prod.node-1", "prod.ip-10-0-0-1.ec2.internal"] {
+        in_time(host, publish(&nodes.publisher(), host, 0)).await.expect("a confirm");
+    }
+    for host in ["prod", "web-01", "production.node-1", "eu.prod.node-1"] {
+        assert!(is_refused(&nodes, host).await, "{host}");
+    }
+    let alert = "prod.node-1.alert".parse().expect("a topic");
+    let alert = Message::json(alert, &"", 0, TraceParent::begin()).expect("JSON");
+    let published =
+        in_time("an answer", nodes.isolated_publisher().publish_until_confirmed(&alert)).await;
+    assert!(matches!(published, Err(PublishError::Refused(_))), "{published:?}");
+    nodes.close().await;
+
+    let again = ended(hub.command(&add, &hub.path("tls")).spawn().expect("it starts")).await;
+    assert!(errors(&again).contains("prod was added before"), "{again:?}");
+    assert!(hub.run(&["remove", "prod"]).await.contains("the login of the cluster prod"));
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_machine_is_added_renamed_and_removed() {
     let hub = Hub::with_rabbitmq().await;
     add_rename_and_remove(&hub).await;
+    a_cluster_publishes_only_its_own_nodes(&hub).await;
     record::the_broker_is_made_to_agree(&hub).await;
 
     let certificates = hub.path("tls");

@@ -20,7 +20,9 @@ pub(super) async fn connections(config: &BusConfig) -> Connections {
         return Connections::new();
     }
     let logins = crate::hub::logins::Logins::new(config).list().await.unwrap_or_default();
-    logins.into_iter().map(|login| (login.host, login.connected_from)).collect()
+    // The login of a cluster has the name of no host.
+    let logins = logins.into_iter().filter(|login| !login.is_shared);
+    logins.map(|login| (login.host, login.connected_from)).collect()
 }
 
 /// How much more of its disk the broker of this hub may use before it holds messages back.

@@ -1,6 +1,7 @@
 //! Waits for a machine that wants to be added, gives it a login and an installer, and waits until its
 //! first analysis arrives.
 
+mod cluster;
 mod machine;
 mod relay;
 
@@ -184,11 +185,7 @@ impl Hub<'_> {
         host: &HostName,
         wanted: &Wanted,
     ) -> Result<(), Failure> {
-        let hub = self.address_for_machine().ok_or_else(|| {
-            Failure::settings(
-                "this machine does not know its address for others; give it with --address",
-            )
-        })?;
+        let hub = self.required_address()?;
         self.open_broker().await?;
         self.check_relay().await?;
         wanted.check(&self.names_in_use(wanted).await?).map_err(Failure::failed)?;
@@ -362,7 +359,9 @@ impl Hub<'_> {
         let authority = &self.authority(name).await?;
         let address = format!("{}:{}", address::in_url(name), self.broker_port());
         let (broker_url, relay) = (&self.logins.url(login, &address), relay.as_ref());
-        Ok(Installer { host, broker_url, authority, program, relay, reports }.script())
+        let declines_inspector = self.args.no_inspector;
+        Ok(Installer { host, broker_url, authority, program, declines_inspector, relay, reports }
+            .script())
     }
 
     /// Gives the broker a certificate for the name or address `hub`, if it has none, and returns the
@@ -391,6 +390,15 @@ impl Hub<'_> {
     /// The same for the machine that is added, which may use the relay.
     fn address_for_machine(&self) -> Option<String> {
         self.args.via.as_ref().map(|via| via.host().to_owned()).or_else(|| self.address())
+    }
+
+    /// The same for a command that prints the login, where nobody can fill the address in.
+    fn required_address(&self) -> Result<String, Failure> {
+        self.address_for_machine().ok_or_else(|| {
+            Failure::settings(
+                "this machine does not know its address for others; give it with --address",
+            )
+        })
     }
 
     /// The port by which other machines reach the broker.

@@ -94,6 +94,16 @@ impl NamesInUse {
         })
     }
 
+    /// Who would lose its login to that of `cluster`, or has a name that the cluster could publish.
+    pub(super) fn within(&self, cluster: &HostName) -> Option<String> {
+        let prefix = format!("{cluster}.");
+        let is_within = |name: &&str| *name == cluster.as_str() || name.starts_with(&prefix);
+        let added = self.added.iter().map(|login| &*login.host).find(is_within);
+        let hub = self.hub.as_deref().filter(is_within);
+        let added = added.map(|name| format!("{name} was added before"));
+        added.or_else(|| hub.map(|name| format!("{name} is the name of this hub")))
+    }
+
     /// Who uses the name `host`, other than a machine that has the login of exactly that name.
     pub(super) fn other_user(&self, host: &HostName) -> Option<String> {
         if host.as_str() == Alert::PIPELINE {
@@ -101,6 +111,9 @@ impl NamesInUse {
         }
         if self.is_hub(host) {
             return Some(format!("{host} is the name of this hub"));
+        }
+        if self.added.iter().any(|login| login.is_shared && login.host == host.as_str()) {
+            return Some(format!("{host} is the name of a cluster"));
         }
         if self.has_login(host) {
             return None;
@@ -191,7 +204,7 @@ mod tests {
             let message = Message::json(key.parse().unwrap(), &0, at_ms, TraceParent::begin());
             bus.publisher().publish_until_confirmed(&message.unwrap()).await.unwrap();
         }
-        let added = vec![Login { host: "web".into(), connected_from: None }];
+        let added = vec![Login { host: "web".into(), connected_from: None, is_shared: false }];
         let mut names =
             NamesInUse { hub: Some("hub.example.com".into()), added, ..NamesInUse::default() };
         names.senders.read_all(&bus).await;

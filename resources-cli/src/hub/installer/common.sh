@@ -15,6 +15,8 @@ host='@HOST@'
 broker_url='@BROKER_URL@'
 proxy=${https_proxy:-${HTTPS_PROXY:-}}
 folder=/etc/resources
+# Where the hub has it; empty if it has none.
+hub_inspector='@INSPECTOR_PATH@'
 
 fail() {
   echo "resources: $*" >&2
@@ -54,6 +56,18 @@ write_uninstaller() {
   write 755 '@UNINSTALLER_PATH@' <<'END_OF_UNINSTALLER'
 @UNINSTALLER@
 END_OF_UNINSTALLER
+}
+
+# Removes the inspector of a machine that was added with Docker. Fails if it has none.
+remove_inspector_container() {
+  docker container inspect resources-inspector >/dev/null 2>&1 &&
+    docker rm --force resources-inspector >/dev/null
+}
+
+# without_inspector REASON: for a machine that cannot get one. A refusal is recorded all the same.
+without_inspector() {
+  ! choose_inspector '' '' false >/dev/null || rm -rf "$inspector_state"
+  echo "resources: the inspector is not installed: $*"
 }
 
 # write_login OWNER: the user of the tracker.

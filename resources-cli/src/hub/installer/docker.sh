@@ -23,6 +23,29 @@ relay_options() {
   done
 }
 
+# It only asks Docker, as the image has no smartctl, zpool or nvidia-smi.
+install_inspector() {
+  was_on=
+  ! inspector_is_enabled || was_on=yes
+  ! remove_inspector_container || was_on=yes
+  disable_inspector
+  [ -n "$hub_inspector" ] || {
+    without_inspector 'the hub has no resources-inspector beside its tracker'
+    return
+  }
+  choose_inspector "$was_on" 'add this machine again with --no-inspector' echo Docker || return 0
+  # Without capabilities it could not create this in a folder of another user.
+  mkdir -p "$inspector_lists"
+  # As the first process it would ignore SIGTERM. SELinux keeps containers from the socket.
+  docker run --detach --name resources-inspector --restart unless-stopped --network none \
+    --volume /var/run/docker.sock:/run/docker.sock:ro --volume "$textfile:$textfile" \
+    --volume "$inspector_state:$inspector_state" --read-only --cap-drop ALL --stop-signal KILL \
+    --security-opt no-new-privileges --security-opt label=disable \
+    --env RESOURCES_INSPECTOR_STATE_DIR="$inspector_state" \
+    --env RESOURCES_INSPECTOR_EXCLUDE=gpu,smart,zpool \
+    --entrypoint "$hub_inspector" resources-tracker >/dev/null
+}
+
 main() {
   user=10001:10001
   # D-Bus names failed units only to a user that this machine knows.
@@ -52,6 +75,7 @@ main() {
     --volume "$spool:$spool" --volume "$textfile:$textfile:ro" --read-only --tmpfs /tmp \
     --cap-drop ALL --security-opt no-new-privileges --env-file "$folder/tracker.env" \
     --env RESOURCES_HOST="$host" --env RESOURCES_HOST_ROOT=/host \
+    --env RESOURCES_INSPECTOR_DIR="$inspector_lists" \
     --env RESOURCES_BROKER_URL_FILE="$folder/tracker-broker-url" \
     --env RESOURCES_BROKER_CA_FILE="$folder/hub-ca.pem" --env RESOURCES_SPOOL_DIR="$spool" \
     $([ -z "$via" ] || relay_options) resources-tracker >/dev/null

@@ -88,6 +88,8 @@ finish() {
   [ -z "$hub_url" ] || wait_until_live
   trap 'rm -rf "$work"' EXIT
   [ -z "$had_container" ] || docker rm resources-tracker-before >/dev/null
+  # Only now, so that `undo` need not know it. The tracker works without it.
+  install_inspector || echo 'resources: the inspector could not be started; the lines above say why' >&2
   [ -z "$hub_url" ] || echo "resources: $host is live"
 }
 

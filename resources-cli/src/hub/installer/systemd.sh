@@ -22,6 +22,51 @@ unit() {
 END
 }
 
+inspector_program() {
+  base64 -d <<'END' | gzip -d
+@INSPECTOR@
+END
+}
+
+inspector_unit_file() {
+  cat <<'END'
+@INSPECTOR_UNIT@
+END
+}
+
+has_package() { [ -e /usr/lib/systemd/system/resources-tracker.service ]; }
+
+install_inspector() {
+  was_container=
+  ! remove_inspector_container || was_container=yes
+  if has_package; then
+    path=/usr/bin/resources-inspector
+    missing='upgrade the package resources-tracker'
+  else
+    path=/usr/local/bin/resources-inspector
+    missing='the hub has no resources-inspector for this machine beside its tracker'
+    [ -z "$hub_inspector" ] || inspector_is_masked || write_inspector || return
+  fi
+  if [ -e "$path" ] || inspector_is_masked; then
+    set_up_inspector "$path" systemctl "$was_container"
+  else
+    rm -rf "$inspector_lists"
+    without_inspector "$missing"
+  fi
+}
+
+# Also where it is not enabled, so that `systemctl enable` suffices later.
+write_inspector() {
+  inspector_program | write 755 "$path.next" || return
+  [ -n "$("$path.next" --version)" ] || {
+    rm "$path.next"
+    return
+  }
+  mv "$path.next" "$path" &&
+    inspector_unit_file | write 644 "/etc/systemd/system/$inspector_unit" &&
+    systemctl daemon-reload
+}
+
 install_program() {
   path=/usr/local/bin/resources-tracker
   program | write 755 "$path.next"
@@ -50,7 +95,7 @@ show_log() {
 main() {
   add_user
   # A package has its own program and unit.
-  if [ -e /usr/lib/systemd/system/resources-tracker.service ]; then
+  if has_package; then
     check_package
   else
     install_program

@@ -46,12 +46,17 @@ fn a_service_is_removed_with_its_login_samples_and_user() {
         "etc/systemd/system/resources-tracker.service",
         "etc/systemd/system/resources-tracker.service.d/hub.conf",
         "var/lib/resources-tracker/lock",
+        "usr/local/bin/resources-inspector",
+        "etc/systemd/system/resources-inspector.service",
+        "var/lib/resources-inspector/smart.json",
+        "var/lib/resources-textfile/inspector/smart.json",
     ];
     let (machine, worked, calls) = uninstall(&files, &[("systemctl", 0), ("userdel", 0)]);
     assert!(worked);
     assert_eq!(
         calls,
-        "systemctl disable --now resources-tracker.service\nuserdel resources-tracker\n"
+        "systemctl disable --now resources-inspector.service\n\
+         systemctl disable --now resources-tracker.service\nuserdel resources-tracker\n"
     );
     for file in files.iter().chain(&["etc/resources"]) {
         assert!(!machine.path().join(file).exists(), "{file}");
@@ -67,6 +72,7 @@ fn a_container_is_removed_and_other_files_stay() {
         calls.ends_with("rm --force resources-tracker\ndocker rmi resources-tracker\n"),
         "{calls}"
     );
+    assert!(calls.contains("docker rm --force resources-inspector\n"), "{calls}");
     assert_eq!(files.map(|file| machine.path().join(file).exists()), [false, true]);
 }
 

@@ -111,6 +111,13 @@ async fn a_machine_is_added_renamed_and_removed() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_cluster_publishes_only_its_own_nodes() {
+    let hub = Hub::with_nats().await;
+    hub.make_streams().await;
+    super::a_cluster_publishes_only_its_own_nodes(&hub).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_server_is_made_to_agree_with_the_record() {
     super::record::the_broker_is_made_to_agree(&Hub::with_nats().await).await;
 }

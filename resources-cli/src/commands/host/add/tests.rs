@@ -6,7 +6,7 @@ fn host(name: &str) -> HostName {
 }
 
 fn login(host: &str, connected_from: Option<&str>) -> Login {
-    Login { host: host.into(), connected_from: connected_from.map(Into::into) }
+    Login { host: host.into(), connected_from: connected_from.map(Into::into), is_shared: false }
 }
 
 fn renamed(is_live: bool) -> Wanted {

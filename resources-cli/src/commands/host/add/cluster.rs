@@ -1,0 +1,74 @@
+//! `--kubernetes`: one login for all nodes of a cluster, as the Secret of `deploy/kubernetes`.
+
+use resources_core::contract::HostName;
+use resources_core::service::Failure;
+use serde_json::json;
+
+use super::Hub;
+use crate::commands::host::in_use::NamesInUse;
+use crate::hub::address;
+use crate::hub::installer::Relay;
+use crate::output::print;
+
+impl Hub<'_> {
+    /// Prints the Secret with a new login for the hosts `<cluster>.<node>`.
+    pub(in crate::commands::host) async fn print_secret(
+        &self,
+        cluster: &HostName,
+        replaces: bool,
+    ) -> Result<(), Failure> {
+        let hub = self.required_address()?;
+        self.open_broker().await?;
+        self.check_relay().await?;
+        if !replaces && let Some(user) = NamesInUse::new(self.logins.list().await?).within(cluster)
+        {
+            return Err(Failure::failed(format_args!(
+                "{user}; take another name for the cluster, or add --replace"
+            )));
+        }
+        let login = self.logins.draft_shared(cluster)?;
+        let (name, relay) = (self.broker_name(&hub), self.relay()?);
+        let address = format!("{}:{}", address::in_url(name), self.broker_port());
+        let (url, authority) = (self.logins.url(&login, &address), self.authority(name).await?);
+        // Late, as it ends the login that the cluster may have.
+        self.logins.keep(&login).await?;
+        print(&secret(cluster, &url, &authority, relay.as_ref()))
+    }
+}
+
+/// As JSON, which `kubectl` reads like YAML. Its keys are the files of `/etc/resources`.
+fn secret(cluster: &HostName, url: &str, authority: &str, relay: Option<&Relay>) -> String {
+    let secret = json!({
+        "apiVersion": "v1",
+        "kind": "Secret",
+        "metadata": { "name": "resources-tracker", "namespace": "resources" },
+        "stringData": {
+            "cluster": cluster.as_str(),
+            "tracker-broker-url": url.to_owned() + &relay.map(Relay::query).unwrap_or_default(),
+            "hub-ca.pem": authority,
+            "relay-headers": relay.map(|relay| relay.headers.join("\n")).unwrap_or_default(),
+        },
+    });
+    format!("{secret:#}\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::Value;
+
+    use super::*;
+
+    const DAEMON_SET: &str = include_str!("../../../../../deploy/kubernetes/tracker.yaml");
+
+    #[test]
+    fn the_secret_has_what_the_daemon_set_reads() {
+        let secret = secret(&HostName::new("prod").unwrap(), "tls://a:b@hub", "PEM", None);
+        let secret: Value = serde_json::from_str(&secret).unwrap();
+        let after = |start| DAEMON_SET.lines().filter_map(move |it| it.trim().strip_prefix(start));
+        let keys = after("value: /etc/resources/").chain(after("key: "));
+        let values: Vec<_> = keys.map(|key| &secret["stringData"][key]).collect();
+        assert_eq!(values, ["tls://a:b@hub", "PEM", "prod"]);
+        assert_eq!(secret["metadata"]["name"].as_str(), after("secretName: ").next());
+        assert_eq!(secret["metadata"]["namespace"].as_str(), after("namespace: ").next());
+    }
+}
