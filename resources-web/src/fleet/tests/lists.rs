@@ -201,10 +201,10 @@ fn a_kind_beyond_the_limit_is_named_until_another_one_ends() {
     }
     let refused = fleet.current("a").unwrap().lists.remove(0);
     assert_eq!(refused.unknown(), Some(UnknownReason::Error));
-    assert!(refused.list.error.as_ref().unwrap().contains("k32 is left out"));
+    assert!(refused.list.error.as_ref().unwrap().contains("k48 is left out"));
     fleet.receive_list(100, with(list("k0", ""), "ended", true));
-    fleet.receive_list(101, list("k32", "a=ok"));
-    assert!(fleet.shown("a").contains("k32: a=ok"));
+    fleet.receive_list(101, list("k48", "a=ok"));
+    assert!(fleet.shown("a").contains("k48: a=ok"));
 }
 
 #[test]

@@ -21,7 +21,7 @@
   import { chartsOn, tabOfResource, tabsOf, type Tab } from '../../lib/host/tabs';
   import { Timeline } from '../../lib/host/timeline.svelte';
   import { itemOfResource } from '../../lib/lists/item-charts';
-  import { worstOf } from '../../lib/lists/rows';
+  import { isWide, worstOf } from '../../lib/lists/rows';
   import { stacksOf } from '../../lib/lists/stacks';
   import { familyUnit } from '../../lib/metrics';
   import { link, route } from '../../lib/route.svelte';
@@ -134,6 +134,11 @@
   const tabs = $derived(tabsOf(charts, isLive, hasLists));
   const tab = $derived(tabs.find((one) => one === route.query.tab) ?? 'overview');
   const isOn = (wanted: Tab) => tab === wanted || tab === 'all';
+
+  /** A wide list takes the place of the processes, until a moment is pinned. */
+  const needsWidth = $derived(
+    tab === 'lists' && navigation.pinnedMs === undefined && lists.some(({ list }) => isWide(list)),
+  );
 
   // The link of an alert names only its resource. The address gets the place of its chart.
   $effect(() => {
@@ -259,16 +264,16 @@
 
     {#if tab !== 'system' && tab !== 'rules'}
       {#if skipped}<HistoryNotice sentence={skippedValues(skipped)} />{/if}
-      <div class="over-time">
-        <HostProcesses
-          {host}
-          {detail}
-          {timeline}
-          {navigation}
-          {hasHistory}
-          {isFresh}
-          isAside={!isOn('overview')}
-        />
+      <div class="over-time" class:beside={!needsWidth}>
+        {#if !needsWidth}<HostProcesses
+            {host}
+            {detail}
+            {timeline}
+            {navigation}
+            {hasHistory}
+            {isFresh}
+            isAside={!isOn('overview')}
+          />{/if}
         <HostCharts
           {host}
           {detail}
@@ -316,7 +321,7 @@
   }
 
   @media screen and (width > 60rem) {
-    .over-time {
+    .beside {
       grid-template-columns: clamp(21rem, 20vw, 26rem) minmax(0, 1fr);
     }
   }

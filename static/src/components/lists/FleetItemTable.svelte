@@ -3,7 +3,9 @@
   import { LIST } from '../../lib/alerts/kinds';
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet.svelte';
+  import type { FleetItem } from '../../lib/generated/FleetItem';
   import type { FleetItems } from '../../lib/generated/FleetItems';
+  import type { ItemGroup } from '../../lib/generated/ItemGroup';
   import { shownState } from '../../lib/lists/states';
   import { link } from '../../lib/route.svelte';
   import * as words from '../../lib/words/lists';
@@ -26,7 +28,7 @@
   const titles = $derived(new Map(answer.kinds.map((one) => [one.kind, words.titleOf(one)])));
   const hasValues = $derived(answer.items.some(({ values }) => Object.keys(values).length > 0));
 
-  const sections = $derived.by(() => {
+  const sections = $derived.by((): { group: ItemGroup | undefined; items: FleetItem[] }[] => {
     if (fact === undefined || answer.groups.length === 0)
       return [{ group: undefined, items: answer.items }];
     return answer.groups.map((group) => ({
@@ -106,7 +108,7 @@
   }
 
   table .item {
-    width: 50%;
+    width: 40%;
   }
 
   table .host a {
@@ -129,7 +131,7 @@
   }
 
   table .values {
-    width: 35%;
+    width: 50%;
     white-space: normal;
   }
 

@@ -7,6 +7,7 @@
     filledColumns,
     firstOrder,
     found,
+    isWide,
     itemsOf,
     ordered,
     type RowKey,
@@ -32,11 +33,14 @@
   }
   const { held, isFresh, nowMs, opened, children }: Props = $props();
 
-  /** A host may have 32 lists of 256 items, which would take long to draw. */
+  /** A host may have 48 lists of 256 items, which would take long to draw. */
   const FIRST_ROWS = 25;
 
   /** A shorter list is read at a glance. */
   const SEARCHED_FROM = 4;
+
+  /** A longer list scrolls in its panel, so that its charts stay near. */
+  const SCROLLED_ABOVE = 8;
 
   const id = $props.id();
   let order = $state.raw(firstOrder('state'));
@@ -48,6 +52,7 @@
   const list = $derived(held.list);
   const title = $derived(words.titleOf(list));
   const columns = $derived(filledColumns(list));
+  const hasSecondRows = $derived(isWide(list));
   const facts = $derived(commonFacts(list.items));
   const common = $derived(Object.keys(facts));
   const items = $derived(itemsOf(held, isFresh));
@@ -120,7 +125,7 @@
   {#if list.hint}<p class="hint">{list.hint}</p>{/if}
 
   {#if rows.length > 0}
-    <div class="frame" tabindex="-1" bind:this={frame}>
+    <div class="frame" class:long={items.length > SCROLLED_ABOVE} tabindex="-1" bind:this={frame}>
       <table class="items">
         <caption class="unseen">{words.PANEL.caption(title)}</caption>
         <thead>
@@ -150,7 +155,7 @@
                   })}
                   aria-expanded={name === opened}>{item.name}</a
                 >
-                <ItemText {item} without={common} />
+                {#if !hasSecondRows}<ItemText {item} without={common} />{/if}
               </th>
               {#if hasTimes}<td class="number"><Since sinceMs={item.since_ms} {nowMs} /></td>{/if}
               {#each columns as column (column.name)}
@@ -167,6 +172,14 @@
                 </td>
               {/each}
             </tr>
+            {#if hasSecondRows}
+              <tr class="second" class:opened={name === opened}>
+                {#if hasStates}<td class="state"></td>{/if}
+                <td colspan={1 + Number(hasTimes) + columns.length}>
+                  <ItemText {item} without={common} />
+                </td>
+              </tr>
+            {/if}
           {/each}
         </tbody>
       </table>
@@ -248,10 +261,24 @@
   /* Positioned, or its texts for screen readers would widen the page. */
   .frame {
     position: relative;
-    max-height: min(30rem, 70vh);
     margin: 0.3rem -0.5rem 0;
     overflow: auto;
     scroll-padding-top: 2.2rem;
+  }
+
+  .long {
+    max-height: min(30rem, 70vh);
+  }
+
+  tr:has(+ .second) > * {
+    padding-bottom: 0;
+  }
+
+  table tbody .second td {
+    padding-top: 0;
+    white-space: normal;
+    overflow-wrap: anywhere;
+    border: 0;
   }
 
   thead th {
@@ -324,8 +351,18 @@
       display: inline;
     }
 
-    .absent {
+    .absent,
+    .second .state {
       display: none;
+    }
+
+    table.items tbody tr:has(+ .second) {
+      padding-bottom: 0;
+    }
+
+    table.items tbody .second {
+      padding-top: 0.1rem;
+      border: 0;
     }
 
     thead th {

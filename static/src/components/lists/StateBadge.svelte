@@ -16,7 +16,7 @@
 
 <style>
   small {
-    padding-left: 0.4rem;
+    padding-inline: 0.4rem;
     font-size: 0.78rem;
     color: var(--ink-soft);
   }

@@ -60,6 +60,9 @@ export function filledColumns({ columns = [], items }: List): (Column & { place:
   return all.filter(({ place }) => items.some(({ values }) => typeof values?.[place] === 'number'));
 }
 
+/** Whether the numbers of a list leave its names too little room for texts and facts beside them. */
+export const isWide = (list: List): boolean => filledColumns(list).length > 6;
+
 /** The facts that are the same for all of several items. */
 export function commonFacts([first, ...others]: readonly Item[]): Record<string, string> {
   const facts = others.length === 0 ? [] : Object.entries(first?.facts ?? {});

@@ -97,7 +97,7 @@ function valueOf({ percentage, details }: AlertEntry): string | undefined {
 /** What explains an alert: `ffmpeg 81%`, `full in 5 h, grows by 2.0 GiB per hour`; may be empty. */
 export function cause({ resource, note, details = {} }: AlertEntry): string {
   const { usual, unit, full_in_ms, growth_bytes_per_hour: growth, processes = [] } = details;
-  const parts = note === undefined ? [] : [note];
+  const parts: string[] = [];
   if (usual !== undefined) {
     parts.push(`usually ${format.amount(usual[0], unit)} to ${format.amount(usual[1], unit)}`);
   }
@@ -111,7 +111,7 @@ export function cause({ resource, note, details = {} }: AlertEntry): string {
     // A process below half a percent explains nothing.
     else if (cpu_percentage > 0.5) parts.push(`${name} ${format.wholePercentage(cpu_percentage)}`);
   }
-  return parts.join(', ');
+  return [note, parts.join(', ')].filter(Boolean).join('; ');
 }
 
 const ENDS: Readonly<Record<EndReason, string>> = {
