@@ -43,15 +43,18 @@ resolve $hub_name 192.0.2.1
 
 step 'installing the package'
 install_hub
-[ "$(grep -c '^resources: ' "$output")" = 1 ] || fail "the package did not print one line: $(cat "$output")"
+[ "$(grep -v inspector "$output" | grep -c '^resources: ')" = 1 ] ||
+  fail "the package did not print one line: $(cat "$output")"
 printed '^resources: .*resources setup' || fail 'the package does not name the setup'
-for program in resources{,-tracker,-analyzer,-observer,-web}; do quiet on hub "$program" --version; done
+for program in resources{,-tracker,-inspector,-analyzer,-observer,-web}; do
+  quiet on hub "$program" --version
+done
 for file in "$machines"/hub/usr/lib/systemd/system/resources-*.{service,timer}; do
   unit=${file##*/}
   # A hub with RabbitMQ lacks the program of this one.
   [ "$BROKER $unit" = 'rabbitmq resources-nats.service' ] || quiet on hub systemd-analyze verify "$unit"
-  # The timer starts this one.
-  [ "$unit" = resources-certificates.service ] ||
+  # The timer starts the first, and the second depends on the machine.
+  [[ $unit == resources-@(certificates|inspector).service ]] ||
     [ "$(on hub systemctl is-enabled "$unit")" = enabled ] || fail "$unit is not enabled"
 done
 wait_until_live hub

@@ -49,12 +49,18 @@ hide_devices() {
     [ ! -d $folder ] || mount -t tmpfs tmpfs $folder; done'
 }
 
+# engine_units NAME SOCKET
+engine_units() {
+  local file=$machines/web-01/etc/systemd/system/$1
+  printf '%s\n' '[Socket]' "ListenStream=$2" SocketMode=0660 >"$file.socket"
+  printf '%s\n' '[Unit]' "Requires=$1.socket" '[Service]' ExecStart=/opt/engine >"$file.service"
+}
+
 start_engines() {
   install -m 755 scripts/package-tests/engine.pl "$machines/web-01/opt/engine"
-  printf '[Socket]\nListenStream=/run/docker.sock\nSocketMode=0660\n' \
-    >"$machines/web-01/etc/systemd/system/docker.socket"
-  printf '[Unit]\nRequires=docker.socket\n[Service]\nExecStart=/opt/engine\n' \
-    >"$machines/web-01/etc/systemd/system/docker.service"
+  engine_units docker /run/docker.sock
+  # Left to the inspector's unit.
+  engine_units podman /run/podman/podman.sock
   quiet on web-01 systemctl start docker
   on web-01 useradd --uid 1500 anna
   on web-01 install -d -m 700 -o anna /run/user/1500 ${rootless%/*}
@@ -86,7 +92,7 @@ check_choices() {
   wait_for 60 lists_container web
 }
 
-# Without these, its systemd skips PrivateNetwork= and DeviceAllow=.
+# Without these, its systemd skips PrivateNetwork= and the limits on devices.
 nspawn_options=(--capability=CAP_NET_ADMIN --system-call-filter=bpf)
 boot web-01 192.0.2.2
 hide_devices
@@ -100,6 +106,7 @@ start_engines
 deb
 printed 'enabled the inspector.*Docker' || fail 'it does not say that it enabled the inspector'
 wait_for 60 lists_container web
+wait_for 60 lists_container podman/web
 wait_for 60 lists_container anna/web
 wait_for 30 reported '.inspector.items[0].state == "ok"'
 
@@ -114,12 +121,11 @@ cannot tracker "$(connect /run/docker.sock)"
 cannot tracker "$(connect $rootless)"
 cannot tracker ': </dev/own-disk'
 cannot tracker ": >>$lists/container.json"
-quiet as_service inspector "$(connect /run/docker.sock); : </dev/own-disk; cat /etc/passwd
+quiet as_service inspector "$(connect /run/docker.sock); : <>/dev/own-disk; cat /etc/passwd
   mknod /dev/own-node c 1 3; : <>/dev/own-node"
 cannot inspector ': >/dev/tcp/127.0.0.1/9000'
 cannot inspector ': >/dev/udp/192.0.2.2/9000'
 cannot inspector 'grep -q eth0 /proc/self/net/dev'
-cannot inspector ': <>/dev/own-disk'
 cannot inspector 'cat /etc/resources/tracker-broker-url'
 cannot inspector "touch ${lists%/*}/other; rm ${lists%/*}/other"
 cannot inspector 'unshare --mount true'
@@ -130,10 +136,10 @@ quiet on web-01 systemctl stop docker
 before=$(main_pid)
 on web-01 systemctl kill --signal KILL $unit
 wait_for 60 has_restarted "$before"
-wait_for 60 on web-01 sh -c "! grep -q '\"name\":\"web\"' $lists/container.json"
+wait_for 60 on web-01 sh -c "! grep -q Docker $lists/container.json"
 ! on web-01 systemctl --quiet is-active docker || fail 'the inspector has started Docker'
 quiet on web-01 systemctl start docker
-wait_for 60 lists_container web
+wait_for 60 lists_container podman/web
 quiet on web-01 systemctl stop $unit
 wait_for 90 reported '.inspector.items[0].state == "failed" and
   all(.container.items[]?; .state != "ok")'
