@@ -1,5 +1,7 @@
 //! The sources of lists that the settings select.
 
+use std::sync::Arc;
+
 use crate::collect::Machine;
 use crate::config::Settings;
 use crate::lists::{CollectorSource, Host, Lists, Source, Store};
@@ -11,13 +13,15 @@ pub(crate) fn lists(settings: &Settings, machine: &Machine, store: &Store) -> Li
     let collect = &settings.collect;
     let mut sources: Vec<Box<dyn Source>> = Vec::new();
     let mut turned_off = Vec::new();
+    let kills_in_containers = Arc::default();
     for mut collector in collectors::all() {
         let description = collector.describe();
         if collect.collectors.admits(description.kind) {
             collector.configure(collect);
-            let host = Host::new(collect.root(), machine.services.clone())
+            let mut host = Host::new(collect.root(), machine.services.clone())
                 .with_store(store.clone())
                 .with_inspector_in(collect.inspector_dir.as_deref());
+            host.kills_in_containers = Arc::clone(&kills_in_containers);
             sources.push(Box::new(CollectorSource { collector, host }));
         } else {
             turned_off.push(description.list());

@@ -11,6 +11,7 @@ mod usage;
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use resources_core::contract::{Item, ItemState, List};
@@ -42,6 +43,8 @@ pub(super) struct Container {
     /// The kernel's count of kills at the last reading, and when it last rose by more than the cgroups'.
     total_kills: Option<u32>,
     unexplained_ms: Option<u64>,
+    /// The guessed names of killed containers, by id, until an engine names them.
+    guessed: BTreeMap<String, Box<str>>,
     hint: Option<&'static str>,
     has_read: bool,
 }
@@ -100,10 +103,14 @@ impl Container {
             self.total_kills = None;
             return Err(ReadError::Absent);
         }
-        self.count_kills(host, now_ms);
+        let has_baseline = self.total_kills.is_some();
+        self.count_kills(host, inspection.as_ref(), now_ms);
         self.hint = None;
         let mut items = self.join(inspection.as_ref(), now, now_ms);
-        self.add_kills(&mut items, inspection.as_ref(), now, now_ms);
+        let new_kills = self.add_kills(&mut items, inspection.as_ref(), now, now_ms);
+        if has_baseline {
+            host.kills_in_containers.fetch_add(new_kills, Ordering::Relaxed);
+        }
         // Stopped containers take only the room that is left, the newest first.
         let is_stopped = |item: &Item| item.state.is_none() && item.values.is_empty();
         let mut stopped: Vec<Item> = items.extract_if(.., |item| is_stopped(item)).collect();
@@ -116,7 +123,7 @@ impl Container {
         }
     }
 
-    fn count_kills(&mut self, host: &mut Host, now_ms: u64) {
+    fn count_kills(&mut self, host: &mut Host, inspection: Option<&Inspection>, now_ms: u64) {
         let total = oom::since_boot(host).ok();
         let before = std::mem::replace(&mut self.total_kills, total);
         let explained: u64 = self.runs.all.iter().filter_map(|run| run.kills).sum();
@@ -126,30 +133,43 @@ impl Container {
         {
             self.unexplained_ms = Some(now_ms);
         }
+        let mut reported = inspection
+            .iter()
+            .flat_map(|it| it.list.items.iter().filter_map(|item| it.value(item, "killed_ms")));
+        self.unexplained_ms.take_if(|ms| reported.any(|at_ms| kills::is_same(*ms, at_ms as u64)));
     }
 
     /// An item for each container that an engine reports, and for each other one that runs.
     fn join(&mut self, inspection: Option<&Inspection>, now: Instant, now_ms: u64) -> Vec<Item> {
-        let Self { runs, names, unexplained_ms, hint, .. } = self;
+        let Self { runs, names, unexplained_ms, guessed, hint, .. } = self;
         let mut items = Vec::new();
         let mut runs: BTreeMap<String, &mut Run> =
             runs.all.iter_mut().map(|run| (run.cgroup.id.clone(), run)).collect();
         for (inspection, found) in
             inspection.iter().flat_map(|it| it.list.items.iter().map(move |item| (it, item)))
         {
+            // The engine itself.
+            let Some(id) = id(found) else {
+                items.extend(inspection.list.error.is_none().then(|| found.clone()));
+                continue;
+            };
+            if let Some(named) = guessed.remove(id).and_then(|name| names.remove(&name)) {
+                names.insert(found.name.clone(), named);
+            }
             let named = names.entry(found.name.clone()).or_default();
             let time_ms = |column| inspection.value(found, column).map(|ms| ms as u64);
-            let mut run = id(found).and_then(|id| runs.remove(id));
+            let mut run = runs.remove(id);
             if let Some(run) = &mut run {
                 (run.name, run.namer) = (found.name.to_string(), Namer::Engine);
                 named.kills.counted(run.kills.unwrap_or(0), now_ms);
             }
-            time_ms("killed_ms").into_iter().for_each(|ms| named.kills.reported(ms));
-            time_ms("sigkill_ms")
-                .into_iter()
-                .for_each(|ms| named.kills.suspected(ms, *unexplained_ms));
-            let mut item = found.clone();
-            item.facts.get_mut("id").into_iter().for_each(|id| *id = short(id).into());
+            if let Some(at_ms) = time_ms("killed_ms") {
+                named.kills.reported(at_ms);
+            }
+            if let Some(at_ms) = time_ms("sigkill_ms") {
+                named.kills.suspected(at_ms, *unexplained_ms);
+            }
+            let mut item = found.clone().with_fact("id", short(id));
             let mut restarts = inspection.value(found, "restarts");
             if let Some(error) = &inspection.list.error {
                 (item, restarts) = (item.with_state(ItemState::Unknown).with_text(error), None);
@@ -164,6 +184,9 @@ impl Container {
             named.kills.counted(run.kills.unwrap_or(0), now_ms);
             if run.may_be_killed && named.settled.is_some() {
                 named.kills.suspected(now_ms, *unexplained_ms);
+            }
+            if run.namer == Namer::Guess && named.kills.count() > 0 {
+                guessed.insert(run.cgroup.id.clone(), run.name.as_str().into());
             }
             if run.has_ended || items.iter().any(|item| *item.name == run.name) {
                 continue;
@@ -199,19 +222,22 @@ impl Container {
     }
 
     /// Fails the items with a recent kill, and adds those that it ended. Forgets names that are long gone.
+    /// Returns how many of the kills are new.
     fn add_kills(
         &mut self,
         items: &mut Vec<Item>,
         inspection: Option<&Inspection>,
         now: Instant,
         now_ms: u64,
-    ) {
+    ) -> u32 {
+        let mut new_kills = 0_u32;
         let reported = inspection.iter().flat_map(|it| &it.list.items);
         let ids: BTreeMap<&str, &str> =
             reported.filter_map(|item| Some((&*item.name, id(item)?))).collect();
         self.names.retain(|name, named| {
             named.kills.follow(ids.get(&**name).copied(), now_ms);
             let count = named.kills.count();
+            new_kills = new_kills.saturating_add(named.kills.take_new());
             if count > 0 {
                 let at = items.iter().position(|item| item.name == *name);
                 let item = at.map_or_else(|| Item::new(name), |at| items.swap_remove(at));
@@ -220,6 +246,8 @@ impl Container {
             }
             named.settled.is_some_and(|settled| now < settled + REMEMBERED)
         });
+        self.guessed.retain(|_, name| self.names.contains_key(name));
+        new_kills
     }
 }
 

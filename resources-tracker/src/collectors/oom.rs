@@ -3,6 +3,7 @@
 //! The kernel only counts them. Their names are in its log, which the tracker has no right to read.
 
 use std::collections::VecDeque;
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use resources_core::contract::{Item, ItemState};
@@ -17,8 +18,10 @@ const RECENT: Duration = Duration::from_secs(600);
 pub(super) struct Oom {
     /// The counter at the last reading.
     total: Option<u32>,
-    /// When the counter rose, and by how much: at most one entry for each reading within [`RECENT`].
-    recent: VecDeque<(Instant, u32)>,
+    /// The same of the kills that the list of containers has reported, whose alert says more.
+    in_containers: u32,
+    /// When either rose, and by how much: at most one entry for each reading within [`RECENT`].
+    recent: VecDeque<(Instant, u32, u32)>,
     failed_ms: Option<u64>,
 }
 
@@ -36,14 +39,18 @@ impl Collector for Oom {
                 help: "Kills in the last 10 minutes, while the tracker ran.",
                 typical: 0.0..=0.0,
             }],
-            states: &[(ItemState::Failed, "a process was killed in the last 10 minutes")],
+            states: &[(
+                ItemState::Failed,
+                "a process was killed in the last 10 minutes, which the list of containers does not report",
+            )],
             examples: &["kills"],
         }
     }
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
         let total = since_boot(host)?;
-        Ok(vec![self.item(total, Instant::now())])
+        let in_containers = host.kills_in_containers.load(Ordering::Relaxed);
+        Ok(vec![self.item(total, in_containers, Instant::now())])
     }
 }
 
@@ -59,17 +66,20 @@ pub(super) fn since_boot(host: &mut Host) -> Result<u32, ReadError> {
 }
 
 impl Oom {
-    fn item(&mut self, total: u32, now: Instant) -> Item {
+    fn item(&mut self, total: u32, in_containers: u32, now: Instant) -> Item {
         // Kills before the first reading have no known time.
         let kills = self.total.replace(total).map_or(0, |before| total.saturating_sub(before));
-        self.recent.retain(|(at, _)| now.saturating_duration_since(*at) < RECENT);
-        if kills > 0 {
-            self.recent.push_back((now, kills));
+        let reported =
+            in_containers.wrapping_sub(std::mem::replace(&mut self.in_containers, in_containers));
+        self.recent.retain(|(at, ..)| now.saturating_duration_since(*at) < RECENT);
+        if kills > 0 || reported > 0 {
+            self.recent.push_back((now, kills, reported));
         }
-        let recent: f64 = self.recent.iter().fold(0.0, |sum, (_, kills)| sum + f64::from(*kills));
+        let recent: f64 =
+            self.recent.iter().fold(0.0, |sum, (_, kills, _)| sum + f64::from(*kills));
         let item =
             Item::new("kills").with_value(recent).with_fact("since_boot", &total.to_string());
-        if self.recent.is_empty() {
+        if recent <= self.recent.iter().map(|(.., reported)| f64::from(*reported)).sum() {
             self.failed_ms = None;
             return item.with_state(ItemState::Ok);
         }
@@ -98,9 +108,24 @@ mod tests {
             (900, 10, ok, 0.0),
             (910, 0, ok, 0.0),
         ] {
-            let item = oom.item(total, begun + Duration::from_secs(seconds));
+            let item = oom.item(total, 0, begun + Duration::from_secs(seconds));
             assert_eq!((item.state, item.values[0]), (state, Some(recent)), "at {seconds} s");
             assert_eq!(item.since_ms.is_some(), state == failed);
+        }
+    }
+
+    #[test]
+    fn a_kill_that_a_container_reports_raises_no_second_alert() {
+        let (mut oom, begun) = (Oom::default(), Instant::now());
+        for (seconds, total, in_containers, is_failed) in [
+            (0, 7, 0, false),
+            (30, 8, 0, true),
+            (60, 8, 1, false),
+            (90, 9, 1, true),
+            (700, 10, 2, false),
+        ] {
+            let item = oom.item(total, in_containers, begun + Duration::from_secs(seconds));
+            assert_eq!(item.state == Some(ItemState::Failed), is_failed, "at {seconds} s");
         }
     }
 

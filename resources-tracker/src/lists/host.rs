@@ -3,6 +3,8 @@
 use std::fs::{self, File};
 use std::io::{self, Read as _, Seek as _};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::AtomicU32;
 use std::time::SystemTime;
 
 use resources_core::contract::Item;
@@ -51,6 +53,8 @@ pub(crate) struct Host {
     pub(crate) services: Services,
     /// The state of collectors that outlasts a restart.
     pub(crate) store: Store,
+    /// The kills for lack of memory that the list of containers has reported. All collectors share it.
+    pub(crate) kills_in_containers: Arc<AtomicU32>,
 }
 
 impl Host {
@@ -62,6 +66,7 @@ impl Host {
             inspector: None,
             services,
             store: Store::default(),
+            kills_in_containers: Arc::default(),
         }
     }
 

@@ -25,6 +25,9 @@ const SHUTDOWN: Duration = Duration::from_secs(120);
 /// Most containers of one engine, the newest ones.
 const MOST_CONTAINERS: usize = 2048;
 
+/// An engine may be silent for this long, such as for its upgrade, before it counts as failed.
+const PATIENCE_MS: u64 = 60_000;
+
 /// For this long an engine whose socket is gone counts as failed, and one that is back as recovered.
 const REMEMBERED_MS: u64 = 60 * 60_000;
 
@@ -42,7 +45,7 @@ struct Known {
     has_answered: bool,
     /// Why it does not answer, and since when.
     error: Option<(io::Error, u64)>,
-    /// When it last answered again after an error.
+    /// When it last answered again after it had failed.
     recovered_ms: Option<u64>,
 }
 
@@ -94,13 +97,16 @@ impl Engine {
         });
         let own = Item::new(&format!("{prefix}{engine} engine")).with_fact("engine", engine);
         let own = match &known.error {
-            Some((error, _)) => {
+            Some((error, since_ms)) => {
                 // A socket may be left over from an engine that is no longer used.
                 let is_unused =
                     !known.has_answered && error.kind() == io::ErrorKind::ConnectionRefused;
                 let is_minor = is_unused || self.socket.user.is_some();
-                let own =
-                    own.with_state(if is_minor { ItemState::Warning } else { ItemState::Failed });
+                let own = own.with_state(match is_minor {
+                    _ if now_ms.abs_diff(*since_ms) < PATIENCE_MS => ItemState::Unknown,
+                    true => ItemState::Warning,
+                    false => ItemState::Failed,
+                });
                 Some(own.with_text(&format!(
                     "does not answer on {}: {error}",
                     self.socket.path.display()
@@ -182,9 +188,11 @@ impl Follower {
         self.change(|known| known.containers.retain(|id, _| ids.binary_search(id).is_ok()));
         ids.iter().try_for_each(|id| self.ask_for(api, id))?;
         self.change(|known| {
-            if known.error.take().is_some() {
+            if let Some((_, since_ms)) = known.error.take() {
                 tracing::info!("{} answers again", self.socket.path.display());
-                known.recovered_ms = Some(now_ms());
+                if now_ms().abs_diff(since_ms) >= PATIENCE_MS {
+                    known.recovered_ms = Some(now_ms());
+                }
             }
             known.has_answered = true;
         });

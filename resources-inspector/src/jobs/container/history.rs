@@ -73,7 +73,11 @@ impl History {
             if state.stopped_by_user {
                 (self.stop_ms, self.sigkill_ms) = (Some(ended_ms), None);
             }
-            self.note_exit(Some(state.exit_code), ended_ms);
+            // Of an exit before the inspector's time nobody knows whether it was asked for.
+            if self.container.as_ref().is_some_and(|before| before.state.status == "running") {
+                self.note_exit(Some(state.exit_code), ended_ms);
+            }
+            self.exit_code = Some(state.exit_code);
             // The flag stays set after a kill that the container survived.
             if state.oom_killed && state.exit_code != 0 && !self.is_intended(ended_ms) {
                 self.killed_ms = self.killed_ms.max(Some(ended_ms));

@@ -17,6 +17,13 @@ pub(super) struct Kills {
     recent: VecDeque<(u64, u64)>,
     /// The container that its engine still had after the last kill.
     survivor: Option<Box<str>>,
+    /// How many were added since [`take_new`](Self::take_new).
+    new: u64,
+}
+
+/// Whether reports with these times are about the same kill.
+pub(super) const fn is_same(one_ms: u64, other_ms: u64) -> bool {
+    one_ms.abs_diff(other_ms) <= SAME_KILL_MS
 }
 
 impl Kills {
@@ -24,7 +31,7 @@ impl Kills {
     pub(super) fn counted(&mut self, count: u64, at_ms: u64) {
         if count > 0 {
             self.recent.push_back((at_ms, count));
-            self.survivor = None;
+            (self.survivor, self.new) = (None, self.new + count);
         }
     }
 
@@ -38,7 +45,7 @@ impl Kills {
     /// It ended at `at_ms` as if it was killed. That counts if the kernel killed a process at about that
     /// time, `unexplained_ms`, which no cgroup accounts for.
     pub(super) fn suspected(&mut self, at_ms: u64, unexplained_ms: Option<u64>) {
-        if unexplained_ms.is_some_and(|ms| ms.abs_diff(at_ms) <= SAME_KILL_MS) {
+        if unexplained_ms.is_some_and(|ms| is_same(ms, at_ms)) {
             self.reported(at_ms);
         }
     }
@@ -53,6 +60,11 @@ impl Kills {
         if self.last_ms().is_some_and(|last_ms| now_ms > last_ms + SAME_KILL_MS) {
             self.survivor = id.map(Into::into);
         }
+    }
+
+    /// How many of the recent kills were added since the last call.
+    pub(super) fn take_new(&mut self) -> u32 {
+        std::mem::take(&mut self.new).min(self.count()).try_into().unwrap_or(u32::MAX)
     }
 
     pub(super) fn count(&self) -> u64 {

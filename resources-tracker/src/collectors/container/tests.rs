@@ -192,6 +192,35 @@ fn a_kill_is_found_after_its_cgroup_has_vanished() {
 }
 
 #[test]
+fn a_kill_goes_to_the_name_that_a_slow_engine_gives_later() {
+    let mut stage = Stage::new();
+    stage.report([]);
+    stage.read();
+    stage.start(2, 1);
+    stage.set(2, "memory.events=oom_kill 1");
+    assert_eq!(stage.said(), "nginx-000000000002 failed+");
+    stage.stop(2);
+    stage.read();
+    stage.report([stopped("db", 2)]);
+    assert_eq!(stage.said(), "db failed+");
+    assert_eq!(stage.host.kills_in_containers.load(Ordering::Relaxed), 1);
+}
+
+#[test]
+fn a_kill_that_one_container_explains_is_not_blamed_on_another() {
+    let mut stage = Stage::new();
+    stage.report([]);
+    stage.read();
+    stage.kernel_kills(1);
+    let now_ms = stage.now_ms() as f64;
+    stage.report([
+        stopped("a", 2).with_value(None).with_value(now_ms),
+        stopped("b", 3).with_value(now_ms),
+    ]);
+    assert_eq!(stage.said(), "b failed+, a none");
+}
+
+#[test]
 fn a_shared_network_counts_once_and_that_of_the_host_never() {
     let mut stage = Stage::new();
     let traffic =

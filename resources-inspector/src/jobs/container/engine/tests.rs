@@ -97,7 +97,8 @@ fn an_engine_that_fails_makes_its_containers_unknown() {
     let (stage, mut events) = Stage::start();
     send(&mut events, "die");
     stage.answer("/containers/ab", "");
-    stage.until(&["db unknown", "Docker engine failed"]);
+    stage.until(&["db unknown", "Docker engine unknown"]);
+    assert_eq!(stage.engine.items(now_ms() + PATIENCE_MS)[1].state, Some(ItemState::Failed));
     assert!(
         stage.engine.is_missed(now_ms()) && !stage.engine.is_missed(now_ms() + 2 * REMEMBERED_MS)
     );

@@ -94,8 +94,12 @@ fn kills_are_passed_on_with_their_times() {
     let values = |history: &History| history.item("", T).unwrap().values[1..].to_vec();
     let exited = |flag| json!({"Status": "exited", "ExitCode": 137, "OOMKilled": flag});
     let at = Some(T as f64);
-    assert_eq!(values(&first("", 0, exited(true))), [at, at]);
-    assert_eq!(values(&first("", 0, exited(false))), [None, at], "as Podman 4.3 reports a kill");
+    assert_eq!(values(&first("", 0, exited(true))), [at, None]);
+    assert_eq!(values(&first("", 0, exited(false))), [None, None], "it may have been stopped");
+
+    let mut history = first("", 0, json!({"Status": "running"}));
+    history.update(container("", 0, exited(false)), T);
+    assert_eq!(values(&history), [None, at], "as Podman 4.3 reports a kill");
 
     let mut history = first("always", 0, json!({"Status": "running"}));
     history.note(&event("oom", ""), T);
