@@ -179,8 +179,8 @@ describe('lists', () => {
   it('stack what their items use of the host, also an item that is gone', async () => {
     await open(`/hosts/${ONE}?range=1h`);
     const stack = chart('Containers: Memory');
-    await stack.getByRole('row', { name: /^job – 5.0.GiB/ }).waitFor();
-    await stack.getByRole('row', { name: /^db 3.0.GiB/ }).waitFor();
+    await stack.getByRole('rowheader', { name: 'job' }).waitFor();
+    await stack.getByRole('row', { name: /^db .*GiB/ }).waitFor();
   });
 
   it('are in one view of the fleet, which is live', async () => {

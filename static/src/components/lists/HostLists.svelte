@@ -105,6 +105,10 @@
     margin-inline: -0.5rem;
   }
 
+  .stacks :global(div.charts) {
+    grid-template-columns: repeat(auto-fit, minmax(min(100%, 26rem), 1fr));
+  }
+
   .head {
     display: flex;
     gap: 0.75rem;

@@ -133,6 +133,13 @@ it('the figures of an active alert have the time of its last message', () => {
 });
 
 describe('the alerts about Resources itself', () => {
+  it('name the largest items before the processes', () => {
+    const processes = [{ pid: 1, name: 'pg', cpu_percentage: 99, memory_bytes: 1 }];
+    const note = 'container db uses 62 % of the CPU';
+    const alert = { ...ofHost, resource: 'cpu', note, details: { processes } };
+    expect(words.cause(alert)).toBe(`${note}; pg 99%`);
+  });
+
   it('name two machines under one name, with the note as the cause', () => {
     const alert = {
       ...ofHost,
