@@ -20,7 +20,7 @@ SECTIONS {
     *(.text.*lapin* .text.*amq_protocol* .text.*3bus4amqp* .text.*bus..amqp* .text.*3nom* .text.*flume*)
     *(.text.*async_nats* .text.*3bus4nats* .text.*bus..nats*)
     *(.text.*3bus5relay* .text.*bus..relay* .text.*rustls* .text.*webpki* .text.*4ring* .text.*$ring..*)
-    /* --collector sysinfo. On Arm every tracker asks sysinfo for the model of the CPU, which comes last. */
+    /* --collector sysinfo. The second line has what every tracker on Arm runs, for the model of its CPU. */
     *(.text.*sysinfo*process* .text.*sysinfo*disk* .text.*sysinfo*network* .text.*sysinfo*component*)
     *(.text.*sysinfo* .text.*collect*portable*)
     /* Other parts of libraries. */
