@@ -136,7 +136,13 @@ describe('the alerts about Resources itself', () => {
   it('name the largest items before the processes', () => {
     const processes = [{ pid: 1, name: 'pg', cpu_percentage: 99, memory_bytes: 1 }];
     const note = 'container db uses 62 % of the CPU';
-    const alert = { ...ofHost, resource: 'cpu', note, details: { processes } };
+    const alert = {
+      ...ofHost,
+      kind: 'level' as const,
+      resource: 'cpu',
+      note,
+      details: { processes },
+    };
     expect(words.cause(alert)).toBe(`${note}; pg 99%`);
   });
 
