@@ -12,6 +12,9 @@ pub(crate) const HEARTBEAT: Duration = Duration::from_secs(10);
 /// Most items in one file. The tracker chooses those that a measure has room for.
 const MOST_ITEMS: usize = 1024;
 
+/// Largest file that the tracker reads, in bytes.
+const MOST_BYTES: usize = 1 << 20;
+
 /// Inspects the things of one kind. The tracker's collector of that kind describes and publishes them.
 pub(crate) trait Job: Send {
     /// The name of its collector, and of its file.
@@ -60,5 +63,8 @@ pub(crate) fn list_of(job: &mut dyn Job, machine: &Machine) -> Option<List> {
         Err(JobError::Failed(reason)) => list = list.with_error(&reason),
     }
     list.keep_items(MOST_ITEMS);
+    while serde_json::to_vec(&list).is_ok_and(|bytes| bytes.len() > MOST_BYTES) {
+        list.keep_items(list.items.len() / 2);
+    }
     Some(list)
 }

@@ -50,6 +50,11 @@ pub(crate) fn run(
         let thread = thread.spawn(move || repeat(index, job, &machine, &sender));
         threads.push(thread.map_err(Failure::failed)?);
     }
+    // The sign of life. The file of a job stays old until its first inspection ends.
+    let own = List::new("service", HEARTBEAT.as_millis() as u64);
+    let mut life = Output::new(own.clone(), Duration::MAX);
+    life.take(Some(own), folder);
+    outputs.push(life);
     let mut beat = Instant::now() + HEARTBEAT;
     loop {
         if let Ok((index, list)) =
@@ -93,7 +98,7 @@ impl Output {
         if self.is_written && self.list == list {
             return;
         }
-        if self.list.is_none() && list.is_some() {
+        if self.list.is_none() && list.as_ref().is_some_and(|list| !list.items.is_empty()) {
             tracing::info!("inspecting {}", self.outline.kind);
         }
         let written = match &list {

@@ -136,7 +136,7 @@ quiet on web-01 systemctl stop docker
 before=$(main_pid)
 on web-01 systemctl kill --signal KILL $unit
 wait_for 60 has_restarted "$before"
-wait_for 60 on web-01 sh -c "! grep -q Docker $lists/container.json"
+wait_for 60 lists_container 'Docker engine'
 ! on web-01 systemctl --quiet is-active docker || fail 'the inspector has started Docker'
 quiet on web-01 systemctl start docker
 wait_for 60 lists_container podman/web

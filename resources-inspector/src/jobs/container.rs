@@ -11,6 +11,7 @@ mod http;
 mod socket;
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::sync::mpsc::{self, Receiver, SyncSender};
 use std::time::{Duration, Instant};
 
@@ -23,6 +24,8 @@ use crate::machine::Machine;
 
 pub(crate) use self::engine::fuzz;
 
+const KIND: &str = "container";
+
 /// How long a new engine may take for its first answer, before a list without its containers is written.
 const FIRST_ANSWER: Duration = Duration::from_secs(20);
 
@@ -31,19 +34,22 @@ const BURST: Duration = Duration::from_millis(500);
 
 pub(super) struct Containers {
     engines: Vec<Engine>,
+    /// The engines of root that had containers when they last answered. It is stored, so that an engine
+    /// which does not come back after a reboot is missed.
+    in_use: Option<Vec<String>>,
     /// Engines report here that something has changed. One waiting report stands for all.
     changed: (SyncSender<()>, Receiver<()>),
 }
 
 impl Default for Containers {
     fn default() -> Self {
-        Self { engines: Vec::new(), changed: mpsc::sync_channel(1) }
+        Self { engines: Vec::new(), in_use: None, changed: mpsc::sync_channel(1) }
     }
 }
 
 impl Job for Containers {
     fn kind(&self) -> &'static str {
-        "container"
+        KIND
     }
 
     fn columns(&self) -> &'static [&'static str] {
@@ -55,10 +61,10 @@ impl Job for Containers {
     }
 
     fn detect(&self, machine: &Machine) -> Option<String> {
-        let sockets = socket::find(machine);
+        let sockets = socket::find(machine, &[]);
         let is_there = |name: &&str| {
             sockets.iter().any(|socket| socket.engine == *name)
-                || machine.program(if *name == "Docker" { "dockerd" } else { "podman" }).is_some()
+                || socket::is_installed(machine, name)
         };
         let names: Vec<&str> = ["Docker", "Podman"].into_iter().filter(is_there).collect();
         (!names.is_empty()).then(|| names.join(", "))
@@ -69,8 +75,20 @@ impl Job for Containers {
         if self.engines.is_empty() {
             return Err(JobError::Absent);
         }
-        let now_ms = now_ms();
-        let mut items: Vec<Item> = self.engines.iter().flat_map(|it| it.items(now_ms)).collect();
+        let in_use = self.in_use.get_or_insert_default();
+        let (mut items, mut ids) = (Vec::new(), BTreeSet::new());
+        for engine in &self.engines {
+            let name = engine.socket().engine;
+            let is_expected = in_use.iter().any(|it| it == name);
+            if engine.is_in_use() == Some(!is_expected) {
+                in_use.retain(|it| it != name);
+                in_use.extend((!is_expected).then(|| name.to_owned()));
+                machine.store(KIND, in_use);
+            }
+            // An id leads the tracker to a cgroup, so no user's engine may repeat one of root's.
+            let is_new = |item: &Item| item.facts.get("id").is_none_or(|id| ids.insert(id.clone()));
+            items.extend(engine.items(is_expected, now_ms()).into_iter().filter(is_new));
+        }
         make_names_unique(&mut items);
         Ok(items)
     }
@@ -85,9 +103,9 @@ impl Job for Containers {
 
 impl Containers {
     fn follow_new_engines(&mut self, machine: &Machine) -> Result<(), JobError> {
-        let sockets = socket::find(machine);
-        self.engines
-            .retain(|engine| sockets.contains(engine.socket()) || engine.is_missed(now_ms()));
+        let in_use = self.in_use.get_or_insert_with(|| machine.load(KIND).unwrap_or_default());
+        let sockets = socket::find(machine, in_use);
+        self.engines.retain(|engine| sockets.contains(engine.socket()));
         for socket in sockets {
             if self.engines.iter().all(|engine| *engine.socket() != socket) {
                 let engine = Engine::follow(socket, self.changed.0.clone());
@@ -95,6 +113,7 @@ impl Containers {
                 self.engines.push(engine.map_err(failed)?);
             }
         }
+        self.engines.sort_by_key(|engine| engine.socket().user.is_some());
         let end = Instant::now() + FIRST_ANSWER;
         while self.engines.iter().any(Engine::is_starting)
             && let Some(left) = end.checked_duration_since(Instant::now())
@@ -127,6 +146,20 @@ mod tests {
     use resources_core::contract::ItemState;
 
     use super::*;
+
+    #[test]
+    fn an_engine_that_had_containers_is_missed_until_it_is_uninstalled() {
+        let files = [("/container.json", r#"["Docker"]"#), ("/bin/dockerd", "")];
+        let (_root, machine) = Machine::with_files(&files);
+        let mut job = Containers::default();
+        assert_eq!(&*job.inspect(&machine).unwrap()[0].name, "Docker engine");
+        assert_eq!(
+            job.engines[0].items(true, now_ms() + 600_000)[0].state,
+            Some(ItemState::Failed)
+        );
+        std::fs::remove_file(machine.path("/bin/dockerd")).unwrap();
+        assert_eq!(job.inspect(&machine), Err(JobError::Absent));
+    }
 
     #[test]
     fn a_name_belongs_to_the_running_container_and_to_the_first_engine() {

@@ -17,7 +17,7 @@ use std::time::{Duration, Instant};
 use resources_core::contract::{Item, ItemState, List};
 use resources_core::service::now_ms;
 
-use self::kills::Kills;
+use self::kills::{Kills, Unexplained};
 use self::runs::{Namer, Run, Runs};
 use super::oom;
 use crate::lists::{Collector, Description, Host, Inspection, ReadError};
@@ -40,9 +40,9 @@ const NO_ENGINE: &str = "The inspector reaches no engine for some containers, so
 pub(super) struct Container {
     runs: Runs,
     names: BTreeMap<Box<str>, Named>,
-    /// The kernel's count of kills at the last reading, and when it last rose by more than the cgroups'.
+    /// The kernel's count of kills at the last reading.
     total_kills: Option<u32>,
-    unexplained_ms: Option<u64>,
+    unexplained: Unexplained,
     /// The guessed names of killed containers, by id, until an engine names them.
     guessed: BTreeMap<String, Box<str>>,
     hint: Option<&'static str>,
@@ -91,6 +91,12 @@ impl Container {
         now_ms: u64,
     ) -> Result<Vec<Item>, ReadError> {
         let inspection = host.inspection("container");
+        // Without the names, every container that is down would count as gone.
+        if let Some(List { error: Some(error), .. }) =
+            inspection.as_ref().map(|it| &it.list).filter(|it| it.items.is_empty())
+        {
+            return Err(ReadError::Failed(error.to_string()));
+        }
         let reported = inspection.as_ref().map_or(&[][..], |it| &it.list.items);
         let is_missing = |item: &Item| {
             item.state.is_some()
@@ -117,31 +123,29 @@ impl Container {
         stopped.sort_by_key(|item| Reverse(item.since_ms.unwrap_or(u64::MAX)));
         items.sort_by(|one, other| one.name.cmp(&other.name));
         items.extend(stopped.into_iter().take(List::MOST_ITEMS.saturating_sub(items.len())));
-        match inspection.and_then(|it| it.list.error) {
-            Some(error) if items.is_empty() => Err(ReadError::Failed(error.into())),
-            _ => Ok(items),
-        }
+        Ok(items)
     }
 
     fn count_kills(&mut self, host: &mut Host, inspection: Option<&Inspection>, now_ms: u64) {
         let total = oom::since_boot(host).ok();
         let before = std::mem::replace(&mut self.total_kills, total);
         let explained: u64 = self.runs.all.iter().filter_map(|run| run.kills).sum();
-        if total
-            .zip(before)
-            .is_some_and(|(total, before)| u64::from(total.saturating_sub(before)) > explained)
+        let rise = total.zip(before).map_or(0, |(total, before)| total.saturating_sub(before));
+        self.unexplained.add(u64::from(rise).saturating_sub(explained), now_ms);
+        // Before any container is suspected.
+        for (inspection, item) in
+            inspection.iter().flat_map(|it| it.list.items.iter().map(move |item| (it, item)))
         {
-            self.unexplained_ms = Some(now_ms);
+            inspection
+                .value(item, "killed_ms")
+                .into_iter()
+                .for_each(|ms| self.unexplained.explain(ms as u64));
         }
-        let mut reported = inspection
-            .iter()
-            .flat_map(|it| it.list.items.iter().filter_map(|item| it.value(item, "killed_ms")));
-        self.unexplained_ms.take_if(|ms| reported.any(|at_ms| kills::is_same(*ms, at_ms as u64)));
     }
 
     /// An item for each container that an engine reports, and for each other one that runs.
     fn join(&mut self, inspection: Option<&Inspection>, now: Instant, now_ms: u64) -> Vec<Item> {
-        let Self { runs, names, unexplained_ms, guessed, hint, .. } = self;
+        let Self { runs, names, unexplained, guessed, hint, .. } = self;
         let mut items = Vec::new();
         let mut runs: BTreeMap<String, &mut Run> =
             runs.all.iter_mut().map(|run| (run.cgroup.id.clone(), run)).collect();
@@ -150,7 +154,8 @@ impl Container {
         {
             // The engine itself.
             let Some(id) = id(found) else {
-                items.extend(inspection.list.error.is_none().then(|| found.clone()));
+                let unknown = |error| found.clone().with_state(ItemState::Unknown).with_text(error);
+                items.push(inspection.list.error.as_deref().map_or_else(|| found.clone(), unknown));
                 continue;
             };
             if let Some(named) = guessed.remove(id).and_then(|name| names.remove(&name)) {
@@ -167,7 +172,7 @@ impl Container {
                 named.kills.reported(at_ms);
             }
             if let Some(at_ms) = time_ms("sigkill_ms") {
-                named.kills.suspected(at_ms, *unexplained_ms);
+                named.kills.suspected(at_ms, unexplained);
             }
             let mut item = found.clone().with_fact("id", short(id));
             let mut restarts = inspection.value(found, "restarts");
@@ -179,11 +184,13 @@ impl Container {
             let run = run.as_deref().filter(|run| !run.has_ended);
             items.push(named.fill(item, run, restarts, now, now_ms));
         }
+        // Without an engine an end says little: a rollout ends many containers at once.
+        let is_only_end = runs.values().filter(|run| run.may_be_killed).count() == 1;
         for run in runs.into_values() {
             let named = names.entry(run.name.as_str().into()).or_default();
             named.kills.counted(run.kills.unwrap_or(0), now_ms);
-            if run.may_be_killed && named.settled.is_some() {
-                named.kills.suspected(now_ms, *unexplained_ms);
+            if is_only_end && run.may_be_killed && named.settled.is_some() {
+                named.kills.suspected(now_ms, unexplained);
             }
             if run.namer == Namer::Guess && named.kills.count() > 0 {
                 guessed.insert(run.cgroup.id.clone(), run.name.as_str().into());

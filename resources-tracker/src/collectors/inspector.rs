@@ -6,7 +6,10 @@ use resources_core::contract::{Item, ItemState};
 
 use crate::lists::{Collector, Description, Host, Inspection, ReadError};
 
-const KINDS: [&str; 4] = ["container", "gpu", "smart", "zpool"];
+/// The inspector's sign of life, and the item for it.
+const SERVICE: &str = "service";
+
+const FILES: [&str; 5] = [SERVICE, "container", "gpu", "smart", "zpool"];
 
 #[derive(Default)]
 pub(super) struct Inspector;
@@ -19,35 +22,39 @@ impl Collector for Inspector {
             help: "Whether the inspector, which reads what needs root, delivers its lists.",
             period: Duration::from_secs(15),
             columns: &[],
-            states: &[(
-                ItemState::Failed,
-                "it has written nothing for 30 s, or an inspection fails",
-            )],
+            states: &[
+                (ItemState::Unknown, "a list is out of date, as during the first inspection"),
+                (
+                    ItemState::Failed,
+                    "the service has written nothing for 30 s, or the inspection of a list fails",
+                ),
+            ],
             examples: &["service"],
         }
     }
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
         let found: Vec<Inspection> =
-            KINDS.iter().filter_map(|kind| host.inspection(kind)).collect();
-        if found.is_empty() {
-            return Err(ReadError::Absent);
-        }
-        let kinds: Vec<&str> = found.iter().map(|it| &*it.list.kind).collect();
-        let item = Item::new("service").with_fact("inspects", &kinds.join(", "));
+            FILES.iter().filter_map(|kind| host.inspection(kind)).collect();
         let is_dead = found.iter().all(|it| it.is_stale);
-        let problem = found.iter().find_map(|Inspection { list, is_stale }| {
-            let (kind, error) = (&list.kind, list.error.as_deref()?);
-            Some(match (is_dead, is_stale) {
-                (true, _) => error.to_owned(),
-                (false, true) => format!("the list {kind} is out of date; see the inspector's log"),
-                (false, false) => format!("{kind}: {error}"),
-            })
-        });
-        Ok(vec![match problem {
-            Some(problem) => item.with_state(ItemState::Failed).with_text(&problem),
-            None => item.with_state(ItemState::Ok),
-        }])
+        let first = found.first().ok_or(ReadError::Absent)?;
+        let service = Item::new(SERVICE);
+        let mut items = vec![match first.list.error.as_deref().filter(|_| is_dead) {
+            Some(error) => service.with_state(ItemState::Failed).with_text(error),
+            None => service.with_state(ItemState::Ok),
+        }];
+        // Each has an alert of its own, so that one which fails for weeks hides no other.
+        for Inspection { list, is_stale } in found.iter().filter(|it| &*it.list.kind != SERVICE) {
+            let item = Item::new(&list.kind);
+            items.push(match &list.error {
+                _ if *is_stale => {
+                    item.with_state(ItemState::Unknown).with_text("not inspected lately")
+                }
+                Some(error) => item.with_state(ItemState::Failed).with_text(error),
+                None => item.with_state(ItemState::Ok),
+            });
+        }
+        Ok(items)
     }
 }
 
@@ -58,20 +65,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_dead_inspector_and_a_failing_job_are_one_failed_item() {
+    fn a_dead_inspector_and_each_failing_job_are_failed_items() {
         let (_root, mut host) = Host::with_files(&[]);
-        let text = |host: &mut Host| {
-            let item = Inspector.read(host).unwrap().remove(0);
-            assert_eq!(item.state == Some(ItemState::Failed), item.text.is_some());
-            item.text.unwrap_or_default()
+        let said = |host: &mut Host| {
+            let items = Inspector.read(host).unwrap();
+            let said = items.iter().map(|it| format!("{} {}", it.name, it.state.unwrap().as_str()));
+            said.collect::<Vec<_>>().join(", ")
         };
+        host.write_inspection(&List::new(SERVICE, 600_000));
         host.write_inspection(&List::new("smart", 600_000));
-        assert_eq!(&*text(&mut host), "");
         host.write_inspection(&List::new("zpool", 600_000).with_error("it hangs"));
-        assert_eq!(&*text(&mut host), "zpool: it hangs");
-        host.age_inspection("smart");
-        assert!(text(&mut host).starts_with("the list smart is out of date"));
-        host.age_inspection("zpool");
-        assert!(text(&mut host).starts_with("the inspector has stopped"));
+        assert_eq!(said(&mut host), "service ok, smart ok, zpool failed");
+        ["smart", "zpool"].iter().for_each(|kind| host.age_inspection(kind));
+        assert_eq!(said(&mut host), "service ok, smart unknown, zpool unknown", "just started");
+        host.age_inspection(SERVICE);
+        assert_eq!(said(&mut host), "service failed, smart unknown, zpool unknown");
     }
 }

@@ -1,11 +1,13 @@
-//! The three requests to an engine, and the few fields that are read of its answers.
+//! The requests to an engine, and the few fields that are read of its answers.
 //!
 //! Only fields that are named here are kept, so no environment or command line gets further. Requests name
-//! no version of the API, as engines refuse old ones.
+//! no version of Docker's API, as engines refuse old ones.
 
 use std::io;
+use std::ops::Deref;
 use std::time::Instant;
 
+use resources_core::contract::Item;
 use serde::Deserialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
 
@@ -17,12 +19,31 @@ use super::socket::Socket;
 const EVENTS: &str = "create start restart die died stop kill oom pause unpause rename health_status \
                       destroy remove";
 
+/// A text that is kept, cut to the length that an item has room for.
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(from = "String")]
+pub(super) struct Text(String);
+
+impl From<String> for Text {
+    fn from(text: String) -> Self {
+        Self(text.chars().take(Item::MAX_TEXT).collect())
+    }
+}
+
+impl Deref for Text {
+    type Target = str;
+
+    fn deref(&self) -> &str {
+        &self.0
+    }
+}
+
 /// What `GET /containers/ID/json` says. Engines write `null` for any part that they lack.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
 pub(super) struct Container {
-    pub(super) name: String,
-    pub(super) created: Option<String>,
+    pub(super) name: Text,
+    pub(super) created: Option<Text>,
     pub(super) restart_count: u32,
     pub(super) state: State,
     pub(super) config: Option<Config>,
@@ -32,41 +53,41 @@ pub(super) struct Container {
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
 pub(super) struct State {
-    pub(super) status: String,
+    pub(super) status: Text,
     pub(super) exit_code: i64,
     #[serde(rename = "OOMKilled")]
     pub(super) oom_killed: bool,
-    /// Only Podman has it, from 4.6 on.
+    /// Only Podman has it, from 4.6 on, and only in its own API.
     pub(super) stopped_by_user: bool,
     /// Whether it could not be started. The engine's words may quote the command.
     #[serde(rename = "Error", deserialize_with = "is_not_empty")]
     pub(super) has_error: bool,
-    pub(super) started_at: Option<String>,
-    pub(super) finished_at: Option<String>,
+    pub(super) started_at: Option<Text>,
+    pub(super) finished_at: Option<Text>,
     pub(super) health: Option<Health>,
 }
 
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
 pub(super) struct Health {
-    pub(super) status: String,
+    pub(super) status: Text,
 }
 
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
 pub(super) struct Config {
-    pub(super) image: String,
+    pub(super) image: Text,
     pub(super) labels: Option<Labels>,
 }
 
 #[derive(Debug, Clone, Default, Deserialize)]
 pub(super) struct Labels {
     #[serde(rename = "com.docker.compose.project")]
-    pub(super) project: Option<String>,
+    pub(super) project: Option<Text>,
     #[serde(rename = "com.docker.stack.namespace")]
-    pub(super) stack: Option<String>,
+    pub(super) stack: Option<Text>,
     #[serde(rename = "com.docker.swarm.task.id")]
-    pub(super) task: Option<String>,
+    pub(super) task: Option<Text>,
     #[serde(rename = "io.kubernetes.pod.uid")]
     pub(super) pod: Option<IgnoredAny>,
 }
@@ -80,7 +101,7 @@ pub(super) struct HostConfig {
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
 pub(super) struct RestartPolicy {
-    pub(super) name: String,
+    pub(super) name: Text,
     pub(super) maximum_retry_count: u32,
 }
 
@@ -150,7 +171,16 @@ impl<'a> Api<'a> {
 
     /// `None` if the container was removed.
     pub(super) fn container(&mut self, id: &str) -> io::Result<Option<Container>> {
-        self.get(&format!("/containers/{id}/json"))
+        let mut container: Option<Container> = self.get(&format!("/containers/{id}/json"))?;
+        if let Some(Container { state, .. }) = &mut container
+            && self.socket.engine == "Podman"
+            && matches!(&*state.status, "exited" | "stopped")
+        {
+            // Older versions lack the route or the field. Their events tell of a stop, too.
+            let own = self.get::<Container>(&format!("/v4.0.0/libpod/containers/{id}/json"));
+            state.stopped_by_user = own.ok().flatten().is_some_and(|own| own.state.stopped_by_user);
+        }
+        Ok(container)
     }
 
     fn get<T: DeserializeOwned>(&mut self, path: &str) -> io::Result<Option<T>> {

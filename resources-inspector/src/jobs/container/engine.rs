@@ -22,13 +22,10 @@ const RETRY: Duration = Duration::from_secs(5);
 /// How long Docker may take to shut down. A connection in that time would make systemd start it again.
 const SHUTDOWN: Duration = Duration::from_secs(120);
 
-/// Most containers of one engine, the newest ones.
-const MOST_CONTAINERS: usize = 2048;
-
 /// An engine may be silent for this long, such as for its upgrade, before it counts as failed.
 const PATIENCE_MS: u64 = 60_000;
 
-/// For this long an engine whose socket is gone counts as failed, and one that is back as recovered.
+/// For this long an engine that is back is listed as recovered.
 const REMEMBERED_MS: u64 = 60 * 60_000;
 
 /// Dropping it ends its thread.
@@ -45,6 +42,8 @@ struct Known {
     has_answered: bool,
     /// Why it does not answer, and since when.
     error: Option<(io::Error, u64)>,
+    /// Whether it is not asked, as it may be shutting down.
+    may_shut_down: bool,
     /// When it last answered again after it had failed.
     recovered_ms: Option<u64>,
 }
@@ -69,17 +68,16 @@ impl Engine {
         !known.has_answered && known.error.is_none()
     }
 
-    /// Whether it is still reported without its socket. That of a user goes at each logout.
-    pub(super) fn is_missed(&self, now_ms: u64) -> bool {
+    /// Whether it is root's and has containers; `None` while that is unknown.
+    pub(super) fn is_in_use(&self) -> Option<bool> {
         let known = lock(&self.known);
-        let is_recent = |(_, since_ms): &(_, u64)| now_ms.abs_diff(*since_ms) < REMEMBERED_MS;
-        self.socket.user.is_none()
-            && known.has_answered
-            && known.error.as_ref().is_none_or(is_recent)
+        let is_known = self.socket.user.is_none() && known.has_answered && known.error.is_none();
+        is_known.then(|| !known.containers.is_empty())
     }
 
-    /// Its containers, and an item for itself while it does not answer.
-    pub(super) fn items(&self, now_ms: u64) -> Vec<Item> {
+    /// Its containers, and an item for itself while it does not answer. `is_expected` says that it had
+    /// containers when it last answered.
+    pub(super) fn items(&self, is_expected: bool, now_ms: u64) -> Vec<Item> {
         let (known, engine) = (lock(&self.known), self.socket.engine);
         let prefix =
             self.socket.user.as_ref().map(|(_, name)| format!("{name}/")).unwrap_or_default();
@@ -99,11 +97,12 @@ impl Engine {
         let own = match &known.error {
             Some((error, since_ms)) => {
                 // A socket may be left over from an engine that is no longer used.
-                let is_unused =
-                    !known.has_answered && error.kind() == io::ErrorKind::ConnectionRefused;
+                let is_unused = !is_expected && error.kind() == io::ErrorKind::ConnectionRefused;
                 let is_minor = is_unused || self.socket.user.is_some();
                 let own = own.with_state(match is_minor {
-                    _ if now_ms.abs_diff(*since_ms) < PATIENCE_MS => ItemState::Unknown,
+                    _ if known.may_shut_down || now_ms.abs_diff(*since_ms) < PATIENCE_MS => {
+                        ItemState::Unknown
+                    }
                     true => ItemState::Warning,
                     false => ItemState::Failed,
                 });
@@ -135,20 +134,33 @@ impl Follower {
     fn run(&self) {
         while self.known.strong_count() > 0 {
             let run = self.socket.activation().filter(|it| *it != Activation::Stopped);
-            match self.follow() {
-                Ok(()) if run.is_none() => {}
+            let is_closed = match self.follow() {
+                Ok(()) if run.is_none() => false,
                 Ok(()) => self.fail(io::Error::other("it has closed the connection")),
                 Err(error) => self.fail(error),
-            }
+            };
             let end = Instant::now() + SHUTDOWN;
-            std::thread::sleep(RETRY);
-            while run.is_some() && run == self.socket.activation() && Instant::now() < end {
+            loop {
+                let waits = is_closed
+                    && run.is_some()
+                    && run == self.socket.activation()
+                    && Instant::now() < end;
+                self.known
+                    .upgrade()
+                    .into_iter()
+                    .for_each(|known| lock(&known).may_shut_down = waits);
                 std::thread::sleep(RETRY);
+                if !waits {
+                    break;
+                }
             }
         }
     }
 
-    fn fail(&self, error: io::Error) {
+    /// Returns whether the engine has closed a connection, and is not just slow.
+    fn fail(&self, error: io::Error) -> bool {
+        let is_closed =
+            !matches!(error.kind(), io::ErrorKind::TimedOut | io::ErrorKind::WouldBlock);
         self.change(|known| {
             if known.error.is_none() {
                 tracing::warn!("{} does not answer: {error}", self.socket.path.display());
@@ -156,6 +168,7 @@ impl Follower {
             let since_ms = known.error.take().map_or_else(now_ms, |(_, since_ms)| since_ms);
             known.error = Some((error, since_ms));
         });
+        is_closed
     }
 
     /// Returns when the events end.
@@ -183,7 +196,7 @@ impl Follower {
 
     fn ask_for_all(&self, api: &mut Api<'_>) -> io::Result<()> {
         let mut ids = api.ids()?;
-        ids.truncate(MOST_CONTAINERS);
+        ids.truncate(self.socket.most_containers());
         ids.sort_unstable();
         self.change(|known| known.containers.retain(|id, _| ids.binary_search(id).is_ok()));
         ids.iter().try_for_each(|id| self.ask_for(api, id))?;
@@ -215,7 +228,7 @@ impl Follower {
     /// A new container beyond the limit is skipped.
     fn change_container(&self, id: &str, change: impl FnOnce(&mut History)) {
         self.change(|Known { containers, .. }| {
-            if containers.len() < MOST_CONTAINERS || containers.contains_key(id) {
+            if containers.len() < self.socket.most_containers() || containers.contains_key(id) {
                 change(containers.entry(id.to_owned()).or_default());
             }
         });

@@ -5,7 +5,7 @@ use std::time::UNIX_EPOCH;
 
 use resources_core::contract::{Item, ItemState};
 
-use super::api::{Container, Event, Labels, RestartPolicy};
+use super::api::{Container, Event, Labels, RestartPolicy, Text};
 
 /// The values of an item. The tracker decides on kills for lack of memory, as it also has the kernel's
 /// counters: `killed_ms` is the last such kill that the engine reported, and `sigkill_ms` the last end by
@@ -31,6 +31,10 @@ pub(super) struct History {
     container: Option<Container>,
     /// The times of the last restarts by its policy; at most [`LOOP_RESTARTS`].
     restarts_ms: VecDeque<u64>,
+    /// The last restart of a loop. A loop ends after a whole window without one.
+    looped_ms: Option<u64>,
+    /// The start of a run that was first seen after many restarts. It may be part of a loop.
+    doubted_ms: Option<u64>,
     /// When somebody last asked the engine to stop it, since it was started.
     stop_ms: Option<u64>,
     /// Its last exit code. An engine forgets that at a restart.
@@ -59,27 +63,39 @@ impl History {
         let is_new = time_ms(&container.created).is_some_and(|ms| ms + LOOP_WINDOW_MS > now_ms);
         let before = match &self.container {
             Some(before) => before.restart_count,
-            None if is_new || state.status == "restarting" => 0,
-            None => count,
+            None if is_new || &*state.status == "restarting" => 0,
+            None => {
+                self.doubted_ms =
+                    time_ms(&state.started_at).filter(|_| count as usize >= LOOP_RESTARTS);
+                count
+            }
         };
         // A start by a person resets the count.
         if count < before {
             self.restarts_ms.clear();
+            (self.looped_ms, self.doubted_ms) = (None, None);
         }
         self.restarts_ms.extend((before..count).take(LOOP_RESTARTS).map(|_| now_ms));
         self.restarts_ms.drain(..self.restarts_ms.len().saturating_sub(LOOP_RESTARTS));
+        let is_recent = |ms: &u64| is_in_window(*ms, now_ms);
+        let is_often = self.restarts_ms.iter().filter(|ms| is_recent(ms)).count() >= LOOP_RESTARTS;
+        if count > before
+            && (is_often || self.looped_ms.iter().chain(&self.doubted_ms).any(is_recent))
+        {
+            self.looped_ms = Some(now_ms);
+        }
         let has_ended = matches!(&*state.status, "exited" | "stopped" | "restarting");
         if let Some(ended_ms) = time_ms(&state.finished_at).filter(|_| has_ended) {
             if state.stopped_by_user {
                 (self.stop_ms, self.sigkill_ms) = (Some(ended_ms), None);
             }
             // Of an exit before the inspector's time nobody knows whether it was asked for.
-            if self.container.as_ref().is_some_and(|before| before.state.status == "running") {
+            if self.container.as_ref().is_some_and(|before| &*before.state.status == "running") {
                 self.note_exit(Some(state.exit_code), ended_ms);
             }
             self.exit_code = Some(state.exit_code);
             // The flag stays set after a kill that the container survived.
-            if state.oom_killed && state.exit_code != 0 && !self.is_intended(ended_ms) {
+            if state.oom_killed && state.exit_code == SIGKILL && !self.is_intended(ended_ms) {
                 self.killed_ms = self.killed_ms.max(Some(ended_ms));
             }
         }
@@ -88,7 +104,7 @@ impl History {
 
     /// The engine no longer says how it is.
     pub(super) fn doubt(&mut self) {
-        self.container.iter_mut().for_each(|container| container.state.status.clear());
+        self.container.iter_mut().for_each(|container| container.state.status = Text::default());
     }
 
     fn note_exit(&mut self, code: Option<i64>, at_ms: u64) {
@@ -126,13 +142,13 @@ impl History {
         let times = [self.killed_ms, self.sigkill_ms].map(|time| time.map(|ms| ms as f64));
         item.values = vec![Some(container.restart_count.into()), times[0], times[1]];
         let health =
-            container.state.health.as_ref().filter(|_| container.state.status == "running");
+            container.state.health.as_ref().filter(|_| &*container.state.status == "running");
         let exit_code = self.exit_code.filter(|_| has_ended || container.restart_count > 0);
         let facts = [
             ("image", Some(config.image)),
             ("project", project.or(stack)),
             ("health", health.map(|health| health.status.clone())),
-            ("exit_code", exit_code.map(|code| code.to_string())),
+            ("exit_code", exit_code.map(|code| code.to_string().into())),
         ];
         for (name, text) in facts {
             if let Some(text) = text.filter(|text| !text.is_empty()) {
@@ -150,8 +166,8 @@ impl History {
         let ended_ms = time_ms(&state.finished_at).unwrap_or_default();
         let is_on_its_way = matches!(&*state.status, "running" | "restarting")
             || (!self.is_intended(ended_ms) && now_ms.abs_diff(ended_ms) < RESTART_TAKES_MS);
-        let is_looping = self.restarts_ms.len() >= LOOP_RESTARTS
-            && self.restarts_ms.iter().all(|ms| now_ms.abs_diff(*ms) < LOOP_WINDOW_MS);
+        let is_looping = self.looped_ms.is_some_and(|ms| is_in_window(ms, now_ms));
+        let is_doubted = self.doubted_ms.is_some_and(|ms| is_in_window(ms, now_ms));
         let code = state.exit_code;
         if let Some(failure) = self.failure(container, ended_ms) {
             return (Some(Failed), failure);
@@ -166,6 +182,9 @@ impl History {
         let (state, text) = match (&*state.status, health) {
             ("running", "unhealthy") => (Some(Failed), "unhealthy: its health check fails"),
             ("running", "starting") => (Some(Unknown), "starting: its health is not known yet"),
+            ("running", _) if is_doubted => {
+                (Some(Unknown), "running after many restarts; it may be in a loop")
+            }
             ("running", "healthy") => (Some(Ok), "healthy"),
             ("running", _) => (Some(Ok), "running"),
             ("restarting", _) => {
@@ -197,7 +216,7 @@ impl History {
             );
         }
         let code = state.exit_code;
-        let has_given_up = name == "on-failure" && (1..=count).contains(most);
+        let has_given_up = &**name == "on-failure" && (1..=count).contains(most);
         (has_given_up && ![0, SIGTERM].contains(&code) && !self.is_intended(ended_ms)).then(|| {
             format!(
                 "exited with code {code}, and its restart policy gave up after {count} attempts"
@@ -206,8 +225,12 @@ impl History {
     }
 }
 
+const fn is_in_window(at_ms: u64, now_ms: u64) -> bool {
+    now_ms.abs_diff(at_ms) < LOOP_WINDOW_MS
+}
+
 /// A time of RFC 3339. `None` for the year 1, which stands for never.
-fn time_ms(text: &Option<String>) -> Option<u64> {
+fn time_ms(text: &Option<Text>) -> Option<u64> {
     let text = text.as_deref()?;
     // Podman writes the local zone, which the library does not read.
     let (time, offset_ms) = match text.strip_suffix('Z') {

@@ -11,9 +11,6 @@ use super::socket::Socket;
 /// Longest time for a whole answer.
 const LIMIT: Duration = Duration::from_secs(15);
 
-/// Largest answer, and longest line of a stream, in bytes.
-const MOST_BYTES: u64 = 16 << 20;
-
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Answer {
     pub(super) status: u16,
@@ -25,18 +22,24 @@ pub(super) struct Connection {
     reader: BufReader<Timed>,
     /// The part of a line that arrived before a wait ended.
     line: Vec<u8>,
+    /// Largest answer, and longest line of a stream.
+    most_bytes: u64,
 }
 
 impl Connection {
     pub(super) fn open(socket: &Socket) -> io::Result<Self> {
         let timed = Timed { stream: socket.connect(LIMIT)?, end: Instant::now() };
-        Ok(Self { reader: BufReader::new(timed), line: Vec::new() })
+        Ok(Self {
+            reader: BufReader::new(timed),
+            line: Vec::new(),
+            most_bytes: socket.most_bytes(),
+        })
     }
 
     pub(super) fn get(&mut self, path: &str) -> io::Result<Answer> {
         self.send(path, "1.1")?;
         self.reader.get_mut().end = Instant::now() + LIMIT;
-        Answer::read(&mut self.reader)
+        Answer::read((&mut self.reader).take(self.most_bytes))
     }
 
     /// Asks for an endless answer, to be read with [`line`](Self::line). In HTTP/1.0 it has no chunks.
@@ -47,7 +50,7 @@ impl Connection {
     /// The next line, or `None` at `end`.
     pub(super) fn line(&mut self, end: Instant) -> io::Result<Option<Vec<u8>>> {
         self.reader.get_mut().end = end;
-        let room = MOST_BYTES.saturating_sub(self.line.len() as u64);
+        let room = self.most_bytes.saturating_sub(self.line.len() as u64);
         match (&mut self.reader).take(room).read_until(b'\n', &mut self.line) {
             Ok(_) if self.line.ends_with(b"\n") => Ok(Some(std::mem::take(&mut self.line))),
             Ok(_) => Err(cut_off()),
@@ -63,8 +66,8 @@ impl Connection {
 }
 
 impl Answer {
-    pub(super) fn read(reader: impl BufRead) -> io::Result<Self> {
-        let reader = &mut reader.take(MOST_BYTES);
+    pub(super) fn read(mut reader: impl BufRead) -> io::Result<Self> {
+        let reader = &mut reader;
         let no_http = || io::Error::other("its answer is no HTTP");
         let first = line(reader)?;
         let status = first.strip_prefix("http/").and_then(|rest| rest.get(4..7)?.parse().ok());
@@ -106,7 +109,7 @@ fn append(reader: &mut impl BufRead, length: u64, body: &mut Vec<u8>) -> io::Res
 }
 
 fn cut_off() -> io::Error {
-    io::Error::other("its answer is cut off, or larger than 16 MiB")
+    io::Error::other("its answer is cut off, or too large")
 }
 
 /// A connection that is read until a moment, however slowly its bytes come.

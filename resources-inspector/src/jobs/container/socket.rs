@@ -37,29 +37,38 @@ pub(super) enum Activation {
 }
 
 /// The sockets of this machine, those of root first. Links are skipped: one usually gives Podman the name
-/// of Docker.
-pub(super) fn find(machine: &Machine) -> Vec<Socket> {
+/// of Docker. An engine of root that is `in_use` counts while it is installed, also when it is stopped.
+pub(super) fn find(machine: &Machine, in_use: &[String]) -> Vec<Socket> {
     let users = machine.names("/run/user").into_iter().filter_map(|name| name.parse().ok());
     let mut sockets = Vec::new();
     for uid in [None].into_iter().chain(users.map(Some::<u32>)) {
         let folder = uid.map_or_else(|| "/run".to_owned(), |uid| format!("/run/user/{uid}"));
         for (engine, name) in PLACES {
             let path = machine.path(&format!("{folder}/{name}"));
-            let Ok(file) = path.symlink_metadata() else { continue };
-            if !file.file_type().is_socket() || uid.is_some_and(|uid| uid != file.uid()) {
+            let is_there = path.symlink_metadata().is_ok_and(|file| {
+                file.file_type().is_socket() && uid.is_none_or(|uid| uid == file.uid())
+            });
+            let is_expected = uid.is_none()
+                && in_use.iter().any(|name| name == engine)
+                && (is_there || is_installed(machine, engine));
+            if !is_there && !is_expected {
                 continue;
             }
             let user = uid.map(|uid| (uid, user_name(machine, uid)));
             let invocation = (engine == "Docker" && uid.is_none() && has_socket_unit(machine))
                 .then(|| machine.path("/run/systemd/units/invocation:docker.service"));
             let socket = Socket { engine, path, user, invocation };
-            if !socket.is_stopped() {
+            if is_expected || !socket.is_stopped() {
                 sockets.push(socket);
             }
         }
     }
     sockets.truncate(MOST);
     sockets
+}
+
+pub(super) fn is_installed(machine: &Machine, engine: &str) -> bool {
+    machine.program(if engine == "Docker" { "dockerd" } else { "podman" }).is_some()
 }
 
 /// Whether systemd may hold Docker's socket. No file says whether that unit is active.
@@ -88,6 +97,16 @@ impl Socket {
 
     fn is_stopped(&self) -> bool {
         self.activation() == Some(Activation::Stopped)
+    }
+
+    /// Most containers that are followed, the newest ones. Any user can play a rootless engine.
+    pub(super) const fn most_containers(&self) -> usize {
+        if self.user.is_some() { 128 } else { 2048 }
+    }
+
+    /// Its largest answer, in bytes.
+    pub(super) const fn most_bytes(&self) -> u64 {
+        self.most_containers() as u64 * 8192
     }
 
     /// A connection on which each wait ends after `limit`.
@@ -130,7 +149,7 @@ mod tests {
         });
         symlink(format!("user/{uid}/podman/podman.sock"), machine.path("/run/docker.sock"))
             .unwrap();
-        let [mut socket] = find(&machine).try_into().unwrap();
+        let [mut socket] = find(&machine, &[]).try_into().unwrap();
         assert_eq!((socket.engine, &socket.user), ("Podman", &Some((uid, "ada".into()))));
         assert!(socket.connect(LIMIT).is_ok());
         socket.user = Some((uid + 1, "other".into()));
@@ -146,9 +165,14 @@ mod tests {
         let _listener = UnixListener::bind(machine.path("/run/docker.sock")).unwrap();
         let invocation = machine.path("/run/systemd/units/invocation:docker.service");
         symlink("1", &invocation).unwrap();
-        let [socket] = find(&machine).try_into().unwrap();
+        let [socket] = find(&machine, &[]).try_into().unwrap();
         std::fs::remove_file(invocation).unwrap();
-        assert!(socket.connect(LIMIT).is_err() && find(&machine).is_empty());
+        assert!(socket.connect(LIMIT).is_err() && find(&machine, &[]).is_empty());
+        assert_eq!(
+            find(&machine, &["Docker".into(), "Podman".into()]),
+            std::slice::from_ref(&socket),
+            "it is missed"
+        );
         machine.write("/run/docker.pid", "7");
         assert!(socket.connect(LIMIT).is_ok(), "it was started by hand");
     }

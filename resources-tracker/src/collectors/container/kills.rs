@@ -21,9 +21,28 @@ pub(super) struct Kills {
     new: u64,
 }
 
-/// Whether reports with these times are about the same kill.
-pub(super) const fn is_same(one_ms: u64, other_ms: u64) -> bool {
-    one_ms.abs_diff(other_ms) <= SAME_KILL_MS
+/// The last kills that the kernel counted and that no cgroup accounts for.
+#[derive(Debug, Default)]
+pub(super) struct Unexplained {
+    at_ms: u64,
+    count: u64,
+}
+
+impl Unexplained {
+    pub(super) fn add(&mut self, count: u64, at_ms: u64) {
+        if count > 0 {
+            *self = Self { at_ms, count: count + self.near(at_ms) };
+        }
+    }
+
+    /// An engine reports a kill at `at_ms`. Such an engine reports all, so no other is suspected.
+    pub(super) fn explain(&mut self, at_ms: u64) {
+        self.count -= self.near(at_ms);
+    }
+
+    const fn near(&self, at_ms: u64) -> u64 {
+        if self.at_ms.abs_diff(at_ms) <= SAME_KILL_MS { self.count } else { 0 }
+    }
 }
 
 impl Kills {
@@ -37,17 +56,21 @@ impl Kills {
 
     /// Its engine reports a kill at `at_ms`, which the counter may have shown already.
     pub(super) fn reported(&mut self, at_ms: u64) {
-        if self.last_ms().is_none_or(|last_ms| at_ms > last_ms + SAME_KILL_MS) {
+        if self.is_new(at_ms) {
             self.counted(1, at_ms);
         }
     }
 
-    /// It ended at `at_ms` as if it was killed. That counts if the kernel killed a process at about that
-    /// time, `unexplained_ms`, which no cgroup accounts for.
-    pub(super) fn suspected(&mut self, at_ms: u64, unexplained_ms: Option<u64>) {
-        if unexplained_ms.is_some_and(|ms| is_same(ms, at_ms)) {
-            self.reported(at_ms);
+    /// It ended at `at_ms` as if it was killed. That counts if it can take an unexplained kill of that time.
+    pub(super) fn suspected(&mut self, at_ms: u64, unexplained: &mut Unexplained) {
+        if self.is_new(at_ms) && unexplained.near(at_ms) > 0 {
+            unexplained.count -= 1;
+            self.counted(1, at_ms);
         }
+    }
+
+    fn is_new(&self, at_ms: u64) -> bool {
+        self.last_ms().is_none_or(|last_ms| at_ms > last_ms + SAME_KILL_MS)
     }
 
     /// Forgets old kills, and those of a container that a person has since removed or replaced. `id` is the

@@ -144,6 +144,9 @@ fn a_dead_inspector_leaves_names_and_numbers_and_makes_each_state_unknown() {
     stage.host.age_inspection("container");
     assert_eq!(stage.said(), "job unknown, web unknown+");
     assert!(!stage.read()[1].facts.contains_key("health"));
+    stage.report([Item::new("Docker engine").with_state(ItemState::Failed)]);
+    stage.host.age_inspection("container");
+    assert_eq!(stage.said(), "Docker engine unknown, web unknown+");
     stage.report([]);
     assert_eq!(stage.said(), "web unknown+", "a new inspector that its engine does not answer");
 }
@@ -218,6 +221,21 @@ fn a_kill_that_one_container_explains_is_not_blamed_on_another() {
         stopped("b", 3).with_value(now_ms),
     ]);
     assert_eq!(stage.said(), "b failed+, a none");
+}
+
+#[test]
+fn one_kill_is_not_blamed_on_a_rollout_or_on_two_containers() {
+    let mut stage = Stage::new();
+    (2..4).for_each(|number| stage.start(number, 100));
+    stage.report([]);
+    stage.read();
+    (2..4).for_each(|number| stage.stop(number));
+    stage.kernel_kills(1);
+    assert_eq!(stage.said(), "");
+    let signalled =
+        |name, number| stopped(name, number).with_value(None).with_value(stage.now_ms() as f64);
+    stage.report([signalled("a", 5), signalled("b", 6)]);
+    assert_eq!([stage.said(), stage.said()], ["a failed+, b none"; 2]);
 }
 
 #[test]

@@ -41,7 +41,7 @@ impl Stage {
         let (_root, machine) = Machine::with_files(&[("/run/x", "")]);
         let listener = UnixListener::bind(machine.path("/run/docker.sock")).unwrap();
         let (sender, changed) = mpsc::sync_channel(1);
-        let engine = Engine::follow(socket::find(&machine).remove(0), sender).unwrap();
+        let engine = Engine::follow(socket::find(&machine, &[]).remove(0), sender).unwrap();
         let stage = Self { listener, engine, changed, _root };
         let events = stage.answer("/events?", HEAD);
         stage.answer(
@@ -65,7 +65,7 @@ impl Stage {
 
     fn until(&self, expected: &[&str]) {
         let said = |item: Item| format!("{} {}", item.name, item.state.unwrap().as_str());
-        while self.engine.items(now_ms()).into_iter().map(said).ne(expected.iter().copied()) {
+        while self.engine.items(true, now_ms()).into_iter().map(said).ne(expected.iter().copied()) {
             self.changed.recv_timeout(Duration::from_secs(120)).unwrap();
         }
     }
@@ -98,10 +98,8 @@ fn an_engine_that_fails_makes_its_containers_unknown() {
     send(&mut events, "die");
     stage.answer("/containers/ab", "");
     stage.until(&["db unknown", "Docker engine unknown"]);
-    assert_eq!(stage.engine.items(now_ms() + PATIENCE_MS)[1].state, Some(ItemState::Failed));
-    assert!(
-        stage.engine.is_missed(now_ms()) && !stage.engine.is_missed(now_ms() + 2 * REMEMBERED_MS)
-    );
+    assert_eq!(stage.engine.items(true, now_ms() + PATIENCE_MS)[1].state, Some(ItemState::Failed));
+    assert_eq!(stage.engine.is_in_use(), None);
 }
 
 proptest! {

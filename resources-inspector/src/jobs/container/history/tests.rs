@@ -61,7 +61,7 @@ fn the_state_follows_status_health_and_policy() {
 }
 
 #[test]
-fn a_loop_lasts_through_its_short_runs_and_ends_after_ten_minutes() {
+fn a_loop_lasts_through_its_short_runs_and_ends_ten_minutes_after_the_last() {
     let running = || json!({"Status": "running"});
     let mut history = first("always", 7, running());
     for (restarts, minute) in [(8, 1), (9, 2), (10, 3)] {
@@ -70,11 +70,21 @@ fn a_loop_lasts_through_its_short_runs_and_ends_after_ten_minutes() {
         history.update(container("always", restarts, running()), T + minute * 60_000);
     }
     let expected = "failed: in a restart loop: 10 restarts, last with exit code 5";
-    assert_eq!(said(&history, T + 10 * 60_000), expected);
-    assert_eq!(said(&history, T + 11 * 60_000), "ok: running");
+    assert_eq!(said(&history, T + 12 * 60_000), expected);
+    assert_eq!(said(&history, T + 13 * 60_000), "ok: running");
 
     history.update(container("always", 0, running()), T + 4 * 60_000);
     assert_eq!(said(&history, T + 4 * 60_000), "ok: running", "a person has restarted it");
+}
+
+#[test]
+fn a_new_inspector_does_not_call_a_loop_recovered() {
+    let running = || json!({"Status": "running", "StartedAt": "2026-01-01T00:00:00Z"});
+    let mut history = first("always", 40, running());
+    assert!(said(&history, T + 60_000).starts_with("unknown"));
+    assert_eq!(said(&history, T + LOOP_WINDOW_MS), "ok: running");
+    history.update(container("always", 41, running()), T + 120_000);
+    assert!(said(&history, T + 120_000).starts_with("failed: in a restart loop"));
 }
 
 #[test]
@@ -96,6 +106,8 @@ fn kills_are_passed_on_with_their_times() {
     let at = Some(T as f64);
     assert_eq!(values(&first("", 0, exited(true))), [at, None]);
     assert_eq!(values(&first("", 0, exited(false))), [None, None], "it may have been stopped");
+    let survived = json!({"Status": "exited", "ExitCode": 143, "OOMKilled": true});
+    assert_eq!(values(&first("", 0, survived)), [None, None], "the flag is of an earlier kill");
 
     let mut history = first("", 0, json!({"Status": "running"}));
     history.update(container("", 0, exited(false)), T);
@@ -130,6 +142,6 @@ fn times_are_read_in_any_zone() {
         ("0001-01-01T00:00:00Z", None),
         ("äääää", None),
     ] {
-        assert_eq!(time_ms(&Some(text.to_owned())), expected, "{text}");
+        assert_eq!(time_ms(&Some(text.to_owned().into())), expected, "{text}");
     }
 }
