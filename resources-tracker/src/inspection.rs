@@ -11,7 +11,7 @@ use crate::regular_file::{self, modified_ms};
 /// Largest file, in bytes.
 const MOST_BYTES: u64 = 1 << 20;
 
-const STALE: &str = "the inspector no longer reports; see `systemctl status resources-inspector`";
+const STALE: &str = "the inspector no longer reports; start the service resources-inspector";
 
 /// What the inspector last wrote of one kind.
 #[derive(Debug, Clone, PartialEq)]
