@@ -28,6 +28,12 @@ impl NameFilter {
         let matches = |globs: &[Glob]| globs.iter().any(|glob| glob.matches(name));
         (self.include.is_empty() || matches(&self.include)) && !matches(&self.exclude)
     }
+
+    /// Whether one of the included globs matches `name`.
+    #[cfg(target_os = "linux")]
+    pub(crate) fn includes(&self, name: &str) -> bool {
+        self.include.iter().any(|glob| glob.matches(name))
+    }
 }
 
 fn globs(texts: &[String]) -> Result<Vec<Glob>, GlobError> {

@@ -171,7 +171,7 @@ fn ask(smartctl: &Program, path: &str, kind: Option<&str>) -> Answer {
     arguments.extend(kind.into_iter().flat_map(|kind| ["-d", kind]));
     arguments.push(path);
     // The exit code is a set of bits, and most of them come with a full report.
-    smartctl.run(&arguments, LIMIT).map_or_else(Answer::Unreadable, |it| Answer::parse(&it.stdout))
+    smartctl.run(&arguments, LIMIT).map_or_else(Answer::Silent, |it| Answer::parse(&it.stdout))
 }
 
 /// Reads `text` as each answer of `smartctl`.

@@ -1,6 +1,9 @@
 //! The health and room of ZFS pools.
 //!
 //! Room comes from `zfs`, as `zpool list` counts parity as room and the reservations of zvols as free.
+//!
+//! The errors of a pool are an item of their own. An item has one alert, and that about a single checksum
+//! error lasts until `zpool clear`, so it would hide the loss of a disk.
 
 mod status;
 
@@ -92,11 +95,11 @@ impl Zpool {
             self.scrubs = scrubs;
         }
         let rooms = rooms(machine, &pools).map_err(JobError::Failed)?;
-        let item = |pool: &Pool| {
+        let items = |pool: &Pool| {
             let age_s = self.scrubs.get(&pool.name).map(|at_s| now_s.saturating_sub(*at_s));
-            item(pool, room_of(&pool.name, &rooms), age_s)
+            items(pool, room_of(&pool.name, &rooms), age_s)
         };
-        Ok(pools.iter().map(item).collect())
+        Ok(pools.iter().flat_map(items).collect())
     }
 }
 
@@ -128,7 +131,8 @@ fn room_of(pool: &str, rooms: &str) -> Option<[f64; 2]> {
     Some([bytes("used")?, bytes("available")?])
 }
 
-fn item(pool: &Pool, room: Option<[f64; 2]>, scrub_age_s: Option<u64>) -> Item {
+/// The pool and its errors.
+fn items(pool: &Pool, room: Option<[f64; 2]>, scrub_age_s: Option<u64>) -> [Item; 2] {
     let (state, text) = verdict(pool);
     let mut item = Item::new(&pool.name)
         .with_state(state)
@@ -143,44 +147,51 @@ fn item(pool: &Pool, room: Option<[f64; 2]>, scrub_age_s: Option<u64>) -> Item {
     if !pool.scan.is_empty() {
         item = item.with_fact("scan", &pool.scan);
     }
-    item.with_text(&text)
+    [item.with_text(&text), errors_item(pool)]
 }
 
-/// Errors fail a pool until the operator clears them, which is how ZFS itself asks for attention.
 fn verdict(pool: &Pool) -> (ItemState, String) {
     let mut parts = vec![pool.state.clone()];
     for device in pool.devices.iter().filter(|device| device.is_leaf && !device.works()) {
         parts.push(format!("{} is {}", device.name, device.state));
     }
     let is_whole = parts.len() == 1;
+    if let Some(progress) = pool.progress {
+        let work = if pool.scan.starts_with("scrub") { "scrub" } else { "resilver" };
+        parts.push(format!("{work} at {progress} %"));
+    }
+    let state = match &*pool.state {
+        "" => return (ItemState::Unknown, "`zpool status` names no state".to_owned()),
+        "ONLINE" if is_whole => return (ItemState::Ok, parts.join(", ")),
+        // A cache or a spare.
+        "ONLINE" => ItemState::Warning,
+        _ => ItemState::Failed,
+    };
+    (state, format!("{}; see `zpool status`", parts.join(", ")))
+}
+
+/// Errors are a failure until the operator clears them, which is how ZFS itself asks for attention.
+fn errors_item(pool: &Pool) -> Item {
+    let item = Item::new(&format!("{} errors", pool.name));
+    let mut parts = Vec::new();
+    let mut remedy = "check the disks, then run `zpool clear`";
+    if let Some(count) = pool.data_errors.filter(|count| *count > 0.0) {
+        parts.push(format!("{count} data {}", errors(count)));
+        remedy = "`zpool status -v` names the files";
+    }
     for device in &pool.devices {
         let counts = device.errors.iter().zip(["read", "write", "checksum"]);
         for (count, kind) in counts.filter(|(count, _)| **count > 0.0) {
             parts.push(format!("{} has {count} {kind} {}", device.name, errors(*count)));
         }
     }
-    let data_errors = pool.data_errors.filter(|count| *count > 0.0);
-    if let Some(count) = data_errors {
-        parts.insert(1, format!("{count} data {}", errors(count)));
+    if !parts.is_empty() {
+        item.with_state(ItemState::Failed).with_text(&format!("{}; {remedy}", parts.join(", ")))
+    } else if pool.data_errors.and(pool.device_errors()).is_some() {
+        item.with_state(ItemState::Ok)
+    } else {
+        item.with_state(ItemState::Unknown).with_text("`zpool status` does not count them")
     }
-    if let Some(progress) = pool.progress {
-        let work = if pool.scan.starts_with("scrub") { "scrub" } else { "resilver" };
-        parts.push(format!("{work} at {progress} %"));
-    }
-    let (state, remedy) = match &*pool.state {
-        "" => return (ItemState::Unknown, "`zpool status` names no state".to_owned()),
-        "ONLINE" if data_errors.is_some() => {
-            (ItemState::Failed, "`zpool status -v` names the files")
-        }
-        "ONLINE" if pool.device_errors() > Some(0.0) => {
-            (ItemState::Failed, "check the disks, then run `zpool clear`")
-        }
-        "ONLINE" if is_whole => return (ItemState::Ok, parts.join(", ")),
-        // A cache or a spare.
-        "ONLINE" => (ItemState::Warning, "see `zpool status`"),
-        _ => (ItemState::Failed, "see `zpool status`"),
-    };
-    (state, format!("{}; {remedy}", parts.join(", ")))
 }
 
 fn errors(count: f64) -> &'static str {
@@ -189,7 +200,10 @@ fn errors(count: f64) -> &'static str {
 
 /// Reads `text` as the output of `zpool status` and of `zfs get`.
 pub(crate) fn fuzz(text: &str) -> Vec<Item> {
-    status::parse(text).iter().map(|pool| item(pool, room_of(&pool.name, text), None)).collect()
+    status::parse(text)
+        .iter()
+        .flat_map(|pool| items(pool, room_of(&pool.name, text), None))
+        .collect()
 }
 
 #[cfg(test)]

@@ -113,7 +113,7 @@ impl Disks {
             disks.sort_by_key(|disk| disk.name.len());
             disks.truncate(MOST_LISTED);
         }
-        self.pools.set_mounts(&disks);
+        self.pools.set_mounts(&disks, &table);
         self.readers.set_mounts(disks);
     }
 

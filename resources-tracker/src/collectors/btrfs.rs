@@ -1,7 +1,8 @@
 //! File systems of btrfs: missing devices, errors, and room for metadata.
 //!
 //! The counts of errors are kept on the disks, so a count alone may be years old and is only a warning. A
-//! count that grows is a failure for a day, as for SMART.
+//! count that grows is a failure for a day, as for SMART. The errors are an item of their own, as an item
+//! has one alert, and theirs would hide the loss of a device.
 
 use std::time::Duration;
 
@@ -48,7 +49,8 @@ impl Collector for Btrfs {
         Description {
             kind: KIND,
             title: "btrfs",
-            help: "Mounted file systems of btrfs, by their label or else their UUID, from `/sys/fs/btrfs`.",
+            help: "Mounted file systems of btrfs, by their label or else their UUID, from `/sys/fs/btrfs`. \
+                   The errors of each are the item `NAME errors`.",
             period: Duration::from_secs(30),
             columns: &[
                 ColumnDescription {
@@ -79,9 +81,9 @@ impl Collector for Btrfs {
             states: &[
                 (
                     ItemState::Failed,
-                    "a device is missing, errors grew in the last day, or metadata has no room",
+                    "a device is missing or metadata has no room; for its errors: they grew in the last day",
                 ),
-                (ItemState::Warning, "it has older errors"),
+                (ItemState::Warning, "its errors are older"),
                 (ItemState::Unknown, "the kernel is older than 5.6"),
             ],
             examples: &["data"],
@@ -109,8 +111,12 @@ impl Btrfs {
             let is_own = !label.is_empty() && labels.iter().filter(|it| *it == label).count() == 1;
             let name = if is_own { label.clone() } else { format!("{label} {uuid}") };
             let devices = Devices::read(host, uuid)?;
-            let base = devices.errors.map(|count| self.base(host, uuid, count, now_ms));
-            items.push(item(host, name.trim_start(), uuid, &devices, base));
+            let name = name.trim_start();
+            items.push(item(host, name, uuid, &devices));
+            if let Some(count) = devices.errors {
+                let base = self.base(host, uuid, count, now_ms);
+                items.push(errors_item(name, &devices.faulty, base, count));
+            }
         }
         Ok(items)
     }
@@ -162,7 +168,7 @@ impl Devices {
     }
 }
 
-fn item(host: &Host, name: &str, uuid: &str, devices: &Devices, base: Option<u64>) -> Item {
+fn item(host: &Host, name: &str, uuid: &str, devices: &Devices) -> Item {
     let disks = host.names(&format!("{FOLDER}/{uuid}/devices")).unwrap_or_default();
     let missing = devices.missing.as_deref().unwrap_or_default();
     // The size of a missing device is unknown.
@@ -177,20 +183,13 @@ fn item(host: &Host, name: &str, uuid: &str, devices: &Devices, base: Option<u64
             "metadata is {metadata:.0} % full and cannot grow; run `btrfs balance start -dusage=50`"
         ));
     }
-    let is_failed = !parts.is_empty() || base < devices.errors;
-    if let Some((base, count @ 1..)) = base.zip(devices.errors) {
-        let faulty = devices.faulty.join(" and ");
-        let change = if base < count { format!("grew from {base} to") } else { "stay at".into() };
-        parts.push(format!("errors of device {faulty} {change} {count}; see `btrfs device stats`"));
-    }
     let state = match &devices.missing {
-        _ if is_failed => ItemState::Failed,
+        _ if !parts.is_empty() => ItemState::Failed,
         None => {
             parts.push("this kernel does not report missing devices".to_owned());
             ItemState::Unknown
         }
-        Some(_) if parts.is_empty() => ItemState::Ok,
-        Some(_) => ItemState::Warning,
+        Some(_) => ItemState::Ok,
     };
     let item = Item::new(name)
         .with_state(state)
@@ -201,6 +200,19 @@ fn item(host: &Host, name: &str, uuid: &str, devices: &Devices, base: Option<u64
         .with_fact("devices", &disks.join(" "))
         .with_fact("uuid", uuid);
     if parts.is_empty() { item } else { item.with_text(&parts.join(". ")) }
+}
+
+/// `base` is the `count` of errors before its recent growth.
+fn errors_item(name: &str, faulty: &[String], base: u64, count: u64) -> Item {
+    let item = Item::new(&format!("{name} errors"));
+    let (state, change) = match count {
+        0 => return item.with_state(ItemState::Ok),
+        _ if base < count => (ItemState::Failed, format!("grew from {base} to")),
+        _ => (ItemState::Warning, "stay at".to_owned()),
+    };
+    let faulty = faulty.join(" and ");
+    let text = format!("errors of device {faulty} {change} {count}; see `btrfs device stats`");
+    item.with_state(state).with_text(&text)
 }
 
 /// Writes fail when metadata is full and nothing is left to allocate, whatever `df` says.

@@ -67,7 +67,10 @@ impl Collector for Smart {
                 },
             ],
             states: &[
-                (ItemState::Failed, "the disk says so, or a count of errors grew in the last day"),
+                (
+                    ItemState::Failed,
+                    "the disk says so, has stopped answering, or its errors grew in the last day",
+                ),
                 (ItemState::Warning, "it has older errors, 90 % wear or a failed self-test"),
                 (ItemState::Unknown, "it cannot be read, or gives no status"),
             ],

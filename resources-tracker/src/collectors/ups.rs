@@ -13,6 +13,7 @@ use crate::collect::CollectSettings;
 use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
 use crate::nut::{self, Device};
 
+const KIND: &str = "ups";
 const USUAL_PORT: u16 = 3493;
 const TIME_LIMIT: Duration = Duration::from_secs(3);
 
@@ -24,8 +25,11 @@ const QUIET_PERIOD_MS: u64 = 30_000;
 
 #[derive(Default)]
 pub(super) struct Ups {
-    /// The server that is expected to answer: the settings name it, or it had a UPS.
+    /// The server that the settings name.
     server: Option<SocketAddr>,
+    /// Whether the server on the usual port last had a UPS; loaded at the first reading. It is stored, as
+    /// the tracker may start before NUT after a power cut, and the alert must not end as gone.
+    had_ups: Option<bool>,
     /// When a reading last found no UPS.
     absent: Option<Instant>,
 }
@@ -33,7 +37,7 @@ pub(super) struct Ups {
 impl Collector for Ups {
     fn describe(&self) -> Description {
         Description {
-            kind: "ups",
+            kind: KIND,
             title: "UPS",
             help: "Each UPS that the server of NUT on this machine knows, and its battery as the item \
                    `NAME battery`. The list is unknown while that server does not answer.",
@@ -93,18 +97,25 @@ impl Collector for Ups {
 impl Ups {
     fn read_with(
         &mut self,
-        host: &Host,
+        host: &mut Host,
         ask: impl FnOnce(SocketAddr) -> io::Result<Vec<Device>>,
     ) -> Result<Vec<Item>, ReadError> {
         self.absent = Some(Instant::now());
-        let usual =
-            || host.path("/run/nut").exists().then(|| (Ipv4Addr::LOCALHOST, USUAL_PORT).into());
+        let had_ups = *self.had_ups.get_or_insert_with(|| host.store.load(KIND) == Some(true));
+        let has_nut = || had_ups || host.path("/run/nut").exists();
+        let usual = || has_nut().then(|| (Ipv4Addr::LOCALHOST, USUAL_PORT).into());
         let address = self.server.or_else(usual).ok_or(ReadError::Absent)?;
         let is_refused = |error: &io::Error| error.kind() == io::ErrorKind::ConnectionRefused;
-        let devices = match ask(address) {
+        let answer = ask(address);
+        let has_ups = answer.as_ref().map_or(had_ups, |devices| !devices.is_empty());
+        if self.server.is_none() && has_ups != had_ups {
+            self.had_ups = Some(has_ups);
+            host.store.save(KIND, &has_ups);
+        }
+        let devices = match answer {
             Ok(devices) if devices.is_empty() => return Err(ReadError::Absent),
             // A machine with only the client of NUT has that folder, too.
-            Err(error) if self.server.is_none() && is_refused(&error) => {
+            Err(error) if self.server.is_none() && !had_ups && is_refused(&error) => {
                 return Err(ReadError::Absent);
             }
             devices => devices,
@@ -113,10 +124,9 @@ impl Ups {
         let devices = devices.map_err(|error| {
             ReadError::Failed(format!(
                 "cannot ask NUT at {address}: {error}; check `systemctl status nut-server`, and \
-                 RESOURCES_NUT_ADDRESS"
+                 RESOURCES_NUT_ADDRESS. If the UPS was removed, set RESOURCES_COLLECTORS_EXCLUDE=ups"
             ))
         })?;
-        self.server = Some(address);
         Ok(devices.iter().flat_map(items).collect())
     }
 }

@@ -20,7 +20,8 @@ impl Collector for Zpool {
         Description {
             kind: "zpool",
             title: "ZFS pools",
-            help: "The state of each pool, from `/proc/spl/kstat/zfs`. All numbers need the inspector.",
+            help: "The state of each pool, from `/proc/spl/kstat/zfs`. The inspector adds all numbers, \
+                   and the errors of a pool as the item `NAME errors`.",
             period: Duration::from_secs(15),
             columns: &[
                 ColumnDescription {
@@ -67,11 +68,11 @@ impl Collector for Zpool {
                 },
             ],
             states: &[
-                (ItemState::Failed, "it is not `ONLINE`, or has errors"),
+                (ItemState::Failed, "it is not `ONLINE`; for its errors: there are some"),
                 (ItemState::Warning, "a cache or spare is missing"),
                 (
                     ItemState::Unknown,
-                    "it is `ONLINE`, but the inspector no longer reads its errors",
+                    "it is being imported or exported; for its errors: they cannot be read",
                 ),
             ],
             examples: &["tank"],
@@ -90,7 +91,13 @@ impl Collector for Zpool {
         if !names.is_empty() && !host.is_system_container() {
             for name in names {
                 let Ok(state) = host.text(&format!("{FOLDER}/{name}/state")) else { continue };
-                merge(&mut items, &name, &state, error.as_ref());
+                merge(&mut items, &name, &state);
+                // An alert about its errors must not end while they cannot be read.
+                let errors = Item::new(&format!("{name} errors"));
+                if !self.lacks_inspector && items.iter().all(|item| item.name != errors.name) {
+                    let text = "the inspector does not report them";
+                    items.push(errors.with_state(ItemState::Unknown).with_text(text));
+                }
             }
         }
         if items.is_empty() { Err(error.unwrap_or(ReadError::Absent)) } else { Ok(items) }
@@ -104,17 +111,15 @@ impl Collector for Zpool {
 }
 
 /// Adds the kernel's `state` of a pool, which is newer than the inspector's.
-fn merge(items: &mut Vec<Item>, name: &str, state: &str, error: Option<&ReadError>) {
+fn merge(items: &mut Vec<Item>, name: &str, state: &str) {
     let at = items.iter().position(|item| &*item.name == name);
     let is_failed = at.is_some_and(|at| items[at].state == Some(ItemState::Failed));
-    let (state, text) = match (state, error) {
+    let (state, text) = match state {
         _ if is_failed => return,
-        ("ONLINE", _) if at.is_some() => return,
-        ("ONLINE", Some(ReadError::Absent)) => (ItemState::Ok, state.to_owned()),
-        // An alert about its errors must not end as recovered.
-        ("ONLINE", _) => (ItemState::Unknown, "ONLINE; its errors are unknown".to_owned()),
+        "ONLINE" if at.is_some() => return,
+        "ONLINE" => (ItemState::Ok, state.to_owned()),
         // The kernel's word while a pool is imported or exported.
-        ("TRANSITIONING" | "", _) => (ItemState::Unknown, state.to_owned()),
+        "TRANSITIONING" | "" => (ItemState::Unknown, state.to_owned()),
         _ => (ItemState::Failed, format!("{state}; see `zpool status`")),
     };
     let item = at.map_or_else(|| Item::new(name), |at| items.remove(at));
@@ -133,24 +138,26 @@ mod tests {
         let read = |kernel: &str, host: &mut Host| {
             host.write("/proc/spl/kstat/zfs/tank/state", kernel);
             let (mut zpool, mut list) = (Zpool::default(), List::new("zpool", 1));
-            let [item] = zpool.read(host).unwrap().try_into().unwrap();
+            let items = zpool.read(host).unwrap();
+            let states: Vec<_> = items.iter().map(|item| item.state.unwrap()).collect();
             zpool.annotate(&mut list);
-            (item.state.unwrap(), item.values.first().copied().flatten(), list.hint.is_some())
+            (states, items[0].values.first().copied().flatten(), list.hint.is_some())
         };
-        assert_eq!(read("ONLINE\n", &mut host), (Ok, None, true));
-        assert_eq!(read("SUSPENDED\n", &mut host), (Failed, None, true));
+        assert_eq!(read("ONLINE\n", &mut host), (vec![Ok], None, true));
+        assert_eq!(read("SUSPENDED\n", &mut host), (vec![Failed], None, true));
 
         let mut list = Zpool::default().describe().list();
         list.every_ms = 600_000;
-        for (inspector, kernel, state) in
-            [(Ok, "ONLINE", Ok), (Ok, "DEGRADED", Failed), (Failed, "ONLINE", Failed)]
+        for (errors, kernel, state) in
+            [(Ok, "ONLINE", Ok), (Failed, "ONLINE", Ok), (Failed, "DEGRADED", Failed)]
         {
-            list.items = vec![Item::new("tank").with_state(inspector).with_value(95.0)];
+            let pool = Item::new("tank").with_state(Ok).with_value(95.0);
+            list.items = vec![pool, Item::new("tank errors").with_state(errors)];
             host.write_inspection(&list);
-            assert_eq!(read(kernel, &mut host), (state, Some(95.0), false));
+            assert_eq!(read(kernel, &mut host), (vec![state, errors], Some(95.0), false));
         }
         host.age_inspection("zpool");
-        assert_eq!(read("ONLINE", &mut host), (Unknown, None, false));
-        assert_eq!(read("DEGRADED", &mut host), (Failed, None, false));
+        assert_eq!(read("ONLINE", &mut host), (vec![Ok, Unknown], None, false));
+        assert_eq!(read("DEGRADED", &mut host), (vec![Failed, Unknown], None, false));
     }
 }

@@ -35,6 +35,9 @@ const KEPT_DAYS: u64 = 30;
 /// From this wear, in percent, a disk gets a warning.
 const WORN: u64 = 90;
 
+/// A disk that was read before has failed after this many unanswered questions in a row.
+const MOST_UNANSWERED: u8 = 3;
+
 /// What outlasts a restart.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Disks {
@@ -51,6 +54,9 @@ struct Disk {
     counters: [Option<Counter>; 4],
     /// The last day on which it was present, since 1970.
     day: u64,
+    /// Unanswered questions in a row, up to [`MOST_UNANSWERED`].
+    #[serde(default)]
+    unanswered: u8,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -101,7 +107,11 @@ impl Disks {
                 None if device.is_optional || is_volume => continue,
                 None => (device.label(), Item::new(&device.label())),
             };
-            items.entry(name).or_insert_with(|| unread(last, &answer, device));
+            items.entry(name).or_insert_with_key(|name| {
+                let is_lost =
+                    self.disks.get_mut(name).is_some_and(|disk| disk.is_lost_after(&answer));
+                unread(last, &answer, device, is_lost)
+            });
         }
         let today = now_ms / DAY_MS;
         self.disks.retain(|name, disk| {
@@ -137,9 +147,23 @@ impl Disks {
                 item = item.with_fact(fact, text);
             }
         }
-        self.disks.insert(name, Disk { item: item.clone(), counters, day: now_ms / DAY_MS });
+        self.disks.insert(
+            name,
+            Disk { item: item.clone(), counters, day: now_ms / DAY_MS, unanswered: 0 },
+        );
         item.values[0] = report.celsius;
         item
+    }
+}
+
+impl Disk {
+    /// Counts an `answer` without a report, and returns whether the disk has stopped answering.
+    fn is_lost_after(&mut self, answer: &Answer) -> bool {
+        self.unanswered = match answer {
+            Answer::Silent(_) => self.unanswered.saturating_add(1).min(MOST_UNANSWERED),
+            _ => 0,
+        };
+        self.unanswered == MOST_UNANSWERED
     }
 }
 
@@ -201,9 +225,16 @@ fn verdict(report: &Report, counters: &[Option<Counter>; 4], now_ms: u64) -> (It
 }
 
 /// The item of a disk that gave no report, from its `last` one.
-fn unread(mut last: Item, answer: &Answer, device: &Device) -> Item {
+fn unread(mut last: Item, answer: &Answer, device: &Device, is_lost: bool) -> Item {
     let reason = match answer {
-        Answer::Unsupported(reason) | Answer::Unreadable(reason) => {
+        Answer::Silent(reason) if is_lost => {
+            last.values.clear();
+            let text =
+                format!("has stopped answering; check its cable and `journalctl -k`: {reason}");
+            let last = last.with_state(ItemState::Failed).with_text(&text);
+            return last.with_fact("device", &device.label());
+        }
+        Answer::Unsupported(reason) | Answer::Unreadable(reason) | Answer::Silent(reason) => {
             last.values.clear();
             // Silence does not mend a failed disk.
             last.state = last.state.filter(|state| *state == ItemState::Failed);

@@ -14,7 +14,10 @@ pub(super) enum Answer {
     Idle,
     /// It has no SMART, or not by the way that was tried. As `cause; remedy`.
     Unsupported(String),
+    /// It cannot be asked, which says nothing about its health.
     Unreadable(String),
+    /// It was asked, and the question failed or timed out.
+    Silent(String),
 }
 
 /// Counts of errors, in this order: reallocated, pending and uncorrectable sectors, and media errors.
@@ -62,6 +65,10 @@ const LIFE_LEFT: [(u64, &str); 7] = [
     (233, "Media_Wearout_Indicator"),
 ];
 
+/// Failures of `smartctl` that are no fault of the disk.
+const HARMLESS: [&str; 4] =
+    ["Permission denied", "Operation not permitted", "Read-only file system", "No medium"];
+
 const OTHER_TYPE: &str = "behind a bridge or controller, name it with --smart-device";
 
 impl Answer {
@@ -91,7 +98,14 @@ impl Answer {
             return Self::Unsupported("SMART is off; turn it on with `smartctl -s on`".into());
         }
         match with("failed").or(messages.first()) {
-            Some(message) if report.model.is_none() => Self::Unreadable(message.clone()),
+            Some(message) if report.model.is_none() => {
+                let is_harmless = HARMLESS.iter().any(|part| message.contains(part));
+                if is_harmless {
+                    Self::Unreadable(message.clone())
+                } else {
+                    Self::Silent(message.clone())
+                }
+            }
             _ => Self::Unsupported(format!("gives no SMART data; {OTHER_TYPE}")),
         }
     }

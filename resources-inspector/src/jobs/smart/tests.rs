@@ -266,6 +266,32 @@ fn a_sleeping_disk_keeps_its_verdict_and_an_unreadable_one_is_never_healthy() {
 }
 
 #[test]
+fn a_known_disk_fails_at_the_third_unanswered_question_in_a_row() {
+    let silent = message("Read Device Identity failed: Input/output error");
+    let mut rig = Rig::with_sda();
+    let mut thrice = |answer: &Value| {
+        [(); 3].map(|()| {
+            rig.job = Smart::new(&[]);
+            rig.item(answer).state.unwrap()
+        })
+    };
+    assert_eq!(thrice(&silent), [Unknown; 3], "it was never read");
+    for (answer, state) in [
+        (ata("A", 0, 0), Ok),
+        (standby(), Ok),
+        (message("Device is in SLEEP mode, exit(2)"), Unknown),
+        (message("Smartctl open device: /dev/sda failed: Permission denied"), Unknown),
+        (json!("no JSON"), Unknown),
+    ] {
+        assert_eq!(thrice(&answer), [state; 3], "{answer}");
+        assert_eq!(thrice(&silent), [Unknown, Unknown, Failed], "after {answer}");
+    }
+    let text = "has stopped answering; check its cable and `journalctl -k`: Read Device Identity \
+                failed: Input/output error";
+    rig.expect(&silent, Failed, text);
+}
+
+#[test]
 fn a_sleeping_disk_is_recognised_at_another_path_after_a_reboot() {
     let mut rig = Rig::with_sda();
     rig.sysfs("sda", &[("device/wwid", "naa.1")]);

@@ -70,22 +70,9 @@ fn a_pool_full_of_zvols_shows_that_and_keeps_its_last_scrub_during_a_resilver() 
 }
 
 #[test]
-fn an_online_pool_fails_by_its_errors() {
+fn a_pool_is_judged_by_its_state_and_its_devices() {
     use ItemState::{Failed, Ok, Warning};
-    let disk = "ata-2 ONLINE       0     0     0";
     for (from, to, state, text) in [
-        (
-            disk,
-            "ata-2 ONLINE 1 0 1.50K",
-            Failed,
-            "ONLINE, pci-0:1f.2-ata-2 has 1 read error, pci-0:1f.2-ata-2 has 1536 checksum errors; check",
-        ),
-        (
-            "No known data errors",
-            "3 data errors, use -v for a list",
-            Failed,
-            "ONLINE, 3 data errors; `zpool status -v`",
-        ),
         ("state: ONLINE", "state: SUSPENDED", Failed, "SUSPENDED; see"),
         ("sdc                ONLINE", "sdc UNAVAIL", Warning, "ONLINE, sdc is UNAVAIL; see"),
         (
@@ -95,9 +82,33 @@ fn an_online_pool_fails_by_its_errors() {
             "ONLINE, scrub at 40.5 %",
         ),
     ] {
-        let [item] = fuzz(&HEALTHY.replace(from, to)).try_into().unwrap();
-        assert_eq!(item.state, Some(state), "{to}");
+        let [item, errors] = fuzz(&HEALTHY.replace(from, to)).try_into().unwrap();
+        assert_eq!((item.state, errors.state), (Some(state), Some(Ok)), "{to}");
         assert!(item.text.as_ref().unwrap().starts_with(text), "{item:?}");
+    }
+}
+
+#[test]
+fn errors_are_an_item_of_their_own_and_hide_no_degraded_pool() {
+    use ItemState::{Failed, Ok, Unknown};
+    let none = "No known data errors";
+    for (from, to, state, text) in [
+        (
+            "ata-2 ONLINE       0     0     0",
+            "ata-2 ONLINE 1 0 1.50K",
+            Failed,
+            "pci-0:1f.2-ata-2 has 1 read error, pci-0:1f.2-ata-2 has 1536 checksum errors; check",
+        ),
+        (none, "3 data errors, use -v for a list", Failed, "3 data errors; `zpool status -v`"),
+        (none, "List of errors unavailable", Unknown, "`zpool status` does not"),
+    ] {
+        for (word, of_pool) in [("state: ONLINE", Ok), ("state: DEGRADED", Failed)] {
+            let status = HEALTHY.replace(from, to).replace("state: ONLINE", word);
+            let [pool, errors] = fuzz(&status).try_into().unwrap();
+            assert_eq!((pool.state, errors.state), (Some(of_pool), Some(state)), "{to}");
+            assert_eq!(&*errors.name, "tank errors");
+            assert!(errors.text.as_ref().unwrap().starts_with(text), "{errors:?}");
+        }
     }
 }
 
@@ -108,7 +119,7 @@ fn zfs_is_not_asked_about_a_suspended_pool() {
         ("/bin/zpool", &printing(&format!("{HEALTHY}\n{suspended}"))),
         ("/bin/zfs", "#!/bin/sh\nshift 5; echo \"$*\" > \"$0.asked\""),
     ]);
-    assert_eq!(Zpool::default().inspect(&machine).unwrap().len(), 2);
+    assert_eq!(Zpool::default().inspect(&machine).unwrap().len(), 4);
     assert_eq!(machine.text("/bin/zfs.asked").unwrap(), "tank");
 }
 

@@ -173,7 +173,7 @@ impl Mount {
         }
     }
 
-    fn dataset(&self) -> Option<&str> {
+    pub(super) fn dataset(&self) -> Option<&str> {
         matches!(&*self.fs_type, "zfs" | "fuse.zfs").then_some(&self.source)
     }
 

@@ -6,14 +6,15 @@
 //! - The root dataset stands for the pool. If that is not mounted, a disk such as `/tank (pool)` does, as
 //!   long as the inspector reports it. Rules and filters take only names that begin as a mount point does.
 //! - Other datasets keep their numbers, which are right for quotas and for rules on bytes. They are left out
-//!   only while they would repeat the alert about their pool.
+//!   only while they would repeat the alert about their pool. The tracker does not know the rules, so `/`
+//!   and the datasets that the operator includes always stay, as do all if the pool's disk is excluded.
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use resources_core::contract::{Disk, Item, MAX_INTEGER};
 
-use super::mounts::DiskMount;
+use super::mounts::{DiskMount, Mount};
 use crate::collect::due;
 use crate::filter::NameFilter;
 use crate::inspection::Inspection;
@@ -33,6 +34,8 @@ pub(super) struct Pools {
     read: Option<Instant>,
     /// The mount point and the name of each dataset.
     datasets: Vec<(Box<str>, Box<str>)>,
+    /// Pools whose root dataset is mounted, but is not selected as a disk.
+    excluded: Vec<Box<str>>,
     /// Each pool as the inspector last saw it, as a disk with the pool's name. A size outlasts the inspector,
     /// or its death would end the alert about a full pool as recovered.
     inspected: Vec<Disk>,
@@ -43,16 +46,20 @@ pub(super) struct Pools {
 impl Pools {
     /// With the folder of the inspector's lists.
     pub(super) fn new(inspector: Option<PathBuf>) -> Self {
-        let (datasets, inspected, current) = Default::default();
-        Self { inspector, read: None, datasets, inspected, current }
+        let (datasets, excluded, inspected, current) = Default::default();
+        Self { inspector, read: None, datasets, excluded, inspected, current }
     }
 
-    pub(super) fn set_mounts(&mut self, mounts: &[DiskMount]) {
+    /// `mounts` are the disks that were selected from `table`.
+    pub(super) fn set_mounts(&mut self, mounts: &[DiskMount], table: &[Mount]) {
         let dataset = |mount: &DiskMount| Some((mount.name.clone(), mount.dataset.clone()?));
         self.datasets = mounts.iter().filter_map(dataset).collect();
+        let roots = table.iter().filter_map(Mount::dataset).filter(|name| !name.contains('/'));
+        let is_excluded = |root: &&str| self.datasets.iter().all(|(_, name)| **name != **root);
+        self.excluded = roots.filter(is_excluded).map(Into::into).collect();
     }
 
-    /// Corrects the datasets among `disks`. `filter` decides on the disk of a pool without a mount.
+    /// Corrects the datasets among `disks`. `filter` is that of the disks.
     pub(super) fn apply(&mut self, disks: &mut Vec<Disk>, filter: &NameFilter, now: Instant) {
         if due(self.read, now, PERIOD) {
             self.read = Some(now);
@@ -61,7 +68,7 @@ impl Pools {
         let mut pools: Vec<&str> = Vec::new();
         let names = self.datasets.iter().map(|(_, dataset)| pool_of(dataset));
         for pool in names.chain(self.current.iter().map(|pool| &**pool)) {
-            if !pools.contains(&pool) {
+            if !pools.contains(&pool) && self.excluded.iter().all(|name| **name != *pool) {
                 pools.push(pool);
                 self.apply_to(pool, disks, filter);
             }
@@ -105,7 +112,8 @@ impl Pools {
                 (disks[root].used_bytes, disks[root].total_bytes) = (used, used + free);
                 root
             }
-            (None, Some(whole)) if is_current && filter.admits(&mount_point) => {
+            (None, _) if !filter.admits(&mount_point) => return,
+            (None, Some(whole)) if is_current => {
                 disks.push(Disk { mount_point, ..whole.clone() });
                 disks.len() - 1
             }
@@ -122,7 +130,9 @@ impl Pools {
         }
         let room = free(&disks[leader]);
         for at in members.into_iter().rev().filter(|at| *at != leader) {
-            if disks[at].percentage() >= FAR_FROM_FULL && shares(&disks[at], room) {
+            let name = &*disks[at].mount_point;
+            let is_wanted = name == "/" || filter.includes(name);
+            if !is_wanted && disks[at].percentage() >= FAR_FROM_FULL && shares(&disks[at], room) {
                 disks.remove(at);
             }
         }

@@ -30,24 +30,23 @@ fn mirror() -> (tempfile::TempDir, Host) {
     (root, host)
 }
 
-/// The only item, from a tracker that has just started.
-fn read(host: &mut Host, now_ms: u64) -> Item {
-    let [item] = Btrfs::default().read_at(host, now_ms).unwrap().try_into().unwrap();
-    item
+/// The file system and its errors, from a tracker that has just started.
+fn read(host: &mut Host, now_ms: u64) -> [Item; 2] {
+    Btrfs::default().read_at(host, now_ms).unwrap().try_into().unwrap()
 }
 
 #[test]
 fn metadata_is_full_only_when_it_cannot_grow() {
     let (_root, mut host) = mirror();
-    let item = read(&mut host, 0);
+    let [item, _] = read(&mut host, 0);
     assert_eq!((&*item.name, item.state), ("data", Some(Ok)));
     assert_eq!(item.values, [0.0, 0.0, 32.5, 12.0 * GIB as f64].map(Some));
     write(&host, "allocation/data/disk_total", 192 * GIB - (2 << 20));
-    let item = read(&mut host, 0);
+    let [item, _] = read(&mut host, 0);
     assert_eq!(item.state, Some(Failed));
     assert!(item.text.unwrap().starts_with("metadata is 81 % full and cannot grow"));
     write(&host, "allocation/metadata/bytes_used", GIB);
-    assert_eq!(read(&mut host, 0).state, Some(Ok));
+    assert_eq!(read(&mut host, 0)[0].state, Some(Ok));
 }
 
 #[test]
@@ -55,7 +54,7 @@ fn a_missing_device_is_named_and_not_taken_for_a_lack_of_room() {
     let (_root, mut host) = mirror();
     write(&host, "devinfo/2/missing", 1);
     std::fs::remove_dir_all(host.path("/sys/fs/btrfs/1-a/devices/sdb")).unwrap();
-    let item = read(&mut host, 0);
+    let [item, _] = read(&mut host, 0);
     let text = "device 2 is missing beside sda; run `btrfs replace`";
     assert_eq!((item.state, item.text.as_deref()), (Some(Failed), Some(text)));
     assert_eq!(item.values, [Some(1.0), Some(0.0), None, None]);
@@ -75,7 +74,8 @@ fn growing_errors_are_a_failure_for_a_day_or_until_a_reset_also_across_restarts(
         (147, 1, Failed, "grew from 0 to 1"),
     ] {
         write(&host, "devinfo/2/error_stats", format!("write_errs 0\ncorruption_errs {count}\n"));
-        let item = read(&mut host, hour * 3_600_000);
+        let [file_system, item] = read(&mut host, hour * 3_600_000);
+        assert_eq!(file_system.state, Some(Ok), "errors would hide a missing device");
         assert_eq!(item.state, Some(state), "at hour {hour}");
         assert!(item.text.unwrap_or_default().contains(text), "at hour {hour}");
     }
@@ -88,5 +88,8 @@ fn an_old_kernel_is_unknown_and_names_stay_apart_without_own_labels() {
     host.write("/sys/fs/btrfs/3-c/label", "\n");
     let items = Btrfs::default().read(&mut host).unwrap();
     let items: Vec<_> = items.iter().map(|item| (&*item.name, item.state.unwrap())).collect();
-    assert_eq!(items, [("data 1-a", Ok), ("data 2-b", Unknown), ("3-c", Unknown)]);
+    assert_eq!(
+        items,
+        [("data 1-a", Ok), ("data 1-a errors", Ok), ("data 2-b", Unknown), ("3-c", Unknown)]
+    );
 }

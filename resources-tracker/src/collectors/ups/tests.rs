@@ -59,31 +59,38 @@ fn stale_data_leaves_both_items_listed_as_unknown() {
 
 #[test]
 fn a_machine_without_nut_connects_to_nothing_and_is_checked_seldom() {
-    let ((_root, host), mut ups) = (Host::with_files(&[]), Ups::default());
-    assert_eq!(ups.read_with(&host, |_| panic!("it connects")), Err(ReadError::Absent));
+    let ((_root, mut host), mut ups) = (Host::with_files(&[]), Ups::default());
+    assert_eq!(ups.read_with(&mut host, |_| panic!("it connects")), Err(ReadError::Absent));
     assert!(!ups.is_due());
 }
 
 #[test]
-fn a_server_is_missed_once_it_had_a_ups() {
-    let ((_root, host), mut ups) = (Host::with_files(&[("/run/nut/x", "")]), Ups::default());
-    assert_eq!(ups.read_with(&host, refused), Err(ReadError::Absent));
-    let items = ups.read_with(&host, |address| {
+fn a_server_is_missed_once_it_had_a_ups_also_after_a_restart() {
+    let ((_root, mut host), mut ups) = (Host::with_files(&[("/run/nut/x", "")]), Ups::default());
+    assert_eq!(ups.read_with(&mut host, refused), Err(ReadError::Absent));
+    let items = ups.read_with(&mut host, |address| {
         assert_eq!(address.to_string(), "127.0.0.1:3493");
         Ok(vec![device("ups.status=OB")])
     });
     assert_eq!(items.unwrap()[0].state, Some(Failed));
     std::fs::remove_dir_all(host.path("/run/nut")).unwrap();
-    assert!(matches!(ups.read_with(&host, refused), Err(ReadError::Failed(_))));
+    assert!(matches!(ups.read_with(&mut host, refused), Err(ReadError::Failed(_))));
     assert!(ups.is_due());
+
+    let mut restarted = |ask: fn(_) -> _| Ups::default().read_with(&mut host, ask);
+    assert!(matches!(restarted(refused), Err(ReadError::Failed(_))));
+    assert_eq!(restarted(|_| Ok(Vec::new())), Err(ReadError::Absent));
+    assert_eq!(restarted(refused), Err(ReadError::Absent), "its UPS was removed");
 }
 
 #[test]
 fn a_server_that_the_settings_name_is_missed_from_the_start() {
-    let ((_root, host), mut ups) = (Host::with_files(&[]), Ups::default());
+    let ((_root, mut host), mut ups) = (Host::with_files(&[]), Ups::default());
     let mut settings = CollectSettings::default();
     settings.of_collectors.nut_address = "[::1]:4000".parse().ok();
     ups.configure(&settings);
-    let Err(ReadError::Failed(error)) = ups.read_with(&host, refused) else { panic!("no error") };
+    let Err(ReadError::Failed(error)) = ups.read_with(&mut host, refused) else {
+        panic!("no error")
+    };
     assert!(error.contains("[::1]:4000"), "{error}");
 }

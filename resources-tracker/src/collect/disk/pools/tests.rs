@@ -5,7 +5,7 @@ use resources_core::contract::{Column, List};
 use super::*;
 use crate::collect::disk::mounts;
 
-/// Datasets by name, with their used and free bytes. Each is mounted at its name.
+/// Datasets by name, with their used and free bytes. Each is mounted at its name, and `tank/os` at `/`.
 type Datasets = [(String, u64, u64)];
 
 fn datasets(some: &[(&str, u64, u64)]) -> Vec<(String, u64, u64)> {
@@ -41,17 +41,23 @@ impl Rig {
 
     /// The disks of a sample, as `name percentage`.
     fn disks(&mut self, datasets: &Datasets) -> Vec<String> {
+        self.filtered(datasets, &NameFilter::default())
+    }
+
+    fn filtered(&mut self, datasets: &Datasets, filter: &NameFilter) -> Vec<String> {
         let (mut table, mut disks) = (String::new(), Vec::new());
         for (id, (name, used, free)) in (10..).zip(datasets) {
-            let mount_point = format!("/{}", name.replace('/', "-"));
-            writeln!(table, "{id} 1 0:{id} / {mount_point} rw - zfs {name} rw").unwrap();
+            let mount_point = format!("/{}", name.replace("tank/os", "").replace('/', "-"));
+            let (id, parent) = if mount_point == "/" { (1, 0) } else { (id, 1) };
+            writeln!(table, "{id} {parent} 0:{id} / {mount_point} rw - zfs {name} rw").unwrap();
             let (mount_point, total_bytes) = (mount_point.into(), used + free);
             disks.push(Disk { mount_point, total_bytes, used_bytes: *used, inodes: None });
         }
-        let filter = NameFilter::default();
-        self.1.set_mounts(&mounts::select(&mounts::parse(table.as_bytes()), None, &filter));
+        disks.retain(|disk| filter.admits(&disk.mount_point));
+        let table = mounts::parse(table.as_bytes());
+        self.1.set_mounts(&mounts::select(&table, None, filter), &table);
         self.1.read = None;
-        self.1.apply(&mut disks, &filter, Instant::now());
+        self.1.apply(&mut disks, filter, Instant::now());
         disks.iter().map(|disk| format!("{} {:.0}", disk.mount_point, disk.percentage())).collect()
     }
 }
@@ -91,4 +97,19 @@ fn datasets_keep_their_numbers_unless_they_repeat_the_alert_of_their_pool() {
 fn the_volumes_of_a_container_stay_as_they_are() {
     let volumes = datasets(&[("tank/a", 99, 1), ("tank/b", 920, 80)]);
     assert_eq!(Rig::new(None).disks(&volumes), ["/tank-a 99", "/tank-b 92"]);
+}
+
+#[test]
+fn a_full_pool_leaves_the_root_and_included_datasets_and_all_if_its_disk_is_excluded() {
+    let all =
+        datasets(&[("tank/os", 80, 20), ("tank/a", 180, 20), ("tank/b", 380, 20), ("tank", 0, 20)]);
+    let disks = |datasets, include: &str, exclude: &str| {
+        let filter = NameFilter::new(&[include.into()], &[exclude.into()]).unwrap();
+        Rig::new(Some(&inspection(1000.0, 20.0))).filtered(datasets, &filter)
+    };
+    let (root, a, b, pool) = ("/ 80", "/tank-a 90", "/tank-b 95", "/tank 98");
+    assert_eq!(disks(&all, "", ""), [root, pool]);
+    assert_eq!(disks(&all, "/**", ""), [root, a, b, pool]);
+    assert_eq!(disks(&all, "", "/tank"), [root, a, b]);
+    assert_eq!(disks(&all[..3], "", "/tank (pool)"), [root, a, b]);
 }
