@@ -3,17 +3,15 @@
 # `build.sh zigbuild --target TARGET`.
 #
 # Most of a tracker's resident memory is its code, which link-time optimisation makes smaller and
-# tracker.ld sorts. The inspector runs beside it, and is optimised, too. For the other programs that would
-# take minutes and gain little. Cargo can only turn it on for all, so this script also stands between cargo
-# and rustc.
+# tracker.ld sorts. The inspector runs beside it, and gets the same. For the other programs that would take
+# minutes and gain little. Cargo can only turn it on for all, so this script also stands between cargo and
+# rustc.
 set -euo pipefail
 
 if [[ ${1-} == *rustc ]]; then
   if [[ ${CARGO_BIN_NAME-} == resources-@(tracker|inspector) ]]; then
     # Saves 0.15 MiB. For the library of the tracker, too, this level would cost 5 % more CPU.
     set -- "$@" -C lto=fat -C opt-level=z
-  fi
-  if [ "${CARGO_BIN_NAME-}" = resources-tracker ]; then
     # The linkers of other systems, mold and gold read no such script.
     if [[ $OSTYPE == linux* && ! $* =~ (=|/|ld\.)(mold|gold)($|\ ) ]]; then
       set -- "$@" -C "link-arg=-Wl,-T,${BASH_SOURCE[0]%/*}/tracker.ld"

@@ -22,7 +22,7 @@ pub(crate) fn lists(settings: &Settings, machine: &Machine, store: &Store) -> Li
                 .with_store(store.clone())
                 .with_inspector_in(collect.inspector_dir.as_deref());
             host.kills_in_containers = Arc::clone(&kills_in_containers);
-            sources.push(Box::new(CollectorSource { collector, host }));
+            sources.push(Box::new(CollectorSource::new(collector, host)));
         } else {
             turned_off.push(description.list());
         }

@@ -5,7 +5,7 @@
 
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use resources_core::contract::{Item, ItemState, List};
 
@@ -17,9 +17,6 @@ const KIND: &str = "ups";
 const USUAL_PORT: u16 = 3493;
 const TIME_LIMIT: Duration = Duration::from_secs(3);
 
-/// How often a machine without a UPS is checked for one.
-const SEARCH_PERIOD: Duration = Duration::from_secs(30);
-
 /// How often the list is sent while nothing in it changes, in milliseconds.
 const QUIET_PERIOD_MS: u64 = 30_000;
 
@@ -30,8 +27,6 @@ pub(super) struct Ups {
     /// Whether the server on the usual port last had a UPS; loaded at the first reading. It is stored, as
     /// the tracker may start before NUT after a power cut, and the alert must not end as gone.
     had_ups: Option<bool>,
-    /// When a reading last found no UPS.
-    absent: Option<Instant>,
 }
 
 impl Collector for Ups {
@@ -81,10 +76,6 @@ impl Collector for Ups {
         self.server = settings.of_collectors.nut_address;
     }
 
-    fn is_due(&self) -> bool {
-        self.absent.is_none_or(|since| since.elapsed() >= SEARCH_PERIOD)
-    }
-
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
         self.read_with(host, |address| nut::ask(address, TIME_LIMIT))
     }
@@ -100,7 +91,6 @@ impl Ups {
         host: &mut Host,
         ask: impl FnOnce(SocketAddr) -> io::Result<Vec<Device>>,
     ) -> Result<Vec<Item>, ReadError> {
-        self.absent = Some(Instant::now());
         let had_ups = *self.had_ups.get_or_insert_with(|| host.store.load(KIND) == Some(true));
         let has_nut = || had_ups || host.path("/run/nut").exists();
         let usual = || has_nut().then(|| (Ipv4Addr::LOCALHOST, USUAL_PORT).into());
@@ -120,7 +110,6 @@ impl Ups {
             }
             devices => devices,
         };
-        self.absent = None;
         let devices = devices.map_err(|error| {
             ReadError::Failed(format!(
                 "cannot ask NUT at {address}: {error}; check `systemctl status nut-server`, and \

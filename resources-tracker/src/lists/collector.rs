@@ -1,13 +1,17 @@
 //! The trait of collectors, and what makes a collector a source of lists.
 
 use std::ops::RangeInclusive;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use resources_core::contract::{Column, Item, ItemState, List};
 
 use super::host::{Host, ReadError};
 use super::source::Source;
 use crate::collect::CollectSettings;
+
+/// A collector that found nothing pauses for this long. So those of things that a machine lacks wake the
+/// thread only together with the collectors that are read every 30 s.
+const ABSENT_PAUSE: Duration = Duration::from_millis(29_500);
 
 /// Reports the things of one kind on this machine.
 ///
@@ -18,11 +22,6 @@ pub(crate) trait Collector: Send {
 
     /// Takes its settings, before the first reading.
     fn configure(&mut self, _: &CollectSettings) {}
-
-    /// Only for a collector with a short period that often has nothing to read: see [`Source::is_due`].
-    fn is_due(&self) -> bool {
-        true
-    }
 
     /// The items now, each with a value for every column. Runs on another thread, so it may wait.
     ///
@@ -94,8 +93,16 @@ impl Description {
 
 /// A collector with the machine that it reads.
 pub(crate) struct CollectorSource {
-    pub(crate) collector: Box<dyn Collector>,
-    pub(crate) host: Host,
+    collector: Box<dyn Collector>,
+    host: Host,
+    /// When its last reading began, if that found nothing.
+    absent: Option<Instant>,
+}
+
+impl CollectorSource {
+    pub(crate) const fn new(collector: Box<dyn Collector>, host: Host) -> Self {
+        Self { collector, host, absent: None }
+    }
 }
 
 impl Source for CollectorSource {
@@ -105,7 +112,9 @@ impl Source for CollectorSource {
 
     fn read(&mut self) -> Vec<List> {
         let mut list = self.outline();
-        match self.collector.read(&mut self.host) {
+        let (begun, read) = (Instant::now(), self.collector.read(&mut self.host));
+        self.absent = (read == Err(ReadError::Absent)).then_some(begun);
+        match read {
             Ok(items) => list.items = items,
             Err(ReadError::Absent) => return Vec::new(),
             Err(ReadError::Failed(reason)) => list = list.with_error(&reason),
@@ -124,7 +133,7 @@ impl Source for CollectorSource {
     }
 
     fn is_due(&mut self) -> bool {
-        self.collector.is_due()
+        self.absent.is_none_or(|since| since.elapsed() >= ABSENT_PAUSE)
     }
 
     fn has_news(&self) -> bool {

@@ -218,7 +218,15 @@ fn a_file_that_may_not_be_read_is_an_error_with_the_remedy() {
         }
     }
     let (_root, host) = Host::with_files(&[]);
-    let error =
-        CollectorSource { collector: Box::new(Denied), host }.read().remove(0).error.unwrap();
+    let error = CollectorSource::new(Box::new(Denied), host).read().remove(0).error.unwrap();
     assert!(error.contains("/sys/safe;") && error.ends_with("EXCLUDE=safe"), "{error}");
+}
+
+#[test]
+fn a_collector_that_found_nothing_pauses() {
+    let (_root, host) = Host::with_files(&[]);
+    let mut source = CollectorSource::new(crate::collectors::all().remove(0), host);
+    assert!(source.is_due());
+    assert_eq!(source.read(), []);
+    assert!(!source.is_due());
 }

@@ -58,10 +58,9 @@ fn stale_data_leaves_both_items_listed_as_unknown() {
 }
 
 #[test]
-fn a_machine_without_nut_connects_to_nothing_and_is_checked_seldom() {
+fn a_machine_without_nut_connects_to_nothing() {
     let ((_root, mut host), mut ups) = (Host::with_files(&[]), Ups::default());
     assert_eq!(ups.read_with(&mut host, |_| panic!("it connects")), Err(ReadError::Absent));
-    assert!(!ups.is_due());
 }
 
 #[test]
@@ -75,7 +74,6 @@ fn a_server_is_missed_once_it_had_a_ups_also_after_a_restart() {
     assert_eq!(items.unwrap()[0].state, Some(Failed));
     std::fs::remove_dir_all(host.path("/run/nut")).unwrap();
     assert!(matches!(ups.read_with(&mut host, refused), Err(ReadError::Failed(_))));
-    assert!(ups.is_due());
 
     let mut restarted = |ask: fn(_) -> _| Ups::default().read_with(&mut host, ask);
     assert!(matches!(restarted(refused), Err(ReadError::Failed(_))));
