@@ -42,9 +42,10 @@ spec:
         - operator: Exists
       securityContext:
         runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
-        fsGroup: 10001
+        # No other pod may have these ids: the tracker sees all processes, and could read those of its own user.
+        runAsUser: 61927
+        runAsGroup: 61927
+        fsGroup: 61927
         seccompProfile:
           type: RuntimeDefault
       containers:

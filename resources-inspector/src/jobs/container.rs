@@ -11,11 +11,11 @@ mod http;
 mod socket;
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::sync::mpsc::{self, Receiver, SyncSender};
 use std::time::{Duration, Instant};
 
-use resources_core::contract::Item;
+use resources_core::contract::{Item, ItemState};
 use resources_core::service::now_ms;
 
 use self::engine::Engine;
@@ -34,9 +34,9 @@ const BURST: Duration = Duration::from_millis(500);
 
 pub(super) struct Containers {
     engines: Vec<Engine>,
-    /// The engines of root that had containers when they last answered. It is stored, so that an engine
-    /// which does not come back after a reboot is missed.
-    in_use: Option<Vec<String>>,
+    /// The engines of root that had containers when they last answered, with the names of the failed ones.
+    /// It is stored, so that an engine which does not come back after a reboot is missed.
+    in_use: Option<BTreeMap<String, Vec<Box<str>>>>,
     /// Engines report here that something has changed. One waiting report stands for all.
     changed: (SyncSender<()>, Receiver<()>),
 }
@@ -76,18 +76,21 @@ impl Job for Containers {
             return Err(JobError::Absent);
         }
         let in_use = self.in_use.get_or_insert_default();
-        let (mut items, mut ids) = (Vec::new(), BTreeSet::new());
+        let mut items = Vec::new();
         for engine in &self.engines {
             let name = engine.socket().engine;
-            let is_expected = in_use.iter().any(|it| it == name);
-            if engine.is_in_use() == Some(!is_expected) {
-                in_use.retain(|it| it != name);
-                in_use.extend((!is_expected).then(|| name.to_owned()));
-                machine.store(KIND, in_use);
+            let before = in_use.get(name).filter(|_| engine.socket().user.is_none());
+            let found = engine.items(before.map(Vec::as_slice), now_ms());
+            if let Some(is_in_use) = engine.is_in_use() {
+                let failed = found.iter().filter(|item| item.state == Some(ItemState::Failed));
+                let failed = is_in_use.then(|| failed.map(|item| item.name.clone()).collect());
+                if failed.as_ref() != before {
+                    in_use.remove(name);
+                    in_use.extend(failed.map(|failed| (name.to_owned(), failed)));
+                    machine.store(KIND, in_use);
+                }
             }
-            // An id leads the tracker to a cgroup, so no user's engine may repeat one of root's.
-            let is_new = |item: &Item| item.facts.get("id").is_none_or(|id| ids.insert(id.clone()));
-            items.extend(engine.items(is_expected, now_ms()).into_iter().filter(is_new));
+            items.extend(found);
         }
         make_names_unique(&mut items);
         Ok(items)
@@ -104,7 +107,7 @@ impl Job for Containers {
 impl Containers {
     fn follow_new_engines(&mut self, machine: &Machine) -> Result<(), JobError> {
         let in_use = self.in_use.get_or_insert_with(|| machine.load(KIND).unwrap_or_default());
-        let sockets = socket::find(machine, in_use);
+        let sockets = socket::find(machine, &in_use.keys().cloned().collect::<Vec<_>>());
         self.engines.retain(|engine| sockets.contains(engine.socket()));
         for socket in sockets {
             if self.engines.iter().all(|engine| *engine.socket() != socket) {
@@ -113,7 +116,6 @@ impl Containers {
                 self.engines.push(engine.map_err(failed)?);
             }
         }
-        self.engines.sort_by_key(|engine| engine.socket().user.is_some());
         let end = Instant::now() + FIRST_ANSWER;
         while self.engines.iter().any(Engine::is_starting)
             && let Some(left) = end.checked_duration_since(Instant::now())
@@ -143,18 +145,20 @@ fn make_names_unique(items: &mut Vec<Item>) {
 
 #[cfg(test)]
 mod tests {
-    use resources_core::contract::ItemState;
-
     use super::*;
 
     #[test]
     fn an_engine_that_had_containers_is_missed_until_it_is_uninstalled() {
-        let files = [("/container.json", r#"["Docker"]"#), ("/bin/dockerd", "")];
+        let files = [("/container.json", r#"{"Docker": ["db"]}"#), ("/bin/dockerd", "")];
         let (_root, machine) = Machine::with_files(&files);
         let mut job = Containers::default();
-        assert_eq!(&*job.inspect(&machine).unwrap()[0].name, "Docker engine");
+        let [engine, db] = job.inspect(&machine).unwrap().try_into().unwrap();
         assert_eq!(
-            job.engines[0].items(true, now_ms() + 600_000)[0].state,
+            (&*engine.name, &*db.name, db.state),
+            ("Docker engine", "db", Some(ItemState::Unknown))
+        );
+        assert_eq!(
+            job.engines[0].items(Some(&[]), now_ms() + 600_000)[0].state,
             Some(ItemState::Failed)
         );
         std::fs::remove_file(machine.path("/bin/dockerd")).unwrap();

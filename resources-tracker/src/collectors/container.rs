@@ -92,8 +92,10 @@ impl Container {
     ) -> Result<Vec<Item>, ReadError> {
         let inspection = host.inspection("container");
         // Without the names, every container that is down would count as gone.
-        if let Some(List { error: Some(error), .. }) =
-            inspection.as_ref().map(|it| &it.list).filter(|it| it.items.is_empty())
+        if let Some(List { error: Some(error), .. }) = inspection
+            .as_ref()
+            .filter(|it| !it.is_stale && it.list.items.is_empty())
+            .map(|it| &it.list)
         {
             return Err(ReadError::Failed(error.to_string()));
         }
@@ -123,7 +125,10 @@ impl Container {
         stopped.sort_by_key(|item| Reverse(item.since_ms.unwrap_or(u64::MAX)));
         items.sort_by(|one, other| one.name.cmp(&other.name));
         items.extend(stopped.into_iter().take(List::MOST_ITEMS.saturating_sub(items.len())));
-        Ok(items)
+        match inspection.and_then(|it| it.list.error) {
+            Some(error) if items.is_empty() => Err(ReadError::Failed(error.into())),
+            _ => Ok(items),
+        }
     }
 
     fn count_kills(&mut self, host: &mut Host, inspection: Option<&Inspection>, now_ms: u64) {
@@ -152,18 +157,24 @@ impl Container {
         for (inspection, found) in
             inspection.iter().flat_map(|it| it.list.items.iter().map(move |item| (it, item)))
         {
-            // The engine itself.
+            // An engine itself, or a container of which only the name is known.
             let Some(id) = id(found) else {
                 let unknown = |error| found.clone().with_state(ItemState::Unknown).with_text(error);
                 items.push(inspection.list.error.as_deref().map_or_else(|| found.clone(), unknown));
                 continue;
             };
-            if let Some(named) = guessed.remove(id).and_then(|name| names.remove(&name)) {
+            // A user's engine may claim any id, so it gets only cgroups of that user.
+            let slice = found.facts.get("uid").map(|uid| format!("/user-{uid}.slice/"));
+            let is_its_own =
+                |run: &&mut Run| slice.as_ref().is_none_or(|it| run.cgroup.path.contains(it));
+            let mut run = runs.get(id).is_some_and(is_its_own).then(|| runs.remove(id)).flatten();
+            if (run.is_some() || slice.is_none())
+                && let Some(named) = guessed.remove(id).and_then(|name| names.remove(&name))
+            {
                 names.insert(found.name.clone(), named);
             }
             let named = names.entry(found.name.clone()).or_default();
             let time_ms = |column| inspection.value(found, column).map(|ms| ms as u64);
-            let mut run = runs.remove(id);
             if let Some(run) = &mut run {
                 (run.name, run.namer) = (found.name.to_string(), Namer::Engine);
                 named.kills.counted(run.kills.unwrap_or(0), now_ms);

@@ -29,6 +29,8 @@ const PREFETCH: NonZeroU16 = NonZeroU16::new(2_000).expect("it is not 0");
 /// The names of the containers in which Compose runs this command. They are not the hub's.
 const CONTAINERS: [&str; 2] = ["rabbitmq", "nats"];
 
+const OTHER_CLUSTER: &str = "take another name for the cluster";
+
 /// The names of the hub and its hosts.
 #[derive(Debug, Default)]
 pub(super) struct NamesInUse {
@@ -94,14 +96,34 @@ impl NamesInUse {
         })
     }
 
-    /// Who would lose its login to that of `cluster`, or has a name that the cluster could publish.
-    pub(super) fn within(&self, cluster: &HostName) -> Option<String> {
+    /// Refuses a `cluster` that would end a login, or could publish for a host outside of it. `replaces`
+    /// allows the first, and hosts without a login, which may be its own nodes.
+    pub(super) fn check_cluster(&self, cluster: &HostName, replaces: bool) -> Result<(), String> {
         let prefix = format!("{cluster}.");
-        let is_within = |name: &&str| *name == cluster.as_str() || name.starts_with(&prefix);
-        let added = self.added.iter().map(|login| &*login.host).find(is_within);
-        let hub = self.hub.as_deref().filter(is_within);
-        let added = added.map(|name| format!("{name} was added before"));
-        added.or_else(|| hub.map(|name| format!("{name} is the name of this hub")))
+        let is_within = |name: &&str| name.starts_with(&prefix);
+        if self.has_login(cluster) {
+            let has_shared =
+                self.added.iter().any(|it| it.is_shared && it.host == cluster.as_str());
+            match (replaces, has_shared) {
+                (false, _) => {
+                    return Err(format!(
+                        "{cluster} was added before; {OTHER_CLUSTER}, or add --replace"
+                    ));
+                }
+                (true, true) => return Ok(()),
+                (true, false) => {}
+            }
+        }
+        let mut known = self.added.iter().map(|login| &*login.host).chain(self.hub.as_deref());
+        if let Some(name) = known.find(is_within) {
+            return Err(format!("each node could send as {name}; {OTHER_CLUSTER}"));
+        }
+        match self.senders.names().find(is_within).filter(|_| !replaces) {
+            Some(name) => Err(format!(
+                "{name} has sent lately; {OTHER_CLUSTER}, or add --replace if that is one of its nodes"
+            )),
+            None => Ok(()),
+        }
     }
 
     /// Who uses the name `host`, other than a machine that has the login of exactly that name.
@@ -196,6 +218,7 @@ mod tests {
         for (key, at_ms) in [
             ("nas.analysis", 1),
             ("web.analysis", 1),
+            ("prod.db.analysis", 1),
             ("old.analysis", 1),
             ("old.removal", 3),
             ("old.analysis", 2),
@@ -214,6 +237,17 @@ mod tests {
         }
         for name in ["web", "old", "nas.eu", "new"] {
             assert!(!is_used(name), "{name}");
+        }
+        for (cluster, replaces, is_free) in [
+            ("prod", false, false),
+            ("prod", true, true),
+            ("web", false, false),
+            ("web", true, true),
+            ("hub", true, false),
+            ("pro", false, true),
+        ] {
+            let checked = names.check_cluster(&HostName::new(cluster).unwrap(), replaces);
+            assert_eq!(checked.is_ok(), is_free, "{cluster}: {checked:?}");
         }
         bus.close().await;
     }

@@ -75,15 +75,18 @@ impl Engine {
         is_known.then(|| !known.containers.is_empty())
     }
 
-    /// Its containers, and an item for itself while it does not answer. `is_expected` says that it had
-    /// containers when it last answered.
-    pub(super) fn items(&self, is_expected: bool, now_ms: u64) -> Vec<Item> {
+    /// Its containers, and an item for itself while it does not answer. If it had containers when it last
+    /// answered, `failed_before` names those whose alerts may be raised.
+    pub(super) fn items(&self, failed_before: Option<&[Box<str>]>, now_ms: u64) -> Vec<Item> {
         let (known, engine) = (lock(&self.known), self.socket.engine);
         let prefix =
             self.socket.user.as_ref().map(|(_, name)| format!("{name}/")).unwrap_or_default();
         let containers = known.containers.iter().filter_map(|(id, history)| {
             let mut item =
                 history.item(&prefix, now_ms)?.with_fact("id", id).with_fact("engine", engine);
+            if let Some((uid, _)) = &self.socket.user {
+                item = item.with_fact("uid", &uid.to_string());
+            }
             if known.error.is_some() {
                 item = item
                     .with_state(ItemState::Unknown)
@@ -97,7 +100,8 @@ impl Engine {
         let own = match &known.error {
             Some((error, since_ms)) => {
                 // A socket may be left over from an engine that is no longer used.
-                let is_unused = !is_expected && error.kind() == io::ErrorKind::ConnectionRefused;
+                let is_unused =
+                    failed_before.is_none() && error.kind() == io::ErrorKind::ConnectionRefused;
                 let is_minor = is_unused || self.socket.user.is_some();
                 let own = own.with_state(match is_minor {
                     _ if known.may_shut_down || now_ms.abs_diff(*since_ms) < PATIENCE_MS => {
@@ -119,7 +123,15 @@ impl Engine {
             }
             None => None,
         };
-        containers.chain(own).collect()
+        let mut items: Vec<Item> = containers.chain(own).collect();
+        for name in failed_before.unwrap_or_default().iter().filter(|_| !known.has_answered) {
+            if items.iter().all(|item| item.name != *name) {
+                let item =
+                    Item::new(name).with_state(ItemState::Unknown).with_fact("engine", engine);
+                items.push(item.with_text(&format!("{engine} does not answer")));
+            }
+        }
+        items
     }
 }
 

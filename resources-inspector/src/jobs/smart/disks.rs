@@ -35,7 +35,7 @@ const KEPT_DAYS: u64 = 30;
 /// From this wear, in percent, a disk gets a warning.
 const WORN: u64 = 90;
 
-/// A disk that was read before has failed after this many unanswered questions in a row.
+/// A disk that was read before has failed after this many unanswered questions without a report in between.
 const MOST_UNANSWERED: u8 = 3;
 
 /// What outlasts a restart.
@@ -54,7 +54,7 @@ struct Disk {
     counters: [Option<Counter>; 4],
     /// The last day on which it was present, since 1970.
     day: u64,
-    /// Unanswered questions in a row, up to [`MOST_UNANSWERED`].
+    /// Unanswered questions since its last report, up to [`MOST_UNANSWERED`].
     #[serde(default)]
     unanswered: u8,
 }
@@ -159,10 +159,9 @@ impl Disks {
 impl Disk {
     /// Counts an `answer` without a report, and returns whether the disk has stopped answering.
     fn is_lost_after(&mut self, answer: &Answer) -> bool {
-        self.unanswered = match answer {
-            Answer::Silent(_) => self.unanswered.saturating_add(1).min(MOST_UNANSWERED),
-            _ => 0,
-        };
+        if matches!(answer, Answer::Silent(_)) {
+            self.unanswered = self.unanswered.saturating_add(1).min(MOST_UNANSWERED);
+        }
         self.unanswered == MOST_UNANSWERED
     }
 }
@@ -227,13 +226,6 @@ fn verdict(report: &Report, counters: &[Option<Counter>; 4], now_ms: u64) -> (It
 /// The item of a disk that gave no report, from its `last` one.
 fn unread(mut last: Item, answer: &Answer, device: &Device, is_lost: bool) -> Item {
     let reason = match answer {
-        Answer::Silent(reason) if is_lost => {
-            last.values.clear();
-            let text =
-                format!("has stopped answering; check its cable and `journalctl -k`: {reason}");
-            let last = last.with_state(ItemState::Failed).with_text(&text);
-            return last.with_fact("device", &device.label());
-        }
         Answer::Unsupported(reason) | Answer::Unreadable(reason) | Answer::Silent(reason) => {
             last.values.clear();
             // Silence does not mend a failed disk.
@@ -244,6 +236,10 @@ fn unread(mut last: Item, answer: &Answer, device: &Device, is_lost: bool) -> It
         Answer::Idle | Answer::Report(_) => "idle",
     };
     let text = match (last.state, &last.text) {
+        _ if is_lost => {
+            (last.state, last.values) = (Some(ItemState::Failed), Vec::new());
+            format!("has stopped answering; check its cable and `journalctl -k`: {reason}")
+        }
         (None, _) => reason.to_owned(),
         (Some(_), None) => format!("{reason}; healthy when last read"),
         (Some(_), Some(text)) => format!("{reason}; when last read: {text}"),

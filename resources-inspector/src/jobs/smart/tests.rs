@@ -283,8 +283,10 @@ fn a_known_disk_fails_at_the_third_unanswered_question_in_a_row() {
         (message("Smartctl open device: /dev/sda failed: Permission denied"), Unknown),
         (json!("no JSON"), Unknown),
     ] {
+        assert_eq!(thrice(&ata("A", 0, 0)), [Ok; 3]);
         assert_eq!(thrice(&answer), [state; 3], "{answer}");
         assert_eq!(thrice(&silent), [Unknown, Unknown, Failed], "after {answer}");
+        assert_eq!(thrice(&standby()), [Failed; 3], "only a report ends the failure");
     }
     let text = "has stopped answering; check its cable and `journalctl -k`: Read Device Identity \
                 failed: Input/output error";

@@ -14,9 +14,10 @@ const DEEPEST: usize = 8;
 const MOST: usize = 2048;
 
 /// The names of cgroups with the id of a container, as a prefix before that id, and whose they are.
-const PREFIXES: [(&str, &str); 5] = [
+const PREFIXES: [(&str, &str); 6] = [
     ("docker-", "Docker"),
     ("libpod-", "Podman"),
+    ("libpod-payload-", "Podman"),
     ("cri-containerd-", "containerd"),
     ("nerdctl-", "containerd"),
     ("crio-", "CRI-O"),

@@ -239,6 +239,17 @@ fn one_kill_is_not_blamed_on_a_rollout_or_on_two_containers() {
 }
 
 #[test]
+fn a_container_keeps_its_numbers_beside_a_foreign_claim_and_a_dead_inspector() {
+    let mut stage = Stage::new();
+    stage.start(2, 100);
+    stage.report([stopped("eve/x", 2).with_fact("uid", "1000")]);
+    assert_eq!(stage.said(), "nginx-000000000002 none+, eve/x none");
+    stage.report([]);
+    stage.host.age_inspection("container");
+    assert_eq!(stage.said(), "nginx-000000000002 none+");
+}
+
+#[test]
 fn a_shared_network_counts_once_and_that_of_the_host_never() {
     let mut stage = Stage::new();
     let traffic =

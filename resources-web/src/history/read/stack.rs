@@ -14,8 +14,8 @@ use crate::history::tier::{Tier, hour_s};
 use crate::history::values::View;
 use crate::protocol::StoredSeries;
 
-/// So many series are in memory at a time.
-const AT_A_TIME: usize = 128;
+/// So many cells are in memory at a time: 128 series of a usual chart.
+const CELLS_AT_A_TIME: usize = 128 * 1024;
 
 /// The sum of the values in each column; `None` in a gap.
 type Totals = Vec<Option<Decimal>>;
@@ -42,7 +42,7 @@ pub(crate) fn stack(
     let mut lists = vec![0; grid.columns];
     let mut largest: Vec<(&str, Totals)> = Vec::new();
     let mut others: Totals = vec![None; grid.columns];
-    for some in found.chunks(AT_A_TIME) {
+    for some in found.chunks((CELLS_AT_A_TIME / grid.columns.max(1)).clamp(1, 128)) {
         let ids: Vec<_> = some.iter().map(|(id, _)| Some(*id)).collect();
         let mut cells = vec![vec![Rollup::default(); grid.columns]; some.len()];
         values.each(tier, &ids, &steps, |index, (time_ms, rollup)| {

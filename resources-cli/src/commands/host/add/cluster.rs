@@ -20,12 +20,11 @@ impl Hub<'_> {
         let hub = self.required_address()?;
         self.open_broker().await?;
         self.check_relay().await?;
-        if !replaces && let Some(user) = NamesInUse::new(self.logins.list().await?).within(cluster)
-        {
-            return Err(Failure::failed(format_args!(
-                "{user}; take another name for the cluster, or add --replace"
-            )));
+        let mut names = NamesInUse::new(self.logins.list().await?);
+        if !replaces {
+            names.read_senders(self.config, self.logins).await?;
         }
+        names.check_cluster(cluster, replaces).map_err(Failure::failed)?;
         let login = self.logins.draft_shared(cluster)?;
         let (name, relay) = (self.broker_name(&hub), self.relay()?);
         let address = format!("{}:{}", address::in_url(name), self.broker_port());

@@ -65,7 +65,13 @@ impl Stage {
 
     fn until(&self, expected: &[&str]) {
         let said = |item: Item| format!("{} {}", item.name, item.state.unwrap().as_str());
-        while self.engine.items(true, now_ms()).into_iter().map(said).ne(expected.iter().copied()) {
+        while self
+            .engine
+            .items(Some(&[]), now_ms())
+            .into_iter()
+            .map(said)
+            .ne(expected.iter().copied())
+        {
             self.changed.recv_timeout(Duration::from_secs(120)).unwrap();
         }
     }
@@ -98,7 +104,10 @@ fn an_engine_that_fails_makes_its_containers_unknown() {
     send(&mut events, "die");
     stage.answer("/containers/ab", "");
     stage.until(&["db unknown", "Docker engine unknown"]);
-    assert_eq!(stage.engine.items(true, now_ms() + PATIENCE_MS)[1].state, Some(ItemState::Failed));
+    assert_eq!(
+        stage.engine.items(Some(&[]), now_ms() + PATIENCE_MS)[1].state,
+        Some(ItemState::Failed)
+    );
     assert_eq!(stage.engine.is_in_use(), None);
 }
 

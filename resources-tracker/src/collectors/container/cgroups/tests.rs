@@ -17,6 +17,7 @@ fn each_engine_is_found_by_the_name_of_its_cgroup() {
         ("docker/ID", "Docker ID"),
         ("machine.slice/libpod-ID.scope/container", "Podman ID"),
         ("libpod_parent/libpod-ID", "Podman ID"),
+        ("system.slice/quadlet.service/libpod-payload-ID", "Podman ID"),
         ("libpod_parent/ID/libpod-ID", "Podman ID"),
         (
             "user.slice/user-1000.slice/user@1000.service/user.slice/pod.slice/libpod-ID.scope",
