@@ -35,7 +35,9 @@ pub(crate) fn stack(
     let mut statement = view.connection.prepare_cached(tables::SERIES_LIKE)?;
     let wanted = (host_id, hour_s(grid.start_ms), &of_others, MAX_METRIC_NAMES_IN_ANSWER);
     let found = statement.query_map(wanted, |row| row.try_into())?;
-    let found: Vec<(i64, Box<str>)> = found.collect::<Result<_, _>>()?;
+    let mut found: Vec<(i64, Box<str>)> = found.collect::<Result<_, _>>()?;
+    // Of equal peaks the older name wins, so that a new item changes no chart.
+    found.reverse();
 
     let steps = Steps { range_ms: grid.start_ms..grid.end_ms(), step_ms: grid.step_ms };
     // The lists of a column are counted by the item that is in most of them.

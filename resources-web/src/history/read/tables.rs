@@ -10,11 +10,10 @@ pub(super) const DESCRIPTION: &str =
     "SELECT unit, every_ms FROM series WHERE host_id = ?1 AND resource_id = ?2";
 
 /// The series of a host (1) with a value in or after an hour (2) that match a pattern (3). At most (4),
-/// those with the newest values first.
+/// those with the newest names first.
 pub(super) const SERIES_LIKE: &str = "SELECT id, name FROM host_series \
      CROSS JOIN resource ON id = resource_id \
-     WHERE host_id = ?1 AND hour_s >= ?2 AND name GLOB ?3 \
-     ORDER BY hour_s DESC, resource_id LIMIT ?4";
+     WHERE host_id = ?1 AND hour_s >= ?2 AND name GLOB ?3 ORDER BY resource_id DESC LIMIT ?4";
 
 /// The values of a host (1) that were last not stored.
 pub(super) const SKIPPED: &str =
