@@ -15,8 +15,11 @@ describe('the page without analyses', () => {
   let analyzer;
   let fleet;
 
-  /** It takes few measures at a time, so that others wait in the queue when it hangs. */
-  const startOneAnalyzer = () => startAnalyzer(BROKER, ['--prefetch', '5']);
+  /**
+   * It takes few measures at a time, so that others wait in the queue when it hangs. With the usual
+   * heartbeat the broker would drop it after 20 s, and the page would say that it is away.
+   */
+  const startOneAnalyzer = () => startAnalyzer(`${BROKER}?heartbeat=120`, ['--prefetch', '5']);
   const startFleet = () => startSimulation(BROKER, { hosts: 10 });
 
   before(async () => {

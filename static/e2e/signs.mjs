@@ -63,7 +63,12 @@ export class Signs {
    * link; and the tab says whether figures are live. All of it is accessible.
    */
   async areBad({ notice, link: [end, words, mood] }) {
-    await this.sentence(notice[0]).first().waitFor();
+    try {
+      await this.sentence(notice[0]).first().waitFor();
+    } catch (cause) {
+      const shown = JSON.stringify(await this.notice.allTextContents());
+      throw new Error(`no notice has ${notice[0]}; the page has ${shown}`, { cause });
+    }
     assert.equal(await this.notice.count(), 1);
     const whole = new RegExp(`^${notice.map(({ source }) => source).join(' ')}$`);
     const text = async () => (await this.notice.textContent()).replaceAll(/\s+/g, ' ').trim();
