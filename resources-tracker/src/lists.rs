@@ -119,7 +119,7 @@ impl Lists {
         self.kinds.send_again();
     }
 
-    /// Tells the sources that the tracker stops.
+    /// Notifies the sources that the tracker stops.
     pub(crate) fn stop(self) {
         self.readers.stop();
     }

@@ -182,7 +182,7 @@ impl Gpu {
     }
 }
 
-/// The items of the cards that are `due`. With `is_all` the program is not told their addresses.
+/// The items of the cards that are `due`. With `is_all` the command names no address.
 fn ask(program: &Program, due: &[&str], is_all: bool) -> Result<Vec<Item>, JobError> {
     let mut items = query(program, if is_all { &[] } else { due })?;
     // Older versions end at the first card that is lost.

@@ -176,7 +176,7 @@ impl<'a> Api<'a> {
             && self.socket.engine == "Podman"
             && matches!(&*state.status, "exited" | "stopped")
         {
-            // Older versions lack the route or the field. Their events tell of a stop, too.
+            // Older versions lack the route or the field. Their events report a stop, too.
             let own = self.get::<Container>(&format!("/v4.0.0/libpod/containers/{id}/json"));
             state.stopped_by_user = own.ok().flatten().is_some_and(|own| own.state.stopped_by_user);
         }

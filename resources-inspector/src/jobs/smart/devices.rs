@@ -32,7 +32,7 @@ pub(super) struct Device {
     pub(super) path: String,
     /// The type for `-d`, unless `smartctl` finds it.
     pub(super) kind: Option<String>,
-    /// Tells which disk it is while that cannot be asked: the kernel's identifier, which outlasts a
+    /// Identifies the disk while it cannot be asked: the kernel's identifier, which outlasts a
     /// reboot, or else its label.
     pub(super) place: String,
     /// Whether it is virtual or a memory card, so that nobody misses its SMART.

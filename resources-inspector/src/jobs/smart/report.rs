@@ -175,7 +175,7 @@ fn failures(json: &Value) -> Vec<String> {
     if bits >> NVME_WARNINGS.len() != 0 {
         failures.push(format!("critical warning {bits:#x}"));
     }
-    // The other attributes only tell of age or of the surroundings.
+    // The other attributes only measure age or the surroundings.
     let attributes = entries(&json["ata_smart_attributes"]["table"])
         .filter(|it| it["when_failed"] == "now" && it["flags"]["prefailure"] == true);
     let names = attributes.filter_map(|attribute| text(&attribute["name"]));

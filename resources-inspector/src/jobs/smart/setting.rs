@@ -1,4 +1,4 @@
-//! A device as `smartctl` is told of it.
+//! The path and type of a device, as arguments of `smartctl`.
 
 use std::str::FromStr;
 
