@@ -58,7 +58,7 @@ pub use resource_levels::{Levels, NoLevels, ResourceLevel, ResourceThresholds};
 pub(crate) use routing_key::last_word;
 pub use routing_key::{Kind, RoutingKey, Topic, TopicError};
 pub use sample::{Analysis, Measure};
-pub use sign_of_life::{FileMistake, ReportMessage, SignOfLife, TargetStatus};
+pub use sign_of_life::{CheckRule, FileMistake, ReportMessage, SignOfLife, TargetStatus};
 pub use silence::Silence;
 pub use trace::{TRACE_HEADER, TraceIdText, TraceParent, TraceParentError};
 

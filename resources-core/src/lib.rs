@@ -14,6 +14,7 @@
 
 pub mod alerts;
 pub mod bus;
+pub mod checks;
 mod clock;
 pub mod contract;
 pub mod glob;

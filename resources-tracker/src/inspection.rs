@@ -51,6 +51,6 @@ impl Inspection {
 
     /// The value of `item` in the column `name`.
     pub(crate) fn value(&self, item: &Item, name: &str) -> Option<f64> {
-        *item.values.get(self.list.columns.iter().position(|column| &*column.name == name)?)?
+        self.list.value(item, name)
     }
 }

@@ -44,6 +44,7 @@ mod look;
 mod metrics;
 mod row;
 mod storage;
+mod uptime;
 
 use std::sync::Arc;
 
@@ -73,6 +74,9 @@ pub use metrics::{
 };
 pub use row::{DEFAULT_INTERVAL_MS, Row};
 pub use storage::{StorageProblem, StorageProblemKind};
+pub use uptime::{
+    Check, CheckCounts, CheckPlace, Checks, Outage, Period, PeriodUptime, Times, Uptime,
+};
 
 /// Points kept of each host. They cover at least two minutes: from any point to the one after the
 /// next it is at least [`CLOSEST_MS`].

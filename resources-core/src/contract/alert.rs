@@ -140,6 +140,9 @@ impl Alert {
     /// The host name of alerts about the way from trackers to the observer. No machine has it.
     pub const PIPELINE: &str = "resources.pipeline";
 
+    /// The host name of alerts about checks, which belong to no single place. No machine has it.
+    pub const CHECKS: &str = "resources.checks";
+
     /// Whether an observer may have made this id: 16 hexadecimal digits.
     #[must_use]
     pub fn is_id_of_observer(id: &str) -> bool {

@@ -82,6 +82,16 @@ impl AlertMessage {
     /// The same while a file with the observer's state is damaged. The note names the file.
     pub const HUB_DATABASE: &str = "hub-database";
 
+    /// How the `resource` of the `failed` alert of [`Alert::CHECKS`] begins that is raised for a check
+    /// that is down. The name of the check follows.
+    pub const CHECK: &str = "check:";
+
+    /// The same for a check whose certificate ends soon.
+    pub const CERTIFICATE: &str = "certificate:";
+
+    /// The `resource` of the `failed` alert of a place whose checks all fail.
+    pub const CUT_OFF: &str = "cut-off";
+
     /// The message that clears `alert` for `reason`.
     #[must_use]
     pub fn cleared(alert: Alert, reason: EndReason) -> Self {

@@ -33,7 +33,7 @@ pub struct List {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub columns: Vec<Column>,
-    /// At most 256. An item that a whole list lacks is gone.
+    /// At most 256, or 1,000 checks. An item that a whole list lacks is gone.
     #[serde(default)]
     pub items: Vec<Item>,
     /// Why it cannot be read, in the words of its host. Its items are then unknown.
@@ -89,6 +89,9 @@ pub struct Item {
     /// Since when it has its state, by the host's clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub since_ms: Option<u64>,
+    /// When the reading behind its state began, by the host's clock, if that was before its sample.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub read_ms: Option<u64>,
     /// One for each column, within ±2^53. A value that is `null` or missing at the end is unknown.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
@@ -156,6 +159,12 @@ impl List {
     /// Most items in one list.
     pub const MOST_ITEMS: usize = 256;
 
+    /// The kind of the list of [checks](crate::checks).
+    pub const CHECKS: &str = "check";
+
+    /// Most items in that list.
+    pub const MOST_CHECKS: usize = 1_000;
+
     /// Most columns of one list.
     pub const MOST_COLUMNS: usize = 16;
 
@@ -208,6 +217,18 @@ impl List {
     #[must_use]
     pub fn with_error(self, reason: &str) -> Self {
         Self { items: Vec::new(), omitted: 0, error: Some(line(reason, MAX_ERROR)), ..self }
+    }
+
+    /// Most items that it may have.
+    #[must_use]
+    pub fn room(&self) -> usize {
+        if &*self.kind == Self::CHECKS { Self::MOST_CHECKS } else { Self::MOST_ITEMS }
+    }
+
+    /// The value of its `item` in the column `name`.
+    #[must_use]
+    pub fn value(&self, item: &Item, name: &str) -> Option<f64> {
+        *item.values.get(self.columns.iter().position(|column| &*column.name == name)?)?
     }
 
     /// Whether an item that it lacks is gone.
@@ -265,7 +286,7 @@ impl List {
             kind: Box<str>,
         }
         let read = object::<Self>(json.as_bytes()).and_then(|mut list| {
-            list.keep_items(Self::MOST_ITEMS);
+            list.keep_items(list.room());
             list.validate()?;
             // Nothing is known of the items of a list with an error.
             list.items.retain(|_| list.error.is_none());
@@ -307,7 +328,7 @@ impl List {
         check(is_period, "every_ms", self.every_ms, "from 1 ms to 31 days")?;
         let (columns, items) = (self.columns.len(), self.items.len());
         check(columns <= Self::MOST_COLUMNS, "columns", columns, "a count of at most 16")?;
-        check(items <= Self::MOST_ITEMS, "items", items, "a count of at most 256")?;
+        check(items <= self.room(), "items", items, "a count of at most 256, or 1,000 checks")?;
         for (i, Column { name, unit, part_of }) in self.columns.iter().enumerate() {
             let field = format_args!("columns[{i}].name");
             word(name, field)?;
@@ -373,6 +394,7 @@ impl Item {
             state: None,
             text: None,
             since_ms: None,
+            read_ms: None,
             values: Vec::new(),
             unit: None,
             facts: BTreeMap::new(),
@@ -412,6 +434,7 @@ impl Item {
         one_line(Some(&self.name), Self::MAX_TEXT, name, LINE)?;
         one_line(self.text.as_deref(), Self::MAX_TEXT, format_args!("items[{i}].text"), LINE)?;
         time(self.since_ms.unwrap_or_default(), format_args!("items[{i}].since_ms"))?;
+        time(self.read_ms.unwrap_or_default(), format_args!("items[{i}].read_ms"))?;
         validate_unit(self.unit.as_deref().unwrap_or_default(), format_args!("items[{i}].unit"))?;
         let (values, count) = (format_args!("items[{i}].values"), self.values.len());
         check(count <= columns, values, count, "a count of at most one for each column")?;

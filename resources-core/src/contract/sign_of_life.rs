@@ -1,5 +1,7 @@
 //! The observer's sign of life, with the state of its notification targets.
 
+use std::num::NonZeroU16;
+
 use serde::{Deserialize, Serialize};
 
 use super::range::time;
@@ -32,6 +34,28 @@ pub struct SignOfLife {
     /// The settings files of the observer's process that cannot be used as they are now.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mistakes: Vec<FileMistake>,
+    /// How many places must agree on checks; the last rule that matches counts.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub check_rules: Vec<CheckRule>,
+}
+
+/// How many places must agree that some checks are down.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct CheckRule {
+    /// A pattern of their names.
+    pub checks: Box<str>,
+    /// Absent for most of the places that are heard.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub places: Option<NonZeroU16>,
+}
+
+impl CheckRule {
+    /// The rule for the pattern `checks`.
+    #[must_use]
+    pub fn new(checks: &str, places: Option<NonZeroU16>) -> Self {
+        Self { checks: checks.into(), places }
+    }
 }
 
 /// A mistake in a settings file, which a service works without.
@@ -124,7 +148,7 @@ impl SignOfLife {
     /// The sign of an observer that publishes one every `every_ms`.
     #[must_use]
     pub const fn new(every_ms: u64, targets: Vec<TargetStatus>) -> Self {
-        Self { every_ms, targets, mistakes: Vec::new() }
+        Self { every_ms, targets, mistakes: Vec::new(), check_rules: Vec::new() }
     }
 
     /// How long after this sign alerting counts as off, when no other follows.

@@ -7,7 +7,7 @@ use resources_core::contract::{Item, List};
 /// A wrong item keeps its name and state, and its text names the mistake. A wrong description makes
 /// the list one with an error.
 pub(super) fn repair(list: &mut List) -> Option<String> {
-    list.keep_items(List::MOST_ITEMS);
+    list.keep_items(list.room());
     let mistake = list.validate().err()?.to_string();
     let items = std::mem::take(&mut list.items);
     if list.validate().is_err() {

@@ -289,7 +289,7 @@ fn services(failed: &[FailedService], interval_ms: u64) -> List {
         item.since_ms = unit.since_ms;
         list.items.push(item);
     }
-    list.keep_items(List::MOST_ITEMS);
+    list.keep_items(list.room());
     list
 }
 
@@ -306,7 +306,7 @@ fn keep_unlisted(list: &mut List, before: &List) {
     if list.is_whole() {
         return;
     }
-    let mut room = List::MOST_ITEMS.saturating_sub(list.items.len());
+    let mut room = list.room().saturating_sub(list.items.len());
     if list.error.is_none() {
         room = room.min(list.omitted as usize);
     } else if list.title.is_none() && list.columns.is_empty() {

@@ -1,0 +1,237 @@
+//! The list of checks that a place sends, and how places agree on a check. No I/O, no clock.
+//!
+//! A place is a host that runs a checker. The observer's alerts and the web server's uptime both come
+//! from [`agree`], so they cannot contradict each other.
+
+use std::num::NonZeroU16;
+
+use serde::{Deserialize, Serialize};
+
+use crate::contract::{CheckRule, Column, Item, ItemState, List};
+use crate::glob::Glob;
+
+/// The file in the checker's folder from which the tracker reads the list.
+pub const FILE: &str = "check.json";
+
+/// The fact of an item with its scheme, host and port, such as `https://shop.example.com`.
+pub const TARGET: &str = "target";
+
+/// A certificate needs attention when less than this percentage of its lifetime is left. Renewal is usual
+/// with a third left.
+pub const CERTIFICATE_LEFT_PERCENT: f64 = 10.0;
+
+/// A number of a check, and a column of its list.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Number {
+    /// The whole attempt without the lookup; for ping the mean round trip.
+    Duration,
+    /// Looking up the name.
+    Lookup,
+    /// Connecting. Absent when no connection was made.
+    Connect,
+    /// The handshake of TLS.
+    Tls,
+    /// From the request to the beginning of the answer. Absent when there was no answer.
+    Answer,
+    /// Reading the body.
+    Transfer,
+    /// The share of its lifetime that the certificate has left; negative once it has expired.
+    CertificateLeft,
+    /// The days until the certificate expires; negative afterwards.
+    CertificateDays,
+    /// The share of pings without a reply.
+    Loss,
+}
+
+impl Number {
+    /// In the order of the columns.
+    pub const ALL: [Self; 9] = [
+        Self::Duration,
+        Self::Lookup,
+        Self::Connect,
+        Self::Tls,
+        Self::Answer,
+        Self::Transfer,
+        Self::CertificateLeft,
+        Self::CertificateDays,
+        Self::Loss,
+    ];
+
+    /// The name of its column.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Duration => "duration",
+            Self::Lookup => "lookup",
+            Self::Connect => "connect",
+            Self::Tls => "tls",
+            Self::Answer => "answer",
+            Self::Transfer => "transfer",
+            Self::CertificateLeft => "certificate_left",
+            Self::CertificateDays => "certificate_days",
+            Self::Loss => "loss",
+        }
+    }
+
+    /// The unit of its column.
+    #[must_use]
+    pub const fn unit(self) -> &'static str {
+        match self {
+            Self::CertificateLeft | Self::Loss => "%",
+            Self::CertificateDays => "d",
+            _ => "ms",
+        }
+    }
+
+    /// Its value for an `item` of `list`.
+    #[must_use]
+    pub fn of(self, list: &List, item: &Item) -> Option<f64> {
+        list.value(item, self.name())
+    }
+}
+
+/// The list of checks, without items.
+#[must_use]
+pub fn outline(every_ms: u64) -> List {
+    let mut list = List::new(List::CHECKS, every_ms);
+    list.title = Some("Checks from here".into());
+    list.columns = Number::ALL.map(|number| Column::new(number.name(), number.unit())).into();
+    list
+}
+
+/// The host in a [`TARGET`].
+#[must_use]
+pub fn host_of_target(target: &str) -> &str {
+    let rest = target.split_once("://").map_or(target, |(_, rest)| rest);
+    let authority = rest.split_once('/').map_or(rest, |(authority, _)| authority);
+    match authority.rsplit_once(':') {
+        Some((host, port)) if !port.ends_with(']') => host,
+        _ => authority,
+    }
+}
+
+/// What the checks of one place say about the place itself.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Reach {
+    /// A check passes, or fewer than two have a result.
+    Works,
+    /// All fail, but the targets may be the cause: they are on one host, or one of them answered.
+    AllFail,
+    /// All fail, on several hosts, and none of those answered.
+    CutOff,
+}
+
+impl Reach {
+    /// The reach of the place that sent `list`. Checks that cannot be made do not count.
+    #[must_use]
+    pub fn of(list: &List) -> Self {
+        let passes = |item: &Item| matches!(item.state, Some(ItemState::Ok | ItemState::Warning));
+        let failed = || list.items.iter().filter(|item| item.state == Some(ItemState::Failed));
+        if !list.is_whole() || list.items.iter().any(passes) || failed().count() < 2 {
+            return Self::Works;
+        }
+        let was_answered = |item: &Item| {
+            [Number::Connect, Number::Answer].iter().any(|number| number.of(list, item).is_some())
+        };
+        let mut hosts = failed().map(|item| item.facts.get(TARGET).map(|it| host_of_target(it)));
+        let is_one_host =
+            hosts.next().flatten().is_some_and(|first| hosts.all(|host| host == Some(first)));
+        if is_one_host || failed().any(was_answered) { Self::AllFail } else { Self::CutOff }
+    }
+}
+
+/// What one place says about one check.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub enum Vote {
+    /// The check passes there.
+    Up,
+    /// The check fails there.
+    Down,
+    /// The check fails there, as do all others.
+    CutOff,
+    /// The place is silent, or cannot make the check.
+    Unknown,
+}
+
+impl Vote {
+    /// The vote in an `item` of a place that is heard.
+    #[must_use]
+    pub const fn of(item: &Item, reach: Reach) -> Self {
+        match (item.state, reach) {
+            (Some(ItemState::Ok | ItemState::Warning), _) => Self::Up,
+            (Some(ItemState::Failed), Reach::CutOff) => Self::CutOff,
+            (Some(ItemState::Failed), _) => Self::Down,
+            (Some(ItemState::Unknown) | None, _) => Self::Unknown,
+        }
+    }
+}
+
+/// What the places agree on.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub enum Verdict {
+    /// A place reaches the target, and too few say otherwise.
+    Up,
+    /// Enough places agree that it fails.
+    Down,
+    /// No place reaches the target, and too few are heard to call it down.
+    Unknown,
+}
+
+/// Joins the votes on one check. It is down from `needed` failures, by default from more than half.
+///
+/// A place that is cut off has no vote, unless no place reaches the target and another one is heard:
+/// then all of its targets may really be down.
+#[must_use]
+pub fn agree(votes: impl IntoIterator<Item = Vote>, needed: Option<NonZeroU16>) -> Verdict {
+    let (mut up, mut down, mut cut_off) = (0, 0, 0);
+    for vote in votes {
+        match vote {
+            Vote::Up => up += 1,
+            Vote::Down => down += 1,
+            Vote::CutOff => cut_off += 1,
+            Vote::Unknown => {}
+        }
+    }
+    if up == 0 && down + cut_off >= 2 {
+        down += cut_off;
+    }
+    let needed = needed.map_or((up + down) / 2 + 1, |needed| usize::from(needed.get()));
+    match (up, down >= needed) {
+        (_, true) => Verdict::Down,
+        (0, false) => Verdict::Unknown,
+        (_, false) => Verdict::Up,
+    }
+}
+
+/// How many places must agree on each check.
+#[derive(Debug, Clone, Default)]
+pub struct Quorums(Vec<(Glob, Option<NonZeroU16>)>);
+
+impl Quorums {
+    /// Reads the observer's `rules`. A rule whose pattern cannot be read matches nothing.
+    #[must_use]
+    pub fn new(rules: &[CheckRule]) -> Self {
+        let read = |rule: &CheckRule| Some((Glob::new(&rule.checks).ok()?, rule.places));
+        Self(rules.iter().filter_map(read).collect())
+    }
+
+    /// The `needed` of [`agree`] for `check`. The last rule that matches counts.
+    #[must_use]
+    pub fn needed(&self, check: &str) -> Option<NonZeroU16> {
+        self.0.iter().rev().find(|(pattern, _)| pattern.matches(check))?.1
+    }
+}
+
+#[cfg(test)]
+mod tests;

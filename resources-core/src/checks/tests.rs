@@ -1,0 +1,80 @@
+use super::Vote::{CutOff, Down, Unknown, Up};
+use super::*;
+
+fn list(items: &[(&str, ItemState)]) -> List {
+    let mut list = outline(10_000);
+    for (i, (target, state)) in items.iter().enumerate() {
+        list.items.push(Item::new(&format!("c{i}")).with_state(*state).with_fact(TARGET, target));
+    }
+    list
+}
+
+#[test]
+fn most_places_that_are_heard_decide() {
+    for (votes, expected) in [
+        (&[Down][..], Verdict::Down),
+        (&[Down, Up], Verdict::Up),
+        (&[Down, Up, Up], Verdict::Up),
+        (&[Down, Down, Up], Verdict::Down),
+        (&[Down, Unknown, Unknown], Verdict::Down),
+        (&[Unknown], Verdict::Unknown),
+        (&[], Verdict::Unknown),
+    ] {
+        assert_eq!(agree(votes.iter().copied(), None), expected, "{votes:?}");
+    }
+}
+
+#[test]
+fn a_place_that_is_cut_off_only_confirms_others() {
+    for (votes, expected) in [
+        (&[CutOff][..], Verdict::Unknown),
+        (&[CutOff, Unknown], Verdict::Unknown),
+        (&[CutOff, CutOff, Up], Verdict::Up),
+        (&[CutOff, Down, Up], Verdict::Up),
+        (&[CutOff, Down], Verdict::Down),
+        (&[CutOff, CutOff, CutOff], Verdict::Down),
+    ] {
+        assert_eq!(agree(votes.iter().copied(), None), expected, "{votes:?}");
+    }
+}
+
+#[test]
+fn too_few_places_for_a_rule_are_unknown_and_not_up() {
+    assert_eq!(agree([Down, Up, Up], NonZeroU16::new(1)), Verdict::Down);
+    assert_eq!(agree([Down, Down, Up], NonZeroU16::new(3)), Verdict::Up);
+    assert_eq!(agree([Down, Unknown], NonZeroU16::new(2)), Verdict::Unknown);
+}
+
+#[test]
+fn a_place_is_cut_off_when_several_hosts_do_not_answer() {
+    use ItemState::{Failed, Ok, Unknown};
+    let (a, a_ssh, b) = ("https://a", "tcp://a:22", "dns://b/a");
+    assert_eq!(Reach::of(&list(&[(a, Failed), (b, Failed), (b, Unknown)])), Reach::CutOff);
+    assert_eq!(Reach::of(&list(&[(a, Failed), (a_ssh, Failed)])), Reach::AllFail);
+    assert_eq!(Reach::of(&list(&[(a, Failed), (b, Failed), (b, Ok)])), Reach::Works);
+    assert_eq!(Reach::of(&list(&[(a, Failed), (b, Unknown)])), Reach::Works);
+    let mut answered = list(&[(a, Failed), (b, Failed)]);
+    answered.items[0].values = vec![Some(3.0), Some(1.0), Some(1.0)];
+    assert_eq!(Reach::of(&answered), Reach::AllFail);
+}
+
+#[test]
+fn the_host_of_a_target_has_no_port() {
+    for (target, host) in [
+        ("https://shop.example.com", "shop.example.com"),
+        ("tcp://[::1]:22", "[::1]"),
+        ("ping://[::1]", "[::1]"),
+        ("dns://10.0.0.1:5353/a.example", "10.0.0.1"),
+    ] {
+        assert_eq!(host_of_target(target), host);
+    }
+}
+
+#[test]
+fn the_last_matching_rule_says_how_many_places_are_needed() {
+    let rules = [("*", 2), ("shop-*", 1), ("shop-old", 0), ("[", 9)];
+    let quorums =
+        Quorums::new(&rules.map(|(it, places)| CheckRule::new(it, NonZeroU16::new(places))));
+    let needed = ["mail", "shop-eu", "shop-old"].map(|it| quorums.needed(it).map(NonZeroU16::get));
+    assert_eq!(needed, [Some(2), Some(1), None]);
+}
