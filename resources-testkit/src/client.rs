@@ -79,6 +79,7 @@ impl View {
             }
             Message::Link { number, .. }
             | Message::History { number, .. }
+            | Message::Checks { number, .. }
             | Message::Pipeline { number, .. } => {
                 self.count(*number)?;
                 Vec::new()

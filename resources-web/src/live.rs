@@ -32,7 +32,7 @@ use crate::alerts::Board;
 use crate::defaults::MAX_SEARCHES;
 use crate::fleet::{Applied, Current, Fleet, Hosts, Judged, ReceiveTime};
 use crate::history::HistoryState;
-use crate::protocol::{Detail, LatestFigure, Pipeline, RawAnalysis};
+use crate::protocol::{CheckCounts, Detail, LatestFigure, Pipeline, RawAnalysis};
 pub(crate) use alerts::without_causes;
 use journal::{Journal, Next};
 pub(crate) use resume::Resume;
@@ -74,6 +74,8 @@ pub(crate) struct States {
 struct State {
     fleet: Fleet,
     alerts: Board,
+    /// As browsers were last sent them.
+    checks: CheckCounts,
     journal: Journal,
     snapshot: Option<(Opening, Instant)>,
 }
@@ -98,7 +100,8 @@ impl Live {
     ) -> Self {
         let mut fleet = Fleet::new(max_hosts);
         alerts.hosts().for_each(|host| fleet.set_silent(host, alerts.is_silent(host)));
-        let state = State { fleet, alerts, journal: Journal::default(), snapshot: None };
+        let (checks, journal) = (CheckCounts::default(), Journal::default());
+        let state = State { fleet, alerts, checks, journal, snapshot: None };
         Self {
             state: Mutex::new(state),
             session: format!("{:016x}", fastrand::u64(..)).into(),

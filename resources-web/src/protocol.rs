@@ -130,6 +130,17 @@ pub enum Message<A = Analysis> {
         /// The new state.
         pipeline: Pipeline,
     },
+    /// A vote on a check changed. At most one a second.
+    Checks {
+        /// One more than that of the message before.
+        #[cfg_attr(test, schemars(range(min = 1)))]
+        number: u64,
+        /// When it was sent.
+        server_time_ms: u64,
+        /// The new counts.
+        #[serde(flatten)]
+        checks: CheckCounts,
+    },
     /// Alerts changed; behind a snapshot, all of them.
     Alerts(Alerts),
     /// Nothing changed, and the connection works.
@@ -164,6 +175,7 @@ impl<A> Message<A> {
             Self::Link { server_time_ms, .. }
             | Self::History { server_time_ms, .. }
             | Self::Pipeline { server_time_ms, .. }
+            | Self::Checks { server_time_ms, .. }
             | Self::Heartbeat { server_time_ms }
             | Self::Points { server_time_ms, .. } => *server_time_ms,
         }
@@ -195,6 +207,9 @@ pub struct Snapshot {
     pub history: HistoryState,
     /// State of the way from trackers to this server.
     pub pipeline: Pipeline,
+    /// How many checks have each verdict.
+    #[serde(default)]
+    pub checks: CheckCounts,
     /// Every host with its index.
     pub hosts: Vec<(u32, Info)>,
     /// All figures of each host.

@@ -9,9 +9,9 @@ use resources_testkit::generated::{NOTICE, keep_folder_current};
 use ts_rs::{Config, TS};
 
 use super::{
-    AlertList, CLOSEST_MS, Field, FleetItems, FleetMetrics, HistoryExtent, HostRules, HostSeries,
-    Login, MAX_ACTIVE, Message, NewAcknowledgement, NewLabelSilence, NewSilence, POINTS_KEPT,
-    PROTOCOL, PageMessage, Silences, look,
+    AlertList, CLOSEST_MS, Checks, Field, FleetItems, FleetMetrics, HistoryExtent, HostRules,
+    HostSeries, Login, MAX_ACTIVE, Message, NewAcknowledgement, NewLabelSilence, NewSilence,
+    POINTS_KEPT, PROTOCOL, PageMessage, Silences, Uptime, look,
 };
 use crate::defaults::{MAX_FIGURES, MAX_NAMES};
 
@@ -110,6 +110,8 @@ fn files() -> BTreeMap<String, String> {
     FleetMetrics::export_all(&config).unwrap();
     HostSeries::export_all(&config).unwrap();
     HistoryExtent::export_all(&config).unwrap();
+    Checks::export_all(&config).unwrap();
+    Uptime::export_all(&config).unwrap();
     Login::export_all(&config).unwrap();
     let mut files = BTreeMap::new();
     for file in fs::read_dir(written.path()).unwrap() {

@@ -203,6 +203,7 @@ fn step() -> impl Strategy<Value = Step> {
 fn snapshot(fleet: &Fleet, number: u64, server_time_ms: u64) -> String {
     let (hosts, rows) = fleet.snapshot(server_time_ms);
     let message = Message::<Analysis>::Snapshot(Snapshot {
+        checks: crate::protocol::CheckCounts::default(),
         protocol: 2,
         session: "s".into(),
         number,
