@@ -1,10 +1,12 @@
 //! One check: what it calls, how often, and what it expects.
 
+use std::sync::Arc;
 use std::time::Duration;
 
-use crate::outcome::{Outcome, Status};
+use crate::outcome::Outcome;
+use crate::probe::Probe;
 
-/// One check. Two are equal when the file says the same of them.
+/// One check. Two are equal when the file, and the files that it names, say the same of them.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Check {
     /// Joins its results across places.
@@ -17,19 +19,18 @@ pub struct Check {
     pub timeout: Duration,
     /// The time in which a first failure is confirmed and reported; `None` if it counts at once.
     pub retry: Option<Duration>,
+    pub(crate) probe: Arc<Probe>,
 }
 
 impl Check {
-    /// A check of `url` with all defaults.
-    ///
-    /// # Errors
-    /// Says what is wrong with the URL.
-    pub fn of_url(_url: &str) -> Result<Self, String> {
-        Err("FRAME".into())
-    }
-
     /// Makes one attempt, which ends within the timeout.
     pub async fn attempt(&self) -> Outcome {
-        Status::Unknown("FRAME".into()).into()
+        self.probe.attempt(self.timeout).await
+    }
+
+    /// What the check does and expects, such as `GET, expects status 200-299`. Has no secret.
+    #[must_use]
+    pub fn describe(&self) -> String {
+        self.probe.describe()
     }
 }

@@ -1,9 +1,36 @@
 //! The file of checks.
+//!
+//! The tables are read by hand and not by serde: which keys are allowed depends on the URL, and each
+//! mistake gets its own remedy.
 
+mod keys;
+mod kinds;
+mod request;
+mod target;
+
+use std::collections::HashMap;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use resources_core::contract::List;
 use resources_core::service::Failure;
 use resources_core::service::reload::Format;
+use resources_core::service::settings_file::{self, Mistake};
+use toml::Spanned;
+use toml::de::{DeTable, DeValue};
 
+use self::keys::{Keys, Value};
+use self::kinds::{Authorities, Inherited};
+use self::target::Target;
 use crate::check::Check;
+
+const EVERY: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(10);
+const RETRY: Duration = Duration::from_secs(3);
+const LONGEST_NAME: usize = 64;
+
+const EXAMPLE: &str = "write [check.NAME], and below it url = \"https://example.com\"";
 
 /// The format of the file of checks.
 #[derive(Debug, Clone, Copy)]
@@ -15,8 +42,155 @@ impl Format for ChecksFile {
 
     const NAME: &'static str = "checks";
     const FILE: &'static str = "the file of checks";
+    const PATHS_BEGIN_AT_FILE: bool = true;
 
-    fn parse(&self, _path: &str, _text: &str) -> Result<Vec<Check>, Failure> {
-        Err(Failure::settings("FRAME"))
+    fn parse(&self, path: &str, text: &str) -> Result<Vec<Check>, Failure> {
+        let folder = Path::new(path).parent().unwrap_or(Path::new(""));
+        settings_file::parse(path, text, |text| read(text, folder)).map_err(Failure::settings)
     }
+
+    fn named_files(&self, text: &str) -> Vec<PathBuf> {
+        let Ok(whole) = DeTable::parse(text) else { return Vec::new() };
+        let table = |name| whole.get_ref().get(name).and_then(|value| value.get_ref().as_table());
+        let checks = table("check").into_iter().flat_map(DeTable::values);
+        let tables = checks.filter_map(|check| check.get_ref().as_table()).chain(table("default"));
+        let mut files: Vec<_> = tables.flat_map(keys::named_files).map(PathBuf::from).collect();
+        files.sort();
+        files.dedup();
+        files
+    }
+}
+
+impl Check {
+    /// A check of `url` with all defaults. Its name is the host.
+    ///
+    /// # Errors
+    /// Says what is wrong with the URL.
+    pub fn of_url(url: &str) -> Result<Self, String> {
+        let target = Target::parse(url)?;
+        let name = target.host.to_string();
+        let name = name.replace(|c| !is_in_name(c), "_").chars().take(LONGEST_NAME).collect();
+        let no_keys = DeTable::new();
+        let keys = Keys::new(&no_keys, 0, Path::new(""));
+        build(name, target, &keys, &Inherited::default(), &mut Authorities::default())
+            .map_err(|mistake| mistake.reason)
+    }
+}
+
+fn read(text: &str, folder: &Path) -> Result<Vec<Check>, Mistake> {
+    let whole = DeTable::parse(text).map_err(with_remedy)?;
+    let (mut inherited, mut authorities) = (Inherited::default(), Authorities::default());
+    let mut tables = Vec::new();
+    for (key, value) in keys::in_order(whole.get_ref()) {
+        match (&**key.get_ref(), value.get_ref()) {
+            ("default", DeValue::Table(table)) => {
+                let keys = Keys::new(table, key.span().start, folder);
+                keys.allow_in_default()?;
+                inherited = Inherited::default().with(&keys, &mut authorities)?;
+            }
+            ("check", DeValue::Table(table)) => tables = keys::in_order(table),
+            (name, value) => return Err(Mistake::of(key, misplaced(name, value))),
+        }
+    }
+    let (mut checks, mut names) = (Vec::with_capacity(tables.len()), HashMap::new());
+    for (key, value) in tables {
+        let name = &**key.get_ref();
+        let table = table_of_check(name, value).map_err(|reason| Mistake::of(key, reason))?;
+        if let Some(other) = names.insert(name.to_ascii_lowercase(), name) {
+            let reason = format!("the checks {other} and {name} differ only in case; rename one");
+            return Err(Mistake::of(key, reason));
+        }
+        let keys = Keys::new(table, key.span().start, folder);
+        keys.allow_in_check(name)?;
+        // Its secrets may be gone, which must not stop the other checks.
+        if keys.read("enabled", Value::switch)? == Some(false) {
+            continue;
+        }
+        let Some(target) = keys.read("url", |url| Target::parse(url.secret()?.reveal()))? else {
+            let reason = format!("check {name} has no url; add url = \"https://example.com\"");
+            return Err(Mistake::of(key, reason));
+        };
+        if checks.len() == List::MOST_CHECKS {
+            let most = List::MOST_CHECKS;
+            let reason = format!("more than {most} checks; move some to another machine");
+            return Err(Mistake::of(key, reason));
+        }
+        checks.push(build(name.to_owned(), target, &keys, &inherited, &mut authorities)?);
+    }
+    checks.sort_by(|a, b| a.name.cmp(&b.name));
+    Ok(checks)
+}
+
+fn build(
+    name: String,
+    target: Target,
+    keys: &Keys<'_>,
+    defaults: &Inherited,
+    authorities: &mut Authorities,
+) -> Result<Check, Mistake> {
+    keys.allow_for(target.scheme)?;
+    let settings = defaults.with(keys, authorities)?;
+    let every = settings.every.unwrap_or(EVERY);
+    Ok(Check {
+        name: name.into(),
+        target: target.shown().into(),
+        every,
+        timeout: settings.timeout.unwrap_or(TIMEOUT.min(every)),
+        retry: settings.retry.unwrap_or(Some(RETRY.min(every))),
+        probe: Arc::new(kinds::probe(target, keys, settings)?),
+    })
+}
+
+const fn is_in_name(character: char) -> bool {
+    character.is_ascii_alphanumeric() || matches!(character, '_' | '-' | '.')
+}
+
+fn table_of_check<'a>(
+    name: &str,
+    value: &'a Spanned<DeValue<'a>>,
+) -> Result<&'a DeTable<'a>, String> {
+    // A name of only dots would vanish from the address of the check's page.
+    if name.len() > LONGEST_NAME || !name.chars().all(is_in_name) || name.chars().all(|c| c == '.')
+    {
+        return Err(format!(
+            "this is no name of a check; write 1 to {LONGEST_NAME} letters, digits, _, - and ., such \
+             as [check.shop-api]"
+        ));
+    }
+    match value.get_ref() {
+        DeValue::Table(table) => Ok(table),
+        DeValue::Array(_) => Err(format!("write [check.{name}] with single brackets")),
+        _ => Err(format!("`{name}` belongs to no check; {EXAMPLE}")),
+    }
+}
+
+/// Why `name` cannot stand at the top of the file.
+fn misplaced(name: &str, value: &DeValue<'_>) -> String {
+    match (name, value) {
+        ("default", _) => "write [default] with single brackets, and its keys below it".to_owned(),
+        ("check" | "checks", DeValue::Array(_)) => {
+            format!("checks are no list, each has a name; {EXAMPLE}")
+        }
+        (_, DeValue::Table(_) | DeValue::Array(_)) => {
+            match keys::nearest(name, ["check", "default"]) {
+                Some("default") => format!("unknown table `{name}`; write [default]"),
+                _ => format!("unknown table `{name}`; {EXAMPLE}"),
+            }
+        }
+        _ if keys::OF_DEFAULT.contains(&name) => {
+            format!("`{name}` belongs to no check; write [default] or [check.NAME] above it")
+        }
+        _ => format!("`{name}` belongs to no check; {EXAMPLE}"),
+    }
+}
+
+fn with_remedy(error: toml::de::Error) -> Mistake {
+    let mut mistake = Mistake::from(error);
+    if mistake.reason.starts_with("duplicate key") {
+        mistake.reason += "; give each check its own name, and write each key once: several texts \
+                           are a list, such as [\"a\", \"b\"]";
+    } else if mistake.reason.contains("escape") {
+        mistake.reason += "; write a text with backslashes in single quotes, such as '\\d+'";
+    }
+    mistake
 }

@@ -6,6 +6,7 @@
 mod check;
 mod file;
 mod outcome;
+mod probe;
 
 pub use self::check::Check;
 pub use self::file::ChecksFile;

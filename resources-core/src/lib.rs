@@ -27,6 +27,9 @@ pub mod telemetry;
 pub mod test_support;
 pub mod text;
 mod text_file;
+/// Shared by the programs of Resources; may change at any time.
+#[doc(hidden)]
+pub mod trust;
 pub mod usual;
 
 /// For fuzzing only; may change at any time.

@@ -4,8 +4,7 @@ use std::error::Error;
 use std::time::Duration;
 
 use reqwest::{Client, ClientBuilder, redirect};
-
-use crate::trust::Trust;
+use resources_core::trust::Trust;
 
 /// A client whose requests end after `timeout`. It trusts the system's authorities or those in the
 /// file `SSL_CERT_FILE`, follows no redirect, and ignores proxies in the environment.

@@ -31,7 +31,6 @@ mod service;
 mod sign_of_life;
 mod state_writer;
 mod storage;
-mod trust;
 mod zone;
 
 pub use check::{Checked, check_rules, rules_of};

@@ -35,6 +35,10 @@ pub trait Format: Send + 'static {
     /// What an error calls the file, before its path.
     const FILE: &'static str;
 
+    /// Whether relative paths of [`named_files`](Self::named_files) begin at the file's folder, and not
+    /// at the working directory.
+    const PATHS_BEGIN_AT_FILE: bool = false;
+
     /// Reads the `text` of the file `path`.
     ///
     /// # Errors
@@ -269,7 +273,10 @@ impl<F: Format> Follower<F> {
             )));
         }
         let text = self.source.text::<F>()?;
-        let named = self.format.named_files(&text);
+        let mut named = self.format.named_files(&text);
+        if let Some(folder) = self.source.path.parent().filter(|_| F::PATHS_BEGIN_AT_FILE) {
+            named = named.iter().map(|file| folder.join(file)).collect();
+        }
         if named != self.named {
             self.named = named;
             self.watch();

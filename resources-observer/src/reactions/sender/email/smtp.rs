@@ -10,6 +10,7 @@ use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS, M
 use lettre::transport::smtp::client::{AsyncSmtpConnection, CertificateStore, TlsParameters};
 use lettre::transport::smtp::commands::{Auth, Data, Mail, Rcpt};
 use lettre::transport::smtp::extension::{ClientId, MailParameter};
+use resources_core::trust::Trust;
 use rustls::client::danger::ServerCertVerifier as _;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use serde::Deserialize;
@@ -17,7 +18,6 @@ use tokio::time::timeout;
 
 use crate::reactions::secret::Secrets;
 use crate::reactions::sender::{Retry, SendError, one_line};
-use crate::trust::Trust;
 
 /// Answers to `RCPT` that refuse the address itself. Others are about the login or the server, which
 /// may be mended.

@@ -1,4 +1,4 @@
-//! Which servers web hooks and e-mail trust.
+//! Which servers web hooks, e-mail and checks trust.
 
 use std::sync::Arc;
 
@@ -23,18 +23,22 @@ use x509_cert::ext::pkix::SubjectAltName;
 /// The usual verifier refuses a server whose certificate is marked as that of an authority, which
 /// `openssl req -x509` does to every self-signed one.
 #[derive(Debug)]
-pub(crate) struct Trust {
+pub struct Trust {
     certificates: Vec<CertificateDer<'static>>,
     roots: RootCertStore,
     algorithms: WebPkiSupportedAlgorithms,
 }
 
 impl Trust {
-    pub(crate) fn of_system() -> Self {
+    /// Reads the certificates of the system.
+    #[must_use]
+    pub fn of_system() -> Self {
         Self::new(rustls_native_certs::load_native_certs().certs)
     }
 
-    fn new(certificates: Vec<CertificateDer<'static>>) -> Self {
+    /// Trusts `certificates` in place of those of the system.
+    #[must_use]
+    pub fn new(certificates: Vec<CertificateDer<'static>>) -> Self {
         let mut roots = RootCertStore::empty();
         // A certificate that cannot be read is one less to trust.
         roots.add_parsable_certificates(certificates.iter().cloned());
@@ -42,8 +46,15 @@ impl Trust {
         Self { certificates, roots, algorithms }
     }
 
+    /// The certificates that are trusted.
+    #[must_use]
+    pub fn certificates(&self) -> &[CertificateDer<'static>] {
+        &self.certificates
+    }
+
     /// Uses the provider of cryptography that the broker's links have: no other is compiled in.
-    pub(crate) fn into_client_config(self) -> ClientConfig {
+    #[must_use]
+    pub fn into_client_config(self) -> ClientConfig {
         ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
             .with_safe_default_protocol_versions()
             .unwrap_or_else(|_| unreachable!("the provider has the usual versions"))

@@ -1,0 +1,277 @@
+//! The keys of one table: which exist, and how their values are written.
+
+use std::ops::RangeInclusive;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use resources_core::service::settings_file::Mistake;
+use resources_core::service::{Hidden, parse_duration};
+use resources_core::text;
+use serde::Deserialize as _;
+use serde_json::json;
+use toml::Spanned;
+use toml::de::{DeString, DeTable, DeValue};
+
+use super::target::Scheme::{self, Dns, Http, Https, Ping, Tcp, Tls};
+
+/// The keys of `[default]`.
+pub(super) const OF_DEFAULT: [&str; 5] = ["every", "timeout", "retry", "family", "authority"];
+
+/// All keys of a check, with the schemes that they fit.
+pub(super) const OF_CHECK: [(&[&str], &[Scheme]); 7] = [
+    (&["url", "every", "timeout", "retry", "enabled", "address", "family"], &Scheme::ALL),
+    (&["authority", "verify", "server_name"], &[Https, Tls]),
+    (
+        &["method", "headers", "body", "user", "password", "status", "redirects", "json"],
+        &[Http, Https],
+    ),
+    (&["contains", "lacks", "matches", "max_body"], &[Http, Https, Tcp, Tls]),
+    (&["send"], &[Tcp, Tls]),
+    (&["count"], &[Ping]),
+    (&["type", "answers", "rcode"], &[Dns]),
+];
+
+/// What other tools call our keys.
+const SYNONYMS: [(&[&str], &str); 12] = [
+    (&["interval", "period", "frequency"], "every"),
+    (&["target", "host", "hostname", "uri", "endpoint", "port"], "url"),
+    (&["keyword", "text", "expect"], "contains"),
+    (&["regex", "regexp", "pattern"], "matches"),
+    (&["insecure", "insecure_skip_verify", "ignore_tls"], "verify"),
+    (&["ca", "ca_file", "cacert"], "authority"),
+    (&["username", "login"], "user"),
+    (&["status_code", "status_codes", "valid_status_codes", "code"], "status"),
+    (&["follow_redirects", "max_redirects"], "redirects"),
+    (&["disabled", "active"], "enabled"),
+    (&["ip", "resolve"], "address"),
+    (&["retries"], "retry"),
+];
+
+type Entry<'a> = (&'a Spanned<DeString<'a>>, &'a Spanned<DeValue<'a>>);
+
+/// The entries in the order of the file, so that the first mistake is reported first.
+pub(super) fn in_order<'a>(table: &'a DeTable<'a>) -> Vec<Entry<'a>> {
+    let mut entries: Vec<_> = table.iter().collect();
+    entries.sort_by_key(|(key, _)| key.span().start);
+    entries
+}
+
+/// The word in `known` of which `word` seems to be a misspelling.
+pub(super) fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+    let word = word.to_ascii_lowercase();
+    let distances = known.into_iter().map(|it| (strsim::damerau_levenshtein(&word, it), it));
+    distances.filter(|(distance, it)| *distance <= it.len() / 3).min().map(|(_, it)| it)
+}
+
+/// The paths of the authority and the secrets in a table.
+pub(super) fn named_files<'a>(table: &'a DeTable<'a>) -> impl Iterator<Item = &'a str> {
+    let headers = table.get("headers").and_then(|headers| headers.get_ref().as_table());
+    let secrets = ["url", "body", "password", "send"].into_iter().filter_map(|key| table.get(key));
+    let secrets = secrets.chain(headers.into_iter().flat_map(DeTable::values));
+    let paths = secrets.filter_map(|secret| secret.get_ref().get("file"));
+    paths.chain(table.get("authority")).filter_map(|path| path.get_ref().as_str())
+}
+
+fn schemes_of(key: &str) -> Option<&'static [Scheme]> {
+    OF_CHECK.iter().find(|(keys, _)| keys.contains(&key)).map(|(_, schemes)| *schemes)
+}
+
+fn unknown(key: &str) -> String {
+    let all = || OF_CHECK.iter().flat_map(|(keys, _)| keys.iter().copied());
+    let spelled = key.to_ascii_lowercase().replace('-', "_");
+    let synonym = SYNONYMS.iter().find(|(words, _)| words.contains(&&*spelled));
+    match synonym.map(|(_, ours)| *ours).or_else(|| nearest(&spelled, all())) {
+        Some(ours) => format!("unknown key `{key}`; did you mean `{ours}`?"),
+        None => {
+            format!("unknown key `{key}`; a check has {}", all().collect::<Vec<_>>().join(", "))
+        }
+    }
+}
+
+/// The rest of a name whose dots TOML took for tables: `.b.c` for `[check.a.b.c]`.
+fn dotted_name(table: &DeTable<'_>) -> Option<String> {
+    let has_url = table.contains_key("url");
+    table.iter().find_map(|(key, value)| {
+        let key = key.get_ref();
+        let inner = value.get_ref().as_table().filter(|_| !has_url || schemes_of(key).is_none())?;
+        let rest = if inner.contains_key("url") { String::new() } else { dotted_name(inner)? };
+        Some(format!(".{key}{rest}"))
+    })
+}
+
+/// The table of a check, or `[default]`.
+pub(super) struct Keys<'a> {
+    table: &'a DeTable<'a>,
+    header_at: usize,
+    folder: &'a Path,
+}
+
+impl<'a> Keys<'a> {
+    pub(super) const fn new(table: &'a DeTable<'a>, header_at: usize, folder: &'a Path) -> Self {
+        Self { table, header_at, folder }
+    }
+
+    fn refuse(&self, reason: impl Fn(&str) -> Option<String>) -> Result<(), Mistake> {
+        let mistake = |(key, _): Entry<'_>| Some(Mistake::of(key, reason(key.get_ref())?));
+        in_order(self.table).into_iter().find_map(mistake).map_or(Ok(()), Err)
+    }
+
+    pub(super) fn allow_in_default(&self) -> Result<(), Mistake> {
+        self.refuse(|key| match schemes_of(key) {
+            _ if OF_DEFAULT.contains(&key) => None,
+            Some(_) => Some(format!(
+                "`{key}` belongs below a [check.NAME]; [default] has {}",
+                OF_DEFAULT.join(", ")
+            )),
+            None => Some(unknown(key)),
+        })
+    }
+
+    pub(super) fn allow_in_check(&self, name: &str) -> Result<(), Mistake> {
+        if let Some(rest) = dotted_name(self.table) {
+            let first = rest.split('.').nth(1).unwrap_or_default();
+            let reason = format!("a name with dots needs quotes; write [check.\"{name}{rest}\"]");
+            return Err(self.mistake(first, reason));
+        }
+        self.refuse(|key| schemes_of(key).is_none().then(|| unknown(key)))
+    }
+
+    pub(super) fn allow_for(&self, scheme: Scheme) -> Result<(), Mistake> {
+        self.refuse(|key| {
+            let fitting = schemes_of(key).filter(|schemes| !schemes.contains(&scheme))?;
+            let fitting: Vec<_> = fitting.iter().map(|it| format!("{}://", it.name())).collect();
+            Some(format!(
+                "`{key}` does not fit a url with {}://; remove it, or use {}",
+                scheme.name(),
+                fitting.join(" or ")
+            ))
+        })
+    }
+
+    pub(super) fn has(&self, key: &str) -> bool {
+        self.table.contains_key(key)
+    }
+
+    /// A mistake in the line of `key`, or else in that of the header.
+    pub(super) fn mistake(&self, key: &str, reason: impl ToString) -> Mistake {
+        Mistake::at(self.table.get(key).map_or(self.header_at, |it| it.span().start), reason)
+    }
+
+    /// The value of `key`, if there is one.
+    pub(super) fn read<T>(
+        &self,
+        key: &str,
+        read: impl FnOnce(Value<'a>) -> Result<T, String>,
+    ) -> Result<Option<T>, Mistake> {
+        let value = self.table.get(key).map(|value| Value { value, folder: self.folder });
+        value.map(|value| read(value).map_err(|reason| value.mistake(key, &reason))).transpose()
+    }
+
+    /// The values of `key`, which is one value or a list.
+    pub(super) fn read_all<T>(
+        &self,
+        key: &str,
+        read: impl Fn(Value<'a>) -> Result<T, String>,
+    ) -> Result<Option<Box<[T]>>, Mistake> {
+        let Some(value) = self.table.get(key) else { return Ok(None) };
+        let values = value.get_ref().as_array().map_or(std::slice::from_ref(value), |it| &**it);
+        let values = values.iter().map(|value| Value { value, folder: self.folder });
+        let read = |value: Value<'a>| read(value).map_err(|reason| value.mistake(key, &reason));
+        values.map(read).collect::<Result<_, _>>().map(Some)
+    }
+}
+
+/// One value in the file. Its errors are remedies, and lack the key.
+#[derive(Clone, Copy)]
+pub(super) struct Value<'a> {
+    value: &'a Spanned<DeValue<'a>>,
+    folder: &'a Path,
+}
+
+impl<'a> Value<'a> {
+    pub(super) fn mistake(self, key: &str, reason: &str) -> Mistake {
+        Mistake::of(self.value, format_args!("`{key}`: {reason}"))
+    }
+
+    pub(super) fn toml(self) -> &'a DeValue<'a> {
+        self.value.get_ref()
+    }
+
+    pub(super) fn entries(self) -> Option<Vec<(&'a str, Self)>> {
+        let entries = in_order(self.toml().as_table()?).into_iter();
+        Some(entries.map(|(key, value)| (&**key.get_ref(), Self { value, ..self })).collect())
+    }
+
+    pub(super) fn text(self) -> Result<&'a str, String> {
+        match self.toml().as_str() {
+            Some("") => Err("the text is empty; write one, or remove it".to_owned()),
+            Some(text) => Ok(text),
+            None => Err("write a text in quotes".to_owned()),
+        }
+    }
+
+    /// A text, a number or a switch, with or without quotes. Empty for a list or a table.
+    pub(super) fn word(self) -> String {
+        match self.toml() {
+            DeValue::String(text) => text.trim().to_owned(),
+            DeValue::Integer(number) => i64::from_str_radix(number.as_str(), number.radix())
+                .map_or_else(|_| number.as_str().to_owned(), |number| number.to_string()),
+            DeValue::Float(number) => number.as_str().to_owned(),
+            DeValue::Boolean(switch) => switch.to_string(),
+            _ => String::new(),
+        }
+    }
+
+    pub(super) fn switch(self) -> Result<bool, String> {
+        text::parse_switch(&self.word())
+    }
+
+    pub(super) fn number(self, range: RangeInclusive<u8>) -> Result<u8, String> {
+        let number = self.word().parse().ok().filter(|number| range.contains(number));
+        number.ok_or_else(|| format!("write a number from {} to {}", range.start(), range.end()))
+    }
+
+    /// A duration from `least` to `most`.
+    pub(super) fn duration(self, least: &str, most: &str) -> Result<Duration, String> {
+        let word = self.word();
+        let duration = parse_duration(&word)?;
+        if (parse_duration(least)?..=parse_duration(most)?).contains(&duration) {
+            return Ok(duration);
+        }
+        let unit = if word.parse::<f64>().is_ok() { " seconds" } else { "" };
+        Err(format!("{word}{unit} is out of range; write \"{least}\" to \"{most}\""))
+    }
+
+    pub(super) fn path(self) -> Result<PathBuf, String> {
+        Ok(self.folder.join(self.text()?))
+    }
+
+    pub(super) fn secret(self) -> Result<Hidden, String> {
+        let hidden = |origin: serde_json::Value| {
+            Hidden::deserialize(origin).map_err(|error| error.to_string())
+        };
+        match (self.toml(), self.entries().as_deref()) {
+            (DeValue::String(text), _) => hidden(json!(text)),
+            (_, Some([("env", name)])) => hidden(json!({ "env": name.text()? })),
+            (_, Some([("file", written)])) => {
+                let path = written.path()?.display().to_string();
+                let is_absolute = Path::new(written.text()?).is_absolute();
+                // A relative path may be the secret itself, written in the wrong place.
+                let shown = if is_absolute { &path } else { "at this relative path" };
+                let (named, shown) = (format!("file {path}"), format!("file {shown}"));
+                hidden(json!({ "file": path })).map_err(|error| error.replace(&named, &shown))
+            }
+            _ => {
+                Err("write a text in quotes, { env = \"NAME\" } or { file = \"PATH\" }".to_owned())
+            }
+        }
+    }
+
+    /// A secret that is sent byte for byte, with the line ends that a text in the file has.
+    pub(super) fn payload(self) -> Result<Box<[u8]>, String> {
+        match self.toml() {
+            DeValue::String(text) => Ok(text.as_bytes().into()),
+            _ => Ok(self.secret()?.reveal().as_bytes().into()),
+        }
+    }
+}

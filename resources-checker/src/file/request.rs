@@ -1,0 +1,140 @@
+//! Reads the keys of an HTTP check.
+
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
+use hyper::Method;
+use hyper::header::{AUTHORIZATION, CONTENT_LENGTH, HeaderName, HeaderValue, TRANSFER_ENCODING};
+use percent_encoding::percent_decode_str;
+use resources_core::service::settings_file::Mistake;
+use url::Url;
+
+use super::keys::{Keys, Value};
+use crate::probe::content::Content;
+use crate::probe::http::{self, Http};
+use crate::probe::tls::Tls;
+
+const REDIRECTS: u8 = 10;
+const MOST_REDIRECTS: u8 = 30;
+
+const METHODS: [&str; 9] =
+    ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "TRACE", "PROPFIND"];
+
+pub(super) fn read(
+    url: Url,
+    keys: &Keys<'_>,
+    tls: Tls,
+    content: Arc<Content>,
+) -> Result<Http, Mistake> {
+    if http::path_of(&url).is_none() {
+        let reason = "the path is too long or has a character that needs %-encoding; change it";
+        return Err(keys.mistake("url", reason));
+    }
+    let method = keys.read("method", method)?.unwrap_or(Method::GET);
+    if method == Method::HEAD && content.is_examined() {
+        let reason = "the answer to HEAD has no body to examine; use GET";
+        return Err(keys.mistake("method", reason));
+    }
+    let mut headers = headers(keys)?;
+    if let Some(login) = login(&url, keys)? {
+        if headers.iter().any(|(name, _)| name == AUTHORIZATION) {
+            let reason = "the check has a login and the header Authorization; remove one";
+            return Err(keys.mistake("headers", reason));
+        }
+        headers.push((AUTHORIZATION, login));
+    }
+    let statuses = keys.read_all("status", statuses)?.unwrap_or_else(|| [200..=299].into());
+    if statuses.is_empty() {
+        return Err(keys.mistake("status", "`status` is empty, so no answer passes; remove it"));
+    }
+    // A check that expects a redirect could never pass by following it.
+    let expects_redirect = statuses.iter().all(|it| *it.start() >= 300 && *it.end() < 400);
+    let redirects = keys.read("redirects", |value| match value.toml().as_bool() {
+        Some(follows) => Ok(if follows { REDIRECTS } else { 0 }),
+        None => value.number(0..=MOST_REDIRECTS),
+    })?;
+    Ok(Http {
+        url,
+        method,
+        headers: headers.into(),
+        body: keys.read("body", Value::payload)?.unwrap_or_default().into(),
+        statuses,
+        redirects: redirects.unwrap_or(if expects_redirect { 0 } else { REDIRECTS }),
+        tls,
+        content,
+    })
+}
+
+fn method(value: Value<'_>) -> Result<Method, String> {
+    let word = value.word().to_ascii_uppercase();
+    let method = word.parse().ok().filter(|_| METHODS.contains(&&*word));
+    method.ok_or_else(|| format!("write one of {}", METHODS.join(", ")))
+}
+
+fn statuses(value: Value<'_>) -> Result<RangeInclusive<u16>, String> {
+    let word = value.word().to_ascii_lowercase();
+    let (first, last) = match (word.strip_suffix("xx"), word.split_once('-')) {
+        (Some(class), _) => (format!("{class}00"), format!("{class}99")),
+        (None, Some((first, last))) => (first.to_owned(), last.to_owned()),
+        (None, None) => (word.clone(), word.clone()),
+    };
+    match (first.trim().parse(), last.trim().parse()) {
+        (Ok(first @ 100..=999), Ok(last @ 100..=999)) if first <= last => Ok(first..=last),
+        _ => Err("write a status, a range or a list, such as [200, \"300-399\"]".to_owned()),
+    }
+}
+
+fn headers(keys: &Keys<'_>) -> Result<Vec<(HeaderName, HeaderValue)>, Mistake> {
+    let remedy = || "write a table such as { Accept = \"text/html\" }".to_owned();
+    let entries = keys.read("headers", |value| value.entries().ok_or_else(remedy))?;
+    let mut headers = Vec::new();
+    for (name, value) in entries.unwrap_or_default() {
+        let refuse = |reason: &str| value.mistake("headers", reason);
+        let name = HeaderName::try_from(name)
+            .map_err(|_| refuse("the name of a header has no spaces or colons; remove them"))?;
+        if [CONTENT_LENGTH, TRANSFER_ENCODING].contains(&name) {
+            return Err(refuse(&format!("{name} follows from `body`; remove it")));
+        }
+        if headers.iter().any(|(other, _)| *other == name) {
+            return Err(refuse(&format!("{name} is there twice; remove one")));
+        }
+        let secret = value.secret().map_err(|reason| refuse(&reason))?;
+        let value = sensitive(secret.reveal()).ok_or_else(|| {
+            refuse(&format!("the value of {name} has a line end or a control character; remove it"))
+        })?;
+        headers.push((name, value));
+    }
+    Ok(headers)
+}
+
+fn sensitive(text: &str) -> Option<HeaderValue> {
+    let mut value = HeaderValue::from_bytes(text.as_bytes()).ok()?;
+    value.set_sensitive(true);
+    Some(value)
+}
+
+/// The header of basic authentication, from the URL or from `user` and `password`.
+fn login(url: &Url, keys: &Keys<'_>) -> Result<Option<HeaderValue>, Mistake> {
+    let either = |key, in_url: Option<&str>, written: Option<Vec<u8>>| match (in_url, written) {
+        (Some(_), Some(_)) => {
+            Err(keys.mistake(key, format!("the url has a {key}, too; remove one")))
+        }
+        (in_url, written) => Ok(in_url.map(|it| percent_decode_str(it).collect()).or(written)),
+    };
+    let user = keys.read("user", |value| match value.text()? {
+        user if user.contains(':') => Err("a user has no colon; use `password`".to_owned()),
+        user => Ok(user.into()),
+    })?;
+    let password = keys.read("password", |value| Ok(value.secret()?.reveal().into()))?;
+    let user = either("user", Some(url.username()).filter(|it| !it.is_empty()), user)?;
+    if user.is_none() && password.is_some() {
+        return Err(keys.mistake("password", "`password` needs a user; add user = \"NAME\""));
+    }
+    let login = match (user, either("password", url.password(), password)?) {
+        (None, None) => return Ok(None),
+        (user, password) => [user.unwrap_or_default(), password.unwrap_or_default()].join(&b':'),
+    };
+    Ok(sensitive(&format!("Basic {}", BASE64_STANDARD.encode(login))))
+}

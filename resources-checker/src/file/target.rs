@@ -1,0 +1,174 @@
+//! The URL of a check. It may be a secret, so no error quotes it.
+
+use url::{Host, ParseError, Url};
+
+use super::keys::nearest;
+
+const FORMS: &str = "https://host/path, http://host/path, tls://host:port, tcp://host:port, \
+                     ping://host or dns://server/name";
+
+/// The longest name of DNS.
+const LONGEST_HOST: usize = 253;
+
+/// The kind of a check.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Scheme {
+    Http,
+    Https,
+    Tls,
+    Tcp,
+    Ping,
+    Dns,
+}
+
+impl Scheme {
+    pub(super) const ALL: [Self; 6] =
+        [Self::Http, Self::Https, Self::Tls, Self::Tcp, Self::Ping, Self::Dns];
+
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::Http => "http",
+            Self::Https => "https",
+            Self::Tls => "tls",
+            Self::Tcp => "tcp",
+            Self::Ping => "ping",
+            Self::Dns => "dns",
+        }
+    }
+
+    const fn usual_port(self) -> Option<u16> {
+        match self {
+            Self::Http => Some(80),
+            Self::Https | Self::Tls => Some(443),
+            Self::Dns => Some(53),
+            Self::Tcp | Self::Ping => None,
+        }
+    }
+
+    fn parse(word: &str) -> Result<Self, String> {
+        let word = word.to_ascii_lowercase();
+        if let Some(scheme) = Self::ALL.into_iter().find(|scheme| scheme.name() == word) {
+            return Ok(scheme);
+        }
+        let meant = match &*word {
+            "icmp" => Some("ping"),
+            "ssl" => Some("tls"),
+            "udp" | "ftp" | "ftps" => None,
+            _ => nearest(&word, Self::ALL.map(Self::name)),
+        };
+        Err(match meant {
+            Some(meant) => format!("the scheme is unknown; did you mean {meant}://?"),
+            None => format!("the scheme is unknown; write {FORMS}"),
+        })
+    }
+}
+
+/// A URL that fits its scheme.
+pub(super) struct Target {
+    pub(super) scheme: Scheme,
+    pub(super) url: Url,
+    pub(super) host: Host,
+    /// 0 for ping.
+    pub(super) port: u16,
+    /// The name that a DNS check asks for, in ASCII and lower case.
+    pub(super) asked: String,
+}
+
+impl Target {
+    pub(super) fn parse(text: &str) -> Result<Self, String> {
+        let text = text.trim();
+        let Some((scheme, rest)) = text.split_once("://") else {
+            return Err(format!("the URL has no scheme; write {FORMS}"));
+        };
+        let scheme = Scheme::parse(scheme)?;
+        // The parser of URLs would drop line ends, and take the path for a missing host.
+        if text.contains(char::is_control) {
+            return Err("the URL has a line end or a control character; remove it".to_owned());
+        }
+        let url = if rest.starts_with('/') { Err(ParseError::EmptyHost) } else { Url::parse(text) };
+        let url = url.map_err(|error| refusal(error, scheme))?;
+        // Only for http and https has the parser read addresses and international names.
+        let host = Host::parse(url.host_str().unwrap_or_default());
+        let host = host.map_err(|error| refusal(error, scheme))?;
+        if matches!(&host, Host::Domain(name) if !is_name(name)) {
+            return Err(refusal(ParseError::InvalidDomainCharacter, scheme));
+        }
+        let port = match (scheme, url.port().or(scheme.usual_port())) {
+            (Scheme::Ping, None) => 0,
+            (Scheme::Ping, Some(_)) => {
+                return Err("ping has no port; remove it, or use tcp://host:port".to_owned());
+            }
+            (_, None) => return Err("the port is missing; write tcp://host:port".to_owned()),
+            (_, Some(0)) => return Err(refusal(ParseError::InvalidPort, scheme)),
+            (_, Some(port)) => port,
+        };
+        let path = url.path().trim_matches('/');
+        let has_more = url.authority().contains('@') || url.query().or(url.fragment()).is_some();
+        let asked = match scheme {
+            Scheme::Http | Scheme::Https => String::new(),
+            Scheme::Dns if has_more => {
+                return Err(
+                    "write only dns://server/name, and the type as type = \"MX\"".to_owned()
+                );
+            }
+            Scheme::Dns => asked_name(path)?,
+            _ if has_more || !path.is_empty() => {
+                return Err(format!("{}:// has no login, path or query; remove it", scheme.name()));
+            }
+            _ => String::new(),
+        };
+        Ok(Self { scheme, url, host, port, asked })
+    }
+
+    /// The part that is no secret.
+    pub(super) fn shown(&self) -> String {
+        let mut shown = format!("{}://{}", self.scheme.name(), self.host);
+        let is_usual = Some(self.port) == self.scheme.usual_port() && self.scheme != Scheme::Tls;
+        if self.port != 0 && !is_usual {
+            shown += &format!(":{}", self.port);
+        }
+        if self.scheme == Scheme::Dns {
+            shown += &format!("/{}", self.asked);
+        }
+        shown
+    }
+}
+
+fn is_name(name: &str) -> bool {
+    let is_label = |label: &str| {
+        (1..=63).contains(&label.len())
+            && label.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte))
+    };
+    let name = name.strip_suffix('.').unwrap_or(name);
+    name.len() <= LONGEST_HOST && name.split('.').all(is_label)
+}
+
+fn asked_name(path: &str) -> Result<String, String> {
+    if path.is_empty() {
+        return Err("the name to ask for is missing; write dns://server/name".to_owned());
+    }
+    if let Ok(address) = path.parse::<std::net::IpAddr>() {
+        return Ok(address.to_string());
+    }
+    match Host::parse(path) {
+        Ok(Host::Domain(name)) if is_name(&name) => Ok(name.trim_end_matches('.').to_owned()),
+        _ => Err("the name to ask for is not valid; write dns://server/example.com".to_owned()),
+    }
+}
+
+fn refusal(error: ParseError, scheme: Scheme) -> String {
+    let scheme = scheme.name();
+    match error {
+        ParseError::EmptyHost if scheme == "dns" => {
+            "the URL has no server; write dns://server/name".to_owned()
+        }
+        ParseError::EmptyHost => {
+            format!("the URL has no host; write {scheme}://host, or for IPv6 {scheme}://[::1]")
+        }
+        ParseError::InvalidPort => format!(
+            "the port is no number from 1 to 65535; write IPv6 as {scheme}://[::1], and a login with \
+             the keys `user` and `password`"
+        ),
+        _ => "the host is not valid; write a name such as example.com, or an IP address".to_owned(),
+    }
+}

@@ -1,0 +1,76 @@
+//! Calls the target of a check, once.
+
+pub(crate) mod content;
+pub(crate) mod dns;
+pub(crate) mod http;
+mod lookup;
+mod ping;
+pub(crate) mod route;
+pub(crate) mod stream;
+pub(crate) mod tls;
+mod trace;
+
+use std::fmt;
+use std::time::Duration;
+
+use futures_util::FutureExt as _;
+use tokio::time::timeout_at;
+
+use self::route::Route;
+use self::trace::Trace;
+use crate::outcome::{Outcome, Status};
+
+/// What a check calls and expects.
+#[derive(PartialEq)]
+pub(crate) struct Probe {
+    pub(crate) route: Route,
+    pub(crate) kind: Kind,
+}
+
+#[derive(PartialEq)]
+pub(crate) enum Kind {
+    Http(http::Http),
+    Stream(stream::Stream),
+    /// With the number of pings.
+    Ping(u8),
+    Dns(Box<dns::Dns>),
+}
+
+/// The fields have secrets.
+impl fmt::Debug for Probe {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.describe())
+    }
+}
+
+impl Probe {
+    pub(crate) async fn attempt(&self, timeout: Duration) -> Outcome {
+        let mut trace = Trace::new(timeout);
+        let (route, deadline) = (&self.route, trace.deadline);
+        // In a box, so that a check that waits for its turn holds no room for an attempt.
+        let attempt = match &self.kind {
+            Kind::Http(http) => http.attempt(route, &mut trace).boxed(),
+            Kind::Stream(stream) => stream.attempt(route, &mut trace).boxed(),
+            Kind::Ping(count) => ping::attempt(*count, route, &mut trace).boxed(),
+            Kind::Dns(dns) => dns.attempt(route, &mut trace).boxed(),
+        };
+        let status = match timeout_at(deadline, attempt).await {
+            Ok(result) => result.err().unwrap_or(Status::Passed),
+            Err(_) => trace.timed_out(),
+        };
+        trace.finish(status)
+    }
+
+    pub(crate) fn describe(&self) -> String {
+        let mut parts = match &self.kind {
+            Kind::Http(http) => http.describe(),
+            Kind::Stream(stream) => stream.describe(),
+            Kind::Ping(1) => vec!["sends 1 ping, expects a reply".to_owned()],
+            Kind::Ping(count) => vec![format!("sends {count} pings, expects a reply")],
+            Kind::Dns(dns) => vec![dns.describe()],
+        };
+        parts.extend(self.route.address.map(|address| format!("at {address}")));
+        parts.extend(self.route.family.map(|family| format!("over {family}")));
+        parts.join(", ")
+    }
+}

@@ -1,0 +1,264 @@
+//! Asks one DNS server for one name.
+
+use std::collections::BTreeSet;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::time::Duration;
+
+use hickory_proto::op::{Edns, Message, MessageType, Query, ResponseCode};
+use hickory_proto::rr::{Name, RData, RecordType};
+use resources_core::text::plain_line;
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, Interest};
+use tokio::net::{TcpStream, UdpSocket};
+use tokio::time::{Instant, timeout_at};
+
+use super::route::{Route, first_working};
+use super::trace::{Phase, Trace, cause, failed, unknown};
+use crate::outcome::Status;
+
+pub(crate) const TYPES: [(&str, RecordType); 10] = [
+    ("A", RecordType::A),
+    ("AAAA", RecordType::AAAA),
+    ("CAA", RecordType::CAA),
+    ("CNAME", RecordType::CNAME),
+    ("MX", RecordType::MX),
+    ("NS", RecordType::NS),
+    ("PTR", RecordType::PTR),
+    ("SOA", RecordType::SOA),
+    ("SRV", RecordType::SRV),
+    ("TXT", RecordType::TXT),
+];
+
+pub(crate) const CODES: [(&str, ResponseCode); 6] = [
+    ("NOERROR", ResponseCode::NoError),
+    ("NXDOMAIN", ResponseCode::NXDomain),
+    ("SERVFAIL", ResponseCode::ServFail),
+    ("REFUSED", ResponseCode::Refused),
+    ("FORMERR", ResponseCode::FormErr),
+    ("NOTIMP", ResponseCode::NotImp),
+];
+
+/// The size of an answer over UDP that needs no fragments.
+const DATAGRAM_BYTES: u16 = 1232;
+
+/// A question without an answer is sent again after this time: one lost datagram is no outage.
+const RESEND_AFTER: Duration = Duration::from_secs(1);
+
+/// Most records that a step shows.
+const MOST_SHOWN: usize = 10;
+
+#[derive(PartialEq)]
+pub(crate) struct Dns {
+    /// Absolute, so no search domain is added.
+    pub(crate) name: Name,
+    pub(crate) record_type: RecordType,
+    pub(crate) code: ResponseCode,
+    /// `None` accepts any records, but at least one.
+    pub(crate) answers: Option<BTreeSet<String>>,
+}
+
+impl Dns {
+    pub(super) fn describe(&self) -> String {
+        let expected = match &self.answers {
+            _ if self.code != ResponseCode::NoError => name_of(self.code),
+            None => "a record".to_owned(),
+            Some(answers) if answers.is_empty() => "no record".to_owned(),
+            Some(answers) => format!("exactly {}", shown(answers)),
+        };
+        format!("asks for {}, expects {expected}", self.record_type)
+    }
+
+    pub(super) async fn attempt(&self, route: &Route, trace: &mut Trace) -> Result<(), Status> {
+        let addresses = route.addresses(trace).await?;
+        let mut question = Message::query();
+        question.metadata.recursion_desired = true;
+        question.add_query(Query::query(self.name.clone(), self.record_type));
+        let mut edns = Edns::new();
+        edns.set_max_payload(DATAGRAM_BYTES);
+        question.set_edns(edns);
+        trace.begin(Phase::Answer);
+        trace.awaited = Some(failed("timed out"));
+        let resend_after = RESEND_AFTER.min(trace.time_left() / 3);
+        let ask = |address| over_udp(address, &question, resend_after);
+        let (address, reply) = first_working(&addresses, trace, ask).await?;
+        trace.end();
+        let mut reply = match reply {
+            Reply::Whole(reply) if reply.metadata.response_code == ResponseCode::FormErr => {
+                trace.step("the server rejects EDNS; asking again without it");
+                question.edns = None;
+                trace.begin(Phase::Answer);
+                let reply = over_udp(address, &question, resend_after).await?;
+                trace.end();
+                reply
+            }
+            reply => reply,
+        };
+        if matches!(reply, Reply::Truncated) {
+            trace.step("the answer is truncated; asking again over TCP");
+            trace.begin(Phase::Transfer);
+            trace.awaited = Some(failed("answer truncated, and over TCP: timed out"));
+            reply = over_tcp(address, &question).await.map_err(|status| match status {
+                Status::Failed(cause) => failed(format!("answer truncated, and over TCP: {cause}")),
+                local => local,
+            })?;
+            trace.end();
+        }
+        let Reply::Whole(reply) = reply else { return Err(failed("the answer is not valid DNS")) };
+        let (code, records) = (reply.metadata.response_code, self.records(&reply));
+        let listed = if records.is_empty() { "no record".to_owned() } else { shown(&records) };
+        trace.step(format!("{address} answered {} with {listed}", name_of(code)));
+        self.judge(code, &records).map_err(failed)
+    }
+
+    /// The records of the type that was asked for: the aliases on the way to them do not count.
+    pub(super) fn records(&self, reply: &Message) -> BTreeSet<String> {
+        let records = reply.answers.iter().filter(|it| it.record_type() == self.record_type);
+        let text = |data: &RData| match data {
+            RData::TXT(parts) => String::from_utf8_lossy(&parts.txt_data.concat()).into_owned(),
+            other => normalized(&other.to_string()),
+        };
+        records.map(|record| text(&record.data)).collect()
+    }
+
+    fn judge(&self, code: ResponseCode, records: &BTreeSet<String>) -> Result<(), String> {
+        match (code, &self.answers) {
+            (ResponseCode::NXDomain, _) if code != self.code => {
+                Err("name not found (NXDOMAIN)".to_owned())
+            }
+            _ if code != self.code => Err(format!("answer {}", name_of(code))),
+            _ if code != ResponseCode::NoError => Ok(()),
+            (_, Some(expected)) if expected == records => Ok(()),
+            _ if records.is_empty() => Err("empty answer".to_owned()),
+            (_, Some(_)) => Err("records differ".to_owned()),
+            (_, None) => Ok(()),
+        }
+    }
+}
+
+fn name_of(code: ResponseCode) -> String {
+    let known = CODES.iter().find(|(_, known)| *known == code);
+    known.map_or_else(|| format!("code {}", u16::from(code)), |(name, _)| (*name).to_owned())
+}
+
+fn shown(records: &BTreeSet<String>) -> String {
+    let mut texts: Vec<_> = records.iter().take(MOST_SHOWN).map(|it| plain_line(it)).collect();
+    texts.extend(
+        (records.len() > MOST_SHOWN).then(|| format!("{} more", records.len() - MOST_SHOWN)),
+    );
+    texts.join(", ")
+}
+
+/// A record without the differences that mean nothing: case, spaces, quotes, the last dot of a name.
+fn normalized(record: &str) -> String {
+    let word = |word: &str| {
+        let word = word.trim_matches('"');
+        match word.strip_suffix('.').filter(|name| !name.is_empty()).unwrap_or(word) {
+            // Records show international names in Unicode.
+            name if !name.is_ascii() => {
+                url::Host::parse(name).map_or_else(|_| name.to_owned(), |host| host.to_string())
+            }
+            name => name.to_ascii_lowercase(),
+        }
+    };
+    record.split_whitespace().map(word).collect::<Vec<_>>().join(" ")
+}
+
+/// A record in the file of checks, in the form in which answers are compared.
+pub(crate) fn expected_answer(record_type: RecordType, text: &str) -> Result<String, String> {
+    let record = normalized(text);
+    let words: Vec<_> = record.split(' ').collect();
+    let has = |numbers, count| {
+        words.len() == count
+            && words.iter().take(numbers).all(|word| word.parse::<u16>().is_ok())
+            && record.parse::<IpAddr>().is_err()
+    };
+    let (valid, example) = match record_type {
+        RecordType::TXT => return Ok(text.to_owned()),
+        RecordType::A => (record.parse::<Ipv4Addr>().ok().map(|it| it.to_string()), "10.0.0.1"),
+        RecordType::AAAA => (record.parse::<Ipv6Addr>().ok().map(|it| it.to_string()), "fd00::1"),
+        RecordType::MX => (has(1, 2).then(|| record.clone()), "10 mail.example.com"),
+        RecordType::SRV => (has(3, 4).then(|| record.clone()), "0 5 5060 sip.example.com"),
+        RecordType::CAA => {
+            (has(1, words.len().max(3)).then(|| record.clone()), "0 issue ca.example")
+        }
+        RecordType::SOA => (
+            has(0, 7).then(|| record.clone()),
+            "ns.example.com admin.example.com 1 7200 900 86400 60",
+        ),
+        _ => (has(0, 1).then(|| record.clone()), "host.example.com"),
+    };
+    valid.ok_or_else(|| {
+        format!("{text:?} is no record of type {record_type}; write one like \"{example}\", or set `type`")
+    })
+}
+
+pub(super) enum Reply {
+    Whole(Box<Message>),
+    Truncated,
+    Invalid,
+}
+
+/// `None` if `bytes` are no reply to `question`.
+pub(super) fn read_reply(bytes: &[u8], question: &Message) -> Option<Reply> {
+    let [high, low, flags, ..] = *bytes else { return None };
+    if u16::from_be_bytes([high, low]) != question.metadata.id {
+        return None;
+    }
+    // A truncated message may end inside a record.
+    if flags & 0x82 == 0x82 {
+        return Some(Reply::Truncated);
+    }
+    let Ok(reply) = Message::from_vec(bytes) else { return Some(Reply::Invalid) };
+    // Servers leave the question out of some errors.
+    let is_error =
+        reply.queries.is_empty() && reply.metadata.response_code != ResponseCode::NoError;
+    let is_ours = is_error || reply.queries == question.queries;
+    (is_ours && reply.metadata.message_type == MessageType::Response)
+        .then(|| Reply::Whole(Box::new(reply)))
+}
+
+fn encode(question: &Message) -> Result<Vec<u8>, Status> {
+    question.to_vec().map_err(|error| unknown(format!("cannot write the question: {error}")))
+}
+
+async fn over_udp(
+    address: SocketAddr,
+    question: &Message,
+    resend_after: Duration,
+) -> Result<Reply, Status> {
+    let any: IpAddr =
+        if address.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
+    let socket = UdpSocket::bind(SocketAddr::new(any, 0)).await.map_err(cause)?;
+    socket.connect(address).await.map_err(cause)?;
+    let bytes = encode(question)?;
+    loop {
+        socket.send(&bytes).await.map_err(cause)?;
+        let resend_at = Instant::now() + resend_after;
+        while let Ok(received) = timeout_at(resend_at, receive(&socket)).await {
+            if let Some(reply) = read_reply(&received.map_err(cause)?, question) {
+                return Ok(reply);
+            }
+        }
+    }
+}
+
+/// Unlike `recv`, also wakes for the error with which a closed port answers.
+async fn receive(socket: &UdpSocket) -> std::io::Result<Vec<u8>> {
+    let receive = || {
+        // Some servers send more than they were offered.
+        let mut bytes = vec![0; 4096];
+        let length = rustix::io::read(socket, &mut bytes[..])?;
+        bytes.truncate(length);
+        Ok(bytes)
+    };
+    socket.async_io(Interest::READABLE | Interest::ERROR, receive).await
+}
+
+async fn over_tcp(address: SocketAddr, question: &Message) -> Result<Reply, Status> {
+    let bytes = encode(question)?;
+    let mut stream = TcpStream::connect(address).await.map_err(cause)?;
+    let framed = [&(bytes.len() as u16).to_be_bytes(), &bytes[..]].concat();
+    stream.write_all(&framed).await.map_err(cause)?;
+    let mut reply = vec![0; stream.read_u16().await.map_err(cause)?.into()];
+    stream.read_exact(&mut reply).await.map_err(cause)?;
+    Ok(read_reply(&reply, question).unwrap_or(Reply::Invalid))
+}

@@ -1,0 +1,103 @@
+//! The cookies of one attempt. Some sites redirect until theirs comes back.
+
+use hyper::HeaderMap;
+use hyper::header::{HeaderValue, SET_COOKIE};
+use url::Url;
+
+/// Further cookies are dropped, as are longer ones.
+const MOST_COOKIES: usize = 50;
+const MAX_BYTES: usize = 4096;
+
+#[derive(Default)]
+pub(in crate::probe) struct Cookies(Vec<Cookie>);
+
+struct Cookie {
+    name: String,
+    value: String,
+    domain: String,
+    has_subdomains: bool,
+    path: String,
+    is_secure: bool,
+    is_deleted: bool,
+}
+
+impl Cookies {
+    pub(in crate::probe) fn store(&mut self, url: &Url, headers: &HeaderMap) {
+        let lines = headers.get_all(SET_COOKIE).iter().filter(|line| line.len() <= MAX_BYTES);
+        for new in lines.filter_map(|line| Cookie::parse(url, line.to_str().ok()?)) {
+            self.0.retain(|it| {
+                (&it.name, &it.domain, &it.path) != (&new.name, &new.domain, &new.path)
+            });
+            if !new.is_deleted && self.0.len() < MOST_COOKIES {
+                self.0.push(new);
+            }
+        }
+    }
+
+    /// The header for `url` with the check's `own` cookies, if a stored one fits.
+    pub(in crate::probe) fn header(
+        &self,
+        url: &Url,
+        own: Option<&HeaderValue>,
+    ) -> Option<HeaderValue> {
+        let fitting = self.0.iter().filter(|cookie| cookie.fits(url));
+        let pairs: Vec<_> = fitting.map(|it| format!("{}={}", it.name, it.value)).collect();
+        if pairs.is_empty() {
+            return None;
+        }
+        let all =
+            own.map(HeaderValue::as_bytes).into_iter().chain(pairs.iter().map(String::as_bytes));
+        HeaderValue::from_bytes(&all.collect::<Vec<_>>().join(&b"; "[..])).ok()
+    }
+}
+
+impl Cookie {
+    fn parse(url: &Url, line: &str) -> Option<Self> {
+        let mut parts = line.split(';');
+        let (name, value) = parts.next()?.split_once('=')?;
+        let folder = url.path().rsplit_once('/').map_or("", |(folder, _)| folder);
+        let mut cookie = Self {
+            name: name.trim().to_owned(),
+            value: value.trim().to_owned(),
+            domain: url.host_str()?.to_owned(),
+            has_subdomains: false,
+            path: if folder.is_empty() { "/" } else { folder }.to_owned(),
+            is_secure: false,
+            is_deleted: false,
+        };
+        for part in parts {
+            let (key, value) = part.split_once('=').unwrap_or((part, ""));
+            let value = value.trim();
+            match &*key.trim().to_ascii_lowercase() {
+                "domain" if !value.is_empty() => {
+                    let domain = value.trim_start_matches('.').to_ascii_lowercase();
+                    let is_parent = domain.contains('.') && is_below(url, &domain);
+                    if !is_parent && url.host_str() != Some(&domain) {
+                        return None;
+                    }
+                    (cookie.domain, cookie.has_subdomains) = (domain, true);
+                }
+                "path" if value.starts_with('/') => cookie.path = value.to_owned(),
+                "secure" => cookie.is_secure = true,
+                "max-age" => cookie.is_deleted |= value.parse::<i64>().is_ok_and(|age| age <= 0),
+                // An attempt is short, so only the date with which servers delete a cookie matters.
+                "expires" => cookie.is_deleted |= value.contains("1970"),
+                _ => {}
+            }
+        }
+        Some(cookie)
+    }
+
+    fn fits(&self, url: &Url) -> bool {
+        let is_host = url.host_str() == Some(&self.domain)
+            || (self.has_subdomains && is_below(url, &self.domain));
+        let is_path = url.path().strip_prefix(&self.path).is_some_and(|rest| {
+            rest.is_empty() || rest.starts_with('/') || self.path.ends_with('/')
+        });
+        is_host && is_path && (!self.is_secure || url.scheme() == "https")
+    }
+}
+
+fn is_below(url: &Url, domain: &str) -> bool {
+    url.domain().and_then(|host| host.strip_suffix(domain)).is_some_and(|rest| rest.ends_with('.'))
+}

@@ -1,0 +1,151 @@
+//! Ping without rights, over a datagram socket for ICMP.
+
+use std::io::{self, ErrorKind};
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use socket2::{Domain, Protocol, Socket, Type};
+use tokio::net::UdpSocket;
+use tokio::time::{Instant, timeout_at};
+
+use super::route::{Route, first_working};
+use super::trace::{Phase, Trace, cause, failed, unknown};
+use crate::outcome::Status;
+
+/// The time between two pings.
+const SPACING: Duration = Duration::from_millis(200);
+
+/// Once a reply has come, the last ping is lost after this time, or after thrice the slowest reply.
+const PATIENCE: Duration = Duration::from_secs(1);
+
+const HEADER_BYTES: usize = 8;
+
+type Token = [u8; 16];
+
+pub(super) async fn attempt(count: u8, route: &Route, trace: &mut Trace) -> Result<(), Status> {
+    let addresses = route.addresses(trace).await?;
+    trace.begin(Phase::Answer);
+    trace.awaited = Some(failed("no reply"));
+    // The pings end first, so that the deadline does not discard their replies.
+    let end = trace.deadline - (trace.time_left() / 10).min(Duration::from_millis(50));
+    let first_reply = |address| async move {
+        let mut series = Series::new(address, count, end)?;
+        series.run(1).await?;
+        if series.round_trips.is_empty() { Err(failed("no reply")) } else { Ok(series) }
+    };
+    trace.outcome.loss = Some(100.0);
+    let first = first_working(&addresses, trace, first_reply).await;
+    if matches!(first, Err(Status::Unknown(_))) {
+        trace.outcome.loss = None;
+    }
+    let (address, mut series) = first?;
+    // An error after a reply only means that pings are lost.
+    series.run(count.into()).await.ok();
+    let (sent, replies) = (series.sent.len(), series.round_trips.len());
+    let lost = sent - replies;
+    trace.outcome.loss = Some(100.0 * lost as f64 / sent as f64);
+    trace.outcome.phases.answer =
+        Some(series.round_trips.iter().sum::<Duration>() / replies as u32);
+    trace.step(format!("{} replied to {replies} of {sent} pings", address.ip()));
+    if lost > 0 { Err(Status::Degraded(format!("{lost} of {sent} pings lost"))) } else { Ok(()) }
+}
+
+/// The pings to one address.
+struct Series {
+    socket: UdpSocket,
+    is_v6: bool,
+    token: Token,
+    count: usize,
+    spacing: Duration,
+    next_at: Instant,
+    end: Instant,
+    /// When each ping was sent; `None` once it has its reply, so that a duplicate does not count.
+    sent: Vec<Option<Instant>>,
+    round_trips: Vec<Duration>,
+}
+
+impl Series {
+    fn new(address: SocketAddr, count: u8, end: Instant) -> Result<Self, Status> {
+        let (now, is_v6) = (Instant::now(), address.is_ipv6());
+        let protocol = if is_v6 { Protocol::ICMPV6 } else { Protocol::ICMPV4 };
+        let socket = Socket::new(Domain::for_address(address), Type::DGRAM, Some(protocol));
+        let socket = socket.map_err(cause_of_socket)?;
+        socket
+            .set_nonblocking(true)
+            .and_then(|()| socket.connect(&address.into()))
+            .map_err(cause)?;
+        Ok(Self {
+            socket: UdpSocket::from_std(socket.into()).map_err(cause)?,
+            is_v6,
+            token: fastrand::u128(..).to_be_bytes(),
+            count: count.into(),
+            // Half of the time is left for the last reply.
+            spacing: SPACING.min(end.saturating_duration_since(now) / (2 * u32::from(count))),
+            next_at: now,
+            end,
+            sent: Vec::new(),
+            round_trips: Vec::new(),
+        })
+    }
+
+    /// Sends and receives until there are `wanted` replies, or the time is over.
+    async fn run(&mut self, wanted: usize) -> Result<(), Status> {
+        let mut packet = [0; 128];
+        while self.round_trips.len() < wanted {
+            let has_more = self.sent.len() < self.count;
+            let until = match self.round_trips.iter().max() {
+                _ if has_more => self.next_at,
+                Some(slowest) => self.next_at + PATIENCE.max(*slowest * 3),
+                None => self.end,
+            };
+            match timeout_at(until.min(self.end), self.socket.recv(&mut packet)).await {
+                Ok(length) => self.receive(&packet[..length.map_err(cause)?]),
+                Err(_) if has_more && Instant::now() < self.end => self.send().await?,
+                Err(_) => break,
+            }
+        }
+        Ok(())
+    }
+
+    async fn send(&mut self) -> Result<(), Status> {
+        let packet = request(self.is_v6, self.sent.len() as u16, &self.token);
+        let now = Instant::now();
+        self.sent.push(Some(now));
+        self.next_at = now + self.spacing;
+        self.socket.send(&packet).await.map(drop).map_err(cause)
+    }
+
+    fn receive(&mut self, packet: &[u8]) {
+        let sequence = sequence_of_reply(packet, self.is_v6, &self.token);
+        let sent = sequence.and_then(|sequence| self.sent.get_mut(usize::from(sequence))?.take());
+        self.round_trips.extend(sent.map(|sent| sent.elapsed()));
+    }
+}
+
+fn cause_of_socket(error: io::Error) -> Status {
+    if error.kind() != ErrorKind::PermissionDenied {
+        return cause(error);
+    }
+    unknown("ping is not allowed here; run: sysctl -w net.ipv4.ping_group_range=\"0 2147483647\"")
+}
+
+fn request(is_v6: bool, sequence: u16, token: &Token) -> Vec<u8> {
+    let [high, low] = sequence.to_be_bytes();
+    let mut packet =
+        [&[if is_v6 { 128 } else { 8 }, 0, 0, 0, 0, 0, high, low], &token[..]].concat();
+    // Linux computes the checksum itself; macOS does so only for IPv6.
+    let sum: u32 = packet.chunks(2).map(|it| u32::from(u16::from_be_bytes([it[0], it[1]]))).sum();
+    let folded = (sum & 0xffff) + (sum >> 16);
+    packet[2..4].copy_from_slice(&(!((folded + (folded >> 16)) as u16)).to_be_bytes());
+    packet
+}
+
+/// The kernel replaces the identifier, so a reply is known by its payload.
+pub(super) fn sequence_of_reply(packet: &[u8], is_v6: bool, token: &Token) -> Option<u16> {
+    // macOS leaves the header of IPv4 in front.
+    let skipped = packet.first().filter(|first| !is_v6 && *first >> 4 == 4);
+    let packet = packet.get(skipped.map_or(0, |first| usize::from(first & 0xf) * 4)..)?;
+    let (header, payload) = packet.split_at_checked(HEADER_BYTES)?;
+    let is_reply = header[0] == if is_v6 { 129 } else { 0 };
+    (is_reply && payload == token).then(|| u16::from_be_bytes([header[6], header[7]]))
+}

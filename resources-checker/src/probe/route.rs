@@ -1,0 +1,163 @@
+//! From the host of a URL to the first of its addresses that works.
+
+use std::fmt;
+use std::net::{IpAddr, SocketAddr};
+use std::time::Duration;
+
+use futures_util::StreamExt as _;
+use futures_util::stream::FuturesUnordered;
+use tokio::net::TcpStream;
+use tokio::time::sleep;
+use url::Host;
+
+use super::lookup;
+use super::trace::{Phase, Trace, cause, failed, unknown};
+use crate::outcome::Status;
+
+/// How long an address has before the next one is tried beside it, as in RFC 8305.
+const HEAD_START: Duration = Duration::from_millis(250);
+
+/// Most addresses of one name that are tried.
+const MOST_ADDRESSES: usize = 6;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Family {
+    V4,
+    V6,
+}
+
+impl Family {
+    pub(crate) const fn of(address: IpAddr) -> Self {
+        if address.is_ipv4() { Self::V4 } else { Self::V6 }
+    }
+}
+
+impl fmt::Display for Family {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(if *self == Self::V4 { "IPv4" } else { "IPv6" })
+    }
+}
+
+/// Where a check calls.
+#[derive(Clone, PartialEq)]
+pub(crate) struct Route {
+    pub(crate) host: Host,
+    pub(crate) port: u16,
+    /// Stands in for the lookup of `host`.
+    pub(crate) address: Option<IpAddr>,
+    pub(crate) family: Option<Family>,
+}
+
+impl Route {
+    /// The address, if it needs no lookup.
+    pub(crate) fn fixed_address(&self) -> Option<IpAddr> {
+        self.address.or(match self.host {
+            Host::Ipv4(address) => Some(address.into()),
+            Host::Ipv6(address) => Some(address.into()),
+            Host::Domain(_) => None,
+        })
+    }
+
+    /// The addresses to try, at least one.
+    pub(super) async fn addresses(&self, trace: &mut Trace) -> Result<Vec<SocketAddr>, Status> {
+        let mut found = match self.fixed_address() {
+            Some(address) => vec![address],
+            None => {
+                trace.begin(Phase::Lookup);
+                let found = lookup::addresses(&self.host.to_string()).await?;
+                trace.end();
+                found
+            }
+        };
+        found.retain(|address| self.family.is_none_or(|family| family == Family::of(*address)));
+        if found.is_empty() {
+            return Err(match self.family {
+                Some(family) => failed(format!("name has no {family} address")),
+                None => failed("name not found"),
+            });
+        }
+        Ok(alternating(found).map(|address| (address, self.port).into()).collect())
+    }
+
+    pub(super) async fn connect(&self, trace: &mut Trace) -> Result<TcpStream, Status> {
+        let addresses = self.addresses(trace).await?;
+        trace.begin(Phase::Connect);
+        let connect = |address| async move { TcpStream::connect(address).await.map_err(cause) };
+        let (address, stream) = first_working(&addresses, trace, connect).await?;
+        trace.end();
+        trace.step(format!("connected to {address}"));
+        // The request must not wait for the acknowledgement of the handshake's last message.
+        stream.set_nodelay(true).ok();
+        Ok(stream)
+    }
+}
+
+/// The families take turns, so that a dead one costs one head start.
+fn alternating(mut addresses: Vec<IpAddr>) -> impl Iterator<Item = IpAddr> {
+    let mut wanted = addresses.first().copied().map(Family::of);
+    let next = move || {
+        let of_family = addresses.iter().position(|it| Some(Family::of(*it)) == wanted);
+        let address = *addresses.get(of_family.unwrap_or(0))?;
+        addresses.retain(|other| *other != address);
+        wanted = Some(if address.is_ipv4() { Family::V6 } else { Family::V4 });
+        Some(address)
+    };
+    std::iter::from_fn(next).take(MOST_ADDRESSES)
+}
+
+/// Calls the addresses in turn, each after the failure or the head start of the one before.
+pub(super) async fn first_working<T, F: Future<Output = Result<T, Status>>>(
+    addresses: &[SocketAddr],
+    trace: &mut Trace,
+    call: impl Fn(SocketAddr) -> F,
+) -> Result<(SocketAddr, T), Status> {
+    let head_start = HEAD_START.min(trace.time_left() / (addresses.len() as u32 + 1));
+    let (mut waiting, mut running) = (addresses.iter().copied(), FuturesUnordered::new());
+    let mut worst = None;
+    loop {
+        if let Some(address) = waiting.next() {
+            let result = call(address);
+            running.push(async move { (address, result.await) });
+        }
+        let ended = tokio::select! {
+            biased;
+            ended = running.next() => ended,
+            () = sleep(head_start), if waiting.len() > 0 => continue,
+        };
+        match ended {
+            Some((address, Ok(value))) => return Ok((address, value)),
+            Some((address, Err(status))) => {
+                let status = blame_missing_ipv6(address, status);
+                if let Status::Failed(cause) | Status::Unknown(cause) = &status {
+                    let shown = address.to_string();
+                    trace.step(format!("{}: {cause}", shown.trim_end_matches(":0")));
+                }
+                // What a target did says more than what this machine lacks.
+                if !matches!(worst, Some(Status::Failed(_))) {
+                    worst = Some(status);
+                }
+            }
+            None => return Err(worst.unwrap_or_else(|| failed("name not found"))),
+        }
+    }
+}
+
+/// Many machines have no route for IPv6, which says nothing about a target. Without a route for IPv4 the
+/// machine is cut off, and that counts as a failure.
+fn blame_missing_ipv6(address: SocketAddr, status: Status) -> Status {
+    let has_route = || {
+        // Connecting a datagram socket sends nothing.
+        let socket = std::net::UdpSocket::bind("[::]:0");
+        socket.and_then(|socket| socket.connect((address.ip(), address.port().max(1)))).is_ok()
+    };
+    let is_local =
+        |cause: &str| cause.starts_with("this machine") || cause == "network unreachable";
+    match &status {
+        Status::Failed(cause) | Status::Unknown(cause)
+            if address.is_ipv6() && is_local(cause) && !has_route() =>
+        {
+            unknown("this machine has no IPv6 route to the target")
+        }
+        _ => status,
+    }
+}

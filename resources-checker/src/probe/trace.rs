@@ -1,0 +1,130 @@
+//! What an attempt has seen so far. It outlives the attempt, so a timeout loses none of it.
+
+use std::io::{self, ErrorKind};
+use std::time::Duration;
+
+use resources_core::service::now_ms;
+use rustix::io::Errno;
+use tokio::time::Instant;
+
+use crate::outcome::{Certificate, Outcome, Phases, Status};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Phase {
+    Lookup,
+    Connect,
+    Tls,
+    Answer,
+    Transfer,
+}
+
+pub(crate) struct Trace {
+    pub(super) deadline: Instant,
+    pub(super) outcome: Outcome,
+    /// The cause of a timeout in this phase, where that is more than its name.
+    pub(super) awaited: Option<Status>,
+    phase: Phase,
+    phase_began: Instant,
+}
+
+impl Trace {
+    pub(super) fn new(timeout: Duration) -> Self {
+        let now = Instant::now();
+        let (outcome, phase) = (Status::Passed.into(), Phase::Lookup);
+        Self { deadline: now + timeout, outcome, awaited: None, phase, phase_began: now }
+    }
+
+    pub(super) fn begin(&mut self, phase: Phase) {
+        (self.phase, self.phase_began, self.awaited) = (phase, Instant::now(), None);
+    }
+
+    /// Counts the phase as completed.
+    pub(super) fn end(&mut self) {
+        let phases = &mut self.outcome.phases;
+        let sum = match self.phase {
+            Phase::Lookup => &mut phases.lookup,
+            Phase::Connect => &mut phases.connect,
+            Phase::Tls => &mut phases.tls,
+            Phase::Answer => &mut phases.answer,
+            Phase::Transfer => &mut phases.transfer,
+        };
+        *sum.get_or_insert_default() += self.phase_began.elapsed();
+    }
+
+    pub(super) fn step(&mut self, text: impl Into<String>) {
+        self.outcome.steps.push(text.into());
+    }
+
+    pub(super) fn time_left(&self) -> Duration {
+        self.deadline.saturating_duration_since(Instant::now())
+    }
+
+    /// Keeps the certificate with the least of its lifetime left.
+    pub(super) fn see(&mut self, seen: Certificate) {
+        let now_ms = now_ms();
+        let known = self.outcome.certificate;
+        if known.is_none_or(|known| seen.percent_left(now_ms) < known.percent_left(now_ms)) {
+            self.outcome.certificate = Some(seen);
+        }
+    }
+
+    pub(super) fn timed_out(&mut self) -> Status {
+        self.awaited.take().unwrap_or_else(|| {
+            failed(match self.phase {
+                Phase::Lookup => "name lookup timed out",
+                Phase::Connect => "timed out",
+                Phase::Tls => "timed out in the TLS handshake",
+                Phase::Answer => "timed out waiting for the answer",
+                Phase::Transfer => "timed out reading the body",
+            })
+        })
+    }
+
+    pub(super) fn finish(self, status: Status) -> Outcome {
+        let Phases { connect, tls, answer, transfer, .. } = self.outcome.phases;
+        // After a timeout the sum of the completed phases would look like a fast answer.
+        let is_measured = !matches!(status, Status::Failed(_) | Status::Unknown(_))
+            || (answer.is_some() && Instant::now() < self.deadline);
+        let phases = [connect, tls, answer, transfer].into_iter().flatten();
+        let duration = phases.reduce(|sum, phase| sum + phase).filter(|_| is_measured);
+        Outcome { status, duration, ..self.outcome }
+    }
+}
+
+pub(super) fn failed(cause: impl Into<String>) -> Status {
+    Status::Failed(cause.into())
+}
+
+pub(super) fn unknown(cause: impl Into<String>) -> Status {
+    Status::Unknown(cause.into())
+}
+
+/// The cause of an error of a socket, and whether this machine is to blame.
+pub(super) fn cause(error: io::Error) -> Status {
+    match Errno::from_io_error(&error) {
+        Some(Errno::MFILE | Errno::NFILE) => {
+            return unknown("too many open files on this machine; raise the checker's limit");
+        }
+        Some(Errno::NOMEM | Errno::NOBUFS) => return unknown("this machine is out of memory"),
+        Some(Errno::AFNOSUPPORT | Errno::PROTONOSUPPORT) => {
+            return unknown("this machine lacks the address family");
+        }
+        _ => {}
+    }
+    match error.kind() {
+        ErrorKind::AddrNotAvailable | ErrorKind::AddrInUse => {
+            unknown("this machine has no address or port to call from")
+        }
+        ErrorKind::ConnectionRefused => failed("refused"),
+        ErrorKind::TimedOut => failed("timed out"),
+        ErrorKind::HostUnreachable => failed("host unreachable"),
+        ErrorKind::NetworkUnreachable | ErrorKind::NetworkDown => failed("network unreachable"),
+        ErrorKind::PermissionDenied => failed("blocked by a firewall"),
+        ErrorKind::ConnectionReset | ErrorKind::ConnectionAborted | ErrorKind::BrokenPipe => {
+            failed("connection reset")
+        }
+        ErrorKind::UnexpectedEof => failed("connection closed"),
+        ErrorKind::InvalidData => failed("TLS failed"),
+        _ => failed(format!("connection failed: {error}")),
+    }
+}
