@@ -31,6 +31,7 @@ mod routing_key;
 mod sample;
 mod sign_of_life;
 mod silence;
+mod silence_message;
 mod trace;
 
 pub use acknowledgement::Acknowledgement;
@@ -60,6 +61,7 @@ pub use routing_key::{Kind, RoutingKey, Topic, TopicError};
 pub use sample::{Analysis, Measure};
 pub use sign_of_life::{CheckRule, FileMistake, ReportMessage, SignOfLife, TargetStatus};
 pub use silence::Silence;
+pub use silence_message::{Repeat, SilenceMessage};
 pub use trace::{TRACE_HEADER, TraceIdText, TraceParent, TraceParentError};
 
 /// Gives a checked text the ways to read and show it, besides its `new`.

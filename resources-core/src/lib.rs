@@ -2,6 +2,7 @@
 //!
 //! - [`contract`]: the messages that services exchange. No I/O.
 //! - [`metric`]: a sample as named numbers with units. No I/O.
+//! - [`calendar`]: when a local time of day recurs. No I/O.
 //! - [`glob`]: patterns of names. No I/O.
 //! - [`alerts`]: finds out which alerts are active, by the messages of their stream. No I/O.
 //! - [`bus`]: carries messages, over RabbitMQ or inside one process.
@@ -14,6 +15,7 @@
 
 pub mod alerts;
 pub mod bus;
+pub mod calendar;
 pub mod checks;
 mod clock;
 pub mod contract;

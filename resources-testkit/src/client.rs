@@ -156,6 +156,12 @@ impl View {
             Some(_) => BTreeMap::new(),
             None => std::mem::take(&mut self.alerts.silences).into_iter().collect(),
         };
+        let mut planned = std::mem::take(&mut self.alerts.planned);
+        planned.retain(|(host, _)| {
+            change.active.is_none() && change.silences.iter().all(|(changed, _)| changed != host)
+        });
+        planned.extend(change.planned.iter().cloned());
+        planned.sort_unstable_by(|a, b| a.0.cmp(&b.0));
         silences.extend(change.silences.iter().cloned());
         silences.retain(|_, current| !current.is_empty());
         self.alerts = Alerts {
@@ -164,6 +170,7 @@ impl View {
             cleared: Vec::new(),
             reasons: Vec::new(),
             silent,
+            planned,
             silences: silences.into_iter().collect(),
             hosts: hosts.into_iter().collect(),
             ..change.clone()

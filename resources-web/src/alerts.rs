@@ -8,17 +8,19 @@ mod board;
 
 use resources_core::bus::Delivery;
 use resources_core::contract::{
-    Acknowledgement, AlertMessage, Kind, Rejection, Report, RoutingKey, Silence,
+    Acknowledgement, AlertMessage, Kind, Rejection, Report, RoutingKey, SilenceMessage,
 };
 
-pub(crate) use board::{Board, Filter, MAX_AHEAD_MS, Unwritten};
+pub(crate) use board::{Board, Filter, MAX_AHEAD_MS, REMEMBERED_MS, Unwritten};
+
+use crate::zone::Zone;
 
 /// One message of the stream of alerts.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Event {
     Alert(AlertMessage),
     Acknowledgement(Acknowledgement),
-    Silence(Silence),
+    Silence(SilenceMessage),
     Report(Report),
 }
 
@@ -28,7 +30,7 @@ impl Event {
         match self {
             Self::Alert(alert) => alert.alert.timestamp_ms,
             Self::Acknowledgement(acknowledgement) => acknowledgement.timestamp_ms,
-            Self::Silence(silence) => silence.timestamp_ms,
+            Self::Silence(silence) => silence.silence.timestamp_ms,
             Self::Report(report) => report.timestamp_ms,
         }
     }
@@ -40,7 +42,7 @@ impl Event {
             Ok(Kind::Acknowledgement) => {
                 Acknowledgement::decode(key, body).map(Self::Acknowledgement)
             }
-            Ok(Kind::Silence) => Silence::decode(key, body).map(Self::Silence),
+            Ok(Kind::Silence) => SilenceMessage::decode::<Zone>(key, body).map(Self::Silence),
             _ if &**key == Report::KEY => Report::decode(body).map(Self::Report),
             // Another kind does not belong there, which the rejection says.
             _ => AlertMessage::decode(key, body).map(Self::Alert),

@@ -99,6 +99,19 @@ pub(crate) const MAX_CLEARED_IN_MEMORY: u32 = 10_000;
 /// Most silences known at a time; further ones are dropped and counted.
 pub(crate) const MAX_SILENCES: usize = 10_000;
 
+/// How long maintenance stays after its end: longer than the longest period of uptime.
+pub(crate) const MAINTENANCE_RETENTION_MS: u64 = 400 * 24 * 60 * 60 * 1_000;
+
+/// Most silences for maintenance that stay after their end; the oldest make room.
+pub(crate) const MAX_PAST_MAINTENANCE: u64 = 100_000;
+
+/// How far a silence may begin in the past, as the clock of a browser may be behind. It then begins
+/// now.
+pub(crate) const SILENCE_CLOCK_SLACK_MS: u64 = 5 * 60 * 1_000;
+
+/// How far ahead a silence may begin.
+pub(crate) const MAX_PLANNED_AHEAD_MS: u64 = 2 * 366 * 24 * 60 * 60 * 1_000;
+
 // Lists
 
 /// How long a list may be on its way, in milliseconds. It is stale this long after three of its periods

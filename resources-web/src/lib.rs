@@ -45,6 +45,7 @@ mod server;
 mod state;
 mod time_text;
 pub mod users;
+mod zone;
 
 use resources_core::bus::Bus;
 use resources_core::service::Failure;

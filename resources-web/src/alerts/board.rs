@@ -15,13 +15,14 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use resources_core::alerts::{ActiveAlert, ActiveAlerts, AlertKey, Cleared, Raised};
 use resources_core::contract::{
-    Acknowledgement, AlertMessage, AlertState, EndReason, HostName, Report, Silence,
+    Acknowledgement, AlertMessage, AlertState, EndReason, HostName, Report, SilenceMessage,
 };
 
 use super::Event;
 use crate::protocol::{Acknowledged, AlertEntry, Alerting, AlertsStatus, StorageProblem};
 pub(crate) use filter::Filter;
 use overview::Overview;
+pub(crate) use silences::REMEMBERED_MS;
 use silences::Silences;
 pub(crate) use unwritten::Unwritten;
 
@@ -79,7 +80,7 @@ impl Board {
         &mut self,
         active: Vec<AlertEntry>,
         ended: Vec<Box<str>>,
-        silences: Vec<Silence>,
+        silences: Vec<SilenceMessage>,
         now_ms: u64,
     ) {
         self.now_ms = now_ms;
@@ -87,7 +88,7 @@ impl Board {
             self.newest_ms = self.newest_ms.max(silence.timestamp_ms);
             self.silences.add(silence, now_ms);
         }
-        self.unsent_silences.extend(self.silences.hosts(now_ms));
+        self.unsent_silences.extend(self.silences.hosts());
         ended.iter().for_each(|id| self.active.insert_ended(id));
         for entry in active {
             self.newest_ms = self.newest_ms.max(entry.timestamp_ms);
@@ -105,7 +106,7 @@ impl Board {
     pub(crate) fn has_caught_up(&mut self) {
         self.is_catching_up = false;
         self.overview.changed_hosts = self.active.hosts().cloned().collect();
-        self.unsent_silences.extend(self.silences.hosts(self.now_ms));
+        self.unsent_silences.extend(self.silences.hosts());
         self.has_update = true;
     }
 
@@ -167,7 +168,7 @@ impl Board {
     /// Begins and ends silences. Time goes backwards when a wrong clock is set right.
     pub(crate) fn tick(&mut self, now_ms: u64) {
         if now_ms != self.now_ms {
-            let hosts = self.silences.hosts_that_change(self.now_ms, now_ms);
+            let hosts = self.silences.advance(self.now_ms, now_ms);
             self.now_ms = now_ms;
             self.silences.forget_old(now_ms.min(self.newest_ms.saturating_add(MAX_AHEAD_MS)));
             hosts.iter().for_each(|host| self.update_silenced(host));
@@ -262,7 +263,7 @@ impl Board {
         }
     }
 
-    fn silence(&mut self, silence: Silence) {
+    fn silence(&mut self, silence: SilenceMessage) {
         let (id, host) = (silence.id.clone(), silence.host.clone());
         if let Some(changed) = self.silences.add(silence, self.now_ms) {
             self.unwritten.silences.insert(id, changed);

@@ -3,6 +3,7 @@
 //! Alerts have no labels. So a label is silenced by one silence for each host that has the label
 //! then.
 
+mod plan;
 mod subject;
 
 use std::slice;
@@ -14,7 +15,7 @@ use axum::extract::{Path, RawQuery, State};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
 use futures_util::stream::{self, StreamExt as _, TryStreamExt as _};
-use resources_core::contract::{HostName, Kind, Labels, Silence};
+use resources_core::contract::{HostName, Kind, Labels, Silence, SilenceMessage};
 use resources_core::service::now_ms;
 
 use super::events::{self, known_user, read_body, user};
@@ -26,6 +27,7 @@ use crate::error::ApiError;
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{self, NewLabelSilence, NewSilence, Silences};
 use crate::state::AppState;
+use crate::zone::Zone;
 
 const END_PARAMETERS: &[&str] = &["by"];
 
@@ -38,9 +40,10 @@ pub(super) async fn silences(
 ) -> Result<Json<Silences>, ApiError> {
     Query::parse(sent.as_deref(), &[])?;
     state.live.change_alerts(|board| board.tick(now_ms()));
-    let running = state.live.alerts(|board| board.running_silences());
-    let silences = running.into_iter().map(Into::into).collect();
-    Ok(Json(Silences { silences }))
+    Ok(Json(state.live.alerts(|board| Silences {
+        silences: board.running_silences(),
+        planned: board.planned_silences(),
+    })))
 }
 
 pub(super) async fn begin(
@@ -62,7 +65,18 @@ pub(super) async fn begin_for_label(
     Extension(visitor): Extension<Visitor>,
     body: Result<Bytes, BytesRejection>,
 ) -> Result<(StatusCode, Json<Silences>), ApiError> {
-    let NewLabelSilence { label, resource, kind, for_ms, by, reason } = read_body(body)?;
+    let NewLabelSilence {
+        label,
+        resource,
+        kind,
+        for_ms,
+        by,
+        reason,
+        from_ms,
+        repeat,
+        maintenance,
+        notice,
+    } = read_body(body)?;
     let labels = Labels::parse([&*label]).map_err(ApiError::bad_request)?;
     let (name, value) = labels.iter().next().ok_or_else(|| {
         ApiError::bad_request("label is empty; it is written name=value, such as role=web")
@@ -71,40 +85,38 @@ pub(super) async fn begin_for_label(
     let Some(host) = hosts.first().cloned() else {
         return Err(ApiError::missing(format!("no host has the label {name}={value}")));
     };
-    let asked = NewSilence { host, resource, kind, for_ms, by, reason };
+    let asked = NewSilence {
+        host,
+        resource,
+        kind,
+        for_ms,
+        by,
+        reason,
+        from_ms,
+        repeat,
+        maintenance,
+        notice,
+    };
     let first = new_silence(&state, &visitor, asked)?;
     check_match(&state, &first, &hosts)?;
     check_room(&state, hosts.len())?;
-    let silences = hosts.into_iter().map(|host| Silence { id: new_id(), host, ..first.clone() });
+    let silences = hosts.into_iter().map(|host| {
+        let mut one = first.clone();
+        (one.silence.id, one.silence.host) = (new_id(), host);
+        one
+    });
     let publishing = stream::iter(silences).map(|silence| publish(&state, silence));
     let silences = publishing.buffered(AT_A_TIME).map_ok(|Json(one)| one).try_collect().await?;
-    Ok((StatusCode::CREATED, Json(Silences { silences })))
+    Ok((StatusCode::CREATED, Json(Silences { silences, planned: Vec::new() })))
 }
 
 fn new_silence(
     state: &AppState,
     visitor: &Visitor,
     asked: NewSilence,
-) -> Result<Silence, ApiError> {
-    let NewSilence { host, resource, kind, for_ms, by, reason } = asked;
-    if !(1..=Silence::MAX_LENGTH_MS).contains(&for_ms) {
-        return Err(ApiError::bad_request(format!(
-            "for_ms must be from 1 to {} (30 days), not {for_ms}",
-            Silence::MAX_LENGTH_MS
-        )));
-    }
-    let now_ms = now_ms();
-    Ok(Silence {
-        id: new_id(),
-        host,
-        resource,
-        kind,
-        from_ms: now_ms,
-        until_ms: now_ms + for_ms,
-        by: user(state, visitor, by)?,
-        reason,
-        timestamp_ms: now_ms,
-    })
+) -> Result<SilenceMessage, ApiError> {
+    let by = user(state, visitor, asked.by.clone())?;
+    plan::message(asked, new_id(), by, now_ms()).map_err(ApiError::bad_request)
 }
 
 /// Checks that `silence` can cover an alert of one of `hosts`. A host need not have sent yet.
@@ -154,37 +166,43 @@ pub(super) async fn end(
 ) -> Result<Json<protocol::Silence>, ApiError> {
     let query = Query::parse(sent.as_deref(), END_PARAMETERS)?;
     let missing = || ApiError::missing(format!("there is no silence {id:?} now"));
-    let silence = state.live.alerts(|board| board.running_silence(&id)).ok_or_else(missing)?;
+    let found = state.live.alerts(|board| board.open_silences().find(|one| *one.id == id).cloned());
+    let mut message = found.ok_or_else(missing)?;
     let by = match known_user(&state, &visitor)? {
         Some(name) => name,
-        None => query.value("by").map_or_else(|| silence.by.clone(), Into::into),
+        None => query.value("by").map_or_else(|| message.by.clone(), Into::into),
     };
     let now_ms = now_ms();
-    let until_ms = now_ms.clamp(silence.from_ms, silence.until_ms);
-    publish(&state, Silence { until_ms, by, timestamp_ms: now_ms, ..silence }).await
+    message.end_at(now_ms);
+    (message.silence.by, message.silence.timestamp_ms) = (by, now_ms);
+    publish(&state, message).await
 }
 
 /// Publishes `silence`, and returns it as pages know it.
-async fn publish(state: &AppState, silence: Silence) -> Result<Json<protocol::Silence>, ApiError> {
-    silence.validate().map_err(ApiError::bad_request)?;
+async fn publish(
+    state: &AppState,
+    silence: SilenceMessage,
+) -> Result<Json<protocol::Silence>, ApiError> {
+    silence.validate::<Zone>().map_err(ApiError::bad_request)?;
     let (host, timestamp_ms) = (silence.host.clone(), silence.timestamp_ms);
     events::publish(state, host, Kind::Silence, &silence, timestamp_ms).await?;
-    Ok(Json(silence.into()))
+    let next = silence.occurrences::<Zone>(timestamp_ms).next();
+    Ok(Json(protocol::Silence::new(silence, next, timestamp_ms)))
 }
 
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
-    Operation::new("The current silences.")
+    Operation::new("The current silences, and apart from them the planned ones.")
         .query(&[], [])
         .json::<Silences>(200, "The silence that ends first comes first.")
 }
 
 #[cfg(test)]
 pub(super) fn describe_begin() -> Operation {
-    Operation::new("Begins a silence: a time without notifications about a host.")
+    Operation::new("Begins or plans a silence: a time without notifications about a host.")
 .details(format!("The host need not have sent yet, so a script can silence a machine before it sets it up. {}", events::TAKES_EFFECT))
 .body::<NewSilence>().json::<protocol::Silence>(201, "The silence.")
-.status(400, "No alert can have this `resource` and `kind`, or a known host is written in another case.")
+.status(400, "No alert can have this `resource` and `kind`, a known host is written in another case, `from_ms` is in the past, or `repeat` is wrong.")
 .status(503, "There are 10,000 silences, or the broker did not confirm within 5 s.")
 }
 
@@ -208,6 +226,7 @@ pub(super) fn describe_end() -> Operation {
     let by = "Who ends it, 1–64 characters; by default the user who began it. The name of a sender who is \
               signed in, or whom a proxy names, counts instead.";
     Operation::new("Ends a silence early.")
+.details("It also cancels a planned silence, and ends a whole series. Past occurrences stay maintenance.")
         .path("id", "The id of the silence.", "20c5f8e6b1a9")
         .query(END_PARAMETERS, [Parameter::text("by", by, "Ada")])
         .json::<protocol::Silence>(200, "The silence with its new end, and who ended it.")

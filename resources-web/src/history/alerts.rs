@@ -1,11 +1,12 @@
 //! Alerts in the database, beside history.
 
 mod rules;
+mod silences;
 
 use std::sync::Arc;
 
 use resources_core::bus::Position;
-use resources_core::contract::{HostName, Silence};
+use resources_core::contract::HostName;
 use resources_store::{Database, Json, Location, OpenError, SteadyClock, begin_write};
 use rusqlite::types::Type;
 use rusqlite::{Connection, OptionalExtension as _, Row, Transaction, named_params, params};
@@ -13,15 +14,13 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 pub(crate) use self::rules::read_rules;
+pub(crate) use self::silences::{Maintenance, maintenance};
 use super::database::{FORMAT, read_clock, read_position, write_position};
 use super::recorder::current_name;
 use super::{History, Reader};
 use crate::alerts::{Board, Filter, MAX_AHEAD_MS, Unwritten};
 use crate::defaults::{CLEARED_RETENTION_MS, MAX_CLEARED, MAX_CLEARED_IN_MEMORY};
 use crate::protocol::{Acknowledged, AlertEntry};
-
-/// How long a silence stays after its end.
-const SILENCE_RETENTION_MS: u64 = 24 * 60 * 60 * 1_000;
 
 /// Cleared alerts whose ids are read at the start.
 const RESTORED_CLEARED: u32 = 10_000;
@@ -32,9 +31,6 @@ const LATEST_MS: u64 = i64::MAX.unsigned_abs();
 const COLUMNS: &str = "id, host, resource, kind, level, percentage, since_ms, timestamp_ms, \
                        cleared_ms, repeats, acknowledged_by, acknowledged_ms, acknowledged_note, \
                        details, note, reason";
-
-const SILENCE_COLUMNS: &str =
-    "id, host, resource, kind, from_ms, until_ms, asked_by, reason, timestamp_ms";
 
 /// The connection that writes alerts.
 #[derive(Debug)]
@@ -102,7 +98,7 @@ impl Store {
                 .execute(params![id, host, by, at_ms, note])?;
         }
         for silence in unwritten.silences.values() {
-            write_silence(&transaction, silence)?;
+            silences::write(&transaction, silence)?;
         }
         unwritten.reports.iter().try_for_each(|report| rules::write(&transaction, report))?;
         if let Some(position) = position {
@@ -133,8 +129,7 @@ impl Store {
                  ORDER BY cleared_ms DESC, id DESC LIMIT -1 OFFSET ?1)",
             [self.max_cleared],
         )?;
-        let over_ms = now_ms.saturating_sub(SILENCE_RETENTION_MS);
-        transaction.execute("DELETE FROM silence WHERE until_ms < ?1", [over_ms])?;
+        silences::delete_old(&transaction, now_ms)?;
         transaction.commit()
     }
 }
@@ -156,10 +151,7 @@ fn restore(
         .query_map([RESTORED_CLEARED], |row| row.get(0))?
         .collect::<Result<_, _>>()?;
     ended.reverse();
-    let silences = connection
-        .prepare(&format!("SELECT {SILENCE_COLUMNS} FROM silence"))?
-        .query_map([], silence)?
-        .collect::<Result<_, _>>()?;
+    let silences = silences::read_recent(connection, now_ms)?;
     board.restore(active, ended, silences, now_ms);
     read_position(connection, "alert_position")
 }
@@ -179,7 +171,7 @@ pub(super) fn delete_unreadable(connection: &Connection) -> rusqlite::Result<usi
         ids.iter().map(|id| connection.execute(&delete, [id])).sum::<rusqlite::Result<usize>>()
     };
     Ok(delete("alert", COLUMNS, |row| entry(row).is_ok())?
-        + delete("silence", SILENCE_COLUMNS, |row| silence(row).is_ok())?)
+        + delete("silence", silences::COLUMNS, |row| silences::silence(row).is_ok())?)
 }
 
 fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::Result<()> {
@@ -227,28 +219,6 @@ fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::R
             ":at_ms": acknowledged.map(|acknowledged| acknowledged.at_ms),
             ":note": acknowledged.and_then(|acknowledged| acknowledged.note.as_ref()),
         })?;
-    Ok(())
-}
-
-fn write_silence(transaction: &Transaction<'_>, silence: &Silence) -> rusqlite::Result<()> {
-    transaction
-        .prepare_cached(
-            "INSERT INTO silence (id, host, resource, kind, from_ms, until_ms, asked_by, reason,
-                                  timestamp_ms)
-             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)
-             ON CONFLICT (id) DO UPDATE SET until_ms = min(until_ms, excluded.until_ms)",
-        )?
-        .execute(params![
-            silence.id,
-            silence.host.as_str(),
-            silence.resource,
-            word(silence.kind),
-            silence.from_ms,
-            silence.until_ms,
-            silence.by,
-            silence.reason,
-            silence.timestamp_ms,
-        ])?;
     Ok(())
 }
 
@@ -318,20 +288,6 @@ fn entry(row: &Row<'_>) -> rusqlite::Result<AlertEntry> {
         repeat: row.get(9)?,
         acknowledged: by.zip(at_ms).map(|(by, at_ms)| Acknowledged { by, at_ms, note }),
         silenced_until_ms: None,
-    })
-}
-
-fn silence(row: &Row<'_>) -> rusqlite::Result<Silence> {
-    Ok(Silence {
-        id: row.get(0)?,
-        host: of_word(row, 1)?,
-        resource: row.get(2)?,
-        kind: of_word(row, 3)?,
-        from_ms: row.get(4)?,
-        until_ms: row.get(5)?,
-        by: row.get(6)?,
-        reason: row.get(7)?,
-        timestamp_ms: row.get(8)?,
     })
 }
 

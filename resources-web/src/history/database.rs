@@ -22,7 +22,7 @@ pub(crate) const FORMAT: &Format = &Format {
         include_str!("version_6.sql"),
         include_str!("version_7.sql"),
         concat!(include_str!("version_8.sql"), include_str!("raw_since.sql")),
-        include_str!("version_9.sql"),
+        concat!(include_str!("version_9.sql"), include_str!("alerts/planned.sql")),
     ],
     // A batch changes a few pages for each host, and a block fills its last page only in part. Small
     // pages waste little on both.

@@ -1,7 +1,10 @@
 //! Alerts and silences, as pages receive and send them.
 
+use std::ops::Range;
+
 use resources_core::contract::{
-    self, Alert, AlertDetails, AlertKind, EndReason, HostName, Level, RuleText,
+    self, Alert, AlertDetails, AlertKind, EndReason, HostName, Level, Repeat, RuleText,
+    SilenceMessage,
 };
 use serde::{Deserialize, Serialize};
 
@@ -68,6 +71,11 @@ pub struct Alerts {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<(HostName, Vec<Silence>)>>", optional))]
     pub silences: Vec<(HostName, Vec<Silence>)>,
+    /// The silences that wait for an occurrence: behind a snapshot for every host with any,
+    /// otherwise for those in `silences` that have any.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(test, ts(as = "Option<Vec<(HostName, Vec<Silence>)>>", optional))]
+    pub planned: Vec<(HostName, Vec<Silence>)>,
 }
 
 impl Alerts {
@@ -244,6 +252,20 @@ pub struct NewSilence {
     /// Why, at most 500 characters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Box<str>>,
+    /// When it begins: not in the past, and at most two years ahead; by default now.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from_ms: Option<u64>,
+    /// The days on which it occurs, from `from_ms` on and at its local time.
+    #[serde(default, deserialize_with = "strict_repeat", skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(as = "Option<Repeat>", optional))]
+    pub repeat: Option<Repeat>,
+    /// Whether its time is left out of uptime. Only for a whole host, or for checks.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(test, ts(as = "Option<bool>", optional))]
+    pub maintenance: bool,
+    /// What the public status page says about the maintenance, at most 500 characters.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub notice: Option<Box<str>>,
 }
 
 /// `POST /api/v1/label-silences`: a [`NewSilence`] for each host with a label.
@@ -268,6 +290,20 @@ pub struct NewLabelSilence {
     /// Why, at most 500 characters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Box<str>>,
+    /// When it begins: not in the past, and at most two years ahead; by default now.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from_ms: Option<u64>,
+    /// The days on which it occurs, from `from_ms` on and at its local time.
+    #[serde(default, deserialize_with = "strict_repeat", skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(as = "Option<Repeat>", optional))]
+    pub repeat: Option<Repeat>,
+    /// Whether its time is left out of uptime. Only for a whole host, or for checks.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(test, ts(as = "Option<bool>", optional))]
+    pub maintenance: bool,
+    /// What the public status page says about the maintenance, at most 500 characters.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub notice: Option<Box<str>>,
 }
 
 /// `GET /api/v1/silences`.
@@ -276,6 +312,10 @@ pub struct NewLabelSilence {
 pub struct Silences {
     /// The current ones; the one that ends first comes first.
     pub silences: Vec<Silence>,
+    /// Those that wait for an occurrence; the one that begins first comes first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(test, ts(as = "Option<Vec<Silence>>", optional))]
+    pub planned: Vec<Silence>,
 }
 
 /// A time without notifications about a host, or a part of it.
@@ -292,21 +332,69 @@ pub struct Silence {
     /// The kind of condition; every one when absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<AlertKind>,
-    /// When it began.
+    /// When it began or begins. For a series: the running occurrence, or else the first.
     pub from_ms: u64,
-    /// When it ends.
+    /// When that occurrence ends.
     pub until_ms: u64,
     /// The name of the user.
     pub by: Box<str>,
     /// Why.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Box<str>>,
+    /// The days on which it occurs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub repeat: Option<Repeat>,
+    /// Whether its time is left out of uptime.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(test, ts(as = "Option<bool>", optional))]
+    pub maintenance: bool,
+    /// What the public status page says about the maintenance.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub notice: Option<Box<str>>,
+    /// When the running or next occurrence begins. Only for a silence that repeats or has not begun.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next_from_ms: Option<u64>,
+    /// When that occurrence ends.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next_until_ms: Option<u64>,
 }
 
-impl From<contract::Silence> for Silence {
-    fn from(silence: contract::Silence) -> Self {
+impl Silence {
+    /// `next` is the occurrence that runs at `now_ms`, or the next one.
+    pub(crate) fn new(message: SilenceMessage, next: Option<Range<u64>>, now_ms: u64) -> Self {
+        let SilenceMessage { silence, repeat, maintenance, notice, .. } = message;
         let contract::Silence { id, host, resource, kind, from_ms, until_ms, by, reason, .. } =
             silence;
-        Self { id, host, resource, kind, from_ms, until_ms, by, reason }
+        let running = next.clone().filter(|next| next.contains(&now_ms));
+        let next = next.filter(|_| repeat.is_some() || running.is_none());
+        let Range { start: from_ms, end: until_ms } = running.unwrap_or(from_ms..until_ms);
+        let (next_from_ms, next_until_ms) = next.map(|next| (next.start, next.end)).unzip();
+        Self {
+            id,
+            host,
+            resource,
+            kind,
+            from_ms,
+            until_ms,
+            by,
+            reason,
+            repeat,
+            maintenance,
+            notice,
+            next_from_ms,
+            next_until_ms,
+        }
     }
+}
+
+/// Messages may have unknown fields, requests may not: a misspelt `until_ms` would make a series
+/// endless.
+fn strict_repeat<'de, D: serde::Deserializer<'de>>(from: D) -> Result<Option<Repeat>, D::Error> {
+    use serde::de::Error as _;
+    const FIELDS: &[&str] = &["days", "day_of_month", "zone", "time_of_day_ms", "until_ms"];
+    let Some(fields) = Option::<serde_json::Map<_, _>>::deserialize(from)? else { return Ok(None) };
+    if let Some(unknown) = fields.keys().find(|name| !FIELDS.contains(&name.as_str())) {
+        return Err(D::Error::unknown_field(unknown, FIELDS));
+    }
+    Repeat::deserialize(serde_json::Value::Object(fields)).map(Some).map_err(D::Error::custom)
 }

@@ -2,10 +2,10 @@
 
 use std::cmp::Reverse;
 
-use resources_core::contract::{AlertKind, AlertMessage, HostName, Silence};
+use resources_core::contract::{AlertKind, AlertMessage, HostName, SilenceMessage};
 
 use super::{ActiveEntry, Board, Filter};
-use crate::protocol::AlertEntry;
+use crate::protocol::{AlertEntry, Silence};
 
 impl Board {
     /// The hosts with active alerts, in no order.
@@ -65,15 +65,30 @@ impl Board {
 
     /// The silences that hold now, the one that ends first at the front.
     pub(crate) fn running_silences(&self) -> Vec<Silence> {
-        self.silences.running(self.now_ms)
+        let mut running = self.shown_silences(true);
+        running.sort_by(|a, b| (a.until_ms, &a.id).cmp(&(b.until_ms, &b.id)));
+        running
     }
 
-    pub(crate) fn running_silence(&self, id: &str) -> Option<Silence> {
-        self.silences.all().find(|one| *one.id == *id && one.runs_at(self.now_ms)).cloned()
+    /// The silences that wait for an occurrence, the one that begins first at the front.
+    pub(crate) fn planned_silences(&self) -> Vec<Silence> {
+        let mut planned = self.shown_silences(false);
+        planned.sort_by(|a, b| (a.next_from_ms, &a.id).cmp(&(b.next_from_ms, &b.id)));
+        planned
+    }
+
+    fn shown_silences(&self, are_running: bool) -> Vec<Silence> {
+        let found = self.silences.open().filter(|one| one.runs_at(self.now_ms) == are_running);
+        found.map(|one| one.shown(self.now_ms)).collect()
+    }
+
+    /// The silences that run or will run.
+    pub(crate) fn open_silences(&self) -> impl Iterator<Item = &SilenceMessage> {
+        self.silences.open().map(|one| &one.message)
     }
 
     /// For how many more silences there is room.
     pub(crate) fn room_for_silences(&self) -> usize {
-        self.silences.room(self.now_ms)
+        self.silences.room()
     }
 }

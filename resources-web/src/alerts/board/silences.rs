@@ -1,97 +1,125 @@
 //! The silences of all hosts.
 
 use std::collections::{BTreeSet, HashMap};
+use std::ops::Range;
 
-use resources_core::contract::{HostName, Silence};
+use resources_core::contract::{HostName, SilenceMessage};
 
 use crate::defaults::MAX_SILENCES;
-use crate::protocol::AlertEntry;
+use crate::protocol::{self, AlertEntry};
+use crate::zone::Zone;
 
 /// How long an ended silence stays known, so that its first message does not begin it again when it
 /// comes twice.
-pub(super) const REMEMBERED_MS: u64 = 24 * 60 * 60 * 1_000;
+pub(crate) const REMEMBERED_MS: u64 = 24 * 60 * 60 * 1_000;
 
 /// Silences by host, each with the earliest end that a message named.
 #[derive(Debug, Default)]
 pub(super) struct Silences {
-    of_host: HashMap<HostName, Vec<Silence>>,
+    of_host: HashMap<HostName, Vec<Known>>,
     len: usize,
     dropped: u64,
 }
 
+#[derive(Debug)]
+pub(super) struct Known {
+    pub(super) message: SilenceMessage,
+    /// The running or next occurrence, as of the board's time; `None` when it is over.
+    next: Option<Range<u64>>,
+}
+
+impl Known {
+    fn find_next(&mut self, now_ms: u64) {
+        self.next = self.message.occurrences::<Zone>(now_ms).next();
+    }
+
+    pub(super) fn runs_at(&self, now_ms: u64) -> bool {
+        self.next.as_ref().is_some_and(|next| next.contains(&now_ms))
+    }
+
+    pub(super) fn shown(&self, now_ms: u64) -> protocol::Silence {
+        protocol::Silence::new(self.message.clone(), self.next.clone(), now_ms)
+    }
+
+    fn has_ended_before(&self, time_ms: u64) -> bool {
+        self.next.is_none() && self.message.end_ms().is_some_and(|end_ms| end_ms < time_ms)
+    }
+}
+
 impl Silences {
     /// Adds a silence, or ends it earlier; gives it as it is now if that changed anything.
-    pub(super) fn add(&mut self, silence: Silence, now_ms: u64) -> Option<Silence> {
+    pub(super) fn add(&mut self, message: SilenceMessage, now_ms: u64) -> Option<SilenceMessage> {
+        let mut known = self.of_host.get_mut(&message.host).into_iter().flatten();
+        if let Some(known) = known.find(|known| known.message.id == message.id) {
+            let has_changed = known.message.merge(&message);
+            known.find_next(now_ms);
+            return has_changed.then(|| known.message.clone());
+        }
         if self.len >= MAX_SILENCES {
-            self.forget_ended_before(now_ms.saturating_add(1));
+            self.forget_ended_before(u64::MAX);
         }
-        let is_full = self.len >= MAX_SILENCES;
-        let known = self.of_host.get_mut(&silence.host).into_iter().flatten();
-        match known.into_iter().find(|known| known.id == silence.id) {
-            Some(known) if silence.until_ms < known.until_ms => {
-                known.until_ms = silence.until_ms;
-                Some(known.clone())
-            }
-            Some(_) => None,
-            None if is_full => {
-                self.dropped += 1;
-                None
-            }
-            None => {
-                self.len += 1;
-                self.of_host.entry(silence.host.clone()).or_default().push(silence.clone());
-                Some(silence)
-            }
+        if self.len >= MAX_SILENCES {
+            self.dropped += 1;
+            return None;
         }
+        let mut known = Known { message: message.clone(), next: None };
+        known.find_next(now_ms);
+        self.len += 1;
+        self.of_host.entry(message.host.clone()).or_default().push(known);
+        Some(message)
     }
 
     /// How many more can be known: those that have ended make room.
-    pub(super) fn room(&self, now_ms: u64) -> usize {
-        MAX_SILENCES.saturating_sub(self.all().filter(|one| one.until_ms > now_ms).count())
+    pub(super) fn room(&self) -> usize {
+        MAX_SILENCES.saturating_sub(self.open().count())
     }
 
     /// Until when this alert is silenced; `None` when it is not.
     pub(super) fn covering_until_ms(&self, entry: &AlertEntry, now_ms: u64) -> Option<u64> {
-        self.running_of(&entry.host, now_ms)
-            .filter(|silence| silence.covers(&entry.host, entry.resource.as_deref(), entry.kind))
-            .map(|silence| silence.until_ms)
+        self.open_of(&entry.host)
+            .filter(|one| one.runs_at(now_ms))
+            .filter(|one| one.message.covers(&entry.host, entry.resource.as_deref(), entry.kind))
+            .filter_map(|one| one.next.as_ref().map(|running| running.end))
             .max()
     }
 
-    /// The silences of `host` that hold now.
-    pub(super) fn running_of(
-        &self,
-        host: &HostName,
-        now_ms: u64,
-    ) -> impl Iterator<Item = &Silence> + use<'_> {
-        self.of_host.get(host).into_iter().flatten().filter(move |one| one.runs_at(now_ms))
+    /// The silences that run or will run.
+    pub(super) fn open(&self) -> impl Iterator<Item = &Known> {
+        self.of_host.values().flatten().filter(|one| one.next.is_some())
     }
 
-    /// Hosts with a silence that holds now.
-    pub(super) fn hosts(&self, now_ms: u64) -> BTreeSet<HostName> {
-        self.all().filter(|one| one.runs_at(now_ms)).map(|one| one.host.clone()).collect()
+    /// The same for one host.
+    pub(super) fn open_of(&self, host: &HostName) -> impl Iterator<Item = &Known> + use<'_> {
+        self.of_host.get(host).into_iter().flatten().filter(|one| one.next.is_some())
     }
 
-    /// Hosts with a silence that begins or ends between the two times.
-    pub(super) fn hosts_that_change(&self, before_ms: u64, now_ms: u64) -> BTreeSet<HostName> {
-        let changes = |silence: &&Silence| silence.runs_at(before_ms) != silence.runs_at(now_ms);
-        self.all().filter(changes).map(|silence| silence.host.clone()).collect()
+    /// Hosts with a silence that runs or will run.
+    pub(super) fn hosts(&self) -> BTreeSet<HostName> {
+        self.open().map(|one| one.message.host.clone()).collect()
     }
 
-    /// When the next silence begins or ends.
+    /// Moves from one time to another, also backwards. Returns the hosts with an occurrence that
+    /// began or ended.
+    pub(super) fn advance(&mut self, before_ms: u64, now_ms: u64) -> BTreeSet<HostName> {
+        let mut hosts = BTreeSet::new();
+        for one in self.of_host.values_mut().flatten() {
+            let before = (one.next.clone(), one.runs_at(before_ms));
+            if now_ms < before_ms || one.next.as_ref().is_some_and(|next| next.end <= now_ms) {
+                one.find_next(now_ms);
+            }
+            if before != (one.next.clone(), one.runs_at(now_ms)) {
+                hosts.insert(one.message.host.clone());
+            }
+        }
+        hosts
+    }
+
+    /// When the next occurrence begins or ends.
     pub(super) fn next_change_ms(&self, now_ms: u64) -> Option<u64> {
-        self.all()
-            .flat_map(|silence| [silence.from_ms, silence.until_ms])
-            .filter(|at_ms| *at_ms > now_ms)
+        self.open()
+            .filter_map(|one| one.next.as_ref())
+            .map(|next| if next.start > now_ms { next.start } else { next.end })
             .min()
-    }
-
-    /// The silences that hold now, the one that ends first at the front.
-    pub(super) fn running(&self, now_ms: u64) -> Vec<Silence> {
-        let mut running: Vec<Silence> =
-            self.all().filter(|silence| silence.runs_at(now_ms)).cloned().collect();
-        running.sort_by(|a, b| (a.until_ms, &a.id).cmp(&(b.until_ms, &b.id)));
-        running
     }
 
     pub(super) fn forget_old(&mut self, now_ms: u64) {
@@ -99,11 +127,11 @@ impl Silences {
     }
 
     fn forget_ended_before(&mut self, oldest_ms: u64) {
-        if !self.all().any(|silence| silence.until_ms < oldest_ms) {
+        if !self.of_host.values().flatten().any(|one| one.has_ended_before(oldest_ms)) {
             return;
         }
         self.of_host.retain(|_, silences| {
-            silences.retain(|silence| silence.until_ms >= oldest_ms);
+            silences.retain(|one| !one.has_ended_before(oldest_ms));
             !silences.is_empty()
         });
         self.len = self.of_host.values().map(Vec::len).sum();
@@ -111,9 +139,5 @@ impl Silences {
 
     pub(super) fn take_dropped(&mut self) -> u64 {
         std::mem::take(&mut self.dropped)
-    }
-
-    pub(super) fn all(&self) -> impl Iterator<Item = &Silence> {
-        self.of_host.values().flatten()
     }
 }

@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use resources_core::contract::{Alert, AlertKind, Level};
+use resources_core::contract::{Alert, AlertKind, Level, Silence};
 
 use super::*;
 use crate::client::View;
@@ -162,7 +162,7 @@ fn the_latest_acknowledgement_counts_whatever_their_order() {
 fn a_silence_holds_for_its_time_and_may_be_ended_early() {
     let mut board = Board::default();
     board.apply(event(raised("a", "web", 5)), 10);
-    board.apply(Event::Silence(silence("s", "web", 20, 100)), 10);
+    board.apply(Event::Silence(silence("s", "web", 20, 100).into()), 10);
     assert_eq!(board.next_change_ms(), Some(20));
     assert_eq!(board.snapshot(0).count, 1);
     board.tick(20);
@@ -172,9 +172,9 @@ fn a_silence_holds_for_its_time_and_may_be_ended_early() {
     board.apply(event(Alert { resource: None, ..raised("b", "web", 30) }), 30);
     board.apply(event(raised("c", "db", 30)), 30);
     assert_eq!((board.snapshot(0).count, board.snapshot(0).total), (1, 3));
-    board.apply(Event::Silence(silence("s", "web", 20, 50)), 40);
+    board.apply(Event::Silence(silence("s", "web", 20, 50).into()), 40);
     // The first message once more.
-    board.apply(Event::Silence(silence("s", "web", 20, 100)), 41);
+    board.apply(Event::Silence(silence("s", "web", 20, 100).into()), 41);
     assert_eq!(board.running_silences()[0].until_ms, 50);
     board.take_update(1, 41);
     board.tick(50);
@@ -191,16 +191,16 @@ fn pages_are_sent_the_silences_of_hosts_without_alerts() {
     };
     let mut board = Board::default();
     board.catch_up();
-    board.restore(vec![], vec![], vec![silence("stored", "db", 0, 200)], 10);
+    board.restore(vec![], vec![], vec![silence("stored", "db", 0, 200).into()], 10);
     assert!(board.snapshot(10).silences.is_empty());
     board.has_caught_up();
     assert_eq!(listed(board.take_update(1, 10)), ["db 1"]);
-    board.apply(Event::Silence(silence("s", "web", 10, 100)), 10);
-    board.apply(Event::Silence(silence("t", "web", 10, 100)), 10);
+    board.apply(Event::Silence(silence("s", "web", 10, 100).into()), 10);
+    board.apply(Event::Silence(silence("t", "web", 10, 100).into()), 10);
     assert!(board.has_update());
     assert_eq!(listed(board.take_update(2, 10)), ["web 2"]);
     assert_eq!(listed(board.snapshot(10)), ["db 1", "web 2"]);
-    board.apply(Event::Silence(silence("s", "web", 10, 20)), 20);
+    board.apply(Event::Silence(silence("s", "web", 10, 20).into()), 20);
     assert_eq!(listed(board.take_update(3, 20)), ["web 1"]);
     board.tick(100);
     assert!(board.has_update());
@@ -211,22 +211,22 @@ fn pages_are_sent_the_silences_of_hosts_without_alerts() {
 #[test]
 fn an_ended_silence_is_forgotten_after_a_day() {
     let mut board = Board::default();
-    board.apply(Event::Silence(silence("s", "web", 20, 100)), 10);
+    board.apply(Event::Silence(silence("s", "web", 20, 100).into()), 10);
     let at = |board: &mut Board, now_ms| {
         board.apply(event(raised("a", "web", now_ms)), now_ms);
     };
-    at(&mut board, 100 + silences::REMEMBERED_MS);
-    assert!(board.silences.add(silence("s", "web", 20, 100), 0).is_none());
-    at(&mut board, 101 + silences::REMEMBERED_MS);
-    assert!(board.silences.add(silence("s", "web", 20, 100), 0).is_some());
+    at(&mut board, 100 + REMEMBERED_MS);
+    assert!(board.silences.add(silence("s", "web", 20, 100).into(), 0).is_none());
+    at(&mut board, 101 + REMEMBERED_MS);
+    assert!(board.silences.add(silence("s", "web", 20, 100).into(), 0).is_some());
 }
 
 #[test]
 fn a_clock_years_ahead_does_no_lasting_harm() {
-    let wrong_ms = 1_000 * silences::REMEMBERED_MS;
+    let wrong_ms = 1_000 * REMEMBERED_MS;
     let mut board = Board::default();
     board.apply(event(raised("a", "web", 5)), 10);
-    board.apply(Event::Silence(silence("s", "web", 10, 100)), 10);
+    board.apply(Event::Silence(silence("s", "web", 10, 100).into()), 10);
     assert_eq!((board.snapshot(0).count, board.snapshot(0).total), (0, 1));
     board.tick(wrong_ms);
     assert_eq!(board.snapshot(0).count, 1);
@@ -236,7 +236,7 @@ fn a_clock_years_ahead_does_no_lasting_harm() {
     // One that is new holds at once.
     board.tick(wrong_ms);
     board.apply(event(raised("b", "db", 30)), 30);
-    board.apply(Event::Silence(silence("t", "db", 30, 100)), 30);
+    board.apply(Event::Silence(silence("t", "db", 30, 100).into()), 30);
     assert_eq!((board.snapshot(0).count, board.snapshot(0).total), (0, 2));
 }
 
@@ -312,6 +312,7 @@ fn alerts_of_one_host_are_paged_without_reading_those_of_others() {
 
 /// One step of a story: of few hosts, ids and times, so that they meet.
 #[derive(Debug, Clone)]
+#[expect(clippy::large_enum_variant, reason = "few steps exist at a time")]
 enum Step {
     Take(Event),
     Tick(u64),
@@ -339,7 +340,7 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
             let (id, from_ms) = (format!("s{number}"), number * 10);
             let silence = silence(&id, host_of(number), from_ms, from_ms + length_ms);
             let resource = resource.map(|resource| format!("disk:/{resource}").into());
-            Step::Take(Event::Silence(Silence { resource, ..silence }))
+            Step::Take(Event::Silence(Silence { resource, ..silence }.into()))
         },
     );
     let step = prop_oneof![
@@ -380,7 +381,8 @@ fn model(events: &[Event], now_ms: u64) -> Entries {
             }
             Event::Acknowledgement(_) => {}
             Event::Silence(event) => {
-                let known = silences.entry(event.id.clone()).or_insert_with(|| event.clone());
+                let known =
+                    silences.entry(event.id.clone()).or_insert_with(|| event.silence.clone());
                 known.until_ms = known.until_ms.min(event.until_ms);
             }
         }
@@ -415,7 +417,7 @@ proptest! {
         let mut events = Vec::new();
         let mut now_ms = 0;
         let mut written: BTreeMap<Box<str>, AlertEntry> = BTreeMap::new();
-        let mut silences: BTreeMap<Box<str>, Silence> = BTreeMap::new();
+        let mut silences: BTreeMap<Box<str>, SilenceMessage> = BTreeMap::new();
         for step in steps.into_iter().chain([Step::Publish, Step::Write]) {
             match step {
                 Step::Take(event) => {
@@ -449,6 +451,7 @@ proptest! {
         prop_assert_eq!((of_early.count, of_early.total), (all.count, all.total));
         prop_assert_eq!(&of_early.active, &all.active);
         prop_assert_eq!(&of_early.silences, &all.silences);
+        prop_assert_eq!(&of_early.planned, &all.planned);
         let (ended, active): (Vec<_>, Vec<_>) =
             written.into_values().partition(|entry| entry.cleared_ms.is_some());
         let ended = ended.into_iter().map(|entry| entry.id).collect();
@@ -463,12 +466,12 @@ fn silences_that_have_ended_make_room_for_new_ones() {
     let mut board = Board::default();
     for number in 0..board.room_for_silences() {
         let on = format!("web-{number}");
-        board.apply(Event::Silence(silence(&on, &on, 0, 100)), 0);
+        board.apply(Event::Silence(silence(&on, &on, 0, 100).into()), 0);
     }
     assert_eq!(board.room_for_silences(), 0);
     board.tick(100);
     assert_eq!(board.room_for_silences(), 10_000);
-    board.apply(Event::Silence(silence("new", "web", 100, 200)), 100);
+    board.apply(Event::Silence(silence("new", "web", 100, 200).into()), 100);
     assert_eq!(board.running_silences().len(), 1);
 }
 

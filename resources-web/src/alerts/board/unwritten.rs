@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::{HostName, Report, Silence};
+use resources_core::contract::{HostName, Report, SilenceMessage};
 
 use super::Board;
 use crate::protocol::{Acknowledged, AlertEntry};
@@ -14,7 +14,7 @@ pub(crate) struct Unwritten {
     pub(crate) entries: BTreeMap<Box<str>, AlertEntry>,
     /// Acknowledgements of alerts that ended before.
     pub(crate) acknowledged: BTreeMap<Box<str>, (HostName, Acknowledged)>,
-    pub(crate) silences: BTreeMap<Box<str>, Silence>,
+    pub(crate) silences: BTreeMap<Box<str>, SilenceMessage>,
     pub(crate) reports: Vec<Report>,
 }
 

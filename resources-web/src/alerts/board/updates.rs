@@ -7,6 +7,8 @@ use resources_core::contract::HostName;
 use super::{ActiveEntry, Board, Filter};
 use crate::protocol::{Alerts, MAX_ACTIVE, Silence};
 
+type ByHost = Vec<(HostName, Vec<Silence>)>;
+
 impl Board {
     /// The hosts whose alerts changed since the last update of pages.
     pub(crate) fn changed_hosts(&self) -> impl Iterator<Item = &HostName> {
@@ -36,9 +38,9 @@ impl Board {
         let silent = self.silent_among(&hosts);
         let reasons = std::mem::take(&mut self.unsent_reasons).into_iter().collect();
         let unsent = std::mem::take(&mut self.unsent_silences);
-        let silences = self.silences_of(unsent);
+        let (silences, planned) = self.silences_of(unsent);
         let (number, figures) = (Some(number), self.figures(server_time_ms));
-        Alerts { number, changed, cleared, reasons, hosts, silent, silences, ..figures }
+        Alerts { number, changed, cleared, reasons, hosts, silent, silences, planned, ..figures }
     }
 
     /// Everything, for a page that has nothing yet.
@@ -49,19 +51,25 @@ impl Board {
         }
         let hosts = self.counts_of(self.active.hosts().cloned());
         let silent = self.silent_among(&hosts);
-        let silences = self.silences_of(self.silences.hosts(self.now_ms));
-        Alerts { active, hosts, silent, silences, ..self.figures(server_time_ms) }
+        let (mut silences, planned) = self.silences_of(self.silences.hosts());
+        silences.retain(|(_, running)| !running.is_empty());
+        Alerts { active, hosts, silent, silences, planned, ..self.figures(server_time_ms) }
     }
 
-    /// The silences that each of `hosts` has now, sorted by id.
-    fn silences_of(&self, hosts: BTreeSet<HostName>) -> Vec<(HostName, Vec<Silence>)> {
-        let with_silences = |host: HostName| {
-            let running = self.silences.running_of(&host, self.now_ms);
-            let mut running: Vec<Silence> = running.cloned().map(Into::into).collect();
-            running.sort_unstable_by(|a, b| a.id.cmp(&b.id));
-            (host, running)
+    /// The running silences of each of `hosts`, and the planned ones of those that have any; sorted
+    /// by id.
+    fn silences_of(&self, hosts: BTreeSet<HostName>) -> (ByHost, ByHost) {
+        let shown = |host: &HostName, are_running: bool| {
+            let open = self.silences.open_of(host);
+            let found = open.filter(|one| one.runs_at(self.now_ms) == are_running);
+            let mut found: Vec<Silence> = found.map(|one| one.shown(self.now_ms)).collect();
+            found.sort_unstable_by(|a, b| a.id.cmp(&b.id));
+            (host.clone(), found)
         };
-        hosts.into_iter().map(with_silences).collect()
+        let (running, mut planned): (ByHost, ByHost) =
+            hosts.into_iter().map(|host| (shown(&host, true), shown(&host, false))).unzip();
+        planned.retain(|(_, planned)| !planned.is_empty());
+        (running, planned)
     }
 
     fn silent_among(&self, hosts: &[(HostName, u32)]) -> Vec<HostName> {

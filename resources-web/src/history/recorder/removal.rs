@@ -96,6 +96,12 @@ impl Unwritten {
         }
         if is_new {
             remove_cleared(&transaction, &self.host, self.successor.as_ref(), self.until_ms)?;
+            // Later maintenance is of a host that was added again.
+            transaction.execute(
+                "UPDATE silence SET maintained_host = ?3
+                 WHERE maintained_host = ?1 AND timestamp_ms <= ?2",
+                (self.host.as_str(), self.until_ms, self.successor.as_ref().map(HostName::as_str)),
+            )?;
         }
         self.store(&transaction)?;
         if let Some(position) = self.position {

@@ -1,0 +1,228 @@
+//! A silence as it is published: it may repeat, and may be maintenance.
+
+use std::ops::{Deref, Range};
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::decode::is_false;
+use super::range::{check, time, written};
+use super::{Rejection, Silence, parse_object};
+use crate::calendar::{self, DAY_MS, Days, TimeZone, Weekday};
+
+/// The whole message on `<host>.silence`. [`Silence`] reads the same bytes as the first occurrence.
+///
+/// Messages with one `id` are [merged](Self::merge), so an end holds whatever their order.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct SilenceMessage {
+    /// The first occurrence. All others are as long.
+    #[serde(flatten)]
+    pub silence: Silence,
+    /// When it occurs again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub repeat: Option<Repeat>,
+    /// Whether its time is left out of uptime.
+    #[serde(default, skip_serializing_if = "is_false")]
+    pub maintenance: bool,
+    /// The text that a public status page shows about the maintenance.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub notice: Option<Box<str>>,
+}
+
+/// The days on which a silence occurs again. It has either `days` or `day_of_month`.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Repeat {
+    /// Days of the week.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub days: Option<Vec<Weekday>>,
+    /// A day of each month, 1–31. In a month that is too short it is the last day.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub day_of_month: Option<u8>,
+    /// The time zone of the days and of the time of day, such as `Europe/Berlin` or `UTC`.
+    pub zone: Box<str>,
+    /// The local time at which occurrences begin, in milliseconds after midnight; by default that
+    /// of `from_ms`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time_of_day_ms: Option<u64>,
+    /// When the series ends, even in the middle of an occurrence; absent when it has no end.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub until_ms: Option<u64>,
+}
+
+impl Repeat {
+    fn on(&self) -> Days {
+        self.day_of_month.map_or_else(
+            || {
+                let mut days = [false; 7];
+                self.days.iter().flatten().for_each(|day| days[*day as usize] = true);
+                Days::OfWeek(days)
+            },
+            Days::OfMonth,
+        )
+    }
+
+    fn validate<Z: TimeZone>(&self, length_ms: u64) -> Result<(), Rejection> {
+        let has_one = self.days.is_some() != self.day_of_month.is_some();
+        let found = if self.days.is_some() { "a rule with both" } else { "a rule without days" };
+        check(has_one, "repeat", found, "a rule with either days or day_of_month")?;
+        let period = self.on().shortest_period();
+        match self.day_of_month {
+            Some(day) => check(period.is_some(), "repeat.day_of_month", day, "a day, 1–31")?,
+            None => check(period.is_some(), "repeat.days", "empty", "days such as [\"sat\"]")?,
+        }
+        let period_ms = period.unwrap_or(0) * DAY_MS;
+        let hours = format_args!("{length_ms} ms, and it repeats after {period_ms} ms");
+        let allowed = "a length below the time from one occurrence to the next";
+        check(length_ms < period_ms, "the length", hours, allowed)?;
+        let zone: String = self.zone.chars().take(64).collect();
+        let allowed = "the name of a time zone, such as Europe/Berlin or UTC";
+        check(Z::named(&self.zone).is_some(), "repeat.zone", format_args!("{zone:?}"), allowed)?;
+        let time_ms = self.time_of_day_ms.unwrap_or(0);
+        check(time_ms < DAY_MS, "repeat.time_of_day_ms", time_ms, "less than a day")?;
+        self.until_ms.map_or(Ok(()), |until_ms| time(until_ms, "repeat.until_ms"))
+    }
+}
+
+impl SilenceMessage {
+    /// Most characters of [`notice`](Self::notice).
+    pub const MAX_NOTICE_CHARACTERS: usize = 500;
+
+    /// Reads and checks a message received on routing key `key`.
+    ///
+    /// # Errors
+    /// Says why the message does not follow the contract.
+    pub fn decode<Z: TimeZone>(key: &str, body: &[u8]) -> Result<Self, Rejection> {
+        #[derive(Default, Deserialize)]
+        #[serde(default)]
+        struct OtherFields {
+            repeat: Value,
+            maintenance: Value,
+            notice: Value,
+        }
+        #[derive(Deserialize)]
+        struct Repeating {
+            repeat: Repeat,
+        }
+        let mut message = Self::from(Silence::decode(key, body)?);
+        // Other publishers may use these names for fields of their own, of another type.
+        let OtherFields { repeat, maintenance, notice } = parse_object(body).unwrap_or_default();
+        if repeat.is_object() {
+            message.repeat = Some(parse_object::<Repeating>(body)?.repeat);
+        }
+        message.maintenance = maintenance == true;
+        message.notice = notice.as_str().filter(|_| message.maintenance).map(Into::into);
+        message.validate::<Z>()?;
+        Ok(message)
+    }
+
+    /// Checks every field against its range.
+    ///
+    /// # Errors
+    /// Names the first field that is out of its range, and what is allowed.
+    pub fn validate<Z: TimeZone>(&self) -> Result<(), Rejection> {
+        self.silence.validate()?;
+        if let Some(notice) = &self.notice {
+            written(notice, Self::MAX_NOTICE_CHARACTERS, "at most 500 characters", "notice")?;
+        }
+        self.repeat.as_ref().map_or(Ok(()), |repeat| repeat.validate::<Z>(self.length_ms()))
+    }
+
+    const fn length_ms(&self) -> u64 {
+        self.silence.until_ms.saturating_sub(self.silence.from_ms)
+    }
+
+    /// The occurrences that end after `after_ms`, in order. A series without an end yields them up
+    /// to the year 9999.
+    pub fn occurrences<Z: TimeZone>(&self, after_ms: u64) -> impl Iterator<Item = Range<u64>> {
+        let (first_ms, length_ms) = (self.from_ms, self.length_ms());
+        let end_ms = if length_ms == 0 { 0 } else { self.end_ms().unwrap_or(u64::MAX) };
+        let later = self.repeat.as_ref().and_then(|repeat| {
+            let zone = Z::named(&repeat.zone)?;
+            let of_first = || calendar::time_of_day_ms(&zone, first_ms);
+            let time_of_day_ms = repeat.time_of_day_ms.unwrap_or_else(of_first);
+            let from_ms = after_ms.saturating_sub(length_ms).max(first_ms.saturating_add(1));
+            Some(calendar::times(zone, repeat.on(), time_of_day_ms, from_ms))
+        });
+        std::iter::once(first_ms)
+            .chain(later.into_iter().flatten())
+            .take_while(move |from_ms| *from_ms < end_ms)
+            .map(move |from_ms| from_ms..from_ms.saturating_add(length_ms).min(end_ms))
+            .filter(move |occurrence| occurrence.end > after_ms)
+    }
+
+    /// Moves the first occurrence to the first day of the series, so that a reader that knows only
+    /// [`Silence`] holds nothing back on another day.
+    pub fn move_to_first_day<Z: TimeZone>(&mut self) {
+        let (from_ms, length_ms) = (self.from_ms, self.length_ms());
+        let Some(repeat) = &mut self.repeat else { return };
+        let Some((zone, other)) = Z::named(&repeat.zone).zip(Z::named(&repeat.zone)) else {
+            return;
+        };
+        let asked_ms = calendar::time_of_day_ms(&zone, from_ms);
+        let time_ms = repeat.time_of_day_ms.unwrap_or(asked_ms);
+        // `from_ms` may be the second time that the clocks show this time.
+        let is_asked = |at_ms| time_ms == asked_ms && calendar::is_same_day(&zone, at_ms, from_ms);
+        let mut times =
+            calendar::times(other, repeat.on(), time_ms, from_ms.saturating_sub(DAY_MS));
+        let Some(first_ms) = times.find(|at_ms| *at_ms >= from_ms || is_asked(*at_ms)) else {
+            return;
+        };
+        let first_ms = first_ms.max(from_ms);
+        // The clocks may skip the time on that day.
+        repeat.time_of_day_ms =
+            (calendar::time_of_day_ms(&zone, first_ms) != time_ms).then_some(time_ms);
+        (self.silence.from_ms, self.silence.until_ms) = (first_ms, first_ms + length_ms);
+    }
+
+    /// The time from which it never holds again; `None` for a series without an end.
+    #[must_use]
+    pub fn end_ms(&self) -> Option<u64> {
+        self.repeat.as_ref().map_or(Some(self.until_ms), |repeat| repeat.until_ms)
+    }
+
+    /// Ends it at `at_ms`, unless it ends earlier. Earlier occurrences stay as they were; a silence
+    /// that has not begun is cancelled.
+    pub fn end_at(&mut self, at_ms: u64) {
+        self.silence.until_ms = self.until_ms.min(at_ms.max(self.from_ms));
+        if let Some(repeat) = &mut self.repeat {
+            repeat.until_ms = Some(repeat.until_ms.map_or(at_ms, |until_ms| until_ms.min(at_ms)));
+        }
+    }
+
+    /// Takes the earlier end from another message with the same `id`. Returns whether that changed
+    /// anything.
+    pub fn merge(&mut self, other: &Self) -> bool {
+        let before = self.clone();
+        if other.until_ms > self.until_ms {
+            // This one is the end, perhaps from a publisher that knows only `Silence`.
+            self.repeat = self.repeat.take().or_else(|| other.repeat.clone());
+            self.notice = self.notice.take().or_else(|| other.notice.clone());
+            self.maintenance |= other.maintenance;
+        }
+        if other.until_ms != self.until_ms {
+            self.end_at(other.until_ms.min(self.until_ms));
+        }
+        if let Some(until_ms) = other.repeat.as_ref().and_then(|repeat| repeat.until_ms) {
+            self.end_at(until_ms);
+        }
+        *self != before
+    }
+}
+
+impl From<Silence> for SilenceMessage {
+    fn from(silence: Silence) -> Self {
+        Self { silence, repeat: None, maintenance: false, notice: None }
+    }
+}
+
+impl Deref for SilenceMessage {
+    type Target = Silence;
+
+    fn deref(&self) -> &Silence {
+        &self.silence
+    }
+}
