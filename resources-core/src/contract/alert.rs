@@ -143,6 +143,12 @@ impl Alert {
     /// The host name of alerts about checks, which belong to no single place. No machine has it.
     pub const CHECKS: &str = "resources.checks";
 
+    /// Whether `host` is one of these two names, and so no machine.
+    #[must_use]
+    pub fn is_reserved_host(host: &str) -> bool {
+        host == Self::PIPELINE || host == Self::CHECKS
+    }
+
     /// Whether an observer may have made this id: 16 hexadecimal digits.
     #[must_use]
     pub fn is_id_of_observer(id: &str) -> bool {

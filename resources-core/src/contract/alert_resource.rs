@@ -29,13 +29,15 @@ pub enum ResourceScope {
     Host,
     /// Only in alerts of [`Alert::PIPELINE`](super::Alert::PIPELINE).
     Pipeline,
+    /// In alerts of [`Alert::CHECKS`](super::Alert::CHECKS).
+    Checks,
 }
 
 impl AlertResource {
     /// Every form with a name of its own. Any other metric, and any item of a list, is a resource too:
     /// see [`Self::kinds_of_metric_or_item`].
     pub const ALL: &[Self] = {
-        use ResourceScope::{Analysis, Host, Pipeline};
+        use ResourceScope::{Analysis, Checks, Host, Pipeline};
         &[
             Self::new("cpu", "", OF_METRIC, Analysis),
             Self::new("memory", "", OF_METRIC, Analysis),
@@ -52,6 +54,9 @@ impl AlertResource {
             Self::new(AlertMessage::UNKNOWN_LIST, "KIND", &[Failed], Host),
             Self::new("event:", "NAME", &[Missing], Host),
             Self::new(AlertMessage::SHARED_NAME, "", &[Failed], Host),
+            Self::new(AlertMessage::CUT_OFF, "", &[Failed], Host),
+            Self::new(AlertMessage::CHECK, "NAME", &[Failed], Checks),
+            Self::new(AlertMessage::CERTIFICATE, "NAME", &[Failed], Checks),
             Self::new(AlertMessage::FAILING_REACTION, "NAME", &[Failed], Pipeline),
             Self::new(AlertMessage::HUB_DISK, "", &[Failed], Pipeline),
             Self::new(AlertMessage::HUB_DATABASE, "", &[Failed], Pipeline),

@@ -85,7 +85,10 @@ fn a_written_name_leads_back_to_its_family() {
 #[test]
 fn no_list_can_take_the_names_of_other_metrics_and_alerts() {
     let families = Family::ALL.iter().filter(|family| family.item.is_some());
-    let alerts = AlertResource::ALL.iter().filter_map(|form| form.prefix.strip_suffix(':'));
+    // The host of alerts about checks has no lists.
+    let scope = crate::contract::ResourceScope::Checks;
+    let alerts = AlertResource::ALL.iter().filter(|form| form.scope != scope);
+    let alerts = alerts.filter_map(|form| form.prefix.strip_suffix(':'));
     // The list of services continues the released alerts about them.
     for kind in families.map(|family| family.kind).chain(alerts).filter(|kind| *kind != "service") {
         assert!(List::validate_kind(kind).is_err(), "{kind}");

@@ -51,7 +51,7 @@ impl Live {
 impl State {
     fn lacks(&self, host: &HostName) -> bool {
         let name = host.as_str();
-        name != Alert::PIPELINE && !self.fleet.has(name) && self.alerts.has_alert(host)
+        !Alert::is_reserved_host(name) && !self.fleet.has(name) && self.alerts.has_alert(host)
     }
 
     /// The changes of alerts since the last call, if there are any.

@@ -120,7 +120,7 @@ pub struct AlertEntry {
     /// Identifies the episode.
     pub id: Box<str>,
     /// The host; `resources.pipeline` for the kind `pipeline`, and for a notification target that
-    /// keeps failing.
+    /// keeps failing; `resources.checks` for a check and its certificate.
     pub host: HostName,
     /// Such as `cpu`, `disk:/var` or `service:nginx.service`; absent for the whole host.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -131,6 +131,9 @@ impl NamesInUse {
         if host.as_str() == Alert::PIPELINE {
             return Some(format!("{host} is the name of alerts about the hub"));
         }
+        if host.as_str() == Alert::CHECKS {
+            return Some(format!("{host} is the name of alerts about checks"));
+        }
         if self.is_hub(host) {
             return Some(format!("{host} is the name of this hub"));
         }
@@ -232,7 +235,8 @@ mod tests {
             NamesInUse { hub: Some("hub.example.com".into()), added, ..NamesInUse::default() };
         names.senders.read_all(&bus).await;
         let is_used = |name| names.other_user(&HostName::new(name).unwrap()).is_some();
-        for name in ["hub", "HUB.example.com", "nas", "NAS", "Web", Alert::PIPELINE] {
+        for name in ["hub", "HUB.example.com", "nas", "NAS", "Web", Alert::PIPELINE, Alert::CHECKS]
+        {
             assert!(is_used(name), "{name}");
         }
         for name in ["web", "old", "nas.eu", "new"] {

@@ -17,22 +17,28 @@ pub(super) fn check(
     resource: Option<&str>,
     kind: Option<AlertKind>,
 ) -> Result<(), String> {
-    let kinds = match (host == Alert::PIPELINE, resource) {
-        (true, None) => &[AlertKind::Pipeline, AlertKind::Failed][..],
-        (true, Some(resource)) => kinds_of(resource, true).map_err(|forms| {
+    let scope = match host {
+        Alert::PIPELINE => Some(ResourceScope::Pipeline),
+        Alert::CHECKS => Some(ResourceScope::Checks),
+        _ => None,
+    };
+    let kinds = match (scope, resource) {
+        (Some(ResourceScope::Checks), None) => &[AlertKind::Failed][..],
+        (Some(_), None) => &[AlertKind::Pipeline, AlertKind::Failed],
+        (Some(_), Some(resource)) => kinds_of(resource, scope).map_err(|forms| {
             format!(
                 "no alert of {host} has the resource {resource:?}; write one of {forms}, or \
                  leave the resource out"
             )
         })?,
-        (false, None) if kind == Some(AlertKind::Pipeline) => {
+        (None, None) if kind == Some(AlertKind::Pipeline) => {
             return Err(format!(
                 "{host} has no alerts of the kind pipeline; silence the host {}",
                 Alert::PIPELINE
             ));
         }
-        (false, None) => return Ok(()),
-        (false, Some(resource)) => kinds_of(resource, false).map_err(|forms| {
+        (None, None) => return Ok(()),
+        (None, Some(resource)) => kinds_of(resource, None).map_err(|forms| {
             format!(
                 "no alert has the resource {resource:?}; write one of {forms}, without patterns, \
                  or leave the resource out to silence the whole host"
@@ -40,7 +46,7 @@ pub(super) fn check(
         })?,
     };
     let Some(kind) = kind.filter(|kind| !kinds.contains(kind)) else { return Ok(()) };
-    let remedy = if OF_HOST.contains(&kind) && host != Alert::PIPELINE {
+    let remedy = if OF_HOST.contains(&kind) && scope.is_none() {
         "that kind is about the whole host, so leave the resource out".to_owned()
     } else {
         let kinds: Vec<String> = kinds.iter().copied().map(word).collect();
@@ -49,21 +55,26 @@ pub(super) fn check(
     Err(format!("{} has no alerts of the kind {}; {remedy}", resource.unwrap_or(host), word(kind)))
 }
 
-/// The kinds of the alerts of `resource`, or else a list of the resources that there are.
-fn kinds_of(resource: &str, is_pipeline: bool) -> Result<&'static [AlertKind], String> {
+/// The kinds of the alerts of `resource`, or else a list of the resources that there are. `scope` is
+/// that of a host that is no machine.
+fn kinds_of(resource: &str, scope: Option<ResourceScope>) -> Result<&'static [AlertKind], String> {
     let forms = AlertResource::ALL.iter();
-    let forms = forms.filter(|form| (form.scope == ResourceScope::Pipeline) == is_pipeline);
+    let forms = forms.filter(|form| match form.scope {
+        ResourceScope::Analysis | ResourceScope::Host => scope.is_none(),
+        own => scope == Some(own),
+    });
     let is_it = |form: &&AlertResource| {
         resource.strip_prefix(form.prefix).is_some_and(|name| name.is_empty() != form.has_name())
     };
-    let others = if is_pipeline { &[] } else { AlertResource::kinds_of_metric_or_item(resource) };
+    let others =
+        if scope.is_some() { &[] } else { AlertResource::kinds_of_metric_or_item(resource) };
     // A metric of a service begins as the service does.
     let named = forms.clone().find(is_it).map(|form| form.kinds);
     let kinds = named.filter(|kinds| kinds.len() >= others.len()).unwrap_or(others);
     if !kinds.is_empty() && is_well_written(resource) {
         return Ok(kinds);
     }
-    let others = (!is_pipeline).then(|| AlertResource::OTHERS.to_owned());
+    let others = scope.is_none().then(|| AlertResource::OTHERS.to_owned());
     Err(forms.map(AlertResource::example).chain(others).collect::<Vec<_>>().join(", "))
 }
 
@@ -110,6 +121,8 @@ mod tests {
             ("web", Some("container:db:memory"), Some(Level)),
             ("web", Some("service:nginx.service:memory"), Some(Level)),
             ("web", Some("list:backup"), Some(Failed)),
+            ("web", Some("check:shop:duration"), Some(Level)),
+            (Alert::CHECKS, None, None),
             (Alert::PIPELINE, None, Some(Pipeline)),
             (Alert::PIPELINE, Some("notification:chat"), Some(Failed)),
         ] {
@@ -120,7 +133,11 @@ mod tests {
     #[test]
     fn every_resource_of_the_contract_can_be_silenced() {
         for form in AlertResource::ALL {
-            let host = if form.scope == ResourceScope::Pipeline { Alert::PIPELINE } else { "web" };
+            let host = match form.scope {
+                ResourceScope::Pipeline => Alert::PIPELINE,
+                ResourceScope::Checks => Alert::CHECKS,
+                _ => "web",
+            };
             for kind in form.kinds {
                 assert_eq!(check(host, Some(&form.example()), Some(*kind)), Ok(()));
             }
@@ -143,6 +160,9 @@ mod tests {
             ("web", Some("container:db"), Some(Level), "write failed"),
             ("web", None, Some(Pipeline), "the host resources.pipeline"),
             ("web", Some("notification:chat"), None, "write one of"),
+            (Alert::CHECKS, Some("cpu"), None, "check:NAME, certificate:NAME"),
+            (Alert::CHECKS, Some("check:shop*"), None, "check:NAME"),
+            (Alert::CHECKS, None, Some(Silent), "write failed"),
             (Alert::PIPELINE, Some("cpu"), None, "notification:NAME"),
             (Alert::PIPELINE, None, Some(Silent), "write pipeline or failed"),
         ] {
