@@ -4,10 +4,19 @@
 //! call an address.
 
 mod check;
+mod command_line;
 mod file;
+mod folder;
+mod list;
+mod open_files;
 mod outcome;
 mod probe;
+mod schedule;
+mod service;
 
 pub use self::check::Check;
+pub use self::command_line::{CommandLine, DEFAULT_FILE};
 pub use self::file::ChecksFile;
+pub use self::open_files::allow_open_files;
 pub use self::outcome::{Certificate, Outcome, Phases, Status};
+pub use self::service::Checker;

@@ -5,6 +5,7 @@ pub(crate) mod audit;
 pub(crate) mod backup;
 #[cfg(unix)]
 pub(crate) mod certificate;
+pub(crate) mod check;
 pub(crate) mod doctor;
 #[cfg(unix)]
 pub(crate) mod host;

@@ -17,7 +17,7 @@ use std::process::ExitCode;
 use clap::{Parser, Subcommand};
 use resources_core::service::{self, Failure, LogArgs};
 
-use crate::commands::{audit, doctor, listen, observer, rejected, send, simulate, up, user};
+use crate::commands::{audit, check, doctor, listen, observer, rejected, send, simulate, up, user};
 #[cfg(unix)]
 use crate::commands::{backup, certificate, host, restore, setup};
 
@@ -28,7 +28,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const NAME: &str = "resources";
 
-/// Monitors machines: everything in one process with `up`, and tools to send messages, to listen to
+/// Monitors machines: everything in one process with `up`, and tools to try checks, to send messages, to listen to
 /// them, to simulate many machines, to find what is lost or wrong, to set up, back up and restore a hub,
 /// to add machines, and to manage users of the page.
 #[derive(Debug, Parser)]
@@ -53,6 +53,7 @@ struct Arguments {
 #[derive(Debug, Subcommand)]
 enum Command {
     Up(Box<up::UpArgs>),
+    Check(check::CheckArgs),
     Send(send::SendArgs),
     Listen(listen::ListenArgs),
     Simulate(simulate::SimulateArgs),
@@ -91,6 +92,7 @@ fn run(Arguments { log, command }: Arguments) -> Result<(), Failure> {
         let stop = service::stop_on_signal().map_err(Failure::failed)?;
         match command {
             Command::Up(args) => up::run(*args, stop).await,
+            Command::Check(args) => check::run(args, stop).await,
             Command::Send(args) => send::run(args, stop).await,
             Command::Listen(args) => listen::run(args, stop).await,
             Command::Simulate(args) => simulate::run(args, stop).await,

@@ -9,10 +9,11 @@ mod variables;
 use clap::{Command, CommandFactory as _};
 
 /// Every program, as it reads its command line.
-fn programs() -> [Command; 6] {
+fn programs() -> [Command; 7] {
     [
         resources_tracker::CommandLine::command(),
         resources_inspector::CommandLine::command(),
+        resources_checker::CommandLine::command(),
         resources_analyzer::CommandLine::command(),
         resources_observer::CommandLine::command(),
         resources_web::CommandLine::command(),

@@ -10,6 +10,9 @@ use serde::{Deserialize, Serialize};
 use crate::contract::{CheckRule, Column, Item, ItemState, List};
 use crate::glob::Glob;
 
+/// Where the checker leaves its list, unless checker and tracker are given another folder.
+pub const DEFAULT_FOLDER: &str = "/run/resources-checker";
+
 /// The file in the checker's folder from which the tracker reads the list.
 pub const FILE: &str = "check.json";
 

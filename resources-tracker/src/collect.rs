@@ -80,6 +80,8 @@ pub struct CollectSettings {
     pub host_root: Option<PathBuf>,
     /// The folder with the inspector's lists, unless it is off.
     pub inspector_dir: Option<PathBuf>,
+    /// The folder with the checker's list, unless it is off.
+    pub checker_dir: Option<PathBuf>,
     /// When to read processes, and how many to list; `None` is never.
     pub processes: Option<ProcessSettings>,
 }

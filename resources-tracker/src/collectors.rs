@@ -5,6 +5,7 @@
 
 mod battery;
 mod btrfs;
+mod check;
 mod container;
 mod fan;
 mod gpu;

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Args;
+use resources_core::checks;
 use resources_core::contract::{HostName, Labels, List};
 use resources_core::glob::Glob;
 use resources_core::service::{Failure, parse_duration};
@@ -221,6 +222,15 @@ pub struct TrackerArgs {
     #[arg(long, value_name = "FOLDER", env = "RESOURCES_INSPECTOR_DIR")]
     pub inspector_dir: Option<PathBuf>,
 
+    /// Folder in which the checker leaves its results, or `off`.
+    #[arg(
+        long,
+        value_name = "FOLDER",
+        env = "RESOURCES_CHECKER_DIR",
+        default_value = checks::DEFAULT_FOLDER
+    )]
+    pub checker_dir: PathBuf,
+
     /// Exporter of Prometheus on this machine, as `NAME PORT SERIES…`, such as `node 9100
     /// node_load*`. Repeat it or separate exporters by commas; at most 8 [default: none]
     ///
@@ -419,6 +429,11 @@ impl TrackerArgs {
             of_collectors: self.of_collectors.clone(),
             host_root: self.host_root.clone(),
             inspector_dir: self.inspector_dir()?,
+            checker_dir: match self.checker_dir.to_str().and_then(Word::of) {
+                Some(Word::Off) => None,
+                Some(Word::On) => Some(checks::DEFAULT_FOLDER.into()),
+                _ => Some(self.checker_dir.clone()),
+            },
             processes,
         })
     }

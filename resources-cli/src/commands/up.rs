@@ -1,18 +1,22 @@
-//! `resources up`: tracker, analyzer, observer and web in one process, over one bus, and simulated
+//! `resources up`: tracker, checker, analyzer, observer and web in one process, over one bus, and simulated
 //! hosts on request.
 
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::builder::ArgPredicate;
 use clap::{Arg, Args};
 use resources_analyzer::AnalyzerArgs;
+use resources_checker::Checker;
 use resources_core::bus::{BrokerUrl, BusArgs};
+use resources_core::service::reload::Source;
 use resources_core::service::{self, Failure, GRACE};
 use resources_core::telemetry::TelemetryArgs;
 use resources_observer::ObserverArgs;
 use resources_tracker::TrackerArgs;
 use resources_web::{Server, WebArgs};
+use tempfile::TempDir;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
@@ -51,6 +55,10 @@ pub(crate) struct UpArgs {
         value_parser = clap::value_parser!(u32).range(1..=10_000)
     )]
     simulate_hosts: Option<u32>,
+
+    /// Also run the checks in this file, which is read again when it changes.
+    #[arg(long, value_name = "FILE", help_heading = "Checks")]
+    checks: Option<PathBuf>,
 
     #[command(flatten)]
     tracker: TrackerArgs,
@@ -116,8 +124,9 @@ pub(crate) async fn run(args: UpArgs, stop: CancellationToken) -> Result<(), Fai
     let (analyzer, thresholds) = args.analyzer.reloading()?;
     let observer = if args.no_observer { None } else { Some(args.observer.reloading(None)?) };
     let web = args.web.settings()?;
+    let checker = args.checks.map(open_checker).transpose()?;
     // Last, as it may log a warning: a mistake in another setting must be the only line.
-    let tracker = args.tracker.settings()?;
+    let mut tracker = args.tracker.settings()?;
     let telemetry = args.telemetry.start(crate::NAME, &config)?;
     let broker = Broker::open(config);
     let bus = &broker.bus;
@@ -146,6 +155,11 @@ pub(crate) async fn run(args: UpArgs, stop: CancellationToken) -> Result<(), Fai
             resources_observer::run_reloading(observer, bus.clone(), stop_parts.clone());
         parts.spawn(named("observer", observing));
     }
+    let _results = checker.map(|(checker, folder)| {
+        tracker.collect.checker_dir = Some(folder.path().to_owned());
+        parts.spawn(named("checker", checker.run(stop_parts.clone())));
+        folder
+    });
     parts.spawn(named("tracker", resources_tracker::run(tracker, bus.clone(), stop_parts.clone())));
     if let Some(hosts) = args.simulate_hosts {
         let fleet = SimulatedFleet::new(&plan(hosts), bus.link())?;
@@ -177,6 +191,14 @@ pub(crate) async fn run(args: UpArgs, stop: CancellationToken) -> Result<(), Fai
     broker.close().await;
     telemetry.finish().await;
     early.and(late)
+}
+
+/// A checker, and the folder in which the tracker finds its results.
+fn open_checker(file: PathBuf) -> Result<(Checker, TempDir), Failure> {
+    let folder = TempDir::with_prefix("resources-checker-").map_err(|error| {
+        Failure::failed(format_args!("no folder for the results of checks: {error}; set TMPDIR"))
+    })?;
+    Ok((Checker::open(Source::new(file), folder.path())?, folder))
 }
 
 /// The same hosts as those of `resources simulate` with its default settings.

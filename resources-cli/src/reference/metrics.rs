@@ -42,6 +42,7 @@ pub(super) fn of_hosts() -> Page {
     let limits = [
         ("lists of a host", List::MOST),
         ("items of a list", List::MOST_ITEMS),
+        ("checks of a host", List::MOST_CHECKS),
         ("columns of a list", List::MOST_COLUMNS),
         ("facts of an item", Item::MOST_FACTS),
         ("characters of an item's name or text", Item::MAX_TEXT),

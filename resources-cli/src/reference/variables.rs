@@ -80,7 +80,9 @@ fn defaults(readers: &[(&str, Flag)]) -> String {
 /// The variables that the sources of the programs name, and that the page lacks.
 pub(super) fn undescribed(commands: &[Named]) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
-    for package in ["core", "store", "tracker", "inspector", "analyzer", "observer", "web", "cli"] {
+    for package in
+        ["core", "store", "tracker", "inspector", "checker", "analyzer", "observer", "web", "cli"]
+    {
         let sources = format!("{}/../resources-{package}/src", env!("CARGO_MANIFEST_DIR"));
         collect_names(Path::new(&sources), &mut names);
     }

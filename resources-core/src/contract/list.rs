@@ -219,6 +219,12 @@ impl List {
         Self { items: Vec::new(), omitted: 0, error: Some(line(reason, MAX_ERROR)), ..self }
     }
 
+    /// The same with a hint, which is cut to its limit and made one line.
+    #[must_use]
+    pub fn with_hint(self, hint: &str) -> Self {
+        Self { hint: Some(line(hint, MAX_ERROR)), ..self }
+    }
+
     /// Most items that it may have.
     #[must_use]
     pub fn room(&self) -> usize {

@@ -32,6 +32,11 @@ pub(crate) trait Collector: Send {
     /// Adds to its list what is no item, such as a hint. Called after each reading.
     fn annotate(&self, _: &mut List) {}
 
+    /// Whether it is read at each period, or only when it has news.
+    fn is_periodic(&self) -> bool {
+        true
+    }
+
     /// Only for a collector that is driven by events: see [`Source::has_news`].
     fn has_news(&self, _: &Host) -> bool {
         false
@@ -133,7 +138,8 @@ impl Source for CollectorSource {
     }
 
     fn is_due(&mut self) -> bool {
-        self.absent.is_none_or(|since| since.elapsed() >= ABSENT_PAUSE)
+        self.collector.is_periodic()
+            && self.absent.is_none_or(|since| since.elapsed() >= ABSENT_PAUSE)
     }
 
     fn has_news(&self) -> bool {

@@ -128,6 +128,9 @@ impl News {
             let (has_other_items, has_other_problems) = self.take_list(list);
             is_news |= has_other_items;
             begins_hold |= has_other_problems;
+            // Places compare the times of their results while a check fails.
+            is_news |= &*list.kind == List::CHECKS
+                && list.items.iter().any(|item| item.state == Some(ItemState::Failed));
             has_short_hold |= has_other_problems && &*list.kind == "container";
         }
         is_news |= self.lists.iter().any(|list| list.high > 0);

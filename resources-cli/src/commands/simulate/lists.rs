@@ -16,8 +16,8 @@ const WAVE_MS: u32 = 600_000;
 const STATE_MS: u64 = 120_000;
 
 /// Kinds that are sent only on request, so that the load of a simulation stays comparable.
-const ON_REQUEST: [&str; 9] =
-    ["btrfs", "container", "gpu", "inspector", "raid", "smart", "traffic", "ups", "zpool"];
+const ON_REQUEST: [&str; 10] =
+    ["btrfs", "check", "container", "gpu", "inspector", "raid", "smart", "traffic", "ups", "zpool"];
 
 /// The groups of the items of a list that has `group_by`.
 const GROUPS: [&str; 3] = ["blog", "mail", "shop"];

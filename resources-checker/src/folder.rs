@@ -1,0 +1,70 @@
+//! The folder in which the checker leaves its list for the tracker.
+
+use std::fs::{self, TryLockError};
+use std::io;
+use std::path::{Path, PathBuf};
+
+use resources_core::checks::FILE;
+use resources_core::contract::List;
+use resources_core::service::{Failure, FileLock};
+
+use crate::list;
+
+#[derive(Debug)]
+pub(crate) struct Folder {
+    path: PathBuf,
+    _lock: FileLock,
+    is_failing: bool,
+}
+
+impl Folder {
+    /// Creates the folder if necessary, and keeps other checkers out.
+    pub(crate) fn open(path: &Path) -> Result<Self, Failure> {
+        let name = path.display();
+        let unusable = |error: io::Error| {
+            let remedy = "name a folder that the checker may write with --output-dir, and give the \
+                          tracker the same with --checker-dir";
+            Failure::caused_by(&error, format_args!("cannot use {name}: {error}; {remedy}"))
+        };
+        if !path.is_dir() {
+            fs::create_dir_all(path).and_then(|()| let_all_read(path, 0o755)).map_err(unusable)?;
+        }
+        let lock = FileLock::take(&path.join(".lock")).map_err(|error| match error {
+            TryLockError::Error(error) => unusable(error),
+            TryLockError::WouldBlock => Failure::failed(format_args!(
+                "another checker writes to {name}; stop it, or put these checks into its file"
+            )),
+        })?;
+        Ok(Self { path: path.to_owned(), _lock: lock, is_failing: false })
+    }
+
+    /// Replaces the list in one step. If that fails, the old one becomes stale, and the page says so.
+    pub(crate) fn write(&mut self, list: List) {
+        let (new, path) = (self.path.join(".new"), self.path.join(FILE));
+        let written = list::encode(list)
+            .map_err(io::Error::other)
+            .and_then(|json| fs::write(&new, json))
+            .and_then(|()| let_all_read(&new, 0o644))
+            .and_then(|()| fs::rename(&new, &path));
+        let was_failing = std::mem::replace(&mut self.is_failing, written.is_err());
+        match written {
+            Err(error) if !was_failing => tracing::error!(
+                "cannot write {}: {error}; the checks are unknown until that works again",
+                path.display()
+            ),
+            Ok(()) if was_failing => tracing::info!("{} is written again", path.display()),
+            _ => {}
+        }
+    }
+}
+
+/// The tracker has another user, and the list has no secret.
+#[cfg(unix)]
+fn let_all_read(path: &Path, mode: u32) -> io::Result<()> {
+    fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(mode))
+}
+
+#[cfg(not(unix))]
+fn let_all_read(_: &Path, _: u32) -> io::Result<()> {
+    Ok(())
+}

@@ -1,0 +1,164 @@
+//! The results as the list that the tracker sends.
+
+use std::time::Duration;
+
+use resources_core::checks::{self, Number};
+use resources_core::contract::{Item, ItemState, List};
+
+use crate::check::Check;
+use crate::outcome::{Outcome, Status};
+use crate::schedule::Counted;
+
+/// The longest time between two lists.
+pub(crate) const PERIOD: Duration = Duration::from_secs(10);
+
+/// Leaves a quarter of a measure for the rest of its sample.
+const MOST_BYTES: usize = 192 * 1024;
+
+/// The characters of a cause in a list that is too large.
+const SHORT_TEXT: usize = 32;
+
+/// The list without items.
+pub(crate) fn outline() -> List {
+    checks::outline(PERIOD.as_secs() * 1_000)
+}
+
+/// The item of `check`. `start_ms` is the time since 1970 at which the steady clock showed zero.
+pub(crate) fn item(check: &Check, counted: Option<&Counted>, start_ms: u64) -> Item {
+    let item = Item::new(&check.name).with_fact(checks::TARGET, &check.target);
+    let Some(Counted { outcome, since_ms, read_ms }) = counted else {
+        return item.with_state(ItemState::Unknown).with_text("no result yet");
+    };
+    let mut item = item.with_state(outcome.status.state());
+    if let Some(cause) = outcome.status.cause() {
+        item = item.with_text(cause);
+    }
+    (item.since_ms, item.read_ms) = (Some(start_ms + since_ms), Some(start_ms + read_ms));
+    item.values = Number::ALL.map(|number| outcome.number(number, start_ms + read_ms)).into();
+    while item.values.pop_if(|value| value.is_none()).is_some() {}
+    item
+}
+
+/// `list` as JSON. While that is too large it loses detail, and never a vote.
+pub(crate) fn encode(mut list: List) -> serde_json::Result<Vec<u8>> {
+    let cuts: [fn(&mut Item); 3] = [
+        |item| item.facts.retain(|_, _| item.state != Some(ItemState::Ok)),
+        |item| item.facts.clear(),
+        |item| item.text = item.text.take().map(|it| it.chars().take(SHORT_TEXT).collect()),
+    ];
+    let mut json = serde_json::to_vec(&list)?;
+    for cut in cuts {
+        if json.len() > MOST_BYTES {
+            list.items.iter_mut().for_each(cut);
+            json.clear();
+            serde_json::to_writer(&mut json, &list)?;
+        }
+    }
+    Ok(json)
+}
+
+impl Outcome {
+    /// Its value in a column of the list, at `now_ms`.
+    #[must_use]
+    pub fn number(&self, number: Number, now_ms: u64) -> Option<f64> {
+        let time = |time: Option<Duration>| time.map(|it| it.as_secs_f64() * 1_000.0);
+        let value = match number {
+            Number::Duration => time(self.duration),
+            Number::Lookup => time(self.phases.lookup),
+            Number::Connect => time(self.phases.connect),
+            Number::Tls => time(self.phases.tls),
+            Number::Answer => time(self.phases.answer),
+            Number::Transfer => time(self.phases.transfer),
+            Number::CertificateLeft => self.certificate.map(|it| it.percent_left(now_ms)),
+            Number::CertificateDays => self.certificate.map(|it| it.days_left(now_ms)),
+            Number::Loss => self.loss,
+            _ => None,
+        }?;
+        let scale = if value.abs() < 10.0 { 100.0 } else { 10.0 };
+        Some((value * scale).round() / scale)
+    }
+}
+
+impl Status {
+    /// The state of its item.
+    #[must_use]
+    pub const fn state(&self) -> ItemState {
+        match self {
+            Self::Passed => ItemState::Ok,
+            Self::Degraded(_) => ItemState::Warning,
+            Self::Failed(_) => ItemState::Failed,
+            Self::Unknown(_) => ItemState::Unknown,
+        }
+    }
+
+    /// Its text, unless it passed without a flaw.
+    #[must_use]
+    pub fn cause(&self) -> Option<&str> {
+        match self {
+            Self::Passed => None,
+            Self::Degraded(cause) | Self::Failed(cause) | Self::Unknown(cause) => Some(cause),
+        }
+    }
+}
+
+/// Continues a sentence whose subject is the check.
+impl std::fmt::Display for Status {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Passed => formatter.write_str("passes"),
+            Self::Degraded(flaw) => write!(formatter, "passes, but: {flaw}"),
+            Self::Failed(cause) => write!(formatter, "fails: {cause}"),
+            Self::Unknown(cause) => write!(formatter, "cannot be made: {cause}"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::outcome::Certificate;
+
+    const START_MS: u64 = 1_790_000_000_000;
+
+    fn counted(status: Status) -> Counted {
+        let mut outcome = Outcome::from(status);
+        let time = Some(Duration::from_micros(123_456));
+        (outcome.duration, outcome.phases.connect, outcome.phases.tls) = (time, time, time);
+        outcome.certificate =
+            Some(Certificate { from_ms: START_MS - 259_200_000, until_ms: START_MS + 86_400_000 });
+        Counted { outcome, since_ms: 5, read_ms: 9 }
+    }
+
+    #[test]
+    fn a_failed_item_has_its_cause_times_and_certificate() {
+        let check = Check::of_url("https://shop.test/secret?key=1").unwrap();
+        let item = item(&check, Some(&counted(Status::Failed("status 503".into()))), START_MS);
+        assert_eq!(
+            (item.state, item.text.as_deref()),
+            (Some(ItemState::Failed), Some("status 503"))
+        );
+        assert_eq!((item.since_ms, item.read_ms), (Some(START_MS + 5), Some(START_MS + 9)));
+        assert_eq!(&*item.facts[checks::TARGET], "https://shop.test");
+        let numbers = [Number::Duration, Number::Lookup, Number::CertificateLeft];
+        assert_eq!(numbers.map(|it| it.of(&outline(), &item)), [Some(123.5), None, Some(25.0)]);
+    }
+
+    #[test]
+    fn a_thousand_long_failures_fit_into_a_measure() {
+        let mut check = Check::of_url(&format!("https://{0}.{0}.test", "a".repeat(60))).unwrap();
+        let result = counted(Status::Failed("long ".repeat(40)));
+        let mut list = outline();
+        for i in 0..List::MOST_CHECKS {
+            check.name = format!("{i:064}").into();
+            list.items.push(item(&check, Some(&result), START_MS));
+        }
+        let json = encode(list).unwrap();
+        assert!(
+            json.len() < resources_core::contract::MAX_BODY_BYTES - 16 * 1024,
+            "{}",
+            json.len()
+        );
+        let list: List = serde_json::from_slice(&json).unwrap();
+        assert_eq!((list.validate(), list.items.len()), (Ok(()), List::MOST_CHECKS));
+    }
+}

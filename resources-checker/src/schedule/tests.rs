@@ -1,0 +1,192 @@
+use std::collections::BTreeMap;
+
+use super::*;
+
+/// A schedule whose attempts `target` answers with a status and a duration, from a name and the time.
+struct Rig<F> {
+    schedule: Schedule,
+    target: F,
+    now_ms: u64,
+    running: Vec<(u64, Arc<Check>, Status)>,
+    /// The times of the attempts of each check.
+    attempts: BTreeMap<Box<str>, Vec<u64>>,
+    /// Each change of how many checks are shown as failed, with its time.
+    failed: Vec<(u64, usize)>,
+}
+
+fn checks(count: usize) -> Vec<Check> {
+    let check = |i| {
+        let mut check = Check::of_url(&format!("tcp://host-{i}.test:1")).unwrap();
+        (check.name, check.every) = (format!("c{i}").into(), Duration::from_secs(10));
+        check
+    };
+    (0..count).map(check).collect()
+}
+
+fn passes() -> (Status, u64) {
+    (Status::Passed, 10)
+}
+
+fn refused() -> (Status, u64) {
+    (Status::Failed("refused".into()), 1)
+}
+
+fn hangs() -> (Status, u64) {
+    (Status::Failed("timed out".into()), 10_000)
+}
+
+impl<F: Fn(&str, u64) -> (Status, u64)> Rig<F> {
+    fn new(checks: &[Check], target: F) -> Self {
+        let mut schedule = Schedule::default();
+        schedule.set(checks, 0);
+        let (running, attempts, failed) = Default::default();
+        Self { schedule, target, now_ms: 0, running, attempts, failed }
+    }
+
+    fn until(&mut self, end_ms: u64) -> &mut Self {
+        loop {
+            let ends = self.running.iter().map(|(end_ms, ..)| *end_ms);
+            let next_ms = ends.chain(self.schedule.next_ms()).min().unwrap_or(u64::MAX);
+            self.now_ms = next_ms.clamp(self.now_ms, end_ms);
+            let now_ms = self.now_ms;
+            if next_ms > end_ms {
+                return self;
+            }
+            for (_, check, status) in self.running.extract_if(.., |it| it.0 <= now_ms) {
+                self.schedule.finish(&check, status.into(), now_ms);
+                let shown = self.schedule.shown().filter_map(|(_, result)| result?.vote());
+                let failed = shown.filter(|passes| !passes).count();
+                if self.failed.last().map_or(0, |it| it.1) != failed {
+                    self.failed.push((now_ms, failed));
+                }
+            }
+            self.schedule.begin_due(now_ms, |check| {
+                let (status, takes_ms) = (self.target)(&check.name, now_ms);
+                self.attempts.entry(check.name.clone()).or_default().push(now_ms);
+                self.running.push((now_ms + takes_ms, check, status));
+            });
+        }
+    }
+
+    fn counts(&self) -> Vec<usize> {
+        self.failed.iter().map(|(_, count)| *count).collect()
+    }
+
+    fn result(&self, name: &str) -> Option<&Counted> {
+        self.schedule.shown().find(|(check, _)| &*check.name == name)?.1
+    }
+}
+
+#[test]
+fn checks_are_spread_over_their_interval() {
+    let mut rig = Rig::new(&checks(300), |_: &str, _| passes());
+    let mut seconds = [0; 10];
+    for times in rig.until(29_999).attempts.values() {
+        assert!(times[0] <= 1_500 && times[2] - times[1] == 10_000, "{times:?}");
+        seconds[(times[2] / 1_000 % 10) as usize] += 1;
+    }
+    assert!(seconds.iter().all(|count| (15..=45).contains(count)), "{seconds:?}");
+}
+
+#[test]
+fn hanging_targets_delay_no_other_check() {
+    let is_dead = |name: &str| name.ends_with(['1', '3', '5', '7', '9']);
+    let mut rig =
+        Rig::new(&checks(100), |name: &str, _| if is_dead(name) { hangs() } else { passes() });
+    for (name, times) in &rig.until(60_000).attempts {
+        assert!(times.windows(2).all(|pair| pair[1] - pair[0] <= 10_000), "{name}: {times:?}");
+    }
+    assert_eq!(rig.counts().last(), Some(&50));
+}
+
+#[test]
+fn one_failure_does_not_count() {
+    let is_first = std::cell::Cell::new(true);
+    let mut rig = Rig::new(&checks(1), |_: &str, now_ms| {
+        if now_ms > 20_000 && is_first.replace(false) { refused() } else { passes() }
+    });
+    assert_eq!(rig.until(60_000).failed, []);
+    assert!(!is_first.get());
+    assert_eq!(rig.result("c0").unwrap().since_ms, PACE_MS);
+}
+
+#[test]
+fn a_death_is_shown_after_an_interval_and_half_of_the_retry_at_the_latest() {
+    for (count, death_ms) in
+        [1, 2, 5].into_iter().flat_map(|n| (200..300).map(move |t| (n, t * 100)))
+    {
+        let mut rig = Rig::new(&checks(count), |name: &str, now_ms| {
+            if name == "c0" && now_ms >= death_ms { refused() } else { passes() }
+        });
+        let (shown_ms, _) = rig.until(50_000).failed[0];
+        assert!(shown_ms - death_ms <= 11_501, "{count} checks: {death_ms} to {shown_ms}");
+        let first_ms = rig.attempts["c0"].iter().find(|ms| **ms >= death_ms);
+        assert_eq!(Some(&rig.result("c0").unwrap().since_ms), first_ms);
+    }
+}
+
+#[test]
+fn a_cut_line_fails_all_checks_in_one_step_and_they_recover_in_one() {
+    for (count, failure) in [2, 3, 4, 50].into_iter().flat_map(|n| [(n, refused()), (n, hangs())]) {
+        let mut all = checks(count);
+        all[1].every = Duration::from_secs(3_600);
+        let mut rig = Rig::new(&all, |_: &str, now_ms| {
+            if (23_000..100_000).contains(&now_ms) { failure.clone() } else { passes() }
+        });
+        assert_eq!(rig.until(140_000).counts(), [count, 0], "{failure:?}");
+        assert!(rig.failed[0].0 <= 23_000 + 12_000 + 4 * failure.1, "{:?}", rig.failed);
+    }
+}
+
+#[test]
+fn a_target_that_died_behind_a_cut_line_stays_failed_alone() {
+    let mut rig = Rig::new(&checks(9), |name: &str, now_ms| match now_ms {
+        20_000..50_000 => refused(),
+        50_000.. if name == "c4" => refused(),
+        _ => passes(),
+    });
+    assert_eq!(rig.until(90_000).counts(), [9, 1]);
+}
+
+#[test]
+fn one_dead_target_runs_only_two_others_early() {
+    let mut all = checks(20);
+    all[1..].iter_mut().for_each(|check| check.every = Duration::from_secs(86_400));
+    let mut rig =
+        Rig::new(
+            &all,
+            |name: &str, now_ms| {
+                if name == "c0" && now_ms > 20_000 { refused() } else { passes() }
+            },
+        );
+    assert_eq!(rig.until(90_000).counts(), [1]);
+    assert_eq!(rig.attempts.values().filter(|times| times.len() > 1).count(), 1 + WITNESSES);
+}
+
+#[test]
+fn a_check_that_cannot_be_made_is_no_witness() {
+    let mut rig = Rig::new(&checks(5), |name: &str, now_ms| match (name, now_ms) {
+        (_, ..20_000) => passes(),
+        ("c0", _) => refused(),
+        _ => (Status::Unknown("no right".into()), 1),
+    });
+    assert_eq!(rig.until(32_000).counts(), [1]);
+    assert_eq!(rig.result("c1").unwrap().vote(), None);
+}
+
+#[test]
+fn a_reload_keeps_unchanged_checks_and_skips_old_attempts_of_changed_ones() {
+    let mut all = checks(3);
+    let mut rig = Rig::new(&all, |name: &str, now_ms| {
+        if name == "c1" && now_ms < 5_000 {
+            (Status::Unknown("old".into()), 9_000)
+        } else {
+            passes()
+        }
+    });
+    all[1].timeout = Duration::from_secs(1);
+    rig.until(5_000).schedule.set(&all[..2], 5_000);
+    assert_eq!(rig.until(9_500).result("c0").unwrap().since_ms, PACE_MS);
+    assert_eq!(rig.result("c1").unwrap().outcome.status, Status::Passed);
+    assert_eq!(rig.schedule.shown().count(), 2);
+}

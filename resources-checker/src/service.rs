@@ -1,0 +1,164 @@
+//! Runs the checks of a file, and keeps their list current.
+
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use resources_core::contract::{FileMistake, List};
+use resources_core::service::reload::{Format as _, Source};
+use resources_core::service::{Failure, mistakes, now_ms};
+use tokio::sync::watch;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep_until};
+use tokio_util::sync::CancellationToken;
+
+use crate::check::Check;
+use crate::file::ChecksFile;
+use crate::folder::Folder;
+use crate::list::{self, PERIOD};
+use crate::outcome::Outcome;
+use crate::schedule::{Schedule, milliseconds};
+
+/// The shortest time between two lists.
+const LEAST_PAUSE_MS: u64 = 100;
+
+/// A wake-up that is later than this, or a clock that is set by more, begins a new run: the checker
+/// cannot vouch for the time in which it stood still.
+const JUMP_MS: u64 = 5_000;
+
+/// A checker that has read its file.
+#[derive(Debug)]
+pub struct Checker {
+    checks: watch::Receiver<Vec<Check>>,
+    mistakes: watch::Receiver<Vec<FileMistake>>,
+    folder: Folder,
+}
+
+impl Checker {
+    /// Reads `source`, and opens the `folder` of the list. Needs a runtime.
+    ///
+    /// # Errors
+    /// When the folder cannot be used, or a file that must exist cannot be read or has a mistake.
+    pub fn open(source: Source, folder: &Path) -> Result<Self, Failure> {
+        let mut folder = Folder::open(folder)?;
+        let checks = source.follow(ChecksFile).inspect_err(|failure| {
+            folder.write(list::outline().with_error(&format!("no check runs: {failure}")));
+        })?;
+        crate::allow_open_files();
+        Ok(Self { checks, mistakes: mistakes(), folder })
+    }
+
+    /// Runs the checks until `stop`.
+    ///
+    /// # Errors
+    /// When an attempt has panicked.
+    pub async fn run(mut self, stop: CancellationToken) -> Result<(), Failure> {
+        let running = async {
+            loop {
+                if let Err(failure) = self.run_until_jump().await {
+                    break Err(failure);
+                }
+                tracing::warn!(
+                    "the checker stood still, or the clock was set; all checks begin again"
+                );
+            }
+        };
+        let outcome = stop.run_until_cancelled(running).await.unwrap_or(Ok(()));
+        if !self.checks.borrow().is_empty() {
+            let reason = "the checker was stopped; start the service resources-checker";
+            self.folder.write(list::outline().with_error(reason));
+        }
+        outcome
+    }
+
+    async fn run_until_jump(&mut self) -> Result<(), Failure> {
+        let (start, mut start_ms) = (Instant::now(), now_ms());
+        let mut schedule = Schedule::default();
+        let mut attempts: JoinSet<(Arc<Check>, Outcome)> = JoinSet::new();
+        let mut pace = Pace::default();
+        self.reload(&mut schedule, &mut pace, 0);
+        loop {
+            let steady_ms = milliseconds(start.elapsed());
+            schedule.begin_due(steady_ms, |check| {
+                attempts.spawn(async move {
+                    let outcome = check.attempt().await;
+                    (check, outcome)
+                });
+            });
+            pace.has_news |= schedule.take_news();
+            if pace.next_ms().is_some_and(|next_ms| next_ms <= steady_ms) {
+                self.folder.write(self.list(&schedule, start_ms));
+                (pace.written_ms, pace.has_news) = (steady_ms, false);
+            }
+            let wake_ms = schedule.next_ms().into_iter().chain(pace.next_ms()).min();
+            let mut ended = None;
+            tokio::select! {
+                () = sleep_until(start + Duration::from_millis(wake_ms.unwrap_or_default())),
+                    if wake_ms.is_some() => {}
+                Some(joined) = attempts.join_next() => ended = Some(joined),
+                Ok(()) = self.checks.changed() => {
+                    self.reload(&mut schedule, &mut pace, milliseconds(start.elapsed()));
+                }
+                Ok(()) = self.mistakes.changed() => pace.has_news = true,
+            }
+            let steady_ms = milliseconds(start.elapsed());
+            let jump_ms = now_ms().abs_diff(start_ms + steady_ms);
+            if wake_ms.is_none() {
+                start_ms = now_ms().saturating_sub(steady_ms);
+            } else if jump_ms > JUMP_MS || wake_ms.is_some_and(|ms| steady_ms > ms + JUMP_MS) {
+                return Ok(());
+            }
+            while let Some(joined) = ended.take().or_else(|| attempts.try_join_next()) {
+                let (check, outcome) = joined.map_err(Failure::failed)?;
+                schedule.finish(&check, outcome, steady_ms);
+            }
+        }
+    }
+
+    fn reload(&mut self, schedule: &mut Schedule, pace: &mut Pace, steady_ms: u64) {
+        let checks = self.checks.borrow_and_update();
+        tracing::info!(checks = checks.len(), "checks in force: {}", checks.len());
+        schedule.set(&checks, steady_ms);
+        let shortest = checks.iter().map(|check| check.every).min();
+        pace.period_ms = shortest.map(|period| milliseconds(period.min(PERIOD)));
+    }
+
+    fn mistake(&self) -> Option<Box<str>> {
+        let mistakes = self.mistakes.borrow();
+        mistakes.iter().find(|it| &*it.settings == ChecksFile::NAME)?.cause.clone()
+    }
+
+    fn list(&self, schedule: &Schedule, start_ms: u64) -> List {
+        let mut list = list::outline();
+        list.items =
+            schedule.shown().map(|(it, result)| list::item(it, result, start_ms)).collect();
+        match (self.mistake(), list.items.is_empty()) {
+            (Some(cause), true) => list.with_error(&format!("no check runs: {cause}")),
+            (Some(cause), false) => {
+                list.with_hint(&format!("The previous checks stay in force: {cause}"))
+            }
+            (None, is_empty) => {
+                list.ended = is_empty;
+                list
+            }
+        }
+    }
+}
+
+/// When the list is written.
+#[derive(Debug, Default)]
+struct Pace {
+    /// Absent without checks.
+    period_ms: Option<u64>,
+    written_ms: u64,
+    has_news: bool,
+}
+
+impl Pace {
+    fn next_ms(&self) -> Option<u64> {
+        Some(self.written_ms + if self.has_news { LEAST_PAUSE_MS } else { self.period_ms? })
+    }
+}
+
+#[cfg(test)]
+mod tests;

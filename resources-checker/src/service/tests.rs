@@ -1,0 +1,70 @@
+use std::net::TcpListener;
+use std::path::PathBuf;
+
+use resources_core::contract::ItemState;
+use tempfile::TempDir;
+use tokio::time::{sleep, timeout};
+
+use super::*;
+
+async fn list_when(folder: &TempDir, holds: impl Fn(&List) -> bool) -> List {
+    let path = folder.path().join("out").join(resources_core::checks::FILE);
+    let waiting = async {
+        loop {
+            let list = std::fs::read(&path).ok().map(|it| serde_json::from_slice(&it).unwrap());
+            if let Some(list) = list.filter(&holds) {
+                return list;
+            }
+            sleep(Duration::from_millis(10)).await;
+        }
+    };
+    let list = timeout(Duration::from_secs(60), waiting).await;
+    list.unwrap_or_else(|_| panic!("{:?}", std::fs::read_to_string(&path)))
+}
+
+fn files(folder: &TempDir) -> (PathBuf, PathBuf) {
+    (folder.path().join("checks.toml"), folder.path().join("out"))
+}
+
+fn state(list: &List) -> Option<ItemState> {
+    list.items.first()?.state
+}
+
+#[tokio::test]
+async fn the_list_follows_the_target_and_the_file() {
+    let folder = tempfile::tempdir().unwrap();
+    let (file, out) = files(&folder);
+    let mut source = Source::new(&file);
+    source.is_optional = true;
+    let stop = CancellationToken::new();
+    let running = tokio::spawn(Checker::open(source.clone(), &out).unwrap().run(stop.clone()));
+    list_when(&folder, |list| list.ended).await;
+    assert!(Checker::open(source, &out).unwrap_err().to_string().contains("another checker"));
+
+    let target = TcpListener::bind("127.0.0.1:0").unwrap();
+    let text =
+        format!("[check.db]\nurl = 'tcp://{}'\nevery = '1s'\n", target.local_addr().unwrap());
+    std::fs::write(&file, &text).unwrap();
+    list_when(&folder, |list| state(list) == Some(ItemState::Ok)).await;
+
+    std::fs::write(&file, text + "colour = 1\n").unwrap();
+    let list = list_when(&folder, |list| list.hint.is_some()).await;
+    assert!(list.hint.as_ref().unwrap().contains("line 4"), "{list:?}");
+    drop(target);
+    let list = list_when(&folder, |list| state(list) == Some(ItemState::Failed)).await;
+    assert!(list.items[0].text.as_ref().unwrap().contains("refused"), "{list:?}");
+
+    stop.cancel();
+    running.await.unwrap().unwrap();
+    let list = list_when(&folder, |_| true).await;
+    assert!(list.items.is_empty() && list.error.unwrap().contains("stopped"));
+}
+
+#[tokio::test]
+async fn a_checker_that_cannot_start_leaves_the_cause_in_its_list() {
+    let folder = tempfile::tempdir().unwrap();
+    let (file, out) = files(&folder);
+    std::fs::write(&file, "\n[check.db").unwrap();
+    assert!(Checker::open(Source::new(&file), &out).is_err());
+    assert!(list_when(&folder, |_| true).await.error.unwrap().contains("line 2"));
+}

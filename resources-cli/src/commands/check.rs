@@ -1,0 +1,136 @@
+//! `resources check`: runs checks once and explains their results.
+
+use std::fmt::Write as _;
+use std::path::Path;
+
+use clap::Args;
+use futures_util::stream::{self, StreamExt as _};
+use resources_checker::{Check, ChecksFile, DEFAULT_FILE, Outcome, Status, allow_open_files};
+use resources_core::checks::{CERTIFICATE_LEFT_PERCENT, Number};
+use resources_core::service::reload::Source;
+use resources_core::service::{Failure, now_ms};
+use resources_core::text::number;
+use serde_json::{Value, json};
+use tokio_util::sync::CancellationToken;
+
+use crate::output::{json_line, print, printable};
+
+/// Attempts that run at a time. More would wait for each other, and their times would say so.
+const AT_A_TIME: usize = 64;
+
+/// Run checks once from this machine, and explain the results.
+///
+/// Ends with exit code 1 if a check fails or cannot be made, and with 2 if the file has a mistake.
+#[derive(Debug, Args)]
+#[command(args_conflicts_with_subcommands = true)]
+pub(crate) struct CheckArgs {
+    /// A file of checks, or a URL such as `https://shop.example.com/health`, `tls://HOST:PORT`,
+    /// `tcp://HOST:PORT`, `ping://HOST` or `dns://SERVER/NAME`.
+    #[arg(value_name = "FILE|URL", default_value = DEFAULT_FILE)]
+    target: String,
+
+    /// Run only these checks of the file.
+    #[arg(value_name = "NAME")]
+    names: Vec<String>,
+
+    /// Print one line of JSON for each check.
+    #[arg(long)]
+    json: bool,
+}
+
+pub(crate) async fn run(args: CheckArgs, stop: CancellationToken) -> Result<(), Failure> {
+    let checks = select(&args)?;
+    allow_open_files();
+    let attempts = stream::iter(&checks).map(async |check| (check, check.attempt().await));
+    let mut attempts = std::pin::pin!(attempts.buffered(AT_A_TIME).take_until(stop.cancelled()));
+    let mut not_passed = 0;
+    while let Some((check, outcome)) = attempts.next().await {
+        let passes = matches!(outcome.status, Status::Passed | Status::Degraded(_));
+        not_passed += usize::from(!passes);
+        print(&if args.json {
+            json_line(&as_json(check, &outcome))
+        } else {
+            explain(check, &outcome, !passes || checks.len() == 1)
+        })?;
+    }
+    match (not_passed, checks.len()) {
+        (0, _) => Ok(()),
+        (_, 1) => Err(Failure::failed("the check did not pass")),
+        (_, all) => Err(Failure::failed(format_args!("{not_passed} of {all} checks did not pass"))),
+    }
+}
+
+fn select(CheckArgs { target, names, .. }: &CheckArgs) -> Result<Vec<Check>, Failure> {
+    let mut checks = if target.contains("://") {
+        vec![Check::of_url(target).map_err(Failure::settings)?]
+    } else if Path::new(target).try_exists().is_ok_and(|exists| !exists) {
+        // It may be a URL without its scheme, with a secret in it.
+        let file = target.split(['?', '@']).next().filter(|file| file == target);
+        return Err(Failure::settings(format_args!(
+            "{} does not exist; name a file of checks, or a URL with its scheme, such as \
+             https://shop.example.com/",
+            file.map_or_else(|| "this file".to_owned(), printable)
+        )));
+    } else {
+        Source::new(target).read(&ChecksFile)?
+    };
+    let is_known = |name: &&String| checks.iter().any(|check| *check.name == ***name);
+    if let Some(name) = names.iter().find(|name| !is_known(name)) {
+        return Err(Failure::settings(format_args!(
+            "no enabled check is called {name:?}; leave out the name to run all"
+        )));
+    }
+    checks.retain(|check| names.is_empty() || names.iter().any(|name| **name == *check.name));
+    if checks.is_empty() {
+        return Err(Failure::settings(format_args!(
+            "{} has no check; add the two lines [check.shop] and url = \"https://shop.example.com/\"",
+            printable(target)
+        )));
+    }
+    Ok(checks)
+}
+
+fn as_json(check: &Check, outcome: &Outcome) -> Value {
+    let status = &outcome.status;
+    let mut line = json!({"name": check.name, "target": check.target, "state": status.state()});
+    if let Some(cause) = status.cause() {
+        line["text"] = cause.into();
+    }
+    for column in Number::ALL {
+        if let Some(value) = outcome.number(column, now_ms()) {
+            line[column.name()] = value.into();
+        }
+    }
+    line
+}
+
+fn explain(check: &Check, outcome: &Outcome, in_detail: bool) -> String {
+    let value = |column| outcome.number(column, now_ms());
+    let mut lines = vec![format!("{} {}", check.name, outcome.status)];
+    if let Some(ms) = value(Number::Duration) {
+        write!(lines[0], " ({} ms)", number(ms, 0)).ok();
+    }
+    if in_detail {
+        lines.push(format!("  {}", check.describe()));
+        lines.extend(outcome.steps.iter().map(|step| format!("  {step}")));
+        let phases =
+            [Number::Lookup, Number::Connect, Number::Tls, Number::Answer, Number::Transfer];
+        let time =
+            |phase: &Number| Some(format!("{} {} ms", phase.name(), number(value(*phase)?, 0)));
+        let times: Vec<String> = phases.iter().filter_map(time).collect();
+        lines.extend((!times.is_empty()).then(|| format!("  {}", times.join(", "))));
+    }
+    if let Some((left, days)) = value(Number::CertificateLeft).zip(value(Number::CertificateDays)) {
+        let ends_soon = left < CERTIFICATE_LEFT_PERCENT;
+        let (share, days) = (number(left, 0), number(days.abs(), 0));
+        if left < 0.0 {
+            lines.push(format!("  the certificate expired {days} days ago"));
+        } else if ends_soon || in_detail {
+            let advice = if ends_soon { "; renew it" } else { "" };
+            lines.push(format!(
+                "  the certificate has {days} days left, {share} % of its life{advice}"
+            ));
+        }
+    }
+    lines.iter().map(|line| printable(line) + "\n").collect()
+}

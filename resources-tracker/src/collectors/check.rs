@@ -1,0 +1,172 @@
+//! The results of the checker on this machine. It makes the calls, so the tracker needs no code for them.
+
+use std::path::PathBuf;
+use std::time::{Duration, Instant, SystemTime};
+
+use resources_core::checks::{FILE, Number};
+use resources_core::contract::{Item, ItemState, List};
+use resources_core::service::now_ms;
+
+use crate::collect::CollectSettings;
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+use crate::regular_file::{self, modified_ms};
+
+/// Largest file, in bytes.
+const MOST_BYTES: u64 = 1 << 20;
+
+/// A checker writes at least every 10 s. Readers would call its list stale after 30 s, without a remedy.
+const STALE_AFTER: Duration = Duration::from_secs(20);
+
+const STALE: &str = "the checker no longer reports; start the service resources-checker";
+
+#[derive(Default)]
+pub(super) struct Check {
+    path: Option<PathBuf>,
+    /// The time and size of the file that was read.
+    stamp: Option<(SystemTime, u64)>,
+    /// When the file is read again although it has not changed.
+    again: Option<Instant>,
+    hint: Option<Box<str>>,
+    has_ended: bool,
+}
+
+const fn column(
+    number: Number,
+    help: &'static str,
+    typical: std::ops::RangeInclusive<f64>,
+) -> ColumnDescription {
+    ColumnDescription { name: number.name(), unit: number.unit(), help, typical }
+}
+
+const COLUMNS: &[ColumnDescription] = &[
+    column(
+        Number::Duration,
+        "The attempt without the lookup; the round trip of a ping.",
+        60.0..=90.0,
+    ),
+    column(Number::Lookup, "Looking up the name.", 1.0..=5.0),
+    column(Number::Connect, "Connecting.", 10.0..=15.0),
+    column(Number::Tls, "The handshake of TLS.", 20.0..=30.0),
+    column(Number::Answer, "From the request to the beginning of the answer.", 29.0..=40.0),
+    column(Number::Transfer, "Reading the body.", 1.0..=5.0),
+    column(
+        Number::CertificateLeft,
+        "The share of its lifetime that the certificate has left.",
+        60.0..=60.0,
+    ),
+    column(Number::CertificateDays, "The days until the certificate expires.", 54.0..=54.0),
+    column(Number::Loss, "The share of pings without a reply.", 0.0..=0.0),
+];
+
+impl Check {
+    fn stamp_now(&self) -> Option<(SystemTime, u64)> {
+        let file = self.path.as_ref()?.symlink_metadata().ok()?;
+        Some((file.modified().ok()?, file.len()))
+    }
+}
+
+impl Collector for Check {
+    fn describe(&self) -> Description {
+        Description {
+            kind: List::CHECKS,
+            title: "Checks from here",
+            help: "Each check of `resources-checker` on this machine, and at once when one changes.",
+            period: Duration::from_secs(10),
+            columns: COLUMNS,
+            states: &[
+                (ItemState::Failed, "it has failed, and so has its retry"),
+                (ItemState::Warning, "some pings were lost"),
+                (ItemState::Unknown, "it cannot be made, or has no result yet"),
+            ],
+            examples: &["example-shop"],
+        }
+    }
+
+    fn configure(&mut self, settings: &CollectSettings) {
+        self.path = settings.checker_dir.as_ref().map(|folder| folder.join(FILE));
+    }
+
+    fn read(&mut self, _: &mut Host) -> Result<Vec<Item>, ReadError> {
+        (self.stamp, self.again, self.hint, self.has_ended) = (self.stamp_now(), None, None, false);
+        let Some(path) = self.path.as_ref().filter(|_| self.stamp.is_some()) else {
+            return Err(ReadError::Absent);
+        };
+        self.again = Some(Instant::now() + STALE_AFTER);
+        let read = path.symlink_metadata().and_then(|file| {
+            let list: List = serde_json::from_slice(&regular_file::read(path, &file, MOST_BYTES)?)?;
+            // The clock may have been set back.
+            Ok((list, Duration::from_millis(now_ms().abs_diff(modified_ms(&file)))))
+        });
+        let (list, age) = read.map_err(|error| {
+            ReadError::Failed(format!("cannot read {}: {error}", path.display()))
+        })?;
+        if list.ended {
+            (self.again, self.has_ended) = (None, true);
+            return Ok(Vec::new());
+        }
+        if let Some(error) = list.error.as_deref().or((age >= STALE_AFTER).then_some(STALE)) {
+            return Err(ReadError::Failed(error.to_owned()));
+        }
+        self.hint.clone_from(&list.hint);
+        let in_our_columns = |item: &Item| {
+            let mut ours = item.clone();
+            ours.values = Number::ALL.map(|number| number.of(&list, item)).into();
+            while ours.values.pop_if(|value| value.is_none()).is_some() {}
+            ours
+        };
+        Ok(list.items.iter().map(in_our_columns).collect())
+    }
+
+    fn annotate(&self, list: &mut List) {
+        (list.hint, list.ended) = (self.hint.clone(), self.has_ended);
+    }
+
+    fn is_periodic(&self) -> bool {
+        false
+    }
+
+    /// The sampler is awake anyway, and one `stat` costs less than another instance of inotify, of which
+    /// a user has few.
+    fn has_news(&self, _: &Host) -> bool {
+        self.stamp_now() != self.stamp || self.again.is_some_and(|at| at <= Instant::now())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use resources_core::checks::outline;
+
+    use super::*;
+
+    #[test]
+    fn the_columns_are_those_of_the_checker() {
+        assert_eq!(Check::default().describe().list(), outline(10_000));
+    }
+
+    #[test]
+    fn each_new_file_is_news_and_an_old_one_is_unknown() {
+        let (root, mut host) = Host::with_files(&[]);
+        let path = root.path().join(FILE);
+        let mut check = Check { path: Some(path.clone()), ..Check::default() };
+        assert!(!check.has_news(&host));
+        let mut list = outline(10_000);
+        list.items.push(Item::new("shop").with_state(ItemState::Ok).with_value(12.5));
+        std::fs::write(&path, serde_json::to_vec(&list).unwrap()).unwrap();
+        assert!(check.has_news(&host));
+        assert_eq!(check.read(&mut host), Ok(list.items.clone()));
+        assert!(!check.has_news(&host));
+
+        let age = || {
+            let file = std::fs::File::options().write(true).open(&path).unwrap();
+            file.set_modified(SystemTime::now() - STALE_AFTER).unwrap();
+        };
+        age();
+        assert_eq!(check.read(&mut host), Err(ReadError::Failed(STALE.into())));
+
+        // A checker without checks writes only once.
+        (list.items, list.ended) = (Vec::new(), true);
+        std::fs::write(&path, serde_json::to_vec(&list).unwrap()).unwrap();
+        age();
+        assert_eq!((check.read(&mut host), check.has_ended), (Ok(Vec::new()), true));
+    }
+}
