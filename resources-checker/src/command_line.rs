@@ -39,8 +39,9 @@ impl CommandLine {
         let mut source = Source::new(&self.checks);
         source.is_optional = self.checks.as_os_str() == DEFAULT_FILE;
         // systemd sets it for `StateDirectory=`.
-        let state = std::env::var_os("STATE_DIRECTORY").filter(|folder| !folder.is_empty());
-        source.copy = state.map(|folder| PathBuf::from(folder).join("checks.toml"));
+        let state = std::env::var_os("STATE_DIRECTORY").filter(|folders| !folders.is_empty());
+        source.copy =
+            state.and_then(|it| Some(std::env::split_paths(&it).next()?.join("checks.toml")));
         source
     }
 }

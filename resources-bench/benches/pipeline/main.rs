@@ -7,6 +7,7 @@ mod alert;
 mod amqp;
 mod analyzer;
 mod broker;
+mod checks;
 mod containers;
 mod context;
 mod dashboard;
@@ -84,6 +85,8 @@ enum Figure {
     Tracker,
     /// Tracker and inspector with 50 containers, beside `docker stats` and netdata.
     Containers,
+    /// 1,000 checks beside blackbox_exporter, and the time to a notification.
+    Checks,
     /// Measures per second through an analyzer.
     Analyzer,
     /// The same over NATS.
@@ -161,15 +164,18 @@ async fn figures(args: &Args, node: &LazyCell<RabbitMq>) -> anyhow::Result<Repor
         report::say(&format!("measuring: {}", figure.name()));
         report.begin(&figure.name());
         let broker = match figure {
-            Figure::Containers | Figure::Nats | Figure::History | Figure::Query => {
-                Broker::Nats(Nats::start())
-            }
+            Figure::Containers
+            | Figure::Checks
+            | Figure::Nats
+            | Figure::History
+            | Figure::Query => Broker::Nats(Nats::start()),
             _ => Broker::of(node),
         };
         let context = &Context::new(broker, args.programs.as_deref(), args.quick)?;
         let outcome = match figure {
             Figure::Tracker => tracker::measure(context, &mut report).await,
             Figure::Containers => containers::measure(context, &mut report).await,
+            Figure::Checks => checks::measure(context, &mut report).await,
             Figure::Analyzer | Figure::Nats => analyzer::measure(context, &mut report).await,
             Figure::Latency => latency::measure(context, &mut report).await,
             Figure::Alert => alert::measure(context, &mut report).await,

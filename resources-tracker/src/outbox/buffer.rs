@@ -19,6 +19,10 @@ use crate::spool::{Recovered, Spool};
 /// With confirms in time a tracker writes nothing.
 const UNCONFIRMED_LIMIT: Duration = Duration::from_secs(2);
 
+/// A sample of more bytes leaves memory as soon as it is on disk. Memory has room for a count of samples,
+/// and an hour of those with a thousand checks would exceed the limit of the service.
+const LARGE_BYTES: usize = 32 * 1024;
+
 /// Wait before a disk that could not be read is tried again.
 const READ_RETRY_PERIOD: Duration = Duration::from_secs(5);
 
@@ -300,6 +304,7 @@ impl Buffer {
     fn write(&mut self, id: u64, now: Instant) -> bool {
         let sample = self.queue.get(id).and_then(|entry| entry.sample.as_deref());
         let (Some(spool), Some(sample)) = (&mut self.spool, sample) else { return false };
+        let is_large = sample.message.body.len() > LARGE_BYTES;
         let location = spool.append(sample, now);
         for segment in spool.take_dropped_segments() {
             for entry in self.queue.remove_segment(segment) {
@@ -309,6 +314,9 @@ impl Buffer {
         let Some(location) = location else { return false };
         self.queue.set_location(id, location);
         self.unwritten.remove(&id);
+        if is_large {
+            self.queue.leave_memory(id);
+        }
         true
     }
 

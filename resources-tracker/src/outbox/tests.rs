@@ -288,6 +288,22 @@ async fn with_a_spool_more_samples_fit_than_in_memory() {
     assert!(all.into_iter().eq(expected), "from disk and from memory, in order");
 }
 
+#[tokio::test(start_paused = true)]
+async fn a_large_sample_waits_on_disk_only() {
+    let (bus, folder) = (in_memory(), TempDir::new().unwrap());
+    let mut outbox = with_spool(&bus, folder.path(), 128);
+    let mut large = Sample::from(message(0));
+    large.message.body = vec![b' '; 40_000].into();
+    outbox.push(large);
+    outbox.push(message(1));
+    drive_for(&mut outbox, Duration::from_secs(3)).await;
+    let in_memory = |id| outbox.buffer.queue.get(id).unwrap().sample.is_some();
+    assert_eq!([in_memory(0), in_memory(1)], [false, true]);
+    let mut received = subscribe_to_all(&bus);
+    assert_eq!(outbox.finish().await, OutboxCounts { confirmed: 2, held: 0, dropped: 0 });
+    assert_eq!(arrived_all(&mut received, 2).await, [1, 0]);
+}
+
 /// The numbers of `count` messages, in order.
 async fn arrived_all(received: &mut Subscription, count: usize) -> Vec<u64> {
     let mut numbers = Vec::new();

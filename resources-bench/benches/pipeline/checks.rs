@@ -1,0 +1,157 @@
+//! What 1,000 checks of HTTPS cost beside blackbox_exporter, whether hanging targets delay others, and how
+//! long a death takes to become a notification.
+
+mod death;
+mod targets;
+
+use std::fmt::Write as _;
+use std::path::Path;
+use std::process::Stdio;
+use std::time::Duration;
+
+use anyhow::{Context as _, ensure};
+use resources_core::checks::FILE;
+use resources_core::contract::{ItemState, List};
+use tokio::process::Command;
+use tokio::task::JoinSet;
+use tokio::time::{interval, sleep};
+
+use self::targets::Targets;
+use crate::context::Context;
+use crate::http;
+use crate::process::Program;
+use crate::report::{Report, Row, say};
+use crate::statistics::{Times, mebibytes};
+
+const EXCHANGE: &str = "bench-checks";
+const COUNT: u32 = 1_000;
+const EVERY: Duration = Duration::from_secs(10);
+const BLACKBOX: &str = "prometheus-blackbox-exporter";
+
+pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
+    if !["/usr/sbin/nginx", &format!("/usr/bin/{BLACKBOX}")].iter().all(|it| Path::new(it).exists())
+    {
+        say(&format!("  skipped: this needs Debian's nginx and {BLACKBOX}"));
+        return Ok(());
+    }
+    let periods = u32::try_from(context.count(6, 1))?;
+    cost(context, report, periods).await?;
+    report.add(punctuality(context, periods.max(3)).await?);
+    report.add(death::measure(context).await?);
+    Ok(())
+}
+
+/// Ours and blackbox_exporter call the same server at the same time.
+async fn cost(context: &Context, report: &mut Report, periods: u32) -> anyhow::Result<()> {
+    let targets = Targets::start().await?;
+    let mut checker = checker(context, &targets, |_| false)?;
+    let bus = context.bus(EXCHANGE).await?;
+    let tracker = |host: &str, folder: &Path| {
+        let mut command = context.program("resources-tracker", EXCHANGE);
+        command.args(["--host", host, "--checker-dir"]).arg(folder);
+        Program::start("resources-tracker", command)
+    };
+    let (mut with, mut without) =
+        (tracker("with", targets.folder())?, tracker("without", "off".as_ref())?);
+
+    let address = http::free_address()?;
+    let config = targets.folder().join("blackbox.yml");
+    let http = format!(
+        "{{preferred_ip_protocol: ip4, tls_config: {{ca_file: {:?}}}}}",
+        targets.authority()
+    );
+    std::fs::write(
+        &config,
+        format!("modules: {{https: {{prober: http, timeout: 10s, http: {http}}}}}"),
+    )?;
+    let mut command = Command::new(BLACKBOX);
+    command.arg("--config.file").arg(config).arg(format!("--web.listen-address={address}"));
+    command.stderr(Stdio::null());
+    let mut blackbox = Program::start(BLACKBOX, command)?;
+    http::ready(address, "/-/healthy").await?;
+
+    let mut programs = [&mut checker, &mut blackbox, &mut with, &mut without];
+    let mut cpu = || programs.iter_mut().map(|it| it.cpu()).collect::<anyhow::Result<Vec<_>>>();
+    let (mut ticks, mut probes, mut before) = (interval(EVERY / COUNT), JoinSet::new(), Vec::new());
+    // The first period has our first attempts, which are not spread.
+    for number in 0..COUNT * (1 + periods) {
+        ticks.tick().await;
+        if number == COUNT {
+            before = cpu()?;
+        }
+        let path = format!("/probe?module=https&target={}", targets.url("peer", number % COUNT));
+        probes.spawn(async move { http::get(address, &path).await });
+        while let Some(answer) = probes.try_join_next() {
+            ensure!(answer??.contains("\nprobe_success 1"), "a probe of {BLACKBOX} failed");
+        }
+    }
+    let seconds = (EVERY * periods).as_secs_f64();
+    let spent =
+        cpu()?.into_iter().zip(before).map(|(after, before)| (after - before).as_secs_f64());
+    let cpu_ms: Vec<f64> = spent.map(|spent| spent * 1_000.0 / seconds).collect();
+    let memory = programs.iter_mut().map(|it| Ok(mebibytes(it.memory()?.resident_bytes)));
+    let memory: Vec<f64> = memory.collect::<anyhow::Result<_>>()?;
+    ensure!(count(&targets, ItemState::Ok)? == COUNT as usize, "not all of our checks pass");
+    let attempts: usize = targets.requests("ours")?.values().map(Vec::len).sum();
+    ensure!(attempts >= (COUNT * (1 + periods)) as usize, "we made only {attempts} attempts");
+    bus.close().await;
+
+    for (what, values, unit) in [("CPU", cpu_ms, "ms a second"), ("resident memory", memory, "MiB")]
+    {
+        let (checker, carrying) = (values[0], values[2] - values[3]);
+        let ratio = (checker + carrying) / values[1];
+        report.add(Row {
+            figure: format!("1,000 checks of HTTPS every 10 s: {what}"),
+            ours: format!("{checker:.1} {unit}, and {carrying:.1} more in the tracker"),
+            bare: format!("blackbox_exporter {:.1}", values[1]),
+            ratio: Some(ratio),
+            target: Some(("ratio ≤ 0.5", ratio <= 0.5)),
+        });
+    }
+    Ok(())
+}
+
+/// By the log of the server, how far the attempts of healthy checks are from their interval.
+async fn punctuality(context: &Context, periods: u32) -> anyhow::Result<Row> {
+    let targets = Targets::start().await?;
+    let mut checker = checker(context, &targets, |number| number % 2 == 0)?;
+    sleep(EVERY * (1 + periods)).await;
+    let half = COUNT as usize / 2;
+    ensure!(count(&targets, ItemState::Failed)? == half, "not all hanging targets count as failed");
+    let requests = targets.requests("ours")?;
+    ensure!(requests.len() == half, "{} healthy targets were called", requests.len());
+    // The first attempt is ahead of its time.
+    let gaps = requests.values().flat_map(|times| times[1..].windows(2));
+    let late = Times::of(gaps.map(|pair| (pair[1] - pair[0]).saturating_sub(EVERY)).collect());
+    let memory = mebibytes(checker.memory()?.peak_bytes);
+    Ok(Row {
+        figure: "500 targets hang: lateness of the other 500".to_owned(),
+        ours: format!("{}; the checker has {memory:.1} MiB", late.describe()),
+        target: Some(("worst ≤ 100 ms", late.worst_ms() <= 100.0)),
+        ..Row::default()
+    })
+}
+
+fn checker(
+    context: &Context,
+    targets: &Targets,
+    hangs: fn(u32) -> bool,
+) -> anyhow::Result<Program> {
+    let mut text =
+        format!("[default]\nevery = '{EVERY:?}'\nauthority = {:?}\n", targets.authority());
+    for number in 0..COUNT {
+        let url = if hangs(number) { targets.hanging_url()? } else { targets.url("ours", number) };
+        writeln!(text, "[check.site-{number}]\nurl = {url:?}")?;
+    }
+    let file = targets.folder().join("checks.toml");
+    std::fs::write(&file, text)?;
+    let mut command = context.program("resources-checker", EXCHANGE);
+    command.arg("--checks").arg(file).arg("--output-dir").arg(targets.folder());
+    Program::start("resources-checker", command)
+}
+
+fn count(targets: &Targets, state: ItemState) -> anyhow::Result<usize> {
+    let json = std::fs::read(targets.folder().join(FILE)).context("the checker wrote no list")?;
+    let list: List = serde_json::from_slice(&json)?;
+    Ok(list.items.iter().filter(|item| item.state == Some(state)).count())
+}

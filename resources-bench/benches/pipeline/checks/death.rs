@@ -1,0 +1,84 @@
+//! From the death of a target to its notification, through checker, tracker, broker, analyzer and observer.
+
+use std::time::{Duration, Instant};
+
+use anyhow::Context as _;
+use axum::Router;
+use axum::routing::post;
+use tokio::net::TcpListener;
+use tokio::sync::mpsc;
+use tokio::time::{sleep, timeout};
+use tokio_util::task::AbortOnDropHandle;
+
+use super::EVERY;
+use crate::context::{Context, PATIENCE};
+use crate::process::Program;
+use crate::report::Row;
+
+const EXCHANGE: &str = "bench-death";
+
+/// The default of a check.
+const RETRY: Duration = Duration::from_secs(3);
+
+/// Each target dies just after an attempt, which is the worst moment.
+pub(super) async fn measure(context: &Context) -> anyhow::Result<Row> {
+    let (sender, mut notifications) = mpsc::channel(64);
+    let hook = TcpListener::bind("127.0.0.1:0").await?;
+    let rules = format!(
+        "[reaction.hook]\ntype = 'webhook'\nurl = 'http://{}/'\n[[route]]\nto = ['hook']\n",
+        hook.local_addr()?
+    );
+    let take = async move |body: String| drop(sender.send((Instant::now(), body)).await);
+    let serving = axum::serve(hook, Router::new().route("/", post(take))).into_future();
+    let _hook = AbortOnDropHandle::new(tokio::spawn(serving));
+
+    let (mut targets, mut checks) = (Vec::new(), format!("[default]\nevery = '{EVERY:?}'\n"));
+    // The last one stays alive.
+    let deaths = context.count(5, 1);
+    for number in 0..=deaths {
+        let target = TcpListener::bind("127.0.0.1:0").await?;
+        checks += &format!("[check.target-{number}]\nurl = 'tcp://{}'\n", target.local_addr()?);
+        targets.push(target);
+    }
+    let folder = tempfile::tempdir()?;
+    std::fs::write(folder.path().join("rules.toml"), rules)?;
+    std::fs::write(folder.path().join("checks.toml"), checks)?;
+    let start = |name: &str, arguments: &[&str]| {
+        let mut command = context.program(name, EXCHANGE);
+        command.current_dir(folder.path()).args(arguments);
+        Program::start(name, command)
+    };
+    let _programs = [
+        start("resources-analyzer", &[])?,
+        start("resources-observer", &["--rules", "rules.toml", "--state", "alerts.sqlite"])?,
+        start("resources-checker", &["--checks", "checks.toml", "--output-dir", "."])?,
+        start("resources-tracker", &["--host", "place", "--checker-dir", "."])?,
+    ];
+    sleep(2 * EVERY).await;
+
+    let mut times = Vec::new();
+    for (number, target) in targets.drain(..deaths).enumerate() {
+        while timeout(Duration::from_millis(1), target.accept()).await.is_ok() {}
+        timeout(PATIENCE, target.accept()).await.context("the target is not checked")??;
+        sleep(Duration::from_millis(10)).await;
+        drop(target);
+        let died = Instant::now();
+        loop {
+            let next = timeout(2 * PATIENCE, notifications.recv()).await.ok().flatten();
+            let (at, body) = next.context("no notification of a dead target")?;
+            if body.contains(&format!("check:target-{number}")) {
+                times.push(at - died);
+                break;
+            }
+        }
+    }
+    times.sort();
+    let (best, worst) = (times[0], times[deaths - 1]);
+    Ok(Row {
+        figure: "from a death just after an attempt to the notification".to_owned(),
+        ours: format!("{best:.1?} to {worst:.1?} in {deaths} deaths"),
+        bare: format!("interval and retry: {:?}", EVERY + RETRY),
+        ratio: Some(worst.div_duration_f64(EVERY + RETRY)),
+        target: Some(("ratio ≤ 1", worst <= EVERY + RETRY)),
+    })
+}

@@ -1,0 +1,93 @@
+//! nginx with a certificate of an own authority, and a port that never answers.
+
+use std::collections::HashMap;
+use std::net::{SocketAddr, TcpListener};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use anyhow::Context as _;
+use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair};
+use tempfile::TempDir;
+use tokio::process::Command;
+
+use crate::http;
+use crate::process::Program;
+
+pub(super) struct Targets {
+    _nginx: Program,
+    folder: TempDir,
+    port: u16,
+    /// Nobody accepts its connections.
+    hanging: TcpListener,
+}
+
+impl Targets {
+    pub(super) async fn start() -> anyhow::Result<Self> {
+        let folder = tempfile::tempdir()?;
+        let write = |name: &str, text: String| std::fs::write(folder.path().join(name), text);
+        let mut authority = CertificateParams::new([])?;
+        authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+        authority.distinguished_name.push(DnType::CommonName, "Benchmark");
+        let authority = CertifiedIssuer::self_signed(authority, KeyPair::generate()?)?;
+        let key = KeyPair::generate()?;
+        let leaf = CertificateParams::new(["localhost".to_owned()])?.signed_by(&key, &authority)?;
+        write("authority.pem", authority.pem())?;
+        write("server.pem", leaf.pem() + &key.serialize_pem())?;
+
+        let [tls, plain]: [SocketAddr; 2] = [http::free_address()?, http::free_address()?];
+        let page = "x".repeat(1_000);
+        let temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
+            .map(|kind| format!("{kind}_temp_path .;"))
+            .concat();
+        let config = format!(
+            "daemon off; master_process off; pid nginx.pid; error_log stderr;
+             events {{ worker_connections 1000; }}
+             http {{
+               {temporary} log_format times '$msec $uri'; access_log requests.log times;
+               server {{
+                 listen {plain}; listen {tls} ssl; ssl_protocols TLSv1.2 TLSv1.3;
+                 ssl_certificate server.pem; ssl_certificate_key server.pem;
+                 return 200 {page};
+               }}
+             }}"
+        );
+        write("nginx.conf", config)?;
+        let mut command = Command::new("/usr/sbin/nginx");
+        command.args(["-e", "stderr", "-c", "nginx.conf", "-p"]).arg(folder.path());
+        let nginx = Program::start("nginx", command)?;
+        http::ready(plain, "/").await?;
+        let hanging = TcpListener::bind("127.0.0.1:0")?;
+        Ok(Self { _nginx: nginx, folder, port: tls.port(), hanging })
+    }
+
+    pub(super) fn folder(&self) -> &Path {
+        self.folder.path()
+    }
+
+    pub(super) fn authority(&self) -> PathBuf {
+        self.folder().join("authority.pem")
+    }
+
+    pub(super) fn url(&self, caller: &str, number: u32) -> String {
+        format!("https://localhost:{}/{caller}/{number}", self.port)
+    }
+
+    pub(super) fn hanging_url(&self) -> anyhow::Result<String> {
+        Ok(format!("https://{}/", self.hanging.local_addr()?))
+    }
+
+    /// The times of the requests of `caller`, by path.
+    pub(super) fn requests(&self, caller: &str) -> anyhow::Result<HashMap<String, Vec<Duration>>> {
+        let mut requests: HashMap<_, Vec<_>> = HashMap::new();
+        for line in std::fs::read_to_string(self.folder().join("requests.log"))?.lines() {
+            let (time, path) = line.split_once(" /").context("a line of the log has no path")?;
+            if path.starts_with(caller) {
+                requests
+                    .entry(path.to_owned())
+                    .or_default()
+                    .push(Duration::from_secs_f64(time.parse()?));
+            }
+        }
+        Ok(requests)
+    }
+}
