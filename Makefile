@@ -50,6 +50,11 @@ test-packages: packages ## Use the packages on booted Debian machines, with both
 	DEBIAN_RELEASE=trixie scripts/test-packages.sh rabbitmq
 	scripts/test-packages.sh nats
 
+# Apart from `make test`, as it needs root and 20 minutes.
+.PHONY: test-checks
+test-checks: build ## Check real servers from three places, and break targets, paths and the hub
+	scripts/test-checks.py $(TARGET_DIR)/release
+
 .PHONY: test-arm64
 test-arm64: ## Build the tracker and the inspector for arm64, and run them under qemu-user
 	scripts/test-arm64.sh
