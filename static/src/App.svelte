@@ -39,6 +39,8 @@
     table: () => (table ??= new Promise((resolve) => setTimeout(resolve, 0, { default: Fleet }))),
     map: () => import('./views/Map.svelte'),
     alerts: () => import('./views/Alerts.svelte'),
+    checks: () => import('./views/Checks.svelte'),
+    check: () => import('./views/Check.svelte'),
     items: () => import('./views/Items.svelte'),
     host: () => import('./views/Host.svelte'),
     machine: () => import('./views/Machine.svelte'),
@@ -72,7 +74,9 @@
   function retried(reset: () => void) {
     let failedAddress: string | undefined;
     return (message: HTMLElement) => {
-      const address = [route.query, route.host].map((part) => JSON.stringify(part)).join();
+      const address = [route.query, route.host, route.check]
+        .map((part) => JSON.stringify(part))
+        .join();
       if (failedAddress !== undefined && failedAddress !== address) {
         backoff.reset();
         reset();
@@ -105,8 +109,9 @@
   const isWall = $derived(name === 'wall' && !visitor.mustSignIn);
 
   $effect(() => {
-    if (visitor.mustSignIn) showInTab(noCounts(), 0, true, undefined);
-    else showInTab(fleet.counts, alerts.count, connection.isLive, route.host);
+    const { checks, isLive } = connection;
+    if (visitor.mustSignIn) showInTab(noCounts(), 0, true, undefined, 0);
+    else showInTab(fleet.counts, alerts.count, isLive, route.host ?? route.check, checks.down);
   });
 
   // The server closes the connection of somebody who has to sign in, or who may do more or less now.
@@ -130,7 +135,7 @@
   $effect(() => {
     // By the address: the only machine replaces the table without anybody's doing.
     const isTable = route.view === 'table' && route.query.show === 'table';
-    const current = visitor.mustSignIn ? '' : [route.view, route.host, isTable].join();
+    const current = visitor.mustSignIn ? '' : [route.view, route.host, route.check, isTable].join();
     if (shown !== undefined && shown !== current) expectNewView();
     shown = current;
   });

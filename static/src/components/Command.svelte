@@ -41,6 +41,7 @@
   code {
     flex: 1;
     font-size: 0.84rem;
+    white-space: pre-line;
     overflow-wrap: anywhere;
     -webkit-user-select: all;
     user-select: all;

@@ -1,10 +1,15 @@
 <!-- Links to the views that have no room beside table, map and alerts. -->
 <script lang="ts">
+  import { connection } from '../lib/connection.svelte';
+  import { firstScreen } from '../lib/first-screen.svelte';
   import { link, route } from '../lib/route.svelte';
   import { MORE } from '../lib/words/page';
   import Menu from './Menu.svelte';
 
   const VIEWS = ['items', 'compare', 'wall', 'status'] as const;
+
+  /** The view for which a phone has no room beside this menu. */
+  const spare = $derived(connection.hasChecks ? 'map' : 'checks');
 
   /** The wall display shows the hosts of the filter. */
   const filter = $derived({ q: route.fleetQuery.q ?? '' });
@@ -17,6 +22,11 @@
       <span>{MORE.button}</span>
       <svg viewBox="0 0 16 16" aria-hidden="true"><path d="m3 6 5 5 5-5" /></svg>
     {/snippet}
+    <a
+      class="spare"
+      href={spare === 'map' ? firstScreen.link(spare) : link(spare)}
+      aria-current={route.view === spare ? 'page' : undefined}>{MORE.views[spare]}</a
+    >
     {#each VIEWS as view (view)}
       <a
         href={link(view, view === 'wall' ? filter : {})}
@@ -64,8 +74,14 @@
   }
 
   /* With room, that view is beside table, map and alerts. */
-  @media (width > 48rem) {
+  @media (width > 56rem) {
     [data-to='items'] {
+      display: none;
+    }
+  }
+
+  @media (width > 36rem) {
+    .spare {
       display: none;
     }
   }

@@ -1,21 +1,31 @@
 <!-- Links to the views of the fleet, which keep filter and selection. -->
 <script lang="ts">
   import { alerts } from '../lib/alerts/alerts.svelte';
+  import { connection } from '../lib/connection.svelte';
   import { firstScreen } from '../lib/first-screen.svelte';
   import * as format from '../lib/format';
   import { link, route } from '../lib/route.svelte';
-  import { openAlerts, VIEW_WORDS, VIEWS_LABEL } from '../lib/words/page';
+  import { countDown, openAlerts, VIEW_WORDS, VIEWS_LABEL } from '../lib/words/page';
 
-  const VIEWS = ['table', 'map', 'alerts', 'items'] as const;
+  const VIEWS = ['table', 'map', 'alerts', 'checks', 'items'] as const;
 
   const current = $derived(firstScreen.host === undefined ? route.view : undefined);
+  const { down } = $derived(connection.checks);
 </script>
+
+{#snippet counter(count: number, meaning: string)}
+  <span class="count" title={meaning}
+    ><span aria-hidden="true">{format.count(count)}</span><span class="unseen">{meaning}</span
+    ></span
+  >
+{/snippet}
 
 <nav aria-label={VIEWS_LABEL}>
   {#each VIEWS as view (view)}
     <a
-      href={view === 'items' ? link(view) : firstScreen.link(view)}
+      href={view === 'items' || view === 'checks' ? link(view) : firstScreen.link(view)}
       data-to={view}
+      class:spare={view === (connection.hasChecks ? 'map' : 'checks')}
       aria-current={current === view ? 'page' : undefined}
     >
       <svg viewBox="0 0 16 16" aria-hidden="true">
@@ -23,6 +33,8 @@
           <path d="M2 4h12M2 8h12M2 12h12" />
         {:else if view === 'map'}
           <path d="M2.5 2.5h4v4h-4zM9.500 2.5h4v4h-4zM2.5 9.500h4v4h-4zM9.500 9.500h4v4h-4z" />
+        {:else if view === 'checks'}
+          <path d="M8 2a6 6 0 1 0 0 12A6 6 0 0 0 8 2zM5.200 8.200l2 2 3.600-4" />
         {:else if view === 'items'}
           <path
             d="m1.500 4 1.500 1.500L5.500 3M8 4.500h6m-12.500 6.500L3 12.500 5.500 10M8 11.500h6"
@@ -33,11 +45,9 @@
       </svg>
       {VIEW_WORDS[view]}
       {#if view === 'alerts' && alerts.count > 0}
-        <span class="count" title={openAlerts(alerts.count)}
-          ><span aria-hidden="true">{format.count(alerts.count)}</span><span class="unseen"
-            >{openAlerts(alerts.count)}</span
-          ></span
-        >
+        {@render counter(alerts.count, openAlerts(alerts.count))}
+      {:else if view === 'checks' && down > 0}
+        {@render counter(down, countDown(down))}
       {/if}
     </a>
   {/each}
@@ -90,7 +100,7 @@
   }
 
   /* The menu beside it has that view then. */
-  @media (max-width: 48rem) {
+  @media (max-width: 56rem) {
     [data-to='items'] {
       display: none;
     }
@@ -102,6 +112,13 @@
     }
 
     svg {
+      display: none;
+    }
+  }
+
+  /* A phone has room for three views: the checks if there are any, or else the map. */
+  @media (max-width: 36rem) {
+    .spare {
       display: none;
     }
   }

@@ -5,6 +5,7 @@ import { clock, type Clock } from './clock.svelte';
 import { fleet, type Fleet } from './fleet.svelte';
 import * as format from './format';
 import type { Alerting } from './generated/Alerting';
+import type { CheckCounts } from './generated/CheckCounts';
 import type { History } from './generated/History';
 import type { Link } from './generated/Link';
 import type { Look } from './generated/Look';
@@ -73,6 +74,8 @@ export class Connection {
   history: History | undefined = $state.raw();
   /** The last known state of the way from trackers to the server. */
   pipeline: Pipeline | undefined = $state.raw();
+  /** The last known counts of checks; another object whenever a vote may have changed. */
+  checks: CheckCounts = $state.raw({ revision: 0, up: 0, down: 0, unknown: 0 });
   /** Least time between two messages with changes. */
   pushIntervalMs = $state(0);
   /** The command that adds a machine; empty if there is none. */
@@ -104,6 +107,10 @@ export class Connection {
   get isLive(): boolean {
     const { isJudging, total, known } = this.#fleet;
     return isJudging || (total === 0 && (known ? this.isOpen : !this.hasNoServer));
+  }
+
+  get hasChecks(): boolean {
+    return this.checks.up + this.checks.down + this.checks.unknown > 0;
   }
 
   /** Whether alerts are raised now: unknown while the server cannot say so. */
@@ -269,6 +276,7 @@ export class Connection {
     if (batch.link !== undefined) this.link = batch.link;
     if (batch.history !== undefined) this.history = batch.history;
     if (batch.pipeline !== undefined) this.pipeline = batch.pipeline;
+    if (batch.checks !== undefined) this.checks = batch.checks;
     if (batch.pushIntervalMs !== undefined) this.pushIntervalMs = batch.pushIntervalMs;
     if (batch.addHostCommand !== undefined) this.addHostCommand = batch.addHostCommand;
     if (batch.alerts !== undefined) alerts.take(batch.alerts);

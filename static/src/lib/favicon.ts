@@ -9,19 +9,21 @@ let usualIcon: string | undefined;
 let shown = '';
 
 /**
- * Shows how many alerts are open, how many hosts are silent or HIGH, and which host is looked at; the icon has
- * room only for the number of hosts. Unless `isLive`, both say that the figures are old.
+ * Shows how many alerts are open, how many hosts are silent or HIGH, how many checks are down, and which
+ * host or check is shown. The icon has room only for the sum of hosts and checks. Unless `isLive`, both
+ * say that the figures are old.
  */
 export function showInTab(
   counts: Counts,
   openAlerts: number,
   isLive: boolean,
-  host: string | undefined,
+  shownName: string | undefined,
+  checksDown: number,
 ): void {
-  const text = title(counts, openAlerts, isLive, host);
+  const text = title(counts, openAlerts, isLive, shownName, checksDown);
   if (document.title !== text) document.title = text;
   const icon = document.querySelector<HTMLLinkElement>('link[rel="icon"]');
-  const sign = iconText(counts.SILENT + counts.HIGH, isLive);
+  const sign = iconText(counts.SILENT + counts.HIGH + checksDown, isLive);
   if (icon === null || sign === shown) return;
   shown = sign;
   usualIcon ??= icon.href;
@@ -29,10 +31,10 @@ export function showInTab(
 }
 
 /** The text in the icon; empty for the usual icon. */
-export function iconText(hosts: number, isLive: boolean): string {
+export function iconText(count: number, isLive: boolean): string {
   if (!isLive) return '?';
-  if (hosts === 0) return '';
-  return hosts < 100 ? String(hosts) : '99+';
+  if (count === 0) return '';
+  return count < 100 ? String(count) : '99+';
 }
 
 /** The text on red, or on grey when the figures are old; `undefined` without a canvas. */

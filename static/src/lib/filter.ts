@@ -7,6 +7,7 @@
  * listed in `problems` and ignored, so that the others still filter.
  */
 
+import { checkOf } from './alerts/kinds';
 import type { AlertEntry } from './generated/AlertEntry';
 import type { Info } from './generated/Info';
 import type { ItemState } from './generated/ItemState';
@@ -262,24 +263,25 @@ export function matcher(
 /**
  * Returns a function that matches alerts by their own host, also one that is not in the fleet. Its
  * answer is `undefined` when that depends on labels, which are not known of such a host, or on a search
- * for items that the server has not answered.
+ * for items that the server has not answered. The alert of a check matches by the name of the check.
  */
 export function alertMatcher(
   filter: Filter,
   store: Store,
   serverNowMs: number,
-): (alert: Pick<AlertEntry, 'host'>) => boolean | undefined {
+): (alert: Pick<AlertEntry, 'host' | 'resource'>) => boolean | undefined {
   const open = requestedItems(filter).filter((item) => !store.owners.has(itemKey(item)));
   const items = filter.items.filter((item) => !open.includes(item));
   const matches = matcher({ ...filter, items }, store, serverNowMs);
   const names = [...filter.names, ...filter.hosts].map(nameTest);
   const allows = <T>(wanted: readonly T[], one: T) => wanted.length === 0 || wanted.includes(one);
-  return ({ host }) => {
+  return (alert) => {
+    const { host } = alert;
     const index = store.indexOf(host);
     if (index !== undefined) return matches(index) && (open.length === 0 ? true : undefined);
     const isSilent = store.isSilent(host);
     const mayMatch =
-      names.every((fits) => fits(host.toLowerCase())) &&
+      names.every((fits) => fits((checkOf(alert) ?? host).toLowerCase())) &&
       allows(filter.levels, isSilent ? 'SILENT' : 'UNKNOWN') &&
       allows(filter.states, isSilent ? 'silent' : 'late') &&
       filter.comparisons.length + filter.items.length === 0;

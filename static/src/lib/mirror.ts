@@ -13,6 +13,7 @@ import { FIGURE, FIGURES } from './figures';
 import type { Changes } from './generated/Changes';
 import { POINTS_KEPT } from './generated/constants';
 import type { Detail as SentDetail } from './generated/Detail';
+import type { CheckCounts } from './generated/CheckCounts';
 import type { History } from './generated/History';
 import type { Info } from './generated/Info';
 import type { Link } from './generated/Link';
@@ -34,11 +35,12 @@ export const POINT_NUMBERS = 3;
 
 export type HostEntry = readonly [index: number, info: Info];
 
-/** States of the parts between hosts and page; those that changed. */
+/** States of the parts between hosts and page, and of the checks; those that changed. */
 export interface Conditions {
   readonly link?: Link;
   readonly history?: History;
   readonly pipeline?: Pipeline;
+  readonly checks?: CheckCounts;
 }
 
 /** Settings of the server that the page follows; present after each snapshot. */
@@ -149,12 +151,13 @@ export class Mirror {
   }
 
   /** Takes the states that `sent` has; the others stay. */
-  setConditions({ link, history, pipeline }: Conditions): void {
+  setConditions({ link, history, pipeline, checks }: Conditions): void {
     this.#conditions = {
       ...this.#conditions,
       ...(link && { link }),
       ...(history && { history }),
       ...(pipeline && { pipeline }),
+      ...(checks && { checks }),
     };
   }
 

@@ -157,6 +157,9 @@ export class Receiver {
         // Missed messages are sent again after `resumed`, which already has the states of now.
         if (isCurrent) this.#mirror.setConditions(message);
         break;
+      case 'checks':
+        this.#mirror.setConditions({ checks: message });
+        break;
       case 'alerts':
         this.#mirror.alerts.take(message);
         this.#lacksAlerts = false;

@@ -43,6 +43,11 @@ export class Route {
     return this.#address.host;
   }
 
+  /** `undefined` in other views than that of a check. */
+  get check(): string | undefined {
+    return this.#address.check;
+  }
+
   get query(): Query {
     return this.#address.query;
   }
@@ -135,6 +140,7 @@ export class Route {
 
   get #target(): Target {
     if (this.view === 'host') return { host: this.host ?? '' };
+    if (this.view === 'check') return { check: this.check ?? '' };
     return this.view;
   }
 }

@@ -54,3 +54,12 @@ describe('an address', () => {
     }
   });
 });
+
+it('a check has an address below that of all checks', () => {
+  expect(parseHash('#/checks/').view).toBe('checks');
+  expect(parseHash(formatHash({ check: 'shop.eu' }, { place: 'fra' }))).toEqual({
+    view: 'check',
+    check: 'shop.eu',
+    query: { place: 'fra' },
+  });
+});

@@ -6,18 +6,24 @@ export const VIEWS = [
   'table',
   'map',
   'alerts',
+  'checks',
   'items',
   'compare',
   'wall',
   'status',
   'host',
+  'check',
 ] as const;
 export type View = (typeof VIEWS)[number];
 
-const PATHS: Readonly<Record<Exclude<View, 'host'>, string>> = {
+/** The views that need no name. */
+type PlainView = Exclude<View, 'host' | 'check'>;
+
+const PATHS: Readonly<Record<PlainView, string>> = {
   table: '/',
   map: '/map',
   alerts: '/alerts',
+  checks: '/checks',
   items: '/items',
   compare: '/compare',
   wall: '/wall',
@@ -55,6 +61,10 @@ export interface Query {
   readonly state?: string;
   /** A text that the listed items have. */
   readonly find?: string;
+  /** The period of uptime, such as `7d`. */
+  readonly period?: string;
+  /** The place of a check whose phases are drawn. */
+  readonly place?: string;
   /** The order of the alerts. */
   readonly by?: string;
   /** Where the page of past alerts begins. */
@@ -69,13 +79,15 @@ export type FleetView = 'table' | 'map' | 'alerts';
 export const isFleetView = (view: View): view is FleetView =>
   view === 'table' || view === 'map' || view === 'alerts';
 
-/** A view to open; a host is opened by name. */
-export type Target = Exclude<View, 'host'> | { readonly host: string };
+/** A view to open; a host or a check is opened by name. */
+export type Target = PlainView | { readonly host: string } | { readonly check: string };
 
 export interface PageAddress {
   readonly view: View;
   /** Only in the view of a host. */
   readonly host: string | undefined;
+  /** Only in the view of a check. */
+  readonly check?: string;
   readonly query: Query;
 }
 
@@ -100,6 +112,8 @@ const QUERY_NAMES = [
   'item',
   'state',
   'find',
+  'period',
+  'place',
   'by',
   'before',
   'theme',
@@ -116,24 +130,34 @@ export function parseHash(hash: string): PageAddress {
     const value = clean(parameters.get(name) ?? '');
     if (value !== '') query[name] = value;
   }
-  const host = /^\/hosts\/([^/]+)\/?$/.exec(path)?.[1];
-  if (host !== undefined) {
-    const name = decoded(host);
-    if (name !== undefined) return { view: 'host', host: withoutMarks(name), query };
+  const [, folder, written] = /^\/(hosts|checks)\/([^/]+)\/?$/.exec(path) ?? [];
+  const name = written === undefined ? undefined : decoded(written);
+  if (name !== undefined) {
+    return folder === 'hosts'
+      ? { view: 'host', host: withoutMarks(name), query }
+      : { view: 'check', host: undefined, check: withoutMarks(name), query };
   }
-  const view = VIEWS.find((one) => one !== 'host' && path.replace(/\/$/, '') === PATHS[one]);
+  const view = VIEWS.find(
+    (one) => one !== 'host' && one !== 'check' && path.replace(/\/$/, '') === PATHS[one],
+  );
   return { view: view ?? 'table', host: undefined, query };
 }
 
 /** The hash that leads to a view, `#` included. */
 export function formatHash(target: Target, query: Query = {}): string {
-  const path =
-    typeof target === 'string' ? PATHS[target] : `/hosts/${encodeURIComponent(target.host)}`;
+  const path = pathOf(target);
   const search = QUERY_NAMES.flatMap((name) => {
     const value = query[name];
     return value === undefined || value === '' ? [] : [`${name}=${encoded(value)}`];
   }).join('&');
   return search === '' ? `#${path}` : `#${path}?${search}`;
+}
+
+function pathOf(target: Target): string {
+  if (typeof target === 'string') return PATHS[target];
+  return 'host' in target
+    ? `/hosts/${encodeURIComponent(target.host)}`
+    : `/checks/${encodeURIComponent(target.check)}`;
 }
 
 /** Leaves characters readable that need no escape in a hash, as in `level:high`. */

@@ -24,6 +24,7 @@ export function snapshotOf(hosts: [number, Info][], rows: Row[]): Snapshot {
     link: UP,
     history: { state: 'on' },
     pipeline: FLOWING,
+    checks: { revision: 0, up: 0, down: 0, unknown: 0 },
     hosts,
     rows,
   };

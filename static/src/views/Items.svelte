@@ -2,11 +2,10 @@
 <script lang="ts">
   import EmptyState from '../components/EmptyState.svelte';
   import HistoryNotice from '../components/host/HistoryNotice.svelte';
-  import LevelShape from '../components/LevelShape.svelte';
   import FleetItemTable from '../components/lists/FleetItemTable.svelte';
+  import StateButtons from '../components/lists/StateButtons.svelte';
   import { LIST } from '../lib/alerts/kinds';
   import { connection } from '../lib/connection.svelte';
-  import * as format from '../lib/format';
   import type { FleetItems } from '../lib/generated/FleetItems';
   import type { KindCounts } from '../lib/generated/KindCounts';
   import { followItems } from '../lib/lists/fleet-items.svelte';
@@ -16,6 +15,7 @@
   import { focusNewView } from '../lib/view-focus';
   import * as words from '../lib/words/lists';
   import { LOADING, NO_SERVER } from '../lib/words/page';
+  import '../components/lists/filters.css';
 
   const ROWS_AT_A_TIME = 200;
 
@@ -62,35 +62,24 @@
   }
 </script>
 
-{#snippet count(state: (typeof ITEM_STATES)[number] | undefined, number: number)}
-  <button
-    type="button"
-    data-state={state}
-    class:some={number > 0}
-    aria-pressed={state === wanted}
-    onclick={() => {
-      route.change({ state: state === wanted ? undefined : state });
-    }}
-  >
-    {#if state}<LevelShape level={STATE_GRADES[state]} />{/if}
-    {state ? words.STATE_WORDS[state] : words.FLEET.anyState}
-    <b>{answer ? format.count(number) : '–'}</b>
-  </button>
-{/snippet}
-
 <h2 class="view" {@attach (heading: HTMLElement) => void focusNewView(heading)}>
   {words.FLEET.heading}
 </h2>
 <p>{words.FLEET.text}</p>
 
-<div class="filters" role="search">
-  <div role="group" aria-label={words.FLEET.states} class:old={!isLive}>
-    {#each ITEM_STATES as state (state)}{@render count(
-        state,
-        sum((one) => one[state]),
-      )}{/each}
-    {@render count(undefined, total)}
-  </div>
+<div class="list-filters" role="search">
+  <StateButtons
+    label={words.FLEET.states}
+    states={ITEM_STATES.map((state) => ({
+      state,
+      grade: STATE_GRADES[state],
+      word: words.STATE_WORDS[state],
+      count: answer && sum((one) => one[state]),
+    }))}
+    total={answer && total}
+    {wanted}
+    {isLive}
+  />
   <select
     aria-label={words.FLEET.kind}
     value={kind ?? ''}
@@ -182,68 +171,6 @@
     color: var(--ink-soft);
   }
 
-  .filters,
-  [role='group'] {
-    display: flex;
-    flex-wrap: wrap;
-    gap: 0.4rem;
-    align-items: center;
-  }
-
-  .filters {
-    column-gap: 0.7rem;
-    margin-block: 0.8rem;
-  }
-
-  .filters :is(button, select, input) {
-    height: 2.4rem;
-    padding: 0 0.7rem;
-    font-size: 0.9rem;
-    background: var(--surface);
-    border: 1px solid var(--control);
-    border-radius: 8px;
-  }
-
-  .filters button {
-    display: flex;
-    gap: 0.4rem;
-    align-items: center;
-    color: var(--ink-soft);
-    border-color: var(--line-strong);
-  }
-
-  b {
-    font-weight: 650;
-    color: var(--ink);
-  }
-
-  .filters .some[data-state='failed'] {
-    color: var(--high);
-  }
-
-  .filters .some[data-state='warning'] {
-    color: var(--medium);
-  }
-
-  .filters [aria-pressed='true'] {
-    border-color: var(--accent);
-    box-shadow: inset 0 0 0 1px var(--accent);
-  }
-
-  .old {
-    filter: grayscale(1);
-  }
-
-  select {
-    max-width: 12rem;
-  }
-
-  input {
-    flex: 1 1 9rem;
-    min-width: 0;
-    max-width: 20rem;
-  }
-
   details {
     margin-block: 0.5rem 0.75rem;
     padding: 0.45rem 0.8rem;
@@ -273,13 +200,5 @@
 
   .plain {
     margin-top: 0.75rem;
-  }
-
-  @media (max-width: 40rem) {
-    .filters button {
-      height: 2rem;
-      padding-inline: 0.5rem;
-      font-size: 0.82rem;
-    }
   }
 </style>

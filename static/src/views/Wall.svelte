@@ -6,7 +6,7 @@
   import WallControls from '../components/wall/WallControls.svelte';
   import WallTile from '../components/wall/WallTile.svelte';
   import { alerts } from '../lib/alerts/alerts.svelte';
-  import { PIPELINE_HOST } from '../lib/alerts/kinds';
+  import { isMachine } from '../lib/alerts/kinds';
   import { isOpen, ordered } from '../lib/alerts/list';
   import { clock } from '../lib/clock.svelte';
   import { connection } from '../lib/connection.svelte';
@@ -56,9 +56,7 @@
     if (!selection.isFiltered) return alerts.active;
     const matches = alertMatcher(selection.filter, fleet.store, matching.atMs);
     // An alert that may belong here is shown: nobody stands at a wall to look for it.
-    return alerts.active.filter(
-      (alert) => alert.host === PIPELINE_HOST || matches(alert) !== false,
-    );
+    return alerts.active.filter((alert) => !isMachine(alert.host) || matches(alert) !== false);
   });
   const open = $derived(
     ordered(active, 'level', matching.atMs).filter((alert) => isOpen(alert, matching.atMs)),
@@ -114,6 +112,12 @@
         {#if counts[grade]}<span data-count={word}><b>{format.count(counts[grade])}</b> {word}</span
           >{/if}
       {/each}
+      {#if connection.checks.down > 0}
+        <span data-count="high"
+          ><b>{format.count(connection.checks.down)}</b>
+          {words.checksDown(connection.checks.down)}</span
+        >
+      {/if}
       <span class="alerts" data-count={openCount > 0 ? 'high' : undefined}>
         {#if isCounted}<b>{words.openAlerts(openCount)}</b>{/if}
         {#if handled > 0}{words.handled(handled)}{/if}

@@ -2,15 +2,13 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
-  import { PIPELINE_HOST } from '../../lib/alerts/kinds';
-  import { alertLink, historyLink, isOpen, isSilenced } from '../../lib/alerts/list';
+  import { alertLink, historyLink, isOpen, isSilenced, subjectLink } from '../../lib/alerts/list';
   import { presentFigure } from '../../lib/alerts/present';
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet.svelte';
   import * as format from '../../lib/format';
   import type { AlertEntry } from '../../lib/generated/AlertEntry';
   import * as times from '../../lib/host/times';
-  import { link } from '../../lib/route.svelte';
   import { visitor } from '../../lib/visitor.svelte';
   import * as words from '../../lib/words/alerts';
   import LevelBadge from '../LevelBadge.svelte';
@@ -41,6 +39,7 @@
 
   const tabindex = $derived(isTabbed ? 0 : -1);
   const { acknowledged } = $derived(alert);
+  const subject = $derived(subjectLink(alert));
   const endMs = $derived(alert.cleared_ms);
   const nowMs = $derived(clock.serverNowMs);
   const hasEnded = $derived(isOver || endMs !== undefined);
@@ -92,7 +91,7 @@
       <a
         href={alertLink(alert, nowMs)}
         {tabindex}
-        title={`${words.condition(alert)}\n${alert.host === PIPELINE_HOST ? words.ROW.history : words.ROW.chart}`}
+        title={`${words.condition(alert)}\n${subject === undefined ? words.ROW.history : words.ROW.chart}`}
         >{words.condition(alert)}</a
       >
       {#if present}<small class="present">{present}</small>{/if}
@@ -100,12 +99,12 @@
     <small title={explanation}>{explanation}</small>
   </div>
   {#if withHost}
-    <div role={cell} class="host" title={alert.host}>
+    <div role={cell} class="host" title={words.subjectName(alert)}>
       <span class="unseen">{words.COLUMNS.host}</span>
-      {#if alert.host === PIPELINE_HOST}
+      {#if subject === undefined}
         {words.hostName(alert.host)}
       {:else}
-        <a href={link({ host: alert.host })} {tabindex}>{alert.host}</a>
+        <a href={subject} {tabindex}>{words.subjectName(alert)}</a>
         <a class="earlier" href={historyLink(alert)} {tabindex} title={words.ROW.history}
           >{words.ROW.earlier}</a
         >

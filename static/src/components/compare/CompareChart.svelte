@@ -20,7 +20,8 @@
   interface Props {
     lines: readonly HostLine[];
     shared: Shared;
-    remove: (host: string) => void;
+    /** Adds a button to each host. */
+    remove?: (host: string) => void;
   }
   const { lines, shared, remove }: Props = $props();
 
@@ -162,9 +163,7 @@
           {navigation}
           {write}
           atCursor={atCursor[index]}
-          remove={() => {
-            remove(line.host);
-          }}
+          remove={remove?.bind(undefined, line.host)}
         />
       {/each}
     </tbody>

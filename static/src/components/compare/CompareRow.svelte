@@ -20,7 +20,7 @@
     /** `undefined` without a cursor. */
     atCursor: string | undefined;
     write: (value: number | null) => string;
-    remove: () => void;
+    remove: (() => void) | undefined;
   }
   const { line, index, navigation, atCursor, write, remove }: Props = $props();
 
@@ -57,7 +57,10 @@
       {line.isUnknown ? words.UNKNOWN_HOST : line.loader.isLoading ? LOADING : SUMMARY.none}
     </td>
   {/if}
-  <td><button type="button" aria-label={words.remove(host)} onclick={remove}>×</button></td>
+  <td
+    >{#if remove}<button type="button" aria-label={words.remove(host)} onclick={remove}>×</button
+      >{/if}</td
+  >
 </tr>
 
 <style>

@@ -1,20 +1,21 @@
-<!-- The active alerts of a host. -->
+<!-- The active alerts of a host or a check. -->
 <script lang="ts">
   import type { AlertAction } from '../../lib/alerts/action';
   import { ordered } from '../../lib/alerts/list';
   import { clock } from '../../lib/clock.svelte';
   import type { AlertEntry } from '../../lib/generated/AlertEntry';
-  import { link } from '../../lib/route.svelte';
+  import { link, type Query } from '../../lib/route.svelte';
   import * as words from '../../lib/words/alerts';
   import ActionDialog from '../alerts/ActionDialog.svelte';
   import AlertRow from '../alerts/AlertRow.svelte';
   import RowActions from '../alerts/RowActions.svelte';
 
   interface Props {
-    host: string;
+    /** The link to its past alerts. */
+    past: { readonly query: Query; readonly text: string };
     alerts: readonly AlertEntry[];
   }
-  const { host, alerts }: Props = $props();
+  const { past, alerts }: Props = $props();
 
   let action: AlertAction | undefined = $state.raw();
   let done = $state('');
@@ -26,7 +27,7 @@
   <section>
     <h2>
       {words.HOST_ALERTS}
-      <a href={link('alerts', { show: 'history', host })}>{words.PAST_OF_HOST}</a>
+      <a href={link('alerts', { show: 'history', ...past.query })}>{past.text}</a>
     </h2>
     <div class="list" role="table" aria-label={words.HOST_ALERTS}>
       {#each ordered(alerts, 'newest', nowMs) as alert (alert.id)}

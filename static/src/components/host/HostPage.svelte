@@ -26,6 +26,7 @@
   import { familyUnit } from '../../lib/metrics';
   import { link, route } from '../../lib/route.svelte';
   import { focusNewView } from '../../lib/view-focus';
+  import { PAST_OF_HOST } from '../../lib/words/alerts';
   import { skippedValues } from '../../lib/words/history';
   import * as words from '../../lib/words/host';
   import { metricName } from '../../lib/words/metrics';
@@ -33,6 +34,7 @@
   import Silences from '../alerts/Silences.svelte';
   import EmptyState from '../EmptyState.svelte';
   import ListLinks from '../lists/ListLinks.svelte';
+  import UptimeReport from '../uptime/UptimeReport.svelte';
   import Gauges from './Gauges.svelte';
   import HistoryNotice from './HistoryNotice.svelte';
   import HostAlerts from './HostAlerts.svelte';
@@ -259,10 +261,10 @@
     {/if}
     {#if isOn('overview')}
       <Silences {host} ended={() => page?.querySelector('h2')?.focus()} />
-      <HostAlerts {host} alerts={episodes.active} />
+      <HostAlerts past={{ query: { host }, text: PAST_OF_HOST }} alerts={episodes.active} />
     {/if}
 
-    {#if tab !== 'system' && tab !== 'rules'}
+    {#if tab !== 'uptime' && tab !== 'system' && tab !== 'rules'}
       {#if skipped}<HistoryNotice sentence={skippedValues(skipped)} />{/if}
       <div class="over-time" class:beside={!needsWidth}>
         {#if !needsWidth}<HostProcesses
@@ -294,6 +296,8 @@
         />
       </div>
     {/if}
+
+    {#if isOn('uptime')}<UptimeReport subject={{ host }} condition={grade === 'SILENT'} />{/if}
 
     {#if detail}
       <section class="details">

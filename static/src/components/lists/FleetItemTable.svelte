@@ -1,6 +1,6 @@
-<!-- Items of many hosts. Each leads to its charts. -->
+<!-- Items of many hosts. Each leads to its charts, or to its check. -->
 <script lang="ts">
-  import { LIST } from '../../lib/alerts/kinds';
+  import { CHECK, LIST } from '../../lib/alerts/kinds';
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet.svelte';
   import type { FleetItem } from '../../lib/generated/FleetItem';
@@ -43,7 +43,7 @@
   }
 </script>
 
-<div class="frame">
+<div class="items-frame">
   <table class="items">
     <caption class="unseen">{words.FLEET.caption}</caption>
     <thead>
@@ -75,7 +75,11 @@
               <StateBadge {state} />
             </td>
             <th scope="row" class="item">
-              <a href={link({ host }, { tab: 'lists', item: `${kind}:${name}` })}>{name}</a>
+              <a
+                href={kind === CHECK
+                  ? link({ check: name }, { place: host })
+                  : link({ host }, { tab: 'lists', item: `${kind}:${name}` })}>{name}</a
+              >
               <ItemText {item} without={fact === undefined ? [] : [fact]} />
             </th>
             <td class="host">
@@ -98,13 +102,8 @@
 </div>
 
 <style>
-  .frame {
-    position: relative;
-    padding: 0.3rem 0.6rem;
+  .items-frame {
     overflow-x: auto;
-    background: var(--surface);
-    border: 1px solid var(--line);
-    border-radius: var(--radius);
   }
 
   table .item {
@@ -142,10 +141,6 @@
 
   /* Of the headings, cards need only the time of the values. */
   @media screen and (max-width: 50rem) {
-    .frame {
-      padding-inline: 0.2rem;
-    }
-
     thead th:not(:nth-child(6)) {
       position: absolute;
       clip-path: inset(50%);

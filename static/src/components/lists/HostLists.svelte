@@ -1,13 +1,13 @@
 <!-- The lists of a host, and the charts of one of their items. -->
 <script lang="ts">
   import { tick, untrack, type Snippet } from 'svelte';
-  import { LIST, partsOf } from '../../lib/alerts/kinds';
+  import { CHECK, LIST, partsOf } from '../../lib/alerts/kinds';
   import type { HeldList } from '../../lib/generated/HeldList';
   import type { StoredSeries } from '../../lib/generated/StoredSeries';
   import type { Chart } from '../../lib/host/charts';
   import { chartsOfItem, listOf } from '../../lib/lists/item-charts';
   import { hasParts } from '../../lib/lists/stacks';
-  import { route } from '../../lib/route.svelte';
+  import { link, route } from '../../lib/route.svelte';
   import * as words from '../../lib/words/lists';
   import ListPanel from './ListPanel.svelte';
 
@@ -66,6 +66,7 @@
   <section class="opened-charts" aria-label={words.CHARTS.label(name)}>
     <div class="head">
       <strong>{words.CHARTS.label(name)}</strong>
+      {#if kind === CHECK}<a href={link({ check: name })}>{words.CHARTS.check}</a>{/if}
       <button type="button" class="plain" onclick={close}>{words.CHARTS.close}</button>
     </div>
     {#if !isListed}<p>{charts.length > 0 ? words.CHARTS.gone : words.CHARTS.none}</p>{/if}
@@ -121,6 +122,12 @@
     font-size: 0.92rem;
     font-weight: 600;
     overflow-wrap: anywhere;
+  }
+
+  a {
+    margin-right: auto;
+    font-size: 0.85rem;
+    color: var(--accent);
   }
 
   .plain {

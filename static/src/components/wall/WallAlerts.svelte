@@ -1,7 +1,7 @@
 <!-- The open alerts beside the hosts of the wall display: as many as have room. -->
 <script lang="ts">
   import type { AlertEntry } from '../../lib/generated/AlertEntry';
-  import { asOf, condition, hostName } from '../../lib/words/alerts';
+  import { asOf, condition, subjectName } from '../../lib/words/alerts';
   import { lasting, more } from '../../lib/words/wall';
 
   interface Props {
@@ -21,7 +21,7 @@
   {#each shown as alert (alert.id)}
     {@const time = asOf(alert, nowMs)}
     <li data-alert={alert.id} data-level={alert.level}>
-      <b>{hostName(alert.host)}</b>
+      <b>{subjectName(alert)}</b>
       <p>{condition(alert)}</p>
       <small>
         {lasting(nowMs - alert.since_ms)}

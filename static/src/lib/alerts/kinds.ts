@@ -1,5 +1,6 @@
-/** Kinds of alerts, and the host of those that are about no machine. */
+/** Kinds of alerts, and the hosts of those that are about no machine. */
 
+import type { AlertEntry } from '../generated/AlertEntry';
 import type { AlertKind } from '../generated/AlertKind';
 
 export const KINDS = [
@@ -24,6 +25,29 @@ export function partsOf(resource: string): [family: string, part: string] {
 
 /** The host of alerts about the way from trackers to the server. */
 export const PIPELINE_HOST = 'resources.pipeline';
+
+/** The host of alerts about checks and their certificates. */
+export const CHECKS_HOST = 'resources.checks';
+
+export const isMachine = (host: string): boolean => host !== PIPELINE_HOST && host !== CHECKS_HOST;
+
+/** The kind of the list of a place, and the family of the resource of a check that is down. */
+export const CHECK = 'check';
+
+/** The family of the resource of the alert about the certificate of a check. */
+export const CERTIFICATE = 'certificate';
+
+/** The resource of the `failed` alert of a place whose checks all fail. */
+export const CUT_OFF = 'cut-off';
+
+/** The name of the check that an alert or a silence is about. */
+export function checkOf({
+  host,
+  resource,
+}: Pick<AlertEntry, 'host' | 'resource'>): string | undefined {
+  const [, name] = partsOf(resource ?? '');
+  return host === CHECKS_HOST && name !== '' ? name : undefined;
+}
 
 /** The resource of the `failed` alert of a host whose name two machines use. */
 export const SHARED_NAME = 'host-name';

@@ -5,8 +5,8 @@ import { ALERT_MINUTES_MS } from '../generated/constants';
 import { between, rangeQuery, type RangeQuery } from '../host/range';
 import type { Grade } from '../levels';
 import { compareNames } from '../names';
-import { formatHash } from '../route';
-import { PIPELINE_HOST } from './kinds';
+import { formatHash, type Query } from '../route';
+import { CHECK, checkOf, CUT_OFF, isMachine, LIST } from './kinds';
 
 export const TABS = ['active', 'history', 'silences'] as const;
 export type Tab = (typeof TABS)[number];
@@ -116,10 +116,19 @@ export function historyLink({ host, kind, resource = '' }: AlertEntry): string {
   return formatHash('alerts', { show: 'history', host, kind, resource });
 }
 
+/** The address of the check or the machine of an alert; `undefined` when it has neither. */
+export function subjectLink(alert: AlertEntry, query: Query = {}): string | undefined {
+  const check = checkOf(alert);
+  if (check !== undefined) return formatHash({ check }, query);
+  return isMachine(alert.host) ? formatHash({ host: alert.host }, query) : undefined;
+}
+
 /** The address of the chart at the begin of an alert. The pipeline has no charts, only a history. */
 export function alertLink(alert: AlertEntry, serverNowMs: number): string {
   const { host, since_ms, resource = '' } = alert;
-  return host === PIPELINE_HOST
-    ? historyLink(alert)
-    : formatHash({ host }, { ...chartRange(alert, serverNowMs), at: String(since_ms), resource });
+  const moment = isMachine(host) && {
+    at: String(since_ms),
+    resource: resource === CUT_OFF ? `${LIST}:${CHECK}` : resource,
+  };
+  return subjectLink(alert, { ...chartRange(alert, serverNowMs), ...moment }) ?? historyLink(alert);
 }

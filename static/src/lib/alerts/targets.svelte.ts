@@ -1,8 +1,9 @@
 /** The hosts and labels that can be silenced. They are collected only while somebody reads them. */
 
+import { connection } from '../connection.svelte';
 import { fleet } from '../fleet.svelte';
 import { alerts } from './alerts.svelte';
-import { PIPELINE_HOST } from './kinds';
+import { CHECKS_HOST, isMachine, PIPELINE_HOST } from './kinds';
 import { hostsByLabel, type HostsByLabel } from './silence-groups';
 
 class Targets {
@@ -14,11 +15,12 @@ class Targets {
 
   readonly labels: HostsByLabel = $derived(hostsByLabel(this.#infos));
 
-  /** Those of the fleet, those that only have an alert, and the pipeline. */
+  /** Those of the fleet, those that only have an alert, the pipeline and the checks. */
   readonly hosts: readonly string[] = $derived([
     ...this.#infos.map(({ host }) => host),
-    ...alerts.hosts.filter((host) => host !== PIPELINE_HOST && fleet.indexOf(host) === undefined),
+    ...alerts.hosts.filter((host) => isMachine(host) && fleet.indexOf(host) === undefined),
     PIPELINE_HOST,
+    ...(connection.hasChecks ? [CHECKS_HOST] : []),
   ]);
 }
 

@@ -22,6 +22,10 @@ text?: string,
  */
 since_ms?: number, 
 /**
+ * When the reading behind its state began, by the host's clock, if that was before its sample.
+ */
+read_ms?: number, 
+/**
  * One for each column, within ±2^53. A value that is `null` or missing at the end is unknown.
  */
 values?: Array<number | null>, 

@@ -26,7 +26,7 @@ every_ms: number,
  */
 columns?: Array<Column>, 
 /**
- * At most 256. An item that a whole list lacks is gone.
+ * At most 256, or 1,000 checks. An item that a whole list lacks is gone.
  */
 items: Array<Item>, 
 /**

@@ -49,7 +49,31 @@ server_time_ms: number,
 /**
  * The new state.
  */
-pipeline: Pipeline, } | { "type": "alerts" } & Alerts | { "type": "heartbeat", 
+pipeline: Pipeline, } | { "type": "checks", 
+/**
+ * One more than that of the message before.
+ */
+number: number, 
+/**
+ * When it was sent.
+ */
+server_time_ms: number, 
+/**
+ * Changes with each vote, so that a page knows when to request the checks again.
+ */
+revision: number, 
+/**
+ * Checks that are up.
+ */
+up: number, 
+/**
+ * Checks that are down.
+ */
+down: number, 
+/**
+ * Checks that are unknown.
+ */
+unknown: number, } | { "type": "alerts" } & Alerts | { "type": "heartbeat", 
 /**
  * When it was sent.
  */

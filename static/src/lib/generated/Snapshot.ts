@@ -1,4 +1,5 @@
 // Generated from the code by `make reference`; do not edit.
+import type { CheckCounts } from "./CheckCounts";
 import type { History } from "./History";
 import type { Info } from "./Info";
 import type { Link } from "./Link";
@@ -49,6 +50,10 @@ history: History,
  * State of the way from trackers to this server.
  */
 pipeline: Pipeline, 
+/**
+ * How many checks have each verdict.
+ */
+checks: CheckCounts, 
 /**
  * Every host with its index.
  */

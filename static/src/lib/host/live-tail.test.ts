@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { gapMs, LiveTail, MAX_SAMPLES } from './live-tail';
+import { gapMs, LiveTail, MAX_SAMPLES, mergedTails, sampleOf } from './live-tail';
 
 const at = (timestampMs: number) => ({ timestampMs, values: new Map([['cpu', timestampMs]]) });
 const timesOf = (tail: LiveTail) => tail.samples.map((sample) => sample.timestampMs);
@@ -54,4 +54,14 @@ describe('the live tail', () => {
     expect(tail.samples).toHaveLength(MAX_SAMPLES);
     expect(timesOf(tail)[0]).toBe(5);
   });
+});
+
+it('the tails of several series are joined by time', () => {
+  const tails = [[sampleOf(2, 'a', 20)], [sampleOf(1, 'b', 1), sampleOf(2, 'b', 2)]];
+  expect(
+    mergedTails(tails).map(({ timestampMs, values }) => [timestampMs, Object.fromEntries(values)]),
+  ).toEqual([
+    [1, { b: 1 }],
+    [2, { a: 20, b: 2 }],
+  ]);
 });

@@ -23,6 +23,17 @@ export function sampleOf(timestampMs: number, series: string, value: number): Ta
   return { timestampMs, values: new Map([[series, value]]) };
 }
 
+/** Joins the samples of several series into one sample for each time, the oldest first. */
+export function mergedTails(tails: readonly (readonly TailSample[])[]): TailSample[] {
+  const byTime = new Map<number, TailSample['values']>();
+  for (const { timestampMs, values } of tails.flat()) {
+    byTime.set(timestampMs, new Map([...(byTime.get(timestampMs) ?? []), ...values]));
+  }
+  return [...byTime]
+    .sort(([one], [other]) => one - other)
+    .map(([timestampMs, values]) => ({ timestampMs, values }));
+}
+
 /** 20 minutes of a host that samples every second. */
 export const MAX_SAMPLES = 1_200;
 

@@ -11,6 +11,7 @@ export const TABS = [
   'network',
   'lists',
   'other',
+  'uptime',
   'system',
   'rules',
   'all',
@@ -27,13 +28,13 @@ export function chartsOn(tab: Tab, charts: readonly Chart[]): readonly Chart[] {
   );
 }
 
-/** The tabs that have content. Without a live host there are only charts. */
+/** The tabs that have content. Without a live host there are only charts and uptime. */
 export function tabsOf(charts: readonly Chart[], isLive: boolean, hasLists: boolean): Tab[] {
   const topics = new Set<Tab>(charts.map(({ topic }): Topic => topic));
   return TABS.filter((tab) => {
     if (tab === 'lists') return hasLists;
     if (tab === 'system' || tab === 'rules') return isLive;
-    return tab === 'overview' || tab === 'all' || topics.has(tab);
+    return tab === 'overview' || tab === 'uptime' || tab === 'all' || topics.has(tab);
   });
 }
 

@@ -15,6 +15,7 @@ import {
   isContinued,
   LiveTail,
   MAX_SAMPLES,
+  mergedTails,
   sampleOf,
   type Numbered,
   type TailSample,
@@ -131,8 +132,11 @@ export class Timeline {
   ): ChartData {
     const series = lines[0]?.[0] ?? '';
     if (!isSparse(series)) return joined(lines, answer, isLive ? this.tail : [], limitMs);
-    const tail = isLive ? this.sparseTails.get(series) : undefined;
-    return joinedSparse(series, answer, tail ?? [], this.#listOf(series)?.list.every_ms);
+    const tails = lines.flat().map((one) => (isLive ? this.sparseTails.get(one) : undefined) ?? []);
+    const everyMs = this.#listOf(series)?.list.every_ms;
+    return tails.length === 1
+      ? joinedSparse(series, answer, tails.flat(), everyMs)
+      : joinedStack(lines, answer, mergedTails(tails), everyMs);
   }
 
   #listOf(series: string): HeldList | undefined {

@@ -1,13 +1,9 @@
 /** Items of the whole fleet. They are read over HTTP, and again whenever the server says they changed. */
 
-import { refresher } from '../alerts/refresher';
 import { fleet } from '../fleet.svelte';
+import { follow } from '../follow.svelte';
 import type { FleetItems } from '../generated/FleetItems';
-import { apiAddress, request, RequestError } from '../request';
-
-/** In a large fleet some item changes all the time. */
-const REFRESH_MS = 1_000;
-const RETRY_MS = 5_000;
+import type { RequestError } from '../request';
 
 /** The server searches all items even for a cancelled request, so a typist must pause first. */
 const PAUSE_MS = 150;
@@ -30,29 +26,5 @@ export function followItems(
   const fields = Object.entries(question).filter(([, value]) => value !== undefined);
   const search = fields.map(([name, value]) => `${name}=${encodeURIComponent(String(value))}`);
   const pauseMs = (question.name ?? question.text) === undefined ? 0 : PAUSE_MS;
-  let retry: ReturnType<typeof setTimeout> | undefined;
-  const { want, stop } = refresher(
-    async (signal) => {
-      clearTimeout(retry);
-      try {
-        const answer = await request(apiAddress(`items?${search.join('&')}`), { signal }, fetch);
-        if (!signal.aborted) take(answer as FleetItems);
-      } catch (error) {
-        if (signal.aborted) return;
-        if (!(error instanceof RequestError)) throw error;
-        take(error);
-        // A request that the server refused stays wrong.
-        if (error.status !== 400) retry = setTimeout(want, RETRY_MS);
-      }
-    },
-    REFRESH_MS,
-    pauseMs,
-  );
-  $effect(() => {
-    if (fleet.itemsVersion > 0) want();
-  });
-  $effect(() => () => {
-    clearTimeout(retry);
-    stop();
-  });
+  follow(`items?${search.join('&')}`, () => fleet.itemsVersion || undefined, take, pauseMs);
 }

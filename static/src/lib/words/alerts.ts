@@ -1,6 +1,17 @@
 /** The words of alerts: the view of them, the dialogs, and the marks on charts. */
 
-import { LIST, NOTIFICATION, partsOf, PIPELINE_HOST, SHARED_NAME } from '../alerts/kinds';
+import {
+  CERTIFICATE,
+  CHECK,
+  checkOf,
+  CHECKS_HOST,
+  CUT_OFF,
+  LIST,
+  NOTIFICATION,
+  partsOf,
+  PIPELINE_HOST,
+  SHARED_NAME,
+} from '../alerts/kinds';
 import type { Order, Tab } from '../alerts/list';
 import type { SilenceGroup } from '../alerts/silence-groups';
 import * as format from '../format';
@@ -9,7 +20,7 @@ import type { AlertingState } from '../generated/AlertingState';
 import type { AlertKind } from '../generated/AlertKind';
 import type { EndReason } from '../generated/EndReason';
 import type { Silence } from '../generated/Silence';
-import { hosts, withoutStop } from './common';
+import { checks, hosts, withoutStop } from './common';
 import { itemName, metricName } from './metrics';
 import { HUB_ALERTS } from './storage';
 
@@ -46,7 +57,10 @@ const CONDITIONS: Readonly<Partial<Record<string, string>>> = {
 /** `CPU`, `Disk /var`, `Container db memory`. With the kind `failed` it is never a metric. */
 export function resourceName(resource: string, kind?: AlertKind): string {
   if (resource === SHARED_NAME) return 'Host name';
+  if (resource === CUT_OFF) return 'Cut off';
   const [family, part] = partsOf(resource);
+  if (family === CERTIFICATE) return `Certificate of ${part}`;
+  if (family === CHECK && !part.includes(':')) return itemName(family, part);
   if (family === NOTIFICATION) return `Notifications to ${part}`;
   if (family === LIST) return `List “${part}”`;
   const isItem = part !== '' && (kind === 'failed' || family === 'event');
@@ -76,6 +90,12 @@ export function condition(alert: AlertEntry): string {
       return `${subject} is missing`;
     case 'failed':
       if (resource === SHARED_NAME) return 'Two machines use this name';
+      if (resource === CUT_OFF) return 'Cut off: all checks from here fail';
+      // The name of the check stands in the place of the host.
+      if (checkOf(alert) !== undefined)
+        return resource?.startsWith(`${CERTIFICATE}:`)
+          ? 'Certificate needs renewal'
+          : 'Check is down';
       if (alert.host === PIPELINE_HOST)
         return HUB_ALERTS[resource ?? ''] ?? `${subject} keep failing`;
       if (resource?.startsWith(`${LIST}:`)) return `${subject} is unknown`;
@@ -164,7 +184,7 @@ export const FIGURE = {
 export const BANNER = {
   /** The parts of `db-1: CPU at 97% since 03:12, ffmpeg 81%`. */
   what: (alert: AlertEntry, nowMs: number) => [
-    `${hostName(alert.host)}:`,
+    `${subjectName(alert)}:`,
     condition(alert),
     [`since ${moment(alert.since_ms, nowMs)}`, cause(alert)].filter(Boolean).join(', '),
   ],
@@ -188,7 +208,13 @@ export function kindWord(kind: AlertKind): string {
 }
 
 export function hostName(host: string): string {
+  if (host === CHECKS_HOST) return 'Checks';
   return host === PIPELINE_HOST ? 'All hosts' : host;
+}
+
+/** The check that an alert is about, or else its host. */
+export function subjectName(alert: Pick<AlertEntry, 'host' | 'resource'>): string {
+  return checkOf(alert) ?? hostName(alert.host);
 }
 
 export const COLUMNS = {
@@ -217,7 +243,7 @@ export const ROW = {
 
 /** A button of a row with its alert, for screen readers. */
 export function about(action: string, alert: AlertEntry): string {
-  return `${action}: ${condition(alert)}, ${hostName(alert.host)}`;
+  return `${action}: ${condition(alert)}, ${subjectName(alert)}`;
 }
 
 export const BULK = {
@@ -344,6 +370,7 @@ export const SILENCES = {
 
 /** The host and rule that a silence is for: `web-1`, or `web-1, Level · CPU`. */
 export function silenced({ host, kind, resource }: Silence): string {
+  if (host === CHECKS_HOST) return resource === undefined ? 'All checks' : resourceName(resource);
   const name = hostName(host);
   if (kind !== undefined) {
     return `${name}, ${rule({ kind, ...(resource !== undefined && { resource }) })}`;
@@ -368,7 +395,7 @@ export function silenceLines(silences: readonly Silence[], nowMs: number): strin
 /** `role=db, 12 hosts`, `3 hosts, 5 silences`, or the name of a single silence. */
 export function silencedTogether({ silences, label }: SilenceGroup): string {
   if (silences.length === 1) return silenced(silences[0]);
-  const all = hosts(hostCount(silences));
+  const all = subjects(silences);
   const name = label === undefined ? all : `${label}, ${all}`;
   const [first] = silences;
   const isOneRule = silences.every(
@@ -381,6 +408,13 @@ export function silencedTogether({ silences, label }: SilenceGroup): string {
 
 const hostCount = (list: readonly { host: string }[]) => new Set(list.map(({ host }) => host)).size;
 
+/** `2 hosts`, `3 checks`, `1 host and 3 checks` */
+function subjects(list: readonly Pick<AlertEntry, 'host' | 'resource'>[]): string {
+  const checkCount = new Set(list.flatMap((alert) => checkOf(alert) ?? [])).size;
+  const others = hostCount(list.filter((alert) => checkOf(alert) === undefined));
+  return [others && hosts(others), checkCount && checks(checkCount)].filter(Boolean).join(' and ');
+}
+
 /** Stands for somebody who silences without giving a name. */
 export const NO_NAME = 'anonymous';
 
@@ -388,8 +422,8 @@ export const DIALOG = {
   /** The alerts of an action. */
   about: (list: readonly AlertEntry[]) =>
     list[0] !== undefined && list.length === 1
-      ? `${datedCondition(list[0])} · ${hostName(list[0].host)}`
-      : `${alerts(list.length)} of ${hosts(hostCount(list))}`,
+      ? `${datedCondition(list[0])} · ${subjectName(list[0])}`
+      : `${alerts(list.length)} of ${subjects(list)}`,
   by: 'Your name',
   byHint: 'Others see it. This browser remembers it.',
   noNameHint: `Without it, others see “${NO_NAME}”. This browser remembers it.`,
@@ -412,7 +446,8 @@ export const DIALOG = {
   wholeHosts: 'All alerts of these hosts',
   retry: 'Try the rest again',
   scope: 'Alerts to silence',
-  wholeHost: (host: string) => `All alerts of ${hostName(host)}`,
+  wholeHost: (host: string) =>
+    `All alerts of ${host === CHECKS_HOST ? 'all checks' : hostName(host)}`,
   length: 'For how long',
   hours: (count: number) => `${count}\u00a0h`,
   hourUnit: 'h',

@@ -28,6 +28,10 @@ export function hosts(count: number): string {
   return `${format.count(count)} ${count === 1 ? 'host' : 'hosts'}`;
 }
 
+export function checks(count: number): string {
+  return `${format.count(count)} ${count === 1 ? 'check' : 'checks'}`;
+}
+
 /** A reason given by the server or the broker, ready to be part of a sentence. */
 export function withoutStop(reason: string): string {
   return reason.replace(/\.$/, '');

@@ -102,6 +102,7 @@ export const TAB_WORDS: Readonly<Record<Tab, string>> = {
   network: 'Network',
   lists: 'Lists',
   other: 'Other metrics',
+  uptime: 'Uptime',
   system: 'System',
   rules: 'Rules',
   all: 'Everything',

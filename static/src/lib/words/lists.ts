@@ -24,7 +24,8 @@ export const factName = (name: string) => name.replaceAll('_', ' ');
 /** A value in a table of items, where more digits would be noise: `12.3%`, `25 min`, `41 °C`. */
 export function itemValue({ value, unit }: { value: number; unit: string }): string {
   if (unit === 's' && value >= 120) return format.seconds(value);
-  const isRounded = unit === '%' && Math.abs(value) >= 0.05;
+  if (unit === 'ms' && value >= 10) return format.amount(Math.round(value), unit);
+  const isRounded = ['%', 'ms', 'd'].includes(unit) && Math.abs(value) >= 0.05;
   return format.amount(isRounded ? Math.round(value * 10) / 10 : value, unit);
 }
 
@@ -57,6 +58,7 @@ export const PANEL = {
 export const CHARTS = {
   label: (name: string) => `Charts of ${name}`,
   close: 'Close charts',
+  check: 'All places and uptime',
   gone: 'The host no longer lists this item. The charts show its history.',
   none: 'The host does not list this item, and history has nothing of it.',
 } as const;

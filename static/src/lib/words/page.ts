@@ -4,16 +4,17 @@ import * as format from '../format';
 import type { Counts } from '../levels';
 
 /**
- * The title of the tab: how many alerts are open, how many hosts are silent or HIGH, and what is shown; first
- * of all, when the figures are old.
+ * The title of the tab: how many alerts are open, how many hosts are silent or HIGH, how many checks are
+ * down, and which host or check is shown; first of all, when the figures are old.
  */
 export function title(
   { SILENT: silent, HIGH: high }: Pick<Counts, 'SILENT' | 'HIGH'>,
   openAlerts: number,
   isLive: boolean,
-  host?: string,
+  shownName?: string,
+  checksDown = 0,
 ): string {
-  const subject = host === undefined ? 'Resources' : `${host} · Resources`;
+  const subject = shownName === undefined ? 'Resources' : `${shownName} · Resources`;
   const parts = [
     ...(isLive ? [] : ['not live']),
     ...(openAlerts > 0
@@ -21,18 +22,27 @@ export function title(
       : []),
     ...(silent > 0 ? [`${format.count(silent)} silent`] : []),
     ...(high > 0 ? [`${format.count(high)} HIGH`] : []),
+    ...(checksDown > 0 ? [countDown(checksDown)] : []),
   ];
   return parts.length > 0 ? `(${parts.join(', ')}) ${subject}` : subject;
 }
 
 export const VIEWS_LABEL = 'Views of the fleet';
-export const VIEW_WORDS = { table: 'Table', map: 'Map', alerts: 'Alerts', items: 'Items' } as const;
+export const VIEW_WORDS = {
+  table: 'Table',
+  map: 'Map',
+  alerts: 'Alerts',
+  checks: 'Checks',
+  items: 'Items',
+} as const;
 
 /** The menu with the other views. */
 export const MORE = {
   label: 'More views',
   button: 'More',
   views: {
+    map: 'Map',
+    checks: 'Checks',
     items: 'Items of all hosts',
     compare: 'Compare hosts',
     wall: 'Wall display',
@@ -44,6 +54,9 @@ export const MORE = {
 export function openAlerts(count: number): string {
   return `${format.count(count)} open`;
 }
+
+/** Beside the view of checks, and in the title. */
+export const countDown = (count: number) => `${format.count(count)} down`;
 
 /** The button that switches the theme, by the theme it leads to. */
 export const THEME_WORDS = {

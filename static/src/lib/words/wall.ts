@@ -18,3 +18,6 @@ export const more = (count: number) => `and ${format.count(count)} more`;
 export const handled = (count: number) => `${format.count(count)} acknowledged or silenced`;
 export const openAlerts = (count: number) =>
   count === 0 ? 'No open alert' : `${format.count(count)} open ${count === 1 ? 'alert' : 'alerts'}`;
+
+/** Follows the number. */
+export const checksDown = (count: number) => (count === 1 ? 'check down' : 'checks down');

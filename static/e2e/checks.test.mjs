@@ -1,0 +1,166 @@
+/** Checks and uptime: of three places whose lists the test sends, and of real checks on loopback. */
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { before, describe, it } from 'node:test';
+import { Publisher } from './bus.mjs';
+import { brokerUrl, overflow, startAll, UNREACHABLE, until, useStage } from './harness.mjs';
+import { measureOf } from './hosts.mjs';
+
+const PLACES = ['ams', 'fra', 'nyc'];
+const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
+const START_MS = Date.now() - 10 * MINUTE_MS;
+
+/** Text of a place, which must not become markup. */
+const HOSTILE = '<img src=x onerror=alert(1)>';
+
+const COLUMNS = [
+  ...['duration', 'lookup', 'connect', 'tls', 'answer'].map((name) => ({ name, unit: 'ms' })),
+  { name: 'certificate_left', unit: '%' },
+  { name: 'certificate_days', unit: 'd' },
+  { name: 'loss', unit: '%' },
+];
+
+const passes = (name, certificate = [50, 45.5]) => ({
+  name,
+  state: 'ok',
+  since_ms: START_MS,
+  values: [42.4, 1.5, 7, 12, 23, ...certificate],
+  facts: { target: `https://${name}.test` },
+});
+
+const fails = (name, text, since_ms) => ({ ...passes(name), state: 'failed', text, since_ms });
+
+/** `shop` has been down for the last four of ten minutes, and `mail` fails at one place. */
+function measureAt(place, atMs) {
+  const downMs = START_MS + 6 * MINUTE_MS;
+  const items = [
+    passes('api'),
+    passes('blog', [5, 4.5]),
+    place === 'nyc' ? fails('mail', HOSTILE, START_MS) : passes('mail'),
+    atMs < downMs ? passes('shop') : fails('shop', 'status 503', downMs),
+  ].map((item) => ({ ...item, read_ms: atMs }));
+  const lists = [{ kind: 'check', every_ms: HOUR_MS, columns: COLUMNS, items }];
+  return [place, measureOf(place, { interval_ms: HOUR_MS, timestamp_ms: atMs, lists, labels: {} })];
+}
+
+describe('checks', () => {
+  const stage = useStage();
+  let folder;
+  let server;
+
+  before(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'resources-checks-'));
+    stage.keep({ stop: async () => rmSync(folder, { recursive: true }) });
+    const rules = join(folder, 'rules.toml');
+    writeFileSync(rules, '');
+    const url = brokerUrl('checks');
+    const args = ['--host', 'this-machine', '--state', join(folder, 'state.sqlite')];
+    server = stage.keep(await startAll({ brokerUrl: url, rules, args }));
+    const publisher = stage.keep(await Publisher.connect(url));
+    const times = [START_MS, START_MS + 6 * MINUTE_MS, Date.now()];
+    await publisher.measures(times.flatMap((atMs) => PLACES.map((one) => measureAt(one, atMs))));
+    await until(async () => {
+      const answer = await fetch(`${server.url}api/v1/checks/shop/uptime`);
+      return (await answer.json()).outages?.[0]?.places.length === PLACES.length;
+    });
+  });
+
+  const open = (path) => stage.page.goto(`${server.url}#${path}`);
+  const row = (name, has = '') => stage.page.locator(`[data-check="${name}"]${has}`);
+  const shows = (locator, text) => locator.filter({ hasText: text }).first().waitFor();
+  const names = () =>
+    stage.page.locator('[data-check]').evaluateAll((all) => all.map((one) => one.dataset.check));
+
+  it('lists the worst first, with causes, places, certificates and uptime', async () => {
+    const { page } = stage;
+    await open('/checks');
+    await shows(row('shop'), /Down.*status 503.*0 of 3 pass.*\d\d(\.\d+)?%/s);
+    assert.deepEqual(await names(), ['shop', 'mail', 'blog', 'api']);
+    await shows(row('mail'), `Fails at nyc: ${HOSTILE}`);
+    await shows(row('mail'), /Up.*2 of 3 pass\s+42\sms\s+45\sd left.*100%/s);
+    assert.deepEqual(await page.locator('[data-renew]').count(), 1);
+    await shows(row('blog').locator('[data-renew]'), /4\sd left/);
+    await page.getByRole('link', { name: 'Checks 1 down' }).waitFor();
+    assert.match(await page.title(), /1 down/);
+    await stage.isAccessible('checks');
+
+    await page.getByRole('button', { name: '7 d' }).click();
+    const bars = page.getByRole('slider', { name: 'Uptime in 7 days of shop' });
+    await bars.press('Home');
+    assert.match(await bars.getAttribute('aria-valuetext'), /, unknown \d/);
+    const file = await page.getByRole('link', { name: 'outages' }).getAttribute('href');
+    assert.match(await (await fetch(file)).text(), /shop.*status 503/);
+
+    await page.getByRole('searchbox', { name: 'Search checks' }).fill('onerror');
+    await until(async () => (await names()).join() === 'mail');
+  });
+
+  it('leads from an alert to its check, whose maintenance can be planned', async () => {
+    const { page } = stage;
+    await open('/alerts');
+    await page.getByRole('link', { name: 'Check is down' }).click();
+    await page.getByRole('heading', { name: 'shop', exact: true }).waitFor();
+    await shows(page.locator('[data-place="fra"]'), /Down.*status 503.*https:\/\/shop\.test/s);
+    await shows(page.locator('[data-outage]'), /so far.*status 503.*ams, fra, nyc/s);
+    assert.equal(await page.locator('[data-period]').count(), 4);
+    await shows(page.locator('[data-compared="nyc"]'), /42\.4\sms/);
+    await page.getByLabel('Phases at', { exact: false }).first().selectOption('fra');
+    await shows(page.locator('[data-chart="phases"]'), /Phases at fra.*TLS\s+12\sms/s);
+    await stage.isAccessible('check');
+
+    await open('/checks/api');
+    await page.getByRole('button', { name: 'Plan maintenance…' }).click();
+    await page.getByRole('dialog').locator('[type="submit"]').click();
+    await shows(page.locator('[data-silence]'), 'Check api');
+    await open('/checks');
+    await shows(row('api'), 'In maintenance');
+    assert.doesNotMatch(await row('shop').innerText(), /maintenance/);
+  });
+
+  it('fits a phone, where a tap reads a bar', async () => {
+    const page = await stage.useNewPage({ width: 390, hasTouch: true });
+    await open('/hosts/fra?tab=uptime');
+    const bars = page.getByRole('slider', { name: 'Uptime in 24 hours of fra' });
+    await bars.tap();
+    await shows(bars, /unknown 30\smin/);
+    assert.equal(await overflow(page), 0);
+    await page.getByRole('link', { name: 'Checks 1 down' }).tap();
+    await row('shop').getByRole('slider').waitFor();
+    assert.equal(await overflow(page), 0);
+    await stage.isAccessible('checks-phone');
+    await row('shop').getByRole('link').tap();
+    await page.locator('[data-chart="phases"]').waitFor();
+    assert.equal(await overflow(page), 0);
+  });
+
+  it('follows a real check from its two lines, and never shows it as up without a server', async () => {
+    const { page } = stage;
+    let status = 200;
+    const target = createServer((_, response) => response.writeHead(status).end());
+    await once(target.listen(0, '127.0.0.1'), 'listening');
+    stage.use({ stop: async () => target.close() });
+    const file = join(folder, 'checks.toml');
+    writeFileSync(file, '');
+    const own = stage.use(await startAll({ args: ['--checks', file] }));
+    await page.goto(`${own.url}#/checks`);
+    const lines = await page.locator('code', { hasText: '[check.shop]' }).innerText();
+
+    const local = lines.replace(/https:.*"/, `http://127.0.0.1:${target.address().port}/"`);
+    writeFileSync(file, `${local}\nevery = "1s"\nretry = "off"\n`);
+    await row('shop', '[data-verdict="up"]').waitFor();
+    status = 503;
+    await shows(row('shop', '[data-verdict="down"]'), 'status 503');
+    status = 200;
+    await row('shop', '[data-verdict="up"]').waitFor();
+
+    stage.expect(UNREACHABLE);
+    await own.stop();
+    await shows(row('shop', '[data-verdict="unknown"]'), '0 of 1 pass');
+  });
+});

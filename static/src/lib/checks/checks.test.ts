@@ -1,0 +1,67 @@
+import { expect, it } from 'vitest';
+import { certificateOf, drawnPlaces, found, lastKnown, responseMs, worstFirst } from './checks';
+import { sampleCheck } from './sample';
+
+it('checks are ordered by how bad they are, then by name', () => {
+  const checks = [
+    sampleCheck([{}], { name: 'a-10' }),
+    sampleCheck([{}], { name: 'a-2' }),
+    sampleCheck([{ certificate_left: 9, certificate_days: 8 }], { name: 'certificate' }),
+    sampleCheck([{}, {}, { vote: 'down' }], { name: 'one-fails' }),
+    sampleCheck([{ text: '1 of 3 lost' }], { name: 'pings-lost' }),
+    sampleCheck([], { name: 'unknown', verdict: 'unknown' }),
+    sampleCheck([], { name: 'work', verdict: 'down', in_maintenance: true }),
+    sampleCheck([], { name: 'zero', verdict: 'down' }),
+  ];
+  expect(worstFirst(checks).map(({ name }) => name)).toEqual(
+    'zero work unknown one-fails pings-lost certificate a-2 a-10'.split(' '),
+  );
+});
+
+it('old good news is unknown, and old bad news stays', () => {
+  const places = [{ since_ms: 1 }, { vote: 'down', since_ms: 2 } as const];
+  const old = lastKnown(sampleCheck(places, { since_ms: 1 }));
+  expect([old.verdict, old.since_ms]).toEqual(['unknown', undefined]);
+  expect(old.places).toEqual([
+    { host: 'p1', vote: 'unknown' },
+    { host: 'p2', vote: 'down', since_ms: 2 },
+  ]);
+  const down = lastKnown(sampleCheck(places, { verdict: 'down', since_ms: 2 }));
+  expect([down.verdict, down.since_ms]).toEqual(['down', 2]);
+});
+
+it('the response time is the median of the places that pass', () => {
+  const timedOut = { vote: 'down', duration_ms: 10_000 } as const;
+  const of = (...times: number[]) =>
+    responseMs(sampleCheck([timedOut, ...times.map((duration_ms) => ({ duration_ms }))]));
+  expect([of(), of(0), of(100, 20), of(100, 9, 20)]).toEqual([undefined, 0, 60, 20]);
+});
+
+it('a certificate is judged by its share of lifetime, and not by days', () => {
+  const of = (...all: [days: number, left: number][]) =>
+    certificateOf(
+      sampleCheck(all.map(([days, left]) => ({ certificate_days: days, certificate_left: left })))
+        .places,
+    );
+  expect(of()).toBeUndefined();
+  expect(of([0.5, 50], [9, 10])).toEqual({ days: 0.5, needsRenewal: false });
+  expect(of([89, 99], [30, 8.2])).toEqual({ days: 30, needsRenewal: true });
+  expect(of([-2, -2.2])).toEqual({ days: -2, needsRenewal: true });
+});
+
+it.each([
+  ['', 1],
+  ['SHOP  p2', 1],
+  ['example.com', 1],
+  ['refused', 1],
+  ['shop mail', 0],
+  ['undefined', 0],
+])('the search “%s” finds %i', (text, count) => {
+  const check = sampleCheck([{ target: 'https://example.com' }, { vote: 'down', text: 'refused' }]);
+  expect(found([check], text)).toHaveLength(count);
+});
+
+it('a chart of some places has the chosen one', () => {
+  expect(drawnPlaces(['a', 'b', 'c'], 'a', 2)).toEqual(['a', 'b']);
+  expect(drawnPlaces(['a', 'b', 'c'], 'c', 2)).toEqual(['a', 'c']);
+});

@@ -1,0 +1,106 @@
+/** What the page derives from a check and its places, and the order and search of checks. Pure. */
+
+import type { Check } from '../generated/Check';
+import type { CheckPlace } from '../generated/CheckPlace';
+import { CERTIFICATE_LEFT_PERCENT } from '../generated/constants';
+import type { Verdict } from '../generated/Verdict';
+import type { Vote } from '../generated/Vote';
+import type { Grade } from '../levels';
+import { sortByName } from '../names';
+
+/** The worst first. */
+export const VERDICTS = ['down', 'unknown', 'up'] as const satisfies Verdict[];
+
+/** A vote or a verdict has the shape and the colour of this grade. */
+export const VOTE_GRADES: Readonly<Record<Vote, Grade>> = {
+  down: 'HIGH',
+  cut_off: 'MEDIUM',
+  unknown: 'UNKNOWN',
+  up: 'LOW',
+};
+
+/** The check as the page may show it while no results arrive: bad news still counts, good news does not. */
+export function lastKnown(check: Check): Check {
+  const places = check.places.map((place): CheckPlace =>
+    place.vote === 'up' ? { ...withoutSince(place), vote: 'unknown' } : place,
+  );
+  return check.verdict === 'up'
+    ? { ...withoutSince(check), verdict: 'unknown', places }
+    : { ...check, places };
+}
+
+function withoutSince<T extends { since_ms?: number }>(dated: T): T {
+  const copy = { ...dated };
+  delete copy.since_ms;
+  return copy;
+}
+
+export const passing = ({ places }: Check): CheckPlace[] =>
+  places.filter(({ vote }) => vote === 'up');
+
+/** The places that do not simply pass, the worst first. One that passes with a text has a warning. */
+export function troubled({ places }: Check): CheckPlace[] {
+  const order = Object.keys(VOTE_GRADES);
+  return places
+    .filter(({ vote, text }) => vote !== 'up' || text !== undefined)
+    .sort((a, b) => order.indexOf(a.vote) - order.indexOf(b.vote));
+}
+
+/** The median of the places that pass. The time of a failure is that of a refusal or a deadline. */
+export function responseMs(check: Check): number | undefined {
+  const times = passing(check)
+    .flatMap(({ duration_ms }) => duration_ms ?? [])
+    .sort((a, b) => a - b);
+  const [lower, upper] = [times[(times.length - 1) >> 1], times[times.length >> 1]];
+  return lower === undefined || upper === undefined ? undefined : (lower + upper) / 2;
+}
+
+export interface Certificate {
+  readonly days: number;
+  readonly needsRenewal: boolean;
+}
+
+/** The certificate that expires first. Places see different ones during a roll-out. */
+export function certificateOf(places: readonly CheckPlace[]): Certificate | undefined {
+  const days = places.flatMap(({ certificate_days }) => certificate_days ?? []);
+  const needsRenewal = places.some(
+    ({ certificate_left = 100 }) => certificate_left < CERTIFICATE_LEFT_PERCENT,
+  );
+  return days.length === 0 ? undefined : { days: Math.min(...days), needsRenewal };
+}
+
+function rank(check: Check): number {
+  if (check.verdict === 'down') return check.in_maintenance ? 1 : 0;
+  if (check.verdict !== 'up') return 2;
+  if (troubled(check).length > 0) return 3;
+  return certificateOf(check.places)?.needsRenewal ? 4 : 5;
+}
+
+/** Down, unknown, up with a troubled place, up with a certificate to renew, up; then by name. */
+export function worstFirst(checks: readonly Check[]): Check[] {
+  return sortByName(checks, ({ name }) => name)
+    .map((check) => ({ check, rank: rank(check) }))
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ check }) => check);
+}
+
+/** The checks that have every word of `text` in their name, cause, places or targets. */
+export function found(checks: readonly Check[], text: string): Check[] {
+  const words = text.toLowerCase().split(/\s+/);
+  return checks.filter(({ name, cause, places }) => {
+    const ofPlaces = places.flatMap(({ host, target, text }) => [host, target, text]);
+    const all = [name, cause, ...ofPlaces].join(' ').toLowerCase();
+    return words.every((word) => all.includes(word));
+  });
+}
+
+/** The different targets that the places call; mostly one. */
+export const targetsOf = ({ places }: Check): string[] => [
+  ...new Set(places.flatMap(({ target }) => target ?? [])),
+];
+
+/** Up to `most` places for a chart, in their order. The `chosen` one is always among them. */
+export function drawnPlaces(hosts: readonly string[], chosen: string, most: number): string[] {
+  const first = hosts.slice(0, most);
+  return first.includes(chosen) ? first : [...first.slice(0, most - 1), chosen];
+}

@@ -1,0 +1,20 @@
+/** Checks and times that tests share; not part of the page. */
+
+import type { Check } from '../generated/Check';
+import type { CheckPlace } from '../generated/CheckPlace';
+import type { Times } from '../generated/Times';
+
+/** Its places are called `p1`, `p2`… and pass, unless they say otherwise. */
+export function sampleCheck(places: Partial<CheckPlace>[], more: Partial<Check> = {}): Check {
+  return {
+    name: 'shop',
+    verdict: 'up',
+    in_maintenance: false,
+    places: places.map((place, i) => ({ host: `p${i + 1}`, vote: 'up', ...place })),
+    ...more,
+  };
+}
+
+export function sampleTimes(some: Partial<Times>): Times {
+  return { up_ms: 0, down_ms: 0, unknown_ms: 0, maintenance_ms: 0, ...some };
+}

@@ -1,0 +1,44 @@
+// Generated from the code by `make reference`; do not edit.
+import type { HostName } from "./HostName";
+import type { Vote } from "./Vote";
+
+/**
+ * The last result of a check at one place.
+ */
+export type CheckPlace = { 
+/**
+ * The place. Its metrics `check:<name>:<column>` have the history of the numbers.
+ */
+host: HostName, 
+/**
+ * What it says.
+ */
+vote: Vote, 
+/**
+ * The cause of a failure or a warning, or why the place has no vote.
+ */
+text?: string, 
+/**
+ * The scheme, host and port that it calls.
+ */
+target?: string, 
+/**
+ * Since when the check has its state there.
+ */
+since_ms?: number, 
+/**
+ * How long the last attempt took.
+ */
+duration_ms?: number, 
+/**
+ * The percentage of pings without a reply.
+ */
+loss?: number, 
+/**
+ * The percentage of its lifetime that the certificate has left.
+ */
+certificate_left?: number, 
+/**
+ * The days until the certificate expires; negative afterwards.
+ */
+certificate_days?: number, };

@@ -1,0 +1,103 @@
+import { describe, expect, it } from 'vitest';
+import { CHECKS_HOST } from '../alerts/kinds';
+import { alertLink, subjectLink } from '../alerts/list';
+import { alertOf } from '../alerts/sample';
+import { sampleCheck, sampleTimes } from '../checks/sample';
+import { alertMatcher, parseFilter } from '../filter';
+import { storeOf } from '../sample';
+import * as alertWords from './alerts';
+import * as words from './checks';
+import { itemValue } from './lists';
+import { title } from './page';
+import * as uptime from './uptime';
+
+const plain = (text: string) => text.replaceAll('\u00a0', ' ');
+
+describe('a check in words', () => {
+  it('names its worst place while it is up', () => {
+    const failing = { vote: 'down', text: 'refused' } as const;
+    const check = sampleCheck([{ vote: 'unknown' }, failing, {}, {}]);
+    expect(words.placesPassing(check)).toBe('2 of 4 pass');
+    expect(words.causeOf(check)).toBe('Fails at p2: refused (and 1 more)');
+    expect(words.causeOf(sampleCheck([{}, { vote: 'cut_off' }]))).toBe('p2 is cut off');
+    expect(words.causeOf(sampleCheck([{}]))).toBe('');
+    expect(words.causeOf({ ...check, verdict: 'down', cause: 'status 503' })).toBe('status 503');
+  });
+
+  it('says when its rule needs more places than it has', () => {
+    expect(words.agreement(sampleCheck([{}, {}], { places_needed: 2 }))).not.toContain('never');
+    expect(words.agreement(sampleCheck([{}, {}], { places_needed: 3 }))).toContain('never down');
+  });
+
+  it.each([
+    [89.9, '89 d left'],
+    [0.25, '6 h left'],
+    [-2.5, 'expired 2 d ago'],
+  ])('has a certificate with %f days', (days, text) => {
+    expect(plain(words.certificateLeft({ days, needsRenewal: false }))).toBe(text);
+  });
+
+  it('has short numbers in a list', () => {
+    const of = (value: number, unit: string) => plain(itemValue({ value, unit }));
+    expect([of(123.456, 'ms'), of(1.234, 'ms'), of(61.27, 'd')]).toEqual([
+      '123 ms',
+      '1.2 ms',
+      '61.3 d',
+    ]);
+  });
+
+  it('is counted in the title while it is down', () => {
+    expect(title({ SILENT: 0, HIGH: 0 }, 1, true, 'shop', 2)).toBe(
+      '(1 alert, 2 down) shop · Resources',
+    );
+  });
+});
+
+describe('uptime in words', () => {
+  it('is 100% only without an outage, and unknown without a percentage', () => {
+    expect(uptime.percent(sampleTimes({ up_ms: 1, percent: 100 }))).toBe('100%');
+    expect(uptime.percent(sampleTimes({ down_ms: 1, percent: 99.999 }))).toBe('99.999%');
+    expect(uptime.percent(sampleTimes({ down_ms: 1, percent: 100 }))).toBe('99.999%');
+    expect(uptime.percent(sampleTimes({ down_ms: 1, percent: 0 }))).toBe('0%');
+    expect(uptime.percent(sampleTimes({ unknown_ms: 1 }))).toBe('unknown');
+  });
+
+  it('names every part of the time, and how little of it counts', () => {
+    const times = sampleTimes({ up_ms: 291_000, down_ms: 9_000, unknown_ms: 9e6, percent: 97 });
+    expect(plain(uptime.summary(times))).toBe('97%: up 4.9 min, down 9 s, unknown 2.5 h');
+    expect(plain(uptime.basis(times))).toBe('of 5 min');
+    expect(uptime.basis({ ...times, unknown_ms: 1_000 })).toBe('');
+  });
+});
+
+describe('an alert about checks', () => {
+  const failed = (host: string, resource: string) => alertOf({ kind: 'failed', host, resource });
+
+  it.each([
+    ['check:shop', 'Check is down', 'Failed · Check shop'],
+    ['certificate:shop', 'Certificate needs renewal', 'Failed · Certificate of shop'],
+  ])('about %s names the check, and leads to it', (resource, condition, rule) => {
+    const alert = failed(CHECKS_HOST, resource);
+    expect(alertWords.BANNER.what(alert, 0).slice(0, 2)).toEqual(['shop:', condition]);
+    expect(alertWords.rule(alert)).toBe(rule);
+    expect(subjectLink(alert)).toBe('#/checks/shop');
+    expect(alertLink(alert, alert.since_ms)).toMatch(/^#\/checks\/shop\?from=\d+&to=\d+$/);
+    const matches = (text: string) => alertMatcher(parseFilter(text), storeOf(), 0)(alert);
+    expect([matches('shop'), matches('mail')]).toEqual([true, false]);
+  });
+
+  it('never leads to the page of a host that is no machine', () => {
+    expect(alertLink(failed(CHECKS_HOST, 'newer'), 0)).toMatch(/^#\/alerts\?show=history/);
+  });
+
+  it('of a place that is cut off leads to its list', () => {
+    const alert = failed('fra', 'cut-off');
+    expect(alertWords.condition(alert)).toBe('Cut off: all checks from here fail');
+    expect(alertLink(alert, 0)).toMatch(/^#\/hosts\/fra\?.*resource=list:check$/);
+  });
+
+  it('is counted apart from those of hosts', () => {
+    const list = ['check:a', 'certificate:a', 'check:b'].map((one) => failed(CHECKS_HOST, one));
+    expect(alertWords.DIALOG.about([...list, alertOf()])).toBe('4 alerts of 1 host and 2 checks');
+  });
+});
