@@ -16,7 +16,7 @@ export type AlertEntry = {
 id: string, 
 /**
  * The host; `resources.pipeline` for the kind `pipeline`, and for a notification target that
- * keeps failing.
+ * keeps failing; `resources.checks` for a check and its certificate.
  */
 host: HostName, 
 /**

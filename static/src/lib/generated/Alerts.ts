@@ -72,4 +72,9 @@ silent?: Array<HostName>,
  * The current silences of each host: behind a snapshot for every host with any, otherwise for
  * those where they may have changed, down to none.
  */
-silences?: Array<[HostName, Array<Silence>]>, };
+silences?: Array<[HostName, Array<Silence>]>, 
+/**
+ * The silences that wait for an occurrence: behind a snapshot for every host with any,
+ * otherwise for those in `silences` that have any.
+ */
+planned?: Array<[HostName, Array<Silence>]>, };

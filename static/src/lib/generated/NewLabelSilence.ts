@@ -1,5 +1,6 @@
 // Generated from the code by `make reference`; do not edit.
 import type { AlertKind } from "./AlertKind";
+import type { Repeat } from "./Repeat";
 
 /**
  * `POST /api/v1/label-silences`: a [`NewSilence`] for each host with a label.
@@ -28,4 +29,20 @@ by?: string,
 /**
  * Why, at most 500 characters.
  */
-reason?: string, };
+reason?: string, 
+/**
+ * When it begins: not in the past, and at most two years ahead; by default now.
+ */
+from_ms?: number, 
+/**
+ * The days on which it occurs, from `from_ms` on and at its local time.
+ */
+repeat?: Repeat, 
+/**
+ * Whether its time is left out of uptime. Only for a whole host, or for checks.
+ */
+maintenance?: boolean, 
+/**
+ * What the public status page says about the maintenance, at most 500 characters.
+ */
+notice?: string, };

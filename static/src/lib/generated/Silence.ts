@@ -1,6 +1,7 @@
 // Generated from the code by `make reference`; do not edit.
 import type { AlertKind } from "./AlertKind";
 import type { HostName } from "./HostName";
+import type { Repeat } from "./Repeat";
 
 /**
  * A time without notifications about a host, or a part of it.
@@ -23,11 +24,11 @@ resource?: string,
  */
 kind?: AlertKind, 
 /**
- * When it began.
+ * When it began or begins. For a series: the running occurrence, or else the first.
  */
 from_ms: number, 
 /**
- * When it ends.
+ * When that occurrence ends.
  */
 until_ms: number, 
 /**
@@ -37,4 +38,24 @@ by: string,
 /**
  * Why.
  */
-reason?: string, };
+reason?: string, 
+/**
+ * The days on which it occurs.
+ */
+repeat?: Repeat, 
+/**
+ * Whether its time is left out of uptime.
+ */
+maintenance?: boolean, 
+/**
+ * What the public status page says about the maintenance.
+ */
+notice?: string, 
+/**
+ * When the running or next occurrence begins. Only for a silence that repeats or has not begun.
+ */
+next_from_ms?: number, 
+/**
+ * When that occurrence ends.
+ */
+next_until_ms?: number, };

@@ -8,4 +8,8 @@ export type Silences = {
 /**
  * The current ones; the one that ends first comes first.
  */
-silences: Array<Silence>, };
+silences: Array<Silence>, 
+/**
+ * Those that wait for an occurrence; the one that begins first comes first.
+ */
+planned?: Array<Silence>, };
