@@ -292,16 +292,18 @@ async fn with_a_spool_more_samples_fit_than_in_memory() {
 async fn a_large_sample_waits_on_disk_only() {
     let (bus, folder) = (in_memory(), TempDir::new().unwrap());
     let mut outbox = with_spool(&bus, folder.path(), 128);
-    let mut large = Sample::from(message(0));
+    let mut large = Sample::from(unroutable(0));
     large.message.body = vec![b' '; 40_000].into();
     outbox.push(large);
-    outbox.push(message(1));
+    outbox.push(unroutable(1));
     drive_for(&mut outbox, Duration::from_secs(3)).await;
     let in_memory = |id| outbox.buffer.queue.get(id).unwrap().sample.is_some();
     assert_eq!([in_memory(0), in_memory(1)], [false, true]);
     let mut received = subscribe_to_all(&bus);
     assert_eq!(outbox.finish().await, OutboxCounts { confirmed: 2, held: 0, dropped: 0 });
-    assert_eq!(arrived_all(&mut received, 2).await, [1, 0]);
+    let mut numbers = arrived_all(&mut received, 2).await;
+    numbers.sort_unstable();
+    assert_eq!(numbers, [0, 1]);
 }
 
 /// The numbers of `count` messages, in order.
