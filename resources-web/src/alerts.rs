@@ -8,7 +8,8 @@ mod board;
 
 use resources_core::bus::Delivery;
 use resources_core::contract::{
-    Acknowledgement, AlertMessage, Kind, Rejection, Report, RoutingKey, SilenceMessage,
+    Acknowledgement, AlertMessage, CheckRule, Kind, Rejection, Report, ReportMessage, RoutingKey,
+    SilenceMessage,
 };
 
 pub(crate) use board::{Board, Filter, MAX_AHEAD_MS, REMEMBERED_MS, Unwritten};
@@ -22,6 +23,8 @@ pub(crate) enum Event {
     Acknowledgement(Acknowledgement),
     Silence(SilenceMessage),
     Report(Report),
+    /// A report with the observer's sign of life, and the rules of checks in that.
+    Sign(Report, Vec<CheckRule>),
 }
 
 impl Event {
@@ -31,7 +34,7 @@ impl Event {
             Self::Alert(alert) => alert.alert.timestamp_ms,
             Self::Acknowledgement(acknowledgement) => acknowledgement.timestamp_ms,
             Self::Silence(silence) => silence.silence.timestamp_ms,
-            Self::Report(report) => report.timestamp_ms,
+            Self::Report(report) | Self::Sign(report, _) => report.timestamp_ms,
         }
     }
 
@@ -43,7 +46,13 @@ impl Event {
                 Acknowledgement::decode(key, body).map(Self::Acknowledgement)
             }
             Ok(Kind::Silence) => SilenceMessage::decode::<Zone>(key, body).map(Self::Silence),
-            _ if &**key == Report::KEY => Report::decode(body).map(Self::Report),
+            _ if &**key == Report::KEY => {
+                let report = Report::decode(body)?;
+                Ok(match ReportMessage::decode(body).ok().and_then(|whole| whole.sign_of_life) {
+                    Some(sign) => Self::Sign(report, sign.check_rules),
+                    None => Self::Report(report),
+                })
+            }
             // Another kind does not belong there, which the rejection says.
             _ => AlertMessage::decode(key, body).map(Self::Alert),
         }

@@ -2,6 +2,7 @@
 
 mod alerting;
 mod alerts;
+mod checks;
 mod events;
 mod export;
 mod history;
@@ -25,30 +26,26 @@ mod silences;
 mod socket;
 mod socket_problem;
 mod status;
+mod uptime;
 mod usual;
 
 use axum::extract::{FromRequestParts, Path};
 use axum::http::request::Parts;
 use resources_core::contract::HostName;
 
-use crate::error::ApiError;
-use crate::history::{History, HistoryState, Reader};
+use crate::error::{ApiError, reader};
 
 pub use metrics::{HostMetric, host_metrics};
 pub(crate) use routes::{access_rules, health_router, router};
 
-/// Reads the stored history.
-///
-/// # Errors
-/// 503 when history is off, or cannot be opened.
-fn reader(history: &History) -> Result<&Reader, ApiError> {
-    let off = || match &*history.state().borrow() {
-        HistoryState::Lagging { reason } => {
-            ApiError::unavailable(format!("history cannot be opened: {reason}"))
-        }
-        _ => ApiError::unavailable("history is off; start the server with --history"),
-    };
-    history.reader().ok_or_else(off)
+/// Runs `work`, which takes milliseconds, on a thread where it delays no WebSocket.
+async fn off_the_live_path<T: Send + 'static>(
+    work: impl FnOnce() -> T + Send + 'static,
+) -> Result<T, ApiError> {
+    tokio::task::spawn_blocking(work).await.map_err(|error| {
+        tracing::error!(%error, "cannot make an answer");
+        ApiError::internal()
+    })
 }
 
 /// The host in the path of an address.

@@ -153,6 +153,9 @@ pub(crate) const MAX_SERIES: usize = 256;
 /// Most values of one list: 256 items, each with a state and 11 numbers.
 pub(crate) const MAX_LIST_SERIES: usize = 3_072;
 
+/// The same of the list of checks: 1,000 items, each with a state and 9 numbers.
+pub(crate) const MAX_CHECK_SERIES: usize = 10_000;
+
 /// A host gives up its room in history after three intervals without a sample, and at least this long.
 pub(crate) const HOST_GONE_MS: u64 = 60_000;
 
@@ -164,6 +167,29 @@ pub(crate) const MAX_LEFT_OUT: usize = 20;
 
 /// Longest name of a series, in bytes.
 pub(crate) const MAX_SERIES_NAME_BYTES: usize = 1_024;
+
+// Uptime
+
+/// How long the spans of uptime are kept, whatever the tiers keep.
+pub(crate) const UPTIME_KEPT_MS: u64 = 370 * 24 * 3_600_000;
+
+/// Most spans of one host, and of one check at one place. The oldest ones make room.
+pub(crate) const MAX_SPANS: usize = 5_000;
+
+/// The interval of a host that promises none, as the observer assumes it.
+pub(crate) const ASSUMED_INTERVAL_MS: u64 = 60_000;
+
+/// No longer gap between two samples counts as up, whatever interval a host promises.
+pub(crate) const LONGEST_ALLOWANCE_MS: u64 = 3 * 24 * 3_600_000;
+
+/// An unknown time up to this long, such as a restart of a checker, does not split an outage.
+pub(crate) const OUTAGE_BRIDGE_MS: u64 = 300_000;
+
+/// Outages in the answer about one check or host.
+pub(crate) const OUTAGES_OF_REPORT: usize = 200;
+
+/// Most rows in a table of uptime or outages.
+pub(crate) const MAX_UPTIME_ROWS: usize = 100_000;
 
 // Answers of the API
 

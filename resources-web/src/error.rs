@@ -8,7 +8,7 @@ use axum::http::header::RETRY_AFTER;
 use axum::response::{IntoResponse, Response};
 use serde::Serialize;
 
-use crate::history::ReadError;
+use crate::history::{History, HistoryState, ReadError, Reader};
 
 /// A status and one sentence that says why.
 #[derive(Debug)]
@@ -65,6 +65,20 @@ impl ApiError {
     pub(crate) fn internal() -> Self {
         Self::new(StatusCode::INTERNAL_SERVER_ERROR, "the server could not make the answer")
     }
+}
+
+/// Reads the stored history.
+///
+/// # Errors
+/// 503 when history is off, or cannot be opened.
+pub(crate) fn reader(history: &History) -> Result<&Reader, ApiError> {
+    let off = || match &*history.state().borrow() {
+        HistoryState::Lagging { reason } => {
+            ApiError::unavailable(format!("history cannot be opened: {reason}"))
+        }
+        _ => ApiError::unavailable("history is off; start the server with --history"),
+    };
+    history.reader().ok_or_else(off)
 }
 
 /// The database could not be read.

@@ -16,6 +16,7 @@ mod latest_figures;
 mod levels;
 mod listing;
 mod lists;
+mod places;
 mod points;
 mod recent;
 mod removed;
@@ -35,6 +36,7 @@ pub(crate) use held::Held;
 pub(crate) use host::{Host, Hosts, Judged};
 pub(crate) use latest_figures::LatestFigures;
 use lists::Lists;
+pub(crate) use places::{Heard, Place, lateness_allowance_ms};
 pub(crate) use recent::{RECENT_MS, Sample, is_kept};
 use removed::Removed;
 

@@ -14,7 +14,7 @@
 //!
 //! `rows` migrates older formats. `retention` deletes what is old, except the `alert_minutes`, and `room`
 //! newer blocks when the disk is full or history too large. `alerts` has the tables of alerts and
-//! silences, which are in the same file.
+//! silences, which are in the same file, and `spans` those of uptime.
 
 mod alert_minutes;
 pub(crate) mod alerts;
@@ -40,6 +40,7 @@ mod room;
 mod rows;
 mod series;
 mod size;
+pub(crate) mod spans;
 mod tier;
 mod unwritten;
 mod values;

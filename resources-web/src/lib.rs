@@ -6,6 +6,7 @@
 //! - `pipeline` watches whether analyses arrive.
 //! - `alerts_feed` applies the stream of alerts to the board of `alerts`, which `live` sends too.
 //! - `history` stores what the fleet forgets, and alerts.
+//! - `checks` joins the checks of all places; `uptime` computes that of checks and hosts from history.
 //! - `server` binds, accepts, checks and stops. `api` answers requests from the `state`, and `assets`
 //!   has the page.
 //! - `defaults` has the defaults and limits of the server.
@@ -19,6 +20,7 @@ mod alerts_feed;
 mod api;
 mod assets;
 mod base_path;
+mod checks;
 // The unit tests read messages as all tests do. As a dependency the reader would bring its own copy
 // of this crate's types.
 #[cfg(test)]
@@ -44,6 +46,7 @@ mod security;
 mod server;
 mod state;
 mod time_text;
+mod uptime;
 pub mod users;
 mod zone;
 

@@ -4,10 +4,11 @@
 //! Each browser has a `session` that reads the journal at the browser's own pace: `slow_browser`
 //! skips to a new `snapshot` when the browser falls behind, and `resume` continues after a short
 //! absence. `on_screen` sends one page the details of the hosts that it shows, and `columns`
-//! the metrics that it shows of all hosts.
+//! the metrics that it shows of all hosts. `checks` announces changed votes.
 
 mod alerts;
 mod broadcast;
+mod checks;
 mod columns;
 mod journal;
 mod message;

@@ -235,6 +235,9 @@ pub struct Resumed {
     pub history: HistoryState,
     /// State of the way from trackers to this server now.
     pub pipeline: Pipeline,
+    /// How many checks have each verdict now.
+    #[serde(default)]
+    pub checks: CheckCounts,
 }
 
 /// Changes of hosts, to be applied in the order of the fields. Empty lists are left out.

@@ -197,6 +197,8 @@ impl Server {
         parts.spawn(watch_signs(bus.clone(), Arc::clone(live), closing.clone()));
         let forget_after = state.settings.args.forget_after;
         parts.spawn(Arc::clone(live).broadcast(forget_after, closing.clone()).map(Ok));
+        let checks = closing.clone().run_until_cancelled_owned(Arc::clone(live).watch_checks());
+        parts.spawn(checks.map(|_| Ok(())));
         let restoring = feed::restore::run(
             state.history.clone(),
             Arc::clone(live),

@@ -4,6 +4,7 @@
 //! This file applies events. `updates` makes the messages to pages, `unwritten` has the changes for
 //! the database, and `lookup` answers requests.
 
+mod check_rules;
 mod filter;
 mod lookup;
 mod overview;
@@ -12,10 +13,13 @@ mod unwritten;
 mod updates;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
 
 use resources_core::alerts::{ActiveAlert, ActiveAlerts, AlertKey, Cleared, Raised};
+use resources_core::checks::Quorums;
 use resources_core::contract::{
-    Acknowledgement, AlertMessage, AlertState, EndReason, HostName, Report, SilenceMessage,
+    Acknowledgement, AlertMessage, AlertState, CheckRule, EndReason, HostName, Report,
+    SilenceMessage,
 };
 
 use super::Event;
@@ -52,6 +56,8 @@ pub(crate) struct Board {
     status: AlertsStatus,
     alerting: Alerting,
     storage: Vec<StorageProblem>,
+    check_rules: Vec<CheckRule>,
+    quorums: Arc<Quorums>,
     has_update: bool,
     /// Whether it still reads events of the past, which pages do not see.
     is_catching_up: bool,
@@ -162,6 +168,10 @@ impl Board {
             Event::Acknowledgement(acknowledgement) => self.acknowledge(acknowledgement),
             Event::Silence(silence) => self.silence(silence),
             Event::Report(report) => self.report(report),
+            Event::Sign(report, rules) => {
+                self.report(report);
+                self.set_check_rules(rules);
+            }
         }
     }
 

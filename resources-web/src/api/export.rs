@@ -1,6 +1,6 @@
 //! `/api/v1/export`: stored rows as text, as fast as the client reads them.
 
-mod format;
+pub(super) mod format;
 
 use std::io;
 use std::sync::Arc;

@@ -1,5 +1,6 @@
 //! `/metrics`: the figures of this process and, with `--host-metrics`, of every host.
 
+mod checks;
 mod hosts;
 mod names;
 
@@ -87,7 +88,9 @@ pub(super) async fn metrics(
     let own = metrics::render();
     let hosts =
         if state.settings.args.host_metrics { hosts::read(&state.live).await } else { Vec::new() };
-    let pages = std::iter::once(own).chain(hosts::pages(hosts));
+    let pages = std::iter::once(own)
+        .chain(checks::page(&state.live.places(now_ms)))
+        .chain(hosts::pages(hosts));
     Ok(([(CONTENT_TYPE, metrics::CONTENT_TYPE)], stream(pages, permit)))
 }
 
@@ -122,7 +125,7 @@ fn stream(
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
     Operation::new("Metrics of this process and of every host, in the text format of Prometheus.")
-        .details("[Telemetry](telemetry.md) and [Metrics of a host](metrics.md) list them.")
+        .details("[Telemetry](telemetry.md) and [Metrics of a host](metrics.md) list them, and [Uptime](../uptime.md) the verdicts on checks.")
         .status(200, "The metrics; with `--host-metrics false`, none of hosts.")
         .content::<String>(200, "text/plain")
         .status(503, "Other scrapes are running.")

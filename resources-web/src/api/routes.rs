@@ -9,9 +9,9 @@ use axum::routing::{MethodFilter, MethodRouter, get, on};
 use resources_core::bus::RELAY_PATH;
 
 use super::{
-    alerting, alerts, events, export, history, hosts, items, metric_names, metrics, page,
+    alerting, alerts, checks, events, export, history, hosts, items, metric_names, metrics, page,
     processes, readiness, relay, rules, runs, series, session, silences, socket, socket_problem,
-    status, usual,
+    status, uptime, usual,
 };
 use crate::access::{AccessRules, Needed};
 use crate::state::AppState;
@@ -56,6 +56,12 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/hosts/{host}/usual", VIEWER, usual::usual, usual::describe;
         GET "/api/v1/hosts/{host}/rules", VIEWER, rules::rules, rules::describe;
         GET "/api/v1/hosts/{host}/runs", VIEWER, runs::runs, runs::describe;
+        GET "/api/v1/hosts/{host}/uptime", VIEWER, uptime::of_host, uptime::describe_of_host;
+        GET "/api/v1/checks", VIEWER, checks::checks, checks::describe_all;
+        GET "/api/v1/checks/{check}", VIEWER, checks::check, checks::describe_one;
+        GET "/api/v1/checks/{check}/uptime", VIEWER, uptime::of_check, uptime::describe_of_check;
+        GET "/api/v1/uptime", VIEWER, uptime::uptime, uptime::describe_uptime;
+        GET "/api/v1/outages", VIEWER, uptime::outages, uptime::describe_outages;
         GET "/api/v1/items", VIEWER, items::items, items::describe;
         GET "/api/v1/metrics", VIEWER, metric_names::metric_names, metric_names::describe;
         GET "/api/v1/export", VIEWER, export::export, export::describe;

@@ -95,6 +95,10 @@ impl Entry {
         &self.latest
     }
 
+    pub(super) const fn has_only_figures(&self) -> bool {
+        self.has_only_figures
+    }
+
     /// All that it has now.
     pub(super) fn current(&self, lists: &Lists) -> Current {
         let Host { ref host, received_ms, level, timestamp_ms, shared_load, .. } = self.latest;

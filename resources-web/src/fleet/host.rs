@@ -20,8 +20,8 @@ const CLOCK_PATIENCE_MS: u64 = 60_000;
 
 /// Of two machines with one name, the shown one is late after this many intervals without a sample,
 /// and at least [`LATE_MS`]. The observer has the same rule for the run that it judges.
-const LATE_INTERVALS: u64 = 3;
-const LATE_MS: u64 = 5_000;
+pub(super) const LATE_INTERVALS: u64 = 3;
+pub(super) const LATE_MS: u64 = 5_000;
 
 /// Every host that the server knows.
 #[derive(Debug, Serialize)]

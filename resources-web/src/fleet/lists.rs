@@ -31,6 +31,8 @@ pub(super) struct Lists {
     by_host: BTreeMap<HostName, Vec<Held>>,
     /// The hosts that the observer calls silent.
     silent: BTreeSet<HostName>,
+    /// The hosts that have a list of checks, and until the next expiry those that had one.
+    places: BTreeSet<HostName>,
     /// About what all lists take in memory.
     pub(super) bytes: usize,
     /// The server's clock when it was last read.
@@ -63,11 +65,22 @@ impl Lists {
         self.by_host.get(host).into_iter().flatten().filter(|held| !held.list.ended)
     }
 
+    /// The lists of checks, sorted by host.
+    pub(super) fn of_checks(&self) -> impl Iterator<Item = (&HostName, &Held)> {
+        let lists =
+            self.places.iter().filter_map(|host| Some((host, self.find(host, List::CHECKS)?)));
+        lists.filter(|(_, held)| !held.list.ended)
+    }
+
     /// The items and lists of `host` that need attention.
     pub(super) fn counts(&self, host: &str) -> ItemCounts {
         let mut counts = ItemCounts::default();
         for held in self.of(host) {
             counts.unknown_lists += u32::from(held.unknown().is_some());
+            // A target that fails is not the fault of the machine that checks it.
+            if &*held.list.kind == List::CHECKS {
+                continue;
+            }
             for state in held.list.items.iter().filter_map(|item| held.state_of(item)) {
                 match state {
                     ItemState::Ok => {}
@@ -177,6 +190,9 @@ impl Lists {
         self.have_items_changed |= before.is_none_or(|before| !has_same_items(&before, &held));
         self.bytes += held.bytes;
         self.next_expiry_ms = self.next_expiry_ms.into_iter().chain([expiry_ms(&held)]).min();
+        if &*held.list.kind == List::CHECKS {
+            self.places.insert(host.clone());
+        }
         let all = self.by_host.entry(host.clone()).or_default();
         all.reserve_exact(1);
         all.insert(all.partition_point(|other| other.list.kind < held.list.kind), held);
@@ -267,6 +283,8 @@ impl Lists {
             self.bytes -= forgotten.map(|held| held.bytes).sum::<usize>();
             !all.is_empty()
         });
+        let has_checks = |all: &Vec<Held>| all.iter().any(|held| &*held.list.kind == List::CHECKS);
+        self.places.retain(|host| self.by_host.get(host).is_some_and(has_checks));
         self.next_expiry_ms = self.by_host.values().flatten().map(expiry_ms).min();
         self.have_items_changed |= !changed.is_empty();
         changed

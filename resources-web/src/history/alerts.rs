@@ -2,6 +2,7 @@
 
 mod rules;
 mod silences;
+pub(super) mod uptime;
 
 use std::sync::Arc;
 
@@ -15,6 +16,7 @@ use serde::de::DeserializeOwned;
 
 pub(crate) use self::rules::read_rules;
 pub(crate) use self::silences::{Maintenance, maintenance};
+pub(crate) use self::uptime::{Absence, absences};
 use super::database::{FORMAT, read_clock, read_position, write_position};
 use super::recorder::current_name;
 use super::{History, Reader};
@@ -101,6 +103,9 @@ impl Store {
             silences::write(&transaction, silence)?;
         }
         unwritten.reports.iter().try_for_each(|report| rules::write(&transaction, report))?;
+        if let Some(rules) = &unwritten.check_rules {
+            uptime::write_check_rules(&transaction, rules)?;
+        }
         if let Some(position) = position {
             write_position(&transaction, "alert_position", position)?;
         }
@@ -121,6 +126,7 @@ impl Store {
         )?;
         let newest_ms = newest_ms.unwrap_or(0).saturating_add(MAX_AHEAD_MS);
         let now_ms = now_ms.min(newest_ms);
+        uptime::delete_old(&transaction, now_ms)?;
         let oldest_ms = now_ms.saturating_sub(CLEARED_RETENTION_MS);
         transaction.execute("DELETE FROM alert WHERE cleared_ms < ?1", [oldest_ms])?;
         transaction.execute(
@@ -153,6 +159,7 @@ fn restore(
     ended.reverse();
     let silences = silences::read_recent(connection, now_ms)?;
     board.restore(active, ended, silences, now_ms);
+    board.restore_check_rules(uptime::read_check_rules(connection)?);
     read_position(connection, "alert_position")
 }
 
@@ -184,6 +191,7 @@ fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::R
         transaction.prepare_cached("DELETE FROM alert WHERE id = ?1")?.execute([&entry.id])?;
         return Ok(());
     };
+    uptime::write_absence(transaction, &host, entry)?;
     let acknowledged = entry.acknowledged.as_ref();
     // A cleared alert no longer changes, even when a message arrives again.
     transaction
@@ -394,12 +402,15 @@ mod tests {
         let [web, shop] = ["web", "shop"].map(|name| Some(name.to_owned()));
         assert_eq!(hosts(&store), [shop.clone(), web.clone(), web.clone()]);
         write(&mut store, cleared("active"));
+        assert_eq!(absences(&store.connection, "shop", 0).unwrap().len(), 1);
         // The same message again.
         remove("web", Some("shop"), removed_ms);
         assert_eq!(hosts(&store), [shop.clone(), shop, web.clone()]);
 
         remove("shop", None, removed_ms + 1);
         write(&mut store, cleared("late"));
+        let absent = |host| absences(&store.connection, host, 0).unwrap().len();
+        assert_eq!(["web", "shop"].map(absent), [1, 0]);
         assert_eq!((hosts(&store), host_of(&store, "late")), ([None, None, web], None));
     }
 }

@@ -34,8 +34,19 @@ pub(crate) const FORMAT: &Format = &Format {
 };
 
 /// The tables whose rows are deleted with their host, apart from blocks and runs.
-pub(super) const TABLES_OF_HOST: [&str; 9] =
-    ["latest", "facts", "processes", "figure", "list", "series", "skipped", "fresh", "host_series"];
+pub(super) const TABLES_OF_HOST: [&str; 11] = [
+    "latest",
+    "facts",
+    "processes",
+    "figure",
+    "list",
+    "series",
+    "skipped",
+    "fresh",
+    "host_series",
+    "host_span",
+    "check_span",
+];
 
 /// The id of a host; `None` when it is not in history.
 pub(crate) fn host_id(connection: &Connection, host: &str) -> rusqlite::Result<Option<i64>> {

@@ -376,7 +376,8 @@ impl Recorder {
         self.batch.newest_ms = self.batch.newest_ms.max(Some(timestamp_ms.min(now_ms)));
         self.batch.bytes += self.unwritten.add(name, timestamp_ms, &self.values)
             + (host.series.len() - series_before) * SERIES_BYTES
-            + host.busiest.note(analysis);
+            + host.busiest.note(analysis)
+            + host.spans.note(analysis, lists);
         if let Some((first, count)) = skipped {
             host.note_skipped(&first, count, timestamp_ms);
             self.counts.skipped_series += u64::from(count);
@@ -424,6 +425,7 @@ impl Recorder {
         write::processes(&transaction, &self.hosts, &self.limits.retention, by_ms)?;
         write::runs(&transaction, &self.hosts, now_ms)?;
         write::descriptions(&transaction, &self.hosts, now_ms)?;
+        write::spans(&transaction, &mut self.hosts, !self.database.is_in_memory())?;
         write_clock(&transaction, self.clock)?;
         // For the next process, which has nothing of a database in memory.
         if !self.database.is_in_memory() {

@@ -106,6 +106,8 @@ fn content(table: &str) -> Option<&'static str> {
         "run" | "taken" => {
             Some("records of which samples arrived; those that arrive again count twice")
         }
+        "host_span" | "absence" => Some("records of the uptime of hosts"),
+        "check_span" => Some("records of the uptime of checks"),
         "removed" => Some("records of removed hosts"),
         _ => None,
     }

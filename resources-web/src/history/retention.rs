@@ -12,7 +12,8 @@ use super::encoding::OnDamage;
 use super::packed::{SeriesId, Shelf};
 use super::size::return_spare_pages;
 use super::tier::{Retention, Tier};
-use super::{alert_minutes, rows};
+use super::{alert_minutes, rows, spans};
+use crate::defaults::UPTIME_KEPT_MS;
 
 /// Most rows a step deletes.
 pub(super) const MAX_ROWS: usize = 2_000;
@@ -42,6 +43,8 @@ enum Stage {
     Blocks(usize),
     /// After the lists of processes of this host.
     Processes(i64),
+    /// After the spans of uptime of this host.
+    Spans(i64),
     /// At the samples that alerts keep of this hour and host.
     AlertMinutes((u64, i64)),
     /// After this run.
@@ -103,7 +106,13 @@ impl Sweep {
             Stage::Processes(after) => {
                 let last =
                     processes(&transaction, after, retention.oldest_s(Tier::Minute, now_ms))?;
-                last.map_or(Stage::AlertMinutes((0, i64::MIN)), Stage::Processes)
+                last.map_or(Stage::Spans(i64::MIN), Stage::Processes)
+            }
+            Stage::Spans(after) => {
+                let oldest_ms = now_ms.saturating_sub(UPTIME_KEPT_MS);
+                let delete = |id| spans::delete_old(&transaction, id, oldest_ms);
+                let last = walk(&transaction, "host", after, delete, &mut Vec::new())?;
+                last.map_or(Stage::AlertMinutes((0, i64::MIN)), Stage::Spans)
             }
             Stage::AlertMinutes(from) => minutes_without_alert(&transaction, from)?,
             Stage::Runs(after) => runs(&transaction, after, now_ms, &mut deleted.runs)?,
@@ -143,8 +152,8 @@ impl Sweep {
     }
 }
 
-/// Deletes all old blocks and lists of processes. Hosts, runs and resources stay, so a batch may be
-/// open.
+/// Deletes all old blocks, lists of processes and spans. Hosts, runs and resources stay, so a batch
+/// may be open.
 pub(super) fn delete_old_values(
     connection: &mut Connection,
     retention: &Retention,
@@ -152,7 +161,7 @@ pub(super) fn delete_old_values(
     on_damage: OnDamage<'_>,
 ) -> rusqlite::Result<()> {
     let mut sweep = Sweep::default();
-    while let Stage::Blocks(_) | Stage::Processes(_) = sweep.stage {
+    while let Stage::Blocks(_) | Stage::Processes(_) | Stage::Spans(_) = sweep.stage {
         sweep.step(connection, retention, now_ms, on_damage)?;
     }
     Ok(())
@@ -275,7 +284,9 @@ fn hosts(
     let mut delete = transaction.prepare_cached(
         "DELETE FROM host WHERE id = ?1
             AND NOT EXISTS (SELECT 1 FROM host_series WHERE host_id = ?1)
-            AND NOT EXISTS (SELECT 1 FROM run WHERE host_id = ?1)",
+            AND NOT EXISTS (SELECT 1 FROM run WHERE host_id = ?1)
+            AND NOT EXISTS (SELECT 1 FROM host_span WHERE host_id = ?1)
+            AND NOT EXISTS (SELECT 1 FROM check_span WHERE host_id = ?1 AND name > '')",
     )?;
     let delete_from =
         |table, id| transaction.execute(&format!("DELETE FROM {table} WHERE host_id = ?1"), [id]);

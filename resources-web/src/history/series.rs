@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 use resources_core::contract::{Analysis, Column, Figure, List, Network};
 use resources_core::metric::{Family, Metric, Sample};
 
-use crate::defaults::{MAX_LIST_SERIES, MAX_SERIES, MAX_SERIES_NAME_BYTES};
+use crate::defaults::{MAX_CHECK_SERIES, MAX_LIST_SERIES, MAX_SERIES, MAX_SERIES_NAME_BYTES};
 
 /// The family of the figures of scripts, which bring units of their own.
 const FIGURE: &str = "figure";
@@ -65,7 +65,7 @@ pub(super) fn each_value(
     busiest_first(&mut traffic, &analysis.networks);
     traffic.into_iter().for_each(|(_, metric)| store(metric, None, &mut own));
     for list in lists {
-        let mut room = MAX_LIST_SERIES;
+        let mut room = if &*list.kind == List::CHECKS { MAX_CHECK_SERIES } else { MAX_LIST_SERIES };
         // States first, so that every item of a long list has its availability.
         for wants_states in [true, false] {
             for item in &list.items {

@@ -14,6 +14,7 @@ mod removal;
 mod retention;
 mod room;
 mod samples;
+mod spans;
 
 use std::path::{Path, PathBuf};
 

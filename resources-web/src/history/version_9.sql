@@ -1,3 +1,45 @@
+-- Uptime. `history/spans` explains these two tables; their times are by the clock of the host.
+
+-- A time in which a host has samples without a gap.
+CREATE TABLE host_span (
+    host_id INTEGER NOT NULL,
+    from_ms INTEGER NOT NULL,
+    until_ms INTEGER NOT NULL,
+    hold_ms INTEGER NOT NULL,  -- a sample up to this long after the end continues it
+    booted_ms INTEGER,         -- by its first sample
+    is_open INTEGER NOT NULL,  -- whether it goes on until the host's row in `latest`
+    PRIMARY KEY (host_id, from_ms)
+) STRICT, WITHOUT ROWID;
+
+INSERT INTO host_span SELECT host_id, timestamp_ms, timestamp_ms, 5000, NULL, 0 FROM latest;
+
+-- A time in which a check has one vote at one place.
+CREATE TABLE check_span (
+    host_id INTEGER NOT NULL,
+    name TEXT NOT NULL,         -- empty for a time in which all checks of the place fail
+    since_ms INTEGER NOT NULL,  -- as its lists have it
+    vote INTEGER NOT NULL,      -- 0 unknown, 1 up, 2 down, 3 cut off
+    from_ms INTEGER NOT NULL,   -- the same, but not before the boot
+    first_ms INTEGER NOT NULL,  -- of its first list
+    last_ms INTEGER NOT NULL,   -- of its last list
+    stale_ms INTEGER NOT NULL,  -- when that list became stale
+    cause TEXT,                 -- in its first list
+    PRIMARY KEY (host_id, name, since_ms, vote)
+) STRICT, WITHOUT ROWID;
+
+CREATE INDEX check_span_by_name ON check_span (name, host_id);
+
+-- Cleared alerts of the kinds `silent` and `stopped`. In the table `alert` they give way to newer ones.
+CREATE TABLE absence (
+    host TEXT NOT NULL,
+    until_ms INTEGER NOT NULL,
+    from_ms INTEGER NOT NULL,
+    is_stopped INTEGER NOT NULL,
+    PRIMARY KEY (host, until_ms, from_ms)
+) STRICT, WITHOUT ROWID;
+
+CREATE INDEX absence_by_time ON absence (until_ms);
+
 -- How many places must agree on checks, as the observer last said it.
 CREATE TABLE check_rules (
     only INTEGER PRIMARY KEY CHECK (only = 1),

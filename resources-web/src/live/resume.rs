@@ -49,6 +49,7 @@ impl Live {
             link: self.states.link.borrow().clone(),
             history: self.states.history.borrow().clone(),
             pipeline: *self.states.pipeline.borrow(),
+            checks: state.checks,
         });
         Some(Opening { text: text(&resumed), alerts: None, cursor })
     }

@@ -41,7 +41,7 @@ pub enum UnknownReason {
     Error,
 }
 
-/// The items and lists of one host that need attention.
+/// The items and lists of one host that need attention. Its checks do not count, but their list does.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct ItemCounts {

@@ -47,7 +47,7 @@ pub struct Check {
     pub places_needed: Option<u16>,
     /// Sorted by host.
     pub places: Vec<CheckPlace>,
-    /// Its uptime in the period that was asked for; absent without history.
+    /// Its uptime in the period that was asked for; absent without `period` or history.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub uptime: Option<PeriodUptime>,
 }
@@ -111,6 +111,29 @@ pub enum Period {
     /// 365 days, in 73 bars.
     #[serde(rename = "365d")]
     Year,
+}
+
+impl Period {
+    /// The shortest first.
+    pub const ALL: [Self; 4] = [Self::Day, Self::Week, Self::Month, Self::Year];
+
+    /// Its word in the API.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        ["24h", "7d", "30d", "365d"][self as usize]
+    }
+
+    pub(crate) const fn length_ms(self) -> u64 {
+        [1, 7, 30, 365][self as usize] * 24 * 3_600_000
+    }
+
+    pub(crate) const fn bars(self) -> u64 {
+        [48, 42, 30, 73][self as usize]
+    }
+
+    pub(crate) const fn start_ms(self, now_ms: u64) -> u64 {
+        now_ms.saturating_sub(self.length_ms())
+    }
 }
 
 /// The uptime in one period.

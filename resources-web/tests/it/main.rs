@@ -22,4 +22,5 @@ mod recording;
 mod relay;
 mod security;
 mod tls;
+mod uptime;
 mod users;

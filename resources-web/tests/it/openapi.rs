@@ -59,18 +59,24 @@ async fn every_address_answers_as_the_file_says() {
             }],
         },
         {"kind": "backup", "every_ms": 3_600_000, "error": "the file is stale"},
+        {
+            "kind": "check", "every_ms": 3_600_000,
+            "items": [{"name": "shop", "state": "failed", "since_ms": now_ms() - 9_000}],
+        },
     ]);
     let topic = Topic::new("web-1.analysis").unwrap();
     let message = Message::json(topic, &body, sample.timestamp_ms, TraceParent::begin()).unwrap();
     dashboard.bus.publisher().publish_until_confirmed(&message).await.unwrap();
     let mut browser = dashboard.connect().await;
     browser.until("web-1", sample.timestamp_ms).await;
-    assert_eq!(dashboard.get("/api/v1/items").await.json()["total"], 1);
+    assert_eq!(dashboard.get("/api/v1/items").await.json()["total"], 2);
     let schemas = Schemas::load();
     for (path, item) in schemas.0["paths"].as_object().unwrap() {
         let Some(description) = item.get("get") else { continue };
         let answers = &description["responses"];
-        for asked in [example(path, description), path.replace("{host}", "web-1")] {
+        for asked in
+            [example(path, description), path.replace("{host}", "web-1").replace("{check}", "shop")]
+        {
             if path == "/ws" || path == "/relay" {
                 continue;
             }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::{HostName, Report, SilenceMessage};
+use resources_core::contract::{CheckRule, HostName, Report, SilenceMessage};
 
 use super::Board;
 use crate::protocol::{Acknowledged, AlertEntry};
@@ -16,12 +16,14 @@ pub(crate) struct Unwritten {
     pub(crate) acknowledged: BTreeMap<Box<str>, (HostName, Acknowledged)>,
     pub(crate) silences: BTreeMap<Box<str>, SilenceMessage>,
     pub(crate) reports: Vec<Report>,
+    /// The rules of checks, if they changed.
+    pub(crate) check_rules: Option<Vec<CheckRule>>,
 }
 
 impl Board {
     /// How many alerts, silences and rules of hosts are not in the database yet.
     pub(crate) fn unwritten_count(&self) -> usize {
-        let Unwritten { entries, acknowledged, silences, reports } = &self.unwritten;
+        let Unwritten { entries, acknowledged, silences, reports, .. } = &self.unwritten;
         let hosts: usize = reports.iter().map(|report| report.hosts.len()).sum();
         entries.len() + acknowledged.len() + silences.len() + hosts
     }

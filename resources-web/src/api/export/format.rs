@@ -13,7 +13,7 @@ use crate::time_text::in_table;
 
 /// The format of an export.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Format {
+pub(in crate::api) enum Format {
     /// Comma-separated values with a line of names first, as RFC 4180 has it, for spreadsheets: these
     /// take a text without a byte-order mark for one in an old encoding.
     Csv,
@@ -60,7 +60,7 @@ impl Format {
         }
     }
 
-    pub(super) const fn content_type(self) -> &'static str {
+    pub(in crate::api) const fn content_type(self) -> &'static str {
         match self {
             Self::Csv => "text/csv; charset=utf-8; header=present",
             Self::JsonLines => "application/jsonl",
@@ -88,15 +88,15 @@ impl Format {
     /// Appends rows to `text`.
     pub(super) fn writer(self, text: Vec<u8>) -> RowWriter {
         match self {
-            Self::Csv => RowWriter::Csv(Box::new(
-                csv::WriterBuilder::new()
-                    .has_headers(false)
-                    .terminator(csv::Terminator::CRLF)
-                    .from_writer(text),
-            )),
+            Self::Csv => RowWriter::Csv(Box::new(csv_writer(text))),
             Self::JsonLines => RowWriter::JsonLines(text),
         }
     }
+}
+
+/// Appends rows of CSV to `text`.
+pub(in crate::api) fn csv_writer(text: Vec<u8>) -> csv::Writer<Vec<u8>> {
+    csv::WriterBuilder::new().has_headers(false).terminator(csv::Terminator::CRLF).from_writer(text)
 }
 
 /// Writes rows as text.
@@ -159,7 +159,7 @@ const MONTHS: [&str; 12] = [
 
 /// A name, written so that it stays a text in a spreadsheet: `007` would become 7, `mar-1` a date, and
 /// `-a` a formula.
-fn as_text(name: &str) -> Cow<'_, str> {
+pub(in crate::api) fn as_text(name: &str) -> Cow<'_, str> {
     let letters: String = name.chars().filter(char::is_ascii_alphabetic).collect();
     let letters = letters.to_ascii_lowercase();
     let is_digit = |c: char| c.is_ascii_digit();

@@ -210,7 +210,9 @@ fn no_statement_reads_a_table_from_end_to_end() {
         tables::PROCESSES,
         tables::LATEST,
     ];
-    for sql in all {
+    let of_uptime =
+        crate::history::spans::statements().chain(crate::history::alerts::uptime::STATEMENTS);
+    for sql in all.into_iter().chain(of_uptime) {
         let mut statement = connection.prepare(&format!("EXPLAIN QUERY PLAN {sql}")).unwrap();
         for number in 1..=statement.parameter_count() {
             statement.raw_bind_parameter(number, 1).unwrap();

@@ -12,6 +12,7 @@ use crate::fleet::LatestFigures;
 use crate::history::busiest::BusiestOfBatch;
 use crate::history::counted::{Counted, Range};
 use crate::history::retention::Deleted;
+use crate::history::spans::SpansOfBatch;
 use crate::protocol::SkippedValues;
 
 /// Most kinds of lists that are stored of a host: those that it may have, and as many that ended.
@@ -40,6 +41,7 @@ pub(super) struct Host {
     pub(super) lists: Vec<(u64, List)>,
     /// The last values of the batch that were not stored.
     pub(super) skipped: Option<SkippedValues>,
+    pub(super) spans: SpansOfBatch,
     /// From then on it counts as gone, unless it sends again.
     pub(super) gone_ms: u64,
 }
@@ -128,6 +130,7 @@ impl Host {
         self.figures = LatestFigures::default();
         (self.lists, self.skipped) = (Vec::new(), None);
         self.series.committed();
+        self.spans.committed();
         for run in self.runs.values_mut().filter(|run| run.in_batch) {
             run.in_batch = false;
             run.stored.clone_from(&run.counted);

@@ -12,6 +12,7 @@ use crate::history::database::{TABLES_OF_HOST, host_id, write_position};
 use crate::history::encoding::OnDamage;
 use crate::history::packed::Shelf;
 use crate::history::rows::migrate_host;
+use crate::history::spans;
 
 /// Most blocks that a transaction moves or deletes: alerts are written to the same file meanwhile.
 const MAX_BLOCKS: usize = 1_000;
@@ -184,7 +185,13 @@ fn remove_cleared(
 ) -> rusqlite::Result<()> {
     // Later ones are of a host that was added again.
     const OF_HOST: &str = "WHERE host = ?1 AND cleared_ms IS NOT NULL AND since_ms <= ?2";
+    const ABSENT: &str = "WHERE host = ?1 AND from_ms <= ?2";
     let host = host.as_str();
+    if let Some(successor) = successor {
+        let rename = format!("UPDATE OR REPLACE absence SET host = ?3 {ABSENT}");
+        transaction.execute(&rename, (host, until_ms, successor.as_str()))?;
+    }
+    transaction.execute(&format!("DELETE FROM absence {ABSENT}"), (host, until_ms))?;
     match successor {
         Some(successor) => transaction.execute(
             &format!("UPDATE alert SET host = ?3 {OF_HOST}"),
@@ -217,6 +224,7 @@ fn rename(
     successor: &HostName,
     successor_id: Option<i64>,
 ) -> rusqlite::Result<()> {
+    spans::take_over(transaction, id, successor_id)?;
     // These analyses have the old name in them.
     transaction.execute("DELETE FROM latest WHERE host_id = ?1", [id])?;
     transaction.execute("DELETE FROM facts WHERE host_id = ?1", [id])?;

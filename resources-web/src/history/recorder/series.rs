@@ -4,6 +4,7 @@
 use rusqlite::Connection;
 
 use super::names::id_of;
+use crate::defaults::MAX_CHECK_SERIES;
 use crate::history::series::Value;
 use crate::history::tier::hour_s;
 
@@ -11,7 +12,7 @@ use crate::history::tier::hour_s;
 const UNUSED_MS: u64 = 600_000;
 
 /// Above this many, only the series of the last sample stay in memory after a batch.
-const MAX_CACHED: usize = 4_096;
+const MAX_CACHED: usize = 4_096 + MAX_CHECK_SERIES;
 
 #[derive(Debug, Default)]
 pub(super) struct SeriesOfHost {

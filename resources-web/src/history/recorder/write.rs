@@ -129,6 +129,21 @@ pub(super) fn runs(
     Ok(())
 }
 
+/// Writes the spans of uptime, before [`latest`] if the database `has_latest`.
+pub(super) fn spans(
+    transaction: &Transaction<'_>,
+    hosts: &mut Hosts,
+    has_latest: bool,
+) -> rusqlite::Result<()> {
+    for host in hosts.by_name.values_mut().filter(|host| host.in_batch) {
+        // `give_ids` has set it.
+        let Some(id) = host.id else { continue };
+        let latest_ms = host.latest.as_ref().filter(|_| has_latest).map(|(at_ms, _)| *at_ms);
+        host.spans.write(transaction, id, latest_ms)?;
+    }
+    Ok(())
+}
+
 /// Writes the newest analysis of each host of the batch, the newest one with labels and the like,
 /// and the newest figures of scripts.
 pub(super) fn latest(

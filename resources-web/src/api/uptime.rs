@@ -1,0 +1,162 @@
+//! The uptime of one check or host, and the tables of uptime and outages.
+
+mod table;
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{RawQuery, State};
+use axum::response::Response;
+use resources_core::service::now_ms;
+
+use super::checks::CheckPath;
+use super::query::Query;
+use super::{HostPath, host_name, off_the_live_path};
+use crate::defaults::MAX_UPTIME_ROWS;
+use crate::error::ApiError;
+#[cfg(test)]
+use crate::operation::{Operation, Parameter};
+use crate::protocol::{Period, Uptime};
+use crate::state::AppState;
+use crate::uptime::{Pages, Subject, Timeline, all_subjects, report};
+use table::{Format, OutageRow, Row, Table, UptimeRow};
+
+const PARAMETERS: &[&str] = &["period", "check", "host", "format"];
+
+/// The period of a table without `period`.
+const DEFAULT_PERIOD: Period = Period::Month;
+
+/// The parameter `period`.
+pub(super) fn period(query: &Query) -> Result<Option<Period>, ApiError> {
+    let Some(value) = query.value("period") else { return Ok(None) };
+    let period = Period::ALL.into_iter().find(|period| period.name() == value);
+    period.map(Some).ok_or_else(|| {
+        ApiError::bad_request(format!("period must be 24h, 7d, 30d or 365d, not {value:?}"))
+    })
+}
+
+pub(super) async fn of_check(
+    State(state): State<Arc<AppState>>,
+    CheckPath(name): CheckPath,
+    RawQuery(sent): RawQuery,
+) -> Result<Json<Uptime>, ApiError> {
+    Query::parse(sent.as_deref(), &[])?;
+    report(&state, &Subject::Check(name), now_ms()).await.map(Json)
+}
+
+pub(super) async fn of_host(
+    State(state): State<Arc<AppState>>,
+    HostPath(host): HostPath,
+    RawQuery(sent): RawQuery,
+) -> Result<Json<Uptime>, ApiError> {
+    Query::parse(sent.as_deref(), &[])?;
+    report(&state, &Subject::Host(host), now_ms()).await.map(Json)
+}
+
+pub(super) async fn uptime(
+    State(state): State<Arc<AppState>>,
+    RawQuery(sent): RawQuery,
+) -> Result<Response, ApiError> {
+    answer::<UptimeRow>(&state, sent.as_deref()).await
+}
+
+pub(super) async fn outages(
+    State(state): State<Arc<AppState>>,
+    RawQuery(sent): RawQuery,
+) -> Result<Response, ApiError> {
+    answer::<OutageRow>(&state, sent.as_deref()).await
+}
+
+async fn answer<R: Row>(state: &AppState, sent: Option<&str>) -> Result<Response, ApiError> {
+    let query = Query::parse(sent, PARAMETERS)?;
+    let period = period(&query)?.unwrap_or(DEFAULT_PERIOD);
+    let (format, now_ms) = (Format::asked(query.value("format"))?, now_ms());
+    let mut unseen: Vec<_> = query.names("check")?.into_iter().map(Subject::Check).collect();
+    for host in query.names("host")? {
+        unseen.push(Subject::Host(host_name(&host)?));
+    }
+    let subjects =
+        if unseen.is_empty() { all_subjects(state, now_ms).await? } else { unseen.clone() };
+    let mut pages = Pages::new(state, subjects, period, now_ms).await?;
+    let mut rows = Vec::new();
+    while let Some(page) = pages.next(move |it: &Timeline| R::read(it, period)).await? {
+        for (subject, found) in page {
+            unseen.retain(|named| *named != subject);
+            rows.extend(found.into_iter().map(|one| R::new(&subject, one)));
+        }
+        if rows.len() > MAX_UPTIME_ROWS {
+            return Err(ApiError::bad_request(format!(
+                "the answer has more than {MAX_UPTIME_ROWS} rows; choose a shorter period, or name \
+                 checks and hosts"
+            )));
+        }
+    }
+    if let Some(unknown) = unseen.first() {
+        return Err(unknown.unknown());
+    }
+    let table = Table { period, from_ms: period.start_ms(now_ms), until_ms: now_ms, rows };
+    off_the_live_path(move || table.into_response(format)).await?
+}
+
+#[cfg(test)]
+pub(super) fn describe_period(meaning: &str) -> Parameter {
+    Parameter::word("period", meaning, &Period::ALL.map(Period::name), "24h")
+}
+
+#[cfg(test)]
+fn describe_report(operation: Operation, unknown: &str) -> Operation {
+    operation
+        .query(&[], [])
+        .json::<Uptime>(
+            200,
+            "Each period with its bars, and the newest outages of the last 365 days.",
+        )
+        .status(404, unknown)
+        .reads_history()
+}
+
+#[cfg(test)]
+pub(super) fn describe_of_check() -> Operation {
+    let operation = Operation::new("The uptime and outages of one check.");
+    let operation = operation.path("check", "The name of the check.", "shop");
+    describe_report(operation, "No place lists the check, and history does not have it.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_of_host() -> Operation {
+    let operation = Operation::new("The uptime and outages of one host.").host();
+    describe_report(operation, "History does not have the host.")
+}
+
+#[cfg(test)]
+fn describe_table<R: schemars::JsonSchema>(summary: &'static str) -> Operation {
+    let parameters = [
+        describe_period("The time that ends now.").default(DEFAULT_PERIOD.name()),
+        Parameter::names("check", "checks", "shop"),
+        Parameter::names("host", "hosts", "web-1"),
+        Parameter::word("format", "CSV is made for spreadsheets.", &["json", "csv"], "csv")
+            .default("json"),
+    ];
+    Operation::new(summary)
+        .details(format!(
+            "Without `check` and `host`, of all checks and hosts. An answer of more than \
+             {MAX_UPTIME_ROWS} rows is refused. [Uptime](../uptime.md) has the columns of the CSV."
+        ))
+        .query(PARAMETERS, parameters)
+        .json::<Table<R>>(200, "The rows; those of checks come first.")
+        .content::<String>(200, "text/csv")
+        .status(404, "History does not have one of the checks or hosts.")
+        .reads_history()
+}
+
+#[cfg(test)]
+pub(super) fn describe_uptime() -> Operation {
+    describe_table::<UptimeRow>("The uptime in one period, a row for each check and host.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_outages() -> Operation {
+    describe_table::<OutageRow>(
+        "The outages in one period; of each check and host the newest first.",
+    )
+}

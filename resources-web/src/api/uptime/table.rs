@@ -1,0 +1,182 @@
+//! Uptime and outages as rows, in JSON and CSV.
+
+use std::ops::Range;
+
+use axum::Json;
+use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
+use axum::response::{IntoResponse as _, Response};
+use resources_core::contract::HostName;
+use resources_core::text::escape_direction_marks;
+use serde::Serialize;
+
+use crate::api::export::format::{self, as_text};
+use crate::error::ApiError;
+use crate::protocol::{Outage, Period, Times};
+use crate::time_text::in_table;
+use crate::uptime::{Subject, Timeline};
+
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Format {
+    Json,
+    Csv,
+}
+
+impl Format {
+    pub(super) fn asked(name: Option<&str>) -> Result<Self, ApiError> {
+        match name {
+            None | Some("json") => Ok(Self::Json),
+            Some("csv") => Ok(Self::Csv),
+            Some(other) => {
+                Err(ApiError::bad_request(format!("format must be json or csv, not {other:?}")))
+            }
+        }
+    }
+}
+
+/// Rows about one period.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "{R}s"))]
+pub(super) struct Table<R> {
+    /// Which period.
+    pub(super) period: Period,
+    /// When it begins.
+    pub(super) from_ms: u64,
+    /// When it ends: the time of the request.
+    pub(super) until_ms: u64,
+    /// The rows.
+    pub(super) rows: Vec<R>,
+}
+
+/// A row of a table.
+pub(super) trait Row: Serialize + Send + 'static {
+    /// What it says about its subject.
+    type Found: Send + 'static;
+    /// Part of the name of the file.
+    const NAME: &str;
+    /// The names of its columns after `kind` and `name`.
+    const COLUMNS: &str;
+
+    fn read(timeline: &Timeline, period: Period) -> Vec<Self::Found>;
+    fn new(subject: &Subject, found: Self::Found) -> Self;
+    /// All of its cells, in a table about `time`.
+    fn cells(&self, time: &Range<u64>) -> Vec<String>;
+}
+
+/// The check or host of a row.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct Named {
+    /// `check` or `host`.
+    kind: &'static str,
+    /// The name of the check or host.
+    name: Box<str>,
+}
+
+impl Named {
+    fn of(subject: &Subject) -> Self {
+        let kind = if matches!(subject, Subject::Check(_)) { "check" } else { "host" };
+        Self { kind, name: subject.name().into() }
+    }
+
+    fn cells(&self, more: impl IntoIterator<Item = String>) -> Vec<String> {
+        [self.kind.to_owned(), text(&self.name)].into_iter().chain(more).collect()
+    }
+}
+
+/// The uptime of one check or host.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct UptimeRow {
+    #[serde(flatten)]
+    subject: Named,
+    #[serde(flatten)]
+    times: Times,
+}
+
+impl Row for UptimeRow {
+    type Found = Times;
+    const NAME: &str = "uptime";
+    const COLUMNS: &str = "percent,up_ms,down_ms,unknown_ms,maintenance_ms,from_utc,until_utc";
+
+    fn read(timeline: &Timeline, period: Period) -> Vec<Times> {
+        vec![timeline.total(period)]
+    }
+
+    fn new(subject: &Subject, times: Times) -> Self {
+        Self { subject: Named::of(subject), times }
+    }
+
+    fn cells(&self, time: &Range<u64>) -> Vec<String> {
+        let Times { up_ms, down_ms, unknown_ms, maintenance_ms, percent } = self.times;
+        let percent = percent.map(|percent| percent.to_string()).unwrap_or_default();
+        let times = [up_ms, down_ms, unknown_ms, maintenance_ms].map(|ms| ms.to_string());
+        self.subject
+            .cells([percent].into_iter().chain(times).chain([time.start, time.end].map(utc)))
+    }
+}
+
+/// An outage of one check or host.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct OutageRow {
+    #[serde(flatten)]
+    subject: Named,
+    #[serde(flatten)]
+    outage: Outage,
+}
+
+impl Row for OutageRow {
+    type Found = Outage;
+    const NAME: &str = "outages";
+    const COLUMNS: &str = "from_ms,until_ms,duration_ms,cause,places,from_utc,until_utc";
+
+    fn read(timeline: &Timeline, period: Period) -> Vec<Outage> {
+        timeline.outages(period)
+    }
+
+    fn new(subject: &Subject, outage: Outage) -> Self {
+        Self { subject: Named::of(subject), outage }
+    }
+
+    fn cells(&self, time: &Range<u64>) -> Vec<String> {
+        let Outage { from_ms, until_ms, ref cause, ref places } = self.outage;
+        self.subject.cells([
+            from_ms.to_string(),
+            until_ms.map(|ms| ms.to_string()).unwrap_or_default(),
+            (until_ms.unwrap_or(time.end) - from_ms).to_string(),
+            text(cause),
+            text(&places.iter().map(HostName::as_str).collect::<Vec<_>>().join(" ")),
+            utc(from_ms),
+            until_ms.map(utc).unwrap_or_default(),
+        ])
+    }
+}
+
+/// A text that stays one in a spreadsheet. A cause may have words of the target in it.
+fn text(text: &str) -> String {
+    let text = escape_direction_marks(text.trim_start());
+    if text.is_empty() { String::new() } else { as_text(&text).into_owned() }
+}
+
+fn utc(time_ms: u64) -> String {
+    in_table(time_ms / 1_000)
+}
+
+impl<R: Row> Table<R> {
+    pub(super) fn into_response(self, format: Format) -> Result<Response, ApiError> {
+        if let Format::Json = format {
+            return Ok(Json(self).into_response());
+        }
+        let head = format!("\u{feff}kind,name,{}\r\n", R::COLUMNS);
+        let (mut csv, time) = (format::csv_writer(head.into()), self.from_ms..self.until_ms);
+        let written = self.rows.iter().try_for_each(|row| csv.write_record(row.cells(&time)));
+        let Some(body) = written.ok().and_then(|()| csv.into_inner().ok()) else {
+            tracing::error!("cannot write the table of {} as CSV", R::NAME);
+            return Err(ApiError::internal());
+        };
+        let file =
+            format!("attachment; filename=\"resources-{}-{}.csv\"", R::NAME, self.period.name());
+        let kind = format::Format::Csv.content_type().to_owned();
+        Ok(([(CONTENT_TYPE, kind), (CONTENT_DISPOSITION, file)], body).into_response())
+    }
+}

@@ -1,0 +1,153 @@
+//! The checks of all places as they are now, joined by name. Pure.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::num::NonZeroU16;
+use std::sync::Arc;
+
+use resources_core::checks::{Number, Quorums, Reach, TARGET, Verdict, Vote, agree};
+use resources_core::contract::{Item, List};
+
+use crate::fleet::Place;
+use crate::protocol::{Check, CheckPlace, UnknownReason};
+
+/// The cause of a failure that has no text.
+pub(crate) const NO_CAUSE: &str = "failed";
+
+/// All that decides the verdicts at one moment. It shares the lists with the fleet.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Places {
+    /// Sorted by host.
+    pub(crate) all: Vec<Place>,
+    pub(crate) quorums: Arc<Quorums>,
+    /// Why no result can reach this server.
+    pub(crate) closed: Option<&'static str>,
+    pub(crate) now_ms: u64,
+}
+
+impl Places {
+    /// Why `place` has no vote; `None` while it has one.
+    pub(crate) fn no_vote<'a>(&self, place: &'a Place) -> Option<&'a str> {
+        let is_late = place.heard.is_none_or(|heard| heard.late_ms <= self.now_ms);
+        match place.held.unknown() {
+            _ if self.closed.is_some() => self.closed,
+            Some(UnknownReason::Silent) => Some("the place is silent"),
+            _ if is_late => Some("the place is late"),
+            Some(UnknownReason::Error) => place.held.list.error.as_deref(),
+            Some(_) => Some("the checker sends no results"),
+            None => None,
+        }
+    }
+
+    /// When the next place is late, unless it sends a sample.
+    pub(crate) fn next_late_ms(&self) -> Option<u64> {
+        let late_ms = self.all.iter().filter_map(|place| Some(place.heard?.late_ms));
+        late_ms.filter(|late_ms| *late_ms > self.now_ms).min()
+    }
+
+    /// Whether `other` is sure to give the same checks.
+    pub(crate) fn is_same(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.quorums, &other.quorums)
+            && self.all.len() == other.all.len()
+            && self.all.iter().zip(&other.all).all(|(one, two)| {
+                one.host == two.host
+                    && Arc::ptr_eq(&one.held.list, &two.held.list)
+                    && self.no_vote(one) == other.no_vote(two)
+            })
+    }
+
+    /// Every check, sorted by name; without maintenance and uptime.
+    pub(crate) fn checks(&self) -> Vec<Check> {
+        self.join(|_| true)
+    }
+
+    /// The same of one check; `None` when no place lists it.
+    pub(crate) fn check(&self, name: &str) -> Option<Check> {
+        self.join(|other| other == name).pop()
+    }
+
+    fn join(&self, is_wanted: impl Fn(&str) -> bool) -> Vec<Check> {
+        let mut by_name: BTreeMap<&str, Vec<CheckPlace>> = BTreeMap::new();
+        for place in &self.all {
+            let (list, no_vote) = (&*place.held.list, self.no_vote(place));
+            let reach = Reach::of(list);
+            for item in list.items.iter().filter(|item| is_wanted(&item.name)) {
+                by_name.entry(&item.name).or_default().push(result(place, item, reach, no_vote));
+            }
+        }
+        let check = |(name, places)| joined(name, places, self.quorums.needed(name));
+        by_name.into_iter().map(check).collect()
+    }
+}
+
+fn result(place: &Place, item: &Item, reach: Reach, no_vote: Option<&str>) -> CheckPlace {
+    let list: &List = &place.held.list;
+    let known = no_vote.is_none().then_some(item);
+    let number = |number: Number| number.of(list, known?);
+    CheckPlace {
+        host: place.host.clone(),
+        vote: known.map_or(Vote::Unknown, |item| Vote::of(item, reach)),
+        text: no_vote.map(Into::into).or_else(|| item.text.clone()),
+        target: item.facts.get(TARGET).cloned(),
+        since_ms: known.and_then(|item| item.since_ms),
+        duration_ms: number(Number::Duration),
+        loss: number(Number::Loss),
+        certificate_left: number(Number::CertificateLeft),
+        certificate_days: number(Number::CertificateDays),
+    }
+}
+
+fn joined(name: &str, places: Vec<CheckPlace>, needed: Option<NonZeroU16>) -> Check {
+    let verdict = agree(places.iter().map(|place| place.vote), needed);
+    Check {
+        name: name.into(),
+        verdict,
+        since_ms: since_ms(&places, verdict, needed),
+        cause: cause(&places, verdict, needed),
+        in_maintenance: false,
+        places_needed: needed.map(NonZeroU16::get),
+        places,
+        uptime: None,
+    }
+}
+
+pub(crate) const fn is_failure(vote: Vote) -> bool {
+    matches!(vote, Vote::Down | Vote::CutOff)
+}
+
+fn cause(places: &[CheckPlace], verdict: Verdict, needed: Option<NonZeroU16>) -> Option<Box<str>> {
+    let failing = places.iter().filter(|place| is_failure(place.vote));
+    let first = failing.min_by_key(|place| (place.vote == Vote::CutOff, place.since_ms));
+    let text = |place: &CheckPlace| place.text.clone().unwrap_or_else(|| NO_CAUSE.into());
+    match (verdict, first) {
+        (Verdict::Up, _) => None,
+        (Verdict::Down, _) => first.map(text),
+        (_, None) => places.iter().find_map(|place| place.text.clone()),
+        (_, Some(place)) => Some(
+            match needed.filter(|_| place.vote == Vote::Down) {
+                Some(needed) => {
+                    format!("{}, but fewer than {needed} places are heard", text(place))
+                }
+                None => "the place is cut off: all of its checks fail".to_owned(),
+            }
+            .into(),
+        ),
+    }
+}
+
+/// Since when the present votes give `verdict`: the newest change without which they would not.
+fn since_ms(places: &[CheckPlace], verdict: Verdict, needed: Option<NonZeroU16>) -> Option<u64> {
+    let (agrees, opposite): (fn(Vote) -> bool, _) = match verdict {
+        Verdict::Up => (|vote| vote == Vote::Up, Vote::Down),
+        Verdict::Down => (is_failure, Vote::Up),
+        _ => return None,
+    };
+    let mut votes: Vec<Vote> = places.iter().map(|place| place.vote).collect();
+    let mut agreeing: Vec<usize> = (0..places.len()).filter(|at| agrees(votes[*at])).collect();
+    agreeing.sort_by_key(|at| Reverse(places[*at].since_ms));
+    let decisive = agreeing.into_iter().find(|at| {
+        votes[*at] = opposite;
+        agree(votes.iter().copied(), needed) != verdict
+    });
+    places[decisive?].since_ms
+}

@@ -1,0 +1,56 @@
+//! The hosts that have a list of checks, and whether a host is heard.
+
+use resources_core::contract::HostName;
+
+use super::Fleet;
+use super::held::Held;
+use super::host::{LATE_INTERVALS, LATE_MS};
+use crate::defaults::{ASSUMED_INTERVAL_MS, LONGEST_ALLOWANCE_MS};
+
+/// How long after a sample a host with this interval is late.
+pub(crate) fn lateness_allowance_ms(interval_ms: Option<u64>) -> u64 {
+    let interval_ms = interval_ms.filter(|ms| *ms > 0).unwrap_or(ASSUMED_INTERVAL_MS);
+    interval_ms.saturating_mul(LATE_INTERVALS).clamp(LATE_MS, LONGEST_ALLOWANCE_MS)
+}
+
+/// The newest sample of a host's tracker.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Heard {
+    /// By the host's clock.
+    pub(crate) timestamp_ms: u64,
+    pub(crate) interval_ms: Option<u64>,
+    pub(crate) uptime_seconds: Option<u64>,
+    /// When the host is late, by the server's clock.
+    pub(crate) late_ms: u64,
+}
+
+/// A host with a list of checks.
+#[derive(Debug, Clone)]
+pub(crate) struct Place {
+    pub(crate) host: HostName,
+    pub(crate) held: Held,
+    pub(crate) heard: Option<Heard>,
+}
+
+impl Fleet {
+    /// `None` for an unknown host, and for one of which only scripts send something.
+    pub(crate) fn heard(&self, host: &str) -> Option<Heard> {
+        let latest = self.named(host).filter(|entry| !entry.has_only_figures())?.latest();
+        Some(Heard {
+            timestamp_ms: latest.timestamp_ms,
+            interval_ms: latest.interval_ms,
+            uptime_seconds: latest.uptime_seconds,
+            late_ms: latest.received_ms.saturating_add(lateness_allowance_ms(latest.interval_ms)),
+        })
+    }
+
+    /// Sorted by host. Other hosts are not looked at.
+    pub(crate) fn places(&self) -> Vec<Place> {
+        let place = |(host, held): (&HostName, &Held)| Place {
+            host: host.clone(),
+            held: held.clone(),
+            heard: self.heard(host.as_str()),
+        };
+        self.lists.of_checks().map(place).collect()
+    }
+}

@@ -1,0 +1,184 @@
+//! The uptime of checks and hosts.
+//!
+//! History stores spans, and no verdicts. `sources` reads them with the alerts, the maintenance and the
+//! newest results; `check` and `host` decide when their subject was up and down; `timeline` adds that up.
+//! Only `sources` does I/O, on the threads of history's readers.
+
+mod check;
+mod host;
+mod sources;
+mod timeline;
+
+use std::collections::{BTreeSet, HashSet};
+use std::sync::Arc;
+
+use resources_core::checks::Verdict;
+use resources_core::contract::HostName;
+
+use crate::defaults::OUTAGES_OF_REPORT;
+use crate::error::{ApiError, reader};
+use crate::fleet::Heard;
+use crate::history::Reader;
+use crate::history::alerts::absences;
+use crate::history::spans::{check_names, host_names};
+use crate::live::Live;
+use crate::protocol::{Period, Uptime};
+use crate::state::AppState;
+use sources::{Asked, Sources};
+pub(crate) use sources::{Planned, Subject, covers};
+pub(crate) use timeline::Timeline;
+
+/// Subjects that are read at a time. Between two pages other requests get their turn.
+const PAGE: usize = 200;
+
+impl Subject {
+    pub(crate) fn name(&self) -> &str {
+        match self {
+            Self::Check(name) => name,
+            Self::Host(host) => host.as_str(),
+        }
+    }
+
+    /// The answer when neither history nor the live view has it.
+    pub(crate) fn unknown(&self) -> ApiError {
+        ApiError::missing(match self {
+            Self::Check(name) => format!("there is no check {name}; /api/v1/checks lists them"),
+            Self::Host(host) => format!("history has no host {host}"),
+        })
+    }
+}
+
+/// How a check or host is now. A host is down only while the observer calls it silent.
+pub(crate) fn current(state: &AppState, subject: &Subject, now_ms: u64) -> Verdict {
+    let live = &state.live;
+    match subject {
+        Subject::Check(name) => {
+            live.places(now_ms).check(name).map_or(Verdict::Unknown, |check| check.verdict)
+        }
+        Subject::Host(host) if heard(live, host, now_ms).is_some() => Verdict::Up,
+        Subject::Host(host) if live.alerts(|board| board.is_silent(host)) => Verdict::Down,
+        Subject::Host(_) => Verdict::Unknown,
+    }
+}
+
+/// The newest sample of `host`, unless the host is late or cannot be heard.
+fn heard(live: &Live, host: &HostName, now_ms: u64) -> Option<Heard> {
+    let heard = live.fleet(|fleet| fleet.heard(host.as_str()));
+    heard.filter(|heard| now_ms < heard.late_ms && live.closed_way().is_none())
+}
+
+/// The uptime of `subject` in every period, and its outages.
+///
+/// # Errors
+/// 404 for an unknown subject, 503 when history is off or cannot be read.
+pub(crate) async fn report(
+    state: &AppState,
+    subject: &Subject,
+    now_ms: u64,
+) -> Result<Uptime, ApiError> {
+    let report = |timeline: &Timeline| {
+        let mut outages = timeline.outages(Period::Year);
+        let omitted = outages.len().saturating_sub(OUTAGES_OF_REPORT);
+        outages.truncate(OUTAGES_OF_REPORT);
+        Uptime {
+            periods: Period::ALL.map(|period| timeline.uptime(period)).into(),
+            outages,
+            omitted_outages: omitted.try_into().unwrap_or(u32::MAX),
+        }
+    };
+    let subjects = vec![subject.clone()];
+    let mut pages = Pages::new(state, subjects, Period::Year, now_ms).await?;
+    let found = pages.next(report).await?.and_then(|mut page| page.pop());
+    found.map(|(_, uptime)| uptime).ok_or_else(|| subject.unknown())
+}
+
+/// Every check and host that has spans or sends now: the checks first, each sorted by name.
+pub(crate) async fn all_subjects(state: &AppState, now_ms: u64) -> Result<Vec<Subject>, ApiError> {
+    let places = state.live.places(now_ms);
+    let shown: Vec<HostName> =
+        state.live.fleet(|fleet| fleet.hosts().map(|host| host.name().clone()).collect());
+    let all = reader(&state.history)?.read(move |connection| {
+        let listed = places.all.iter().flat_map(|place| &place.held.list.items);
+        let checks = check_names(connection)?.into_iter().chain(listed.map(|it| it.name.clone()));
+        let stored = host_names(connection)?.into_iter();
+        let hosts = stored.filter_map(|name| HostName::new(&name).ok()).chain(shown);
+        let all: BTreeSet<_> = checks.map(Subject::Check).chain(hosts.map(Subject::Host)).collect();
+        Ok(all.into_iter().collect())
+    });
+    Ok(all.await?)
+}
+
+/// Reads the timelines of many subjects, a few at a time.
+#[derive(Debug)]
+pub(crate) struct Pages<'a> {
+    state: &'a AppState,
+    reader: &'a Reader,
+    subjects: std::vec::IntoIter<Subject>,
+    sources: Arc<Sources>,
+    from_ms: u64,
+    now_ms: u64,
+}
+
+impl<'a> Pages<'a> {
+    /// The timelines are right for `period` and shorter ones.
+    pub(crate) async fn new(
+        state: &'a AppState,
+        subjects: Vec<Subject>,
+        period: Period,
+        now_ms: u64,
+    ) -> Result<Self, ApiError> {
+        let reader = reader(&state.history)?;
+        let (from_ms, mut places) = (period.start_ms(now_ms), state.live.places(now_ms));
+        let checks = subjects.iter().filter(|subject| matches!(subject, Subject::Check(_)));
+        let checks: HashSet<Box<str>> = checks.map(|check| check.name().into()).collect();
+        places.all.retain(|_| !checks.is_empty());
+        let sources = state.alerts.read(move |connection| {
+            let planned = Planned::read(connection, from_ms..now_ms)?;
+            Ok(Sources::new(from_ms..now_ms, planned, &places, |name| checks.contains(name)))
+        });
+        let sources = Arc::new(sources.await?);
+        Ok(Self { state, reader, subjects: subjects.into_iter(), sources, from_ms, now_ms })
+    }
+
+    /// What `make` makes of the next timelines; `None` after the last. Unknown subjects are left out.
+    pub(crate) async fn next<T: Send + 'static>(
+        &mut self,
+        make: impl Fn(&Timeline) -> T + Send + 'static,
+    ) -> Result<Option<Vec<(Subject, T)>>, ApiError> {
+        let Self { state, from_ms, now_ms, .. } = *self;
+        let ask = |subject: Subject| {
+            let (is_shown, live) = match &subject {
+                Subject::Check(_) => (false, None),
+                Subject::Host(host) => (
+                    state.live.fleet(|fleet| fleet.has(host.as_str())),
+                    heard(&state.live, host, now_ms),
+                ),
+            };
+            Asked { subject, is_shown, live, absences: Vec::new() }
+        };
+        let mut asked: Vec<Asked> = self.subjects.by_ref().take(PAGE).map(ask).collect();
+        if asked.is_empty() {
+            return Ok(None);
+        }
+        // Apart, as alerts have a database of their own while history is in memory.
+        let asked = state.alerts.read(move |connection| {
+            for one in &mut asked {
+                if let Subject::Host(host) = &one.subject {
+                    one.absences = absences(connection, host.as_str(), from_ms)?;
+                }
+            }
+            Ok(asked)
+        });
+        let (asked, sources) = (asked.await?, Arc::clone(&self.sources));
+        let page = self.reader.read(move |connection| {
+            let mut page = Vec::with_capacity(asked.len());
+            let add = |subject, timeline: &Timeline| page.push((subject, make(timeline)));
+            sources.each_timeline(connection, asked, add)?;
+            Ok(page)
+        });
+        Ok(Some(page.await?))
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,154 @@
+//! When a check was up and down: the votes of each place over time, joined by `agree`. Pure.
+
+use std::num::NonZeroU16;
+use std::ops::Range;
+
+use resources_core::checks::{Verdict, Vote, agree};
+use resources_core::contract::HostName;
+
+use super::timeline::{Failure, Piece};
+use crate::checks::{NO_CAUSE, is_failure};
+use crate::history::spans::CheckSpan;
+
+/// A time in which a place had one vote.
+#[derive(Debug, Clone)]
+pub(super) struct Voting<'a> {
+    time: Range<u64>,
+    vote: Vote,
+    span: &'a CheckSpan,
+}
+
+/// A time in which a place was cut off.
+#[derive(Debug, Clone)]
+pub(super) struct Cut {
+    time: Range<u64>,
+    /// The time of the first list that said so.
+    first_ms: u64,
+}
+
+/// The times in which a place was cut off, in order, from its own `spans`.
+pub(super) fn cuts(mut spans: Vec<CheckSpan>) -> Vec<Cut> {
+    spans.sort_unstable_by_key(|span| (span.since_ms, span.first_ms));
+    let mut cuts: Vec<Cut> = Vec::new();
+    let mut add = |time: Range<u64>, first_ms| {
+        let start = time.start.max(cuts.last().map_or(0, |last| last.time.end));
+        cuts.extend((start <= time.end).then_some(Cut { time: start..time.end, first_ms }));
+    };
+    // The same failures may have been with and without an answer, one after the other.
+    for same in spans.chunk_by(|one, other| one.since_ms == other.since_ms) {
+        let of = |vote| same.iter().find(|span| span.vote == vote);
+        let Some(cut) = of(Vote::CutOff) else { continue };
+        match of(Vote::Down) {
+            None => add(cut.from_ms..cut.last_ms, cut.first_ms),
+            Some(answered) if answered.first_ms < cut.first_ms => {
+                add(cut.first_ms..cut.last_ms, cut.first_ms);
+            }
+            Some(answered) => {
+                add(cut.from_ms..answered.first_ms, cut.first_ms);
+                add(answered.last_ms..cut.last_ms, answered.last_ms);
+            }
+        }
+    }
+    cuts
+}
+
+/// The votes of one place on one check, in order. Where `spans` overlap, the later list counts: a failure
+/// takes back the time in which it was tried again.
+pub(super) fn votes<'a>(spans: &'a [CheckSpan], cuts: &[Cut]) -> Vec<Voting<'a>> {
+    let mut newest_first: Vec<&CheckSpan> = spans.iter().collect();
+    newest_first.sort_unstable_by_key(|span| std::cmp::Reverse((span.last_ms, span.since_ms)));
+    let mut parts: Vec<Voting<'a>> = Vec::with_capacity(spans.len());
+    for span in newest_first {
+        let until_ms = match parts.last() {
+            Some(next) if next.span.first_ms <= span.stale_ms => next.time.start,
+            Some(next) => next.time.start.min(span.last_ms),
+            None => span.last_ms,
+        };
+        if span.from_ms <= span.last_ms
+            && parts.last().is_none_or(|it| span.from_ms < it.time.start)
+        {
+            parts.push(Voting { time: span.from_ms..until_ms, vote: span.vote, span });
+        }
+    }
+    let mut votes = Vec::with_capacity(parts.len());
+    let mut heard_until_ms = 0;
+    for part in parts.into_iter().rev() {
+        let has_all_lists = part.span.first_ms <= heard_until_ms;
+        heard_until_ms = part.span.stale_ms;
+        if part.vote == Vote::Down {
+            add_failure(&mut votes, &part, has_all_lists, cuts);
+        } else {
+            votes.push(part);
+        }
+    }
+    votes.retain(|voting| !voting.time.is_empty());
+    votes
+}
+
+/// Adds a `failure`, as cut off where its place was. `has_all_lists`: none is missing before its first.
+fn add_failure<'a>(
+    votes: &mut Vec<Voting<'a>>,
+    failure: &Voting<'a>,
+    has_all_lists: bool,
+    cuts: &[Cut],
+) {
+    let (Voting { time, span, .. }, mut done_ms) = (failure, failure.time.start);
+    let first = cuts.partition_point(|cut| cut.time.end < time.start.max(span.first_ms));
+    for cut in cuts[first..].iter().take_while(|cut| cut.time.start < time.end) {
+        // Checks fail one after the other when a place is cut off. No list called the first ones down.
+        let began_with_it = has_all_lists && cut.first_ms <= span.first_ms;
+        let from_ms = if began_with_it { done_ms } else { cut.time.start.max(done_ms) };
+        let ended_with_it = span.last_ms <= cut.time.end;
+        let until_ms = if ended_with_it { time.end } else { cut.time.end.clamp(from_ms, time.end) };
+        votes.push(Voting { time: done_ms..from_ms, vote: Vote::Down, span });
+        votes.push(Voting { time: from_ms..until_ms, vote: Vote::CutOff, span });
+        done_ms = until_ms;
+    }
+    votes.push(Voting { time: done_ms..time.end, vote: Vote::Down, span });
+}
+
+/// What `places`, which are sorted by name, agreed on at each time.
+pub(super) fn pieces(
+    places: &[(&HostName, Vec<Voting<'_>>)],
+    needed: Option<NonZeroU16>,
+) -> Vec<Piece> {
+    let mut changes = Vec::new();
+    for (at, (_, votes)) in places.iter().enumerate() {
+        for voting in votes {
+            changes.extend([(voting.time.start, at, Some(voting)), (voting.time.end, at, None)]);
+        }
+    }
+    // Stable: at one time a vote ends before the next begins.
+    changes.sort_by_key(|(time_ms, ..)| *time_ms);
+    let mut now: Vec<Option<&Voting<'_>>> = vec![None; places.len()];
+    let mut pieces: Vec<Piece> = Vec::new();
+    for pair in changes.windows(2) {
+        let [(from_ms, at, voting), (until_ms, ..)] = *pair else { continue };
+        now[at] = voting;
+        if from_ms == until_ms {
+            continue;
+        }
+        let failure = match agree(now.iter().flatten().map(|voting| voting.vote), needed) {
+            Verdict::Up => None,
+            Verdict::Down => Some(failure(places.iter().map(|(host, _)| *host).zip(&now))),
+            _ => continue,
+        };
+        match pieces.last_mut() {
+            Some(last) if last.time.end == from_ms && last.failure == failure => {
+                last.time.end = until_ms;
+            }
+            _ => pieces.push(Piece { time: from_ms..until_ms, failure }),
+        }
+    }
+    pieces
+}
+
+/// The failing ones among `votes`, and the cause at the first of them.
+fn failure<'a>(votes: impl Iterator<Item = (&'a HostName, &'a Option<&'a Voting<'a>>)>) -> Failure {
+    let voting = votes.filter_map(|(host, voting)| Some((host, (*voting)?)));
+    let failing: Vec<_> = voting.filter(|(_, voting)| is_failure(voting.vote)).collect();
+    let first = failing.iter().min_by_key(|(_, it)| (it.vote == Vote::CutOff, it.span.since_ms));
+    let cause = first.and_then(|(_, voting)| voting.span.cause.as_deref());
+    let places = failing.iter().map(|(host, _)| (*host).clone()).collect();
+    Failure { cause: cause.unwrap_or(NO_CAUSE).into(), places }
+}

@@ -1,0 +1,91 @@
+//! When a host was up and down. Pure.
+//!
+//! A host is up where it has samples. A gap is down only on evidence, because the hub's own outage also
+//! leaves one.
+
+use std::ops::Range;
+
+use super::timeline::{Failure, Piece};
+use crate::fleet::Heard;
+use crate::history::alerts::Absence;
+use crate::history::spans::HostSpan;
+
+/// Uptime is in whole seconds, so a boot may look this much later than it was.
+const BOOT_ERROR_MS: u64 = 2_000;
+
+/// How far stored spans may be behind the live view while history keeps up: its longest batch.
+const UNWRITTEN_MS: u64 = 35_000;
+
+/// The pieces of a host with these `spans`, in order. `live` is its newest sample unless it is late.
+pub(super) fn pieces(
+    mut spans: Vec<HostSpan>,
+    mut absences: Vec<Absence>,
+    live: Option<Heard>,
+    now_ms: u64,
+) -> Vec<Piece> {
+    if let Some(heard) = live {
+        continue_until_now(&mut spans, heard, now_ms);
+    }
+    // Of an alert that a stopped tracker replaced, the later one names the cause.
+    absences.sort_unstable_by_key(|one| (one.from_ms, !one.is_stopped, one.until_ms.is_none()));
+    absences.dedup_by_key(|one| (one.from_ms, one.is_stopped));
+    let mut pieces = Vec::new();
+    for (at, span) in spans.iter().enumerate() {
+        pieces.push(Piece { time: span.from_ms..span.until_ms, failure: None });
+        let next = spans.get(at + 1);
+        let gap = span.until_ms..next.map_or(now_ms, |next| next.from_ms);
+        match next.and_then(|next| next.booted_ms) {
+            Some(booted_ms) if is_boot_after(span, booted_ms) => {
+                pieces.push(down(gap.start..booted_ms, "restarted"));
+            }
+            // The machine kept running, and nobody knows how well.
+            Some(_) => {}
+            None => add_absences(&mut pieces, gap, span.late_ms(), &absences),
+        }
+    }
+    pieces
+}
+
+const fn is_boot_after(span: &HostSpan, booted_ms: u64) -> bool {
+    booted_ms > span.until_ms.saturating_add(BOOT_ERROR_MS)
+}
+
+/// A host that is not late is up until now, also in the seconds that history has not written yet.
+fn continue_until_now(spans: &mut Vec<HostSpan>, heard: Heard, now_ms: u64) {
+    let Heard { timestamp_ms, interval_ms, uptime_seconds, .. } = heard;
+    let sample = HostSpan::of_sample(timestamp_ms, interval_ms, uptime_seconds);
+    // Later ones are from before its clock was set back, or were written a moment ago.
+    spans.retain(|span| span.from_ms <= timestamp_ms);
+    match spans.last_mut() {
+        Some(last)
+            if timestamp_ms <= last.late_ms()
+                || (timestamp_ms <= last.late_ms() + UNWRITTEN_MS
+                    && !sample.booted_ms.is_some_and(|at_ms| is_boot_after(last, at_ms))) =>
+        {
+            last.until_ms = last.until_ms.max(now_ms);
+        }
+        _ => spans.push(HostSpan { until_ms: now_ms.max(timestamp_ms), ..sample }),
+    }
+}
+
+/// Adds the parts of a `gap` that alerts cover. The host was late from `late_ms` on.
+fn add_absences(pieces: &mut Vec<Piece>, gap: Range<u64>, late_ms: u64, absences: &[Absence]) {
+    let mut done_ms = gap.start;
+    for absence in absences.iter().take_while(|absence| absence.from_ms < gap.end) {
+        let until_ms = absence.until_ms.unwrap_or(gap.end).min(gap.end);
+        // An alert ends a moment after the sample that ends its gap, and says nothing about the next gap.
+        if until_ms <= done_ms || (absence.until_ms.is_some() && until_ms <= late_ms) {
+            continue;
+        }
+        // It begins when the last sample was received, a moment after that was taken.
+        let from_ms =
+            if absence.from_ms <= late_ms { done_ms } else { absence.from_ms.max(done_ms) };
+        let cause = if absence.is_stopped { "tracker stopped" } else { "sends nothing" };
+        pieces.push(down(from_ms..until_ms, cause));
+        done_ms = until_ms;
+    }
+}
+
+fn down(time: Range<u64>, cause: &str) -> Piece {
+    Piece { time, failure: Some(Failure { cause: cause.into(), places: Vec::new() }) }
+}

@@ -1,0 +1,178 @@
+//! Reads all that timelines are made of: stored spans, alerts, maintenance and the live view.
+
+use std::collections::hash_map::Entry;
+use std::collections::{BTreeMap, HashMap};
+use std::ops::Range;
+use std::sync::Arc;
+
+use resources_core::checks::Quorums;
+use resources_core::contract::{Alert, HostName};
+use rusqlite::Connection;
+
+use super::timeline::{Piece, Timeline};
+use super::{check, host};
+use crate::checks::Places;
+use crate::fleet::Heard;
+use crate::history::alerts::{Absence, Maintenance, maintenance};
+use crate::history::read::host_id;
+use crate::history::spans::{self, CheckSpan, HostSpan, PLACE};
+
+/// A check or a host.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) enum Subject {
+    Check(Box<str>),
+    Host(HostName),
+}
+
+/// Whether `maintenance` is that of `subject`.
+pub(crate) fn covers(maintenance: &Maintenance, subject: &Subject) -> bool {
+    let (host, resource) = (maintenance.host.as_str(), maintenance.resource.as_deref());
+    match subject {
+        Subject::Host(name) => host == name.as_str() && resource.is_none(),
+        Subject::Check(name) => {
+            host == Alert::CHECKS
+                && resource.is_none_or(|it| it.strip_prefix("check:") == Some(name))
+        }
+    }
+}
+
+/// The occurrences of maintenance, by host and resource.
+#[derive(Debug, Default)]
+pub(crate) struct Planned(HashMap<Box<str>, ByResource>);
+
+type ByResource = BTreeMap<Option<Box<str>>, Vec<Maintenance>>;
+
+impl Planned {
+    pub(crate) fn read(connection: &Connection, time: Range<u64>) -> rusqlite::Result<Self> {
+        let mut planned = Self::default();
+        for one in maintenance(connection, time)? {
+            let of_host = planned.0.entry(one.host.as_str().into()).or_default();
+            of_host.entry(one.resource.clone()).or_default().push(one);
+        }
+        Ok(planned)
+    }
+
+    pub(crate) fn of(&self, subject: &Subject) -> Vec<Range<u64>> {
+        let host = if let Subject::Host(host) = subject { host.as_str() } else { Alert::CHECKS };
+        let groups = self.0.get(host).into_iter().flat_map(BTreeMap::values);
+        let covering = groups.filter(|all| all.first().is_some_and(|one| covers(one, subject)));
+        covering.flatten().map(|one| one.from_ms..one.until_ms).collect()
+    }
+}
+
+/// What the live view and the database of alerts say about one subject.
+#[derive(Debug)]
+pub(super) struct Asked {
+    pub(super) subject: Subject,
+    /// Whether the live view has the host.
+    pub(super) is_shown: bool,
+    /// The newest sample of a host that is not late.
+    pub(super) live: Option<Heard>,
+    pub(super) absences: Vec<Absence>,
+}
+
+/// What all timelines of one request share.
+#[derive(Debug)]
+pub(super) struct Sources {
+    /// Timelines are right in this time, which ends now.
+    time: Range<u64>,
+    planned: Planned,
+    quorums: Arc<Quorums>,
+    /// By the name of their check: the places that list it now, with the span of those that have a vote.
+    live: HashMap<Box<str>, BTreeMap<HostName, Option<CheckSpan>>>,
+}
+
+impl Sources {
+    /// Of the checks of `places` it takes those that are `wanted`.
+    pub(super) fn new(
+        time: Range<u64>,
+        planned: Planned,
+        places: &Places,
+        is_wanted: impl Fn(&str) -> bool,
+    ) -> Self {
+        let mut live: HashMap<Box<str>, BTreeMap<_, _>> = HashMap::new();
+        for place in &places.all {
+            let mut add = |name: &str, span| {
+                if name == PLACE || is_wanted(name) {
+                    live.entry(name.into()).or_default().insert(place.host.clone(), span);
+                }
+            };
+            place.held.list.items.iter().for_each(|item| add(&item.name, None));
+            let Some(heard) = place.heard.filter(|_| places.no_vote(place).is_none()) else {
+                continue;
+            };
+            let sample = HostSpan::of_sample(heard.timestamp_ms, None, heard.uptime_seconds);
+            let taken = (place.held.timestamp_ms, sample.booted_ms);
+            // The newest list holds until now, whatever the clock of its place says.
+            spans::each_span(&place.held.list, taken, heard.interval_ms, |name, span| {
+                add(name, Some(CheckSpan { last_ms: u64::MAX, ..span }));
+            });
+        }
+        Self { time, planned, quorums: Arc::clone(&places.quorums), live }
+    }
+
+    /// Calls `each` with the timeline of every subject that history or the live view has.
+    pub(super) fn each_timeline(
+        &self,
+        connection: &Connection,
+        asked: Vec<Asked>,
+        mut each: impl FnMut(Subject, &Timeline),
+    ) -> rusqlite::Result<()> {
+        let mut cuts = HashMap::new();
+        for Asked { subject, is_shown, live, absences } in asked {
+            let pieces = match &subject {
+                Subject::Check(name) => self.of_check(connection, name, &mut cuts)?,
+                Subject::Host(host) => {
+                    let id = host_id(connection, host.as_str())?;
+                    let spans = id.map(|id| spans::host_spans(connection, id, self.time.start));
+                    let spans = spans.transpose()?.or_else(|| is_shown.then(Vec::new));
+                    spans.map(|spans| host::pieces(spans, absences, live, self.time.end))
+                }
+            };
+            if let Some(pieces) = pieces {
+                let timeline = Timeline::new(pieces, self.planned.of(&subject), self.time.end);
+                each(subject, &timeline);
+            }
+        }
+        Ok(())
+    }
+
+    fn of_check(
+        &self,
+        connection: &Connection,
+        name: &str,
+        cuts: &mut HashMap<HostName, Vec<check::Cut>>,
+    ) -> rusqlite::Result<Option<Vec<Piece>>> {
+        let listing = self.live.get(name).into_iter().flat_map(BTreeMap::keys);
+        let mut ids: BTreeMap<HostName, _> = listing.map(|host| (host.clone(), None)).collect();
+        for (id, host) in spans::places_of(connection, name)? {
+            ids.extend(HostName::new(&host).ok().map(|host| (host, Some(id))));
+        }
+        let mut places = Vec::with_capacity(ids.len());
+        for (host, id) in ids {
+            if let Entry::Vacant(unread) = cuts.entry(host.clone()) {
+                let id = host_id(connection, host.as_str())?;
+                unread.insert(check::cuts(self.spans(connection, (&host, id), PLACE)?));
+            }
+            places.push((self.spans(connection, (&host, id), name)?, host));
+        }
+        let votes: Vec<_> =
+            places.iter().map(|(spans, host)| (host, check::votes(spans, &cuts[host]))).collect();
+        Ok((!votes.is_empty()).then(|| check::pieces(&votes, self.quorums.needed(name))))
+    }
+
+    /// The stored spans of a check at a place, with the live one.
+    fn spans(
+        &self,
+        connection: &Connection,
+        (host, id): (&HostName, Option<i64>),
+        name: &str,
+    ) -> rusqlite::Result<Vec<CheckSpan>> {
+        let stored = id.map(|id| spans::check_spans(connection, id, name, self.time.start));
+        let mut spans = stored.transpose()?.unwrap_or_default();
+        let live = self.live.get(name).and_then(|places| places.get(host)?.clone());
+        let new = live.and_then(|live| live.merge_into(&mut spans));
+        spans.extend(new);
+        Ok(spans)
+    }
+}

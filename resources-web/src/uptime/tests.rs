@@ -1,0 +1,200 @@
+//! Samples go through a real recorder, and come out as timelines.
+
+mod checks;
+mod hosts;
+mod model;
+mod storage;
+
+use std::ops::Range;
+
+use resources_core::contract::HostName;
+use rusqlite::Connection;
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use super::sources::{Asked, Planned, Sources, Subject};
+use super::timeline::{Failure, Piece, Timeline};
+use crate::checks::Places;
+use crate::fleet::Heard;
+use crate::history::alerts::Absence;
+use crate::history::{Limits, Location, Recorder};
+use crate::protocol::{Outage, Period, Times};
+
+/// Tests count seconds from here.
+const START_MS: u64 = 1_800_000_000_000;
+
+const DAY_S: u64 = 24 * 3_600;
+
+const fn at(seconds: u64) -> u64 {
+    START_MS + seconds * 1_000
+}
+
+fn name(host: &str) -> HostName {
+    HostName::new(host).unwrap()
+}
+
+/// A sample of a host that promises one each second, and started at `booted_s`.
+fn sample(host: &str, seconds: u64, booted_s: Option<u64>) -> Value {
+    json!({
+        "host": host, "timestamp_ms": at(seconds), "cpu_percentage": 1, "cpu_result": "LOW",
+        "level": "LOW", "interval_ms": 1_000, "uptime_seconds": booted_s.map(|it| seconds - it),
+    })
+}
+
+/// The name of a check, its state, and since when. A failure is `timed out`, or `status 503` in the state
+/// `answered`.
+type Listed<'a> = (&'a str, &'a str, u64);
+
+/// A sample with a list that is stale after 36 s.
+fn listing(host: &str, seconds: u64, items: &[Listed<'_>]) -> Value {
+    let item = |&(name, state, since_s): &Listed<'_>| {
+        let (state, text, answer) = match state {
+            "answered" => ("failed", Some("status 503"), Some(1)),
+            _ => (state, (state == "failed").then_some("timed out"), None),
+        };
+        json!({
+            "name": name, "state": state, "since_ms": at(since_s), "text": text, "values": [answer],
+            "facts": {"target": format!("tcp://{name}:1")},
+        })
+    };
+    let mut body = sample(host, seconds, None);
+    body["lists"] = json!([{
+        "kind": "check", "every_ms": 10_000, "columns": [{"name": "answer"}],
+        "items": items.iter().map(item).collect::<Vec<_>>(),
+    }]);
+    body
+}
+
+struct Stored {
+    recorder: Recorder,
+    /// The second in which the server is.
+    now_s: u64,
+    folder: TempDir,
+}
+
+impl Stored {
+    fn new(now_s: u64) -> Self {
+        Self::open(tempfile::tempdir().unwrap(), now_s)
+    }
+
+    fn open(folder: TempDir, now_s: u64) -> Self {
+        let file = Location::File(folder.path().join("history.sqlite"));
+        Self { recorder: Recorder::open(&file, Limits::default()).unwrap(), now_s, folder }
+    }
+
+    /// As after a kill: the open batch is lost.
+    fn restart(self) -> Self {
+        drop(self.recorder);
+        Self::open(self.folder, self.now_s)
+    }
+
+    fn receive(&mut self, body: &Value) {
+        let topic = format!("{}.analysis", body["host"].as_str().unwrap());
+        self.recorder.receive(&topic, &body.to_string().into(), None, at(self.now_s)).unwrap();
+    }
+
+    fn commit(&mut self) {
+        self.recorder.commit(at(self.now_s)).unwrap();
+    }
+
+    /// Writes `bodies` as one batch.
+    fn write(&mut self, bodies: impl IntoIterator<Item = Value>) {
+        bodies.into_iter().for_each(|body| self.receive(&body));
+        self.commit();
+    }
+
+    fn connect(&self) -> Connection {
+        Connection::open(self.folder.path().join("history.sqlite")).unwrap()
+    }
+
+    fn count(&self, table: &str) -> usize {
+        let sql = format!("SELECT count(*) FROM {table}");
+        self.connect().query_row(&sql, [], |row| row.get(0)).unwrap()
+    }
+
+    /// `None` for an unknown subject.
+    fn read(&self, asked: Asked, period: Period) -> Option<(Times, Vec<Outage>)> {
+        let time = period.start_ms(at(self.now_s))..at(self.now_s);
+        let sources = Sources::new(time, Planned::default(), &Places::default(), |_| true);
+        let mut found = None;
+        let read = |_, it: &Timeline| found = Some((it.total(period), it.outages(period)));
+        sources.each_timeline(&self.connect(), vec![asked], read).unwrap();
+        found
+    }
+
+    fn check(&self, name: &str) -> Summary {
+        summary(self.read(asked(Subject::Check(name.into())), Period::Year).unwrap())
+    }
+
+    fn host(&self, host: &str, absences: &[Absence], live: Option<Heard>) -> Summary {
+        let asked = Asked { absences: absences.into(), live, ..asked(Subject::Host(name(host))) };
+        summary(self.read(asked, Period::Year).unwrap())
+    }
+}
+
+const fn asked(subject: Subject) -> Asked {
+    Asked { subject, is_shown: false, live: None, absences: Vec::new() }
+}
+
+/// The seconds up and down, and the outages from the oldest on.
+type Summary = (u64, u64, String);
+
+fn summary((times, outages): (Times, Vec<Outage>)) -> Summary {
+    let second = |time_ms: u64| ((time_ms - START_MS) / 1_000).to_string();
+    let words = |Outage { from_ms, until_ms, cause, places }: &Outage| {
+        let places: String = places.iter().flat_map(|host| [" @", host.as_str()]).collect();
+        format!("{}-{} {cause}{places}", second(*from_ms), until_ms.map(second).unwrap_or_default())
+    };
+    let outages: Vec<_> = outages.iter().rev().map(words).collect();
+    (times.up_ms / 1_000, times.down_ms / 1_000, outages.join("; "))
+}
+
+fn piece(seconds: Range<u64>, cause: Option<&str>) -> Piece {
+    let failure = cause.map(|cause| Failure { cause: cause.into(), places: Vec::new() });
+    Piece { time: at(seconds.start)..at(seconds.end), failure }
+}
+
+#[test]
+fn one_millisecond_down_in_a_year_is_not_100_percent() {
+    let now_s = 365 * DAY_S;
+    let mut pieces = vec![piece(0..now_s, None), piece(0..now_s, Some("refused"))];
+    (pieces[0].time.end, pieces[1].time.start) = (at(now_s) - 1, at(now_s) - 1);
+    let timeline = Timeline::new(pieces, Vec::new(), at(now_s));
+    assert_eq!(Period::ALL.map(|period| timeline.total(period).percent), [Some(99.999); 4]);
+    let never_down = Timeline::new(vec![piece(0..1, None)], Vec::new(), at(1));
+    assert_eq!(never_down.total(Period::Day).percent, Some(100.0));
+    assert_eq!(Timeline::new(Vec::new(), Vec::new(), at(1)).total(Period::Day).percent, None);
+}
+
+#[test]
+fn maintenance_and_unknown_time_count_as_neither_and_bars_add_up() {
+    let pieces = vec![piece(0..3_000, None), piece(3_000..6_000, Some("refused"))];
+    let planned = [(4_000, 4_500), (2_000, 3_500), (4_200, 5_000), (DAY_S - 10, DAY_S + 99)];
+    let planned = planned.map(|(from_s, until_s)| at(from_s)..at(until_s));
+    let timeline = Timeline::new(pieces, planned.into(), at(DAY_S));
+    let (total, outages) = (timeline.total(Period::Day), timeline.outages(Period::Day));
+    assert_eq!((total.maintenance_ms, total.percent), (2_510_000, Some(57.142)));
+    assert_eq!(total.unknown_ms, (DAY_S - 6_010) * 1_000);
+    let expected = "3500-4000 refused; 5000-6000 refused";
+    assert_eq!(summary((total, outages)), (2_000, 1_500, expected.into()));
+    for period in Period::ALL {
+        let uptime = timeline.uptime(period);
+        let parts = |it: &Times| [it.up_ms, it.down_ms, it.unknown_ms, it.maintenance_ms];
+        let sum = |part: usize| uptime.bars.iter().map(|bar| parts(bar)[part]).sum::<u64>();
+        assert_eq!([0, 1, 2, 3].map(sum), parts(&uptime.total), "{period:?}");
+    }
+}
+
+#[test]
+fn only_a_short_unknown_time_does_not_split_an_outage() {
+    let pieces = vec![
+        piece(0..10, Some("refused")),
+        piece(40..50, Some("timed out")),
+        piece(50..51, None),
+        piece(51..60, Some("status 503")),
+        piece(400..500, Some("refused")),
+    ];
+    let timeline = Timeline::new(pieces, Vec::new(), at(500));
+    let found = summary((timeline.total(Period::Day), timeline.outages(Period::Day)));
+    assert_eq!(found, (1, 129, "0-50 refused; 51-60 status 503; 400- refused".into()));
+}

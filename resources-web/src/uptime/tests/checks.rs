@@ -1,0 +1,81 @@
+//! What the lists of places vouch for.
+
+use super::*;
+
+#[test]
+fn a_failure_takes_back_the_time_of_its_retry() {
+    let mut stored = Stored::new(100);
+    stored.write([
+        listing("p", 22, &[("shop", "ok", 0)]),
+        listing("p", 23, &[("shop", "answered", 20)]),
+        listing("p", 40, &[("shop", "failed", 20)]),
+        listing("p", 60, &[("shop", "ok", 50)]),
+    ]);
+    assert_eq!(stored.check("shop"), (30, 30, "20-50 status 503 @p".into()));
+}
+
+#[test]
+fn a_late_place_corrects_the_past() {
+    let mut stored = Stored::new(100);
+    stored.write([listing("p", 90, &[("shop", "failed", 10)])]);
+    assert_eq!(stored.check("shop"), (0, 80, "10-90 timed out @p".into()));
+    stored.write([listing("q", 50, &[("shop", "ok", 0)])]);
+    assert_eq!(stored.check("shop"), (50, 40, "50-90 timed out @p".into()));
+}
+
+#[test]
+fn a_place_that_is_cut_off_makes_no_outage() {
+    let mut stored = Stored::new(200);
+    let cut_off = [("a", "failed", 25), ("b", "failed", 45)];
+    stored.write([
+        listing("p", 20, &[("a", "ok", 0), ("b", "ok", 0)]),
+        listing("p", 48, &cut_off),
+        listing("p", 98, &cut_off),
+        listing("p", 120, &[("a", "ok", 100), ("b", "ok", 110)]),
+    ]);
+    assert_eq!(stored.check("a"), (45, 0, String::new()));
+    assert_eq!(stored.check("b"), (55, 0, String::new()));
+}
+
+#[test]
+fn being_cut_off_does_not_hide_an_earlier_outage() {
+    let mut stored = Stored::new(200);
+    stored.write([
+        listing("p", 10, &[("a", "failed", 0), ("b", "ok", 0)]),
+        listing("p", 60, &[("a", "failed", 0), ("b", "failed", 50)]),
+        listing("p", 70, &[("a", "failed", 0), ("b", "failed", 50)]),
+        listing("p", 90, &[("a", "failed", 0), ("b", "ok", 70)]),
+    ]);
+    assert_eq!(stored.check("a"), (0, 70, "0-90 timed out @p".into()));
+}
+
+#[test]
+fn a_change_of_reach_alone_counts_from_its_list() {
+    let mut stored = Stored::new(200);
+    stored.write([
+        listing("p", 10, &[("a", "answered", 0), ("b", "failed", 0)]),
+        listing("p", 40, &[("a", "failed", 0), ("b", "failed", 0)]),
+        listing("p", 90, &[("a", "failed", 0), ("b", "failed", 0)]),
+    ]);
+    assert_eq!(stored.check("a"), (0, 40, "0-40 status 503 @p".into()));
+}
+
+#[test]
+fn no_list_vouches_for_the_time_before_its_machine_started() {
+    let mut stored = Stored::new(100 * DAY_S);
+    let mut body = listing("p", 100 * DAY_S, &[("shop", "ok", 0)]);
+    body["uptime_seconds"] = 60.into();
+    stored.write([body]);
+    assert_eq!(stored.check("shop").0, 60);
+}
+
+#[test]
+fn results_of_a_clock_that_was_ahead_give_way_to_later_ones() {
+    let mut stored = Stored::new(0);
+    stored.write([listing("p", 3_700, &[("shop", "failed", 3_600)])]);
+    stored.now_s = 3 * DAY_S;
+    stored.write([listing("p", 3 * DAY_S, &[("shop", "ok", 200)])]);
+    assert_eq!(stored.check("shop"), (3 * DAY_S - 200, 0, String::new()));
+    let (day, _) = stored.read(asked(Subject::Check("shop".into())), Period::Day).unwrap();
+    assert_eq!(day.up_ms, DAY_S * 1_000);
+}

@@ -1,0 +1,28 @@
+//! Uptime follows a host that is renamed or removed.
+
+use super::*;
+
+fn remove(stored: &mut Stored, host: &str, successor: Option<&str>, second: u64) {
+    let body = json!({"host": host, "successor": successor, "timestamp_ms": at(second)});
+    let topic = format!("{host}.removal");
+    stored.recorder.receive(&topic, &body.to_string().into(), None, at(stored.now_s)).unwrap();
+    stored.commit();
+}
+
+#[test]
+fn a_renamed_place_keeps_its_uptime_and_a_removed_one_loses_it() {
+    let mut stored = Stored::new(100);
+    for second in (0..=40).step_by(4) {
+        stored.write([listing("old", second, &[("shop", "answered", 0)])]);
+    }
+    stored.write([44, 48].map(|second| listing("new", second, &[("shop", "failed", 0)])));
+    remove(&mut stored, "old", Some("new"), 50);
+    stored.write([sample("new", 52, None)]);
+    assert_eq!(stored.host("new", &[], None).0, 52);
+    assert_eq!(stored.check("shop"), (0, 48, "0-48 status 503 @new".into()));
+    assert_eq!(stored.read(asked(Subject::Host(name("old"))), Period::Day), None);
+
+    remove(&mut stored, "new", None, 60);
+    assert_eq!((stored.count("host_span"), stored.count("check_span")), (0, 0));
+    assert_eq!(stored.read(asked(Subject::Check("shop".into())), Period::Day), None);
+}

@@ -1,0 +1,120 @@
+//! When a check or host was up and down, and what that comes to in a period. Pure.
+
+use std::ops::Range;
+
+use resources_core::contract::HostName;
+
+use crate::defaults::OUTAGE_BRIDGE_MS;
+use crate::protocol::{Outage, Period, PeriodUptime, Times};
+
+/// A time in which a check or host was up, or down.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Piece {
+    pub(super) time: Range<u64>,
+    /// `None` when it was up.
+    pub(super) failure: Option<Failure>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Failure {
+    pub(super) cause: Box<str>,
+    pub(super) places: Vec<HostName>,
+}
+
+/// The past of one check or host until `now_ms`. The time outside its pieces and its maintenance is
+/// unknown.
+#[derive(Debug)]
+pub(crate) struct Timeline {
+    /// In order, and outside maintenance.
+    pieces: Vec<Piece>,
+    /// In order and apart.
+    maintenance: Vec<Range<u64>>,
+    now_ms: u64,
+}
+
+impl Timeline {
+    /// `pieces` are in order and do not overlap; `maintenance` may.
+    pub(super) fn new(pieces: Vec<Piece>, mut planned: Vec<Range<u64>>, now_ms: u64) -> Self {
+        planned.sort_unstable_by_key(|time| time.start);
+        let mut maintenance: Vec<Range<u64>> = Vec::new();
+        for time in planned.into_iter().filter(|time| !time.is_empty()) {
+            match maintenance.last_mut() {
+                Some(last) if time.start <= last.end => last.end = last.end.max(time.end),
+                _ => maintenance.push(time),
+            }
+        }
+        let mut outside = Vec::with_capacity(pieces.len());
+        for Piece { time, failure } in pieces {
+            let (mut from_ms, until_ms) = (time.start, time.end.min(now_ms));
+            let first = maintenance.partition_point(|one| one.end <= from_ms);
+            for one in maintenance[first..].iter().take_while(|one| one.start < until_ms) {
+                outside.push(Piece { time: from_ms..one.start, failure: failure.clone() });
+                from_ms = one.end;
+            }
+            outside.push(Piece { time: from_ms..until_ms, failure });
+        }
+        outside.retain(|piece| !piece.time.is_empty());
+        Self { pieces: outside, maintenance, now_ms }
+    }
+
+    pub(crate) fn uptime(&self, period: Period) -> PeriodUptime {
+        let from_ms = period.start_ms(self.now_ms);
+        let step_ms = period.length_ms() / period.bars();
+        let bar = |at: u64| self.times(from_ms + at * step_ms..from_ms + (at + 1) * step_ms);
+        let bars = (0..period.bars()).map(bar).collect();
+        PeriodUptime { period, from_ms, step_ms, total: self.total(period), bars }
+    }
+
+    pub(crate) fn total(&self, period: Period) -> Times {
+        self.times(period.start_ms(self.now_ms)..self.now_ms)
+    }
+
+    fn times(&self, time: Range<u64>) -> Times {
+        let overlap = |other: &Range<u64>| other.end.min(time.end) - other.start.max(time.start);
+        let mut times = Times::default();
+        let first = self.pieces.partition_point(|piece| piece.time.end <= time.start);
+        for piece in self.pieces[first..].iter().take_while(|piece| piece.time.start < time.end) {
+            let sum = if piece.failure.is_some() { &mut times.down_ms } else { &mut times.up_ms };
+            *sum += overlap(&piece.time);
+        }
+        let first = self.maintenance.partition_point(|one| one.end <= time.start);
+        let planned = self.maintenance[first..].iter().take_while(|one| one.start < time.end);
+        times.maintenance_ms = planned.map(overlap).sum();
+        let known_ms = times.up_ms + times.down_ms;
+        times.unknown_ms = time.end - time.start - known_ms - times.maintenance_ms;
+        // Whole numbers round down, so any downtime keeps it below 100.
+        let thousandths = (times.up_ms * 100_000).checked_div(known_ms);
+        times.percent = thousandths.map(|thousandths| thousandths as f64 / 1_000.0);
+        times
+    }
+
+    /// The outages in `period`, the newest first. One that began earlier is cut at its start.
+    pub(crate) fn outages(&self, period: Period) -> Vec<Outage> {
+        let start_ms = period.start_ms(self.now_ms);
+        let mut outages: Vec<Outage> = Vec::new();
+        // The end of the last piece, if that was down.
+        let mut down_until_ms = None;
+        for Piece { time, failure } in self.pieces.iter().filter(|it| it.time.end > start_ms) {
+            let before_ms =
+                std::mem::replace(&mut down_until_ms, failure.as_ref().map(|_| time.end));
+            let Some(Failure { cause, places }) = failure else { continue };
+            let goes_on = before_ms.is_some_and(|end_ms| {
+                time.start == end_ms
+                    || (time.start - end_ms <= OUTAGE_BRIDGE_MS
+                        && self.times(end_ms..time.start).maintenance_ms == 0)
+            });
+            let until_ms = (time.end < self.now_ms).then_some(time.end);
+            if let Some(last) = outages.last_mut().filter(|_| goes_on) {
+                last.until_ms = until_ms;
+                last.places.extend_from_slice(places);
+                last.places.sort_unstable();
+                last.places.dedup();
+            } else {
+                let (from_ms, cause) = (time.start.max(start_ms), cause.clone());
+                outages.push(Outage { from_ms, until_ms, cause, places: places.clone() });
+            }
+        }
+        outages.reverse();
+        outages
+    }
+}

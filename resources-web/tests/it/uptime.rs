@@ -1,0 +1,176 @@
+//! Checks and uptime, from the bus to the API, the WebSocket and `/metrics`.
+
+use resources_core::bus::Message;
+use resources_core::contract::{Report, Topic, TraceParent};
+use resources_core::service::now_ms;
+use resources_core::test_support::eventually;
+use serde_json::{Value, json};
+
+use crate::dashboard::Dashboard;
+
+const MINUTE_MS: u64 = 60_000;
+
+async fn publish(dashboard: &Dashboard, topic: &str, body: Value) {
+    let topic = Topic::new(topic).unwrap();
+    let message = Message::json(topic, &body, now_ms(), TraceParent::begin()).unwrap();
+    dashboard.bus.publisher().publish_until_confirmed(&message).await.unwrap();
+}
+
+/// Publishes a sample of a host that is late after three minutes. `list` has fields of its checks.
+async fn place(dashboard: &Dashboard, host: &str, timestamp_ms: u64, mut list: Value) {
+    (list["kind"], list["every_ms"]) = ("check".into(), MINUTE_MS.into());
+    let body = json!({
+        "host": host, "timestamp_ms": timestamp_ms, "cpu_percentage": 1, "cpu_result": "LOW",
+        "level": "LOW", "interval_ms": MINUTE_MS, "lists": [list],
+    });
+    publish(dashboard, &format!("{host}.analysis"), body).await;
+}
+
+/// A list with the check `shop`, which fails if there is a `cause`.
+fn shop(cause: Option<&str>, since_ms: u64) -> Value {
+    let state = if cause.is_some() { "failed" } else { "ok" };
+    json!({"items": [{"name": "shop", "state": state, "text": cause, "since_ms": since_ms}]})
+}
+
+async fn get(dashboard: &Dashboard, path: &str) -> Value {
+    let answer = dashboard.get(&format!("/api/v1/{path}")).await;
+    serde_json::from_slice(&answer.whole()).unwrap()
+}
+
+async fn until(dashboard: &Dashboard, path: &str, pointer: &str, expected: Value) {
+    let is_so = async || get(dashboard, path).await.pointer(pointer) == Some(&expected);
+    eventually(&format!("{path} has {expected} at {pointer}"), is_so).await;
+}
+
+#[tokio::test]
+async fn places_agree_and_a_silent_or_broken_one_has_no_vote() {
+    let dashboard = Dashboard::start(&["--history", "off"]).await;
+    let (mut browser, now) = (dashboard.connect().await, now_ms());
+    place(&dashboard, "p", now, shop(Some("refused"), now - 9_000)).await;
+    place(&dashboard, "q", now, shop(Some("timed out"), now - 5_000)).await;
+    place(&dashboard, "r", now, shop(None, now - 99_000)).await;
+    until(&dashboard, "checks/shop", "/places/2/vote", json!("up")).await;
+    let check = get(&dashboard, "checks?period=24h").await["checks"][0].take();
+    let found = json!([check["verdict"], check["cause"], check["since_ms"], check["uptime"]]);
+    assert_eq!(found, json!(["down", "refused", now - 5_000, null]));
+    assert_eq!(browser.next_of("checks").await["down"], 1);
+    assert_eq!(browser.view.host("p").unwrap().1.info.items, None, "the place is not at fault");
+    assert_eq!(dashboard.connect().await.next_of("snapshot").await["checks"]["down"], 1);
+    let metrics = String::from_utf8(dashboard.get("/metrics").await.whole()).unwrap();
+    assert!(metrics.contains("\nresources_check_verdict{check=\"shop\",verdict=\"down\"} 1\n"));
+
+    place(&dashboard, "p", now + 1, json!({"error": "the checker does not run"})).await;
+    until(&dashboard, "checks/shop", "/places/0/text", json!("the checker does not run")).await;
+    while browser.next_of("checks").await["up"] != 1 {}
+    assert_eq!(browser.view.host("p").unwrap().1.info.items.unwrap().unknown_lists, 1);
+    let silent = json!({
+        "id": "a", "host": "r", "state": "raised", "kind": "silent", "since_ms": now, "timestamp_ms": now,
+    });
+    crate::alerts::publish(&dashboard.bus, &silent).await;
+    until(&dashboard, "checks/shop", "/places/2/text", json!("the place is silent")).await;
+    assert_eq!(get(&dashboard, "checks/shop").await["verdict"], "down");
+    assert_eq!(dashboard.get("/api/v1/checks/shop/uptime").await.status, 503);
+    dashboard.stop().await;
+}
+
+#[tokio::test]
+async fn a_check_becomes_unknown_when_its_place_is_late() {
+    let dashboard = Dashboard::start(&[]).await;
+    let mut browser = dashboard.connect().await;
+    // Its lateness allowance ends in a moment, long before its list is stale.
+    let sampled_ms = now_ms() - 3 * MINUTE_MS + 1_500;
+    place(&dashboard, "p", sampled_ms, shop(None, sampled_ms)).await;
+    while browser.next_of("checks").await["unknown"] != 1 {}
+    assert_eq!(get(&dashboard, "checks/shop").await["cause"], "the place is late");
+    dashboard.stop().await;
+}
+
+#[tokio::test]
+async fn uptime_rules_and_absences_survive_a_restart() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("history.sqlite");
+    let history = ["--history", file.to_str().unwrap()];
+    let first = Dashboard::start(&history).await;
+    let now = now_ms();
+    let ago = |minutes: u64| now - minutes * MINUTE_MS;
+    // The live sample comes before the backlog.
+    place(&first, "p", now, shop(None, ago(10))).await;
+    place(&first, "p", ago(11), shop(Some("=1+1"), ago(12))).await;
+    place(&first, "p", ago(13), shop(None, ago(30))).await;
+    place(&first, "q", now, shop(None, ago(30))).await;
+    let mut alert = json!({
+        "id": "a", "host": "p", "state": "raised", "kind": "silent", "since_ms": ago(11),
+        "timestamp_ms": ago(9),
+    });
+    crate::alerts::publish(&first.bus, &alert).await;
+    (alert["state"], alert["timestamp_ms"]) = ("cleared".into(), now.into());
+    crate::alerts::publish(&first.bus, &alert).await;
+    until(&first, "hosts/p/uptime", "/periods/0/total/down_ms", json!(11 * MINUTE_MS)).await;
+    assert_eq!(get(&first, "checks/shop/uptime").await["periods"][0]["total"]["percent"], 100.0);
+    let sign = json!({
+        "hosts": [], "rules": [], "notifications": [], "known_since_ms": 0, "timestamp_ms": now,
+        "sign_of_life": {"every_ms": 15_000, "check_rules": [{"checks": "s*", "places": 1}]},
+    });
+    publish(&first, Report::KEY, sign).await;
+    until(&first, "checks/shop", "/places_needed", json!(1)).await;
+    first.stop().await;
+
+    let second = Dashboard::start(&history).await;
+    until(&second, "checks/shop?period=24h", "/uptime/bars/47/unknown_ms", json!(0)).await;
+    let outage = json!({"from_ms": ago(12), "until_ms": ago(10), "cause": "=1+1", "places": ["p"]});
+    assert_eq!(get(&second, "checks/shop/uptime").await["outages"], json!([outage]));
+    let csv = second.get("/api/v1/outages?format=csv").await.whole();
+    let csv = String::from_utf8(csv).unwrap();
+    let lines: Vec<_> = csv.split("\r\n").collect();
+    assert!(lines[0].starts_with("\u{feff}kind,name,from_ms,until_ms,duration_ms,cause,places,"));
+    let begin = format!("check,shop,{},{},120000,\"=\"\"=1+1\"\"\",p,", ago(12), ago(10));
+    assert!(lines[1].starts_with(&begin), "{csv}");
+    assert!(
+        lines[2].starts_with("host,p,") && lines[2].contains(",660000,sends nothing,,"),
+        "{csv}"
+    );
+
+    for host in ["p", "q"] {
+        place(&second, host, now + 1, json!({"ended": true})).await;
+    }
+    until(&second, "checks", "/checks", json!([])).await;
+    let rows = get(&second, "uptime?period=7d").await["rows"].take();
+    assert_eq!([0, 1, 2].map(|at| &rows[at]["name"]), ["shop", "p", "q"]);
+    assert_eq!(rows[0]["percent"], 93.333);
+    for (path, status, words) in [
+        ("checks/shop", 404, "no check shop"),
+        ("checks/blog/uptime", 404, "no check blog"),
+        ("hosts/x/uptime", 404, "no host x"),
+        ("uptime?check=shop&host=x", 404, "no host x"),
+        ("uptime?period=1y", 400, "24h, 7d, 30d or 365d"),
+        ("outages?format=xlsx", 400, "json or csv"),
+    ] {
+        let answer = second.get(&format!("/api/v1/{path}")).await;
+        assert!(answer.status == status && answer.text().contains(words), "{}", answer.text());
+    }
+    second.stop().await;
+}
+
+#[tokio::test]
+async fn only_maintenance_is_left_out_of_uptime() {
+    let dashboard = Dashboard::start(&["--history", "memory"]).await;
+    let now = now_ms();
+    place(&dashboard, "p", now, shop(Some("refused"), now - 60 * MINUTE_MS)).await;
+    for (id, host, resource, maintenance, minutes) in [
+        ("muted", "resources.checks", None, false, 50),
+        ("other", "resources.checks", Some("check:blog"), true, 40),
+        ("place", "p", None, true, 30),
+        ("shop", "resources.checks", Some("check:shop"), true, 20),
+    ] {
+        let silence = json!({
+            "id": id, "host": host, "resource": resource, "maintenance": maintenance, "by": "Ada",
+            "from_ms": now - minutes * MINUTE_MS, "until_ms": now + 60 * MINUTE_MS, "timestamp_ms": now,
+        });
+        publish(&dashboard, &format!("{host}.silence"), silence).await;
+    }
+    until(&dashboard, "checks/shop", "/in_maintenance", json!(true)).await;
+    let rows = get(&dashboard, "uptime?check=shop&host=p").await["rows"].take();
+    assert_eq!(rows[0]["down_ms"], 40 * MINUTE_MS);
+    assert_eq!(rows[1]["maintenance_ms"].as_u64().unwrap() / MINUTE_MS, 30);
+    dashboard.stop().await;
+}
