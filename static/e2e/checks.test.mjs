@@ -87,7 +87,7 @@ describe('checks', () => {
     assert.deepEqual(await page.locator('[data-renew]').count(), 1);
     await shows(row('blog').locator('[data-renew]'), /4\sd left/);
     await page.getByRole('link', { name: 'Checks 1 down' }).waitFor();
-    assert.match(await page.title(), /1 down/);
+    assert.match(await page.title(), /1 check down/);
     await stage.isAccessible('checks');
 
     await page.getByRole('button', { name: '7 d' }).click();
@@ -109,7 +109,7 @@ describe('checks', () => {
     await shows(page.locator('[data-place="fra"]'), /Down.*status 503.*https:\/\/shop\.test/s);
     await shows(page.locator('[data-outage]'), /so far.*status 503.*ams, fra, nyc/s);
     assert.equal(await page.locator('[data-period]').count(), 4);
-    await shows(page.locator('[data-compared="nyc"]'), /42\.4\sms/);
+    await shows(page.locator('[data-compared="nyc"]'), /42\sms/);
     await page.getByLabel('Phases at', { exact: false }).first().selectOption('fra');
     await shows(page.locator('[data-chart="phases"]'), /Phases at fra.*TLS\s+12\sms/s);
     await stage.isAccessible('check');

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { passing, responseMs, targetsOf } from '../../lib/checks/checks';
   import { clock } from '../../lib/clock.svelte';
+  import * as format from '../../lib/format';
   import type { Check } from '../../lib/generated/Check';
   import type { Period } from '../../lib/generated/Period';
   import type { PeriodUptime } from '../../lib/generated/PeriodUptime';
@@ -70,7 +71,7 @@
           {/if}
         </td>
         <td class="number" class:absent={timeMs === undefined} data-label={HEADINGS.response}>
-          {timeMs === undefined ? '' : words.milliseconds(timeMs)}
+          {timeMs === undefined ? '' : format.milliseconds(timeMs)}
         </td>
         <CertificateCell places={check.places} />
         {#if period}
@@ -80,7 +81,7 @@
                 <UptimeBars {uptime} {name} />
                 <span class="percent">
                   {uptimeWords.percent(uptime.total)}
-                  <small>{uptimeWords.basis(uptime.total) || uptimeWords.during(period)}</small>
+                  <small>{uptimeWords.during(uptime)}</small>
                 </span>
               {/if}
             </div>
@@ -116,10 +117,10 @@
 
   .uptime div {
     display: grid;
-    grid-template-columns: minmax(0, 1fr) 4.6rem;
+    grid-template-columns: minmax(0, 1fr) 5.9rem;
     gap: 0.4rem;
     align-items: center;
-    width: clamp(14rem, 29vw, 40rem);
+    width: clamp(14rem, 30vw, 40rem);
     min-height: 2.1rem;
   }
 

@@ -53,7 +53,7 @@
             class:absent={duration_ms === undefined}
             data-label={HEADINGS.response}
           >
-            {duration_ms === undefined ? '' : words.milliseconds(duration_ms)}
+            {duration_ms === undefined ? '' : format.milliseconds(duration_ms)}
           </td>
           {#if hasLoss}
             <td class="number" class:absent={loss === undefined} data-label={HEADINGS.loss}>

@@ -301,7 +301,7 @@
       >{words.usualBand(chart.lines.length > 1 ? chart.lines[0]?.name : undefined)}</small
     >
   {/if}
-  {#if chart.symbol !== undefined && !chart.stack}
+  {#if chart.symbol !== undefined && resources.length === 1}
     {@const [resource = ''] = resources}
     <small class="metric">
       <code title={words.METRIC.name}>{resource}</code>

@@ -38,7 +38,7 @@
         <div class="period" data-period={period}>
           <h3>
             {words.PERIOD_WORDS[period].long}
-            <span><b>{words.percent(total)}</b> <small>{words.basis(total)}</small></span>
+            <span><b>{words.percent(total)}</b> <small>{words.during(uptime)}</small></span>
           </h3>
           <UptimeBars {uptime} {name} />
           <small class="axis" aria-hidden="true">

@@ -14,7 +14,8 @@ const FORMATS: Readonly<Record<Unit, (value: number, symbol?: string) => string>
   rate: format.rate,
   operations: format.perSecond,
   celsius,
-  plain: format.amount,
+  plain: (value, symbol) =>
+    symbol === 'ms' ? format.milliseconds(value) : format.amount(value, symbol),
 };
 
 export function figure(unit: Unit, value: number, symbol?: string): string {

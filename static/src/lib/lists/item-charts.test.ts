@@ -52,3 +52,11 @@ it.each([
 ])('an alert about %s leads to the item %s', (resource, item) => {
   expect(itemOfResource(resource, LISTS)).toBe(item);
 });
+
+it('a check has no chart of a number that it never had', () => {
+  const columns = ['duration', 'tls', 'loss'].map((name) => ({ name }));
+  const lists = [heldOf([{ name: 'a', values: [1, null] }], {}, { kind: 'check', columns })];
+  expect(
+    chartsOfItem('check:a', lists, [{ resource: 'check:a:tls' }]).flatMap(resourcesOf),
+  ).toEqual(['check:a:duration', 'check:a:tls']);
+});

@@ -48,7 +48,7 @@ describe('a check in words', () => {
 
   it('is counted in the title while it is down', () => {
     expect(title({ SILENT: 0, HIGH: 0 }, 1, true, 'shop', 2)).toBe(
-      '(1 alert, 2 down) shop · Resources',
+      '(1 alert, 2 checks down) shop · Resources',
     );
   });
 });
@@ -64,9 +64,10 @@ describe('uptime in words', () => {
 
   it('names every part of the time, and how little of it counts', () => {
     const times = sampleTimes({ up_ms: 291_000, down_ms: 9_000, unknown_ms: 9e6, percent: 97 });
+    const during = (total: typeof times) => plain(uptime.during({ period: '24h', total }));
     expect(plain(uptime.summary(times))).toBe('97%: up 4.9 min, down 9 s, unknown 2.5 h');
-    expect(plain(uptime.basis(times))).toBe('of 5 min');
-    expect(uptime.basis({ ...times, unknown_ms: 1_000 })).toBe('');
+    expect(during(times)).toBe('5 min of 24 h');
+    expect(during({ ...times, unknown_ms: 1_000 })).toBe('in 24 h');
   });
 });
 

@@ -6,7 +6,6 @@ import type { Check } from '../generated/Check';
 import type { CheckPlace } from '../generated/CheckPlace';
 import type { Vote } from '../generated/Vote';
 import { checks, withoutStop } from './common';
-import { itemValue } from './lists';
 
 export const VOTE_WORDS: Readonly<Record<Vote, string>> = {
   up: 'Up',
@@ -50,8 +49,6 @@ export function causeOf(check: Check): string {
   return atPlace(worst) + (others.length > 0 ? ` (and ${others.length} more)` : '');
 }
 
-export const milliseconds = (value: number) => itemValue({ value, unit: 'ms' });
-
 /** `61 d left`, `5 h left`, `expired 2 d ago` */
 export function certificateLeft({ days }: Certificate): string {
   const time = format.age(Math.abs(days) * 86_400_000);
@@ -65,9 +62,9 @@ export function agreement({ places, places_needed: needed }: Check): string {
   if (needed === undefined) {
     return places.length === 1
       ? 'One place makes this check, and decides alone.'
-      : 'The check is down when it fails at most of the places that are heard.';
+      : 'The check is down when more than half of the places that are heard say so.';
   }
-  const rule = `The check is down when it fails at ${needed} ${needed === 1 ? 'place' : 'places'}.`;
+  const rule = `The check is down when ${needed} ${needed === 1 ? 'place says' : 'places say'} so.`;
   return needed > places.length
     ? `${rule} It has only ${places.length}, so it is never down.`
     : rule;

@@ -24,8 +24,8 @@ export const factName = (name: string) => name.replaceAll('_', ' ');
 /** A value in a table of items, where more digits would be noise: `12.3%`, `25 min`, `41 °C`. */
 export function itemValue({ value, unit }: { value: number; unit: string }): string {
   if (unit === 's' && value >= 120) return format.seconds(value);
-  if (unit === 'ms' && value >= 10) return format.amount(Math.round(value), unit);
-  const isRounded = ['%', 'ms', 'd'].includes(unit) && Math.abs(value) >= 0.05;
+  if (unit === 'ms') return format.milliseconds(value);
+  const isRounded = (unit === '%' || unit === 'd') && Math.abs(value) >= 0.05;
   return format.amount(isRounded ? Math.round(value * 10) / 10 : value, unit);
 }
 

@@ -2,6 +2,7 @@
 
 import * as format from '../format';
 import type { Counts } from '../levels';
+import { checks } from './common';
 
 /**
  * The title of the tab: how many alerts are open, how many hosts are silent or HIGH, how many checks are
@@ -22,7 +23,7 @@ export function title(
       : []),
     ...(silent > 0 ? [`${format.count(silent)} silent`] : []),
     ...(high > 0 ? [`${format.count(high)} HIGH`] : []),
-    ...(checksDown > 0 ? [countDown(checksDown)] : []),
+    ...(checksDown > 0 ? [`${checks(checksDown)} down`] : []),
   ];
   return parts.length > 0 ? `(${parts.join(', ')}) ${subject}` : subject;
 }
@@ -55,7 +56,7 @@ export function openAlerts(count: number): string {
   return `${format.count(count)} open`;
 }
 
-/** Beside the view of checks, and in the title. */
+/** Beside the view of checks. */
 export const countDown = (count: number) => `${format.count(count)} down`;
 
 /** The button that switches the theme, by the theme it leads to. */

@@ -22,8 +22,6 @@ export const PERIODS_LABEL = 'Period of uptime';
 
 export const inPeriod = (period: Period) => `Uptime in ${PERIOD_WORDS[period].long}`;
 
-export const during = (period: Period) => `in ${PERIOD_WORDS[period].short}`;
-
 export const ago = (period: Period) => `${PERIOD_WORDS[period].long} ago`;
 export const NOW = 'now';
 
@@ -59,10 +57,11 @@ export function summary(times: Times): string {
   return times.percent === undefined ? parts || UNKNOWN : `${percent(times)}: ${parts}`;
 }
 
-/** `of 5 min`, when the percentage is that of clearly less than its period; otherwise empty. */
-export function basis(times: Times): string {
-  const countedMs = times.up_ms + times.down_ms;
-  return countedMs > 0 && countedMs < 0.95 * lengthOf(times) ? `of ${length(countedMs)}` : '';
+/** The period of a percentage: `in 24 h`, or `5 min of 24 h` when clearly less of it counts. */
+export function during({ period, total }: Pick<PeriodUptime, 'period' | 'total'>): string {
+  const countedMs = total.up_ms + total.down_ms;
+  const isPart = countedMs > 0 && countedMs < 0.95 * lengthOf(total);
+  return `${isPart ? `${format.age(countedMs)} of` : 'in'} ${PERIOD_WORDS[period].short}`;
 }
 
 /** From when to when a bar is: `03:00 – 03:30`. */
