@@ -194,3 +194,6 @@ fn with_remedy(error: toml::de::Error) -> Mistake {
     }
     mistake
 }
+
+#[cfg(test)]
+mod tests;

@@ -19,4 +19,6 @@ pub use self::command_line::{CommandLine, DEFAULT_FILE};
 pub use self::file::ChecksFile;
 pub use self::open_files::allow_open_files;
 pub use self::outcome::{Certificate, Outcome, Phases, Status};
+#[doc(hidden)]
+pub use self::probe::fuzz;
 pub use self::service::Checker;

@@ -2,6 +2,7 @@
 
 pub(crate) mod content;
 pub(crate) mod dns;
+pub mod fuzz;
 pub(crate) mod http;
 mod lookup;
 mod ping;
@@ -74,3 +75,6 @@ impl Probe {
         parts.join(", ")
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -107,9 +107,8 @@ impl Target {
         let asked = match scheme {
             Scheme::Http | Scheme::Https => String::new(),
             Scheme::Dns if has_more => {
-                return Err(
-                    "write only dns://server/name, and the type as type = \"MX\"".to_owned()
-                );
+                return Err("write only dns://server/name; the kind of record is a key of its own"
+                    .to_owned());
             }
             Scheme::Dns => asked_name(path)?,
             _ if has_more || !path.is_empty() => {

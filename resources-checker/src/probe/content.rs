@@ -12,6 +12,9 @@ use crate::outcome::Status;
 /// A longer body is searched on another thread, so that no other check waits.
 const SHORT_BYTES: usize = 8 * 1024;
 
+/// A cause names the path of a field, and must fit the text of an item.
+const LONGEST_PATH: usize = 200;
+
 #[derive(PartialEq)]
 pub(crate) struct Content {
     pub(crate) contains: Box<[Box<str>]>,
@@ -158,6 +161,9 @@ pub(crate) struct Field {
 impl Field {
     /// Reads a `path` such as `data.items[0].state`, `$.ok` or `checks["db.main"]`.
     pub(crate) fn new(path: &str, expected: Value) -> Result<Self, String> {
+        if path.len() > LONGEST_PATH || path.contains(char::is_control) {
+            return Err(format!("write a path of at most {LONGEST_PATH} bytes, in one line"));
+        }
         let steps = steps(path).ok_or_else(|| {
             format!(
                 "{path:?} is no path; write one such as \"data.items[0].state\", without * or ?"

@@ -7,7 +7,7 @@ use std::time::Duration;
 use hickory_proto::op::{Edns, Message, MessageType, Query, ResponseCode};
 use hickory_proto::rr::{Name, RData, RecordType};
 use resources_core::text::plain_line;
-use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, Interest};
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpStream, UdpSocket};
 use tokio::time::{Instant, timeout_at};
 
@@ -230,27 +230,17 @@ async fn over_udp(
     let socket = UdpSocket::bind(SocketAddr::new(any, 0)).await.map_err(cause)?;
     socket.connect(address).await.map_err(cause)?;
     let bytes = encode(question)?;
+    // Some servers send more than they were offered.
+    let mut buffer = vec![0; 4096];
     loop {
         socket.send(&bytes).await.map_err(cause)?;
         let resend_at = Instant::now() + resend_after;
-        while let Ok(received) = timeout_at(resend_at, receive(&socket)).await {
-            if let Some(reply) = read_reply(&received.map_err(cause)?, question) {
+        while let Ok(received) = timeout_at(resend_at, socket.recv(&mut buffer)).await {
+            if let Some(reply) = read_reply(&buffer[..received.map_err(cause)?], question) {
                 return Ok(reply);
             }
         }
     }
-}
-
-/// Unlike `recv`, also wakes for the error with which a closed port answers.
-async fn receive(socket: &UdpSocket) -> std::io::Result<Vec<u8>> {
-    let receive = || {
-        // Some servers send more than they were offered.
-        let mut bytes = vec![0; 4096];
-        let length = rustix::io::read(socket, &mut bytes[..])?;
-        bytes.truncate(length);
-        Ok(bytes)
-    };
-    socket.async_io(Interest::READABLE | Interest::ERROR, receive).await
 }
 
 async fn over_tcp(address: SocketAddr, question: &Message) -> Result<Reply, Status> {

@@ -1,7 +1,7 @@
 //! Checks over HTTP/1.1, with a new connection for each request.
 
-mod body;
-mod cookies;
+pub(super) mod body;
+pub(super) mod cookies;
 
 use std::error::Error as _;
 use std::ops::RangeInclusive;

@@ -125,3 +125,6 @@ impl Resolver {
         }
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -149,3 +149,6 @@ pub(super) fn sequence_of_reply(packet: &[u8], is_v6: bool, token: &Token) -> Op
     let is_reply = header[0] == if is_v6 { 129 } else { 0 };
     (is_reply && payload == token).then(|| u16::from_be_bytes([header[6], header[7]]))
 }
+
+#[cfg(test)]
+mod tests;

@@ -1,7 +1,7 @@
 //! The handshake of TLS, and the certificate that it shows.
 
 mod cause;
-mod witness;
+pub(super) mod witness;
 
 use std::sync::{Arc, LazyLock};
 use std::time::{Duration, UNIX_EPOCH};

@@ -68,7 +68,11 @@ fn is_end(error: &hyper::Error) -> bool {
 }
 
 /// The first `limit` bytes of the content, and whether there are more.
-fn unpack(packed: &[u8], is_cut: bool, limit: usize) -> Option<(Vec<u8>, bool)> {
+pub(in crate::probe) fn unpack(
+    packed: &[u8],
+    is_cut: bool,
+    limit: usize,
+) -> Option<(Vec<u8>, bool)> {
     let mut body = Vec::new();
     let read = MultiGzDecoder::new(packed).take(limit as u64 + 1).read_to_end(&mut body);
     let is_cut = is_cut || body.len() > limit;

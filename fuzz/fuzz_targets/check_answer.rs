@@ -1,0 +1,6 @@
+//! What the target of a check sends.
+#![no_main]
+
+use libfuzzer_sys::fuzz_target;
+
+fuzz_target!(|bytes: &[u8]| resources_checker::fuzz::answer(bytes));

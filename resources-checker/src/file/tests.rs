@@ -1,0 +1,252 @@
+use proptest::prelude::*;
+use proptest::sample::select;
+use proptest::test_runner::{Config, RngSeed};
+use resources_core::service::reload::Source;
+use resources_core::test_support::in_time;
+
+use super::*;
+
+const EXAMPLE_FILE: &str = include_str!("../../checks.example.toml");
+
+fn parse(text: &str) -> Result<Vec<Check>, String> {
+    ChecksFile.parse("checks.toml", text).map_err(|failure| failure.to_string())
+}
+
+fn one(keys: &str) -> Check {
+    parse(&format!("[check.a]\n{keys}")).unwrap().remove(0)
+}
+
+#[track_caller]
+fn assert_refused(text: &str, line: usize, words: &str) {
+    let error = parse(text).unwrap_err();
+    let place = format!("checks.toml, line {line}: ");
+    assert!(error.starts_with(&place) && error.contains(words), "{text}\n{error}");
+}
+
+#[test]
+fn the_example_is_valid_and_it_and_the_manual_have_every_key() {
+    assert_eq!(parse(EXAMPLE_FILE).unwrap().len(), 11);
+    let manual = include_str!("../../../docs/check-kinds.md");
+    for key in keys::OF_CHECK.iter().flat_map(|(keys, _)| *keys) {
+        assert!(EXAMPLE_FILE.contains(&format!("\n{key} = ")), "{key}");
+        assert!(manual.contains(&format!("| `{key}` |")), "{key}");
+    }
+}
+
+#[test]
+fn two_lines_are_a_check_with_the_defaults() {
+    let check = one("url = 'https://ada:pw@Shop.example.com:443/health?token=1'");
+    assert_eq!((&*check.name, &*check.target), ("a", "https://shop.example.com"));
+    assert_eq!((check.every, check.timeout, check.retry), (EVERY, TIMEOUT, Some(RETRY)));
+    assert_eq!(check.describe(), "GET, expects status 200-299, a valid certificate");
+    assert!(!format!("{check:?}").contains("token"));
+    assert_eq!(parse("# nothing yet\n"), Ok(Vec::new()));
+}
+
+#[test]
+fn a_check_overrides_the_defaults_wherever_they_stand() {
+    let text = "[check.b]\nurl = 'ping://h'\nevery = '2s'\nretry = '1s'\n\
+                [check.a]\nurl = 'ping://10.0.0.1'\n\
+                [check.off]\nenabled = false\nurl = { file = '/gone' }\n\
+                [default]\nevery = '1m'\nretry = 'off'\nfamily = 'ipv6'";
+    let [a, b] = parse(text).unwrap().try_into().unwrap();
+    assert_eq!((a.every.as_secs(), a.timeout.as_secs(), a.retry), (60, 10, None));
+    assert_eq!((b.every.as_secs(), b.timeout.as_secs()), (2, 2));
+    assert_eq!(b.retry, Some(Duration::from_secs(1)));
+    assert!(b.describe().ends_with("over IPv6") && !a.describe().contains("IPv6"));
+}
+
+#[test]
+fn a_target_has_only_scheme_host_port_and_the_asked_name() {
+    for (url, target, name) in [
+        (
+            " HTTP://Bücher.example:8080/a ",
+            "http://xn--bcher-kva.example:8080",
+            "xn--bcher-kva.example",
+        ),
+        ("tls://Mail.example", "tls://mail.example:443", "mail.example"),
+        ("tcp://[::1]:22/", "tcp://[::1]:22", "___1_"),
+        ("ping://10.0.0.1", "ping://10.0.0.1", "10.0.0.1"),
+        ("dns://ns:53/_dmarc.Example.com.", "dns://ns/_dmarc.example.com", "ns"),
+        ("dns://ns:5353/10.0.0.1", "dns://ns:5353/10.0.0.1", "ns"),
+    ] {
+        let check = Check::of_url(url).unwrap();
+        assert_eq!((&*check.target, &*check.name), (target, name));
+    }
+}
+
+#[test]
+fn other_spellings_are_read_alike() {
+    for (usual, other) in [
+        ("every = '1m'", "every = 60"),
+        ("retry = 'off'", "retry = false"),
+        ("family = 'ipv4'", "family = 'IPv4'"),
+        ("verify = false", "verify = 'no'"),
+        ("method = 'POST'", "method = 'post'"),
+        ("status = ['200-299', 401]", "status = ['2XX', '401']"),
+        ("status = 301\nredirects = 0", "status = [301]"),
+        ("contains = ['a']", "contains = 'a'"),
+        ("json = { 'a.b' = 16 }", "[check.a.json]\na.b = 0x10"),
+        ("headers = { Authorization = 'Basic YTpi' }", "user = 'a'\npassword = 'b'"),
+        ("max_body = '1KiB'", "max_body = 1_024"),
+    ] {
+        let check = |keys| one(&format!("url = 'https://h'\n{keys}"));
+        assert_eq!(check(usual), check(other), "{other}");
+        assert_ne!(check(usual), check(""), "{usual}");
+    }
+}
+
+#[test]
+fn a_file_is_read_alike_with_a_byte_order_mark_and_any_line_ends() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    for end in ["\r\n", "\r"] {
+        std::fs::write(&file, format!("\u{feff}{}", EXAMPLE_FILE.replace('\n', end))).unwrap();
+        assert_eq!(Source::new(file.path()).read(&ChecksFile).ok(), parse(EXAMPLE_FILE).ok());
+    }
+}
+
+#[test]
+fn a_wrong_header_is_refused_with_the_right_one() {
+    for (text, line, words) in [
+        ("[check.shop.example.com]\nurl = 'ping://h'", 1, "[check.\"shop.example.com\"]"),
+        ("[check.api.status]\nurl = 'ping://h'", 1, "[check.\"api.status\"]"),
+        ("[check.a]\nurl = 'ping://h'\n[check.a.b]\nurl = 'ping://h'", 3, "[check.\"a.b\"]"),
+        ("[[check]]\nurl = 'ping://h'", 1, "each has a name; write [check.NAME]"),
+        ("[[check.a]]\nurl = 'ping://h'", 1, "write [check.a] with single brackets"),
+        ("[checks.a]\nurl = 'ping://h'", 1, "unknown table `checks`; write [check.NAME]"),
+        ("[defaults]\nevery = 5", 1, "write [default]"),
+        ("[check]\nurl = 'ping://h'", 2, "`url` belongs to no check"),
+        ("every = 5", 1, "write [default] or [check.NAME] above it"),
+        ("[default]\nverify = false", 2, "`verify` belongs below a [check.NAME]"),
+        ("\n[check.a]\nevery = 5", 2, "check a has no url"),
+        ("[check.'my shop']", 1, "no name of a check"),
+        ("[check.'..']", 1, "no name of a check"),
+        ("[check.a]\nurl = 'ping://h'\n[check.a]", 3, "give each check its own name"),
+        ("[check.a]\nurl = 'ping://h'\n[check.A]", 3, "differ only in case"),
+        ("[check.a]\nurl = “ping://h”", 2, "write plain quotes"),
+    ] {
+        assert_refused(text, line, words);
+    }
+}
+
+#[test]
+fn a_wrong_url_is_refused_without_being_quoted() {
+    for (url, words) in [
+        ("hidden.example/health", "has no scheme; write https://"),
+        ("htps://hidden", "did you mean https://"),
+        ("icmp://hidden", "did you mean ping://"),
+        ("udp://hidden:1", "unknown; write https://"),
+        ("https:///hidden", "has no host"),
+        ("https://ada:hidden/x@h", "port is no number"),
+        ("https://hidden host/", "host is not valid"),
+        ("https://*.hidden/", "host is not valid"),
+        ("tcp://hidden", "port is missing"),
+        ("tcp://hidden:0", "port is no number"),
+        ("tcp://h:1/hidden", "has no login, path or query"),
+        ("ping://hidden:1", "ping has no port"),
+        ("ping://::1", "ping://[::1]"),
+        ("dns://hidden", "name to ask for is missing"),
+        ("dns:///hidden", "has no server"),
+        ("dns://h/hidden?type=MX", "is a key of its own"),
+    ] {
+        assert_refused(&format!("[check.a]\nurl = '{url}'"), 2, words);
+        assert!(!Check::of_url(url).unwrap_err().contains("hidden"), "{url}");
+    }
+}
+
+#[test]
+fn a_wrong_key_or_value_is_refused_with_its_line_and_a_remedy() {
+    for (url, keys, words) in [
+        ("https://h", "timout = 1", "did you mean `timeout`?"),
+        ("https://h", "Max-Body = 1", "did you mean `max_body`?"),
+        ("https://h", "interval = 1", "did you mean `every`?"),
+        ("https://h", "colour = 1", "a check has url, every"),
+        ("https://h", "count = 1", "does not fit a url with https://; remove it, or use ping://"),
+        ("http://h", "verify = false", "or use https:// or tls://"),
+        ("https://h", "every = '500ms'", "write \"1s\" to \"24h\""),
+        ("https://h", "every = '25h'", "out of range"),
+        ("https://h", "timeout = 5000", "5000 seconds is out of range"),
+        ("https://h", "retry = 3", "a time, not a count"),
+        ("https://h", "address = '10.0.0.1:443'", "without a port"),
+        ("https://10.0.0.1", "family = 'ipv6'", "10.0.0.1 is no address of IPv6"),
+        ("https://h", "status = '299-200'", "write a status"),
+        ("https://h", "status = []", "no answer passes"),
+        ("https://h", "method = 'GTE'", "write one of GET"),
+        ("https://h", "method = 'HEAD'\ncontains = 'a'", "has no body"),
+        ("https://h", "contains = ''", "the text is empty"),
+        ("https://h", "matches = '('", "correct the regular expression"),
+        ("https://h", "matches = \"\\d\"", "in single quotes"),
+        ("https://h", "json = 'a == 1'", "write a table"),
+        ("https://h", "json = { 'a[*]' = 1 }", "is no path"),
+        ("https://h", "json = { a = [1] }", "expect a text"),
+        ("https://h", "headers = ['A: b']", "write a table"),
+        ("https://h", "headers = { A = 'b', a = 'c' }", "twice"),
+        ("https://h", "headers = { A = \"b\\nC: d\" }", "line end"),
+        ("https://h", "headers = { Content-Length = '1' }", "follows from `body`"),
+        ("https://u:p@h", "headers = { Authorization = 'b' }", "remove one"),
+        ("https://u:p@h", "password = 'b'", "the url has a password, too"),
+        ("https://h", "password = 'b'", "needs a user"),
+        ("https://h", "body = { env = 'NOT_SET_ANYWHERE' }", "NOT_SET_ANYWHERE is not set"),
+        ("https://h", "body = { file = 'hunter' }", "file at this relative path"),
+        ("https://h", "authority = 'Cargo.toml'", "has no valid certificate"),
+        ("https://h", "max_body = 0", "from 1 byte"),
+        ("ping://h", "count = 0", "from 1 to 20"),
+        ("dns://h/a", "type = 'ANY'", "write one of A, AAAA"),
+        ("dns://h/a", "answers = ['::1']", "no record of type A"),
+        ("dns://h/a", "answers = 'mail'\ntype = 'MX'", "10 mail.example.com"),
+        ("dns://h/a", "answers = '10.0.0.1'\nrcode = 'NXDOMAIN'", "only NOERROR has answers"),
+    ] {
+        assert_refused(&format!("[check.a]\nurl = '{url}'\n{keys}"), 3, words);
+    }
+}
+
+#[test]
+fn the_check_after_the_last_that_fits_the_list_is_refused() {
+    let checks = |count| (0..count).map(|n| format!("[check.c{n}]\nurl = 'ping://h'\n"));
+    let most = List::MOST_CHECKS;
+    assert_eq!(parse(&checks(most).collect::<String>()).unwrap().len(), most);
+    assert_refused(&checks(most + 1).collect::<String>(), 2 * most + 1, "more than 1000 checks");
+}
+
+#[tokio::test]
+async fn named_files_begin_at_the_folder_of_the_file_and_a_change_of_one_changes_the_check() {
+    let folder = tempfile::tempdir().unwrap();
+    let write = |name, text: &str| std::fs::write(folder.path().join(name), text).unwrap();
+    let pem = || rcgen::generate_simple_self_signed([]).unwrap().cert.pem();
+    let text = "[default]\nauthority = 'ca.pem'\n\
+                [check.file]\nurl = 'https://h'\nheaders.Key.file = 'key'\njson = { file = 'x' }";
+    assert_eq!(ChecksFile.named_files(text), [Path::new("ca.pem"), Path::new("key")]);
+    write("checks.toml", text);
+    write("ca.pem", &pem());
+    write("key", "one\n");
+    let mut checks = Source::new(folder.path().join("checks.toml")).follow(ChecksFile).unwrap();
+    for (name, text) in [("key", "two".to_owned()), ("ca.pem", pem())] {
+        let before = checks.borrow_and_update().clone();
+        write(name, &text);
+        in_time("the reload", checks.wait_for(|now| *now != before)).await.unwrap();
+    }
+}
+
+proptest! {
+    #![proptest_config(Config { cases: 500, rng_seed: RngSeed::Fixed(1), ..Config::default() })]
+
+    #[test]
+    fn any_url_is_read_or_refused(
+        url in "(https?|tls|tcp|ping|dns)://(u:p@)?([a-cé0-9._%-]{0,6}|\\[::1\\])(:[0-9]{0,3})?(/\\PC{0,4})?",
+    ) {
+        crate::fuzz::file(&url);
+    }
+
+    #[test]
+    fn any_value_of_any_key_is_read_or_refused_with_its_line(
+        url in select(vec!["https://h", "tls://h:1", "ping://h", "dns://h/a"]),
+        key in select(keys::OF_CHECK.iter().flat_map(|(keys, _)| *keys).skip(1).collect::<Vec<_>>()),
+        value in r#"-?[0-9]{1,20}|true|nan|'[a-z0-9é .:$\[\]-]{0,8}'|\[('[a-z0-9-]{0,3}',){0,2}\]|\{'[a-z0-9é.$"\[\]]{0,8}'=(1|'a'|\{\})\}"#,
+    ) {
+        let text = format!("[check.a]\nurl = '{url}'\n{key} = {value}");
+        crate::fuzz::file(&text);
+        if let Err(error) = parse(&text) {
+            prop_assert!(error.contains("line 3: ") && !error.contains('\n'), "{}", error);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+//! For fuzzing only; may change at any time. Each function panics when a property does not hold.
+
+use hickory_proto::op::{Message, ResponseCode};
+use hyper::HeaderMap;
+use hyper::header::{HeaderValue, SET_COOKIE};
+use resources_core::checks::host_of_target;
+use resources_core::service::reload::Format as _;
+use url::Url;
+
+use super::content::{Content, Field, Pattern};
+use super::dns::{self, Dns, Reply};
+use super::http::body::unpack;
+use super::http::cookies::Cookies;
+use super::ping::sequence_of_reply;
+use super::tls::witness::Fields;
+use crate::{Check, ChecksFile};
+
+/// Reads `text` as a file of checks, and as a URL.
+pub fn file(text: &str) {
+    // A named file may be a device that never ends.
+    if !ChecksFile.named_files(text).is_empty() {
+        return;
+    }
+    let checks = ChecksFile.parse("checks.toml", text).unwrap_or_default();
+    for check in checks.into_iter().chain(Check::of_url(text)) {
+        assert!((1..=64).contains(&check.name.len()) && !check.describe().is_empty());
+        assert!(!check.target.contains(['@', '?', '#', ' ']), "{}", check.target);
+        assert_eq!(host_of_target(&check.target), check.probe.route.host.to_string());
+        assert_eq!(Check::of_url(&check.target).map(|again| again.target), Ok(check.target));
+    }
+}
+
+/// Reads `bytes` as each kind of answer.
+pub fn answer(bytes: &[u8]) {
+    let content = Content {
+        contains: [].into(),
+        lacks: ["error".into()].into(),
+        matches: Pattern::new(r"\w|\W").into_iter().collect(),
+        fields: Field::new("a[0].b", true.into()).into_iter().collect(),
+        max_bytes: 64,
+    };
+    assert!(content.miss(bytes, true).is_some(), "a part of a body cannot prove `lacks`");
+    content.miss(bytes, false);
+    assert!(unpack(bytes, false, 64).is_none_or(|(body, _)| body.len() <= 64));
+    Fields::of(bytes);
+    for is_v6 in [false, true] {
+        assert!(sequence_of_reply(bytes, is_v6, &[7; 16]).is_none() || bytes.ends_with(&[7; 16]));
+    }
+    cookies(bytes);
+    records(bytes);
+}
+
+fn cookies(bytes: &[u8]) {
+    let lines = bytes.split(|byte| *byte == b'\n').flat_map(HeaderValue::from_bytes);
+    let headers: HeaderMap = lines.take(100).map(|line| (SET_COOKIE, line)).collect();
+    let url = |text| Url::parse(text).expect("the URL is valid");
+    let (own, mut cookies) = (url("https://a.shop.test/x/y"), Cookies::default());
+    cookies.store(&own, &headers);
+    cookies.header(&own, None);
+    assert_eq!(cookies.header(&url("https://other.test/x/y"), None), None);
+}
+
+fn records(bytes: &[u8]) {
+    let question = Message::from_vec(bytes).unwrap_or_else(|_| Message::query());
+    let Some(Reply::Whole(reply)) = dns::read_reply(bytes, &question) else { return };
+    for (_, record_type) in dns::TYPES {
+        let (name, code) = (hickory_proto::rr::Name::root(), ResponseCode::NoError);
+        let records = Dns { name, record_type, code, answers: None }.records(&reply);
+        assert!(records.len() <= reply.answers.len());
+    }
+}

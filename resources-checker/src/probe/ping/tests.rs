@@ -1,0 +1,38 @@
+use super::*;
+
+#[test]
+fn a_request_has_a_valid_checksum() {
+    let packet = request(false, 0xfffe, &[0xff; 16]);
+    let sum: u32 = packet.chunks(2).map(|it| u32::from(u16::from_be_bytes([it[0], it[1]]))).sum();
+    assert_eq!(sum % 0xffff, 0);
+}
+
+#[tokio::test]
+async fn a_reply_counts_once_and_only_with_its_sequence_and_payload() {
+    let now = Instant::now();
+    let mut series = Series {
+        socket: UdpSocket::bind("127.0.0.1:0").await.unwrap(),
+        is_v6: false,
+        token: [7; 16],
+        count: 2,
+        spacing: SPACING,
+        next_at: now,
+        end: now,
+        sent: vec![Some(now); 2],
+        round_trips: Vec::new(),
+    };
+    // The identifier is the kernel's.
+    let reply = |sequence, token| [&[0, 0, 1, 2, 3, 4, 0, sequence][..], &[token; 16]].concat();
+    let behind_ip_header = [&[0x45; 20], &reply(1, 7)[..]].concat();
+    for (packet, replies) in [
+        (request(false, 0, &[7; 16]), 0),
+        (reply(0, 8), 0),
+        (reply(2, 7), 0),
+        (reply(0, 7), 1),
+        (reply(0, 7), 1),
+        (behind_ip_header, 2),
+    ] {
+        series.receive(&packet);
+        assert_eq!(series.round_trips.len(), replies, "{packet:?}");
+    }
+}
