@@ -149,6 +149,10 @@ pub(crate) const CLOCK_CLEAR_HOLD_MS: u64 = MINUTE_MS;
 pub(crate) const EVENT_EVERY_MS: u64 = DAY_MS;
 /// An event may be late by a tenth of its period, and at most by this time.
 pub(crate) const EVENT_LONGEST_GRACE_MS: u64 = HOUR_MS;
+/// An event counts for a time of its schedule when it is at most this early.
+pub(crate) const EVENT_EARLIEST_MS: u64 = HOUR_MS;
+/// Most times of day in a schedule: one for each quarter of an hour.
+pub(crate) const EVENT_MOST_TIMES: usize = 96;
 
 /// No sample from any host for this long is one alert. A shorter time in a file counts as the least.
 pub(crate) const PIPELINE_AFTER_MS: u64 = 15 * SECOND_MS;

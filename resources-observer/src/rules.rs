@@ -2,6 +2,7 @@
 
 mod effective;
 mod entry;
+mod event;
 mod explain;
 mod explain_limits;
 mod file;
@@ -27,6 +28,7 @@ pub use resources_core::service::settings_file::SettingsFileError as RulesError;
 use resources_core::service::settings_file::{self, Mistake};
 
 pub(crate) use effective::{HostRules, SERVICE};
+pub(crate) use event::EventRule;
 use file::{Group, RulesFile};
 pub(crate) use findings::Findings;
 pub(crate) use kinds::{Flapping, PipelineRule};

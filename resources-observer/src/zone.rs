@@ -1,7 +1,8 @@
-//! The time zones of a rules file.
+//! The time zones of a rules file and of repeating silences.
 
 use jiff::tz::{Offset, TimeZone};
 use jiff::{Timestamp, Zoned};
+use resources_core::calendar;
 use serde::Deserialize;
 
 /// A zone by its name, or an offset such as `+02:00`.
@@ -44,6 +45,17 @@ fn offset(name: &str) -> Option<TimeZone> {
     let hours = hours.parse::<i32>().ok().filter(|hours| (0..=14).contains(hours))?;
     let minutes = minutes.parse::<i32>().ok().filter(|minutes| (0..60).contains(minutes))?;
     Offset::from_seconds(sign * (hours * 3600 + minutes * 60)).ok().map(TimeZone::fixed)
+}
+
+impl calendar::TimeZone for Zone {
+    fn named(name: &str) -> Option<Self> {
+        let zone = TimeZone::get(name).ok().filter(|zone| !zone.is_unknown())?;
+        Some(Self { name: name.into(), zone })
+    }
+
+    fn offset_s(&self, time_ms: u64) -> i32 {
+        self.zone.to_offset(timestamp(time_ms)).seconds()
+    }
 }
 
 impl Zone {

@@ -6,10 +6,11 @@ use std::sync::LazyLock;
 use resources_core::metric::MetricName;
 
 use super::entry::Entry;
+use super::event::EventRule;
 use super::file::Table;
 use super::kinds::{
-    ClockRule, EventRule, FillingRule, Flapping, RestartedRule, SharedNameRule, SilentRule,
-    StoppedRule, UnusualRule, set,
+    ClockRule, FillingRule, Flapping, RestartedRule, SharedNameRule, SilentRule, StoppedRule,
+    UnusualRule, set,
 };
 use super::limit::{Limit, LimitRule};
 use super::limits::{LimitRules, MetricRules};
@@ -109,7 +110,7 @@ impl HostRules {
         set(&mut self.ignored_services, ignored);
         self.filling.apply(&table.filling);
         self.unusual.apply(&table.unusual);
-        let new = EventRule { repeat_ms: self.repeat_ms, ..EventRule::default() };
+        let new = EventRule::new(self.repeat_ms);
         for (EventName(name), event) in &table.events {
             self.events.entry(name.clone()).or_insert_with(|| new.clone()).apply(event);
         }

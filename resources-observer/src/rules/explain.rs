@@ -175,15 +175,9 @@ impl HostRules {
     }
 
     fn lines_of_events(&self) -> impl Iterator<Item = RuleText> {
-        self.events.iter().map(|(name, rule)| {
-            let text = format!(
-                "raised when it does not come within {} and {} more{}",
-                time(rule.every_ms),
-                time(rule.grace_ms()),
-                repeated(rule.repeat_ms)
-            );
-            RuleText::new(format!("event {name}"), text)
-        })
+        self.events
+            .iter()
+            .map(|(name, rule)| RuleText::new(format!("event {name}"), rule.explain()))
     }
 
     fn lines_of_presence(&self) -> [RuleText; 6] {

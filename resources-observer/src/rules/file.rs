@@ -10,9 +10,10 @@ use serde::de::IgnoredAny;
 use toml::Spanned;
 
 use super::entry::Entry;
+use super::event::EventTable;
 use super::kinds::{
-    ClockTable, EventTable, FillingTable, FlappingTable, PipelineTable, RestartedTable,
-    SharedNameTable, SilentTable, StoppedTable, UnusualTable,
+    ClockTable, FillingTable, FlappingTable, PipelineTable, RestartedTable, SharedNameTable,
+    SilentTable, StoppedTable, UnusualTable,
 };
 use super::limit_table::{LimitTable, ListTable, ServicesTable, StateTable};
 use super::limits::LimitRules;
@@ -192,7 +193,7 @@ impl RulesFile {
             .chain(self.host.values())
     }
 
-    /// Makes the entries of all tables, and has the quiet hours that name no zone follow `time_zone`.
+    /// Makes the entries of all tables, and has quiet hours and schedules without a zone follow `time_zone`.
     ///
     /// # Errors
     /// The first limit or pattern that is wrong.
@@ -203,6 +204,7 @@ impl RulesFile {
             table.make_entries(&mut mistakes);
             if let Some(zone) = &self.time_zone {
                 table.quiet.iter_mut().flatten().for_each(|quiet| quiet.follow(zone));
+                table.events.values_mut().for_each(|event| event.follow(zone));
             }
         }
         mistakes.into_iter().min_by_key(|mistake| mistake.at).map_or(Ok(()), Err)

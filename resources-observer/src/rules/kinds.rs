@@ -2,9 +2,9 @@
 
 use serde::Deserialize;
 
-use super::values::{Given, Names, Repeat, Time, UnusualMetrics};
+use super::values::{Names, Repeat, Time, UnusualMetrics};
 use crate::bounded::{DurationWithin, NumberWithin};
-use crate::defaults::{self, DAY_MS, LONGEST_TIME_MS, MINUTE_MS, SECOND_MS};
+use crate::defaults::{self, DAY_MS, MINUTE_MS};
 
 /// Declares a rule with its keys in the rules file: `key: Value => field: Type = DEFAULT`. The table
 /// holds the keys of a file, and `apply` replaces those of an earlier table by them.
@@ -130,27 +130,10 @@ rule! {
     }
 }
 
-rule! {
-    /// When an event is missing.
-    EventRule, EventTable, enabled = true {
-        every: DurationWithin<SECOND_MS, LONGEST_TIME_MS> => every_ms: u64 = defaults::EVENT_EVERY_MS,
-        grace: Given<Option<Time>> => grace: Option<Time> = None,
-        repeat: Repeat => repeat_ms: Option<u64> = None,
-    }
-}
-
 impl UnusualTable {
     /// Whether it says how the rule works, beside whether it is on.
     pub(super) const fn has_keys(&self) -> bool {
         self.metrics.is_some() || self.hold.is_some() || self.clear_hold.is_some()
-    }
-}
-
-impl EventRule {
-    /// How late the event may be. A job that begins every 24 hours does not end every 24 hours.
-    pub(crate) fn grace_ms(&self) -> u64 {
-        self.grace
-            .map_or((self.every_ms / 10).min(defaults::EVENT_LONGEST_GRACE_MS), |grace| grace.0)
     }
 }
 

@@ -33,11 +33,6 @@ impl TryFrom<DurationText> for Repeat {
     }
 }
 
-/// A value that a rule takes as it is.
-#[derive(Debug, Deserialize)]
-#[serde(transparent)]
-pub(super) struct Given<T>(pub(super) T);
-
 pub(crate) type Names = Arc<[Box<str>]>;
 
 /// The metrics that are compared with earlier weeks, named as in their alerts.

@@ -1,7 +1,11 @@
 //! Times of day and days of the week, as people write them.
 
+use std::fmt;
+
 use jiff::civil::Time;
 use serde::Deserialize;
+
+use crate::defaults::DAY_MS;
 
 /// The days of the week.
 const DAYS: [&str; 7] =
@@ -14,6 +18,13 @@ pub(super) struct TimeOfDay {
     pub(super) time: Time,
     /// Written as `24:00`, which is the midnight at which the next day begins.
     pub(super) is_end_of_day: bool,
+}
+
+impl TimeOfDay {
+    pub(super) fn after_midnight_ms(&self) -> u64 {
+        let seconds = self.time.duration_since(Time::midnight()).as_secs().unsigned_abs();
+        if self.is_end_of_day { DAY_MS } else { seconds * 1_000 }
+    }
 }
 
 impl TryFrom<toml::Value> for TimeOfDay {
@@ -64,6 +75,16 @@ impl TryFrom<DaysText> for Days {
             (first..=first + (last + 7 - first) % 7).for_each(|day| days[day % 7] = true);
         }
         Ok(Self(days))
+    }
+}
+
+impl fmt::Display for Days {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.0 == [true; 7] {
+            return f.write_str("each day");
+        }
+        let named = DAYS.iter().zip(self.0).filter(|(_, is_named)| *is_named);
+        write!(f, "on {}", named.map(|(day, _)| &day[..3]).collect::<Vec<_>>().join(", "))
     }
 }
 

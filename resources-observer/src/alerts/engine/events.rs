@@ -5,7 +5,7 @@ use resources_core::contract::{AlertKind, EndReason};
 use serde::{Deserialize, Serialize};
 
 use super::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
-use crate::rules::HostRules;
+use crate::rules::{EventRule, HostRules};
 
 /// What the `resource` of an alert has before the name of the event.
 const PREFIX: &str = "event:";
@@ -26,9 +26,46 @@ struct Awaited {
     /// When it came last, or when its rule began.
     last_ms: u64,
     missing: AlertSlot,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    schedule: Option<Box<Followed>>,
+}
+
+/// The schedule of a rule. Its times before `since_ms` are not awaited, so a new or changed schedule
+/// raises no alert about the past.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+struct Followed {
+    text: String,
+    since_ms: u64,
 }
 
 impl Awaited {
+    fn since_ms(&self) -> u64 {
+        self.schedule.as_ref().map_or(0, |schedule| schedule.since_ms)
+    }
+
+    /// Takes the schedule of `rule`. Returns whether it is another one than before.
+    fn follow(&mut self, rule: &EventRule, context: &mut Context<'_>) -> bool {
+        let text = rule.schedule();
+        if text.as_ref() == self.schedule.as_ref().map(|schedule| &schedule.text) {
+            return false;
+        }
+        // A missing event stays missing if the new schedule misses it, too.
+        let since_ms = match (self.missing.is_raised(), &self.schedule) {
+            (true, Some(before)) => before.since_ms,
+            (true, None) => self.last_ms,
+            (false, _) => context.now_ms,
+        };
+        if text.is_none() && !self.missing.is_raised() {
+            // The schedule may have had days off, which the period must not count.
+            self.last_ms = context.now_ms;
+        }
+        self.schedule = text.map(|text| Box::new(Followed { text, since_ms }));
+        if context.now_ms < rule.due_ms(self.last_ms, since_ms) {
+            self.missing.clear(Subject::of(&self.resource), EndReason::RuleRemoved, context);
+        }
+        true
+    }
+
     fn name(&self) -> &str {
         self.resource.strip_prefix(PREFIX).unwrap_or_default()
     }
@@ -43,8 +80,8 @@ impl Events {
         self.0.iter().any(|awaited| awaited.missing.is_raised())
     }
 
-    /// Begins to wait for the events that `rules` name, and stops for others. Returns whether there
-    /// were any.
+    /// Begins to wait for the events that `rules` name, and stops for others. Returns whether that
+    /// or a schedule changed.
     pub(super) fn follow(&mut self, rules: &HostRules, context: &mut Context<'_>) -> bool {
         let before = self.0.len();
         let mut all = std::mem::take(&mut self.0).into_vec();
@@ -66,11 +103,17 @@ impl Events {
                 self.add(&format!("{PREFIX}{name}"), context.now_ms, AlertSlot::default());
             }
         }
-        kept < before || kept < self.0.len()
+        let mut has_changed = kept < before || kept < self.0.len();
+        for awaited in &mut self.0 {
+            if let Some(rule) = rules.events.get(awaited.name()) {
+                has_changed |= awaited.follow(rule, context);
+            }
+        }
+        has_changed
     }
 
     fn add(&mut self, resource: &str, last_ms: u64, missing: AlertSlot) {
-        let new = Awaited { resource: resource.into(), last_ms, missing };
+        let new = Awaited { resource: resource.into(), last_ms, missing, schedule: None };
         self.0 = std::mem::take(&mut self.0).into_iter().chain([new]).collect();
     }
 
@@ -84,7 +127,7 @@ impl Events {
     ) {
         let awaited = self.0.iter_mut().find(|awaited| awaited.name() == name);
         let Some((awaited, rule)) = awaited.zip(rules.events.get(name)) else { return };
-        if context.now_ms < sent_ms.saturating_add(rule.every_ms + rule.grace_ms()) {
+        if context.now_ms < rule.due_ms(sent_ms, awaited.since_ms()) {
             awaited.missing.clear(Subject::of(&awaited.resource), EndReason::Recovered, context);
         }
         if !awaited.missing.is_raised() {
@@ -103,12 +146,20 @@ impl Events {
         let (now_ms, mut next_ms) = (context.now_ms, u64::MAX);
         for awaited in &mut self.0 {
             let Some(rule) = rules.events.get(awaited.name()) else { continue };
-            let Awaited { resource, last_ms, missing } = awaited;
+            let Awaited { resource, last_ms, missing, schedule } = awaited;
             // Our clock may have been set back. What was missing stays as overdue as it was.
             let back_ms = missing.message_ms().map_or(0, |ms| ms.saturating_sub(now_ms));
             *last_ms = last_ms.saturating_sub(back_ms).min(now_ms);
             missing.clock_set_back(now_ms);
-            let due_ms = last_ms.saturating_add(rule.every_ms + rule.grace_ms());
+            let due_ms = match schedule {
+                // Only an event or another schedule clears it, wherever the clock was set.
+                Some(_) if missing.is_raised() => 0,
+                Some(schedule) => {
+                    schedule.since_ms = schedule.since_ms.min(now_ms);
+                    rule.due_ms(*last_ms, schedule.since_ms)
+                }
+                None => rule.due_ms(*last_ms, 0),
+            };
             next_ms = next_ms.min(due_ms.max(now_ms + LOOK_EVERY_MS));
             let subject = Subject::of(resource);
             // A clock that was set back to 1970 has no time that is early enough.

@@ -13,6 +13,7 @@ mod month;
 mod other_runs;
 mod properties;
 mod removal;
+mod schedules;
 mod several;
 mod silence;
 mod stored;
