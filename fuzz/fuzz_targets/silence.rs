@@ -2,12 +2,28 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use resources_core::contract::Silence;
+use resources_core::calendar::TimeZone;
+use resources_core::contract::SilenceMessage;
+
+/// A zone of any name, whose clocks change every few months.
+struct Zone;
+
+impl TimeZone for Zone {
+    fn named(_: &str) -> Option<Self> {
+        Some(Self)
+    }
+
+    fn offset_s(&self, time_ms: u64) -> i32 {
+        if time_ms & (1 << 33) == 0 { 3_600 } else { 7_200 }
+    }
+}
 
 fuzz_target!(|body: &[u8]| {
-    let Ok(message) = Silence::decode("web.silence", body) else { return };
+    let Ok(message) = SilenceMessage::decode::<Zone>("web.silence", body) else { return };
+    let occurrences: Vec<_> = message.occurrences::<Zone>(0).take(5).collect();
+    assert!(occurrences.is_sorted_by(|one, next| one.start < next.start));
     // It reads back the same after it was written.
     let written = serde_json::to_vec(&message).expect("it is JSON");
     let body = &written[..];
-    assert_eq!(Silence::decode("web.silence", body), Ok(message));
+    assert_eq!(SilenceMessage::decode::<Zone>("web.silence", body), Ok(message));
 });

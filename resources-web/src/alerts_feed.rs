@@ -3,6 +3,7 @@
 //! It begins at the stored position, and `writer` stores the changes with their position in one
 //! transaction. `signs` learns from the same stream whether the observer runs.
 
+mod removals;
 mod signs;
 mod writer;
 
@@ -17,6 +18,7 @@ use resources_core::telemetry::metrics;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
 
+pub(crate) use self::removals::follow_removals;
 pub(crate) use self::signs::watch_signs;
 use self::writer::Writer;
 use crate::alerts::{Board, Event};

@@ -303,6 +303,9 @@ impl Feed {
     fn remove(&self, delivery: &Delivery, now_ms: u64) -> Result<u64, Rejection> {
         let removal = Removal::decode(&delivery.topic, &delivery.body)?;
         self.live.remove(&removal.host, removal.successor.as_ref(), removal.until_ms(now_ms));
+        let (host, successor) = (removal.host.clone(), removal.successor.clone());
+        self.live
+            .change_alerts(|board| board.note_removal(host, successor, removal.until_ms(now_ms)));
         Ok(removal.timestamp_ms)
     }
 

@@ -56,6 +56,8 @@ pub(crate) struct Live {
     changed: Notify,
     /// Notified when a host that the fleet does not have got an alert.
     alert_without_host: Notify,
+    /// Notified when a removed host may have planned silences.
+    orphaned_silences: Notify,
     /// The end of the journal, for sessions that have read all of it.
     end: watch::Sender<u64>,
     /// When the next page may read its columns. The page that does holds the lock.
@@ -111,6 +113,7 @@ impl Live {
             states,
             changed: Notify::new(),
             alert_without_host: Notify::new(),
+            orphaned_silences: Notify::new(),
             end: watch::Sender::new(0),
             next_columns_turn: Instant::now().into(),
             searches: Arc::new(Semaphore::new(MAX_SEARCHES)),

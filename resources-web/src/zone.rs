@@ -17,3 +17,6 @@ impl TimeZone for Zone {
         self.0.to_offset(time.unwrap_or(Timestamp::MAX)).seconds()
     }
 }
+
+#[cfg(test)]
+pub(crate) mod tests;

@@ -211,6 +211,7 @@ fn the_document_shows_exactly_these_examples() {
         golden!("silence_full"),
         golden!("silence_smallest"),
         golden!("silence_ended"),
+        golden!("silence_series"),
         golden!("removal_renamed"),
         golden!("removal_smallest"),
     ] {

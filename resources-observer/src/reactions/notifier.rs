@@ -11,7 +11,7 @@ use std::time::Instant;
 
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::contract::{
-    Acknowledgement, Alert, AlertMessage, AlertState, Kind, Report, RoutingKey, Silence,
+    Acknowledgement, Alert, AlertMessage, AlertState, Kind, Report, RoutingKey, SilenceMessage,
     TraceParent,
 };
 use resources_core::telemetry::{Span, metrics};
@@ -29,6 +29,7 @@ use super::outbox::{Entry, Formed, Outbox};
 use super::route::{Target, listeners, targets};
 use super::router::{Beginning, Listeners, MAX_SILENCES, NotifiedAlert, Router};
 use crate::direct::Traced;
+use crate::zone::Zone;
 
 /// Decides which reactions are notified of an alert, and stores that before anything is sent.
 #[derive(Debug)]
@@ -205,9 +206,8 @@ impl Notifier {
                 }),
                 Ok(Kind::Acknowledgement) => Acknowledgement::decode(topic, body)
                     .map(|known| self.router.acknowledge(&known)),
-                Ok(Kind::Silence) => {
-                    Silence::decode(topic, body).map(|silence| self.router.silence(silence, now_ms))
-                }
+                Ok(Kind::Silence) => SilenceMessage::decode::<Zone>(topic, body)
+                    .map(|silence| self.router.silence(silence, now_ms)),
                 _ if topic == Report::KEY => Report::decode(body)
                     .map(|report| self.router.report(&report, now_ms, &mut routed)),
                 _ => {

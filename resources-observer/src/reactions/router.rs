@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use resources_core::alerts::{ActiveAlert, ActiveAlerts, AlertKey, Cleared, MAX_ACTIVE, Raised};
 use resources_core::contract::{
-    Acknowledgement, Alert, AlertMessage, AlertState, EndReason, HostName, Report, Silence,
+    Acknowledgement, Alert, AlertMessage, AlertState, EndReason, HostName, Report, SilenceMessage,
     TraceParent,
 };
 use serde::{Deserialize, Serialize};
@@ -287,7 +287,8 @@ impl Router {
     }
 
     /// Receives a silence, or its earlier end.
-    pub(super) fn silence(&mut self, silence: Silence, now_ms: u64) {
+    pub(super) fn silence(&mut self, silence: impl Into<SilenceMessage>, now_ms: u64) {
+        let silence = silence.into();
         let id = silence.id.clone();
         self.changes.silences.extend(self.silences.make_room(&id));
         if self.silences.receive(silence, now_ms) {

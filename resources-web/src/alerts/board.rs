@@ -7,6 +7,7 @@
 mod check_rules;
 mod filter;
 mod lookup;
+mod orphans;
 mod overview;
 mod silences;
 mod unwritten;
@@ -45,6 +46,7 @@ pub(crate) struct Board {
     active: ActiveAlerts<ActiveEntry>,
     overview: Overview,
     silences: Silences,
+    removals: orphans::Removals,
     /// Counts the changes of entries.
     revision: u64,
     /// The revision of each alert that pages have.
@@ -277,6 +279,7 @@ impl Board {
         let (id, host) = (silence.id.clone(), silence.host.clone());
         if let Some(changed) = self.silences.add(silence, self.now_ms) {
             self.unwritten.silences.insert(id, changed);
+            self.removals.silences_changed(&host);
             self.update_silenced(&host);
         }
     }

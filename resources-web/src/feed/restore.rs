@@ -114,9 +114,11 @@ async fn restore(
     let until_ms = if is_last { MAX_TIME_MS } else { recent_ms };
     let sampled_ms = now_ms.saturating_sub(forget_after_ms)..until_ms;
     // Some may be shown since the last call, when history had not read yet that they were removed.
-    for (host, until_ms) in reader.read(read::removed).await? {
+    for (host, until_ms, successor) in reader.read(read::removed).await? {
         if let Ok(host) = HostName::new(&host) {
             live.remove(&host, None, until_ms);
+            let successor = successor.and_then(|name| HostName::new(&name).ok());
+            live.change_alerts(|board| board.note_removal(host, successor, until_ms));
         }
     }
     let mut after = 0;

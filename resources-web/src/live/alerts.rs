@@ -22,6 +22,9 @@ impl Live {
         alerts.changed_hosts().for_each(|host| fleet.set_silent(host, alerts.is_silent(host)));
         let has_changes = state.alerts.has_update();
         let lacks_host = state.alerts.changed_hosts().any(|host| state.lacks(host));
+        if state.alerts.may_have_orphans() {
+            self.orphaned_silences.notify_one();
+        }
         drop(state);
         if has_changes {
             self.changed.notify_one();
@@ -40,6 +43,11 @@ impl Live {
     /// Resolves when there may be a new one of [`missing_hosts`](Self::missing_hosts).
     pub(crate) async fn host_is_missing(&self) {
         self.alert_without_host.notified().await;
+    }
+
+    /// Resolves when a removed host may have planned silences.
+    pub(crate) async fn until_silences_are_orphaned(&self) {
+        self.orphaned_silences.notified().await;
     }
 
     /// Sends every browser the changes of alerts since the last call.

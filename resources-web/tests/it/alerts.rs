@@ -4,6 +4,7 @@ pub(crate) mod alerting;
 mod broker;
 mod hosts;
 pub(crate) mod labels;
+mod planned;
 pub(crate) mod reports;
 mod unwritten;
 

@@ -2,11 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use resources_core::contract::{Alert, Silence};
+use resources_core::contract::{Alert, Silence, SilenceMessage};
 use serde::{Deserialize, Serialize};
+
+use crate::zone::Zone;
 
 /// Most silences that are known at a time; further ones are dropped.
 pub(in super::super) const MAX_SILENCES: usize = 10_000;
+
+/// How long an ended series stays known, so that a late message does not begin it again.
+const SERIES_REMEMBERED_MS: u64 = Silence::MAX_LENGTH_MS;
 
 /// Silences by id.
 #[derive(Debug, Default)]
@@ -18,11 +23,33 @@ pub(in super::super) struct Silences {
 /// A silence, held for as long as a message about it may come late.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(in super::super) struct KnownSilence {
-    silence: Silence,
+    silence: SilenceMessage,
     /// The latest end that a message named.
     forget_ms: u64,
     /// Whether it has ended. It stays so when our clock is set back.
     over: bool,
+    /// The occurrences that ended until then have released what they held back.
+    #[serde(default)]
+    released_ms: u64,
+    /// When the first occurrence after `released_ms` ends; 0 when there is none.
+    #[serde(skip)]
+    due_ms: u64,
+}
+
+impl KnownSilence {
+    /// Finds the next end after the silence or `released_ms` changed. Returns whether there is one.
+    fn plan(&mut self) -> bool {
+        let next = self.silence.occurrences::<Zone>(self.released_ms).next();
+        self.due_ms = next.as_ref().map_or(0, |next| next.end);
+        if let Some(until_ms) = self.silence.repeat.as_ref().and_then(|repeat| repeat.until_ms) {
+            self.forget_ms = self.forget_ms.max(until_ms.saturating_add(SERIES_REMEMBERED_MS));
+        }
+        next.is_some()
+    }
+
+    fn runs_at(&self, now_ms: u64) -> bool {
+        self.silence.occurrences::<Zone>(now_ms).next().is_some_and(|next| next.start <= now_ms)
+    }
 }
 
 impl Silences {
@@ -36,37 +63,43 @@ impl Silences {
 
     /// Receives a silence; whether that changes anything. Of one that is known only the end may
     /// change, to an earlier one, and only for its own host.
-    pub(super) fn receive(&mut self, silence: Silence, now_ms: u64) -> bool {
-        let until_ms = silence.until_ms;
+    pub(super) fn receive(&mut self, silence: SilenceMessage, now_ms: u64) -> bool {
+        let forget_ms = silence.until_ms;
         if let Some(known) = self.known.get_mut(&silence.id) {
             if known.silence.host != silence.host {
                 return false;
             }
-            known.forget_ms = known.forget_ms.max(until_ms);
-            known.silence.until_ms = known.silence.until_ms.min(until_ms);
+            known.forget_ms = known.forget_ms.max(forget_ms);
+            known.silence.merge(&silence);
+            known.plan();
             return true;
         }
-        if until_ms <= now_ms {
+        let mut new =
+            KnownSilence { silence, forget_ms, over: false, released_ms: now_ms, due_ms: 0 };
+        new.over = !new.plan();
+        if new.over && new.forget_ms <= now_ms {
             return false;
         }
         if self.known.len() >= MAX_SILENCES {
-            self.dropped += 1;
+            self.dropped += u64::from(!new.over);
             return false;
         }
-        self.restore(KnownSilence { silence, forget_ms: until_ms, over: false });
+        self.known.insert(new.silence.id.clone(), new);
         true
     }
 
     /// Whether a silence covers `alert` now.
     pub(super) fn cover(&self, alert: &Alert, now_ms: u64) -> bool {
         let (resource, kind) = (alert.resource.as_deref(), alert.kind);
-        self.known.values().any(|KnownSilence { silence, over, .. }| {
-            !over && silence.runs_at(now_ms) && silence.covers(&alert.host, resource, kind)
+        self.known.values().any(|known| {
+            !known.over
+                && known.silence.covers(&alert.host, resource, kind)
+                && known.runs_at(now_ms)
         })
     }
 
-    /// Ends silences that are over by now, and gives them. The ids of all that changed are added to
-    /// `changed`.
+    /// Gives the silences with an occurrence that has ended by now. The ids of all that changed are
+    /// added to `changed`.
     pub(super) fn end_due(
         &mut self,
         now_ms: u64,
@@ -74,10 +107,12 @@ impl Silences {
     ) -> Vec<Silence> {
         let mut ended = Vec::new();
         self.known.retain(|id, known| {
-            let ends = !known.over && known.silence.until_ms <= now_ms;
+            // After our clock was set back, an earlier occurrence comes next.
+            let ends = !known.over && !(known.released_ms..known.due_ms).contains(&now_ms);
             if ends {
-                known.over = true;
-                ended.push(known.silence.clone());
+                known.released_ms = now_ms;
+                known.over = !known.plan();
+                ended.push(known.silence.silence.clone());
             }
             let is_forgotten = known.over && known.forget_ms <= now_ms;
             if ends || is_forgotten {
@@ -88,11 +123,10 @@ impl Silences {
         ended
     }
 
-    /// When the next silence ends or is forgotten: then [`end_due`](Self::end_due) has to be called.
+    /// When the next occurrence ends or a silence is forgotten: then [`end_due`](Self::end_due) has
+    /// to be called.
     pub(in super::super) fn due_ms(&self) -> Option<u64> {
-        let due_ms = |known: &KnownSilence| {
-            if known.over { known.forget_ms } else { known.silence.until_ms }
-        };
+        let due_ms = |known: &KnownSilence| if known.over { known.forget_ms } else { known.due_ms };
         self.known.values().map(due_ms).min()
     }
 
@@ -101,7 +135,8 @@ impl Silences {
     }
 
     /// Takes a silence from the store.
-    pub(in super::super) fn restore(&mut self, known: KnownSilence) {
+    pub(in super::super) fn restore(&mut self, mut known: KnownSilence) {
+        known.plan();
         self.known.insert(known.silence.id.clone(), known);
     }
 

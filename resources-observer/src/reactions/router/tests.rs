@@ -1,5 +1,5 @@
 use proptest::prelude::*;
-use resources_core::contract::{AlertKind, HostName};
+use resources_core::contract::{AlertKind, HostName, Silence};
 
 use super::AlertState::{Cleared, Raised};
 use super::*;
@@ -149,6 +149,63 @@ fn a_silence_ended_early_does_not_begin_again() {
     assert_eq!(router.silences.due_ms(), Some(1_000));
     ticked(&mut router, 1_000);
     assert_eq!(router.silences.due_ms(), None, "it is forgotten");
+}
+
+const DAY_MS: u64 = 86_400_000;
+
+/// From 1 s to 2 s after each midnight.
+fn daily() -> SilenceMessage {
+    let mut message = SilenceMessage::from(silence("s", 1_000, 2_000));
+    let repeat = r#"{"days":["mon","tue","wed","thu","fri","sat","sun"],"zone":"UTC"}"#;
+    message.repeat = serde_json::from_str(repeat).unwrap();
+    message
+}
+
+#[test]
+fn a_series_holds_back_and_releases_at_each_occurrence_also_after_a_restart() {
+    let mut router = Router::new(0);
+    router.silence(daily(), 0);
+    for day_ms in [0, DAY_MS, 100 * DAY_MS, 2 * DAY_MS] {
+        let stored = serde_json::to_string(router.silences.get("s").unwrap()).unwrap();
+        router = Router::new(0);
+        router.silences.restore(serde_json::from_str(&stored).unwrap());
+        ticked(&mut router, day_ms);
+        assert_eq!(notified(&mut router, raised("before", day_ms + 999)).len(), 1);
+        assert_eq!(notified(&mut router, raised("within", day_ms + 1_000)), []);
+        assert_eq!(router.silences.due_ms(), Some(day_ms + 2_000));
+        assert_eq!(ticked(&mut router, day_ms + 1_999), []);
+        assert_eq!(ticked(&mut router, day_ms + 2_000), [("within".to_owned(), Raised, None)]);
+    }
+}
+
+#[test]
+fn an_ended_series_does_not_begin_again_in_any_order() {
+    let mut ended = daily();
+    ended.end_at(DAY_MS + 1_500);
+    let mut router = Router::new(0);
+    router.silence(daily(), DAY_MS);
+    assert_eq!(notified(&mut router, raised("held", DAY_MS + 1_200)), []);
+    router.silence(ended.clone(), DAY_MS + 1_500);
+    assert_eq!(ticked(&mut router, DAY_MS + 1_500).len(), 1);
+    let mut end_first = Router::new(0);
+    end_first.silence(ended, DAY_MS + 1_600);
+    for mut router in [router, end_first] {
+        ticked(&mut router, 2 * DAY_MS);
+        router.silence(daily(), 2 * DAY_MS);
+        assert_eq!(notified(&mut router, raised("later", 2 * DAY_MS + 1_200)).len(), 1);
+        ticked(&mut router, 32 * DAY_MS);
+        assert_eq!(router.silences.due_ms(), None, "it is forgotten");
+    }
+}
+
+#[test]
+fn a_stored_silence_of_a_released_observer_still_holds() {
+    let stored = r#"{"silence":{"id":"s","host":"web","from_ms":10,"until_ms":1000,"by":"ada",
+        "timestamp_ms":10},"forget_ms":1000,"over":false}"#;
+    let mut router = Router::new(0);
+    router.silences.restore(serde_json::from_str(stored).unwrap());
+    assert_eq!(notified(&mut router, raised("a", 20)), []);
+    assert_eq!((ticked(&mut router, 999).len(), ticked(&mut router, 1_000).len()), (0, 1));
 }
 
 #[test]

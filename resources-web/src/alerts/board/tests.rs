@@ -209,6 +209,29 @@ fn pages_are_sent_the_silences_of_hosts_without_alerts() {
 }
 
 #[test]
+fn a_series_silences_only_during_its_occurrences() {
+    use crate::zone::tests::{daily, ms, series};
+    let mut board = Board::default();
+    let first_ms = ms("2027-01-01T10:00Z");
+    board.apply(Event::Alert(raised("a", "web", 1).into()), first_ms - 1);
+    board.apply(Event::Silence(series("2027-01-01T10:00Z", &daily("UTC"))), first_ms - 1);
+    for day in ["2027-01-01", "2027-01-02", "2028-06-01", "2027-01-05"] {
+        let [from_ms, until_ms] = ["10", "11"].map(|hour| ms(&format!("{day}T{hour}:00Z")));
+        board.tick(from_ms - 1);
+        let waiting = board.snapshot(0);
+        assert_eq!((waiting.count, waiting.silences.len()), (1, 0));
+        assert_eq!(waiting.planned[0].1[0].next_from_ms, Some(from_ms));
+        assert_eq!(board.next_change_ms(), Some(from_ms));
+        board.tick(from_ms);
+        assert_eq!(board.entry("a").unwrap().silenced_until_ms, Some(until_ms));
+        assert_eq!(
+            (board.running_silences()[0].until_ms, board.planned_silences()),
+            (until_ms, vec![])
+        );
+    }
+}
+
+#[test]
 fn an_ended_silence_is_forgotten_after_a_day() {
     let mut board = Board::default();
     board.apply(Event::Silence(silence("s", "web", 20, 100).into()), 10);

@@ -168,3 +168,6 @@ pub(super) fn silence(row: &Row<'_>) -> rusqlite::Result<SilenceMessage> {
     message.notice = row.get(11)?;
     Ok(message)
 }
+
+#[cfg(test)]
+mod tests;

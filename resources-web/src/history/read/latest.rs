@@ -106,7 +106,9 @@ pub(crate) fn lists(
     rows.collect()
 }
 
-/// The hosts that were removed, and up to when their samples are skipped.
-pub(crate) fn removed(connection: &Connection) -> rusqlite::Result<Vec<(Box<str>, u64)>> {
+/// The hosts that were removed, up to when their samples are skipped, and their successors.
+pub(crate) fn removed(
+    connection: &Connection,
+) -> rusqlite::Result<Vec<(String, u64, Option<String>)>> {
     connection.prepare_cached(tables::REMOVED)?.query_map([], |row| row.try_into())?.collect()
 }

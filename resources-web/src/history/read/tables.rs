@@ -32,7 +32,7 @@ pub(super) const PROCESSES: &str = "SELECT timestamp_ms, cpu, list FROM processe
      WHERE host_id = ?1 AND bucket_s >= ?2 AND bucket_s < ?3 ORDER BY bucket_s";
 
 /// Hosts that were removed; their number is limited.
-pub(super) const REMOVED: &str = "SELECT host, until_ms FROM removed";
+pub(super) const REMOVED: &str = "SELECT host, until_ms, successor FROM removed";
 
 /// The last analysis of the host with a name (1), if it was sampled before (2).
 pub(super) const LATEST_OF_HOST: &str = "SELECT host.id, name, facts.body, latest.body FROM host \

@@ -1,0 +1,89 @@
+//! Silences that are planned ahead or repeat.
+
+use resources_core::service::now_ms;
+use resources_core::test_support::eventually;
+use serde_json::{Value, json};
+
+use crate::dashboard::{Dashboard, publish_raw};
+
+const HOUR_MS: u64 = 3_600_000;
+
+fn asked(more: Value) -> Value {
+    let mut asked = json!({"host": "web", "for_ms": HOUR_MS, "by": "Ada"});
+    let Value::Object(more) = more else { unreachable!() };
+    asked.as_object_mut().unwrap().extend(more);
+    asked
+}
+
+fn daily() -> Value {
+    json!({"days": ["mon", "tue", "wed", "thu", "fri", "sat", "sun"], "zone": "UTC"})
+}
+
+async fn listed(dashboard: &Dashboard) -> Value {
+    dashboard.get("/api/v1/silences").await.json()
+}
+
+#[tokio::test]
+async fn a_planned_silence_is_listed_apart_and_can_be_cancelled() {
+    let dashboard = Dashboard::start(&[]).await;
+    let from_ms = now_ms() + HOUR_MS;
+    let more = json!({"from_ms": from_ms, "maintenance": true, "notice": "Upgrade"});
+    let planned = dashboard.post("silences", &asked(more)).await.json();
+    assert_eq!(
+        (&planned["next_from_ms"], &planned["notice"]),
+        (&json!(from_ms), &json!("Upgrade"))
+    );
+    let expected = json!({"silences": [], "planned": [planned]});
+    eventually("it is planned", async || listed(&dashboard).await == expected).await;
+    let path = format!("/api/v1/silences/{}", planned["id"].as_str().unwrap());
+    assert_eq!(dashboard.ask("DELETE", &path, &[]).await.json()["until_ms"], from_ms);
+    eventually("it is gone", async || listed(&dashboard).await == json!({"silences": []})).await;
+    dashboard.stop().await;
+}
+
+#[tokio::test]
+async fn a_silence_never_begins_in_the_past() {
+    let dashboard = Dashboard::start(&[]).await;
+    let before_ms = now_ms();
+    let more = json!({"from_ms": before_ms - 60_000, "repeat": daily()});
+    let begun = dashboard.post("silences", &asked(more)).await.json();
+    assert!(begun["from_ms"].as_u64().unwrap() >= before_ms, "{begun}");
+    assert_eq!(begun["repeat"]["time_of_day_ms"], (before_ms - 60_000) % (24 * HOUR_MS));
+    let until = |name: &str| json!({"repeat": {"days": ["mon"], "zone": "UTC", name: before_ms}});
+    for (more, words) in [
+        (json!({"from_ms": before_ms - HOUR_MS}), "in the past"),
+        (json!({"from_ms": before_ms / 1_000}), "seconds"),
+        (json!({"from_ms": u64::MAX}), "two years"),
+        (json!({"repeat": daily(), "for_ms": 24 * HOUR_MS}), "one occurrence to the next"),
+        (until("until_ms"), "before its first occurrence"),
+        (until("until"), "until_ms"),
+        (json!({"notice": "Upgrade"}), "set maintenance"),
+        (json!({"maintenance": true, "resource": "cpu"}), "only hosts and checks"),
+    ] {
+        let answer = dashboard.post("silences", &asked(more)).await;
+        assert!(answer.status == 400 && answer.text().contains(words), "{}", answer.text());
+    }
+    dashboard.stop().await;
+}
+
+#[tokio::test]
+async fn a_series_follows_a_renamed_host_and_ends_with_a_removed_one() {
+    let dashboard = Dashboard::start(&[]).await;
+    let more = json!({"from_ms": now_ms() + HOUR_MS, "repeat": daily()});
+    let first = dashboard.post("silences", &asked(more)).await.json();
+    let mut last_ms = now_ms();
+    for (host, successor) in [("web", json!("shop")), ("shop", Value::Null)] {
+        eventually("time has passed", async || now_ms() > last_ms).await;
+        last_ms = now_ms();
+        let removal = json!({"host": host, "successor": successor, "timestamp_ms": last_ms});
+        publish_raw(&dashboard.bus, &format!("{host}.removal"), removal.to_string().leak()).await;
+        let has_followed = async || {
+            let planned = listed(&dashboard).await["planned"].take();
+            planned[0]["host"] == successor
+                && planned[1].is_null()
+                && (successor.is_null() || planned[0]["next_from_ms"] == first["next_from_ms"])
+        };
+        eventually("the series follows", has_followed).await;
+    }
+    dashboard.stop().await;
+}
