@@ -6,7 +6,9 @@
   import { sendEach } from '../../lib/alerts/bulk';
   import type { Rule } from '../../lib/alerts/list';
   import { nearest } from '../../lib/alerts/nearest';
+  import { newPlan, planned, type Planned } from '../../lib/alerts/plan';
   import { targets } from '../../lib/alerts/targets.svelte';
+  import { clock } from '../../lib/clock.svelte';
   import * as format from '../../lib/format';
   import {
     MAX_BY_CHARACTERS,
@@ -18,6 +20,8 @@
   import { loadChoice, storeChoice } from '../../lib/stored';
   import { visitor } from '../../lib/visitor.svelte';
   import * as words from '../../lib/words/alerts';
+  import { FORM } from '../../lib/words/schedule';
+  import PlanFields from './PlanFields.svelte';
 
   interface Props {
     action: AlertAction;
@@ -33,7 +37,7 @@
   const MAX_BUTTONS = 12;
 
   const id = $props.id();
-  const { target, alerts } = $derived(action);
+  const { target, subject, alerts } = $derived(action);
   const single = $derived(alerts.length === 1 ? alerts[0] : undefined);
   const earlier = $derived(action.kind === 'acknowledge' ? single?.acknowledged : undefined);
   const texts = $derived(words.DIALOG[earlier ? 'changeNote' : action.kind]);
@@ -44,6 +48,7 @@
   let isWholeHost = $state(false);
   let length: number | 'custom' = $state(LENGTHS[0]);
   let hours: number | null = $state(48);
+  let plan = $state(untrack(() => newPlan(clock.serverNowMs, action.isMaintenance ?? false)));
   let problem = $state('');
   let suggestion: string | undefined = $state();
   let isBusy = $state(false);
@@ -84,23 +89,30 @@
   const submitWords = $derived(
     target === 'label' && countOf(named) > 0
       ? words.DIALOG.confirmLabel(countOf(named))
-      : texts.submit,
+      : plan.isLater
+        ? FORM.plan
+        : texts.submit,
+  );
+
+  const forMs = $derived(Math.round((length === 'custom' ? (hours ?? 0) : length) * HOUR_MS));
+  const hasUptime = $derived(
+    subjects().every(({ resource }) => resource === undefined || resource.startsWith('check:')),
   );
 
   function subjects(): readonly Subject[] {
+    if (subject !== undefined) return [subject];
     if (target !== undefined) return [{ host: named }];
     if (!isWholeHost) return alerts;
     return [...new Set(alerts.map(({ host }) => host))].map((host) => ({ host }));
   }
 
-  function send({ id = '', host, resource, kind }: Subject): Promise<void> {
+  function send({ id = '', host, resource, kind }: Subject, when: Planned): Promise<void> {
     const by = visitor.name ?? (name.trim() || words.NO_NAME);
     const reason = note.trim() || undefined;
     if (action.kind === 'acknowledge') return acknowledge(id, by, reason);
-    const for_ms = Math.round((length === 'custom' ? (hours ?? 0) : length) * HOUR_MS);
     return target === 'label'
-      ? silenceLabel({ label: host, for_ms, by, ...(reason && { reason }) })
-      : silence({ host, resource, kind, for_ms, by, reason });
+      ? silenceLabel({ label: host, for_ms: forMs, by, ...(reason && { reason }), ...when })
+      : silence({ host, resource, kind, for_ms: forMs, by, reason, ...when });
   }
 
   async function submit(event: SubmitEvent) {
@@ -115,11 +127,22 @@
       field?.focus();
       return;
     }
+    const isMaintenance = plan.isMaintenance && hasUptime;
+    const when = planned({ ...plan, isMaintenance }, forMs, clock.serverNowMs);
+    if (typeof when === 'string') {
+      problem = when;
+      return;
+    }
     isBusy = true;
     if (visitor.name === undefined) storeChoice('name', name.trim());
     const all = left ?? subjects();
     total = succeeded + all.length;
-    const outcome = await sendEach(all, send, () => (succeeded += 1), closing.signal);
+    const outcome = await sendEach(
+      all,
+      (one) => send(one, when),
+      () => (succeeded += 1),
+      closing.signal,
+    );
     isBusy = false;
     if (closing.signal.aborted) return;
     isDone = outcome.left.length === 0;
@@ -149,8 +172,9 @@
   bind:this={dialog}
 >
   <form onsubmit={submit}>
-    <h2 id="{id}-heading">{texts.heading}</h2>
-    {#if target === undefined}<p class="about">{words.DIALOG.about(alerts)}</p>{/if}
+    <h2 id="{id}-heading">{action.isMaintenance ? FORM.planHeading : texts.heading}</h2>
+    {#if subject !== undefined}<p class="about">{words.silenced(subject)}</p>
+    {:else if target === undefined}<p class="about">{words.DIALOG.about(alerts)}</p>{/if}
     <p id="{id}-text">{texts.text}</p>
 
     {#if action.kind === 'silence'}
@@ -178,7 +202,7 @@
         <datalist id="{id}-names">
           {#each fitting.slice(0, MAX_SUGGESTIONS) as value (value)}<option {value}></option>{/each}
         </datalist>
-      {:else}
+      {:else if subject === undefined}
         <fieldset disabled={isBusy || left !== undefined}>
           <legend>{words.DIALOG.scope}</legend>
           <label class="choice">
@@ -191,32 +215,34 @@
           </label>
         </fieldset>
       {/if}
-      <fieldset class="lengths">
-        <legend>{words.DIALOG.length}</legend>
-        {#each LENGTHS as one (one)}
+      <PlanFields bind:plan {hasUptime}>
+        <fieldset class="lengths">
+          <legend>{words.DIALOG.length}</legend>
+          {#each LENGTHS as one (one)}
+            <label class="choice">
+              <input type="radio" bind:group={length} value={one} />
+              {words.DIALOG.hours(one)}
+            </label>
+          {/each}
           <label class="choice">
-            <input type="radio" bind:group={length} value={one} />
-            {words.DIALOG.hours(one)}
+            <input type="radio" bind:group={length} value="custom" />
+            {words.DIALOG.custom}
           </label>
-        {/each}
-        <label class="choice">
-          <input type="radio" bind:group={length} value="custom" />
-          {words.DIALOG.custom}
-        </label>
-        <input
-          type="number"
-          class="hours"
-          aria-label={words.DIALOG.customLabel(MAX_HOURS)}
-          title={words.DIALOG.customLabel(MAX_HOURS)}
-          required={length === 'custom'}
-          disabled={length !== 'custom'}
-          min="0.1"
-          max={MAX_HOURS}
-          step="any"
-          bind:value={hours}
-        />
-        {words.DIALOG.hourUnit}
-      </fieldset>
+          <input
+            type="number"
+            class="hours"
+            aria-label={words.DIALOG.customLabel(MAX_HOURS)}
+            title={words.DIALOG.customLabel(MAX_HOURS)}
+            required={length === 'custom'}
+            disabled={length !== 'custom'}
+            min="0.1"
+            max={MAX_HOURS}
+            step="any"
+            bind:value={hours}
+          />
+          {words.DIALOG.hourUnit}
+        </fieldset>
+      </PlanFields>
     {/if}
 
     {#if visitor.name === undefined}

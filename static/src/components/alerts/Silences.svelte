@@ -1,8 +1,9 @@
-<!-- The current silences, with buttons to end them. Those of one action share a row. -->
+<!-- The running and the planned silences, with buttons to end them. Those of one action share a row. -->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { endSilence } from '../../lib/alerts/api';
   import { sendEach } from '../../lib/alerts/bulk';
+  import { localZone } from '../../lib/alerts/plan';
   import { grouped, type SilenceGroup } from '../../lib/alerts/silence-groups';
   import { targets } from '../../lib/alerts/targets.svelte';
   import { clock } from '../../lib/clock.svelte';
@@ -11,6 +12,7 @@
   import { loadChoice } from '../../lib/stored';
   import { visitor } from '../../lib/visitor.svelte';
   import * as words from '../../lib/words/alerts';
+  import { LIST, repeats } from '../../lib/words/schedule';
   import EmptyState from '../EmptyState.svelte';
   import HistoryNotice from '../host/HistoryNotice.svelte';
   import Instant from '../host/Instant.svelte';
@@ -18,16 +20,19 @@
   interface Props {
     /** Lists only the silences of this host, and shows nothing while it has none. */
     host?: string;
+    /** Lists only the silences that have this resource, or none. */
+    resource?: string;
     /** Called when a row is gone, and the focus with it. */
     ended: () => void;
   }
-  const { host, ended }: Props = $props();
+  const { host, resource, ended }: Props = $props();
 
   /** There may be 10,000 silences. */
   const ROWS_AT_A_TIME = 100;
 
   /** The list stands still while a row is being ended, so that its button keeps the focus. */
   let held: readonly Silence[] | undefined = $state.raw();
+  let heldWaiting: ReadonlyMap<string, Silence> | undefined = $state.raw();
   /** Those that were ended last; the server reports that a moment later. */
   let endedIds: ReadonlySet<string> = $state.raw(new Set());
   /** The silences that could not be ended, and why. */
@@ -39,23 +44,44 @@
   /** The first silence of the row that is being ended, and how many of that row have ended. */
   let ending: { id: string; done: number } | undefined = $state();
 
+  const zone = localZone();
+
+  /** Each planned silence with the times of its next occurrence. */
+  const waiting = $derived.by(() => {
+    const all = host === undefined ? [...alerts.planned.values()].flat() : alerts.planned.get(host);
+    const next = (one: Silence): Silence => ({
+      ...one,
+      from_ms: one.next_from_ms ?? one.from_ms,
+      until_ms: one.next_until_ms ?? one.until_ms,
+    });
+    return new Map(all?.map((one) => [one.id, next(one)]));
+  });
   const silences = $derived(
     held ??
-      alerts
-        .silencesOf(host)
+      [...alerts.silencesOf(host), ...waiting.values()]
+        .filter((one) => resource === undefined || (one.resource ?? resource) === resource)
         .filter(({ id }) => !endedIds.has(id))
         .sort((a, b) => a.until_ms - b.until_ms || (a.id < b.id ? -1 : 1)),
   );
   const failed = $derived(silences.filter(({ id }) => failure?.ids.has(id)));
-  const groups = $derived(silences.length > 0 ? grouped(silences, targets.labels) : []);
   const endOf = ({ silences }: SilenceGroup) => silences.at(-1)?.until_ms ?? 0;
-  const running = $derived(groups.filter((group) => endOf(group) > clock.serverNowMs));
+  const current = $derived(groupsOf(false));
+  const running = $derived(current.filter((group) => endOf(group) > clock.serverNowMs));
+  const planned = $derived(
+    groupsOf(true).sort((a, b) => a.silences[0].from_ms - b.silences[0].from_ms),
+  );
+
+  function groupsOf(arePlanned: boolean): SilenceGroup[] {
+    const some = silences.filter(({ id }) => (heldWaiting ?? waiting).has(id) === arePlanned);
+    return some.length > 0 ? grouped(some, targets.labels) : [];
+  }
 
   const idsOf = (list: readonly Silence[]) => new Set(list.map(({ id }) => id));
 
   async function end(group: SilenceGroup) {
     if (ending !== undefined) return;
     held = silences;
+    heldWaiting = waiting;
     ending = { id: group.silences[0].id, done: 0 };
     const progress = ending;
     const by = visitor.name ?? loadChoice('name') ?? '';
@@ -64,7 +90,7 @@
       ({ id }) => endSilence(id, by),
       () => (progress.done += 1),
     );
-    ending = held = undefined;
+    ending = held = heldWaiting = undefined;
     const ids = idsOf(left);
     endedIds = idsOf(group.silences.filter(({ id }) => !ids.has(id)));
     failure = error && {
@@ -79,15 +105,20 @@
 
 {#snippet endButton(group: SilenceGroup)}
   {@const { length, 0: first } = group.silences}
+  {@const [verb, sentence] = first.repeat
+    ? [LIST.endSeries, LIST.endSeriesOf]
+    : (heldWaiting ?? waiting).has(first.id)
+      ? [LIST.cancel, LIST.cancelOf]
+      : [words.SILENCES.end, words.SILENCES.endOf]}
   {#if visitor.may('operator')}
     <button
       type="button"
-      aria-label={words.SILENCES.endOf(words.silencedTogether(group))}
+      aria-label={sentence(words.silencedTogether(group))}
       aria-disabled={ending !== undefined}
       onclick={() => end(group)}
       >{ending?.id === first.id && length > 1
         ? words.BULK.progress(ending.done, length)
-        : words.SILENCES.end}</button
+        : verb}</button
     >
   {/if}
 {/snippet}
@@ -108,10 +139,13 @@
     retry={() => void end({ silences: [first, ...failed.slice(1)] })}
   />
 {/if}
-{#if running.length > 0}
-  {#if host !== undefined}<h2>{words.SILENCES.ofHost}</h2>{/if}
-  <ul class:of-host={host !== undefined} aria-label={words.SILENCES.label}>
-    {#each running.slice(0, rows) as group (group.silences[0].id)}
+{#snippet list(groups: readonly SilenceGroup[], isPlanned: boolean)}
+  <ul
+    class:of-host={host !== undefined}
+    class:planned={isPlanned}
+    aria-label={isPlanned ? LIST.planned : words.SILENCES.label}
+  >
+    {#each groups.slice(0, rows) as group (group.silences[0].id)}
       {@const silence = group.silences[0]}
       {@const name = words.silencedTogether(group)}
       {@const isUnfolded = group.silences.length > 1 && unfolded === silence.from_ms}
@@ -127,12 +161,25 @@
           >
         {/if}
         <span>
-          <Instant atMs={endOf(group)} />
-          <small>{words.SILENCES.left(endOf(group) - clock.serverNowMs)}</small>
+          {#if isPlanned}
+            <Instant atMs={silence.from_ms} />
+            <small
+              >{LIST.begins(
+                silence.from_ms - clock.serverNowMs,
+                silence.until_ms - silence.from_ms,
+              )}</small
+            >
+          {:else}
+            <Instant atMs={endOf(group)} />
+            <small>{words.SILENCES.left(endOf(group) - clock.serverNowMs)}</small>
+          {/if}
+          {#if silence.repeat}<small>{repeats(silence.repeat, zone)}</small>{/if}
         </span>
         <span>
+          {#if silence.maintenance}{LIST.maintenance}{/if}
           {words.SILENCES.by(silence.by)}
           {#if silence.reason}<small>{silence.reason}</small>{/if}
+          {#if silence.notice}<small>{LIST.notice(silence.notice)}</small>{/if}
         </span>
         {@render endButton(group)}
         {#if isUnfolded}
@@ -146,11 +193,20 @@
       </li>
     {/each}
   </ul>
-  {@render more(running.length)}
-{:else if host === undefined && alerts.known}
-  <EmptyState {...words.NO_SILENCE} />
-{:else if host === undefined}
+  {@render more(groups.length)}
+{/snippet}
+
+{#if running.length > 0}
+  {#if host !== undefined}<h2>{words.SILENCES.ofHost}</h2>{/if}
+  {@render list(running, false)}
+{:else if host === undefined && !alerts.known}
   <EmptyState {...words.NOT_LOADED} quiet />
+{:else if host === undefined && planned.length === 0}
+  <EmptyState {...words.NO_SILENCE} />
+{/if}
+{#if planned.length > 0}
+  <h2 class:below={host === undefined}>{LIST.planned}</h2>
+  {@render list(planned, true)}
 {/if}
 
 <style>
@@ -171,7 +227,14 @@
 
   .of-host {
     margin: 0.5rem 0 1.2rem;
+  }
+
+  .of-host:not(.planned) {
     background: var(--medium-soft);
+  }
+
+  .below {
+    margin-top: 1.2rem;
   }
 
   li {

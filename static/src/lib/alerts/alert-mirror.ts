@@ -35,6 +35,8 @@ export interface ActiveAlerts {
   readonly reasons?: ReadonlyMap<string, EndReason>;
   /** The current silences of each host that has any, when they changed. */
   readonly silences?: ReadonlyMap<string, readonly Silence[]>;
+  /** The silences that wait for their time; present together with `silences`. */
+  readonly planned?: ReadonlyMap<string, readonly Silence[]>;
 }
 
 export class AlertMirror {
@@ -44,6 +46,7 @@ export class AlertMirror {
   /** At most `MAX_ACTIVE`; the oldest is dropped. */
   readonly #reasons = new Map<string, EndReason>();
   readonly #silences = new Map<string, readonly Silence[]>();
+  readonly #planned = new Map<string, readonly Silence[]>();
   #haveSilencesChanged = false;
   #haveHostsChanged = false;
   #hasSilentChanged = false;
@@ -92,7 +95,9 @@ export class AlertMirror {
     const hosts = this.#haveHostsChanged ? { hosts: this.#hosts } : {};
     const silent = this.#hasSilentChanged ? { silent: new Set(this.#silent) } : {};
     const reasons = this.#haveReasonsChanged ? { reasons: new Map(this.#reasons) } : {};
-    const silences = this.#haveSilencesChanged ? { silences: new Map(this.#silences) } : {};
+    const silences = this.#haveSilencesChanged
+      ? { silences: new Map(this.#silences), planned: new Map(this.#planned) }
+      : {};
     this.#haveSilencesChanged = false;
     this.#haveHostsChanged = this.#hasSilentChanged = this.#haveReasonsChanged = false;
     return {
@@ -118,12 +123,17 @@ export class AlertMirror {
     this.#hasSilentChanged ||= hasNew || this.#silent.size !== sizeBefore;
   }
 
-  #takeSilences({ active, silences = [] }: SentAlerts): void {
-    if (active !== undefined) this.#silences.clear();
+  #takeSilences({ active, silences = [], planned = [] }: SentAlerts): void {
+    if (active !== undefined) {
+      this.#silences.clear();
+      this.#planned.clear();
+    }
     for (const [host, current] of silences) {
+      this.#planned.delete(host);
       if (current.length > 0) this.#silences.set(host, current);
       else this.#silences.delete(host);
     }
+    for (const [host, waiting] of planned) this.#planned.set(host, waiting);
     this.#haveSilencesChanged ||= active !== undefined || silences.length > 0;
   }
 

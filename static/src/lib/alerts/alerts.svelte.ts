@@ -30,6 +30,9 @@ export class Alerts {
   readonly #byHost: ReadonlyMap<string, readonly AlertEntry[]> = $derived(byHost(this.active));
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   #silences: ReadonlyMap<string, readonly Silence[]> = $state.raw(new Map());
+  /** The silences of each host that wait for their time. They mark nothing as silenced. */
+  // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
+  planned: ReadonlyMap<string, readonly Silence[]> = $state.raw(new Map());
   readonly #indices = $derived(indicesOf(this.#counts.keys()));
   /** Indices in the fleet of all hosts with a silence. */
   readonly silencedIndices = $derived(indicesOf(this.#silences.keys()));
@@ -111,6 +114,7 @@ export class Alerts {
     if (newest.silent !== undefined) this.silent = newest.silent;
     if (newest.reasons !== undefined) this.#reasons = newest.reasons;
     if (newest.silences !== undefined) this.#silences = newest.silences;
+    if (newest.planned !== undefined) this.planned = newest.planned;
   }
 }
 

@@ -5,6 +5,7 @@ import type { AlertList } from '../generated/AlertList';
 import type { NewLabelSilence } from '../generated/NewLabelSilence';
 import { apiAddress, request, RequestError } from '../request';
 import type { Rule } from './list';
+import type { Planned } from './plan';
 
 /** The most that one answer can hold. */
 export const MAX_ALERTS = 1_000;
@@ -18,7 +19,7 @@ export interface Question extends Rule {
   readonly before?: string | undefined;
 }
 
-export interface NewSilence extends Rule {
+export interface NewSilence extends Rule, Planned {
   readonly host: string;
   readonly for_ms: number;
   readonly by: string;

@@ -25,8 +25,8 @@ export function hostsByLabel(infos: readonly Info[]): HostsByLabel {
 
 /** `silences` are in the order of their ends, and so are the groups. */
 export function grouped(silences: readonly Silence[], labels: HostsByLabel): SilenceGroup[] {
-  const actionOf = ({ from_ms, until_ms, by, reason }: Silence) =>
-    [until_ms - from_ms, by, reason].join('\n');
+  const actionOf = ({ from_ms, until_ms, by, reason, repeat, maintenance, notice }: Silence) =>
+    JSON.stringify([until_ms - from_ms, by, reason, repeat, maintenance, notice]);
   const byTime = new Map<string, [Silence, ...Silence[]]>();
   for (const one of silences) add(byTime, `${one.from_ms} ${actionOf(one)}`, one);
 

@@ -1,0 +1,83 @@
+/** What the form says about the times of a silence, and the fields of the request for that. Pure. */
+
+import type { NewSilence } from '../generated/NewSilence';
+import type { Repeat } from '../generated/Repeat';
+import type { Weekday } from '../generated/Weekday';
+import { fromInput, inputValue } from '../host/times';
+import { PROBLEMS } from '../words/schedule';
+
+export const WEEKDAYS: readonly Weekday[] = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
+export const REPEATS = ['never', 'daily', 'weekly', 'monthly'] as const;
+
+const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
+const DAY_MS = 24 * HOUR_MS;
+const SHORTEST_MONTH_DAYS = 28;
+
+export interface Plan {
+  isLater: boolean;
+  /** The value of an `<input type="datetime-local">`. */
+  begin: string;
+  repeat: (typeof REPEATS)[number];
+  days: Weekday[];
+  dayOfMonth: number | null;
+  /** The day on which the last occurrence begins, as `2027-01-31`; empty for no end. */
+  lastDay: string;
+  isMaintenance: boolean;
+  notice: string;
+}
+
+export type Planned = Pick<NewSilence, 'from_ms' | 'repeat' | 'maintenance' | 'notice'>;
+
+/** Maintenance is planned ahead: it begins with the next full hour. Other silences begin now. */
+export function newPlan(nowMs: number, isMaintenance: boolean): Plan {
+  const begin = `${inputValue(nowMs + HOUR_MS).slice(0, 13)}:00`;
+  const once = { repeat: 'never' as const, days: [], dayOfMonth: null, lastDay: '' };
+  return { isLater: isMaintenance, begin, ...once, isMaintenance, notice: '' };
+}
+
+/** The days of a series that begins with `plan`, until the user chooses others. */
+export function firstDays(plan: Plan, nowMs: number): Pick<Plan, 'days' | 'dayOfMonth'> {
+  const date = new Date((plan.isLater ? fromInput(plan.begin) : null) ?? nowMs);
+  const days = WEEKDAYS.filter((_, index) => index === (date.getDay() + 6) % 7);
+  return { days, dayOfMonth: date.getDate() };
+}
+
+export const localZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZone;
+
+/** The fields of the request, or a sentence that says what to correct. */
+export function planned(plan: Plan, forMs: number, nowMs: number): Planned | string {
+  const fromMs = plan.isLater ? fromInput(plan.begin) : nowMs;
+  // The field has no seconds, so the present minute is allowed.
+  if (fromMs === null || fromMs <= nowMs - MINUTE_MS) return PROBLEMS.past;
+  const repeat = plan.repeat === 'never' ? undefined : repeatOf(plan, fromMs, forMs);
+  if (typeof repeat === 'string') return repeat;
+  const notice = plan.notice.trim();
+  return {
+    ...(plan.isLater && { from_ms: fromMs }),
+    ...(repeat && { repeat }),
+    ...(plan.isMaintenance && { maintenance: true, ...(notice && { notice }) }),
+  };
+}
+
+function repeatOf(plan: Plan, fromMs: number, forMs: number): Repeat | string {
+  const isMonthly = plan.repeat === 'monthly';
+  const days = WEEKDAYS.filter((day) => plan.repeat === 'daily' || plan.days.includes(day));
+  if (!isMonthly && days.length === 0) return PROBLEMS.noDay;
+  const periodMs = (isMonthly ? SHORTEST_MONTH_DAYS : shortestGap(days)) * DAY_MS;
+  if (forMs >= periodMs) return PROBLEMS.tooLong(periodMs / HOUR_MS);
+  const repeat = {
+    ...(isMonthly ? { day_of_month: plan.dayOfMonth ?? 1 } : { days }),
+    zone: localZone(),
+  };
+  if (plan.lastDay === '') return repeat;
+  const lastMs = fromInput(plan.lastDay + inputValue(fromMs).slice(10));
+  if (lastMs === null || lastMs < fromMs - MINUTE_MS) return PROBLEMS.endsEarly;
+  // The server's "now" is a moment later than ours.
+  return { ...repeat, until_ms: lastMs + forMs + (plan.isLater ? 0 : MINUTE_MS) };
+}
+
+function shortestGap(days: readonly Weekday[]): number {
+  const numbers = days.map((day) => WEEKDAYS.indexOf(day));
+  return Math.min(...numbers.map((day, at) => (numbers[at + 1] ?? (numbers[0] ?? 0) + 7) - day));
+}

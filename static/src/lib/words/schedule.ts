@@ -1,0 +1,68 @@
+/** The words about silences that are planned, repeat, or are maintenance. */
+
+import * as format from '../format';
+import type { Repeat } from '../generated/Repeat';
+import type { Weekday } from '../generated/Weekday';
+
+export const DAYS = {
+  mon: 'Mon',
+  tue: 'Tue',
+  wed: 'Wed',
+  thu: 'Thu',
+  fri: 'Fri',
+  sat: 'Sat',
+  sun: 'Sun',
+} as const satisfies Record<Weekday, string>;
+
+export const FORM = {
+  begin: 'Begin',
+  now: 'Now',
+  later: 'At:',
+  time: 'Date and time',
+  repeat: 'Repeat',
+  repeats: { never: 'Never', daily: 'Every day', weekly: 'Every week', monthly: 'Every month' },
+  days: 'On these days',
+  dayOfMonth: 'Day of the month',
+  shortMonths: 'In a shorter month it is the last day.',
+  lastDay: 'Last day',
+  seriesHint: (zone: string) =>
+    `Without a last day it repeats until you end it. Times are in ${zone}.`,
+  maintenance: 'Maintenance: does not count against uptime',
+  notice: 'Public notice (optional)',
+  noticeHint:
+    'Everybody who can open the status page reads it. Name and reason are not shown there.',
+  planHeading: 'Plan maintenance',
+  plan: 'Plan',
+} as const;
+
+export const PROBLEMS = {
+  past: 'A silence cannot begin in the past. Choose a later time, or “Now”.',
+  noDay: 'Choose at least one day.',
+  tooLong: (hours: number) =>
+    `It repeats after ${hours}\u00a0h, so it must be shorter than that. Choose a shorter time, or fewer days.`,
+  endsEarly: 'The last day is before the first. Choose a later one.',
+} as const;
+
+export const LIST = {
+  planned: 'Planned silences',
+  maintenance: 'Maintenance',
+  notice: (notice: string) => `Public notice: ${notice}`,
+  begins: (inMs: number, forMs: number) =>
+    `begins in ${format.age(Math.max(0, inMs))}, for ${format.age(forMs)}`,
+  cancel: 'Cancel',
+  cancelOf: (name: string) => `Cancel the planned silence of ${name}`,
+  endSeries: 'End series',
+  endSeriesOf: (name: string) => `End series of silences of ${name}`,
+} as const;
+
+/** When a series occurs, for a reader in `ownZone`. */
+export function repeats({ days, day_of_month, zone, until_ms }: Repeat, ownZone: string): string {
+  const names = Object.entries(DAYS).flatMap(([day, name]) =>
+    days?.some((one) => one === day) ? [name] : [],
+  );
+  const ofMonth = day_of_month === 31 ? 'month on the last day' : `month on day ${day_of_month}`;
+  const ofWeek = names.length === 7 ? 'day' : names.join(', ');
+  const where = zone === ownZone ? '' : ` (${zone})`;
+  const until = until_ms === undefined ? '' : `, until ${format.localTime(until_ms)}`;
+  return `Every ${days === undefined ? ofMonth : ofWeek}${where}${until}`;
+}
