@@ -90,7 +90,7 @@ fn a_new_or_changed_schedule_awaits_only_later_times() {
     week.restart("at = '12:00'");
     assert_eq!(week.wait("01-16T13:00"), [ms("01-16T12:00")]);
     week.restart("at = '12:00'\ngrace = '90m'");
-    assert_eq!(week.wait("01-16T14:00"), [], "it is missing by the new rule, too");
+    assert_eq!(week.wait("01-16T14:00").len(), 0, "it is missing by the new rule, too");
     week.restart("at = '12:00'\ndays = 'mon'");
     assert_eq!(week.wait("01-16T15:00").len(), 1, "the new rule does not miss it");
 }
@@ -116,7 +116,7 @@ fn an_event_waits_in_its_queue_while_observer_or_broker_is_away() {
         let mut week = Week::new(WEEKDAYS, "01-15T00:00");
         week.restart(WEEKDAYS);
         week.engine.events_link(false, week.now_ms);
-        assert_eq!(week.wait("01-15T08:00"), []);
+        assert_eq!(week.wait("01-15T08:00").len(), 0);
         week.restart(WEEKDAYS);
         if has_come {
             assert_eq!(week.event("01-15T02:10"), []);
@@ -130,6 +130,6 @@ fn an_event_stays_missing_when_our_clock_is_set_back() {
     let mut week = Week::new(WEEKDAYS, "01-15T00:00");
     assert_eq!(week.wait("01-15T04:00").len(), 1);
     week.now_ms = ms("01-14T12:00");
-    assert_eq!(week.wait("01-14T13:00"), []);
+    assert_eq!(week.wait("01-14T13:00").len(), 0);
     assert_eq!(week.event("01-14T13:00"), [Some(EndReason::Recovered)]);
 }
