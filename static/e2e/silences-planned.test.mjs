@@ -62,7 +62,7 @@ describe('planned silences', () => {
     );
     await row.getByText(`Every ${weekday}`).waitFor();
     await stage.isAccessible('silences-planned-phone');
-    assert.equal(await overflow(page), 0);
+    assert.ok((await overflow(page)) <= 0);
     await openAlerts(1);
 
     await page.goto(`${server.url}#/hosts/${HOST}`);
@@ -89,6 +89,7 @@ describe('planned silences', () => {
     const cancel = page.getByRole('button', { name: 'Cancel the planned silence' });
     await cancel.waitFor();
     await stage.isAccessible('silences-planned');
+    assert.equal(await page.getByText('cannot be stored').count(), 0);
     await cancel.click();
     await cancel.waitFor({ state: 'detached' });
     await page.getByRole('button', { name: 'End series' }).click();

@@ -1,6 +1,6 @@
 
 -- Silences that repeat, and maintenance, which stays for as long as uptime does.
-ALTER TABLE silence ADD COLUMN repeat TEXT;  -- JSON
+ALTER TABLE silence ADD COLUMN repeat BLOB;  -- JSON
 ALTER TABLE silence ADD COLUMN maintenance INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE silence ADD COLUMN notice TEXT;
 -- The current name of the host under maintenance; null for other silences, and when it was removed.

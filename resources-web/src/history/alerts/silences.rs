@@ -17,7 +17,9 @@ pub(super) const COLUMNS: &str = "id, host, resource, kind, from_ms, until_ms, a
 
 /// [`SilenceMessage::end_ms`] in SQL. A series without an end, or with damaged JSON, ends last.
 const END_MS: &str = "CASE WHEN repeat IS NULL THEN until_ms ELSE coalesce(
-    CASE WHEN json_valid(repeat) THEN json_extract(repeat, '$.until_ms') END, 1 << 62) END";
+    CASE WHEN json_valid(CAST(repeat AS TEXT))
+        THEN json_extract(CAST(repeat AS TEXT), '$.until_ms') END,
+    1 << 62) END";
 
 /// Most occurrences of one series in an answer: more than two years of daily ones.
 const MAX_OCCURRENCES: usize = 1_000;

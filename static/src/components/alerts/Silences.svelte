@@ -239,7 +239,7 @@
 
   li {
     display: grid;
-    grid-template-columns: 2fr 1.5fr 2fr auto;
+    grid-template-columns: 2fr 1.5fr 2fr minmax(6.9rem, auto);
     gap: 0.2rem 1rem;
     align-items: center;
     padding: 0.6rem 1rem;
@@ -264,6 +264,10 @@
     background: var(--surface);
     border: 1px solid var(--control);
     border-radius: 7px;
+  }
+
+  li > button:not(.fold) {
+    justify-self: end;
   }
 
   .fold {

@@ -369,7 +369,11 @@ export const SILENCES = {
 } as const;
 
 /** The host and rule that a silence is for: `web-1`, or `web-1, Level · CPU`. */
-export function silenced({ host, kind, resource }: Silence): string {
+export function silenced({
+  host,
+  kind,
+  resource,
+}: Pick<Silence, 'host' | 'kind' | 'resource'>): string {
   if (host === CHECKS_HOST) return resource === undefined ? 'All checks' : resourceName(resource);
   const name = hostName(host);
   if (kind !== undefined) {
