@@ -94,7 +94,9 @@
         : texts.submit,
   );
 
-  const forMs = $derived(Math.round((length === 'custom' ? (hours ?? 0) : length) * HOUR_MS));
+  const forMs = $derived.by(() =>
+    Math.round((length === 'custom' ? (hours ?? 0) : length) * HOUR_MS),
+  );
   const hasUptime = $derived(
     subjects().every(({ resource }) => resource === undefined || resource.startsWith('check:')),
   );

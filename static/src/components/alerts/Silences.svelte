@@ -328,7 +328,7 @@
 
     li > :nth-child(2),
     li > :nth-child(3) {
-      grid-column: 1;
+      grid-column: 1 / -1;
     }
 
     li > button:not(.fold) {
