@@ -4,8 +4,8 @@
 //! Messages that arrive together share all of these.
 //!
 //! So a batch leaves at most every 25 ms by default, or when 64 analyses wait; after a quiet time
-//! it leaves at once. An analysis in which a resource becomes HIGH leaves at once and alone, and
-//! overtakes only those of other hosts.
+//! it leaves at once. An analysis in which a resource becomes HIGH, or a check changes, leaves at once
+//! and alone, and overtakes only those of other hosts.
 
 use std::future::{Ready, ready};
 use std::time::Duration;

@@ -252,13 +252,14 @@ fn analyse(
     figures.lag.observe(metrics::seconds_between(measure.timestamp_ms, now_ms));
     let levels = classify_message(&received, rules);
     let body = received.analysis(&levels)?;
+    let has_risen = rises.note(&measure.host, &levels, &body);
     let message = Message {
         topic: Topic::from(RoutingKey::new(measure.host.clone(), Kind::Analysis)),
         body: Bytes::from(body),
         timestamp_ms: measure.timestamp_ms,
         trace: span.next(),
     };
-    Ok(Outcome::Analysis { message, has_risen: rises.note(&measure.host, &levels) })
+    Ok(Outcome::Analysis { message, has_risen })
 }
 
 /// Metrics of an analyzer, besides those of the bus.

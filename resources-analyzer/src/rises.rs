@@ -1,5 +1,5 @@
-//! Notices when a resource of a host becomes HIGH. An alert may follow, so that analysis does not wait
-//! for a batch.
+//! Notices when a resource of a host becomes HIGH, or a check changes its state. An alert may follow, so
+//! that analysis does not wait for a batch.
 
 use resources_core::bus::fingerprint;
 use resources_core::contract::{HostName, Level, Levels};
@@ -8,28 +8,48 @@ use resources_core::contract::{HostName, Level, Levels};
 /// only change when an analysis is published.
 const SLOTS: usize = 1 << 16;
 
-/// How many resources of each host were HIGH in its last analysis.
 #[derive(Debug)]
-pub(crate) struct Rises(Box<[u8]>);
+pub(crate) struct Rises {
+    /// How many resources of each host were HIGH in its last analysis.
+    high: Box<[u8]>,
+    /// The states in its last list of checks, as a fingerprint.
+    checks: Box<[u32]>,
+}
 
 impl Rises {
     pub(crate) fn new() -> Self {
-        Self(vec![0; SLOTS].into())
+        Self { high: vec![0; SLOTS].into(), checks: vec![0; SLOTS].into() }
     }
 
-    /// Notes the levels of a host. Returns whether more of them are HIGH than before.
-    pub(crate) fn note(&mut self, host: &HostName, levels: &Levels) -> bool {
+    /// Notes the levels and the `body` of an analysis. Returns whether more levels are HIGH than before,
+    /// or a check has another state.
+    pub(crate) fn note(&mut self, host: &HostName, levels: &Levels, body: &[u8]) -> bool {
         let high = levels.resources.iter().filter(|resource| resource.level == Level::High);
         let high = u8::try_from(high.count()).unwrap_or(u8::MAX);
         let [low, next, ..] = fingerprint(host.as_str().as_bytes()).to_le_bytes();
         let slot = usize::from(u16::from_le_bytes([low, next]));
-        std::mem::replace(&mut self.0[slot], high) < high
+        let has_changed = states_of_checks(body)
+            .is_some_and(|states| std::mem::replace(&mut self.checks[slot], states) != states);
+        std::mem::replace(&mut self.high[slot], high) < high || has_changed
     }
+}
+
+/// A fingerprint of the states in the list of checks, as a tracker writes it. The analyzer parses no list,
+/// and one that is written in another way only waits for its batch.
+fn states_of_checks(body: &[u8]) -> Option<u32> {
+    const CHECKS: &str = r#"{"kind":"check""#;
+    // `contains` is much faster than a search for the position, and most samples have no checks.
+    let text = std::str::from_utf8(body).ok().filter(|text| text.contains(CHECKS))?;
+    let lists = text.split(CHECKS).skip(1).filter_map(|rest| rest.split(r#"{"kind":""#).next());
+    let states = lists.flat_map(|list| list.split(r#""state":""#).skip(1));
+    let [a, b, c, d, ..] = fingerprint(states.filter_map(|it| it.as_bytes().first())).to_le_bytes();
+    Some(u32::from_le_bytes([a, b, c, d]))
 }
 
 #[cfg(test)]
 mod tests {
-    use resources_core::contract::Measure;
+    use resources_core::contract::{List, Measure};
+    use serde_json::json;
 
     use super::*;
     use crate::{ThresholdRules, classify};
@@ -40,8 +60,27 @@ mod tests {
         let samples = [("a", 5.0), ("a", 99.0), ("a", 99.0), ("b", 99.0), ("a", 5.0), ("a", 80.0)];
         let noted = samples.map(|(host, cpu)| {
             let measure = Measure::new(host.parse().unwrap(), 0, cpu);
-            rises.note(&measure.host, &classify(&measure, &ThresholdRules::default()))
+            rises.note(&measure.host, &classify(&measure, &ThresholdRules::default()), b"{}")
         });
         assert_eq!(noted, [false, true, false, true, false, true]);
+    }
+
+    #[test]
+    fn a_check_that_changes_its_state_is_a_rise() {
+        let (mut rises, measure) = (Rises::new(), Measure::new("a".parse().unwrap(), 0, 1.0));
+        let levels = classify(&measure, &ThresholdRules::default());
+        let samples = [
+            ("check", "ok"),
+            ("check", "ok"),
+            ("ups", "failed"),
+            ("check", "ok"),
+            ("check", "failed"),
+        ];
+        let noted = samples.map(|(kind, state)| {
+            let mut list = List::new(kind, 1_000);
+            list.items.push(serde_json::from_value(json!({"name": "a", "state": state})).unwrap());
+            rises.note(&measure.host, &levels, &serde_json::to_vec(&[list]).unwrap())
+        });
+        assert_eq!(noted, [true, false, false, false, true]);
     }
 }

@@ -158,10 +158,36 @@ pub(crate) const EVENT_MOST_TIMES: usize = 96;
 pub(crate) const PIPELINE_AFTER_MS: u64 = 15 * SECOND_MS;
 pub(crate) const PIPELINE_LEAST_MS: u64 = 5 * SECOND_MS;
 
+// Rules for checks and dependencies
+
+/// The checker has already retried a failure.
+pub(crate) const CHECK_HOLD_MS: u64 = 0;
+pub(crate) const CHECK_CLEAR_HOLD_MS: u64 = 0;
+/// Old and new certificates alternate during a roll-out.
+pub(crate) const CERTIFICATE_CLEAR_HOLD_MS: u64 = HOUR_MS;
+
+/// How long other places are awaited when a check is new, or when one of several returns…
+pub(crate) const PLACE_WAIT_MS: u64 = 30 * SECOND_MS;
+/// … and at least after an outage of the broker or the observer.
+pub(crate) const PLACE_RETURN_WAIT_MS: u64 = MINUTE_MS;
+/// How long the next result of a check is awaited.
+pub(crate) const CHECK_RESULT_WAIT_MS: u64 = 5 * MINUTE_MS;
+/// The order of two times from different machines is only known if they differ by more than this.
+pub(crate) const CLOCK_MARGIN_MS: u64 = SECOND_MS;
+
+/// A dependent waits for this much longer than the alert of its parent host takes.
+pub(crate) const PARENT_MARGIN_MS: u64 = 30 * SECOND_MS;
+/// How long a host may stay away after its parent has returned.
+pub(crate) const RECONNECT_WAIT_MS: u64 = 2 * MINUTE_MS;
+/// How long a parent without an alert counts as down after its own parent has returned.
+pub(crate) const CHAIN_RETURN_WAIT_MS: u64 = 10 * MINUTE_MS;
+
 // Notifications
 
 /// How long an alert waits for others.
 pub(crate) const GROUP_MS: u64 = 30 * SECOND_MS;
+/// Within that time, so many notifications about checks do not wait.
+pub(crate) const PROMPT_NOTIFICATIONS: usize = 3;
 pub(crate) const LONGEST_GROUP_MS: u64 = DAY_MS;
 /// Alerts listed in one notification.
 pub(crate) const LISTED: usize = 100;
@@ -183,6 +209,13 @@ pub(crate) const FORGET_AFTER_MS: u64 = 7 * DAY_MS;
 
 /// Most hosts that are judged; analyses of further ones are dropped.
 pub(crate) const MAX_HOSTS: usize = 100_000;
+
+/// Most places, and most checks of all places together. Further ones raise no alert, which the log says.
+pub(crate) const MAX_PLACES: usize = 256;
+pub(crate) const MAX_CHECKS: usize = 10_000;
+/// Most tables for checks in a rules file, and the longest pattern of one. A sign of life has room for all.
+pub(crate) const MAX_CHECK_RULES: usize = 1_000;
+pub(crate) const MAX_CHECK_PATTERN: usize = 128;
 
 /// Most metrics and items of one host that have a problem at a time. Further ones raise no alert, which
 /// the log and the host's report say.

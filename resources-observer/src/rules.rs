@@ -1,5 +1,6 @@
 //! When alerts are raised, for which hosts.
 
+mod checks;
 mod effective;
 mod entry;
 mod event;
@@ -11,6 +12,7 @@ mod kinds;
 mod limit;
 mod limit_table;
 mod limits;
+mod parents;
 mod quiet;
 mod selector;
 mod units;
@@ -27,6 +29,7 @@ use resources_core::glob::Glob;
 pub use resources_core::service::settings_file::SettingsFileError as RulesError;
 use resources_core::service::settings_file::{self, Mistake};
 
+pub(crate) use checks::CheckRule;
 pub(crate) use effective::{HostRules, SERVICE};
 pub(crate) use event::EventRule;
 use file::{Group, RulesFile};
@@ -34,6 +37,7 @@ pub(crate) use findings::Findings;
 pub(crate) use kinds::{Flapping, PipelineRule};
 pub(crate) use limit::LimitRule;
 pub(crate) use limits::name_of_usage;
+pub(crate) use parents::{Parent, ParentKind};
 
 /// All rules of a file, for every host, for groups of hosts and for single ones.
 ///
@@ -57,6 +61,7 @@ impl Rules {
     }
 
     fn read(text: &str) -> Result<Self, Mistake> {
+        checks::CheckTables::check_keys(text)?;
         let mut file: RulesFile = toml::from_str(text)?;
         file.complete()?;
         let mut patterns = Vec::new();

@@ -65,7 +65,15 @@ pub async fn run_reloading(
         questions: notifier_questions,
         status_changed: Arc::clone(&status_changed),
     };
-    let signs = Signs { judge, notifier, status_changed, publisher, broker, mistakes: mistakes() };
+    let signs = Signs {
+        judge,
+        notifier,
+        status_changed,
+        publisher,
+        broker,
+        mistakes: mistakes(),
+        in_force: in_force.clone(),
+    };
     let _signs = AbortOnDropHandle::new(tokio::spawn(signs.publish()));
     let following = tokio::spawn(follow(in_force.clone(), bus.clone(), dry_run));
     let _following = AbortOnDropHandle::new(following);

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use resources_core::bus::{Message, PublishError, Publisher};
 use resources_core::contract::{
-    FileMistake, MAX_BODY_BYTES, Report, ReportMessage, SignOfLife, TargetStatus, Topic,
+    CheckRule, FileMistake, MAX_BODY_BYTES, Report, ReportMessage, SignOfLife, TargetStatus, Topic,
 };
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
@@ -13,6 +13,7 @@ use tokio::sync::{Notify, mpsc, oneshot, watch};
 use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::broker::Broker;
+use crate::reactions::InForce;
 
 const EVERY: Duration = Duration::from_millis(SignOfLife::EVERY_MS);
 
@@ -36,6 +37,8 @@ pub(crate) struct Signs {
     pub(crate) publisher: Publisher,
     pub(crate) broker: Broker,
     pub(crate) mistakes: watch::Receiver<Vec<FileMistake>>,
+    /// The web server needs the rules of checks, to reach the same verdicts.
+    pub(crate) in_force: watch::Receiver<InForce>,
 }
 
 impl Signs {
@@ -44,7 +47,9 @@ impl Signs {
         let mut is_logged = false;
         loop {
             let (known_since_ms, targets) = (ask(&self.judge).await?, ask(&self.notifier).await?);
-            let message = sign(known_since_ms, targets, &self.mistakes.borrow_and_update())?;
+            let quorums = self.in_force.borrow_and_update().rules.quorums();
+            let message =
+                sign(known_since_ms, targets, &self.mistakes.borrow_and_update(), &quorums)?;
             let next = Instant::now() + EVERY;
             let mut pause = LEAST_PAUSE;
             match self.broker.publish(&self.publisher, &message).await {
@@ -70,6 +75,7 @@ impl Signs {
                 () = sleep_until(next) => {}
                 () = self.status_changed.notified() => {}
                 Ok(()) = self.mistakes.changed() => {}
+                Ok(()) = self.in_force.changed() => {}
             }
         }
     }
@@ -86,6 +92,7 @@ fn sign(
     known_since_ms: u64,
     mut targets: Vec<TargetStatus>,
     mistakes: &[FileMistake],
+    quorums: &[CheckRule],
 ) -> Option<Message> {
     let (topic, timestamp_ms) = (Topic::new(Report::KEY).ok()?, now_ms());
     loop {
@@ -93,6 +100,7 @@ fn sign(
         let report = Report { hosts, rules, notifications, known_since_ms, timestamp_ms };
         let mut sign = SignOfLife::new(SignOfLife::EVERY_MS, targets.clone());
         sign.mistakes = mistakes.to_vec();
+        sign.check_rules = quorums.to_vec();
         let body = ReportMessage::new(report, Some(sign));
         let message = Message::json(topic.clone(), &body, timestamp_ms, begin_trace()).ok()?;
         if message.body.len() <= MAX_BODY_BYTES {
@@ -109,6 +117,7 @@ mod tests {
     use tokio::time::timeout;
 
     use super::*;
+    use crate::rules::Rules;
 
     #[tokio::test(start_paused = true)]
     async fn a_sign_needs_an_answer_of_both_workers() {
@@ -119,8 +128,11 @@ mod tests {
         let (changed, broker) = (Arc::new(Notify::new()), Broker::new(bus.link(), None));
         let (status_changed, publisher) = (Arc::clone(&changed), bus.publisher());
         let (_, mistakes) = watch::channel(Vec::new());
+        let (reload, in_force) =
+            watch::channel(InForce { rules: Rules::default(), reactions: None });
         tokio::spawn(
-            Signs { judge, notifier, status_changed, publisher, broker, mistakes }.publish(),
+            Signs { judge, notifier, status_changed, publisher, broker, mistakes, in_force }
+                .publish(),
         );
         let targets = vec![TargetStatus::new("phone", "ntfy")];
         for wait in [EVERY, LEAST_PAUSE, EVERY] {
@@ -139,13 +151,22 @@ mod tests {
             sleep(wait * 3 / 4).await;
             assert!(!to_judge.is_empty(), "the next sign is due after {wait:?}");
         }
+        let mut next_sign = async || {
+            to_judge.recv().await.unwrap().send(7).unwrap();
+            to_notifier.recv().await.unwrap().send(Vec::new()).unwrap();
+            ReportMessage::decode(&stream.next().await.unwrap().body).unwrap().sign_of_life.unwrap()
+        };
+        next_sign().await;
+        reload.send_modify(|it| it.rules = Rules::parse("r", "check.shop.places = 2").unwrap());
+        let sign = timeout(LEAST_PAUSE * 2, next_sign()).await.expect("new rules do not wait");
+        assert_eq!(sign.check_rules, [CheckRule::new("shop", 2.try_into().ok())]);
     }
 
     #[test]
     fn a_sign_with_too_many_targets_keeps_those_that_fail() {
         let mut targets = vec![TargetStatus::new("x".repeat(64), "log"); 5_000];
         targets[4_999].failing_since_ms = Some(1);
-        let message = ReportMessage::decode(&sign(0, targets, &[]).unwrap().body).unwrap();
+        let message = ReportMessage::decode(&sign(0, targets, &[], &[]).unwrap().body).unwrap();
         assert_eq!(message.sign_of_life.unwrap().targets[0].failing_since_ms, Some(1));
     }
 }

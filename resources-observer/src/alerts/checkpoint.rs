@@ -2,7 +2,7 @@
 //! not confirmed: each batch in one transaction.
 
 use resources_core::bus::Position;
-use resources_core::contract::{AlertMessage, HostName, TraceParent};
+use resources_core::contract::{Alert, AlertMessage, HostName, TraceParent};
 use resources_store::repair::Kind;
 use resources_store::{
     Displaced, Format, Json, Location, OpenError, State, begin_write, position_from_columns,
@@ -150,17 +150,25 @@ fn restore(
         .optional()?;
     let Some((position, Json(fleet))) = stored else { return Ok((true, None)) };
     // All are read first: a damaged state must leave nothing in the engine.
-    let mut restored = Vec::new();
+    let (mut restored, mut checks) = (Vec::new(), None);
     let mut hosts = connection.prepare("SELECT name, state FROM hosts")?;
     let mut rows = hosts.query([])?;
     while let Some(row) = rows.next()? {
-        let (name, Json(host)): (String, _) = row.try_into()?;
+        let name: String = row.get(0)?;
+        if name == Alert::CHECKS {
+            checks = Some(row.get(1)?);
+            continue;
+        }
+        let Json(host) = row.get(1)?;
         let name = HostName::new(&name).map_err(|error| {
             rusqlite::Error::FromSqlConversionFailure(0, Type::Text, error.into())
         })?;
         restored.push((name, host));
     }
     engine.restore_fleet(fleet);
+    if let Some(Json(checks)) = checks {
+        engine.restore_checks(checks);
+    }
     restored.into_iter().for_each(|(name, host)| engine.restore_host(name, host));
     Ok((false, position))
 }
@@ -181,6 +189,10 @@ fn write_engine(
             Some(host) => replace.execute(params![name.as_str(), Json(host)])?,
             None => delete.execute([name.as_str()])?,
         };
+    }
+    // An older observer reads this row as a host that it has long not heard of, and deletes it.
+    if let Some(checks) = engine.stored_checks() {
+        replace.execute(params![Alert::CHECKS, Json(checks)])?;
     }
     let (offset, fingerprint) = position_to_columns(position);
     connection

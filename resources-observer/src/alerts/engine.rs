@@ -1,7 +1,9 @@
 //! Decides which alerts follow from analyses and the time. It reads no clock and does no I/O.
 
 mod alert_slot;
+mod checks;
 mod condition;
+mod dependencies;
 mod events;
 mod filling;
 mod fleet;
@@ -14,6 +16,7 @@ mod resource;
 mod sending;
 mod shares;
 mod survey;
+mod ticks;
 mod unusual;
 
 use std::collections::HashMap;
@@ -27,6 +30,8 @@ use resources_core::contract::{
 };
 
 use self::alert_slot::{Context, RaisedAlert};
+use self::checks::Checks;
+use self::dependencies::Dependencies;
 use self::fleet::Fleet;
 use self::host::{Arrival, Host};
 use self::sending::Sending;
@@ -68,6 +73,11 @@ pub struct Engine {
     has_unreported: bool,
     fleet: Fleet,
     pipeline: HostName,
+    checks: Checks,
+    /// The host of alerts about checks, and its rules for quiet hours and flapping.
+    checks_host: HostName,
+    checks_rules: HostRules,
+    dependencies: Dependencies,
     /// Analyses of hosts that found no room.
     dropped: u64,
 }
@@ -80,7 +90,12 @@ impl Engine {
         for name in rules.hosts_with_events() {
             host_of(&mut hosts, name, &rules, &mut shared_rules);
         }
+        let checks_host = reserved_host(Alert::CHECKS);
         Self {
+            checks: Checks::default(),
+            checks_rules: rules.for_host(&checks_host, &Labels::default()),
+            checks_host,
+            dependencies: Dependencies::new(&rules),
             rules,
             shared_rules,
             hosts,
@@ -89,7 +104,7 @@ impl Engine {
             max_hours: 0,
             has_unreported: true,
             fleet: Fleet::default(),
-            pipeline: pipeline_host(),
+            pipeline: reserved_host(Alert::PIPELINE),
             dropped: 0,
         }
     }
@@ -105,6 +120,9 @@ impl Engine {
         for name in self.rules.hosts_with_events() {
             host_of(&mut self.hosts, name, &self.rules, &mut self.shared_rules);
         }
+        self.checks.set_rules(&self.rules);
+        self.checks_rules = self.rules.for_host(&self.checks_host, &Labels::default());
+        self.dependencies = Dependencies::new(&self.rules);
         self.report_all();
     }
 
@@ -144,9 +162,9 @@ impl Engine {
         now_ms: u64,
         alerts: &mut Vec<AlertMessage>,
     ) {
-        let earlier = message.earlier.len();
+        let (earlier, newest_ms) = (message.earlier.len(), message.newest.analysis.timestamp_ms);
         for (at, mut sample) in message.into_samples().enumerate() {
-            let sending = Sending::take_from(&mut sample, at < earlier);
+            let sending = Sending::take_from(&mut sample, at < earlier, newest_ms);
             // No rule can judge the load of the machine around a container: the cores are those of
             // the container.
             sample.analysis.load_average.take_if(|_| sample.coverage.shared_load);
@@ -169,7 +187,7 @@ impl Engine {
             known => known,
         };
         let Some(host) = host else {
-            self.dropped += 1;
+            self.dropped += u64::from(*name != self.checks_host);
             return;
         };
         self.has_unreported |= !host.is_reported;
@@ -185,7 +203,7 @@ impl Engine {
             if self.fleet.received_ms == 0 {
                 self.clear_pipeline(EndReason::Recovered, now_ms, alerts);
             }
-            return;
+            return self.judge_list_of_checks(analysis, lists, sending, now_ms, alerts);
         }
         let arrival = host.receive(
             analysis,
@@ -210,6 +228,7 @@ impl Engine {
                 if analysis.system.is_some() && host.relabel(&analysis.labels) {
                     let (rules, shared) = (&self.rules, &mut self.shared_rules);
                     host.set_rules(rules_of(rules, shared, name, &analysis.labels));
+                    self.dependencies.relabel(name, &analysis.labels);
                     self.has_unreported = true;
                 }
                 let context = &mut Context { host: name, now_ms, alerts };
@@ -221,6 +240,9 @@ impl Engine {
             }
         }
         self.pipeline_works(now_ms, alerts);
+        if !matches!(arrival, Arrival::OtherRun { .. }) {
+            self.judge_list_of_checks(analysis, lists, sending, now_ms, alerts);
+        }
     }
 
     /// Forgets a host that was removed, as received at `now_ms`, and clears its alerts. A host that
@@ -243,7 +265,10 @@ impl Engine {
             return;
         }
         let rules = rules_of(rules, shared, name, &Labels::default());
-        host.remove(until_ms, rules, &mut Context { host: name, now_ms, alerts });
+        let context = &mut Context { host: name, now_ms, alerts };
+        host.remove(until_ms, rules, context);
+        self.checks.remove_place(EndReason::HostRemoved, context);
+        self.dependencies.relabel(name, &Labels::default());
         mark_changed(&mut self.changed, name, host);
     }
 
@@ -303,40 +328,20 @@ impl Engine {
             self.clock_set_back(now_ms);
         }
         self.judge_pipeline(now_ms, alerts);
+        self.follow_parents(now_ms);
         let first = alerts.len();
-        let mut forgotten = Vec::new();
-        for (name, host) in &mut self.hosts {
-            if now_ms < host.due_ms {
-                continue;
-            }
-            let before = alerts.len();
-            let context = &mut Context { host: name, now_ms, alerts };
-            let has_changed = if !host.is_forgotten(&self.fleet, now_ms) {
-                host.tick(&self.fleet, context)
-            } else if self.rules.hosts_with_events().any(|named| named == name) {
-                host.forget_tracker();
-                true
-            } else {
-                forgotten.push(name.clone());
-                false
-            };
-            doubt_removed_rules(host, &mut alerts[before..]);
-            if has_changed || alerts.len() > before {
-                mark_changed(&mut self.changed, name, host);
-            }
-        }
+        self.tick_hosts(now_ms, alerts);
         // The table has no order, and the same input gives the same output.
         alerts[first..].sort_by(|one, other| one.host.cmp(&other.host));
-        for name in forgotten {
-            self.hosts.remove(&name);
-            self.changed.push(name);
-        }
+        self.judge_checks(None, now_ms, alerts);
+        self.list_dependents(&mut alerts[first..], now_ms);
     }
 
     /// Our clock was set back to `now_ms`: nothing was received later.
     fn clock_set_back(&mut self, now_ms: u64) {
         let by_ms = self.fleet.ticked_ms - now_ms;
         self.fleet.clock_set_back(now_ms);
+        self.checks.clock_set_back(by_ms, now_ms);
         for (name, host) in &mut self.hosts {
             host.clock_set_back(by_ms, now_ms);
             mark_changed(&mut self.changed, name, host);
@@ -357,8 +362,16 @@ impl Engine {
             return;
         }
         let name = &alert.host;
+        if *name == self.checks_host {
+            return self.checks.adopt(alert, raised, &self.rules, now_ms);
+        }
         if let Some(host) = host_of(&mut self.hosts, name, &self.rules, &mut self.shared_rules) {
-            host.adopt(alert, raised, now_ms);
+            if alert.resource.as_deref() == Some(AlertMessage::CUT_OFF) {
+                host.received_ms = now_ms;
+                self.checks.adopt(alert, raised, &self.rules, now_ms);
+            } else {
+                host.adopt(alert, raised, now_ms);
+            }
             host.awaits_labels = self.rules.depend_on_labels();
             mark_changed(&mut self.changed, name, host);
         }
@@ -451,7 +464,7 @@ impl Engine {
 
     /// Everything that changed is stored.
     pub(super) fn stored(&mut self) {
-        self.hours = Vec::new();
+        (self.hours, self.checks.changed) = (Vec::new(), false);
         for name in self.changed.drain(..) {
             if let Some(host) = self.hosts.get_mut(&name) {
                 host.changed = false;
@@ -489,8 +502,8 @@ fn doubt_removed_rules(host: &Host, alerts: &mut [AlertMessage]) {
     }
 }
 
-fn pipeline_host() -> HostName {
-    HostName::new(Alert::PIPELINE).unwrap_or_else(|_| unreachable!("it is a host name"))
+fn reserved_host(name: &str) -> HostName {
+    HostName::new(name).unwrap_or_else(|_| unreachable!("it is a host name"))
 }
 
 fn mark_changed(changed: &mut Vec<HostName>, name: &HostName, host: &mut Host) {
@@ -506,7 +519,8 @@ fn host_of<'a>(
     rules: &Rules,
     shared: &mut SharedRules,
 ) -> Option<&'a mut Box<Host>> {
-    let has_room = hosts.len() < MAX_HOSTS;
+    // The state of checks is stored under that name.
+    let has_room = hosts.len() < MAX_HOSTS && name.as_str() != Alert::CHECKS;
     match hosts.entry(name.clone()) {
         Entry::Occupied(known) => Some(known.into_mut()),
         Entry::Vacant(vacant) => has_room.then(|| {

@@ -14,6 +14,7 @@ use resources_store::{Location, OpenError};
 use super::checkpoint::Checkpoint;
 use super::engine::Engine;
 use super::events::{host_of, names_of};
+use crate::defaults::{MAX_CHECKS, MAX_PLACES};
 use crate::rules::Rules;
 
 /// How far back a first start reads: trackers send their labels once a minute.
@@ -200,6 +201,9 @@ impl Judge {
         }
         self.engine.follow_clock(now_ms);
         self.engine.judge_time(now_ms, &mut alerts);
+        for warning in self.engine.take_warnings(now_ms) {
+            tracing::warn!("rules: {warning}");
+        }
         HOSTS.set(as_gauge(self.engine.host_count()));
         self.alerts.extend(alerts.into_iter().map(|alert| (alert, None)));
     }
@@ -254,6 +258,12 @@ impl Judge {
             tracing::warn!(
                 count,
                 "skipped {count} wrong earlier samples, first in {topic}: {reason:?}"
+            );
+        }
+        if self.engine.take_crowded() {
+            tracing::warn!(
+                "only {MAX_PLACES} places and {MAX_CHECKS} checks are judged, and further ones raise no \
+                 alert; remove those that are not needed"
             );
         }
         let dropped = std::mem::take(&mut self.dropped);

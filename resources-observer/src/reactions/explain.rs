@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use humantime::format_duration;
-use resources_core::contract::{Alert, AlertKind, AlertState, HostName, Labels, RuleText};
+use resources_core::contract::{Alert, AlertKind, AlertState, HostName, Labels, Level, RuleText};
 
 use super::Reactions;
 use super::config::{Config, PERIODS, Reaction};
@@ -75,6 +75,14 @@ impl Reactions {
         if let Ok(fleet) = HostName::new(Alert::PIPELINE) {
             text += "\nNotifications when no samples arrive from any host:\n";
             text += &shown(&self.line("pipeline", &example(&fleet, AlertKind::Pipeline, None)));
+        }
+        if let Ok(checks) = HostName::new(Alert::CHECKS) {
+            text += "\nNotifications about checks:\n";
+            let down = example(&checks, AlertKind::Failed, Some("check:example"));
+            let resource = Some("certificate:example".into());
+            let certificate = Alert { resource, level: Some(Level::Medium), ..down.clone() };
+            text += &shown(&self.line("check", &down));
+            text += &shown(&self.line("certificate", &certificate));
         }
         text
     }

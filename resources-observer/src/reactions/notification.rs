@@ -5,7 +5,7 @@ mod text;
 use std::ops::Range;
 
 use resources_core::contract::{
-    Alert, AlertKind, AlertMessage, AlertState, EndReason, HostName, Level, TraceParent,
+    Alert, AlertKind, AlertMessage, AlertState, EndReason, Figure, HostName, Level, TraceParent,
 };
 use resources_core::text::without_direction_marks;
 use serde::{Deserialize, Serialize};
@@ -305,11 +305,21 @@ pub(super) fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// The page of the host around that time, or the page of all hosts when there are several.
+/// The check that `alert` is about, if its name needs no escaping in an address or a header.
+fn check_of(alert: &Alert) -> Option<&str> {
+    let (_, name) = alert.resource.as_deref()?.split_once(':')?;
+    (alert.host.as_str() == Alert::CHECKS && Figure::is_name(name)).then_some(name)
+}
+
+/// The page of the host around that time or of the check, or the page of all when there are several.
 fn page_of(page: &Url, alerts: &[Listed]) -> Box<str> {
     let mut page = page.clone();
-    if let Some(Listed { alert: first, .. }) = alerts.first()
-        && first.host.as_str() != Alert::PIPELINE
+    let mut checks = alerts.iter().map(|listed| check_of(&listed.alert));
+    if !alerts.is_empty() && alerts.iter().all(|it| it.alert.host.as_str() == Alert::CHECKS) {
+        let only = checks.next().flatten().filter(|first| checks.all(|it| it == Some(first)));
+        page.set_fragment(Some(&only.map_or("/checks".into(), |name| format!("/checks/{name}"))));
+    } else if let Some(Listed { alert: first, .. }) = alerts.first()
+        && !Alert::is_reserved_host(first.host.as_str())
         && alerts.iter().all(|listed| listed.alert.host == first.host)
     {
         // A host name needs no escaping there.
@@ -339,6 +349,18 @@ mod tests {
         let sent = serde_json::to_string(&notification.for_attempt(Clock::default())).unwrap();
         assert!(sent.is_ascii() && sent.matches("\"ab\"").count() == 5, "{sent}");
         assert!(notification.text().is_ascii());
+    }
+
+    #[test]
+    fn a_notification_about_checks_links_to_their_page() {
+        let (page, host) = ("https://m.example/".parse().unwrap(), Alert::CHECKS.parse().unwrap());
+        let link = |resources: &[&str]| {
+            let listed = |it: &&str| Listed::new(example(&host, AlertKind::Failed, Some(it)), None);
+            page_of(&page, &resources.iter().map(listed).collect::<Vec<_>>())
+        };
+        assert_eq!(&*link(&["check:a.b", "certificate:a.b"]), "https://m.example/#/checks/a.b");
+        assert_eq!(&*link(&["check:a", "check:b"]), "https://m.example/#/checks");
+        assert_eq!(&*link(&["check:a/../b?"]), "https://m.example/#/checks");
     }
 
     #[test]

@@ -275,7 +275,7 @@ impl Notifier {
                 if let Some(reaction) = index
                     && !found.iter().any(|target| target.reaction == reaction)
                 {
-                    found.push(Target { reaction, group_ms });
+                    found.push(Target::new(reaction, group_ms));
                 }
             }
             if one.is_only_for_incidents {
@@ -295,7 +295,8 @@ impl Notifier {
                     None => None,
                 };
                 let per_alert = reactions[receiver.reaction].limits.per_alert;
-                let window_ms = if per_alert { 0 } else { target.group_ms };
+                let outbox = &mut self.receivers[index].outbox;
+                let window_ms = if per_alert { 0 } else { outbox.window_ms(target, now_ms) };
                 let listed = Listed::new(alert.clone(), trace);
                 self.add(index, Entry { listed, window_ms, began_in }, now_ms);
             }

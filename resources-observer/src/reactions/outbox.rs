@@ -16,6 +16,8 @@ use serde::{Deserialize, Serialize};
 use url::Url;
 
 use super::notification::{Counts, Listed, Notification};
+use super::route::Target;
+use crate::defaults::{GROUP_MS, PROMPT_NOTIFICATIONS};
 
 /// Most notifications of a reaction in flight at a time.
 pub(super) const MAX_PARALLEL: usize = 64;
@@ -58,6 +60,9 @@ pub(super) struct Outbox {
     under_way: Vec<Formed>,
     /// When the last notifications were formed, as many as the rate needs.
     formed_ms: VecDeque<u64>,
+    /// When alerts about checks last made a group due at once.
+    #[serde(skip)]
+    prompt_ms: Vec<u64>,
 }
 
 /// A notification in flight, as it is stored.
@@ -182,6 +187,21 @@ impl Outbox {
             self.queue.extend(self.group.take());
         }
         number
+    }
+
+    /// How long an alert for `target` waits for others. The first failed checks do not wait, but many
+    /// that fail one after another must not be a notification each.
+    pub(super) fn window_ms(&mut self, target: &Target, now_ms: u64) -> u64 {
+        let is_due = self.group.as_ref().is_some_and(|group| group.due_ms <= now_ms);
+        if target.busy_group_ms == target.group_ms || is_due {
+            return target.group_ms;
+        }
+        self.prompt_ms.retain(|prompt_ms| now_ms.abs_diff(*prompt_ms) < GROUP_MS);
+        if self.prompt_ms.len() >= PROMPT_NOTIFICATIONS {
+            return target.busy_group_ms;
+        }
+        self.prompt_ms.push(now_ms);
+        target.group_ms
     }
 
     /// How many more raised alerts it takes.

@@ -1,6 +1,6 @@
 //! Which reactions notify of an alert.
 
-use resources_core::contract::{Alert, AlertKind, AlertState, Kind, RoutingKey};
+use resources_core::contract::{Alert, AlertKind, AlertMessage, AlertState, Kind, RoutingKey};
 use serde_json::Value;
 
 use crate::defaults::{GROUP_MS, STATES};
@@ -24,9 +24,23 @@ impl Route {
         self.group_ms.unwrap_or(GROUP_MS)
     }
 
-    fn group_ms_of(&self, alert: &Alert) -> u64 {
-        self.group_ms.unwrap_or_else(|| if is_urgent(alert) { 0 } else { GROUP_MS })
+    fn target(&self, reaction: usize, alert: &Alert) -> Target {
+        let usual = Target::new(reaction, self.usual_group_ms());
+        match self.group_ms {
+            None if is_urgent(alert) => Target::new(reaction, 0),
+            None if is_failed_check(alert) => Target { group_ms: 0, ..usual },
+            _ => usual,
+        }
     }
+}
+
+/// Whether `alert` says that a check, or all checks of a place, have just failed.
+fn is_failed_check(alert: &Alert) -> bool {
+    let resource = alert.resource.as_deref().unwrap_or_default();
+    let is_of_check =
+        alert.host.as_str() == Alert::CHECKS && resource.starts_with(AlertMessage::CHECK);
+    (alert.state, alert.repeat) == (AlertState::Raised, None)
+        && (is_of_check || resource == AlertMessage::CUT_OFF)
 }
 
 /// Whether `alert` says that an item of an urgent kind has just failed. A warning has a level.
@@ -42,6 +56,14 @@ fn is_urgent(alert: &Alert) -> bool {
 pub(super) struct Target {
     pub(super) reaction: usize,
     pub(super) group_ms: u64,
+    /// Its wait when many such alerts come within a short time.
+    pub(super) busy_group_ms: u64,
+}
+
+impl Target {
+    pub(super) const fn new(reaction: usize, group_ms: u64) -> Self {
+        Self { reaction, group_ms, busy_group_ms: group_ms }
+    }
 }
 
 /// The reactions that notify of `alert`, each once, with its shortest wait.
@@ -59,11 +81,14 @@ pub(super) fn targets(routes: &[Route], alert: &Alert, raised: Option<&Alert>) -
         if !route.filter.matches(&key, &fields) {
             continue;
         }
-        let group_ms = route.group_ms_of(alert);
         for &reaction in &route.to {
+            let new = route.target(reaction, alert);
             match targets.iter_mut().find(|target| target.reaction == reaction) {
-                Some(known) => known.group_ms = known.group_ms.min(group_ms),
-                None => targets.push(Target { reaction, group_ms }),
+                Some(known) => {
+                    known.group_ms = known.group_ms.min(new.group_ms);
+                    known.busy_group_ms = known.busy_group_ms.min(new.busy_group_ms);
+                }
+                None => targets.push(new),
             }
         }
         if route.stop {
@@ -111,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn a_ups_on_battery_waits_for_other_alerts_only_if_its_route_says_so() {
+    fn a_ups_on_battery_or_a_check_waits_for_other_alerts_only_if_its_route_says_so() {
         let any = Notification::made_up("x", 0, None, false).alerts.remove(0).alert.alert;
         let failed = |resource: &str| Alert {
             resource: Some(resource.into()),
@@ -123,7 +148,15 @@ mod tests {
             [Route { group_ms: None, ..route("", &[0], 0, false) }, route("", &[1], 7, false)];
         assert_eq!(names(&routes, &failed("ups:main"), None), [(0, 0), (1, 7)]);
         let end = Alert { state: AlertState::Cleared, ..failed("ups:main") };
-        for usual in [end, failed("container:ups")] {
+        let of_checks = |it| Alert { host: Alert::CHECKS.parse().unwrap(), ..failed(it) };
+        for urgent in [of_checks("check:shop"), failed("cut-off")] {
+            let waits = targets(&routes, &urgent, None).into_iter();
+            let waits: Vec<_> = waits.map(|it| (it.group_ms, it.busy_group_ms)).collect();
+            assert_eq!(waits, [(0, GROUP_MS), (7, 7)]);
+        }
+        for usual in
+            [end, failed("container:ups"), failed("check:shop"), of_checks("certificate:shop")]
+        {
             assert_eq!(names(&routes, &usual, None), [(0, GROUP_MS), (1, 7)]);
         }
     }

@@ -3,17 +3,19 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
+use resources_core::contract::List;
 use resources_core::metric::MetricName;
 
 use super::entry::Entry;
 use super::event::EventRule;
 use super::file::Table;
 use super::kinds::{
-    ClockRule, FillingRule, Flapping, RestartedRule, SharedNameRule, SilentRule, StoppedRule,
-    UnusualRule, set,
+    ClockRule, CutOffRule, FillingRule, Flapping, RestartedRule, SharedNameRule, SilentRule,
+    StoppedRule, UnusualRule, set,
 };
 use super::limit::{Limit, LimitRule};
 use super::limits::{LimitRules, MetricRules};
+use super::parents::Parents;
 use super::quiet::QuietHours;
 use super::selector::Selector;
 use super::values::{EventName, Repeat, ServicePatterns};
@@ -42,6 +44,8 @@ pub(crate) struct HostRules {
     pub(crate) restarted: RestartedRule,
     pub(crate) clock: ClockRule,
     pub(crate) shared_name: SharedNameRule,
+    pub(crate) cut_off: CutOffRule,
+    pub(crate) depends_on: Parents,
     pub(crate) quiet: Vec<QuietHours>,
     /// Whether it may be off at any time, without an alert.
     pub(crate) expected_offline: bool,
@@ -67,6 +71,8 @@ impl Default for HostRules {
             restarted: RestartedRule::default(),
             clock: ClockRule::default(),
             shared_name: SharedNameRule::default(),
+            cut_off: CutOffRule::default(),
+            depends_on: Parents::default(),
             quiet: Vec::new(),
             expected_offline: false,
             repeat_ms: None,
@@ -122,6 +128,8 @@ impl HostRules {
         self.restarted.apply(&table.restarted);
         self.clock.apply(&table.clock);
         self.shared_name.apply(&table.shared_name);
+        self.cut_off.apply(&table.cut_off);
+        set(&mut self.depends_on, table.depends_on.clone());
         set(&mut self.quiet, table.quiet.clone());
         set(&mut self.expected_offline, table.expected_offline);
     }
@@ -138,12 +146,21 @@ impl HostRules {
         self.stopped.repeat_ms = repeat;
         self.clock.repeat_ms = repeat;
         self.shared_name.repeat_ms = repeat;
+        self.cut_off.repeat_ms = repeat;
     }
 
     /// The rule for the state of an item, if it can raise an alert.
     pub(crate) fn of_item(&self, kind: &str, item: &str) -> Option<LimitRule> {
-        let is_ignored = kind == SERVICE && self.ignored_services.match_name(item);
-        self.states.of(MetricName::new(kind, Some(item), None), None).filter(|_| !is_ignored)
+        let name = MetricName::new(kind, Some(item), None);
+        let names_kind =
+            |entry: &Entry| entry.text().split_once(':').is_some_and(|it| it.0 == kind);
+        let is_ignored = match kind {
+            SERVICE => self.ignored_services.match_name(item),
+            // Places agree on checks, so one of them alone raises an alert only on request.
+            List::CHECKS => !self.states.entries().any(|it| names_kind(it) && it.matches(name)),
+            _ => false,
+        };
+        self.states.of(name, None).filter(|_| !is_ignored)
     }
 
     /// The rule for a list that is unknown, if it can raise an alert.

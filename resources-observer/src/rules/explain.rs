@@ -5,6 +5,7 @@ use std::fmt::{Display, Write as _};
 use resources_core::contract::{AlertKind, AlertMessage, HostName, Labels, RuleText};
 
 use super::Rules;
+use super::checks::CheckRule;
 use super::effective::HostRules;
 use super::file::Table;
 use super::findings::Findings;
@@ -24,11 +25,15 @@ impl Rules {
                 name if name.starts_with("state ") => {
                     line.name = name.replace("state ", "states.").replace(":*", "").into();
                 }
+                "list check" => line.name = "lists.check".into(),
                 name if name.contains(':') => line.name = format!("metrics.{name:?}").into(),
                 _ => {}
             }
         }
         lines.push(RuleText::new("pipeline", PipelineRule::default().words()));
+        let of_checks = CheckRule::default().lines().into_iter();
+        let keys = ["check.NAME", "check.NAME.certificate"];
+        lines.extend(of_checks.zip(keys).map(|(line, key)| RuleText::new(key, line.text)));
         lines
     }
 
@@ -57,7 +62,24 @@ impl Rules {
         for (host, table) in &self.file.host {
             add(&format!("Host {host}"), table);
         }
-        text + &self.explain_warnings(!self.event_names().is_empty())
+        text + &self.explain_checks() + &self.explain_warnings(!self.event_names().is_empty())
+    }
+
+    /// The rules of a check that no table names, and what each table changes.
+    fn explain_checks(&self) -> String {
+        let lines = |rule: CheckRule| -> Vec<String> {
+            rule.lines().iter().map(|RuleText { name, text, .. }| line(name, text)).collect()
+        };
+        let usual = lines(self.check_rule(|pattern| pattern.as_str() == "*"));
+        let mut text =
+            format!("\nEvery check, unless its table says otherwise:\n{}", usual.concat());
+        for (pattern, _) in self.file.checks.0.iter().filter(|(it, _)| it.as_str() != "*") {
+            let (name, many) = (pattern.as_str(), if pattern.is_literal() { "" } else { "s" });
+            write!(text, "\nCheck{many} {name}, where it differs:\n").ok();
+            let own = lines(self.check_rule(|other| other.as_str() == name || other.matches(name)));
+            text.extend(own.into_iter().filter(|line| !usual.contains(line)));
+        }
+        text
     }
 
     fn explain_warnings(&self, has_events: bool) -> String {
@@ -108,6 +130,8 @@ impl HostRules {
         lines.extend(self.lines_of_lists(findings));
         lines.extend(self.lines_of_events());
         lines.extend(self.lines_of_presence());
+        lines.push(self.line_of_cut_off());
+        lines.extend(self.depends_on.line());
         if !self.quiet.is_empty() {
             let hours = join(self.quiet.iter().map(ToString::to_string), ", ");
             lines.push(RuleText::new("quiet", format!("no alert is raised {hours}")));
@@ -135,6 +159,7 @@ impl HostRules {
             ("restarted", Restarted, "", self.restarted.enabled),
             ("clock", Clock, "", self.clock.enabled),
             ("name", Failed, AlertMessage::SHARED_NAME, self.shared_name.enabled),
+            ("cut_off", Failed, AlertMessage::CUT_OFF, self.cut_off.enabled),
         ];
         let fixed =
             fixed.into_iter().filter(|(.., is_on)| *is_on).map(|(name, kind, resource, _)| {
@@ -178,6 +203,16 @@ impl HostRules {
         self.events
             .iter()
             .map(|(name, rule)| RuleText::new(format!("event {name}"), rule.explain()))
+    }
+
+    fn line_of_cut_off(&self) -> RuleText {
+        let rule = &self.cut_off;
+        let text = format!(
+            "raised when all checks from it fail {}, unless all of them are down{}",
+            held(rule.hold_ms),
+            repeated(rule.repeat_ms)
+        );
+        rule_text("cut_off", rule.enabled, text)
     }
 
     fn lines_of_presence(&self) -> [RuleText; 6] {

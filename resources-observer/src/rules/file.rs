@@ -9,14 +9,16 @@ use serde::Deserialize;
 use serde::de::IgnoredAny;
 use toml::Spanned;
 
+use super::checks::{CheckTable, CheckTables};
 use super::entry::Entry;
 use super::event::EventTable;
 use super::kinds::{
-    ClockTable, FillingTable, FlappingTable, PipelineTable, RestartedTable, SharedNameTable,
-    SilentTable, StoppedTable, UnusualTable,
+    ClockTable, CutOffTable, FillingTable, FlappingTable, PipelineTable, RestartedTable,
+    SharedNameTable, SilentTable, StoppedTable, UnusualTable,
 };
 use super::limit_table::{LimitTable, ListTable, ServicesTable, StateTable};
 use super::limits::LimitRules;
+use super::parents::Parents;
 use super::quiet::QuietHours;
 use super::selector::Selector;
 use super::values::{EventName, FigureName, Repeat};
@@ -30,6 +32,10 @@ pub(super) struct RulesFile {
     pub(super) group: Vec<Spanned<Group>>,
     pub(super) host: BTreeMap<HostName, Table>,
     pub(super) pipeline: PipelineTable,
+    check: BTreeMap<Spanned<String>, CheckTable>,
+    /// The same, once they are checked.
+    #[serde(skip)]
+    pub(super) checks: CheckTables,
     time_zone: Option<Zone>,
     // `reactions` reads these.
     page_url: Option<IgnoredAny>,
@@ -86,6 +92,8 @@ pub(super) struct Table {
     pub(super) restarted: RestartedTable,
     pub(super) clock: ClockTable,
     pub(super) shared_name: SharedNameTable,
+    pub(super) cut_off: CutOffTable,
+    pub(super) depends_on: Option<Parents>,
     pub(super) flapping: FlappingTable,
     pub(super) repeat: Option<Repeat>,
     pub(super) quiet: Option<Vec<QuietHours>>,
@@ -206,6 +214,10 @@ impl RulesFile {
                 table.quiet.iter_mut().flatten().for_each(|quiet| quiet.follow(zone));
                 table.events.values_mut().for_each(|event| event.follow(zone));
             }
+        }
+        match CheckTables::new(std::mem::take(&mut self.check)) {
+            Ok(checks) => self.checks = checks,
+            Err(mistake) => mistakes.push(mistake),
         }
         mistakes.into_iter().min_by_key(|mistake| mistake.at).map_or(Ok(()), Err)
     }

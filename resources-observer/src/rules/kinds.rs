@@ -102,6 +102,15 @@ rule! {
 }
 
 rule! {
+    /// When all checks of a place fail.
+    CutOffRule, CutOffTable, enabled = true {
+        hold: Time => hold_ms: u64 = defaults::CHECK_HOLD_MS,
+        clear_hold: Time => clear_hold_ms: u64 = defaults::CHECK_CLEAR_HOLD_MS,
+        repeat: Repeat => repeat_ms: Option<u64> = None,
+    }
+}
+
+rule! {
     /// When nothing is received from any host.
     PipelineRule, PipelineTable, enabled = true {
         after: Time => after_ms: u64 = defaults::PIPELINE_AFTER_MS,

@@ -6,7 +6,7 @@
 use std::ops::Range;
 use std::sync::{Arc, LazyLock};
 
-use resources_core::contract::{ItemState, ResourceLevel};
+use resources_core::contract::{ItemState, List, ResourceLevel};
 use resources_core::metric::{Family, Metric, MetricName};
 
 use super::entry::Entry;
@@ -62,10 +62,12 @@ impl LimitRules {
         Self(std::iter::once(all).chain(of_kinds).map(Arc::new).collect())
     }
 
-    /// The built-in entry for lists. It is no rule: a list may well be unreadable for lack of a right.
+    /// The built-in entries for lists. Most may well be unreadable for lack of a right, but a dead checker
+    /// would hide that a target is down.
     pub(super) fn of_lists() -> Self {
         let limit = Some(Limit::State(ItemState::Unknown));
-        Self(vec![Arc::new(Entry { limit, ..Entry::for_all() })])
+        let of_checks = Entry::new(Selector::name(List::CHECKS));
+        Self([Entry { limit, ..Entry::for_all() }, of_checks].map(Arc::new).into())
     }
 
     /// The entries of one table, the most exact one last.

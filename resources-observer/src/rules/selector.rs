@@ -33,7 +33,11 @@ impl Selector {
 
     /// The more exact selector has the greater rank.
     pub(super) fn rank(&self) -> (bool, usize) {
-        (self.is_name(), self.text.chars().filter(|c| !matches!(c, '*' | '?')).count())
+        Self::rank_of(&self.text, self.is_name())
+    }
+
+    pub(super) fn rank_of(text: &str, is_name: bool) -> (bool, usize) {
+        (is_name, text.chars().filter(|c| !matches!(c, '*' | '?')).count())
     }
 
     pub(super) fn matches(&self, name: MetricName<'_>) -> bool {

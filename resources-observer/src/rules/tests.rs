@@ -52,6 +52,7 @@ fn the_example_file_holds_the_defaults() {
     let name = host("some-host");
     let labels = Labels::default();
     assert_eq!(example.explain_host(&name, &labels), plain.explain_host(&name, &labels));
+    assert_eq!(example.for_check("shop").lines(), plain.for_check("shop").lines());
     assert!(example.file.group.len() >= 2 && !example.file.host.is_empty());
 }
 

@@ -9,7 +9,7 @@ use resources_core::text::Word;
 use serde::Deserialize;
 
 use crate::bounded::{DurationText, DurationWithin};
-use crate::defaults::LONGEST_TIME_MS;
+use crate::defaults::{LONGEST_TIME_MS, MAX_CHECK_PATTERN};
 
 /// A duration of a rule, in milliseconds.
 pub(super) type Time = DurationWithin<0, LONGEST_TIME_MS>;
@@ -117,6 +117,19 @@ impl TryFrom<String> for EventName {
             }
         }
     }
+}
+
+/// Refuses a `text` that can name no check.
+pub(super) fn check_name(text: &str, is_pattern: bool) -> Result<(), String> {
+    let (longest, signs) =
+        if is_pattern { (MAX_CHECK_PATTERN, "_-.*?[]{},!") } else { (64, "_-.") };
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || signs.contains(c);
+    if (1..=longest).contains(&text.len()) && text.chars().all(is_allowed) {
+        return Ok(());
+    }
+    Err(format!(
+        "no check is called {text:?}; a name has 1 to 64 letters, digits, '_', '-' and '.'"
+    ))
 }
 
 /// The name of a figure of a script.

@@ -1,6 +1,7 @@
 //! The observer around a real broker.
 
 mod at_least_once;
+mod checks;
 mod deleted_stream;
 mod delivery;
 mod events;

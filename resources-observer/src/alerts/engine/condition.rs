@@ -91,6 +91,11 @@ impl<'a> ConditionRule<'a> {
         }
     }
 
+    /// The same, but one that `is_held` raises no alert for now.
+    pub(super) const fn held(self, is_held: bool) -> Self {
+        Self { hold_ms: if is_held { u64::MAX } else { self.hold_ms }, ..self }
+    }
+
     /// With the times of the `rule` of a metric, an item or a list.
     pub(super) fn of(
         kind: AlertKind,

@@ -1,9 +1,12 @@
 //! All hosts together, and the pipeline from them to here.
 
+use std::collections::BTreeMap;
+
 use resources_store::SteadyClock;
 use serde::{Deserialize, Serialize};
 
 use super::alert_slot::AlertSlot;
+use super::dependencies::Outage;
 
 /// Ticks come each second: after a longer pause than this the program was away, and hosts are not
 /// blamed for what it could not receive.
@@ -61,6 +64,9 @@ pub(in crate::alerts) struct Fleet {
     /// Hosts that should send, counted while nothing is received.
     #[serde(skip)]
     pub(super) live: usize,
+    /// Of the parents that were down in the last day, by their names.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) outages: BTreeMap<Box<str>, Outage>,
     delays: ShortestDelays,
 }
 
@@ -119,6 +125,7 @@ impl Fleet {
             *time_ms = now_ms.min(*time_ms);
         }
         self.link_down_ms = self.link_down_ms.map(|since_ms| since_ms.min(now_ms));
+        self.outages.values_mut().for_each(|outage| outage.clock_set_back(now_ms));
     }
 
     /// The delay that all samples have at the moment, such as after an absence of the analyzers.

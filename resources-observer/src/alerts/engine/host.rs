@@ -5,6 +5,7 @@ mod cause;
 mod clock;
 mod gaps;
 mod listing;
+mod parent;
 mod presence;
 mod runs;
 mod trends;
@@ -34,6 +35,7 @@ use super::survey::Survey;
 use super::unusual::{NewHour, Unusual};
 use crate::rules::HostRules;
 
+pub(super) use self::parent::Held;
 pub(super) use self::runs::Arrival;
 
 /// The state of one host, as it is stored.
@@ -216,7 +218,7 @@ impl Host {
             return;
         }
         if is_back && !self.silent.is_idle() {
-            self.judge_silent(false, fleet, context);
+            self.judge_silent(false, Held::default(), fleet, context);
         }
         self.stopped.clear(Subject::default(), EndReason::Recovered, context);
         if !self.restarted.is_idle() {

@@ -56,6 +56,7 @@ impl Engine {
         let is_long_ago = |since_ms: &u64| now_ms.saturating_sub(*since_ms) >= after_ms;
         if let Some(away_ms) = self.fleet.absence_ms(now_ms) {
             self.hosts.values_mut().for_each(|host| host.resume(away_ms, now_ms));
+            self.checks.resume(away_ms, now_ms);
         }
         self.fleet.tick(now_ms);
         if self.fleet.is_pipeline_published && !self.rules.pipeline().enabled {

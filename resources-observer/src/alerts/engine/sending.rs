@@ -12,14 +12,17 @@ pub(super) struct Sending {
     pub(super) wait_ms: u32,
     /// Whether a newer one is in the same message. Its delay then says nothing about any clock.
     pub(super) is_earlier: bool,
+    /// By how much it is older than the newest one of its message.
+    pub(super) age_ms: u64,
 }
 
 impl Sending {
     /// Splits the promised period of `sample`: its `interval_ms` becomes the time between samples.
-    pub(super) fn take_from(sample: &mut AnalysedSample, is_earlier: bool) -> Self {
+    pub(super) fn take_from(sample: &mut AnalysedSample, is_earlier: bool, newest_ms: u64) -> Self {
+        let age_ms = newest_ms.saturating_sub(sample.analysis.timestamp_ms);
         let Analysis { interval_ms, .. } = &mut sample.analysis;
         let period_ms = std::mem::replace(interval_ms, sample.sample_interval_ms);
         let wait_ms = period_ms.zip(*interval_ms).map_or(0, |(all, one)| all.saturating_sub(one));
-        Self { wait_ms: u32::try_from(wait_ms).unwrap_or(u32::MAX), is_earlier }
+        Self { wait_ms: u32::try_from(wait_ms).unwrap_or(u32::MAX), is_earlier, age_ms }
     }
 }

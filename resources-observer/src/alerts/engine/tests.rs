@@ -1,6 +1,9 @@
 mod adopted;
 mod causes;
+mod check_races;
+mod checks;
 mod clock;
+mod dependencies;
 mod ends;
 mod events;
 mod figures;
@@ -19,6 +22,7 @@ mod silence;
 mod stored;
 mod trends;
 mod twins;
+mod world;
 
 use std::collections::{BTreeMap, HashSet};
 

@@ -6,7 +6,7 @@ use resources_core::contract::{
 use resources_core::metric::MetricName;
 use resources_core::text::{number, plain_line};
 
-use super::{Counts, Notification};
+use super::{Counts, Notification, check_of};
 use crate::amount::amount;
 use crate::rules::SERVICE;
 use crate::zone::Zone;
@@ -47,7 +47,8 @@ impl Notification {
     /// The host and what happened, or how many alerts there are. Only ASCII, for headers.
     pub(in crate::reactions) fn title(&self) -> String {
         let ([only], 1) = (&*self.alerts, self.group.count) else { return self.counts_text() };
-        format!("{}: {}", only.alert.host, only.alert.end_reason().map_or("alert", end_word))
+        let subject = check_of(&only.alert).unwrap_or(only.alert.host.as_str());
+        format!("{subject}: {}", only.alert.end_reason().map_or("alert", end_word))
     }
 
     /// Only recoveries count as cleared. Ends that are not listed have no known reason.
@@ -107,7 +108,17 @@ fn line_without_delay(alert: &AlertMessage, clock: &Clock) -> String {
     let lasted = duration(alert.timestamp_ms.saturating_sub(alert.since_ms));
     let ended = clock.time(alert.timestamp_ms);
     let note = alert.note.as_ref().map(|note| format!(": {note}")).unwrap_or_default();
+    let is_check = alert.kind == AlertKind::Failed && matches!(Failed::of(alert), Failed::Check);
     let line = match alert.end_reason() {
+        // The cause comes before the time, as a phone shows only the beginning.
+        None if is_check => {
+            let reminder = if alert.repeat.is_some() { "reminder: " } else { "" };
+            let problem = problem(alert, &name_of(alert, &details));
+            format!("{reminder}{problem}{note} (since {})", clock.time(alert.since_ms))
+        }
+        Some(EndReason::Recovered) if is_check => {
+            format!("{} after {lasted}", recovered(alert, &details))
+        }
         None => {
             let reminder = if alert.repeat.is_some() { "reminder: " } else { "" };
             let problem = raised(alert, &details, &clock.time(alert.since_ms));
@@ -130,7 +141,7 @@ fn line_without_delay(alert: &AlertMessage, clock: &Clock) -> String {
             let name = name_of(alert, &details);
             let (why, problem) = (why_ended(reason, &name), problem(alert, &name));
             let host = match alert.host.as_str() {
-                Alert::PIPELINE => String::new(),
+                Alert::PIPELINE | Alert::CHECKS => String::new(),
                 host => format!("{host}: "),
             };
             format!("{host}{why}; the alert \"{problem}\" ended at {ended}, after {lasted}{note}")
@@ -167,6 +178,9 @@ enum Failed<'a> {
     Reaction(&'a str),
     HubDisk,
     HubDatabase,
+    Check,
+    Certificate,
+    CutOff,
 }
 
 impl<'a> Failed<'a> {
@@ -174,6 +188,14 @@ impl<'a> Failed<'a> {
         let resource = alert.resource.as_deref().unwrap_or_default();
         match resource.strip_prefix(AlertMessage::FAILING_REACTION) {
             Some(reaction) => Self::Reaction(reaction),
+            None if alert.host.as_str() == Alert::CHECKS => {
+                if resource.starts_with(AlertMessage::CERTIFICATE) {
+                    Self::Certificate
+                } else {
+                    Self::Check
+                }
+            }
+            None if resource == AlertMessage::CUT_OFF => Self::CutOff,
             None if resource == AlertMessage::SHARED_NAME => Self::SharedName,
             None if resource == AlertMessage::HUB_DISK => Self::HubDisk,
             None if resource == AlertMessage::HUB_DATABASE => Self::HubDatabase,
@@ -207,6 +229,9 @@ fn problem(alert: &Alert, name: &str) -> String {
             Failed::Reaction(reaction) => format!("notifications to {reaction} keep failing"),
             Failed::HubDisk => "the hub's disk is nearly full".to_owned(),
             Failed::HubDatabase => "a database of the hub is damaged".to_owned(),
+            Failed::Check => format!("{name} is down"),
+            Failed::Certificate => format!("{name} needs renewal"),
+            Failed::CutOff => "cut off".to_owned(),
         },
         AlertKind::Silent => "no samples".to_owned(),
         AlertKind::Stopped => "the tracker was stopped".to_owned(),
@@ -237,6 +262,8 @@ fn raised(alert: &AlertMessage, details: &AlertDetails, since: &str) -> String {
         | (AlertKind::Pipeline, _) => {
             format!("{problem} since {since}")
         }
+        (AlertKind::Failed, Failed::Certificate) => problem,
+        (AlertKind::Failed, Failed::CutOff) => format!("{host} is cut off since {since}"),
         (AlertKind::Silent, _) => format!("{host} sends no samples since {since}"),
         (AlertKind::Restarted, _) => format!("{host} restarted at {since}"),
         _ => format!("{host}: {problem} since {since}"),
@@ -259,6 +286,9 @@ fn recovered(alert: &AlertMessage, details: &AlertDetails) -> String {
             Failed::Reaction(reaction) => format!("notifications to {reaction} arrive again"),
             Failed::HubDisk => "the hub's disk has room again".to_owned(),
             Failed::HubDatabase => "the hub's database is repaired".to_owned(),
+            Failed::Check => format!("{name} is up again"),
+            Failed::Certificate => format!("{name} no longer needs renewal"),
+            Failed::CutOff => format!("{host} reaches its targets again"),
         },
         AlertKind::Silent => format!("{host} sends samples again"),
         AlertKind::Stopped => format!("{host}: the tracker runs again"),
@@ -271,6 +301,12 @@ fn recovered(alert: &AlertMessage, details: &AlertDetails) -> String {
 /// `CPU`, `disk /var`, `nginx.service`, `memory of container db`.
 fn name_of(alert: &Alert, details: &AlertDetails) -> String {
     let resource = alert.resource.as_deref().unwrap_or("the host");
+    match resource.split_once(':').filter(|_| alert.host.as_str() == Alert::CHECKS) {
+        Some(("certificate", check)) => return format!("the certificate of {check}"),
+        Some((_, check)) => return check.to_owned(),
+        None if resource == AlertMessage::CUT_OFF => return "its list of checks".to_owned(),
+        None => {}
+    }
     let name = MetricName::of_resource(resource);
     // The name of an item may have colons.
     if let Some((item, column)) =

@@ -177,7 +177,7 @@ impl Notifier {
                 && *other.name != *failing
                 && !found.iter().any(|target| target.reaction == reaction)
             {
-                found.push(Target { reaction, group_ms });
+                found.push(Target::new(reaction, group_ms));
             }
         }
         found

@@ -187,3 +187,21 @@ fn an_end_that_waits_to_be_sent_again_is_not_overtaken_by_the_next_alert() {
     let first = outbox.form("x", 1_000, &limits, None).unwrap();
     assert_eq!(&*first.notification.alerts[0].alert.id, "alert-3");
 }
+
+#[test]
+fn of_many_failed_checks_only_the_first_are_notified_at_once() {
+    let target = Target { group_ms: 0, ..Target::new(0, GROUP_MS) };
+    let (mut outbox, mut sent) = (Outbox::default(), Vec::new());
+    for second in 0..=70 {
+        let now_ms = second * 1_000;
+        for number in (0..5).filter(|_| second < 20 || second == 70) {
+            let window_ms = outbox.window_ms(&target, now_ms);
+            outbox.add(entry(second * 5 + number, None, window_ms), now_ms, &NONE);
+        }
+        if let Some(formed) = outbox.form("x", now_ms, &NONE, None).cloned() {
+            sent.push((second, formed.notification.group.count));
+            outbox.settle(&formed.notification.id);
+        }
+    }
+    assert_eq!(sent, [(0, 5), (1, 5), (2, 5), (33, 85), (70, 5)]);
+}

@@ -2,7 +2,7 @@
 
 use resources_core::contract::{AlertKind, EndReason};
 
-use super::Host;
+use super::{Held, Host};
 use crate::alerts::engine::alert_slot::{Context, Subject};
 use crate::alerts::engine::condition::ConditionRule;
 use crate::alerts::engine::fleet::{BACKLOG_READ_MS, Fleet};
@@ -59,7 +59,13 @@ impl Host {
             && !is_lost
     }
 
-    pub(super) fn judge_silent(&mut self, holds: bool, fleet: &Fleet, context: &mut Context<'_>) {
+    pub(super) fn judge_silent(
+        &mut self,
+        holds: bool,
+        held: Held,
+        fleet: &Fleet,
+        context: &mut Context<'_>,
+    ) {
         let silent = &self.rules.silent;
         if !self.may_be_called_silent() {
             self.silent.end(Subject::default(), EndReason::RuleRemoved, context);
@@ -71,7 +77,7 @@ impl Host {
             since_ms: Some(self.received_ms),
             ..ConditionRule::at_once(AlertKind::Silent, &self.rules)
         };
-        self.silent.judge(holds, context.now_ms, &rule, context);
+        self.silent.judge(holds, context.now_ms, &rule.held(held.absence), context);
     }
 
     pub(in super::super) fn may_be_called_silent(&self) -> bool {
@@ -97,7 +103,7 @@ impl Host {
             .then_some(due_ms)
     }
 
-    fn judge_stopped(&mut self, fleet: &Fleet, context: &mut Context<'_>) {
+    fn judge_stopped(&mut self, held: Held, fleet: &Fleet, context: &mut Context<'_>) {
         let (subject, rule, now_ms) = (Subject::default(), &self.rules.stopped, context.now_ms);
         if !rule.enabled || self.rules.expected_offline {
             self.stopped.clear(subject, EndReason::RuleRemoved, context);
@@ -113,6 +119,7 @@ impl Host {
         if let Some((since_ms, due_ms)) = self.stopped_ms.zip(self.stopped_due_ms(fleet))
             && now_ms >= due_ms
             && fleet.is_listening()
+            && !held.absence
         {
             self.silent.end(subject, EndReason::Replaced, context);
             self.stopped.raise(AlertKind::Stopped, subject, since_ms.get(), context);
@@ -131,20 +138,23 @@ impl Host {
     ) {
         self.events.follow(&self.rules, context);
         self.events.receive(name, sent_ms, &self.rules, context);
-        self.judge_events(fleet, context);
+        // Only a tick knows whether a parent explains that another event is missing.
+        self.judge_events(!self.rules.depends_on.is_empty(), fleet, context);
         self.plan(fleet, context.now_ms);
     }
 
     /// Returns whether it waits for other events than before.
-    fn judge_events(&mut self, fleet: &Fleet, context: &mut Context<'_>) -> bool {
+    fn judge_events(&mut self, is_held: bool, fleet: &Fleet, context: &mut Context<'_>) -> bool {
         if self.is_removed() {
             // It may be added again.
             self.events_due_ms = context.now_ms + LOOK_EVERY_MS;
             return false;
         }
         let has_changed = self.events.follow(&self.rules, context);
-        let would_have_arrived = fleet.has_all_events(context.now_ms);
-        self.events_due_ms = self.events.judge(would_have_arrived, &self.rules, context);
+        let would_have_arrived = fleet.has_all_events(context.now_ms) && !is_held;
+        let due_ms = self.events.judge(would_have_arrived, &self.rules, context);
+        // While it is held, this stays the time at which the event became overdue.
+        self.events_due_ms = if is_held { due_ms.min(self.events_due_ms) } else { due_ms };
         has_changed
     }
 
@@ -166,8 +176,14 @@ impl Host {
     }
 
     /// Judges what changes with time alone. Returns whether its state changed without an alert.
-    pub(in super::super) fn tick(&mut self, fleet: &Fleet, context: &mut Context<'_>) -> bool {
-        let has_changed = context.now_ms >= self.events_due_ms && self.judge_events(fleet, context);
+    pub(in super::super) fn tick(
+        &mut self,
+        held: Held,
+        fleet: &Fleet,
+        context: &mut Context<'_>,
+    ) -> bool {
+        let has_changed =
+            context.now_ms >= self.events_due_ms && self.judge_events(held.events, fleet, context);
         if !self.restarted.is_idle() && !self.is_restart_undecided(fleet, context.now_ms) {
             self.judge_restarted(None, EndReason::Forgotten, context);
         }
@@ -178,14 +194,17 @@ impl Host {
         let is_silent = self.silent.holds || self.is_silent(fleet, context.now_ms);
         let is_calming = !self.silent.is_idle() && !self.silent.alert.is_raised();
         if is_silent || is_calming || !self.may_be_called_silent() {
-            self.judge_silent(is_silent, fleet, context);
+            self.judge_silent(is_silent, held, fleet, context);
         }
-        self.judge_stopped(fleet, context);
+        self.judge_stopped(held, fleet, context);
         if fleet.has_all_samples(context.now_ms) {
             self.problems.tick(&self.rules, context);
             self.judge_lists_of_scripts(context);
         }
         self.plan(fleet, context.now_ms);
+        if held.absence {
+            self.due_ms = context.now_ms;
+        }
         has_changed
     }
 
@@ -217,7 +236,7 @@ impl Host {
     }
 
     /// How long it may send nothing; `assumed_interval_ms` counts where it promises none.
-    fn silent_after_ms(&self, assumed_interval_ms: u64) -> u64 {
+    pub(in super::super) fn silent_after_ms(&self, assumed_interval_ms: u64) -> u64 {
         let after_ms = self.rules.silent.after_ms(self.interval_or(assumed_interval_ms));
         after_ms.saturating_add(u64::from(self.wait_s) * 1_000)
     }
@@ -234,7 +253,7 @@ impl Host {
     }
 
     /// Since when it sends nothing, without the time in which nothing could be received.
-    fn quiet_since_ms(&self, fleet: &Fleet) -> u64 {
+    pub(super) fn quiet_since_ms(&self, fleet: &Fleet) -> u64 {
         self.received_ms.max(fleet.listening_since_ms)
     }
 

@@ -221,3 +221,35 @@ fn a_pipeline_alert_with_a_cause_does_not_claim_that_no_samples_arrive() {
     let fields = json!({"kind": "pipeline", "state": "cleared", "note": "the broker is back"});
     assert_eq!(line(fields, 0), "the broker is back since 03:17, after 5 min");
 }
+
+#[test]
+fn checks_certificates_and_places_have_words_of_their_own() {
+    for (host, resource, raised, recovered) in [
+        (
+            Alert::CHECKS,
+            "check:shop",
+            "shop is down: why (since 03:12)",
+            "shop is up again after 5 min",
+        ),
+        (
+            Alert::CHECKS,
+            "certificate:shop",
+            "the certificate of shop needs renewal: why",
+            "the certificate of shop no longer needs renewal since 03:17, after 5 min",
+        ),
+        (
+            "paris",
+            "cut-off",
+            "paris is cut off since 03:12: why",
+            "paris reaches its targets again since 03:17, after 5 min",
+        ),
+    ] {
+        let mut fields =
+            json!({"host": host, "kind": "failed", "resource": resource, "note": "why"});
+        assert_eq!(line(fields.clone(), 0), raised);
+        fields["state"] = "cleared".into();
+        assert_eq!(line(fields.clone(), 0), recovered);
+        fields["reason"] = "gone".into();
+        assert!(!line(fields, 0).contains(Alert::CHECKS));
+    }
+}

@@ -1,0 +1,98 @@
+//! The one alert of a place whose checks all fail.
+//!
+//! Its targets may be dead instead, which other places notice a moment later. So the alert waits for
+//! their results.
+
+use resources_core::checks::{Reach, Verdict, Vote};
+use resources_core::contract::{AlertKind, AlertMessage, EndReason, HostName};
+
+use super::check::{Reading, Tally, is_failure};
+use super::judge::Finding;
+use super::notes;
+use super::place::{Place, Standing};
+use crate::alerts::engine::Engine;
+use crate::alerts::engine::alert_slot::{Context, Subject};
+use crate::alerts::engine::condition::ConditionRule;
+use crate::alerts::engine::dependencies::Node;
+use crate::defaults::{CHECK_RESULT_WAIT_MS, CLOCK_MARGIN_MS};
+
+pub(super) const SUBJECT: Subject<'static> = Subject::of(AlertMessage::CUT_OFF);
+
+impl Engine {
+    pub(super) fn judge_places(&mut self, now_ms: u64, alerts: &mut Vec<AlertMessage>) {
+        let has_problem = |(_, place): &(&HostName, &Place)| {
+            !place.cut_off.is_idle() || place.reach.is_some_and(|reach| reach != Reach::Works)
+        };
+        let places = self.checks.places.iter().filter(has_problem);
+        for name in places.map(|(name, _)| name.clone()).collect::<Vec<_>>() {
+            let Some(host) = self.hosts.get(&name) else { continue };
+            let own = &host.rules.cut_off;
+            let finding = match self.checks.places.get(&name) {
+                _ if !own.enabled && !host.awaits_labels => Finding::End(EndReason::RuleRemoved),
+                Some(place) if own.enabled && place.standing == Standing::Heard => {
+                    self.finding_of_place(&name, place, now_ms)
+                }
+                _ => Finding::Unknown,
+            };
+            let rule = ConditionRule {
+                subject: SUBJECT,
+                hold_ms: own.hold_ms,
+                clear_hold_ms: own.clear_hold_ms,
+                repeat_ms: own.repeat_ms,
+                ..ConditionRule::at_once(AlertKind::Failed, &host.rules)
+            };
+            let Some(place) = self.checks.places.get_mut(&name) else { continue };
+            let context = &mut Context { host: &name, now_ms, alerts };
+            self.checks.changed |= finding.apply(&mut place.cut_off, rule, context);
+        }
+    }
+
+    fn finding_of_place(&self, name: &HostName, place: &Place, now_ms: u64) -> Finding {
+        let own = self.checks.checks.values().filter_map(|it| Some((it, it.readings.get(name)?)));
+        let own = own.filter(|(_, reading)| reading.list == place.lists);
+        let readings = own.clone().map(|(_, reading)| reading);
+        if readings.clone().any(|reading| reading.vote == Some(Vote::Up)) {
+            return Finding::Over;
+        }
+        if place.reach == Some(Reach::Works) {
+            // Two checks that have no result may both fail.
+            let is_gone = place.listed.is_some_and(|count| count < 2);
+            return if is_gone { Finding::End(EndReason::Gone) } else { Finding::Unknown };
+        }
+        let failing = own.filter(|(_, reading)| reading.vote.is_some_and(is_failure));
+        let failures: Vec<&Reading> = failing.clone().map(|(_, reading)| reading).collect();
+        let since_ms = failures.iter().map(|reading| reading.since_ms).max();
+        let is_owed = readings.clone().any(|reading| reading.is_awaited(now_ms));
+        let Some(since_ms) = since_ms.filter(|_| !is_owed) else { return Finding::Unknown };
+
+        let (mut passes_elsewhere, mut is_any_not_down, mut is_any_open) = (false, false, false);
+        for (check, reading) in failing {
+            let tally = self.checks.tally(check, now_ms);
+            if tally.is_down() == Some(true) {
+                continue;
+            }
+            is_any_not_down = true;
+            let tally = after_failure(tally, reading, now_ms);
+            passes_elsewhere |= tally.verdict_with(Vote::Down) == Verdict::Up;
+            is_any_open |= tally.awaited > 0;
+        }
+        if !is_any_not_down {
+            return Finding::End(EndReason::Replaced);
+        }
+        if is_any_open && !passes_elsewhere && !place.cut_off.alert.is_raised() {
+            return Finding::Unknown;
+        }
+        let is_held = !place.cut_off.alert.is_raised()
+            && (self.parents_say(Node::Host(name), since_ms, now_ms))
+                .is_none_or(|back_ms| failures.iter().all(|reading| reading.read_ms < back_ms));
+        Finding::Holds { since_ms, note: notes::of_failures(&failures), is_held }
+    }
+}
+
+/// `tally` with the places awaited that have not made the check since `failure` began, for a limited time.
+fn after_failure<'a>(tally: Tally<'a>, failure: &Reading, now_ms: u64) -> Tally<'a> {
+    let is_patient = now_ms < failure.since_ms + CHECK_RESULT_WAIT_MS;
+    tally.without(|other, vote| {
+        is_patient && vote == Vote::Up && other.read_ms <= failure.since_ms + CLOCK_MARGIN_MS
+    })
+}

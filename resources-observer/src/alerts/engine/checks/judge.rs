@@ -1,0 +1,205 @@
+//! Raises and clears the alerts of checks and their certificates.
+
+use resources_core::checks::Vote;
+use resources_core::contract::{AlertKind, AlertMessage, EndReason, HostName, Level};
+
+use super::check::{Check, Reading, Tally, is_failure};
+use super::notes;
+use crate::alerts::engine::Engine;
+use crate::alerts::engine::alert_slot::{Context, Subject};
+use crate::alerts::engine::condition::{Condition, ConditionRule};
+use crate::alerts::engine::dependencies::Node;
+use crate::defaults::{CHECK_RESULT_WAIT_MS, FORGET_AFTER_MS};
+
+/// What the places say of one condition.
+#[derive(Debug)]
+pub(super) enum Finding {
+    Holds {
+        since_ms: u64,
+        note: String,
+        /// Whether its alert waits, as a parent may be the cause.
+        is_held: bool,
+    },
+    Over,
+    Unknown,
+    End(EndReason),
+}
+
+impl Finding {
+    /// Judges `condition` by it. Returns whether there is something new to store.
+    pub(super) fn apply(
+        &self,
+        condition: &mut Condition,
+        rule: ConditionRule<'_>,
+        context: &mut Context<'_>,
+    ) -> bool {
+        let (now_ms, before) = (context.now_ms, (condition.holds, condition.is_idle()));
+        let first = context.alerts.len();
+        match self {
+            Self::Holds { since_ms, note, is_held } => {
+                let subject = Subject { note: Some(note), ..rule.subject };
+                let rule = ConditionRule { subject, since_ms: Some(*since_ms), ..rule };
+                condition.judge(true, now_ms, &rule.held(*is_held), context);
+            }
+            Self::Over => condition.judge(false, now_ms, &rule, context),
+            Self::Unknown => condition.judge_unknown(now_ms),
+            Self::End(reason) => condition.end(rule.subject, *reason, context),
+        }
+        context.alerts.len() > first || before != (condition.holds, condition.is_idle())
+    }
+}
+
+impl Engine {
+    /// Judges the checks and places that have a problem; with `only`, those of that place.
+    pub(in crate::alerts::engine) fn judge_checks(
+        &mut self,
+        only: Option<&HostName>,
+        now_ms: u64,
+        alerts: &mut Vec<AlertMessage>,
+    ) {
+        self.review_places(now_ms, alerts);
+        let is_its = |name: &str| {
+            only.is_none_or(|place| self.checks.get(name).is_some_and(|it| it.is_made_from(place)))
+        };
+        let open: Vec<Box<str>> =
+            self.checks.open.iter().filter(|name| is_its(name)).cloned().collect();
+        for name in open {
+            self.judge_check(&name, now_ms, alerts);
+        }
+        self.judge_places(now_ms, alerts);
+    }
+
+    /// Decides which places are heard, and forgets those that are none any more.
+    fn review_places(&mut self, now_ms: u64, alerts: &mut Vec<AlertMessage>) {
+        let checks = &mut self.checks;
+        if checks.started_ms == 0 {
+            checks.started_ms = now_ms;
+        }
+        // While nothing can be received, no place is to blame.
+        let resumed_ms = match self.fleet.link_down_ms.is_some() || self.fleet.pipeline.is_raised()
+        {
+            true => now_ms + 1,
+            false => checks.started_ms.max(self.fleet.listening_since_ms),
+        };
+        let mut gone = Vec::new();
+        for (name, place) in &mut checks.places {
+            let host = self.hosts.get(name);
+            let absent_ms = host.and_then(|host| host.absent_since_ms());
+            place.review(absent_ms, resumed_ms, checks.last_outage_ms, now_ms);
+            let stale_ms = place.received_ms.max(resumed_ms).saturating_add(place.stale_after_ms);
+            let is_old =
+                self.fleet.steady.limit(now_ms).saturating_sub(stale_ms) >= FORGET_AFTER_MS;
+            if place.has_ended || host.is_none() || (is_old && absent_ms.is_none()) {
+                gone.push(name.clone());
+            }
+        }
+        for host in &gone {
+            checks.remove_place(EndReason::Gone, &mut Context { host, now_ms, alerts });
+        }
+    }
+
+    fn judge_check(&mut self, name: &str, now_ms: u64, alerts: &mut Vec<AlertMessage>) {
+        let Some(check) = self.checks.get(name) else { return };
+        let [down, certificate] = match self.end_of(check, now_ms) {
+            Some(reason) => [Finding::End(reason), Finding::End(reason)],
+            None => {
+                let tally = self.checks.tally(check, now_ms);
+                let certificate = certificate_of(&tally, now_ms);
+                [self.finding_of(name, tally, now_ms), certificate]
+            }
+        };
+        let Some(check) = self.checks.checks.get_mut(name) else { return };
+        let context = &mut Context { host: &self.checks_host, now_ms, alerts };
+        let own = &check.rule;
+        let resources =
+            [AlertMessage::CHECK, AlertMessage::CERTIFICATE].map(|it| [it, name].concat());
+        let rule = ConditionRule {
+            subject: Subject::of(&resources[0]),
+            hold_ms: own.hold_ms,
+            clear_hold_ms: own.clear_hold_ms,
+            repeat_ms: own.repeat_ms,
+            ..ConditionRule::at_once(AlertKind::Failed, &self.checks_rules)
+        };
+        let of_certificate = ConditionRule {
+            subject: Subject { level: Some(Level::Medium), ..Subject::of(&resources[1]) },
+            hold_ms: 0,
+            clear_hold_ms: own.certificate_clear_hold_ms,
+            ..rule
+        };
+        self.checks.changed |= down.apply(&mut check.down, rule, context);
+        self.checks.changed |= certificate.apply(&mut check.certificate, of_certificate, context);
+        if !check.needs_judging() {
+            self.checks.open.remove(name);
+            if check.readings.is_empty() {
+                self.checks.checks.remove(name);
+            }
+        }
+    }
+
+    /// Why both alerts of `check` end, whatever the places say.
+    fn end_of(&self, check: &Check, now_ms: u64) -> Option<EndReason> {
+        if !check.rule.enabled {
+            return Some(EndReason::RuleRemoved);
+        }
+        // The places of an alert that was taken over get time to send, once any place does.
+        let is_awaited = check.adopted_ms.is_some_and(|adopted_ms| {
+            let since_ms = adopted_ms.max(self.fleet.listening_since_ms);
+            let until_ms = match self.checks.first_list_ms {
+                0 => since_ms + FORGET_AFTER_MS,
+                first_ms => since_ms.max(first_ms) + CHECK_RESULT_WAIT_MS,
+            };
+            now_ms < until_ms || !self.fleet.is_listening()
+        });
+        (check.readings.is_empty() && !is_awaited).then_some(EndReason::Gone)
+    }
+
+    fn finding_of(&self, name: &str, tally: Tally<'_>, now_ms: u64) -> Finding {
+        let check = tally.check;
+        match tally.is_down() {
+            None => Finding::Unknown,
+            Some(false) => Finding::Over,
+            Some(true) => {
+                let since_ms = tally.failed_ms().unwrap_or(now_ms);
+                // With a thousand checks down, most calls publish nothing.
+                let is_published = !check.down.alert.is_raised() || check.rule.repeat_ms.is_some();
+                let note = if is_published { notes::of_votes(&tally) } else { String::new() };
+                let is_held = !check.down.alert.is_raised()
+                    && self.parents_say(Node::Check(name), since_ms, now_ms).is_none_or(
+                        |back_ms| {
+                            let is_old =
+                                |it: &Reading, vote| is_failure(vote) && it.read_ms < back_ms;
+                            tally.without(is_old).is_down() != Some(true)
+                        },
+                    );
+                Finding::Holds { since_ms, note, is_held }
+            }
+        }
+    }
+}
+
+/// What follows from the certificate with the least of its lifetime left.
+fn certificate_of(tally: &Tally<'_>, now_ms: u64) -> Finding {
+    let check = tally.check;
+    if check.rule.certificate.is_none() {
+        return Finding::End(EndReason::RuleRemoved);
+    }
+    let seen = tally.votes.iter().filter_map(|(place, it, _)| Some((*place, it.certificate?)));
+    let current = seen.clone().filter(|(_, it)| it.is_current);
+    match current.min_by(|one, other| one.1.percent_left.total_cmp(&other.1.percent_left)) {
+        Some((place, lowest)) if check.is_expiring(&lowest) => {
+            let note = notes::of_certificate(&lowest, place);
+            Finding::Holds { since_ms: now_ms, note, is_held: false }
+        }
+        _ if tally.awaited > 0 || seen.clone().any(|(_, it)| check.is_expiring(&it)) => {
+            Finding::Unknown
+        }
+        Some(_) => Finding::Over,
+        // It passes everywhere without a certificate, as after a change to `tcp://`.
+        None if !tally.votes.is_empty()
+            && tally.votes.iter().all(|(.., vote)| *vote == Vote::Up) =>
+        {
+            Finding::End(EndReason::Gone)
+        }
+        None => Finding::Unknown,
+    }
+}

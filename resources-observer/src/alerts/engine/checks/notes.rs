@@ -1,0 +1,94 @@
+//! The notes of alerts about checks. Each has room for a list of dependents after it.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use resources_core::checks::Vote;
+use resources_core::contract::HostName;
+use resources_core::text::{number, plain_line};
+
+use super::check::{Certificate, Reading, Tally, is_failure};
+
+/// Most characters of the causes, and of the places of one.
+const CAUSES_ROOM: usize = 240;
+const PLACES_ROOM: usize = 70;
+
+/// `status 503 from hub, paris; passes from tokyo`.
+pub(super) fn of_votes(tally: &Tally<'_>) -> String {
+    let failures = tally.votes.iter().filter(|(.., vote)| is_failure(*vote));
+    let causes = by_cause(failures.map(|(place, reading, _)| (*reading, place.as_str())));
+    let causes = causes
+        .iter()
+        .map(|(cause, places)| format!("{cause} from {}", listing(places, ", ", PLACES_ROOM)));
+    let causes = listing(&causes.collect::<Vec<_>>(), "; ", CAUSES_ROOM);
+    let passing = tally.votes.iter().filter(|(.., vote)| *vote == Vote::Up);
+    match &*passing.map(|(place, ..)| place.as_str()).collect::<Vec<_>>() {
+        [] => causes,
+        places => format!("{causes}; passes from {}", listing(places, ", ", PLACES_ROOM)),
+    }
+}
+
+/// `all 12 checks fail: timed out (10), name not found (2)`.
+pub(super) fn of_failures(failures: &[&Reading]) -> String {
+    let causes = by_cause(failures.iter().map(|reading| (*reading, ())));
+    let causes: Vec<String> = match &*causes {
+        [(only, _)] => vec![only.clone()],
+        _ => causes.iter().map(|(cause, all)| format!("{cause} ({})", all.len())).collect(),
+    };
+    format!("all {} checks fail: {}", failures.len(), listing(&causes, ", ", CAUSES_ROOM))
+}
+
+/// `6 days left, 7 % of its lifetime, as seen from hub`.
+pub(super) fn of_certificate(certificate: &Certificate, place: &HostName) -> String {
+    let time = |days: f64| match days * 24.0 {
+        48.0.. => format!("{} days", days.floor()),
+        hours @ 2.0.. => format!("{} hours", hours.floor()),
+        hours => format!("{} min", (hours * 60.0).floor()),
+    };
+    let share = number(certificate.percent_left.floor(), 0);
+    let state = match certificate.days_left {
+        Some(days) if days < 0.0 => format!("expired {} ago", time(-days)),
+        Some(days) => format!("{} left, {share} % of its lifetime", time(days)),
+        None => format!("{share} % of its lifetime left"),
+    };
+    format!("{state}, as seen from {place}")
+}
+
+/// The most frequent cause comes first.
+fn by_cause<'a, T>(failures: impl Iterator<Item = (&'a Reading, T)>) -> Vec<(String, Vec<T>)> {
+    let mut causes: BTreeMap<&str, Vec<T>> = BTreeMap::new();
+    for (reading, about) in failures {
+        let cause = reading.cause.as_deref().map(str::trim).filter(|cause| !cause.is_empty());
+        causes.entry(cause.unwrap_or("fails")).or_default().push(about);
+    }
+    let short = |cause| shortened(&plain_line(cause), CAUSES_ROOM - PLACES_ROOM - 20);
+    let mut causes: Vec<_> = causes.into_iter().map(|(cause, all)| (short(cause), all)).collect();
+    causes.sort_by_key(|(_, all)| Reverse(all.len()));
+    causes
+}
+
+/// `a, b and 7 more`, in at most `room` characters.
+pub(in crate::alerts::engine) fn listing(
+    names: &[impl AsRef<str>],
+    between: &str,
+    room: usize,
+) -> String {
+    let more = |count: usize| if count == 0 { String::new() } else { format!(" and {count} more") };
+    let Some((first, others)) = names.split_first() else { return String::new() };
+    let mut text = shortened(first.as_ref(), room.saturating_sub(more(others.len()).len()));
+    for (at, name) in others.iter().enumerate() {
+        let longer = [&text, between, name.as_ref()].concat();
+        if longer.chars().count() + more(others.len() - at - 1).len() > room {
+            return text + &more(others.len() - at);
+        }
+        text = longer;
+    }
+    text
+}
+
+fn shortened(text: &str, room: usize) -> String {
+    if text.chars().count() <= room {
+        return text.to_owned();
+    }
+    text.chars().take(room.saturating_sub(1)).chain(['…']).collect()
+}

@@ -1,0 +1,241 @@
+//! Places agree on checks.
+
+use super::world::World;
+use super::*;
+
+pub(super) const THREE: &[&str] = &["hub: shop mail", "paris: shop mail", "tokyo: shop mail"];
+pub(super) const ALL: &str = "hub paris tokyo";
+pub(super) const NONE: [&str; 0] = [];
+
+#[test]
+fn a_dead_target_is_one_alert_on_the_sample_that_completes_the_agreement() {
+    let mut world = World::new("default.states.'*'.hold = '0s'", THREE);
+    world.fail(ALL, "shop", "status 503");
+    assert_eq!(world.run(3), NONE, "only the hub has checked");
+    let samples = world.step();
+    world.receive(samples);
+    assert_eq!(world.take(), ["+check:shop"]);
+    assert_eq!(world.note(), "status 503 from hub, paris; passes from tokyo");
+    assert_eq!((world.published[0].host.as_str(), world.published[0].level), (Alert::CHECKS, None));
+    assert_eq!(world.run(200), NONE);
+    world.fail(ALL, "shop", "");
+    assert_eq!(world.run(10), ["-check:shop"]);
+}
+
+#[test]
+fn one_failing_place_raises_an_alert_only_if_a_rule_asks_for_it() {
+    for (rules, expected) in [
+        ("", &NONE[..]),
+        ("default.states.'*:*'.hold = '0s'", &[]),
+        ("default.states.'check:mail'.hold = '0s'", &[]),
+        ("default.states.check.hold = '0s'", &["+paris check:shop"]),
+        ("check.'sh*'.places = 1", &["+check:shop"]),
+        ("check.shop = { places = 1, enabled = false }", &[]),
+        ("check.shop = { places = 1, hold = '10m' }", &[]),
+    ] {
+        let mut world = World::new(rules, THREE);
+        world.fail("paris", "shop", "timed out");
+        assert_eq!(world.run(200), expected, "{rules}");
+    }
+}
+
+#[test]
+fn a_rule_sets_places_holds_and_repeats() {
+    let rules = "check.shop = { places = 3, hold = '30s', clear_hold = '30s', repeat = '1m' }";
+    let mut world = World::new(rules, THREE);
+    world.fail("hub paris", "shop", "refused");
+    assert_eq!(world.run(100), NONE);
+    world.fail("tokyo", "shop", "timed out");
+    assert_eq!((world.run(30), world.run(10)), (vec![], vec!["+check:shop".into()]));
+    assert_eq!(world.note(), "refused from hub, paris; timed out from tokyo");
+    assert_eq!(world.run(60), ["+check:shop"]);
+    world.fail(ALL, "shop", "");
+    assert_eq!((world.run(30), world.run(10)), (vec![], vec!["-check:shop".into()]));
+}
+
+#[test]
+fn a_limit_on_a_duration_is_judged_for_each_place() {
+    let mut world = World::at_start("host.paris.metrics.'check:*:duration'.raise = '50ms'", THREE);
+    assert_eq!(world.run(90), ["+paris check:mail:duration", "+paris check:shop:duration"]);
+}
+
+#[test]
+fn a_silent_place_and_a_stale_list_have_no_vote() {
+    let mut world = World::new("", THREE);
+    world.fail("hub", "shop", "refused");
+    world.set_away("paris", true);
+    assert_eq!(world.run(100), ["+paris silent"]);
+    world.at("tokyo").checks.clear();
+    assert_eq!(world.run(150), ["+check:shop", "+tokyo list:check"]);
+}
+
+#[test]
+fn a_broken_checker_raises_an_alert_about_its_list() {
+    let mut world = World::new("", THREE);
+    world.at("paris").error = Some("checks.toml, line 2");
+    assert_eq!(world.run(80), ["+paris list:check"]);
+    assert_eq!(world.note(), "checks.toml, line 2");
+}
+
+#[test]
+fn unknown_neither_raises_nor_clears() {
+    let mut world = World::new("", &["hub: shop mail"]);
+    for (cause, expected) in
+        [("cannot check", &NONE[..]), ("refused", &["+check:shop"]), ("cannot check", &[])]
+    {
+        world.fail("hub", "shop", cause);
+        assert_eq!(world.run(400), expected);
+    }
+    world.set_away("hub", true);
+    assert_eq!(world.run(400), ["+hub silent"]);
+}
+
+#[test]
+fn an_alert_ends_when_no_place_lists_its_check_or_its_rule_is_off() {
+    let down = || {
+        let mut world = World::new("", &["hub: shop mail", "paris: shop mail"]);
+        world.fail("hub paris", "shop", "refused");
+        assert_eq!(world.run(10), ["+check:shop"]);
+        world.at("hub").checks.remove("shop");
+        assert_eq!(world.run(100), NONE);
+        world
+    };
+    let mut world = down();
+    world.restart();
+    world.at("paris").checks.remove("shop");
+    assert_eq!(world.run(10), ["-check:shop Gone"]);
+    assert!(world.stage.engine.checks.get("shop").is_none());
+
+    let mut world = down();
+    let (mut analysis, mut list) = (sample("paris", 999, 171_000, 1.0), List::new("check", 1));
+    (list.ended, analysis.interval_ms) = (true, None);
+    world.receive([(analysis, vec![list])]);
+    assert_eq!(world.run(1), ["-check:shop Gone"]);
+
+    let mut world = down();
+    let removal = serde_json::json!({"host": "paris", "timestamp_ms": world.now_ms()});
+    let (removal, now_ms) = (serde_json::from_value(removal).unwrap(), world.now_ms());
+    world.stage.engine.judge_removal(&removal, now_ms, &mut world.stage.alerts);
+    world.machines.remove("paris");
+    assert_eq!(world.run(1), ["-check:shop Gone"]);
+
+    let mut world = down();
+    world.stage.engine.set_rules(Rules::parse("r", "check.'*'.enabled = false").unwrap());
+    assert_eq!(world.run(1), ["-check:shop RuleRemoved"]);
+}
+
+#[test]
+fn a_certificate_is_one_alert_that_survives_missing_values_and_a_roll_out() {
+    let mut world = World::new("check.mail.certificate = 'off'", THREE);
+    world.at("hub").certificate = Some(33.0);
+    world.at("paris").certificate = Some(10.0);
+    assert_eq!(world.run(20), NONE);
+    (world.at("paris").certificate, world.at("tokyo").certificate) = (Some(7.0), Some(9.0));
+    assert_eq!(world.run(20), ["+certificate:shop"]);
+    assert_eq!(world.note(), "6 days left, 7 % of its lifetime, as seen from paris");
+    assert_eq!(world.published[0].level, Some(Level::Medium));
+    world.at("tokyo").certificate = Some(99.0);
+    world.fail("paris", "shop", "certificate expired");
+    for certificate in [Some(-1.0), None] {
+        world.at("paris").certificate = certificate;
+        assert_eq!(world.run(3_700), NONE);
+    }
+    world.fail("paris", "shop", "");
+    for percent in [99.0, 5.0, 99.0, 5.0, 99.0] {
+        world.at("paris").certificate = Some(percent);
+        assert_eq!(world.run(if percent > 50.0 { 1_500 } else { 10 }), NONE);
+    }
+    assert_eq!(world.run(2_200), ["-certificate:shop"]);
+}
+
+#[test]
+fn a_check_that_passes_without_a_certificate_has_no_alert_about_one() {
+    let mut world = World::new("", &["hub: shop"]);
+    world.at("hub").certificate = Some(-2.0);
+    assert_eq!(world.run(10), ["+certificate:shop"]);
+    assert_eq!(world.note(), "expired 43 hours ago, as seen from hub");
+    world.at("hub").certificate = None;
+    assert_eq!(world.run(10), ["-certificate:shop Gone"]);
+}
+
+#[test]
+fn a_place_that_is_cut_off_gets_one_alert_whatever_the_clocks_say() {
+    for clock_ms in [0, -300_000, 300_000, 4_000] {
+        let mut world = World::at_start("", THREE);
+        (world.at("hub").clock_ms, world.at("tokyo").clock_ms) = (-clock_ms, clock_ms);
+        assert_eq!(world.run(60), NONE);
+        world.fail("hub", "*", "timed out");
+        world.fail("hub", "mail", "name not found");
+        assert_eq!(world.run(3), NONE, "the others have not checked since");
+        assert_eq!(world.run(4), ["+hub cut-off"], "{clock_ms}");
+        assert_eq!(world.note(), "all 2 checks fail: name not found (1), timed out (1)");
+        assert_eq!(world.run(400), NONE);
+        world.at("hub").failing.clear();
+        assert_eq!(world.run(13), ["-hub cut-off"]);
+
+        for cause in ["timed out", "status 503"] {
+            world.fail(ALL, "*", cause);
+            assert_eq!(world.run(100), ["+check:mail", "+check:shop"], "{clock_ms}");
+            world.fail(ALL, "*", "");
+            assert_eq!(world.run(700), ["-check:mail", "-check:shop"], "{clock_ms}");
+        }
+    }
+}
+
+#[test]
+fn the_only_place_is_cut_off_unless_a_target_answers() {
+    for (rules, cause, expected) in [
+        ("", "timed out", &["+hub cut-off"][..]),
+        ("", "status 503", &["+check:mail", "+check:shop"]),
+        ("host.hub.cut_off.enabled = false", "timed out", &[]),
+    ] {
+        let mut world = World::new(rules, &["hub: shop mail"]);
+        world.fail("hub", "*", cause);
+        assert_eq!(world.run(1), expected);
+    }
+}
+
+#[test]
+fn the_alerts_of_checks_replace_that_of_a_place() {
+    let mut world = World::new("", THREE);
+    world.fail("hub", "*", "timed out");
+    assert_eq!(world.run(10), ["+hub cut-off"]);
+    world.fail(ALL, "*", "timed out");
+    assert_eq!(world.run(10), ["+check:mail", "+check:shop", "-hub cut-off Replaced"]);
+}
+
+#[test]
+fn a_place_waits_for_the_results_of_others_for_five_minutes() {
+    let mut world = World::new("", &THREE[..2]);
+    world.at("paris").is_stuck = true;
+    world.fail("hub", "*", "timed out");
+    assert_eq!((world.run(295), world.run(10)), (vec![], vec!["+hub cut-off".into()]));
+}
+
+#[test]
+fn a_thousand_checks_are_stored_only_when_they_have_a_problem() {
+    let mut world = World::at_start("", THREE);
+    for machine in world.machines.values_mut() {
+        machine.checks.extend((2..1_000).map(|number| (format!("site-{number}"), None)));
+    }
+    world.run(10);
+    assert!(serde_json::to_vec(world.stage.engine.stored_checks().unwrap()).unwrap().len() < 300);
+    world.fail(ALL, "shop", "refused");
+    assert_eq!(world.run(10), ["+check:shop"]);
+    assert!(serde_json::to_vec(world.stage.engine.stored_checks().unwrap()).unwrap().len() < 600);
+    world.stage.engine.stored();
+    world.run(10);
+    assert!(world.stage.engine.stored_checks().is_none());
+}
+
+#[test]
+fn places_beyond_the_limit_are_reported_and_a_note_has_room_for_all_others() {
+    let names = (0..=crate::defaults::MAX_PLACES).map(|it| &*format!("{it:x>150}: shop").leak());
+    let mut world = World::at_start("", &names.collect::<Vec<_>>());
+    for (at, machine) in world.machines.values_mut().enumerate() {
+        machine.failing.insert("shop", format!("{}{:é<200}", at % 7, "\n").leak());
+    }
+    assert_eq!(world.run(41), ["+check:shop"]);
+    assert!(world.stage.engine.take_crowded());
+    assert!(world.note().chars().count() < 330 && !world.note().contains('\n'), "{}", world.note());
+}

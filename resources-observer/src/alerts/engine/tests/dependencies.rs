@@ -1,0 +1,177 @@
+//! One alert for a parent that is down, instead of one for each dependent.
+
+use super::checks::NONE;
+use super::world::World;
+use super::*;
+
+const SITE: &[&str] = &["hub: uplink shop other", "gw", "db", "web"];
+
+const BEHIND_GW: &str = "check.shop.depends_on = { host = 'gw' }\n\
+     [[group]]\nhosts = ['gw', 'db', 'web']\nrules.depends_on = { host = 'gw' }";
+
+#[test]
+fn a_gateway_has_the_one_alert_and_afterwards_only_dead_dependents_have_theirs() {
+    let mut world = World::new(BEHIND_GW, SITE);
+    world.set_away("gw db web", true);
+    world.fail("hub", "shop", "timed out");
+    assert_eq!(world.run(400), ["+gw silent"]);
+    assert_eq!(world.note(), "2 hosts and 1 check depend on it: db, web, check shop");
+    world.restart();
+    assert_eq!(world.run(400), NONE);
+    world.at("hub").is_stuck = true;
+    world.set_away("gw", false);
+    assert_eq!(world.run(60), ["-gw silent"]);
+    world.restart();
+    world.set_away("web", false);
+    assert_eq!(world.run(55), NONE);
+    assert_eq!(world.run(10), ["+db silent"]);
+    world.at("hub").is_stuck = false;
+    assert_eq!(world.run(10), ["+check:shop"]);
+}
+
+#[test]
+fn a_check_needs_a_result_from_after_its_parent_returned() {
+    let mut world = World::new(BEHIND_GW, SITE);
+    world.set_away("gw", true);
+    world.fail("hub", "shop", "timed out");
+    assert_eq!(world.run(102), ["+gw silent"]);
+    world.set_away("gw", false);
+    world.fail("hub", "shop", "");
+    assert_eq!(world.run(100), ["-gw silent"]);
+}
+
+#[test]
+fn a_dependent_of_a_parent_that_works_loses_no_time() {
+    let mut world = World::new(BEHIND_GW, SITE);
+    world.set_away("db", true);
+    world.fail("hub", "shop", "refused");
+    assert_eq!(world.run(3), ["+check:shop"]);
+    assert_eq!(world.run(12), ["+db silent"]);
+    world.set_away("gw", true);
+    assert_eq!(world.run(100), ["+gw silent"], "raised alerts stay");
+    world.set_away("db", false);
+    assert_eq!(world.run(1), ["-db silent"]);
+}
+
+#[test]
+fn a_dependent_that_fails_first_waits_for_a_slow_parent_with_a_bound() {
+    for parent in ["fails", "passes", "hangs"] {
+        let mut world = World::new("host.db.depends_on = { check = 'uplink' }", SITE);
+        world.at("hub").is_stuck = true;
+        world.set_away("db", true);
+        assert_eq!(world.run(200), NONE);
+        world.at("hub").is_stuck = parent == "hangs";
+        world.fail("hub", "uplink", if parent == "fails" { "no reply" } else { "" });
+        let expected = match parent {
+            "fails" => [&["+check:uplink"][..], &[]],
+            "passes" => [&["+db silent"][..], &[]],
+            _ => [&[][..], &["+db silent"]],
+        };
+        assert_eq!([world.run(10), world.run(400)], expected, "{parent}");
+        if parent == "fails" {
+            assert_eq!(world.note(), "no reply from hub; 1 host depends on it: db");
+        }
+    }
+}
+
+#[test]
+fn a_parent_check_counts_as_down_while_its_only_place_is_cut_off() {
+    let mut world = World::new("host.db.depends_on = { check = 'uplink' }", SITE);
+    world.set_away("db", true);
+    world.fail("hub", "*", "timed out");
+    assert_eq!(world.run(400), ["+hub cut-off"]);
+    assert_eq!(world.note(), "all 3 checks fail: timed out; 1 host depends on it: db");
+}
+
+#[test]
+fn stopped_missing_and_cut_off_are_held_back_too() {
+    let rules = "[host.db]\ndepends_on = { host = 'gw' }\nevents.done.every = '100s'\n\
+                 [host.hub]\ndepends_on = [{ host = 'web' }, { host = 'gw' }]";
+    let mut world = World::new(rules, SITE);
+    world.stage.engine.events_link(true, world.now_ms());
+    (world.at("gw").is_stopping, world.at("db").is_stopping) = (true, true);
+    world.fail("hub", "*", "timed out");
+    assert_eq!(world.run(400), ["+gw stopped"]);
+    world.set_away("gw", false);
+    assert_eq!(world.run(30), ["-gw stopped", "+hub cut-off"]);
+    assert_eq!(world.run(100), ["+db event:done", "+db stopped"]);
+}
+
+#[test]
+fn a_label_is_down_when_all_its_hosts_are() {
+    let mut world = World::at_start("default.depends_on.labels.role = 'gateway'", SITE);
+    world.at("gw").labels = vec!["role=gateway"];
+    world.at("web").labels = vec!["role=gateway", "zone=b"];
+    world.run(60);
+    world.set_away("gw db", true);
+    assert_eq!(world.run(100), ["+db silent", "+gw silent"]);
+    assert_eq!(world.note(), "");
+    world.set_away("db", false);
+    world.run(700);
+    world.restart();
+    world.set_away("web db", true);
+    assert_eq!(world.run(400), ["+web silent"]);
+    assert_eq!(world.note(), "2 hosts depend on it: db, hub");
+}
+
+#[test]
+fn a_chain_has_one_alert_and_returns_link_by_link() {
+    let rules = "host.gw.depends_on.check = 'uplink'\nhost.db.depends_on.host = 'gw'\n\
+                 check.shop.depends_on.host = 'db'";
+    let mut world = World::new(rules, SITE);
+    world.set_away("gw db", true);
+    world.fail("hub", "shop", "timed out");
+    assert_eq!(world.run(1), NONE);
+    world.fail("hub", "uplink", "no reply");
+    world.at("hub").is_stuck = true;
+    assert_eq!(world.run(100), NONE);
+    world.at("hub").is_stuck = false;
+    assert_eq!(world.run(400), ["+check:uplink"]);
+    assert!(world.note().ends_with("2 hosts and 1 check depend on it: db, gw, check shop"));
+    world.fail("hub", "uplink", "");
+    assert_eq!(world.run(100), ["-check:uplink"]);
+    world.set_away("gw", false);
+    assert_eq!(world.run(100), NONE);
+    world.set_away("db", false);
+    world.fail("hub", "shop", "");
+    assert_eq!(world.run(400), NONE);
+}
+
+#[test]
+fn a_circle_raises_one_alert() {
+    let rules = "host.db.depends_on.host = 'web'\nhost.web.depends_on.host = 'db'";
+    let mut world = World::new(rules, SITE);
+    world.set_away("db web", true);
+    assert_eq!(world.run(400), ["+db silent"]);
+    assert_eq!(world.note(), "1 host depends on it: web");
+    world.set_away("db", false);
+    assert_eq!(world.run(130), ["-db silent", "+web silent"]);
+}
+
+#[test]
+fn a_parent_that_is_unknown_or_raises_no_alert_holds_nothing_back() {
+    let rules = "host.db.depends_on = [{ host = 'typo' }, { check = 'nope' }, { host = 'gw' }]\n\
+                 host.gw.expected_offline = true";
+    let mut world = World::new(rules, SITE);
+    world.set_away("gw db", true);
+    assert_eq!(world.run(15), ["+db silent"]);
+    assert_eq!(world.stage.engine.take_warnings(world.now_ms()), NONE);
+    world.run(300);
+    let warnings = world.stage.engine.take_warnings(world.now_ms());
+    assert!(matches!(&*warnings, [check, host] if check.contains("nope") && host.contains("typo")));
+    assert_eq!(world.stage.engine.take_warnings(world.now_ms()), NONE);
+}
+
+#[test]
+fn the_note_of_a_parent_counts_the_dependents_that_find_no_room() {
+    let names = (0..100).map(|number| &*format!("server-{number:03}").leak()).chain(["gw"]);
+    let mut world = World::at_start("default.depends_on.host = 'gw'", &names.collect::<Vec<_>>());
+    world.run(31);
+    world.set_away("gw", true);
+    assert_eq!(world.run(16), ["+gw silent"]);
+    let note = world.note();
+    assert!(
+        note.starts_with("100 hosts depend on it: server-000, ") && note.ends_with(" and 62 more")
+    );
+    assert!(note.chars().count() <= AlertMessage::MAX_NOTE, "{note}");
+}

@@ -1,0 +1,242 @@
+//! The rules of checks: the tables `[check.NAME]` and `[check."pattern*"]`.
+
+use std::collections::BTreeMap;
+use std::num::NonZeroU16;
+
+use resources_core::checks::CERTIFICATE_LEFT_PERCENT;
+use resources_core::contract::{self, RuleText};
+use resources_core::glob::Glob;
+use resources_core::service::settings_file::Mistake;
+use resources_core::text::{Word, number};
+use serde::Deserialize;
+use toml::{Spanned, Value};
+
+use super::Rules;
+use super::kinds::set;
+use super::parents::Parents;
+use super::selector::Selector;
+use super::values::{Repeat, Time, check_name};
+use super::words::{held, repeated, time};
+use crate::defaults::{self, MAX_CHECK_RULES};
+
+/// The keys of a rule.
+const KEYS: [&str; 8] = [
+    "enabled",
+    "places",
+    "hold",
+    "clear_hold",
+    "repeat",
+    "certificate",
+    "certificate_clear_hold",
+    "depends_on",
+];
+
+/// The keys of the checker's file, whose tables have the same name.
+const KEYS_OF_CHECKER: &str = "url every timeout retry address family authority verify server_name \
+    method headers body user password status redirects max_body contains lacks matches send json \
+    count type answers rcode";
+
+/// When one check raises alerts. Times are in milliseconds.
+#[derive(Debug, Clone)]
+pub(crate) struct CheckRule {
+    pub(crate) enabled: bool,
+    /// How many places must agree; `None` for most of those that are heard.
+    pub(crate) places: Option<NonZeroU16>,
+    pub(crate) hold_ms: u64,
+    pub(crate) clear_hold_ms: u64,
+    pub(crate) repeat_ms: Option<u64>,
+    /// The percentage of its lifetime below which a certificate raises an alert.
+    pub(crate) certificate: Option<f64>,
+    pub(crate) certificate_clear_hold_ms: u64,
+    pub(crate) depends_on: Parents,
+}
+
+impl Default for CheckRule {
+    fn default() -> Self {
+        Self {
+            enabled: true,
+            places: None,
+            hold_ms: defaults::CHECK_HOLD_MS,
+            clear_hold_ms: defaults::CHECK_CLEAR_HOLD_MS,
+            repeat_ms: None,
+            certificate: Some(CERTIFICATE_LEFT_PERCENT),
+            certificate_clear_hold_ms: defaults::CERTIFICATE_CLEAR_HOLD_MS,
+            depends_on: Parents::default(),
+        }
+    }
+}
+
+/// An absent key is as in a less exact table.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, expecting = "a table, as in [check.NAME]")]
+pub(super) struct CheckTable {
+    enabled: Option<bool>,
+    places: Option<Places>,
+    hold: Option<Time>,
+    clear_hold: Option<Time>,
+    repeat: Option<Repeat>,
+    certificate: Option<Share>,
+    certificate_clear_hold: Option<Time>,
+    pub(super) depends_on: Option<Parents>,
+}
+
+#[derive(Debug, Clone, Copy, Deserialize)]
+#[serde(try_from = "Value")]
+struct Places(Option<NonZeroU16>);
+
+impl TryFrom<Value> for Places {
+    type Error = String;
+
+    fn try_from(value: Value) -> Result<Self, String> {
+        let count = match &value {
+            Value::String(text) if text.trim().eq_ignore_ascii_case("most") => {
+                return Ok(Self(None));
+            }
+            Value::String(text) => text.trim().parse().ok(),
+            other => other.as_integer().and_then(|count| usize::try_from(count).ok()),
+        };
+        let count = count.filter(|count| *count <= defaults::MAX_PLACES);
+        let count = count.and_then(|count| NonZeroU16::new(u16::try_from(count).ok()?));
+        count.map(|count| Self(Some(count))).ok_or_else(|| {
+            format!("places is \"most\" or a number from 1 to {}", defaults::MAX_PLACES)
+        })
+    }
+}
+
+/// A percentage of a certificate's lifetime, or off.
+#[derive(Debug, Clone, Copy, Deserialize)]
+#[serde(try_from = "Value")]
+struct Share(Option<f64>);
+
+impl TryFrom<Value> for Share {
+    type Error = &'static str;
+
+    fn try_from(value: Value) -> Result<Self, Self::Error> {
+        let percent = match value {
+            Value::Boolean(false) => return Ok(Self(None)),
+            Value::String(text) if Word::of(&text) == Some(Word::Off) => return Ok(Self(None)),
+            Value::String(text) => text.trim().trim_end_matches('%').trim().parse().ok(),
+            Value::Integer(percent) => i32::try_from(percent).ok().map(f64::from),
+            other => other.as_float(),
+        };
+        percent.filter(|it| (0.0..100.0).contains(it)).map(|it| Self(Some(it))).ok_or(
+            "certificate is \"off\", or the percentage of its lifetime that must be left, from 0 to \
+             below 100, such as 10; days do not fit certificates of all lifetimes",
+        )
+    }
+}
+
+/// The tables of checks, the most exact one last.
+#[derive(Debug, Default)]
+pub(super) struct CheckTables(pub(super) Vec<(Glob, CheckTable)>);
+
+impl CheckTables {
+    /// Refuses unknown keys in the tables of checks of the rules file `text`.
+    pub(super) fn check_keys(text: &str) -> Result<(), Mistake> {
+        #[derive(Deserialize)]
+        struct Keys {
+            #[serde(default)]
+            check: BTreeMap<String, BTreeMap<Spanned<String>, Value>>,
+        }
+        // The reader of the whole file reports any other mistake.
+        let Ok(Keys { check }) = toml::from_str(text) else { return Ok(()) };
+        let keys = check.iter().flat_map(|(name, table)| table.iter().map(move |it| (name, it)));
+        let unknown = keys.filter(|(_, (key, _))| !KEYS.contains(&key.get_ref().as_str()));
+        let Some((name, (at, value))) = unknown.min_by_key(|(_, (key, _))| key.span().start) else {
+            return Ok(());
+        };
+        let key = at.get_ref();
+        let reason = if KEYS_OF_CHECKER.split(' ').any(|known| known == key) {
+            format!(
+                "`{key}` belongs in the file of checks, such as /etc/resources/checks.toml, on the \
+                 machine that checks; a rule has only {}",
+                KEYS.join(", ")
+            )
+        } else if value.is_table() {
+            format!("a name with dots needs quotes, as in [check.\"{name}.{key}\"]")
+        } else {
+            format!("unknown field `{key}`, expected one of `{}`", KEYS.join("`, `"))
+        };
+        Err(Mistake::of(at, reason))
+    }
+
+    pub(super) fn new(written: BTreeMap<Spanned<String>, CheckTable>) -> Result<Self, Mistake> {
+        let mut tables = Vec::new();
+        for (key, table) in written {
+            let wrong = |reason: String| Mistake::of(&key, reason);
+            let pattern = Glob::new(key.get_ref()).map_err(|error| wrong(error.to_string()))?;
+            check_name(key.get_ref(), !pattern.is_literal()).map_err(wrong)?;
+            if tables.len() == MAX_CHECK_RULES {
+                let most = format!("at most {MAX_CHECK_RULES} tables [check.NAME] are allowed");
+                return Err(wrong(most + "; use patterns such as [check.\"shop-*\"]"));
+            }
+            tables.push((pattern, table));
+        }
+        tables.sort_by_cached_key(|(it, _)| Selector::rank_of(it.as_str(), it.is_literal()));
+        Ok(Self(tables))
+    }
+}
+
+impl CheckRule {
+    fn apply(&mut self, table: &CheckTable) {
+        set(&mut self.enabled, table.enabled);
+        set(&mut self.places, table.places.map(|it| it.0));
+        set(&mut self.hold_ms, table.hold.map(|it| it.0));
+        set(&mut self.clear_hold_ms, table.clear_hold.map(|it| it.0));
+        set(&mut self.repeat_ms, table.repeat.map(|it| it.0));
+        set(&mut self.certificate, table.certificate.map(|it| it.0));
+        set(&mut self.certificate_clear_hold_ms, table.certificate_clear_hold.map(|it| it.0));
+        set(&mut self.depends_on, table.depends_on.clone());
+    }
+
+    pub(super) fn lines(&self) -> Vec<RuleText> {
+        let places = match self.places.map(NonZeroU16::get) {
+            None => "most of the places that are heard".to_owned(),
+            Some(1) => "any place".to_owned(),
+            Some(count) => format!("{count} places"),
+        };
+        let (hold, clear_hold) = (held(self.hold_ms), held(self.clear_hold_ms));
+        let repeated = repeated(self.repeat_ms);
+        let down =
+            format!("raised {hold} when it fails from {places}, cleared {clear_hold}{repeated}");
+        let certificate = self.certificate.map(|percent| {
+            format!(
+                "raised when less than {} % of its lifetime is left, cleared {} after its renewal{repeated}",
+                number(percent, 0),
+                time(self.certificate_clear_hold_ms)
+            )
+        });
+        let line = |name, text: Option<String>| {
+            RuleText::new(name, text.filter(|_| self.enabled).unwrap_or_else(|| "no alert".into()))
+        };
+        let lines = [line("check", Some(down)), line("certificate", certificate)];
+        lines.into_iter().chain(self.depends_on.line()).collect()
+    }
+}
+
+impl Rules {
+    /// The rule of the check `name`.
+    pub(crate) fn for_check(&self, name: &str) -> CheckRule {
+        self.check_rule(|pattern| pattern.matches(name))
+    }
+
+    /// The rule from the tables whose pattern is `chosen`.
+    pub(super) fn check_rule(&self, chosen: impl Fn(&Glob) -> bool) -> CheckRule {
+        let repeat_ms = self.file.default.repeat.and_then(|repeat| repeat.0);
+        let mut rule = CheckRule { repeat_ms, ..CheckRule::default() };
+        let tables = self.file.checks.0.iter().filter(|(pattern, _)| chosen(pattern));
+        tables.for_each(|(_, table)| rule.apply(table));
+        rule
+    }
+
+    /// How many places must agree on which checks, for the web server.
+    pub(crate) fn quorums(&self) -> Vec<contract::CheckRule> {
+        let quorum = |(pattern, table): &(Glob, CheckTable)| {
+            Some(contract::CheckRule::new(pattern.as_str(), table.places?.0))
+        };
+        self.file.checks.0.iter().filter_map(quorum).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,68 @@
+use resources_core::checks::Quorums;
+
+use super::*;
+
+const RULES: &str = r#"
+    default.repeat = "4h"
+    [check.shop]
+    places = "most"
+    certificate = "off"
+    [check."sh*"]
+    places = 1
+    hold = "2m"
+    depends_on = [{ host = "gw" }, { check = "uplink" }, { labels = { role = "gateway" } }]
+    [check."*"]
+    places = 2
+    certificate = "25 %"
+"#;
+
+#[test]
+fn the_more_exact_table_wins_here_and_at_the_web_server() {
+    let rules = Rules::parse("r.toml", RULES).unwrap();
+    let quorums = Quorums::new(&rules.quorums());
+    for (name, places, hold_ms, certificate) in
+        [("shop", 0, 120_000, None), ("shed", 1, 120_000, Some(25.0)), ("db", 2, 0, Some(25.0))]
+    {
+        let (rule, places) = (rules.for_check(name), NonZeroU16::new(places));
+        assert_eq!((rule.places, rule.hold_ms, rule.certificate), (places, hold_ms, certificate));
+        assert_eq!((quorums.needed(name), rule.repeat_ms), (places, Some(4 * 3_600_000)));
+    }
+}
+
+#[test]
+fn the_rules_of_checks_are_explained() {
+    let text = Rules::parse("r.toml", RULES).unwrap().explain();
+    for words in [
+        "Every check, unless its table says otherwise:\n  check      raised at once when it fails from 2 places",
+        "less than 25 % of its lifetime",
+        "Checks sh*, where it differs:\n  check      raised for 2 min when it fails from any place",
+        "while the host gw, the check uplink or every host with role=gateway is down",
+        "certificate no alert",
+    ] {
+        assert!(text.contains(words), "{words}\n{text}");
+    }
+}
+
+#[test]
+fn a_mistake_has_its_line_and_a_remedy() {
+    for (text, remedy) in [
+        ("[check.a]\nurl = 'https://u:hunter22@localhost'", "belongs in the file of checks"),
+        ("[check.a]\nplace = 2", "expected one of `enabled`, `places`"),
+        ("\n[check.shop.eu]\nplaces = 2", "[check.\"shop.eu\"]"),
+        ("[check.a]\nplaces = 0", "\"most\" or a number"),
+        ("[check.a]\nplaces = 'all'", "\"most\" or a number"),
+        ("[check.a]\ncertificate = '14d'", "percentage of its lifetime"),
+        ("[check.a]\ncertificate = nan", "percentage of its lifetime"),
+        ("\n[check.'my shop']", "letters, digits"),
+        ("[check.a]\ndepends_on = 'gw'", "{ host = \"NAME\" }"),
+        ("[check.a]\ndepends_on = { host = 'a', check = 'b' }", "{ host = \"NAME\" }"),
+        ("[default]\ndepends_on = { hosts = 'a' }", "{ host = \"NAME\" }"),
+        ("[default]\ndepends_on = { labels = {} }", "at least one label"),
+        ("[default]\ndepends_on = { check = 'up*' }", "letters, digits"),
+        ("[default]\ndepends_on = { host = 'gw*' }", "depends_on"),
+    ] {
+        let error = Rules::parse("r.toml", text).unwrap_err().to_string();
+        assert!(error.contains("line 2") && error.contains(remedy), "{text}: {error}");
+        assert!(!error.contains("hunter22"));
+    }
+}

@@ -1,0 +1,114 @@
+//! What a host or a check depends on: the key `depends_on`.
+
+use std::fmt;
+use std::sync::Arc;
+
+use resources_core::contract::{HostName, Labels, RuleText};
+use serde::Deserialize;
+use toml::Value;
+
+use super::Rules;
+use super::values::check_name;
+
+const FORMS: &str = "depends_on is { host = \"NAME\" }, { check = \"NAME\" }, \
+                     { labels = { NAME = \"VALUE\" } }, or a list of those";
+
+/// One entry of `depends_on`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Parent {
+    pub(crate) kind: ParentKind,
+    /// Such as `the host gw`. Equal parents have equal names.
+    pub(crate) name: Box<str>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum ParentKind {
+    Host(HostName),
+    Check(Box<str>),
+    /// Down when all hosts with these labels are.
+    Labels(Labels),
+}
+
+/// Each of them alone explains a failure of the dependent.
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(try_from = "Value")]
+pub(crate) struct Parents(pub(crate) Arc<[Parent]>);
+
+impl fmt::Display for ParentKind {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Host(host) => write!(out, "the host {host}"),
+            Self::Check(check) => write!(out, "the check {check}"),
+            Self::Labels(labels) => {
+                let labels: Vec<_> = labels.iter().map(|(key, it)| format!("{key}={it}")).collect();
+                write!(out, "every host with {}", labels.join(" and "))
+            }
+        }
+    }
+}
+
+impl TryFrom<&Value> for Parent {
+    type Error = String;
+
+    fn try_from(value: &Value) -> Result<Self, String> {
+        let entry =
+            value.as_table().filter(|table| table.len() == 1).and_then(|it| it.iter().next());
+        let wrong = |reason: &dyn fmt::Display| format!("depends_on: {reason}");
+        let kind = match entry.map(|(key, value)| (key.as_str(), value)) {
+            Some(("host", Value::String(name))) => {
+                ParentKind::Host(HostName::new(name.trim()).map_err(|error| wrong(&error))?)
+            }
+            Some(("check", Value::String(name))) => {
+                check_name(name.trim(), false).map_err(|error| wrong(&error))?;
+                ParentKind::Check(name.trim().into())
+            }
+            Some(("labels", labels @ Value::Table(_))) => {
+                let labels: Labels =
+                    labels.clone().try_into().map_err(|it| wrong(&it.message()))?;
+                if labels.is_empty() {
+                    return Err(wrong(&"write at least one label, such as role = \"gateway\""));
+                }
+                ParentKind::Labels(labels)
+            }
+            _ => return Err(FORMS.to_owned()),
+        };
+        Ok(Self { name: kind.to_string().into(), kind })
+    }
+}
+
+impl TryFrom<Value> for Parents {
+    type Error = String;
+
+    fn try_from(value: Value) -> Result<Self, String> {
+        let entries = value.as_array().map_or(std::slice::from_ref(&value), Vec::as_slice);
+        entries.iter().map(Parent::try_from).collect::<Result<_, _>>().map(Self)
+    }
+}
+
+impl Parents {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(super) fn line(&self) -> Option<RuleText> {
+        let names: Vec<&str> = self.0.iter().map(|parent| &*parent.name).collect();
+        let all = match names.split_last()? {
+            (only, []) => (*only).to_owned(),
+            (last, others) => format!("{} or {last}", others.join(", ")),
+        };
+        Some(RuleText::new("depends_on", format!("no alert that it is down while {all} is down")))
+    }
+}
+
+impl Rules {
+    /// Each parent that any table names, once.
+    pub(crate) fn parents(&self) -> Vec<Parent> {
+        let of_hosts = self.file.tables().map(|table| &table.depends_on);
+        let of_checks = self.file.checks.0.iter().map(|(_, table)| &table.depends_on);
+        let named = of_hosts.chain(of_checks).flatten();
+        let mut parents: Vec<Parent> = named.flat_map(|it| it.0.iter().cloned()).collect();
+        parents.sort_by(|one, other| one.name.cmp(&other.name));
+        parents.dedup();
+        parents
+    }
+}
