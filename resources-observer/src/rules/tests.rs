@@ -153,8 +153,12 @@ fn a_sensor_inherits_from_the_hottest_and_a_lower_limit_replaces_an_upper_one() 
 #[test]
 fn each_default_rule_is_named_by_its_key() {
     for line in Rules::defaults() {
-        let table = if &*line.name == "pipeline" { "" } else { "default." };
-        Rules::parse("r.toml", &format!("[{table}{}]", line.name)).unwrap();
+        let text = match &*line.name {
+            table @ ("pipeline" | "check.NAME") => format!("[{table}]"),
+            key @ "check.NAME.certificate" => format!("{key} = 5"),
+            table => format!("[default.{table}]"),
+        };
+        Rules::parse("r.toml", &text).unwrap();
     }
     assert!(
         Rules::defaults().iter().any(|line| line.text.starts_with("raised from 90 % for 5 min"))

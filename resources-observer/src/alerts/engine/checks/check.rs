@@ -47,7 +47,7 @@ pub(super) struct Reading {
     /// Until when that result is awaited.
     #[serde(skip)]
     awaited_until_ms: u64,
-    /// Since when it has this vote.
+    /// Since when it has this vote; 0 if it passes and does not say.
     #[serde(skip)]
     pub(super) since_ms: u64,
     #[serde(skip)]
@@ -79,7 +79,7 @@ impl Reading {
             list: place.lists,
             vote: (!is_owed).then_some(vote),
             awaited_until_ms: by.now_ms + CHECK_RESULT_WAIT_MS,
-            since_ms: our_time(item.since_ms.unwrap_or(read_ms)),
+            since_ms: item.since_ms.or(is_failure(vote).then_some(read_ms)).map_or(0, our_time),
             read_ms: our_time(read_ms),
             cause: item.text.clone().filter(|_| is_failure(vote)),
             certificate: Number::CertificateLeft.of(list, item).map(|percent_left| Certificate {

@@ -89,10 +89,12 @@ impl Engine {
     }
 }
 
-/// `tally` with the places awaited that have not made the check since `failure` began, for a limited time.
+/// `tally` with those passing places awaited that may have seen another state of the target than `failure`:
+/// they have not checked since it began, or the target has recovered since it was read.
 fn after_failure<'a>(tally: Tally<'a>, failure: &Reading, now_ms: u64) -> Tally<'a> {
     let is_patient = now_ms < failure.since_ms + CHECK_RESULT_WAIT_MS;
     tally.without(|other, vote| {
-        is_patient && vote == Vote::Up && other.read_ms <= failure.since_ms + CLOCK_MARGIN_MS
+        let is_older = is_patient && other.read_ms <= failure.since_ms + CLOCK_MARGIN_MS;
+        vote == Vote::Up && (is_older || failure.read_ms <= other.since_ms + CLOCK_MARGIN_MS)
     })
 }

@@ -126,7 +126,9 @@ fn an_alert_ends_when_no_place_lists_its_check_or_its_rule_is_off() {
 
 #[test]
 fn a_certificate_is_one_alert_that_survives_missing_values_and_a_roll_out() {
-    let mut world = World::new("check.mail.certificate = 'off'", THREE);
+    let rules = "default.flapping.enabled = false\ncheck.mail.certificate = 'off'\n\
+                 check.shop.certificate_clear_hold = '2m'";
+    let mut world = World::new(rules, THREE);
     world.at("hub").certificate = Some(33.0);
     world.at("paris").certificate = Some(10.0);
     assert_eq!(world.run(20), NONE);
@@ -138,14 +140,14 @@ fn a_certificate_is_one_alert_that_survives_missing_values_and_a_roll_out() {
     world.fail("paris", "shop", "certificate expired");
     for certificate in [Some(-1.0), None] {
         world.at("paris").certificate = certificate;
-        assert_eq!(world.run(3_700), NONE);
+        assert_eq!(world.run(130), NONE);
     }
     world.fail("paris", "shop", "");
     for percent in [99.0, 5.0, 99.0, 5.0, 99.0] {
         world.at("paris").certificate = Some(percent);
-        assert_eq!(world.run(if percent > 50.0 { 1_500 } else { 10 }), NONE);
+        assert_eq!(world.run(if percent > 50.0 { 50 } else { 10 }), NONE);
     }
-    assert_eq!(world.run(2_200), ["-certificate:shop"]);
+    assert_eq!(world.run(80), ["-certificate:shop"]);
 }
 
 #[test]
