@@ -26,6 +26,7 @@ mod silences;
 mod socket;
 mod socket_problem;
 mod status;
+mod status_page;
 mod uptime;
 mod usual;
 
@@ -36,7 +37,7 @@ use resources_core::contract::HostName;
 use crate::error::{ApiError, reader};
 
 pub use metrics::{HostMetric, host_metrics};
-pub(crate) use routes::{access_rules, health_router, router};
+pub(crate) use routes::{access_rules, health_router, router, status_router};
 
 /// Runs `work`, which takes milliseconds, on a thread where it delays no WebSocket.
 async fn off_the_live_path<T: Send + 'static>(

@@ -3,6 +3,7 @@
 mod history;
 mod login;
 mod relay;
+mod status_page;
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -27,6 +28,7 @@ pub use login::{LoginArgs, LoginMode, check_users_path, default_users};
 pub(crate) use login::{Records, TlsPaths, UsersPath};
 pub(crate) use relay::Target;
 pub use relay::{INSTALLER_PORT, RelayArgs};
+pub use status_page::StatusPageArgs;
 
 /// What the other containers of Docker Compose call the server.
 const NAME_IN_COMPOSE: &str = "resources-web";
@@ -206,6 +208,10 @@ pub struct WebArgs {
     /// Settings of the relay.
     #[command(flatten)]
     pub relay: RelayArgs,
+
+    /// Settings of the status page.
+    #[command(flatten)]
+    pub status: StatusPageArgs,
 }
 
 /// Settings of the dashboard, checked.

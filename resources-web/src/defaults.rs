@@ -130,6 +130,35 @@ pub(crate) const LIST_BYTES_OF_HOST: usize = 4 << 20;
 /// Memory that a list gets even without room, for its worst items.
 pub(crate) const LIST_BYTES_WITHOUT_ROOM: usize = 2 << 10;
 
+// The status page
+
+/// Most entries.
+pub(crate) const MAX_STATUS_ENTRIES: usize = 200;
+
+/// Most notes in the file.
+pub(crate) const MAX_STATUS_NOTES: usize = 1_000;
+
+/// Most past incidents that are shown; likewise past announcements, and maintenance.
+pub(crate) const MAX_STATUS_EVENTS: usize = 50;
+
+/// Incidents and announcements are shown for this long after their end.
+pub(crate) const STATUS_PAST_MS: u64 = 90 * 24 * 3_600_000;
+
+/// Maintenance is shown from this long before it begins.
+pub(crate) const STATUS_PLANNED_MS: u64 = 30 * 24 * 3_600_000;
+
+/// An announcement without `until` stands above the entries for this long.
+pub(crate) const STATUS_NOTE_ON_TOP_MS: u64 = 7 * 24 * 3_600_000;
+
+/// Least time between two renderings.
+pub(crate) const STATUS_DISTANCE: Duration = Duration::from_secs(1);
+
+/// Most time between two renderings.
+pub(crate) const STATUS_EVERY: Duration = Duration::from_secs(30);
+
+/// A rendering of this age shows no state any more.
+pub(crate) const STATUS_OUTDATED_AFTER: Duration = Duration::from_secs(90);
+
 // History
 
 /// `--history-keep-raw`, `-10s`, `-1m` and `-1h`: for how many days each tier is kept.

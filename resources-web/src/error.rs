@@ -32,6 +32,10 @@ impl ApiError {
         Self { status, sentence: sentence.to_string(), retry_after_s: None }
     }
 
+    pub(crate) fn sentence(&self) -> &str {
+        &self.sentence
+    }
+
     /// The request is not valid.
     pub(crate) fn bad_request(sentence: impl ToString) -> Self {
         Self::new(StatusCode::BAD_REQUEST, sentence)

@@ -9,6 +9,7 @@
 //! - `checks` joins the checks of all places; `uptime` computes that of checks and hosts from history.
 //! - `server` binds, accepts, checks and stops. `api` answers requests from the `state`, and `assets`
 //!   has the page.
+//! - `status_page` is the public page, which `status_page_feed` renders ahead.
 //! - `defaults` has the defaults and limits of the server.
 //! - `relay` carries the connections of trackers to the broker.
 //! - `access` checks who sends a request, by the file of `users`. `security` checks which server and
@@ -45,6 +46,8 @@ mod relay;
 mod security;
 mod server;
 mod state;
+mod status_page;
+mod status_page_feed;
 mod time_text;
 mod uptime;
 pub mod users;
@@ -59,7 +62,7 @@ pub use base_path::BasePath;
 pub use command_line::CommandLine;
 pub use config::{
     HistoryArgs, HistoryStorage, INSTALLER_PORT, LoginArgs, LoginMode, RelayArgs, Settings,
-    WebArgs, check_users_path, default_users,
+    StatusPageArgs, WebArgs, check_users_path, default_users,
 };
 pub use security::{HostRule, Network, OriginRule};
 pub use server::{Server, check_certificate};
@@ -78,6 +81,13 @@ pub mod fuzz {
     #[must_use]
     pub fn history_block(bytes: &[u8]) -> usize {
         crate::history::decode_any(bytes)
+    }
+
+    /// Reads the file of a status page, and renders the page if the file has one.
+    pub fn status_page(text: &str) {
+        if let Ok(Some(file)) = crate::status_page::StatusFile::parse("status.toml", text) {
+            crate::status_page::Rendered::without_news(&file, 1_800_000_000_000);
+        }
     }
 
     /// The client of a request with these headers, and whether it used HTTPS. Proxies are in

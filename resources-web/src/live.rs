@@ -188,6 +188,11 @@ impl Live {
         }
     }
 
+    /// Changes whenever browsers are sent something.
+    pub(crate) fn changes(&self) -> watch::Receiver<u64> {
+        self.end.subscribe()
+    }
+
     /// Reads the fleet.
     pub(crate) fn fleet<T>(&self, read: impl FnOnce(&Fleet) -> T) -> T {
         read(&self.state().fleet)

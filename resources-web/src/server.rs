@@ -16,7 +16,7 @@ use axum::Router;
 use axum::middleware::{from_fn_with_state, map_response};
 use futures_util::FutureExt as _;
 use resources_core::bus::Bus;
-use resources_core::service::{Failure, GRACE, within};
+use resources_core::service::{Failure, GRACE, now_ms, within};
 use tokio::net::{TcpListener, TcpSocket};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
@@ -41,7 +41,8 @@ use crate::pipeline::PipelineWatch;
 use crate::protocol::{Alerting, AlertingState};
 use crate::relay::Relay;
 use crate::state::AppState;
-use crate::{api, feed, security};
+use crate::status_page::{self, Cache, Followed, Rendered};
+use crate::{api, feed, security, status_page_feed};
 
 /// Connections that may wait to be accepted.
 const BACKLOG: u32 = 1024;
@@ -69,6 +70,12 @@ fn router(state: Arc<AppState>) -> Router {
         .layer(map_response(security::add_headers))
 }
 
+/// The routes of `--status-listen`. They need no check: all that they serve is public.
+fn status_router(state: Arc<AppState>) -> Router {
+    let routes = api::status_router(&state.settings.args.base_path);
+    routes.with_state(state).layer(map_response(security::add_headers))
+}
+
 /// A dashboard that listens, and serves once it runs.
 #[derive(Debug)]
 pub struct Server {
@@ -82,6 +89,9 @@ pub struct Server {
     pipeline: PipelineWatch,
     /// `None` without a certificate.
     tls: Option<Tls>,
+    status_file: Followed,
+    /// `None` without `--status-listen`.
+    status_listener: Option<(TcpListener, SocketAddr)>,
 }
 
 impl Server {
@@ -90,18 +100,20 @@ impl Server {
     /// # Errors
     /// When the address cannot be bound, or a file cannot be used: history, users or the certificate.
     pub async fn bind(settings: Settings, bus: Bus) -> Result<Self, Failure> {
+        let status_file = status_page::follow(settings.args.status.status_page.as_deref())?;
+        Self::bind_with(settings, bus, status_file).await
+    }
+
+    async fn bind_with(
+        settings: Settings,
+        bus: Bus,
+        status_file: Followed,
+    ) -> Result<Self, Failure> {
         let args = &settings.args;
-        let wanted = args.listen;
-        let cannot = |error: std::io::Error| {
-            let reason = if error.kind() == std::io::ErrorKind::AddrInUse {
-                "the port is in use; stop what uses it or choose another with --listen".to_owned()
-            } else {
-                error.to_string()
-            };
-            Failure::failed(format!("cannot listen on {wanted}: {reason}"))
-        };
-        let listener = listen(wanted).map_err(cannot)?;
-        let address = listener.local_addr().map_err(cannot)?;
+        let (listener, address) = listen_as("--listen", args.listen)?;
+        let status_listener = args.status.status_listen;
+        let status_listener =
+            status_listener.map(|wanted| listen_as("--status-listen", wanted)).transpose()?;
         let tls = settings.tls.as_ref().map(Tls::open).transpose()?;
         let Opened { recording, history, unopened, board, alerts: (alerts_feed, alerts) } =
             open_history(&settings)?;
@@ -121,6 +133,12 @@ impl Server {
             "serving the dashboard on http://{address}{}",
             args.base_path
         );
+        if let Some((_, address)) = &status_listener {
+            tracing::info!("serving only the status page on http://{address}/");
+        }
+        let status_page = Cache::default();
+        status_page
+            .set(status_file.borrow().as_ref().map(|file| Rendered::without_news(file, now_ms())));
         let state = AppState {
             live: Arc::new(live),
             history,
@@ -129,19 +147,43 @@ impl Server {
             page,
             access,
             relay: Relay::new(&args.relay),
+            status_page,
             socket_permits: Arc::new(Semaphore::new(args.max_connections as usize)),
             sockets: TaskTracker::new(),
             closing: CancellationToken::new(),
             settings,
         };
         let state = Arc::new(state);
-        Ok(Self { listener, address, state, recording, unopened, alerts_feed, pipeline, tls })
+        Ok(Self {
+            listener,
+            address,
+            state,
+            recording,
+            unopened,
+            alerts_feed,
+            pipeline,
+            tls,
+            status_file,
+            status_listener,
+        })
     }
 
     /// The address on which it listens, with the port that the system picked for port 0.
     #[must_use]
     pub const fn address(&self) -> SocketAddr {
         self.address
+    }
+
+    /// The same for `--status-listen`.
+    #[must_use]
+    pub fn status_address(&self) -> Option<SocketAddr> {
+        self.status_listener.as_ref().map(|(_, address)| *address)
+    }
+
+    /// Whether the status page is on now.
+    #[must_use]
+    pub fn has_status_page(&self) -> bool {
+        self.status_file.borrow().is_some()
     }
 
     /// The path of the page.
@@ -172,19 +214,32 @@ impl Server {
         loop {
             let (mut settings, bus) = (self.state.settings.clone(), self.state.bus.clone());
             settings.args.listen = self.address;
+            settings.args.status.status_listen = self.status_address();
+            let status_file = self.status_file.clone();
             self.serve(&stop).await?;
             if stop.is_cancelled() {
                 return Ok(());
             }
             // Every part has history from its start. Pages connect again by themselves.
             tracing::info!("history can be opened now, so the dashboard starts again");
-            self = Self::bind(settings, bus).await?;
+            self = Self::bind_with(settings, bus, status_file).await?;
         }
     }
 
     /// Serves until `stop`, or until history that could not be opened can be.
     async fn serve(self, stop: &CancellationToken) -> Result<(), Failure> {
-        let Self { listener, state, recording, unopened, alerts_feed, pipeline, tls, .. } = self;
+        let Self {
+            listener,
+            state,
+            recording,
+            unopened,
+            alerts_feed,
+            pipeline,
+            tls,
+            status_file,
+            status_listener,
+            ..
+        } = self;
         let AppState { live, bus, sockets, closing, .. } = &*state;
         // The parts stop together: at `stop`, or when one of them ends.
         let mut parts = JoinSet::new();
@@ -209,6 +264,13 @@ impl Server {
         parts.spawn(restoring.map(Ok));
         let arrivals = pipeline.arrivals();
         parts.spawn(feed::run(bus.clone(), Arc::clone(live), arrivals, handover, closing.clone()));
+        let rendering = status_page_feed::run(Arc::clone(&state), status_file, closing.clone());
+        parts.spawn(rendering.map(Ok));
+        if let Some((listener, _)) = status_listener {
+            // Without TLS: the certificate of the dashboard has its internal names.
+            let router = status_router(Arc::clone(&state));
+            parts.spawn(accept::run(listener, router, None, closing.clone()).map(Ok));
+        }
         parts.spawn(pipeline.run(closing.clone()).map(Ok));
         let acceptors = tls.as_ref().map(Tls::acceptors);
         if let Some(tls) = tls {
@@ -263,6 +325,21 @@ async fn open_users(settings: &Settings) -> Result<Access, Failure> {
 
 fn cannot_open(error: OpenError) -> Failure {
     error.failure(format_args!("--history {error}"))
+}
+
+/// Binds the address of `flag`. Returns the port that the system picked for port 0.
+fn listen_as(flag: &str, wanted: SocketAddr) -> Result<(TcpListener, SocketAddr), Failure> {
+    let cannot = |error: std::io::Error| {
+        let reason = if error.kind() == std::io::ErrorKind::AddrInUse {
+            format!("the port is in use; stop what uses it or choose another with {flag}")
+        } else {
+            error.to_string()
+        };
+        Failure::failed(format!("cannot listen on {wanted}: {reason}"))
+    };
+    let listener = listen(wanted).map_err(cannot)?;
+    let address = listener.local_addr().map_err(cannot)?;
+    Ok((listener, address))
 }
 
 fn listen(address: SocketAddr) -> std::io::Result<TcpListener> {

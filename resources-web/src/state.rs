@@ -13,6 +13,7 @@ use crate::config::Settings;
 use crate::history::{History, Reader};
 use crate::live::Live;
 use crate::relay::Relay;
+use crate::status_page::Cache;
 
 /// The state that requests need.
 #[derive(Debug)]
@@ -27,6 +28,7 @@ pub(crate) struct AppState {
     /// Knows who sends requests.
     pub(crate) access: Access,
     pub(crate) relay: Relay,
+    pub(crate) status_page: Cache,
     /// A permit for each WebSocket there may be.
     pub(crate) socket_permits: Arc<Semaphore>,
     /// Every open WebSocket.

@@ -39,6 +39,9 @@ use crate::output::print;
     }),
     mut_arg("broker_url_file", |file| file.env(None::<&str>)),
     mut_arg("rules", |rules| rules.env(None::<&str>)),
+    // A trial must not publish anything.
+    mut_arg("status_page", |file| file.env(None::<&str>)),
+    mut_arg("status_listen", |address| address.env(None::<&str>)),
     mut_arg("state", state_in_memory),
     mut_arg("history", history_in_memory),
     mut_arg("add_host_command", |command| command.env(None::<&str>))
@@ -136,6 +139,10 @@ pub(crate) async fn run(args: UpArgs, stop: CancellationToken) -> Result<(), Fai
         server.expect_no_observer();
     }
     let page = format!("http://{}{}", reachable(server.address()), server.base_path());
+    let status_page = server.has_status_page().then(|| match server.status_address() {
+        Some(address) => format!("The status page is at http://{}/\n", reachable(address)),
+        None => format!("The status page is at {page}status/\n"),
+    });
 
     let stop_parts = stop.child_token();
     let mut parts = JoinSet::new();
@@ -166,7 +173,7 @@ pub(crate) async fn run(args: UpArgs, stop: CancellationToken) -> Result<(), Fai
         let simulation = fleet::run(fleet, bus.clone(), stop_parts.clone());
         parts.spawn(named("simulation", simulation));
     }
-    print(&format!("Open {page}\n"))?;
+    print(&format!("Open {page}\n{}", status_page.unwrap_or_default()))?;
 
     let early = tokio::select! {
         () = stop.cancelled() => Ok(()),

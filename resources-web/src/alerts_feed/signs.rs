@@ -11,7 +11,7 @@ use std::time::Duration;
 use futures_util::future::OptionFuture;
 use resources_core::bus::{Bus, Delivery, LinkState, Receipt, Source, Start};
 use resources_core::contract::{FileMistake, Report, ReportMessage, SignOfLife};
-use resources_core::service::{Failure, now_ms};
+use resources_core::service::{Failure, mistakes, now_ms};
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 
@@ -55,7 +55,9 @@ async fn watch(
     let mut last: Option<Receipt> = None;
     let mut shown = live.alerts(|board| board.alerting().clone());
     let mut signs = Signs { state: shown.state, ..Signs::default() };
+    let mut own_mistakes = mistakes();
     loop {
+        signs.of_server.clone_from(&own_mistakes.borrow_and_update());
         signs.set_link(link.borrow_and_update().state == LinkState::Up, Instant::now());
         let alerting = signs.alerting();
         if alerting != shown {
@@ -67,6 +69,7 @@ async fn watch(
             biased;
             () = stop.cancelled() => return Ok(()),
             Ok(()) = link.changed() => {}
+            Ok(()) = own_mistakes.changed() => {}
             Some(()) = OptionFuture::from(signs.due.map(sleep_until)) => signs.expire(Instant::now()),
             Some(()) = OptionFuture::from(signs.of_analyzer.as_ref().map(|one| sleep_until(one.1))) => {
                 signs.of_analyzer = None;
@@ -124,6 +127,8 @@ struct Signs {
     last: Option<(SignOfLife, u64)>,
     /// The mistakes that an analyzer reported, and when they count as gone with it.
     of_analyzer: Option<(Vec<FileMistake>, Instant)>,
+    /// The mistakes in the files of this process.
+    of_server: Vec<FileMistake>,
 }
 
 impl Signs {
@@ -167,7 +172,10 @@ impl Signs {
         let last = self.last.as_ref();
         let mistakes = last.into_iter().flat_map(|(sign, _)| &sign.mistakes);
         let of_analyzer = self.of_analyzer.iter().flat_map(|(mistakes, _)| mistakes);
-        let mistakes: Vec<_> = mistakes.chain(of_analyzer).cloned().collect();
+        let mut mistakes: Vec<_> = mistakes.chain(of_analyzer).cloned().collect();
+        // An observer in the same process reports them too.
+        mistakes.retain(|mistake| !self.of_server.contains(mistake));
+        mistakes.extend_from_slice(&self.of_server);
         Alerting {
             state,
             last_sign_ms: last.filter(|_| state == AlertingState::Off).map(|(_, at_ms)| *at_ms),

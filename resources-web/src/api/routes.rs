@@ -1,5 +1,6 @@
 //! Every route, in one table. The router, the rules of access and the reference are built from it.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use axum::Router;
@@ -11,9 +12,10 @@ use resources_core::bus::RELAY_PATH;
 use super::{
     alerting, alerts, checks, events, export, history, hosts, items, metric_names, metrics, page,
     processes, readiness, relay, rules, runs, series, session, silences, socket, socket_problem,
-    status, uptime, usual,
+    status, status_page, uptime, usual,
 };
 use crate::access::{AccessRules, Needed};
+use crate::base_path::BasePath;
 use crate::state::AppState;
 use crate::users::Role;
 
@@ -87,6 +89,15 @@ pub(super) fn all() -> Vec<Route> {
         GET "/healthz", ANYBODY, readiness::healthz, readiness::describe_health;
         GET "/readyz", ANYBODY, readiness::readyz, readiness::describe_readiness;
         GET "/metrics", VIEWER, metrics::metrics, metrics::describe;
+        GET "/status", ANYBODY, status_page::to_page, status_page::describe_to_page;
+        GET "/status/", ANYBODY, status_page::page, status_page::describe_page;
+        GET "/status/status.json", ANYBODY, status_page::json, status_page::describe_json;
+        GET "/status/feed.atom", ANYBODY, status_page::feed, status_page::describe_feed;
+        GET "/status/badge.svg", ANYBODY, status_page::badge, status_page::describe_badge;
+        GET "/status/badges/{entry}/state.svg", ANYBODY,
+            status_page::state_badge, status_page::describe_state_badge;
+        GET "/status/badges/{entry}/uptime.svg", ANYBODY,
+            status_page::uptime_badge, status_page::describe_uptime_badge;
     }
 }
 
@@ -101,6 +112,20 @@ pub(crate) fn health_router() -> Router<Arc<AppState>> {
     Router::new()
         .route("/healthz", get(readiness::healthz))
         .route("/readyz", get(readiness::readyz))
+}
+
+/// Serves only the status page: at the root, and under `/status` with and without `base_path`.
+pub(crate) fn status_router(base_path: &BasePath) -> Router<Arc<AppState>> {
+    let mut router = Router::new();
+    for Route { path, handler, .. } in all() {
+        let Some(below) = path.strip_prefix(status_page::PATH) else { continue };
+        let with_base = format!("{base_path}{}", &path[1..]);
+        for path in BTreeSet::from([below, path, &with_base]).iter().filter(|path| !path.is_empty())
+        {
+            router = router.route(path, handler.clone());
+        }
+    }
+    router.fallback(status_page::nothing)
 }
 
 /// What a request for each route needs.
@@ -146,10 +171,11 @@ mod tests {
     }
 
     #[test]
-    fn only_the_page_signing_in_the_relay_and_health_checks_need_no_visitor() {
+    fn only_the_pages_signing_in_the_relay_and_health_checks_need_no_visitor() {
         let open = all().into_iter().filter(|route| route.needed == ANYBODY);
         let mut open: Vec<&str> = open.map(|route| route.path).collect();
         open.dedup();
+        open.retain(|path| !path.starts_with(status_page::PATH));
         assert_eq!(
             open,
             ["/api/v1/session", "/api/v1/socket-problem", "/", "/relay", "/healthz", "/readyz"]

@@ -26,8 +26,8 @@ pub(super) fn serve(path: &str, headers: &HeaderMap) -> Response {
     let Some(file) = Dist::get(name) else {
         return StatusCode::NOT_FOUND.into_response();
     };
-    let tag = tag(&file.metadata.sha256_hash());
-    if headers.get_all(IF_NONE_MATCH).iter().any(|known| contains(known.as_bytes(), &tag)) {
+    let tag = entity_tag(&file.metadata.sha256_hash());
+    if is_unchanged(headers, &tag) {
         return (StatusCode::NOT_MODIFIED, [(ETAG, tag)]).into_response();
     }
     let kind = match file.metadata.mimetype() {
@@ -38,9 +38,14 @@ pub(super) fn serve(path: &str, headers: &HeaderMap) -> Response {
 }
 
 /// A weak tag, because compression changes the bytes but not the content.
-fn tag(hash: &[u8; 32]) -> String {
-    let hash: String = hash[..16].iter().map(|byte| format!("{byte:02x}")).collect();
+pub(crate) fn entity_tag(hash: &[u8]) -> String {
+    let hash: String = hash.iter().take(16).map(|byte| format!("{byte:02x}")).collect();
     format!("W/\"{hash}\"")
+}
+
+/// Whether the sender of `request` has the content with this `tag`.
+pub(crate) fn is_unchanged(request: &HeaderMap, tag: &str) -> bool {
+    request.get_all(IF_NONE_MATCH).iter().any(|known| contains(known.as_bytes(), tag))
 }
 
 /// Whether a list of tags, as in `If-None-Match`, contains `tag`. Strong or weak does not matter.
@@ -57,7 +62,7 @@ mod tests {
 
     #[test]
     fn weak_and_strong_tags_match() {
-        let tag = tag(&[7; 32]);
+        let tag = entity_tag(&[7; 32]);
         assert_eq!(tag, format!("W/\"{}\"", "07".repeat(16)));
         let strong = tag.trim_start_matches("W/").to_owned();
         for list in [tag.clone(), strong, format!("\"x\", {tag}"), "*".to_owned()] {

@@ -36,6 +36,7 @@ pub(crate) fn settings(args: &[&str]) -> Result<Settings, Failure> {
 
 pub(crate) struct Dashboard {
     pub(crate) address: SocketAddr,
+    pub(crate) status_address: Option<SocketAddr>,
     pub(crate) bus: Bus,
     pub(crate) history: History,
     pub(crate) stop: CancellationToken,
@@ -62,11 +63,11 @@ impl Dashboard {
             }
         })
         .await;
-        let address = server.address();
+        let (address, status_address) = (server.address(), server.status_address());
         let history = server.history().clone();
         let stop = CancellationToken::new();
         let running = tokio::spawn(server.run(stop.clone()));
-        Self { address, bus, history, stop, running }
+        Self { address, status_address, bus, history, stop, running }
     }
 
     pub(crate) async fn stop(self) -> Bus {
@@ -96,24 +97,7 @@ impl Dashboard {
         headers: &[(&str, &str)],
         body: &str,
     ) -> Answer {
-        let mut head = format!("{method} {path} HTTP/1.1\r\n");
-        let own = [("host", self.address.to_string()), ("connection", "close".to_owned())];
-        for (name, value) in own {
-            if !headers.iter().any(|(given, _)| *given == name) {
-                head += &format!("{name}: {value}\r\n");
-            }
-        }
-        for (name, value) in headers {
-            head += &format!("{name}: {value}\r\n");
-        }
-        let mut stream = TcpStream::connect(self.address).await.unwrap();
-        if !body.is_empty() {
-            head += &format!("content-length: {}\r\n", body.len());
-        }
-        stream.write_all(format!("{head}\r\n{body}").as_bytes()).await.unwrap();
-        let mut bytes = Vec::new();
-        in_time("an answer", stream.read_to_end(&mut bytes)).await.unwrap();
-        Answer::read(&bytes)
+        send_to(self.address, method, path, headers, body).await
     }
 
     /// A browser that is connected and has read nothing.
@@ -153,6 +137,34 @@ impl Dashboard {
     }
 }
 
+/// One request on a connection of its own.
+pub(crate) async fn send_to(
+    address: SocketAddr,
+    method: &str,
+    path: &str,
+    headers: &[(&str, &str)],
+    body: &str,
+) -> Answer {
+    let mut head = format!("{method} {path} HTTP/1.1\r\n");
+    let own = [("host", address.to_string()), ("connection", "close".to_owned())];
+    for (name, value) in own {
+        if !headers.iter().any(|(given, _)| *given == name) {
+            head += &format!("{name}: {value}\r\n");
+        }
+    }
+    for (name, value) in headers {
+        head += &format!("{name}: {value}\r\n");
+    }
+    let mut stream = TcpStream::connect(address).await.unwrap();
+    if !body.is_empty() {
+        head += &format!("content-length: {}\r\n", body.len());
+    }
+    stream.write_all(format!("{head}\r\n{body}").as_bytes()).await.unwrap();
+    let mut bytes = Vec::new();
+    in_time("an answer", stream.read_to_end(&mut bytes)).await.unwrap();
+    Answer::read(&bytes)
+}
+
 pub(crate) async fn publish(bus: &Bus, analysis: &Analysis) {
     let topic = Topic::new(&format!("{}.analysis", analysis.host)).unwrap();
     let timestamp_ms = analysis.timestamp_ms;
@@ -185,7 +197,7 @@ pub(crate) fn analysis(host: &str, sequence: u64, cpu_percentage: f64) -> Analys
 #[derive(Debug)]
 pub(crate) struct Answer {
     pub(crate) status: u16,
-    head: String,
+    pub(crate) head: String,
     pub(crate) body: Vec<u8>,
 }
 

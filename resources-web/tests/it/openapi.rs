@@ -14,6 +14,7 @@ use crate::alerts::raise;
 use crate::alerts::reports::report;
 use crate::archive::{Archive, past_hour_s};
 use crate::dashboard::{Dashboard, analysis};
+use crate::status_page::{PageFile, SHOP};
 use schemas::Schemas;
 
 /// The address with the examples of its parameters in it.
@@ -40,7 +41,9 @@ fn example(path: &str, description: &Value) -> String {
 async fn every_address_answers_as_the_file_says() {
     let archive = Archive::new();
     archive.fill(1, past_hour_s(), 100);
-    let dashboard = Dashboard::start(&["--history", &archive.path()]).await;
+    let file = PageFile::new(SHOP);
+    let dashboard =
+        Dashboard::start(&["--history", &archive.path(), "--status-page", file.path()]).await;
     raise(&dashboard.bus, "c1d8a04e92b7", "web-1").await;
     crate::alerts::alerting::fail_target(&dashboard.bus, 15_000).await;
     report(&dashboard.bus, &["web-1"], "at 90 %", 1).await;
@@ -77,9 +80,10 @@ async fn every_address_answers_as_the_file_says() {
         for asked in
             [example(path, description), path.replace("{host}", "web-1").replace("{check}", "shop")]
         {
-            if path == "/ws" || path == "/relay" {
+            if path == "/ws" || path == "/relay" || path == "/status" {
                 continue;
             }
+            let asked = asked.replace("{entry}", "shop");
             let answer = dashboard.get(&asked).await;
             assert_eq!(answer.status, 200, "{asked}: {}", answer.text());
             let kind = answer.header("content-type").unwrap().split(';').next().unwrap();

@@ -22,6 +22,13 @@ impl Program {
             .spawn();
         Self(child.unwrap())
     }
+
+    /// Starts it without broker and history.
+    pub(crate) fn alone(args: &[&str], log: Stdio) -> Self {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_resources-web"));
+        command.args(["--broker-url", "memory:", "--history", "off", "--log", "warn"]);
+        Self(command.args(args).stderr(log).spawn().unwrap())
+    }
 }
 
 impl Drop for Program {
@@ -55,6 +62,7 @@ fn an_invalid_setting_is_exit_code_2_and_one_line() {
         (&["--push-interval", "6s"], "--push-interval"),
         (&["--forget-after", "1s"], "--forget-after"),
         (&["--max-connections", "0"], "--max-connections"),
+        (&["--status-listen", "8889"], "--status-page"),
         (&["--max-hosts", "x"], "--max-hosts"),
         (&["--page-dir", "/nonexistent"], "/nonexistent"),
         (&["--history-keep-10s", "59m"], "--history-keep-10s"),

@@ -1,0 +1,160 @@
+//! `/status` and what is below it. The handlers read only the cache of the status page.
+
+use std::sync::Arc;
+
+use axum::extract::{Path, RawQuery, State};
+use axum::http::header::REFRESH;
+use axum::http::{HeaderMap, HeaderValue};
+use axum::response::{Redirect, Response};
+
+use crate::error::ApiError;
+#[cfg(test)]
+use crate::operation::{Operation, Parameter};
+use crate::protocol::Period;
+use crate::state::AppState;
+use crate::status_page::{DEFAULT_PERIOD, Document, Rendered};
+
+/// The path that all routes of the status page begin with.
+pub(super) const PATH: &str = "/status";
+
+type App = State<Arc<AppState>>;
+type Answer = Result<Response, ApiError>;
+
+/// The links of the page are relative, and need the slash. So is this one, for proxies.
+pub(super) async fn to_page(State(state): App, query: RawQuery) -> Result<Redirect, ApiError> {
+    rendered(&state)?;
+    let query = query.0.map(|query| format!("?{query}")).unwrap_or_default();
+    Ok(Redirect::temporary(&format!("status/{query}")))
+}
+
+pub(super) async fn page(State(state): App, query: RawQuery, headers: HeaderMap) -> Answer {
+    let rendered = rendered(&state)?;
+    let mut response = answer(&rendered, &Document::Page(period(&query)?), &headers)?;
+    if parameter(&query, "reload") != Some("off") {
+        response.headers_mut().insert(REFRESH, HeaderValue::from_static("60"));
+    }
+    Ok(response)
+}
+
+pub(super) async fn json(State(state): App, headers: HeaderMap) -> Answer {
+    answer(&*rendered(&state)?, &Document::Json, &headers)
+}
+
+pub(super) async fn feed(State(state): App, headers: HeaderMap) -> Answer {
+    answer(&*rendered(&state)?, &Document::Feed, &headers)
+}
+
+pub(super) async fn badge(State(state): App, headers: HeaderMap) -> Answer {
+    answer(&*rendered(&state)?, &Document::Badge, &headers)
+}
+
+pub(super) async fn state_badge(
+    State(state): App,
+    Path(entry): Path<String>,
+    headers: HeaderMap,
+) -> Answer {
+    answer(&*rendered(&state)?, &Document::StateBadge(entry.to_lowercase()), &headers)
+}
+
+pub(super) async fn uptime_badge(
+    State(state): App,
+    Path(entry): Path<String>,
+    query: RawQuery,
+    headers: HeaderMap,
+) -> Answer {
+    let rendered = rendered(&state)?;
+    answer(&rendered, &Document::UptimeBadge(entry.to_lowercase(), period(&query)?), &headers)
+}
+
+/// Every other address of `--status-listen`.
+pub(super) async fn nothing() -> ApiError {
+    ApiError::missing("there is nothing at this address")
+}
+
+fn rendered(state: &AppState) -> Result<Arc<Rendered>, ApiError> {
+    state.status_page.get().ok_or_else(|| ApiError::missing("there is no status page"))
+}
+
+fn answer(rendered: &Rendered, document: &Document, request: &HeaderMap) -> Answer {
+    rendered.answer(document, request).ok_or_else(|| {
+        ApiError::missing("the status page has no such entry; status.json has the `slug` of each")
+    })
+}
+
+/// Other parameters are ignored: sites add their own to links that people share.
+fn parameter<'a>(query: &'a RawQuery, name: &str) -> Option<&'a str> {
+    query.0.as_deref()?.split('&').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))
+}
+
+fn period(query: &RawQuery) -> Result<Period, ApiError> {
+    let Some(wanted) = parameter(query, "period") else { return Ok(DEFAULT_PERIOD) };
+    let found = Period::ALL.into_iter().find(|period| period.name().eq_ignore_ascii_case(wanted));
+    found.ok_or_else(|| ApiError::bad_request("period is 24h, 7d, 30d or 365d"))
+}
+
+#[cfg(test)]
+fn cached(summary: &'static str) -> Operation {
+    Operation::new(summary).status(304, "It is unchanged.").status(404, "The status page is off.")
+}
+
+#[cfg(test)]
+fn text(summary: &'static str, media_type: &'static str) -> Operation {
+    cached(summary).status(200, "As it was last rendered.").content::<String>(200, media_type)
+}
+
+#[cfg(test)]
+fn of_entry(summary: &'static str) -> Operation {
+    text(summary, "image/svg+xml")
+        .path("entry", "The `slug` of an entry of the status page.", "shop")
+        .status(404, "The status page is off, or has no such entry.")
+}
+
+#[cfg(test)]
+fn describe_period(meaning: &str) -> Parameter {
+    Parameter::word("period", meaning, &Period::ALL.map(Period::name), "7d").default("30d")
+}
+
+#[cfg(test)]
+pub(super) fn describe_to_page() -> Operation {
+    Operation::new("Leads to the public status page.")
+        .status(307, "To `/status/`.")
+        .status(404, "The status page is off.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_page() -> Operation {
+    let reload = Parameter::word("reload", "Keeps the page from reloading.", &["off"], "off");
+    let details = "It shows what the file of `--status-page` names. `--status-listen` serves the \
+                   routes below `/status` at its root too, under any `Host`. They ignore unknown \
+                   parameters, and any site may read them.";
+    text("The public status page.", "text/html")
+        .details(details)
+        .query(&["period", "reload"], [describe_period("The period of the bars."), reload])
+}
+
+#[cfg(test)]
+pub(super) fn describe_json() -> Operation {
+    cached("The status page for programs.")
+        .json::<crate::status_page::StatusPage>(200, "As it was last rendered.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_feed() -> Operation {
+    text("Incidents, maintenance and announcements of the status page.", "application/atom+xml")
+}
+
+#[cfg(test)]
+pub(super) fn describe_badge() -> Operation {
+    text("A badge with the state of the whole status page.", "image/svg+xml")
+}
+
+#[cfg(test)]
+pub(super) fn describe_state_badge() -> Operation {
+    of_entry("A badge with the state of one entry.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_uptime_badge() -> Operation {
+    of_entry("A badge with the uptime of one entry.")
+        .query(&["period"], [describe_period("The period of the uptime.")])
+}

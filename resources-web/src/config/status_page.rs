@@ -1,0 +1,33 @@
+//! The flags of the public status page.
+
+use std::net::SocketAddr;
+use std::path::PathBuf;
+
+use clap::Args;
+use resources_core::service::file_parser;
+use resources_core::text::parse_listen_address;
+
+/// Settings of the public status page.
+#[derive(Debug, Clone, Args)]
+#[command(next_help_heading = "Status page")]
+pub struct StatusPageArgs {
+    /// A TOML file with the checks and hosts that everybody may see at `/status/`, without a login.
+    /// Off by default, and while the file has no `[[show]]`.
+    ///
+    /// The file is read again when it changes, and on SIGHUP.
+    #[arg(long, value_name = "FILE", env = "RESOURCES_STATUS_PAGE", value_parser = file_parser())]
+    pub(crate) status_page: Option<PathBuf>,
+
+    /// Serve the status page, and nothing else, on this address too: over plain HTTP, under any name,
+    /// and with connections of its own.
+    ///
+    /// It may be open to other machines without `--allow-remote`.
+    #[arg(
+        long,
+        value_name = "ADDRESS:PORT",
+        env = "RESOURCES_STATUS_LISTEN",
+        requires = "status_page",
+        value_parser = |text: &str| parse_listen_address(text, 8889)
+    )]
+    pub(crate) status_listen: Option<SocketAddr>,
+}

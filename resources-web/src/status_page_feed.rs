@@ -1,0 +1,198 @@
+//! Keeps the cache of the status page current.
+//!
+//! After each event it compares the little that is cheap to read, the [`Present`]. It reads uptime and
+//! renders only when that differs, or when time has passed.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use resources_core::service::now_ms;
+use tokio::task::spawn_blocking;
+use tokio::time::{Instant, sleep, sleep_until, timeout};
+use tokio_util::sync::CancellationToken;
+
+use crate::defaults::{OUTAGES_OF_REPORT, STATUS_DISTANCE, STATUS_EVERY, STATUS_PLANNED_MS};
+use crate::error::ApiError;
+use crate::history::alerts::{Maintenance, maintenance};
+use crate::protocol::Period;
+use crate::security::SeldomLog;
+use crate::state::AppState;
+use crate::status_page::{Followed, News, Observed, Rendered, Shown, StatusFile, Window};
+use crate::uptime::{self, Pages, Subject, Timeline};
+
+/// States are shown without uptime when history takes longer.
+const READ_LIMIT: Duration = Duration::from_secs(15);
+
+/// The pause after a rendering is at least this many times as long as the rendering, so that a large page
+/// with a flapping check takes a bounded share of a core.
+const PAUSE_FACTOR: u32 = 4;
+
+/// What a rendering shows, apart from history.
+#[derive(Debug, Clone, PartialEq)]
+struct Present {
+    file: Arc<StatusFile>,
+    news: News,
+    /// One for each entry, without uptime and outages.
+    observed: Vec<Observed>,
+}
+
+struct Feed {
+    state: Arc<AppState>,
+    failures: SeldomLog,
+    /// The checks and hosts that the log has named as not known.
+    missing: BTreeSet<Shown>,
+}
+
+/// Renders until `stop`.
+pub(crate) async fn run(state: Arc<AppState>, files: Followed, stop: CancellationToken) {
+    let feed = Feed { state, failures: SeldomLog::default(), missing: BTreeSet::new() };
+    stop.run_until_cancelled(feed.follow(files)).await;
+}
+
+impl Feed {
+    async fn follow(mut self, mut files: Followed) {
+        let mut events = self.state.live.changes();
+        let started = Instant::now();
+        let mut is_reloaded = false;
+        let mut shown: Option<Present> = None;
+        let mut due = started;
+        // History is written a moment after an event. So each event is followed by a second look, and
+        // each change by a second rendering.
+        let mut had_event = false;
+        loop {
+            is_reloaded |= files.has_changed().unwrap_or(false);
+            let file = files.borrow_and_update().clone();
+            let Some(file) = file else {
+                self.state.status_page.set(None);
+                if files.changed().await.is_err() {
+                    return std::future::pending().await;
+                }
+                (is_reloaded, shown) = (true, None);
+                continue;
+            };
+            events.mark_unchanged();
+            let began = Instant::now();
+            let present = self.present(file).await;
+            // After a start, places and hosts need a moment to be heard.
+            if present.news != News::Away && (is_reloaded || began >= started + STATUS_EVERY) {
+                self.log_missing(&present.file);
+            }
+            let has_changed = shown.as_ref() != Some(&present);
+            if has_changed || began >= due {
+                self.render(present.clone()).await;
+                shown = Some(present);
+                due = if has_changed { began } else { began + STATUS_EVERY };
+            }
+            sleep((began.elapsed() * PAUSE_FACTOR).clamp(STATUS_DISTANCE, STATUS_EVERY / 2)).await;
+            let next_look = if had_event { began } else { due };
+            had_event = tokio::select! {
+                biased;
+                Ok(()) = files.changed() => {
+                    is_reloaded = true;
+                    true
+                }
+                Ok(()) = events.changed() => true,
+                () = sleep_until(next_look) => false,
+            };
+        }
+    }
+
+    async fn present(&self, file: Arc<StatusFile>) -> Present {
+        let now_ms = now_ms();
+        let coming = now_ms..now_ms + STATUS_PLANNED_MS;
+        let read = self.state.alerts.read(move |connection| maintenance(connection, coming)).await;
+        let all = read.unwrap_or_else(|error| {
+            self.failures.warn("the status page lacks maintenance", &error.to_string());
+            Vec::new()
+        });
+        let observe = |shown| {
+            let subject = subject(shown);
+            let own = all.iter().filter(|one| uptime::covers(one, &subject));
+            Observed {
+                verdict: uptime::current(&self.state, &subject, now_ms),
+                maintenance: own.map(window).collect(),
+                ..Observed::UNKNOWN
+            }
+        };
+        let news = if self.state.live.closed_way().is_some() { News::Away } else { News::Arriving };
+        Present { news, observed: file.shown().map(observe).collect(), file }
+    }
+
+    async fn render(&self, Present { file, news, mut observed }: Present) {
+        let now_ms = now_ms();
+        if self.state.history.reader().is_some() {
+            let read = timeout(READ_LIMIT, self.add_uptime(&file, &mut observed, now_ms)).await;
+            if let Err(error) =
+                read.unwrap_or_else(|_| Err(ApiError::unavailable("history is too slow")))
+            {
+                self.failures.warn("the status page lacks uptime and incidents", error.sentence());
+            }
+        }
+        match spawn_blocking(move || Rendered::new(&file, &observed, news, now_ms)).await {
+            Ok(rendered) => self.state.status_page.set(Some(rendered)),
+            Err(error) => self.failures.warn("cannot render the status page", &error.to_string()),
+        }
+    }
+
+    /// A check or host that nobody knows stays without uptime.
+    async fn add_uptime(
+        &self,
+        file: &StatusFile,
+        observed: &mut [Observed],
+        now_ms: u64,
+    ) -> Result<(), ApiError> {
+        let subjects: Vec<Subject> = file.shown().map(subject).collect();
+        let distinct = BTreeSet::from_iter(subjects.clone()).into_iter().collect();
+        let mut pages = Pages::new(&self.state, distinct, Period::Year, now_ms).await?;
+        let numbers = |timeline: &Timeline| {
+            let outages = timeline.outages(Period::Year).into_iter().take(OUTAGES_OF_REPORT);
+            let outages: Vec<_> = outages.map(|one| (one.from_ms, one.until_ms)).collect();
+            (Period::ALL.map(|period| timeline.uptime(period)), outages)
+        };
+        let mut found = BTreeMap::new();
+        while let Some(page) = pages.next(numbers).await? {
+            found.extend(page);
+        }
+        for (subject, observed) in subjects.iter().zip(observed) {
+            if let Some((periods, outages)) = found.get(subject) {
+                (observed.periods, observed.outages) = (periods.to_vec(), outages.clone());
+            }
+        }
+        Ok(())
+    }
+
+    /// Names each check or host once for as long as it is not known.
+    fn log_missing(&mut self, file: &StatusFile) {
+        let live = &self.state.live;
+        let places = live.places(now_ms());
+        let is_missing = |shown: &&Shown| match shown {
+            Shown::Check(name) => places.check(name).is_none(),
+            Shown::Host(host) => !live.fleet(|fleet| fleet.has(host.as_str())),
+        };
+        let missing: BTreeSet<Shown> = file.shown().filter(is_missing).cloned().collect();
+        for shown in missing.difference(&self.missing) {
+            let (kind, name) = match shown {
+                Shown::Check(name) => ("check", &**name),
+                Shown::Host(name) => ("host", name.as_str()),
+            };
+            tracing::warn!(
+                "the status page shows the {kind} {name} as unknown, because no such {kind} \
+                 reports; if the name is wrong, correct it in the file of --status-page"
+            );
+        }
+        self.missing = missing;
+    }
+}
+
+fn subject(shown: &Shown) -> Subject {
+    match shown {
+        Shown::Check(name) => Subject::Check(name.clone()),
+        Shown::Host(host) => Subject::Host(host.clone()),
+    }
+}
+
+fn window(maintenance: &Maintenance) -> Window {
+    let Maintenance { from_ms, until_ms, notice, .. } = maintenance;
+    Window { from_ms: *from_ms, until_ms: *until_ms, notice: notice.as_deref().map(str::to_owned) }
+}
