@@ -1,5 +1,5 @@
-# All programs of Resources, one target each: tracker, inspector, analyzer, observer, web, broker, nats,
-# hub, cli.
+# All programs of Resources, one target each: tracker, inspector, checker, analyzer, observer, web, broker,
+# nats, hub, cli.
 #
 #   docker build --target tracker --tag resources-tracker .
 
@@ -30,8 +30,8 @@ RUN --mount=type=cache,id=resources-registry,target=/usr/local/cargo/registry \
     && scripts/build.sh \
     && mkdir /programs \
     && cd target/release \
-    && cp resources resources-tracker resources-inspector resources-analyzer resources-observer \
-        resources-web /programs/
+    && cp resources resources-tracker resources-inspector resources-checker resources-analyzer \
+        resources-observer resources-web /programs/
 
 
 FROM debian:bookworm-slim AS runtime
@@ -75,6 +75,24 @@ ENV RESOURCES_TEXTFILE_DIR=/var/lib/resources \
 # It has no work to finish, and as the first process it would ignore SIGTERM.
 STOPSIGNAL SIGKILL
 ENTRYPOINT ["resources-inspector"]
+
+
+FROM runtime AS checker
+LABEL org.opencontainers.image.title="resources-checker" \
+    org.opencontainers.image.description="Checks whether services answer, for the tracker"
+COPY --from=programs /programs/resources-checker /usr/local/bin/
+# A user of its own, so that the tracker cannot read the secrets of checks below /host. Volumes take their
+# owner from these folders: one for the results, and one for the last good checks.
+USER root
+RUN groupadd --gid 10003 checker \
+    && useradd --uid 10003 --gid checker --no-create-home --home-dir /nonexistent \
+        --shell /usr/sbin/nologin checker \
+    && install -d -o checker -g checker -m 755 /run/resources-checker \
+    && install -d -o checker -g checker -m 700 /var/lib/resources
+USER 10003:10003
+ENV STATE_DIRECTORY=/var/lib/resources
+VOLUME /var/lib/resources
+ENTRYPOINT ["resources-checker"]
 
 
 FROM runtime AS analyzer
@@ -128,9 +146,9 @@ ENTRYPOINT ["resources-web"]
 FROM $RABBITMQ_IMAGE AS broker
 LABEL org.opencontainers.image.title="resources-broker" \
     org.opencontainers.image.description="RabbitMQ with TLS, and the command that adds machines"
-# `resources host add` gives the tracker and the inspector to the machines.
+# `resources host add` gives the tracker, the inspector and the checker to the machines.
 COPY --from=programs /programs/resources /programs/resources-tracker /programs/resources-inspector \
-    /usr/bin/
+    /programs/resources-checker /usr/bin/
 ENV RESOURCES_HUB_IN_COMPOSE=true
 EXPOSE 5670
 ENTRYPOINT ["resources", "hub", "run", "--", "docker-entrypoint.sh"]
@@ -144,9 +162,9 @@ FROM runtime AS nats
 LABEL org.opencontainers.image.title="resources-nats" \
     org.opencontainers.image.description="NATS with TLS, and the command that adds machines"
 COPY --from=nats-program /nats-server /usr/local/bin/
-# `resources host add` gives the tracker and the inspector to the machines.
+# `resources host add` gives the tracker, the inspector and the checker to the machines.
 COPY --from=programs /programs/resources /programs/resources-tracker /programs/resources-inspector \
-    /usr/bin/
+    /programs/resources-checker /usr/bin/
 # Root keeps the key of the authority; the server runs as a user of its own.
 USER root
 RUN groupadd --gid 10002 nats \

@@ -1,4 +1,4 @@
-# Resources on one machine: a broker, the services, and a tracker for this machine.
+# Resources on one machine: a broker, the services, and a tracker and a checker for this machine.
 #
 #   docker compose up --build -d --wait      then open http://localhost:8888/
 #   docker compose up -d --scale resources-analyzer=3
@@ -38,6 +38,8 @@
 #   RESOURCES_INTERVAL          1s         time between samples
 #   DOCKER_SOCKET               /var/run/docker.sock   for the inspector: docs/inspector.md
 #   RESOURCES_RULES_FILE        deploy/rules.toml   what is worth an alert, see docs/alerts.md
+#   RESOURCES_CHECKS_FILE       deploy/checks.toml  the services to check, see docs/checks.md
+#   RESOURCES_STATUS_FILE       deploy/status.toml  the public status page, see docs/status-page.md
 #   RESOURCES_LOG               info       what the services log
 #   RESOURCES_METRICS_LISTEN               address the tracker serves its own figures on, such as
 #                                          172.17.0.1:9464, where Prometheus reaches the machine
@@ -142,12 +144,14 @@ services:
       # The last is what Prometheus calls it.
       RESOURCES_ALLOWED_HOST: ${RESOURCES_ALLOWED_HOST:-localhost},resources-web
       RESOURCES_TRUSTED_PROXY:
+      RESOURCES_STATUS_PAGE: /etc/resources/status.toml
       RESOURCES_RELAY:
       RESOURCES_RELAY_MAX_CONNECTIONS:
       RESOURCES_RELAY_MAX_PER_ADDRESS:
       RESOURCES_ADD_HOST_COMMAND: ${RESOURCES_ADD_HOST_COMMAND-docker compose exec rabbitmq resources host add}
     ulimits: { nofile: 16384 }
     volumes:
+      - ${RESOURCES_STATUS_FILE:-./deploy/status.toml}:/etc/resources/status.toml:ro
       - history:/var/lib/resources
     ports:
       - "${RESOURCES_WEB_BIND:-127.0.0.1}:${RESOURCES_WEB_PORT:-8888}:8888"
@@ -190,6 +194,7 @@ services:
       # The folder for the files of scripts. Docker creates it.
       - ${RESOURCES_TEXTFILE_DIR:-./textfile}:/var/lib/resources-textfile:ro
       - inspector:/var/lib/resources-inspector:ro
+      - checker:/run/resources-checker:ro
       # Unconfirmed samples, and the traffic of this month.
       - spool:/var/lib/resources
 
@@ -208,6 +213,23 @@ services:
       - ${DOCKER_SOCKET:-/var/run/docker.sock}:/run/docker.sock:ro
       - inspector:/var/lib/resources
 
+  # Checks the services in its file, and leaves the results in a volume for the tracker. It has the
+  # machine's network, so `localhost` is the machine, and IPv6 works where the machine has it. Ping
+  # needs the group 10003 in the machine's net.ipv4.ping_group_range.
+  resources-checker:
+    <<: *service
+    image: resources-checker
+    build: { context: ., target: checker }
+    network_mode: host
+    environment:
+      RESOURCES_LOG: ${RESOURCES_LOG:-info}
+    ulimits: { nofile: 16384 }
+    volumes:
+      - ${RESOURCES_CHECKS_FILE:-./deploy/checks.toml}:/etc/resources/checks.toml:ro
+      - checker:/run/resources-checker
+      # The last good checks, for a start while their file has a mistake.
+      - last-checks:/var/lib/resources
+
   # Runs only for `backup` and `restore`: docs/operate.md#back-up.
   hub:
     image: resources-hub
@@ -217,6 +239,8 @@ services:
     environment:
       RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@rabbitmq:5672/%2f
       RESOURCES_RULES_FILE: ${RESOURCES_RULES_FILE:-./deploy/rules.toml}
+      RESOURCES_CHECKS_FILE: ${RESOURCES_CHECKS_FILE:-./deploy/checks.toml}
+      RESOURCES_STATUS_FILE: ${RESOURCES_STATUS_FILE:-./deploy/status.toml}
     volumes:
       - .:/compose
       - certificates:/etc/resources/tls
@@ -271,4 +295,6 @@ volumes:
   history:
   alerts:
   inspector:
+  checker:
+  last-checks:
   spool:

@@ -3,9 +3,9 @@
 # `build.sh zigbuild --target TARGET`.
 #
 # Most of a tracker's resident memory is its code, which link-time optimisation makes smaller and
-# tracker.ld sorts. The inspector runs beside it, and gets the same. For the other programs that would take
-# minutes and gain little. Cargo can only turn it on for all, so this script also stands between cargo and
-# rustc.
+# tracker.ld sorts. The inspector runs beside it, and gets the same; the checker gets only the optimisation.
+# For the other programs that would take minutes and gain little. Cargo can only turn it on for all, so this
+# script also stands between cargo and rustc.
 set -euo pipefail
 
 if [[ ${1-} == *rustc ]]; then
@@ -16,6 +16,9 @@ if [[ ${1-} == *rustc ]]; then
     if [[ $OSTYPE == linux* && ! $* =~ (=|/|ld\.)(mold|gold)($|\ ) ]]; then
       set -- "$@" -C "link-arg=-Wl,-T,${BASH_SOURCE[0]%/*}/tracker.ld"
     fi
+  elif [[ ${CARGO_BIN_NAME-} == resources-checker ]]; then
+    # Its time goes into TLS and HTTP, which tracker.ld takes for code that hardly runs.
+    set -- "$@" -C lto=fat
   fi
   exec "$@"
 fi

@@ -61,7 +61,7 @@ deb() {
 }
 
 build() {
-  local arch target
+  local arch target user
   case $1 in
     amd64 | x86_64) arch=amd64; target=x86_64-unknown-linux-gnu ;;
     arm64 | aarch64) arch=arm64; target=aarch64-unknown-linux-gnu ;;
@@ -74,8 +74,8 @@ build() {
   work=$target_dir/package-files/$arch
   rm -rf "$work"
 
-  local all=("$programs"/resources{,-tracker,-inspector,-analyzer,-observer,-web})
-  local examples=(deploy/{rules.toml,nginx.conf,Caddyfile,rabbitmq-tls.conf} resources-*/*.example.toml)
+  local all=("$programs"/resources{,-tracker,-inspector,-checker,-analyzer,-observer,-web})
+  local examples=(deploy/{rules.toml,packages/checks.toml,nginx.conf,Caddyfile,rabbitmq-tls.conf} resources-*/*.example.toml)
 
   local name=resources-$VERSION-linux-$arch
   put 755 "${all[@]}" deploy/add-tracker-user.sh "$work/$name"
@@ -84,9 +84,9 @@ build() {
   put 644 deploy/nats/server.conf "$work/$name/nats"
   archive "$name"
   name=resources-tracker-$VERSION-linux-$arch
-  put 755 "$programs"/resources-{tracker,inspector} "$work/$name"
-  put 644 deploy/resources-tracker.{service,sysusers} deploy/resources-inspector.service LICENSE* \
-    "$work/$name"
+  put 755 "$programs"/resources-{tracker,inspector,checker} "$work/$name"
+  put 644 deploy/resources-{tracker,checker}.{service,sysusers} deploy/resources-inspector.service \
+    deploy/packages/checks.toml LICENSE* "$work/$name"
   archive "$name"
 
   local root=$work/resources units=usr/lib/systemd/system
@@ -97,16 +97,18 @@ build() {
   install -D -m 644 deploy/packages/resources.sysusers "$root/usr/lib/sysusers.d/resources.conf"
   put 644 deploy/*.service deploy/packages/*.{service,timer} "$root/$units"
   put 644 deploy/packages/rules.toml "$root/usr/lib/resources"
+  install -m 644 resources-web/status.example.toml "$root/usr/lib/resources/status.toml"
   put 644 deploy/packages/hub.conf "$root/$units/resources-web.service.d"
   put 644 "${examples[@]}" "$root/usr/share/doc/resources/examples"
   root=$work/resources-tracker
-  put 755 "$programs"/resources-{tracker,inspector} "$root/usr/bin"
-  put 644 deploy/resources-{tracker,inspector}.service "$root/$units"
+  put 755 "$programs"/resources-{tracker,inspector,checker} "$root/usr/bin"
+  put 644 deploy/resources-{tracker,inspector,checker}.service "$root/$units"
   for name in resources resources-tracker; do
     sed -i 's,/usr/local/bin/,/usr/bin/,' "$work/$name/$units"/*.service
-    install -D -m 644 deploy/resources-tracker.sysusers \
-      "$work/$name/usr/lib/sysusers.d/resources-tracker.conf"
-    put 644 deploy/packages/inspector.sh "$work/$name/usr/lib/resources"
+    for user in resources-{tracker,checker}; do
+      install -D -m 644 "deploy/$user.sysusers" "$work/$name/usr/lib/sysusers.d/$user.conf"
+    done
+    put 644 deploy/packages/{inspector.sh,checker.sh,checks.toml} "$work/$name/usr/lib/resources"
     install -d "$work/$name"/{etc/resources,"usr/share/doc/$name"}
     cat LICENSE LICENSE-MIT LICENSE-APACHE >"$work/$name/usr/share/doc/$name/copyright"
     deb "$name"

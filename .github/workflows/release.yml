@@ -35,11 +35,12 @@ jobs:
           sudo apt-get update &&
           sudo apt-get install -y debian-archive-keyring debootstrap python3-venv rpm systemd-container
       - run: make packages
-      - name: The tracker's archive has a tracker and an inspector that run
+      - name: The tracker's archive has a tracker, an inspector and a checker that run
         run: |
           tar -xzf target/packages/resources-tracker-*-linux-*.tar.gz --strip-components=1 -C "$RUNNER_TEMP"
           scripts/check-tracker.sh linux "$RUNNER_TEMP/resources-tracker"
           "$RUNNER_TEMP/resources-inspector" --once
+          "$RUNNER_TEMP/resources-checker" --version
       - name: Get the packages of the latest release, if there is one
         env:
           GH_TOKEN: ${{ github.token }}
@@ -57,7 +58,7 @@ jobs:
       - name: Images
         run: |
           images=()
-          for target in tracker inspector analyzer observer web broker nats cli; do
+          for target in tracker inspector checker analyzer observer web broker nats cli; do
             image=resources-$target
             [ $target != cli ] || image=resources
             docker build --target $target --tag $image --tag "$image:${GITHUB_REF_NAME#v}" .

@@ -46,7 +46,7 @@ install_hub
 [ "$(grep -v inspector "$output" | grep -c '^resources: ')" = 1 ] ||
   fail "the package did not print one line: $(cat "$output")"
 printed '^resources: .*resources setup' || fail 'the package does not name the setup'
-for program in resources{,-tracker,-inspector,-analyzer,-observer,-web}; do
+for program in resources{,-tracker,-inspector,-checker,-analyzer,-observer,-web}; do
   quiet on hub "$program" --version
 done
 for file in "$machines"/hub/usr/lib/systemd/system/resources-*.{service,timer}; do

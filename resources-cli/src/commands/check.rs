@@ -1,9 +1,11 @@
 //! `resources check`: runs checks once and explains their results.
 
+mod import;
+
 use std::fmt::Write as _;
 use std::path::Path;
 
-use clap::Args;
+use clap::{Args, Subcommand};
 use futures_util::stream::{self, StreamExt as _};
 use resources_checker::{Check, ChecksFile, DEFAULT_FILE, Outcome, Status, allow_open_files};
 use resources_core::checks::{CERTIFICATE_LEFT_PERCENT, Number};
@@ -36,9 +38,20 @@ pub(crate) struct CheckArgs {
     /// Print one line of JSON for each check.
     #[arg(long)]
     json: bool,
+
+    #[command(subcommand)]
+    action: Option<Action>,
+}
+
+#[derive(Debug, Subcommand)]
+enum Action {
+    Import(import::ImportArgs),
 }
 
 pub(crate) async fn run(args: CheckArgs, stop: CancellationToken) -> Result<(), Failure> {
+    if let Some(Action::Import(args)) = &args.action {
+        return import::run(args);
+    }
     let checks = select(&args)?;
     allow_open_files();
     let attempts = stream::iter(&checks).map(async |check| (check, check.attempt().await));

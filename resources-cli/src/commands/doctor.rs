@@ -11,8 +11,8 @@ mod flow;
 mod history_extent;
 mod hosts;
 mod hub;
-mod inspector;
 mod installation;
+mod list_writers;
 mod login;
 mod measures;
 mod own_web;
@@ -93,7 +93,7 @@ pub(crate) async fn run(args: DoctorArgs, stop: CancellationToken) -> Result<(),
             web::check(&web, &config, &mut findings).await;
         }
         services::check(&args.health_file, &mut findings);
-        inspector::check(&mut findings).await;
+        list_writers::check(&mut findings).await;
         settings_files::check(&installation, &mut findings).await;
         installation.check(&mut findings);
         Ok::<_, Failure>(findings)

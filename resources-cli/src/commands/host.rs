@@ -61,7 +61,7 @@ enum Action {
 
         /// Print a Secret for the DaemonSet of Kubernetes instead, and do not wait. HOST names the
         /// cluster. Its login may publish the measures of every host whose name is `HOST.…`.
-        #[arg(long, requires = "host", conflicts_with_all = ["print", "no_inspector", "tracker"])]
+        #[arg(long, requires = "host", conflicts_with_all = ["print", "no_inspector", "checker", "tracker"])]
         kubernetes: bool,
 
         /// Take a name that is in use: this is the machine that sends under it, or replaces it.
@@ -135,6 +135,11 @@ struct OfferArgs {
     /// enabled where there are containers, disks, ZFS pools or NVIDIA cards to inspect.
     #[arg(long)]
     no_inspector: bool,
+
+    /// Also install or upgrade the checker on that machine, from beside the tracker. It checks the services
+    /// that you name there in /etc/resources/checks.toml; the hub sends no targets.
+    #[arg(long)]
+    checker: bool,
 }
 
 pub(crate) async fn run(args: HostArgs, stop: CancellationToken) -> Result<(), Failure> {

@@ -23,6 +23,10 @@ const SYSTEMD: &str = include_str!("installer/systemd.sh");
 const DOCKER: &str = include_str!("installer/docker.sh");
 const INSPECTOR: &str = include_str!("../../../deploy/packages/inspector.sh");
 const INSPECTOR_UNIT: &str = include_str!("../../../deploy/resources-inspector.service");
+const CHECKER: &str = include_str!("installer/checker.sh");
+const CHECKER_UNIT: &str = include_str!("../../../deploy/resources-checker.service");
+const CHECKER_USER: &str = include_str!("../../../deploy/resources-checker.sysusers");
+const CHECKS: &str = include_str!("../../../deploy/packages/checks.toml");
 const UNIT: &str = include_str!("../../../deploy/resources-tracker.service");
 const USER: &str = include_str!("../../../deploy/resources-tracker.sysusers");
 const UNINSTALLER: &str = include_str!("installer/uninstall.sh");
@@ -99,34 +103,50 @@ pub(crate) fn quoted(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
 }
 
-/// A tracker and its inspector, compressed for an installer.
+/// A tracker with its inspector and checker, compressed for an installer.
 pub(crate) struct Program {
     path: PathBuf,
     /// `None` if the tracker has no inspector beside it.
     inspector_path: Option<PathBuf>,
+    /// `None` unless the machine is to get a checker.
+    checker_path: Option<PathBuf>,
     runner: Runner,
-    /// For Docker an image with both programs.
+    /// For Docker an image with all programs.
     archive: Vec<u8>,
     /// Empty for Docker.
     inspector_archive: Vec<u8>,
+    /// Likewise.
+    checker_archive: Vec<u8>,
 }
 
 impl Program {
-    /// Reads the tracker at `path` and the inspector beside it; for Docker with their libraries.
-    pub(crate) async fn read(path: &Path, runner: Runner) -> Result<Self, Failure> {
+    /// Reads the tracker at `path`, the inspector beside it, and the checker; for Docker with their libraries.
+    pub(crate) async fn read(
+        path: &Path,
+        checker_path: Option<PathBuf>,
+        runner: Runner,
+    ) -> Result<Self, Failure> {
         let path = path.canonicalize().map_err(|error| cannot_read(path, &error))?;
         let beside = path.with_file_name("resources-inspector");
         let inspector_path = Some(beside).filter(|path| path.is_file());
-        let inspector = inspector_path.as_deref();
-        let (archive, inspector_archive) = match runner {
-            Runner::Systemd => {
-                (compressed(&path)?, inspector.map(compressed).transpose()?.unwrap_or_default())
-            }
+        let (inspector, checker) = (inspector_path.as_deref(), checker_path.as_deref());
+        let optional = |path: Option<&Path>| path.map_or(Ok(Vec::new()), compressed);
+        let (archive, inspector_archive, checker_archive) = match runner {
+            Runner::Systemd => (compressed(&path)?, optional(inspector)?, optional(checker)?),
             Runner::Docker => {
-                (image::archive([&*path].into_iter().chain(inspector)).await?, vec![])
+                let programs = [&*path].into_iter().chain(inspector).chain(checker);
+                (image::archive(programs).await?, vec![], vec![])
             }
         };
-        Ok(Self { path, inspector_path, runner, archive, inspector_archive })
+        Ok(Self {
+            path,
+            inspector_path,
+            checker_path,
+            runner,
+            archive,
+            inspector_archive,
+            checker_archive,
+        })
     }
 }
 
@@ -143,19 +163,25 @@ impl Installer<'_> {
             url = url.replace(reports.password, r#"'"$(derive password)"'"#);
         }
         let inspector_path = self.program.inspector_path.as_deref().unwrap_or(Path::new(""));
+        let checker_path = self.program.checker_path.as_deref().unwrap_or(Path::new(""));
         let refusal = if self.declines_inspector { "RESOURCES_INSPECTOR=off\n" } else { "" };
-        [COMMON, refusal, INSPECTOR, "\n", HUB, template]
+        [COMMON, refusal, INSPECTOR, "\n", CHECKER, HUB, template]
             .concat()
             .replace("@HOST@", self.host.as_str())
             .replace("@BROKER_URL@", &url)
             .replace("@AUTHORITY@", self.authority.trim_end())
             .replace("@UNIT@", UNIT.trim_end())
             .replace("@INSPECTOR_UNIT@", INSPECTOR_UNIT.trim_end())
+            .replace("@CHECKER_UNIT@", CHECKER_UNIT.trim_end())
+            .replace("@CHECKER_USER@", CHECKER_USER.trim_end())
+            .replace("@CHECKS@", CHECKS.trim_end())
             .replace("@USER@", USER.trim_end())
             .replace("@UNINSTALLER@", UNINSTALLER.trim_end())
             .replace("@UNINSTALLER_PATH@", UNINSTALLER_PATH)
             .replace("@PROGRAM_PATH@", &self.program.path.to_string_lossy())
             .replace("@INSPECTOR_PATH@", &inspector_path.to_string_lossy())
+            .replace("@CHECKER_PATH@", &checker_path.to_string_lossy())
+            .replace("@CHECKER@", &STANDARD.encode(&self.program.checker_archive))
             .replace("@INSPECTOR@", &STANDARD.encode(&self.program.inspector_archive))
             .replace("@PROGRAM@", &STANDARD.encode(&self.program.archive))
             // The last one, as a header may look like any of the others.
@@ -211,6 +237,19 @@ pub(crate) fn tracker(named: Option<&Path>) -> Result<PathBuf, Failure> {
     Ok(path)
 }
 
+/// The checker beside `tracker`.
+pub(crate) fn checker(tracker: &Path) -> Result<PathBuf, Failure> {
+    let tracker = tracker.canonicalize().map_err(|error| cannot_read(tracker, &error))?;
+    let path = tracker.with_file_name("resources-checker");
+    if !path.is_file() {
+        return Err(Failure::failed(format_args!(
+            "--checker needs {}, which is missing; unpack the whole archive of the tracker there",
+            path.display()
+        )));
+    }
+    Ok(path)
+}
+
 fn compressed(path: &Path) -> Result<Vec<u8>, Failure> {
     let program = std::fs::read(path).map_err(|error| cannot_read(path, &error))?;
     let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
@@ -223,7 +262,13 @@ fn cannot_read(path: &Path, error: &io::Error) -> Failure {
 
 #[cfg(test)]
 #[cfg(unix)]
+mod checker_tests;
+#[cfg(test)]
+#[cfg(unix)]
 mod inspector_tests;
+#[cfg(test)]
+#[cfg(unix)]
+mod test_machine;
 #[cfg(test)]
 #[cfg(unix)]
 mod uninstall_tests;

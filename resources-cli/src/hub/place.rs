@@ -17,9 +17,12 @@ pub(crate) const BROKER_URL: &str = "/etc/resources/broker-url";
 pub(crate) const WEB_STATE: &str = "/var/lib/resources-web";
 pub(crate) const OBSERVER_STATE: &str = "/var/lib/resources-observer";
 
+/// The only service without a broker.
+pub(crate) const CHECKER: &str = "resources-checker";
+
 /// In the order in which they stop without leaving work behind.
-pub(crate) const SERVICES: [&str; 4] =
-    ["resources-tracker", "resources-analyzer", "resources-observer", "resources-web"];
+pub(crate) const SERVICES: [&str; 5] =
+    [CHECKER, "resources-tracker", "resources-analyzer", "resources-observer", "resources-web"];
 
 /// Only the package has it.
 const PACKAGE_UNIT: &str = "/usr/lib/systemd/system/resources-broker-login.service";

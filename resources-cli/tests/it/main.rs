@@ -3,6 +3,8 @@
 mod audit;
 #[cfg(target_os = "linux")]
 mod bad_days;
+#[cfg(unix)]
+mod check_import;
 mod doctor;
 #[cfg(unix)]
 mod documented;

@@ -12,7 +12,11 @@ const CORRECT: &str = "correct it; the service then reads it by itself";
 /// Reports the mistakes that a service works without. Each may be learnt in several ways.
 pub(super) fn report(mistakes: &[FileMistake], findings: &mut Findings) {
     for FileMistake { settings, cause, effect, .. } in mistakes {
-        let check = if &**settings == "thresholds" { "thresholds" } else { "rules" };
+        let check = match &**settings {
+            "thresholds" => "thresholds",
+            "status page settings" => "status page",
+            _ => "rules",
+        };
         let text = format!("{}. {effect}", cause.as_deref().unwrap_or("the file has a mistake"));
         if !findings.has(|finding| finding.text == text) {
             findings.wrong(check, text, CORRECT);

@@ -8,7 +8,7 @@ mod relay;
 use std::fs;
 use std::net::IpAddr;
 use std::num::NonZeroU16;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::pin::{Pin, pin};
 use std::time::Duration;
 
@@ -26,7 +26,7 @@ use super::{OfferArgs, remove};
 use crate::broker::Broker;
 use crate::hub::address;
 use crate::hub::authority::{Authority, BROKER};
-use crate::hub::installer::{Installer, Program, Reports, Runner, tracker};
+use crate::hub::installer::{Installer, Program, Reports, Runner, checker, tracker};
 use crate::hub::logins::{Draft, Logins};
 use crate::hub::offer::{Asked, Offer, Step};
 use crate::hub::record::Record;
@@ -273,7 +273,7 @@ impl Hub<'_> {
     }
 
     async fn open_offer(&self, wanted: &Wanted) -> Result<Offer, Failure> {
-        tracker(self.args.tracker.as_deref())?;
+        self.programs()?;
         let relay = self.relay()?;
         self.open_broker().await?;
         self.check_relay().await?;
@@ -345,6 +345,13 @@ impl Hub<'_> {
         wanted.judge(&asked.name, names)
     }
 
+    /// The tracker for the machine, and the checker if it is to get one.
+    fn programs(&self) -> Result<(PathBuf, Option<PathBuf>), Failure> {
+        let tracker = tracker(self.args.tracker.as_deref())?;
+        let checker = self.args.checker.then(|| checker(&tracker)).transpose()?;
+        Ok((tracker, checker))
+    }
+
     /// The installer with this `login`, for a machine that reaches this one by `hub`.
     async fn script(
         &self,
@@ -354,7 +361,8 @@ impl Hub<'_> {
         runner: Runner,
         reports: Option<Reports<'_>>,
     ) -> Result<String, Failure> {
-        let program = &Program::read(&tracker(self.args.tracker.as_deref())?, runner).await?;
+        let (tracker, checker) = self.programs()?;
+        let program = &Program::read(&tracker, checker, runner).await?;
         let (name, relay) = (self.broker_name(hub), self.relay()?);
         let authority = &self.authority(name).await?;
         let address = format!("{}:{}", address::in_url(name), self.broker_port());

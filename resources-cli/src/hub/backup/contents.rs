@@ -4,18 +4,25 @@ use std::fs::{self, Metadata};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
+use resources_checker::{ChecksFile, DEFAULT_FILE};
+use resources_core::service::reload::Format as _;
 use resources_core::service::{Failure, Unit, read_text};
 
 use super::{Entry, Kind, Manifest, Owner};
 use crate::hub::files::{cannot_read, list, name};
-use crate::hub::place::{OBSERVER_STATE, Place, SERVICES, SETTINGS, WEB_STATE};
+use crate::hub::place::{CHECKER, OBSERVER_STATE, Place, SERVICES, SETTINGS, WEB_STATE};
 use crate::hub::system::Names;
 
 /// Where the container for backups has the folder of docker-compose.yml.
 const PROJECT: &str = "/compose";
 
+/// The group of the checker in Compose. A file of this group keeps it, or the checker could not read it.
+const CHECKER_GROUP: u32 = 10003;
+
 /// The variables that name files of settings, which may be anywhere.
-const SETTING_FILES: [&str; 8] = [
+const SETTING_FILES: [&str; 10] = [
+    "RESOURCES_CHECKS",
+    "RESOURCES_STATUS_PAGE",
     "RESOURCES_RULES",
     "RESOURCES_DEFAULT_RULES",
     "RESOURCES_THRESHOLDS",
@@ -76,9 +83,15 @@ pub(crate) fn named_files(place: Place) -> Result<Vec<PathBuf>, Failure> {
         files.extend(SETTING_FILES.iter().filter_map(|variable| unit.path(variable)));
         let rules = unit.path("RESOURCES_RULES").or_else(|| unit.path("RESOURCES_DEFAULT_RULES"));
         let rules = rules.and_then(|rules| read_text(&rules).ok()).unwrap_or_default();
+        let mut secrets = resources_observer::named_files(&rules);
+        if service == CHECKER {
+            let checks = unit.path("RESOURCES_CHECKS");
+            let checks = checks.unwrap_or_else(|| DEFAULT_FILE.into());
+            let named = ChecksFile.named_files(&read_text(&checks).unwrap_or_default());
+            secrets.extend(named.iter().filter_map(|file| Some(checks.parent()?.join(file))));
+        }
         // Credentials of systemd are made again from their sources.
-        let secrets = resources_observer::named_files(&rules).into_iter();
-        files.extend(secrets.filter(|file| !file.starts_with("/run")));
+        files.extend(secrets.into_iter().filter(|file| !file.starts_with("/run")));
         for database in DATABASES.iter().filter_map(|variable| unit.path(variable)) {
             let Some(folder) = database.parent().filter(|_| database.is_file()) else { continue };
             let belongs = |file: &PathBuf| name(file).starts_with(&*name(&database));
@@ -90,13 +103,20 @@ pub(crate) fn named_files(place: Place) -> Result<Vec<PathBuf>, Failure> {
 
 fn files_of_project() -> Result<Vec<PathBuf>, Failure> {
     let project = Path::new(PROJECT);
-    let rules = PathBuf::from(std::env::var_os("RESOURCES_RULES_FILE").unwrap_or_default());
-    let rules = project.join(rules).canonicalize().ok().filter(|path| path.starts_with(project));
-    if rules.is_none() {
-        tracing::warn!("the rules are outside of the folder of docker-compose.yml; copy them, too");
-    }
+    let named = |variable: &str| {
+        let file = project.join(std::env::var_os(variable)?).canonicalize().ok();
+        let file = file.filter(|path| path.starts_with(project));
+        if file.is_none() {
+            tracing::warn!(
+                "the file in {variable} is outside of the folder of docker-compose.yml; copy it, too"
+            );
+        }
+        file
+    };
+    let settings = ["RESOURCES_RULES_FILE", "RESOURCES_CHECKS_FILE", "RESOURCES_STATUS_FILE"];
+    let settings = settings.into_iter().filter_map(named);
     let files = [".env", "docker-compose.override.yml"].map(|name| project.join(name));
-    Ok(files.into_iter().chain(rules).chain(list(&project.join("tls"))?).collect())
+    Ok(files.into_iter().chain(settings).chain(list(&project.join("tls"))?).collect())
 }
 
 /// The entries for all files in `roots`, and for those of `named` that are elsewhere.
@@ -122,6 +142,7 @@ pub(crate) fn entries(roots: &[Root], named: &[PathBuf]) -> Result<Vec<Entry>, F
             let folder = path.parent().and_then(|folder| folder.metadata().ok());
             let is_of_folder = path.starts_with(PROJECT)
                 && folder.is_some_and(|folder| folder.uid() == metadata.uid())
+                && metadata.gid() != CHECKER_GROUP
                 && !path.starts_with(Path::new(PROJECT).join("tls"));
             finder.add(path, Kind::File, &metadata, is_of_folder);
         }

@@ -12,15 +12,47 @@ show_log() {
   docker logs --tail 3 resources-tracker
 }
 
-# The options of a container that uses the relay. The image has no authorities of its own.
-relay_options() {
-  [ ! -e "$folder/proxy.env" ] || echo "--env-file $folder/proxy.env"
+# The file with the authorities of this machine, if it has one. The image has none of its own.
+authorities() {
   for bundle in /etc/ssl/certs/ca-certificates.crt /etc/pki/tls/certs/ca-bundle.crt \
     /etc/ssl/ca-bundle.pem; do
     [ -e "$bundle" ] || continue
-    echo "--env SSL_CERT_FILE=/host$(readlink -f "$bundle")"
+    readlink -f "$bundle"
     break
   done
+}
+
+# The options of a container that uses the relay.
+relay_options() {
+  [ ! -e "$folder/proxy.env" ] || echo "--env-file $folder/proxy.env"
+  bundle=$(authorities)
+  [ -z "$bundle" ] || echo "--env SSL_CERT_FILE=/host$bundle"
+}
+
+has_users() { [ -d /run/systemd/system ] && command -v systemd-sysusers >/dev/null; }
+
+# It has another user than the tracker, so that neither can read the secrets of the other.
+install_checker() {
+  checker_user=10003:10003
+  if has_users; then
+    add_checker_user || return
+    checker_user=$(id -u resources-checker):$(id -g resources-checker)
+  fi
+  write_checks "${checker_user#*:}" || return
+  [ -e "$folder/checker.env" ] || write 600 "$folder/checker.env" </dev/null
+  systemctl disable --now resources-checker.service >/dev/null 2>&1 || true
+  remove_checker_container
+  mkdir -p $container_checker/results $container_checker/state &&
+    chmod 700 $container_checker/state && chown -hR "$checker_user" $container_checker || return
+  bundle=$(authorities)
+  # The whole folder, as a container does not see a file that an editor replaced.
+  docker run --detach --name resources-checker --restart unless-stopped --user "$checker_user" \
+    --network host --volume "$folder:$folder:ro" --volume $container_checker:$container_checker \
+    --read-only --cap-drop ALL --security-opt no-new-privileges --ulimit nofile=16384 \
+    --env-file "$folder/checker.env" --env RESOURCES_CHECKER_DIR=$container_checker/results \
+    --env STATE_DIRECTORY=$container_checker/state \
+    ${bundle:+--volume "$bundle:/authorities.pem:ro" --env SSL_CERT_FILE=/authorities.pem} \
+    --entrypoint "$hub_checker" resources-tracker >/dev/null
 }
 
 # It only asks Docker, as the image has no smartctl, zpool or nvidia-smi.
@@ -49,7 +81,7 @@ install_inspector() {
 main() {
   user=10001:10001
   # D-Bus names failed units only to a user that this machine knows.
-  if [ -d /run/systemd/system ] && command -v systemd-sysusers >/dev/null; then
+  if has_users; then
     add_user
     user=$(id -u resources-tracker):$(id -g resources-tracker)
   fi
@@ -68,6 +100,8 @@ main() {
   systemctl disable --now resources-tracker.service >/dev/null 2>&1 || true
   stop_container
   chown -hR "$user" "$folder/tracker-broker-url" "$spool"
+  results=/run/resources-checker
+  [ -z "$hub_checker" ] && [ ! -d $container_checker ] || results=$container_checker/results
   has_started=container
   # shellcheck disable=SC2046 # Several options.
   docker run --detach --name resources-tracker --restart unless-stopped --user "$user" \
@@ -75,7 +109,7 @@ main() {
     --volume "$spool:$spool" --volume "$textfile:$textfile:ro" --read-only --tmpfs /tmp \
     --cap-drop ALL --security-opt no-new-privileges --env-file "$folder/tracker.env" \
     --env RESOURCES_HOST="$host" --env RESOURCES_HOST_ROOT=/host \
-    --env RESOURCES_INSPECTOR_DIR="$inspector_lists" \
+    --env RESOURCES_INSPECTOR_DIR="$inspector_lists" --env RESOURCES_CHECKER_DIR="/host$results" \
     --env RESOURCES_BROKER_URL_FILE="$folder/tracker-broker-url" \
     --env RESOURCES_BROKER_CA_FILE="$folder/hub-ca.pem" --env RESOURCES_SPOOL_DIR="$spool" \
     $([ -z "$via" ] || relay_options) resources-tracker >/dev/null

@@ -34,6 +34,18 @@ inspector_unit_file() {
 END
 }
 
+checker_program() {
+  base64 -d <<'END' | gzip -d
+@CHECKER@
+END
+}
+
+checker_unit_file() {
+  cat <<'END'
+@CHECKER_UNIT@
+END
+}
+
 has_package() { [ -e /usr/lib/systemd/system/resources-tracker.service ]; }
 
 install_inspector() {
@@ -67,6 +79,26 @@ write_inspector() {
     systemctl daemon-reload
 }
 
+install_checker() {
+  add_checker_user && write_checks resources-checker || return
+  has_package || write_checker || return
+  remove_checker_container
+  rm -rf $container_checker
+  systemctl --quiet enable resources-checker.service && systemctl restart resources-checker.service
+}
+
+write_checker() {
+  path=/usr/local/bin/resources-checker
+  checker_program | write 755 "$path.next" || return
+  [ -n "$("$path.next" --version)" ] || {
+    rm "$path.next"
+    return 1
+  }
+  mv "$path.next" "$path" &&
+    checker_unit_file | write 644 /etc/systemd/system/resources-checker.service &&
+    systemctl daemon-reload
+}
+
 install_program() {
   path=/usr/local/bin/resources-tracker
   program | write 755 "$path.next"
@@ -81,6 +113,8 @@ install_program() {
 }
 
 check_package() {
+  [ -z "$hub_checker" ] || [ -e /usr/bin/resources-checker ] ||
+    fail 'the installed package has no checker; upgrade the package first'
   [ -n "$via" ] || return 0
   case $(/usr/bin/resources-tracker --help) in
   *via_headers*) ;;
@@ -109,6 +143,8 @@ main() {
 RESOURCES_HOST=$host
 RESOURCES_BROKER_CA_FILE=$folder/hub-ca.pem
 END
+  [ -n "$hub_checker" ] || [ ! -d $container_checker ] ||
+    echo "RESOURCES_CHECKER_DIR=$container_checker/results" >>"$folder/hub.env"
   mkdir -p "${drop_in%/*}"
   write 644 "$drop_in" <<END
 [Service]

@@ -19,11 +19,11 @@ fn uninstall(files: &[&str], programs: &[(&str, u8)]) -> (TempDir, bool, String)
     let root = machine.path().to_str().unwrap();
     for file in FILES.iter().chain(files).map(|file| machine.path().join(file)) {
         fs::create_dir_all(file.parent().unwrap()).unwrap();
-        fs::write(file, "").unwrap();
+        fs::write(file, "[check.shop]").unwrap();
     }
     let mut script = String::from("id() { echo 0; }\n");
     fs::create_dir(machine.path().join("bin")).unwrap();
-    for name in ["rm", "rmdir"] {
+    for name in ["chmod", "grep", "rm", "rmdir"] {
         std::os::unix::fs::symlink(format!("/bin/{name}"), format!("{root}/bin/{name}")).unwrap();
     }
     for (name, code) in programs {
@@ -50,13 +50,19 @@ fn a_service_is_removed_with_its_login_samples_and_user() {
         "etc/systemd/system/resources-inspector.service",
         "var/lib/resources-inspector/smart.json",
         "var/lib/resources-textfile/inspector/smart.json",
+        "usr/local/bin/resources-checker",
+        "etc/systemd/system/resources-checker.service",
+        "etc/resources/checker.env",
+        "run/resources-checker/check.json",
     ];
     let (machine, worked, calls) = uninstall(&files, &[("systemctl", 0), ("userdel", 0)]);
     assert!(worked);
     assert_eq!(
         calls,
-        "systemctl disable --now resources-inspector.service\n\
-         systemctl disable --now resources-tracker.service\nuserdel resources-tracker\n"
+        "systemctl disable --now resources-checker.service\n\
+         systemctl disable --now resources-inspector.service\n\
+         systemctl disable --now resources-tracker.service\n\
+         userdel resources-checker\nuserdel resources-tracker\n"
     );
     for file in files.iter().chain(&["etc/resources"]) {
         assert!(!machine.path().join(file).exists(), "{file}");
@@ -65,7 +71,8 @@ fn a_service_is_removed_with_its_login_samples_and_user() {
 
 #[test]
 fn a_container_is_removed_and_other_files_stay() {
-    let files = ["var/lib/resources/tracker/lock", "etc/resources/backup-url"];
+    let files =
+        ["var/lib/resources/tracker/lock", "etc/resources/backup-url", "etc/resources/checks.toml"];
     let (machine, worked, calls) = uninstall(&files, &[("docker", 0)]);
     assert!(worked);
     assert!(
@@ -73,7 +80,8 @@ fn a_container_is_removed_and_other_files_stay() {
         "{calls}"
     );
     assert!(calls.contains("docker rm --force resources-inspector\n"), "{calls}");
-    assert_eq!(files.map(|file| machine.path().join(file).exists()), [false, true]);
+    assert!(calls.contains("docker rm --force resources-checker\n"), "{calls}");
+    assert_eq!(files.map(|file| machine.path().join(file).exists()), [false, true, true]);
 }
 
 #[test]

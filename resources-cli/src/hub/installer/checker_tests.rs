@@ -1,0 +1,74 @@
+//! What a whole installer does about the checker.
+
+use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
+
+use resources_checker::ChecksFile;
+use resources_core::service::reload::Format as _;
+
+use super::test_machine::Machine;
+use super::*;
+
+const UNIT: &str = "resources-checker.service";
+const CONTAINER: &str = "resources-checker";
+const FILE: &str = "etc/resources/checks.toml";
+
+#[test]
+fn the_checker_comes_with_its_flag_and_an_upgrade_keeps_the_checks() {
+    for (runner, sign) in [(Runner::Systemd, UNIT), (Runner::Docker, CONTAINER)] {
+        let machine = Machine::new();
+        assert!(!machine.install(runner).contains("checker"));
+        assert!(!machine.has(sign) && !machine.has(FILE));
+
+        assert!(machine.install_with_checker(runner).contains("started the checker"));
+        assert!(machine.has(sign));
+        assert_eq!(machine.path(FILE).metadata().unwrap().permissions().mode() & 0o777, 0o640);
+
+        fs::write(machine.path(FILE), "mine").unwrap();
+        assert!(machine.install(runner).contains("again with --checker") && machine.has(sign));
+        machine.install_with_checker(runner);
+        assert_eq!(fs::read_to_string(machine.path(FILE)).unwrap(), "mine");
+    }
+}
+
+#[test]
+fn the_tracker_finds_the_one_checker_after_a_change_between_systemd_and_docker() {
+    let machine = Machine::new();
+    let names_container = |file| {
+        let text = fs::read_to_string(machine.path(file)).unwrap();
+        text.contains("/var/lib/resources/checker/results")
+    };
+    machine.install_with_checker(Runner::Systemd);
+    machine.install(Runner::Docker);
+    assert!(machine.has(UNIT) && !names_container("resources-tracker"));
+    machine.install_with_checker(Runner::Docker);
+    assert!(
+        !machine.has(UNIT) && names_container(CONTAINER) && names_container("resources-tracker")
+    );
+    machine.install(Runner::Systemd);
+    assert!(machine.has(CONTAINER) && names_container("etc/resources/hub.env"));
+    machine.install_with_checker(Runner::Systemd);
+    assert!(
+        machine.has(UNIT) && !machine.has(CONTAINER) && !names_container("etc/resources/hub.env")
+    );
+}
+
+#[test]
+fn a_missing_checker_is_an_error() {
+    let machine = Machine::new();
+    fs::write(machine.path("resources-tracker"), "").unwrap();
+    let error = checker(&machine.path("resources-tracker")).unwrap_err().to_string();
+    assert!(error.contains("resources-checker, which is missing"), "{error}");
+}
+
+#[test]
+fn the_example_files_have_no_target_and_their_examples_work() {
+    for file in [CHECKS, include_str!("../../../../deploy/checks.toml")] {
+        assert!(ChecksFile.parse("checks.toml", file).unwrap().is_empty());
+        let lines = file.lines().filter_map(|line| line.strip_prefix("# "));
+        let is_setting = |line: &&str| line.starts_with('[') || line.split(' ').nth(1) == Some("=");
+        let text = lines.filter(is_setting).collect::<Vec<_>>().join("\n");
+        let text = text.replace("API_AUTHORIZATION", "PATH");
+        assert_eq!(ChecksFile.parse("checks.toml", &text).unwrap().len(), 6);
+    }
+}

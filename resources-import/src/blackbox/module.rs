@@ -1,0 +1,247 @@
+//! One module of blackbox_exporter, applied to one target.
+
+use std::time::Duration;
+
+use serde_json::Value as Node;
+
+use super::scrape::{INTERVAL, TIMEOUT, Target};
+use crate::draft::{Draft, in_url};
+use crate::fields::Fields;
+use crate::value::Value;
+
+/// The exporter ends a probe so long before Prometheus would give up.
+const TIMEOUT_OFFSET: Duration = Duration::from_millis(500);
+
+const NEEDED_FOR_REQUEST: [(&str, &str); 7] = [
+    ("proxy_url", "proxy"),
+    ("oauth2", "login by OAuth 2"),
+    ("tls_config.cert_file", "client certificate"),
+    ("tls_config.key_file", "client certificate"),
+    ("tls_config.ca", "authority inside its file; save it as a file, and name that in `authority`"),
+    ("bearer_token_file", IN_FILE),
+    ("authorization.credentials_file", IN_FILE),
+];
+
+const IN_FILE: &str = "way to put `Bearer` before the token in a file; write the whole header into \
+                       the file, and name that in `headers`";
+
+pub(super) fn fill(draft: &mut Draft, mut module: Fields, target: &Target) -> Result<(), String> {
+    let prober = module.text("prober").ok_or("its module has no prober")?;
+    let every = target.every.unwrap_or(INTERVAL);
+    let longest = target.timeout.unwrap_or(TIMEOUT).min(every);
+    let longest = if longest > TIMEOUT_OFFSET { longest - TIMEOUT_OFFSET } else { longest };
+    draft.schedule(every, module.duration("timeout").map_or(longest, |own| own.min(longest)));
+    let mut probe = module.take(&prober, |probe| Fields::of(probe.clone())).unwrap_or_default();
+    match &*prober {
+        "http" => http(draft, &mut probe, target)?,
+        "tcp" => tcp(draft, &mut probe, target),
+        "icmp" => {
+            draft.set("url", format!("ping://{}", in_url(&target.address)));
+            draft.set("count", 1);
+        }
+        "dns" => dns(draft, &mut probe, target)?,
+        _ => {
+            return Err(format!(
+                "the checker has no check of {prober}; tcp:// can check a port of TCP"
+            ));
+        }
+    }
+    let preferred = probe.text("preferred_ip_protocol");
+    if probe.switch("ip_protocol_fallback") == Some(false) {
+        draft.set("family", if preferred.as_deref() == Some("ip4") { "ipv4" } else { "ipv6" });
+    }
+    draft.disable_for(&mut probe, &NEEDED_FOR_REQUEST);
+    draft.note_rest(&[module.rest(1), probe.rest(2)].concat());
+    Ok(())
+}
+
+fn http(draft: &mut Draft, probe: &mut Fields, target: &Target) -> Result<(), String> {
+    let address = &target.address;
+    let url = if address.contains("://") { address.clone() } else { format!("http://{address}") };
+    let is_https = url.starts_with("https://");
+    draft.set("url", url);
+    draft.method(probe.text("method"));
+    login(draft, probe);
+    let mut headers = probe.pairs("headers");
+    headers.extend(target.hostname.clone().map(|name| ("Host".into(), name)));
+    // The exporter also asks for the certificate of this name.
+    let host = headers.iter().find(|(name, _)| name.eq_ignore_ascii_case("Host"));
+    tls(draft, probe, host.map(|(_, host)| &**host).filter(|_| is_https));
+    for (name, value) in headers {
+        if !draft.header(&name, value) {
+            draft.note(format!("the header {name} is there twice, and the first counts"));
+        }
+    }
+    if let Some(body) = probe.text("body") {
+        draft.set("body", body);
+    } else if let Some(file) = probe.text("body_file") {
+        draft.note("the file of the body is sent without the blanks and quotes around its text");
+        let body = secret_in(draft, file);
+        draft.set("body", body);
+    }
+    let stays =
+        probe.is_on("no_follow_redirects") | (probe.switch("follow_redirects") == Some(false));
+    if stays {
+        draft.redirects(0);
+    }
+    let codes =
+        |codes: &Node| codes.as_array()?.iter().map(|it| it.as_str()?.parse().ok()).collect();
+    if let Some(codes) = probe.take("valid_status_codes", codes) {
+        draft.status(&codes)?;
+    }
+    for (key, expects_tls) in [("fail_if_not_ssl", true), ("fail_if_ssl", false)] {
+        if probe.is_on(key) && !(stays && is_https == expects_tls) {
+            draft.note(format!(
+                "{key} is not checked: the checker accepts either scheme after redirects"
+            ));
+        }
+    }
+    let versions = probe.texts("valid_http_versions");
+    if !versions.is_empty() && !versions.iter().any(|version| version == "HTTP/1.1") {
+        draft.note("valid_http_versions is not checked: the checker speaks HTTP/1.1");
+    }
+    probe.allow("enable_http2", &["false"]);
+    expect_body(draft, probe);
+    Ok(())
+}
+
+fn expect_body(draft: &mut Draft, probe: &mut Fields) {
+    for (number, pattern) in (1..).zip(probe.texts("fail_if_body_not_matches_regexp")) {
+        if let Some(text) = plain_text(&pattern) {
+            draft.push("contains", text);
+        } else if let Err(reason) = draft.matches(pattern) {
+            draft.note(format!(
+                "entry {number} of fail_if_body_not_matches_regexp is not checked: {reason}"
+            ));
+        }
+    }
+    for (number, pattern) in (1..).zip(probe.texts("fail_if_body_matches_regexp")) {
+        match pattern.split('|').map(plain_text).collect::<Option<Vec<_>>>() {
+            Some(texts) => texts.into_iter().for_each(|text| draft.push("lacks", text)),
+            None => draft.note(format!(
+                "entry {number} of fail_if_body_matches_regexp is not checked: `lacks` takes only plain texts"
+            )),
+        }
+    }
+}
+
+/// The text that `pattern` finds, if it can find only one.
+fn plain_text(pattern: &str) -> Option<String> {
+    const SPECIAL: &str = r"\.+*?()|[]{}^$";
+    let (mut text, mut characters) = (String::new(), pattern.chars());
+    while let Some(character) = characters.next() {
+        match character {
+            '\\' => text.push(characters.next().filter(char::is_ascii_punctuation)?),
+            _ if SPECIAL.contains(character) => return None,
+            _ => text.push(character),
+        }
+    }
+    Some(text).filter(|text| !text.is_empty())
+}
+
+fn login(draft: &mut Draft, probe: &mut Fields) {
+    if let Some(user) = probe.text("basic_auth.username") {
+        draft.set("user", user);
+        let in_file = probe.text("basic_auth.password_file").map(|file| secret_in(draft, file));
+        if let Some(password) = probe.text("basic_auth.password").map(Value::from).or(in_file) {
+            draft.set("password", password);
+        }
+    }
+    let kind = probe.text("authorization.type").unwrap_or("Bearer".into());
+    if let Some(token) =
+        probe.text("authorization.credentials").or_else(|| probe.text("bearer_token"))
+    {
+        draft.header("Authorization", format!("{kind} {token}"));
+    }
+}
+
+fn secret_in(draft: &mut Draft, file: String) -> Value {
+    note_file(draft, &file);
+    Value::in_file(file)
+}
+
+fn note_file(draft: &mut Draft, file: &str) {
+    let advice = if file.starts_with('/') { "" } else { "; write its whole path" };
+    draft.note(format!("the checker must be able to read {file}{advice}"));
+}
+
+fn tls(draft: &mut Draft, probe: &mut Fields, host: Option<&str>) {
+    if probe.is_on("tls_config.insecure_skip_verify") {
+        draft.set("verify", false);
+        probe.remove("tls_config.ca_file");
+    }
+    if let Some(file) = probe.text("tls_config.ca_file") {
+        note_file(draft, &file);
+        draft.note("the authorities of the machine are trusted in addition to its ca_file");
+        draft.set("authority", file);
+    }
+    let host = host.and_then(|host| host.split(':').next()).map(str::to_owned);
+    if let Some(name) = probe.text("tls_config.server_name").or(host) {
+        draft.set("server_name", name);
+    }
+}
+
+fn tcp(draft: &mut Draft, probe: &mut Fields, target: &Target) {
+    if probe.is_on("tls") {
+        draft.set("url", format!("tls://{}", target.address));
+        tls(draft, probe, target.hostname.as_deref());
+    } else {
+        draft.set("url", format!("tcp://{}", target.address));
+        probe.allow("tls_config.insecure_skip_verify", &["false"]);
+    }
+    // The checker sends once and then reads, so it can follow a dialogue up to its first `expect`.
+    let steps = probe.list("query_response");
+    let (mut sent, mut first_lost) = (String::new(), None);
+    for (index, step) in steps.iter().enumerate() {
+        let mut step = Fields::of(step.clone()).unwrap_or_default();
+        let (expect, send) = (step.text("expect"), step.text("send"));
+        step.allow("starttls", &["false"]);
+        let is_plain = step.rest(1).is_empty();
+        if let Some(pattern) = expect {
+            // The exporter looks at each line, without its end.
+            let is_whole =
+                draft.matches(format!("(?mR){pattern}")).is_ok() && send.is_none() && is_plain;
+            first_lost = Some(index + usize::from(is_whole));
+            break;
+        } else if !is_plain {
+            first_lost = Some(index);
+            break;
+        }
+        sent.extend(send.map(|line| line + "\n"));
+    }
+    if !sent.is_empty() {
+        draft.set("send", sent);
+    }
+    if let Some(index) = first_lost.filter(|index| *index < steps.len()) {
+        draft.note(format!(
+            "query_response is not whole from step {} on: the checker sends once, reads the answer, and \
+             has no STARTTLS",
+            index + 1
+        ));
+    }
+}
+
+fn dns(draft: &mut Draft, probe: &mut Fields, target: &Target) -> Result<(), String> {
+    let name = probe.text("query_name").ok_or("its module has no query_name")?;
+    draft.set("url", format!("dns://{}/{name}", in_url(&target.address)));
+    match probe.text("query_type").filter(|kind| kind != "ANY") {
+        Some(kind) => draft.set("type", kind),
+        None => draft.note("it asks for the type A in place of ANY"),
+    }
+    let codes = probe.texts("valid_rcodes");
+    if let Some(code) = codes.first() {
+        draft.set("rcode", &**code);
+        if codes.len() > 1 {
+            draft.note(format!(
+                "of valid_rcodes only {code} is accepted: the checker expects one code"
+            ));
+        }
+    }
+    if probe.is_on("dns_over_tls") {
+        draft.disable("DNS over TLS");
+    }
+    probe.allow("transport_protocol", &["udp"]);
+    probe.allow("query_class", &["IN"]);
+    probe.allow("recursion_desired", &["true"]);
+    Ok(())
+}

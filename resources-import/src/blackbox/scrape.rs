@@ -1,0 +1,247 @@
+//! Finds the targets that a job of Prometheus gives to blackbox_exporter.
+//!
+//! A job says by its relabelling which label is the target and which the module. Rules that copy labels are
+//! applied; a job with other rules for these labels is left out.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use resources_core::glob::Glob;
+use resources_core::service::read_text;
+use resources_core::text::parse_duration;
+use serde_json::Value;
+use url::Url;
+
+use crate::draft::in_url;
+use crate::fields::Fields;
+use crate::report::Report;
+use crate::yaml;
+
+type Labels = BTreeMap<String, String>;
+
+const ADDRESS: &str = "__address__";
+const TARGET: &str = "__param_target";
+const MODULE: &str = "__param_module";
+
+/// The defaults of Prometheus.
+pub(super) const INTERVAL: Duration = Duration::from_secs(60);
+pub(super) const TIMEOUT: Duration = Duration::from_secs(10);
+
+#[derive(Debug, Default)]
+pub(super) struct Target {
+    pub(super) address: String,
+    pub(super) module: Option<String>,
+    pub(super) every: Option<Duration>,
+    pub(super) timeout: Option<Duration>,
+    /// The name for the header `Host` and for TLS.
+    pub(super) hostname: Option<String>,
+}
+
+impl Target {
+    pub(super) fn at(address: &str) -> Self {
+        Self { address: address.to_owned(), ..Self::default() }
+    }
+
+    fn of(address: &str, labels: &Labels) -> Self {
+        let time = |label| parse_duration(labels.get(label)?).ok();
+        Self {
+            address: address.to_owned(),
+            module: labels.get(MODULE).cloned(),
+            every: time("__scrape_interval__"),
+            timeout: time("__scrape_timeout__"),
+            hostname: labels.get("__param_hostname").cloned(),
+        }
+    }
+
+    /// Host and port. The rest of a URL may be a secret.
+    pub(super) fn host(&self) -> String {
+        let rest = self.address.split_once("://").map_or(&*self.address, |(_, rest)| rest);
+        let url = Url::parse(&format!("any://{}", in_url(rest))).ok();
+        let Some((url, host)) = url.as_ref().and_then(|url| Some((url, url.host_str()?))) else {
+            return "a target that is no address".into();
+        };
+        url.port().map_or(host.to_owned(), |port| format!("{host}:{port}"))
+    }
+}
+
+/// The targets of a group without its job. Jobs usually take the module from the label `module`.
+pub(super) fn targets_of_group(group: Value, report: &mut Report) -> Option<Vec<Target>> {
+    let (addresses, mut labels) = read_group(group, report)?;
+    if let Some(module) = labels.remove("module") {
+        labels.entry(MODULE.into()).or_insert(module);
+    }
+    Some(addresses.iter().map(|address| Target::of(address, &labels)).collect())
+}
+
+fn read_group(group: Value, report: &mut Report) -> Option<(Vec<String>, Labels)> {
+    group.get("targets")?;
+    let mut group = Fields::of(group)?;
+    let (addresses, labels) = (group.texts("targets"), Labels::from_iter(group.pairs("labels")));
+    if labels.keys().any(|label| !label.starts_with("__") && label != "module") {
+        report.note("the labels of targets", "not taken over; rules select checks by name");
+    }
+    group.rest(1).is_empty().then_some((addresses, labels))
+}
+
+/// The times of a job.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Job {
+    every: Duration,
+    timeout: Duration,
+}
+
+/// A rule that sets `label` to the joined `sources`, in a text where they stand for `$1`.
+struct Rule {
+    sources: Vec<String>,
+    separator: String,
+    label: String,
+    replacement: String,
+}
+
+impl Job {
+    pub(super) fn defaults(file: &mut Fields) -> Self {
+        let every = file.duration("global.scrape_interval").unwrap_or(INTERVAL);
+        Self { every, timeout: file.duration("global.scrape_timeout").unwrap_or(TIMEOUT) }
+    }
+
+    pub(super) fn targets_of_job(
+        self,
+        job: Value,
+        folder: Option<&Path>,
+        report: &mut Report,
+    ) -> Vec<Target> {
+        let mut job = Fields::of(job).unwrap_or_default();
+        let title = format!("job {}", job.text("job_name").unwrap_or_default());
+        if !job.text("metrics_path").is_some_and(|path| path.ends_with("/probe")) {
+            report.note(&title, "skipped, as its metrics_path is not /probe");
+            return Vec::new();
+        }
+        self.targets(&mut job, &title, folder, report).unwrap_or_else(|reason| {
+            report.leave_out(&title, &reason);
+            Vec::new()
+        })
+    }
+
+    fn targets(
+        self,
+        job: &mut Fields,
+        title: &str,
+        folder: Option<&Path>,
+        report: &mut Report,
+    ) -> Result<Vec<Target>, String> {
+        let every = job.duration("scrape_interval").unwrap_or(self.every);
+        let timeout = job.duration("scrape_timeout").unwrap_or(self.timeout);
+        let mut of_job = Labels::from([(MODULE.into(), "http_2xx".into())]);
+        for name in ["module", "target", "hostname"] {
+            let value = job.texts(&format!("params.{name}")).into_iter().next();
+            of_job.extend(value.map(|value| (format!("__param_{name}"), value)));
+        }
+        let rules = rules(job.list("relabel_configs"))?;
+        let mut groups = job.list("static_configs");
+        for files in job.list("file_sd_configs") {
+            for pattern in Fields::of(files).unwrap_or_default().texts("files") {
+                match folder.map_or(Ok(Vec::new()), |folder| groups_in(&folder.join(&pattern))) {
+                    Ok(more) => groups.extend(more),
+                    Err(reason) => report.leave_out(&format!("{title}, {pattern}"), &reason),
+                }
+            }
+        }
+        for key in job.rest(1).iter().filter(|key| key.ends_with("_sd_configs")) {
+            report.leave_out(&format!("{title}, {key}"), "the checker discovers no targets");
+        }
+        let mut targets = Vec::new();
+        for group in groups {
+            let (addresses, of_group) =
+                read_group(group, report).ok_or("a group has no list `targets`")?;
+            for address in addresses {
+                let mut labels = of_job.clone();
+                labels.extend(of_group.clone().into_iter().chain([(ADDRESS.into(), address)]));
+                rules.iter().try_for_each(|rule| rule.apply(&mut labels))?;
+                let address = labels.get(TARGET).ok_or("no rule of it sets __param_target")?;
+                let mut target = Target::of(address, &labels);
+                target.every.get_or_insert(every);
+                target.timeout.get_or_insert(timeout);
+                targets.push(target);
+            }
+        }
+        Ok(targets)
+    }
+}
+
+/// The longest value of a label. Rules that join a label with itself would fill the memory.
+const MAX_LABEL_BYTES: usize = 8_192;
+
+impl Rule {
+    fn apply(&self, labels: &mut Labels) -> Result<(), &'static str> {
+        let values =
+            self.sources.iter().map(|source| labels.get(source).map_or("", String::as_str));
+        let joined = values.collect::<Vec<_>>().join(&self.separator);
+        if joined.len() * self.replacement.matches("${1}").count() > MAX_LABEL_BYTES {
+            return Err("its rules make a label that is too long");
+        }
+        match self.replacement.replace("${1}", &joined) {
+            value if value.is_empty() => labels.remove(&self.label),
+            value => labels.insert(self.label.clone(), value),
+        };
+        Ok(())
+    }
+}
+
+/// The rules that copy labels.
+///
+/// # Errors
+/// When another rule may decide which targets are probed, or how.
+fn rules(rules: Vec<Value>) -> Result<Vec<Rule>, String> {
+    let mut needed = Vec::new();
+    let mut copies = Vec::new();
+    // From the last rule on, as a rule matters only if a later one reads its label.
+    for (index, rule) in rules.into_iter().enumerate().rev() {
+        let mut rule = Fields::of(rule).unwrap_or_default();
+        let label = rule.text("target_label");
+        let is_special =
+            |label: &String| label.starts_with("__param_") || label.starts_with("__scrape_");
+        if label.as_ref().is_some_and(|label| !is_special(label) && !needed.contains(label)) {
+            continue;
+        }
+        rule.allow("action", &["replace"]);
+        rule.allow("regex", &["(.*)", "^(.*)$"]);
+        let replacement = rule.text("replacement").unwrap_or("$1".into()).replace("$1", "${1}");
+        let (sources, separator) =
+            (rule.texts("source_labels"), rule.text("separator").unwrap_or(";".into()));
+        let is_copy = rule.rest(1).is_empty() && !replacement.replace("${1}", "").contains('$');
+        let label = label.filter(|_| is_copy).ok_or(format!(
+            "rule {} of its relabel_configs does more than copy labels; give its targets as a list",
+            index + 1
+        ))?;
+        needed.extend(sources.clone());
+        copies.push(Rule { sources, separator, label, replacement });
+    }
+    copies.reverse();
+    Ok(copies)
+}
+
+/// The groups in the files of `pattern`, whose last part may have `*`.
+fn groups_in(pattern: &Path) -> Result<Vec<Value>, String> {
+    let name = pattern.file_name().unwrap_or_default().to_string_lossy();
+    let name = Glob::new(&name).map_err(|error| error.to_string())?;
+    let folder = pattern.parent().filter(|it| !it.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let entries = folder.read_dir().map_err(|error| error.to_string())?.flatten();
+    let entries = entries.filter(|entry| name.matches(&entry.file_name().to_string_lossy()));
+    let mut files: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
+    files.sort();
+    if files.is_empty() {
+        return Err("there is no such file".into());
+    }
+    let mut groups = Vec::new();
+    for file in files {
+        let in_file = |reason: String| format!("{}: {reason}", file.display());
+        let text = read_text(&file).map_err(|error| in_file(error.to_string()))?;
+        match yaml::parse(&text).map_err(in_file)? {
+            Value::Array(more) => groups.extend(more),
+            Value::Null => {}
+            _ => return Err(in_file("it is no list of groups".into())),
+        }
+    }
+    Ok(groups)
+}

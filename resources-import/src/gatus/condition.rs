@@ -1,0 +1,127 @@
+//! Reads one condition of Gatus, such as `[STATUS] == any(200, 429)`.
+
+use std::fmt;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Operator {
+    Equal,
+    Unequal,
+    AtMost,
+    AtLeast,
+    Above,
+    Below,
+}
+
+/// In the order in which Gatus looks for them.
+pub(super) const OPERATORS: [(&str, Operator); 6] = [
+    (" == ", Operator::Equal),
+    (" != ", Operator::Unequal),
+    (" <= ", Operator::AtMost),
+    (" >= ", Operator::AtLeast),
+    (" > ", Operator::Above),
+    (" < ", Operator::Below),
+];
+
+const PLACEHOLDERS: [&str; 8] = [
+    "[STATUS]",
+    "[CONNECTED]",
+    "[RESPONSE_TIME]",
+    "[BODY]",
+    "[DNS_RCODE]",
+    "[CERTIFICATE_EXPIRATION]",
+    "[DOMAIN_EXPIRATION]",
+    "[IP]",
+];
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Operand<'a> {
+    /// A plain value, or those of `any(…)`.
+    OneOf(Vec<&'a str>),
+    /// The text in `pat(…)`.
+    Pattern(&'a str),
+}
+
+/// A condition with its placeholder on the left.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Condition<'a> {
+    /// In capitals, such as `[BODY]`.
+    pub(super) placeholder: &'static str,
+    /// What follows `[BODY]`, without its first dot.
+    pub(super) path: &'a str,
+    pub(super) operator: Operator,
+    pub(super) operand: Operand<'a>,
+}
+
+impl<'a> Condition<'a> {
+    /// # Errors
+    /// Says why the checker can have no such condition, and quotes nothing.
+    pub(super) fn parse(text: &'a str) -> Result<Self, &'static str> {
+        let (sign, operator) = OPERATORS
+            .into_iter()
+            .find(|(sign, _)| text.contains(sign))
+            .ok_or("it has no comparison with a blank on each side")?;
+        let [left, right] = text.split(sign).map(str::trim).collect::<Vec<_>>()[..] else {
+            return Err("it has several comparisons");
+        };
+        if [left, right]
+            .into_iter()
+            .any(|side| inside(side, "len").or(inside(side, "has")).is_some())
+        {
+            return Err("the checker has no len() and no has()");
+        }
+        let ((placeholder, path), operator, value) = match (placeholder(left), placeholder(right)) {
+            (Some(subject), None) => (subject, operator, right),
+            (None, Some(subject)) => (subject, operator.mirrored(), left),
+            (Some(_), Some(_)) => return Err("it compares two placeholders"),
+            (None, None) => return Err("it has no known placeholder"),
+        };
+        let operand = match (inside(value, "pat"), inside(value, "any")) {
+            (Some(pattern), _) => Operand::Pattern(pattern),
+            (_, Some(values)) => Operand::OneOf(values.split(',').map(str::trim).collect()),
+            _ => Operand::OneOf(vec![value]),
+        };
+        Ok(Self { placeholder, path, operator, operand })
+    }
+
+    /// The value, unless there are several or a pattern.
+    pub(super) fn value(&self) -> Option<&'a str> {
+        match &self.operand {
+            Operand::OneOf(values) if values.len() == 1 => values.first().copied(),
+            _ => None,
+        }
+    }
+}
+
+/// Without the value, which may be a secret.
+impl fmt::Display for Condition<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let sign = OPERATORS.iter().find(|it| it.1 == self.operator).map_or("", |it| it.0);
+        let dot = if self.path.is_empty() || self.path.starts_with('[') { "" } else { "." };
+        write!(f, "{}{dot}{}{sign}…", self.placeholder, self.path)
+    }
+}
+
+impl Operator {
+    /// The operator after the sides were swapped.
+    const fn mirrored(self) -> Self {
+        match self {
+            Self::Equal | Self::Unequal => self,
+            Self::AtMost => Self::AtLeast,
+            Self::AtLeast => Self::AtMost,
+            Self::Above => Self::Below,
+            Self::Below => Self::Above,
+        }
+    }
+}
+
+fn placeholder(side: &str) -> Option<(&'static str, &str)> {
+    PLACEHOLDERS.into_iter().find_map(|name| {
+        let (head, path) = side.split_at_checked(name.len())?;
+        let fits = head.eq_ignore_ascii_case(name) && (path.is_empty() || name == "[BODY]");
+        fits.then(|| (name, path.strip_prefix('.').unwrap_or(path)))
+    })
+}
+
+fn inside<'a>(side: &'a str, function: &str) -> Option<&'a str> {
+    side.strip_prefix(function)?.strip_prefix('(')?.strip_suffix(')')
+}

@@ -1,0 +1,207 @@
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
+
+use super::condition::{Condition, OPERATORS, Operand, Operator};
+use super::*;
+use crate::{Converted, yaml};
+
+fn of(text: &str) -> Converted {
+    let converted = convert(yaml::parse(&mark_variables(text)).unwrap()).finish().unwrap();
+    converted.keeps_secrets();
+    converted
+}
+
+/// The check `a`, with this URL and these conditions.
+fn with(url: &str, conditions: &[&str]) -> Converted {
+    of(&format!("endpoints: [{{name: a, url: '{url}', conditions: {}}}]", json!(conditions)))
+}
+
+#[test]
+fn each_kind_keeps_its_settings_and_the_defaults_of_gatus() {
+    let converted = of(r#"
+defaults: &defaults
+  group: core
+  interval: 1m30s
+  client: { insecure: true, ignore-redirect: yes, timeout: 4s }
+endpoints:
+  - <<: *defaults
+    name: API
+    url: https://api.example.org/graphql?key=hunter
+    method: post
+    graphql: true
+    body: '{ user(id: "1") }'
+    headers: { X-Version: 1.10 }
+    conditions: ["[STATUS] == 200", "[BODY].data.users[0].up == true"]
+  - { name: plain, url: "http://example.org", enabled: false, conditions: ["[CONNECTED] == true"] }
+  - { name: redis, url: "tcp://localhost:6379", body: "PING\r\n", conditions: ["[BODY] == pat(*PONG*)"] }
+  - { <<: *defaults, name: ldap, url: "tls://example.org:636" }
+  - { name: router, url: "icmp://fd00::1", client: { network: ip6 } }
+  - name: dns
+    url: 192.0.2.53
+    dns: { query-name: example.org, query-type: A }
+    conditions: ["[DNS_RCODE] == NOERROR", "[BODY] == 192.0.2.1"]
+"#);
+    assert_eq!(
+        converted.table("core-api"),
+        r#"url = "https://api.example.org/graphql?key=hunter"
+json = { "data.users[0].up" = "true" }
+status = [200]
+every = "90s"
+timeout = "4s"
+verify = false
+method = "POST"
+headers = { X-Version = "1.10", Content-Type = "application/json" }
+body = '{"query":"{ user(id: \"1\") }"}'
+redirects = 0"#
+    );
+    for (name, parts) in [
+        ("plain", &["status = [\"100-599\"]\nevery = \"1m\"\nenabled = false"][..]),
+        ("redis", &[r#"contains = ["PONG"]"#, r#"send = "PING\r\n""#]),
+        ("core-ldap", &["tls://example.org:636", "verify = false"]),
+        ("router", &["ping://[fd00::1]", "count = 1", r#"family = "ipv6""#]),
+        ("dns", &["dns://192.0.2.53/example.org", r#"answers = ["192.0.2.1"]"#]),
+    ] {
+        assert!(
+            parts.iter().all(|part| converted.table(name).contains(part)),
+            "{}",
+            converted.toml
+        );
+    }
+    converted.notes("dns", "only the last");
+    assert!(!converted.notes.iter().any(|note| note.starts_with("core-")), "{:?}", converted.notes);
+}
+
+#[test]
+fn conditions_become_keys() {
+    for (conditions, expected) in [
+        (&["[STATUS] < 300"][..], r#"status = ["100-299"]"#),
+        (&["200 <= [STATUS]", "[status] < 400", "[STATUS] != 204"], r#"["200-203", "205-399"]"#),
+        (&["[STATUS] == any(200, 429)"], "status = [200, 429]"),
+        (&["[STATUS] == pat(4*)"], r#"status = ["400-499"]"#),
+        (&["[STATUS] == 301"], "redirects = 10"),
+        (&["[RESPONSE_TIME] < 300"], r#"timeout = "300ms""#),
+        (&["[BODY] != pat(*error*)"], r#"lacks = ["error"]"#),
+        (&["[BODY] == pat(v1.?*)"], r"matches = ['(?s)^\s*v1\...*\s*$']"),
+        (&["[BODY] == any(a.b, c)"], r"matches = ['^\s*(?:a\.b|c)\s*$']"),
+        (&["[BODY][0].id == 1"], r#"json = { "[0].id" = "1" }"#),
+    ] {
+        let converted = with("http://localhost", conditions);
+        assert!(converted.table("a").contains(expected), "{}", converted.toml);
+    }
+}
+
+#[test]
+fn each_other_condition_is_listed_without_its_value() {
+    for condition in [
+        "[BODY].token != hunter",
+        "[BODY].token == pat(hunter*)",
+        "[BODY].items[*].token == hunter",
+        "[BODY] == pat([hunter])",
+        "[BODY] == ${HUNTER}",
+        "len([BODY].items) > 2",
+        "[STATUS]==hunter",
+        "[STATUS] == hunter",
+        "[IP] == 192.0.2.1",
+        "[CERTIFICATE_EXPIRATION] > 48h",
+    ] {
+        let converted = with("https://localhost", &["[STATUS] == 200", condition]);
+        converted.notes("a", "condition 2");
+        assert_eq!(converted.table("a").lines().count(), 3, "{}", converted.toml);
+    }
+    let converted = with("https://localhost", &["[STATUS] == ${CODE}"]);
+    assert!(!converted.table("a").contains("status"));
+    converted.notes("a", "200-299");
+}
+
+#[test]
+fn a_check_that_would_mean_something_else_is_left_out() {
+    for (url, condition, reason) in [
+        ("tcp://localhost:1", "[CONNECTED] == false", "no connection"),
+        ("http://localhost", "[STATUS] == 0", "no status"),
+        ("starttls://localhost:25", "[CONNECTED] == true", "starttls"),
+        ("hunter://localhost", "[CONNECTED] == true", "no known scheme"),
+        ("http://anna:hunter@localhost:99999", "[CONNECTED] == true", "port"),
+    ] {
+        let converted = with(url, &[condition]);
+        assert_eq!((converted.written, converted.left_out), (0, 1));
+        converted.notes("a", reason);
+    }
+}
+
+#[test]
+fn every_other_setting_is_listed() {
+    let converted = of("
+alerting: { slack: { webhook-url: hunter } }
+external-endpoints: [{ name: backup, token: hunter }]
+endpoints:
+  - name: a
+    url: http://localhost
+    interval: $EVERY
+    newer-key: hunter
+    alerts: [{ type: slack }]
+    client: { oauth2: { client-secret: hunter }, other: 1 }
+");
+    converted.notes("a", "client.other, interval, newer-key");
+    converted.notes("a", "enabled = false, as the checker has no login by OAuth 2");
+    converted.notes("backup", "left out");
+    converted.notes("`alerting`", "rules");
+    converted.notes("`alerts` of all endpoints", "rules");
+    assert!(converted.table("a").ends_with("enabled = false"));
+}
+
+#[test]
+fn variables_stay_variables() {
+    let converted = of("
+endpoints:
+  - name: a
+    url: ${SHOP_URL}
+    headers: { Authorization: Bearer ${TOKEN} hunter, Key: $KEY, Price: 5$$ or 5$ }
+  - { name: b, url: 'tcp://${DB}:5432' }
+");
+    let table = converted.table("a");
+    assert!(table.starts_with(r#"url = { env = "SHOP_URL" }"#));
+    let headers = r#"{ Authorization = { env = "CHECK_A__AUTHORIZATION" }, Key = { env = "KEY" }, Price = "5$ or 5$" }"#;
+    assert!(table.ends_with(headers), "{table}");
+    assert!(converted.toml.contains("# CHECK_A__AUTHORIZATION=\"Bearer ${TOKEN} hunter\"\n"));
+    converted.notes("a", "set the variable KEY");
+    converted.notes("b", "CHECK_B__URL");
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(29), ..ProptestConfig::with_cases(128) })]
+
+    #[test]
+    fn a_condition_is_read_as_it_was_written(
+        path in "([a-z]{1,3}(\\[[0-9]\\])?)?",
+        (sign, operator) in prop::sample::select(&OPERATORS[..]),
+        values in prop::collection::vec("[a-zé0-9*<=]{1,4}", 1..4),
+    ) {
+        let text = format!(" [BODY].{path}{sign} any({}) ", values.join(" , "));
+        let operand = Operand::OneOf(values.iter().map(String::as_str).collect());
+        let expected = Condition { placeholder: "[BODY]", path: &path, operator, operand };
+        prop_assert_eq!(Condition::parse(&text), Ok(expected));
+    }
+
+    #[test]
+    fn a_status_passes_when_the_comparison_holds(
+        (sign, operator) in prop::sample::select(&OPERATORS[..]),
+        limit in 150..550_u64,
+        distance in 0..3_u64,
+        is_swapped: bool,
+    ) {
+        let code = limit + distance - 1;
+        let (left, right) = if is_swapped { (limit, code) } else { (code, limit) };
+        let holds = match operator {
+            Operator::Equal => left == right,
+            Operator::Unequal => left != right,
+            Operator::AtMost => left <= right,
+            Operator::AtLeast => left >= right,
+            Operator::Above => left > right,
+            Operator::Below => left < right,
+        };
+        let text = if is_swapped { format!("{limit}{sign}[STATUS]") } else { format!("[STATUS]{sign}{limit}") };
+        // A check that accepts no status is left out.
+        let converted = with("http://localhost", &[&text, &format!("[STATUS] == {code}")]);
+        prop_assert_eq!(converted.written == 1, holds);
+    }
+}

@@ -1,0 +1,156 @@
+use std::fs;
+
+use rusqlite::Connection;
+use tempfile::TempDir;
+
+use crate::{Converted, Targets};
+
+const VERSION_1: &str = r#"
+PRAGMA journal_mode = WAL;
+CREATE TABLE notification (config); INSERT INTO notification VALUES ('hunter');
+CREATE TABLE monitor (
+  id INTEGER PRIMARY KEY, name, type, active DEFAULT 1, parent, interval DEFAULT 60, timeout DOUBLE DEFAULT 0,
+  url DEFAULT 'https://', hostname, port, keyword, invert_keyword DEFAULT 0, maxretries DEFAULT 0,
+  ignore_tls DEFAULT 0, upside_down DEFAULT 0, maxredirects DEFAULT 10, method DEFAULT 'GET', body, headers,
+  accepted_statuscodes_json DEFAULT '["200-299"]', auth_method, basic_auth_user, basic_auth_pass, proxy_id,
+  dns_resolve_type, dns_resolve_server, push_token, json_path, expected_value, resend_interval DEFAULT 0,
+  mqtt_topic DEFAULT 'x'
+);"#;
+
+const VERSION_2: &str = "
+ALTER TABLE monitor ADD json_path_operator; ALTER TABLE monitor ADD ping_count DEFAULT 1;
+ALTER TABLE monitor ADD conditions DEFAULT '[]'; ALTER TABLE monitor ADD ip_family;
+ALTER TABLE monitor ADD bearer_token; ALTER TABLE monitor ADD newer_column DEFAULT 'usual';";
+
+/// A Kuma that runs, with its monitors still in the log.
+fn running(statements: &[&str]) -> (TempDir, Connection) {
+    let folder = tempfile::Builder::new().prefix("a b?#%").tempdir().unwrap();
+    let connection = Connection::open(folder.path().join("kuma.db")).unwrap();
+    statements.iter().for_each(|statement| connection.execute_batch(statement).unwrap());
+    (folder, connection)
+}
+
+fn of(folder: &TempDir) -> Converted {
+    let converted = crate::convert(&folder.path().join("kuma.db"), &Targets::default()).unwrap();
+    converted.keeps_secrets();
+    converted
+}
+
+#[test]
+fn the_monitors_of_version_1_are_converted_or_listed() {
+    let (folder, _kuma) = running(&[
+        VERSION_1,
+        r#"
+INSERT INTO monitor (name, type, url, keyword, invert_keyword, method, body, headers, auth_method, basic_auth_user,
+  basic_auth_pass, accepted_statuscodes_json, maxredirects, ignore_tls, maxretries, resend_interval)
+VALUES ('Shop', 'keyword', 'https://shop', 'error', 1, 'POST', '{}', '{"X-Id": 7}', 'basic', 'anna', 'hunter',
+  '["200-299", "300-399", "401"]', 0, 1, 3, 5);
+INSERT INTO monitor (name, type, url, json_path, expected_value, timeout, basic_auth_user) VALUES
+  ('api', 'json-query', 'http://api', '$.data[0].up', 'true', 2.5, 'unused'),
+  ('sum', 'json-query', 'http://api', '$count(items)', '1', 48, NULL);
+INSERT INTO monitor (id, name, type, active, parent, hostname, port, dns_resolve_server, dns_resolve_type) VALUES
+  (10, 'Old', 'group', 0, NULL, NULL, NULL, NULL, NULL), (11, 'db', 'port', 1, 10, '::1', 5432, '1.1.1.1', 'A'),
+  (12, 'router', 'ping', 0, NULL, 'router', NULL, NULL, NULL), (13, 'ptr', 'dns', 1, 13, '192.0.2.1', 53, '::1', 'PTR');
+INSERT INTO monitor (name, type, url, upside_down, push_token, auth_method, proxy_id, headers) VALUES
+  ('backup', 'push', NULL, 0, 'hunter', NULL, NULL, NULL), ('closed', 'http', 'http://a', 1, NULL, NULL, NULL, NULL),
+  ('https://windows/hunter', 'http', 'http://a', 0, NULL, 'ntlm', 1, NULL), ('broken', 'http', 'http://a', 0, NULL, NULL, NULL, 'hunter');
+"#,
+    ]);
+    let converted = of(&folder);
+    assert_eq!(
+        converted.table("shop"),
+        r#"url = "https://shop"
+method = "POST"
+verify = false
+redirects = 0
+status = ["200-399", 401]
+headers = { X-Id = "7", Content-Type = "application/json" }
+user = "anna"
+password = "hunter"
+body = "{}"
+lacks = ["error"]
+every = "1m"
+timeout = "48s""#
+    );
+    let end = "every = \"1m\"\nretry = \"off\"";
+    for (name, expected) in [
+        ("api", "\"http://api\"\njson = { \"data[0].up\" = \"true\" }\nevery = \"1m\"\ntimeout = \"2500ms\"\nretry = \"off\"".into()),
+        ("db", format!("\"tcp://[::1]:5432\"\n{end}\nenabled = false")),
+        ("router", format!("\"ping://router\"\ncount = 1\n{end}\nenabled = false")),
+        ("ptr", format!("\"dns://[::1]/192.0.2.1\"\ntype = \"PTR\"\n{end}")),
+    ] {
+        assert_eq!(converted.table(name), format!("url = {expected}"));
+    }
+    for (subject, part) in [
+        ("shop", "not 3 times"),
+        ("shop", "value: resend_interval"),
+        ("sum", "JSON query is not checked"),
+        ("backup", "event"),
+        ("closed", "upside down"),
+        ("windows", "ntlm"),
+        ("windows", "proxy"),
+        ("broken", "headers"),
+        ("notifications", "rules"),
+    ] {
+        converted.notes(subject, part);
+    }
+    assert_eq!((converted.written, converted.disabled, converted.left_out), (7, 3, 3));
+}
+
+#[test]
+fn the_columns_of_version_2_are_converted_or_listed() {
+    let (folder, _kuma) = running(&[
+        VERSION_1,
+        VERSION_2,
+        r#"
+INSERT INTO monitor (name, type, url, json_path, json_path_operator, auth_method, bearer_token, ip_family, newer_column)
+VALUES ('api', 'json-query', 'http://api', 'load', '<', 'bearer', 'hunter', 'ipv6', 'hunter');
+INSERT INTO monitor (name, type, hostname, ping_count, timeout) VALUES ('router', 'ping', 'router', 4, 7);
+INSERT INTO monitor (name, type, hostname, port, dns_resolve_server, conditions)
+VALUES ('dns', 'dns', 'example.org', 5353, 'a, b', '[{"value": "x"}]');
+"#,
+    ]);
+    let converted = of(&folder);
+    let api = converted.table("api");
+    assert!(
+        api.contains("Bearer hunter") && api.contains("ipv6") && !api.contains("json"),
+        "{api}"
+    );
+    assert!(converted.table("router").contains("count = 4\nevery = \"1m\"\ntimeout = \"7s\""));
+    assert!(converted.table("dns").contains("dns://a:5353/example.org"));
+    for (subject, part) in
+        [("api", "equality"), ("api", "newer_column"), ("dns", "first"), ("dns", "conditions")]
+    {
+        converted.notes(subject, part);
+    }
+    assert!(!converted.notes.iter().any(|note| note.starts_with("router")));
+}
+
+#[test]
+fn a_copy_with_its_log_and_a_closed_database_are_read_without_a_change() {
+    let monitor = "INSERT INTO monitor (name, type, url) VALUES ('a', 'http', 'http://a')";
+    let (folder, kuma) = running(&[VERSION_1, monitor]);
+    let copy = TempDir::new().unwrap();
+    for name in ["kuma.db", "kuma.db-wal"] {
+        fs::copy(folder.path().join(name), copy.path().join(name)).unwrap();
+    }
+    drop(kuma);
+    for folder in [&copy, &folder] {
+        let files = || {
+            let paths = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+            paths
+                .map(|path| (fs::read(&path).unwrap(), path))
+                .collect::<std::collections::BTreeSet<_>>()
+        };
+        let before = files();
+        assert_eq!(of(folder).written, 1);
+        assert!(files() == before);
+    }
+}
+
+#[test]
+fn another_database_is_refused() {
+    let (folder, _other) = running(&["CREATE TABLE samples (value)"]);
+    let error = crate::convert(&folder.path().join("kuma.db"), &Targets::default()).unwrap_err();
+    assert!(error.to_string().contains("no monitors of Uptime Kuma"), "{error}");
+}
