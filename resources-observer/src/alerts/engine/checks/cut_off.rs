@@ -19,11 +19,18 @@ use crate::defaults::{CHECK_RESULT_WAIT_MS, CLOCK_MARGIN_MS};
 pub(super) const SUBJECT: Subject<'static> = Subject::of(AlertMessage::CUT_OFF);
 
 impl Engine {
-    pub(super) fn judge_places(&mut self, now_ms: u64, alerts: &mut Vec<AlertMessage>) {
+    /// Each place costs a walk over all checks, so a list has `only` its own judged.
+    pub(super) fn judge_places(
+        &mut self,
+        only: Option<&HostName>,
+        now_ms: u64,
+        alerts: &mut Vec<AlertMessage>,
+    ) {
         let has_problem = |(_, place): &(&HostName, &Place)| {
             !place.cut_off.is_idle() || place.reach.is_some_and(|reach| reach != Reach::Works)
         };
         let places = self.checks.places.iter().filter(has_problem);
+        let places = places.filter(|(name, _)| only.is_none_or(|only| only == *name));
         for name in places.map(|(name, _)| name.clone()).collect::<Vec<_>>() {
             let Some(host) = self.hosts.get(&name) else { continue };
             let own = &host.rules.cut_off;

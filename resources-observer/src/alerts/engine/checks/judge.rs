@@ -66,7 +66,7 @@ impl Engine {
         for name in open {
             self.judge_check(&name, now_ms, alerts);
         }
-        self.judge_places(now_ms, alerts);
+        self.judge_places(only, now_ms, alerts);
     }
 
     /// Decides which places are heard, and forgets those that are none any more.
