@@ -26,7 +26,7 @@ pub(crate) fn outline() -> List {
 /// The item of `check`. `start_ms` is the time since 1970 at which the steady clock showed zero.
 pub(crate) fn item(check: &Check, counted: Option<&Counted>, start_ms: u64) -> Item {
     let item = Item::new(&check.name).with_fact(checks::TARGET, &check.target);
-    let Some(Counted { outcome, since_ms, read_ms }) = counted else {
+    let Some(Counted { outcome, since_ms, read_ms, .. }) = counted else {
         return item.with_state(ItemState::Unknown).with_text("no result yet");
     };
     let mut item = item.with_state(outcome.status.state());
@@ -126,7 +126,7 @@ mod tests {
         (outcome.duration, outcome.phases.connect, outcome.phases.tls) = (time, time, time);
         outcome.certificate =
             Some(Certificate { from_ms: START_MS - 259_200_000, until_ms: START_MS + 86_400_000 });
-        Counted { outcome, since_ms: 5, read_ms: 9 }
+        Counted { outcome, since_ms: 5, reach_since_ms: 5, read_ms: 9 }
     }
 
     #[test]

@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use resources_core::checks::REFUSED;
+
 /// The result of one attempt.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Outcome {
@@ -73,6 +75,19 @@ impl Certificate {
 
     fn left_ms(&self, now_ms: u64) -> f64 {
         self.until_ms as f64 - now_ms as f64
+    }
+}
+
+impl Outcome {
+    /// Whether the target answered, as [`Reach`](resources_core::checks::Reach) reads it from the list;
+    /// `None` if the check cannot be made.
+    pub(crate) fn reaches(&self) -> Option<bool> {
+        let Phases { connect, answer, .. } = self.phases;
+        match &self.status {
+            Status::Passed | Status::Degraded(_) => Some(true),
+            Status::Failed(cause) => Some(connect.or(answer).is_some() || cause == REFUSED),
+            Status::Unknown(_) => None,
+        }
     }
 }
 

@@ -1,9 +1,9 @@
 //! When each check runs, and which results count. No I/O, no clock.
 //!
 //! Checks are spread over their interval, so they notice a cut line one after the other. Readers would
-//! then raise an alert for each. So a new failure is shown only when another check has passed since, or
-//! all have failed; and after all failed, a recovery only when all were tried again. Checks that can
-//! decide this run ahead of their time.
+//! then raise an alert for each. So a failure without an answer is shown only when another target has
+//! answered since, or none does; and after none did, a recovery only when all were tried again. Checks that
+//! can decide this run ahead of their time.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,12 +23,20 @@ const GRID_MS: u64 = 50;
 /// How many checks run ahead of their time to show that this place works. If they fail too, all do.
 const WITNESSES: usize = 2;
 
+/// A failure that is not confirmed yet runs only checks early that run at least this often anyway.
+const OFTEN: Duration = Duration::from_secs(60);
+
+/// The longest that a result waits for other checks: three default timeouts, in which all have failed.
+const LONGEST_HOLD_MS: u64 = 30_000;
+
 /// All checks of this place. Times are milliseconds on a steady clock.
 #[derive(Debug, Default)]
 pub(crate) struct Schedule {
     slots: Vec<Slot>,
-    /// When the newest attempt that passed began.
-    passed_ms: Option<u64>,
+    /// When the newest attempt began that a target answered.
+    reached_ms: Option<u64>,
+    /// When results that wait for other checks are shown anyway.
+    held_until_ms: Option<u64>,
     has_news: bool,
 }
 
@@ -41,8 +49,8 @@ struct Slot {
     early_ms: Option<u64>,
     /// When the attempt that is under way began.
     running_ms: Option<u64>,
-    /// When a failure began that is tried again before it counts.
-    doubt_ms: Option<u64>,
+    /// A first failure, which is tried again before it counts.
+    doubt: Option<Arc<Counted>>,
     counted: Option<Arc<Counted>>,
     /// Lags behind `counted` while the module's comment says so.
     shown: Option<Arc<Counted>>,
@@ -54,6 +62,8 @@ pub(crate) struct Counted {
     pub(crate) outcome: Outcome,
     /// When the first attempt with this vote began.
     pub(crate) since_ms: u64,
+    /// The same for whether the target answers.
+    pub(crate) reach_since_ms: u64,
     /// When its own attempt began.
     pub(crate) read_ms: u64,
 }
@@ -69,8 +79,8 @@ impl Counted {
     }
 }
 
-fn vote(result: Option<&Arc<Counted>>) -> Option<bool> {
-    result?.vote()
+fn reaches(result: Option<&Arc<Counted>>) -> Option<bool> {
+    result?.outcome.reaches()
 }
 
 pub(crate) fn milliseconds(duration: Duration) -> u64 {
@@ -92,15 +102,15 @@ impl Slot {
         now_ms + every_ms - (now_ms + every_ms - phase_ms) % every_ms
     }
 
-    /// When a failure began that is not shown yet.
-    fn new_failure_ms(&self) -> Option<u64> {
-        let is_shown = vote(self.shown.as_ref()) == Some(false);
-        let failed = self.counted.as_ref().filter(|it| it.vote() == Some(false) && !is_shown);
-        self.doubt_ms.or_else(|| failed.map(|it| it.since_ms))
+    /// Since when its target does not answer, if that is not shown yet.
+    fn lost_ms(&self) -> Option<u64> {
+        let newest = self.doubt.as_ref().or(self.counted.as_ref());
+        let is_new = reaches(newest) == Some(false) && reaches(self.shown.as_ref()) != Some(false);
+        newest.filter(|_| is_new).map(|it| it.reach_since_ms)
     }
 
-    fn may_pass(&self) -> bool {
-        self.counted.as_ref().is_none_or(|it| it.vote() == Some(true))
+    fn may_reach(&self) -> bool {
+        self.counted.as_ref().is_none_or(|it| it.outcome.reaches() == Some(true))
     }
 
     /// Returns whether it has another state now.
@@ -129,8 +139,8 @@ impl Schedule {
                 None => {
                     due_ms += PACE_MS;
                     let check = Arc::new(check.clone());
-                    let (early_ms, running_ms, doubt_ms, counted, shown) = Default::default();
-                    Slot { check, due_ms, early_ms, running_ms, doubt_ms, counted, shown }
+                    let (early_ms, running_ms, doubt, counted, shown) = Default::default();
+                    Slot { check, due_ms, early_ms, running_ms, doubt, counted, shown }
                 }
             };
             self.slots.push(slot);
@@ -139,13 +149,16 @@ impl Schedule {
         self.settle(now_ms);
     }
 
-    /// When the next attempt begins.
+    /// When [`begin_due`](Self::begin_due) has something to do.
     pub(crate) fn next_ms(&self) -> Option<u64> {
-        self.slots.iter().filter_map(Slot::next_ms).min()
+        self.slots.iter().filter_map(Slot::next_ms).chain(self.held_until_ms).min()
     }
 
     /// Calls `begin` with each check that is due. Its result goes to [`finish`](Self::finish).
     pub(crate) fn begin_due(&mut self, now_ms: u64, mut begin: impl FnMut(Arc<Check>)) {
+        if self.held_until_ms.is_some_and(|until_ms| until_ms <= now_ms) {
+            self.settle(now_ms);
+        }
         for slot in &mut self.slots {
             if slot.next_ms().is_some_and(|next_ms| next_ms <= now_ms) {
                 (slot.running_ms, slot.early_ms) = (Some(now_ms), None);
@@ -162,24 +175,30 @@ impl Schedule {
             return;
         };
         outcome.steps = Vec::new();
-        let mut counted = Counted { outcome, since_ms: read_ms, read_ms };
-        let doubt_ms = slot.doubt_ms.take();
-        let same = slot.counted.as_ref().filter(|before| before.vote() == counted.vote());
-        match (counted.vote(), same, doubt_ms, check.retry) {
-            (_, Some(before), ..) => counted.since_ms = before.since_ms,
-            (Some(false), _, Some(doubt_ms), _) => counted.since_ms = doubt_ms,
-            (Some(false), _, None, Some(retry)) => {
+        let mut new = Counted { outcome, since_ms: read_ms, reach_since_ms: read_ms, read_ms };
+        let before = slot.doubt.take().filter(|_| new.vote() == Some(false));
+        let before = before.or_else(|| slot.counted.clone());
+        if let Some(before) = before.as_ref().filter(|it| it.vote() == new.vote()) {
+            new.since_ms = before.since_ms;
+        }
+        if let Some(before) =
+            before.as_ref().filter(|it| it.outcome.reaches() == new.outcome.reaches())
+        {
+            new.reach_since_ms = before.reach_since_ms;
+        }
+        if new.outcome.reaches() == Some(true) {
+            self.reached_ms = self.reached_ms.max(Some(read_ms));
+        }
+        let is_first_failure =
+            new.vote() == Some(false) && before.is_none_or(|it| it.vote() != Some(false));
+        match check.retry.filter(|_| is_first_failure) {
+            Some(retry) => {
                 // The other half is for the way to the notification.
                 slot.due_ms = slot.due_ms.min(read_ms + milliseconds(retry) / 2);
-                slot.doubt_ms = Some(read_ms);
-                return self.settle(now_ms);
+                slot.doubt = Some(Arc::new(new));
             }
-            _ => {}
+            None => slot.counted = Some(Arc::new(new)),
         }
-        if counted.vote() == Some(true) {
-            self.passed_ms = self.passed_ms.max(Some(read_ms));
-        }
-        slot.counted = Some(Arc::new(counted));
         self.settle(now_ms);
     }
 
@@ -195,38 +214,39 @@ impl Schedule {
 
     /// Shows the results that are decided, and runs checks early that can decide the others.
     fn settle(&mut self, now_ms: u64) {
-        if self.waits_for_recoveries(now_ms) {
-            return;
-        }
-        let passed_ms = self.passed_ms;
-        let is_open = |slot: &Slot| slot.new_failure_ms().is_some_and(|ms| passed_ms < Some(ms));
-        let all_fail = !self.slots.iter().any(Slot::may_pass);
-        let mut open = Vec::new();
-        for (at, slot) in self.slots.iter_mut().enumerate() {
-            if !all_fail && is_open(slot) {
-                open.push(at);
+        let is_overdue = self.held_until_ms.is_some_and(|until_ms| until_ms <= now_ms);
+        let waits = !is_overdue && self.waits_for_recoveries(now_ms);
+        let is_decided = is_overdue || !self.slots.iter().any(Slot::may_reach);
+        let (mut open, mut holds) = (Vec::new(), waits);
+        for (at, slot) in self.slots.iter_mut().enumerate().filter(|_| !waits) {
+            let is_open =
+                !is_decided && slot.lost_ms().is_some_and(|ms| self.reached_ms < Some(ms));
+            open.extend(is_open.then_some(at));
+            if is_open && slot.doubt.is_none() {
+                holds = true;
             } else if slot.shown.as_ref().map(Arc::as_ptr) != slot.counted.as_ref().map(Arc::as_ptr)
             {
                 self.has_news |= slot.show();
             }
         }
-        if open.is_empty() {
+        self.held_until_ms = holds.then(|| self.held_until_ms.unwrap_or(now_ms + LONGEST_HOLD_MS));
+        if !open.is_empty() {
+            self.call_witnesses(&open, holds, now_ms);
+        } else if !waits && !is_overdue {
             self.slots.iter_mut().for_each(|slot| slot.early_ms = None);
-        } else {
-            self.call_witnesses(&open, now_ms);
         }
     }
 
-    /// Whether all checks are shown as failed, one passes again, and others were not tried since.
+    /// Whether no target is shown as reached, one answers again, and others were not tried since.
     fn waits_for_recoveries(&mut self, now_ms: u64) -> bool {
-        if self.slots.iter().any(|slot| vote(slot.shown.as_ref()) == Some(true)) {
+        if self.slots.iter().any(|slot| reaches(slot.shown.as_ref()) == Some(true)) {
             return false;
         }
         let counted = self.slots.iter().filter_map(|slot| slot.counted.as_ref());
-        let passing = counted.filter(|it| it.vote() == Some(true));
-        let Some(back_ms) = passing.map(|it| it.since_ms).min() else { return false };
+        let reaching = counted.filter(|it| it.outcome.reaches() == Some(true));
+        let Some(back_ms) = reaching.map(|it| it.reach_since_ms).min() else { return false };
         let is_outdated = |slot: &&mut Slot| {
-            vote(slot.shown.as_ref()) == Some(false)
+            reaches(slot.shown.as_ref()) == Some(false)
                 && slot.counted.as_ref().is_some_and(|it| it.read_ms < back_ms)
         };
         let outdated: Vec<&mut Slot> = self.slots.iter_mut().filter(is_outdated).collect();
@@ -235,11 +255,13 @@ impl Schedule {
         waits
     }
 
-    /// Runs checks early whose success would decide the failures of the slots `open`.
-    fn call_witnesses(&mut self, open: &[usize], now_ms: u64) {
-        let since_ms = open.iter().filter_map(|at| self.slots[*at].new_failure_ms()).max();
+    /// Runs checks early whose answer would decide the failures of the slots `open`.
+    fn call_witnesses(&mut self, open: &[usize], is_confirmed: bool, now_ms: u64) {
+        let since_ms = open.iter().filter_map(|at| self.slots[*at].lost_ms()).max();
         let failing = Arc::clone(&self.slots[open[0]].check);
-        let can_tell = |slot: &&mut Slot| slot.may_pass() && slot.doubt_ms.is_none();
+        let can_tell = |slot: &&mut Slot| {
+            slot.may_reach() && slot.doubt.is_none() && (is_confirmed || slot.check.every <= OFTEN)
+        };
         let mut witnesses: Vec<&mut Slot> = self.slots.iter_mut().filter(can_tell).collect();
         if open.len() <= WITNESSES {
             witnesses.sort_by_key(|slot| {
@@ -250,7 +272,6 @@ impl Schedule {
             });
             witnesses.truncate(WITNESSES);
         }
-        witnesses.retain(|slot| slot.running_ms < since_ms);
         run_early(witnesses, now_ms);
     }
 }

@@ -19,6 +19,9 @@ pub const FILE: &str = "check.json";
 /// The fact of an item with its scheme, host and port, such as `https://shop.example.com`.
 pub const TARGET: &str = "target";
 
+/// The text of a check whose connection was refused. That is an answer of the target, too.
+pub const REFUSED: &str = "refused";
+
 /// A certificate needs attention when less than this percentage of its lifetime is left. Renewal is usual
 /// with a third left.
 pub const CERTIFICATE_LEFT_PERCENT: f64 = 10.0;
@@ -138,6 +141,7 @@ impl Reach {
         }
         let was_answered = |item: &Item| {
             [Number::Connect, Number::Answer].iter().any(|number| number.of(list, item).is_some())
+                || item.text.as_deref() == Some(REFUSED)
         };
         let mut hosts = failed().map(|item| item.facts.get(TARGET).map(|it| host_of_target(it)));
         let is_one_host =

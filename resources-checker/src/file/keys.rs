@@ -20,7 +20,7 @@ pub(super) const OF_DEFAULT: [&str; 5] = ["every", "timeout", "retry", "family",
 /// All keys of a check, with the schemes that they fit.
 pub(super) const OF_CHECK: [(&[&str], &[Scheme]); 7] = [
     (&["url", "every", "timeout", "retry", "enabled", "address", "family"], &Scheme::ALL),
-    (&["authority", "verify", "server_name"], &[Https, Tls]),
+    (&["authority", "verify", "server_name"], &[Http, Https, Tls]),
     (
         &["method", "headers", "body", "user", "password", "status", "redirects", "json"],
         &[Http, Https],

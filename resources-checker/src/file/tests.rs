@@ -162,7 +162,7 @@ fn a_wrong_key_or_value_is_refused_with_its_line_and_a_remedy() {
         ("https://h", "interval = 1", "did you mean `every`?"),
         ("https://h", "colour = 1", "a check has url, every"),
         ("https://h", "count = 1", "does not fit a url with https://; remove it, or use ping://"),
-        ("http://h", "verify = false", "or use https:// or tls://"),
+        ("tcp://h:1", "verify = false", "https:// or tls://"),
         ("https://h", "every = '500ms'", "write \"1s\" to \"24h\""),
         ("https://h", "every = '25h'", "out of range"),
         ("https://h", "timeout = 5000", "5000 seconds is out of range"),

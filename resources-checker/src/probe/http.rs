@@ -102,9 +102,12 @@ impl Http {
         stream::open(&route, (url.scheme() == "https").then_some(&tls), trace).await
     }
 
+    /// The step from HTTP to HTTPS on the usual ports counts as the same origin.
     fn is_own_origin(&self, url: &Url) -> bool {
         let own = &self.url;
-        (url.scheme(), url.host(), url.port()) == (own.scheme(), own.host(), own.port())
+        let is_upgrade = url.scheme() == "https" && url.port().is_none();
+        (url.host(), url.port()) == (own.host(), own.port())
+            && (url.scheme() == own.scheme() || is_upgrade)
     }
 
     fn request(&self, hop: &Hop) -> Option<Request<Full<Bytes>>> {

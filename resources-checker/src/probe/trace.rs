@@ -115,7 +115,7 @@ pub(super) fn cause(error: io::Error) -> Status {
         ErrorKind::AddrNotAvailable | ErrorKind::AddrInUse => {
             unknown("this machine has no address or port to call from")
         }
-        ErrorKind::ConnectionRefused => failed("refused"),
+        ErrorKind::ConnectionRefused => failed(resources_core::checks::REFUSED),
         ErrorKind::TimedOut => failed("timed out"),
         ErrorKind::HostUnreachable => failed("host unreachable"),
         ErrorKind::NetworkUnreachable | ErrorKind::NetworkDown => failed("network unreachable"),

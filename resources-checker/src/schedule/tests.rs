@@ -27,6 +27,10 @@ fn passes() -> (Status, u64) {
     (Status::Passed, 10)
 }
 
+fn unreachable() -> (Status, u64) {
+    (Status::Failed("network unreachable".into()), 1)
+}
+
 fn refused() -> (Status, u64) {
     (Status::Failed("refused".into()), 1)
 }
@@ -103,7 +107,7 @@ fn hanging_targets_delay_no_other_check() {
 fn one_failure_does_not_count() {
     let is_first = std::cell::Cell::new(true);
     let mut rig = Rig::new(&checks(1), |_: &str, now_ms| {
-        if now_ms > 20_000 && is_first.replace(false) { refused() } else { passes() }
+        if now_ms > 20_000 && is_first.replace(false) { unreachable() } else { passes() }
     });
     assert_eq!(rig.until(60_000).failed, []);
     assert!(!is_first.get());
@@ -116,7 +120,7 @@ fn a_death_is_shown_after_an_interval_and_half_of_the_retry_at_the_latest() {
         [1, 2, 5].into_iter().flat_map(|n| (200..300).map(move |t| (n, t * 100)))
     {
         let mut rig = Rig::new(&checks(count), |name: &str, now_ms| {
-            if name == "c0" && now_ms >= death_ms { refused() } else { passes() }
+            if name == "c0" && now_ms >= death_ms { unreachable() } else { passes() }
         });
         let (shown_ms, _) = rig.until(50_000).failed[0];
         assert!(shown_ms - death_ms <= 11_501, "{count} checks: {death_ms} to {shown_ms}");
@@ -127,7 +131,9 @@ fn a_death_is_shown_after_an_interval_and_half_of_the_retry_at_the_latest() {
 
 #[test]
 fn a_cut_line_fails_all_checks_in_one_step_and_they_recover_in_one() {
-    for (count, failure) in [2, 3, 4, 50].into_iter().flat_map(|n| [(n, refused()), (n, hangs())]) {
+    for (count, failure) in
+        [2, 3, 4, 50].into_iter().flat_map(|n| [(n, unreachable()), (n, hangs())])
+    {
         let mut all = checks(count);
         all[1].every = Duration::from_secs(3_600);
         let mut rig = Rig::new(&all, |_: &str, now_ms| {
@@ -141,8 +147,8 @@ fn a_cut_line_fails_all_checks_in_one_step_and_they_recover_in_one() {
 #[test]
 fn a_target_that_died_behind_a_cut_line_stays_failed_alone() {
     let mut rig = Rig::new(&checks(9), |name: &str, now_ms| match now_ms {
-        20_000..50_000 => refused(),
-        50_000.. if name == "c4" => refused(),
+        20_000..50_000 => unreachable(),
+        50_000.. if name == "c4" => unreachable(),
         _ => passes(),
     });
     assert_eq!(rig.until(90_000).counts(), [9, 1]);
@@ -156,7 +162,7 @@ fn one_dead_target_runs_only_two_others_early() {
         Rig::new(
             &all,
             |name: &str, now_ms| {
-                if name == "c0" && now_ms > 20_000 { refused() } else { passes() }
+                if name == "c0" && now_ms > 20_000 { unreachable() } else { passes() }
             },
         );
     assert_eq!(rig.until(90_000).counts(), [1]);
@@ -167,7 +173,7 @@ fn one_dead_target_runs_only_two_others_early() {
 fn a_check_that_cannot_be_made_is_no_witness() {
     let mut rig = Rig::new(&checks(5), |name: &str, now_ms| match (name, now_ms) {
         (_, ..20_000) => passes(),
-        ("c0", _) => refused(),
+        ("c0", _) => unreachable(),
         _ => (Status::Unknown("no right".into()), 1),
     });
     assert_eq!(rig.until(32_000).counts(), [1]);
@@ -189,4 +195,38 @@ fn a_reload_keeps_unchanged_checks_and_skips_old_attempts_of_changed_ones() {
     assert_eq!(rig.until(9_500).result("c0").unwrap().since_ms, PACE_MS);
     assert_eq!(rig.result("c1").unwrap().outcome.status, Status::Passed);
     assert_eq!(rig.schedule.shown().count(), 2);
+}
+
+#[test]
+fn a_target_that_answers_waits_for_no_hanging_check() {
+    let mut all = checks(2);
+    all[0].every = Duration::from_secs(1);
+    let mut rig = Rig::new(&all, |name: &str, now_ms| match (name, now_ms) {
+        ("c0", 20_000..60_000) => refused(),
+        ("c1", 15_000..) => hangs(),
+        _ => passes(),
+    });
+    let passes_at = |rig: &mut Rig<_>, ms| rig.until(ms).result("c0").unwrap().vote();
+    assert_eq!([22_100, 61_100].map(|ms| passes_at(&mut rig, ms)), [Some(false), Some(true)]);
+}
+
+#[test]
+fn a_failure_waits_at_most_half_a_minute_for_a_slow_witness() {
+    let mut rig = Rig::new(&checks(2), |name: &str, now_ms| match (name, now_ms) {
+        (_, ..20_000) => passes(),
+        ("c0", _) => unreachable(),
+        _ => (Status::Failed("timed out".into()), 300_000),
+    });
+    assert_eq!(rig.until(20_000 + 11_501 + LONGEST_HOLD_MS).counts(), [1]);
+}
+
+#[test]
+fn failures_that_do_not_count_run_no_rare_check_early() {
+    let mut all = checks(2);
+    all[1].every = Duration::from_secs(86_400);
+    let fails = std::cell::Cell::new(true);
+    let mut rig = Rig::new(&all, |name: &str, _| {
+        if name == "c0" && !fails.replace(!fails.get()) { unreachable() } else { passes() }
+    });
+    assert_eq!(rig.until(100_000).attempts["c1"].len(), 1);
 }

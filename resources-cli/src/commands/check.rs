@@ -10,7 +10,7 @@ use futures_util::stream::{self, StreamExt as _};
 use resources_checker::{Check, ChecksFile, DEFAULT_FILE, Outcome, Status, allow_open_files};
 use resources_core::checks::{CERTIFICATE_LEFT_PERCENT, Number};
 use resources_core::service::reload::Source;
-use resources_core::service::{Failure, now_ms};
+use resources_core::service::{Failure, Unit, now_ms};
 use resources_core::text::number;
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
@@ -67,6 +67,7 @@ pub(crate) async fn run(args: CheckArgs, stop: CancellationToken) -> Result<(), 
         })?;
     }
     match (not_passed, checks.len()) {
+        _ if stop.is_cancelled() => Err(Failure::failed("stopped before all checks had a result")),
         (0, _) => Ok(()),
         (_, 1) => Err(Failure::failed("the check did not pass")),
         (_, all) => Err(Failure::failed(format_args!("{not_passed} of {all} checks did not pass"))),
@@ -85,6 +86,8 @@ fn select(CheckArgs { target, names, .. }: &CheckArgs) -> Result<Vec<Check>, Fai
             file.map_or_else(|| "this file".to_owned(), printable)
         )));
     } else {
+        // The file of the service may name secrets in its variables.
+        Unit::adopt("resources-checker.service", true)?;
         Source::new(target).read(&ChecksFile)?
     };
     let is_known = |name: &&String| checks.iter().any(|check| *check.name == ***name);

@@ -56,6 +56,8 @@ fn a_place_is_cut_off_when_several_hosts_do_not_answer() {
     let mut answered = list(&[(a, Failed), (b, Failed)]);
     answered.items[0].values = vec![Some(3.0), Some(1.0), Some(1.0)];
     assert_eq!(Reach::of(&answered), Reach::AllFail);
+    answered.items[0] = Item::new("c0").with_state(Failed).with_text(REFUSED);
+    assert_eq!(Reach::of(&answered), Reach::AllFail);
 }
 
 #[test]
