@@ -44,6 +44,9 @@ pub(super) struct Outage {
     alerted_ms: u64,
     /// When it worked again.
     ended_ms: Option<u64>,
+    /// Whether it fails without an alert, as in a quick reboot. Only its return then holds alerts back.
+    #[serde(default)]
+    lacks_alert: bool,
 }
 
 impl Outage {
@@ -86,8 +89,14 @@ impl Engine {
         }
         let outage_of = |parent: &Parent| {
             let mut walk = Walk::new(self, now_ms);
+            let lasting = |lacks_alert| Outage { alerted_ms: now_ms, ended_ms: None, lacks_alert };
             let outage = match self.fleet.outages.get(&parent.name).copied() {
-                _ if walk.is_down(parent) => Outage { alerted_ms: now_ms, ended_ms: None },
+                _ if walk.is_down(parent) => lasting(false),
+                last if walk.is_failing(parent)
+                    && last.is_none_or(|it| it.lacks_alert || it.ended_ms.is_some()) =>
+                {
+                    lasting(true)
+                }
                 Some(last) if last.ended_ms.is_none() => {
                     // In a chain it returns later than the parent that had the alert.
                     let goes_on =
@@ -107,7 +116,9 @@ impl Engine {
         let mut walk = Walk::new(self, now_ms);
         let mut back_ms = 0;
         for parent in walk.parents_of(node) {
-            if let Some(outage) = self.fleet.outages.get(&parent.name) {
+            if let Some(outage) = self.fleet.outages.get(&parent.name)
+                && !(outage.lacks_alert && walk.is_failing(parent))
+            {
                 back_ms = back_ms.max(outage.ended_ms?);
             }
             if walk.is_down(parent) || walk.is_awaited(parent, failed_ms) {

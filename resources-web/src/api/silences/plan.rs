@@ -1,7 +1,9 @@
 //! Turns a request for a silence into its message. Pure.
 
 use resources_core::calendar::{TimeZone as _, time_of_day_ms};
-use resources_core::contract::{Alert, AlertMessage, Silence, SilenceMessage, is_in_seconds};
+use resources_core::contract::{
+    Alert, AlertKind, AlertMessage, Silence, SilenceMessage, is_in_seconds,
+};
 
 use crate::defaults::{MAX_PLANNED_AHEAD_MS, SILENCE_CLOCK_SLACK_MS};
 use crate::protocol::NewSilence;
@@ -77,9 +79,14 @@ fn check_maintenance(asked: &NewSilence) -> Result<(), String> {
                     the text as reason"
             .to_owned());
     }
-    let is_check = |resource: &&str| {
-        asked.host.as_str() == Alert::CHECKS && resource.starts_with(AlertMessage::CHECK)
-    };
+    let is_about_checks = asked.host.as_str() == Alert::CHECKS;
+    let is_partial = |kind| !(is_about_checks && kind == AlertKind::Failed);
+    if asked.maintenance && asked.kind.is_some_and(is_partial) {
+        return Err(
+            "maintenance covers every kind of alert; leave out kind or maintenance".to_owned()
+        );
+    }
+    let is_check = |resource: &&str| is_about_checks && resource.starts_with(AlertMessage::CHECK);
     match asked.resource.as_deref().filter(|resource| asked.maintenance && !is_check(resource)) {
         None => Ok(()),
         Some(resource) => Err(format!(

@@ -114,7 +114,15 @@
     if (action.kind === 'acknowledge') return acknowledge(id, by, reason);
     return target === 'label'
       ? silenceLabel({ label: host, for_ms: forMs, by, ...(reason && { reason }), ...when })
-      : silence({ host, resource, kind, for_ms: forMs, by, reason, ...when });
+      : silence({
+          host,
+          resource,
+          kind: when.maintenance === true ? undefined : kind,
+          for_ms: forMs,
+          by,
+          reason,
+          ...when,
+        });
   }
 
   async function submit(event: SubmitEvent) {

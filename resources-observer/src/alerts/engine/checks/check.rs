@@ -44,6 +44,9 @@ pub(super) struct Reading {
     /// `None` while the place owes a result: its first one, or one from after its return.
     #[serde(skip)]
     pub(super) vote: Option<Vote>,
+    /// The failure from before its return. It counts when no newer result comes, as for a rare check.
+    #[serde(skip)]
+    old_failure: Option<Vote>,
     /// Until when that result is awaited.
     #[serde(skip)]
     awaited_until_ms: u64,
@@ -78,6 +81,7 @@ impl Reading {
         Self {
             list: place.lists,
             vote: (!is_owed).then_some(vote),
+            old_failure: (is_owed && is_failure(vote)).then_some(vote),
             awaited_until_ms: by.now_ms + CHECK_RESULT_WAIT_MS,
             since_ms: item.since_ms.or(is_failure(vote).then_some(read_ms)).map_or(0, our_time),
             read_ms: our_time(read_ms),
@@ -141,7 +145,7 @@ impl Check {
     /// Whether it has a problem, or may get one without a further list.
     pub(super) fn needs_judging(&self) -> bool {
         let is_bad = |reading: &Reading| {
-            reading.vote.is_some_and(is_failure)
+            reading.vote.or(reading.old_failure).is_some_and(is_failure)
                 || reading.certificate.is_some_and(|it| self.is_expiring(&it))
         };
         !self.is_idle() || self.readings.values().any(is_bad)
@@ -180,7 +184,8 @@ impl Checks {
                 (Standing::Awaited, Some(_)) => true,
                 (Standing::Heard, Some((_, reading))) if reading.list != place.lists => false,
                 (Standing::Heard, Some((name, reading))) => {
-                    tally.votes.extend(reading.vote.map(|vote| (name, reading, vote)));
+                    let old = reading.old_failure.filter(|_| !reading.is_awaited(now_ms));
+                    tally.votes.extend(reading.vote.or(old).map(|vote| (name, reading, vote)));
                     reading.is_awaited(now_ms)
                 }
             };

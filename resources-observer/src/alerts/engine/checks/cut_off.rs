@@ -55,7 +55,7 @@ impl Engine {
     }
 
     fn finding_of_place(&self, name: &HostName, place: &Place, now_ms: u64) -> Finding {
-        let own = self.checks.checks.values().filter_map(|it| Some((it, it.readings.get(name)?)));
+        let own = self.checks.all().filter_map(|it| Some((it, it.1.readings.get(name)?)));
         let own = own.filter(|(_, reading)| reading.list == place.lists);
         let readings = own.clone().map(|(_, reading)| reading);
         if readings.clone().any(|reading| reading.vote == Some(Vote::Up)) {
@@ -73,12 +73,16 @@ impl Engine {
         let Some(since_ms) = since_ms.filter(|_| !is_owed) else { return Finding::Unknown };
 
         let (mut passes_elsewhere, mut is_any_not_down, mut is_any_open) = (false, false, false);
-        for (check, reading) in failing {
+        let mut parents_explain_all = true;
+        for ((check_name, check), reading) in failing {
             let tally = self.checks.tally(check, now_ms);
-            if tally.is_down() == Some(true) {
+            if !check.rule.enabled || tally.is_down() == Some(true) {
                 continue;
             }
             is_any_not_down = true;
+            parents_explain_all = parents_explain_all
+                && (self.parents_say(Node::Check(check_name), reading.since_ms, now_ms))
+                    .is_none_or(|back_ms| reading.read_ms < back_ms);
             let tally = after_failure(tally, reading, now_ms);
             passes_elsewhere |= tally.verdict_with(Vote::Down) == Verdict::Up;
             is_any_open |= tally.awaited > 0;
@@ -90,8 +94,9 @@ impl Engine {
             return Finding::Unknown;
         }
         let is_held = !place.cut_off.alert.is_raised()
-            && (self.parents_say(Node::Host(name), since_ms, now_ms))
-                .is_none_or(|back_ms| failures.iter().all(|reading| reading.read_ms < back_ms));
+            && (parents_explain_all
+                || (self.parents_say(Node::Host(name), since_ms, now_ms))
+                    .is_none_or(|back_ms| failures.iter().all(|it| it.read_ms < back_ms)));
         Finding::Holds { since_ms, note: notes::of_failures(&failures), is_held }
     }
 }

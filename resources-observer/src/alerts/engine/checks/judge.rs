@@ -184,15 +184,15 @@ fn certificate_of(tally: &Tally<'_>, now_ms: u64) -> Finding {
         return Finding::End(EndReason::RuleRemoved);
     }
     let seen = tally.votes.iter().filter_map(|(place, it, _)| Some((*place, it.certificate?)));
-    let current = seen.clone().filter(|(_, it)| it.is_current);
+    let current = seen.filter(|(_, it)| it.is_current);
+    // Also by places without a vote: each may be sent another certificate.
+    let mut last_seen = check.readings.values().filter_map(|reading| reading.certificate);
     match current.min_by(|one, other| one.1.percent_left.total_cmp(&other.1.percent_left)) {
         Some((place, lowest)) if check.is_expiring(&lowest) => {
             let note = notes::of_certificate(&lowest, place);
             Finding::Holds { since_ms: now_ms, note, is_held: false }
         }
-        _ if tally.awaited > 0 || seen.clone().any(|(_, it)| check.is_expiring(&it)) => {
-            Finding::Unknown
-        }
+        _ if tally.awaited > 0 || last_seen.any(|it| check.is_expiring(&it)) => Finding::Unknown,
         Some(_) => Finding::Over,
         // It passes everywhere without a certificate, as after a change to `tcp://`.
         None if !tally.votes.is_empty()

@@ -167,3 +167,24 @@ fn an_adopted_alert_of_a_check_that_was_removed_ends() {
     world.at("hub").checks.remove("shop");
     assert_eq!((world.run(290), world.run(20)), (vec![], vec!["-check:shop Gone".into()]));
 }
+
+#[test]
+fn a_restart_does_not_clear_the_alert_of_a_rare_check() {
+    let mut world = World::new("", THREE);
+    world.fail("hub paris", "shop", "refused");
+    assert_eq!(world.run(20), ["+check:shop"]);
+    world.machines.values_mut().for_each(|machine| machine.is_stuck = true);
+    world.run(20);
+    world.restart();
+    assert_eq!(world.run(900), NONE);
+}
+
+#[test]
+fn a_certificate_is_not_renewed_when_its_only_witness_falls_silent() {
+    let mut world = World::new("check.shop.certificate_clear_hold = '1m'", THREE);
+    world.at("hub").certificate = Some(80.0);
+    world.at("paris").certificate = Some(5.0);
+    assert_eq!(world.run(20), ["+certificate:mail", "+certificate:shop"]);
+    world.set_away("paris", true);
+    assert_eq!(world.run(400), ["+paris silent"]);
+}

@@ -175,3 +175,23 @@ fn the_note_of_a_parent_counts_the_dependents_that_find_no_room() {
     );
     assert!(note.chars().count() <= AlertMessage::MAX_NOTE, "{note}");
 }
+
+#[test]
+fn dependents_get_time_to_reconnect_after_a_reboot_without_an_alert() {
+    let mut world = World::new(BEHIND_GW, SITE);
+    world.at("gw").is_stopping = true;
+    world.set_away("db web", true);
+    assert_eq!(world.run(45), NONE);
+    world.set_away("gw", false);
+    assert_eq!(world.run(30), NONE);
+    world.set_away("web", false);
+    assert_eq!(world.run(100), ["+db silent"]);
+}
+
+#[test]
+fn a_place_is_not_cut_off_when_a_parent_explains_all_its_failures() {
+    let mut world = World::new("check.'*'.depends_on = { host = 'gw' }", SITE);
+    world.set_away("gw", true);
+    world.fail("hub", "*", "timed out");
+    assert_eq!(world.run(400), ["+gw silent"]);
+}
