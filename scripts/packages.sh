@@ -96,8 +96,7 @@ build() {
   put 644 deploy/nats/server.conf "$root/usr/lib/resources"
   install -D -m 644 deploy/packages/resources.sysusers "$root/usr/lib/sysusers.d/resources.conf"
   put 644 deploy/*.service deploy/packages/*.{service,timer} "$root/$units"
-  put 644 deploy/packages/rules.toml "$root/usr/lib/resources"
-  install -m 644 resources-web/status.example.toml "$root/usr/lib/resources/status.toml"
+  put 644 deploy/packages/{rules,status}.toml "$root/usr/lib/resources"
   put 644 deploy/packages/hub.conf "$root/$units/resources-web.service.d"
   put 644 "${examples[@]}" "$root/usr/share/doc/resources/examples"
   root=$work/resources-tracker

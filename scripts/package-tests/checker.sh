@@ -70,9 +70,9 @@ wait_for 60 has_state hub store ok
 [ "$(main_pid hub)" = "$before" ] || fail 'the checker was restarted'
 echo 'KEY=first' | install -m 600 /dev/stdin "$machines/hub/etc/resources/checker.env"
 echo second | on hub install -m 640 -g $unit /dev/stdin /opt/key
-echo third | on hub install -m 600 /dev/stdin /opt/credential
+echo third | on hub install -m 600 /dev/stdin /etc/resources/credential
 mkdir "$machines/hub/etc/systemd/system/$unit.service.d"
-printf '%s\n' '[Service]' LoadCredential=key:/opt/credential \
+printf '%s\n' '[Service]' LoadCredential=key:/etc/resources/credential \
   >"$machines/hub/etc/systemd/system/$unit.service.d/key.conf"
 add_check hub api http://localhost/ "headers = { A = { env = 'KEY' }, B = { file = '/opt/key' }, \
   C = { file = '/run/credentials/$unit.service/key' } }"
@@ -100,7 +100,7 @@ step 'the status page, a backup and an upgrade'
 printf '%s\n' '[[show]]' 'check = "store"' 'name = "Our store"' >>"$machines/hub/etc/resources/status.toml"
 wait_for 60 eval 'get /status/ | grep "Our store"'
 quiet on hub resources backup /root/hub.tar.gz
-on hub rm /opt/key /opt/credential /etc/resources/{checker.env,checks.toml,status.toml}
+on hub rm /opt/key /etc/resources/{credential,checker.env,checks.toml,status.toml}
 quiet on hub resources restore /root/hub.tar.gz --replace
 check_secret hub
 wait_for 60 has_state hub api ok
