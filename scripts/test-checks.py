@@ -191,6 +191,7 @@ def test(hub_away):
     start_hub()
     for place in PLACES:
         start_checker(place)
+        os.mkdir(f"spool-{place}")
         flags = f"--host {place} --checker-dir /run/{place} --spool-dir spool-{place}"
         start(f"tracker-{place}", f"resources-tracker {flags}", place)
     wait_for("all checks pass at three places", all_pass)
