@@ -64,6 +64,9 @@ fn http(draft: &mut Draft, probe: &mut Fields, target: &Target) -> Result<(), St
     login(draft, probe);
     let mut headers = probe.pairs("headers");
     headers.extend(target.hostname.clone().map(|name| ("Host".into(), name)));
+    if !is_https && probe.remove("tls_config.server_name") {
+        draft.note("tls_config.server_name is not taken over, as the target has no https://");
+    }
     // The exporter also asks for the certificate of this name.
     let host = headers.iter().find(|(name, _)| name.eq_ignore_ascii_case("Host"));
     tls(draft, probe, host.map(|(_, host)| &**host).filter(|_| is_https));
