@@ -81,7 +81,7 @@ CASES = [
     web("closes without an answer", "/close", "connection closed without an answer"),
     web("body is too slow", "/slow", "timed out reading the body"),
     web("body over the limit", "/large", "", "max_body = '1KiB'", {"body_size_limit": "1KiB"},
-        "The limit only ends the reading when no text is examined."),
+        "At the limit the checker stops reading, and fails only if it needs the rest."),
     Case("closed port", "http://good.test:81/", "refused"),
     Case("dropped packets", "http://good.test:82/", "timed out"),
     Case("unknown name", "http://none.test/", "name not found"),

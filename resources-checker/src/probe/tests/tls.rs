@@ -119,6 +119,14 @@ async fn of_all_hops_the_certificate_with_the_least_lifetime_left_counts() {
 }
 
 #[tokio::test]
+async fn the_authority_applies_after_a_redirect_to_https() {
+    let own = Party::new("127.0.0.1", 3000, None);
+    let (secure, file) = (own.serve(&[], ok("")).await, own.file());
+    let plain = Server::saying(redirect(301, &secure.url("https"))).await;
+    assert_eq!(attempt(&plain.url("http"), &trusting(&file)).await.status, Status::Passed);
+}
+
+#[tokio::test]
 async fn a_server_without_a_current_tls_is_named() {
     let hello_of_tls_1_0 =
         [&[22, 3, 1, 0, 42, 2, 0, 0, 38, 3, 1][..], &[9; 32], &[0, 0, 0x2f, 0]].concat();
