@@ -113,9 +113,10 @@ async fn uptime_rules_and_absences_survive_a_restart() {
     });
     publish(&first, Report::KEY, sign).await;
     until(&first, "checks/shop", "/places_needed", json!(1)).await;
-    first.stop().await;
+    let bus = first.stop().await;
 
-    let second = Dashboard::start(&history).await;
+    // Hosts of the last minutes come back from the stream, and only those can be heard.
+    let second = Dashboard::start_over(bus, &history).await;
     until(&second, "checks/shop?period=24h", "/uptime/bars/47/unknown_ms", json!(0)).await;
     let outage = json!({"from_ms": ago(12), "until_ms": ago(10), "cause": "=1+1", "places": ["p"]});
     assert_eq!(get(&second, "checks/shop/uptime").await["outages"], json!([outage]));
