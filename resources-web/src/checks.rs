@@ -6,8 +6,9 @@ use std::num::NonZeroU16;
 use std::sync::Arc;
 
 use resources_core::checks::{Number, Quorums, Reach, TARGET, Verdict, Vote, agree};
-use resources_core::contract::{Item, List};
+use resources_core::contract::{Item, ItemState, List};
 
+use crate::defaults::PLACE_WAIT_MS;
 use crate::fleet::Place;
 use crate::protocol::{Check, CheckPlace, UnknownReason};
 
@@ -22,6 +23,8 @@ pub(crate) struct Places {
     pub(crate) quorums: Arc<Quorums>,
     /// Why no result can reach this server.
     pub(crate) closed: Option<&'static str>,
+    /// Since when this server has its link to the broker.
+    pub(crate) linked_ms: u64,
     pub(crate) now_ms: u64,
 }
 
@@ -39,10 +42,24 @@ impl Places {
         }
     }
 
-    /// When the next place is late, unless it sends a sample.
+    /// Until when a place that is late, and not silent, may just be slower to return than others.
+    fn awaited_until_ms(&self, place: &Place) -> Option<u64> {
+        let late_ms = place.heard?.late_ms;
+        let is_silent = place.held.unknown() == Some(UnknownReason::Silent);
+        let until_ms = late_ms.max(self.linked_ms).saturating_add(PLACE_WAIT_MS);
+        (!is_silent && (late_ms..until_ms).contains(&self.now_ms)).then_some(until_ms)
+    }
+
+    /// The places that are awaited. As for alerts, a check is not down while their votes could change that.
+    pub(crate) fn awaited(&self) -> impl Iterator<Item = &Place> {
+        self.all.iter().filter(|place| self.awaited_until_ms(place).is_some())
+    }
+
+    /// When the next place is late or no longer awaited, unless it sends a sample.
     pub(crate) fn next_late_ms(&self) -> Option<u64> {
         let late_ms = self.all.iter().filter_map(|place| Some(place.heard?.late_ms));
-        late_ms.filter(|late_ms| *late_ms > self.now_ms).min()
+        let awaited_ms = self.all.iter().filter_map(|place| self.awaited_until_ms(place));
+        late_ms.chain(awaited_ms).filter(|at_ms| *at_ms > self.now_ms).min()
     }
 
     /// Whether `other` is sure to give the same checks.
@@ -53,6 +70,7 @@ impl Places {
                 one.host == two.host
                     && Arc::ptr_eq(&one.held.list, &two.held.list)
                     && self.no_vote(one) == other.no_vote(two)
+                    && self.awaited_until_ms(one) == other.awaited_until_ms(two)
             })
     }
 
@@ -75,7 +93,15 @@ impl Places {
                 by_name.entry(&item.name).or_default().push(result(place, item, reach, no_vote));
             }
         }
-        let check = |(name, places)| joined(name, places, self.quorums.needed(name));
+        let mut awaited: BTreeMap<&str, usize> = BTreeMap::new();
+        let items = self.awaited().flat_map(|place| &place.held.list.items);
+        for item in items.filter(|item| item.state != Some(ItemState::Failed)) {
+            *awaited.entry(&item.name).or_default() += 1;
+        }
+        let check = |(name, places)| {
+            let awaited = awaited.get(name).copied().unwrap_or_default();
+            joined(name, places, awaited, self.quorums.needed(name))
+        };
         by_name.into_iter().map(check).collect()
     }
 }
@@ -97,13 +123,25 @@ fn result(place: &Place, item: &Item, reach: Reach, no_vote: Option<&str>) -> Ch
     }
 }
 
-fn joined(name: &str, places: Vec<CheckPlace>, needed: Option<NonZeroU16>) -> Check {
-    let verdict = agree(places.iter().map(|place| place.vote), needed);
+fn joined(
+    name: &str,
+    places: Vec<CheckPlace>,
+    awaited: usize,
+    needed: Option<NonZeroU16>,
+) -> Check {
+    let votes = places.iter().map(|place| place.vote);
+    let mut verdict = agree(votes.clone(), needed);
+    let mut cause = cause(&places, verdict, needed);
+    let at_best = votes.chain(std::iter::repeat_n(Vote::Up, awaited));
+    if verdict == Verdict::Down && agree(at_best, needed) != Verdict::Down {
+        verdict = Verdict::Unknown;
+        cause = cause.map(|cause| format!("{cause}, but other places are late").into());
+    }
     Check {
         name: name.into(),
         verdict,
         since_ms: since_ms(&places, verdict, needed),
-        cause: cause(&places, verdict, needed),
+        cause,
         in_maintenance: false,
         places_needed: needed.map(NonZeroU16::get),
         places,

@@ -202,6 +202,12 @@ pub(crate) const MAX_SERIES_NAME_BYTES: usize = 1_024;
 /// How long the spans of uptime are kept, whatever the tiers keep.
 pub(crate) const UPTIME_KEPT_MS: u64 = 370 * 24 * 3_600_000;
 
+/// How long a late place keeps a check from being down, if its vote could change that.
+pub(crate) const PLACE_WAIT_MS: u64 = 60_000;
+
+/// Most checks of one place that have spans. Those that it listed longest ago make room.
+pub(crate) const MAX_CHECKS_WITH_SPANS: usize = 5_000;
+
 /// Most spans of one host, and of one check at one place. The oldest ones make room.
 pub(crate) const MAX_SPANS: usize = 5_000;
 

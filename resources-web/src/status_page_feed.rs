@@ -14,12 +14,12 @@ use tokio_util::sync::CancellationToken;
 
 use crate::defaults::{OUTAGES_OF_REPORT, STATUS_DISTANCE, STATUS_EVERY, STATUS_PLANNED_MS};
 use crate::error::ApiError;
-use crate::history::alerts::{Maintenance, maintenance};
+use crate::history::alerts::Maintenance;
 use crate::protocol::Period;
 use crate::security::SeldomLog;
 use crate::state::AppState;
 use crate::status_page::{Followed, News, Observed, Rendered, Shown, StatusFile, Window};
-use crate::uptime::{self, Pages, Subject, Timeline};
+use crate::uptime::{self, Pages, Planned, Subject, Timeline};
 
 /// States are shown without uptime when history takes longer.
 const READ_LIMIT: Duration = Duration::from_secs(15);
@@ -42,11 +42,16 @@ struct Feed {
     failures: SeldomLog,
     /// The checks and hosts that the log has named as not known.
     missing: BTreeSet<Shown>,
+    /// What was last read. It stands in while history cannot be read, so that no incident or maintenance
+    /// leaves the page and returns as news.
+    planned: Planned,
+    outages: BTreeMap<Subject, Vec<(u64, Option<u64>)>>,
 }
 
 /// Renders until `stop`.
 pub(crate) async fn run(state: Arc<AppState>, files: Followed, stop: CancellationToken) {
-    let feed = Feed { state, failures: SeldomLog::default(), missing: BTreeSet::new() };
+    let (failures, missing, planned, outages) = Default::default();
+    let feed = Feed { state, failures, missing, planned, outages };
     stop.run_until_cancelled(feed.follow(files)).await;
 }
 
@@ -98,20 +103,22 @@ impl Feed {
         }
     }
 
-    async fn present(&self, file: Arc<StatusFile>) -> Present {
+    async fn present(&mut self, file: Arc<StatusFile>) -> Present {
         let now_ms = now_ms();
         let coming = now_ms..now_ms + STATUS_PLANNED_MS;
-        let read = self.state.alerts.read(move |connection| maintenance(connection, coming)).await;
-        let all = read.unwrap_or_else(|error| {
-            self.failures.warn("the status page lacks maintenance", &error.to_string());
-            Vec::new()
-        });
+        let subjects: Vec<Subject> = file.shown().map(subject).collect();
+        let read = self.state.alerts.read(move |file| Planned::read(file, coming, &subjects));
+        match read.await {
+            Ok(planned) => self.planned = planned,
+            Err(error) => {
+                self.failures.warn("the status page lacks new maintenance", &error.to_string());
+            }
+        }
         let observe = |shown| {
             let subject = subject(shown);
-            let own = all.iter().filter(|one| uptime::covers(one, &subject));
             Observed {
                 verdict: uptime::current(&self.state, &subject, now_ms),
-                maintenance: own.map(window).collect(),
+                maintenance: self.planned.covering(&subject).map(window).collect(),
                 ..Observed::UNKNOWN
             }
         };
@@ -119,14 +126,18 @@ impl Feed {
         Present { news, observed: file.shown().map(observe).collect(), file }
     }
 
-    async fn render(&self, Present { file, news, mut observed }: Present) {
+    async fn render(&mut self, Present { file, news, mut observed }: Present) {
         let now_ms = now_ms();
         if self.state.history.reader().is_some() {
             let read = timeout(READ_LIMIT, self.add_uptime(&file, &mut observed, now_ms)).await;
             if let Err(error) =
                 read.unwrap_or_else(|_| Err(ApiError::unavailable("history is too slow")))
             {
-                self.failures.warn("the status page lacks uptime and incidents", error.sentence());
+                self.failures
+                    .warn("the status page lacks uptime and new incidents", error.sentence());
+            }
+            for (shown, observed) in file.shown().zip(&mut observed) {
+                observed.outages = self.outages.get(&subject(shown)).cloned().unwrap_or_default();
             }
         }
         match spawn_blocking(move || Rendered::new(&file, &observed, news, now_ms)).await {
@@ -137,7 +148,7 @@ impl Feed {
 
     /// A check or host that nobody knows stays without uptime.
     async fn add_uptime(
-        &self,
+        &mut self,
         file: &StatusFile,
         observed: &mut [Observed],
         now_ms: u64,
@@ -147,7 +158,11 @@ impl Feed {
         let mut pages = Pages::new(&self.state, distinct, Period::Year, now_ms).await?;
         let numbers = |timeline: &Timeline| {
             let outages = timeline.outages(Period::Year).into_iter().take(OUTAGES_OF_REPORT);
-            let outages: Vec<_> = outages.map(|one| (one.from_ms, one.until_ms)).collect();
+            let mut outages: Vec<_> = outages.map(|one| (one.from_ms, one.until_ms)).collect();
+            // Visitors would read an end as a recovery.
+            if let Some((_, until_ms)) = outages.first_mut().filter(|_| timeline.was_last_down()) {
+                *until_ms = None;
+            }
             (Period::ALL.map(|period| timeline.uptime(period)), outages)
         };
         let mut found = BTreeMap::new();
@@ -155,10 +170,12 @@ impl Feed {
             found.extend(page);
         }
         for (subject, observed) in subjects.iter().zip(observed) {
-            if let Some((periods, outages)) = found.get(subject) {
-                (observed.periods, observed.outages) = (periods.to_vec(), outages.clone());
+            if let Some((periods, _)) = found.get(subject) {
+                observed.periods = periods.to_vec();
             }
         }
+        self.outages =
+            found.into_iter().map(|(subject, (_, outages))| (subject, outages)).collect();
         Ok(())
     }
 
@@ -193,6 +210,6 @@ fn subject(shown: &Shown) -> Subject {
 }
 
 fn window(maintenance: &Maintenance) -> Window {
-    let Maintenance { from_ms, until_ms, notice, .. } = maintenance;
-    Window { from_ms: *from_ms, until_ms: *until_ms, notice: notice.as_deref().map(str::to_owned) }
+    let Maintenance { from_ms, until_ms, ref notice, repeats, .. } = *maintenance;
+    Window { from_ms, until_ms, notice: notice.as_deref().map(str::to_owned), repeats }
 }

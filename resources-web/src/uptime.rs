@@ -25,7 +25,7 @@ use crate::live::Live;
 use crate::protocol::{Period, Uptime};
 use crate::state::AppState;
 use sources::{Asked, Sources};
-pub(crate) use sources::{Planned, Subject, covers};
+pub(crate) use sources::{Planned, Subject};
 pub(crate) use timeline::Timeline;
 
 /// Subjects that are read at a time. Between two pages other requests get their turn.
@@ -132,8 +132,9 @@ impl<'a> Pages<'a> {
         let checks = subjects.iter().filter(|subject| matches!(subject, Subject::Check(_)));
         let checks: HashSet<Box<str>> = checks.map(|check| check.name().into()).collect();
         places.all.retain(|_| !checks.is_empty());
+        let wanted = subjects.clone();
         let sources = state.alerts.read(move |connection| {
-            let planned = Planned::read(connection, from_ms..now_ms)?;
+            let planned = Planned::read(connection, from_ms..now_ms, &wanted)?;
             Ok(Sources::new(from_ms..now_ms, planned, &places, |name| checks.contains(name)))
         });
         let sources = Arc::new(sources.await?);

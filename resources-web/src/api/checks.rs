@@ -65,8 +65,9 @@ async fn complete(
 ) -> Result<(), ApiError> {
     let subjects: Vec<_> = checks.iter().map(|check| Subject::Check(check.name.clone())).collect();
     // The verdicts are shown also while the file is damaged or busy, as the hosts are.
+    let wanted = subjects.clone();
     let planned =
-        state.alerts.read(move |connection| Planned::read(connection, now_ms..now_ms + 1));
+        state.alerts.read(move |connection| Planned::read(connection, now_ms..now_ms + 1, &wanted));
     let planned = planned.await.unwrap_or_default();
     let mut uptimes = HashMap::new();
     if let Some(period) = period.filter(|_| state.history.reader().is_some()) {

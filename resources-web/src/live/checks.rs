@@ -21,8 +21,10 @@ const PUSH_EVERY: Duration = Duration::from_secs(1);
 impl Live {
     /// The places as they are at `now_ms`. They are joined without the lock.
     pub(crate) fn places(&self, now_ms: u64) -> Places {
+        let linked_ms = self.states.link.borrow().up_since_ms().unwrap_or_default();
         let (closed, state) = (self.closed_way(), self.state());
-        Places { all: state.fleet.places(), quorums: state.alerts.quorums(), closed, now_ms }
+        let (all, quorums) = (state.fleet.places(), state.alerts.quorums());
+        Places { all, quorums, closed, linked_ms, now_ms }
     }
 
     /// Why no sample can reach this server, if it knows a reason.
@@ -74,7 +76,8 @@ impl Live {
 fn fingerprint(checks: &[Check]) -> u64 {
     let mut hasher = DefaultHasher::new();
     for check in checks {
-        (&check.name, check.places_needed, check.places.len()).hash(&mut hasher);
+        (&check.name, discriminant(&check.verdict), check.places_needed, check.places.len())
+            .hash(&mut hasher);
         for place in &check.places {
             (place.host.as_str(), discriminant(&place.vote)).hash(&mut hasher);
         }

@@ -48,6 +48,8 @@ pub(crate) struct Window {
     pub(crate) from_ms: u64,
     pub(crate) until_ms: u64,
     pub(crate) notice: Option<String>,
+    /// Whether it is one of a series.
+    pub(crate) repeats: bool,
 }
 
 /// The status page.

@@ -1,11 +1,11 @@
 //! Reads all that timelines are made of: stored spans, alerts, maintenance and the live view.
 
 use std::collections::hash_map::Entry;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::ops::Range;
 use std::sync::Arc;
 
-use resources_core::checks::Quorums;
+use resources_core::checks::{Quorums, Verdict};
 use resources_core::contract::{Alert, HostName};
 use rusqlite::Connection;
 
@@ -24,8 +24,15 @@ pub(crate) enum Subject {
     Host(HostName),
 }
 
+impl Subject {
+    /// The host that its silences name.
+    fn silenced_host(&self) -> &str {
+        if let Self::Host(host) = self { host.as_str() } else { Alert::CHECKS }
+    }
+}
+
 /// Whether `maintenance` is that of `subject`.
-pub(crate) fn covers(maintenance: &Maintenance, subject: &Subject) -> bool {
+fn covers(maintenance: &Maintenance, subject: &Subject) -> bool {
     let (host, resource) = (maintenance.host.as_str(), maintenance.resource.as_deref());
     match subject {
         Subject::Host(name) => host == name.as_str() && resource.is_none(),
@@ -43,20 +50,31 @@ pub(crate) struct Planned(HashMap<Box<str>, ByResource>);
 type ByResource = BTreeMap<Option<Box<str>>, Vec<Maintenance>>;
 
 impl Planned {
-    pub(crate) fn read(connection: &Connection, time: Range<u64>) -> rusqlite::Result<Self> {
+    /// Reads that of the hosts of `subjects`.
+    pub(crate) fn read(
+        connection: &Connection,
+        time: Range<u64>,
+        subjects: &[Subject],
+    ) -> rusqlite::Result<Self> {
+        let hosts: HashSet<&str> = subjects.iter().map(Subject::silenced_host).collect();
         let mut planned = Self::default();
-        for one in maintenance(connection, time)? {
+        for one in maintenance(connection, time, |host| hosts.contains(host))? {
             let of_host = planned.0.entry(one.host.as_str().into()).or_default();
             of_host.entry(one.resource.clone()).or_default().push(one);
         }
         Ok(planned)
     }
 
+    pub(crate) fn covering<'a>(
+        &'a self,
+        subject: &'a Subject,
+    ) -> impl Iterator<Item = &'a Maintenance> {
+        let groups = self.0.get(subject.silenced_host()).into_iter().flat_map(BTreeMap::values);
+        groups.filter(|all| all.first().is_some_and(|one| covers(one, subject))).flatten()
+    }
+
     pub(crate) fn of(&self, subject: &Subject) -> Vec<Range<u64>> {
-        let host = if let Subject::Host(host) = subject { host.as_str() } else { Alert::CHECKS };
-        let groups = self.0.get(host).into_iter().flat_map(BTreeMap::values);
-        let covering = groups.filter(|all| all.first().is_some_and(|one| covers(one, subject)));
-        covering.flatten().map(|one| one.from_ms..one.until_ms).collect()
+        self.covering(subject).map(|one| one.from_ms..one.until_ms).collect()
     }
 }
 
@@ -80,6 +98,8 @@ pub(super) struct Sources {
     quorums: Arc<Quorums>,
     /// By the name of their check: the places that list it now, with the span of those that have a vote.
     live: HashMap<Box<str>, BTreeMap<HostName, Option<CheckSpan>>>,
+    /// The checks that are not down now while a place of theirs is awaited, with its last list's time.
+    undecided: HashMap<Box<str>, u64>,
 }
 
 impl Sources {
@@ -108,7 +128,19 @@ impl Sources {
                 add(name, Some(CheckSpan { last_ms: u64::MAX, ..span }));
             });
         }
-        Self { time, planned, quorums: Arc::clone(&places.quorums), live }
+        let mut undecided = HashMap::new();
+        for place in places.awaited() {
+            for item in place.held.list.items.iter().filter(|item| is_wanted(&item.name)) {
+                let listed_ms = undecided.entry(item.name.clone()).or_insert(u64::MAX);
+                *listed_ms = place.held.timestamp_ms.min(*listed_ms);
+            }
+        }
+        if !undecided.is_empty() {
+            for check in places.checks().iter().filter(|check| check.verdict == Verdict::Down) {
+                undecided.remove(&check.name);
+            }
+        }
+        Self { time, planned, quorums: Arc::clone(&places.quorums), live, undecided }
     }
 
     /// Calls `each` with the timeline of every subject that history or the live view has.
@@ -158,7 +190,13 @@ impl Sources {
         }
         let votes: Vec<_> =
             places.iter().map(|(spans, host)| (host, check::votes(spans, &cuts[host]))).collect();
-        Ok((!votes.is_empty()).then(|| check::pieces(&votes, self.quorums.needed(name))))
+        let mut pieces = check::pieces(&votes, self.quorums.needed(name));
+        if let Some(&listed_ms) = self.undecided.get(name) {
+            // Only the silence of the awaited places has made these failures a majority.
+            while pieces.pop_if(|it| it.failure.is_some() && it.time.start >= listed_ms).is_some() {
+            }
+        }
+        Ok((!votes.is_empty()).then_some(pieces))
     }
 
     /// The stored spans of a check at a place, with the live one.

@@ -88,6 +88,12 @@ impl Timeline {
         times
     }
 
+    /// Whether it was down when it was last known, with no maintenance since.
+    pub(crate) fn was_last_down(&self) -> bool {
+        let last = self.pieces.last().filter(|piece| piece.failure.is_some());
+        last.is_some_and(|piece| self.times(piece.time.end..self.now_ms).maintenance_ms == 0)
+    }
+
     /// The outages in `period`, the newest first. One that began earlier is cut at its start.
     pub(crate) fn outages(&self, period: Period) -> Vec<Outage> {
         let start_ms = period.start_ms(self.now_ms);

@@ -86,6 +86,19 @@ async fn a_check_becomes_unknown_when_its_place_is_late() {
 }
 
 #[tokio::test]
+async fn one_failing_place_is_no_outage_while_the_others_are_only_late() {
+    let dashboard = Dashboard::start(&[]).await;
+    let (now, late_ms) = (now_ms(), now_ms() - 3 * MINUTE_MS + 1_500);
+    place(&dashboard, "q", late_ms, shop(None, late_ms - 9_000)).await;
+    place(&dashboard, "p", now, shop(Some("refused"), late_ms - 5_000)).await;
+    until(&dashboard, "checks/shop", "/places/1/text", json!("the place is late")).await;
+    until(&dashboard, "checks/shop", "/cause", json!("refused, but other places are late")).await;
+    assert_eq!(get(&dashboard, "checks/shop").await["verdict"], "unknown");
+    assert_eq!(get(&dashboard, "checks/shop/uptime").await["outages"], json!([]));
+    dashboard.stop().await;
+}
+
+#[tokio::test]
 async fn uptime_rules_and_absences_survive_a_restart() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("history.sqlite");

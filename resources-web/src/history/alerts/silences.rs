@@ -35,6 +35,8 @@ pub(crate) struct Maintenance {
     pub(crate) until_ms: u64,
     /// The only text that may be shown in public.
     pub(crate) notice: Option<Box<str>>,
+    /// Whether it is one of a series.
+    pub(crate) repeats: bool,
 }
 
 /// The past and planned maintenance that overlaps `range`, sorted by its begin and not cut to the
@@ -42,6 +44,7 @@ pub(crate) struct Maintenance {
 pub(crate) fn maintenance(
     connection: &Connection,
     range: Range<u64>,
+    is_host_wanted: impl Fn(&str) -> bool,
 ) -> rusqlite::Result<Vec<Maintenance>> {
     let mut select = connection.prepare_cached(&format!(
         "SELECT {COLUMNS}, maintained_host FROM silence
@@ -50,7 +53,11 @@ pub(crate) fn maintenance(
     let mut rows = select.query([range.start.min(LATEST_MS), range.end.min(LATEST_MS)])?;
     let mut found = Vec::new();
     while let Some(row) = rows.next()? {
-        let (message, host): (_, HostName) = (silence(row)?, of_word(row, 12)?);
+        let host: HostName = of_word(row, 12)?;
+        if !is_host_wanted(host.as_str()) {
+            continue;
+        }
+        let message = silence(row)?;
         let occurrences = message.occurrences::<Zone>(range.start).take(MAX_OCCURRENCES);
         found.extend(occurrences.take_while(|one| one.start < range.end).map(|one| Maintenance {
             host: host.clone(),
@@ -58,6 +65,7 @@ pub(crate) fn maintenance(
             from_ms: one.start,
             until_ms: one.end,
             notice: message.notice.clone(),
+            repeats: message.repeat.is_some(),
         }));
     }
     // A renamed host has a series under both names.

@@ -204,7 +204,27 @@ pub(super) fn delete_old(
     oldest_ms: u64,
 ) -> rusqlite::Result<usize> {
     let mut rows = 0;
-    for name in names_at(connection, host_id)? {
+    let mut names = names_at(connection, host_id)?;
+    if names.len() > MAX_CHECKS_WITH_SPANS {
+        let mut newest = connection.prepare_cached(NEWEST)?;
+        let mut heard = Vec::with_capacity(names.len());
+        for name in names {
+            heard.push((
+                newest
+                    .query_row((host_id, &name), CheckSpan::of_row)
+                    .optional()?
+                    .map(|it| it.last_ms),
+                name,
+            ));
+        }
+        heard.sort_unstable();
+        for (_, name) in heard.drain(..heard.len() - MAX_CHECKS_WITH_SPANS) {
+            rows +=
+                connection.prepare_cached(DELETE)?.execute((host_id, name, i64::MAX, i64::MAX))?;
+        }
+        names = heard.into_iter().map(|(_, name)| name).collect();
+    }
+    for name in names {
         let mut delete = connection.prepare_cached(DELETE)?;
         rows += 1 + delete.execute((host_id, &name, oldest_ms, oldest_ms))?;
         let mut nth = connection.prepare_cached(NTH)?;

@@ -22,7 +22,7 @@ pub(in crate::status_page) struct StatusIncident {
     pub(in crate::status_page) id: String,
     /// When the first outage began.
     pub(in crate::status_page) from_ms: u64,
-    /// When the last outage ended or became unknown; absent while one lasts.
+    /// When the last outage ended; absent while one lasts, or no result has come since.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::status_page) until_ms: Option<u64>,
     /// The names of the entries that were down.
@@ -173,7 +173,8 @@ pub(super) fn maintenance<'a>(
     }
     let (mut ids, mut seen) = (Ids::default(), BTreeSet::new());
     let is_first = |(window, about): &(&'a Window, Vec<&'a str>)| {
-        seen.insert((window.until_ms - window.from_ms, &window.notice, about.clone()))
+        !window.repeats
+            || seen.insert((window.until_ms - window.from_ms, &window.notice, about.clone()))
     };
     let public = |(window, about): (&Window, Vec<&str>)| StatusMaintenance {
         id: ids.next("maintenance", window.from_ms),

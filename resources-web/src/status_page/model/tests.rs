@@ -29,7 +29,12 @@ fn down(outages: &[(u64, Option<u64>)]) -> Observed {
 }
 
 fn maintained(verdict: Verdict, starts_ms: &[u64]) -> Observed {
-    let window = |&from_ms: &u64| Window { from_ms, until_ms: from_ms + MINUTE, notice: None };
+    let window = |&from_ms: &u64| Window {
+        from_ms,
+        until_ms: from_ms + MINUTE,
+        notice: None,
+        repeats: true,
+    };
     Observed { maintenance: starts_ms.iter().map(window).collect(), ..observed(verdict) }
 }
 

@@ -29,7 +29,12 @@ fn hostile_texts_stay_text() {
     let file = StatusFile::parse("s.toml", &file).unwrap().unwrap();
     let notice = Some("<x y='z'>\"&]]>\0\u{202e}".to_owned());
     let observed = Observed {
-        maintenance: vec![Window { from_ms: NOW + 1, until_ms: NOW + MINUTE, notice }],
+        maintenance: vec![Window {
+            from_ms: NOW + 1,
+            until_ms: NOW + MINUTE,
+            notice,
+            repeats: false,
+        }],
         outages: vec![(NOW - MINUTE, None)],
         ..observed(Verdict::Down)
     };

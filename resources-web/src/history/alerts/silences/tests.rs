@@ -33,14 +33,14 @@ fn an_ended_series_keeps_its_past_for_more_than_a_year() {
     for message in [&ended, &whole, &muted] {
         store(&mut connection, message, end_ms + 366 * DAY_MS);
     }
-    let found = maintenance(&connection, ms("2026-01-02T10:30Z")..u64::MAX).unwrap();
+    let found = maintenance(&connection, ms("2026-01-02T10:30Z")..u64::MAX, |_| true).unwrap();
     let times: Vec<_> = found.iter().map(|one| (one.from_ms, one.until_ms)).collect();
     let second = (ms("2026-01-02T10:00Z"), ms("2026-01-02T11:00Z"));
     assert_eq!(times, [second, (ms("2026-01-03T10:00Z"), end_ms)]);
     assert_eq!(found[0].notice.as_deref(), Some("Upgrade"));
 
     store(&mut connection, &muted, end_ms + 401 * DAY_MS);
-    assert_eq!(maintenance(&connection, 0..u64::MAX).unwrap(), []);
+    assert_eq!(maintenance(&connection, 0..u64::MAX, |_| true).unwrap(), []);
     let kept = read_recent(&connection, end_ms + 401 * DAY_MS).unwrap();
     assert_eq!(kept, [muted], "a series without an end is never deleted");
 }
@@ -63,7 +63,7 @@ fn maintenance_is_renamed_and_removed_with_its_host() {
         message
     };
     let hosts = |connection: &Connection| -> Vec<String> {
-        let found = maintenance(connection, 0..u64::MAX).unwrap();
+        let found = maintenance(connection, 0..u64::MAX, |_| true).unwrap();
         found.iter().map(|one| one.host.to_string()).collect()
     };
     store(&mut connection, &once("before", "2025-01-01T10:00Z"), 0);
