@@ -114,7 +114,7 @@ impl Checks {
         self.checks.get(name)
     }
 
-    pub(super) fn all(&self) -> impl Iterator<Item = (&str, &Check)> {
+    pub(super) fn all(&self) -> impl Iterator<Item = (&str, &Check)> + Clone {
         self.checks.iter().map(|(name, check)| (&**name, check))
     }
 

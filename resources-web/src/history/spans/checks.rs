@@ -9,7 +9,7 @@ use resources_core::checks::{Reach, Vote};
 use resources_core::contract::{ItemState, List};
 use rusqlite::{Connection, OptionalExtension as _, Row};
 
-use crate::defaults::{LIST_DELAY_MS, MAX_SPANS};
+use crate::defaults::{LIST_DELAY_MS, MAX_CHECKS_WITH_SPANS, MAX_SPANS};
 
 /// The name of the spans in which all checks of a place fail. Their vote says whether it is cut off. No
 /// item has this name.
