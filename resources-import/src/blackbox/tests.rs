@@ -84,7 +84,7 @@ family = "ipv4""#
 fn each_prober_has_its_kind_or_a_note() {
     for (module, target, name, part, note) in [
         ("http_2xx", "a:81", "a-81", "\"http://a:81\"\nevery = \"1m\"\ntimeout = \"9500ms\"", ""),
-        ("token", "a", "a", "Bearer hunter\" }\nenabled = false", "proxy_url"),
+        ("token", "a", "a", "Bearer hunter\" }\nverify = false\nenabled = false", "proxy_url"),
         ("imap", "a:993", "a-993", "matches = [\"(?mR)^a OK$\"]\nsend = \"a NOOP\\n\"", ""),
         ("smtp", "a:25", "a-25", "(?mR)^220", "from step 2"),
         ("ping", "::1", "1", "ping://[::1]", "ttl"),
