@@ -37,6 +37,9 @@ impl Week {
         let mut alerts = Vec::new();
         while self.now_ms < ms(to) {
             self.now_ms += 5 * MINUTE_MS;
+            // As if it had ticked each second: after a pause it calls no event missing.
+            let fleet = &mut self.engine.fleet;
+            fleet.ticked_ms = fleet.ticked_ms.max(self.now_ms - SECOND_MS);
             self.engine.judge_time(self.now_ms, &mut alerts);
         }
         alerts.iter().map(|alert| alert.timestamp_ms).collect()
