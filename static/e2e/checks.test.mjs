@@ -116,6 +116,7 @@ describe('checks', () => {
 
     await open('/checks/api');
     await page.getByRole('button', { name: 'Plan maintenance…' }).click();
+    await page.getByRole('radio', { name: 'Now' }).check();
     await page.getByRole('dialog').locator('[type="submit"]').click();
     await shows(page.locator('[data-silence]'), 'Check api');
     await open('/checks');

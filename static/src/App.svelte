@@ -308,7 +308,7 @@
   @media (max-width: 60rem) {
     header {
       display: grid;
-      grid-template-columns: minmax(0, 1fr) auto auto;
+      grid-template-columns: minmax(1.65rem, 1fr) minmax(0, auto) auto;
       gap: 0.25rem 0.4rem;
       padding-block: 0.5rem;
     }

@@ -123,10 +123,17 @@
     }
   }
 
-  @media (max-width: 23rem) {
+  @media (max-width: 26rem) {
+    /* Two long counts beside an account must not cover the logo. */
+    nav {
+      overflow-x: auto;
+      scrollbar-width: none;
+    }
+
     a {
       gap: 0.2rem;
       padding-inline: 0.3rem;
+      outline-offset: -2px;
     }
   }
 </style>

@@ -22,7 +22,7 @@
   import * as uptimeWords from '../lib/words/uptime';
   import '../components/lists/filters.css';
 
-  const ROWS_AT_A_TIME = 100;
+  const ROWS_AT_A_TIME = 50;
 
   let limit = $state(ROWS_AT_A_TIME);
   let field: HTMLInputElement | undefined = $state();

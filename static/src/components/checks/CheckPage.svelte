@@ -62,11 +62,11 @@
   {#if check}
     <span class="verdict" role="status">
       <VoteBadge vote={check.verdict} />
-      {#if check.in_maintenance}<b>{words.IN_MAINTENANCE}</b>{/if}
     </span>
     {#if check.since_ms !== undefined}
       <span class="since">{words.ONE.since(check.since_ms, clock.serverNowMs)}</span>
     {/if}
+    {#if check.in_maintenance}<b>{words.IN_MAINTENANCE}</b>{/if}
     {#if visitor.may('operator')}
       <div class="actions">
         <button

@@ -27,6 +27,7 @@ it('a second of outage shows in a bar of five days', () => {
 it('unknown time is never drawn as up', () => {
   expect(heights({ up_ms: 1, unknown_ms: 3 })).toEqual({ up: [6] });
   expect(heights({ up_ms: 1, unknown_ms: 1_000_000 })).toEqual({ unknown: [2] });
+  expect(heights({ down_ms: 1, unknown_ms: 3 })).toEqual({ unknown: [2], down: [14] });
   expect(heights({})).toEqual({ unknown: [2] });
 });
 

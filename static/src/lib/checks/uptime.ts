@@ -57,7 +57,8 @@ export function barPaths(bars: readonly Times[]): Record<Part, string> {
       draw('maintenance', BAR.height - up - above, Math.min(STRIPE, maintenance - above));
     }
     // A bar with next to nothing known must not be a gap.
-    if (up + maintenance < STRIPE && times.down_ms === 0) draw('unknown', BAR.height, STRIPE);
+    const isUnknown = up + maintenance < STRIPE && (times.unknown_ms > 0 || length === 0);
+    if (isUnknown) draw('unknown', BAR.height, STRIPE);
     if (times.down_ms > 0) {
       const height = DOWN_EXTRA + heightOf('down');
       draw('down', height, height);

@@ -78,7 +78,7 @@ export const ALL = {
   placeholder: 'Name, place, target or cause',
   caption: 'All checks, the worst first',
   listed: (shown: number, total: number) =>
-    `${shown < total ? `The first ${format.count(shown)} of ` : ''}${checks(total)}`,
+    `${shown < total ? `${format.count(shown)} of ` : ''}${checks(total)}`,
   more: 'Show more',
 } as const;
 
