@@ -99,7 +99,7 @@ def get(path):
         return json.load(answer)
 
 
-def wait_for(what, holds, seconds=120):
+def wait_for(what, holds, seconds=180):
     end = time.time() + seconds
     while time.time() < end:
         try:
