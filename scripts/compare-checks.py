@@ -76,6 +76,8 @@ CASES = [
     web("right password", "/private", "", *login("secret")),
     web("wrong password", "/private", "status 401", *login("wrong")),
     web("redirect to HTTPS", "/secure", "", OWN, CA),
+    web("redirect to HTTPS, with a password", "/secure/private", "", f"{OWN}\n{login('secret')[0]}",
+        CA | login("secret")[1]),
     web("redirect that needs a cookie", "/cookie"),
     web("redirect loop", "/loop", "too many redirects"),
     web("closes without an answer", "/close", "connection closed without an answer"),
@@ -134,7 +136,8 @@ CASES = [
 
 # Port: certificates, and further directives.
 TLS_SERVERS = {
-    443: ("good middle", ""),
+    443: ("good middle",
+          "location /secure/private { auth_basic test; auth_basic_user_file users; try_files /large =404; }"),
     4431: ("expired middle", ""),
     4432: ("early middle", ""),
     4433: ("other middle", ""),
@@ -159,7 +162,7 @@ http {
     location /large { }
     location /slow { limit_rate 1k; try_files /large =404; }
     location /private { auth_basic test; auth_basic_user_file users; try_files /large =404; }
-    location /secure { return 301 https://good.test/; }
+    location /secure { return 301 https://good.test$uri; }
     location /loop { return 302 /loop; }
     location /close { return 444; }
     location /cookie { if ($cookie_seen) { return 200; } add_header Set-Cookie seen=1; return 302 /cookie; }
@@ -213,7 +216,7 @@ def prepare():
         names = chain.split()
         Path(f"{port}.pem").write_text("".join(Path(f"{name}.pem").read_text() for name in names))
         servers += (f"server {{ listen {port} ssl; ssl_certificate {port}.pem; "
-                    f"ssl_certificate_key {names[0]}.key; {more} return 200 fine; }}\n")
+                    f"ssl_certificate_key {names[0]}.key; {more} location / {{ return 200 fine; }} }}\n")
     Path("nginx.conf").write_text(NGINX % servers)
     checks = (f"[check.c{n}]\nurl = '{case.url}'\n{case.keys}\n" for n, case in enumerate(CASES))
     Path("checks.toml").write_text(f"[default]\ntimeout = '{TIMEOUT_S}s'\n" + "".join(checks))
