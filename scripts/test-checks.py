@@ -195,7 +195,6 @@ def test(hub_away):
         flags = f"--host {place} --checker-dir /run/{place} --spool-dir spool-{place}"
         start(f"tracker-{place}", f"resources-tracker {flags}", place)
     wait_for("all checks pass at three places", all_pass)
-    begun = time.time()
     expect()
 
     say("a dead target gives one alert")
@@ -236,6 +235,7 @@ def test(hub_away):
     expect(("cleared", "paris", "list:check"))
 
     say(f"the hub is dead for {hub_away} s, and a target for a fifth of them")
+    before = totals()
     kill("nats", "analyzer", "observer", "web")
     time.sleep(hub_away * 2 / 5)
     kill("shop")
@@ -247,10 +247,20 @@ def test(hub_away):
     start_hub()
     wait_for("all checks pass", all_pass)
     expect()
-    compare(begun, record)
+    compare(before, record)
 
 
-def compare(begun, record):
+def totals():
+    """The time of each answer, and the seconds that its check or host was up and down until then."""
+    found = {}
+    for kind, name in [("checks", it) for it in TARGETS] + [("hosts", it) for it in PLACES]:
+        total = get(f"/api/v1/{kind}/{name}/uptime")["periods"][0]["total"]
+        found[name] = (time.time(), total["up_ms"] / 1000, total["down_ms"] / 1000)
+    return found
+
+
+def compare(before, record):
+    """The edges of all outages, and the totals since the hub died. Each outage may be an interval off."""
     uptime = get("/api/v1/checks/shop/uptime")
     outages = [(it["from_ms"] / 1000, it["until_ms"] / 1000) for it in reversed(uptime["outages"])]
     if len(outages) != len(record):
@@ -259,13 +269,11 @@ def compare(begun, record):
     for number, (seen, real) in enumerate(zip(outages, record), 1):
         errors[f"the start of outage {number}"] = seen[0] - real[0]
         errors[f"the end of outage {number}"] = seen[1] - real[1]
-    down = sum(end - since for since, end in record)
-    subjects = [("checks", name) for name in TARGETS] + [("hosts", name) for name in PLACES]
-    for kind, name in subjects:
-        total = get(f"/api/v1/{kind}/{name}/uptime")["periods"][0]["total"]
-        really_down = down if name == "shop" else 0
-        errors[f"the downtime of {name}"] = total["down_ms"] / 1000 - really_down
-        errors[f"the uptime of {name}"] = total["up_ms"] / 1000 - (time.time() - begun - really_down)
+    for name, after in totals().items():
+        passed, up, down = (now - then for now, then in zip(after, before[name]))
+        really_down = record[-1][1] - record[-1][0] if name == "shop" else 0
+        errors[f"the downtime of {name}"] = down - really_down
+        errors[f"the uptime of {name}"] = up - (passed - really_down)
     for what, error in errors.items():
         say(f"  {what} differs from the record by {error:+.1f} s")
     if max(map(abs, errors.values())) > EVERY:
