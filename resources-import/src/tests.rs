@@ -50,15 +50,17 @@ fn another_file_is_refused_with_what_to_name_instead() {
 }
 
 #[test]
-fn a_file_is_read_alike_however_it_was_saved() {
+fn a_file_is_read_alike_or_refused_with_its_encoding() {
     let text = "endpoints:\n  - name: a\n    url: http://localhost\n    body: |\n      x\n";
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("config.yaml");
-    let wide = format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect();
-    for bytes in [format!("\u{feff}{}", text.replace('\n', "\r\n")).into_bytes(), wide] {
-        std::fs::write(&file, bytes).unwrap();
-        assert_eq!(convert(&file, &Targets::default()).unwrap().toml, of(text).unwrap().toml);
-    }
+    std::fs::write(&file, format!("\u{feff}{}", text.replace('\n', "\r\n"))).unwrap();
+    assert_eq!(convert(&file, &Targets::default()).unwrap().toml, of(text).unwrap().toml);
+    let wide: Vec<_> =
+        format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+    std::fs::write(&file, wide).unwrap();
+    let error = convert(&file, &Targets::default()).unwrap_err().to_string();
+    assert!(error.contains("save it as UTF-8"), "{error}");
 }
 
 #[test]
