@@ -77,7 +77,10 @@ describe('the status page', () => {
     assert.equal(await page.getByText(HOSTILE, { exact: true }).count(), 2);
     assert.equal(await page.locator('img, script').count(), 0);
     await page.getByRole('link', { name: '24 hours' }).click();
-    await page.getByRole('img', { name: /^The last 24 hours: / }).first().waitFor();
+    await page
+      .getByRole('img', { name: /^The last 24 hours: / })
+      .first()
+      .waitFor();
   });
 
   it('can be used by everybody, on a phone and on a laptop', async () => {

@@ -217,7 +217,8 @@ fn a_failure_waits_at_most_half_a_minute_for_a_slow_witness() {
         ("c0", _) => unreachable(),
         _ => (Status::Failed("timed out".into()), 300_000),
     });
-    assert_eq!(rig.until(20_000 + 11_501 + LONGEST_HOLD_MS).counts(), [1]);
+    let shown = rig.until(20_000 + 11_501 + LONGEST_HOLD_MS).result("c0");
+    assert_eq!(shown.unwrap().vote(), Some(false));
 }
 
 #[test]
