@@ -88,6 +88,8 @@ look() {
     has curl || { missing+=(curl); packages+=(curl); }
     has_nginx || { left_out+=('nginx'); packages+=(nginx-light); }
     has caddy || { left_out+=('Caddy'); packages+=(caddy); }
+    has ip || [ -x /usr/sbin/ip ] || { left_out+=('ip'); packages+=(iproute2); }
+    has nft || [ -x /usr/sbin/nft ] || { left_out+=('nft'); packages+=(nftables); }
     has promtool || { left_out+=('promtool'); packages+=(prometheus); }
   fi
 }

@@ -142,7 +142,8 @@ fn fill(draft: &mut Draft, monitor: &mut Fields) -> Result<(), String> {
     match monitor.number("maxretries").unwrap_or(0) {
         0 => draft.set("retry", "off"),
         count => {
-            draft.note(format!("a failure is tried again once and soon, not {count} times (retry)"))
+            draft
+                .note(format!("a failure is tried again once and soon, not {count} times (retry)"));
         }
     }
     if let Some(family) =

@@ -106,7 +106,7 @@ impl Expected {
                 draft.note("`answers` must name all records, where Gatus compared only the last");
             }
             ("[BODY]", Kind::Http | Kind::Tcp | Kind::Tls, ..) if path.is_empty() => {
-                body(draft, condition)?
+                body(draft, condition)?;
             }
             ("[BODY]", Kind::Http, Equal, Some(value)) => draft.json(path, value)?,
             ("[CERTIFICATE_EXPIRATION]", ..) => {

@@ -47,7 +47,7 @@ impl Database {
         }
         let mut query =
             self.connection.prepare("SELECT * FROM monitor ORDER BY id").map_err(unreadable)?;
-        let names: Vec<String> = query.column_names().into_iter().map(Into::into).collect();
+        let names: Vec<String> = query.column_names().map(Into::into).collect();
         let rows = query.query_map([], |row| {
             let column =
                 |(index, name): (usize, &String)| Ok((name.clone(), text(row.get_ref(index)?)));
