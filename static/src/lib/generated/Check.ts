@@ -36,6 +36,6 @@ places_needed?: number,
  */
 places: Array<CheckPlace>, 
 /**
- * Its uptime in the period that was asked for; absent without history.
+ * Its uptime in the period that was asked for; absent without `period` or history.
  */
 uptime?: PeriodUptime, };

@@ -1,6 +1,6 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * The items and lists of one host that need attention.
+ * The items and lists of one host that need attention. Its checks do not count, but their list does.
  */
 export type ItemCounts = { 
 /**

@@ -1,4 +1,5 @@
 // Generated from the code by `make reference`; do not edit.
+import type { CheckCounts } from "./CheckCounts";
 import type { History } from "./History";
 import type { Link } from "./Link";
 import type { Pipeline } from "./Pipeline";
@@ -34,4 +35,8 @@ history: History,
 /**
  * State of the way from trackers to this server now.
  */
-pipeline: Pipeline, };
+pipeline: Pipeline, 
+/**
+ * How many checks have each verdict now.
+ */
+checks: CheckCounts, };
