@@ -6,7 +6,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::contract::MAX_TIME_MS;
+use crate::clock::MAX_TIME_MS;
 
 /// A day without a change of the clocks, in milliseconds.
 pub const DAY_MS: u64 = 24 * 60 * 60 * 1_000;

@@ -34,6 +34,7 @@ mod silence;
 mod silence_message;
 mod trace;
 
+pub use crate::clock::MAX_TIME_MS;
 pub use acknowledgement::Acknowledgement;
 pub use alert::{Alert, AlertDetails, AlertKind, AlertState};
 pub use alert_message::{AlertMessage, EndReason};
@@ -97,7 +98,3 @@ pub const MAX_BODY_BYTES: usize = 256 * 1024;
 
 /// Largest integer a message may hold: 2^53 − 1, so that every JSON reader holds it exactly.
 pub const MAX_INTEGER: u64 = (1 << 53) - 1;
-
-/// Latest time in a message, in milliseconds since the Unix epoch: the end of the year 9999. Many
-/// readers, browsers among them, take a later one for no date.
-pub const MAX_TIME_MS: u64 = 253_402_300_799_999;

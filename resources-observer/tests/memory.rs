@@ -8,8 +8,9 @@ const HOSTS: usize = 40_000;
 const SECOND_MS: u64 = 1_000;
 const START_MS: u64 = 1_800_000_000_000;
 
-/// Most bytes for a host, with its share of the tables and of what the allocator adds.
-const HOST_BYTES: usize = 1_536;
+/// Most bytes for a host, with its share of the tables and of what the allocator adds. The second part is for
+/// its awaited event, which has room for a schedule.
+const HOST_BYTES: usize = 1_536 + 32;
 
 const FULL: &[u8] = include_bytes!("../../resources-core/tests/golden/analysis_full.json");
 const ALL_RULES: &str = include_str!("all-rules.toml");
@@ -49,7 +50,7 @@ fn silence(engine: &mut Engine, analysis: &mut Analysis, from_s: u64) -> usize {
 }
 
 #[test]
-fn a_host_needs_at_most_one_and_a_half_kibibytes_also_after_many_silences() {
+fn a_host_needs_about_one_and_a_half_kibibytes_also_after_many_silences() {
     let mut analysis = Analysis::decode(KEY, FULL).expect("the golden file");
     let before = resident();
     let mut engine = Engine::new(Rules::parse("all", ALL_RULES).expect("rules"));

@@ -83,11 +83,13 @@ pub mod fuzz {
         crate::history::decode_any(bytes)
     }
 
-    /// Reads the file of a status page, and renders the page if the file has one.
-    pub fn status_page(text: &str) {
-        if let Ok(Some(file)) = crate::status_page::StatusFile::parse("status.toml", text) {
-            crate::status_page::Rendered::without_news(&file, 1_800_000_000_000);
-        }
+    /// Reads the file of a status page, and renders the page if the file has one. Returns whether it has.
+    pub fn status_page(text: &str) -> bool {
+        let Ok(Some(file)) = crate::status_page::StatusFile::parse("status.toml", text) else {
+            return false;
+        };
+        crate::status_page::Rendered::without_news(&file, 1_800_000_000_000);
+        true
     }
 
     /// The client of a request with these headers, and whether it used HTTPS. Proxies are in

@@ -6,6 +6,8 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
 use futures_util::future::join_all;
+use resources_checker::ChecksFile;
+use resources_core::service::reload::Format as _;
 use resources_core::test_support::{in_time, shared_broker};
 use tokio::io::{AsyncBufReadExt as _, BufReader};
 use tokio::process::Command;
@@ -140,7 +142,21 @@ async fn try_page(stage: &Stage, name: &str, page: &str) {
         let is_refused = ["status 400", "status 405"].iter().any(|one| output.contains(one));
         assert!(!is_refused, "{name}: {example}\n{output}");
     }
+    let mut status_file = String::new();
     for rules in blocks(page, "toml") {
+        // Only read: their targets are not ours to call.
+        if rules.starts_with("[check.") && rules.contains("\nurl = ") {
+            assert!(
+                ChecksFile.parse(name, rules).is_ok_and(|all| !all.is_empty()),
+                "{name}: {rules}"
+            );
+            continue;
+        }
+        if name.ends_with("status-page.md") {
+            status_file += &format!("{rules}\n");
+            assert!(resources_web::fuzz::status_page(&status_file), "{name}: {rules}");
+            continue;
+        }
         fs::write(folder.path().join("example.toml"), rules).expect("a file");
         let check = "resources observer check example.toml";
         let Outcome { code, output } = in_time(check, stage.run(check, folder.path())).await;

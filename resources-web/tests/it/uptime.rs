@@ -87,7 +87,7 @@ async fn a_check_becomes_unknown_when_its_place_is_late() {
 
 #[tokio::test]
 async fn one_failing_place_is_no_outage_while_the_others_are_only_late() {
-    let dashboard = Dashboard::start(&[]).await;
+    let dashboard = Dashboard::start(&["--history", "memory"]).await;
     let (now, late_ms) = (now_ms(), now_ms() - 3 * MINUTE_MS + 1_500);
     place(&dashboard, "q", late_ms, shop(None, late_ms - 9_000)).await;
     place(&dashboard, "p", now, shop(Some("refused"), late_ms - 5_000)).await;
@@ -131,13 +131,14 @@ async fn uptime_rules_and_absences_survive_a_restart() {
     // Hosts of the last minutes come back from the stream, and only those can be heard.
     let second = Dashboard::start_over(bus, &history).await;
     until(&second, "checks/shop?period=24h", "/uptime/bars/47/unknown_ms", json!(0)).await;
-    let outage = json!({"from_ms": ago(12), "until_ms": ago(10), "cause": "=1+1", "places": ["p"]});
+    // The failing list was stale before the next one came, so it vouches only for its own time.
+    let outage = json!({"from_ms": ago(12), "until_ms": ago(11), "cause": "=1+1", "places": ["p"]});
     assert_eq!(get(&second, "checks/shop/uptime").await["outages"], json!([outage]));
     let csv = second.get("/api/v1/outages?format=csv").await.whole();
     let csv = String::from_utf8(csv).unwrap();
     let lines: Vec<_> = csv.split("\r\n").collect();
     assert!(lines[0].starts_with("\u{feff}kind,name,from_ms,until_ms,duration_ms,cause,places,"));
-    let begin = format!("check,shop,{},{},120000,\"=\"\"=1+1\"\"\",p,", ago(12), ago(10));
+    let begin = format!("check,shop,{},{},60000,\"=\"\"=1+1\"\"\",p,", ago(12), ago(11));
     assert!(lines[1].starts_with(&begin), "{csv}");
     assert!(
         lines[2].starts_with("host,p,") && lines[2].contains(",660000,sends nothing,,"),
@@ -150,7 +151,7 @@ async fn uptime_rules_and_absences_survive_a_restart() {
     until(&second, "checks", "/checks", json!([])).await;
     let rows = get(&second, "uptime?period=7d").await["rows"].take();
     assert_eq!([0, 1, 2].map(|at| &rows[at]["name"]), ["shop", "p", "q"]);
-    assert_eq!(rows[0]["percent"], 93.333);
+    assert_eq!(rows[0]["percent"], 96.666);
     for (path, status, words) in [
         ("checks/shop", 404, "no check shop"),
         ("checks/blog/uptime", 404, "no check blog"),
