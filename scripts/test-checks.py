@@ -246,6 +246,12 @@ def test(hub_away):
     time.sleep(hub_away * 2 / 5)
     start_hub()
     wait_for("all checks pass", all_pass)
+
+    def has_backlogs():
+        now = totals()
+        return all(now[it][1] - before[it][1] > now[it][0] - before[it][0] - 1 for it in PLACES)
+
+    wait_for("the trackers have sent their backlogs", has_backlogs, hub_away)
     expect()
     compare(before, record)
 
