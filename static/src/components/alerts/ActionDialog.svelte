@@ -47,7 +47,7 @@
   let typed = $state(untrack(() => action.text) ?? '');
   let isWholeHost = $state(false);
   let length: number | 'custom' = $state(LENGTHS[0]);
-  let hours: number | null = $state(48);
+  let hours = $state<number | null>(48);
   let plan = $state(untrack(() => newPlan(clock.serverNowMs, action.isMaintenance ?? false)));
   let problem = $state('');
   let suggestion: string | undefined = $state();
