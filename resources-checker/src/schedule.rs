@@ -26,8 +26,8 @@ const WITNESSES: usize = 2;
 /// A failure that is not confirmed yet runs only checks early that run at least this often anyway.
 const OFTEN: Duration = Duration::from_secs(60);
 
-/// The longest that a result waits for other checks: three default timeouts, in which all have failed.
-const LONGEST_HOLD_MS: u64 = 30_000;
+/// The longest that a result waits for other checks. All have failed after three timeouts.
+const LONGEST_HOLD_MS: u64 = 60_000;
 
 /// All checks of this place. Times are milliseconds on a steady clock.
 #[derive(Debug, Default)]

@@ -145,6 +145,15 @@ fn a_cut_line_fails_all_checks_in_one_step_and_they_recover_in_one() {
 }
 
 #[test]
+fn rare_checks_that_time_out_fail_in_one_step() {
+    let mut all = checks(9);
+    all.iter_mut().for_each(|check| check.every = Duration::from_secs(3_600));
+    let mut rig =
+        Rig::new(&all, |_: &str, now_ms| if now_ms < 20_000 { passes() } else { hangs() });
+    assert_eq!(rig.until(3_700_000).counts(), [9]);
+}
+
+#[test]
 fn a_target_that_died_behind_a_cut_line_stays_failed_alone() {
     let mut rig = Rig::new(&checks(9), |name: &str, now_ms| match now_ms {
         20_000..50_000 => unreachable(),
@@ -211,7 +220,7 @@ fn a_target_that_answers_waits_for_no_hanging_check() {
 }
 
 #[test]
-fn a_failure_waits_at_most_half_a_minute_for_a_slow_witness() {
+fn a_failure_waits_at_most_a_minute_for_a_slow_witness() {
     let mut rig = Rig::new(&checks(2), |name: &str, now_ms| match (name, now_ms) {
         (_, ..20_000) => passes(),
         ("c0", _) => unreachable(),

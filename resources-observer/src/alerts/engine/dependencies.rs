@@ -47,11 +47,15 @@ pub(super) struct Outage {
     /// Whether it fails without an alert, as in a quick reboot. Only its return then holds alerts back.
     #[serde(default)]
     lacks_alert: bool,
+    /// When the outage before it ended, or 0.
+    #[serde(default)]
+    earlier_end_ms: u64,
 }
 
 impl Outage {
     pub(super) fn clock_set_back(&mut self, now_ms: u64) {
         self.alerted_ms = self.alerted_ms.min(now_ms);
+        self.earlier_end_ms = self.earlier_end_ms.min(now_ms);
         self.ended_ms = self.ended_ms.map(|ended_ms| ended_ms.min(now_ms));
     }
 }
@@ -89,8 +93,15 @@ impl Engine {
         }
         let outage_of = |parent: &Parent| {
             let mut walk = Walk::new(self, now_ms);
-            let lasting = |lacks_alert| Outage { alerted_ms: now_ms, ended_ms: None, lacks_alert };
-            let outage = match self.fleet.outages.get(&parent.name).copied() {
+            let last = self.fleet.outages.get(&parent.name).copied();
+            let earlier_end_ms = last.map_or(0, |it| it.ended_ms.unwrap_or(it.earlier_end_ms));
+            let lasting = |lacks_alert| Outage {
+                alerted_ms: now_ms,
+                ended_ms: None,
+                lacks_alert,
+                earlier_end_ms,
+            };
+            let outage = match last {
                 _ if walk.is_down(parent) => lasting(false),
                 last if walk.is_failing(parent)
                     && last.is_none_or(|it| it.lacks_alert || it.ended_ms.is_some()) =>
@@ -116,10 +127,13 @@ impl Engine {
         let mut walk = Walk::new(self, now_ms);
         let mut back_ms = 0;
         for parent in walk.parents_of(node) {
-            if let Some(outage) = self.fleet.outages.get(&parent.name)
-                && !(outage.lacks_alert && walk.is_failing(parent))
-            {
-                back_ms = back_ms.max(outage.ended_ms?);
+            if let Some(outage) = self.fleet.outages.get(&parent.name) {
+                let holds_nothing = outage.lacks_alert && walk.is_failing(parent);
+                back_ms = back_ms.max(if holds_nothing {
+                    outage.earlier_end_ms
+                } else {
+                    outage.ended_ms?
+                });
             }
             if walk.is_down(parent) || walk.is_awaited(parent, failed_ms) {
                 return None;

@@ -76,7 +76,7 @@ impl Engine {
         let mut parents_explain_all = true;
         for ((check_name, check), reading) in failing {
             let tally = self.checks.tally(check, now_ms);
-            if !check.rule.enabled || tally.is_down() == Some(true) {
+            if tally.is_down() == Some(true) {
                 continue;
             }
             is_any_not_down = true;

@@ -9,7 +9,7 @@ use crate::alerts::engine::Engine;
 use crate::alerts::engine::alert_slot::{Context, Subject};
 use crate::alerts::engine::condition::{Condition, ConditionRule};
 use crate::alerts::engine::dependencies::Node;
-use crate::defaults::{CHECK_RESULT_WAIT_MS, FORGET_AFTER_MS};
+use crate::defaults::{CHECK_RESULT_WAIT_MS, DAY_MS, FORGET_AFTER_MS};
 
 /// What the places say of one condition.
 #[derive(Debug)]
@@ -186,7 +186,8 @@ fn certificate_of(tally: &Tally<'_>, now_ms: u64) -> Finding {
     let seen = tally.votes.iter().filter_map(|(place, it, _)| Some((*place, it.certificate?)));
     let current = seen.filter(|(_, it)| it.is_current);
     // Also by places without a vote: each may be sent another certificate.
-    let mut last_seen = check.readings.values().filter_map(|reading| reading.certificate);
+    let recent = check.readings.values().filter(|reading| now_ms < reading.read_ms + DAY_MS);
+    let mut last_seen = recent.filter_map(|reading| reading.certificate);
     match current.min_by(|one, other| one.1.percent_left.total_cmp(&other.1.percent_left)) {
         Some((place, lowest)) if check.is_expiring(&lowest) => {
             let note = notes::of_certificate(&lowest, place);

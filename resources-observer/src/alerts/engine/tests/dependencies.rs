@@ -195,3 +195,14 @@ fn a_place_is_not_cut_off_when_a_parent_explains_all_its_failures() {
     world.fail("hub", "*", "timed out");
     assert_eq!(world.run(400), ["+gw silent"]);
 }
+
+#[test]
+fn a_second_reboot_of_a_parent_leaves_dependents_their_time() {
+    let mut world = World::new(BEHIND_GW, SITE);
+    world.set_away("gw db web", true);
+    assert_eq!(world.run(100), ["+gw silent"]);
+    world.set_away("gw", false);
+    assert_eq!(world.run(30), ["-gw silent"]);
+    world.at("gw").is_stopping = true;
+    assert_eq!(world.run(45), NONE);
+}
