@@ -24,6 +24,7 @@ pub mod filter;
 pub mod http;
 pub mod observer;
 pub mod program;
+mod questions;
 pub mod reactions;
 mod rules;
 mod rules_file;

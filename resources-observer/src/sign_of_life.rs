@@ -23,9 +23,6 @@ const LEAST_PAUSE: Duration = Duration::from_secs(1);
 /// Wait after the broker refused a sign. Somebody has to change a right.
 const AFTER_REFUSAL: Duration = Duration::from_secs(60);
 
-/// Questions to a worker. It answers between two steps of its work, so one that is stuck does not.
-pub(crate) type Questions<T> = mpsc::Receiver<oneshot::Sender<T>>;
-
 #[derive(Debug)]
 pub(crate) struct Signs {
     /// Answers since when it knows alerts.

@@ -61,6 +61,18 @@ impl<S: Send + Sync> FromRequestParts<S> for HostPath {
     }
 }
 
+/// The check in the path of an address.
+struct CheckPath(Box<str>);
+
+impl<S: Send + Sync> FromRequestParts<S> for CheckPath {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let path = Path::<String>::from_request_parts(parts, state).await;
+        Ok(Self(path.map_err(ApiError::bad_request)?.0.into()))
+    }
+}
+
 fn host_name(name: &str) -> Result<HostName, ApiError> {
     HostName::new(name).map_err(ApiError::bad_request)
 }

@@ -10,6 +10,8 @@ mod fleet;
 mod host;
 mod limits;
 mod lists;
+mod node;
+mod outage;
 mod pipeline;
 mod problems;
 mod resource;

@@ -20,9 +20,9 @@ use super::raised;
 use super::report;
 use crate::broker::{Broker, BrokerState};
 use crate::direct::DirectSender;
+use crate::questions::Questions;
 use crate::reactions::InForce;
 use crate::rules::Rules;
-use crate::sign_of_life::Questions;
 use crate::state_writer::StateWriter;
 use crate::storage::Storage;
 

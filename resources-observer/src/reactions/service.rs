@@ -23,8 +23,8 @@ use super::sender::FAILED;
 use super::{Mode, Reactions};
 use crate::broker::Broker;
 use crate::direct::{self, DirectReceiver};
+use crate::questions::Questions;
 use crate::rules::Rules;
-use crate::sign_of_life::Questions;
 use crate::state_writer::StateWriter;
 use crate::storage::Storage;
 

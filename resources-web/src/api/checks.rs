@@ -4,13 +4,12 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{FromRequestParts, Path, RawQuery, State};
-use axum::http::request::Parts;
+use axum::extract::{RawQuery, State};
 use axum::response::{IntoResponse as _, Response};
 use resources_core::service::now_ms;
 
 use super::query::Query;
-use super::{off_the_live_path, uptime};
+use super::{CheckPath, off_the_live_path, uptime};
 use crate::error::ApiError;
 #[cfg(test)]
 use crate::operation::Operation;
@@ -19,18 +18,6 @@ use crate::state::AppState;
 use crate::uptime::{Pages, Planned, Subject, Timeline};
 
 const PARAMETERS: &[&str] = &["period"];
-
-/// The check in the path of an address.
-pub(super) struct CheckPath(pub(super) Box<str>);
-
-impl<S: Send + Sync> FromRequestParts<S> for CheckPath {
-    type Rejection = ApiError;
-
-    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
-        let path = Path::<String>::from_request_parts(parts, state).await;
-        Ok(Self(path.map_err(ApiError::bad_request)?.0.into()))
-    }
-}
 
 pub(super) async fn checks(
     State(state): State<Arc<AppState>>,

@@ -9,9 +9,8 @@ use axum::extract::{RawQuery, State};
 use axum::response::Response;
 use resources_core::service::now_ms;
 
-use super::checks::CheckPath;
 use super::query::Query;
-use super::{HostPath, host_name, off_the_live_path};
+use super::{CheckPath, HostPath, host_name, off_the_live_path};
 use crate::defaults::MAX_UPTIME_ROWS;
 use crate::error::ApiError;
 #[cfg(test)]

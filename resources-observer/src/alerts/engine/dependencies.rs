@@ -9,20 +9,14 @@ mod walk;
 use std::collections::{BTreeMap, BTreeSet};
 
 use resources_core::contract::{HostName, Labels};
-use serde::{Deserialize, Serialize};
 
 use self::walk::Walk;
 use super::Engine;
 use super::host::Held;
+use super::node::Node;
+use super::outage::Outage;
 use crate::defaults::{CHAIN_RETURN_WAIT_MS, CHECK_RESULT_WAIT_MS, DAY_MS, RECONNECT_WAIT_MS};
 use crate::rules::{Parent, ParentKind, Rules};
-
-/// A host or a check.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Node<'a> {
-    Host(&'a HostName),
-    Check(&'a str),
-}
 
 /// The parents that the rules name.
 #[derive(Debug, Default)]
@@ -35,29 +29,6 @@ pub(super) struct Dependencies {
     /// When the rules were first judged by; 0 before.
     since_ms: u64,
     has_warned: bool,
-}
-
-/// The last time that a parent was down.
-#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
-pub(super) struct Outage {
-    /// When an alert last said so: its own, or that of a parent of it.
-    alerted_ms: u64,
-    /// When it worked again.
-    ended_ms: Option<u64>,
-    /// Whether it fails without an alert, as in a quick reboot. Only its return then holds alerts back.
-    #[serde(default)]
-    lacks_alert: bool,
-    /// When the outage before it ended, or 0.
-    #[serde(default)]
-    earlier_end_ms: u64,
-}
-
-impl Outage {
-    pub(super) fn clock_set_back(&mut self, now_ms: u64) {
-        self.alerted_ms = self.alerted_ms.min(now_ms);
-        self.earlier_end_ms = self.earlier_end_ms.min(now_ms);
-        self.ended_ms = self.ended_ms.map(|ended_ms| ended_ms.min(now_ms));
-    }
 }
 
 impl Dependencies {

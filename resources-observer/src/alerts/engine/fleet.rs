@@ -6,7 +6,7 @@ use resources_store::SteadyClock;
 use serde::{Deserialize, Serialize};
 
 use super::alert_slot::AlertSlot;
-use super::dependencies::Outage;
+use super::outage::Outage;
 
 /// Ticks come each second: after a longer pause than this the program was away, and hosts are not
 /// blamed for what it could not receive.

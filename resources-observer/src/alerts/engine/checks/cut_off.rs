@@ -13,7 +13,7 @@ use super::place::{Place, Standing};
 use crate::alerts::engine::Engine;
 use crate::alerts::engine::alert_slot::{Context, Subject};
 use crate::alerts::engine::condition::ConditionRule;
-use crate::alerts::engine::dependencies::Node;
+use crate::alerts::engine::node::Node;
 use crate::defaults::{CHECK_RESULT_WAIT_MS, CLOCK_MARGIN_MS};
 
 pub(super) const SUBJECT: Subject<'static> = Subject::of(AlertMessage::CUT_OFF);

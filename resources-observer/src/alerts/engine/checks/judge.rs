@@ -8,7 +8,7 @@ use super::notes;
 use crate::alerts::engine::Engine;
 use crate::alerts::engine::alert_slot::{Context, Subject};
 use crate::alerts::engine::condition::{Condition, ConditionRule};
-use crate::alerts::engine::dependencies::Node;
+use crate::alerts::engine::node::Node;
 use crate::defaults::{CHECK_RESULT_WAIT_MS, DAY_MS, FORGET_AFTER_MS};
 
 /// What the places say of one condition.
