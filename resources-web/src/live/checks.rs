@@ -1,4 +1,4 @@
-//! Tells all browsers when a vote on a check has changed.
+//! Notifies all browsers when a vote on a check has changed.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::mem::discriminant;
