@@ -2,23 +2,68 @@
 
 use std::net::{Ipv4Addr, TcpListener};
 use std::ops::Range;
-use std::sync::LazyLock;
-use std::sync::atomic::{AtomicU16, Ordering};
+use std::sync::{Mutex, PoisonError};
 
 /// Below the ports that the system assigns by itself, so that a free port stays free until its
 /// program listens, and while that is restarted.
 const PORTS: Range<u16> = 20_000..32_000;
 
-/// A free port of the loopback address, a different one each time.
+/// How many ports a process reserves at once.
+const BLOCK: u16 = 50;
+
+/// Ports that no other test process hands out. A program may take seconds until it listens, and in
+/// that time its port looks free. So a block belongs to the process that listens on its first port.
+struct Reserved {
+    claims: Vec<TcpListener>,
+    unused: Range<u16>,
+}
+
+impl Reserved {
+    const fn new() -> Self {
+        Self { claims: Vec::new(), unused: 0..0 }
+    }
+
+    fn next(&mut self) -> u16 {
+        loop {
+            if let Some(port) = self.unused.find(|port| listen(*port).is_some()) {
+                return port;
+            }
+            // In random order, as the programs of a process that has ended may still run.
+            let mut blocks: Vec<u16> = PORTS.step_by(BLOCK.into()).collect();
+            fastrand::shuffle(&mut blocks);
+            let claim = |first| Some((first, listen(first)?));
+            let (first, claim) = blocks.into_iter().find_map(claim).expect("a free port");
+            self.claims.push(claim);
+            self.unused = first + 1..first + BLOCK;
+        }
+    }
+}
+
+fn listen(port: u16) -> Option<TcpListener> {
+    TcpListener::bind((Ipv4Addr::LOCALHOST, port)).ok()
+}
+
+/// A free port of the loopback address, which no other test gets while this process runs.
 ///
 /// # Panics
 /// When none is free.
 #[must_use]
 pub fn free_port() -> u16 {
-    // Random, as other test processes look for ports at the same time.
-    static NEXT: LazyLock<AtomicU16> = LazyLock::new(|| AtomicU16::new(fastrand::u16(..)));
-    let count = PORTS.end - PORTS.start;
-    let ports = (0..count).map(|_| PORTS.start + NEXT.fetch_add(1, Ordering::Relaxed) % count);
-    let is_free = |port: &u16| TcpListener::bind((Ipv4Addr::LOCALHOST, *port)).is_ok();
-    ports.into_iter().find(is_free).expect("a free port")
+    static RESERVED: Mutex<Reserved> = Mutex::new(Reserved::new());
+    RESERVED.lock().unwrap_or_else(PoisonError::into_inner).next()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    #[test]
+    fn processes_get_different_ports_though_nobody_listens_on_them() {
+        let mut processes: Vec<_> = (0..40).map(|_| Reserved::new()).collect();
+        let ports: BTreeSet<u16> =
+            processes.iter_mut().flat_map(|process| [(); 60].map(|()| process.next())).collect();
+        assert_eq!(ports.len(), 40 * 60);
+    }
 }
