@@ -5,6 +5,7 @@
 mod marks;
 mod password;
 mod repair;
+mod second_factor;
 mod secret;
 mod store;
 
@@ -48,6 +49,8 @@ pub enum AccountKind {
     Link,
     /// A program.
     Token,
+    /// A person who signs in at the OpenID Connect provider, whose groups decide the role.
+    Sso,
 }
 
 /// A user, a link or a token.
@@ -66,6 +69,9 @@ pub struct Account {
     pub ends_ms: Option<u64>,
     /// How many browsers are signed in as it.
     pub browsers: u64,
+    /// Whether the user also needs a code to sign in.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_second_factor: bool,
 }
 
 impl Role {
@@ -83,7 +89,7 @@ impl Role {
 }
 
 impl AccountKind {
-    const ALL: [Self; 3] = [Self::User, Self::Link, Self::Token];
+    const ALL: [Self; 4] = [Self::User, Self::Link, Self::Token, Self::Sso];
 
     /// Its word, in the command line and the file.
     #[must_use]
@@ -92,6 +98,7 @@ impl AccountKind {
             Self::User => "user",
             Self::Link => "link",
             Self::Token => "token",
+            Self::Sso => "sso",
         }
     }
 }

@@ -95,6 +95,14 @@ enum Action {
         role: Role,
     },
 
+    /// Remove the second factor of a user who lost both the phone and the recovery codes.
+    ///
+    /// The user is signed out everywhere, and then signs in with the password alone.
+    ResetSecondFactor {
+        #[arg(value_name = "NAME")]
+        name: String,
+    },
+
     /// Sign out every browser of a user or a link.
     SignOut {
         #[arg(value_name = "NAME")]
@@ -207,6 +215,7 @@ pub(crate) async fn run(args: UserArgs, stop: CancellationToken) -> Result<(), F
                 false => Err(missing(&name)),
             }
         }
+        Action::ResetSecondFactor { name } => reset_second_factor(&mut open()?, &name),
         Action::SignOut { name } => sign_out(&mut open()?, &name),
         Action::Link { name, until, mut web, wall } => {
             let account = (AccountKind::Link, Role::Viewer);
@@ -234,10 +243,18 @@ fn remove(users: &mut Users, name: &str, even_last: bool) -> Result<(), Failure>
     }
 }
 
+fn reset_second_factor(users: &mut Users, name: &str) -> Result<(), Failure> {
+    check_user(users, name, "has no second factor")?;
+    match users.reset_second_factor(name).map_err(unusable)? {
+        true => print(&format!("{name} is signed out, and signs in with the password alone.\n")),
+        false => Err(Failure::failed(format_args!("{name} has no second factor"))),
+    }
+}
+
 fn sign_out(users: &mut Users, name: &str) -> Result<(), Failure> {
     let end = format!("end it with `resources user remove {name}`");
     let rest = match kind_of(users, name)? {
-        AccountKind::User => String::new(),
+        AccountKind::User | AccountKind::Sso => String::new(),
         AccountKind::Link => format!(" It is a link, which still works; {end}."),
         AccountKind::Token => {
             return Err(Failure::failed(format_args!(
@@ -260,6 +277,10 @@ fn kind_of(users: &Users, name: &str) -> Result<AccountKind, Failure> {
 fn check_user(users: &Users, name: &str, lack: &str) -> Result<(), Failure> {
     match kind_of(users, name)? {
         AccountKind::User => Ok(()),
+        AccountKind::Sso => Err(Failure::failed(format_args!(
+            "{name} signs in at the OpenID Connect provider; change the password, the second \
+             factor or the groups there"
+        ))),
         kind => Err(Failure::failed(format_args!(
             "{name} is a {kind}, which {lack}; run `resources user remove {name}`, then make a new \
              one with `resources user {kind}`",
@@ -350,6 +371,7 @@ mod tests {
             created_ms: 0,
             ends_ms,
             browsers: 1,
+            has_second_factor: false,
         };
         let accounts = [
             account("ada", AccountKind::User, Role::Admin, None),

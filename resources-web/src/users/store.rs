@@ -14,7 +14,7 @@ use crate::defaults::MAX_BROWSERS;
 pub(super) const FORMAT: SharedFormat = SharedFormat {
     // "RUse"
     application_id: 0x5255_7365,
-    versions: &[include_str!("version_1.sql")],
+    versions: &[include_str!("version_1.sql"), include_str!("version_2.sql")],
 };
 
 /// The file of users, opened.
@@ -97,7 +97,8 @@ impl Users {
     pub fn accounts(&self, now_ms: u64) -> rusqlite::Result<Vec<Account>> {
         let mut all = self.connection.prepare(
             "SELECT name, kind, role, created_ms, ends_ms,
-                 (SELECT count(*) FROM session WHERE account = name AND session.ends_ms > ?1)
+                 (SELECT count(*) FROM session WHERE account = name AND session.ends_ms > ?1),
+                 totp_key IS NOT NULL
              FROM account ORDER BY name",
         )?;
         let account = |row: &Row<'_>| {
@@ -108,6 +109,7 @@ impl Users {
                 created_ms: row.get(3)?,
                 ends_ms: row.get(4)?,
                 browsers: row.get(5)?,
+                has_second_factor: row.get(6)?,
             })
         };
         all.query_map([now_ms], account)?.collect()

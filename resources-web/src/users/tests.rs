@@ -153,3 +153,38 @@ fn the_last_user_is_removed_only_on_purpose() {
     assert_eq!(users.remove("bob", true).unwrap(), Removal::Removed);
     assert!(!users.has_user().unwrap());
 }
+
+/// Writes a file of format 1 with the admin `ada`, who is signed in with the session `[1; 32]`.
+fn write_format_1(path: &std::path::Path) {
+    let format = resources_store::SharedFormat {
+        application_id: store::FORMAT.application_id,
+        versions: &[include_str!("version_1.sql")],
+    };
+    let old = resources_store::open_shared(path, &format).unwrap();
+    let ada = "INSERT INTO account VALUES ('ada', 'user', 'admin', 'a', NULL, 1, NULL)";
+    old.execute(ada, []).unwrap();
+    old.execute("INSERT INTO session VALUES (?1, 'ada', 1, ?2)", ([1_u8; 32], NOW_MS + 1)).unwrap();
+}
+
+#[test]
+fn a_file_of_format_1_keeps_its_users_and_sessions() {
+    let folder = tempfile::tempdir().unwrap();
+    write_format_1(&folder.path().join(FILE_NAME));
+    let mut users = open(&folder);
+    assert_eq!(users.session(&[1; 32], NOW_MS).unwrap().unwrap().role, Role::Admin);
+    assert!(!users.accounts(NOW_MS).unwrap()[0].has_second_factor);
+    assert!(sign_in(&mut users, &Proof::Password("ada".into(), hash("a"))).is_some());
+}
+
+#[test]
+fn a_repair_reads_format_1_and_keeps_second_factors() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join(FILE_NAME);
+    write_format_1(&path);
+    assert_eq!(REPAIR.examine(&path).unwrap(), None);
+    let report = REPAIR.repair(&path, "first").unwrap().report;
+    assert!(!report.concat().contains("lost all others"), "{report:?}");
+    open(&folder).connection.execute("UPDATE account SET totp_key = x'01'", []).unwrap();
+    REPAIR.repair(&path, "second").unwrap();
+    assert!(open(&folder).accounts(NOW_MS).unwrap()[0].has_second_factor);
+}
