@@ -137,19 +137,32 @@ fn session_cookie(headers: &HeaderMap) -> Option<&str> {
 }
 
 impl Visitor {
-    /// Somebody at a server where nobody has to sign in. They may do everything.
-    fn without_login(credential: Credential) -> Self {
+    /// Somebody at a server where nobody has to sign in.
+    fn without_login(credential: Credential, role: Role) -> Self {
         let name = match &credential {
             Credential::Proxy(name) => Some(name.clone()),
             _ => None,
         };
-        Self { name, role: Role::Admin, ends_ms: None, is_open: true, is_link: false, credential }
+        Self { name, role, ends_ms: None, is_open: true, is_link: false, credential }
     }
 
     /// The sender of a request that is marked as [`Owner`]. A check only reads.
     pub(crate) fn owner() -> Self {
-        let (name, role) = (Some("root".into()), Role::Viewer);
-        Self { name, role, is_open: false, ..Self::without_login(Credential::None) }
+        let name = Some("root".into());
+        Self { name, is_open: false, ..Self::without_login(Credential::None, Role::Viewer) }
+    }
+
+    /// The refusal of a request that needs `role`, which this visitor does not have.
+    pub(crate) fn lacks(&self, role: Role) -> ApiError {
+        let sentence = if self.is_open {
+            "this needs an admin, and this server has no user yet; add the first admin in \
+             Settings, or with `resources user add NAME --role admin`"
+                .to_owned()
+        } else {
+            let name = self.name.as_deref().unwrap_or_default();
+            format!("{name} is {}; this needs the role {}", self.role.name(), role.name())
+        };
+        ApiError::new(StatusCode::FORBIDDEN, sentence)
     }
 
     /// Finds out who presents `credential`.
@@ -162,7 +175,9 @@ impl Visitor {
     ) -> rusqlite::Result<Result<Self, NoVisitor>> {
         match gate.served(users.has_user()?) {
             Served::Users => {}
-            Served::Everybody => return Ok(Ok(Self::without_login(credential))),
+            Served::Everybody => {
+                return Ok(Ok(Self::without_login(credential, gate.role_without_login(arrival))));
+            }
             Served::Nobody => return Ok(Err(NoVisitor::NoUsers)),
         }
         let holder = match &credential {
@@ -225,7 +240,10 @@ impl Access {
     ) -> Result<Visitor, NoVisitor> {
         let Some(users) = &self.users else {
             let is_open = self.served_at_start == Served::Everybody;
-            return is_open.then(|| Visitor::without_login(credential)).ok_or(NoVisitor::NoUsers);
+            let role = self.gate.role_without_login(arrival);
+            return is_open
+                .then(|| Visitor::without_login(credential, role))
+                .ok_or(NoVisitor::NoUsers);
         };
         let gate = Arc::clone(&self.gate);
         let found =

@@ -228,9 +228,18 @@ pub struct Settings {
     pub(crate) login_records: Records,
     /// The certificate and its key; `None` for plain HTTP.
     pub(crate) tls: Option<TlsPaths>,
+    /// See [`personal`](Self::personal).
+    pub(crate) is_personal: bool,
 }
 
 impl Settings {
+    /// For a server that a person started for their own use. While it has no user and serves only
+    /// this machine, a request that comes directly from this machine is that of an admin.
+    #[must_use]
+    pub fn personal(self) -> Self {
+        Self { is_personal: true, ..self }
+    }
+
     /// Whether other machines can reach the server.
     pub(crate) fn is_remote(&self) -> bool {
         !self.args.listen.ip().to_canonical().is_loopback()
@@ -312,6 +321,7 @@ impl WebArgs {
             login_records: places.records(self.serves_others().then(|| listen.port())),
             users,
             tls: self.login.tls(),
+            is_personal: false,
             history,
         })
     }

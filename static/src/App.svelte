@@ -96,7 +96,7 @@
   const start = words.startTracker(location.hostname);
 
   /** Empty where nobody, or not this visitor, may add a machine. */
-  const addHostCommand = $derived(visitor.may('admin') ? connection.addHostCommand : '');
+  const addHostCommand = $derived(visitor.seesAddHostCommand ? connection.addHostCommand : '');
 
   /** By itself, so that other changes of the address do not load the view again. */
   const name = $derived(firstScreen.host === undefined ? route.view : 'machine');

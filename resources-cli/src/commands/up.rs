@@ -126,7 +126,7 @@ pub(crate) async fn run(args: UpArgs, stop: CancellationToken) -> Result<(), Fai
     service::survive_hangup_signal(stop.clone()).map_err(Failure::failed)?;
     let (analyzer, thresholds) = args.analyzer.reloading()?;
     let observer = if args.no_observer { None } else { Some(args.observer.reloading(None)?) };
-    let web = args.web.settings()?;
+    let web = args.web.settings()?.personal();
     let checker = args.checks.map(open_checker).transpose()?;
     // Last, as it may log a warning: a mistake in another setting must be the only line.
     let mut tracker = args.tracker.settings()?;

@@ -2,7 +2,7 @@
 
 use std::net::{IpAddr, Ipv6Addr};
 
-use axum::http::header::ORIGIN;
+use axum::http::header::{ORIGIN, VIA};
 use axum::http::{HeaderMap, HeaderValue};
 use url::Url;
 
@@ -38,6 +38,8 @@ pub(crate) struct Arrival {
     pub(crate) client: IpAddr,
     /// Whether the other end is believed when it speaks for others, as a proxy does.
     pub(crate) is_trusted: bool,
+    /// Whether it was sent on this machine, to `localhost`, with no sign of a proxy.
+    pub(crate) is_direct: bool,
 }
 
 impl Arrival {
@@ -57,14 +59,18 @@ impl Arrival {
             .iter()
             .any(|name| headers.contains_key(name));
         let is_page_local = headers.get(ORIGIN).is_none_or(is_local);
+        let is_for_localhost = is_loopback(host) && is_page_local && !is_forwarded;
+        let names_proxy =
+            headers.keys().any(|name| *name == VIA || name.as_str().starts_with("x-forwarded-"));
+        let is_direct = is_for_localhost && address.is_loopback() && !names_proxy;
         let way = if peer.is_tls || (is_trusted && forwarded::is_https(headers)) {
             Way::Https
-        } else if is_loopback(host) && is_page_local && !is_forwarded {
+        } else if is_for_localhost {
             Way::Local
         } else {
             Way::Plain
         };
-        Self { way, peer: address, client, is_trusted }
+        Self { way, peer: address, client, is_trusted, is_direct }
     }
 }
 
@@ -129,6 +135,28 @@ mod tests {
         ] {
             let found = arrival(peer, is_tls, host, headers).way;
             assert_eq!(found, way, "{peer} {is_tls} {host} {headers:?}");
+        }
+    }
+
+    #[test]
+    fn a_direct_request_comes_from_this_machine_without_a_proxy() {
+        let is_direct = |peer, host, headers: &[(HeaderName, &str)]| {
+            arrival(peer, false, host, headers).is_direct
+        };
+        assert!(is_direct(LOOPBACK, "localhost", &[(ORIGIN, "http://localhost:8888")]));
+        assert!(arrival("::1", true, "[::1]", &[]).is_direct);
+        assert!(!is_direct(REMOTE, "localhost", &[]));
+        assert!(!is_direct(LOOPBACK, "dashboard.example.com", &[]));
+        for header in [
+            (ORIGIN, "http://dashboard.example.com"),
+            (FORWARDED_FOR, LOOPBACK),
+            (FORWARDED_PROTO, "https"),
+            (FORWARDED, "for=127.0.0.1"),
+            (REAL_IP, LOOPBACK),
+            (VIA, "1.1 Caddy"),
+            (HeaderName::from_static("x-forwarded-host"), "dashboard.example.com"),
+        ] {
+            assert!(!is_direct(LOOPBACK, "localhost", std::slice::from_ref(&header)), "{header:?}");
         }
     }
 

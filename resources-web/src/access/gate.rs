@@ -14,9 +14,9 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
 
-use super::Way;
+use super::{Arrival, Way};
 use crate::config::{LoginMode, Records, Settings, UsersPath};
-use crate::users::Mark;
+use crate::users::{Mark, Role};
 
 const ADD_USER: &str = "add a user with `resources user add NAME --role admin`";
 
@@ -47,6 +47,8 @@ pub(crate) struct Gate {
     is_exposed: bool,
     /// Whether a proxy is to sign people in.
     has_user_header: bool,
+    /// Whether it serves only the person who started it.
+    is_personal: bool,
     has_warned: AtomicBool,
     seen: Mutex<Seen>,
 }
@@ -101,8 +103,15 @@ impl Gate {
             serves_others,
             is_exposed: settings.args.is_exposed(),
             has_user_header: settings.args.user_header.is_some(),
+            is_personal: settings.is_personal && !settings.is_remote() && !serves_others,
             ..Self::default()
         }
+    }
+
+    /// The role of a visitor while there is no user. An admin makes the hub call addresses and adds
+    /// machines, so a stranger must never be one.
+    pub(super) const fn role_without_login(&self, arrival: Arrival) -> Role {
+        if self.is_personal && arrival.is_direct { Role::Admin } else { Role::Operator }
     }
 
     /// Whether a server that serves everybody has to warn of that, judging by its settings and a

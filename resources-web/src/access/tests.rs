@@ -16,7 +16,7 @@ async fn access(path: &std::path::Path) -> Access {
 
 fn arrival(way: Way, is_trusted: bool) -> Arrival {
     let address = Ipv4Addr::LOCALHOST.into();
-    Arrival { way, peer: address, client: address, is_trusted }
+    Arrival { way, peer: address, client: address, is_trusted, is_direct: way == Way::Local }
 }
 
 #[test]
@@ -99,7 +99,7 @@ fn once_there_are_users_only_a_trusted_proxy_names_one() {
     };
     let ada: Option<Box<str>> = Some("ada".into());
     // Without users, her name is only shown.
-    assert_eq!(role_of_ada(Way::Plain, false).unwrap(), (ada.clone(), Role::Admin));
+    assert_eq!(role_of_ada(Way::Plain, false).unwrap(), (ada.clone(), Role::Operator));
     let password = HashedPassword::new("correct horse").unwrap();
     assert!(users.add_user("ada", Role::Viewer, &password, 1).unwrap());
     assert_eq!(role_of_ada(Way::Plain, true).unwrap(), (ada, Role::Viewer));

@@ -77,10 +77,7 @@ async fn admit(state: &AppState, needed: Needed, request: &mut Request) -> Resul
     if let (Needed::Role(role), Some(visitor)) = (needed, &visitor)
         && visitor.role < role
     {
-        let name = visitor.name.as_deref().unwrap_or_default();
-        let sentence =
-            format!("{name} is {}; this needs the role {}", visitor.role.name(), role.name());
-        return Err(ApiError::new(StatusCode::FORBIDDEN, sentence));
+        return Err(visitor.lacks(role));
     }
     if let Some(visitor) = &visitor {
         request.extensions_mut().insert(visitor.clone());

@@ -120,7 +120,7 @@ async fn without_a_user_nobody_has_to_sign_in() {
     assert_eq!(status(&dashboard, "/api/v1/hosts", &[]).await, 200);
     assert_eq!(dashboard.connect().await.next().await["type"], "snapshot");
     let off = json!({
-        "state": "off", "can_sign_out": false, "can_sign_out_everywhere": false, "role": "admin",
+        "state": "off", "can_sign_out": false, "can_sign_out_everywhere": false, "role": "operator",
     });
     assert_eq!(login(&dashboard, &[]).await, off);
     dashboard.stop().await;

@@ -65,6 +65,16 @@ export class Visitor {
     return this.#login?.state === 'needs_https';
   }
 
+  /** Whether there is no user, so that nobody has to sign in. */
+  get isOpen(): boolean {
+    return this.#login?.state === 'off';
+  }
+
+  /** The command needs root on the hub, so a server without users shows it to everybody. */
+  get seesAddHostCommand(): boolean {
+    return this.isOpen || this.may('admin');
+  }
+
   may(role: Role): boolean {
     return this.role !== undefined && ROLES.indexOf(this.role) >= ROLES.indexOf(role);
   }

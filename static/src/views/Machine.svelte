@@ -21,7 +21,7 @@
     <span role="status">
       {#if fleet.total > 1}<a href={firstScreen.link('table')}>{moreHosts(fleet.total)}</a>{/if}
     </span>
-    {#if visitor.may('admin')}
+    {#if visitor.seesAddHostCommand}
       <button type="button" class="primary" onclick={() => (isAdding = true)}>
         {ADD_HOST.heading}
       </button>
