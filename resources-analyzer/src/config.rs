@@ -11,6 +11,7 @@ use resources_core::service::reload::{Format, Source};
 use resources_core::text::parse_percentage;
 use tokio::sync::watch;
 
+use crate::hosts::{Hosts, HostsFile};
 use crate::thresholds::{Resource, ThresholdRules};
 
 /// Default of `--prefetch`.
@@ -26,6 +27,13 @@ pub struct AnalyzerArgs {
     /// The thresholds.
     #[command(flatten)]
     pub thresholds: ThresholdArgs,
+
+    /// A TOML file with labels and a note for single hosts, such as `[host.web-1]` with
+    /// `labels = { role = "web" }`. These labels count before those of the host's tracker.
+    ///
+    /// The file is read again when it changes, and on SIGHUP.
+    #[arg(long = "hosts", value_name = "FILE", env = "RESOURCES_HOSTS_FILE")]
+    pub hosts_file: Option<PathBuf>,
 
     /// Measures the broker delivers ahead of their acknowledgement, 1–65535.
     #[arg(
@@ -99,6 +107,8 @@ pub struct ThresholdArgs {
 pub struct Settings {
     /// The thresholds.
     pub rules: ThresholdRules,
+    /// The labels that the hub adds, as they are reloaded.
+    pub hosts: Option<watch::Receiver<Hosts>>,
     /// Measures the broker delivers ahead of their acknowledgement.
     pub prefetch: NonZeroU16,
     /// Analyses that may wait for the broker's confirm at the same time.
@@ -112,7 +122,9 @@ impl AnalyzerArgs {
     /// Names the setting, or the file and its line, and what is allowed.
     pub fn settings(&self) -> Result<Settings, Failure> {
         let rules = self.thresholds.rules()?;
-        Ok(Settings { rules, prefetch: self.prefetch, window: self.window })
+        let hosts = self.hosts_file.as_ref().map(|path| Source::new(path).read(&HostsFile));
+        let hosts = hosts.transpose()?.map(|hosts| watch::channel(hosts).1);
+        Ok(Settings { rules, hosts, prefetch: self.prefetch, window: self.window })
     }
 
     /// Like [`settings`](Self::settings), and the thresholds as they are reloaded. Needs a runtime.
@@ -132,7 +144,17 @@ impl AnalyzerArgs {
             }
         };
         let rules = thresholds.borrow_and_update().clone();
-        Ok((Settings { rules, prefetch: self.prefetch, window: self.window }, thresholds))
+        let hosts = self.follow_hosts()?;
+        Ok((Settings { rules, hosts, prefetch: self.prefetch, window: self.window }, thresholds))
+    }
+
+    fn follow_hosts(&self) -> Result<Option<watch::Receiver<Hosts>>, Failure> {
+        let Some(path) = &self.hosts_file else { return Ok(None) };
+        let folders = std::env::var_os("STATE_DIRECTORY").filter(|list| !list.is_empty());
+        let folder = folders.and_then(|list| std::env::split_paths(&list).next());
+        let mut source = Source::new(path);
+        source.copy = folder.map(|folder| folder.join("hosts.toml"));
+        source.follow(HostsFile).map(Some)
     }
 }
 
@@ -182,7 +204,7 @@ impl Settings {
     /// These thresholds, with the default prefetch (512) and window (256).
     #[must_use]
     pub const fn new(rules: ThresholdRules) -> Self {
-        Self { rules, prefetch: PREFETCH, window: WINDOW }
+        Self { rules, hosts: None, prefetch: PREFETCH, window: WINDOW }
     }
 }
 

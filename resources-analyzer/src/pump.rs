@@ -10,7 +10,7 @@ use futures_util::stream::FuturesOrdered;
 use resources_core::bus::{
     Bus, Delivery, Message, PublishError, Publisher, Receipt, Source, Subscription,
 };
-use resources_core::contract::{Kind, ReceivedMeasure, Rejection, RoutingKey, Topic};
+use resources_core::contract::{Kind, Levels, ReceivedMeasure, Rejection, RoutingKey, Topic};
 use resources_core::service::{self, Failure, RejectionLog, now_ms};
 use resources_core::telemetry::{Span, metrics};
 use tokio::sync::watch;
@@ -20,6 +20,7 @@ use tokio_util::sync::CancellationToken;
 use crate::batch::Batch;
 use crate::classify::classify_message;
 use crate::config::Settings;
+use crate::labelling::Labeller;
 use crate::rises::Rises;
 use crate::thresholds::ThresholdRules;
 
@@ -72,6 +73,11 @@ pub async fn run_reloading(
     stop: CancellationToken,
 ) -> Result<(), Failure> {
     let mut rules = settings.rules.clone();
+    let mut hosts = settings.hosts.clone();
+    let mut labeller = Labeller::new(
+        hosts.as_mut().map(|hosts| hosts.borrow_and_update().clone()).unwrap_or_default(),
+        hosts.is_some() || thresholds.has_changed().is_ok(),
+    );
     let publisher = bus.publisher();
     let mut measures = bus.subscribe(Source::Measures, settings.prefetch);
     let window = usize::from(settings.window.get());
@@ -110,12 +116,18 @@ pub async fn run_reloading(
                 let Some(delivery) = delivery else { break Ok(()) };
                 if thresholds.has_changed().unwrap_or(false) {
                     rules = thresholds.borrow_and_update().clone();
+                    labeller.repeat_all();
+                }
+                if let Some(hosts) = hosts.as_mut().filter(|it| it.has_changed().unwrap_or(false)) {
+                    labeller.set_hosts(hosts.borrow_and_update().clone());
                 }
                 let mut next = Some(delivery);
                 let mut begun = Instant::now();
                 while let Some(delivery) = next {
                     let receipt = delivery.receipt;
-                    let outcome = process(delivery, &rules, &mut rises, &mut rejections, &figures);
+                    let outcome = process(
+                        delivery, &rules, &mut labeller, &mut rises, &mut rejections, &figures,
+                    );
                     let (topic, has_risen) = outcome.topic_and_rise();
                     // Boxed, since the set moves its futures and these are large.
                     let publishing = Box::pin(publish(&publisher, outcome, receipt));
@@ -185,12 +197,13 @@ impl Outcome {
 fn process(
     mut delivery: Delivery,
     rules: &ThresholdRules,
+    labeller: &mut Labeller,
     rises: &mut Rises,
     rejections: &mut RejectionLog,
     figures: &Figures,
 ) -> Outcome {
     let span = Span::after(delivery.trace);
-    match analyse(&delivery, rules, rises, &span, figures) {
+    match analyse(&delivery, rules, labeller, rises, &span, figures) {
         Ok(analysis) => {
             span.end_process(&delivery, None);
             analysis
@@ -242,6 +255,7 @@ async fn acknowledge(
 fn analyse(
     delivery: &Delivery,
     rules: &ThresholdRules,
+    labeller: &mut Labeller,
     rises: &mut Rises,
     span: &Span,
     figures: &Figures,
@@ -250,8 +264,11 @@ fn analyse(
     let received = ReceivedMeasure::decode(&delivery.topic, &delivery.body, now_ms)?;
     let measure = received.measure();
     figures.lag.observe(metrics::seconds_between(measure.timestamp_ms, now_ms));
-    let levels = classify_message(&received, rules);
-    let body = received.analysis(&levels)?;
+    // Labels never cost a sample, such as one that they take over the limit of size.
+    let labelled = labeller.label(&received, &delivery.body).and_then(|body| {
+        analysis(&ReceivedMeasure::decode(&delivery.topic, &body, now_ms).ok()?, rules).ok()
+    });
+    let (levels, body) = labelled.map_or_else(|| analysis(&received, rules), Ok)?;
     let has_risen = rises.note(&measure.host, &levels, &body);
     let message = Message {
         topic: Topic::from(RoutingKey::new(measure.host.clone(), Kind::Analysis)),
@@ -260,6 +277,15 @@ fn analyse(
         trace: span.next(),
     };
     Ok(Outcome::Analysis { message, has_risen })
+}
+
+/// The levels of a measure, and the body of its analysis.
+fn analysis(
+    received: &ReceivedMeasure<'_>,
+    rules: &ThresholdRules,
+) -> Result<(Levels, Vec<u8>), Rejection> {
+    let levels = classify_message(received, rules);
+    received.analysis(&levels).map(|body| (levels, body))
 }
 
 /// Metrics of an analyzer, besides those of the bus.

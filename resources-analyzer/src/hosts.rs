@@ -1,0 +1,83 @@
+//! The file of hosts: labels and a note for each host, set on the hub.
+
+use std::collections::BTreeMap;
+
+use resources_core::contract::{HostName, Labels};
+use resources_core::service::Failure;
+use resources_core::service::reload::Format;
+use resources_core::service::settings_file::{self, Mistake, SettingsFileError};
+use serde::Deserialize;
+use toml::Spanned;
+
+/// Most characters of a note.
+const MAX_NOTE: usize = 1_000;
+
+/// The labels that the hub gives to hosts. Notes are only checked: the page reads them from the file.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Hosts(BTreeMap<HostName, Labels>);
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct WrittenFile {
+    #[serde(default)]
+    host: BTreeMap<HostName, WrittenHost>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields, expecting = "a table with `labels` or `note`, as in [host.NAME]")]
+struct WrittenHost {
+    #[serde(default)]
+    labels: Labels,
+    note: Option<Spanned<String>>,
+}
+
+impl Hosts {
+    /// Reads the text of a file of hosts; `path` names it in errors.
+    ///
+    /// # Errors
+    /// Names the file, the line and what is allowed there.
+    pub fn parse(path: &str, text: &str) -> Result<Self, SettingsFileError> {
+        settings_file::parse(path, text, |text| {
+            let hosts = toml::from_str::<WrittenFile>(text)?.host;
+            hosts.values().filter_map(|host| host.note.as_ref()).try_for_each(check_note)?;
+            let labels = hosts.into_iter().map(|(name, host)| (name, host.labels));
+            Ok(Self(labels.filter(|(_, labels)| !labels.is_empty()).collect()))
+        })
+    }
+
+    /// The labels of `host`, unless it has none.
+    #[must_use]
+    pub fn labels(&self, host: &HostName) -> Option<&Labels> {
+        self.0.get(host)
+    }
+}
+
+fn check_note(note: &Spanned<String>) -> Result<(), Mistake> {
+    let text = note.get_ref();
+    let count = text.chars().count();
+    if count > MAX_NOTE {
+        let reason = format!("the note has {count} characters; write at most {MAX_NOTE}");
+        return Err(Mistake::of(note, reason));
+    }
+    match text.chars().find(|it| it.is_control() && !matches!(it, '\n' | '\r' | '\t')) {
+        Some(control) => Err(Mistake::of(note, format!("the note holds {control:?}; remove it"))),
+        None => Ok(()),
+    }
+}
+
+/// The format of the file of hosts.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct HostsFile;
+
+impl Format for HostsFile {
+    type Settings = Hosts;
+    const NAME: &'static str = "labels and notes";
+    const FILE: &'static str = "--hosts";
+
+    fn parse(&self, path: &str, text: &str) -> Result<Hosts, Failure> {
+        Hosts::parse(path, text).map_err(Failure::settings)
+    }
+}
+
+#[cfg(test)]
+mod tests;

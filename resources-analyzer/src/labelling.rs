@@ -1,0 +1,147 @@
+//! Adds the hub's labels to the samples of hosts.
+//!
+//! Readers take labels and thresholds only from a sample with `system`, which a tracker sends once a
+//! minute. So the last `system` of each host is remembered, and repeated in its next sample when the
+//! settings change.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use resources_core::contract::{HostName, Labels, Measure, ReceivedMeasure, System};
+use serde::Serialize;
+use serde_json::value::{RawValue, to_raw_value};
+
+use crate::hosts::Hosts;
+
+/// Most hosts that are remembered. With one more all are forgotten, and learned again within a minute.
+const MOST_HOSTS: usize = 20_000;
+
+/// A JSON object whose values stay unread.
+type Fields = BTreeMap<String, Box<RawValue>>;
+
+/// What the last sample with `system` said.
+#[derive(Debug)]
+struct Facts {
+    run: Option<Box<str>>,
+    timestamp_ms: u64,
+    system: System,
+    labels: Labels,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Labeller {
+    hosts: Hosts,
+    /// Stays empty when the settings cannot change.
+    known: BTreeMap<HostName, Facts>,
+    can_change: bool,
+    /// The hosts whose next sample repeats their facts.
+    outdated: BTreeSet<HostName>,
+}
+
+impl Labeller {
+    pub(crate) fn new(hosts: Hosts, can_change: bool) -> Self {
+        Self { hosts, can_change, ..Self::default() }
+    }
+
+    pub(crate) fn set_hosts(&mut self, hosts: Hosts) {
+        let changed = self.known.keys().filter(|it| self.hosts.labels(it) != hosts.labels(it));
+        self.outdated.extend(changed.cloned());
+        self.hosts = hosts;
+    }
+
+    /// Repeats the facts of every host, so that readers learn new thresholds.
+    pub(crate) fn repeat_all(&mut self) {
+        self.outdated = self.known.keys().cloned().collect();
+    }
+
+    /// The `body` of `received` with the hub's labels; `None` if it stays as it is.
+    pub(crate) fn label(&mut self, received: &ReceivedMeasure<'_>, body: &[u8]) -> Option<Vec<u8>> {
+        let measure = received.measure();
+        let is_repeated = self.note(measure);
+        let added = self.hosts.labels(&measure.host);
+        // A backlog may have `system` in an earlier sample, where it would take the hub's labels away.
+        let has_earlier = added.is_some() && received.has_earlier();
+        if !(is_repeated || has_earlier || added.is_some() && measure.system.is_some()) {
+            return None;
+        }
+        let mut fields: Fields = serde_json::from_slice(body).ok()?;
+        if is_repeated {
+            let facts = self.known.get(&measure.host)?;
+            set(&mut fields, "system", &facts.system)?;
+            set(&mut fields, "labels", &facts.labels)?;
+        }
+        if let Some(added) = added {
+            add_labels(&mut fields, added);
+            if let Some(earlier) = fields.get("earlier").and_then(|it| with_labels(it, added)) {
+                set(&mut fields, "earlier", &earlier)?;
+            }
+        }
+        serde_json::to_vec(&fields).ok()
+    }
+
+    /// Remembers the facts of `measure`. Returns whether it lacks them, and must repeat them.
+    fn note(&mut self, measure: &Measure) -> bool {
+        let Measure { host, run, timestamp_ms, .. } = measure;
+        let Some(system) = measure.system.as_ref().filter(|_| self.can_change) else {
+            // A script, or another run of the tracker, has other facts.
+            let is_next = |facts: &Facts| facts.run == *run && facts.timestamp_ms < *timestamp_ms;
+            return self.outdated.contains(host)
+                && self.known.get(host).is_some_and(is_next)
+                && self.outdated.remove(host);
+        };
+        match self.known.get(host) {
+            // Readers ignore the facts of a late sample, too.
+            Some(facts) if facts.timestamp_ms > *timestamp_ms => return false,
+            None if self.known.len() == MOST_HOSTS => {
+                self.known.clear();
+                self.outdated.clear();
+            }
+            _ => {}
+        }
+        let (run, system, labels) = (run.clone(), system.clone(), measure.labels.clone());
+        self.known.insert(host.clone(), Facts { run, timestamp_ms: *timestamp_ms, system, labels });
+        self.outdated.remove(host);
+        false
+    }
+}
+
+fn set(fields: &mut Fields, name: &str, value: &impl Serialize) -> Option<()> {
+    fields.insert(name.to_owned(), to_raw_value(value).ok()?);
+    Some(())
+}
+
+/// Adds labels to a sample that has `system`. Labels that cannot be read stay as they are.
+fn add_labels(sample: &mut Fields, added: &Labels) -> Option<()> {
+    sample.get("system").filter(|system| system.get() != "null")?;
+    let own = match sample.get("labels") {
+        Some(own) => serde_json::from_str(own.get()).ok()?,
+        None => Labels::default(),
+    };
+    set(sample, "labels", &joined(added, &own))
+}
+
+/// The `earlier` samples with labels. An entry that is no object stays, for the readers to count.
+fn with_labels(earlier: &RawValue, added: &Labels) -> Option<Vec<Box<RawValue>>> {
+    let labelled = |sample: &RawValue| {
+        let json = Some(sample.get()).filter(|json| json.contains("\"system\""))?;
+        let mut fields: Fields = serde_json::from_str(json).ok()?;
+        add_labels(&mut fields, added)?;
+        to_raw_value(&fields).ok()
+    };
+    let samples: Vec<Box<RawValue>> = serde_json::from_str(earlier.get()).ok()?;
+    Some(samples.into_iter().map(|sample| labelled(&sample).unwrap_or(sample)).collect())
+}
+
+/// All labels in `added`, and as many of the tracker's `own` as a host may have beside them.
+fn joined(added: &Labels, own: &Labels) -> Labels {
+    let owned = |(name, value): (&str, &str)| (Box::<str>::from(name), Box::<str>::from(value));
+    let mut labels = added.clone();
+    for label in own.iter().filter(|(name, _)| added.get(name).is_none()) {
+        let more: BTreeMap<_, _> = labels.iter().chain([label]).map(owned).collect();
+        let Ok(more) = Labels::try_from(more) else { break };
+        labels = more;
+    }
+    labels
+}
+
+#[cfg(test)]
+mod tests;
