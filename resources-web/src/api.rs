@@ -25,6 +25,7 @@ mod session;
 mod silences;
 mod socket;
 mod socket_problem;
+mod spreadsheet;
 mod status;
 mod status_page;
 mod uptime;

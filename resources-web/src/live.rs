@@ -35,6 +35,7 @@ use crate::fleet::{Applied, Current, Fleet, Hosts, Judged, ReceiveTime};
 use crate::history::HistoryState;
 use crate::protocol::{CheckCounts, Detail, LatestFigure, Pipeline, RawAnalysis};
 pub(crate) use alerts::without_causes;
+pub(crate) use columns::column_values;
 use journal::{Journal, Next};
 pub(crate) use resume::Resume;
 

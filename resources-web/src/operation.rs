@@ -134,6 +134,12 @@ impl Parameter {
         )
     }
 
+    /// For [`words`](Self::words) that can be negated.
+    pub(crate) fn with_exclusions(mut self) -> Self {
+        self.meaning += " A word after `-` or `!` must not occur.";
+        self
+    }
+
     /// `metric`, which goes with `resource`.
     pub(crate) fn metric() -> Self {
         let meaning = "One whole name, which may contain commas. May be repeated; these names follow \

@@ -6,12 +6,14 @@ use std::sync::Arc;
 use axum::body::Bytes;
 use axum::extract::rejection::BytesRejection;
 use axum::extract::{Path, RawQuery, State};
+use axum::response::{IntoResponse as _, Response};
 use axum::{Extension, Json};
 use resources_core::contract::{Acknowledgement, AlertKind, Kind, MAX_TIME_MS};
 use resources_core::service::now_ms;
 
 use super::events::{publish, read_body, user};
 use super::query::Query;
+use super::spreadsheet::{Format, Sheet, number, optional, text, utc, word};
 use super::{alerting, host_name};
 use crate::access::Visitor;
 use crate::alerts::Filter;
@@ -23,15 +25,17 @@ use crate::operation::{Operation, Parameter};
 use crate::protocol::{Acknowledged, AlertEntry, AlertList, NewAcknowledgement};
 use crate::state::AppState;
 
-const PARAMETERS: &[&str] = &["state", "host", "resource", "kind", "from", "to", "limit", "before"];
+const PARAMETERS: &[&str] =
+    &["state", "host", "resource", "kind", "from", "to", "limit", "before", "format"];
 
 pub(super) async fn alerts(
     State(state): State<Arc<AppState>>,
     Extension(visitor): Extension<Visitor>,
     RawQuery(sent): RawQuery,
-) -> Result<Json<AlertList>, ApiError> {
-    let AlertQuery { active, cleared, filter, limit, before } =
-        AlertQuery::read(&Query::parse(sent.as_deref(), PARAMETERS)?)?;
+) -> Result<Response, ApiError> {
+    let query = Query::parse(sent.as_deref(), PARAMETERS)?;
+    let format = Format::asked(&query)?;
+    let AlertQuery { active, cleared, filter, limit, before } = AlertQuery::read(&query)?;
     let (after_active, after_cleared) = match before {
         Some(Cursor { is_cleared: true, last }) => (None, Some(last)),
         before => (before.map(|before| before.last), None),
@@ -57,8 +61,40 @@ pub(super) async fn alerts(
     if visitor.is_link {
         found.iter_mut().for_each(AlertEntry::hide_cause);
     }
+    if format == Format::Csv {
+        return sheet(&found).into_response("alerts");
+    }
     let alerting = alerting::shown_to(&visitor, &state);
-    Ok(Json(AlertList { status, alerting, alerts: found, next }))
+    Ok(Json(AlertList { status, alerting, alerts: found, next }).into_response())
+}
+
+fn sheet(alerts: &[AlertEntry]) -> Sheet {
+    let mut sheet = Sheet::new(
+        "id,host,resource,kind,level,percent,value,unit,cause,since_utc,cleared_utc,reason,\
+         acknowledged_by,silenced_until_utc",
+    );
+    let time = |time_ms: Option<u64>| time_ms.map(utc).unwrap_or_default();
+    for alert in alerts {
+        let details = alert.details.as_deref();
+        let unit = details.and_then(|details| details.unit.as_deref());
+        sheet.add([
+            text(&alert.id),
+            text(alert.host.as_str()),
+            optional(alert.resource.as_deref()),
+            word(alert.kind),
+            word(alert.level),
+            number(alert.percentage),
+            number(details.and_then(|details| details.value)),
+            if unit == Some("%") { "%".to_owned() } else { optional(unit) },
+            optional(alert.note.as_deref()),
+            utc(alert.since_ms),
+            time(alert.cleared_ms),
+            word(alert.reason),
+            optional(alert.acknowledged.as_ref().map(|acknowledged| &*acknowledged.by)),
+            time(alert.silenced_until_ms),
+        ]);
+    }
+    sheet
 }
 
 /// An alert that cleared between the two searches is in both results: this keeps its cleared entry.
@@ -219,10 +255,12 @@ pub(super) fn describe() -> Operation {
             "`next` of the previous answer: continues after it.",
             "active.4102444800000.ffff",
         ),
+        Format::describe(),
     ];
     Operation::new("Active and cleared alerts.")
 .details("An empty list means that all is well only while `status` and `alerting` are both `on`.")
 .query(PARAMETERS, parameters).json::<AlertList>(200, "Active alerts, then cleared ones; both newest first.")
+.content::<String>(200, "text/csv")
 .status(503, "The database is damaged, or too many requests wait for it.")
 }
 

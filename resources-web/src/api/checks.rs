@@ -9,6 +9,7 @@ use axum::response::{IntoResponse as _, Response};
 use resources_core::service::now_ms;
 
 use super::query::Query;
+use super::spreadsheet::{Format, Sheet, number, optional, text, utc, word};
 use super::{CheckPath, off_the_live_path, uptime};
 use crate::error::ApiError;
 #[cfg(test)]
@@ -17,30 +18,66 @@ use crate::protocol::{Check, Checks, Period};
 use crate::state::AppState;
 use crate::uptime::{Pages, Planned, Subject, Timeline};
 
-const PARAMETERS: &[&str] = &["period"];
+const PARAMETERS: &[&str] = &["period", "format"];
 
 pub(super) async fn checks(
     State(state): State<Arc<AppState>>,
     RawQuery(sent): RawQuery,
 ) -> Result<Response, ApiError> {
-    let period = uptime::period(&Query::parse(sent.as_deref(), PARAMETERS)?)?;
+    let query = Query::parse(sent.as_deref(), PARAMETERS)?;
+    let (period, format) = (uptime::period(&query)?, Format::asked(&query)?);
     let (now_ms, places) = (now_ms(), state.live.places(now_ms()));
     let mut checks = off_the_live_path(move || places.checks()).await?;
     complete(&state, &mut checks, period, now_ms).await?;
-    off_the_live_path(move || Json(Checks { checks }).into_response()).await
+    off_the_live_path(move || match format {
+        Format::Json => Ok(Json(Checks { checks }).into_response()),
+        Format::Csv => sheet(&checks).into_response("checks"),
+    })
+    .await?
+}
+
+/// A row for each check and place.
+fn sheet(checks: &[Check]) -> Sheet {
+    let mut sheet = Sheet::new(
+        "check,verdict,since_utc,cause,uptime_percent,place,vote,target,text,duration_ms,\
+         loss_percent,certificate_days",
+    );
+    for check in checks {
+        for place in &check.places {
+            sheet.add([
+                text(&check.name),
+                word(check.verdict),
+                check.since_ms.map(utc).unwrap_or_default(),
+                optional(check.cause.as_deref()),
+                number(check.uptime.as_ref().and_then(|uptime| uptime.total.percent)),
+                text(place.host.as_str()),
+                word(place.vote),
+                optional(place.target.as_deref()),
+                optional(place.text.as_deref()),
+                number(place.duration_ms),
+                number(place.loss),
+                number(place.certificate_days),
+            ]);
+        }
+    }
+    sheet
 }
 
 pub(super) async fn check(
     State(state): State<Arc<AppState>>,
     CheckPath(name): CheckPath,
     RawQuery(sent): RawQuery,
-) -> Result<Json<Check>, ApiError> {
-    let period = uptime::period(&Query::parse(sent.as_deref(), PARAMETERS)?)?;
+) -> Result<Response, ApiError> {
+    let query = Query::parse(sent.as_deref(), PARAMETERS)?;
+    let (period, format) = (uptime::period(&query)?, Format::asked(&query)?);
     let now_ms = now_ms();
     let check = state.live.places(now_ms).check(&name);
     let mut check = check.ok_or_else(|| Subject::Check(name).unknown())?;
     complete(&state, std::slice::from_mut(&mut check), period, now_ms).await?;
-    Ok(Json(check))
+    match format {
+        Format::Json => Ok(Json(check).into_response()),
+        Format::Csv => sheet(&[check]).into_response("check"),
+    }
 }
 
 /// Adds what the databases know: maintenance, and the uptime in `period`.
@@ -74,7 +111,7 @@ async fn complete(
 fn described(summary: &'static str) -> Operation {
     let period = uptime::describe_period("Adds the uptime in this period, unless history is off.");
     Operation::new(summary)
-        .query(PARAMETERS, [period])
+        .query(PARAMETERS, [period, Format::describe()])
         .status(503, "With `period`: history is damaged, or too many requests wait for it.")
 }
 
@@ -82,6 +119,7 @@ fn described(summary: &'static str) -> Operation {
 pub(super) fn describe_all() -> Operation {
     described("Every check that a place lists, and what its places agree on.")
         .json::<Checks>(200, "The checks.")
+        .content::<String>(200, "text/csv")
 }
 
 #[cfg(test)]
@@ -89,5 +127,6 @@ pub(super) fn describe_one() -> Operation {
     described("One check, and what its places agree on.")
         .path("check", "The name of the check.", "shop")
         .json::<Check>(200, "The check.")
+        .content::<String>(200, "text/csv")
         .status(404, "No place lists the check.")
 }

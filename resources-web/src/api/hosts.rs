@@ -1,28 +1,44 @@
 //! `/api/v1/hosts`: the current state of every host, and all that is known of one.
 
+mod sheet;
+
 use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::State;
+use axum::extract::{RawQuery, State};
 use axum::http::header::CONTENT_TYPE;
-use axum::response::IntoResponse;
+use axum::response::{IntoResponse as _, Response};
 use resources_core::service::now_ms;
 
-use super::HostPath;
+use super::query::Query;
+use super::spreadsheet::Format;
+use super::{HostPath, off_the_live_path};
 use crate::error::ApiError;
 #[cfg(test)]
-use crate::operation::Operation;
+use crate::operation::{Operation, Parameter};
 use crate::protocol::{Message, RawAnalysis};
 use crate::state::AppState;
 
+const PARAMETERS: &[&str] = &["format", "metric"];
+
 pub(super) async fn hosts(
     State(state): State<Arc<AppState>>,
-) -> Result<impl IntoResponse, ApiError> {
+    RawQuery(sent): RawQuery,
+) -> Result<Response, ApiError> {
+    let query = Query::parse(sent.as_deref(), PARAMETERS)?;
+    let metrics = query.resources()?;
+    if Format::asked(&query)? == Format::Csv {
+        let sheet = sheet::sheet(&state.live, metrics).await;
+        return off_the_live_path(move || sheet.into_response("hosts")).await?;
+    }
+    if !metrics.is_empty() {
+        return Err(ApiError::bad_request("metric adds a column to a CSV file; add format=csv"));
+    }
     let body = state.live.hosts_json().map_err(|error| {
         tracing::error!(%error, "cannot serialise the list of hosts");
         ApiError::internal()
     })?;
-    Ok(([(CONTENT_TYPE, "application/json")], body))
+    Ok(([(CONTENT_TYPE, "application/json")], body).into_response())
 }
 
 /// The same message as a page gets that shows the host.
@@ -38,8 +54,11 @@ pub(super) async fn host(
 
 #[cfg(test)]
 pub(super) fn describe_all() -> Operation {
+    let metric = "With CSV: a metric or pattern that gets a column. May be repeated.";
     Operation::new("Every known host, with its latest analysis.")
+        .query(PARAMETERS, [Format::describe(), Parameter::text("metric", metric, "load_5m")])
         .json::<crate::fleet::Hosts<'_>>(200, "The hosts.")
+        .content::<String>(200, "text/csv")
 }
 
 #[cfg(test)]

@@ -6,10 +6,13 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{RawQuery, State};
+use axum::response::{IntoResponse as _, Response};
 use resources_core::contract::{Column, HostName, Item, ItemState};
 use resources_core::service::now_ms;
 
+use super::off_the_live_path;
 use super::query::{Query, Words};
+use super::spreadsheet::{Format, Sheet, metric, optional, text, utc, word};
 use crate::defaults::{ITEMS_IN_ANSWER, MAX_ITEMS_IN_ANSWER};
 use crate::error::ApiError;
 use crate::fleet::{Fleet, Held};
@@ -21,13 +24,38 @@ use crate::protocol::{
 };
 use crate::state::AppState;
 
-const PARAMETERS: &[&str] = &["kind", "state", "host", "name", "text", "group", "limit"];
+const PARAMETERS: &[&str] = &["kind", "state", "host", "name", "text", "group", "limit", "format"];
 
 pub(super) async fn items(
     State(state): State<Arc<AppState>>,
     RawQuery(sent): RawQuery,
-) -> Result<Json<FleetItems>, ApiError> {
-    find(&state.live, Search::read(sent.as_deref())?).await.map(Json)
+) -> Result<Response, ApiError> {
+    let search = Search::read(sent.as_deref())?;
+    let format = search.format;
+    let found = find(&state.live, search).await?;
+    match format {
+        Format::Json => Ok(Json(found).into_response()),
+        Format::Csv => off_the_live_path(move || sheet(&found).into_response("items")).await?,
+    }
+}
+
+fn sheet(found: &FleetItems) -> Sheet {
+    let mut sheet = Sheet::new("host,kind,name,state,text,since_utc,unknown");
+    for item in &found.items {
+        let values = item.values.iter().map(|(name, value)| metric(name, value));
+        let facts = item.facts.iter().map(|(name, fact)| (format!("fact:{name}"), text(fact)));
+        let cells = [
+            text(item.host.as_str()),
+            text(&item.kind),
+            text(&item.name),
+            word(item.state),
+            optional(item.text.as_deref()),
+            item.since_ms.map(utc).unwrap_or_default(),
+            word(item.unknown),
+        ];
+        sheet.add_with(cells, values.chain(facts).collect());
+    }
+    sheet
 }
 
 async fn find(live: &Live, search: Search) -> Result<FleetItems, ApiError> {
@@ -55,6 +83,7 @@ struct Search {
     /// The fact by which the items are grouped.
     group: Option<Box<str>>,
     limit: usize,
+    format: Format,
 }
 
 impl Search {
@@ -65,9 +94,10 @@ impl Search {
             states: query.names("state")?.into_iter().map(state).collect::<Result<_, _>>()?,
             hosts: query.names("host")?,
             name: query.words("name")?,
-            text: query.words("text")?,
+            text: query.words("text")?.with_exclusions(),
             group: query.value("group").filter(|fact| !fact.is_empty()).map(Into::into),
             limit: query.limit(ITEMS_IN_ANSWER, MAX_ITEMS_IN_ANSWER)?,
+            format: Format::asked(&query)?,
         })
     }
 
@@ -128,8 +158,8 @@ impl Search {
     }
 
     fn has_words(&self, host: &HostName, held: &Held, item: &Item) -> bool {
-        let text = item.text.as_deref().filter(|_| held.unknown().is_none());
-        let texts = [host.as_str(), &held.list.kind, &item.name].into_iter().chain(text);
+        let state = item.text.as_deref().filter(|_| held.unknown().is_none());
+        let texts = [host.as_str(), &held.list.kind, &item.name].into_iter().chain(state);
         self.name.are_in([&*item.name])
             && self.text.are_in(texts.chain(item.facts.values().map(|fact| &**fact)))
     }
@@ -225,13 +255,15 @@ pub(super) fn describe() -> Operation {
         Parameter::text("state", states, "failed,unknown"),
         Parameter::names("host", "hosts", "web-1"),
         Parameter::words("name", "the name of the item", "nginx"),
-        Parameter::words("text", "host, kind, name, text or a fact", "nginx"),
+        Parameter::words("text", "host, kind, name, text or a fact", "nginx").with_exclusions(),
         Parameter::text("group", "The name of a fact by which the items are grouped.", "project"),
         Parameter::limit("Most items in the answer.", ITEMS_IN_ANSWER, MAX_ITEMS_IN_ANSWER),
+        Format::describe(),
     ];
     Operation::new("The items of the lists of all hosts, such as all failed services.")
         .query(PARAMETERS, parameters)
         .json::<FleetItems>(200, "The items that match every parameter.")
+        .content::<String>(200, "text/csv")
 }
 
 #[cfg(test)]

@@ -29,7 +29,7 @@ pub(super) async fn metric_names(
 ) -> Result<Json<FleetMetrics>, ApiError> {
     let query = Query::parse(sent.as_deref(), PARAMETERS)?;
     let limit = query.limit(METRIC_NAMES_IN_ANSWER, MAX_METRIC_NAMES_IN_ANSWER)?;
-    Ok(Json(search(&state.live, &query.words("text")?, limit).await))
+    Ok(Json(search(&state.live, &query.words("text")?.with_exclusions(), limit).await))
 }
 
 async fn search(live: &Live, words: &Words, limit: usize) -> FleetMetrics {
@@ -72,7 +72,7 @@ async fn search(live: &Live, words: &Words, limit: usize) -> FleetMetrics {
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
     let parameters = [
-        Parameter::words("text", "the name", "cpu"),
+        Parameter::words("text", "the name", "cpu").with_exclusions(),
         Parameter::limit(
             "Most metrics in the answer.",
             METRIC_NAMES_IN_ANSWER,

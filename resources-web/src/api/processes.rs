@@ -1,13 +1,15 @@
-//! `/api/v1/hosts/{host}/processes`: the busiest processes of a host in the past.
+//! `/api/v1/hosts/{host}/processes`: the busiest processes of a host, in the past or now.
 
 use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{RawQuery, State};
-use resources_core::contract::HostName;
+use axum::response::{IntoResponse as _, Response};
+use resources_core::contract::{Analysis, HostName};
 use serde::Serialize;
 
 use super::query::Query;
+use super::spreadsheet::{Format, Sheet, text, utc};
 use super::{HostPath, reader, unknown_host};
 use crate::defaults::{DEFAULT_RANGE_MS, MAX_PROCESSES_DAYS};
 use crate::error::ApiError;
@@ -16,7 +18,7 @@ use crate::history::read::{self, Busiest};
 use crate::operation::{Operation, Parameter};
 use crate::state::AppState;
 
-const PARAMETERS: &[&str] = &["from", "to"];
+const PARAMETERS: &[&str] = &["from", "to", "when", "format"];
 
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "HostProcesses"))]
@@ -31,17 +33,65 @@ pub(super) async fn processes(
     State(state): State<Arc<AppState>>,
     HostPath(host): HostPath,
     RawQuery(sent): RawQuery,
-) -> Result<Json<Answer>, ApiError> {
-    let reader = reader(&state.history)?;
+) -> Result<Response, ApiError> {
     let query = Query::parse(sent.as_deref(), PARAMETERS)?;
+    let format = Format::asked(&query)?;
+    let samples = match query.value("when") {
+        None | Some("past") => past(&state, &host, &query).await?,
+        Some("now") if query.value("from").or(query.value("to")).is_none() => now(&state, &host)?,
+        Some(other) => {
+            return Err(ApiError::bad_request(format!(
+                "when must be past, or now without from and to, not {other:?}"
+            )));
+        }
+    };
+    match format {
+        Format::Json => Ok(Json(Answer { host, samples }).into_response()),
+        Format::Csv => sheet(&host, &samples).into_response("processes"),
+    }
+}
+
+fn sheet(host: &HostName, samples: &[Busiest]) -> Sheet {
+    let mut sheet = Sheet::new("timestamp_ms,time_utc,host,pid,name,cpu_percent,memory_bytes");
+    for Busiest { timestamp_ms, processes, .. } in samples {
+        for process in processes {
+            sheet.add([
+                timestamp_ms.to_string(),
+                utc(*timestamp_ms),
+                text(host.as_str()),
+                process.pid.to_string(),
+                text(&process.name),
+                process.cpu_percentage.to_string(),
+                process.memory_bytes.to_string(),
+            ]);
+        }
+    }
+    sheet
+}
+
+/// The newest processes, with the time and the CPU of the newest sample.
+fn now(state: &AppState, host: &HostName) -> Result<Vec<Busiest>, ApiError> {
+    let current = state.live.fleet(|fleet| fleet.current(host.as_str()));
+    let missing = || ApiError::missing(format!("there is no host {} now", host.as_str()));
+    let analysis = current.ok_or_else(missing)?.last_analysis();
+    let samples = analysis.into_iter().filter(|analysis| !analysis.cpu_percentage.is_nan());
+    let busiest = |Analysis { timestamp_ms, cpu_percentage, processes, .. }| Busiest {
+        timestamp_ms,
+        cpu_percentage,
+        processes,
+    };
+    Ok(samples.map(busiest).collect())
+}
+
+async fn past(state: &AppState, host: &HostName, query: &Query) -> Result<Vec<Busiest>, ApiError> {
+    let reader = reader(&state.history)?;
     let range = query.short_range(DEFAULT_RANGE_MS, MAX_PROCESSES_DAYS)?;
     let name = host.clone();
     let samples = reader.read(move |connection| read::busiest(connection, name.as_str(), range));
     // A new host is on the page seconds before history has written it.
     let of_new_host = || state.live.fleet(|fleet| fleet.has(host.as_str())).then(Vec::new);
     let samples = samples.await?.or_else(of_new_host);
-    let samples = samples.ok_or_else(|| unknown_host(host.as_str()))?;
-    Ok(Json(Answer { host, samples }))
+    samples.ok_or_else(|| unknown_host(host.as_str()))
 }
 
 #[cfg(test)]
@@ -49,9 +99,11 @@ pub(super) fn describe() -> Operation {
     let from = format!(
         "The start of the range, at most {MAX_PROCESSES_DAYS} days before its end; by default an hour before it."
     );
-    Operation::new("The busiest processes of one host in the past.")
+    let when = "`now` answers with the newest sample, also without history, and takes no range.";
+    let when = Parameter::word("when", when, &["past", "now"], "past").default("past");
+    Operation::new("The busiest processes of one host, in the past or now.")
 .details("Of every five minutes, history keeps the processes of the sample with most CPU in use, for as \
              long as buckets of a minute.")
-.host().query(PARAMETERS, [Parameter::from(&from), Parameter::to_now()])
-.json::<Answer>(200, "The samples.").status(404, "History does not have the host.").reads_history()
+.host().query(PARAMETERS, [Parameter::from(&from), Parameter::to_now(), when, Format::describe()])
+.json::<Answer>(200, "The samples.").content::<String>(200, "text/csv").status(404, "History does not have the host.").reads_history()
 }

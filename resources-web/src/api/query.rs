@@ -165,7 +165,7 @@ impl Query {
     /// The words of a search.
     pub(super) fn words(&self, name: &str) -> Result<Words, ApiError> {
         let words = Words::new(self.value(name).unwrap_or_default());
-        if words.0.len() > MAX_SEARCH_WORDS {
+        if words.wanted.len() > MAX_SEARCH_WORDS {
             let problem = format!("{name} may have at most {MAX_SEARCH_WORDS} words");
             return Err(ApiError::bad_request(problem));
         }
@@ -184,21 +184,34 @@ impl Query {
 
 /// The words of a search, in lower case.
 #[derive(Debug)]
-pub(super) struct Words(Vec<String>);
+pub(super) struct Words {
+    wanted: Vec<String>,
+    excluded: Vec<String>,
+}
 
 impl Words {
     pub(super) fn new(text: &str) -> Self {
-        Self(text.split_whitespace().map(str::to_lowercase).collect())
+        let wanted = text.split_whitespace().map(str::to_lowercase).collect();
+        Self { wanted, excluded: Vec::new() }
     }
 
-    /// Whether each word occurs in one of `texts`, in any case.
+    /// Reads `-word` and `!word` as words that must not occur. The sign alone is ignored.
+    pub(super) fn with_exclusions(self) -> Self {
+        let (negated, wanted): (Vec<String>, _) =
+            self.wanted.into_iter().partition(|word| word.starts_with(['-', '!']));
+        let excluded = negated.iter().map(|word| word[1..].to_owned());
+        Self { wanted, excluded: excluded.filter(|word| !word.is_empty()).collect() }
+    }
+
+    /// Whether each word occurs in one of `texts`, in any case, and no excluded word does.
     pub(super) fn are_in<'a>(&self, texts: impl IntoIterator<Item = &'a str>) -> bool {
-        if self.0.is_empty() {
+        if self.wanted.is_empty() && self.excluded.is_empty() {
             return true;
         }
         let joined: String = texts.into_iter().flat_map(|text| [text, " "]).collect();
         let joined = joined.to_lowercase();
-        self.0.iter().all(|word| joined.contains(word))
+        self.wanted.iter().all(|word| joined.contains(word))
+            && !self.excluded.iter().any(|word| joined.contains(word))
     }
 }
 

@@ -10,6 +10,7 @@ use axum::response::Response;
 use resources_core::service::now_ms;
 
 use super::query::Query;
+use super::spreadsheet::Format;
 use super::{CheckPath, HostPath, host_name, off_the_live_path};
 use crate::defaults::MAX_UPTIME_ROWS;
 use crate::error::ApiError;
@@ -18,7 +19,7 @@ use crate::operation::{Operation, Parameter};
 use crate::protocol::{Period, Uptime};
 use crate::state::AppState;
 use crate::uptime::{Pages, Subject, Timeline, all_subjects, report};
-use table::{Format, OutageRow, Row, Table, UptimeRow};
+use table::{OutageRow, Row, Table, UptimeRow};
 
 const PARAMETERS: &[&str] = &["period", "check", "host", "format"];
 
@@ -69,7 +70,7 @@ pub(super) async fn outages(
 async fn answer<R: Row>(state: &AppState, sent: Option<&str>) -> Result<Response, ApiError> {
     let query = Query::parse(sent, PARAMETERS)?;
     let period = period(&query)?.unwrap_or(DEFAULT_PERIOD);
-    let (format, now_ms) = (Format::asked(query.value("format"))?, now_ms());
+    let (format, now_ms) = (Format::asked(&query)?, now_ms());
     let mut unseen: Vec<_> = query.names("check")?.into_iter().map(Subject::Check).collect();
     for host in query.names("host")? {
         unseen.push(Subject::Host(host_name(&host)?));
@@ -133,8 +134,7 @@ fn describe_table<R: schemars::JsonSchema>(summary: &'static str) -> Operation {
         describe_period("The time that ends now.").default(DEFAULT_PERIOD.name()),
         Parameter::names("check", "checks", "shop"),
         Parameter::names("host", "hosts", "web-1"),
-        Parameter::word("format", "CSV is made for spreadsheets.", &["json", "csv"], "csv")
-            .default("json"),
+        Format::describe(),
     ];
     Operation::new(summary)
         .details(format!(

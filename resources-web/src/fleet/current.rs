@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use resources_core::contract::{Analysis, Figure, HostName, Level, Process};
+use resources_core::contract::{Analysis, Figure, HostName, Labels, Level, Process};
 use resources_core::metric::{Metric, Sample};
 
+use super::figures::figures;
 use super::held::{Held, insert};
-use crate::protocol::{Detail, LatestFigure, Metrics, SampleValues};
+use crate::protocol::{Detail, Figures, LatestFigure, Metrics, SampleValues};
 
 /// A cheap copy of one host, to be read while the fleet goes on.
 #[derive(Debug)]
@@ -16,6 +17,8 @@ pub(crate) struct Current {
     /// Changes whenever anything else here does.
     pub(crate) revision: u64,
     pub(crate) received_ms: u64,
+    pub(crate) interval_ms: Option<u64>,
+    pub(crate) labels: Option<Arc<Labels>>,
     pub(crate) level: Option<Level>,
     /// Whether the observer calls it silent. Its level and its metrics are unknown then.
     pub(crate) is_silent: bool,
@@ -45,6 +48,15 @@ impl Fields {
         Self { analysis, cores }
     }
 
+    /// Its values as a row of the page's table has them.
+    pub(crate) fn figures(&self, received_ms: u64) -> Figures {
+        figures(&self.analysis, received_ms)
+    }
+
+    pub(crate) const fn uptime_seconds(&self) -> Option<u64> {
+        self.analysis.uptime_seconds
+    }
+
     pub(crate) fn sample(&self) -> Sample<'_> {
         let sample = Sample::from(&self.analysis);
         self.cores.map_or(sample, |cores| sample.with_cores(cores))
@@ -57,12 +69,17 @@ impl Current {
         (!self.is_silent).then(|| self.last_fields()).flatten()
     }
 
-    fn last_fields(&self) -> Option<Fields> {
+    /// Its newest analysis, with the newest processes and figures; also while it is silent.
+    pub(crate) fn last_analysis(&self) -> Option<Analysis> {
         let mut analysis: Analysis = serde_json::from_slice(&self.body).ok()?;
         analysis.processes = self.processes.as_deref().unwrap_or_default().to_vec();
         let figure = |LatestFigure { name, value, unit, .. }| Figure { name, value, unit };
         analysis.figures = self.figures.iter().cloned().map(figure).collect();
-        Some(Fields::new(analysis, self.cores))
+        Some(analysis)
+    }
+
+    fn last_fields(&self) -> Option<Fields> {
+        Some(Fields::new(self.last_analysis()?, self.cores))
     }
 
     /// Calls `each` with every metric that is known now.

@@ -108,6 +108,8 @@ impl Entry {
             host: host.clone(),
             revision: self.revision,
             received_ms,
+            interval_ms: self.latest.interval_ms,
+            labels: self.facts.labels.clone(),
             level,
             is_silent: lists.is_silent(host.as_str()),
             lists: lists.of(host.as_str()).cloned().collect(),

@@ -112,6 +112,12 @@ fn pattern(name: &str) -> Option<MetricPattern> {
     is_simple.then(|| MetricPattern::new(name).ok()).flatten()
 }
 
+/// Returns a function that reads the values which a table with these columns shows of a host.
+pub(crate) fn column_values(names: Vec<Box<str>>) -> impl Fn(&Current) -> Vec<Option<MetricValue>> {
+    let table = Table::new(names);
+    move |current| table.values(current)
+}
+
 /// What a page was sent.
 struct Table {
     names: Vec<Box<str>>,

@@ -21,6 +21,7 @@ mod proxy;
 mod recording;
 mod relay;
 mod security;
+mod spreadsheets;
 mod status_page;
 mod tls;
 mod uptime;

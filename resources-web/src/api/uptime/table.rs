@@ -3,35 +3,14 @@
 use std::ops::Range;
 
 use axum::Json;
-use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse as _, Response};
 use resources_core::contract::HostName;
-use resources_core::text::escape_direction_marks;
 use serde::Serialize;
 
-use crate::api::export::format::{self, as_text};
+use crate::api::spreadsheet::{Format, Sheet, text, utc};
 use crate::error::ApiError;
 use crate::protocol::{Outage, Period, Times};
-use crate::time_text::in_table;
 use crate::uptime::{Subject, Timeline};
-
-#[derive(Debug, Clone, Copy)]
-pub(super) enum Format {
-    Json,
-    Csv,
-}
-
-impl Format {
-    pub(super) fn asked(name: Option<&str>) -> Result<Self, ApiError> {
-        match name {
-            None | Some("json") => Ok(Self::Json),
-            Some("csv") => Ok(Self::Csv),
-            Some(other) => {
-                Err(ApiError::bad_request(format!("format must be json or csv, not {other:?}")))
-            }
-        }
-    }
-}
 
 /// Rows about one period.
 #[derive(Serialize)]
@@ -145,21 +124,11 @@ impl Row for OutageRow {
             until_ms.map(|ms| ms.to_string()).unwrap_or_default(),
             (until_ms.unwrap_or(time.end) - from_ms).to_string(),
             text(cause),
-            text(&places.iter().map(HostName::as_str).collect::<Vec<_>>().join(" ")),
+            text(places.iter().map(HostName::as_str).collect::<Vec<_>>().join(" ")),
             utc(from_ms),
             until_ms.map(utc).unwrap_or_default(),
         ])
     }
-}
-
-/// A text that stays one in a spreadsheet. A cause may have words of the target in it.
-fn text(text: &str) -> String {
-    let text = escape_direction_marks(text.trim_start());
-    if text.is_empty() { String::new() } else { as_text(&text).into_owned() }
-}
-
-fn utc(time_ms: u64) -> String {
-    in_table(time_ms / 1_000)
 }
 
 impl<R: Row> Table<R> {
@@ -167,16 +136,10 @@ impl<R: Row> Table<R> {
         if let Format::Json = format {
             return Ok(Json(self).into_response());
         }
-        let head = format!("\u{feff}kind,name,{}\r\n", R::COLUMNS);
-        let (mut csv, time) = (format::csv_writer(head.into()), self.from_ms..self.until_ms);
-        let written = self.rows.iter().try_for_each(|row| csv.write_record(row.cells(&time)));
-        let Some(body) = written.ok().and_then(|()| csv.into_inner().ok()) else {
-            tracing::error!("cannot write the table of {} as CSV", R::NAME);
-            return Err(ApiError::internal());
-        };
-        let file =
-            format!("attachment; filename=\"resources-{}-{}.csv\"", R::NAME, self.period.name());
-        let kind = format::Format::Csv.content_type().to_owned();
-        Ok(([(CONTENT_TYPE, kind), (CONTENT_DISPOSITION, file)], body).into_response())
+        let mut sheet = Sheet::new(format!("kind,name,{}", R::COLUMNS));
+        for row in &self.rows {
+            sheet.add(row.cells(&(self.from_ms..self.until_ms)));
+        }
+        sheet.into_response(&format!("{}-{}", R::NAME, self.period.name()))
     }
 }

@@ -1,0 +1,62 @@
+//! The fleet as CSV: the columns of the page's table.
+
+use resources_core::service::now_ms;
+
+use crate::api::spreadsheet::{NamedCells, Sheet, metric, number, text, utc, word};
+use crate::fleet::{Current, lateness_allowance_ms};
+use crate::live::{Live, column_values};
+use crate::protocol::Field;
+
+const COLUMNS: &str = "host,state,level,cpu_percent,memory_percent,swap_percent,disk_percent,load_1m,\
+                       received_bytes_per_second,sent_bytes_per_second,temperature_celsius,\
+                       uptime_seconds,last_sample_utc";
+
+/// The fields of a row in the order of [`COLUMNS`], with their units in one unit of the metric.
+const FIELDS: [(Field, f64); 8] = [
+    (Field::Cpu, 10.0),
+    (Field::Memory, 10.0),
+    (Field::Swap, 10.0),
+    (Field::Disk, 10.0),
+    (Field::Load, 100.0),
+    (Field::ReceivedBytesPerSecond, 1.0),
+    (Field::TransmittedBytesPerSecond, 1.0),
+    (Field::Temperature, 1.0),
+];
+
+/// Every host, sorted by name, with a column for each of `metrics` and each label.
+pub(super) async fn sheet(live: &Live, metrics: Vec<Box<str>>) -> Sheet {
+    let _permit = live.search_permit().await;
+    let (values_of, now_ms) = (column_values(metrics.clone()), now_ms());
+    let mut sheet = Sheet::new(COLUMNS);
+    live.each_host(|host| {
+        let mut named = NamedCells::new();
+        for (name, value) in host.labels.iter().flat_map(|labels| labels.iter()) {
+            named.insert(format!("label:{name}"), text(value));
+        }
+        if !metrics.is_empty() {
+            let values = metrics.iter().zip(values_of(&host));
+            named.extend(values.filter_map(|(name, value)| Some(metric(name, &value?))));
+        }
+        sheet.add_with(cells(&host, now_ms), named);
+    })
+    .await;
+    sheet
+}
+
+fn cells(host: &Current, now_ms: u64) -> Vec<String> {
+    let is_late = now_ms.saturating_sub(host.received_ms) > lateness_allowance_ms(host.interval_ms);
+    let (state, level) = match (host.is_silent, is_late) {
+        (true, _) => ("offline", None),
+        (false, true) => ("late", None),
+        (false, false) => ("fresh", host.level),
+    };
+    let fields = host.fields();
+    let figures = fields.as_ref().map(|fields| fields.figures(host.received_ms));
+    let mut cells = vec![text(host.host.as_str()), state.to_owned(), word(level)];
+    cells.extend(FIELDS.map(|(field, units)| {
+        number(figures.as_ref().and_then(|all| all.get(field)).map(|value| value as f64 / units))
+    }));
+    cells.push(number(fields.and_then(|fields| fields.uptime_seconds())));
+    cells.push(utc(host.received_ms));
+    cells
+}

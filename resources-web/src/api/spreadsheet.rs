@@ -1,0 +1,170 @@
+//! The answer of a list route with `format=csv`.
+//!
+//! No cell has a line break, so a client can choose and order rows by their first cell.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
+use axum::response::{IntoResponse as _, Response};
+use resources_core::text::escape_direction_marks;
+use serde::Serialize;
+
+use super::export::format::{self, as_text};
+use super::query::Query;
+use crate::error::ApiError;
+use crate::protocol::MetricValue;
+use crate::time_text::in_table;
+
+/// Most columns for names that hosts choose, such as labels. Further names share the column `more`.
+const MAX_NAMED_COLUMNS: usize = 100;
+
+/// The parameter `format` of a list.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Format {
+    Json,
+    Csv,
+}
+
+impl Format {
+    pub(super) fn asked(query: &Query) -> Result<Self, ApiError> {
+        match query.value("format") {
+            None | Some("json") => Ok(Self::Json),
+            Some("csv") => Ok(Self::Csv),
+            Some(other) => {
+                Err(ApiError::bad_request(format!("format must be json or csv, not {other:?}")))
+            }
+        }
+    }
+
+    #[cfg(test)]
+    pub(super) fn describe() -> crate::operation::Parameter {
+        let meaning = "[CSV](../page.md#download-as-csv) is made for spreadsheets.";
+        crate::operation::Parameter::word("format", meaning, &["json", "csv"], "csv")
+            .default("json")
+    }
+}
+
+/// Cells by the names of their columns.
+pub(super) type NamedCells = BTreeMap<String, String>;
+
+/// The rows of one file.
+#[derive(Debug)]
+pub(super) struct Sheet {
+    /// The columns that every row has, with commas between them.
+    columns: String,
+    rows: Vec<(Vec<String>, NamedCells)>,
+}
+
+impl Sheet {
+    pub(super) fn new(columns: impl Into<String>) -> Self {
+        Self { columns: columns.into(), rows: Vec::new() }
+    }
+
+    pub(super) fn add(&mut self, cells: impl Into<Vec<String>>) {
+        self.add_with(cells, NamedCells::new());
+    }
+
+    /// Adds a row with further cells, whose columns other rows may lack.
+    pub(super) fn add_with(&mut self, cells: impl Into<Vec<String>>, named: NamedCells) {
+        self.rows.push((cells.into(), named));
+    }
+
+    /// The file `resources-NAME.csv`.
+    pub(super) fn into_response(self, name: &str) -> Result<Response, ApiError> {
+        let Some(body) = self.written() else {
+            tracing::error!("cannot write the table of {name} as CSV");
+            return Err(ApiError::internal());
+        };
+        let file = format!("attachment; filename=\"resources-{name}.csv\"");
+        let kind = format::Format::Csv.content_type().to_owned();
+        Ok(([(CONTENT_TYPE, kind), (CONTENT_DISPOSITION, file)], body).into_response())
+    }
+
+    fn written(self) -> Option<Vec<u8>> {
+        let names: BTreeSet<_> = self.rows.iter().flat_map(|(_, named)| named.keys()).collect();
+        let has_more = names.len() > MAX_NAMED_COLUMNS;
+        let names: Vec<String> = names.into_iter().take(MAX_NAMED_COLUMNS).cloned().collect();
+        let mut csv = format::csv_writer("\u{feff}".into());
+        let head = self.columns.split(',').map(String::from).chain(names.iter().map(text));
+        csv.write_record(head.chain(has_more.then(|| "more".to_owned()))).ok()?;
+        for (mut cells, mut named) in self.rows {
+            cells.extend(names.iter().map(|name| named.remove(name).unwrap_or_default()));
+            if has_more {
+                let more: Vec<_> =
+                    named.iter().map(|(name, cell)| format!("{name}={cell}")).collect();
+                cells.push(text(more.join(" ")));
+            }
+            csv.write_record(cells).ok()?;
+        }
+        csv.into_inner().ok()
+    }
+}
+
+/// A text that stays one in a spreadsheet, in one line.
+pub(super) fn text(text: impl AsRef<str>) -> String {
+    let line = text.as_ref().replace(char::is_control, " ");
+    let line = escape_direction_marks(line.trim_start());
+    if line.is_empty() { String::new() } else { as_text(&line).into_owned() }
+}
+
+/// The same for a text that may be absent.
+pub(super) fn optional(value: Option<&str>) -> String {
+    value.map(text).unwrap_or_default()
+}
+
+/// An unknown number is an empty cell.
+pub(super) fn number(value: Option<impl ToString>) -> String {
+    value.map(|value| value.to_string()).unwrap_or_default()
+}
+
+/// The word that JSON has for a variant of an enum.
+pub(super) fn word(variant: impl Serialize) -> String {
+    let json = serde_json::to_value(variant).unwrap_or_default();
+    optional(json.as_str())
+}
+
+pub(super) fn utc(time_ms: u64) -> String {
+    in_table(time_ms / 1_000)
+}
+
+/// The column and the cell of a metric. Values in different units get different columns.
+pub(super) fn metric(name: &str, MetricValue { value, unit }: &MetricValue) -> (String, String) {
+    let column = if unit.is_empty() { name.to_owned() } else { format!("{name} ({unit})") };
+    (column, value.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn lines(sheet: Sheet) -> Vec<String> {
+        String::from_utf8(sheet.written().unwrap()).unwrap().lines().map(String::from).collect()
+    }
+
+    #[test]
+    fn no_text_becomes_a_formula_or_a_second_line() {
+        for formula in ["=1+1", " =1+1", "\t=1+1", "\r\n=1+1"] {
+            assert_eq!(text(formula), "=\"=1+1\"", "{formula:?}");
+        }
+        assert_eq!(text("@a\"&b"), "=\"@a\"\"&b\"");
+        assert_eq!(text("a\r\n=b"), "a  =b");
+    }
+
+    #[test]
+    fn rows_share_the_columns_of_their_names() {
+        let mut sheet = Sheet::new("host");
+        sheet.add_with([text("a")], [("role".into(), text("db"))].into());
+        sheet.add_with([text("b")], [("=x".into(), text("y"))].into());
+        assert_eq!(lines(sheet), ["\u{feff}host,\"=\"\"=x\"\"\",role", "a,,db", "b,y,"]);
+    }
+
+    #[test]
+    fn names_beyond_the_limit_share_one_column() {
+        let mut sheet = Sheet::new("host");
+        let named = (0..MAX_NAMED_COLUMNS + 2).map(|at| (format!("x{at:03}"), "v".to_owned()));
+        sheet.add_with([text("a")], named.collect());
+        let lines = lines(sheet);
+        assert!(lines[0].ends_with(",x099,more"), "{}", lines[0]);
+        assert!(lines[1].ends_with(",v,x100=v x101=v"), "{}", lines[1]);
+    }
+}
