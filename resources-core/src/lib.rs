@@ -19,6 +19,9 @@ pub mod calendar;
 pub mod checks;
 mod clock;
 pub mod contract;
+/// Shared by the programs of Resources; may change at any time.
+#[doc(hidden)]
+pub mod editing;
 pub mod glob;
 mod journal;
 pub mod metric;

@@ -30,6 +30,7 @@ pub use file_watch::{FileChanges, FileWatch};
 pub use health::{HealthArgs, check_health, read_mistakes};
 pub use hidden::Hidden;
 pub use logs::{LogArgs, LogFormat};
+pub(crate) use mistakes::Listed;
 pub use mistakes::mistakes;
 pub use parts::{PartHealth, problems};
 pub use rejections::RejectionLog;

@@ -22,6 +22,7 @@ mod rules;
 mod runs;
 mod series;
 mod session;
+mod settings;
 mod silences;
 mod socket;
 mod socket_problem;

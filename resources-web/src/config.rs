@@ -1,5 +1,6 @@
 //! Settings of the dashboard, checked before anything starts.
 
+mod editing;
 mod history;
 mod login;
 mod relay;
@@ -22,6 +23,7 @@ use crate::defaults::{
 use crate::history::{Location, Retention};
 use crate::security::{Guard, HostRule, Network, OriginRule, is_loopback};
 
+pub use editing::EditingArgs;
 pub use history::{HistoryArgs, HistoryStorage};
 use login::Places;
 pub use login::{LoginArgs, LoginMode, check_users_path, default_users};
@@ -212,6 +214,10 @@ pub struct WebArgs {
     /// Settings of the status page.
     #[command(flatten)]
     pub status: StatusPageArgs,
+
+    /// Settings of editing.
+    #[command(flatten)]
+    pub edit: EditingArgs,
 }
 
 /// Settings of the dashboard, checked.

@@ -17,6 +17,8 @@ pub(crate) struct ApiError {
     sentence: String,
     /// When it may be worth trying again.
     retry_after_s: Option<u64>,
+    field: Vec<String>,
+    text: Option<Box<str>>,
 }
 
 /// The body of every error.
@@ -25,11 +27,28 @@ pub(crate) struct ApiError {
 pub(crate) struct ErrorBody<'a> {
     /// One sentence.
     error: &'a str,
+    /// The keys that lead to the value that is refused.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    field: Option<&'a [String]>,
+    /// A change as TOML, to copy into the file of a service that runs elsewhere.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    text: Option<&'a str>,
 }
 
 impl ApiError {
     pub(crate) fn new(status: StatusCode, sentence: impl ToString) -> Self {
-        Self { status, sentence: sentence.to_string(), retry_after_s: None }
+        let sentence = sentence.to_string();
+        Self { status, sentence, retry_after_s: None, field: Vec::new(), text: None }
+    }
+
+    /// Names the value that is refused, so that a form shows the sentence beside it.
+    pub(crate) fn at_field(self, path: impl IntoIterator<Item = impl Into<String>>) -> Self {
+        Self { field: path.into_iter().map(Into::into).collect(), ..self }
+    }
+
+    /// Adds the text to copy into a file.
+    pub(crate) fn with_text(self, text: String) -> Self {
+        Self { text: Some(text.into()), ..self }
     }
 
     pub(crate) fn sentence(&self) -> &str {
@@ -101,7 +120,9 @@ impl From<ReadError> for ApiError {
 
 impl IntoResponse for ApiError {
     fn into_response(self) -> Response {
-        let mut response = (self.status, Json(ErrorBody { error: &self.sentence })).into_response();
+        let field = Some(&*self.field).filter(|field| !field.is_empty());
+        let body = ErrorBody { error: &self.sentence, field, text: self.text.as_deref() };
+        let mut response = (self.status, Json(body)).into_response();
         if let Some(seconds) = self.retry_after_s {
             response.headers_mut().insert(RETRY_AFTER, seconds.into());
         }

@@ -61,8 +61,8 @@ pub use api::{HostMetric, host_metrics};
 pub use base_path::BasePath;
 pub use command_line::CommandLine;
 pub use config::{
-    HistoryArgs, HistoryStorage, INSTALLER_PORT, LoginArgs, LoginMode, RelayArgs, Settings,
-    StatusPageArgs, WebArgs, check_users_path, default_users,
+    EditingArgs, HistoryArgs, HistoryStorage, INSTALLER_PORT, LoginArgs, LoginMode, RelayArgs,
+    Settings, StatusPageArgs, WebArgs, check_users_path, default_users,
 };
 pub use security::{HostRule, Network, OriginRule};
 pub use server::{Server, check_certificate};

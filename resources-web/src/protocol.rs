@@ -43,6 +43,7 @@ mod login;
 mod look;
 mod metrics;
 mod row;
+mod settings;
 mod storage;
 mod uptime;
 
@@ -73,6 +74,7 @@ pub use metrics::{
     SkippedValues, StoredSeries,
 };
 pub use row::{DEFAULT_INTERVAL_MS, Row};
+pub use settings::{Changes, Editing, NewChange, NewTrial, PartSettings, SettingsOverview, Tried};
 pub use storage::{StorageProblem, StorageProblemKind};
 pub use uptime::{
     Check, CheckCounts, CheckPlace, Checks, Outage, Period, PeriodUptime, Times, Uptime,

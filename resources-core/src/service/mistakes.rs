@@ -18,15 +18,15 @@ pub fn mistakes() -> watch::Receiver<Vec<FileMistake>> {
 
 /// Lists the mistake of one file until it is dropped.
 #[derive(Debug, Default)]
-pub(super) struct Listed(Option<FileMistake>);
+pub(crate) struct Listed(Option<FileMistake>);
 
 impl Listed {
-    pub(super) const fn get(&self) -> Option<&FileMistake> {
+    pub(crate) const fn get(&self) -> Option<&FileMistake> {
         self.0.as_ref()
     }
 
     /// Returns whether `mistake` is another one than before.
-    pub(super) fn set(&mut self, mistake: Option<FileMistake>) -> bool {
+    pub(crate) fn set(&mut self, mistake: Option<FileMistake>) -> bool {
         if self.0 == mistake {
             return false;
         }

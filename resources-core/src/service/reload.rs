@@ -121,7 +121,7 @@ impl Source {
         self.path.display().to_string()
     }
 
-    fn text<F: Format>(&self) -> Result<String, Failure> {
+    pub(crate) fn text<F: Format>(&self) -> Result<String, Failure> {
         if self.is_absent() {
             return Ok(String::new());
         }

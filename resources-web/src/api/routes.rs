@@ -11,8 +11,8 @@ use resources_core::bus::RELAY_PATH;
 
 use super::{
     alerting, alerts, checks, events, export, history, hosts, items, metric_names, metrics, page,
-    processes, readiness, relay, rules, runs, series, session, silences, socket, socket_problem,
-    status, status_page, uptime, usual,
+    processes, readiness, relay, rules, runs, series, session, settings, silences, socket,
+    socket_problem, status, status_page, uptime, usual,
 };
 use crate::access::{AccessRules, Needed};
 use crate::base_path::BasePath;
@@ -22,6 +22,7 @@ use crate::users::Role;
 const ANYBODY: Needed = Needed::Nothing;
 const VIEWER: Needed = Needed::Role(Role::Viewer);
 const OPERATOR: Needed = Needed::Role(Role::Operator);
+const ADMIN: Needed = Needed::Role(Role::Admin);
 
 /// One method at one path.
 pub(super) struct Route {
@@ -77,6 +78,16 @@ pub(super) fn all() -> Vec<Route> {
         DELETE "/api/v1/silences/{id}", OPERATOR, silences::end, silences::describe_end;
         POST "/api/v1/label-silences", OPERATOR,
             silences::begin_for_label, silences::describe_for_label;
+        GET "/api/v1/settings", VIEWER, settings::overview, settings::describe::overview;
+        GET "/api/v1/settings/{part}", VIEWER, settings::show, settings::describe::show;
+        GET "/api/v1/settings/{part}/text", VIEWER, settings::text, settings::describe::text;
+        GET "/api/v1/settings/{part}/changes", OPERATOR,
+            settings::changes, settings::describe::changes;
+        POST "/api/v1/settings/{part}/changes", OPERATOR,
+            settings::change, settings::describe::change;
+        POST "/api/v1/settings/{part}/changes/{id}/undo", OPERATOR,
+            settings::undo, settings::describe::undo;
+        POST "/api/v1/settings/{part}/trial", ADMIN, settings::trial, settings::describe::trial;
         GET "/api/v1/session", ANYBODY, session::show, session::describe;
         POST "/api/v1/session", ANYBODY, session::begin, session::describe_begin;
         DELETE "/api/v1/session", ANYBODY, session::end, session::describe_end;

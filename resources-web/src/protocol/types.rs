@@ -116,6 +116,11 @@ fn files() -> BTreeMap<String, String> {
     Checks::export_all(&config).unwrap();
     Uptime::export_all(&config).unwrap();
     Login::export_all(&config).unwrap();
+    super::SettingsOverview::export_all(&config).unwrap();
+    super::PartSettings::export_all(&config).unwrap();
+    super::NewChange::export_all(&config).unwrap();
+    super::Tried::export_all(&config).unwrap();
+    super::Changes::export_all(&config).unwrap();
     let mut files = BTreeMap::new();
     for file in fs::read_dir(written.path()).unwrap() {
         let file = file.unwrap();

@@ -1,0 +1,99 @@
+//! Secrets in the tables: they are written and never shown, and stay with their address.
+
+use std::convert::Infallible;
+
+use serde_json::{Value, json};
+
+use super::editable::Editable;
+use super::messages::{Change, Refusal};
+use super::tree::{borrowed, get, walk};
+
+/// The key of what stands for a secret.
+const HIDDEN: &str = "hidden";
+
+/// Tables of free names, in which `env` and `file` are names like any other.
+const FREE_NAMES: [&str; 2] = ["labels", "json"];
+
+fn is_stand_in(value: &Value) -> bool {
+    value[HIDDEN] == true
+}
+
+/// Whether `path` leads to a secret, or into one.
+pub(super) fn covers<F: Editable>(path: &[String]) -> bool {
+    let path = borrowed(path);
+    (1..=path.len()).any(|length| F::is_secret(&path[..length]))
+}
+
+/// `value`, which is at `path`, with a stand-in for each secret.
+pub(super) fn hide<F: Editable>(value: &Value, path: &[String]) -> Value {
+    let mut value = value.clone();
+    let Ok(()) = walk::<Infallible>(&mut value, &mut path.to_vec(), &mut |value, path| {
+        if value.is_null() || !covers::<F>(path) {
+            return Ok(true);
+        }
+        *value = match value.as_str().and_then(|secret| F::hint(&borrowed(path), secret)) {
+            Some(hint) => json!({ HIDDEN: true, "hint": hint }),
+            None => json!({ HIDDEN: true }),
+        };
+        Ok(false)
+    });
+    value
+}
+
+pub(super) fn hide_in_change<F: Editable>(change: &Change) -> Change {
+    let mut change = change.clone();
+    for edit in &mut change.edits {
+        edit.before = hide::<F>(&edit.before, &edit.path);
+        edit.after = hide::<F>(&edit.after, &edit.path);
+    }
+    change
+}
+
+/// Replaces each stand-in of `draft` by the secret that `stored` has at the same path.
+pub(super) fn reveal<F: Editable>(draft: &mut Value, stored: &Value) -> Result<(), Refusal> {
+    let mut kept = Vec::new();
+    walk(draft, &mut Vec::new(), &mut |value, path| {
+        if !(is_stand_in(value) && covers::<F>(path)) {
+            return Ok(true);
+        }
+        *value = get(stored, path).clone();
+        if value.is_null() {
+            return Err(Refusal::at(path, "no secret is stored here; enter it"));
+        }
+        kept.push(path.to_vec());
+        Ok(false)
+    })?;
+    for secret in kept {
+        let mut tables = (0..secret.len()).map(|length| &secret[..length]);
+        if let Some(key) = tables.find_map(|table| changed_address::<F>(table, stored, draft)) {
+            let reason =
+                format!("enter this again: a stored secret is not used after {key} changed");
+            return Err(Refusal::at(&secret, reason));
+        }
+    }
+    Ok(())
+}
+
+/// A key of the table at `path` that is an address, and differs.
+fn changed_address<F: Editable>(path: &[String], before: &Value, after: &Value) -> Option<String> {
+    let [before, after] = [before, after].map(|tree| get(tree, path));
+    let keys = [before, after].into_iter().filter_map(Value::as_object).flat_map(|it| it.keys());
+    let is_address = |key: &str| F::is_address(&[borrowed(path), vec![key]].concat());
+    keys.filter(|key| is_address(key)).find(|key| before[*key] != after[*key]).cloned()
+}
+
+/// Refuses `{ env = … }` and `{ file = … }`, which would send what the service can read to an address
+/// of one's choice.
+pub(super) fn refuse_outside<F: Editable>(page: &Value) -> Result<(), Refusal> {
+    walk(&mut page.clone(), &mut Vec::new(), &mut |value, path| {
+        let has_free_names = path.last().is_some_and(|key| FREE_NAMES.contains(&key.as_str()));
+        let names_one = value["env"].is_string() || value["file"].is_string();
+        if names_one && (covers::<F>(path) || !has_free_names) {
+            return Err(Refusal::at(
+                path,
+                "the page cannot name a variable or a file; enter the value itself",
+            ));
+        }
+        Ok(true)
+    })
+}

@@ -1,0 +1,1 @@
+//! Editing through the folder, as the web server does.

@@ -1,0 +1,94 @@
+//! Tables as JSON, as the page has them: values by their path, and the way to TOML and back.
+
+use serde_json::{Map, Value};
+
+use super::messages::Refusal;
+
+pub(super) fn empty() -> Value {
+    Value::Object(Map::new())
+}
+
+pub(super) fn borrowed(path: &[String]) -> Vec<&str> {
+    path.iter().map(String::as_str).collect()
+}
+
+/// `null` where there is nothing.
+pub(super) fn get<'a>(tree: &'a Value, path: &[String]) -> &'a Value {
+    path.iter().fold(tree, |value, key| match (value, key.parse::<usize>()) {
+        (Value::Array(_), Ok(index)) => &value[index],
+        _ => &value[key],
+    })
+}
+
+/// Sets a key, or removes it for `null`, with the tables that are empty then. `None` if the path
+/// leads through something that is no table.
+pub(super) fn set(tree: &mut Value, path: &[String], value: Value) -> Option<()> {
+    let table = tree.as_object_mut()?;
+    let (key, rest) = path.split_first()?;
+    let is_removal = value.is_null();
+    if rest.is_empty() {
+        table.insert(key.clone(), value);
+    } else {
+        set(table.entry(key).or_insert_with(empty), rest, value)?;
+    }
+    if is_removal && (rest.is_empty() || table[key] == empty()) {
+        table.remove(key);
+    }
+    Some(())
+}
+
+/// Calls `visit` with `value` and its path, and with all below it for as long as that returns `true`.
+pub(super) fn walk<E>(
+    value: &mut Value,
+    path: &mut Vec<String>,
+    visit: &mut impl FnMut(&mut Value, &[String]) -> Result<bool, E>,
+) -> Result<(), E> {
+    if !visit(value, path)? {
+        return Ok(());
+    }
+    let children: Vec<(String, &mut Value)> = match value {
+        Value::Object(table) => table.iter_mut().map(|(key, one)| (key.clone(), one)).collect(),
+        Value::Array(list) => {
+            list.iter_mut().zip(0..).map(|(one, i)| (i.to_string(), one)).collect()
+        }
+        _ => Vec::new(),
+    };
+    for (key, child) in children {
+        path.push(key);
+        walk(child, path, visit)?;
+        path.pop();
+    }
+    Ok(())
+}
+
+/// Whether one path leads to the other.
+pub(super) fn overlap(one: &[String], other: &[String]) -> bool {
+    one.starts_with(other) || other.starts_with(one)
+}
+
+/// A time becomes a text.
+pub(super) fn from_toml(value: toml::Value) -> Value {
+    match value {
+        toml::Value::String(text) => text.into(),
+        toml::Value::Integer(number) => number.into(),
+        toml::Value::Float(number) => number.into(),
+        toml::Value::Boolean(switch) => switch.into(),
+        toml::Value::Datetime(time) => time.to_string().into(),
+        toml::Value::Array(list) => list.into_iter().map(from_toml).collect(),
+        toml::Value::Table(table) => {
+            Value::Object(table.into_iter().map(|(key, one)| (key, from_toml(one))).collect())
+        }
+    }
+}
+
+pub(super) fn to_toml(tree: &Value) -> Result<toml::Table, Refusal> {
+    let mut tree = tree.clone();
+    walk(&mut tree, &mut Vec::new(), &mut |value, path| match value {
+        Value::Null => Err(Refusal::at(path, "a value is missing; leave the key out instead")),
+        Value::Number(number) if number.is_u64() && !number.is_i64() => {
+            Err(Refusal::at(path, "the number is too large"))
+        }
+        _ => Ok(true),
+    })?;
+    toml::Table::try_from(tree).map_err(|_| Refusal::at(&[""; 0], "the settings are no table"))
+}

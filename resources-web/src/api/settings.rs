@@ -1,0 +1,250 @@
+//! `/api/v1/settings`: what is set on the page. The service that applies a part stores it and answers;
+//! this server only decides who may ask.
+
+#[cfg(test)]
+pub(super) mod describe;
+mod rights;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::body::Bytes;
+use axum::extract::rejection::BytesRejection;
+use axum::extract::{Path, State};
+use axum::http::StatusCode;
+use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
+use axum::response::{IntoResponse, Response};
+use axum::{Extension, Json};
+use resources_core::editing::exchange::{self, Unanswered};
+use resources_core::editing::{self, Answer, Change, Part, Refusal, RefusalKind, Request};
+use serde_json::json;
+use tokio::sync::Semaphore;
+
+use super::events::{known_user, read_body};
+use crate::access::Visitor;
+use crate::error::ApiError;
+use crate::protocol::{
+    Changes, Editing, NewChange, NewTrial, PartSettings, SettingsOverview, Tried,
+};
+use crate::state::AppState;
+use crate::users::Role;
+
+/// How long a service may take to answer a change, and a trial. The page gives up after 15 s.
+const CHANGE_LIMIT: Duration = Duration::from_secs(10);
+const TRIAL_LIMIT: Duration = Duration::from_secs(14);
+
+/// Requests that wait for a service; more are refused. Each needs a watch of the system, which limits
+/// those for each user and not for each server.
+static WAITING: Semaphore = Semaphore::const_new(16);
+
+/// Who changes something where nobody has to sign in.
+const NO_NAME: &str = "a visitor";
+
+/// Refuses when `--editing off` locks the page.
+pub(super) fn may_edit(state: &AppState) -> Result<(), ApiError> {
+    if state.settings.args.edit.editing {
+        return Ok(());
+    }
+    let sentence = "editing on the page is locked (--editing off); change the files on the hub";
+    Err(ApiError::new(StatusCode::LOCKED, sentence))
+}
+
+/// The name under which a change of `visitor` is logged.
+pub(super) fn author(state: &AppState, visitor: &Visitor) -> Result<String, ApiError> {
+    Ok(known_user(state, visitor)?.map_or_else(|| NO_NAME.to_owned(), String::from))
+}
+
+fn editing(state: &AppState) -> Editing {
+    let args = &state.settings.args.edit;
+    match (args.editing, &args.folder.settings_dir) {
+        (false, _) => Editing::Locked,
+        (true, None) => Editing::Off,
+        (true, Some(_)) => Editing::On,
+    }
+}
+
+fn folder(state: &AppState, part: Part) -> Option<std::path::PathBuf> {
+    state.settings.args.edit.folder.of(part.name())
+}
+
+fn is_present(state: &AppState, part: Part) -> bool {
+    folder(state, part).is_some_and(|folder| exchange::is_attended(&folder))
+}
+
+fn part_called(name: &str) -> Result<Part, ApiError> {
+    Part::ALL.into_iter().find(|part| part.name() == name).ok_or_else(|| {
+        let known = Part::ALL.map(Part::name).join(", ");
+        ApiError::missing(format!("there are no settings called {name:?}; there are {known}"))
+    })
+}
+
+/// What the service of `part` last published; empty if it never did.
+async fn published(state: &AppState, part: Part) -> Result<editing::State, ApiError> {
+    let Some(folder) = folder(state, part) else { return Ok(editing::State::default()) };
+    let read = tokio::task::spawn_blocking(move || exchange::state(&folder)).await;
+    read.map_err(|_| ApiError::internal())?.map(Option::unwrap_or_default).map_err(|error| {
+        ApiError::unavailable(format!("the folder of the {} cannot be read: {error}", part.name()))
+    })
+}
+
+pub(super) async fn overview(State(state): State<Arc<AppState>>) -> Json<SettingsOverview> {
+    let present = Part::ALL.into_iter().filter(|part| is_present(&state, *part)).collect();
+    Json(SettingsOverview { editing: editing(&state), present })
+}
+
+pub(super) async fn show(
+    State(state): State<Arc<AppState>>,
+    Extension(Visitor { role, .. }): Extension<Visitor>,
+    Path(part): Path<String>,
+) -> Result<Json<PartSettings>, ApiError> {
+    let part = part_called(&part)?;
+    let found = published(&state, part).await?;
+    let mistake = found.mistake.clone().map(|cause| {
+        let without_cause = || "The page's file has a mistake, which admins see here".to_owned();
+        if role >= Role::Admin { cause } else { without_cause() }
+    });
+    Ok(Json(PartSettings {
+        editing: editing(&state),
+        service: part.service().to_owned(),
+        is_present: is_present(&state, part),
+        revision: found.revision(),
+        own: rights::visible(role, part, found.own),
+        own_file: found.own_file,
+        page: rights::visible(role, part, found.page),
+        page_file: Some(found.page_file).filter(|path| !path.is_empty()),
+        mistake,
+    }))
+}
+
+pub(super) async fn text(
+    State(state): State<Arc<AppState>>,
+    Extension(Visitor { role, .. }): Extension<Visitor>,
+    Path(part): Path<String>,
+) -> Result<Response, ApiError> {
+    let part = part_called(&part)?;
+    let page = rights::visible(role, part, published(&state, part).await?.page);
+    let headers = [
+        (CONTENT_TYPE, "text/plain; charset=utf-8".to_owned()),
+        (CONTENT_DISPOSITION, format!("attachment; filename=\"{}\"", part.file_name())),
+    ];
+    Ok((headers, editing::text_of(&page).map_err(refused)?).into_response())
+}
+
+pub(super) async fn changes(
+    State(state): State<Arc<AppState>>,
+    Extension(Visitor { role, .. }): Extension<Visitor>,
+    Path(part): Path<String>,
+) -> Result<Json<Changes>, ApiError> {
+    let part = part_called(&part)?;
+    let mut changes = published(&state, part).await?.changes;
+    changes.retain_mut(|Change { edits, .. }| {
+        edits.retain(|edit| edit.path.first().is_some_and(|key| rights::may_see(role, part, key)));
+        !edits.is_empty()
+    });
+    changes.reverse();
+    Ok(Json(Changes { changes }))
+}
+
+pub(super) async fn change(
+    State(state): State<Arc<AppState>>,
+    Extension(visitor): Extension<Visitor>,
+    Path(part): Path<String>,
+    body: Result<Bytes, BytesRejection>,
+) -> Result<Json<Change>, ApiError> {
+    let part = part_called(&part)?;
+    let NewChange { seen, edits } = read_body(body)?;
+    if edits.is_empty() {
+        return Err(ApiError::bad_request("edits is empty; it has what to change"));
+    }
+    rights::check(visitor.role, part, edits.iter().map(|edit| &edit.path))?;
+    may_edit(&state)?;
+    if !is_present(&state, part) {
+        let mut table = json!({});
+        edits.iter().try_for_each(|edit| edit.apply(&mut table)).map_err(refused)?;
+        return Err(elsewhere(part).with_text(editing::text_of(&table).map_err(refused)?));
+    }
+    let request = Request::Change { by: author(&state, &visitor)?, seen, edits };
+    changed(ask(&state, part, &request, CHANGE_LIMIT).await?)
+}
+
+pub(super) async fn undo(
+    State(state): State<Arc<AppState>>,
+    Extension(visitor): Extension<Visitor>,
+    Path((part, id)): Path<(String, String)>,
+) -> Result<Json<Change>, ApiError> {
+    let part = part_called(&part)?;
+    let changes = published(&state, part).await?.changes;
+    let change = changes.iter().find(|change| change.id.to_string() == id).ok_or_else(|| {
+        ApiError::missing(format!("the log of the {} has no change {id:?}", part.name()))
+    })?;
+    rights::check(visitor.role, part, change.edits.iter().map(|edit| &edit.path))?;
+    may_edit(&state)?;
+    let request = Request::Undo { by: author(&state, &visitor)?, id: change.id };
+    changed(ask(&state, part, &request, CHANGE_LIMIT).await?)
+}
+
+pub(super) async fn trial(
+    State(state): State<Arc<AppState>>,
+    Path(part): Path<String>,
+    body: Result<Bytes, BytesRejection>,
+) -> Result<Json<Tried>, ApiError> {
+    let part = part_called(&part)?;
+    let NewTrial { name, edits } = read_body(body)?;
+    // With edits a trial calls any address.
+    if !edits.is_empty() {
+        may_edit(&state)?;
+    }
+    match ask(&state, part, &Request::Trial { name, edits }, TRIAL_LIMIT).await? {
+        Answer::Tried(result) => {
+            Ok(Json(Tried { ok: result.is_ok(), text: result.unwrap_or_else(|text| text) }))
+        }
+        Answer::Refused(refusal) => Err(refused(refusal)),
+        Answer::Changed(_) => Err(ApiError::internal()),
+    }
+}
+
+async fn ask(
+    state: &AppState,
+    part: Part,
+    request: &Request,
+    limit: Duration,
+) -> Result<Answer, ApiError> {
+    let folder = folder(state, part).ok_or_else(|| elsewhere(part))?;
+    let busy = |_| ApiError::unavailable("too many changes wait for an answer; try again");
+    let _waiting = WAITING.try_acquire().map_err(busy)?;
+    exchange::ask(&folder, request, limit).await.map_err(|error| match error {
+        Unanswered::Nobody => elsewhere(part),
+        Unanswered::Late => ApiError::new(
+            StatusCode::GATEWAY_TIMEOUT,
+            format!("{} did not answer in time; look whether it was done", part.service()),
+        ),
+        Unanswered::Folder(error) => ApiError::unavailable(format!(
+            "nothing was changed, as the web server cannot use {}: {error}",
+            folder.display()
+        )),
+    })
+}
+
+fn changed(answer: Answer) -> Result<Json<Change>, ApiError> {
+    match answer {
+        Answer::Changed(change) => Ok(Json(change)),
+        Answer::Refused(refusal) => Err(refused(refusal)),
+        Answer::Tried(_) => Err(ApiError::internal()),
+    }
+}
+
+fn elsewhere(part: Part) -> ApiError {
+    ApiError::unavailable(format!(
+        "nothing was changed: {} does not run, or shares no --settings-dir with the web server",
+        part.service()
+    ))
+}
+
+fn refused(Refusal { kind, field, reason }: Refusal) -> ApiError {
+    let status = match kind {
+        RefusalKind::Wrong => StatusCode::BAD_REQUEST,
+        RefusalKind::Conflict => StatusCode::CONFLICT,
+        RefusalKind::Failed => StatusCode::SERVICE_UNAVAILABLE,
+    };
+    ApiError::new(status, reason).at_field(field)
+}

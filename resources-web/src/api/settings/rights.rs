@@ -1,0 +1,43 @@
+//! Who may see and change which keys. What is not named here needs an admin.
+
+use axum::http::StatusCode;
+use resources_core::editing::Part;
+use serde_json::{Map, Value};
+
+use crate::error::ApiError;
+use crate::users::Role;
+
+/// The least role that may change the top-level `key`.
+fn to_change(part: Part, key: &str) -> Role {
+    match (part, key) {
+        (Part::Rules, "default" | "group" | "host" | "check")
+        | (Part::Levels | Part::Hosts, _)
+        | (Part::Status, "note") => Role::Operator,
+        _ => Role::Admin,
+    }
+}
+
+/// Only admins see the addresses that the hub calls.
+pub(super) fn may_see(role: Role, part: Part, key: &str) -> bool {
+    role >= Role::Admin || part == Part::Status || to_change(part, key) < Role::Admin
+}
+
+/// What `role` may see of `table`.
+pub(super) fn visible(role: Role, part: Part, table: Value) -> Value {
+    let mut table = if let Value::Object(table) = table { table } else { Map::new() };
+    table.retain(|key, _| may_see(role, part, key));
+    table.into()
+}
+
+/// Checks that `role` may change what is at each of `paths`.
+pub(super) fn check<'a>(
+    role: Role,
+    part: Part,
+    paths: impl IntoIterator<Item = &'a Vec<String>>,
+) -> Result<(), ApiError> {
+    let mut keys = paths.into_iter().map(|path| path.first().map_or("", String::as_str));
+    keys.find(|key| role < to_change(part, key)).map_or(Ok(()), |key| {
+        let sentence = format!("only an admin may change {key:?} in the {}", part.name());
+        Err(ApiError::new(StatusCode::FORBIDDEN, sentence))
+    })
+}
