@@ -24,6 +24,9 @@ pub mod contract;
 pub mod editing;
 pub mod glob;
 mod journal;
+/// Shared by the programs of Resources; may change at any time.
+#[doc(hidden)]
+pub mod limit;
 pub mod metric;
 mod secrets;
 pub mod service;

@@ -99,11 +99,6 @@ pub(crate) const CLEAR_HOLD_MS: u64 = MINUTE_MS;
 /// Both times for a figure. Its script may run once a day, so one value suffices.
 pub(crate) const FIGURE_HOLD_MS: u64 = 0;
 
-/// How far below `raise` an alert is cleared when there is no `clear`, as a share of the limit…
-pub(crate) const CLEAR_SHARE: f64 = 0.05;
-/// … and in points for CPU, memory, swap and disks; at most half of the limit.
-pub(crate) const CLEAR_POINTS: f64 = 5.0;
-
 /// A full swap counts while memory is used to this percentage…
 pub(crate) const SWAP_MEMORY_ABOVE: u8 = 80;
 /// … until that is lower by so many points.

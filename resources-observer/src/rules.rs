@@ -1,5 +1,7 @@
 //! When alerts are raised, for which hosts.
 
+#[cfg(test)]
+mod built_in;
 mod checks;
 mod effective;
 mod entry;
@@ -15,7 +17,6 @@ mod limits;
 mod parents;
 mod quiet;
 mod selector;
-mod units;
 mod values;
 mod warnings;
 mod week;

@@ -8,6 +8,7 @@ mod export;
 mod history;
 mod hosts;
 mod items;
+mod limit_replay;
 mod metric_names;
 mod metrics;
 pub(crate) mod page;

@@ -246,6 +246,15 @@ pub(crate) const MAX_NAMES: usize = 64;
 /// Items that a stack names; the others are one sum. The page draws fewer, and chooses among these.
 pub(crate) const ITEMS_IN_STACK: usize = 10;
 
+/// How many days back a limit is replayed.
+pub(crate) const REPLAYED_DAYS: u64 = 7;
+
+/// Most hosts for which one request replays a limit. Of more hosts it takes an even sample.
+pub(crate) const MAX_REPLAYED_HOSTS: usize = 50;
+
+/// Most series of history that such a request reads.
+pub(crate) const MAX_REPLAYED_SERIES: usize = 200;
+
 /// Longest range of a request for the usual range.
 pub(crate) const MAX_USUAL_DAYS: u64 = 32;
 

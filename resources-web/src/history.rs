@@ -64,6 +64,7 @@ pub use recorder::{Counts, Limits, Recorder};
 pub use repair::REPAIR;
 pub use resources_store::{Location, OpenError};
 pub use tier::{Retention, Tier};
+pub(crate) use values::View;
 
 use crate::handover::{Handover, WAITING};
 use crate::protocol::{HistoryExtent, TierExtent};
@@ -93,7 +94,7 @@ pub fn stored_offset(file: &std::path::Path) -> Result<Option<u64>, OpenError> {
 /// When the file cannot be read.
 pub fn stored_samples(file: &std::path::Path, host: &str) -> rusqlite::Result<u64> {
     let connection = resources_store::open_beside(file)?;
-    let view = values::View { connection: &connection, unwritten: None, on_damage: &|_| {} };
+    let view = View { connection: &connection, unwritten: None, on_damage: &|_| {} };
     Ok(read::Runs::of(view, host)?.map_or(0, |runs| runs.counted))
 }
 

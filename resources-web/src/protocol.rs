@@ -42,6 +42,7 @@ mod lists;
 mod login;
 mod look;
 mod metrics;
+mod replay;
 mod row;
 mod settings;
 mod storage;
@@ -73,6 +74,7 @@ pub use metrics::{
     FleetMetric, FleetMetrics, HostSeries, MetricColumns, MetricValue, Metrics, SampleValues,
     SkippedValues, StoredSeries,
 };
+pub use replay::{LimitReplay, ReplayedMetric};
 pub use row::{DEFAULT_INTERVAL_MS, Row};
 pub use settings::{Changes, Editing, NewChange, NewTrial, PartSettings, SettingsOverview, Tried};
 pub use storage::{StorageProblem, StorageProblemKind};

@@ -1,10 +1,10 @@
 //! One entry of the rules: a selector, and the keys that it sets for all that it matches.
 
+use resources_core::limit::{Conversion, Unit};
 use resources_core::metric::{Family, MetricName};
 
 use super::limit::{Limit, LimitRule};
 use super::selector::Selector;
-use super::units::{Conversion, Unit};
 
 /// An absent key is as in an earlier entry.
 #[derive(Debug, Clone, Default)]

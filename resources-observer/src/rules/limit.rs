@@ -1,8 +1,8 @@
 //! The rule of one metric, item or list: when it raises an alert, and when it clears it.
 
 use resources_core::contract::{ItemState, Level, ResourceLevel};
+use resources_core::limit::{Bound, Conversion, is_exceeded};
 
-use super::units::Conversion;
 use crate::defaults;
 
 /// The rule of one metric, item or list.
@@ -28,13 +28,6 @@ pub(crate) enum Limit {
     Levels { raise: Level, clear: Level },
     /// Raised in this state, and in a worse one.
     State(ItemState),
-}
-
-/// The value that raises an alert, and the one that counts from then on.
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct Bound {
-    pub(crate) raise: f64,
-    pub(crate) clear: f64,
 }
 
 impl Limit {
@@ -64,9 +57,7 @@ impl LimitRule {
     /// Whether `value` is beyond a bound: it stays so until the value that clears.
     pub(crate) fn is_exceeded(&self, was_exceeded: bool, value: f64) -> bool {
         let Some(Limit::Values { upper, lower }) = self.limit else { return false };
-        let at = |bound: Bound| if was_exceeded { bound.clear } else { bound.raise };
-        upper.is_some_and(|upper| value >= at(upper))
-            || lower.is_some_and(|lower| value < at(lower))
+        is_exceeded(upper, lower, was_exceeded, value)
     }
 
     /// The same for a resource with a level.

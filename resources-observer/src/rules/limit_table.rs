@@ -1,17 +1,16 @@
 //! The keys of a rule for metrics, items or lists in the file, and their checks.
 
 use resources_core::contract::{ItemState, Level};
+use resources_core::limit::{Bound, Unit, default_clear, read_amount};
 use resources_core::service::settings_file::Mistake;
 use serde::Deserialize;
 use toml::{Spanned, Value};
 
 use super::entry::Entry;
-use super::limit::{Bound, Limit};
+use super::limit::Limit;
 use super::selector::Selector;
-use super::units::{Unit, read_amount};
 use super::values::{Repeat, ServicePatterns, Time};
 use crate::bounded::NumberWithin;
-use crate::defaults::{CLEAR_POINTS, CLEAR_SHARE};
 
 type Written = Spanned<Value>;
 
@@ -193,12 +192,8 @@ impl Reader<'_> {
         lower: Option<Bound>,
     ) -> Result<Bound, Mistake> {
         let (at, raise) = (clear.unwrap_or(raise), self.value(raise)?);
-        let usual = match self.entry.is_of_usage() {
-            true => (raise - CLEAR_POINTS).max(raise / 2.0),
-            false => raise - raise.abs() * CLEAR_SHARE,
-        };
+        let usual = default_clear(raise, self.entry.is_of_usage(), lower);
         let least = lower.map_or(f64::MIN, |lower| lower.clear);
-        let usual = usual.max(least.midpoint(raise));
         let clear = clear.map_or(Ok(usual), |clear| self.value(clear))?;
         let none = "no value would clear the alert: write the upper limits above the lower ones";
         check(least < clear.min(raise), at, none)?;

@@ -7,12 +7,12 @@ use std::ops::Range;
 use std::sync::{Arc, LazyLock};
 
 use resources_core::contract::{ItemState, List, ResourceLevel};
+use resources_core::limit::{Bound, Unit};
 use resources_core::metric::{Family, Metric, MetricName};
 
 use super::entry::Entry;
-use super::limit::{Bound, Limit, LimitRule};
+use super::limit::{Limit, LimitRule};
 use super::selector::Selector;
-use super::units::Unit;
 use crate::defaults::{self, ColumnDefault, MetricDefault, StateDefault};
 
 /// Entries in the order in which they apply.

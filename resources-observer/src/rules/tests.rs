@@ -1,7 +1,8 @@
 use resources_core::contract::Level;
+use resources_core::limit::Bound;
 use resources_core::metric::MetricName;
 
-use super::limit::{Bound, Limit};
+use super::limit::Limit;
 use super::*;
 
 const EXAMPLE: &str = include_str!("../../rules.example.toml");

@@ -10,9 +10,9 @@ use axum::routing::{MethodFilter, MethodRouter, get, on};
 use resources_core::bus::RELAY_PATH;
 
 use super::{
-    alerting, alerts, checks, events, export, history, hosts, items, metric_names, metrics, page,
-    processes, readiness, relay, rules, runs, series, session, settings, silences, socket,
-    socket_problem, status, status_page, uptime, usual,
+    alerting, alerts, checks, events, export, history, hosts, items, limit_replay, metric_names,
+    metrics, page, processes, readiness, relay, rules, runs, series, session, settings, silences,
+    socket, socket_problem, status, status_page, uptime, usual,
 };
 use crate::access::{AccessRules, Needed};
 use crate::base_path::BasePath;
@@ -70,6 +70,7 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/export", VIEWER, export::export, export::describe;
         GET "/api/v1/history", VIEWER, status::status, status::describe;
         GET "/api/v1/alerting", VIEWER, alerting::alerting, alerting::describe;
+        GET "/api/v1/limit-replay", VIEWER, limit_replay::replay, limit_replay::describe;
         GET "/api/v1/alerts", VIEWER, alerts::alerts, alerts::describe;
         POST "/api/v1/alerts/{id}/acknowledgement", OPERATOR,
             alerts::acknowledge, alerts::describe_acknowledge;

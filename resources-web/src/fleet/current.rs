@@ -57,6 +57,19 @@ impl Fields {
         self.analysis.uptime_seconds
     }
 
+    /// The time between its messages, if the tracker promises one.
+    pub(crate) const fn interval_ms(&self) -> Option<u64> {
+        self.analysis.interval_ms
+    }
+
+    /// The cores to which its load belongs; 0 when they are unknown.
+    pub(crate) fn cores(&self) -> u16 {
+        let Analysis { system, cores_percentage, .. } = &self.analysis;
+        let named = system.as_ref().and_then(|system| system.cores);
+        let named = named.unwrap_or(cores_percentage.len() as u64);
+        self.cores.unwrap_or_else(|| named.try_into().unwrap_or(u16::MAX))
+    }
+
     pub(crate) fn sample(&self) -> Sample<'_> {
         let sample = Sample::from(&self.analysis);
         self.cores.map_or(sample, |cores| sample.with_cores(cores))
@@ -78,7 +91,7 @@ impl Current {
         Some(analysis)
     }
 
-    fn last_fields(&self) -> Option<Fields> {
+    pub(crate) fn last_fields(&self) -> Option<Fields> {
         Some(Fields::new(self.last_analysis()?, self.cores))
     }
 

@@ -114,6 +114,7 @@ fn files() -> BTreeMap<String, String> {
     HostSeries::export_all(&config).unwrap();
     HistoryExtent::export_all(&config).unwrap();
     Checks::export_all(&config).unwrap();
+    super::LimitReplay::export_all(&config).unwrap();
     Uptime::export_all(&config).unwrap();
     Login::export_all(&config).unwrap();
     super::SettingsOverview::export_all(&config).unwrap();

@@ -12,6 +12,7 @@ mod feed;
 mod figures;
 mod handover;
 mod history;
+mod limit_replay;
 mod lists;
 mod live;
 mod metrics;

@@ -12,8 +12,8 @@ use crate::history::series::unit_of_family;
 pub(crate) struct Series {
     pub(crate) resource: Box<str>,
     pub(crate) cells: Vec<Rollup>,
-    pub(super) unit: Option<Box<str>>,
-    pub(super) every_ms: Option<u64>,
+    pub(crate) unit: Option<Box<str>>,
+    pub(crate) every_ms: Option<u64>,
     pub(super) previous: Option<(u64, f64)>,
 }
 

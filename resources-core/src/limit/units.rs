@@ -1,13 +1,14 @@
 //! The units of limits, and their conversion into those of metrics.
 
-use resources_core::text::{parse_duration, parse_size, parse_traffic};
+use crate::text::{parse_duration, parse_size, parse_traffic};
 
 const SECOND_NS: f64 = 1e9;
 
 /// The unit of a limit, as it is written.
 #[derive(Debug, Clone, PartialEq)]
-pub(super) struct Unit {
-    pub(super) text: Box<str>,
+pub struct Unit {
+    /// Such as `GiB`.
+    pub text: Box<str>,
     scale: Option<Scale>,
 }
 
@@ -71,12 +72,14 @@ fn one(unit: &str) -> Option<String> {
 }
 
 impl Unit {
-    pub(super) fn new(text: &str) -> Self {
+    /// The unit that is written `text`.
+    #[must_use]
+    pub fn new(text: &str) -> Self {
         Self { text: text.into(), scale: Scale::of_limit(text) }
     }
 
     /// The way from this unit to that of a `metric`; `None` when they do not fit.
-    pub(super) fn to_metric(&self, metric: &str) -> Option<Conversion> {
+    pub fn to_metric(&self, metric: &str) -> Option<Conversion> {
         if *self.text == *metric {
             return Some(Conversion::NONE);
         }
@@ -84,7 +87,7 @@ impl Unit {
     }
 
     /// The same for the unit of another limit.
-    pub(super) fn to_limit(&self, other: &Self) -> Option<Conversion> {
+    pub fn to_limit(&self, other: &Self) -> Option<Conversion> {
         if self == other {
             return Some(Conversion::NONE);
         }
@@ -94,22 +97,25 @@ impl Unit {
 
 /// A fraction, so that 100 ms are exactly 0.1 s.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Conversion(f64, f64);
+pub struct Conversion(f64, f64);
 
 impl Conversion {
-    pub(super) const NONE: Self = Self(1.0, 1.0);
+    /// Changes no value.
+    pub const NONE: Self = Self(1.0, 1.0);
 
     fn between(from: Scale, to: Scale) -> Option<Self> {
         (from.0 == to.0).then_some(if from == to { Self::NONE } else { Self(from.1, to.1) })
     }
 
-    pub(super) fn of(self, value: f64) -> f64 {
+    /// Converts `value`.
+    #[must_use]
+    pub fn of(self, value: f64) -> f64 {
         value * self.0 / self.1
     }
 }
 
 /// Reads a limit such as `2GiB`, `-5 °C`, `3000rpm` or `1h 30m`. `None` when it is no finite number.
-pub(super) fn read_amount(text: &str) -> Option<(f64, Option<Unit>)> {
+pub fn read_amount(text: &str) -> Option<(f64, Option<Unit>)> {
     let text = text.trim();
     let numeric = text.find(|c: char| !c.is_ascii_digit() && !"+-.eE".contains(c));
     // The `e` may begin the unit.

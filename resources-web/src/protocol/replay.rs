@@ -1,0 +1,63 @@
+//! How often a limit would have raised an alert.
+
+use serde::{Deserialize, Serialize};
+
+/// The alerts that a limit would have raised, and how much history that count rests on.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+pub struct LimitReplay {
+    /// The start of the replayed time.
+    pub from_ms: u64,
+    /// Its end.
+    pub to_ms: u64,
+    /// The resolution. The start and the end of each problem may be wrong by this much.
+    pub step_ms: u64,
+    /// How many alerts would have been raised.
+    pub alerts: u64,
+    /// For how long they would have been raised, all together.
+    pub raised_ms: u64,
+    /// How often the limit was exceeded for too short a time to raise an alert.
+    pub brief_peaks: u64,
+    /// The metrics with the most alerts, at most five.
+    pub most: Vec<ReplayedMetric>,
+    /// How many hosts the request selects.
+    pub hosts: u64,
+    /// How many of them were looked at. The counts are of these alone.
+    pub hosts_read: u64,
+    /// How many of those have values of the metric.
+    pub hosts_with_data: u64,
+    /// For how much of the time such a host has values, on average.
+    pub covered_ms: u64,
+    /// Whether the last host that was looked at has more matching metrics than were read.
+    pub truncated: bool,
+    /// Whether values were worked out from a percentage or a load, with the size or the cores that the
+    /// host has now.
+    pub is_estimated: bool,
+    /// Whether a matching metric was skipped because history does not store it.
+    pub lacks_history: bool,
+    /// How many matching metrics were skipped because the unit of the limit does not fit them.
+    pub misfits: u64,
+    /// The unit of `lowest` and `highest`; absent without values, and for metrics in several units.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unit: Option<Box<str>>,
+    /// The lowest value.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lowest: Option<f64>,
+    /// The highest value.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub highest: Option<f64>,
+}
+
+/// One metric of one host that would have raised alerts.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
+pub struct ReplayedMetric {
+    /// The name of the host.
+    pub host: Box<str>,
+    /// The name of the metric.
+    pub metric: Box<str>,
+    /// How many alerts.
+    pub alerts: u64,
+    /// When the last one would have been raised.
+    pub last_ms: u64,
+}

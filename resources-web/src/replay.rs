@@ -1,0 +1,145 @@
+//! Replays a limit over the minutes of history, to tell how often it would have raised an alert.
+//!
+//! `sources` finds the stored series behind each metric, `limit` converts the limit into their unit,
+//! and `judge` counts. Flapping, quiet hours and silences are not replayed.
+
+mod judge;
+mod limit;
+mod sources;
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use resources_core::contract::HostName;
+use resources_core::metric::MetricName;
+
+pub(crate) use limit::{Amount, WrittenLimit};
+pub(crate) use sources::Selection;
+
+use crate::defaults::{MAX_REPLAYED_SERIES, REPLAYED_DAYS};
+use crate::fleet::Current;
+use crate::history::read::{self, Grid, Series};
+use crate::history::{Tier, View};
+use crate::protocol::{LimitReplay, ReplayedMetric};
+use judge::{Outcome, Step};
+use sources::Source;
+
+const STEP_MS: u64 = Tier::Minute.width_ms();
+const REPLAYED_MS: u64 = REPLAYED_DAYS * 24 * 60 * STEP_MS;
+
+/// How many metrics an answer names.
+const NAMED: usize = 5;
+
+/// A host to look at.
+#[derive(Debug)]
+pub(crate) struct Subject {
+    pub(crate) host: HostName,
+    /// `None` for a host that only history knows.
+    pub(crate) current: Option<Current>,
+}
+
+/// At most `most` of `all`, evenly spread, so that no group of names is left out as a whole.
+pub(crate) fn spread<T: Clone>(all: &[T], most: usize) -> Vec<T> {
+    let count = all.len().min(most);
+    (0..count).map(|at| all[at * all.len() / count].clone()).collect()
+}
+
+/// Replays `limit` for `subjects`, until [`MAX_REPLAYED_SERIES`] series are read. The caller sets `hosts`.
+pub(crate) fn replay(
+    view: View<'_>,
+    subjects: &[Subject],
+    selection: &Selection,
+    limit: &WrittenLimit,
+    now_ms: u64,
+) -> rusqlite::Result<LimitReplay> {
+    let start_ms = Tier::Minute.bucket_ms(now_ms.saturating_sub(REPLAYED_MS));
+    let columns = usize::try_from((now_ms - start_ms) / STEP_MS + 1).unwrap_or_default();
+    let grid = Grid { start_ms, step_ms: STEP_MS, columns };
+    let mut total = LimitReplay {
+        from_ms: start_ms,
+        to_ms: now_ms,
+        step_ms: STEP_MS,
+        ..LimitReplay::default()
+    };
+    let (mut room, mut units) = (MAX_REPLAYED_SERIES, BTreeSet::new());
+    for Subject { host, current } in subjects {
+        let found = selection.sources(view, host, current.as_ref())?;
+        let needed: usize = found.sources.iter().map(|source| source.parts.len()).sum();
+        // Only the first host is read in part: the answer counts whole hosts.
+        if needed > room && total.hosts_with_data > 0 {
+            break;
+        }
+        total.hosts_read += 1;
+        total.lacks_history |= found.lacks_history;
+        let mut covered_ms = 0;
+        for source in found.sources {
+            let Some(left) = room.checked_sub(source.parts.len()) else {
+                total.truncated = true;
+                break;
+            };
+            room = left;
+            let parts = read::series(view, Tier::Minute, host.as_str(), &source.parts, grid)?;
+            let parts = parts.unwrap_or_default();
+            let steps = steps(&source, &parts, grid);
+            let Some(first) = parts.first().filter(|_| !steps.is_empty()) else { continue };
+            let name = MetricName::of_resource(&source.name);
+            let of_family = name.family().filter(|it| it.kind != "figure").map(|it| it.unit);
+            let unit = of_family.or(first.unit.as_deref()).unwrap_or_default();
+            let Some(rule) = limit.for_metric(name, unit) else {
+                total.misfits += 1;
+                continue;
+            };
+            let period_ms = match name.kind {
+                // The last value of a script counts until its next one.
+                "figure" => REPLAYED_MS,
+                _ => first.every_ms.or(found.interval_ms).unwrap_or_default().max(STEP_MS),
+            };
+            let outcome = judge::run(&rule, &steps, STEP_MS, period_ms, now_ms);
+            covered_ms = covered_ms.max(outcome.covered_ms);
+            units.insert(Box::<str>::from(unit));
+            total.is_estimated |= source.is_estimated();
+            add(&mut total, host, &source, &steps, &outcome);
+        }
+        total.hosts_with_data += u64::from(covered_ms > 0);
+        total.covered_ms += covered_ms;
+    }
+    total.covered_ms /= total.hosts_with_data.max(1);
+    total.most.sort_by_key(|one| Reverse((one.alerts, one.last_ms)));
+    total.most.truncate(NAMED);
+    if units.len() == 1 {
+        total.unit = units.pop_first();
+    } else {
+        (total.lowest, total.highest) = (None, None);
+    }
+    Ok(total)
+}
+
+/// The minutes in which `source` has values.
+fn steps(source: &Source, parts: &[Series], grid: Grid) -> Vec<Step> {
+    let step = |(column, start_ms): (usize, u64)| {
+        let cells = parts.iter().map(|part| &part.cells[column]).filter(|cell| cell.samples > 0);
+        let values = cells.map(|it| [it.minimum.to_f64(), it.average(), it.maximum.to_f64()]);
+        let largest = values.reduce(|one, other| [0, 1, 2].map(|at| one[at].max(other[at])))?;
+        let [one, average, other] = largest.map(|value| source.offset + source.factor * value);
+        Some(Step { start_ms, lowest: one.min(other), average, highest: one.max(other) })
+    };
+    grid.starts_ms().enumerate().filter_map(step).collect()
+}
+
+fn add(
+    total: &mut LimitReplay,
+    host: &HostName,
+    source: &Source,
+    steps: &[Step],
+    outcome: &Outcome,
+) {
+    total.alerts += outcome.alerts;
+    total.raised_ms += outcome.raised_ms;
+    total.brief_peaks += outcome.brief_peaks;
+    total.lowest = steps.iter().map(|step| step.lowest).chain(total.lowest).reduce(f64::min);
+    total.highest = steps.iter().map(|step| step.highest).chain(total.highest).reduce(f64::max);
+    if let Some(last_ms) = outcome.last_ms {
+        let (host, metric) = (host.as_str().into(), source.name.clone());
+        total.most.push(ReplayedMetric { host, metric, alerts: outcome.alerts, last_ms });
+    }
+}

@@ -1,0 +1,140 @@
+//! Finds the series in history behind the metrics that a name or a pattern selects.
+//!
+//! Some metrics that have limits are not stored, and follow from others: the load per core, the hottest
+//! sensor, the busier direction of an interface, and bytes of disks, memory and swap.
+
+use resources_core::contract::{Column, HostName};
+use resources_core::glob::GlobError;
+use resources_core::metric::{Metric, MetricName, MetricPattern};
+
+use crate::fleet::Current;
+use crate::history::{View, read};
+
+/// The metrics that a limit is for.
+#[derive(Debug)]
+pub(crate) struct Selection {
+    text: String,
+    /// `None` for a name.
+    pattern: Option<MetricPattern>,
+}
+
+/// One metric: `offset + factor ×` the largest of its `parts`.
+#[derive(Debug, PartialEq)]
+pub(super) struct Source {
+    pub(super) name: Box<str>,
+    pub(super) parts: Vec<Box<str>>,
+    pub(super) factor: f64,
+    pub(super) offset: f64,
+}
+
+/// The selected metrics of one host.
+#[derive(Debug, Default)]
+pub(super) struct Found {
+    pub(super) sources: Vec<Source>,
+    /// Whether one is neither stored nor follows from others.
+    pub(super) lacks_history: bool,
+    /// The time between the host's samples.
+    pub(super) interval_ms: Option<u64>,
+}
+
+impl Source {
+    fn stored(name: &str) -> Self {
+        Self { name: name.into(), parts: vec![name.into()], factor: 1.0, offset: 0.0 }
+    }
+
+    pub(super) fn is_estimated(&self) -> bool {
+        self.factor != 1.0
+    }
+
+    /// The source of a metric without history. `now` has all metrics of its host.
+    fn derived(name: MetricName<'_>, now: &[Metric<'_>], cores: u16) -> Option<Self> {
+        let value = |kind: &str| {
+            let found = now.iter().find(|it| it.name.kind == kind && it.name.item == name.item);
+            found.map(|metric| metric.value)
+        };
+        let item = name.item.unwrap_or_default();
+        let share = |of: &str, total: &str| Some((vec![of.to_owned()], value(total)? / 100.0));
+        let (parts, factor) = match name.kind {
+            "load" if cores > 0 => (vec!["load_1m".to_owned()], 1.0 / f64::from(cores)),
+            "temperature" => {
+                let sensors = now.iter().filter(|it| it.name.kind == name.kind && it.has_history());
+                (sensors.map(|sensor| sensor.name.to_string()).collect(), 1.0)
+            }
+            "network" => {
+                (["received", "transmitted"].map(|way| format!("{name}:{way}")).into(), 1.0)
+            }
+            "disk_used" | "disk_free" => share(&format!("disk:{item}"), "disk_total")?,
+            "inodes_used" => share(&format!("inodes:{item}"), "inodes_total")?,
+            "memory_used_bytes" => share("memory", "memory_total_bytes")?,
+            "memory_cached_bytes" => share("memory_cached", "memory_total_bytes")?,
+            "memory_free_bytes" => share("memory_free", "memory_total_bytes")?,
+            "swap_used_bytes" => share("swap", "swap_total_bytes")?,
+            _ => return None,
+        };
+        let (factor, offset) =
+            if name.kind == "disk_free" { (-factor, 100.0 * factor) } else { (factor, 0.0) };
+        let parts = parts.into_iter().map(String::into_boxed_str).collect();
+        Some(Self { name: name.to_string().into(), parts, factor, offset })
+    }
+}
+
+impl Selection {
+    /// Reads a name or a pattern, as a key of `metrics` in the rules.
+    pub(crate) fn new(text: &str) -> Result<Self, GlobError> {
+        let text = MetricName::of_resource(text).to_string();
+        let is_pattern = text.contains(['*', '?', '[', '{']);
+        let pattern = is_pattern.then(|| MetricPattern::new(&text)).transpose()?;
+        Ok(Self { text, pattern })
+    }
+
+    /// Whether a metric can have this name. Any pattern may match one.
+    pub(crate) fn can_match(&self) -> bool {
+        self.pattern.is_some() || MetricName::of_resource(&self.text).can_exist()
+    }
+
+    /// As in the observer, a pattern matches an availability only if it names that column.
+    fn matches(&self, name: MetricName<'_>) -> bool {
+        let Some(pattern) = &self.pattern else { return name.is(&self.text) };
+        let names_state = self.text.rsplit(':').next() == Some(Column::STATE);
+        pattern.matches(name) && (name.column != Some(Column::STATE) || names_state)
+    }
+
+    pub(super) fn sources(
+        &self,
+        view: View<'_>,
+        host: &HostName,
+        current: Option<&Current>,
+    ) -> rusqlite::Result<Found> {
+        let mut found = Found::default();
+        let fields = current.and_then(Current::last_fields);
+        let (mut now, mut cores) = (Vec::new(), 0);
+        if let Some(fields) = &fields {
+            fields.sample().each_metric(|metric| now.push(metric));
+            (found.interval_ms, cores) = (fields.interval_ms(), fields.cores());
+        }
+        let is_skipped = |metric: &Metric<'_>| metric.is_duplicate && self.pattern.is_some();
+        for metric in now.iter().filter(|it| !it.has_history() && self.matches(it.name)) {
+            match Source::derived(metric.name, &now, cores) {
+                Some(_) if is_skipped(metric) => {}
+                Some(source) => found.sources.push(source),
+                None => found.lacks_history = true,
+            }
+        }
+        if self.pattern.is_none() {
+            let family = MetricName::of_resource(&self.text).family();
+            if family.is_none_or(|family| family.has_history) {
+                found.sources.push(Source::stored(&self.text));
+            }
+            return Ok(found);
+        }
+        // History also has the items that are gone by now.
+        let stored = read::series_of_host(view, host.clone())?.into_iter().flat_map(|it| it.series);
+        for series in stored {
+            let name = MetricName::of_resource(&series.resource);
+            if self.matches(name) && !now.iter().any(|it| it.name == name && is_skipped(it)) {
+                found.sources.push(Source::stored(&series.resource));
+            }
+        }
+        Ok(found)
+    }
+}
