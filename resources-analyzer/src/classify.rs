@@ -14,24 +14,27 @@ use crate::thresholds::{HostThresholds, Resource, ThresholdRules};
 /// measure with `system`.
 #[must_use]
 pub fn classify(measure: &Measure, thresholds: &ThresholdRules) -> Levels {
-    levels(measure, thresholds, measure.system.is_some())
+    let has_label = |name: &str, value: &str| measure.labels.get(name) == Some(value);
+    levels(measure, &thresholds.for_labelled(&measure.host, has_label), measure.system.is_some())
 }
 
 /// The same for a whole message. Its earlier samples stay unread: readers get the thresholds, and
 /// work out those levels themselves.
-pub(crate) fn classify_message(received: &ReceivedMeasure<'_>, rules: &ThresholdRules) -> Levels {
+pub(crate) fn classify_message(
+    received: &ReceivedMeasure<'_>,
+    thresholds: &HostThresholds<'_>,
+) -> Levels {
     let measure = received.measure();
-    levels(measure, rules, measure.system.is_some() || received.has_earlier())
+    levels(measure, thresholds, measure.system.is_some() || received.has_earlier())
 }
 
-fn levels(measure: &Measure, thresholds: &ThresholdRules, states_thresholds: bool) -> Levels {
-    let thresholds = thresholds.for_host(&measure.host);
+fn levels(measure: &Measure, thresholds: &HostThresholds<'_>, states_thresholds: bool) -> Levels {
     let (mut resources, mut stated) = (Vec::with_capacity(3 + measure.disks.len()), Vec::new());
     let sample = Sample::from(measure);
     for family in Family::WITH_LEVEL {
         sample.each_of(family, |metric| {
             let Some(resource) = Resource::of(metric.name) else { return };
-            resources.push(level_of(resource, metric.value, &thresholds));
+            resources.push(level_of(resource, metric.value, thresholds));
             if states_thresholds {
                 stated.push(ResourceThresholds::new(resource.name(), thresholds.of(resource)));
             }

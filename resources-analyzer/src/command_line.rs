@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use clap::Parser;
+use resources_core::editing::SettingsDir;
 use resources_core::service::{self, ServiceArgs};
 
 use crate::config::AnalyzerArgs;
@@ -28,6 +29,9 @@ pub struct CommandLine {
 
     #[command(flatten)]
     pub analyzer: AnalyzerArgs,
+
+    #[command(flatten)]
+    pub folder: SettingsDir,
 
     /// Longest time that an analysis waits to be published together with others, at most 50ms. That
     /// saves the broker and all readers CPU; 0ms turns batching off.

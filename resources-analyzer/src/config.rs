@@ -1,11 +1,14 @@
 //! Settings of the analyzer, checked before anything starts.
 
+mod editing;
+
 use std::num::NonZeroU16;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 use clap::builder::TypedValueParser as _;
 use resources_core::contract::Thresholds;
+use resources_core::editing::{SettingsDir, follow};
 use resources_core::service::Failure;
 use resources_core::service::reload::{Format, Source};
 use resources_core::text::parse_percentage;
@@ -133,16 +136,19 @@ impl AnalyzerArgs {
     /// As [`settings`](Self::settings), unless the last good file is stored in the folder that systemd
     /// names in `STATE_DIRECTORY`.
     pub fn reloading(&self) -> Result<(Settings, watch::Receiver<ThresholdRules>), Failure> {
-        let mut thresholds = match &self.thresholds.file {
-            None => watch::channel(self.thresholds.rules()?).1,
-            Some(path) => {
-                let folders = std::env::var_os("STATE_DIRECTORY").filter(|list| !list.is_empty());
-                let folder = folders.and_then(|list| std::env::split_paths(&list).next());
-                let mut source = Source::new(path);
-                source.copy = folder.map(|folder| folder.join("thresholds.toml"));
-                source.follow(self.thresholds.clone())?
-            }
-        };
+        self.editable(&SettingsDir::default())
+    }
+
+    /// Like [`reloading`](Self::reloading), joined with the settings that the page makes in `folder`.
+    ///
+    /// # Errors
+    /// As [`reloading`](Self::reloading).
+    pub fn editable(
+        &self,
+        folder: &SettingsDir,
+    ) -> Result<(Settings, watch::Receiver<ThresholdRules>), Failure> {
+        let source = self.thresholds.file.as_deref().map(|path| source(path, "thresholds.toml"));
+        let mut thresholds = follow(self.thresholds.clone(), source, folder)?;
         let rules = thresholds.borrow_and_update().clone();
         let hosts = self.follow_hosts()?;
         Ok((Settings { rules, hosts, prefetch: self.prefetch, window: self.window }, thresholds))
@@ -150,12 +156,17 @@ impl AnalyzerArgs {
 
     fn follow_hosts(&self) -> Result<Option<watch::Receiver<Hosts>>, Failure> {
         let Some(path) = &self.hosts_file else { return Ok(None) };
-        let folders = std::env::var_os("STATE_DIRECTORY").filter(|list| !list.is_empty());
-        let folder = folders.and_then(|list| std::env::split_paths(&list).next());
-        let mut source = Source::new(path);
-        source.copy = folder.map(|folder| folder.join("hosts.toml"));
-        source.follow(HostsFile).map(Some)
+        source(path, "hosts.toml").follow(HostsFile).map(Some)
     }
+}
+
+/// The file `path`, whose last good text is stored as `copy` in the folder that systemd names.
+fn source(path: &Path, copy: &str) -> Source {
+    let folders = std::env::var_os("STATE_DIRECTORY").filter(|list| !list.is_empty());
+    let folder = folders.and_then(|list| std::env::split_paths(&list).next());
+    let mut source = Source::new(path);
+    source.copy = folder.map(|folder| folder.join(copy));
+    source
 }
 
 impl Format for ThresholdArgs {

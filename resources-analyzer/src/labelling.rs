@@ -53,6 +53,18 @@ impl Labeller {
         self.outdated = self.known.keys().cloned().collect();
     }
 
+    /// The label `name` of the host of `measure`. Most samples have no labels, so the last ones count.
+    pub(crate) fn label_of<'a>(&'a self, measure: &'a Measure, name: &str) -> Option<&'a str> {
+        let own = match measure.system {
+            Some(_) => Some(&measure.labels),
+            None => self.known.get(&measure.host).map(|facts| &facts.labels),
+        };
+        self.hosts
+            .labels(&measure.host)
+            .and_then(|added| added.get(name))
+            .or_else(|| own?.get(name))
+    }
+
     /// The `body` of `received` with the hub's labels; `None` if it stays as it is.
     pub(crate) fn label(&mut self, received: &ReceivedMeasure<'_>, body: &[u8]) -> Option<Vec<u8>> {
         let measure = received.measure();

@@ -25,7 +25,7 @@ fn start(args: &CommandLine) -> Result<(), Failure> {
         return check(args);
     }
     args.service.run(NAME, || {
-        let (settings, thresholds) = args.analyzer.reloading()?;
+        let (settings, thresholds) = args.analyzer.editable(&args.folder)?;
         tracing::info!(
             prefetch = settings.prefetch,
             window = settings.window,

@@ -22,7 +22,7 @@ use crate::classify::classify_message;
 use crate::config::Settings;
 use crate::labelling::Labeller;
 use crate::rises::Rises;
-use crate::thresholds::ThresholdRules;
+use crate::thresholds::{HostThresholds, ThresholdRules};
 
 /// How often counts are checked.
 const TICK: Duration = Duration::from_secs(10);
@@ -264,11 +264,13 @@ fn analyse(
     let received = ReceivedMeasure::decode(&delivery.topic, &delivery.body, now_ms)?;
     let measure = received.measure();
     figures.lag.observe(metrics::seconds_between(measure.timestamp_ms, now_ms));
+    let has_label = |name: &str, value: &str| labeller.label_of(measure, name) == Some(value);
+    let thresholds = rules.for_labelled(&measure.host, has_label);
     // Labels never cost a sample, such as one that they take over the limit of size.
     let labelled = labeller.label(&received, &delivery.body).and_then(|body| {
-        analysis(&ReceivedMeasure::decode(&delivery.topic, &body, now_ms).ok()?, rules).ok()
+        analysis(&ReceivedMeasure::decode(&delivery.topic, &body, now_ms).ok()?, &thresholds).ok()
     });
-    let (levels, body) = labelled.map_or_else(|| analysis(&received, rules), Ok)?;
+    let (levels, body) = labelled.map_or_else(|| analysis(&received, &thresholds), Ok)?;
     let has_risen = rises.note(&measure.host, &levels, &body);
     let message = Message {
         topic: Topic::from(RoutingKey::new(measure.host.clone(), Kind::Analysis)),
@@ -282,9 +284,9 @@ fn analyse(
 /// The levels of a measure, and the body of its analysis.
 fn analysis(
     received: &ReceivedMeasure<'_>,
-    rules: &ThresholdRules,
+    thresholds: &HostThresholds<'_>,
 ) -> Result<(Levels, Vec<u8>), Rejection> {
-    let levels = classify_message(received, rules);
+    let levels = classify_message(received, thresholds);
     received.analysis(&levels).map(|body| (levels, body))
 }
 

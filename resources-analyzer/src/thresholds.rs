@@ -4,7 +4,7 @@ mod file;
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::{HostName, Thresholds};
+use resources_core::contract::{HostName, Labels, Thresholds};
 use resources_core::glob::Glob;
 use resources_core::metric::MetricName;
 use resources_core::service::settings_file::{
@@ -95,9 +95,17 @@ impl Table {
 pub struct ThresholdRules {
     /// For every host; flags change it.
     pub(crate) default: Table,
-    /// Each with its patterns of host names.
-    groups: Vec<(Vec<Glob>, Table)>,
+    groups: Vec<Group>,
     hosts: BTreeMap<HostName, Table>,
+}
+
+/// The thresholds of the hosts that match a pattern and have all the labels.
+#[derive(Debug, Clone)]
+struct Group {
+    /// `None` for a group that only has labels.
+    patterns: Option<Vec<Glob>>,
+    labels: Labels,
+    table: Table,
 }
 
 impl ThresholdRules {
@@ -119,18 +127,30 @@ impl ThresholdRules {
         let file = file::read(text)?;
         let groups = file.group.into_iter().map(|group| {
             let group = group.into_inner();
-            (group.hosts.iter().flat_map(HostPatterns::globs).collect(), group.into_table())
+            let patterns = group.hosts.as_ref().map(HostPatterns::globs);
+            Group { patterns, labels: group.labels.clone(), table: group.into_table() }
         });
         Ok(Self { default: file.default, groups: groups.collect(), hosts: file.host })
     }
 
-    /// The thresholds of one host.
+    /// The thresholds of one host without labels.
     #[must_use]
     pub fn for_host(&self, host: &HostName) -> HostThresholds<'_> {
-        let is_member = |(patterns, _): &&(Vec<Glob>, Table)| {
-            patterns.iter().any(|pattern| pattern.matches(host.as_str()))
+        self.for_labelled(host, |_, _| false)
+    }
+
+    /// The thresholds of one host. `has_label` is asked with a name and a value.
+    pub(crate) fn for_labelled(
+        &self,
+        host: &HostName,
+        has_label: impl Fn(&str, &str) -> bool,
+    ) -> HostThresholds<'_> {
+        let matches = |patterns: &Vec<Glob>| patterns.iter().any(|it| it.matches(host.as_str()));
+        let is_member = |group: &&Group| {
+            group.patterns.as_ref().is_none_or(matches)
+                && group.labels.iter().all(|(name, value)| has_label(name, value))
         };
-        let groups = self.groups.iter().rev().filter(is_member).map(|(_, table)| table).collect();
+        let groups = self.groups.iter().rev().filter(is_member).map(|it| &it.table).collect();
         HostThresholds { own: self.hosts.get(host), groups, default: &self.default }
     }
 }

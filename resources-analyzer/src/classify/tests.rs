@@ -229,7 +229,9 @@ fn an_earlier_sample_gets_the_levels_that_it_would_get_alone() {
     let samples = [full, plain, empty, newest].map(|sample| serde_json::to_vec(&sample).unwrap());
     let analysis = |body: &[u8]| {
         let received = ReceivedMeasure::decode("web-1.eu.example.com.measure", body, 0).unwrap();
-        received.analysis(&classify_message(&received, &rules)).unwrap()
+        received
+            .analysis(&classify_message(&received, &rules.for_host(&received.measure().host)))
+            .unwrap()
     };
     let key = "web-1.eu.example.com.analysis";
     let message = AnalysisMessage::decode(key, &analysis(&Earlier::join(&samples))).unwrap();

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::{HostName, Thresholds};
+use resources_core::contract::{HostName, Labels, Thresholds};
 use resources_core::service::settings_file::{HostPatterns, Mistake, by_mount_point};
 use serde::Deserialize;
 use toml::Spanned;
@@ -22,12 +22,14 @@ pub(super) struct ThresholdFile {
     old_group: Vec<Spanned<Group>>,
 }
 
-/// Thresholds of the hosts that match a pattern.
+/// Thresholds of the hosts that match a pattern and have all the labels.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of thresholds, as in [[group]]")]
 pub(super) struct Group {
     #[serde(alias = "pattern")]
     pub(super) hosts: Option<HostPatterns>,
+    #[serde(default)]
+    pub(super) labels: Labels,
     cpu: Option<Thresholds>,
     memory: Option<Thresholds>,
     swap: Option<Thresholds>,
@@ -50,8 +52,11 @@ pub(super) fn read(text: &str) -> Result<ThresholdFile, Mistake> {
     let mut file = ThresholdFile::deserialize(Deserializer::from(document))?;
     file.group.append(&mut file.old_group);
     file.group.sort_by_key(|group| group.span().start);
-    match file.group.iter().find(|group| group.get_ref().hosts.is_none()) {
-        Some(group) => Err(Mistake::of(group, "a [[group]] needs hosts, such as \"db-*\"")),
+    let is_of_none = |group: &Group| group.hosts.is_none() && group.labels.is_empty();
+    match file.group.iter().find(|group| is_of_none(group.get_ref())) {
+        Some(group) => {
+            Err(Mistake::of(group, "a [[group]] needs hosts, such as \"db-*\", or labels"))
+        }
         None => Ok(file),
     }
 }
