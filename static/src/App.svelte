@@ -8,6 +8,7 @@
   import MoreMenu from './components/MoreMenu.svelte';
   import Notice from './components/Notice.svelte';
   import OpenWarning from './components/OpenWarning.svelte';
+  import SettingsLink from './components/SettingsLink.svelte';
   import SignIn from './components/SignIn.svelte';
   import ThemeToggle from './components/ThemeToggle.svelte';
   import ViewSwitch from './components/ViewSwitch.svelte';
@@ -47,6 +48,7 @@
     compare: () => import('./views/Compare.svelte'),
     wall: () => import('./views/Wall.svelte'),
     status: () => import('./views/Status.svelte'),
+    settings: () => import('./views/Settings.svelte'),
   };
 
   const notice = $derived(visitor.mustSignIn ? null : connection.notice);
@@ -177,7 +179,7 @@
         <ViewSwitch />
       {/if}
       <div class="corner">
-        {#if !visitor.mustSignIn}<MoreMenu />{/if}
+        {#if !visitor.mustSignIn}<MoreMenu /><SettingsLink />{/if}
         <ThemeToggle />
         {#if !visitor.mustSignIn}<AccountMenu />{/if}
       </div>

@@ -2,6 +2,11 @@
 
 import { parseJson, restored } from './direction';
 
+interface Details {
+  readonly field?: readonly string[];
+  readonly text?: string;
+}
+
 /** The server could not be reached, or it refused the request. */
 export class RequestError extends Error {
   override readonly name = 'RequestError';
@@ -9,11 +14,17 @@ export class RequestError extends Error {
   readonly status: number | undefined;
   /** The error as the server put it; `undefined` when a proxy in between answered. */
   readonly sentence: string | undefined;
+  /** The keys that lead to the value that was refused. */
+  readonly field: readonly string[];
+  /** A change as text, for the file of a service that runs elsewhere. */
+  readonly text: string | undefined;
 
-  constructor(message: string, status?: number, sentence?: string) {
+  constructor(message: string, status?: number, sentence?: string, details?: Details) {
     super(message);
     this.status = status;
     this.sentence = sentence;
+    this.field = details?.field ?? [];
+    this.text = details?.text;
   }
 }
 
@@ -57,7 +68,9 @@ export async function request(
     if (body !== undefined || text === '') return body;
     throw new RequestError('something unexpected', response.status);
   }
-  throw new RequestError(`status ${response.status}`, response.status, errorOf(body));
+  const sentence = errorOf(body);
+  const details = sentence === undefined ? undefined : (body as Details);
+  throw new RequestError(`status ${response.status}`, response.status, sentence, details);
 }
 
 /** `undefined` for text that is not JSON, as an empty answer or that of a proxy. */

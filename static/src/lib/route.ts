@@ -11,6 +11,7 @@ export const VIEWS = [
   'compare',
   'wall',
   'status',
+  'settings',
   'host',
   'check',
 ] as const;
@@ -28,6 +29,7 @@ const PATHS: Readonly<Record<PlainView, string>> = {
   compare: '/compare',
   wall: '/wall',
   status: '/status',
+  settings: '/settings',
 };
 
 /** State of a view that is part of the address. */
@@ -53,7 +55,7 @@ export interface Query {
   readonly host?: string;
   readonly resource?: string;
   readonly kind?: string;
-  /** The tab of a host's page. */
+  /** The tab of a host's page, or the section of the settings. */
   readonly tab?: string;
   /** The item whose charts are open, such as `container:db`. */
   readonly item?: string;

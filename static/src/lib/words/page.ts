@@ -130,3 +130,5 @@ export function startTracker(pageHost: string): { command: string; fillIn: strin
     : 'Replace USER, PASSWORD and BROKER, the address at which that machine reaches the broker.';
   return { command: 'resources-tracker --broker-url URL', fillIn: `URL is ${urls}. ${replace}` };
 }
+
+export const SETTINGS_WORD = 'Settings';

@@ -1,0 +1,82 @@
+/**
+ * Counts the actions of a job, by mouse and by keyboard.
+ *
+ * An action is one click or key that opens, chooses or submits. Typing and moving the focus are none.
+ */
+
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+
+/** A control that needs more is not within reach. */
+const MOST_TABS = 150;
+
+class Hands {
+  count = 0;
+  #page;
+
+  /** `way` is `mouse` or `keyboard`. */
+  constructor(page, way) {
+    this.#page = page;
+    this.way = way;
+  }
+
+  /** Uses a link, button, summary, checkbox or radio button. */
+  async use(control) {
+    this.count += 1;
+    if (this.way === 'mouse') return control.click();
+    const type = await control.getAttribute('type');
+    await this.#reach(control);
+    return this.#page.keyboard.press(type === 'checkbox' || type === 'radio' ? 'Space' : 'Enter');
+  }
+
+  /** Chooses the option with `label` of a `select`. */
+  async choose(control, label) {
+    this.count += 1;
+    if (this.way === 'mouse') return control.selectOption({ label });
+    await this.#reach(control);
+    await this.#page.keyboard.type(label);
+    return assert.equal((await control.locator('option:checked').textContent()).trim(), label);
+  }
+
+  /** Replaces the text of a field. */
+  async type(field, text) {
+    if (this.way === 'keyboard') await this.#reach(field);
+    await field.fill(text);
+  }
+
+  /** Moves the focus with Tab, and with the arrows within a group of radio buttons. */
+  async #reach(control) {
+    await control.waitFor();
+    const nextKey = (element) => {
+      const focused = document.activeElement;
+      if (focused === element) return undefined;
+      const isRadio = element.type === 'radio' && focused.type === 'radio';
+      const group = (one) => one.name || one.closest('fieldset');
+      if (isRadio && group(focused) === group(element)) return 'ArrowDown';
+      const isBefore =
+        focused.compareDocumentPosition(element) === Node.DOCUMENT_POSITION_PRECEDING;
+      return isBefore ? 'Shift+Tab' : 'Tab';
+    };
+    for (let keys = 0; keys < MOST_TABS; keys += 1) {
+      const key = await control.evaluate(nextKey);
+      if (key === undefined) return;
+      await this.#page.keyboard.press(key);
+    }
+    assert.fail(`the keyboard does not reach ${control}`);
+  }
+}
+
+/**
+ * Two tests of a job, which may take `most` actions. `work` gets the hands for `stage.page`, opens the
+ * fleet, and checks the result. `hands.way` makes its names differ.
+ */
+export function job(stage, name, most, work) {
+  for (const way of ['mouse', 'keyboard']) {
+    it(`${name} in at most ${most} actions by ${way}`, async (test) => {
+      const hands = new Hands(stage.page, way);
+      await work(hands);
+      test.diagnostic(`${hands.count} actions`);
+      assert.ok(hands.count > 0 && hands.count <= most, `${hands.count} actions`);
+    });
+  }
+}

@@ -1,0 +1,61 @@
+<!-- A label, its control, a hint, and the refusal of its value. Without children it has an input. -->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import type { HTMLInputAttributes } from 'svelte/elements';
+  import { surroundingForm } from '../../lib/settings/form.svelte';
+  import type { Path } from '../../lib/settings/values';
+  import './settings.css';
+
+  /** For the control. */
+  interface Attributes {
+    id: string;
+    'aria-describedby': string;
+    'aria-invalid': boolean;
+  }
+
+  interface Props extends Omit<HTMLInputAttributes, 'children' | 'value'> {
+    label: string;
+    /** Of its key; `*` stands for any key, or item of a list. */
+    path?: Path | undefined;
+    hint?: string | undefined;
+    value?: string;
+    children?: Snippet<[Attributes]>;
+  }
+  let { label, path, hint, value = $bindable(''), children, ...others }: Props = $props();
+
+  const id = $props.id();
+  const form = surroundingForm();
+  const problem = $derived(path ? (form?.problemAt(path) ?? '') : '');
+  const attributes = $derived({
+    id,
+    'aria-describedby': `${id}-about`,
+    'aria-invalid': problem !== '',
+  });
+
+  $effect(() => path && form?.add([...path]));
+
+  function show(message: HTMLElement) {
+    message.closest('details')?.setAttribute('open', '');
+    document.getElementById(id)?.focus();
+  }
+</script>
+
+<div class="form-field">
+  <label for={id}>{label}</label>
+  {#if children}
+    {@render children(attributes)}
+  {:else}
+    <input
+      autocomplete="off"
+      autocapitalize="off"
+      spellcheck="false"
+      {...others}
+      {...attributes}
+      bind:value
+    />
+  {/if}
+  <div id="{id}-about">
+    {#if problem}<p class="form-problem" role="alert" {@attach show}>{problem}</p>{/if}
+    {#if hint}<p class="form-note">{hint}</p>{/if}
+  </div>
+</div>

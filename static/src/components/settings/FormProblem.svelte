@@ -1,0 +1,15 @@
+<!-- The refusal of a form that no field shows, and the text for a service that runs elsewhere. -->
+<script lang="ts">
+  import type { Form } from '../../lib/settings/form.svelte';
+  import { FORM } from '../../lib/words/settings';
+  import Command from '../Command.svelte';
+  import './settings.css';
+
+  const { form }: { form: Form } = $props();
+</script>
+
+{#if form.problem}<p class="form-problem" role="alert">{form.problem}</p>{/if}
+{#if form.error?.text}
+  <p class="form-note">{FORM.copy}</p>
+  <Command command={form.error.text} />
+{/if}

@@ -1,0 +1,1 @@
+<h3>Notifications</h3>

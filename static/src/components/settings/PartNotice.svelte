@@ -1,0 +1,20 @@
+<!-- Says why the settings of a part cannot be read or saved, or are not in force. -->
+<script lang="ts">
+  import type { Part } from '../../lib/settings/part.svelte';
+  import { SETTINGS } from '../../lib/words/settings';
+  import './settings.css';
+
+  const { part }: { part: Part } = $props();
+  const { state, problem } = $derived(part);
+</script>
+
+{#if problem}
+  <p class="form-problem" role="alert">{problem}</p>
+{:else if state === undefined}
+  <p class="form-note">{SETTINGS.loading}</p>
+{:else if state.editing === 'locked'}
+  <p class="settings-notice">{SETTINGS.locked}</p>
+{:else if !state.is_present}
+  <p class="settings-notice">{SETTINGS.away(state.service)}</p>
+{/if}
+{#if state?.mistake}<p class="form-problem">{state.mistake}.</p>{/if}

@@ -1,0 +1,49 @@
+<!-- A field for a secret, which can be replaced or kept, and never read. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { isHidden, type Hidden, type Path } from '../../lib/settings/values';
+  import { FORM } from '../../lib/words/settings';
+  import Field from './Field.svelte';
+
+  interface Props {
+    label: string;
+    path: Path;
+    hint?: string | undefined;
+    placeholder?: string | undefined;
+    required?: boolean;
+    /** Shows what is typed, as for a URL. */
+    isPlain?: boolean;
+    /** What to send: the typed text, the stand-in of the stored secret, or `undefined` for none. */
+    value: string | Hidden | undefined;
+  }
+  let {
+    label,
+    path,
+    hint,
+    placeholder,
+    required = false,
+    isPlain = false,
+    value = $bindable(),
+  }: Props = $props();
+
+  let stored = $state.raw(untrack(() => (isHidden(value) ? value : undefined)));
+</script>
+
+<Field
+  {label}
+  {path}
+  hint={stored ? FORM.stored : hint}
+  type={isPlain ? 'text' : 'password'}
+  autocomplete={isPlain ? 'off' : 'new-password'}
+  placeholder={stored ? (stored.hint ?? '••••••••') : placeholder}
+  required={required && !stored}
+  bind:value={() => (typeof value === 'string' ? value : ''), (typed) => (value = typed || stored)}
+/>
+{#if stored && !required}
+  <button
+    type="button"
+    class="form-link"
+    aria-label="{FORM.forget}: {label}"
+    onclick={() => (value = stored = undefined)}>{FORM.forget}</button
+  >
+{/if}

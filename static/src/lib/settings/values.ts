@@ -1,0 +1,30 @@
+/** Values in the tables of settings. */
+
+export type Path = readonly string[];
+export type Table = Readonly<Record<string, unknown>>;
+
+/** Stands for a stored secret. Sent back, it keeps that. */
+export interface Hidden {
+  readonly hidden: true;
+  readonly hint?: string;
+}
+
+export const isTable = (value: unknown): value is Table =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+export const isHidden = (value: unknown): value is Hidden =>
+  isTable(value) && value['hidden'] === true;
+
+/** `undefined` where there is nothing. */
+export const valueAt = (tree: unknown, path: Path): unknown =>
+  path.reduce((at, key) => (isTable(at) && Object.hasOwn(at, key) ? at[key] : undefined), tree);
+
+/** Empty where there is no table. */
+export function tableAt(tree: unknown, path: Path): Table {
+  const value = valueAt(tree, path);
+  return isTable(value) ? value : {};
+}
+
+/** Whether `field` is at `path` or below it. `*` in `path` stands for any key. */
+export const isWithin = (field: Path, path: Path): boolean =>
+  field.length >= path.length && path.every((key, at) => key === '*' || key === field[at]);
