@@ -150,13 +150,14 @@ impl AnalyzerArgs {
         let source = self.thresholds.file.as_deref().map(|path| source(path, "thresholds.toml"));
         let mut thresholds = follow(self.thresholds.clone(), source, folder)?;
         let rules = thresholds.borrow_and_update().clone();
-        let hosts = self.follow_hosts()?;
+        let hosts = self.follow_hosts(folder)?;
         Ok((Settings { rules, hosts, prefetch: self.prefetch, window: self.window }, thresholds))
     }
 
-    fn follow_hosts(&self) -> Result<Option<watch::Receiver<Hosts>>, Failure> {
-        let Some(path) = &self.hosts_file else { return Ok(None) };
-        source(path, "hosts.toml").follow(HostsFile).map(Some)
+    fn follow_hosts(&self, page: &SettingsDir) -> Result<Option<watch::Receiver<Hosts>>, Failure> {
+        let source = self.hosts_file.as_deref().map(|path| source(path, "hosts.toml"));
+        let is_used = source.is_some() || page.settings_dir.is_some();
+        is_used.then(|| follow(HostsFile, source, page)).transpose()
     }
 }
 

@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 
 use resources_core::contract::{HostName, Labels};
+use resources_core::editing::{Editable, Part, Refusal, overlay};
 use resources_core::service::Failure;
 use resources_core::service::reload::Format;
 use resources_core::service::settings_file::{self, Mistake, SettingsFileError};
 use serde::Deserialize;
-use toml::Spanned;
+use toml::{Spanned, Table};
 
 /// Most characters of a note.
 const MAX_NOTE: usize = 1_000;
@@ -76,6 +77,15 @@ impl Format for HostsFile {
 
     fn parse(&self, path: &str, text: &str) -> Result<Hosts, Failure> {
         Hosts::parse(path, text).map_err(Failure::settings)
+    }
+}
+
+impl Editable for HostsFile {
+    const PART: Part = Part::Hosts;
+
+    fn join(&self, mut own: Table, page: Table) -> Result<Table, Refusal> {
+        overlay(&mut own, page);
+        Ok(own)
     }
 }
 

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Parser;
+use resources_core::editing::SettingsDir;
 use resources_core::service::reload::Source;
 use resources_core::service::{self, LogArgs};
 
@@ -10,7 +11,8 @@ use resources_core::service::{self, LogArgs};
 pub const DEFAULT_FILE: &str = "/etc/resources/checks.toml";
 
 /// Checks whether services answer, over HTTP, TLS, TCP, ping and DNS, and leaves the results for the
-/// tracker of this machine. It has no link to a broker: its targets come only from its file.
+/// tracker of this machine. It has no link to a broker: its targets come only from files on this
+/// machine.
 #[derive(Debug, Parser)]
 #[command(version, after_help = service::EXIT_CODES)]
 #[doc(hidden)]
@@ -27,6 +29,9 @@ pub struct CommandLine {
         default_value = resources_core::checks::DEFAULT_FOLDER
     )]
     pub output_dir: PathBuf,
+
+    #[command(flatten)]
+    pub page: SettingsDir,
 
     #[command(flatten)]
     pub log: LogArgs,

@@ -5,6 +5,7 @@
 
 mod keys;
 mod kinds;
+mod page;
 mod request;
 mod target;
 

@@ -1,7 +1,7 @@
 //! Checks whether services answer, and writes the results for the tracker of this machine.
 //!
-//! The checker has no link to a broker. Its targets come only from its file, so no message can make it
-//! call an address.
+//! The checker has no link to a broker. Its targets come only from the operator's file and the page's, so
+//! no message can make it call an address.
 
 mod check;
 mod command_line;

@@ -17,7 +17,7 @@ fn start(args: &CommandLine) -> Result<(), Failure> {
         .map_err(Failure::failed)?;
     let outcome = runtime.block_on(async {
         let stop = service::stop_on_signal().map_err(Failure::failed)?;
-        Checker::open(args.source(), &args.output_dir)?.run(stop).await
+        Checker::open(Some(args.source()), &args.page, &args.output_dir)?.run(stop).await
     });
     // Not waited for: the lookup of a name cannot be cancelled.
     runtime.shutdown_background();

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use resources_core::contract::{FileMistake, List};
+use resources_core::editing::{self, SettingsDir};
 use resources_core::service::reload::{Format as _, Source};
 use resources_core::service::{Failure, mistakes, now_ms};
 use tokio::sync::watch;
@@ -35,13 +36,17 @@ pub struct Checker {
 }
 
 impl Checker {
-    /// Reads `source`, and opens the `folder` of the list. Needs a runtime.
+    /// Reads `source` and the checks of the `page`, and opens the `folder` of the list. Needs a runtime.
     ///
     /// # Errors
     /// When the folder cannot be used, or a file that must exist cannot be read or has a mistake.
-    pub fn open(source: Source, folder: &Path) -> Result<Self, Failure> {
+    pub fn open(
+        source: Option<Source>,
+        page: &SettingsDir,
+        folder: &Path,
+    ) -> Result<Self, Failure> {
         let mut folder = Folder::open(folder)?;
-        let checks = source.follow(ChecksFile).inspect_err(|failure| {
+        let checks = editing::follow(ChecksFile, source, page).inspect_err(|failure| {
             folder.write(list::outline().with_error(&format!("no check runs: {failure}")));
         })?;
         crate::allow_open_files();
@@ -123,9 +128,11 @@ impl Checker {
         pace.period_ms = shortest.map(|period| milliseconds(period.min(PERIOD)));
     }
 
-    fn mistake(&self) -> Option<Box<str>> {
+    /// The cause of a mistake in a file, and what is in force meanwhile.
+    fn mistake(&self) -> Option<(Box<str>, String)> {
         let mistakes = self.mistakes.borrow();
-        mistakes.iter().find(|it| &*it.settings == ChecksFile::NAME)?.cause.clone()
+        let mistake = mistakes.iter().find(|it| &*it.settings == ChecksFile::NAME)?;
+        Some((mistake.cause.clone()?, mistake.effect.to_string()))
     }
 
     fn list(&self, schedule: &Schedule, start_ms: u64) -> List {
@@ -133,10 +140,8 @@ impl Checker {
         list.items =
             schedule.shown().map(|(it, result)| list::item(it, result, start_ms)).collect();
         match (self.mistake(), list.items.is_empty()) {
-            (Some(cause), true) => list.with_error(&format!("no check runs: {cause}")),
-            (Some(cause), false) => {
-                list.with_hint(&format!("The previous checks stay in force: {cause}"))
-            }
+            (Some((cause, _)), true) => list.with_error(&format!("no check runs: {cause}")),
+            (Some((cause, effect)), false) => list.with_hint(&format!("{effect}: {cause}")),
             (None, is_empty) => {
                 list.ended = is_empty;
                 list

@@ -100,7 +100,10 @@ impl Server {
     /// # Errors
     /// When the address cannot be bound, or a file cannot be used: history, users or the certificate.
     pub async fn bind(settings: Settings, bus: Bus) -> Result<Self, Failure> {
-        let status_file = status_page::follow(settings.args.status.status_page.as_deref())?;
+        let status_file = status_page::follow(
+            settings.args.status.status_page.as_deref(),
+            &settings.args.edit.folder,
+        )?;
         Self::bind_with(settings, bus, status_file).await
     }
 

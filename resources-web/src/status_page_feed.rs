@@ -195,7 +195,7 @@ impl Feed {
             };
             tracing::warn!(
                 "the status page shows the {kind} {name} as unknown, because no such {kind} \
-                 reports; if the name is wrong, correct it in the file of --status-page"
+                 reports; if the name is wrong, correct it in the settings of the status page"
             );
         }
         self.missing = missing;

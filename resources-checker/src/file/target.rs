@@ -119,6 +119,13 @@ impl Target {
         Ok(Self { scheme, url, host, port, asked })
     }
 
+    /// Whether the URL says more than [`shown`](Self::shown).
+    pub(super) fn has_secret(&self) -> bool {
+        let url = &self.url;
+        matches!(self.scheme, Scheme::Http | Scheme::Https)
+            && (url.path() != "/" || url.query().is_some() || url.authority().contains('@'))
+    }
+
     /// The part that is no secret.
     pub(super) fn shown(&self) -> String {
         let mut shown = format!("{}://{}", self.scheme.name(), self.host);

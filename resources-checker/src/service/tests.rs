@@ -26,6 +26,10 @@ fn files(folder: &TempDir) -> (PathBuf, PathBuf) {
     (folder.path().join("checks.toml"), folder.path().join("out"))
 }
 
+fn open(source: Source, out: &Path) -> Result<Checker, Failure> {
+    Checker::open(Some(source), &SettingsDir::default(), out)
+}
+
 fn state(list: &List) -> Option<ItemState> {
     list.items.first()?.state
 }
@@ -37,9 +41,9 @@ async fn the_list_follows_the_target_and_the_file() {
     let mut source = Source::new(&file);
     source.is_optional = true;
     let stop = CancellationToken::new();
-    let running = tokio::spawn(Checker::open(source.clone(), &out).unwrap().run(stop.clone()));
+    let running = tokio::spawn(open(source.clone(), &out).unwrap().run(stop.clone()));
     list_when(&folder, |list| list.ended).await;
-    assert!(Checker::open(source, &out).unwrap_err().to_string().contains("another checker"));
+    assert!(open(source, &out).unwrap_err().to_string().contains("another checker"));
 
     let target = TcpListener::bind("127.0.0.1:0").unwrap();
     let text =
@@ -65,6 +69,6 @@ async fn a_checker_that_cannot_start_leaves_the_cause_in_its_list() {
     let folder = tempfile::tempdir().unwrap();
     let (file, out) = files(&folder);
     std::fs::write(&file, "\n[check.db").unwrap();
-    assert!(Checker::open(Source::new(&file), &out).is_err());
+    assert!(open(Source::new(&file), &out).is_err());
     assert!(list_when(&folder, |_| true).await.error.unwrap().contains("line 2"));
 }

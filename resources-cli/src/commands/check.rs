@@ -3,12 +3,13 @@
 mod import;
 
 use std::fmt::Write as _;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use futures_util::stream::{self, StreamExt as _};
 use resources_checker::{Check, ChecksFile, DEFAULT_FILE, Outcome, Status, allow_open_files};
 use resources_core::checks::{CERTIFICATE_LEFT_PERCENT, Number};
+use resources_core::editing::{self, SettingsDir};
 use resources_core::service::reload::Source;
 use resources_core::service::{Failure, Unit, now_ms};
 use resources_core::text::number;
@@ -34,6 +35,11 @@ pub(crate) struct CheckArgs {
     /// Run only these checks of the file.
     #[arg(value_name = "NAME")]
     names: Vec<String>,
+
+    /// Also run the checks that were made on the page, from this folder of settings. With the default
+    /// file, that is the folder of resources-checker.service.
+    #[arg(long, value_name = "FOLDER")]
+    settings_dir: Option<PathBuf>,
 
     /// Print one line of JSON for each check.
     #[arg(long)]
@@ -74,10 +80,12 @@ pub(crate) async fn run(args: CheckArgs, stop: CancellationToken) -> Result<(), 
     }
 }
 
-fn select(CheckArgs { target, names, .. }: &CheckArgs) -> Result<Vec<Check>, Failure> {
+fn select(
+    CheckArgs { target, names, settings_dir, .. }: &CheckArgs,
+) -> Result<Vec<Check>, Failure> {
     let mut checks = if target.contains("://") {
         vec![Check::of_url(target).map_err(Failure::settings)?]
-    } else if Path::new(target).try_exists().is_ok_and(|exists| !exists) {
+    } else if target != DEFAULT_FILE && Path::new(target).try_exists().is_ok_and(|exists| !exists) {
         // It may be a URL without its scheme, with a secret in it.
         let file = target.split(['?', '@']).next().filter(|file| file == target);
         return Err(Failure::settings(format_args!(
@@ -87,8 +95,13 @@ fn select(CheckArgs { target, names, .. }: &CheckArgs) -> Result<Vec<Check>, Fai
         )));
     } else {
         // The file of the service may name secrets in its variables.
-        Unit::adopt("resources-checker.service", true)?;
-        Source::new(target).read(&ChecksFile)?
+        let unit = Unit::adopt("resources-checker.service", true)?;
+        let mut source = Source::new(target);
+        source.is_optional = target == DEFAULT_FILE;
+        let of_unit =
+            unit.filter(|_| source.is_optional).and_then(|it| it.path("RESOURCES_SETTINGS_DIR"));
+        let page = SettingsDir { settings_dir: settings_dir.clone().or(of_unit) };
+        editing::read(&ChecksFile, Some(&source), &page)?
     };
     let is_known = |name: &&String| checks.iter().any(|check| *check.name == ***name);
     if let Some(name) = names.iter().find(|name| !is_known(name)) {

@@ -205,7 +205,14 @@ fn open_checker(file: PathBuf) -> Result<(Checker, TempDir), Failure> {
     let folder = TempDir::with_prefix("resources-checker-").map_err(|error| {
         Failure::failed(format_args!("no folder for the results of checks: {error}; set TMPDIR"))
     })?;
-    Ok((Checker::open(Source::new(file), folder.path())?, folder))
+    Ok((
+        Checker::open(
+            Some(Source::new(file)),
+            &resources_core::editing::SettingsDir::default(),
+            folder.path(),
+        )?,
+        folder,
+    ))
 }
 
 /// The same hosts as those of `resources simulate` with its default settings.

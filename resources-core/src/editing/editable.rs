@@ -23,6 +23,10 @@ pub trait Editable: Format + Sync {
     /// secret of the operator goes. Secrets from variables and files are refused before.
     fn join(&self, own: Table, page: Table) -> Result<Table, Refusal>;
 
+    /// Takes out of the stored `page` what clashes with `own`. An edit of the operator's file then costs
+    /// only that part, and not all that was made on the page.
+    fn give_way(_own: &Table, _page: &mut Table) {}
+
     /// Whether the value at `path` is never shown. This is asked for both files.
     fn is_secret(_path: &[&str]) -> bool {
         false

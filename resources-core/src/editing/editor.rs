@@ -130,6 +130,11 @@ impl<F: Editable> Editor<F> {
             }
             Err(error) => error,
         };
+        let rest = self.without_clashes();
+        let has_rest = rest.is_some();
+        if let Some(rest) = rest {
+            self.in_force = rest;
+        }
         let settings = self.join(&self.in_force).ok().or_else(|| {
             let alone = self.join(&tree::empty()).ok()?;
             self.in_force = tree::empty();
@@ -137,6 +142,8 @@ impl<F: Editable> Editor<F> {
         });
         let effect = if self.in_force == tree::empty() {
             format!("The {} that were made on the page are not in force", F::NAME)
+        } else if has_rest {
+            format!("The other {} of the page are in force", F::NAME)
         } else {
             format!("The previous {} of the page stay in force", F::NAME)
         };
@@ -144,6 +151,13 @@ impl<F: Editable> Editor<F> {
             tracing::error!("{error}. {effect} until this is corrected");
         }
         settings
+    }
+
+    /// The page's table without what clashes with the operator's file, if the rest is good.
+    fn without_clashes(&self) -> Option<Value> {
+        let mut page = tree::to_toml(&draft::read(&self.file).ok()?).ok()?;
+        F::give_way(&self.own.table(), &mut page);
+        Some(tree::from_toml(page.into())).filter(|rest| self.join(rest).is_ok())
     }
 
     fn join(&self, page: &Value) -> Result<F::Settings, Refusal> {

@@ -12,7 +12,7 @@ use resources_core::text::parse_listen_address;
 #[command(next_help_heading = "Status page")]
 pub struct StatusPageArgs {
     /// A TOML file with the checks and hosts that everybody may see at `/status/`, without a login.
-    /// Off by default, and while the file has no `[[show]]`.
+    /// The page is off while neither this file nor the dashboard's settings have an entry.
     ///
     /// The file is read again when it changes, and on SIGHUP.
     #[arg(long, value_name = "FILE", env = "RESOURCES_STATUS_PAGE", value_parser = file_parser())]
@@ -26,7 +26,6 @@ pub struct StatusPageArgs {
         long,
         value_name = "ADDRESS:PORT",
         env = "RESOURCES_STATUS_LISTEN",
-        requires = "status_page",
         value_parser = |text: &str| parse_listen_address(text, 8889)
     )]
     pub(crate) status_listen: Option<SocketAddr>,

@@ -1,20 +1,19 @@
 //! The file of the status page: what is shown, under which names, and the operator's notes.
 
+mod page;
 mod values;
 
-use std::path::Path;
 use std::sync::Arc;
 
 use jiff::tz::TimeZone;
 use resources_core::contract::HostName;
-use resources_core::service::Failure;
-use resources_core::service::reload::{Format, Source};
 use resources_core::service::settings_file::{self, Mistake, SettingsFileError};
 use serde::Deserialize;
 use tokio::sync::watch;
 use toml::{Spanned, Value};
 
 use crate::defaults::{MAX_STATUS_ENTRIES, MAX_STATUS_NOTES};
+pub(crate) use page::follow;
 pub(super) use values::slug;
 
 /// Most characters of a title, a name or a group.
@@ -203,35 +202,6 @@ fn note(written: &WrittenNote, entries: &[Entry], zone: &TimeZone) -> Result<Not
     }
     let text = values::lines("text", &written.text)?;
     Ok(Note { at_ms, until_ms: until_ms.transpose()?, text, about })
-}
-
-struct StatusFormat;
-
-impl Format for StatusFormat {
-    type Settings = Option<Arc<StatusFile>>;
-    const NAME: &'static str = "status page settings";
-    const FILE: &'static str = "--status-page";
-
-    fn parse(&self, path: &str, text: &str) -> Result<Self::Settings, Failure> {
-        Ok(StatusFile::parse(path, text).map_err(Failure::settings)?.map(Arc::new))
-    }
-}
-
-/// Reads the file now and after each change. Needs a runtime.
-///
-/// A file that is missing or wrong at the start does not stop the dashboard. The page is then off, unless
-/// the last good file is stored in the folder that systemd names in `STATE_DIRECTORY`.
-pub(crate) fn follow(path: Option<&Path>) -> Result<Followed, Failure> {
-    let Some(path) = path else { return Ok(watch::channel(None).1) };
-    let folders = std::env::var_os("STATE_DIRECTORY").filter(|list| !list.is_empty());
-    let folder = folders.and_then(|list| std::env::split_paths(&list).next());
-    let mut source = Source::new(path);
-    source.copy = folder.map(|folder| folder.join("last-good-status.toml"));
-    source.is_optional = true;
-    if source.is_absent() {
-        tracing::warn!("--status-page {} does not exist; it is read when it does", path.display());
-    }
-    source.follow(StatusFormat)
 }
 
 #[cfg(test)]

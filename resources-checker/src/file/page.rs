@@ -1,0 +1,69 @@
+//! The checks that are made on the page. They stand beside the operator's, and change none of those.
+
+use resources_core::editing::{Editable, Part, Refusal, overlay};
+use toml::{Table, Value};
+
+use super::ChecksFile;
+use super::target::Target;
+
+const CHECK: &str = "check";
+
+impl Editable for ChecksFile {
+    const PART: Part = Part::Checks;
+
+    fn join(&self, mut own: Table, page: Table) -> Result<Table, Refusal> {
+        if let Some(key) = page.keys().find(|key| *key != CHECK) {
+            let reason = "the page only adds checks; set the keys in each [check.NAME]";
+            return Err(Refusal::at(&[key], reason));
+        }
+        let Some(checks) = page.get(CHECK) else { return Ok(own) };
+        let checks = checks.as_table().ok_or_else(|| {
+            Refusal::at(&[CHECK], "checks are a table in which each check has a name")
+        })?;
+        for (name, check) in checks {
+            if has_check(&own, name) {
+                let reason = format!(
+                    "the operator's file has a check called {name}, too; choose another name, or \
+                     remove one of them"
+                );
+                return Err(Refusal::at(&[CHECK, name], reason));
+            }
+            // Also in a paused check, whose values the parser does not read.
+            if check.get("authority").is_some() {
+                let reason = "the page cannot name a file; set `authority` in the operator's file";
+                return Err(Refusal::at(&[CHECK, name, "authority"], reason));
+            }
+        }
+        overlay(&mut own, page);
+        Ok(own)
+    }
+
+    fn give_way(own: &Table, page: &mut Table) {
+        if let Some(Value::Table(checks)) = page.get_mut(CHECK) {
+            checks.retain(|name, _| !has_check(own, name));
+        }
+    }
+
+    fn is_secret(path: &[&str]) -> bool {
+        matches!(path, [CHECK, _, "url" | "headers" | "body" | "password" | "send"])
+    }
+
+    /// The target as the list has it, with `/…` where the URL has more.
+    fn hint(path: &[&str], secret: &str) -> Option<String> {
+        let target = Target::parse(secret).ok().filter(|_| matches!(path, [_, _, "url"]))?;
+        Some(target.shown() + if target.has_secret() { "/…" } else { "" })
+    }
+
+    fn is_address(path: &[&str]) -> bool {
+        matches!(path, [CHECK, _, "url" | "address" | "verify" | "server_name"])
+    }
+}
+
+fn has_check(file: &Table, name: &str) -> bool {
+    let mut names = file.get(CHECK).and_then(Value::as_table).into_iter().flat_map(Table::keys);
+    names.any(|other| other.eq_ignore_ascii_case(name))
+}
+
+#[cfg(test)]
+#[cfg(unix)]
+mod tests;

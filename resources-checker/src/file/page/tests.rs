@@ -1,0 +1,118 @@
+use std::time::Duration;
+
+use resources_core::editing::{self, Answer, Edit, Request, SettingsDir, State, exchange};
+use resources_core::service::reload::Source;
+use serde_json::{Value, json};
+use tempfile::TempDir;
+use tokio::sync::watch;
+
+use crate::{Check, ChecksFile};
+
+const LONG: Duration = Duration::from_secs(60);
+
+const OWN: &str = "[default]\nevery = '5s'\n[check.own]\nurl = 'https://own.test/?key=hunter2'\n";
+
+/// The files of a checker. No check is run.
+struct Files {
+    folder: TempDir,
+    checks: watch::Receiver<Vec<Check>>,
+}
+
+impl Files {
+    fn new() -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        std::fs::write(folder.path().join("own.toml"), OWN).unwrap();
+        let source = Source::new(folder.path().join("own.toml"));
+        let page = SettingsDir { settings_dir: Some(folder.path().to_owned()) };
+        Self { checks: editing::follow(ChecksFile, Some(source), &page).unwrap(), folder }
+    }
+
+    /// The error is the path of the field that was refused.
+    async fn set(&self, path: &str, value: Value) -> Result<(), String> {
+        let edits = vec![Edit { path: path.split('.').map(str::to_owned).collect(), value }];
+        let request = Request::Change { by: "ada".to_owned(), seen: None, edits };
+        match exchange::ask(&self.folder.path().join("checks"), &request, LONG).await.unwrap() {
+            Answer::Refused(refusal) => Err(refusal.field.join(".")),
+            _ => Ok(()),
+        }
+    }
+
+    fn state(&self) -> State {
+        exchange::state(&self.folder.path().join("checks")).unwrap().unwrap()
+    }
+}
+
+fn targets(checks: &[Check]) -> Vec<&str> {
+    checks.iter().map(|check| &*check.target).collect()
+}
+
+#[tokio::test]
+async fn a_check_of_the_page_has_the_defaults_of_the_operator_and_can_be_paused() {
+    let files = Files::new();
+    files.set("check.db", json!({"url": "tcp://db.test:5432"})).await.unwrap();
+    assert_eq!(targets(&files.checks.borrow()), ["tcp://db.test:5432", "https://own.test"]);
+    assert_eq!(files.checks.borrow()[0].every, Duration::from_secs(5));
+    files.set("check.db.enabled", json!(false)).await.unwrap();
+    assert_eq!(targets(&files.checks.borrow()), ["https://own.test"]);
+}
+
+#[tokio::test]
+async fn the_page_names_no_file_and_changes_nothing_of_the_operator() {
+    let files = Files::new();
+    let url = "https://a.test";
+    for (path, value, field) in [
+        ("default.every", json!("1s"), "default"),
+        ("check", json!([{"url": url}]), "check"),
+        ("check.own.address", json!("127.0.0.1"), "check.own"),
+        ("check.OWN", json!({"url": url, "enabled": false}), "check.OWN"),
+        ("check.a", json!({"url": url, "authority": "ca", "enabled": false}), "check.a.authority"),
+        ("check.a", json!({"url": {"file": "own.toml"}}), "check.a.url"),
+        ("check.a", json!({"url": url, "headers": {"X": {"env": "HOME"}}}), "check.a.headers.X"),
+        ("check.a", json!({"url": url, "every": "never"}), "check.a.every"),
+        ("check.a", json!({"url": "tcp://a.test"}), "check.a.url"),
+    ] {
+        assert_eq!(files.set(path, value).await, Err(field.to_owned()), "{path}");
+    }
+    assert_eq!(files.state().page, json!({}));
+}
+
+#[tokio::test]
+async fn secrets_are_not_shown_and_stay_with_their_address() {
+    let files = Files::new();
+    let web = json!({
+        "url": "https://ada:hunter2@a.test/hunter2", "headers": {"X-Key": "hunter2"},
+        "method": "POST", "body": "hunter2",
+    });
+    files.set("check.web", web).await.unwrap();
+    let login = json!({"url": "https://b.test", "user": "ada", "password": "hunter2"});
+    files.set("check.login", login).await.unwrap();
+    files.set("check.db", json!({"url": "tls://db.test:1", "send": "hunter2"})).await.unwrap();
+    let state = files.state();
+    assert!(!serde_json::to_string(&state).unwrap().contains("hunter2"), "{state:?}");
+    let hint = |name: &str| state.page["check"][name]["url"]["hint"].as_str();
+    assert_eq!((hint("web"), hint("db")), (Some("https://a.test/…"), Some("tls://db.test:1")));
+
+    for (key, value) in [
+        ("url", json!("https://elsewhere.test")),
+        ("address", json!("127.0.0.1")),
+        ("verify", json!(false)),
+        ("server_name", json!("elsewhere.test")),
+    ] {
+        let refused = files.set(&format!("check.login.{key}"), value).await;
+        assert_eq!(refused, Err("check.login.password".to_owned()), "{key}");
+    }
+    files.set("check.login.every", json!("1m")).await.unwrap();
+}
+
+#[tokio::test]
+async fn a_name_that_the_operator_takes_later_stops_no_other_check() {
+    let mut files = Files::new();
+    files.set("check.a", json!({"url": "tcp://page.test:1"})).await.unwrap();
+    files.set("check.b", json!({"url": "tcp://page.test:2"})).await.unwrap();
+    std::fs::write(files.folder.path().join("own.toml"), "[check.a]\nurl = 'tcp://own.test:1'")
+        .unwrap();
+    let wanted = ["tcp://own.test:1", "tcp://page.test:2"];
+    let reloaded = files.checks.wait_for(|checks| targets(checks) == wanted);
+    drop(tokio::time::timeout(LONG, reloaded).await.unwrap().unwrap());
+    assert!(files.state().mistake.unwrap().contains("The other checks of the page are in force"));
+}
