@@ -68,7 +68,7 @@ impl Own {
         let located = || {
             let rest = sentence.split_once(&format!("{}, line ", self.path))?.1;
             let (line, reason) = rest.split_once(": ")?;
-            let (line, table) = (line.parse().ok()?, DeTable::parse(text).ok()?);
+            let (line, table) = (line.parse::<usize>().ok()?, DeTable::parse(text).ok()?);
             let is_on_line = |byte| line_at(text.as_bytes(), byte) == line;
             Some(Refusal::at(&path_in(table.get_ref(), &is_on_line).unwrap_or_default(), reason))
         };
