@@ -130,7 +130,11 @@ pub(crate) fn cookie_name(headers: &HeaderMap) -> String {
 }
 
 fn session_cookie(headers: &HeaderMap) -> Option<&str> {
-    let own = cookie_name(headers);
+    cookie_value(headers, &cookie_name(headers))
+}
+
+/// The value of the cookie with the name `own`.
+pub(crate) fn cookie_value<'a>(headers: &'a HeaderMap, own: &str) -> Option<&'a str> {
     let cookies = headers.get_all(COOKIE).iter().filter_map(|value| value.to_str().ok());
     let mut pairs = cookies.flat_map(|list| list.split(';')).filter_map(|one| one.split_once('='));
     pairs.find_map(|(name, value)| (name.trim() == own).then(|| value.trim()))

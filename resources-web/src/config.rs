@@ -3,6 +3,7 @@
 mod editing;
 mod history;
 mod login;
+mod oidc;
 mod relay;
 mod status_page;
 
@@ -28,6 +29,8 @@ pub use history::{HistoryArgs, HistoryStorage};
 use login::Places;
 pub use login::{LoginArgs, LoginMode, check_users_path, default_users};
 pub(crate) use login::{Records, TlsPaths, UsersPath};
+pub use oidc::OidcArgs;
+pub(crate) use oidc::OidcSettings;
 pub(crate) use relay::Target;
 pub use relay::{INSTALLER_PORT, RelayArgs};
 pub use status_page::StatusPageArgs;
@@ -203,6 +206,10 @@ pub struct WebArgs {
     #[command(flatten)]
     pub login: LoginArgs,
 
+    /// Settings of OpenID Connect.
+    #[command(flatten)]
+    pub oidc: OidcArgs,
+
     /// Settings of history.
     #[command(flatten)]
     pub history: HistoryArgs,
@@ -232,6 +239,8 @@ pub struct Settings {
     pub(crate) users: Option<PathBuf>,
     pub(crate) users_path: UsersPath,
     pub(crate) login_records: Records,
+    /// `None` without an OpenID Connect provider.
+    pub(crate) oidc: Option<OidcSettings>,
     /// The certificate and its key; `None` for plain HTTP.
     pub(crate) tls: Option<TlsPaths>,
     /// See [`personal`](Self::personal).
@@ -332,6 +341,7 @@ impl WebArgs {
             retention: self.history.retention()?,
             users_path: places.judge(users.as_deref()),
             login_records: places.records(self.serves_others().then(|| listen.port())),
+            oidc: self.oidc.settings(&self.base_path, users.is_some())?,
             users,
             tls: self.login.tls(),
             is_personal: false,

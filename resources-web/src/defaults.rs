@@ -37,6 +37,31 @@ pub(crate) const ATTEMPTS_OF_NAME_AND_ADDRESS: AttemptLimit = (5, Duration::from
 /// At one name from all addresses.
 pub(crate) const ATTEMPTS_OF_NAME: AttemptLimit = (10, Duration::from_secs(30));
 
+/// Codes of one user's app from all addresses. Only somebody with the password can use them up.
+pub(crate) const CODES_OF_USER: AttemptLimit = (10, Duration::from_secs(15 * 60));
+
+/// Recovery codes of a new second factor.
+pub(crate) const RECOVERY_CODES: usize = 10;
+
+/// How long a browser stays signed in by the provider. Only a new sign-in shows that a person has
+/// left the company or a group.
+pub(crate) const SSO_LOGIN_LENGTH: Duration = Duration::from_secs(24 * 3_600);
+
+/// How long a browser may stay at the provider.
+pub(crate) const SSO_PENDING_LENGTH: Duration = Duration::from_secs(15 * 60);
+
+/// How long the provider may take for one answer.
+pub(crate) const PROVIDER_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// How long the provider's endpoints and keys are used before they are requested again.
+pub(crate) const PROVIDER_CACHE: Duration = Duration::from_secs(5 * 60);
+
+/// Largest answer of the provider.
+pub(crate) const MAX_PROVIDER_BYTES: usize = 1 << 20;
+
+/// Most requests to the provider at a time. Further sign-ins fail at once.
+pub(crate) const MAX_PROVIDER_REQUESTS: usize = 32;
+
 // Connections
 
 /// `--listen`: only this machine reaches the page.

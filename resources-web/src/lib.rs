@@ -11,6 +11,7 @@
 //!   has the page.
 //! - `status_page` is the public page, which `status_page_feed` renders ahead.
 //! - `defaults` has the defaults and limits of the server.
+//! - `oidc` signs people in at an OpenID Connect provider.
 //! - `relay` carries the connections of trackers to the broker.
 //! - `access` checks who sends a request, by the file of `users`. `security` checks which server and
 //!   which page it is for.
@@ -37,6 +38,7 @@ mod handover;
 pub mod health;
 pub mod history;
 mod live;
+mod oidc;
 #[cfg(test)]
 mod operation;
 mod pipeline;
@@ -62,8 +64,8 @@ pub use api::{HostMetric, host_metrics};
 pub use base_path::BasePath;
 pub use command_line::CommandLine;
 pub use config::{
-    EditingArgs, HistoryArgs, HistoryStorage, INSTALLER_PORT, LoginArgs, LoginMode, RelayArgs,
-    Settings, StatusPageArgs, WebArgs, check_users_path, default_users,
+    EditingArgs, HistoryArgs, HistoryStorage, INSTALLER_PORT, LoginArgs, LoginMode, OidcArgs,
+    RelayArgs, Settings, StatusPageArgs, WebArgs, check_users_path, default_users,
 };
 pub use security::{HostRule, Network, OriginRule};
 pub use server::{Server, check_certificate};
@@ -91,6 +93,14 @@ pub mod fuzz {
         };
         crate::status_page::Rendered::without_news(&file, 1_800_000_000_000);
         true
+    }
+
+    /// Reads `text` as a code, a key, a cookie and each answer of a provider. Returns whether it is an
+    /// ID token that the set of `keys` accepts.
+    #[must_use]
+    pub fn sign_in(keys: &str, text: &str) -> bool {
+        let _read = (crate::users::Code::parse(text), crate::users::TotpKey::parse(text));
+        crate::oidc::read_any(keys, text)
     }
 
     /// The client of a request with these headers, and whether it used HTTPS. Proxies are in

@@ -44,6 +44,7 @@ mod look;
 mod metrics;
 mod replay;
 mod row;
+mod second_factor;
 mod settings;
 mod storage;
 mod uptime;
@@ -76,6 +77,7 @@ pub use metrics::{
 };
 pub use replay::{LimitReplay, ReplayedMetric};
 pub use row::{DEFAULT_INTERVAL_MS, Row};
+pub(crate) use second_factor::{NewTotpKey, RecoveryCodes, SecondFactorStatus};
 pub use settings::{Changes, Editing, NewChange, NewTrial, PartSettings, SettingsOverview, Tried};
 pub use storage::{StorageProblem, StorageProblemKind};
 pub use uptime::{

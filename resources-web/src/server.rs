@@ -37,6 +37,7 @@ use crate::defaults::MAX_BODY_BYTES;
 use crate::handover::Handover;
 use crate::history::{History, OpenError, Recording};
 use crate::live::{Live, States};
+use crate::oidc::Provider;
 use crate::pipeline::PipelineWatch;
 use crate::protocol::{Alerting, AlertingState};
 use crate::relay::Relay;
@@ -120,6 +121,7 @@ impl Server {
         let tls = settings.tls.as_ref().map(Tls::open).transpose()?;
         let Opened { recording, history, unopened, board, alerts: (alerts_feed, alerts) } =
             open_history(&settings)?;
+        let provider = settings.oidc.as_ref().map(Provider::new).transpose()?;
         let access = open_users(&settings).await?;
         let pipeline = PipelineWatch::new(bus.clone());
         let max_hosts = args.max_hosts as usize;
@@ -149,6 +151,7 @@ impl Server {
             bus,
             page,
             access,
+            provider,
             relay: Relay::new(&args.relay),
             status_page,
             socket_permits: Arc::new(Semaphore::new(args.max_connections as usize)),

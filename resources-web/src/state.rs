@@ -12,6 +12,7 @@ use crate::assets::Page;
 use crate::config::Settings;
 use crate::history::{History, Reader};
 use crate::live::Live;
+use crate::oidc::Provider;
 use crate::relay::Relay;
 use crate::status_page::Cache;
 
@@ -27,6 +28,8 @@ pub(crate) struct AppState {
     pub(crate) page: Page,
     /// Knows who sends requests.
     pub(crate) access: Access,
+    /// `None` without OpenID Connect.
+    pub(crate) provider: Option<Provider>,
     pub(crate) relay: Relay,
     pub(crate) status_page: Cache,
     /// A permit for each WebSocket there may be.

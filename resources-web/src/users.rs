@@ -5,9 +5,9 @@
 mod marks;
 mod password;
 mod repair;
-mod second_factor;
 mod secret;
 mod store;
+mod totp;
 
 use clap::ValueEnum;
 use resources_core::contract::Acknowledgement;
@@ -20,11 +20,15 @@ pub use password::{HashedPassword, PasswordError};
 pub use repair::REPAIR;
 pub use secret::Secret;
 pub(crate) use secret::{Digest, digest};
-pub(crate) use store::{Holder, Proof};
+pub(crate) use store::{Holder, Identity, Proof};
 pub use store::{Removal, Users};
+pub(crate) use totp::{Code, SecondFactor, TotpKey};
 
 /// Name of the file in the folder of a service's state.
 pub const FILE_NAME: &str = "users.sqlite";
+
+/// How the name of each account of the kind [`AccountKind::Sso`] ends, and no other new name.
+const SSO_SUFFIX: &str = "(SSO)";
 
 /// What somebody may do. Each role may do what those before it may.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ValueEnum)]
@@ -134,6 +138,9 @@ impl FromSql for AccountKind {
 /// # Errors
 /// Says what a name is.
 pub fn check_name(name: &str) -> Result<(), &'static str> {
+    if name.to_uppercase().ends_with(SSO_SUFFIX) {
+        return Err("only accounts of the sign-in provider end with (SSO); choose another name");
+    }
     let is_name = !name.is_empty()
         && name.trim() == name
         && name.chars().count() <= Acknowledgement::MAX_BY_CHARACTERS

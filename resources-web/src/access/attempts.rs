@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use super::arrival::connection_of;
 use crate::defaults::{
     ATTEMPTS_OF_ADDRESS, ATTEMPTS_OF_NAME, ATTEMPTS_OF_NAME_AND_ADDRESS, ATTEMPTS_OF_PEER,
-    AttemptLimit, NEW_NAMES_OF_ADDRESS,
+    AttemptLimit, CODES_OF_USER, NEW_NAMES_OF_ADDRESS,
 };
 use crate::users::{Digest, digest};
 
@@ -31,6 +31,8 @@ enum Key {
     NewName(IpAddr),
     Name(Digest),
     NameFromAddress(Digest, IpAddr),
+    /// The codes of a user's app, from all addresses.
+    Code(Digest),
 }
 
 impl Key {
@@ -41,6 +43,7 @@ impl Key {
             Self::NewName(_) => NEW_NAMES_OF_ADDRESS,
             Self::Name(_) => ATTEMPTS_OF_NAME,
             Self::NameFromAddress(..) => ATTEMPTS_OF_NAME_AND_ADDRESS,
+            Self::Code(_) => CODES_OF_USER,
         }
     }
 }
@@ -76,6 +79,19 @@ impl Attempts {
         if self.counted_until.get(&own).is_none_or(|until| *until <= now) {
             keys.push(Key::NewName(client));
         }
+        self.count(keys, now)
+    }
+
+    /// Counts a code of somebody who knows the password of `name`. Six digits are soon guessed from
+    /// many addresses, so no address has attempts of its own.
+    ///
+    /// # Errors
+    /// As [`begin`](Self::begin).
+    pub(crate) fn begin_code(&mut self, name: &str, now: Instant) -> Result<Counted, Duration> {
+        self.count(vec![Key::Code(digest(name))], now)
+    }
+
+    fn count(&mut self, keys: Vec<Key>, now: Instant) -> Result<Counted, Duration> {
         let wait = keys.iter().map(|key| self.wait(key, now)).max().unwrap_or_default();
         if !wait.is_zero() {
             return Err(wait);
@@ -111,8 +127,10 @@ impl Attempts {
             return;
         }
         counts.retain(|_, until| *until > now);
+        // A flood of other attempts must not clear the count of a user's codes.
+        let others = counts.iter().filter(|(key, _)| !matches!(key, Key::Code(_)));
         if counts.len() >= MAX_COUNTS
-            && let Some(first) = counts.iter().min_by_key(|(_, until)| **until)
+            && let Some(first) = others.min_by_key(|(_, until)| **until)
         {
             let first = *first.0;
             counts.remove(&first);
@@ -203,11 +221,13 @@ mod tests {
     #[test]
     fn counts_are_bounded() {
         let (mut attempts, now) = (Attempts::default(), Instant::now());
+        while attempts.begin_code("ada", now).is_ok() {}
         // Each adds four.
         for number in 0..u32::try_from(MAX_COUNTS / 4).unwrap() + 100 {
             let client = IpAddr::from(number.to_be_bytes());
             attempts.begin(client, client, "ada", now).ok();
         }
         assert!(attempts.counted_until.len() <= MAX_COUNTS);
+        assert!(attempts.begin_code("ada", now).is_err(), "the count of codes stays");
     }
 }

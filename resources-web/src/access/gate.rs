@@ -49,6 +49,8 @@ pub(crate) struct Gate {
     has_user_header: bool,
     /// Whether it serves only the person who started it.
     is_personal: bool,
+    /// Whether an OpenID Connect provider is to sign people in.
+    has_provider: bool,
     has_warned: AtomicBool,
     seen: Mutex<Seen>,
 }
@@ -104,6 +106,7 @@ impl Gate {
             is_exposed: settings.args.is_exposed(),
             has_user_header: settings.args.user_header.is_some(),
             is_personal: settings.is_personal && !settings.is_remote() && !serves_others,
+            has_provider: settings.oidc.is_some(),
             ..Self::default()
         }
     }
@@ -161,6 +164,9 @@ impl Gate {
     fn why_closed(&self, had_users: bool) -> Option<String> {
         if self.mode == LoginMode::Required {
             return Some("--login is `required`".to_owned());
+        }
+        if self.has_provider {
+            return Some("--oidc-issuer needs a local admin, for when the provider is down".into());
         }
         let records = self.records.files.iter().filter(|record| record.exists());
         let former: Vec<_> = records
@@ -230,7 +236,7 @@ impl Gate {
             Some(path) => format!("{} has no user", path.display()),
             None => "there is no file of users".to_owned(),
         };
-        let to_open = if self.mode == LoginMode::Required {
+        let to_open = if self.mode == LoginMode::Required || self.has_provider {
             ""
         } else {
             ". To serve without a login, then run `resources user remove NAME --last`"

@@ -75,7 +75,9 @@ impl UsersFile {
     /// Writes the sessions that wait in memory, if the disk has room for them.
     pub(crate) async fn store_sessions(self: &Arc<Self>) {
         if self.has_unwritten.load(Ordering::Relaxed) {
-            drop(self.with(|users| Ok(users.store_sessions())).await);
+            drop(
+                self.with(|users| Ok(users.store_spent_codes().and(users.store_sessions()))).await,
+            );
         }
     }
 

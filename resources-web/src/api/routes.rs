@@ -11,11 +11,12 @@ use resources_core::bus::RELAY_PATH;
 
 use super::{
     alerting, alerts, checks, events, export, history, hosts, items, limit_replay, metric_names,
-    metrics, page, processes, readiness, relay, rules, runs, series, session, settings, silences,
-    socket, socket_problem, status, status_page, uptime, usual,
+    metrics, page, processes, readiness, relay, rules, runs, second_factor, series, session,
+    settings, silences, socket, socket_problem, sso, status, status_page, uptime, usual,
 };
 use crate::access::{AccessRules, Needed};
 use crate::base_path::BasePath;
+use crate::oidc::CALLBACK_PATH;
 use crate::state::AppState;
 use crate::users::Role;
 
@@ -89,9 +90,17 @@ pub(super) fn all() -> Vec<Route> {
         POST "/api/v1/settings/{part}/changes/{id}/undo", OPERATOR,
             settings::undo, settings::describe::undo;
         POST "/api/v1/settings/{part}/trial", ADMIN, settings::trial, settings::describe::trial;
+        GET "/api/v1/second-factor", VIEWER, second_factor::show, second_factor::describe;
+        POST "/api/v1/second-factor", VIEWER, second_factor::add, second_factor::describe_add;
+        POST "/api/v1/second-factor/key", VIEWER,
+            second_factor::new_key, second_factor::describe_new_key;
+        POST "/api/v1/second-factor/removal", VIEWER,
+            second_factor::remove, second_factor::describe_remove;
         GET "/api/v1/session", ANYBODY, session::show, session::describe;
         POST "/api/v1/session", ANYBODY, session::begin, session::describe_begin;
         DELETE "/api/v1/session", ANYBODY, session::end, session::describe_end;
+        POST "/api/v1/session/sso", ANYBODY, sso::begin, sso::describe_begin;
+        GET CALLBACK_PATH, ANYBODY, sso::callback, sso::describe_callback;
         GET "/api/v1/socket-problem", ANYBODY,
             socket_problem::socket_problem, socket_problem::describe;
         GET "/", ANYBODY, page::page, page::describe;
@@ -188,6 +197,7 @@ mod tests {
         let mut open: Vec<&str> = open.map(|route| route.path).collect();
         open.dedup();
         open.retain(|path| !path.starts_with(status_page::PATH));
+        open.retain(|path| !["/api/v1/session/sso", CALLBACK_PATH].contains(path));
         assert_eq!(
             open,
             ["/api/v1/session", "/api/v1/socket-problem", "/", "/relay", "/healthz", "/readyz"]

@@ -1,7 +1,7 @@
 //! `/api/v1/session`: who looks at the page, signing in and signing out.
 
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use axum::body::Bytes;
 use axum::extract::rejection::BytesRejection;
@@ -22,7 +22,7 @@ use crate::error::ApiError;
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Login, LoginState};
 use crate::state::AppState;
-use crate::users::{HashedPassword, Proof, Secret, digest};
+use crate::users::{Code, HashedPassword, Holder, Proof, Secret, digest};
 
 const END_PARAMETERS: &[&str] = &["everywhere"];
 
@@ -37,6 +37,8 @@ enum SignIn {
         name: Box<str>,
         /// The password of that user.
         password: Box<str>,
+        /// For a user with a second factor: the code from the app, or a recovery code.
+        code: Option<Box<str>>,
     },
     Link {
         /// The text behind `#/link/` in the address of the link.
@@ -65,9 +67,13 @@ pub(super) async fn show(
                 name: visitor.name,
                 role: Some(visitor.role),
                 ends_ms: visitor.ends_ms,
+                sso_label: None,
             }
         }
-        Err(NoVisitor::SignIn) => Login::without_visitor(LoginState::Needed),
+        Err(NoVisitor::SignIn) => Login {
+            sso_label: state.settings.oidc.as_ref().map(|oidc| oidc.args.oidc_label.clone()),
+            ..Login::without_visitor(LoginState::Needed)
+        },
         Err(NoVisitor::NeedsHttps) => Login::without_visitor(LoginState::NeedsHttps),
         Err(NoVisitor::NoUsers) => Login::without_visitor(LoginState::NoUsers),
         Err(NoVisitor::Unknown(error)) => return Err(error),
@@ -84,24 +90,41 @@ pub(super) async fn begin(
 ) -> Result<Response, ApiError> {
     let fields = "`name` and `password`, or `link`";
     let sign_in: SignIn = read_secret_body(body, arrival, fields)?;
-    let Arrival { way, client, .. } = arrival;
-    let no_users = || ApiError::unavailable("this server has no users (--users)");
-    let users = state.access.users.as_ref().ok_or_else(no_users)?;
+    let users = users_of(&state)?;
     let proof = match sign_in {
-        SignIn::Password { name, password } => {
-            check_password(&state, users, arrival, name, password).await?
+        SignIn::Password { name, password, code } => {
+            let proof = check_password(&state, users, arrival, name.clone(), password).await?;
+            check_code(&state, users, arrival, name, code.as_deref()).await?;
+            proof
         }
         SignIn::Link { link } => Proof::Link(digest(&*link)),
     };
-    let secret = Secret::random().map_err(|error| {
-        tracing::error!(%error, "cannot make a session");
-        ApiError::internal()
-    })?;
+    let (cookie, holder) = start(&state, arrival, &headers, proof, LOGIN_LENGTH).await?;
+    let login = Login {
+        can_sign_out: true,
+        can_sign_out_everywhere: !holder.is_link,
+        name: Some(holder.name),
+        role: Some(holder.role),
+        ends_ms: holder.ends_ms,
+        ..Login::without_visitor(LoginState::On)
+    };
+    Ok(([(SET_COOKIE, cookie)], Json(login)).into_response())
+}
+
+/// Starts a session of this `length`, or until the end of its link. Returns its cookie.
+pub(super) async fn start(
+    state: &AppState,
+    Arrival { way, client, .. }: Arrival,
+    headers: &HeaderMap,
+    proof: Proof,
+    length: Duration,
+) -> Result<(String, Holder), ApiError> {
+    let secret = Secret::random().map_err(no_random_bytes)?;
     let session = secret.digest();
-    let before = Credential::of(&headers, None);
-    let holder = users.with(move |users| {
+    let before = Credential::of(headers, None);
+    let holder = users_of(state)?.with(move |users| {
         let now_ms = now_ms();
-        let ends_ms = now_ms + u64::try_from(LOGIN_LENGTH.as_millis()).unwrap_or(u64::MAX);
+        let ends_ms = now_ms + u64::try_from(length.as_millis()).unwrap_or(u64::MAX);
         let holder = users.sign_in(&proof, &session, now_ms, ends_ms)?;
         // The new cookie replaces that of the session before.
         if holder.is_some()
@@ -114,17 +137,17 @@ pub(super) async fn begin(
     let holder = holder.await?.ok_or_else(|| refused("this login has ended, or was removed"))?;
     tracing::info!(%client, "{} signed in", holder.name);
     let length_ms = holder.ends_ms.unwrap_or_default().saturating_sub(now_ms());
-    let login = Login {
-        state: LoginState::On,
-        can_sign_out: true,
-        can_sign_out_everywhere: !holder.is_link,
-        name: Some(holder.name),
-        role: Some(holder.role),
-        ends_ms: holder.ends_ms,
-        open_to_others: None,
-    };
-    let cookie = cookie(&state, &headers, secret.reveal(), length_ms / 1_000, way);
-    Ok(([(SET_COOKIE, cookie)], Json(login)).into_response())
+    Ok((cookie(state, headers, secret.reveal(), length_ms / 1_000, way), holder))
+}
+
+pub(super) fn users_of(state: &AppState) -> Result<&Arc<UsersFile>, ApiError> {
+    let no_users = || ApiError::unavailable("this server has no users (--users)");
+    state.access.users.as_ref().ok_or_else(no_users)
+}
+
+pub(super) fn no_random_bytes(error: std::io::Error) -> ApiError {
+    tracing::error!(%error, "cannot make a secret");
+    ApiError::internal()
 }
 
 /// Signs this browser out, or all browsers of the same user.
@@ -166,7 +189,7 @@ pub(super) async fn end(
 }
 
 /// Checks a password. An unknown name takes as long as a wrong password.
-async fn check_password(
+pub(super) async fn check_password(
     state: &AppState,
     users: &Arc<UsersFile>,
     Arrival { peer, client, .. }: Arrival,
@@ -187,6 +210,41 @@ async fn check_password(
         return Err(refused("name or password is wrong"));
     }
     Ok(Proof::Password(name, hashed))
+}
+
+/// Checks the second factor of a user whose password is right, if the user has one.
+async fn check_code(
+    state: &AppState,
+    users: &Arc<UsersFile>,
+    Arrival { client, .. }: Arrival,
+    name: Box<str>,
+    code: Option<&str>,
+) -> Result<(), ApiError> {
+    let user = name.clone();
+    if users.with(move |users| users.second_factor(&user)).await?.is_none() {
+        return Ok(());
+    }
+    let code = code.ok_or_else(|| {
+        let sentence = "this user has a second factor; also send `code`, from the app";
+        ApiError::new(StatusCode::PRECONDITION_REQUIRED, sentence)
+    })?;
+    let code = Code::parse(code).ok_or_else(|| {
+        refused("type the 6 digits from the app, or the 16 characters of a recovery code")
+    })?;
+    // Nobody can guess a recovery code, so it works even after too many wrong codes.
+    let counted = matches!(code, Code::Totp(_))
+        .then(|| state.access.attempts().begin_code(&name, Instant::now()));
+    let counted = counted.transpose().map_err(ApiError::too_many_attempts)?;
+    let user = name.clone();
+    let spent = users.with(move |users| users.spend_code(&user, &code, now_ms())).await;
+    if matches!(spent, Ok(false)) {
+        tracing::warn!(%client, "somebody has the password of {name}, but sent a wrong code");
+        return Err(refused("this code is wrong or was used; try the next one"));
+    }
+    if let Some(counted) = counted {
+        state.access.attempts().take_back(counted);
+    }
+    spent.map(drop)
 }
 
 /// Whether `password` is that of the user, and the hash of the user's.
@@ -226,8 +284,9 @@ pub(super) fn describe_begin() -> Operation {
         .details(format!("A login with a password lasts {days} days."))
         .body::<SignIn>()
         .json::<Login>(200, "The browser is signed in.")
-        .status(401, "The name or the password is wrong, or the link has ended.")
+        .status(401, "The name, the password or the code is wrong, or the link has ended.")
         .status(403, "Others could read the password on its way.")
+        .status(428, "The password is right, and the user has a second factor: also send `code`.")
         .status(429, "There were too many attempts; `Retry-After` says how many seconds to wait.")
         .status(503, "The file of users cannot be used, or too many others sign in.")
 }

@@ -28,6 +28,10 @@ pub struct Login {
     /// intended.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub open_to_others: Option<bool>,
+    /// The text of the button that leads to the OpenID Connect provider; only while they have to sign
+    /// in, at a server that has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sso_label: Option<String>,
 }
 
 /// Whether somebody has to sign in.
@@ -58,6 +62,7 @@ impl Login {
             role: None,
             ends_ms: None,
             open_to_others: None,
+            sso_label: None,
         }
     }
 }

@@ -117,6 +117,9 @@ fn files() -> BTreeMap<String, String> {
     super::LimitReplay::export_all(&config).unwrap();
     Uptime::export_all(&config).unwrap();
     Login::export_all(&config).unwrap();
+    super::NewTotpKey::export_all(&config).unwrap();
+    super::RecoveryCodes::export_all(&config).unwrap();
+    super::SecondFactorStatus::export_all(&config).unwrap();
     super::SettingsOverview::export_all(&config).unwrap();
     super::PartSettings::export_all(&config).unwrap();
     super::NewChange::export_all(&config).unwrap();

@@ -20,9 +20,7 @@ impl Secret {
     /// # Errors
     /// When the system gives no random bytes.
     pub fn random() -> io::Result<Self> {
-        let mut bytes = [0; BYTES];
-        let no_bytes = |_| io::Error::other("the system gives no random bytes");
-        SystemRandom::new().fill(&mut bytes).map_err(no_bytes)?;
+        let bytes = random_bytes::<BYTES>()?;
         let mut text = String::with_capacity(2 * BYTES);
         for byte in bytes {
             // Writing to a string does not fail.
@@ -47,6 +45,13 @@ impl fmt::Debug for Secret {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Secret")
     }
+}
+
+pub(super) fn random_bytes<const N: usize>() -> io::Result<[u8; N]> {
+    let mut bytes = [0; N];
+    let no_bytes = |_| io::Error::other("the system gives no random bytes");
+    SystemRandom::new().fill(&mut bytes).map_err(no_bytes)?;
+    Ok(bytes)
 }
 
 /// The digest of a secret that somebody presents.

@@ -1,5 +1,7 @@
 //! The file of users, links, tokens and sessions.
 
+pub(super) mod second_factor;
+mod sso;
 mod unwritten;
 
 use std::path::{Path, PathBuf};
@@ -7,6 +9,7 @@ use std::path::{Path, PathBuf};
 use resources_store::{Location, OpenError, SharedFormat, begin_write, open_shared};
 use rusqlite::{Connection, OptionalExtension as _, Row};
 
+pub(crate) use self::sso::Identity;
 use self::unwritten::Unwritten;
 use super::{Account, AccountKind, Digest, HashedPassword, Mark, Role, Secret, is_same_name};
 use crate::defaults::MAX_BROWSERS;
@@ -54,6 +57,8 @@ pub(crate) enum Proof {
     Password(Box<str>, HashedPassword),
     /// The secret of a link.
     Link(Digest),
+    /// The account of a person whom the provider has just signed in.
+    Sso(Box<str>),
 }
 
 impl Users {
@@ -280,6 +285,11 @@ impl Users {
                  SELECT ?1, name, ?2, ends_ms FROM account
                  WHERE secret = ?3 AND kind = 'link' AND ends_ms > ?2",
                 (session, now_ms, secret),
+            )?,
+            Proof::Sso(name) => transaction.execute(
+                "INSERT INTO session (id, account, begun_ms, ends_ms)
+                 SELECT ?1, name, ?2, ?3 FROM account WHERE name = ?4 AND kind = 'sso'",
+                (session, now_ms, ends_ms, name),
             )?,
         };
         if begun == 0 {

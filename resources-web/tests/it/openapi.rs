@@ -80,7 +80,11 @@ async fn every_address_answers_as_the_file_says() {
         for asked in
             [example(path, description), path.replace("{host}", "web-1").replace("{check}", "shop")]
         {
-            if path == "/ws" || path == "/relay" || path == "/status" {
+            if path.ends_with("/sso/callback")
+                || path == "/ws"
+                || path == "/relay"
+                || path == "/status"
+            {
                 continue;
             }
             let asked = asked.replace("{entry}", "shop");

@@ -1,12 +1,12 @@
 //! Sessions that began or ended while the disk was full. They count from memory until it has room.
 
-use std::collections::VecDeque;
+use std::collections::{HashMap, VecDeque};
 
 use resources_store::lacks_room;
 use rusqlite::OptionalExtension as _;
 
 use super::{Holder, Proof, Users, holder};
-use crate::users::Digest;
+use crate::users::{Digest, SecondFactor};
 
 /// Most sessions of each list. The oldest one that began is dropped; a further end fails.
 const MAX_UNWRITTEN: usize = 1_000;
@@ -15,6 +15,25 @@ const MAX_UNWRITTEN: usize = 1_000;
 pub(super) struct Unwritten {
     begun: VecDeque<Begun>,
     ended: Vec<Digest>,
+    /// The second factors whose codes were used meanwhile: at most one for each user.
+    pub(super) factors: HashMap<Box<str>, SecondFactor>,
+}
+
+impl Unwritten {
+    /// The second factor of a user, with the codes that are used only in memory.
+    pub(super) fn newest_factor(&self, name: &str, stored: SecondFactor) -> SecondFactor {
+        self.factors.get(name).filter(|newer| newer.key == stored.key).cloned().unwrap_or(stored)
+    }
+
+    /// Ends the sessions of a person that began in memory, other than `kept`.
+    pub(super) fn forget_begun(&mut self, name: &str, kept: Option<&Digest>) {
+        self.begun.retain(|begun| match &begun.proof {
+            Proof::Password(user, _) | Proof::Sso(user) => {
+                **user != *name || kept == Some(&begun.id)
+            }
+            Proof::Link(_) => true,
+        });
+    }
 }
 
 /// It keeps its proof, so that it ends with a changed password or a removed account, as others do.
@@ -73,6 +92,12 @@ impl Users {
                 (secret, now_ms),
                 holder,
             ),
+            Proof::Sso(name) => self.connection.query_row(
+                "SELECT name, role, ?1, false FROM account
+                 WHERE name = ?2 AND kind = 'sso' AND ?1 > ?3",
+                (begun.ends_ms, name, now_ms),
+                holder,
+            ),
         };
         found.optional()
     }
@@ -93,9 +118,7 @@ impl Users {
 
     /// Ends every session of a user.
     pub(crate) fn end_sessions(&mut self, name: &str) -> rusqlite::Result<()> {
-        let is_other =
-            |begun: &Begun| !matches!(&begun.proof, Proof::Password(user, _) if **user == *name);
-        self.unwritten.begun.retain(is_other);
+        self.unwritten.forget_begun(name, None);
         match self.sign_out(name) {
             Err(error) if lacks_room(&error, &self.path) => {
                 let ids: Vec<Digest> = self
@@ -109,9 +132,9 @@ impl Users {
         }
     }
 
-    /// How many sessions began or ended only in memory.
+    /// How many sessions began or ended, and how many users used codes, only in memory.
     pub(crate) fn unwritten_count(&self) -> usize {
-        self.unwritten.begun.len() + self.unwritten.ended.len()
+        self.unwritten.begun.len() + self.unwritten.ended.len() + self.unwritten.factors.len()
     }
 
     /// Writes the sessions that are only in memory, as far as there is room.

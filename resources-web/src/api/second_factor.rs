@@ -1,0 +1,191 @@
+//! `/api/v1/second-factor`: a user sets up or removes the own second factor.
+//!
+//! A new key is stored only when it comes back with a right code, so a setup that is left half done
+//! locks nobody out.
+
+use std::sync::Arc;
+
+use axum::body::Bytes;
+use axum::extract::State;
+use axum::extract::rejection::BytesRejection;
+use axum::http::header::HOST;
+use axum::http::{HeaderMap, StatusCode};
+use axum::{Extension, Json};
+use resources_core::service::now_ms;
+use serde::Deserialize;
+use url::form_urlencoded;
+
+use super::events::read_secret_body;
+use super::session::{check_password, no_random_bytes, users_of};
+use crate::access::{Arrival, Credential, Visitor};
+use crate::error::ApiError;
+#[cfg(test)]
+use crate::operation::Operation;
+use crate::protocol::{NewTotpKey, RecoveryCodes, SecondFactorStatus};
+use crate::state::AppState;
+use crate::users::{Code, Digest, SecondFactor, TotpKey};
+
+/// A second factor that is to be turned on.
+// No `Debug`, as it must not be logged.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct NewSecondFactor {
+    /// The password of the user.
+    password: Box<str>,
+    /// From `POST /api/v1/second-factor/key`.
+    key: Box<str>,
+    /// The code that the app shows for this key now.
+    code: Box<str>,
+}
+
+/// The proof for turning the second factor off.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct SecondFactorRemoval {
+    /// The password of the user.
+    password: Box<str>,
+}
+
+/// Whether the sender has a second factor, or could have one.
+pub(super) async fn show(
+    State(state): State<Arc<AppState>>,
+    Extension(visitor): Extension<Visitor>,
+) -> Result<Json<SecondFactorStatus>, ApiError> {
+    let user = local_user(&state, &visitor).await?;
+    let is_available = user.is_some();
+    let factor = match user {
+        Some((name, _)) => users_of(&state)?.with(move |users| users.second_factor(&name)).await?,
+        None => None,
+    };
+    Ok(Json(SecondFactorStatus {
+        is_available,
+        is_on: factor.is_some(),
+        recovery_codes_left: factor.map_or(0, |factor| factor.recovery_codes_left()),
+    }))
+}
+
+/// Makes a key, and stores nothing.
+pub(super) async fn new_key(
+    State(state): State<Arc<AppState>>,
+    Extension(visitor): Extension<Visitor>,
+    headers: HeaderMap,
+) -> Result<Json<NewTotpKey>, ApiError> {
+    let (name, _) = local_user(&state, &visitor).await?.ok_or_else(no_local_user)?;
+    let key = TotpKey::random().map_err(no_random_bytes)?.reveal();
+    // With the host, as an app replaces an entry of the same name from another hub.
+    let host = headers.get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
+    let account = format!("{name}@{host}").replace(':', " ");
+    let account: String = form_urlencoded::byte_serialize(account.as_bytes()).collect();
+    let account = account.replace('+', "%20");
+    let uri = format!("otpauth://totp/Resources:{account}?secret={key}&issuer=Resources");
+    Ok(Json(NewTotpKey { key, uri }))
+}
+
+/// Turns the second factor on.
+pub(super) async fn add(
+    State(state): State<Arc<AppState>>,
+    Extension(arrival): Extension<Arrival>,
+    Extension(visitor): Extension<Visitor>,
+    body: Result<Bytes, BytesRejection>,
+) -> Result<Json<RecoveryCodes>, ApiError> {
+    let (name, session) = local_user(&state, &visitor).await?.ok_or_else(no_local_user)?;
+    let NewSecondFactor { password, key, code } =
+        read_secret_body(body, arrival, "`password`, `key` and `code`")?;
+    let key = TotpKey::parse(&key).ok_or_else(|| {
+        ApiError::bad_request("`key` is not valid; get one from POST /api/v1/second-factor/key")
+    })?;
+    let users = users_of(&state)?;
+    check_password(&state, users, arrival, name.clone(), password).await?;
+    let (mut factor, recovery_codes) = SecondFactor::new(key).map_err(no_random_bytes)?;
+    if !Code::parse(&code).is_some_and(|code| factor.spend(&code, now_ms())) {
+        return Err(ApiError::bad_request(
+            "this code is wrong; type the 6 digits that the app shows now. If that fails again, \
+             check the clocks of phone and server",
+        ));
+    }
+    let user = name.clone();
+    if !users.with(move |users| users.add_second_factor(&user, &factor, &session)).await? {
+        let sentence = "you have a second factor already; turn it off first";
+        return Err(ApiError::new(StatusCode::CONFLICT, sentence));
+    }
+    tracing::info!(client = %arrival.client, "{name} turned the second factor on");
+    Ok(Json(RecoveryCodes { recovery_codes }))
+}
+
+/// Turns the second factor off.
+pub(super) async fn remove(
+    State(state): State<Arc<AppState>>,
+    Extension(arrival): Extension<Arrival>,
+    Extension(visitor): Extension<Visitor>,
+    body: Result<Bytes, BytesRejection>,
+) -> Result<StatusCode, ApiError> {
+    let (name, _) = local_user(&state, &visitor).await?.ok_or_else(no_local_user)?;
+    let SecondFactorRemoval { password } = read_secret_body(body, arrival, "`password`")?;
+    let users = users_of(&state)?;
+    check_password(&state, users, arrival, name.clone(), password).await?;
+    let user = name.clone();
+    if users.with(move |users| users.remove_second_factor(&user)).await? {
+        tracing::info!(client = %arrival.client, "{name} turned the second factor off");
+    }
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// The name and the session of a visitor who signed in with a password; `None` for all others.
+async fn local_user(
+    state: &AppState,
+    visitor: &Visitor,
+) -> Result<Option<(Box<str>, Digest)>, ApiError> {
+    let (Credential::Session(session), Some(name)) = (&visitor.credential, &visitor.name) else {
+        return Ok(None);
+    };
+    let user = name.clone();
+    let password = users_of(state)?.with(move |users| users.password(&user)).await?;
+    Ok(password.map(|_| (name.clone(), *session)))
+}
+
+fn no_local_user() -> ApiError {
+    let sentence = "only a user who signed in with a password can have a second factor here";
+    ApiError::new(StatusCode::FORBIDDEN, sentence)
+}
+
+#[cfg(test)]
+const NO_LOCAL_USER: &str = "The sender did not sign in with a password.";
+
+#[cfg(test)]
+fn with_password(operation: Operation) -> Operation {
+    operation
+        .status(401, "The password is wrong.")
+        .status(403, NO_LOCAL_USER)
+        .status(429, "There were too many attempts; `Retry-After` says how many seconds to wait.")
+}
+
+#[cfg(test)]
+pub(super) fn describe() -> Operation {
+    Operation::new("Whether the sender has a second factor.")
+        .json::<SecondFactorStatus>(200, "Also for a sender who cannot have one.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_new_key() -> Operation {
+    Operation::new("Makes a key for an authenticator app.")
+        .json::<NewTotpKey>(200, "The key. Nothing is stored yet.")
+        .status(403, NO_LOCAL_USER)
+}
+
+#[cfg(test)]
+pub(super) fn describe_add() -> Operation {
+    with_password(Operation::new("Turns the sender's second factor on."))
+        .body::<NewSecondFactor>()
+        .json::<RecoveryCodes>(200, "It is on, and the user's other browsers are signed out.")
+        .status(400, "The code is wrong.")
+        .status(409, "The user has a second factor already.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_remove() -> Operation {
+    with_password(Operation::new("Turns the sender's second factor off."))
+        .body::<SecondFactorRemoval>()
+        .status(204, "The password alone signs the user in.")
+}

@@ -1,0 +1,227 @@
+//! `/api/v1/session/sso`: the way of a browser to the OpenID Connect provider, and back.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use axum::body::Bytes;
+use axum::extract::rejection::BytesRejection;
+use axum::extract::{RawQuery, State};
+use axum::http::header::{LOCATION, ORIGIN, SET_COOKIE};
+use axum::http::{HeaderMap, StatusCode};
+use axum::response::{AppendHeaders, IntoResponse, Response};
+use axum::{Extension, Json};
+use resources_core::service::now_ms;
+use serde::{Deserialize, Serialize};
+use url::form_urlencoded;
+
+use super::events::read_secret_body;
+use super::session;
+use crate::access::{Arrival, NoVisitor, Way, cookie_name, cookie_value};
+use crate::defaults::{SSO_LOGIN_LENGTH, SSO_PENDING_LENGTH};
+use crate::error::ApiError;
+use crate::oidc::{Pending, Person, Provider, SsoError};
+#[cfg(test)]
+use crate::operation::Operation;
+use crate::state::AppState;
+use crate::users::Proof;
+
+/// Most groups of a refused person that are logged.
+const MAX_LOGGED_GROUPS: usize = 20;
+
+/// A sign-in at the provider that is to begin.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct NewSso {
+    /// The view to open afterwards: what follows the `#` in its address.
+    #[serde(default)]
+    view: String,
+}
+
+/// A sign-in at the provider that has begun.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct BegunSso {
+    /// The address at the provider that the browser opens next.
+    address: String,
+}
+
+/// Answers with the provider's address, and with the cookie that binds the sign-in to this browser.
+pub(super) async fn begin(
+    State(state): State<Arc<AppState>>,
+    Extension(arrival): Extension<Arrival>,
+    headers: HeaderMap,
+    body: Result<Bytes, BytesRejection>,
+) -> Result<Response, ApiError> {
+    let provider = provider(&state)?;
+    let NewSso { view } = read_secret_body(body, arrival, "at most `view`")?;
+    let page_url = &provider.settings.page_url;
+    // The browser would come back to another host, without its cookie.
+    let own = page_url.origin().ascii_serialization();
+    if headers.get(ORIGIN).is_some_and(|origin| origin.as_bytes() != own.as_bytes()) {
+        let sentence = format!("this way to sign in works only at {page_url}; open the page there");
+        return Err(ApiError::new(StatusCode::CONFLICT, sentence));
+    }
+    let pending = Pending::new(&view).map_err(session::no_random_bytes)?;
+    let address = provider.begin(&pending).await.map_err(|error| {
+        tracing::warn!(client = %arrival.client, "cannot begin a sign-in at the provider: {error}");
+        let problem = match error {
+            SsoError::Unreachable(_) => "the sign-in provider does not answer",
+            _ => "the answer of the sign-in provider cannot be used",
+        };
+        ApiError::unavailable(format!(
+            "{problem}; the server's log says why. Local users can still sign in"
+        ))
+    })?;
+    let max_age_s = SSO_PENDING_LENGTH.as_secs();
+    let cookie = pending_cookie(&state, &headers, &pending.cookie(), max_age_s, arrival.way);
+    Ok(([(SET_COOKIE, cookie)], Json(BegunSso { address: address.into() })).into_response())
+}
+
+/// Signs in the browser that the provider sent back, and leads it to the page.
+///
+/// The session's cookie is `Strict`, so the request for the page itself comes without it. That
+/// request needs none, and the page's own requests have it.
+pub(super) async fn callback(
+    State(state): State<Arc<AppState>>,
+    Extension(arrival): Extension<Arrival>,
+    headers: HeaderMap,
+    RawQuery(sent): RawQuery,
+) -> Result<Response, ApiError> {
+    let provider = provider(&state)?;
+    if arrival.way == Way::Plain {
+        return Err(NoVisitor::NeedsHttps.into());
+    }
+    let sent = sent.unwrap_or_default();
+    let pending = cookie_value(&headers, &pending_name(&headers)).and_then(Pending::of_cookie);
+    let pending = pending.filter(|pending| parameter(&sent, "state") == Some(pending.state()));
+    let (mut page, mut cookies) = (provider.settings.page_url.clone(), Vec::new());
+    let outcome = match &pending {
+        Some(pending) => {
+            page.set_fragment(pending.view());
+            let outcome = sign_in(&state, provider, arrival, &headers, pending, &sent).await;
+            outcome.map(|session| {
+                cookies = vec![session, pending_cookie(&state, &headers, "", 0, arrival.way)];
+            })
+        }
+        None => Err(SsoError::Expired),
+    };
+    if let Err(error) = outcome {
+        tracing::warn!(client = %arrival.client, "a sign-in at the provider failed: {error}");
+        page.set_query(Some(&format!("sso={}", error.word())));
+    }
+    let cookies = AppendHeaders(cookies.into_iter().map(|cookie| (SET_COOKIE, cookie)));
+    Ok((StatusCode::SEE_OTHER, [(LOCATION, String::from(page))], cookies).into_response())
+}
+
+/// Returns the cookie of the new session.
+async fn sign_in(
+    state: &AppState,
+    provider: &Provider,
+    arrival: Arrival,
+    headers: &HeaderMap,
+    pending: &Pending,
+    sent: &str,
+) -> Result<String, SsoError> {
+    let Person { identity, mut groups, role } =
+        identify(state, provider, arrival, pending, sent).await?;
+    let failed = |error: ApiError| SsoError::Invalid(error.sentence().to_owned());
+    let users = session::users_of(state).map_err(failed)?;
+    let Some(role) = role else {
+        groups.truncate(MAX_LOGGED_GROUPS);
+        let reason = format!(
+            "{:?} has no role, as the claim {:?} has the groups {groups:?}; to admit the person, \
+             add one to --oidc-viewer-groups, or check --oidc-groups-claim and --oidc-scopes",
+            identity.name, provider.settings.args.oidc_groups_claim
+        );
+        users.with(move |users| users.dismiss(&identity)).await.map_err(failed)?;
+        return Err(SsoError::NoRole(reason));
+    };
+    let admitted = users.with(move |users| {
+        users.has_user()?.then(|| users.admit(&identity, role, now_ms())).transpose()
+    });
+    let name = admitted.await.map_err(failed)?.ok_or_else(|| failed(NoVisitor::NoUsers.into()))?;
+    let started = session::start(state, arrival, headers, Proof::Sso(name), SSO_LOGIN_LENGTH).await;
+    started.map(|(cookie, _)| cookie).map_err(failed)
+}
+
+/// Asks the provider who signed in.
+async fn identify(
+    state: &AppState,
+    provider: &Provider,
+    Arrival { peer, client, .. }: Arrival,
+    pending: &Pending,
+    sent: &str,
+) -> Result<Person, SsoError> {
+    if let Some(error) = parameter(sent, "error") {
+        let description = parameter(sent, "error_description").unwrap_or_default();
+        return Err(SsoError::of_oauth(&error, &description));
+    }
+    let code = parameter(sent, "code").ok_or(SsoError::Expired)?;
+    // Invented codes count like wrong passwords, or strangers could flood the provider in our name.
+    let counted = state.access.attempts().begin(peer, client, &pending.state(), Instant::now());
+    let counted = counted.map_err(|_| SsoError::Invalid("there were too many attempts".into()))?;
+    let issuer = parameter(sent, "iss");
+    let person = provider.finish(pending, &code, issuer.as_deref()).await;
+    if !matches!(person, Err(SsoError::Expired)) {
+        state.access.attempts().take_back(counted);
+    }
+    person
+}
+
+fn provider(state: &AppState) -> Result<&Provider, ApiError> {
+    let none = || ApiError::missing("this server has no OpenID Connect provider (--oidc-issuer)");
+    state.provider.as_ref().ok_or_else(none)
+}
+
+/// Providers add parameters of their own, so unknown ones are no error here.
+fn parameter(sent: &str, name: &str) -> Option<String> {
+    let mut all = form_urlencoded::parse(sent.as_bytes());
+    all.find(|(given, _)| given == name).map(|(_, value)| value.into_owned())
+}
+
+fn pending_name(headers: &HeaderMap) -> String {
+    format!("{}_sso", cookie_name(headers))
+}
+
+/// It is `Lax`, as a browser sends no `Strict` cookie when it comes back from another site.
+fn pending_cookie(
+    state: &AppState,
+    headers: &HeaderMap,
+    value: &str,
+    max_age_s: u64,
+    way: Way,
+) -> String {
+    let (name, path) = (pending_name(headers), &state.settings.args.base_path);
+    let secure = if way == Way::Https { "; Secure" } else { "" };
+    format!("{name}={value}; Path={path}; Max-Age={max_age_s}; HttpOnly; SameSite=Lax{secure}")
+}
+
+#[cfg(test)]
+pub(super) fn describe_begin() -> Operation {
+    let minutes = SSO_PENDING_LENGTH.as_secs() / 60;
+    Operation::new("Begins a sign-in at the OpenID Connect provider.")
+        .details(format!("The answer sets a cookie. The browser has {minutes} minutes to return."))
+        .body::<NewSso>()
+        .json::<BegunSso>(200, "Where the browser signs in.")
+        .status(403, "Others could read the sign-in on its way.")
+        .status(404, "The server has no provider.")
+        .status(409, "The page was not opened at `--oidc-page-url`.")
+        .status(503, "The provider does not answer, or its answer cannot be used.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_callback() -> Operation {
+    let hours = SSO_LOGIN_LENGTH.as_secs() / 3_600;
+    Operation::new("The redirect URI: where the provider sends the browser back to.")
+        .details(format!(
+            "The provider adds `state`, and `code` or `error`. Such a login lasts {hours} hours."
+        ))
+        .status(
+            303,
+            "To the page, with the cookie of a session. After a failure the address has `sso` with \
+             `no_role`, `denied`, `expired`, `unreachable` or `failed` instead.",
+        )
+        .status(403, "Others could read the session on its way.")
+        .status(404, "The server has no provider.")
+}

@@ -1,0 +1,100 @@
+//! What the provider says about a person. Pure.
+
+use serde::Deserialize;
+use serde_json::{Map, Value};
+
+use super::failure::SsoError;
+
+/// The claims of an ID token or of `userinfo`.
+#[derive(Debug, Deserialize)]
+pub(super) struct Claims(Map<String, Value>);
+
+impl Claims {
+    pub(super) fn get(&self, name: &str) -> Option<&Value> {
+        self.0.get(name)
+    }
+
+    /// A claim that is a text; empty when there is none.
+    pub(super) fn text(&self, name: &str) -> &str {
+        self.get(name).and_then(Value::as_str).unwrap_or_default()
+    }
+
+    pub(super) fn subject(&self) -> &str {
+        self.text("sub")
+    }
+
+    /// Adds the claims of `userinfo`, which replace those of the ID token.
+    pub(super) fn add_userinfo(&mut self, userinfo: Self) -> Result<(), SsoError> {
+        if userinfo.subject() != self.subject() {
+            let problem = "userinfo is about another person than the ID token";
+            return Err(SsoError::Invalid(problem.to_owned()));
+        }
+        // The token's `email_verified` says nothing about another address.
+        if userinfo.get("email").is_some_and(|email| Some(email) != self.get("email")) {
+            self.0.remove("email_verified");
+        }
+        self.0.extend(userinfo.0.into_iter().filter(|(_, value)| !value.is_null()));
+        Ok(())
+    }
+
+    /// The name to show. Any claim but the subject can be missing.
+    pub(super) fn name(&self) -> &str {
+        let names = ["preferred_username", "email", "name"].map(|claim| self.text(claim));
+        names.into_iter().find(|name| !name.trim().is_empty()).unwrap_or(self.subject())
+    }
+
+    /// The groups in `claim`: a list of texts, one text, or the keys of an object.
+    pub(super) fn groups(&self, claim: &str) -> Vec<String> {
+        // At some providers people can type any address.
+        if claim == "email" && self.get("email_verified") != Some(&Value::Bool(true)) {
+            return Vec::new();
+        }
+        // The whole name counts first, as claims are often named like URLs.
+        let value = self.get(claim).or_else(|| {
+            let mut path = claim.split('.');
+            let outer = self.get(path.next()?)?;
+            path.try_fold(outer, |value, name| value.get(name))
+        });
+        match value {
+            Some(Value::Array(all)) => {
+                all.iter().filter_map(Value::as_str).map(str::to_owned).collect()
+            }
+            Some(Value::String(one)) => vec![one.clone()],
+            Some(Value::Object(all)) => all.keys().cloned().collect(),
+            _ => Vec::new(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn claims(value: Value) -> Claims {
+        serde_json::from_value(value).unwrap()
+    }
+
+    #[test]
+    fn groups_are_read_in_the_forms_of_the_usual_providers() {
+        let all = claims(json!({
+            "groups": ["a", 7, "b"], "realm_access": {"roles": ["c"]},
+            "https://example.com/roles": "d e", "urn:roles": {"f": {}},
+        }));
+        assert_eq!(all.groups("groups"), ["a", "b"]);
+        assert_eq!(all.groups("realm_access.roles"), ["c"]);
+        assert_eq!(all.groups("https://example.com/roles"), ["d e"]);
+        assert_eq!(all.groups("urn:roles"), ["f"]);
+        assert!(all.groups("groups.missing").is_empty());
+    }
+
+    #[test]
+    fn an_address_gives_a_role_only_if_it_is_verified() {
+        let mut person = claims(json!({"sub": "1", "email": "a@b.c", "email_verified": true}));
+        assert_eq!(person.groups("email"), ["a@b.c"]);
+        person.add_userinfo(claims(json!({"sub": "1", "email": "boss@b.c"}))).unwrap();
+        assert!(person.groups("email").is_empty());
+        assert_eq!(person.name(), "boss@b.c");
+    }
+}
