@@ -51,6 +51,10 @@ impl ApiError {
         Self { text: Some(text.into()), ..self }
     }
 
+    pub(crate) const fn status(&self) -> StatusCode {
+        self.status
+    }
+
     pub(crate) fn sentence(&self) -> &str {
         &self.sentence
     }

@@ -97,13 +97,14 @@ pub(super) async fn add(
         ApiError::bad_request("`key` is not valid; get one from POST /api/v1/second-factor/key")
     })?;
     let users = users_of(&state)?;
-    check_password(&state, users, arrival, name.clone(), password).await?;
+    confirm_password(&state, arrival, name.clone(), password).await?;
     let (mut factor, recovery_codes) = SecondFactor::new(key).map_err(no_random_bytes)?;
     if !Code::parse(&code).is_some_and(|code| factor.spend(&code, now_ms())) {
         return Err(ApiError::bad_request(
             "this code is wrong; type the 6 digits that the app shows now. If that fails again, \
              check the clocks of phone and server",
-        ));
+        )
+        .at_field(["code"]));
     }
     let user = name.clone();
     if !users.with(move |users| users.add_second_factor(&user, &factor, &session)).await? {
@@ -124,7 +125,7 @@ pub(super) async fn remove(
     let (name, _) = local_user(&state, &visitor).await?.ok_or_else(no_local_user)?;
     let SecondFactorRemoval { password } = read_secret_body(body, arrival, "`password`")?;
     let users = users_of(&state)?;
-    check_password(&state, users, arrival, name.clone(), password).await?;
+    confirm_password(&state, arrival, name.clone(), password).await?;
     let user = name.clone();
     if users.with(move |users| users.remove_second_factor(&user)).await? {
         tracing::info!(client = %arrival.client, "{name} turned the second factor off");
@@ -145,6 +146,22 @@ async fn local_user(
     Ok(password.map(|_| (name.clone(), *session)))
 }
 
+/// Checks the password of a user who is signed in.
+async fn confirm_password(
+    state: &AppState,
+    arrival: Arrival,
+    name: Box<str>,
+    password: Box<str>,
+) -> Result<(), ApiError> {
+    match check_password(state, users_of(state)?, arrival, name, password).await {
+        Err(error) if error.status() == StatusCode::UNAUTHORIZED => {
+            let sentence = "this is not your password; type the one that you sign in with";
+            Err(ApiError::new(StatusCode::FORBIDDEN, sentence).at_field(["password"]))
+        }
+        checked => checked.map(drop),
+    }
+}
+
 fn no_local_user() -> ApiError {
     let sentence = "only a user who signed in with a password can have a second factor here";
     ApiError::new(StatusCode::FORBIDDEN, sentence)
@@ -156,8 +173,7 @@ const NO_LOCAL_USER: &str = "The sender did not sign in with a password.";
 #[cfg(test)]
 fn with_password(operation: Operation) -> Operation {
     operation
-        .status(401, "The password is wrong.")
-        .status(403, NO_LOCAL_USER)
+        .status(403, &format!("The password is wrong. Or: {NO_LOCAL_USER}"))
         .status(429, "There were too many attempts; `Retry-After` says how many seconds to wait.")
 }
 
