@@ -9,6 +9,7 @@ mod history;
 mod hosts;
 mod items;
 mod limit_replay;
+mod machines;
 mod metric_names;
 mod metrics;
 pub(crate) mod page;

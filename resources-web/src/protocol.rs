@@ -41,6 +41,8 @@ mod history;
 mod lists;
 mod login;
 mod look;
+mod machine_requests;
+mod machines;
 mod metrics;
 mod replay;
 mod row;
@@ -71,6 +73,11 @@ pub use lists::{
 };
 pub use login::{Login, LoginState};
 pub use look::{Look, LookError, MAX_LOOK_BYTES, PageMessage};
+pub use machine_requests::{MachineRefusal, MachineRequest};
+pub use machines::{
+    MachineChange, MachineChanges, MachineLogin, Machines, NewOffer, NewRemoval, Offer, OfferLines,
+    OfferStage, RemovedMachine,
+};
 pub use metrics::{
     FleetMetric, FleetMetrics, HostSeries, MetricColumns, MetricValue, Metrics, SampleValues,
     SkippedValues, StoredSeries,

@@ -2,19 +2,24 @@
 
 mod add;
 mod in_use;
+mod offer_args;
+mod progress;
+mod removal;
+pub(super) mod serve;
+mod terminal;
 
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use resources_core::bus::{BusArgs, Message, Via};
-use resources_core::contract::{HostName, Kind, Removal, RoutingKey, Topic, TraceParent};
-use resources_core::service::{Failure, now_ms};
-use resources_web::INSTALLER_PORT;
+use resources_core::bus::BusArgs;
+use resources_core::contract::HostName;
+use resources_core::service::Failure;
 use tokio_util::sync::CancellationToken;
 
 use self::add::{Hub, Wanted};
-use crate::broker::{self, Broker};
-use crate::hub::address;
+use self::offer_args::OfferArgs;
+use self::removal::{Removed, remove};
+use crate::broker;
 use crate::hub::authority::FOLDER;
 use crate::hub::installer::UNINSTALLER_PATH;
 use crate::hub::logins::{Login, Logins};
@@ -101,60 +106,30 @@ enum Action {
     },
 }
 
-/// How the other machine gets its tracker.
-#[derive(Debug, Args)]
-struct OfferArgs {
-    /// The name or address by which other machines reach this one.
-    #[arg(long, value_name = "HOST", env = "RESOURCES_HUB_ADDRESS", value_parser = address::parse)]
-    address: Option<String>,
-
-    /// For a machine that reaches only HTTPS: the address of this hub's page, such as
-    /// `https://hub.example.com`. Installer and tracker then use its relay, and the machine's HTTPS_PROXY.
-    #[arg(long, value_name = "URL", value_parser = Via::parse)]
-    via: Option<Via>,
-
-    /// A file with lines `Name: value`: headers that a proxy in front of the page asks for.
-    #[arg(long, value_name = "FILE", requires = "via")]
-    via_headers: Option<PathBuf>,
-
-    /// The port that serves the installer while this waits.
-    #[arg(long, value_name = "PORT", env = "RESOURCES_HUB_PORT", default_value_t = INSTALLER_PORT)]
-    port: u16,
-
-    /// The port by which other machines reach the broker over TLS; by default 5671 for RabbitMQ, and
-    /// for NATS that of the broker's URL.
-    #[arg(long, value_name = "PORT", env = "RESOURCES_HUB_BROKER_PORT")]
-    broker_port: Option<u16>,
-
-    /// The tracker that other machines get; by default the one beside this program. They also get the
-    /// `resources-inspector` beside it.
-    #[arg(long, value_name = "PATH")]
-    tracker: Option<PathBuf>,
-
-    /// Decline the inspector on that machine, also for later upgrades. It runs as root, and is otherwise
-    /// enabled where there are containers, disks, ZFS pools or NVIDIA cards to inspect.
-    #[arg(long)]
-    no_inspector: bool,
-
-    /// Also install or upgrade the checker on that machine, from beside the tracker. It checks the services
-    /// that you name there in /etc/resources/checks.toml; the hub sends no targets.
-    #[arg(long)]
-    checker: bool,
-}
-
 pub(crate) async fn run(args: HostArgs, stop: CancellationToken) -> Result<(), Failure> {
     let config = broker::config(&args.bus)?;
     let certificates = &args.certificates;
     let logins = Logins::beside(certificates, &config);
-    let hub = |args| Hub { config: &config, logins: &logins, certificates, args };
+    let hub = |args| Hub {
+        config: &config,
+        logins: &logins,
+        certificates,
+        args,
+        report: &terminal::show,
+    };
     match &args.action {
         Action::Add { host, offer, print, kubernetes, replace } => {
-            let wanted =
-                Wanted { host: host.clone(), before: None, is_live: false, replaces: *replace };
+            let wanted = Wanted {
+                host: host.clone(),
+                before: None,
+                is_live: false,
+                replaces: *replace,
+                is_from_page: false,
+            };
             match host {
                 Some(cluster) if *kubernetes => hub(offer).print_secret(cluster, *replace).await,
                 Some(host) if *print => hub(offer).print_installer(host, &wanted).await,
-                _ => hub(offer).add(&wanted, stop).await,
+                _ => hub(offer).add(&wanted, terminal::stopped(stop)?).await,
             }
         }
         Action::List { json } => {
@@ -166,23 +141,12 @@ pub(crate) async fn run(args: HostArgs, stop: CancellationToken) -> Result<(), F
         }
         Action::Rename { from, to, merge, offer } => {
             let (host, before) = (Some(to.clone()), Some(from.clone()));
-            hub(offer).add(&Wanted { host, before, is_live: *merge, replaces: false }, stop).await
+            let wanted =
+                Wanted { host, before, is_live: *merge, replaces: false, is_from_page: false };
+            hub(offer).add(&wanted, terminal::stopped(stop)?).await
         }
         Action::Remove { host } => {
-            let broker = Broker::open(config.clone());
-            let work = async {
-                logins.between_reloads(broker.reach()).await?;
-                let is_shared = logins.is_shared(host)?;
-                let had_login = logins.remove(host).await?;
-                remove(&broker, host, None).await?;
-                Ok::<_, Failure>((had_login, is_shared))
-            };
-            let removed = tokio::select! {
-                removed = work => removed,
-                () = stop.cancelled() => Err(Failure::failed("stopped; run this again to finish")),
-            };
-            broker.close().await;
-            let (had_login, is_shared) = removed?;
+            let Removed { had_login, is_shared } = remove(&config, &logins, host, &stop).await?;
             print(&if is_shared {
                 format!(
                     "the login of the cluster {host} was removed; its trackers can no longer connect\n\
@@ -200,25 +164,6 @@ pub(crate) async fn run(args: HostArgs, stop: CancellationToken) -> Result<(), F
                 )
             })
         }
-    }
-}
-
-/// Has every service forget `host`; its history goes to `successor`.
-async fn remove(
-    broker: &Broker,
-    host: &HostName,
-    successor: Option<HostName>,
-) -> Result<(), Failure> {
-    let removal = Removal { host: host.clone(), successor, timestamp_ms: now_ms() };
-    let topic = Topic::from(RoutingKey::new(host.clone(), Kind::Removal));
-    let message = Message::json(topic, &removal, removal.timestamp_ms, TraceParent::begin());
-    let message = message.map_err(Failure::failed)?;
-    let publisher = broker.bus.publisher();
-    tokio::select! {
-        published = publisher.publish_until_confirmed(&message) => published.map_err(|error| {
-            Failure::failed(format_args!("the services do not know that {host} is gone: {error}"))
-        }),
-        failure = broker.refused() => Err(failure),
     }
 }
 

@@ -7,6 +7,7 @@ use resources_core::bus::BusArgs;
 use resources_core::service::Failure;
 use tokio_util::sync::CancellationToken;
 
+use super::host::serve::{self, ServeArgs};
 use crate::broker;
 use crate::hub::authority::FOLDER;
 use crate::hub::closure;
@@ -35,6 +36,12 @@ pub(crate) struct HubArgs {
 enum Action {
     /// Give the broker the logins of the services and of all machines, as at each start.
     Prepare,
+
+    /// Add, rename and remove machines for the page, until stopped.
+    ///
+    /// Takes the requests that the web server leaves in --settings-dir, and does what `resources host`
+    /// does. --via, --checker and --no-inspector hold for every machine.
+    Serve(Box<ServeArgs>),
 
     /// Open a RabbitMQ that other programs use, too, to other machines over TLS. Restarts it.
     Open,
@@ -83,6 +90,7 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
                 prepare::package().await
             }
             Action::Prepare => prepare::agree(certificates, &config()?).await,
+            Action::Serve(own) => serve::run(own, &args.bus, certificates, stop.clone()).await,
             Action::Open => {
                 let _alone = in_package()?;
                 rabbitmq::open(Opening::Always).await
@@ -105,6 +113,10 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
             }
         }
     };
+    // It must end its work before it stops.
+    if matches!(args.action, Action::Serve(_)) {
+        return work.await;
+    }
     stop.run_until_cancelled(work).await.unwrap_or_else(|| Err(Failure::failed("stopped")))
 }
 

@@ -29,11 +29,12 @@ use crate::output::printable;
 
 const FETCH: &str = include_str!("offer/fetch.sh");
 
-const UNKNOWN: &str = "the hub does not know this command; run `resources host add` there again";
+const UNKNOWN: &str =
+    "the hub does not know this command; get a new one on its page, or with `resources host add`";
 
 /// The answer to a machine that comes too late.
-pub(crate) const USED: &str =
-    "this command works once and for an hour; run `resources host add` on the hub again";
+pub(crate) const USED: &str = "this command works once and for an hour; get a new one on the page of the hub, or with \
+     `resources host add`";
 
 /// How long the last answer may take to leave.
 const LAST_ANSWER_LIMIT: Duration = Duration::from_secs(10);

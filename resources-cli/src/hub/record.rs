@@ -11,7 +11,7 @@ use super::files::{cannot_write, lock, read, write};
 use super::stored_login::Stored;
 
 /// Beside the folder of the certificates.
-pub(super) const FOLDER: &str = "hub";
+pub(crate) const FOLDER: &str = "hub";
 const FILE: &str = "hub.json";
 const LOCK: &str = "lock";
 

@@ -30,7 +30,7 @@ impl Stored {
         }
     }
 
-    pub(super) fn is_shared(&self) -> bool {
+    pub(crate) fn is_shared(&self) -> bool {
         match self {
             Self::RabbitMq(login) => login.topics.iter().any(|it| it.write.ends_with(ANY_NODE)),
             Self::Nats(login) => login.subject.ends_with(ANY_SUBJECT),

@@ -5,6 +5,7 @@ mod adding;
 mod machine;
 mod nats;
 mod record;
+mod serving;
 
 use std::fs;
 use std::num::NonZeroU16;
@@ -352,6 +353,7 @@ async fn a_machine_is_added_renamed_and_removed() {
     add_rename_and_remove(&hub).await;
     a_cluster_publishes_only_its_own_nodes(&hub).await;
     record::the_broker_is_made_to_agree(&hub).await;
+    serving::a_machine_is_added_and_removed_while_an_offer_waits(&hub).await;
 
     let certificates = hub.path("tls");
     let print = ["add", "db-01", "--print"];

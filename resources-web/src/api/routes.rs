@@ -10,9 +10,9 @@ use axum::routing::{MethodFilter, MethodRouter, get, on};
 use resources_core::bus::RELAY_PATH;
 
 use super::{
-    alerting, alerts, checks, events, export, history, hosts, items, limit_replay, metric_names,
-    metrics, page, processes, readiness, relay, rules, runs, second_factor, series, session,
-    settings, silences, socket, socket_problem, sso, status, status_page, uptime, usual,
+    alerting, alerts, checks, events, export, history, hosts, items, limit_replay, machines,
+    metric_names, metrics, page, processes, readiness, relay, rules, runs, second_factor, series,
+    session, settings, silences, socket, socket_problem, sso, status, status_page, uptime, usual,
 };
 use crate::access::{AccessRules, Needed};
 use crate::base_path::BasePath;
@@ -66,6 +66,12 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/checks/{check}/uptime", VIEWER, uptime::of_check, uptime::describe_of_check;
         GET "/api/v1/uptime", VIEWER, uptime::uptime, uptime::describe_uptime;
         GET "/api/v1/outages", VIEWER, uptime::outages, uptime::describe_outages;
+        GET "/api/v1/machines", ADMIN, machines::machines, machines::describe::machines;
+        POST "/api/v1/machines/offers", ADMIN, machines::offer, machines::describe::offer;
+        DELETE "/api/v1/machines/offers/{id}", ADMIN, machines::cancel, machines::describe::cancel;
+        POST "/api/v1/machines/removals", ADMIN, machines::remove, machines::describe::remove;
+        GET "/api/v1/machines/changes", ADMIN, machines::changes, machines::describe::changes;
+        POST "/api/v1/machines/changes/{id}/undo", ADMIN, machines::undo, machines::describe::undo;
         GET "/api/v1/items", VIEWER, items::items, items::describe;
         GET "/api/v1/metrics", VIEWER, metric_names::metric_names, metric_names::describe;
         GET "/api/v1/export", VIEWER, export::export, export::describe;

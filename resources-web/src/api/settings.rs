@@ -30,7 +30,7 @@ use crate::state::AppState;
 use crate::users::Role;
 
 /// How long a service may take to answer a change, and a trial. The page gives up after 15 s.
-const CHANGE_LIMIT: Duration = Duration::from_secs(10);
+pub(super) const CHANGE_LIMIT: Duration = Duration::from_secs(10);
 const TRIAL_LIMIT: Duration = Duration::from_secs(14);
 
 /// Requests that wait for a service; more are refused. Each needs a watch of the system, which limits
@@ -79,7 +79,7 @@ fn part_called(name: &str) -> Result<Part, ApiError> {
 }
 
 /// What the service of `part` last published; empty if it never did.
-async fn published(state: &AppState, part: Part) -> Result<editing::State, ApiError> {
+pub(super) async fn published(state: &AppState, part: Part) -> Result<editing::State, ApiError> {
     let Some(folder) = folder(state, part) else { return Ok(editing::State::default()) };
     let read = tokio::task::spawn_blocking(move || exchange::state(&folder)).await;
     read.map_err(|_| ApiError::internal())?.map(Option::unwrap_or_default).map_err(|error| {
@@ -203,7 +203,7 @@ pub(super) async fn trial(
     }
 }
 
-async fn ask(
+pub(super) async fn ask(
     state: &AppState,
     part: Part,
     request: &Request,
@@ -225,7 +225,7 @@ async fn ask(
     })
 }
 
-fn changed(answer: Answer) -> Result<Json<Change>, ApiError> {
+pub(super) fn changed(answer: Answer) -> Result<Json<Change>, ApiError> {
     match answer {
         Answer::Changed(change) => Ok(Json(change)),
         Answer::Refused(refusal) => Err(refused(refusal)),

@@ -4,9 +4,8 @@
 mod cluster;
 mod machine;
 mod relay;
+mod wanted;
 
-use std::fs;
-use std::net::IpAddr;
 use std::num::NonZeroU16;
 use std::path::{Path, PathBuf};
 use std::pin::{Pin, pin};
@@ -17,23 +16,24 @@ use resources_core::bus::{BrokerUrl, BusConfig, Protocol, Source, Subscription, 
 use resources_core::contract::{HostName, Kind, RoutingKey};
 use resources_core::service::Failure;
 use tokio::net::TcpStream;
-use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::{sleep, timeout};
-use tokio_util::sync::CancellationToken;
 
+pub(super) use self::wanted::Wanted;
 use super::in_use::NamesInUse;
-use super::{OfferArgs, remove};
+use super::offer_args::OfferArgs;
+use super::progress::{Progress, Report};
+use super::removal::announce;
+use super::terminal::name_advice;
 use crate::broker::Broker;
 use crate::hub::address;
 use crate::hub::authority::{Authority, BROKER};
 use crate::hub::installer::{Installer, Program, Reports, Runner, checker, tracker};
 use crate::hub::logins::{Draft, Logins};
 use crate::hub::offer::{Asked, Offer, Step};
-use crate::hub::record::Record;
 use crate::output::print;
 
 /// How long the printed command works.
-const OFFER_LENGTH: Duration = Duration::from_secs(3_600);
+pub(super) const OFFER_LENGTH: Duration = Duration::from_secs(3_600);
 
 /// A machine that sends nothing for so long after its installation has a problem.
 const FIRST_SAMPLE_LIMIT: Duration = Duration::from_secs(60);
@@ -44,130 +44,6 @@ const LOG_ADVICE: &str = "see `journalctl -u resources-tracker` there, or with D
 /// How long this machine may take to reach itself.
 const CONNECT_LIMIT: Duration = Duration::from_secs(3);
 
-/// The machine that is to be added.
-#[derive(Debug)]
-pub(super) struct Wanted {
-    /// Its name; `None` for what it calls itself.
-    pub(super) host: Option<HostName>,
-    /// The name it had before.
-    pub(super) before: Option<HostName>,
-    /// Whether it sends under its new name already, so that only its history is missing there.
-    pub(super) is_live: bool,
-    /// Whether it may take a name that is in use.
-    pub(super) replaces: bool,
-}
-
-impl Wanted {
-    /// Checks that the name does not mix two machines.
-    ///
-    /// # Errors
-    /// Says what to do.
-    fn check(&self, names: &NamesInUse) -> Result<(), String> {
-        let Some(host) = &self.host else { return Ok(()) };
-        let Some(before) = &self.before else {
-            return names.other_user(host).filter(|_| !self.replaces).map_or(Ok(()), |user| {
-                Err(format!(
-                    "{user}, and two machines under one name hide each other's problems; take \
-                     another name, or add --replace if it is that machine"
-                ))
-            });
-        };
-        // A machine that has its new name already, or gets another case of it, uses that name itself.
-        let is_own = self.is_live || before.as_str().eq_ignore_ascii_case(host.as_str());
-        if let Some(user) = names.other_user(host).filter(|_| !is_own || names.is_hub(host)) {
-            return Err(format!(
-                "{user}; take another name, or run `resources host remove` first for a machine \
-                 that is gone"
-            ));
-        }
-        if !self.is_live && names.has_login(host) {
-            return Err(format!(
-                "{host} was added before; if it is {before}, which has its new name already, run this \
-                 again with --merge; if not, take another name or remove {host} first"
-            ));
-        }
-        if self.is_live
-            && let Some(address) = names.connected_from(before)
-        {
-            return Err(format!(
-                "{before} is still connected from {address}, so it is not {host}; stop its tracker first \
-                 if you want to merge them for good"
-            ));
-        }
-        Ok(())
-    }
-
-    /// Checks that no machine that is connected now would lose its login by accident.
-    ///
-    /// # Errors
-    /// Says what to do.
-    fn check_connected(&self, names: &NamesInUse) -> Result<(), String> {
-        let host = self.host.as_ref().filter(|_| self.before.is_none() && !self.replaces);
-        let Some(host) = host else { return Ok(()) };
-        names.connected_from(host).map_or(Ok(()), |address| {
-            Err(format!(
-                "{host} is connected from {address}, and would lose its login; take another name, or \
-                 add --replace if it is that machine"
-            ))
-        })
-    }
-
-    /// The failure of a command that ended too early, for this `reason`. Says how to go on.
-    fn unfinished(&self, reason: &str) -> Failure {
-        let merge = match (&self.before, &self.host) {
-            (Some(before), Some(host)) => format!(
-                ", or `resources host rename {before} {host} --merge` if the machine sends \
-                 under its new name"
-            ),
-            _ => String::new(),
-        };
-        Failure::failed(format_args!("{reason}; run this again{merge}"))
-    }
-
-    /// The name of a machine that calls itself `name`, beside the `names` in use.
-    ///
-    /// # Errors
-    /// When it is probably another machine; says what to do.
-    fn judge(&self, name: &str, names: &NamesInUse) -> Result<HostName, String> {
-        let Some(host) = &self.host else {
-            let host = HostName::new(name).map_err(|error| {
-                format!("{error}; run `resources host add NAME` on the hub with another name")
-            })?;
-            // It would take the login of that machine away, as many are called `localhost` or `debian`.
-            if names.has_login(&host) {
-                return Err(format!(
-                    "a machine called {name} was added before; on the hub, run `resources host add \
-                     {name} --replace` if it is this one, and take another name if not"
-                ));
-            }
-            if let Some(user) = names.other_user(&host) {
-                return Err(format!(
-                    "{user}; run `resources host add NAME` on the hub with another name, or \
-                     `resources host add {name} --replace` if it is that machine"
-                ));
-            }
-            return Ok(host);
-        };
-        let is = |known: &HostName| is_same(known.as_str(), name);
-        if is(host) || self.before.as_ref().is_some_and(is) {
-            return Ok(host.clone());
-        }
-        Err(format!(
-            "this machine calls itself {name}, but the command is for {host}; if it is the right one, \
-             write {host} in place of $(uname -n) and run the command again"
-        ))
-    }
-}
-
-/// Whether two names are the same, or one is the other without its domain.
-fn is_same(one: &str, other: &str) -> bool {
-    let extends = |long: &str, short: &str| {
-        long.strip_prefix(short).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
-    };
-    let (one, other) = (one.to_ascii_lowercase(), other.to_ascii_lowercase());
-    extends(&one, &other) || extends(&other, &one)
-}
-
 /// What installers are made from.
 pub(super) struct Hub<'a> {
     pub(super) config: &'a BusConfig,
@@ -175,6 +51,7 @@ pub(super) struct Hub<'a> {
     /// The folder with the hub's certificates.
     pub(super) certificates: &'a Path,
     pub(super) args: &'a OfferArgs,
+    pub(super) report: Report<'a>,
 }
 
 impl Hub<'_> {
@@ -199,24 +76,21 @@ impl Hub<'_> {
         print(&script)
     }
 
-    /// Prints the line for the other machine, unless that is live already, and waits until it is.
+    /// Reports the line for the other machine, unless that is live already, and waits until it is.
     pub(super) async fn add(
         &self,
         wanted: &Wanted,
-        stop: CancellationToken,
+        stopped: impl Future<Output = ()>,
     ) -> Result<(), Failure> {
-        // A closed terminal would end this program before it has reverted the login.
-        let is_detached =
-            fs::read_to_string("/proc/self/status").is_ok_and(|it| ignores_hangups(&it));
-        let mut hangups = signal(SignalKind::hangup()).map_err(Failure::failed)?;
         let broker = Broker::open(self.config.clone());
         let interrupted = async {
-            let stopped = || wanted.unfinished("stopped before the machine was live");
             tokio::select! {
-                () = sleep(OFFER_LENGTH) => wanted.unfinished("an hour is over and no machine is live"),
+                () = sleep(OFFER_LENGTH) => {
+                    let expired = || wanted.unfinished("an hour is over and no machine is live");
+                    (self.report)(Progress::Expired).err().unwrap_or_else(expired)
+                }
                 failure = broker.refused() => failure,
-                () = stop.cancelled() => stopped(),
-                _ = hangups.recv(), if !is_detached => stopped(),
+                () = stopped => wanted.unfinished("stopped before the machine was live"),
             }
         };
         let outcome = self.add_over(&broker, wanted, pin!(interrupted)).await;
@@ -233,14 +107,14 @@ impl Hub<'_> {
     ) -> Result<(), Failure> {
         let names = unless(&mut interrupted, self.check(broker, wanted)).await?;
         if let (Some(host), true) = (&wanted.host, wanted.is_live) {
-            print("waiting … ")?;
+            (self.report)(Progress::Waiting(host))?;
             unless(&mut interrupted, wait_for_sample(broker, host)).await?;
             return unless(&mut interrupted, self.finish(host, wanted, broker)).await;
         }
         let mut offer = unless(&mut interrupted, self.open_offer(wanted)).await?;
         let (machine, ready) =
             unless(&mut interrupted, self.wait_until_ready(wanted, &names, &mut offer)).await?;
-        print("waiting … ")?;
+        (self.report)(Progress::Waiting(&machine.host))?;
         let trial = async {
             self.logins.try_out(&machine.login).await?;
             let live = machine.wait_until_live(ready, &mut offer, broker, wanted);
@@ -267,8 +141,10 @@ impl Hub<'_> {
     async fn check(&self, broker: &Broker, wanted: &Wanted) -> Result<NamesInUse, Failure> {
         self.logins.between_reloads(broker.reach()).await?;
         let names = self.names_in_use(wanted).await?;
-        wanted.check(&names).map_err(Failure::failed)?;
-        wanted.check_connected(&names).map_err(Failure::failed)?;
+        if let Err(reason) = wanted.check(&names).and_then(|()| wanted.check_connected(&names)) {
+            (self.report)(Progress::NameRefused)?;
+            return Err(Failure::failed(reason));
+        }
         Ok(names)
     }
 
@@ -278,7 +154,14 @@ impl Hub<'_> {
         self.open_broker().await?;
         self.check_relay().await?;
         let offer = Offer::open(self.args.port, relay).await?;
-        self.print_lines(wanted, &offer)?;
+        let own = self.address_for_machine();
+        let hub = own.as_deref().unwrap_or(address::UNKNOWN);
+        (self.report)(Progress::Lines {
+            machine: wanted.before.as_ref().or(wanted.host.as_ref()),
+            address: own.as_deref(),
+            systemd: offer.line(hub, Runner::Systemd),
+            docker: offer.line(hub, Runner::Docker),
+        })?;
         Ok(offer)
     }
 
@@ -292,27 +175,6 @@ impl Hub<'_> {
         Ok(names)
     }
 
-    fn print_lines(&self, wanted: &Wanted, offer: &Offer) -> Result<(), Failure> {
-        let machine = wanted.before.as_ref().or(wanted.host.as_ref());
-        let machine = machine.map_or("the new machine", HostName::as_str);
-        let own = self.address_for_machine();
-        let hub = own.as_deref().unwrap_or(address::UNKNOWN);
-        let note = match own {
-            Some(_) => name_advice(hub).map(|advice| format!("Note: {advice}.\n\n")),
-            None => Some(
-                "HUB is the name or address of this machine. Prefer a name: it can move with the hub.\n\n"
-                    .to_owned(),
-            ),
-        };
-        print(&format!(
-            "Run this on {machine} within an hour:\n\n    {}\n\n\
-             Or, with Docker instead of systemd:\n\n    {}\n\n{}",
-            offer.line(hub, Runner::Systemd),
-            offer.line(hub, Runner::Docker),
-            note.unwrap_or_default()
-        ))
-    }
-
     /// Gives `host`, which is live, the history of its former name.
     async fn finish(
         &self,
@@ -322,9 +184,9 @@ impl Hub<'_> {
     ) -> Result<(), Failure> {
         if let Some(before) = &wanted.before {
             self.logins.remove(before).await?;
-            remove(broker, before, Some(host.clone())).await?;
+            announce(broker, before, Some(host.clone())).await?;
         }
-        print(&format!("{host} is live\n"))
+        (self.report)(Progress::Live(host))
     }
 
     fn judge(
@@ -387,17 +249,13 @@ impl Hub<'_> {
         Ok(format!("{}\n{others}", authority.pem.trim_end()))
     }
 
-    /// The name or address by which other machines reach this one, if it is known.
-    fn address(&self) -> Option<String> {
-        let own = || address::own().map(|address| address.to_string());
-        // A record that cannot be read fails where the logins need it.
-        let stored = || Record::read(self.certificates).ok()?.address;
-        self.args.address.clone().or_else(stored).or_else(own)
-    }
-
-    /// The same for the machine that is added, which may use the relay.
+    /// The address of this machine for the one that is added, which may use the relay.
     fn address_for_machine(&self) -> Option<String> {
-        self.args.via.as_ref().map(|via| via.host().to_owned()).or_else(|| self.address())
+        self.args
+            .via
+            .as_ref()
+            .map(|via| via.host().to_owned())
+            .or_else(|| self.args.known_address(self.certificates))
     }
 
     /// The same for a command that prints the login, where nobody can fill the address in.
@@ -446,7 +304,8 @@ impl Hub<'_> {
 
     /// Host and port where others reach the broker, as far as this machine can see.
     async fn way_to_broker(&self) -> Option<(String, u16)> {
-        let own = self.address().map(|address| (address, self.broker_port()));
+        let own = self.args.known_address(self.certificates);
+        let own = own.map(|address| (address, self.broker_port()));
         // A container may not reach its machine, which has the address.
         let inside = ("127.0.0.1".to_owned(), self.logins.tls_port());
         for (host, port) in own.into_iter().chain([inside]) {
@@ -468,23 +327,6 @@ async fn unless<T>(
         outcome = work => outcome,
         failure = interrupted => Err(failure),
     }
-}
-
-/// Whether the process with this `status` was started to outlive its terminal, as by `nohup`.
-fn ignores_hangups(status: &str) -> bool {
-    let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
-    mask.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok())
-        .is_some_and(|mask| mask & 1 == 1)
-}
-
-/// What to do about a `hub` that is a bare address.
-fn name_advice(hub: &str) -> Option<String> {
-    hub.parse::<IpAddr>().is_ok().then(|| {
-        format!(
-            "the machine will reach the hub by the address {hub}, and must be added again if that \
-             changes. A name can move with the hub: `sudo resources setup --address hub.example.com`"
-        )
-    })
 }
 
 /// Waits for an analysis of `host`, and says where to look when none comes.
@@ -511,6 +353,3 @@ async fn analyses(broker: &Broker, host: &HostName) -> Result<Subscription, Fail
 fn closed() -> Failure {
     Failure::failed("the link to the broker was closed")
 }
-
-#[cfg(test)]
-mod tests;

@@ -46,12 +46,16 @@ pub(super) struct NamesInUse {
 #[derive(Debug, Default)]
 struct Senders(BTreeMap<HostName, [Option<u64>; 2]>);
 
+/// What the hub calls itself; `None` in a container of Compose.
+pub(super) fn own_name() -> Option<String> {
+    let hub = rustix::system::uname().nodename().to_string_lossy().into_owned();
+    Some(hub).filter(|hub| !CONTAINERS.contains(&&**hub))
+}
+
 impl NamesInUse {
     /// Only the hub and the hosts that have a login.
     pub(super) fn new(added: Vec<Login>) -> Self {
-        let hub = rustix::system::uname().nodename().to_string_lossy().into_owned();
-        let hub = Some(hub).filter(|hub| !CONTAINERS.contains(&&**hub));
-        Self { hub, added, senders: Senders::default() }
+        Self { hub: own_name(), added, senders: Senders::default() }
     }
 
     /// Adds the hosts that sent lately.

@@ -64,7 +64,8 @@ pub(super) async fn listen(port: u16) -> Result<TcpListener, Failure> {
     };
     listener.map_err(|error| {
         Failure::failed(format_args!(
-            "cannot listen on port {port}: {error}; another `resources host` may wait there"
+            "cannot listen on port {port}: {error}; another `resources host` may wait there, or a \
+             line from the page, which Settings > Machines shows and cancels"
         ))
     })
 }

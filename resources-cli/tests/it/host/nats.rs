@@ -82,7 +82,7 @@ impl Hub<Server> {
         in_time("a connection", options.connect(address)).await.expect("the login is accepted")
     }
 
-    async fn make_streams(&self) {
+    pub(super) async fn make_streams(&self) {
         let services = open_bus(&self.broker.services_url, "resources");
         let publisher = services.publisher();
         in_time("a confirm", publish(&publisher, "hub", 0)).await.expect("a stream takes it");

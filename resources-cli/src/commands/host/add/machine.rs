@@ -14,6 +14,7 @@ use tokio::time::{Instant, sleep_until};
 use super::{Hub, LOG_ADVICE, Wanted, analyses, closed};
 use crate::broker::Broker;
 use crate::commands::host::in_use::NamesInUse;
+use crate::commands::host::progress::Progress;
 use crate::hub::installer::{Reports, refusal};
 use crate::hub::logins::Draft;
 use crate::hub::offer::{Asked, Offer, Reply, Request, Step, USED};
@@ -65,18 +66,21 @@ impl Hub<'_> {
                 Err(reason) => {
                     tracing::warn!("{} was refused: {reason}", asked.name);
                     reply.send(refusal(&reason));
+                    (self.report)(Progress::Refused(&reason))?;
                     continue;
                 }
             };
             match self.installer_for(host, &asked, offer).await {
                 Ok((machine, script)) => {
+                    (self.report)(Progress::Fetched(&machine.host))?;
                     handed_out.truncate(MAX_HANDED_OUT - 1);
                     handed_out.push_front(machine);
                     reply.send(script);
                 }
                 Err(failure) => {
-                    let reason = "the hub cannot make the installer; its terminal says why";
-                    reply.send_last(refusal(reason)).await;
+                    let place = wanted.remedy("terminal", "page");
+                    let reason = format!("the hub cannot make the installer; its {place} says why");
+                    reply.send_last(refusal(&reason)).await;
                     return Err(failure);
                 }
             }
@@ -147,7 +151,7 @@ impl Machine {
                 () = sleep_until(given_up) => {
                     return Err(wanted.unfinished(&format!(
                         "{host} was not live within {LIVE_LIMIT:?}; {LOG_ADVICE}, and \
-                         `resources doctor` here"
+                         `resources doctor` on the hub"
                     )));
                 }
             }

@@ -10,7 +10,13 @@ fn login(host: &str, connected_from: Option<&str>) -> Login {
 }
 
 fn renamed(is_live: bool) -> Wanted {
-    Wanted { host: Some(host("store-01")), before: Some(host("shop-01")), is_live, replaces: false }
+    Wanted {
+        host: Some(host("store-01")),
+        before: Some(host("shop-01")),
+        is_live,
+        replaces: false,
+        is_from_page: false,
+    }
 }
 
 fn names(added: &[Login]) -> NamesInUse {
@@ -49,7 +55,8 @@ fn an_interrupted_rename_says_how_to_finish() {
 
 #[test]
 fn without_a_name_the_machine_has_its_own() {
-    let wanted = Wanted { host: None, before: None, is_live: false, replaces: false };
+    let wanted =
+        Wanted { host: None, before: None, is_live: false, replaces: false, is_from_page: false };
     let added = [login("localhost", None)];
     assert_eq!(wanted.judge("web-01", &names(&added)), Ok(host("web-01")));
     for name in ["my machine", "localhost"] {
@@ -61,8 +68,13 @@ fn without_a_name_the_machine_has_its_own() {
 #[test]
 fn a_name_in_use_is_refused_unless_it_is_the_same_machine() {
     let names = names(&[login("Store-01", None)]);
-    let add =
-        |host: Option<HostName>, replaces| Wanted { host, before: None, is_live: false, replaces };
+    let add = |host: Option<HostName>, replaces| Wanted {
+        host,
+        before: None,
+        is_live: false,
+        replaces,
+        is_from_page: false,
+    };
     assert!(add(Some(host("store-01")), false).check(&names).unwrap_err().contains("--replace"));
     assert!(add(None, false).judge("store-01", &names).unwrap_err().contains("--replace"));
     assert!(renamed(false).check(&names).unwrap_err().contains("take another name"));
@@ -73,8 +85,13 @@ fn a_name_in_use_is_refused_unless_it_is_the_same_machine() {
 #[test]
 fn a_connected_machine_keeps_its_login_unless_it_is_replaced() {
     let names = names(&[login("web-1", Some("192.0.2.7")), login("away", None)]);
-    let add =
-        |name, replaces| Wanted { host: Some(host(name)), before: None, is_live: false, replaces };
+    let add = |name, replaces| Wanted {
+        host: Some(host(name)),
+        before: None,
+        is_live: false,
+        replaces,
+        is_from_page: false,
+    };
     let reason = add("web-1", false).check_connected(&names).unwrap_err();
     assert!(reason.contains("192.0.2.7") && reason.contains("--replace"), "{reason}");
     assert_eq!(add("web-1", true).check_connected(&names), Ok(()));
@@ -83,16 +100,25 @@ fn a_connected_machine_keeps_its_login_unless_it_is_replaced() {
 }
 
 #[test]
-fn a_name_is_advised_in_place_of_an_address() {
-    for address in ["192.0.2.1", "2001:db8::1"] {
-        assert!(name_advice(address).unwrap().contains("--address hub.example.com"));
+fn remedies_for_the_page_name_no_flag_and_no_command() {
+    let names = names(&[login("Web-1", Some("192.0.2.7")), login("store-01", None)]);
+    let add = |name: Option<&str>| Wanted {
+        host: name.map(host),
+        before: None,
+        is_live: false,
+        replaces: false,
+        is_from_page: true,
+    };
+    let rename = |to| Wanted { host: Some(host(to)), is_from_page: true, ..renamed(false) };
+    for reason in [
+        add(Some("web-1")).check(&names).unwrap_err(),
+        add(Some("Web-1")).check_connected(&names).unwrap_err(),
+        add(None).judge("Web-1", &names).unwrap_err(),
+        add(None).judge("a b", &names).unwrap_err(),
+        rename("web-1").check(&names).unwrap_err(),
+        rename("store-01").check(&names).unwrap_err(),
+        rename("new").unfinished("stopped").to_string(),
+    ] {
+        assert!(!reason.contains("--") && !reason.contains('`'), "{reason}");
     }
-    assert_eq!(name_advice("hub.example.com"), None);
-}
-
-#[test]
-fn nohup_is_recognised_by_the_mask_of_ignored_signals() {
-    assert!(ignores_hangups("SigBlk:\t0000000000000000\nSigIgn:\t0000000000001001\n"));
-    assert!(!ignores_hangups("SigBlk:\t0000000000000001\nSigIgn:\t0000000000001000\n"));
-    assert!(!ignores_hangups(""));
 }

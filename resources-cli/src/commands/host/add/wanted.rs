@@ -1,0 +1,148 @@
+//! The machine that is to be added or renamed, and the names that it may not have.
+
+use resources_core::contract::HostName;
+use resources_core::service::Failure;
+
+use crate::commands::host::in_use::NamesInUse;
+
+/// The machine that is to be added.
+#[derive(Debug)]
+pub(in crate::commands::host) struct Wanted {
+    /// Its name; `None` for what it calls itself.
+    pub(in crate::commands::host) host: Option<HostName>,
+    /// The name it had before.
+    pub(in crate::commands::host) before: Option<HostName>,
+    /// Whether it sends under its new name already, so that only its history is missing there.
+    pub(in crate::commands::host) is_live: bool,
+    /// Whether it may take a name that is in use.
+    pub(in crate::commands::host) replaces: bool,
+    /// Whether the page asked for it. Remedies then name no flag and no command.
+    pub(in crate::commands::host) is_from_page: bool,
+}
+
+impl Wanted {
+    /// One of two ways to say what to do.
+    pub(super) fn remedy<'a>(&self, in_terminal: &'a str, on_page: &'a str) -> &'a str {
+        if self.is_from_page { on_page } else { in_terminal }
+    }
+
+    fn other_name_or_replace(&self) -> String {
+        let replace = self.remedy("add --replace", "choose to replace it");
+        format!("take another name, or {replace} if it is that machine")
+    }
+
+    /// Checks that the name does not mix two machines.
+    ///
+    /// # Errors
+    /// Says what to do.
+    pub(super) fn check(&self, names: &NamesInUse) -> Result<(), String> {
+        let Some(host) = &self.host else { return Ok(()) };
+        let Some(before) = &self.before else {
+            return names.other_user(host).filter(|_| !self.replaces).map_or(Ok(()), |user| {
+                Err(format!(
+                    "{user}, and two machines under one name hide each other's problems; {}",
+                    self.other_name_or_replace()
+                ))
+            });
+        };
+        // A machine that has its new name already, or gets another case of it, uses that name itself.
+        let is_own = self.is_live || before.as_str().eq_ignore_ascii_case(host.as_str());
+        if let Some(user) = names.other_user(host).filter(|_| !is_own || names.is_hub(host)) {
+            let remove = self.remedy("run `resources host remove`", "use Remove");
+            return Err(format!(
+                "{user}; take another name, or {remove} first for a machine that is gone"
+            ));
+        }
+        if !self.is_live && names.has_login(host) {
+            let merge = self.remedy("run this again with --merge", "choose to merge them");
+            return Err(format!(
+                "{host} was added before; if it is {before}, which has its new name already, \
+                 {merge}; if not, take another name or remove {host} first"
+            ));
+        }
+        if self.is_live
+            && let Some(address) = names.connected_from(before)
+        {
+            return Err(format!(
+                "{before} is still connected from {address}, so it is not {host}; stop its tracker first \
+                 if you want to merge them for good"
+            ));
+        }
+        Ok(())
+    }
+
+    /// Checks that no machine that is connected now would lose its login by accident.
+    ///
+    /// # Errors
+    /// Says what to do.
+    pub(super) fn check_connected(&self, names: &NamesInUse) -> Result<(), String> {
+        let host = self.host.as_ref().filter(|_| self.before.is_none() && !self.replaces);
+        let Some(host) = host else { return Ok(()) };
+        names.connected_from(host).map_or(Ok(()), |address| {
+            Err(format!(
+                "{host} is connected from {address}, and would lose its login; {}",
+                self.other_name_or_replace()
+            ))
+        })
+    }
+
+    /// The failure of a command that ended too early, for this `reason`. Says how to go on.
+    pub(super) fn unfinished(&self, reason: &str) -> Failure {
+        let merge = match (&self.before, &self.host) {
+            (Some(_), Some(_)) if self.is_from_page => {
+                ", and choose to merge if the machine sends under its new name".to_owned()
+            }
+            (Some(before), Some(host)) => format!(
+                ", or `resources host rename {before} {host} --merge` if the machine sends \
+                 under its new name"
+            ),
+            _ => String::new(),
+        };
+        let again = self.remedy("run this again", "get a new line");
+        Failure::failed(format_args!("{reason}; {again}{merge}"))
+    }
+
+    /// The name of a machine that calls itself `name`, beside the `names` in use.
+    ///
+    /// # Errors
+    /// When it is probably another machine; says what to do.
+    pub(super) fn judge(&self, name: &str, names: &NamesInUse) -> Result<HostName, String> {
+        let Some(host) = &self.host else {
+            let other_name = self.remedy(
+                "run `resources host add NAME` on the hub with another name",
+                "get a line with another name on the page",
+            );
+            let host = HostName::new(name).map_err(|error| format!("{error}; {other_name}"))?;
+            // It would take the login of that machine away, as many are called `localhost` or `debian`.
+            let added = || format!("a machine called {name} was added before");
+            if let Some(user) =
+                names.has_login(&host).then(added).or_else(|| names.other_user(&host))
+            {
+                let command = format!("`resources host add {name} --replace`");
+                let replace = self.remedy(&command, "one that replaces this name");
+                return Err(format!("{user}; {other_name}, or {replace} if it is that machine"));
+            }
+            return Ok(host);
+        };
+        let is = |known: &HostName| is_same(known.as_str(), name);
+        if is(host) || self.before.as_ref().is_some_and(is) {
+            return Ok(host.clone());
+        }
+        Err(format!(
+            "this machine calls itself {name}, but the command is for {host}; if it is the right one, \
+             write {host} in place of $(uname -n) and run the command again"
+        ))
+    }
+}
+
+/// Whether two names are the same, or one is the other without its domain.
+fn is_same(one: &str, other: &str) -> bool {
+    let extends = |long: &str, short: &str| {
+        long.strip_prefix(short).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+    };
+    let (one, other) = (one.to_ascii_lowercase(), other.to_ascii_lowercase());
+    extends(&one, &other) || extends(&other, &one)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,57 @@
+//! Takes away the login of a machine, and has the services forget it.
+
+use resources_core::bus::{BusConfig, Message};
+use resources_core::contract::{HostName, Kind, Removal, RoutingKey, Topic, TraceParent};
+use resources_core::service::{Failure, now_ms};
+use tokio_util::sync::CancellationToken;
+
+use crate::broker::Broker;
+use crate::hub::logins::Logins;
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Removed {
+    pub(super) had_login: bool,
+    /// Whether the login was that of a cluster.
+    pub(super) is_shared: bool,
+}
+
+pub(super) async fn remove(
+    config: &BusConfig,
+    logins: &Logins,
+    host: &HostName,
+    stop: &CancellationToken,
+) -> Result<Removed, Failure> {
+    let broker = Broker::open(config.clone());
+    let work = async {
+        logins.between_reloads(broker.reach()).await?;
+        let is_shared = logins.is_shared(host)?;
+        let had_login = logins.remove(host).await?;
+        announce(&broker, host, None).await?;
+        Ok::<_, Failure>(Removed { had_login, is_shared })
+    };
+    let removed = tokio::select! {
+        removed = work => removed,
+        () = stop.cancelled() => Err(Failure::failed("stopped; run this again to finish")),
+    };
+    broker.close().await;
+    removed
+}
+
+/// Has every service forget `host`; its history goes to `successor`.
+pub(super) async fn announce(
+    broker: &Broker,
+    host: &HostName,
+    successor: Option<HostName>,
+) -> Result<(), Failure> {
+    let removal = Removal { host: host.clone(), successor, timestamp_ms: now_ms() };
+    let topic = Topic::from(RoutingKey::new(host.clone(), Kind::Removal));
+    let message = Message::json(topic, &removal, removal.timestamp_ms, TraceParent::begin());
+    let message = message.map_err(Failure::failed)?;
+    let publisher = broker.bus.publisher();
+    tokio::select! {
+        published = publisher.publish_until_confirmed(&message) => published.map_err(|error| {
+            Failure::failed(format_args!("the services do not know that {host} is gone: {error}"))
+        }),
+        failure = broker.refused() => Err(failure),
+    }
+}

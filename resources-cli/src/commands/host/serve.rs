@@ -1,0 +1,81 @@
+//! `resources hub serve`: adds, renames and removes machines for the page.
+//!
+//! The web server has neither root nor the broker's admin rights. It leaves requests in a shared folder,
+//! and this command carries them out with the code of `resources host`. The lines for machines are only
+//! in its memory and in answers.
+
+mod answers;
+mod board;
+mod changes;
+mod plan;
+mod work;
+
+use std::path::Path;
+use std::sync::Arc;
+
+use clap::Args;
+use resources_core::bus::BusArgs;
+use resources_core::editing::SettingsDir;
+use resources_core::editing::exchange::Desk;
+use resources_core::service::Failure;
+use resources_web::protocol::{MachineRefusal, MachineRequest};
+use tokio::sync::Mutex;
+use tokio::task::JoinSet;
+use tokio_util::sync::CancellationToken;
+
+use self::answers::Service;
+use self::board::Board;
+use self::work::Site;
+use super::offer_args::OfferArgs;
+use crate::hub::files::cannot_write;
+
+/// Requests that wait for their answers; further ones are refused.
+const MAX_WAITING: usize = 32;
+
+#[derive(Debug, Args)]
+pub(crate) struct ServeArgs {
+    #[command(flatten)]
+    folder: SettingsDir,
+
+    #[command(flatten)]
+    offer: OfferArgs,
+}
+
+pub(crate) async fn run(
+    args: &ServeArgs,
+    bus: &BusArgs,
+    certificates: &Path,
+    stop: CancellationToken,
+) -> Result<(), Failure> {
+    let folder = args.folder.of(MachineRequest::FOLDER).ok_or_else(|| {
+        Failure::settings("--settings-dir is missing; name the folder that the web server has")
+    })?;
+    let desk = Desk::open(&folder).and_then(|desk| desk.attend().map(|()| desk));
+    let desk = desk.map_err(|error| cannot_write(&folder, &error))?;
+    tracing::info!("taking the page's requests in {}", folder.display());
+    let service = Arc::new(Service {
+        site: Site { bus: bus.clone(), certificates: certificates.to_owned() },
+        args: args.offer.clone(),
+        board: Board::new(),
+        removing: Mutex::new(()),
+        stop: stop.clone(),
+    });
+    let mut waiting = JoinSet::new();
+    while let Some((request, reply)) = stop.run_until_cancelled(desk.next::<MachineRequest>()).await
+    {
+        while waiting.try_join_next().is_some() {}
+        if waiting.len() >= MAX_WAITING {
+            let busy = MachineRefusal::Failed("too many requests wait; try again".to_owned());
+            reply.send(&Err::<(), _>(busy));
+            continue;
+        }
+        let service = Arc::clone(&service);
+        waiting.spawn(async move { reply.send(&service.answer(request).await) });
+    }
+    drop(desk);
+    // A login that is on trial is reverted first.
+    service.board.closed().await;
+    service.board.touch();
+    while waiting.join_next().await.is_some() {}
+    Ok(())
+}

@@ -1,0 +1,180 @@
+//! Answers the requests of the page. There is one offer at a time, as all use the same port.
+
+use std::sync::Arc;
+
+use resources_core::contract::HostName;
+use resources_core::service::{Failure, now_ms};
+use resources_web::protocol::{
+    MachineLogin, MachineRefusal, MachineRequest, Machines, NewOffer, Offer, OfferStage,
+};
+use serde_json::{Value, json};
+use tokio::sync::Mutex;
+use tokio_util::sync::CancellationToken;
+
+use super::board::{Board, Shown};
+use super::changes::{Action, Log};
+use super::plan::{Addresses, Plan, check_by};
+use super::work::Site;
+use crate::commands::host::add::OFFER_LENGTH;
+use crate::commands::host::in_use::own_name;
+use crate::commands::host::offer_args::OfferArgs;
+use crate::hub::record::Record;
+
+/// Used by one thread, so nothing happens between a look at the board and the next `await`.
+#[derive(Debug)]
+pub(super) struct Service {
+    pub(super) site: Site,
+    /// The operator's flags.
+    pub(super) args: OfferArgs,
+    pub(super) board: Board,
+    /// Held during a removal.
+    pub(super) removing: Mutex<()>,
+    pub(super) stop: CancellationToken,
+}
+
+fn failed(failure: Failure) -> MachineRefusal {
+    MachineRefusal::Failed(failure.to_string())
+}
+
+impl Service {
+    pub(super) async fn answer(
+        self: &Arc<Self>,
+        request: MachineRequest,
+    ) -> Result<Value, MachineRefusal> {
+        Ok(match request {
+            MachineRequest::Look { after } => json!(self.look(after).await?),
+            MachineRequest::Offer { by, asked, page_host, via } => {
+                check_by(&by)?;
+                let id = self.begin(by, asked, page_host.as_deref(), via.as_deref())?;
+                json!(self.offer_once(id, |stage| stage != OfferStage::Preparing).await?)
+            }
+            MachineRequest::Cancel { by, id } => {
+                check_by(&by)?;
+                let shown = self.board.now();
+                if shown.open_offer().is_some_and(|offer| offer.id == id) {
+                    tracing::info!("{by} cancelled the line for a machine");
+                    shown.cancel.cancel();
+                }
+                json!(self.offer_once(id, |stage| !stage.is_open()).await?)
+            }
+            MachineRequest::Remove { by, host } => {
+                check_by(&by)?;
+                json!(self.remove(&by, &host).await.map_err(failed)?)
+            }
+            MachineRequest::Changes => {
+                json!(Log::read(&self.site.certificates).map_err(failed)?.shown())
+            }
+        })
+    }
+
+    async fn look(&self, after: Option<u64>) -> Result<Machines, MachineRefusal> {
+        let Shown { revision, offer, .. } =
+            self.board.hold(|shown| Some(shown.revision) != after).await;
+        let record = Record::read(&self.site.certificates).map_err(failed)?;
+        let logins = record.logins.iter().map(|(host, login)| MachineLogin {
+            host: host.clone(),
+            is_cluster: login.is_shared(),
+        });
+        let (logins, hub) = (logins.collect(), own_name());
+        Ok(Machines { revision, is_served: true, has_relay: false, hub, logins, offer })
+    }
+
+    /// The offer `id` when its stage is as `wanted`, or as it is when that takes too long.
+    async fn offer_once(
+        &self,
+        id: u64,
+        wanted: impl Fn(OfferStage) -> bool,
+    ) -> Result<Offer, MachineRefusal> {
+        let is_done = |shown: &Shown| {
+            shown.offer.as_ref().is_none_or(|offer| offer.id != id || wanted(offer.stage))
+        };
+        let offer = self.board.hold(is_done).await.offer.filter(|offer| offer.id == id);
+        offer.ok_or_else(|| MachineRefusal::Missing(format!("there is no offer {id} now")))
+    }
+
+    /// Begins an offer, unless the same one is open. Returns its id.
+    fn begin(
+        self: &Arc<Self>,
+        by: String,
+        asked: NewOffer,
+        page_host: Option<&str>,
+        via: Option<&str>,
+    ) -> Result<u64, MachineRefusal> {
+        let certificates = &self.site.certificates;
+        let last = Log::read(certificates).ok().and_then(|log| log.address);
+        let addresses = Addresses {
+            is_known_to_hub: self.args.known_address(certificates).is_some(),
+            of_browser: page_host,
+            of_last_machine: last.as_deref(),
+        };
+        let plan = Plan::new(&asked, via, addresses, &self.args)?;
+        let shown = self.board.now();
+        match shown.open_offer() {
+            // Two admins with one line would not know whose machine arrives.
+            Some(open) if open.asked == asked && open.by == by => return Ok(open.id),
+            Some(open) => return Err(conflict(open)),
+            None => {}
+        }
+        tracing::info!("{by} asked for the line for a machine");
+        let length_ms = u64::try_from(OFFER_LENGTH.as_millis()).unwrap_or_default();
+        let (id, cancel) = (shown.revision, self.stop.child_token());
+        let offer = Offer {
+            id,
+            asked,
+            by,
+            ends_ms: now_ms() + length_ms,
+            stage: OfferStage::Preparing,
+            lines: None,
+            address: None,
+            is_relayed: plan.args.via.is_some(),
+            host: None,
+            problem: None,
+        };
+        self.board.begin(offer, cancel.clone());
+        tokio::spawn(Arc::clone(self).carry_out(plan, cancel));
+        Ok(id)
+    }
+
+    async fn carry_out(self: Arc<Self>, plan: Plan, cancel: CancellationToken) {
+        let outcome = self.site.clone().offer(plan, self.board.clone(), cancel).await;
+        match (&outcome, self.board.now().offer) {
+            (Ok(()), Some(Offer { by, asked, host: Some(host), address, is_relayed, .. })) => {
+                let action =
+                    asked.former_host.map_or(Action::Added, |from| Action::Renamed { from });
+                let address = address.filter(|_| !is_relayed);
+                Log::append(&self.site.certificates, &by, &host, action, address);
+            }
+            (Err(failure), _) => tracing::info!("no machine was added: {failure}"),
+            (Ok(()), _) => {}
+        }
+        self.board.end(outcome);
+    }
+
+    async fn remove(&self, by: &str, host: &HostName) -> Result<bool, Failure> {
+        let _alone = self.removing.lock().await;
+        // An offer for this machine would give it a login again.
+        let shown = self.board.now();
+        let is_about_it = |offer: &Offer| {
+            let names = [&offer.host, &offer.asked.host, &offer.asked.former_host];
+            names.into_iter().flatten().any(|name| name == host)
+        };
+        if shown.open_offer().is_some_and(is_about_it) {
+            shown.cancel.cancel();
+            self.board.hold(|shown| !shown.open_offer().is_some_and(is_about_it)).await;
+        }
+        let had_login = self.site.clone().remove(host.clone(), self.stop.clone()).await?;
+        Log::append(&self.site.certificates, by, host, Action::Removed, None);
+        self.board.touch();
+        Ok(had_login)
+    }
+}
+
+fn conflict(open: &Offer) -> MachineRefusal {
+    let machine = open.asked.former_host.as_ref().or(open.asked.host.as_ref());
+    MachineRefusal::Conflict(format!(
+        "a line of {} for {} is still open, and there is one at a time; wait for that machine, or \
+         cancel its line",
+        open.by,
+        machine.map_or("a new machine", HostName::as_str)
+    ))
+}

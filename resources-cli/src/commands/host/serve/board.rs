@@ -1,0 +1,144 @@
+//! The newest offer as the page sees it, and how each step changes it.
+
+use resources_core::service::{Failure, now_ms};
+use resources_web::protocol::{MachineRequest, Offer, OfferLines, OfferStage};
+use tokio::sync::watch;
+use tokio::time::timeout;
+use tokio_util::sync::CancellationToken;
+
+use crate::commands::host::progress::Progress;
+
+#[derive(Debug, Clone)]
+pub(super) struct Shown {
+    pub(super) revision: u64,
+    pub(super) offer: Option<Offer>,
+    /// Cancels that offer.
+    pub(super) cancel: CancellationToken,
+    /// The stage at which the offer ends, once its cause is known.
+    ending: Option<OfferStage>,
+}
+
+/// Shared by the desk and the thread of the offer.
+#[derive(Debug, Clone)]
+pub(super) struct Board(watch::Sender<Shown>);
+
+impl Shown {
+    pub(super) fn open_offer(&self) -> Option<&Offer> {
+        self.offer.as_ref().filter(|offer| offer.stage.is_open())
+    }
+}
+
+impl Board {
+    pub(super) fn new() -> Self {
+        // So that no revision comes again after a restart.
+        let (revision, cancel) = (now_ms(), CancellationToken::new());
+        Self(watch::Sender::new(Shown { revision, offer: None, cancel, ending: None }))
+    }
+
+    pub(super) fn now(&self) -> Shown {
+        self.0.borrow().clone()
+    }
+
+    /// Waits for `condition`, but no longer than an answer may be held back.
+    pub(super) async fn hold(&self, condition: impl FnMut(&Shown) -> bool) -> Shown {
+        timeout(MachineRequest::HOLD_LIMIT, self.0.subscribe().wait_for(condition)).await.ok();
+        self.now()
+    }
+
+    /// Waits until no offer is open.
+    pub(super) async fn closed(&self) {
+        self.0.subscribe().wait_for(|shown| shown.open_offer().is_none()).await.ok();
+    }
+
+    /// Wakes those who wait for a change.
+    pub(super) fn touch(&self) {
+        self.0.send_modify(|shown| shown.revision += 1);
+    }
+
+    pub(super) fn begin(&self, offer: Offer, cancel: CancellationToken) {
+        self.0.send_modify(|shown| {
+            let revision = shown.revision + 1;
+            *shown = Shown { revision, offer: Some(offer), cancel, ending: None };
+        });
+    }
+
+    pub(super) fn note(&self, progress: Progress<'_>) {
+        self.0.send_modify(|shown| {
+            let Some(offer) = &mut shown.offer else { return };
+            shown.revision += 1;
+            match progress {
+                Progress::Lines { address, systemd, docker, .. } => {
+                    offer.stage = OfferStage::Ready;
+                    offer.address = address.map(str::to_owned);
+                    offer.lines = Some(OfferLines { systemd, docker });
+                }
+                Progress::Refused(reason) => offer.problem = Some(reason.to_owned()),
+                Progress::Fetched(host) => {
+                    offer.stage = OfferStage::Fetched;
+                    (offer.host, offer.problem) = (Some(host.clone()), None);
+                }
+                Progress::Waiting(host) => {
+                    offer.stage = OfferStage::Starting;
+                    (offer.host, offer.problem, offer.lines) = (Some(host.clone()), None, None);
+                }
+                Progress::NameRefused => shown.ending = Some(OfferStage::NameRefused),
+                Progress::Expired => shown.ending = Some(OfferStage::Expired),
+                // Shown by `end`, when the port is free for the next offer.
+                Progress::Live(_) => {}
+            }
+        });
+    }
+
+    pub(super) fn end(&self, outcome: Result<(), Failure>) {
+        self.0.send_modify(|shown| {
+            let Some(offer) = &mut shown.offer else { return };
+            shown.revision += 1;
+            // A machine that was stopped halfway needs the advice of the failure.
+            let is_cancelled = shown.cancel.is_cancelled() && offer.stage != OfferStage::Starting;
+            (offer.stage, offer.problem) = match outcome {
+                Ok(()) => (OfferStage::Live, None),
+                Err(_) if is_cancelled => (OfferStage::Cancelled, None),
+                Err(failure) => {
+                    (shown.ending.unwrap_or(OfferStage::Failed), Some(failure.to_string()))
+                }
+            };
+            offer.lines = None;
+        });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use resources_web::protocol::NewOffer;
+
+    use super::*;
+
+    #[test]
+    fn an_expired_offer_says_so_and_has_no_line() {
+        let board = Board::new();
+        let offer = Offer {
+            id: 1,
+            asked: NewOffer::default(),
+            by: "ada".into(),
+            ends_ms: 0,
+            stage: OfferStage::Preparing,
+            lines: None,
+            address: None,
+            is_relayed: false,
+            host: None,
+            problem: None,
+        };
+        board.begin(offer, CancellationToken::new());
+        let (systemd, docker) = ("hidden".to_owned(), "hidden".to_owned());
+        board.note(Progress::Lines { machine: None, address: None, systemd, docker });
+        let ready = board.now();
+        assert!(ready.open_offer().unwrap().lines.is_some());
+        assert!(!format!("{ready:?}").contains("hidden"));
+        board.note(Progress::Expired);
+        board.end(Err(Failure::failed("an hour is over")));
+        let Shown { revision, offer, .. } = board.now();
+        let offer = offer.unwrap();
+        assert_eq!((offer.stage, offer.lines), (OfferStage::Expired, None));
+        assert!(revision > ready.revision);
+    }
+}

@@ -1,0 +1,142 @@
+//! Turns a request of the page into the arguments of `host add`.
+//!
+//! The web server may be in the hands of an attacker. So a request sets names, switches and an address,
+//! and never a file, a port of the hub or a header.
+
+use std::net::IpAddr;
+
+use resources_core::bus::Via;
+use resources_web::protocol::{MachineRefusal, NewOffer};
+
+use crate::commands::host::add::Wanted;
+use crate::commands::host::offer_args::OfferArgs;
+use crate::hub::address;
+
+const MAX_BY_CHARACTERS: usize = 200;
+const MAX_VIA_BYTES: usize = 512;
+
+/// What `host add` is run with.
+#[derive(Debug)]
+pub(super) struct Plan {
+    pub(super) wanted: Wanted,
+    pub(super) args: OfferArgs,
+    /// A name of the hub that comes from the page. The broker's certificate gets it.
+    pub(super) name_from_page: Option<String>,
+}
+
+/// The addresses of the hub for a request that names none, the best first.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Addresses<'a> {
+    pub(super) is_known_to_hub: bool,
+    pub(super) of_browser: Option<&'a str>,
+    pub(super) of_last_machine: Option<&'a str>,
+}
+
+impl Plan {
+    /// `own` has the operator's flags. Its relay and its switches hold for every request.
+    pub(super) fn new(
+        asked: &NewOffer,
+        via: Option<&str>,
+        addresses: Addresses<'_>,
+        own: &OfferArgs,
+    ) -> Result<Self, MachineRefusal> {
+        let is_on = |switch: Option<bool>| switch == Some(true);
+        let wanted = Wanted {
+            host: asked.host.clone(),
+            before: asked.former_host.clone(),
+            is_live: is_on(asked.merge),
+            replaces: is_on(asked.replace),
+            is_from_page: true,
+        };
+        check_names(&wanted)?;
+        let mut args = own.clone();
+        args.checker |= is_on(asked.checker);
+        args.no_inspector |= is_on(asked.no_inspector);
+        let typed = asked.address.as_deref().map(strict_address).transpose()?;
+        let name_from_page = match via {
+            // The operator's headers are secrets, and must not go to another address.
+            _ if own.via.is_some() && typed.is_some() => {
+                let sentence =
+                    "this hub has a fixed address for machines (--via); leave this empty";
+                return Err(invalid("address", sentence));
+            }
+            _ if own.via.is_some() => None,
+            Some(via) => {
+                let via = strict_via(via)?;
+                let name = via.host().to_owned();
+                args.via = Some(via);
+                Some(name)
+            }
+            None => {
+                let guesses = [addresses.of_browser, addresses.of_last_machine];
+                let guess = guesses.into_iter().flatten().find_map(|it| strict_address(it).ok());
+                let name = typed.or(guess.filter(|_| !addresses.is_known_to_hub));
+                args.address = name.clone().or(args.address);
+                name
+            }
+        };
+        Ok(Self { wanted, args, name_from_page })
+    }
+}
+
+fn check_names(wanted: &Wanted) -> Result<(), MachineRefusal> {
+    let Wanted { host, before, is_live, replaces, .. } = wanted;
+    match (host, before) {
+        (None, Some(_)) => Err(invalid("host", "the new name is missing; give one")),
+        (None, None) if *replaces => {
+            Err(invalid("host", "give the name of the machine that is to be replaced"))
+        }
+        (Some(_), Some(_)) if host == before => {
+            Err(invalid("host", "the new name is the old one; take another"))
+        }
+        (_, Some(_)) if *replaces => {
+            Err(invalid("replace", "a rename replaces no machine; remove that machine first"))
+        }
+        (_, None) if *is_live => Err(invalid("merge", "only a rename can merge; give former_host")),
+        _ => Ok(()),
+    }
+}
+
+/// An IP address or a name that DNS allows. It goes into a shell's line and into a certificate.
+fn strict_address(text: &str) -> Result<String, MachineRefusal> {
+    let is_label = |label: &str| {
+        (1..=63).contains(&label.len()) && !label.starts_with('-') && !label.ends_with('-')
+    };
+    // Clients would read a name such as `10.1` as an address.
+    let is_name = |name: &str| {
+        let last = name.rsplit('.').next().unwrap_or_default();
+        name.split('.').all(is_label) && !last.bytes().all(|byte| byte.is_ascii_digit())
+    };
+    let is_usable = |address: &String| match address.parse::<IpAddr>() {
+        Ok(address) => !address.is_unspecified() && !address.is_multicast(),
+        Err(_) => is_name(address),
+    };
+    address::parse(text.trim()).ok().filter(is_usable).ok_or_else(|| {
+        let sentence = "write the hub's name or address without a port, such as hub.example.com \
+                        or 192.0.2.1";
+        invalid("address", sentence)
+    })
+}
+
+fn strict_via(text: &str) -> Result<Via, MachineRefusal> {
+    if text.len() > MAX_VIA_BYTES {
+        return Err(invalid("address", "the address of the page is too long; use a shorter one"));
+    }
+    let via = Via::parse(text).map_err(|sentence| invalid("address", &sentence))?;
+    strict_address(via.host()).map(|_| via)
+}
+
+/// Checks the name of who asks, as it goes into logs.
+pub(super) fn check_by(by: &str) -> Result<(), MachineRefusal> {
+    if (1..=MAX_BY_CHARACTERS).contains(&by.chars().count()) && !by.contains(char::is_control) {
+        return Ok(());
+    }
+    Err(invalid("by", "the name of the user is empty, too long, or has a control character"))
+}
+
+pub(super) fn invalid(field: &str, sentence: &str) -> MachineRefusal {
+    MachineRefusal::Invalid { field: field.to_owned(), sentence: sentence.to_owned() }
+}
+
+#[cfg(test)]
+mod tests;

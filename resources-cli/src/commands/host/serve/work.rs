@@ -1,0 +1,102 @@
+//! Runs the code of `host add` and `host remove` for the page.
+//!
+//! Each job has a thread of its own, as a command has a process: it waits for locks of files, and
+//! compresses programs. On one thread a removal and an offer would wait for each other.
+
+use std::path::PathBuf;
+
+use resources_core::bus::BusArgs;
+use resources_core::contract::HostName;
+use resources_core::service::Failure;
+use resources_web::protocol::MachineRequest;
+use tokio::time::timeout;
+use tokio_util::sync::CancellationToken;
+
+use super::board::Board;
+use super::plan::Plan;
+use crate::broker;
+use crate::commands::host::add::Hub;
+use crate::commands::host::progress::Progress;
+use crate::commands::host::removal::remove;
+use crate::hub::authority::{Authority, BROKER};
+use crate::hub::logins::Logins;
+
+/// The page adds no name to a certificate of the broker that has so many.
+const MAX_CERTIFICATE_NAMES: usize = 64;
+
+/// Where the hub has its broker and its certificates.
+#[derive(Debug, Clone)]
+pub(super) struct Site {
+    pub(super) bus: BusArgs,
+    pub(super) certificates: PathBuf,
+}
+
+impl Site {
+    /// Adds or renames a machine, and shows each step on the `board`.
+    pub(super) async fn offer(
+        self,
+        plan: Plan,
+        board: Board,
+        cancel: CancellationToken,
+    ) -> Result<(), Failure> {
+        on_own_thread(move || async move {
+            if let Some(name) = &plan.name_from_page {
+                self.check_room_for(name)?;
+            }
+            let (config, certificates) = (&broker::config(&self.bus)?, &*self.certificates);
+            let logins = &Logins::beside(certificates, config);
+            let report = |progress: Progress<'_>| -> Result<(), Failure> {
+                board.note(progress);
+                Ok(())
+            };
+            let hub = Hub { config, logins, certificates, args: &plan.args, report: &report };
+            hub.add(&plan.wanted, cancel.cancelled()).await
+        })
+        .await
+    }
+
+    /// Removes a machine. Returns whether it had a login.
+    pub(super) async fn remove(
+        self,
+        host: HostName,
+        stop: CancellationToken,
+    ) -> Result<bool, Failure> {
+        on_own_thread(move || async move {
+            let config = broker::config(&self.bus)?;
+            let logins = Logins::beside(&self.certificates, &config);
+            let removing = remove(&config, &logins, &host, &stop);
+            let late = |_| Failure::failed("the broker did not answer in time; remove it again");
+            let removed = timeout(MachineRequest::REMOVAL_LIMIT, removing).await.map_err(late)?;
+            removed.map(|removed| removed.had_login)
+        })
+        .await
+    }
+
+    fn check_room_for(&self, name: &str) -> Result<(), Failure> {
+        let names = Authority::open(&self.certificates)?.certificate(BROKER)?.names;
+        if names.len() < MAX_CERTIFICATE_NAMES || names.contains(name) {
+            return Ok(());
+        }
+        Err(Failure::failed(format_args!(
+            "the broker's certificate has {} names, and {name} is not among them; use one of them, \
+             or add it on the hub with `resources certificate`",
+            names.len()
+        )))
+    }
+}
+
+async fn on_own_thread<T, F>(job: impl FnOnce() -> F + Send + 'static) -> Result<T, Failure>
+where
+    T: Send + 'static,
+    F: Future<Output = Result<T, Failure>>,
+{
+    let run = move || -> Result<T, Failure> {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+        let runtime = runtime.map_err(Failure::failed)?;
+        let outcome = runtime.block_on(job());
+        // Closes the port of an offer, and does not wait for a slow look-up of a name.
+        runtime.shutdown_background();
+        outcome
+    };
+    tokio::task::spawn_blocking(run).await.map_err(Failure::failed)?
+}

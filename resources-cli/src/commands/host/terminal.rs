@@ -1,0 +1,88 @@
+//! What `host add` and `host rename` print while they wait, and when they stop.
+
+use std::fs;
+use std::net::IpAddr;
+
+use resources_core::contract::HostName;
+use resources_core::service::Failure;
+use tokio::signal::unix::{SignalKind, signal};
+use tokio_util::sync::CancellationToken;
+
+use super::progress::Progress;
+use crate::output::print;
+
+pub(super) fn show(progress: Progress<'_>) -> Result<(), Failure> {
+    match progress {
+        Progress::Lines { machine, address, systemd, docker } => {
+            let machine = machine.map_or("the new machine", HostName::as_str);
+            let note = match address {
+                Some(hub) => name_advice(hub).map(|advice| format!("Note: {advice}.\n\n")),
+                None => Some(
+                    "HUB is the name or address of this machine. Prefer a name: it can move with the hub.\n\n"
+                        .to_owned(),
+                ),
+            };
+            print(&format!(
+                "Run this on {machine} within an hour:\n\n    {systemd}\n\n\
+                 Or, with Docker instead of systemd:\n\n    {docker}\n\n{}",
+                note.unwrap_or_default()
+            ))
+        }
+        Progress::Waiting(_) => print("waiting … "),
+        Progress::Live(host) => print(&format!("{host} is live\n")),
+        // The log or the last line tells of the others.
+        Progress::NameRefused | Progress::Refused(_) | Progress::Fetched(_) | Progress::Expired => {
+            Ok(())
+        }
+    }
+}
+
+/// Resolves at `stop`, and when the terminal is closed. That would end this program before it has
+/// reverted the login.
+pub(super) fn stopped(stop: CancellationToken) -> Result<impl Future<Output = ()>, Failure> {
+    let is_detached = fs::read_to_string("/proc/self/status").is_ok_and(|it| ignores_hangups(&it));
+    let mut hangups = signal(SignalKind::hangup()).map_err(Failure::failed)?;
+    Ok(async move {
+        tokio::select! {
+            () = stop.cancelled() => {}
+            _ = hangups.recv(), if !is_detached => {}
+        }
+    })
+}
+
+/// Whether the process with this `status` was started to outlive its terminal, as by `nohup`.
+fn ignores_hangups(status: &str) -> bool {
+    let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
+    mask.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok())
+        .is_some_and(|mask| mask & 1 == 1)
+}
+
+/// What to do about a `hub` that is a bare address.
+pub(super) fn name_advice(hub: &str) -> Option<String> {
+    hub.parse::<IpAddr>().is_ok().then(|| {
+        format!(
+            "the machine will reach the hub by the address {hub}, and must be added again if that \
+             changes. A name can move with the hub: `sudo resources setup --address hub.example.com`"
+        )
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_is_advised_in_place_of_an_address() {
+        for address in ["192.0.2.1", "2001:db8::1"] {
+            assert!(name_advice(address).unwrap().contains("--address hub.example.com"));
+        }
+        assert_eq!(name_advice("hub.example.com"), None);
+    }
+
+    #[test]
+    fn nohup_is_recognised_by_the_mask_of_ignored_signals() {
+        assert!(ignores_hangups("SigBlk:\t0000000000000000\nSigIgn:\t0000000000001001\n"));
+        assert!(!ignores_hangups("SigBlk:\t0000000000000001\nSigIgn:\t0000000000001000\n"));
+        assert!(!ignores_hangups(""));
+    }
+}

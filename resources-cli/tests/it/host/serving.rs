@@ -1,0 +1,228 @@
+//! `resources hub serve` behind a real web server: machines are added, renamed and removed by its routes.
+
+use std::num::NonZeroU16;
+use std::time::Duration;
+
+use clap::Parser;
+use reqwest::{Client, Method};
+use resources_analyzer::{Settings, ThresholdRules};
+use resources_core::bus::Source;
+use resources_core::contract::Alert;
+use resources_core::test_support::{in_time, open_bus};
+use resources_web::{Server, WebArgs};
+use serde_json::{Value, json};
+use tokio_util::sync::CancellationToken;
+
+use super::machine::Machine;
+use super::{Broker, Hub, fetch, fetched, is_refused, keep_sending, publish, successor};
+use crate::support::{Running, ended, resources};
+
+#[derive(Parser)]
+struct Web {
+    #[command(flatten)]
+    args: WebArgs,
+}
+
+/// The routes of machines, as an admin asks them.
+struct Routes {
+    url: String,
+    client: Client,
+}
+
+impl Routes {
+    async fn send(&self, method: Method, path: &str, body: Value) -> (u16, Value) {
+        let request = self.client.request(method, format!("{}{path}", self.url));
+        let request = request.header("content-type", "application/json").body(body.to_string());
+        let answer = request.send().await.expect("an answer");
+        let (status, body) = (answer.status().as_u16(), answer.bytes().await.expect("a body"));
+        (status, serde_json::from_slice(&body).expect("JSON"))
+    }
+
+    async fn post(&self, path: &str, body: Value) -> (u16, Value) {
+        self.send(Method::POST, path, body).await
+    }
+
+    async fn get(&self, path: &str) -> Value {
+        let answer =
+            self.client.get(format!("{}{path}", self.url)).send().await.expect("an answer");
+        let (status, body) = (answer.status(), answer.text().await.expect("a body"));
+        assert!(status.is_success(), "{body}");
+        serde_json::from_str(&body).expect("JSON")
+    }
+
+    /// Follows the offer until it is at `stage`.
+    async fn until(&self, stage: &str) -> Value {
+        let following = async {
+            let mut machines = self.get("").await;
+            while machines["offer"]["stage"] != stage {
+                let now = machines["offer"]["stage"].as_str().expect("an offer");
+                assert!(["preparing", "ready", "fetched", "starting"].contains(&now), "{machines}");
+                machines = self.get(&format!("?after={}", machines["revision"])).await;
+            }
+            machines["offer"].take()
+        };
+        in_time(stage, following).await
+    }
+
+    /// Begins an offer, and returns its line.
+    async fn line(&self, path: &str, body: Value) -> String {
+        let (status, offer) = self.post(path, body).await;
+        assert_eq!(status, 201, "{offer}");
+        self.until("ready").await["lines"]["systemd"].as_str().expect("a line").to_owned()
+    }
+
+    /// Runs the `line` on `machine`, which calls itself `name`, until that is live as `host`.
+    async fn install(&self, machine: &Machine, line: &str, name: &str, host: &str) {
+        let script = fetched(line, name).await;
+        assert_eq!(self.until("fetched").await["host"], host);
+        let installer = machine.install(&script).await;
+        let tracker = machine.tracker();
+        tokio::select! {
+            offer = self.until("live") => assert!(offer["lines"].is_null(), "{offer}"),
+            () = keep_sending(&tracker, host) => panic!("it sends without an end"),
+        }
+        assert!(ended(installer).await.status.success());
+        tracker.close().await;
+    }
+}
+
+impl<B: Broker> Hub<B> {
+    async fn serve(&self) -> Running {
+        let [tls, folder, tracker] = ["tls", "settings", "tracker"].map(|name| self.path(name));
+        let mut command = resources(&["hub", "serve", "--log=info", "--certificates", &tls]);
+        command
+            .args(["--settings-dir", &folder, "--tracker", &tracker])
+            .args(["--address", "127.0.0.1", "--port", "0"])
+            .env("RESOURCES_BROKER_URL", self.broker.services_url());
+        self.broker.prepare(&mut command);
+        let mut serving = Running::spawn(&mut command);
+        while !serving.error_line().await.contains("taking the page's requests") {}
+        serving
+    }
+
+    /// Starts an analyzer and a web server, which run until `stop`.
+    async fn routes(&self, stop: &CancellationToken) -> Routes {
+        let bus = open_bus(&self.broker.services_url(), "resources");
+        let settings = Settings::new(ThresholdRules::default());
+        tokio::spawn(resources_analyzer::run(settings, bus.clone(), stop.clone()));
+        let folder = self.path("settings");
+        let args = ["web", "--listen=127.0.0.1:0", "--history=off", "--settings-dir", &folder];
+        let settings = Web::parse_from(args).args.settings().expect("settings").personal();
+        let server = Server::bind(settings, bus).await.expect("a free port");
+        let url = format!("http://{}/api/v1/machines", server.address());
+        tokio::spawn(server.run(stop.clone()));
+        // It fails when there is a provider already.
+        rustls::crypto::ring::default_provider().install_default().ok();
+        let client = Client::builder().no_proxy().timeout(Duration::from_secs(120));
+        Routes { url, client: client.build().expect("a client") }
+    }
+}
+
+/// A removal and an offer use the broker and the record at once. Needs the queue or stream of measures.
+pub(super) async fn a_machine_is_added_and_removed_while_an_offer_waits(hub: &Hub<impl Broker>) {
+    let (stop, serving) = (CancellationToken::new(), hub.serve().await);
+    let (routes, machine) = (hub.routes(&stop).await, Machine::new());
+    let line = routes.line("/offers", json!({})).await;
+    routes.install(&machine, &line, "page-01", "page-01").await;
+    let login = json!({"host": "page-01", "is_cluster": false});
+    assert!(routes.get("").await["logins"].as_array().expect("a list").contains(&login));
+
+    assert_eq!(routes.post("/offers", json!({"host": "page-02"})).await.0, 201);
+    let removed = routes.post("/removals", json!({"host": "page-01"})).await;
+    assert_eq!(removed, (200, json!({"has_lost_login": true})));
+    let tracker = machine.tracker();
+    let _publisher = tracker.publisher();
+    in_time("its login is refused", tracker.refused()).await;
+    tracker.close().await;
+    routes.until("ready").await;
+    assert!(serving.terminate().await.0.success());
+    stop.cancel();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_removal_does_not_wait_for_an_offer() {
+    let hub = Hub::with_nats().await;
+    hub.make_streams().await;
+    a_machine_is_added_and_removed_while_an_offer_waits(&hub).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_rename_is_logged_and_undone_and_a_stop_reverts_the_login_on_trial() {
+    let (hub, stop) = (Hub::with_nats().await, CancellationToken::new());
+    hub.make_streams().await;
+    let (routes, serving, machine) = (hub.routes(&stop).await, hub.serve().await, Machine::new());
+    let line = routes.line("/offers", json!({"host": "web-01", "replace": true})).await;
+    assert!(fetched(&line, "db-01").await.contains("calls itself db-01"));
+    routes.install(&machine, &line, "web-01", "web-01").await;
+    let line = routes.line("/offers", json!({"host": "shop-01", "former_host": "web-01"})).await;
+    routes.install(&machine, &line, "web-01", "shop-01").await;
+    let changes = routes.get("/changes").await["changes"].take();
+    assert_eq!(changes[0]["summary"], "Renamed web-01 to shop-01");
+    assert_eq!(changes[0]["by"], "a visitor");
+    assert_eq!(routes.post("/changes/1/undo", json!({})).await.0, 409, "an addition");
+
+    let before = hub.trackers();
+    let line = routes.line("/changes/2/undo", json!({})).await;
+    let installer = machine.install(&fetched(&line, "web-01").await).await;
+    assert_eq!(routes.until("starting").await["host"], "web-01");
+    assert_ne!(hub.trackers(), before);
+    assert!(serving.terminate().await.0.success());
+    assert!(!ended(installer).await.status.success());
+    assert_eq!(hub.trackers(), before);
+    let tracker = machine.tracker();
+    assert!(!is_refused(&tracker, "shop-01").await);
+    tracker.close().await;
+    stop.cancel();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn there_is_one_line_at_a_time_and_a_wrong_request_gets_none() {
+    let (hub, stop) = (Hub::with_nats().await, CancellationToken::new());
+    hub.make_streams().await;
+    let (routes, mut serving) = (hub.routes(&stop).await, hub.serve().await);
+    let (status, refusal) = routes.post("/offers", json!({"address": "a;id"})).await;
+    assert_eq!((status, &refusal["field"]), (400, &json!(["address"])));
+    assert_eq!(routes.post("/offers", json!({"tracker": "/etc/passwd"})).await.0, 400);
+
+    let asked = json!({"host": "web-01", "replace": true});
+    let line = routes.line("/offers", asked.clone()).await;
+    assert_eq!(routes.line("/offers", asked).await, line);
+    assert_eq!(routes.post("/offers", json!({})).await.0, 409);
+    let (start, _) = line.split_once("/$(uname -n)").expect("a place for the name");
+    let (_, key) = start.rsplit_once('/').expect("a key");
+    let id = routes.until("ready").await["id"].take();
+    let (status, offer) = routes.send(Method::DELETE, &format!("/offers/{id}"), json!({})).await;
+    assert_eq!((status, &offer["stage"]), (200, &json!("cancelled")));
+    assert!(!fetch(&line, "web-01").await.status.success(), "the port is closed");
+    loop {
+        let logged = serving.error_line().await;
+        assert!(!logged.contains(key), "{logged}");
+        if logged.contains("no machine was added") {
+            break;
+        }
+    }
+
+    assert_eq!(routes.post("/offers", json!({"host": Alert::PIPELINE})).await.0, 201);
+    let refused = routes.until("name_refused").await;
+    assert!(refused["problem"].to_string().contains("take another name"), "{refused}");
+    stop.cancel();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn without_the_hub_only_history_and_alerts_are_removed() {
+    let (hub, stop) = (Hub::with_nats().await, CancellationToken::new());
+    let services = open_bus(&hub.broker.services_url(), "resources");
+    in_time("a confirm", publish(&services.publisher(), "web-01", 0)).await.expect("a stream");
+    let patterns = vec!["*.removal".parse().expect("a pattern")];
+    let mut removals = services.subscribe(Source::Patterns(patterns), NonZeroU16::MAX);
+    assert!(in_time("the subscription", removals.ready()).await);
+    let routes = hub.routes(&stop).await;
+    assert_eq!(routes.get("").await["is_served"], false);
+    let (status, refusal) = routes.post("/offers", json!({})).await;
+    assert!(status == 503 && refusal.to_string().contains("resources host"), "{refusal}");
+    let removed = routes.post("/removals", json!({"host": "web-01"})).await;
+    assert_eq!(removed, (200, json!({"has_lost_login": false})));
+    assert_eq!(successor(&mut removals).await, Value::Null);
+    stop.cancel();
+    services.close().await;
+}

@@ -1,0 +1,77 @@
+//! Asks `resources hub serve`, through the folder that it shares with this server.
+
+use std::time::Duration;
+
+use axum::http::StatusCode;
+use resources_core::editing::exchange::{self, Unanswered};
+use serde::de::DeserializeOwned;
+use tokio::sync::Semaphore;
+
+use crate::error::ApiError;
+use crate::protocol::{MachineRefusal, MachineRequest};
+use crate::state::AppState;
+
+/// What an answer may take beyond the time that the hub holds it back.
+const MARGIN: Duration = Duration::from_secs(4);
+
+/// Requests that wait for the next step of an offer, and all others; more are refused. Each needs a
+/// watch of the system. They are counted apart, so that open pages keep nobody from acting.
+static WATCHING: Semaphore = Semaphore::const_new(12);
+static ACTING: Semaphore = Semaphore::const_new(12);
+
+/// The answer of the hub, which must be there.
+pub(super) async fn ask<T: DeserializeOwned>(
+    state: &AppState,
+    request: &MachineRequest,
+) -> Result<T, ApiError> {
+    ask_if_served(state, request).await?.ok_or_else(|| {
+        ApiError::unavailable(
+            "`resources hub serve` does not run, or shares no --settings-dir with the web server; \
+             start it, or use `resources host` on the hub",
+        )
+    })
+}
+
+/// The answer of the hub; `None` if nobody took the request.
+pub(super) async fn ask_if_served<T: DeserializeOwned>(
+    state: &AppState,
+    request: &MachineRequest,
+) -> Result<Option<T>, ApiError> {
+    let Some(folder) = state.settings.args.edit.folder.of(MachineRequest::FOLDER) else {
+        return Ok(None);
+    };
+    let (permits, limit) = match request {
+        MachineRequest::Look { after: Some(_) } => (&WATCHING, MachineRequest::HOLD_LIMIT),
+        MachineRequest::Remove { .. } => {
+            (&ACTING, MachineRequest::HOLD_LIMIT + MachineRequest::REMOVAL_LIMIT)
+        }
+        _ => (&ACTING, MachineRequest::HOLD_LIMIT),
+    };
+    let busy = |_| ApiError::unavailable("too many requests wait for the hub; try again");
+    let _waiting = permits.try_acquire().map_err(busy)?;
+    let asking = exchange::ask::<Result<T, MachineRefusal>>(&folder, request, limit + MARGIN);
+    let stopping = || ApiError::unavailable("the server is stopping; try again in a moment");
+    match state.closing.run_until_cancelled(asking).await.ok_or_else(stopping)? {
+        Ok(answer) => answer.map(Some).map_err(refused),
+        Err(Unanswered::Nobody) => Ok(None),
+        Err(Unanswered::Late) => Err(ApiError::new(
+            StatusCode::GATEWAY_TIMEOUT,
+            "`resources hub serve` did not answer in time; look whether it was done",
+        )),
+        Err(Unanswered::Folder(error)) => Err(ApiError::unavailable(format!(
+            "the web server cannot use {}: {error}",
+            folder.display()
+        ))),
+    }
+}
+
+fn refused(refusal: MachineRefusal) -> ApiError {
+    match refusal {
+        MachineRefusal::Invalid { field, sentence } => {
+            ApiError::bad_request(sentence).at_field([field])
+        }
+        MachineRefusal::Conflict(sentence) => ApiError::new(StatusCode::CONFLICT, sentence),
+        MachineRefusal::Missing(sentence) => ApiError::missing(sentence),
+        MachineRefusal::Failed(sentence) => ApiError::unavailable(sentence),
+    }
+}

@@ -1,0 +1,95 @@
+//! The address by which a browser reached the page, as a way for a machine to reach the hub.
+
+use std::net::Ipv6Addr;
+
+use axum::extract::FromRequestParts;
+use axum::http::header::HOST;
+use axum::http::request::Parts;
+use axum::http::uri::Authority;
+
+use crate::access::{Arrival, Way};
+use crate::base_path::BasePath;
+use crate::error::ApiError;
+use crate::protocol::NewOffer;
+use crate::security::{is_loopback, single};
+
+#[derive(Debug)]
+pub(in crate::api) struct PageAddress {
+    authority: Authority,
+    pub(super) way: Way,
+}
+
+impl<S: Send + Sync> FromRequestParts<S> for PageAddress {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, ApiError> {
+        let in_header = || Authority::try_from(single(&parts.headers, &HOST)?.as_bytes()).ok();
+        let authority = parts.uri.authority().cloned().or_else(in_header);
+        // The checks before every handler have refused a request without one.
+        let authority = authority.ok_or_else(ApiError::internal)?;
+        let way = parts.extensions.get::<Arrival>().map_or(Way::Plain, |arrival| arrival.way);
+        Ok(Self { authority, way })
+    }
+}
+
+impl PageAddress {
+    /// The name of this server, if it can mean something to another machine.
+    pub(super) fn host(&self) -> Option<&str> {
+        Some(self.authority.host()).filter(|host| !is_loopback(host))
+    }
+
+    /// The address of the page for a machine that is to use the relay. The hub checks its form.
+    pub(super) fn via(
+        &self,
+        asked: &NewOffer,
+        has_relay: bool,
+        base_path: &BasePath,
+    ) -> Result<Option<String>, ApiError> {
+        let is_public = self.way == Way::Https && self.host().is_some();
+        if !asked.relay.unwrap_or(has_relay && is_public) {
+            return Ok(None);
+        }
+        if !has_relay {
+            let sentence =
+                "the relay of this hub is off; turn it on with `sudo resources setup --relay`";
+            return Err(ApiError::bad_request(sentence).at_field(["relay"]));
+        }
+        let host = asked.address.as_deref().map(str::trim).or(self.host()).ok_or_else(|| {
+            let sentence = "other machines do not reach this page as localhost; give its name";
+            ApiError::bad_request(sentence).at_field(["address"])
+        })?;
+        let host =
+            host.parse::<Ipv6Addr>().map_or_else(|_| host.to_owned(), |it| format!("[{it}]"));
+        let port = self.authority.port_u16().map(|port| format!(":{port}")).unwrap_or_default();
+        Ok(Some(format!("https://{host}{port}{base_path}")))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn via(page: &str, way: Way, asked: Value, has_relay: bool) -> Result<Option<String>, ()> {
+        let page = PageAddress { authority: page.parse().unwrap(), way };
+        let base = BasePath::parse("/monitor").unwrap();
+        page.via(&serde_json::from_value(asked).unwrap(), has_relay, &base).map_err(drop)
+    }
+
+    #[test]
+    fn the_relay_is_used_where_it_is_on_and_the_page_has_a_public_name() {
+        let url = |text: &str| Ok(Some(text.to_owned()));
+        assert_eq!(via("hub:8888", Way::Https, json!({}), true), url("https://hub:8888/monitor/"));
+        assert_eq!(via("hub", Way::Https, json!({"relay": false}), true), Ok(None));
+        assert_eq!(via("hub", Way::Https, json!({}), false), Ok(None));
+        assert_eq!(via("localhost", Way::Https, json!({}), true), Ok(None));
+        let corrected = json!({"relay": true, "address": "2001:db8::1"});
+        assert_eq!(
+            via("localhost:1", Way::Local, corrected, true),
+            url("https://[2001:db8::1]:1/monitor/")
+        );
+        assert_eq!(via("localhost", Way::Local, json!({"relay": true}), true), Err(()));
+        assert_eq!(via("hub", Way::Https, json!({"relay": true}), false), Err(()));
+    }
+}

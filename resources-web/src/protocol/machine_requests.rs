@@ -1,0 +1,76 @@
+//! What the web server asks of `resources hub serve`, through the page's folder.
+
+use std::time::Duration;
+
+use resources_core::contract::HostName;
+use serde::{Deserialize, Serialize};
+
+use super::machines::NewOffer;
+
+/// A request. Its answer is a `Result` of the type that the variant names, or a [`MachineRefusal`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+pub enum MachineRequest {
+    /// Answered with `Machines`.
+    Look {
+        /// Holds the answer back while the revision is this one.
+        after: Option<u64>,
+    },
+    /// Answered with the `Offer`.
+    Offer {
+        /// Who asks.
+        by: String,
+        /// What was asked for.
+        asked: NewOffer,
+        /// The name by which the browser reached the page, unless that is a name of the loopback.
+        page_host: Option<String>,
+        /// The address of the page, if the machine is to use its relay.
+        via: Option<String>,
+    },
+    /// Answered with the `Offer`.
+    Cancel {
+        /// Who asks.
+        by: String,
+        /// The offer.
+        id: u64,
+    },
+    /// Answered with whether the machine had a login.
+    Remove {
+        /// Who asks.
+        by: String,
+        /// The machine.
+        host: HostName,
+    },
+    /// Answered with `MachineChanges`.
+    Changes,
+}
+
+impl MachineRequest {
+    /// The folder for these requests, within `--settings-dir`.
+    pub const FOLDER: &str = "machines";
+
+    /// How long an answer waits for the next step of an offer: less than browsers and proxies wait.
+    pub const HOLD_LIMIT: Duration = Duration::from_secs(10);
+
+    /// How long a removal may take. RabbitMQ needs seconds for each step.
+    pub const REMOVAL_LIMIT: Duration = Duration::from_secs(45);
+}
+
+/// Why the hub did not do what was asked.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum MachineRefusal {
+    /// The request is wrong.
+    Invalid {
+        /// The wrong field.
+        field: String,
+        /// Cause and remedy.
+        sentence: String,
+    },
+    /// Another offer is open.
+    Conflict(String),
+    /// The offer does not exist.
+    Missing(String),
+    /// The hub could not do it.
+    Failed(String),
+}

@@ -1,0 +1,198 @@
+//! Adding, renaming and removing machines.
+
+use std::fmt;
+
+use resources_core::contract::HostName;
+use serde::{Deserialize, Serialize};
+
+/// `GET /api/v1/machines`: the machines with a login, and the line for a new one.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+pub struct Machines {
+    /// Changes with each step of an offer, and with each removal.
+    pub revision: u64,
+    /// Whether `resources hub serve` takes the requests of this server. Without it there are no
+    /// offers, and the logins are unknown.
+    pub is_served: bool,
+    /// Whether machines can send through the relay of this server.
+    pub has_relay: bool,
+    /// What the hub calls itself; absent with Docker Compose.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hub: Option<String>,
+    /// The machines that were added to the hub, by name.
+    pub logins: Vec<MachineLogin>,
+    /// The newest offer, also after its end.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub offer: Option<Offer>,
+}
+
+/// A machine that has a login at the broker.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
+pub struct MachineLogin {
+    /// Its name.
+    pub host: String,
+    /// Whether it is a cluster, whose nodes `HOST.NODE` share the login.
+    pub is_cluster: bool,
+}
+
+/// `POST /api/v1/machines/offers`: asks for the line that adds or renames a machine.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+pub struct NewOffer {
+    /// The name of the machine; by default what it calls itself.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub host: Option<HostName>,
+    /// Renames the machine that has this name now to `host`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub former_host: Option<HostName>,
+    /// The name or address by which the machine reaches the hub, without a port. By default the one
+    /// that the hub knows, else the one in this request, else that of the last added machine.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub address: Option<String>,
+    /// Whether the machine sends through the relay. By default it does if the relay is on and this
+    /// request came over HTTPS, by another name than `localhost`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub relay: Option<bool>,
+    /// Also installs the checker.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub checker: Option<bool>,
+    /// Declines the inspector, which runs as root.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub no_inspector: Option<bool>,
+    /// Takes a name that is in use: this is the machine that sends under it, or replaces it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub replace: Option<bool>,
+    /// Finishes a rename after which the machine sends under its new name already. There is no line.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub merge: Option<bool>,
+}
+
+/// The line for one machine, and how far that machine has come.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+pub struct Offer {
+    /// Names it in `DELETE /api/v1/machines/offers/{id}`.
+    pub id: u64,
+    /// What was asked for.
+    pub asked: NewOffer,
+    /// Who asked for it.
+    pub by: String,
+    /// When its line stops working.
+    pub ends_ms: u64,
+    /// How far the machine has come.
+    pub stage: OfferStage,
+    /// Secrets, while they work.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lines: Option<OfferLines>,
+    /// The hub's address in the lines. If it is unknown, they have `HUB` in its place.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub address: Option<String>,
+    /// Whether the lines use the relay.
+    pub is_relayed: bool,
+    /// The name of the machine that ran a line.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub host: Option<HostName>,
+    /// Why it has failed; before its end, why the last machine got no installer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub problem: Option<String>,
+}
+
+/// One line for each way to run the tracker.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
+pub struct OfferLines {
+    /// For a machine with systemd.
+    pub systemd: String,
+    /// For a machine with Docker.
+    pub docker: String,
+}
+
+impl fmt::Debug for OfferLines {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("OfferLines").finish_non_exhaustive()
+    }
+}
+
+/// How far the machine of an offer has come.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
+pub enum OfferStage {
+    /// The hub checks the name and its broker.
+    Preparing,
+    /// The lines work.
+    Ready,
+    /// A machine has fetched the installer.
+    Fetched,
+    /// The machine has its login, and its first sample is awaited.
+    Starting,
+    /// The end: the machine sends.
+    Live,
+    /// The end: the name is in use.
+    NameRefused,
+    /// The end: `problem` says why.
+    Failed,
+    /// The end: no machine was live within an hour.
+    Expired,
+    /// The end: somebody cancelled it.
+    Cancelled,
+}
+
+impl OfferStage {
+    /// Whether the offer has not ended.
+    #[must_use]
+    pub const fn is_open(self) -> bool {
+        matches!(self, Self::Preparing | Self::Ready | Self::Fetched | Self::Starting)
+    }
+}
+
+/// `POST /api/v1/machines/removals`: removes a machine.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct NewRemoval {
+    /// Its name.
+    pub host: HostName,
+}
+
+/// What a removal did, besides deleting history and alerts.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+pub struct RemovedMachine {
+    /// Whether it had a login, which has ended now. If not, it comes back unless its tracker is stopped.
+    pub has_lost_login: bool,
+    /// Why some of what the page had set for it is still there.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub settings_problem: Option<String>,
+}
+
+/// `GET /api/v1/machines/changes`: the machines that were added, renamed and removed on the page.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct MachineChanges {
+    /// The newest first.
+    pub changes: Vec<MachineChange>,
+}
+
+/// One machine was added, renamed or removed.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct MachineChange {
+    /// Names it in `POST /api/v1/machines/changes/{id}/undo`.
+    pub id: u64,
+    /// When it was made.
+    pub at_ms: u64,
+    /// Who made it.
+    pub by: String,
+    /// What changed; for one that cannot be undone, also what to do instead.
+    pub summary: String,
+    /// Only a rename can be undone, until one of its names is changed again.
+    pub can_undo: bool,
+    /// The machine.
+    pub host: HostName,
+    /// Its name before a rename.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub former_host: Option<HostName>,
+}
