@@ -6,6 +6,7 @@
 
 mod arrival;
 mod attempts;
+mod first_admin;
 pub(crate) mod forwarded;
 mod gate;
 mod hashing;
@@ -26,6 +27,7 @@ use crate::security::single;
 use crate::users::{Digest, Holder, Role, Users, digest};
 pub(crate) use arrival::{Arrival, Peer, Way, connection_of};
 use attempts::Attempts;
+use first_admin::Code;
 pub(crate) use gate::{Gate, Served};
 pub(crate) use hashing::hash;
 pub(crate) use rules::{AccessRules, Needed, is_read};
@@ -282,6 +284,13 @@ impl Access {
     /// Whether the page has to warn `visitor` that strangers can use it.
     pub(crate) fn is_open_to_others(&self, visitor: &Visitor, arrival: Arrival) -> bool {
         visitor.is_open && self.gate.warns(visitor.name.is_some(), arrival.way)
+    }
+
+    /// The code that adds the first admin now.
+    pub(crate) async fn first_admin_code(&self) -> Result<Option<Code>, ApiError> {
+        let Some(users) = &self.users else { return Ok(None) };
+        let gate = Arc::clone(&self.gate);
+        users.with(move |users| Ok(gate.first_admin_code(users.has_user()?))).await
     }
 
     pub(crate) fn attempts(&self) -> MutexGuard<'_, Attempts> {

@@ -13,6 +13,7 @@ mod machines;
 mod metric_names;
 mod metrics;
 pub(crate) mod page;
+mod people;
 mod processes;
 mod query;
 mod readiness;

@@ -16,6 +16,12 @@ pub(crate) const LOGIN_LENGTH: Duration = Duration::from_secs(30 * 24 * 3_600);
 /// Most browsers that are signed in as one account. The one that signed in first makes room.
 pub(crate) const MAX_BROWSERS: u32 = 1_000;
 
+/// Most entries in the log of changes to accounts. The oldest one makes room.
+pub(crate) const MAX_ACCOUNT_CHANGES: u64 = 1_000;
+
+/// How long a change to an account can be undone.
+pub(crate) const UNDO_ACCOUNT_CHANGE_MS: u64 = 7 * 24 * 3_600_000;
+
 /// Shortest password.
 pub(crate) const MIN_PASSWORD_CHARACTERS: usize = 8;
 

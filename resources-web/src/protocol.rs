@@ -44,6 +44,7 @@ mod look;
 mod machine_requests;
 mod machines;
 mod metrics;
+mod people;
 mod replay;
 mod row;
 mod second_factor;
@@ -82,6 +83,7 @@ pub use metrics::{
     FleetMetric, FleetMetrics, HostSeries, MetricColumns, MetricValue, Metrics, SampleValues,
     SkippedValues, StoredSeries,
 };
+pub use people::{AccountChanges, AccountEdited, FirstAdmin, FirstAdminState, People, Person};
 pub use replay::{LimitReplay, ReplayedMetric};
 pub use row::{DEFAULT_INTERVAL_MS, Row};
 pub(crate) use second_factor::{NewTotpKey, RecoveryCodes, SecondFactorStatus};

@@ -2,12 +2,18 @@
 //!
 //! They are in one SQLite file, which the server reads while `resources user` changes it.
 
+mod changes;
+mod edit;
+mod end;
+mod makers;
 mod marks;
 mod password;
+mod refusal;
 mod repair;
 mod secret;
 mod store;
 mod totp;
+mod transaction;
 
 use clap::ValueEnum;
 use resources_core::contract::Acknowledgement;
@@ -15,8 +21,12 @@ use rusqlite::ToSql;
 use rusqlite::types::{FromSql, FromSqlError, FromSqlResult, ToSqlOutput, ValueRef};
 use serde::{Deserialize, Serialize};
 
+pub use changes::AccountChange;
+pub use edit::{Edit, Editor};
+pub use end::parse_end;
 pub(crate) use marks::Mark;
 pub use password::{HashedPassword, PasswordError};
+pub use refusal::EditError;
 pub use repair::REPAIR;
 pub use secret::Secret;
 pub(crate) use secret::{Digest, digest};
@@ -37,15 +47,16 @@ const SSO_SUFFIX: &str = "(SSO)";
 pub enum Role {
     /// Sees hosts, history and alerts.
     Viewer,
-    /// Acknowledges alerts and silences hosts.
+    /// Also acknowledges alerts, silences hosts and changes limits.
     Operator,
-    /// Sees how to add machines.
+    /// Also sets up notifications, checks, machines and people.
     Admin,
 }
 
 /// How somebody proves who they are.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum AccountKind {
     /// A person with a password.
     User,

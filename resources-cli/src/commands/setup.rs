@@ -8,9 +8,9 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
-use resources_core::service::{Failure, Unit, file_parser, now_ms};
+use resources_core::service::{Failure, Unit, file_parser};
 use resources_core::text::clean;
-use resources_web::users::{HashedPassword, Role, Users};
+use resources_web::users::{Edit, Role, Users};
 use resources_web::{BasePath, Network};
 use tokio::net::TcpStream;
 use tokio::time::{sleep, timeout};
@@ -19,7 +19,7 @@ use tokio_util::sync::CancellationToken;
 use self::page::{Https, Page};
 use self::questions::Questions;
 use super::user::password::PasswordArgs;
-use super::user::{check_free, hash, parse_name, unusable};
+use super::user::{edit, hash, parse_name, unusable};
 use crate::hub::address;
 use crate::hub::authority::{AUTHORITY, Authority, FOLDER, is_for};
 use crate::hub::files::{delete, make_folder, read, share_folder, update};
@@ -127,21 +127,21 @@ pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), 
     systemctl("start", &[WEB]).await?;
     let users =
         unit.path("RESOURCES_USERS").unwrap_or_else(|| Path::new(WEB_STATE).join("users.sqlite"));
-    let users = Users::open(&users).map_err(unusable)?;
+    let mut users = Users::open(&users).map_err(unusable)?;
 
     let mut questions = Questions::new(&args, &stop);
     let page = questions.page(&Record::read(Path::new(FOLDER))?, &unit).await?;
     check(&page, &args).await?;
     let admin = match questions.admin(&users).await? {
         Some(name) => {
-            check_free(&users, &name)?;
+            users.check_free(&name).map_err(Failure::failed)?;
             Some((hash(&args.password.read(&name, &stop).await?)?, name))
         }
         None => None,
     };
 
     if let Some((password, name)) = &admin {
-        add_admin(&users, name, password)?;
+        edit(&mut users, name, Edit::AddUser(Role::Admin, password))?;
     }
     let fingerprint = apply(&page).await?;
     print(&summary(&page, &fingerprint))
@@ -175,10 +175,6 @@ async fn check(page: &Page, args: &SetupArgs) -> Result<(), Failure> {
         ))),
         _ => Ok(()),
     }
-}
-
-fn add_admin(users: &Users, name: &str, password: &HashedPassword) -> Result<(), Failure> {
-    users.add_user(name, Role::Admin, password, now_ms()).map(drop).map_err(unusable)
 }
 
 /// Stores the settings and restarts the page with them. Returns the fingerprint of the authority.

@@ -1,6 +1,5 @@
 //! `resources user`: adds and removes users, links and tokens of the page.
 
-mod end;
 pub(super) mod password;
 
 use std::fmt::Write as _;
@@ -10,14 +9,13 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use resources_core::service::{Failure, file_parser, now_ms};
 use resources_web::users::{
-    Account, AccountKind, HashedPassword, PasswordError, Removal, Role, Secret, Users, check_name,
-    is_same_name,
+    Account, AccountChange, AccountKind, Edit, Editor, HashedPassword, PasswordError, Role, Secret,
+    Users, check_name, parse_end,
 };
 use resources_web::{check_users_path, default_users};
 use tokio_util::sync::CancellationToken;
 use url::Url;
 
-use self::end::parse_end;
 use self::password::PasswordArgs;
 use crate::http::parse_base;
 use crate::output::{json_line, print, printable, time};
@@ -51,8 +49,8 @@ enum Action {
         #[arg(value_name = "NAME", value_parser = parse_name)]
         name: String,
 
-        /// What the user may do: a viewer looks, an operator also acknowledges alerts and silences
-        /// hosts, an admin also sees how to add machines.
+        /// What the user may do: a viewer looks, an operator also acknowledges alerts, silences hosts
+        /// and changes limits, an admin also sets up notifications, checks, machines and people.
         #[arg(long, ignore_case = true)]
         role: Role,
 
@@ -72,9 +70,13 @@ enum Action {
         #[arg(value_name = "NAME")]
         name: String,
 
-        /// Remove even the last user, so that nobody has to sign in.
+        /// Remove even the last admin, or the last user, so that nobody has to sign in.
         #[arg(long)]
         last: bool,
+
+        /// Keep the links and tokens that the user made on the page. Otherwise they end, too.
+        #[arg(long)]
+        keep_tokens: bool,
     },
 
     /// Set a new password for a user, who is then signed out everywhere.
@@ -178,14 +180,11 @@ pub(crate) async fn run(args: UserArgs, stop: CancellationToken) -> Result<(), F
     }
     let open =
         || Users::open(&path).map_err(|error| Failure::settings(format_args!("--users {error}")));
+    let edit = |name: &str, change: Edit<'_>| edit(&mut open()?, name, change);
     match args.action {
         Action::Add { name, role, password } => {
             let hashed = hash(&password.read(&name, &stop).await?)?;
-            let users = open()?;
-            check_free(&users, &name)?;
-            if !users.add_user(&name, role, &hashed, now_ms()).map_err(unusable)? {
-                return Err(taken(&name));
-            }
+            edit(&name, Edit::AddUser(role, &hashed))?;
             print(&format!(
                 "{name} can sign in as {} where {} is used, from other machines only over HTTPS.\n",
                 role.name(),
@@ -197,126 +196,73 @@ pub(crate) async fn run(args: UserArgs, stop: CancellationToken) -> Result<(), F
             let lines = || accounts.iter().map(json_line).collect::<String>();
             print(&if json { lines() } else { table(&accounts) })
         }
-        Action::Remove { name, last } => remove(&mut open()?, &name, last),
+        Action::Remove { name, last, keep_tokens } => {
+            let kind = open()?.account(&name, now_ms()).map_err(Failure::failed)?.kind;
+            let made = open()?.dependents(&name).map_err(unusable)?.join(", ");
+            edit(&name, Edit::Remove { even_last: last, keep_made: keep_tokens })?;
+            let ended = match made.is_empty() || keep_tokens {
+                true => String::new(),
+                false => format!(" The links and tokens that it made have ended: {made}."),
+            };
+            print(&format!("The {} {name} was removed.{ended}\n", kind.name()))
+        }
         Action::Password { name, password } => {
-            let mut users = open()?;
-            check_user(&users, &name, "has no password")?;
+            // Before anybody types a password.
+            open()?.user(&name, now_ms()).map_err(Failure::failed)?;
             let hashed = hash(&password.read(&name, &stop).await?)?;
-            match users.set_password(&name, &hashed).map_err(unusable)? {
-                true => print(&format!("{name} has a new password, and is signed out.\n")),
-                false => Err(missing(&name)),
-            }
+            edit(&name, Edit::SetPassword(&hashed))?;
+            print(&format!("{name} has a new password, and is signed out.\n"))
         }
         Action::Role { name, role } => {
-            let users = open()?;
-            check_user(&users, &name, "keeps its role")?;
-            match users.set_role(&name, role).map_err(unusable)? {
-                true => print(&format!("{name} is {} now.\n", role.name())),
-                false => Err(missing(&name)),
-            }
+            edit(&name, Edit::SetRole(role))?;
+            print(&format!("{name} is {} now.\n", role.name()))
         }
-        Action::ResetSecondFactor { name } => reset_second_factor(&mut open()?, &name),
-        Action::SignOut { name } => sign_out(&mut open()?, &name),
+        Action::ResetSecondFactor { name } => {
+            edit(&name, Edit::ResetSecondFactor)?;
+            print(&format!("{name} is signed out, and signs in with the password alone.\n"))
+        }
+        Action::SignOut { name } => {
+            let Account { kind, browsers, .. } =
+                open()?.account(&name, now_ms()).map_err(Failure::failed)?;
+            edit(&name, Edit::SignOut)?;
+            let rest = match kind {
+                AccountKind::Link => format!(
+                    " It is a link, which still works, so its browsers sign in again; end it with `resources user remove {name}`."
+                ),
+                _ => String::new(),
+            };
+            let plural = if browsers == 1 { "" } else { "s" };
+            print(&format!("{name} was signed out in {browsers} browser{plural}.{rest}\n"))
+        }
         Action::Link { name, until, mut web, wall } => {
-            let account = (AccountKind::Link, Role::Viewer);
-            let secret = make(&open()?, &name, account, Some(until))?;
+            let secret = Secret::random().map_err(Failure::failed)?;
+            edit(&name, Edit::AddLink(&secret, until))?;
             // Browsers keep what is behind the `#` to themselves, so it is in no log.
             let view = if wall { "/wall" } else { "" };
             web.set_fragment(Some(&format!("/link/{}{view}", secret.reveal())));
             print(&format!("{web}\n"))
         }
         Action::Token { name, role, until } => {
-            let secret = make(&open()?, &name, (AccountKind::Token, role), until)?;
+            let secret = Secret::random().map_err(Failure::failed)?;
+            edit(&name, Edit::AddToken(role, &secret, until))?;
             print(&format!("{}\n", secret.reveal()))
         }
     }
 }
 
-fn remove(users: &mut Users, name: &str, even_last: bool) -> Result<(), Failure> {
-    let kind = kind_of(users, name)?;
-    match users.remove(name, even_last).map_err(unusable)? {
-        Removal::Removed => print(&format!("The {} {name} was removed.\n", kind.name())),
-        Removal::Missing => Err(missing(name)),
-        Removal::LastUser => Err(Failure::failed(format_args!(
-            "{name} is the last user: nobody would have to sign in. Add --last to do it"
-        ))),
-    }
-}
-
-fn reset_second_factor(users: &mut Users, name: &str) -> Result<(), Failure> {
-    check_user(users, name, "has no second factor")?;
-    match users.reset_second_factor(name).map_err(unusable)? {
-        true => print(&format!("{name} is signed out, and signs in with the password alone.\n")),
-        false => Err(Failure::failed(format_args!("{name} has no second factor"))),
-    }
-}
-
-fn sign_out(users: &mut Users, name: &str) -> Result<(), Failure> {
-    let end = format!("end it with `resources user remove {name}`");
-    let rest = match kind_of(users, name)? {
-        AccountKind::User | AccountKind::Sso => String::new(),
-        AccountKind::Link => format!(" It is a link, which still works; {end}."),
-        AccountKind::Token => {
-            return Err(Failure::failed(format_args!(
-                "{name} is a token, which cannot be signed out and still works; {end}"
-            )));
-        }
-    };
-    let count = users.sign_out(name).map_err(unusable)?.ok_or_else(|| missing(name))?;
-    let browsers = if count == 1 { "browser" } else { "browsers" };
-    print(&format!("{name} was signed out in {count} {browsers}.{rest}\n"))
-}
-
-fn kind_of(users: &Users, name: &str) -> Result<AccountKind, Failure> {
-    let accounts = users.accounts(now_ms()).map_err(unusable)?;
-    let account = accounts.iter().find(|account| &*account.name == name);
-    account.map(|account| account.kind).ok_or_else(|| missing(name))
-}
-
-/// Checks that `name` is a user. `lack` says why the command is not for a link or a token.
-fn check_user(users: &Users, name: &str, lack: &str) -> Result<(), Failure> {
-    match kind_of(users, name)? {
-        AccountKind::User => Ok(()),
-        AccountKind::Sso => Err(Failure::failed(format_args!(
-            "{name} signs in at the OpenID Connect provider; change the password, the second \
-             factor or the groups there"
-        ))),
-        kind => Err(Failure::failed(format_args!(
-            "{name} is a {kind}, which {lack}; run `resources user remove {name}`, then make a new \
-             one with `resources user {kind}`",
-            kind = kind.name()
-        ))),
-    }
-}
-
-/// Checks that no account has `name` in any case: a proxy may not distinguish such names.
-pub(super) fn check_free(users: &Users, name: &str) -> Result<(), Failure> {
-    let accounts = users.accounts(now_ms()).map_err(unusable)?;
-    accounts.iter().find(|account| is_same_name(&account.name, name)).map_or(Ok(()), |account| {
-        Err(Failure::failed(format_args!(
-            "the name {name:?} is taken by the {} {}; take another one, or remove that first",
-            account.kind.name(),
-            account.name
-        )))
-    })
-}
-
-/// Adds a link or a token.
-fn make(
-    users: &Users,
+/// Changes an account, and logs the change under the name of the person at the terminal.
+pub(super) fn edit(
+    users: &mut Users,
     name: &str,
-    account: (AccountKind, Role),
-    ends_ms: Option<u64>,
-) -> Result<Secret, Failure> {
-    if !users.has_user().map_err(unusable)? {
-        return Err(Failure::failed("there is no user yet: first run `resources user add`"));
-    }
-    check_free(users, name)?;
-    let secret = Secret::random().map_err(Failure::failed)?;
-    match users.add_secret(name, account, &secret, now_ms(), ends_ms).map_err(unusable)? {
-        true => Ok(secret),
-        false => Err(taken(name)),
-    }
+    change: Edit<'_>,
+) -> Result<AccountChange, Failure> {
+    let person = ["SUDO_USER", "USER"]
+        .into_iter()
+        .filter_map(|name| std::env::var(name).ok())
+        .find(|name| check_name(name).is_ok());
+    let by =
+        person.map_or_else(|| "command line".to_owned(), |name| format!("{name} (command line)"));
+    users.edit(&Editor::at_terminal(&by, now_ms()), name, change, None).map_err(Failure::failed)
 }
 
 pub(super) fn hash(password: &str) -> Result<HashedPassword, Failure> {
@@ -328,14 +274,6 @@ pub(super) fn hash(password: &str) -> Result<HashedPassword, Failure> {
 
 pub(super) fn unusable(error: impl std::fmt::Display) -> Failure {
     Failure::failed(format_args!("the file of users cannot be used: {error}"))
-}
-
-fn taken(name: &str) -> Failure {
-    Failure::failed(format_args!("the name {name:?} is taken; see `resources user list`"))
-}
-
-fn missing(name: &str) -> Failure {
-    Failure::failed(format_args!("there is no {name:?}; see `resources user list`"))
 }
 
 /// One line for each account.

@@ -14,6 +14,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
 
+use super::first_admin::Code;
 use super::{Arrival, Way};
 use crate::config::{LoginMode, Records, Settings, UsersPath};
 use crate::users::{Mark, Role};
@@ -51,6 +52,8 @@ pub(crate) struct Gate {
     is_personal: bool,
     /// Whether an OpenID Connect provider is to sign people in.
     has_provider: bool,
+    /// Whether nothing may be changed on the page.
+    is_locked: bool,
     has_warned: AtomicBool,
     seen: Mutex<Seen>,
 }
@@ -60,6 +63,8 @@ struct Seen {
     last: Option<Served>,
     /// For a server that cannot write its records.
     had_users: bool,
+    /// The code for the first admin, while there may be one.
+    code: Option<Code>,
 }
 
 impl Gate {
@@ -105,6 +110,7 @@ impl Gate {
             serves_others,
             is_exposed: settings.args.is_exposed(),
             has_user_header: settings.args.user_header.is_some(),
+            is_locked: !settings.args.edit.editing,
             is_personal: settings.is_personal && !settings.is_remote() && !serves_others,
             has_provider: settings.oidc.is_some(),
             ..Self::default()
@@ -157,7 +163,43 @@ impl Gate {
             seen.had_users = false;
             self.open();
         }
+        let is_offered = !has_user && self.may_add_first_admin(seen.had_users);
+        seen.code = if is_offered { self.print_code() } else { None };
         served
+    }
+
+    /// The code that adds the first admin now. Reads and writes files.
+    pub(super) fn first_admin_code(&self, has_user: bool) -> Option<Code> {
+        self.served(has_user);
+        let seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
+        seen.code.filter(|_| self.may_add_first_admin(seen.had_users))
+    }
+
+    /// A server that lost its users prints no code: more people can read its log than change its
+    /// files, and a new admin would hide the loss.
+    fn may_add_first_admin(&self, had_users: bool) -> bool {
+        let Some(users) = self.users.as_deref().filter(|_| !self.is_locked) else { return false };
+        // A first start for other machines marks its new file, too. The records tell it from a loss.
+        let records = &self.records.files;
+        let never_had_users =
+            !had_users && !records.is_empty() && !records.iter().any(|record| record.exists());
+        self.why_lost(had_users).is_none()
+            || (never_had_users && Mark::of(users) == Some(Mark::Required))
+    }
+
+    /// The one secret that is logged on purpose.
+    fn print_code(&self) -> Option<Code> {
+        let made = Code::random()
+            .inspect_err(|error| tracing::warn!("no code for the first admin: {error}"));
+        let (code, text) = made.ok()?;
+        let line = format!("to add the first admin on the page, use the code {text}");
+        // `resources up` shows only warnings, and `optional` asks for none.
+        if self.mode == LoginMode::Optional {
+            tracing::info!("{line}");
+        } else {
+            tracing::warn!("{line}");
+        }
+        Some(code)
     }
 
     /// Why a server without a user serves nobody; `None` when it serves everybody.
@@ -168,6 +210,11 @@ impl Gate {
         if self.has_provider {
             return Some("--oidc-issuer needs a local admin, for when the provider is down".into());
         }
+        self.why_lost(had_users)
+    }
+
+    /// The sign that a server without a user should have one.
+    fn why_lost(&self, had_users: bool) -> Option<String> {
         let records = self.records.files.iter().filter(|record| record.exists());
         let former: Vec<_> = records
             .map(|record| (record, fs::read_to_string(record).unwrap_or_default()))
@@ -249,55 +296,4 @@ impl Gate {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_record_keeps_a_server_closed_when_its_users_are_looked_for_elsewhere() {
-        [LoginMode::Auto, LoginMode::Optional].into_iter().for_each(stays_closed);
-    }
-
-    #[test]
-    fn a_tilde_in_history_hides_no_users() {
-        let folder = tempfile::tempdir().unwrap();
-        let (users, meant) = (folder.path().join("users"), folder.path().join("meant"));
-        let records = Records { meant_users: Some(meant.clone()), ..Records::default() };
-        let gate = Gate { users: Some(users.clone()), records, ..Gate::default() };
-        assert_eq!(gate.served(false), Served::Everybody);
-        Mark::Required.set(&meant);
-        assert_eq!(gate.served(false), Served::Nobody);
-        Mark::Off.set(&users);
-        assert_eq!(gate.served(false), Served::Everybody);
-    }
-
-    #[test]
-    fn the_log_warns_when_the_page_does() {
-        for has_user_header in [false, true] {
-            let gate = Gate { serves_others: true, has_user_header, ..Gate::default() };
-            gate.served(false);
-            assert_eq!(gate.has_warned.load(Ordering::Relaxed), !has_user_header);
-            assert_eq!(gate.warns(has_user_header, Way::Https), !has_user_header);
-            assert!(gate.warns(false, Way::Https) && gate.has_warned.load(Ordering::Relaxed));
-        }
-    }
-
-    fn stays_closed(mode: LoginMode) {
-        let folder = tempfile::tempdir().unwrap();
-        let path = |name: &str| folder.path().join(name);
-        let gate = |users: Option<&str>| Gate {
-            users: users.map(path),
-            mode,
-            records: Records { files: vec![path("state/login-required")], ..Records::default() },
-            ..Gate::default()
-        };
-        assert_eq!(gate(Some("users")).served(false), Served::Everybody);
-        assert_eq!(gate(Some("users")).served(true), Served::Users);
-        Mark::Off.set(&path("former"));
-        for users in [Some("users"), Some("typo"), Some("former"), None] {
-            assert_eq!(gate(users).served(false), Served::Nobody, "{users:?}");
-        }
-        Mark::Off.set(&path("users"));
-        assert_eq!(gate(Some("users")).served(false), Served::Everybody);
-        assert_eq!(gate(None).served(false), Served::Everybody);
-    }
-}
+mod tests;

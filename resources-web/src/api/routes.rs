@@ -9,6 +9,7 @@ use axum::http::Method;
 use axum::routing::{MethodFilter, MethodRouter, get, on};
 use resources_core::bus::RELAY_PATH;
 
+use super::people::{self, accounts, additions, first_admin, own_password};
 use super::{
     alerting, alerts, checks, events, export, history, hosts, items, limit_replay, machines,
     metric_names, metrics, page, processes, readiness, relay, rules, runs, second_factor, series,
@@ -102,6 +103,26 @@ pub(super) fn all() -> Vec<Route> {
             second_factor::new_key, second_factor::describe_new_key;
         POST "/api/v1/second-factor/removal", VIEWER,
             second_factor::remove, second_factor::describe_remove;
+        GET "/api/v1/people", ADMIN, people::list, people::describe;
+        POST "/api/v1/people/users", ADMIN, additions::user, additions::describe_user;
+        POST "/api/v1/people/links", ADMIN, additions::link, additions::describe_link;
+        POST "/api/v1/people/tokens", ADMIN, additions::token, additions::describe_token;
+        DELETE "/api/v1/people/accounts/{name}", ADMIN, accounts::remove, accounts::describe_remove;
+        PUT "/api/v1/people/accounts/{name}/role", ADMIN,
+            accounts::set_role, accounts::describe_role;
+        PUT "/api/v1/people/accounts/{name}/password", ADMIN,
+            accounts::set_password, accounts::describe_password;
+        DELETE "/api/v1/people/accounts/{name}/sessions", ADMIN,
+            accounts::sign_out, accounts::describe_sign_out;
+        DELETE "/api/v1/people/accounts/{name}/second-factor", ADMIN,
+            accounts::reset_second_factor, accounts::describe_second_factor;
+        GET "/api/v1/people/changes", ADMIN, people::changes::list, people::changes::describe;
+        POST "/api/v1/people/changes/{id}/undo", ADMIN,
+            people::changes::undo, people::changes::describe_undo;
+        PUT "/api/v1/account/password", VIEWER, own_password::set, own_password::describe;
+        // The code from the server's log stands for a login.
+        GET "/api/v1/first-admin", ANYBODY, first_admin::show, first_admin::describe;
+        POST "/api/v1/first-admin", ANYBODY, first_admin::add, first_admin::describe_add;
         GET "/api/v1/session", ANYBODY, session::show, session::describe;
         POST "/api/v1/session", ANYBODY, session::begin, session::describe_begin;
         DELETE "/api/v1/session", ANYBODY, session::end, session::describe_end;
@@ -206,7 +227,15 @@ mod tests {
         open.retain(|path| !["/api/v1/session/sso", CALLBACK_PATH].contains(path));
         assert_eq!(
             open,
-            ["/api/v1/session", "/api/v1/socket-problem", "/", "/relay", "/healthz", "/readyz"]
+            [
+                "/api/v1/first-admin",
+                "/api/v1/session",
+                "/api/v1/socket-problem",
+                "/",
+                "/relay",
+                "/healthz",
+                "/readyz"
+            ]
         );
     }
 }

@@ -122,6 +122,9 @@ fn files() -> BTreeMap<String, String> {
     super::NewTotpKey::export_all(&config).unwrap();
     super::RecoveryCodes::export_all(&config).unwrap();
     super::SecondFactorStatus::export_all(&config).unwrap();
+    super::People::export_all(&config).unwrap();
+    super::AccountEdited::export_all(&config).unwrap();
+    super::FirstAdmin::export_all(&config).unwrap();
     super::SettingsOverview::export_all(&config).unwrap();
     super::PartSettings::export_all(&config).unwrap();
     super::NewChange::export_all(&config).unwrap();

@@ -17,17 +17,24 @@ pub const REPAIR: Kind = Kind {
         cache_bytes: 0,
         log_bytes: 0,
     },
-    tables: Some(&["account"]),
+    tables: Some(&["account", "change"]),
     read: |_| Ok(()),
     finish,
 };
 
 fn finish(new: &Connection, _: &Connection, saved: &[Saved]) -> rusqlite::Result<Vec<String>> {
+    // A later change may be lost, and an undo would then overwrite it.
+    new.execute("UPDATE change SET undo = NULL", [])?;
+    // A token whose maker is lost must not pass to a new user of that name.
+    new.execute(
+        "UPDATE account SET made_by = NULL WHERE made_by NOT IN (SELECT name FROM account)",
+        [],
+    )?;
     let mut names = new.prepare("SELECT name FROM account ORDER BY name")?;
     let names: Vec<String> = names.query_map([], |row| row.get(0))?.collect::<Result<_, _>>()?;
     let mut report =
         vec![format!("saved {} users, links and tokens: {}", names.len(), names.join(", "))];
-    if saved.iter().any(|one| !one.gaps.is_empty()) {
+    if saved.iter().any(|one| one.table == "account" && !one.gaps.is_empty()) {
         report.push(
             "lost all others; add them again, such as with `resources user add NAME --role admin`"
                 .to_owned(),

@@ -107,10 +107,11 @@ impl Users {
              FROM account ORDER BY name",
         )?;
         let account = |row: &Row<'_>| {
+            let name: Box<str> = row.get(0)?;
             Ok(Account {
-                name: row.get(0)?,
+                role: self.role_in_effect(&name)?.unwrap_or(Role::Viewer),
+                name,
                 kind: row.get(1)?,
-                role: row.get(2)?,
                 created_ms: row.get(3)?,
                 ends_ms: row.get(4)?,
                 browsers: row.get(5)?,
@@ -136,7 +137,8 @@ impl Users {
              VALUES (?1, 'user', ?2, ?3, ?4) ON CONFLICT (name) DO NOTHING",
             (name, role, password.as_str(), now_ms),
         )?;
-        if added > 0 {
+        // Inside a transaction the user does not exist yet, and the caller sets the mark.
+        if added > 0 && self.connection.is_autocommit() {
             Mark::Required.set(&self.path);
         }
         Ok(added > 0)
@@ -172,16 +174,16 @@ impl Users {
         name: &str,
         password: &HashedPassword,
     ) -> rusqlite::Result<bool> {
-        let transaction = begin_write(&mut self.connection)?;
-        let changed = transaction.execute(
-            "UPDATE account SET password = ?2 WHERE name = ?1 AND kind = 'user'",
-            (name, password.as_str()),
-        )?;
-        if changed > 0 {
-            transaction.execute("DELETE FROM session WHERE account = ?1", [name])?;
-        }
-        transaction.commit()?;
-        Ok(changed > 0)
+        self.atomically(|users| {
+            let changed = users.connection.execute(
+                "UPDATE account SET password = ?2 WHERE name = ?1 AND kind = 'user'",
+                (name, password.as_str()),
+            )?;
+            if changed > 0 {
+                users.connection.execute("DELETE FROM session WHERE account = ?1", [name])?;
+            }
+            Ok(changed > 0)
+        })
     }
 
     /// Gives a user another role. Returns whether the user exists.
@@ -201,26 +203,26 @@ impl Users {
     /// # Errors
     /// When the file cannot be written.
     pub fn remove(&mut self, name: &str, even_last: bool) -> rusqlite::Result<Removal> {
-        let transaction = begin_write(&mut self.connection)?;
-        let is_last = "SELECT kind = 'user'
+        self.atomically(|users| {
+            let is_last = "SELECT kind = 'user'
                            AND (SELECT count(*) FROM account WHERE kind = 'user') = 1
                        FROM account WHERE name = ?1";
-        let is_last: Option<bool> =
-            transaction.query_row(is_last, [name], |row| row.get(0)).optional()?;
-        let removal = match is_last {
-            None => Removal::Missing,
-            Some(true) if !even_last => Removal::LastUser,
-            Some(is_last) => {
-                transaction.execute("DELETE FROM account WHERE name = ?1", [name])?;
-                // Before the commit, or a server would take the empty file for an accident.
-                if is_last {
-                    Mark::Off.set(&self.path);
+            let is_last: Option<bool> =
+                users.connection.query_row(is_last, [name], |row| row.get(0)).optional()?;
+            let removal = match is_last {
+                None => Removal::Missing,
+                Some(true) if !even_last => Removal::LastUser,
+                Some(is_last) => {
+                    users.connection.execute("DELETE FROM account WHERE name = ?1", [name])?;
+                    // Before the commit, or a server would take the empty file for an accident.
+                    if is_last {
+                        Mark::Off.set(&users.path);
+                    }
+                    Removal::Removed
                 }
-                Removal::Removed
-            }
-        };
-        transaction.commit()?;
-        Ok(removal)
+            };
+            Ok(removal)
+        })
     }
 
     /// Signs out every browser of an account. Returns how many there were; `None` for an unknown
@@ -229,15 +231,16 @@ impl Users {
     /// # Errors
     /// When the file cannot be written.
     pub fn sign_out(&mut self, name: &str) -> rusqlite::Result<Option<usize>> {
-        let transaction = begin_write(&mut self.connection)?;
-        let exists = "SELECT EXISTS (SELECT 1 FROM account WHERE name = ?1)";
-        let exists: bool = transaction.query_row(exists, [name], |row| row.get(0))?;
-        if !exists {
-            return Ok(None);
-        }
-        let count = transaction.execute("DELETE FROM session WHERE account = ?1", [name])?;
-        transaction.commit()?;
-        Ok(Some(count))
+        self.atomically(|users| {
+            let exists = "SELECT EXISTS (SELECT 1 FROM account WHERE name = ?1)";
+            let exists: bool = users.connection.query_row(exists, [name], |row| row.get(0))?;
+            if !exists {
+                return Ok(None);
+            }
+            let count =
+                users.connection.execute("DELETE FROM session WHERE account = ?1", [name])?;
+            Ok(Some(count))
+        })
     }
 
     /// The password of a user; `None` for an unknown name.
@@ -324,7 +327,9 @@ impl Users {
     pub(crate) fn token(&self, secret: &Digest, now_ms: u64) -> rusqlite::Result<Option<Holder>> {
         let token = "SELECT name, role, ends_ms, kind = 'link' FROM account
                      WHERE secret = ?1 AND kind = 'token' AND (ends_ms IS NULL OR ends_ms > ?2)";
-        self.connection.prepare_cached(token)?.query_row((secret, now_ms), holder).optional()
+        let found = self.connection.prepare_cached(token)?.query_row((secret, now_ms), holder);
+        let Some(found) = found.optional()? else { return Ok(None) };
+        Ok(self.role_in_effect(&found.name)?.map(|role| Holder { role, ..found }))
     }
 }
 

@@ -10,3 +10,36 @@ ALTER TABLE account ADD COLUMN totp_key BLOB;
 ALTER TABLE account ADD COLUMN totp_step INTEGER;
 -- The SHA-256 of each unused recovery code, one after the other.
 ALTER TABLE account ADD COLUMN recovery_codes BLOB;
+
+-- Of a link or a token that was made on the page: its maker. It ends with its maker, and never has
+-- a higher role.
+ALTER TABLE account ADD COLUMN made_by TEXT REFERENCES account ON DELETE CASCADE;
+
+-- The log of changes to accounts.
+CREATE TABLE change (
+    id INTEGER PRIMARY KEY,
+    at_ms INTEGER NOT NULL,
+    editor TEXT NOT NULL,
+    account TEXT NOT NULL,
+    summary TEXT NOT NULL,
+    -- How it is undone: `remove`, `restore` or the former role. NULL when it cannot be undone.
+    undo TEXT
+) STRICT;
+
+CREATE INDEX change_by_account ON change (account);
+
+-- Removed users with their links and tokens, while the removal can be undone.
+CREATE TABLE removed (
+    change INTEGER NOT NULL,
+    name TEXT NOT NULL,
+    kind TEXT NOT NULL,
+    role TEXT NOT NULL,
+    password TEXT,
+    secret BLOB,
+    created_ms INTEGER NOT NULL,
+    ends_ms INTEGER,
+    totp_key BLOB,
+    totp_step INTEGER,
+    recovery_codes BLOB,
+    made_by TEXT
+) STRICT;

@@ -13,10 +13,13 @@ impl Users {
     /// # Errors
     /// When the file cannot be written.
     pub fn reset_second_factor(&mut self, name: &str) -> rusqlite::Result<bool> {
-        let transaction = begin_write(&mut self.connection)?;
-        let had_one = reset_second_factor(&transaction, name)?;
-        transaction.commit()?;
-        Ok(had_one)
+        self.atomically(|users| {
+            let had_one = remove(&users.connection, name)?;
+            if had_one {
+                users.connection.execute("DELETE FROM session WHERE account = ?1", [name])?;
+            }
+            Ok(had_one)
+        })
     }
 
     /// Removes the second factor at the wish of its user, who stays signed in.
@@ -85,15 +88,6 @@ impl Users {
         self.unwritten.factors.clear();
         Ok(())
     }
-}
-
-/// [`Users::reset_second_factor`] as a part of the caller's transaction.
-pub(crate) fn reset_second_factor(transaction: &Connection, name: &str) -> rusqlite::Result<bool> {
-    let had_one = remove(transaction, name)?;
-    if had_one {
-        transaction.execute("DELETE FROM session WHERE account = ?1", [name])?;
-    }
-    Ok(had_one)
 }
 
 fn remove(connection: &Connection, name: &str) -> rusqlite::Result<bool> {

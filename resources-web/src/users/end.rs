@@ -2,12 +2,16 @@
 
 use resources_core::contract::MAX_TIME_MS;
 use resources_core::service::{now_ms, parse_duration};
-use resources_web::{is_date, parse_time};
+
+use crate::time_text::{is_date, parse_time};
 
 const DAY_MS: u64 = 24 * 3_600 * 1_000;
 
 /// Reads a date, a time, or a duration from now; in milliseconds since the epoch.
-pub(super) fn parse_end(text: &str) -> Result<u64, String> {
+///
+/// # Errors
+/// When it is none of these, or not in the future.
+pub fn parse_end(text: &str) -> Result<u64, String> {
     let ends_ms = read(text, now_ms()).ok_or_else(|| {
         format!("{text:?} is no time; write 2027-01-31, 2027-01-31T18:00:00Z or 30d")
     })?;

@@ -1,0 +1,77 @@
+use super::*;
+
+#[test]
+fn a_record_keeps_a_server_closed_when_its_users_are_looked_for_elsewhere() {
+    [LoginMode::Auto, LoginMode::Optional].into_iter().for_each(stays_closed);
+}
+
+#[test]
+fn a_tilde_in_history_hides_no_users() {
+    let folder = tempfile::tempdir().unwrap();
+    let (users, meant) = (folder.path().join("users"), folder.path().join("meant"));
+    let records = Records { meant_users: Some(meant.clone()), ..Records::default() };
+    let gate = Gate { users: Some(users.clone()), records, ..Gate::default() };
+    assert_eq!(gate.served(false), Served::Everybody);
+    Mark::Required.set(&meant);
+    assert_eq!(gate.served(false), Served::Nobody);
+    Mark::Off.set(&users);
+    assert_eq!(gate.served(false), Served::Everybody);
+}
+
+#[test]
+fn the_log_warns_when_the_page_does() {
+    for has_user_header in [false, true] {
+        let gate = Gate { serves_others: true, has_user_header, ..Gate::default() };
+        gate.served(false);
+        assert_eq!(gate.has_warned.load(Ordering::Relaxed), !has_user_header);
+        assert_eq!(gate.warns(has_user_header, Way::Https), !has_user_header);
+        assert!(gate.warns(false, Way::Https) && gate.has_warned.load(Ordering::Relaxed));
+    }
+}
+
+fn stays_closed(mode: LoginMode) {
+    let folder = tempfile::tempdir().unwrap();
+    let path = |name: &str| folder.path().join(name);
+    let gate = |users: Option<&str>| Gate {
+        users: users.map(path),
+        mode,
+        records: Records { files: vec![path("state/login-required")], ..Records::default() },
+        ..Gate::default()
+    };
+    assert_eq!(gate(Some("users")).served(false), Served::Everybody);
+    assert_eq!(gate(Some("users")).served(true), Served::Users);
+    Mark::Off.set(&path("former"));
+    for users in [Some("users"), Some("typo"), Some("former"), None] {
+        assert_eq!(gate(users).served(false), Served::Nobody, "{users:?}");
+    }
+    Mark::Off.set(&path("users"));
+    assert_eq!(gate(Some("users")).served(false), Served::Everybody);
+    assert_eq!(gate(None).served(false), Served::Everybody);
+}
+
+#[test]
+fn only_a_server_that_lost_no_users_has_a_code_for_the_first_admin() {
+    for mode in [LoginMode::Auto, LoginMode::Required] {
+        let folder = tempfile::tempdir().unwrap();
+        let (users, record) = (folder.path().join("users"), folder.path().join("login-required"));
+        let records = Records { files: vec![record], ..Records::default() };
+        let start = || Gate {
+            users: Some(users.clone()),
+            mode,
+            records: records.clone(),
+            ..Gate::default()
+        };
+        assert!(Gate { users: None, ..start() }.first_admin_code(false).is_none());
+        assert!(Gate { is_locked: true, ..start() }.first_admin_code(false).is_none());
+        assert!(start().first_admin_code(false).is_some());
+        Mark::Required.set(&users);
+        assert!(Gate { records: Records::default(), ..start() }.first_admin_code(false).is_none());
+        let gate = start();
+        assert!(gate.first_admin_code(false).is_some(), "a first start for other machines");
+        assert!(gate.first_admin_code(true).is_none());
+        assert!(gate.first_admin_code(false).is_none(), "the users are lost");
+        assert!(start().first_admin_code(false).is_none(), "also after a restart");
+        Mark::Off.set(&users);
+        assert!(start().first_admin_code(false).is_some(), "the last user was removed on purpose");
+    }
+}

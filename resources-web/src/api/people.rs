@@ -1,0 +1,128 @@
+//! `/api/v1/people`: admins see and change users, links and tokens. The rules are in `users/edit`.
+
+pub(super) mod accounts;
+pub(super) mod additions;
+pub(super) mod changes;
+pub(super) mod first_admin;
+pub(super) mod own_password;
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{RawQuery, State};
+use axum::http::StatusCode;
+use resources_core::service::now_ms;
+
+use super::query::Query;
+use super::settings::may_edit;
+use crate::access::{UsersFile, Visitor, hash};
+use crate::error::ApiError;
+#[cfg(test)]
+use crate::operation::Operation;
+use crate::protocol::{AccountEdited, People, Person};
+use crate::state::AppState;
+use crate::users::{
+    Account, AccountChange, EditError, Editor, HashedPassword, PasswordError, Users,
+};
+
+/// Every user, link and token.
+pub(super) async fn list(
+    State(state): State<Arc<AppState>>,
+    RawQuery(sent): RawQuery,
+) -> Result<Json<People>, ApiError> {
+    Query::parse(sent.as_deref(), &[])?;
+    let Some(file) = &state.access.users else { return Ok(Json(People { accounts: Vec::new() })) };
+    // In one transaction, so that no revision is newer than its account.
+    let read = file.with(|users| users.consistently(people));
+    Ok(Json(People { accounts: read.await? }))
+}
+
+fn people(users: &Users) -> rusqlite::Result<Vec<Person>> {
+    let person = |account: Account| -> rusqlite::Result<Person> {
+        Ok(Person {
+            made_by: users.maker(&account.name)?,
+            revision: users.revision(&account.name)?,
+            name: account.name,
+            kind: account.kind,
+            role: account.role,
+            created_ms: account.created_ms,
+            ends_ms: account.ends_ms,
+            browsers: account.browsers,
+            has_second_factor: account.has_second_factor,
+        })
+    };
+    users.accounts(now_ms())?.into_iter().map(person).collect()
+}
+
+/// Makes a change in the name of an admin, unless editing is locked.
+async fn as_admin(
+    state: &AppState,
+    visitor: Visitor,
+    work: impl FnOnce(&mut Users, &Editor) -> Result<AccountChange, EditError> + Send + 'static,
+) -> Result<Json<AccountEdited>, ApiError> {
+    may_edit(state)?;
+    // Without users only the code from the log adds one.
+    let (Some(file), Some(name), false) = (&state.access.users, visitor.name, visitor.is_open)
+    else {
+        return Err(refusal(&EditError::NoUserYet));
+    };
+    write(file, move |users| work(users, &Editor::account(name, now_ms()))).await
+}
+
+/// Makes a change, and logs it.
+async fn write(
+    file: &Arc<UsersFile>,
+    work: impl FnOnce(&mut Users) -> Result<AccountChange, EditError> + Send + 'static,
+) -> Result<Json<AccountEdited>, ApiError> {
+    let done = file.with(move |users| match work(users) {
+        Err(EditError::File(error)) => Err(error),
+        done => Ok(done),
+    });
+    let change = done.await?.map_err(|error| refusal(&error))?;
+    tracing::info!(by = change.by, "{}", change.summary);
+    Ok(Json(AccountEdited { change, secret: None }))
+}
+
+fn refusal(error: &EditError) -> ApiError {
+    match error {
+        EditError::BadName(_) => ApiError::bad_request(error).at_field(["name"]),
+        EditError::OutlivesMaker(..) => ApiError::bad_request(error).at_field(["until"]),
+        EditError::Taken { .. } => ApiError::new(StatusCode::CONFLICT, error).at_field(["name"]),
+        EditError::Missing(_) => ApiError::missing(error),
+        EditError::EditorChanged | EditError::OwnAccount => {
+            ApiError::new(StatusCode::FORBIDDEN, error)
+        }
+        _ => ApiError::new(StatusCode::CONFLICT, error),
+    }
+}
+
+/// Hashes the `password` of a request.
+async fn new_password(password: Box<str>) -> Result<HashedPassword, ApiError> {
+    hash(move || HashedPassword::new(&password)).await?.map_err(|error| match error {
+        PasswordError::TooShort | PasswordError::TooLong => {
+            ApiError::bad_request(error).at_field(["password"])
+        }
+        PasswordError::Failed(_) => {
+            tracing::error!("{error}");
+            ApiError::internal()
+        }
+    })
+}
+
+#[cfg(test)]
+pub(super) fn describe() -> Operation {
+    Operation::new("Every user, link and token.")
+        .query(&[], [])
+        .json::<People>(200, "Without passwords and secrets.")
+        .status(503, "The file of users cannot be used.")
+}
+
+/// What all routes share with which an admin changes an account.
+#[cfg(test)]
+fn describe_edit(summary: &'static str) -> Operation {
+    Operation::new(summary)
+        .json::<AccountEdited>(200, "The change holds, and is logged.")
+        .status(423, "Editing is locked (`--editing off`).")
+        .status(409, "A rule forbids the change, or somebody else changed the account meanwhile.")
+        .status(503, "The file of users cannot be used.")
+}

@@ -1,0 +1,56 @@
+//! `/api/v1/people/changes`: the log of changes to accounts, and undoing one.
+
+use std::sync::Arc;
+
+use axum::extract::rejection::PathRejection;
+use axum::extract::{Path, RawQuery, State};
+use axum::{Extension, Json};
+use resources_core::service::now_ms;
+
+use super::as_admin;
+use crate::access::Visitor;
+use crate::api::query::Query;
+use crate::error::ApiError;
+#[cfg(test)]
+use crate::operation::Operation;
+use crate::protocol::{AccountChanges, AccountEdited};
+use crate::state::AppState;
+
+pub(in crate::api) async fn list(
+    State(state): State<Arc<AppState>>,
+    RawQuery(sent): RawQuery,
+) -> Result<Json<AccountChanges>, ApiError> {
+    Query::parse(sent.as_deref(), &[])?;
+    let changes = match &state.access.users {
+        Some(file) => file.with(|users| users.changes(now_ms())).await?,
+        None => Vec::new(),
+    };
+    Ok(Json(AccountChanges { changes }))
+}
+
+pub(in crate::api) async fn undo(
+    State(state): State<Arc<AppState>>,
+    Extension(visitor): Extension<Visitor>,
+    id: Result<Path<u64>, PathRejection>,
+) -> Result<Json<AccountEdited>, ApiError> {
+    let Path(id) = id.map_err(|_| ApiError::bad_request("the id of a change is a number"))?;
+    as_admin(&state, visitor, move |users, by| users.undo(by, id)).await
+}
+
+#[cfg(test)]
+pub(in crate::api) fn describe() -> Operation {
+    let most = crate::defaults::MAX_ACCOUNT_CHANGES;
+    Operation::new("Who changed which user, link or token, and when.")
+        .details(format!("The last {most} changes, also those of `resources user`."))
+        .query(&[], [])
+        .json::<AccountChanges>(200, "Newest first.")
+        .status(503, "The file of users cannot be used.")
+}
+
+#[cfg(test)]
+pub(in crate::api) fn describe_undo() -> Operation {
+    let days = crate::defaults::UNDO_ACCOUNT_CHANGE_MS / 86_400_000;
+    super::describe_edit("Undoes a new role, a new account or the removal of a user.")
+        .details(format!("Only the last change to an account can be undone, for {days} days."))
+        .path("id", "The `id` of the change.", "7")
+}

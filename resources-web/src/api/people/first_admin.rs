@@ -1,0 +1,122 @@
+//! `/api/v1/first-admin`: adds the first admin, with the code from the server's log.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use axum::body::Bytes;
+use axum::extract::rejection::BytesRejection;
+use axum::extract::{RawQuery, State};
+use axum::http::StatusCode;
+use axum::{Extension, Json};
+use resources_core::service::now_ms;
+use serde::Deserialize;
+
+use super::{new_password, refusal, write};
+use crate::access::{Arrival, Way};
+use crate::api::events::read_secret_body;
+use crate::api::query::Query;
+use crate::api::settings::may_edit;
+use crate::error::ApiError;
+#[cfg(test)]
+use crate::operation::Operation;
+use crate::protocol::{AccountEdited, FirstAdmin, FirstAdminState};
+use crate::state::AppState;
+use crate::users::EditError;
+
+/// Guesses at the code count as attempts at this name, which no account can have.
+const COUNTED_AS: &str = "\0first admin";
+
+/// The first admin.
+// No `Debug`, as it must not be logged.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct NewAdmin {
+    /// The code that the server printed at its last start.
+    code: Box<str>,
+    /// 1 to 64 characters.
+    name: Box<str>,
+    /// At least 8 characters.
+    password: Box<str>,
+}
+
+pub(in crate::api) async fn show(
+    State(state): State<Arc<AppState>>,
+    Extension(arrival): Extension<Arrival>,
+    RawQuery(sent): RawQuery,
+) -> Result<Json<FirstAdmin>, ApiError> {
+    Query::parse(sent.as_deref(), &[])?;
+    let Some(file) = &state.access.users else {
+        return Ok(Json(FirstAdmin { state: FirstAdminState::NoFile }));
+    };
+    let found = if file.with(|users| users.has_user()).await? {
+        FirstAdminState::HasUser
+    } else if may_edit(&state).is_err() {
+        FirstAdminState::Locked
+    } else if state.access.first_admin_code().await?.is_none() {
+        FirstAdminState::UsersLost
+    } else if arrival.way == Way::Plain {
+        FirstAdminState::NeedsHttps
+    } else {
+        FirstAdminState::Possible
+    };
+    Ok(Json(FirstAdmin { state: found }))
+}
+
+pub(in crate::api) async fn add(
+    State(state): State<Arc<AppState>>,
+    Extension(arrival): Extension<Arrival>,
+    body: Result<Bytes, BytesRejection>,
+) -> Result<Json<AccountEdited>, ApiError> {
+    let NewAdmin { code, name, password } =
+        read_secret_body(body, arrival, "`code`, `name` and `password`")?;
+    may_edit(&state)?;
+    let conflict = |sentence: &str| ApiError::new(StatusCode::CONFLICT, sentence);
+    let no_file = || conflict("this server has no file for users; start it with --users FILE");
+    let file = state.access.users.as_ref().ok_or_else(no_file)?;
+    let Some(printed) = state.access.first_admin_code().await? else {
+        return Err(match file.with(|users| users.has_user()).await? {
+            true => refusal(&EditError::HasUser),
+            false => {
+                conflict("this server had users, so it prints no code; its log says what to do")
+            }
+        });
+    };
+    let Arrival { peer, client, .. } = arrival;
+    let counted = state.access.attempts().begin(peer, client, COUNTED_AS, Instant::now());
+    let counted = counted.map_err(ApiError::too_many_attempts)?;
+    if !printed.matches(&code) {
+        tracing::warn!(%client, "somebody tried a wrong code for the first admin");
+        let sentence = "this is not the code; take the last one in the server's log, as each start \
+                        prints a new one";
+        return Err(ApiError::new(StatusCode::FORBIDDEN, sentence).at_field(["code"]));
+    }
+    state.access.attempts().take_back(counted);
+    let password = new_password(password).await?;
+    let added = write(file, move |users| users.add_first_admin(&name, &password, now_ms())).await?;
+    // The gate records the user and forgets the code, even if no request follows.
+    state.access.first_admin_code().await?;
+    Ok(added)
+}
+
+#[cfg(test)]
+pub(in crate::api) fn describe() -> Operation {
+    Operation::new("Whether the first admin can be added with a code.")
+        .query(&[], [])
+        .json::<FirstAdmin>(200, "Whether that is possible, or why not.")
+        .status(503, "The file of users cannot be used.")
+}
+
+#[cfg(test)]
+pub(in crate::api) fn describe_add() -> Operation {
+    Operation::new(
+        "Adds the first admin, with the code that a server without users prints to its log.",
+    )
+    .body::<NewAdmin>()
+    .json::<AccountEdited>(200, "The admin can sign in, and everybody has to. The code is void.")
+    .status(403, "The code is wrong, or others could read the password on its way.")
+    .status(423, "Editing is locked (`--editing off`).")
+    .status(409, "The server has or had users, or has no file for them.")
+    .status(429, "There were too many attempts; `Retry-After` says how many seconds to wait.")
+    .status(503, "The file of users cannot be used.")
+}

@@ -1,0 +1,79 @@
+//! `/api/v1/account/password`: users change their own password, also while editing is locked.
+
+use std::sync::Arc;
+
+use axum::body::Bytes;
+use axum::extract::State;
+use axum::extract::rejection::BytesRejection;
+use axum::http::StatusCode;
+use axum::{Extension, Json};
+use resources_core::service::now_ms;
+use serde::Deserialize;
+
+use super::{new_password, write};
+use crate::access::{Arrival, Credential, Visitor};
+use crate::api::events::read_secret_body;
+use crate::api::session::check_password;
+use crate::error::ApiError;
+#[cfg(test)]
+use crate::operation::Operation;
+use crate::protocol::AccountEdited;
+use crate::state::AppState;
+
+/// The old and the new password of the sender.
+// No `Debug`, as it must not be logged.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct OwnPassword {
+    /// The password so far.
+    old_password: Box<str>,
+    /// The new one, of at least 8 characters.
+    password: Box<str>,
+}
+
+pub(in crate::api) async fn set(
+    State(state): State<Arc<AppState>>,
+    Extension(arrival): Extension<Arrival>,
+    Extension(visitor): Extension<Visitor>,
+    body: Result<Bytes, BytesRejection>,
+) -> Result<Json<AccountEdited>, ApiError> {
+    let OwnPassword { old_password, password } =
+        read_secret_body(body, arrival, "`old_password` and `password`")?;
+    let no_password = || {
+        let sentence = "only a user who signed in with a password can change it";
+        ApiError::new(StatusCode::FORBIDDEN, sentence)
+    };
+    let (Some(file), Credential::Session(session), Some(name)) =
+        (&state.access.users, visitor.credential, visitor.name)
+    else {
+        return Err(no_password());
+    };
+    let own = name.clone();
+    file.with(move |users| users.password(&own)).await?.ok_or_else(no_password)?;
+    check_password(&state, file, arrival, name, old_password).await.map_err(|error| {
+        // 401 would say that the session has ended.
+        match error.status() {
+            StatusCode::UNAUTHORIZED => {
+                ApiError::new(StatusCode::FORBIDDEN, "this is not your current password")
+                    .at_field(["old_password"])
+            }
+            _ => error,
+        }
+    })?;
+    let password = new_password(password).await?;
+    write(file, move |users| users.set_own_password(&session, &password, now_ms())).await
+}
+
+#[cfg(test)]
+pub(in crate::api) fn describe() -> Operation {
+    Operation::new("Changes the password of the sender, and signs out the sender's other browsers.")
+        .details(
+            "Works also with `--editing off`. A wrong password counts as an attempt to sign in.",
+        )
+        .body::<OwnPassword>()
+        .json::<AccountEdited>(200, "The new password holds.")
+        .status(403, "The old password is wrong, or the sender did not sign in with a password.")
+        .status(429, "There were too many attempts; `Retry-After` says how many seconds to wait.")
+        .status(503, "The file of users cannot be used, or too many others sign in.")
+}

@@ -1,0 +1,81 @@
+//! Why an account was not changed.
+
+use super::AccountKind;
+
+/// Why an account was not changed. The page and `resources user` show the same sentences.
+#[derive(Debug, PartialEq, thiserror::Error)]
+#[non_exhaustive]
+pub enum EditError {
+    /// The file cannot be read or written.
+    #[error("the file of users cannot be used: {0}")]
+    File(#[from] rusqlite::Error),
+    /// The name breaks the rules of [`check_name`](super::check_name).
+    #[error("{0}")]
+    BadName(&'static str),
+    /// Another account has the name, perhaps in another case.
+    #[error("the name {name:?} is taken by the {} {other}; take another one, or remove that first", .kind.name())]
+    Taken {
+        /// The name that was asked for.
+        name: String,
+        /// The kind of the other account.
+        kind: AccountKind,
+        /// Its name.
+        other: String,
+    },
+    /// No account has the name.
+    #[error("there is no {0:?}; see Settings > People, or `resources user list`")]
+    Missing(String),
+    /// Only users have a password, a second factor and a role that can be changed.
+    #[error("{0} is a {kind}, which has no password and keeps its role; remove it, then make a new {kind}", kind = .1.name())]
+    NoUser(String, AccountKind),
+    /// The provider has the password, the second factor and the role of this account.
+    #[error(
+        "{0} signs in at the OpenID Connect provider; change the password, the second factor or \
+         the groups there"
+    )]
+    OfProvider(String),
+    /// A token has no browsers.
+    #[error(
+        "{0} is a token, which cannot be signed out and still works; end it with `resources user remove {0}`"
+    )]
+    TokenSignOut(String),
+    /// The user has no second factor to reset.
+    #[error("{0} has no second factor")]
+    NoSecondFactor(String),
+    /// Links, tokens and further users need a first user.
+    #[error("there is no user yet: first add an admin in Settings, or with `resources user add`")]
+    NoUserYet,
+    /// The code of the first admin came too late.
+    #[error("this server has a user already; sign in")]
+    HasUser,
+    /// Nobody would have to sign in without this user.
+    #[error(
+        "{0} is the last user: nobody would have to sign in. If that is intended, run `resources user remove {0} --last`"
+    )]
+    LastUser(String),
+    /// No admin could sign in with a password without this user.
+    #[error("{0} is the last admin with a password; first make another user an admin")]
+    LastAdmin(String),
+    /// A link or token would end after the token that makes it.
+    #[error("the token {0} ends at {1}, and what it makes cannot end later; choose an earlier end")]
+    OutlivesMaker(String, String),
+    /// The editor was removed, signed out or given a lower role during the request.
+    #[error("your own account was changed meanwhile; load the page again")]
+    EditorChanged,
+    /// An admin tried to replace their own password or second factor without proving either.
+    #[error("change your own password and second factor in Settings > Account")]
+    OwnAccount,
+    /// Somebody else changed the account after the editor read it.
+    #[error("{by} made a change meanwhile: \"{summary}\"; check it, then try again")]
+    Changed {
+        /// Who changed it.
+        by: String,
+        /// What changed.
+        summary: String,
+    },
+    /// The change is unknown, too old, or not the last one of its account.
+    #[error(
+        "this change cannot be undone: the account was changed again, or the change is too old; change the account itself"
+    )]
+    CannotUndo,
+}
