@@ -87,7 +87,9 @@ pub use people::{AccountChanges, AccountEdited, FirstAdmin, FirstAdminState, Peo
 pub use replay::{LimitReplay, ReplayedMetric};
 pub use row::{DEFAULT_INTERVAL_MS, Row};
 pub(crate) use second_factor::{NewTotpKey, RecoveryCodes, SecondFactorStatus};
-pub use settings::{Changes, Editing, NewChange, NewTrial, PartSettings, SettingsOverview, Tried};
+pub use settings::{
+    Editing, NewChange, NewTrial, PartSettings, SettingsChanges, SettingsOverview, Tried,
+};
 pub use storage::{StorageProblem, StorageProblemKind};
 pub use uptime::{
     Check, CheckCounts, CheckPlace, Checks, Outage, Period, PeriodUptime, Times, Uptime,

@@ -24,7 +24,7 @@ use super::events::{known_user, read_body};
 use crate::access::Visitor;
 use crate::error::ApiError;
 use crate::protocol::{
-    Changes, Editing, NewChange, NewTrial, PartSettings, SettingsOverview, Tried,
+    Editing, NewChange, NewTrial, PartSettings, SettingsChanges, SettingsOverview, Tried,
 };
 use crate::state::AppState;
 use crate::users::Role;
@@ -134,7 +134,7 @@ pub(super) async fn changes(
     State(state): State<Arc<AppState>>,
     Extension(Visitor { role, .. }): Extension<Visitor>,
     Path(part): Path<String>,
-) -> Result<Json<Changes>, ApiError> {
+) -> Result<Json<SettingsChanges>, ApiError> {
     let part = part_called(&part)?;
     let mut changes = published(&state, part).await?.changes;
     changes.retain_mut(|Change { edits, .. }| {
@@ -142,7 +142,7 @@ pub(super) async fn changes(
         !edits.is_empty()
     });
     changes.reverse();
-    Ok(Json(Changes { changes }))
+    Ok(Json(SettingsChanges { changes }))
 }
 
 pub(super) async fn change(

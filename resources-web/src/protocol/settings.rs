@@ -93,7 +93,7 @@ pub struct Tried {
 /// `GET /api/v1/settings/{part}/changes`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
-pub struct Changes {
+pub struct SettingsChanges {
     /// Newest first.
     pub changes: Vec<Change>,
 }

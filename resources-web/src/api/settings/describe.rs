@@ -3,7 +3,9 @@
 use resources_core::editing::Change;
 
 use crate::operation::Operation;
-use crate::protocol::{Changes, NewChange, NewTrial, PartSettings, SettingsOverview, Tried};
+use crate::protocol::{
+    NewChange, NewTrial, PartSettings, SettingsChanges, SettingsOverview, Tried,
+};
 
 fn of_part(summary: &'static str) -> Operation {
     Operation::new(summary)
@@ -37,7 +39,7 @@ pub(in crate::api) fn text() -> Operation {
 }
 
 pub(in crate::api) fn changes() -> Operation {
-    of_part("The log of a part").json::<Changes>(200, "Who changed what, and when.")
+    of_part("The log of a part").json::<SettingsChanges>(200, "Who changed what, and when.")
 }
 
 pub(in crate::api) fn change() -> Operation {
