@@ -92,7 +92,13 @@ export class Stage {
    * A page of its own, without cookies or cache. `others` are options of Playwright's context. The
    * caller closes it.
    */
-  async newPage({ width = 1280, height = 800, theme = 'light', ...others } = {}) {
+  async newPage({
+    width = 1280,
+    height = 800,
+    theme = 'light',
+    firstSteps = false,
+    ...others
+  } = {}) {
     const context = await this.browser.newContext({
       viewport: { width, height },
       colorScheme: theme,
@@ -120,6 +126,7 @@ export class Stage {
         globalThis.__violated(`${event.violatedDirective} ${event.blockedURI}`);
       });
     });
+    if (!firstSteps) await context.addInitScript(hideFirstSteps);
     return page;
   }
 
@@ -142,6 +149,15 @@ export class Stage {
 
   async #screenshot(name, page = this.page, fullPage = false) {
     await page.screenshot({ path: `${SCREENSHOTS}/${name}.png`, fullPage });
+  }
+}
+
+/** They would stand above every fleet of the tests. */
+function hideFirstSteps() {
+  try {
+    localStorage.setItem('resources.first-steps', 'hidden');
+  } catch {
+    // A blank page has no storage.
   }
 }
 

@@ -24,6 +24,7 @@
   import { followRequested } from './lib/requested.svelte';
   import { link, route, type View } from './lib/route.svelte';
   import { SocketProblem } from './lib/socket-problem';
+  import { loadChoice } from './lib/stored';
   import { expectNewView } from './lib/view-focus';
   import { visitor } from './lib/visitor.svelte';
   import { alertingProblem } from './lib/words/alerting';
@@ -106,6 +107,11 @@
 
   /** These views are empty without a host. */
   const showsHosts = $derived(name === 'table' || name === 'map');
+
+  let wantsSteps = $state(loadChoice('first-steps') === undefined);
+  const hasSteps = $derived(
+    wantsSteps && route.view === 'table' && (visitor.may('admin') || visitor.isOpen),
+  );
 
   /** The wall display has the screen to itself, and shows notices in its own way. */
   const isWall = $derived(name === 'wall' && !visitor.mustSignIn);
@@ -204,6 +210,13 @@
   </div>
 
   <main>
+    {#if hasSteps}
+      {#await import('./components/settings/FirstSteps.svelte') then { default: FirstSteps }}
+        <FirstSteps closed={() => (wantsSteps = false)} />
+      {:catch}
+        <!-- The page works without them. -->
+      {/await}
+    {/if}
     {#if visitor.mustSignIn}
       <SignIn />
     {:else if firstScreen.isWaiting && fleet.total > 0}
