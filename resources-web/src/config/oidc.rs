@@ -195,3 +195,25 @@ fn parse_url(text: &str) -> Result<Url, &'static str> {
 fn parse_secret(text: &str) -> Result<Hidden, serde_json::Error> {
     serde_json::from_value(text.into())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_loopback_may_do_without_https() {
+        for text in ["https://id.example.com/o/", "http://localhost:9000", "http://[::1]/"] {
+            assert!(parse_url(text).is_ok(), "{text}");
+        }
+        for text in [
+            "id.example.com",
+            "http://id.example.com",
+            "http://localhost.example.com",
+            "https://a:b@id.example.com",
+            "https://hub.example.com/#/alerts",
+            "https://id.example.com/.well-known/openid-configuration",
+        ] {
+            assert!(parse_url(text).is_err(), "{text}");
+        }
+    }
+}

@@ -1,6 +1,8 @@
 //! The login: what each role may do, what is refused, and what ends it.
 
 mod lost;
+mod second_factor;
+mod sso;
 
 use std::path::PathBuf;
 use std::sync::LazyLock;
