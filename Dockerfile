@@ -40,6 +40,10 @@ COPY --from=programs /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 RUN groupadd --gid 10001 resources \
     && useradd --uid 10001 --gid resources --no-create-home --home-dir /nonexistent \
         --shell /usr/sbin/nologin resources
+# Volumes for the settings that are made on the page take their group and mode from these folders.
+RUN install -d /etc/resources/settings \
+    && cd /etc/resources/settings \
+    && install -d -g 10004 -m 2770 checks hosts levels machines rules status
 USER 10001:10001
 WORKDIR /
 STOPSIGNAL SIGTERM
@@ -149,6 +153,8 @@ LABEL org.opencontainers.image.title="resources-broker" \
 # `resources host add` gives the tracker, the inspector and the checker to the machines.
 COPY --from=programs /programs/resources /programs/resources-tracker /programs/resources-inspector \
     /programs/resources-checker /usr/bin/
+# The volume through which the page asks for machines takes its group and mode from this folder.
+RUN install -d /etc/resources/settings && install -d -g 10004 -m 2770 /etc/resources/settings/machines
 ENV RESOURCES_HUB_IN_COMPOSE=true
 EXPOSE 5670
 ENTRYPOINT ["resources", "hub", "run", "--", "docker-entrypoint.sh"]

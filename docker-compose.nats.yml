@@ -6,8 +6,8 @@
 #
 # The broker makes its own passwords at its first start. Settings, in place of RABBITMQ_…:
 #   NATS_PORT    4222        the broker; other machines use it with TLS
-#   NATS_BIND    0.0.0.0     address it is published on, and port 5670, which `resources host add`
-#                            uses while it runs; 127.0.0.1 closes both to other machines
+#   NATS_BIND    0.0.0.0     address it is published on, and port 5670, which is used while
+#                            a machine is added; 127.0.0.1 closes both to other machines
 #   NATS_IMAGE   nats:2.15   with `--build`: another version of the broker, 2.10 or newer
 
 x-client: &client
@@ -29,6 +29,7 @@ services:
       # For `docker compose exec nats resources …`.
       RESOURCES_HUB_ADDRESS:
       RESOURCES_HUB_BROKER_PORT: ${NATS_PORT:-4222}
+      RESOURCES_SETTINGS_DIR: /etc/resources/settings
     ports:
       - "${NATS_BIND:-0.0.0.0}:${NATS_PORT:-4222}:4222"
       - "${NATS_BIND:-0.0.0.0}:5670:5670"
@@ -38,6 +39,7 @@ services:
       - nats-url:/etc/resources/broker
       - certificates:/etc/resources/tls
       - machines:/etc/resources/hub
+      - settings-machines:/etc/resources/settings/machines
     logging:
       driver: json-file
       options: { max-size: 10m, max-file: "3" }

@@ -2,11 +2,12 @@
 #
 #   docker compose up --build -d --wait      then open http://localhost:8888/
 #   docker compose up -d --scale resources-analyzer=3
-#   docker compose exec rabbitmq resources host add web-01      another machine, once
+#   docker compose logs resources-web        has the code with which the page makes its first admin
+#   docker compose exec rabbitmq resources host add web-01      another machine, as on the page, once
 #                                            RABBITMQ_PASSWORD is set: docs/install.md
 #   docker compose run --rm -T hub backup - > FILE      and `restore`: docs/operate.md#back-up
-#   docker compose down                      (with -v the broker's data, its certificates,
-#                                             history and what is raised go too)
+#   docker compose down                      (with -v the broker's data, its certificates, history,
+#                                             alerts and the settings made on the page go too)
 #
 # docker-compose.nats.yml puts NATS in the place of RabbitMQ.
 #
@@ -16,6 +17,8 @@
 #                                          change it: docs/users.md
 #   RESOURCES_LOGIN             auto       `required` keeps the page closed without a user, also
 #                                          after `down -v`; `optional` opens it without a warning
+#   RESOURCES_EDITING           on         `off` lets nobody change settings on the page
+#   RESOURCES_OIDC_…                       sign in with the account of a company: docs/sign-in.md
 #   RESOURCES_ALLOWED_HOST      localhost  names browsers call this machine by, with commas; those
 #                                          of the loopback are always allowed
 #   RESOURCES_TRUSTED_PROXY                addresses of proxies with HTTPS: docs/users.md
@@ -24,7 +27,7 @@
 #   RABBITMQ_TLS_PORT           5671       the broker for other machines, with TLS; closed while
 #                                          the password is the default
 #   RABBITMQ_TLS_BIND           0.0.0.0    address it is published on, and port 5670, which
-#                                          `resources host add` uses while it runs
+#                                          is used while a machine is added
 #   RABBITMQ_PORT               5672       the broker without TLS
 #   RABBITMQ_BIND               127.0.0.1  address it is published on; choose a password before you
 #                                          change it
@@ -39,6 +42,7 @@
 #   DOCKER_SOCKET               /var/run/docker.sock   for the inspector: docs/inspector.md
 #   RESOURCES_RULES_FILE        deploy/rules.toml   what is worth an alert, see docs/alerts.md
 #   RESOURCES_CHECKS_FILE       deploy/checks.toml  the services to check, see docs/checks.md
+#   RESOURCES_HOSTS_FILE        deploy/hosts.toml   labels and notes of machines
 #   RESOURCES_STATUS_FILE       deploy/status.toml  the public status page, see docs/status-page.md
 #   RESOURCES_LOG               info       what the services log
 #   RESOURCES_METRICS_LISTEN               address the tracker serves its own figures on, such as
@@ -59,6 +63,10 @@ x-service: &service
     driver: json-file
     options: { max-size: 10m, max-file: "3" }
 
+# Each volume settings-… has one kind of the settings that are made on the page: docs/settings.md. Only the
+# web server and the service that applies them mount it, and this group owns it.
+x-settings-group: &page-group ["10004"]
+
 services:
   rabbitmq:
     image: resources-broker
@@ -77,6 +85,7 @@ services:
       RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@localhost:5672/%2f
       RESOURCES_HUB_ADDRESS:
       RESOURCES_HUB_BROKER_PORT: ${RABBITMQ_TLS_PORT:-5671}
+      RESOURCES_SETTINGS_DIR: /etc/resources/settings
     ports:
       - "${RABBITMQ_TLS_BIND:-0.0.0.0}:${RABBITMQ_TLS_PORT:-5671}:5671"
       - "${RABBITMQ_TLS_BIND:-0.0.0.0}:5670:5670"
@@ -86,6 +95,7 @@ services:
       - rabbitmq:/var/lib/rabbitmq
       - certificates:/etc/resources/tls
       - machines:/etc/resources/hub
+      - settings-machines:/etc/resources/settings/machines
     # Both listeners are there and the broker answers. rabbitmq-diagnostics would say as much, but
     # takes half a second of CPU each time, which the page would show.
     healthcheck:
@@ -112,8 +122,15 @@ services:
       RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@rabbitmq:5672/%2f
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
       RESOURCES_BATCH_INTERVAL:
+      RESOURCES_HOSTS_FILE: /etc/resources/hosts.toml
+      RESOURCES_SETTINGS_DIR: /etc/resources/settings
       # Within the network of these services only.
       RESOURCES_METRICS_LISTEN: 0.0.0.0:9464
+    group_add: *settings-group
+    volumes:
+      - ${RESOURCES_HOSTS_FILE:-./deploy/hosts.toml}:/etc/resources/hosts.toml:ro
+      - settings-hosts:/etc/resources/settings/hosts
+      - settings-levels:/etc/resources/settings/levels
 
   resources-observer:
     <<: *service
@@ -123,10 +140,13 @@ services:
     environment:
       RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@rabbitmq:5672/%2f
       RESOURCES_RULES: /etc/resources/rules.toml
+      RESOURCES_SETTINGS_DIR: /etc/resources/settings
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
       RESOURCES_METRICS_LISTEN: 0.0.0.0:9464
+    group_add: *settings-group
     volumes:
       - ${RESOURCES_RULES_FILE:-./deploy/rules.toml}:/etc/resources/rules.toml:ro
+      - settings-rules:/etc/resources/settings/rules
       - alerts:/var/lib/resources
 
   resources-web:
@@ -141,6 +161,20 @@ services:
       RESOURCES_ALLOW_REMOTE: "true"
       RESOURCES_PUBLISHED_ON: ${RESOURCES_WEB_BIND:-127.0.0.1}
       RESOURCES_LOGIN:
+      RESOURCES_SETTINGS_DIR: /etc/resources/settings
+      RESOURCES_EDITING:
+      RESOURCES_OIDC_ISSUER:
+      RESOURCES_OIDC_CLIENT_ID:
+      RESOURCES_OIDC_CLIENT_SECRET:
+      RESOURCES_OIDC_CLIENT_SECRET_FILE:
+      RESOURCES_OIDC_PAGE_URL:
+      RESOURCES_OIDC_LABEL:
+      RESOURCES_OIDC_SCOPES:
+      RESOURCES_OIDC_GROUPS_CLAIM:
+      RESOURCES_OIDC_ADMIN_GROUPS:
+      RESOURCES_OIDC_OPERATOR_GROUPS:
+      RESOURCES_OIDC_VIEWER_GROUPS:
+      RESOURCES_OIDC_CA_FILE:
       # The last is what Prometheus calls it.
       RESOURCES_ALLOWED_HOST: ${RESOURCES_ALLOWED_HOST:-localhost},resources-web
       RESOURCES_TRUSTED_PROXY:
@@ -151,8 +185,15 @@ services:
       RESOURCES_RELAY_MAX_PER_ADDRESS:
       RESOURCES_ADD_HOST_COMMAND: ${RESOURCES_ADD_HOST_COMMAND-docker compose exec rabbitmq resources host add}
     ulimits: { nofile: 16384 }
+    group_add: *settings-group
     volumes:
       - ${RESOURCES_STATUS_FILE:-./deploy/status.toml}:/etc/resources/status.toml:ro
+      - settings-checks:/etc/resources/settings/checks
+      - settings-hosts:/etc/resources/settings/hosts
+      - settings-levels:/etc/resources/settings/levels
+      - settings-machines:/etc/resources/settings/machines
+      - settings-rules:/etc/resources/settings/rules
+      - settings-status:/etc/resources/settings/status
       - history:/var/lib/resources
     ports:
       - "${RESOURCES_WEB_BIND:-127.0.0.1}:${RESOURCES_WEB_PORT:-8888}:8888"
@@ -223,10 +264,13 @@ services:
     build: { context: ., target: checker }
     network_mode: host
     environment:
+      RESOURCES_SETTINGS_DIR: /etc/resources/settings
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
     ulimits: { nofile: 16384 }
+    group_add: *settings-group
     volumes:
       - ${RESOURCES_CHECKS_FILE:-./deploy/checks.toml}:/etc/resources/checks.toml:ro
+      - settings-checks:/etc/resources/settings/checks
       - checker:/run/resources-checker
       # The last good checks, for a start while their file has a mistake.
       - last-checks:/var/lib/resources
@@ -241,6 +285,7 @@ services:
       RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@rabbitmq:5672/%2f
       RESOURCES_RULES_FILE: ${RESOURCES_RULES_FILE:-./deploy/rules.toml}
       RESOURCES_CHECKS_FILE: ${RESOURCES_CHECKS_FILE:-./deploy/checks.toml}
+      RESOURCES_HOSTS_FILE: ${RESOURCES_HOSTS_FILE:-./deploy/hosts.toml}
       RESOURCES_STATUS_FILE: ${RESOURCES_STATUS_FILE:-./deploy/status.toml}
     volumes:
       - .:/compose
@@ -248,6 +293,11 @@ services:
       - machines:/etc/resources/hub
       # Also here, as a restore comes before the .env that chooses NATS.
       - nats-logins:/etc/resources/nats
+      - settings-checks:/etc/resources/settings/checks
+      - settings-hosts:/etc/resources/settings/hosts
+      - settings-levels:/etc/resources/settings/levels
+      - settings-rules:/etc/resources/settings/rules
+      - settings-status:/etc/resources/settings/status
       - history:/var/lib/resources-web
       - alerts:/var/lib/resources-observer
     # Docker would keep a copy of a backup that goes to standard output.
@@ -299,3 +349,9 @@ volumes:
   checker:
   last-checks:
   spool:
+  settings-checks:
+  settings-hosts:
+  settings-levels:
+  settings-machines:
+  settings-rules:
+  settings-status:

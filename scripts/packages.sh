@@ -61,7 +61,7 @@ deb() {
 }
 
 build() {
-  local arch target user
+  local arch target user service
   case $1 in
     amd64 | x86_64) arch=amd64; target=x86_64-unknown-linux-gnu ;;
     arm64 | aarch64) arch=arm64; target=aarch64-unknown-linux-gnu ;;
@@ -95,9 +95,12 @@ build() {
     "$root/usr/lib/resources"
   put 644 deploy/nats/server.conf "$root/usr/lib/resources"
   install -D -m 644 deploy/packages/resources.sysusers "$root/usr/lib/sysusers.d/resources.conf"
+  install -D -m 644 deploy/packages/resources.tmpfiles "$root/usr/lib/tmpfiles.d/resources.conf"
   put 644 deploy/*.service deploy/packages/*.{service,timer} "$root/$units"
-  put 644 deploy/packages/{rules,status}.toml "$root/usr/lib/resources"
-  put 644 deploy/packages/hub.conf "$root/$units/resources-web.service.d"
+  put 644 deploy/packages/{hosts,rules,status}.toml "$root/usr/lib/resources"
+  for service in analyzer checker observer web; do
+    install -D -m 644 "deploy/packages/hub/$service.conf" "$root/$units/resources-$service.service.d/hub.conf"
+  done
   put 644 "${examples[@]}" "$root/usr/share/doc/resources/examples"
   root=$work/resources-tracker
   put 755 "$programs"/resources-{tracker,inspector,checker} "$root/usr/bin"

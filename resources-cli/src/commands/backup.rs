@@ -18,7 +18,7 @@ use crate::hub::backup::progress::{self, Counter, say, size};
 use crate::hub::backup::{BrokerKind, Manifest, archive, contents};
 use crate::hub::closure;
 use crate::hub::files::{cannot_write, list, read};
-use crate::hub::place::{Place, SERVICES, WEB_STATE};
+use crate::hub::place::{HUB, Place, SERVICES, WEB_STATE};
 use crate::hub::prepare::{self, Owned};
 use crate::hub::system::{enabled, systemctl};
 
@@ -198,8 +198,9 @@ async fn close(place: Place, bus: &BusArgs) -> Result<(), Failure> {
     if place == Place::Package {
         let unit = Unit::read("resources-web")?;
         history = unit.and_then(|unit| unit.path("RESOURCES_HISTORY")).unwrap_or(history);
-        // The observer would notify people of every machine that falls silent.
-        systemctl("stop", &["resources-observer", "resources-tracker"]).await?;
+        // The observer would notify people of every machine that falls silent, and a machine that the
+        // page adds would open the broker again.
+        systemctl("stop", &[HUB, "resources-observer", "resources-tracker"]).await?;
         closure::begin(Path::new(FOLDER), &config).await?;
     } else if !closure::is_closed(Path::new(FOLDER)) {
         return Err(Failure::failed(

@@ -6,6 +6,7 @@ mod alerting;
 mod alerts;
 mod broker;
 mod certificates;
+mod editing;
 mod finding;
 mod flow;
 mod history_extent;
@@ -87,14 +88,18 @@ pub(crate) async fn run(args: DoctorArgs, stop: CancellationToken) -> Result<(),
         let mut findings = Findings::default();
         broker::check(&config, &args.listener, args.watch, &mut findings).await;
         let unit = installation.unit("resources-web");
-        if let Some(web) = own_web::client(web, unit, &args.token, &mut findings).await?
-            && login::check(&web, &mut findings).await
+        let web = own_web::client(web, unit, &args.token, &mut findings).await?;
+        if let Some(web) = &web
+            && login::check(web, &mut findings).await
         {
-            web::check(&web, &config, &mut findings).await;
+            web::check(web, &config, &mut findings).await;
         }
         services::check(&args.health_file, &mut findings);
         list_writers::check(&mut findings).await;
         settings_files::check(&installation, &mut findings).await;
+        if let Some(web) = &web {
+            editing::check(web, unit, &mut findings).await;
+        }
         installation.check(&mut findings);
         Ok::<_, Failure>(findings)
     };

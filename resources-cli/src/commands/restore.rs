@@ -22,7 +22,7 @@ use crate::hub::logins::rabbitmq::services::Contents;
 use crate::hub::place::{BROKER_URL, OBSERVER_STATE, Place, SERVICES, SETTINGS, WEB_STATE, bus_in};
 use crate::hub::prepare::{self, Owned, nats, rabbitmq};
 use crate::hub::record::Record;
-use crate::hub::system::{enabled, has_program, systemctl};
+use crate::hub::system::{enabled, has_program, run as run_program, systemctl};
 use crate::hub::variables::set_variables;
 use crate::output::{print, time};
 
@@ -169,6 +169,8 @@ async fn replace_files(manifest: &Manifest, placed: Placed) -> Result<Owned, Fai
 /// Starts the restored hub in place of one with the broker `before`. Returns a note for the operator.
 async fn start(manifest: &Manifest, before: &Owned) -> Result<String, Failure> {
     systemctl("daemon-reload", &[]).await?;
+    // An older backup lacks the folders for the settings of the page.
+    run_program("systemd-tmpfiles", &["--create", "resources.conf"]).await?;
     let note = keep_name(manifest)?;
     match Owned::read()? {
         Owned::RabbitMq(_) => prepare::open_rabbitmq(Path::new(FOLDER)).await?,

@@ -270,8 +270,9 @@ fn summary(page: &Page, fingerprint: &str) -> String {
     let via =
         if page.relay { format!(" [--via {}]", url.trim_end_matches('/')) } else { String::new() };
     format!(
-        "{https}Add a machine with: sudo resources host add NAME{via}\n\n\
-         The page:            {url}\n\
-         The hub's authority: SHA-256 {fingerprint}\n"
+        "{https}The hub's authority: SHA-256 {fingerprint}\n\
+         To add a machine in a terminal: sudo resources host add NAME{via}\n\n\
+         Open {url} and sign in. The page shows the first steps: get notified, add a machine, add a \
+         user.\n"
     )
 }

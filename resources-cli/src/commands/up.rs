@@ -1,8 +1,10 @@
 //! `resources up`: tracker, checker, analyzer, observer and web in one process, over one bus, and simulated
 //! hosts on request.
 
+mod folders;
+
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::builder::ArgPredicate;
@@ -10,16 +12,17 @@ use clap::{Arg, Args};
 use resources_analyzer::AnalyzerArgs;
 use resources_checker::Checker;
 use resources_core::bus::{BrokerUrl, BusArgs};
+use resources_core::checks;
 use resources_core::service::reload::Source;
 use resources_core::service::{self, Failure, GRACE};
 use resources_core::telemetry::TelemetryArgs;
 use resources_observer::ObserverArgs;
 use resources_tracker::TrackerArgs;
 use resources_web::{Server, WebArgs};
-use tempfile::TempDir;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
+use self::folders::Folders;
 use super::simulate::fleet::{self, FleetPlan, SimulatedFleet};
 use super::simulate::lists::ListPlan;
 use crate::broker::Broker;
@@ -39,6 +42,7 @@ use crate::output::print;
     }),
     mut_arg("broker_url_file", |file| file.env(None::<&str>)),
     mut_arg("rules", |rules| rules.env(None::<&str>)),
+    mut_arg("settings_dir", settings_as_history),
     // A trial must not publish anything.
     mut_arg("status_page", |file| file.env(None::<&str>)),
     mut_arg("status_listen", |address| address.env(None::<&str>)),
@@ -94,6 +98,13 @@ fn history_in_memory(history: Arg) -> Arg {
     )
 }
 
+fn settings_as_history(folder: Arg) -> Arg {
+    folder.env(None::<&str>).help(
+        "Where to store the settings that are made on the page. By default in a folder `settings` \
+         beside the file of --history; without such a file they are lost when the program ends",
+    )
+}
+
 /// As history, unless a broker is named: alerts raised there outlive this process.
 fn state_in_memory(state: Arg) -> Arg {
     state
@@ -114,7 +125,7 @@ fn state_in_memory(state: Arg) -> Arg {
 }
 
 /// Runs all parts until `stop`, or until one of them ends.
-pub(crate) async fn run(args: UpArgs, stop: CancellationToken) -> Result<(), Failure> {
+pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(), Failure> {
     let config = args.bus.config(crate::NAME).map_err(Failure::settings)?;
     let is_alone = matches!(config.url, BrokerUrl::Memory);
     if args.simulate_hosts.is_some() && !is_alone {
@@ -124,10 +135,14 @@ pub(crate) async fn run(args: UpArgs, stop: CancellationToken) -> Result<(), Fai
         ));
     }
     service::survive_hangup_signal(stop.clone()).map_err(Failure::failed)?;
-    let (analyzer, thresholds) = args.analyzer.reloading()?;
-    let observer = if args.no_observer { None } else { Some(args.observer.reloading(None)?) };
+    let folders = Folders::new(&args.web)?;
+    let settings = folders.settings();
+    args.web.edit.folder = settings.clone();
+    // Before the other parts create their folders, which would hide a mistyped path of users.
     let web = args.web.settings()?.personal();
-    let checker = args.checks.map(open_checker).transpose()?;
+    let (analyzer, thresholds) = args.analyzer.editable(&settings)?;
+    let observer = if args.no_observer { None } else { Some(args.observer.reloading(None)?) };
+    let checker = open_checker(&args, &folders)?;
     // Last, as it may log a warning: a mistake in another setting must be the only line.
     let mut tracker = args.tracker.settings()?;
     let telemetry = args.telemetry.start(crate::NAME, &config)?;
@@ -162,18 +177,17 @@ pub(crate) async fn run(args: UpArgs, stop: CancellationToken) -> Result<(), Fai
             resources_observer::run_reloading(observer, bus.clone(), stop_parts.clone());
         parts.spawn(named("observer", observing));
     }
-    let _results = checker.map(|(checker, folder)| {
-        tracker.collect.checker_dir = Some(folder.path().to_owned());
+    if let Some((checker, results)) = checker {
+        tracker.collect.checker_dir = Some(results.to_owned());
         parts.spawn(named("checker", checker.run(stop_parts.clone())));
-        folder
-    });
+    }
     parts.spawn(named("tracker", resources_tracker::run(tracker, bus.clone(), stop_parts.clone())));
     if let Some(hosts) = args.simulate_hosts {
         let fleet = SimulatedFleet::new(&plan(hosts), bus.link())?;
         let simulation = fleet::run(fleet, bus.clone(), stop_parts.clone());
         parts.spawn(named("simulation", simulation));
     }
-    print(&format!("Open {page}\n{}", status_page.unwrap_or_default()))?;
+    print(&format!("Open {page}\n{}{}", status_page.unwrap_or_default(), folders.note()))?;
 
     let early = tokio::select! {
         () = stop.cancelled() => Ok(()),
@@ -200,19 +214,18 @@ pub(crate) async fn run(args: UpArgs, stop: CancellationToken) -> Result<(), Fai
     early.and(late)
 }
 
-/// A checker, and the folder in which the tracker finds its results.
-fn open_checker(file: PathBuf) -> Result<(Checker, TempDir), Failure> {
-    let folder = TempDir::with_prefix("resources-checker-").map_err(|error| {
-        Failure::failed(format_args!("no folder for the results of checks: {error}; set TMPDIR"))
-    })?;
-    Ok((
-        Checker::open(
-            Some(Source::new(file)),
-            &resources_core::editing::SettingsDir::default(),
-            folder.path(),
-        )?,
-        folder,
-    ))
+/// The checker, and the folder in which the tracker finds its results. None runs if the tracker is to
+/// read another checker, or if there is no such folder and no file of checks.
+fn open_checker<'a>(
+    args: &UpArgs,
+    folders: &'a Folders,
+) -> Result<Option<(Checker, &'a Path)>, Failure> {
+    let has_other = args.tracker.checker_dir != Path::new(checks::DEFAULT_FOLDER);
+    if args.checks.is_none() && (has_other || folders.results().is_err()) {
+        return Ok(None);
+    }
+    let (source, results) = (args.checks.as_ref().map(Source::new), folders.results()?);
+    Ok(Some((Checker::open(source, &folders.settings(), results)?, results)))
 }
 
 /// The same hosts as those of `resources simulate` with its default settings.

@@ -1,10 +1,11 @@
 //! The file of a backup: a compressed tar archive whose first member lists all others.
 //!
 //! `contents` finds the files of a hub, `archive` writes and reads the file, and `placing` puts
-//! unpacked files in the place of a hub's own.
+//! unpacked files in the place of a hub's own. `page_files` has the rules for the folders of the page.
 
 pub(crate) mod archive;
 pub(crate) mod contents;
+mod page_files;
 pub(crate) mod placing;
 pub(crate) mod progress;
 

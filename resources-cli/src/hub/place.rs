@@ -20,9 +20,18 @@ pub(crate) const OBSERVER_STATE: &str = "/var/lib/resources-observer";
 /// The only service without a broker.
 pub(crate) const CHECKER: &str = "resources-checker";
 
+/// `resources hub serve`, which runs as root and has root's URL of the broker.
+pub(crate) const HUB: &str = "resources-hub";
+
 /// In the order in which they stop without leaving work behind.
-pub(crate) const SERVICES: [&str; 5] =
-    [CHECKER, "resources-tracker", "resources-analyzer", "resources-observer", "resources-web"];
+pub(crate) const SERVICES: [&str; 6] = [
+    HUB,
+    CHECKER,
+    "resources-tracker",
+    "resources-analyzer",
+    "resources-observer",
+    "resources-web",
+];
 
 /// Only the package has it.
 const PACKAGE_UNIT: &str = "/usr/lib/systemd/system/resources-broker-login.service";

@@ -20,7 +20,7 @@ use super::authority::FOLDER;
 use super::files::{cannot_write, delete, list, lock, make_folder, name, read, write};
 use super::logins::rabbitmq::services::{Contents, USER, VIRTUAL_HOST};
 use super::logins::{Logins, reload_nats};
-use super::place::{BROKER_URL, CHECKER, Place, SERVICES, SETTINGS, bus_in};
+use super::place::{BROKER_URL, CHECKER, HUB, Place, SERVICES, SETTINGS, bus_in};
 use super::record::Record;
 use super::renewal::{Renew, renew};
 use super::system::has_program;
@@ -79,7 +79,7 @@ pub(crate) async fn package() -> Result<(), Failure> {
     if !Path::new(BROKER_URL).exists() {
         choose_broker().await?;
     }
-    for service in SERVICES.into_iter().filter(|service| *service != CHECKER) {
+    for service in SERVICES.into_iter().filter(|service| ![CHECKER, HUB].contains(service)) {
         // A file of its own gives a service another login.
         let file = url_file(service);
         if !file.exists() {

@@ -45,7 +45,8 @@ async fn up_shows_this_machine_and_stops_on_request() {
     assert_ne!(shown["cpu_result"], "LOW", "the flags reach the analyzer: {shown}");
     assert!(body(&address, "/").await.expect("the page is served").contains("<html"));
     let (status, rest) = running.terminate().await;
-    assert_eq!((status.code(), rest), (Some(0), Vec::new()), "one line on standard output");
+    assert_eq!(status.code(), Some(0));
+    assert!(matches!(&rest[..], [note] if note.contains("--settings-dir")), "{rest:?}");
 }
 
 #[tokio::test]

@@ -109,6 +109,17 @@ impl HistoryArgs {
         })
     }
 
+    /// The file of history; `None` when it is off or in memory.
+    ///
+    /// # Errors
+    /// When the default file is meant, and there is no folder for it.
+    pub fn file(&self) -> Result<Option<PathBuf>, Failure> {
+        Ok(match self.location()? {
+            Some(Location::File(path)) => Some(path),
+            _ => None,
+        })
+    }
+
     /// Each tier by its own setting: a chart reads whichever tier still has its time.
     pub(super) fn retention(&self) -> Result<Retention, Failure> {
         let given = [

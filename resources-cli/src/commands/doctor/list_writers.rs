@@ -1,5 +1,5 @@
-//! Checks the inspector and the checker of this machine. One that never started has no lists, so no alert
-//! reports it.
+//! Checks the inspector, the checker and `resources hub serve` of this machine. No alert reports one that
+//! never started.
 
 use std::path::Path;
 
@@ -14,7 +14,7 @@ pub(super) async fn check(findings: &mut Findings) {
     if !Path::new("/run/systemd/system").exists() {
         return;
     }
-    for service in ["inspector", "checker"] {
+    for service in ["inspector", "checker", "hub"] {
         let mut systemctl = Command::new("systemctl");
         systemctl.args([
             "show",

@@ -14,6 +14,8 @@ pub(super) fn report(mistakes: &[FileMistake], findings: &mut Findings) {
     for FileMistake { settings, cause, effect, .. } in mistakes {
         let check = match &**settings {
             "thresholds" => "thresholds",
+            "labels and notes" => "labels",
+            "checks" => "checker",
             "status page settings" => "status page",
             _ => "rules",
         };

@@ -48,6 +48,25 @@ fn the_state_of_alerts_is_in_memory_unless_a_file_or_a_broker_is_named() {
 }
 
 #[test]
+fn the_settings_of_the_page_last_when_a_folder_or_a_file_of_history_is_named() {
+    for (arguments, expected) in [
+        (&["--history", "data/h.sqlite"][..], "data/settings"),
+        (&["--history", "data/h.sqlite", "--settings-dir", "mine"], "mine"),
+    ] {
+        let folders = Folders::new(&parsed(arguments).web).unwrap();
+        assert_eq!(folders.settings().settings_dir, Some(expected.into()));
+        assert!(folders.note().contains(expected), "{}", folders.note());
+    }
+
+    let folders = Folders::new(&parsed(&[]).web).unwrap();
+    let temporary = folders.settings().settings_dir.unwrap();
+    std::fs::create_dir(&temporary).unwrap();
+    assert!(folders.note().contains("lost"), "{}", folders.note());
+    drop(folders);
+    assert!(!temporary.exists());
+}
+
+#[test]
 fn the_bus_stays_in_this_process_unless_a_broker_is_named() {
     assert_eq!(parsed(&[]).bus.broker_url, "memory:");
     assert_eq!(parsed(&["--broker", "amqp://b/"]).bus.broker_url, "amqp://b/");
@@ -63,7 +82,9 @@ fn the_page_offers_to_add_machines_only_when_a_command_is_named() {
 #[test]
 fn settings_of_a_fleet_are_not_read_from_the_environment() {
     let command = Up::command();
-    for id in ["broker_url", "broker_url_file", "rules", "state", "add_host_command"] {
+    for id in
+        ["broker_url", "broker_url_file", "rules", "state", "add_host_command", "settings_dir"]
+    {
         let argument = command.get_arguments().find(|argument| argument.get_id() == id);
         assert_eq!(argument.unwrap().get_env(), None, "{id}");
     }

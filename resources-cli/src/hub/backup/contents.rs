@@ -5,10 +5,11 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use resources_checker::{ChecksFile, DEFAULT_FILE};
+use resources_core::editing::Part;
 use resources_core::service::reload::Format as _;
 use resources_core::service::{Failure, Unit, read_text};
 
-use super::{Entry, Kind, Manifest, Owner};
+use super::{Entry, Kind, Manifest, Owner, page_files};
 use crate::hub::files::{cannot_read, list, name};
 use crate::hub::place::{CHECKER, OBSERVER_STATE, Place, SERVICES, SETTINGS, WEB_STATE};
 use crate::hub::system::Names;
@@ -20,8 +21,9 @@ const PROJECT: &str = "/compose";
 const CHECKER_GROUP: u32 = 10003;
 
 /// The variables that name files of settings, which may be anywhere.
-const SETTING_FILES: [&str; 10] = [
+const SETTING_FILES: [&str; 11] = [
     "RESOURCES_CHECKS",
+    "RESOURCES_HOSTS_FILE",
     "RESOURCES_STATUS_PAGE",
     "RESOURCES_RULES",
     "RESOURCES_DEFAULT_RULES",
@@ -61,7 +63,11 @@ pub(crate) fn roots(place: Place) -> Vec<Root> {
     let settings = match place {
         Place::Package => vec![SETTINGS.into()],
         // Each is a volume.
-        Place::Compose => ["hub", "nats", "tls"].map(|name| Path::new(SETTINGS).join(name)).into(),
+        Place::Compose => {
+            let of_page = Part::ALL.map(|part| Path::new(page_files::FOLDER).join(part.name()));
+            let names = ["hub", "nats", "tls"].map(PathBuf::from).into_iter().chain(of_page);
+            names.map(|name| Path::new(SETTINGS).join(name)).collect()
+        }
     };
     let settings = settings.into_iter().map(|path| Root { path, is_state: false });
     let state = [OBSERVER_STATE, WEB_STATE].map(|path| Root { path: path.into(), is_state: true });
@@ -113,7 +119,12 @@ fn files_of_project() -> Result<Vec<PathBuf>, Failure> {
         }
         file
     };
-    let settings = ["RESOURCES_RULES_FILE", "RESOURCES_CHECKS_FILE", "RESOURCES_STATUS_FILE"];
+    let settings = [
+        "RESOURCES_RULES_FILE",
+        "RESOURCES_CHECKS_FILE",
+        "RESOURCES_HOSTS_FILE",
+        "RESOURCES_STATUS_FILE",
+    ];
     let settings = settings.into_iter().filter_map(named);
     let files = [".env", "docker-compose.override.yml"].map(|name| project.join(name));
     Ok(files.into_iter().chain(settings).chain(list(&project.join("tls"))?).collect())
@@ -167,9 +178,15 @@ struct Finder {
 impl Finder {
     fn add_children(&mut self, folder: &Path, is_state: bool) -> Result<(), Failure> {
         for path in list(folder)?.iter().filter(|path| is_wanted(path)) {
+            // Before it is looked at, as a request may be gone by now.
+            if page_files::is_shared(path) && !page_files::is_lasting(path) {
+                continue;
+            }
             let unreadable = |error| cannot_read(path, &error);
             let metadata = path.symlink_metadata().map_err(unreadable)?;
-            if metadata.is_dir() {
+            if page_files::is_shared(path) {
+                self.add_of_page(path, &metadata, folder)?;
+            } else if metadata.is_dir() {
                 self.add(path, Kind::Folder, &metadata, is_state);
                 self.add_children(path, is_state)?;
             } else if metadata.is_file() {
@@ -186,13 +203,26 @@ impl Finder {
         Ok(())
     }
 
-    fn add(&mut self, path: &Path, kind: Kind, metadata: &Metadata, is_of_folder: bool) {
+    /// The file gets the owner of its `folder`, as its service has another user on the next machine.
+    fn add_of_page(&mut self, path: &Path, found: &Metadata, folder: &Path) -> Result<(), Failure> {
+        if found.is_file() {
+            let folder = folder.metadata().map_err(|error| cannot_read(folder, &error))?;
+            let owner = Some(self.owner(&folder));
+            self.found.push(Entry { path: path.to_owned(), kind: Kind::File, mode: 0o660, owner });
+        }
+        Ok(())
+    }
+
+    fn owner(&self, metadata: &Metadata) -> Owner {
         let name =
             |names: &Names, id: u32| names.name(id).map_or_else(|| id.to_string(), Into::into);
-        let (user, group) = (name(&self.users, metadata.uid()), name(&self.groups, metadata.gid()));
+        Owner { user: name(&self.users, metadata.uid()), group: name(&self.groups, metadata.gid()) }
+    }
+
+    fn add(&mut self, path: &Path, kind: Kind, metadata: &Metadata, is_of_folder: bool) {
         // A file of a service must not become a program that runs as another user.
         let mode = metadata.mode() & if kind == Kind::Folder { 0o7777 } else { 0o777 };
-        let owner = (!is_of_folder).then_some(Owner { user, group });
+        let owner = (!is_of_folder).then(|| self.owner(metadata));
         self.found.push(Entry { path: path.to_owned(), kind, mode, owner });
     }
 }
@@ -206,8 +236,10 @@ pub(crate) fn bytes(manifest: &Manifest) -> u64 {
 pub(crate) fn copy(manifest: &Manifest, folder: &Path) -> Result<(), Failure> {
     for (Entry { path, .. }, copy) in manifest.files() {
         let copy = folder.join(copy);
-        let copied = match resources_store::is_database(path) {
+        let is_of_page = page_files::is_shared(path);
+        let copied = match !is_of_page && resources_store::is_database(path) {
             true => resources_store::copy_database(path, &copy).map_err(|error| error.to_string()),
+            false if is_of_page => page_files::copy(path, &copy).map_err(|error| error.to_string()),
             false if is_named_as_database(path) => Err("its first page is damaged".to_owned()),
             false => fs::copy(path, &copy).map(drop).map_err(|error| error.to_string()),
         };

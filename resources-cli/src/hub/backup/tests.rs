@@ -182,3 +182,40 @@ fn a_database_without_its_header_fails_the_backup() {
     let error = contents::copy(&hub.manifest(), work.path()).unwrap_err().to_string();
     assert!(error.contains("history.sqlite") && error.contains("damaged"), "{error}");
 }
+
+#[test]
+fn a_backup_has_the_settings_and_logs_of_the_page_and_none_of_its_requests() {
+    let hub = Hub::new();
+    for part in ["rules", "checks", "machines"] {
+        fs::create_dir_all(hub.path(&format!("etc/settings/{part}"))).unwrap();
+        for file in [".desk", ".state", ".ask-1"] {
+            fs::write(hub.path(&format!("etc/settings/{part}/{file}")), file).unwrap();
+        }
+    }
+    hub.set_mode("etc/settings/rules", 0o2770);
+    for file in ["etc/settings/rules/rules.toml", "etc/settings/rules/changes.json"] {
+        fs::write(hub.path(file), file).unwrap();
+    }
+    symlink(hub.path("etc/tls/key"), hub.path("etc/settings/checks/checks.toml")).unwrap();
+
+    hub.place(&hub.backup(OWN)).unwrap().swap_in().unwrap();
+    assert_eq!(hub.names("etc/settings/rules"), ["changes.json", "rules.toml"]);
+    assert_eq!(hub.text("etc/settings/rules/rules.toml"), "etc/settings/rules/rules.toml");
+    let modes = ["etc/settings/rules", "etc/settings/rules/rules.toml"].map(|name| hub.mode(name));
+    assert_eq!(modes, [0o2770, 0o660]);
+    assert!(hub.names("etc/settings/checks").is_empty());
+    assert!(hub.names("etc/settings/machines").is_empty());
+}
+
+#[test]
+fn a_file_of_the_page_that_becomes_a_link_is_not_followed() {
+    let (hub, work) = (Hub::new(), tempfile::tempdir().unwrap());
+    let file = hub.path("etc/settings/rules/rules.toml");
+    fs::create_dir_all(file.parent().unwrap()).unwrap();
+    fs::write(&file, "").unwrap();
+    let manifest = hub.manifest();
+    fs::remove_file(&file).unwrap();
+    symlink(hub.path("etc/tls/key"), &file).unwrap();
+    let error = contents::copy(&manifest, work.path()).unwrap_err().to_string();
+    assert!(error.contains("rules.toml"), "{error}");
+}

@@ -37,16 +37,23 @@ const RETRY: Duration = Duration::from_secs(1);
 /// The same after RabbitMQ refused the logins.
 const RETRY_AFTER_FAILURE: Duration = Duration::from_secs(30);
 
+/// Time before `resources hub serve` starts again, as with systemd.
+const RESTART: Duration = Duration::from_secs(5);
+
 const DAY: Duration = Duration::from_secs(24 * 3_600);
 
 /// Why the RabbitMQ of Compose is closed to other machines, and what to do.
 pub(super) fn why_closed() -> &'static str {
-    if variable("RABBITMQ_DEFAULT_PASS", GUEST) != GUEST {
+    if !has_default_password() {
         return "the broker runs without TLS; its log says why: docker compose logs rabbitmq";
     }
     "the broker still has the password that everybody knows, so it is closed to other machines; in the \
      folder of docker-compose.yml, run: echo \"RABBITMQ_PASSWORD=$(openssl rand -hex 16)\" >> .env && \
      docker compose up -d --wait"
+}
+
+fn has_default_password() -> bool {
+    variable("RABBITMQ_DEFAULT_PASS", GUEST) == GUEST
 }
 
 /// Replaces this process by `program`. If that is a broker, it is prepared first, and another process
@@ -57,15 +64,18 @@ pub(crate) async fn start(program: &str, arguments: &[String]) -> Result<(), Fai
     // The image of RabbitMQ starts it through a script.
     let is = |broker: &str| program == broker || arguments.first().is_some_and(|one| one == broker);
     let is_root = rustix::process::geteuid().is_root();
-    let is_open = if is("nats-server") {
+    let is_broker = if is("nats-server") {
         prepare_nats().await?;
         // Root keeps the key of the authority.
         command.uid(Names::users().id(nats::GROUP)?).gid(Names::groups().id(nats::GROUP)?);
         true
+    } else if is("rabbitmq-server") && is_root {
+        prepare_rabbitmq()?;
+        true
     } else {
-        is("rabbitmq-server") && is_root && prepare_rabbitmq()?
+        false
     };
-    if is_open {
+    if is_broker {
         let own = std::env::current_exe().map_err(Failure::failed)?;
         Command::new(own).args(["hub", "maintain"]).spawn().map_err(Failure::failed)?;
     }
@@ -88,15 +98,15 @@ async fn prepare_nats() -> Result<(), Failure> {
     Ok(())
 }
 
-/// Returns whether other machines may connect.
-fn prepare_rabbitmq() -> Result<bool, Failure> {
+/// Other machines may connect only when the password is not the default.
+fn prepare_rabbitmq() -> Result<(), Failure> {
     rabbitmq::unconfigure()?;
     rabbitmq::configure(rabbitmq::DISK)?;
     let user = variable("RABBITMQ_DEFAULT_USER", GUEST);
     let password = variable("RABBITMQ_DEFAULT_PASS", GUEST);
     if password == GUEST {
         tracing::warn!("other machines cannot connect until you set RABBITMQ_PASSWORD");
-        return Ok(false);
+        return Ok(());
     }
     // A volume that was made with another password, such as the default one, would still accept that.
     write_for(rabbitmq::GROUP, Path::new(DEFINITIONS), &administrator(&user, &password)?)?;
@@ -111,22 +121,49 @@ fn prepare_rabbitmq() -> Result<bool, Failure> {
     } else {
         tracing::warn!("the broker starts without TLS, as it has no certificate");
     }
-    Ok(true)
+    Ok(())
 }
 
-/// Gives RabbitMQ the logins of the machines once it runs, and renews the certificates each day.
+/// Gives RabbitMQ the logins of the machines once it runs. Then it serves the page's requests about
+/// machines, and renews the certificates each day.
 pub(crate) async fn maintain(config: &BusConfig) {
-    let certificates = Path::new(FOLDER);
     if config.url.protocol() == Some(Protocol::Amqp) {
         // Earlier, `rabbitmqctl` would make a cookie that only root may read.
         while TcpStream::connect(RABBITMQ).await.is_err() {
             sleep(RETRY).await;
         }
-        while let Err(failure) = agree(certificates, config).await {
+        if has_default_password() {
+            // The page can still remove machines, and learns why it cannot add one.
+            return keep_serving().await;
+        }
+        while let Err(failure) = agree(Path::new(FOLDER), config).await {
             tracing::warn!("the broker may lack the logins of machines: {failure}");
             sleep(RETRY_AFTER_FAILURE).await;
         }
     }
+    tokio::join!(keep_serving(), keep_renewing());
+}
+
+/// Runs `resources hub serve`, and starts it again when it ends. A container has no systemd for that.
+async fn keep_serving() {
+    // A docker-compose.yml of an older release has no volume for the requests.
+    if variable("RESOURCES_SETTINGS_DIR", "").is_empty() {
+        return;
+    }
+    loop {
+        let served = async {
+            let mut command = tokio::process::Command::new(std::env::current_exe()?);
+            command.args(["hub", "serve"]).env("RESOURCES_LOG", variable("RESOURCES_LOG", "info"));
+            command.kill_on_drop(true).status().await
+        };
+        let reason = served.await.map_or_else(|error| error.to_string(), |end| end.to_string());
+        tracing::warn!("`resources hub serve` ended ({reason}); it starts again in {RESTART:?}");
+        sleep(RESTART).await;
+    }
+}
+
+async fn keep_renewing() {
+    let certificates = Path::new(FOLDER);
     loop {
         sleep(DAY).await;
         let renewed = async {

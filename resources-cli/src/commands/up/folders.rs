@@ -1,0 +1,64 @@
+//! The folders of `resources up`: for the settings that are made on the page, and for the results of
+//! checks.
+
+use std::path::{Path, PathBuf};
+
+use resources_core::editing::SettingsDir;
+use resources_core::service::Failure;
+use resources_web::WebArgs;
+use tempfile::TempDir;
+
+/// The name of the folder for settings, beside the file of history or in the temporary folder.
+const SETTINGS: &str = "settings";
+
+#[derive(Debug)]
+pub(super) struct Folders {
+    /// The folder for settings, if it outlasts the program.
+    lasting: Option<PathBuf>,
+    /// Is deleted when this is dropped. Without it, as on a disk that is read-only, the other parts run.
+    temporary: Result<TempDir, String>,
+}
+
+impl Folders {
+    /// Settings last when history does, as users do.
+    pub(super) fn new(web: &WebArgs) -> Result<Self, Failure> {
+        let beside_history = web.history.file()?.map(|file| file.with_file_name(SETTINGS));
+        let lasting = web.edit.folder.settings_dir.clone().or(beside_history);
+        let mut builder = tempfile::Builder::new();
+        #[cfg(unix)]
+        builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o700));
+        let temporary = builder.prefix("resources-up-").tempdir();
+        Ok(Self { lasting, temporary: temporary.map_err(|error| error.to_string()) })
+    }
+
+    pub(super) fn settings(&self) -> SettingsDir {
+        let temporary = || Some(self.results().ok()?.join(SETTINGS));
+        SettingsDir { settings_dir: self.lasting.clone().or_else(temporary) }
+    }
+
+    /// The folder in which the checker leaves its results for the tracker.
+    pub(super) fn results(&self) -> Result<&Path, Failure> {
+        self.temporary.as_ref().map(TempDir::path).map_err(|error| {
+            Failure::failed(format_args!(
+                "no folder for the results of checks: {error}; set TMPDIR"
+            ))
+        })
+    }
+
+    /// The line that says whether settings last.
+    pub(super) fn note(&self) -> String {
+        match (&self.lasting, &self.temporary) {
+            (Some(folder), _) => {
+                format!("Settings made on the page are stored in {}\n", folder.display())
+            }
+            (None, Ok(_)) => {
+                "Settings made on the page are lost when this program ends; to keep them, \
+                              add --settings-dir FOLDER\n"
+                    .to_owned()
+            }
+            (None, Err(error)) => format!(
+                "The page cannot change settings, as there is no temporary folder: {error}; set TMPDIR\n"
+            ),
+        }
+    }
+}
