@@ -17,6 +17,7 @@
   import { Hold } from '../lib/hold.svelte';
   import { route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';
+  import { visitor } from '../lib/visitor.svelte';
   import * as words from '../lib/words/checks';
   import { LOADING, NO_SERVER } from '../lib/words/page';
   import * as uptimeWords from '../lib/words/uptime';
@@ -34,6 +35,8 @@
 
   const states = new Followed<Checks>(() => 'checks', checksVersion);
   const total = $derived(states.answer?.checks.length ?? 0);
+  const hasChecks = $derived(total > 0);
+  const isAdmin = $derived(visitor.may('admin'));
   // The bars of 1,000 checks are megabytes, which must not come with each vote.
   const history = new Followed<Checks>(
     () => period && `checks?period=${period}`,
@@ -71,10 +74,24 @@
   }
 </script>
 
-<h2 class="view" {@attach (heading: HTMLElement) => void focusNewView(heading)}>
-  {words.ALL.heading}
-</h2>
-<p>{words.ALL.text}</p>
+<div class="head">
+  <div>
+    <h2 class="view" {@attach (heading: HTMLElement) => void focusNewView(heading)}>
+      {words.ALL.heading}
+    </h2>
+    <p>{words.ALL.text}</p>
+  </div>
+  {#if hasChecks && isAdmin}
+    {#await import('../components/checks/AddCheck.svelte') then { default: AddCheck }}
+      <AddCheck
+        others={[...byName.keys()]}
+        added={(check: string) => {
+          route.go({ check });
+        }}
+      />
+    {/await}
+  {/if}
+</div>
 
 {#if total > 0}
   <div class="list-filters" role="search">
@@ -135,8 +152,14 @@
   {:else if !states.problem}
     <EmptyState {...LOADING} quiet />
   {/if}
+{:else if total === 0 && isAdmin}
+  {#await import('../components/checks/FirstCheck.svelte') then { default: FirstCheck }}
+    <FirstCheck />
+  {:catch}
+    <EmptyState {...words.NO_CHECKS} />
+  {/await}
 {:else if total === 0}
-  <EmptyState {...words.NO_CHECKS} />
+  <EmptyState {...words.NO_CHECKS} text={words.NO_CHECKS_ASK} />
 {:else if rows.length === 0}
   <EmptyState heading={words.NO_MATCH.heading} text={words.NO_MATCH.text}>
     <button type="button" class="primary" onclick={showAll}>{words.NO_MATCH.action}</button>
@@ -154,6 +177,17 @@
 {/if}
 
 <style>
+  .head {
+    display: flex;
+    gap: 1rem;
+    align-items: start;
+    justify-content: space-between;
+  }
+
+  .head > :global(button) {
+    flex: none;
+  }
+
   p {
     margin: 0;
     font-size: 0.9rem;

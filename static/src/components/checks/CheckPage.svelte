@@ -35,6 +35,7 @@
   const isLive = $derived(connection.isLive && newest.problem === undefined);
   const check = $derived(newest.answer && (isLive ? newest.answer : lastKnown(newest.answer)));
   const cause = $derived(check && words.causeOf(check));
+  const isAdmin = $derived(visitor.may('admin'));
   const hasPlaces = $derived(Boolean(check?.places.length));
 
   const ofCheck = new ActiveByRule(() => subject);
@@ -89,8 +90,20 @@
 </div>
 {#if cause}<p class="cause">{cause}</p>{/if}
 
+{#if isAdmin}
+  {#await import('./CheckSetup.svelte') then { default: CheckSetup }}
+    <CheckSetup
+      {name}
+      isMissing={newest.isMissing}
+      removed={() => {
+        heading.focus();
+      }}
+    />
+  {/await}
+{/if}
+
 {#if newest.isMissing}
-  <HistoryNotice sentence={words.ONE.gone} />
+  {#if !isAdmin}<HistoryNotice sentence={words.ONE.gone} />{/if}
 {:else if newest.problem}
   <HistoryNotice sentence={words.failed(newest.problem.sentence)} />
 {:else if check && !isLive}

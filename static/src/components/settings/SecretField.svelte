@@ -13,6 +13,8 @@
     required?: boolean;
     /** Shows what is typed, as for a URL. */
     isPlain?: boolean;
+    /** For a text of several lines, which is shown while it is typed. */
+    hasLines?: boolean;
     /** What to send: the typed text, the stand-in of the stored secret, or `undefined` for none. */
     value: string | Hidden | undefined;
   }
@@ -23,22 +25,38 @@
     placeholder,
     required = false,
     isPlain = false,
+    hasLines = false,
     value = $bindable(),
   }: Props = $props();
 
   let stored = $state.raw(untrack(() => (isHidden(value) ? value : undefined)));
+
+  const typed = () => (typeof value === 'string' ? value : '');
+  const type = (text: string) => (value = text || stored);
+  const own = $derived({
+    placeholder: stored ? (stored.hint ?? '••••••••') : placeholder,
+    required: required && !stored,
+  });
 </script>
 
-<Field
-  {label}
-  {path}
-  hint={stored ? FORM.stored : hint}
-  type={isPlain ? 'text' : 'password'}
-  autocomplete={isPlain ? 'off' : 'new-password'}
-  placeholder={stored ? (stored.hint ?? '••••••••') : placeholder}
-  required={required && !stored}
-  bind:value={() => (typeof value === 'string' ? value : ''), (typed) => (value = typed || stored)}
-/>
+{#if hasLines}
+  <Field {label} {path} hint={stored ? FORM.stored : hint}>
+    {#snippet children(attributes)}
+      <textarea rows="2" spellcheck="false" {...own} {...attributes} bind:value={typed, type}
+      ></textarea>
+    {/snippet}
+  </Field>
+{:else}
+  <Field
+    {label}
+    {path}
+    hint={stored ? FORM.stored : hint}
+    type={isPlain ? 'text' : 'password'}
+    autocomplete={isPlain ? 'off' : 'new-password'}
+    {...own}
+    bind:value={typed, type}
+  />
+{/if}
 {#if stored && !required}
   <button
     type="button"

@@ -1,1 +1,79 @@
-<h3>StatusPage</h3>
+<!-- The public status page: admins choose what it shows, and operators post its notes. -->
+<script lang="ts">
+  import { manualLink } from '../../lib/manual/link';
+  import { settingsOf } from '../../lib/settings/part.svelte';
+  import { entriesOf, rowOf, type Entry } from '../../lib/status-page/entries';
+  import { statusAddress } from '../../lib/status-page/incidents';
+  import { visitor } from '../../lib/visitor.svelte';
+  import { ENTRIES, NOTES, STATUS_PAGE as WORDS } from '../../lib/words/status-page';
+  import EntriesForm from '../status-page/EntriesForm.svelte';
+  import NoteDialog from '../status-page/NoteDialog.svelte';
+  import NoteList from '../status-page/NoteList.svelte';
+  import Origin from './Origin.svelte';
+  import PartNotice from './PartNotice.svelte';
+
+  const part = settingsOf('status');
+
+  let isPosting = $state(false);
+  let heading: HTMLElement | undefined = $state();
+
+  const own = $derived(entriesOf(part.state?.own));
+  const chosen = $derived(entriesOf(part.state?.page));
+  const isOn = $derived(own.length + chosen.length > 0);
+  const mayChoose = $derived(visitor.may('admin') && !part.isLocked);
+</script>
+
+{#snippet fixed(entries: readonly Entry[], source: 'file' | 'page')}
+  {#each entries.map(rowOf) as { name, kind, subject }, index (index)}
+    <li>
+      <span>{name} <small>{ENTRIES.kinds[kind]} {subject}</small></span>
+      <Origin {part} {source} />
+    </li>
+  {/each}
+{/snippet}
+
+<div class="settings-head">
+  <h3 tabindex="-1" bind:this={heading}>{WORDS.heading}</h3>
+  {#if (isOn || part.state?.is_present === false) && !part.isLocked}
+    <button type="button" class="primary" onclick={() => (isPosting = true)}>{NOTES.post}</button>
+  {/if}
+</div>
+<PartNotice {part} />
+{#if part.state !== undefined}
+  {#if isOn}
+    <p>
+      {WORDS.on}
+      <a href={statusAddress()} target="_blank" rel="noreferrer">{statusAddress()}</a>
+    </p>
+  {:else if part.state.is_present}
+    <p>{WORDS.off} {visitor.may('admin') ? '' : WORDS.needsAdmin}</p>
+  {/if}
+  {#if isOn || mayChoose}<h4>{ENTRIES.heading}</h4>{/if}
+  <ul class="settings-list">
+    {@render fixed(own, 'file')}
+    {#if !mayChoose}{@render fixed(chosen, 'page')}{/if}
+  </ul>
+  {#if mayChoose}<EntriesForm {part} />{/if}
+  <NoteList {part} removed={() => heading?.focus()} />
+  {#if isOn && mayChoose}
+    <p class="form-note">
+      <a href={manualLink('status-page', 'make-it-public')}>{WORDS.manual}</a>
+    </p>
+  {/if}
+{/if}
+{#if isPosting}<NoteDialog {part} closed={() => (isPosting = false)} />{/if}
+
+<style>
+  h4 {
+    margin: 0.6rem 0 0;
+  }
+
+  p {
+    overflow-wrap: anywhere;
+  }
+
+  small {
+    margin-left: 0.3rem;
+    color: var(--ink-soft);
+  }
+</style>

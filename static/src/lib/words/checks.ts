@@ -97,6 +97,9 @@ export const NO_CHECKS = {
     'The checker reads the file when it changes. With “resources up”, name your file with --checks FILE. For a second place, use the same name there.',
 };
 
+export const NO_CHECKS_ASK =
+  'An admin can add one here. Or write these two lines into /etc/resources/checks.toml on the machine that should check:';
+
 export const NO_MATCH = {
   heading: 'No check matches',
   text: 'The filters above hide all checks.',

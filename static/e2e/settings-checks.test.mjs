@@ -1,0 +1,224 @@
+/** Checks, labels and the status page as they are set on the page. All targets are on loopback. */
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { before, describe, it } from 'node:test';
+import { job } from './actions.mjs';
+import { overflow, until, useStage } from './harness.mjs';
+import { useHub } from './settings.mjs';
+
+/** Other tests run without any collector. */
+const ONLY_CHECKS = ['--collectors-include', 'check', '--collectors-exclude', ''];
+
+/** The page of a check asks for it before its first result. */
+const NO_RESULT = /status of 404/;
+const REFUSED = /status of 400/;
+
+const HOSTILE = '<img src=x onerror=alert(1)>';
+
+describe('checks and the status page in the settings', () => {
+  const stage = useStage();
+  const hub = useHub(stage, () => ({
+    args: ['--host', 'hub', '--checks', hub.file('checks.toml', ''), ...ONLY_CHECKS],
+  }));
+  /** The header X-Key of the last request for each path. */
+  const keys = new Map();
+  let target;
+
+  before(async () => {
+    const server = createServer(({ url, headers }, response) => {
+      keys.set(url, headers['x-key']);
+      response.writeHead(url === '/down' ? 503 : 200).end('private text');
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    stage.keep({ stop: async () => server.close() });
+    target = `127.0.0.1:${server.address().port}`;
+  });
+
+  const control = (role, name) => stage.page.getByRole(role, { name, exact: true });
+  const button = (name) => control('button', name);
+  const field = (name) => control('textbox', name);
+  const shows = (text) => stage.page.getByText(text).first().waitFor();
+  const verdict = (word) => stage.page.locator(`.head[data-verdict="${word}"]`).waitFor();
+  const published = () => fetch(`${hub.url}status/status.json`).then((answer) => answer.json());
+  const stored = async (part) => (await hub.api('admin', 'GET', `settings/${part}`)).body.page;
+
+  async function set(part, path, value) {
+    const { status, body } = await hub.change('admin', part, path, value);
+    assert.equal(status, 200, JSON.stringify(body));
+  }
+
+  async function openStatusSettings(hands, role) {
+    await hub.open(role);
+    await hands.use(control('link', 'Settings'));
+    await hands.use(control('link', 'Status page'));
+  }
+
+  // By mouse it is the first check, whose form needs no dialog.
+  job(stage, 'adds a check and shows its first result', 3, async (hands) => {
+    stage.expect(NO_RESULT);
+    await hub.open('admin');
+    await hands.use(stage.page.getByRole('link', { name: /^Checks/ }));
+    if (hands.way === 'keyboard') await hands.use(button('Add a check'));
+    await hands.type(field('Address'), `${hands.way === 'mouse' ? 'http' : 'tcp'}://${target}`);
+    await stage.isAccessible(`add-check-${hands.way}`);
+    await hands.use(button('Add check'));
+    await verdict('up');
+    const name = target.replace(':', '-') + (hands.way === 'mouse' ? '' : '-2');
+    await control('heading', name).waitFor();
+  });
+
+  it('edits, pauses and removes a check on its page, and never shows its secrets', async () => {
+    const { page } = stage;
+    stage.expect(NO_RESULT);
+    stage.expect(REFUSED);
+    const check = { url: `http://${target}/hunter2`, headers: { 'X-Key': 'hunter2' } };
+    await set('checks', ['check', 'api'], { ...check, retry: 'off' });
+    await hub.open('admin', '#/checks/api');
+    await verdict('up');
+    await stage.isAccessible('check-setup');
+
+    await button('Edit api').click();
+    await page.getByRole('dialog').getByText('More').click();
+    assert.doesNotMatch(await page.content(), /hunter2/);
+    await field('Address').fill(`http://${target}/down`);
+    await button('Save').click();
+    await page.locator('textarea[aria-invalid="true"]').waitFor();
+    await shows('Enter this again');
+    await stage.isAccessible('check-refused');
+    assert.ok(!keys.has('/down'));
+    await field('Headers').fill('X-Key: other');
+    await button('Save').click();
+    await verdict('down');
+    await shows('status 503');
+    assert.equal(keys.get('/down'), 'other');
+    assert.doesNotMatch(await page.content(), /private text/);
+
+    await button('Pause api').click();
+    await shows('This check is paused');
+    await page.locator('.head:not([data-verdict])').waitFor();
+    await button('Resume api').click();
+    await verdict('down');
+    await button('Remove api').click();
+    await shows('No place makes a check of this name');
+    await button('Undo').click();
+    await verdict('down');
+  });
+
+  it('lists the checks of both files on a phone, and refuses a mistake at its field', async () => {
+    const page = await stage.useNewPage({ width: 390 });
+    stage.expect(REFUSED);
+    hub.file('checks.toml', `[check.own]\nurl = "tcp://${target}"\n`);
+    await until(async () => (await hub.api('admin', 'GET', 'checks/own')).status === 200);
+    await hub.open('admin', '#/settings?tab=checks');
+    const own = page.locator('[data-check="own"]');
+    await own.getByText('from checks.toml').waitFor();
+    assert.equal(await own.getByRole('button').count(), 0);
+    await stage.isAccessible('settings-checks-phone');
+    assert.ok((await overflow(page)) <= 0);
+
+    await button('Add a check').click();
+    await control('radio', 'TCP').check();
+    await field('Address').fill('127.0.0.1');
+    await field('Name').fill('OWN');
+    await button('Add check').click();
+    await shows('The hub has a check called OWN');
+    await field('Name').fill('');
+    await button('Add check').click();
+    await shows('the port is missing');
+    assert.equal(await field('Address').getAttribute('aria-invalid'), 'true');
+    await stage.isAccessible('add-check-phone');
+  });
+
+  job(stage, 'chooses what the status page shows', 4, async (hands) => {
+    const [subject, name] = hands.way === 'mouse' ? ['api', 'Shop'] : ['hub', 'Office'];
+    if (hands.way === 'mouse') assert.equal((await fetch(`${hub.url}status/`)).status, 404);
+    await openStatusSettings(hands, 'admin');
+    await shows('What you tick becomes public');
+    await hands.use(stage.page.getByRole('checkbox', { name: subject }));
+    await hands.type(control('group', subject).getByLabel('Public name'), name);
+    await hands.use(button('Publish'));
+    await control('link', `${hub.url}status/`).waitFor();
+    await until(async () => (await published()).entries?.at(-1).name === name);
+    await stage.isAccessible(`settings-status-${hands.way}`);
+  });
+
+  job(stage, 'posts a note on an incident', 4, async (hands) => {
+    const notes = async () => (await published()).incidents.flatMap((one) => one.notes);
+    await until(async () => (await published()).incidents.some((one) => !one.until_ms));
+    const text = `${HOSTILE} by ${hands.way}`;
+    await openStatusSettings(hands, 'operator');
+    await hands.use(button('Post a note'));
+    await stage.page.getByRole('radio', { name: /^Shop: down since/, checked: true }).waitFor();
+    await hands.type(field('Note'), text);
+    await stage.isAccessible('post-note');
+    await hands.use(button('Post'));
+    await stage.page.getByRole('listitem').getByText(text).waitFor();
+    await until(async () => (await notes()).some((note) => note.text === text));
+    assert.equal(await stage.page.getByRole('checkbox').count(), 0);
+  });
+
+  it('moves notes with a renamed entry, and refuses a name twice at its field', async () => {
+    const page = await stage.useNewPage({ width: 390 });
+    stage.expect(REFUSED);
+    await hub.open('admin', '#/settings?tab=status');
+    const name = (subject) => control('group', subject).getByLabel('Public name');
+    await name('hub').fill('shop');
+    await button('Publish').click();
+    await name('hub').and(page.locator('[aria-invalid="true"]')).waitFor();
+    await name('api').fill('Store');
+    await button('Publish').click();
+    await shows('Saved');
+    assert.deepEqual((await stored('status')).note.map(({ about }) => about).flat(), [
+      'Store',
+      'Store',
+    ]);
+    await stage.picture('settings-status-phone-whole', { fullPage: true });
+    await stage.isAccessible('settings-status-phone');
+    assert.ok((await overflow(page)) <= 0);
+  });
+
+  it('gives a host the labels of the page with its next sample', async () => {
+    const labels = async () => (await hub.api('viewer', 'GET', 'hosts/hub')).body.labels;
+    const path = ['host', 'hub', 'labels'];
+    assert.equal((await hub.change('operator', 'hosts', path, { 'a b': '' })).status, 400);
+    for (const wanted of [{ rack: '4' }, null]) {
+      const beganMs = Date.now();
+      assert.equal((await hub.change('operator', 'hosts', path, wanted)).status, 200);
+      await until(async () => (await labels())?.rack === wanted?.rack);
+      assert.ok(Date.now() - beganMs < 20_000, 'it waited for the facts of the next minute');
+    }
+  });
+
+  for (const role of ['operator', 'viewer', 'link']) {
+    it(`offers and allows the ${role} no more than its role may`, async () => {
+      const { page } = stage;
+      const isOperator = role === 'operator';
+      const before = [await stored('checks'), await stored('status')];
+      for (const [part, path, value] of [
+        ['checks', ['check', 'mine'], { url: `tcp://${target}` }],
+        ['checks', ['check', 'api', 'enabled'], false],
+        ['status', ['show'], [{ host: 'hub', name: 'Mine' }]],
+        ...(isOperator ? [] : [['status', ['note'], null]]),
+        ...(isOperator ? [] : [['hosts', ['host', 'hub', 'note'], 'mine']]),
+      ]) {
+        assert.equal((await hub.change(role, part, path, value)).status, 403, `${part} ${path}`);
+      }
+      assert.deepEqual([await stored('checks'), await stored('status')], before);
+
+      const controls = page.getByRole('button', { name: /^(Add a? ?check|Publish|\w+ api)$/ });
+      for (const [hash, loaded] of [
+        ['#/checks', page.locator('[data-check="api"]')],
+        ['#/checks/api', page.locator('[data-chart="phases"]')],
+        ['#/settings?tab=status', isOperator ? button('Post a note') : control('link', 'Limits')],
+      ]) {
+        await hub.open(role, hash);
+        await loaded.waitFor();
+        assert.equal(await controls.count(), 0, hash);
+      }
+      const sections = control('navigation', 'Sections of the settings');
+      assert.doesNotMatch(await sections.innerText(), isOperator ? /Checks/ : /Checks|Status page/);
+    });
+  }
+});

@@ -1,0 +1,88 @@
+<!-- Posts a note on the status page, or corrects the text of one. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { clock } from '../../lib/clock.svelte';
+  import { RequestError } from '../../lib/request';
+  import type { Part } from '../../lib/settings/part.svelte';
+  import { listEdit, notesOf, type Note } from '../../lib/status-page/entries';
+  import { loadIncidents, newNote, type Incident } from '../../lib/status-page/incidents';
+  import { failure, FORM } from '../../lib/words/settings';
+  import { NOTES as WORDS } from '../../lib/words/status-page';
+  import Field from '../settings/Field.svelte';
+  import FormDialog from '../settings/FormDialog.svelte';
+
+  interface Props {
+    part: Part;
+    note?: Note | undefined;
+    closed: () => void;
+  }
+  const { part, note, closed }: Props = $props();
+
+  const id = $props.id();
+  const edited = untrack(() => note);
+  let text = $state(edited?.text ?? '');
+  let incidents: readonly Incident[] = $state.raw([]);
+  /** Empty for an announcement. */
+  let chosen = $state('');
+  let problem = $state('');
+
+  /** An announcement would join an incident that lasts. */
+  const lasting = $derived(incidents.find(({ until_ms }) => until_ms === undefined));
+
+  async function load() {
+    try {
+      incidents = await loadIncidents();
+      chosen = lasting?.id ?? '';
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      problem = WORDS.noIncidents(failure(error));
+    }
+  }
+  const loading = edited ? undefined : load();
+
+  async function submit() {
+    await loading;
+    const incident = incidents.find((one) => one.id === chosen);
+    const posted = edited ? { ...edited, text } : newNote(text, incident, clock.serverNowMs);
+    // Notes with the same time get their ids by their order, so a corrected one keeps its place.
+    const notes = notesOf(part.state?.page);
+    const at = notes.findIndex((one) => JSON.stringify(one) === JSON.stringify(edited));
+    await part.change([listEdit('note', at < 0 ? [...notes, posted] : notes.with(at, posted))]);
+  }
+</script>
+
+{#snippet choice(value: string, label: string)}
+  <label class="form-choice">
+    <input type="radio" name={id} {value} bind:group={chosen} />
+    {label}
+  </label>
+{/snippet}
+
+<FormDialog
+  heading={edited ? WORDS.editing : WORDS.post}
+  submitLabel={edited ? FORM.save : WORDS.submit}
+  {submit}
+  {closed}
+>
+  <Field label={WORDS.text} path={['note', '*', 'text']} hint={WORDS.hint}>
+    {#snippet children(attributes)}
+      <textarea rows="4" required {...attributes} bind:value={text}></textarea>
+    {/snippet}
+  </Field>
+  {#if incidents.length > 0}
+    <fieldset>
+      <legend>{WORDS.about}</legend>
+      {#if !lasting}{@render choice('', WORDS.announcement)}{/if}
+      {#each incidents as incident (incident.id)}
+        {@render choice(incident.id, WORDS.incident(incident, clock.serverNowMs))}
+      {/each}
+    </fieldset>
+  {/if}
+  {#if problem}<p class="form-note">{problem}</p>{/if}
+</FormDialog>
+
+<style>
+  label {
+    flex-basis: 100%;
+  }
+</style>

@@ -1,0 +1,73 @@
+<!-- The notes of the status page. Those that were posted here come first, the newest at the top. -->
+<script lang="ts">
+  import { Form } from '../../lib/settings/form.svelte';
+  import type { Part } from '../../lib/settings/part.svelte';
+  import { aboutOf, listEdit, notesOf, type Note } from '../../lib/status-page/entries';
+  import { NOTES as WORDS } from '../../lib/words/status-page';
+  import FormProblem from '../settings/FormProblem.svelte';
+  import Origin from '../settings/Origin.svelte';
+  import NoteDialog from './NoteDialog.svelte';
+
+  interface Props {
+    part: Part;
+    /** Must take the focus, as the button is gone then. */
+    removed: () => void;
+  }
+  const { part, removed }: Props = $props();
+
+  const form = new Form();
+  let edited: Note | undefined = $state.raw();
+
+  const posted = $derived(notesOf(part.state?.page));
+  const all = $derived([...notesOf(part.state?.own), ...posted].reverse());
+
+  async function remove(note: Note) {
+    const others = posted.filter((one) => one !== note);
+    if (await form.run(() => part.change([listEdit('note', others)]))) removed();
+  }
+</script>
+
+{#if all.length > 0}<h4>{WORDS.heading}</h4>{/if}
+<FormProblem {form} />
+<ul class="settings-list">
+  {#each all as note, index (index)}
+    {@const time = WORDS.time(note.at)}
+    {@const isPosted = index < posted.length}
+    <li>
+      <div>
+        <p class="form-note">
+          {[time, ...aboutOf(note)].join(' · ')}
+          <Origin {part} source={isPosted ? 'page' : 'file'} />
+        </p>
+        <p class="text">{note.text}</p>
+      </div>
+      {#if isPosted && !part.isLocked}
+        <div class="form-buttons">
+          <button
+            type="button"
+            class="plain"
+            aria-label={WORDS.of(WORDS.edit, time)}
+            onclick={() => (edited = note)}>{WORDS.edit}</button
+          >
+          <button
+            type="button"
+            class="plain"
+            aria-label={WORDS.of(WORDS.remove, time)}
+            onclick={() => remove(note)}>{WORDS.remove}</button
+          >
+        </div>
+      {/if}
+    </li>
+  {/each}
+</ul>
+{#if edited}<NoteDialog {part} note={edited} closed={() => (edited = undefined)} />{/if}
+
+<style>
+  h4 {
+    margin: 0.6rem 0 0;
+  }
+
+  .text {
+    white-space: pre-line;
+  }
+</style>

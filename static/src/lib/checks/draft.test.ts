@@ -1,0 +1,73 @@
+import { describe, expect, it } from 'vitest';
+import { draftOf, isName, mistakeIn, nameFor, tableOf, urlOf, type Draft } from './draft';
+
+const HIDDEN = { hidden: true };
+const STORED = {
+  url: { hidden: true, hint: 'https://shop.test/…' },
+  headers: HIDDEN,
+  contains: ['a', 'b'],
+  lacks: 'error',
+  enabled: false,
+};
+
+const typed = (changes: Partial<Draft>): Draft => ({ ...draftOf(), ...changes });
+
+describe('the form of a check', () => {
+  it('takes the scheme from the kind, unless the address has one', () => {
+    expect(urlOf({ address: ' shop.test/x ', kind: 'http' })).toBe('https://shop.test/x');
+    expect(urlOf({ address: 'db:5432', kind: 'tcp' })).toBe('tcp://db:5432');
+    expect(urlOf({ address: 'udp://db:53', kind: 'http' })).toBe('udp://db:53');
+  });
+
+  it('derives a free name that has no secret', () => {
+    expect(nameFor('https://ada:pw@Shop.test/key?a=b', [])).toBe('shop.test');
+    expect(nameFor('https://ada:p/w@shop.test', [])).toBe('check');
+    expect(nameFor('tcp://[fd00::1]:22', ['FD00-1-22'])).toBe('fd00-1-22-2');
+    expect(nameFor('dns://ns.test/shop.test', [])).toBe('shop.test');
+  });
+
+  it('derives a valid name from any address', () => {
+    const signs = ['.', '-', '/', '@', ':', 'ä', ' ', 'a'.repeat(40), 'dns://'];
+    let seed = 1;
+    const sign = () => signs[(seed = (seed * 48_271) % 2_147_483_647) % signs.length];
+    for (let round = 0; round < 500; round += 1) {
+      const address = Array.from({ length: round % 7 }, sign).join('');
+      expect(isName(nameFor(address, ['check'])), address).toBe(true);
+    }
+  });
+
+  it('keeps what was not changed, also keys without a field', () => {
+    const draft = draftOf(STORED);
+    expect([draft.address, mistakeIn(draft, STORED)]).toEqual(['', undefined]);
+    draft.texts.status = '200, 300-399';
+    expect(tableOf(draft, STORED)).toEqual({ ...STORED, status: ['200', '300-399'] });
+  });
+
+  it('needs a new address for another kind, and drops the keys that do not fit it', () => {
+    const draft: Draft = { ...draftOf(STORED), kind: 'ping' };
+    expect(mistakeIn(draft, STORED)).toEqual({ key: 'url' });
+    const table = tableOf({ ...draft, address: 'a.test' }, STORED);
+    expect(table).toEqual({ url: 'ping://a.test', enabled: false });
+  });
+
+  it('sends an address that it shows whole again when its secret would be refused', () => {
+    const stored = { url: { hidden: true, hint: 'tls://a.test:1' } };
+    expect(tableOf(draftOf(stored), stored)).toEqual(stored);
+    const table = tableOf({ ...draftOf(stored), verify: false }, stored);
+    expect(table).toEqual({ url: 'tls://a.test:1', verify: false });
+  });
+
+  it('reads headers and line ends, and refuses a header that would be lost', () => {
+    const draft = typed({ address: 'a.test' });
+    Object.assign(draft.secrets, { headers: 'A: b:c\n\n X-Key :1', send: 'PING\\r\\n\\\\n' });
+    expect(tableOf(draft).headers).toEqual({ A: 'b:c', 'X-Key': '1' });
+    expect(tableOf({ ...draft, kind: 'tcp' })).toEqual({
+      url: 'tcp://a.test',
+      send: 'PING\r\n\\n',
+    });
+    for (const headers of ['A: 1\nBearer x', 'A: 1\na: 2']) {
+      draft.secrets.headers = headers;
+      expect(mistakeIn(draft)).toEqual({ key: 'headers', line: 2 });
+    }
+  });
+});

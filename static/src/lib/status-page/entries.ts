@@ -1,0 +1,103 @@
+/** The entries and notes of the status page, as its two files have them. */
+
+import type { Edit } from '../generated/Edit';
+import { isTable, valueAt } from '../settings/values';
+
+export interface Entry {
+  readonly check?: string;
+  readonly host?: string;
+  /** What visitors read. */
+  readonly name: string;
+  readonly group?: string;
+}
+
+export interface Note {
+  readonly at: string;
+  readonly text: string;
+  readonly about?: string | readonly string[];
+  readonly until?: string;
+}
+
+/** An entry in the form. */
+export interface Row {
+  readonly kind: 'check' | 'host';
+  readonly subject: string;
+  /** Its name on the status page now. */
+  readonly published?: string;
+  isShown: boolean;
+  name: string;
+  group: string;
+}
+
+/** The tables of a list that have the text `needed`. A file that was edited by hand may have others. */
+function listAt(file: unknown, key: string, needed: string): unknown[] {
+  const list = valueAt(file, [key]);
+  const isGood = (one: unknown) => isTable(one) && typeof one[needed] === 'string';
+  return Array.isArray(list) ? list.filter(isGood) : [];
+}
+
+export const entriesOf = (file: unknown) => listAt(file, 'show', 'name') as Entry[];
+
+export const notesOf = (file: unknown) => listAt(file, 'note', 'text') as Note[];
+
+export const aboutOf = ({ about }: Note): string[] => (about === undefined ? [] : [about].flat());
+
+export const newRow = (kind: Row['kind'], subject: string): Row => ({
+  kind,
+  subject,
+  isShown: false,
+  name: subject,
+  group: '',
+});
+
+export function rowOf({ check, host, name, group = '' }: Entry): Row {
+  const row = newRow(check === undefined ? 'host' : 'check', check ?? host ?? '');
+  return { ...row, published: name, isShown: true, name, group };
+}
+
+export const keyOf = ({ kind, subject }: Row): string => `${kind} ${subject}`;
+
+/** Names with the same letters and digits mean the same entry. */
+const slug = (name: string) =>
+  name
+    .toLowerCase()
+    .match(/[\p{L}\p{N}]+/gu)
+    ?.join('-');
+
+/** Sets a list, or removes an empty one. */
+export const listEdit = (key: string, list: readonly unknown[]): Edit => ({
+  path: [key],
+  value: list.length > 0 ? list : null,
+});
+
+/** The `notes` under the new names of `rows`. A note goes with the last entry that it is about. */
+export function followingNotes(notes: readonly Note[], rows: readonly Row[]): Note[] {
+  const renamed = (name: string) => {
+    const row = rows.find(({ published }) => published && slug(published) === slug(name));
+    if (row === undefined) return [name];
+    return row.isShown ? [row.name.trim()] : [];
+  };
+  return notes.flatMap((note) => {
+    const about = aboutOf(note).flatMap(renamed);
+    if (aboutOf(note).length === 0) return [note];
+    return about.length > 0 ? [{ ...note, about }] : [];
+  });
+}
+
+/** The edits that make `page` show `rows`; none for a list that stays as it is. */
+export function editsFor(page: unknown, rows: readonly Row[]): Edit[] {
+  const entry = ({ kind, subject, name, group }: Row) => ({
+    [kind]: subject,
+    name: name.trim(),
+    ...(group.trim() !== '' && { group: group.trim() }),
+  });
+  const shown = (list: readonly Row[]) => list.filter(({ isShown }) => isShown).map(entry);
+  const [notes, stored] = [notesOf(page), entriesOf(page).map(rowOf)];
+  const lists = [
+    ['show', shown(stored), shown(rows)],
+    ['note', followingNotes(notes, stored), followingNotes(notes, rows)],
+  ] as const;
+  return lists
+    .filter(([, before, after]) => JSON.stringify(before) !== JSON.stringify(after))
+    .map(([key, , after]) => listEdit(key, after));
+}
