@@ -10,7 +10,7 @@ use toml::{Table, Value};
 
 use super::{Followed, StatusFile, slug};
 
-struct StatusFormat;
+pub(super) struct StatusFormat;
 
 impl Format for StatusFormat {
     type Settings = Option<Arc<StatusFile>>;

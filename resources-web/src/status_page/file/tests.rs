@@ -1,6 +1,8 @@
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
+use resources_core::service::reload::Source;
 
+use super::page::StatusFormat;
 use super::*;
 
 const SHOP: &str = "[[show]]\ncheck = \"shop\"\nname = \"Shop\"\n";
