@@ -118,3 +118,17 @@ async fn commands_on_a_token_or_a_link_say_that_it_is_one() {
         assert!(found == Some(code) && (text + &error).contains(words), "{arguments:?}: {error}");
     }
 }
+
+#[tokio::test]
+async fn a_lost_second_factor_is_reset() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let path = folder.path().join("users.sqlite");
+    let file = path.to_str().expect("UTF-8");
+    user(file, &["add", "ada", "--role", "admin"], PASSWORD).await;
+    let turn_on = "UPDATE account SET totp_key = randomblob(20)";
+    rusqlite::Connection::open(&path).expect("it opens").execute(turn_on, []).expect("a key");
+    let (code, text, _) = user(file, &["reset-second-factor", "ada"], "").await;
+    assert!(code == Some(0) && text.contains("with the password alone"), "{text}");
+    let (code, _, error) = user(file, &["reset-second-factor", "ada"], "").await;
+    assert!(code == Some(1) && error.contains("ada has no second factor"), "{error}");
+}

@@ -106,12 +106,11 @@ pub(super) async fn add(
         )
         .at_field(["code"]));
     }
-    let user = name.clone();
-    if !users.with(move |users| users.add_second_factor(&user, &factor, &session)).await? {
+    if !users.with(move |users| users.add_second_factor(&name, &factor, &session, now_ms())).await?
+    {
         let sentence = "you have a second factor already; turn it off first";
         return Err(ApiError::new(StatusCode::CONFLICT, sentence));
     }
-    tracing::info!(client = %arrival.client, "{name} turned the second factor on");
     Ok(Json(RecoveryCodes { recovery_codes }))
 }
 
@@ -126,10 +125,7 @@ pub(super) async fn remove(
     let SecondFactorRemoval { password } = read_secret_body(body, arrival, "`password`")?;
     let users = users_of(&state)?;
     confirm_password(&state, arrival, name.clone(), password).await?;
-    let user = name.clone();
-    if users.with(move |users| users.remove_second_factor(&user)).await? {
-        tracing::info!(client = %arrival.client, "{name} turned the second factor off");
-    }
+    users.with(move |users| users.remove_second_factor(&name, now_ms())).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

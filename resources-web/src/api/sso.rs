@@ -134,7 +134,7 @@ async fn sign_in(
              add one to --oidc-viewer-groups, or check --oidc-groups-claim and --oidc-scopes",
             identity.name, provider.settings.args.oidc_groups_claim
         );
-        users.with(move |users| users.dismiss(&identity)).await.map_err(failed)?;
+        users.with(move |users| users.dismiss(&identity, now_ms())).await.map_err(failed)?;
         return Err(SsoError::NoRole(reason));
     };
     let admitted = users.with(move |users| {

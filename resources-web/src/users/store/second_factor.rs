@@ -23,8 +23,14 @@ impl Users {
     }
 
     /// Removes the second factor at the wish of its user, who stays signed in.
-    pub(crate) fn remove_second_factor(&self, name: &str) -> rusqlite::Result<bool> {
-        remove(&self.connection, name)
+    pub(crate) fn remove_second_factor(&mut self, name: &str, now_ms: u64) -> rusqlite::Result<()> {
+        self.atomically(|users| {
+            if remove(&users.connection, name)? {
+                let summary = format!("Turned the second factor of {name} off");
+                users.log((name, now_ms), name, summary, None)?;
+            }
+            Ok(())
+        })
     }
 
     /// Gives a user a second factor. Browsers other than that of `session` never showed it, so they
@@ -34,21 +40,29 @@ impl Users {
         name: &str,
         factor: &SecondFactor,
         session: &Digest,
+        now_ms: u64,
     ) -> rusqlite::Result<bool> {
-        let transaction = begin_write(&mut self.connection)?;
-        let added = transaction.execute(
-            "UPDATE account SET totp_key = ?2 WHERE name = ?1 AND kind = 'user' AND totp_key IS NULL",
-            (name, factor.key.0),
-        )?;
-        if added == 0 {
-            return Ok(false);
+        let is_added = self.atomically(|users| -> rusqlite::Result<bool> {
+            let file = &users.connection;
+            let add = "UPDATE account SET totp_key = ?2
+                       WHERE name = ?1 AND kind = 'user' AND totp_key IS NULL";
+            if file.execute(add, (name, factor.key.0))? == 0 {
+                return Ok(false);
+            }
+            write_spent(file, name, factor)?;
+            file.execute("DELETE FROM session WHERE account = ?1 AND id != ?2", (name, session))?;
+            users.log(
+                (name, now_ms),
+                name,
+                format!("Turned the second factor of {name} on"),
+                None,
+            )?;
+            Ok(true)
+        })?;
+        if is_added {
+            self.unwritten.forget_begun(name, Some(session));
         }
-        write_spent(&transaction, name, factor)?;
-        transaction
-            .execute("DELETE FROM session WHERE account = ?1 AND id != ?2", (name, session))?;
-        transaction.commit()?;
-        self.unwritten.forget_begun(name, Some(session));
-        Ok(true)
+        Ok(is_added)
     }
 
     /// The second factor of a user, if there is one.
@@ -130,7 +144,7 @@ mod tests {
         let mut users = Users::open(&path).unwrap();
         users.add_user("ada", Role::Admin, &HashedPassword::of_nobody(), 1).unwrap();
         let (factor, codes) = SecondFactor::new(TotpKey::random().unwrap()).unwrap();
-        assert!(users.add_second_factor("ada", &factor, &[0; 32]).unwrap());
+        assert!(users.add_second_factor("ada", &factor, &[0; 32], 1).unwrap());
         // Each change of an account then needs further pages, which the file cannot get.
         let fill = "CREATE TABLE filler (bytes BLOB);
                     CREATE TRIGGER fill AFTER UPDATE ON account

@@ -5,11 +5,14 @@
 
 use resources_core::contract::Acknowledgement;
 use resources_core::text::plain_line;
-use resources_store::{begin_write, lacks_room};
+use resources_store::lacks_room;
 use rusqlite::{Connection, OptionalExtension as _};
 
 use super::Users;
 use crate::users::{Role, SSO_SUFFIX, is_same_name};
+
+/// Who makes these changes, in the log of changes.
+const EDITOR: &str = "the sign-in provider";
 
 /// A person whom the provider has signed in.
 #[derive(Debug, Clone)]
@@ -28,35 +31,50 @@ impl Users {
         role: Role,
         now_ms: u64,
     ) -> rusqlite::Result<Box<str>> {
-        let transaction = begin_write(&mut self.connection)?;
-        let name = match name_of(&transaction, person)? {
-            Some(name) => {
-                // Usually nothing is written, so a full disk keeps nobody out.
-                let update = "UPDATE account SET role = ?2 WHERE name = ?1 AND role != ?2";
-                transaction.execute(update, (&name, role))?;
-                name
-            }
-            None => {
-                let name = free_name(&transaction, &person.name)?;
-                transaction.execute(
-                    "INSERT INTO account (name, kind, role, created_ms, issuer, subject)
-                     VALUES (?1, 'sso', ?2, ?3, ?4, ?5)",
-                    (&name, role, now_ms, &person.issuer, &person.subject),
-                )?;
-                name
-            }
-        };
-        transaction.commit()?;
-        Ok(name)
+        self.atomically(|users| {
+            let file = &users.connection;
+            let (name, summary) = match name_of(file, person)? {
+                Some(name) => {
+                    // Usually nothing is written, so a full disk keeps nobody out.
+                    let update = "UPDATE account SET role = ?2 WHERE name = ?1 AND role != ?2";
+                    if file.execute(update, (&name, role))? == 0 {
+                        return Ok(name);
+                    }
+                    let summary = format!("Changed the role of {name} to {}", role.name());
+                    (name, summary)
+                }
+                None => {
+                    let name = free_name(file, &person.name)?;
+                    file.execute(
+                        "INSERT INTO account (name, kind, role, created_ms, issuer, subject)
+                         VALUES (?1, 'sso', ?2, ?3, ?4, ?5)",
+                        (&name, role, now_ms, &person.issuer, &person.subject),
+                    )?;
+                    let summary = format!("Added {name} as {}", role.name());
+                    (name, summary)
+                }
+            };
+            users.log((EDITOR, now_ms), &name, summary, None)?;
+            Ok(name)
+        })
     }
 
-    /// Signs out a person who has no role any more, and removes the account.
-    pub(crate) fn dismiss(&mut self, person: &Identity) -> rusqlite::Result<()> {
+    /// Signs out a person who has no role any more, and removes the account. The links and tokens
+    /// that the person made end with it, or they would keep the access open.
+    pub(crate) fn dismiss(&mut self, person: &Identity, now_ms: u64) -> rusqlite::Result<()> {
         let Some(name) = name_of(&self.connection, person)? else { return Ok(()) };
+        // First by itself, as this also works on a full disk.
         self.end_sessions(&name)?;
-        match self.connection.execute("DELETE FROM account WHERE name = ?1", [name]) {
+        let removed = self.atomically(|users| {
+            let ended = users.dependents(&name)?.join(", ");
+            let ended = if ended.is_empty() { ended } else { format!("; this ended {ended}") };
+            users.connection.execute("DELETE FROM account WHERE name = ?1", [&name])?;
+            let summary = format!("Removed {name}, whose groups have no role{ended}");
+            users.log((EDITOR, now_ms), &name, summary, None).map(drop)
+        });
+        match removed {
             Err(error) if lacks_room(&error, &self.path) => Ok(()),
-            deleted => deleted.map(drop),
+            removed => removed,
         }
     }
 }

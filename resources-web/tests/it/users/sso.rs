@@ -91,7 +91,11 @@ async fn groups_decide_the_role_at_each_sign_in() {
     assert_eq!(close_code(&mut browser).await, Some(SIGN_IN));
     assert_eq!(company.login(&first).await["state"], "needed");
     assert_eq!(company.team.users().accounts(now_ms()).unwrap().len(), 3);
-    assert_eq!(company.login(&sign_in(&company.dashboard, "ada").await).await["role"], "admin");
+    let local = sign_in(&company.dashboard, "ada").await;
+    let log = company.dashboard.ask("GET", "/api/v1/people/changes", &[("cookie", &local)]).await;
+    for summary in ["Added ada (SSO) as viewer", "ada (SSO) to admin", "Removed ada (SSO)"] {
+        assert!(log.text().contains(summary), "{}", log.text());
+    }
     company.dashboard.stop().await;
 }
 
