@@ -4,6 +4,7 @@ import './app.css';
 import { socketAddress } from './lib/address';
 import { connection } from './lib/connection.svelte';
 import { cleanField } from './lib/direction';
+import { whenUnauthorized } from './lib/request';
 import { route } from './lib/route.svelte';
 import { theme } from './lib/theme.svelte';
 import { visitor } from './lib/visitor.svelte';
@@ -17,6 +18,9 @@ window.addEventListener('hashchange', () => {
   void visitor.load().then(() => {
     connection.retryNow();
   });
+});
+whenUnauthorized(() => {
+  visitor.renewLink();
 });
 route.start();
 window.addEventListener('input', cleanField, { capture: true });

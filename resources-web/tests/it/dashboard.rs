@@ -48,8 +48,17 @@ impl Dashboard {
         Self::start_over(Bus::open(BusConfig::in_memory("test")), args).await
     }
 
-    pub(crate) async fn start_over(bus: Bus, args: &[&str]) -> Self {
+    /// As under `resources up`: without users, the test is an admin.
+    pub(crate) async fn start_personal(args: &[&str]) -> Self {
         let settings = settings(&[&["--listen", "127.0.0.1:0"], args].concat()).unwrap();
+        Self::serve(Bus::open(BusConfig::in_memory("test")), settings.personal()).await
+    }
+
+    pub(crate) async fn start_over(bus: Bus, args: &[&str]) -> Self {
+        Self::serve(bus, settings(&[&["--listen", "127.0.0.1:0"], args].concat()).unwrap()).await
+    }
+
+    async fn serve(bus: Bus, settings: Settings) -> Self {
         let server = in_time("the history of the server before is closed", async {
             loop {
                 match Server::bind(settings.clone(), bus.clone()).await {

@@ -43,7 +43,8 @@ async fn every_address_answers_as_the_file_says() {
     archive.fill(1, past_hour_s(), 100);
     let file = PageFile::new(SHOP);
     let dashboard =
-        Dashboard::start(&["--history", &archive.path(), "--status-page", file.path()]).await;
+        Dashboard::start_personal(&["--history", &archive.path(), "--status-page", file.path()])
+            .await;
     raise(&dashboard.bus, "c1d8a04e92b7", "web-1").await;
     crate::alerts::alerting::fail_target(&dashboard.bus, 15_000).await;
     report(&dashboard.bus, &["web-1"], "at 90 %", 1).await;

@@ -1,12 +1,13 @@
 <!-- Says that others can use the page without a login. -->
 <script lang="ts">
+  import { link } from '../lib/route.svelte';
   import { OPEN_TO_OTHERS } from '../lib/words/login';
 </script>
 
 <p data-warning="open">
   <strong>{OPEN_TO_OTHERS.happened}</strong>
   {OPEN_TO_OTHERS.text}
-  <code>{OPEN_TO_OTHERS.command}</code>
+  <a href={link('settings', { tab: 'people' })}>{OPEN_TO_OTHERS.link}</a>.
 </p>
 
 <style>
@@ -16,5 +17,9 @@
     font-size: 0.85rem;
     background: var(--medium-soft);
     border-radius: var(--radius);
+  }
+
+  a {
+    color: inherit;
   }
 </style>

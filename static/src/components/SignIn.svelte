@@ -35,7 +35,11 @@
 {#if visitor.needsHttps}
   <EmptyState {...words.NEEDS_HTTPS} />
 {:else if visitor.hasNoUsers}
-  <EmptyState {...words.NO_USERS} />
+  {#await import('./settings/FirstAdmin.svelte') then { default: FirstAdmin }}
+    <FirstAdmin isAlone />
+  {:catch}
+    <EmptyState {...words.NO_USERS} />
+  {/await}
 {:else}
   <form aria-labelledby="{id}-heading" onsubmit={submit}>
     <h2 id="{id}-heading">{words.SIGN_IN.heading}</h2>

@@ -34,6 +34,13 @@ export type Fetch = (address: string, options: RequestInit) => Promise<Response>
 /** The server itself gives up after 5 s. */
 const TIMEOUT_MS = 15_000;
 
+let unauthorized: (() => void) | undefined;
+
+/** Calls `listener` whenever the server answers that the sender has to sign in. */
+export function whenUnauthorized(listener: () => void): void {
+  unauthorized = listener;
+}
+
 /** The address of `path` of the API, also where the page has a base path. */
 export const apiAddress = (path: string): string =>
   new URL(`api/v1/${path}`, document.baseURI).href;
@@ -62,6 +69,7 @@ export async function request(
     signal?.throwIfAborted();
     throw new RequestError(error instanceof Error ? error.message : String(error));
   }
+  if (response.status === 401) unauthorized?.();
   const body = parsed(text);
   if (response.ok) {
     // The login page of a proxy is no answer of the server.

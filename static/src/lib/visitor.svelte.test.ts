@@ -149,3 +149,42 @@ it('a failed sign-out is reported', async () => {
   answers = [Response.json({ error: 'the file of users is locked' }, { status: 503 })];
   expect(await visitor.signOut(false)).toBe('The file of users is locked.');
 });
+
+/** Signs in with a link in a browser that has storage; returns that. */
+async function keepLink() {
+  const stored = new Map<string, string>();
+  vi.stubGlobal('localStorage', {
+    getItem: (key: string) => stored.get(key),
+    setItem: (key: string, value: string) => stored.set(key, value),
+    removeItem: (key: string) => stored.delete(key),
+  });
+  open('#/link/0a1b');
+  answers = [Response.json(NEEDED), Response.json(LOBBY)];
+  await visitor.load();
+  expect([...stored]).toEqual([['resources.link./under/', '0a1b']]);
+  return stored;
+}
+
+it('a kept link outlasts a server that is busy, and is forgotten when it has ended', async () => {
+  const stored = await keepLink();
+  visitor = new Visitor();
+  answers = [Response.json(NEEDED), Response.json({ error: 'busy' }, { status: 503 })];
+  expect(await visitor.load()).toBe(false);
+  answers = [Response.json(NEEDED), Response.json(LOBBY)];
+  expect(await visitor.load()).toBe(true);
+  expect(sent.at(-1)?.body).toEqual({ link: '0a1b' });
+  answers = [Response.json(NEEDED), Response.json({ error: 'ended' }, { status: 401 })];
+  expect(await visitor.load()).toBe(false);
+  expect(stored.size).toBe(0);
+});
+
+it('signing out, or in as a user, forgets the link', async () => {
+  let stored = await keepLink();
+  answers = [new Response(null, { status: 204 }), Response.json(NEEDED)];
+  await visitor.signOut(false);
+  expect([stored.size, visitor.mustSignIn]).toEqual([0, true]);
+  stored = await keepLink();
+  answers = [Response.json(ADA)];
+  await visitor.load();
+  expect(stored.size).toBe(0);
+});

@@ -4,6 +4,7 @@ import { Backoff } from './backoff';
 import type { Login } from './generated/Login';
 import type { Role } from './generated/Role';
 import { apiAddress, request, RequestError } from './request';
+import { loadChoice, storeChoice } from './stored';
 import * as words from './words/login';
 
 /** Each may do what those before it may. */
@@ -11,6 +12,12 @@ const ROLES: readonly Role[] = ['viewer', 'operator', 'admin'];
 
 /** The secret, and the view and query that the link opens. */
 const LINK = /^#\/link\/([0-9a-f]+)(\/[^?]*)?(\?.*)?$/;
+
+/**
+ * The name under which the browser keeps the secret of its link. A cookie ends after 400 days at most,
+ * or when a kiosk restarts, and nobody is at a wall display to open the link again.
+ */
+const keptLink = () => `link.${new URL(document.baseURI).pathname}`;
 
 export class Visitor {
   /** The last answer of the server. */
@@ -21,6 +28,9 @@ export class Visitor {
   #link: string | undefined;
   /** Counts calls of `load`, as only the last one asks again. */
   #loads = 0;
+  /** Counts the times that somebody signed in, which outdates an earlier answer. */
+  #signIns = 0;
+  #isRenewing = false;
   readonly #backoff = new Backoff();
 
   /** `undefined` where nobody has to sign in and no proxy names the user. */
@@ -93,11 +103,13 @@ export class Visitor {
 
   /**
    * Asks the server who looks, until it answers. A link with which the page was opened then signs
-   * its visitor in, unless they are signed in as a user. Returns whether that happened.
+   * its visitor in, unless they are signed in as a user. So does a kept link whose session is gone.
+   * Returns whether that happened.
    */
   async load(): Promise<boolean> {
     this.#loads += 1;
     const load = this.#loads;
+    const signIns = this.#signIns;
     let login: Login;
     try {
       login = (await this.#send('GET')) as Login;
@@ -107,13 +119,22 @@ export class Visitor {
       return load === this.#loads && (await this.load());
     }
     this.#backoff.reset();
-    const link = this.#link;
+    if (signIns !== this.#signIns && this.#link === undefined) return false;
+    const link = this.#link ?? (login.state === 'needed' ? loadChoice(keptLink()) : undefined);
     this.#link = undefined;
     const isByLink = login.can_sign_out && !login.can_sign_out_everywhere;
     const takesLink = login.state === 'needed' || isByLink;
     if (link !== undefined && takesLink && (await this.#signIn({ link }))) return true;
+    if (login.can_sign_out_everywhere) storeChoice(keptLink(), undefined);
     this.#login = login;
     return false;
+  }
+
+  /** Call this when a request finds no session: a cookie can end while the WebSocket stays open. */
+  renewLink(): void {
+    if (this.#isRenewing || !this.isSignedIn || loadChoice(keptLink()) === undefined) return;
+    this.#isRenewing = true;
+    void this.load().finally(() => (this.#isRenewing = false));
   }
 
   /** Returns whether the password was right; `problem` says why not. */
@@ -129,6 +150,7 @@ export class Visitor {
       if (!(error instanceof RequestError)) throw error;
       return words.failure(error.status, error.sentence);
     }
+    storeChoice(keptLink(), undefined);
     await this.load();
     return '';
   }
@@ -137,9 +159,13 @@ export class Visitor {
     this.problem = '';
     try {
       this.#login = (await this.#send('POST', '', proof)) as Login;
+      this.#signIns += 1;
+      storeChoice(keptLink(), proof['link']);
       return true;
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
+      const hasEnded = error.status === 401 && proof['link'] === loadChoice(keptLink());
+      if (hasEnded) storeChoice(keptLink(), undefined);
       this.problem = words.failure(error.status, error.sentence);
       return false;
     }

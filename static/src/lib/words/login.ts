@@ -27,8 +27,8 @@ export const NO_USERS = {
 export const OPEN_TO_OTHERS = {
   happened: 'This page has no login.',
   brief: 'Everyone who reaches it can use it.',
-  text: 'Everyone who reaches it sees every host and can silence alerts. Set RESOURCES_LOGIN=optional if that is intended, or add a user:',
-  command: ADD_USER,
+  text: 'Everyone who reaches it sees every host and can silence alerts. Set RESOURCES_LOGIN=optional if that is intended, or',
+  link: 'create the first admin',
 } as const;
 
 /** The server answers, but this page gets no WebSocket; `problem` is the server's sentence. */
@@ -39,8 +39,8 @@ export function refusedNotice(problem: string): Notice {
 
 export const ROLE_WORDS: Readonly<Record<Role, string>> = {
   viewer: 'Viewer: sees everything',
-  operator: 'Operator: also acknowledges alerts and silences hosts',
-  admin: 'Admin: also sees how to add machines',
+  operator: 'Operator: also handles alerts, silences and limits',
+  admin: 'Admin: also sets up notifications, checks, machines and people',
 };
 
 export const ACCOUNT = {

@@ -1,0 +1,237 @@
+/** People on the page: users, links and tokens, one's own password, and the first admin. */
+
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, it } from 'node:test';
+import { job } from './actions.mjs';
+import { overflow, startAll, until, useStage } from './harness.mjs';
+import { PASSWORD, useHub } from './settings.mjs';
+
+const PEOPLE = '#/settings?tab=people';
+
+describe('people on the page', () => {
+  const stage = useStage();
+  const hub = useHub(stage, () => ({ hosts: 2 }));
+
+  const button = (name, within = stage.page) => within.getByRole('button', { name, exact: true });
+  const dialog = () => stage.page.getByRole('dialog');
+  const row = (name) => stage.page.locator(`[data-account="${name}"]`);
+  const saved = () => stage.page.locator('[data-saved]');
+  const account = async (name) =>
+    (await hub.api('admin', 'GET', 'people')).body.accounts.find((one) => one.name === name);
+  const addUser = (name, role = 'viewer') =>
+    hub.api('admin', 'POST', 'people/users', { name, role, password: PASSWORD });
+  const signIn = (name, password) =>
+    fetch(`${hub.url}api/v1/session`, { method: 'POST', body: JSON.stringify({ name, password }) });
+
+  /** Goes from the fleet to a section of the settings. */
+  async function openSection(hands, section) {
+    await stage.page.locator('[data-host]').first().waitFor();
+    await hands.use(stage.page.getByRole('link', { name: 'Settings' }));
+    await hands.use(stage.page.getByRole('link', { name: section, exact: true }));
+  }
+
+  async function openPeople(hands) {
+    await hub.open('admin');
+    await openSection(hands, 'People');
+  }
+
+  job(stage, 'adds a user', 4, async (hands) => {
+    const name = `new/${hands.way}`;
+    await openPeople(hands);
+    await hands.use(button('Add a user'));
+    await hands.type(dialog().getByLabel('Name'), name);
+    await hands.type(dialog().getByLabel('Password'), PASSWORD);
+    await hands.use(button('Add as operator'));
+    await row(name).waitFor();
+    assert.equal((await (await signIn(name, PASSWORD)).json()).role, 'operator');
+  });
+
+  job(stage, 'changes a role', 4, async (hands) => {
+    const name = `new/${hands.way}`;
+    await openPeople(hands);
+    await hands.choose(row(name).getByRole('combobox'), 'Viewer');
+    await hands.use(button('Save role'));
+    await saved().waitFor();
+    assert.equal((await account(name)).role, 'viewer');
+  });
+
+  job(stage, 'signs a user out', 4, async (hands) => {
+    const name = `new/${hands.way}`;
+    await openPeople(hands);
+    await hands.use(button('Sign out', row(name)));
+    await saved().waitFor();
+    assert.equal((await account(name)).browsers, 0);
+  });
+
+  job(stage, 'sets a password', 4, async (hands) => {
+    const name = `new/${hands.way}`;
+    await openPeople(hands);
+    await hands.use(button('Set password', row(name)));
+    await hands.type(dialog().getByLabel('New password'), 'another horse');
+    await hands.use(button('Save'));
+    await saved().waitFor();
+    assert.equal((await signIn(name, 'another horse')).status, 200);
+  });
+
+  job(stage, 'changes the own password', 4, async (hands) => {
+    const { page } = stage;
+    const name = `new/${hands.way}`;
+    const data = { name, password: 'another horse' };
+    await page.request.post(`${hub.url}api/v1/session`, { data });
+    await page.goto(hub.url);
+    await openSection(hands, 'Account');
+    const form = page.getByRole('form', { name: 'Your password' });
+    await hands.type(form.getByLabel('Current password'), 'another horse');
+    await hands.type(form.getByLabel('New password', { exact: true }), 'a third horse');
+    await hands.type(form.getByLabel('Repeat the new password'), 'a third horse');
+    await hands.use(button('Change password'));
+    await page.getByText('Your password is changed.').waitFor();
+    assert.equal((await account(name)).browsers, 1);
+    assert.equal((await signIn(name, 'a third horse')).status, 200);
+    if (hands.way === 'mouse') await stage.isAccessible('account');
+  });
+
+  job(stage, 'removes a user', 4, async (hands) => {
+    const name = `new/${hands.way}`;
+    await openPeople(hands);
+    await hands.use(button('Remove', row(name)));
+    await hands.use(button('Remove', dialog()));
+    await row(name).waitFor({ state: 'detached' });
+    assert.equal((await signIn(name, 'a third horse')).status, 401);
+  });
+
+  job(stage, 'makes a token', 4, async (hands) => {
+    await openPeople(hands);
+    await hands.use(button('Make a token'));
+    await hands.type(dialog().getByLabel('Name'), `script-${hands.way}`);
+    await hands.use(button('Make as operator'));
+    const authorization = `Bearer ${await dialog().locator('code').textContent()}`;
+    const login = await fetch(`${hub.url}api/v1/session`, { headers: { authorization } });
+    assert.equal((await login.json()).role, 'operator');
+    await button('Copy').and(stage.page.locator(':focus')).waitFor();
+  });
+
+  job(stage, 'makes a link', 4, async (hands) => {
+    await openPeople(hands);
+    await hands.use(button('Make a link'));
+    await hands.type(dialog().getByLabel('Name'), `tv-${hands.way}`);
+    await hands.use(button('Make the link'));
+    const address = await dialog().locator('code').last().textContent();
+    if (hands.way === 'mouse') await stage.isAccessible('people-link');
+    await stage.page.context().clearCookies();
+    await stage.page.goto('about:blank');
+    await stage.page.goto(address);
+    await stage.page.locator('.wall [data-host]').first().waitFor();
+  });
+
+  job(stage, 'ends a link', 4, async (hands) => {
+    await openPeople(hands);
+    await hands.use(button('End', row(`tv-${hands.way}`)));
+    await hands.use(button('End', dialog()));
+    await saved().waitFor();
+    assert.equal(await account(`tv-${hands.way}`), undefined);
+  });
+
+  it('shows refusals at their fields, and fits a phone', async () => {
+    const page = await stage.useNewPage({ width: 390 });
+    stage.expect(/status of 40[09]/);
+    await hub.open('admin', `${PEOPLE}&show=new`);
+    await dialog().getByLabel('Name').fill('ADA');
+    await dialog().getByLabel('Password').fill('short');
+    await button('Add as admin').click();
+    await page.locator('[type=password][aria-invalid=true]:focus').waitFor();
+    await dialog().getByLabel('Password').fill(PASSWORD);
+    await page.keyboard.press('Enter');
+    await dialog().getByText('is taken by the user ada').waitFor();
+    await stage.isAccessible('people-new-phone');
+    await dialog().getByLabel('Name').fill('zoe');
+    await page.keyboard.press('Enter');
+    await row('zoe').waitFor();
+    assert.equal((await account('zoe')).role, 'viewer', 'Enter gives the lowest role');
+    await row('ada').getByRole('combobox').selectOption('viewer');
+    await button('Save role').click();
+    await row('ada').getByText('last admin').waitFor();
+    assert.equal(await row('ada').getByRole('combobox').inputValue(), 'admin');
+    assert.equal(await overflow(page), 0);
+    await stage.isAccessible('people-phone');
+  });
+
+  it('reports what another admin did meanwhile, and undoes a removal', async () => {
+    stage.expect(/status of 409/);
+    await addUser('eve');
+    await hub.open('admin', PEOPLE);
+    await button('Remove', row('eve')).click();
+    await hub.user('role', 'eve', 'operator');
+    await button('Remove', dialog()).click();
+    await dialog().getByText('Changed the role of eve from viewer to operator').waitFor();
+    await button('Remove', dialog()).click();
+    await row('eve').waitFor({ state: 'detached' });
+    await button('Add a user').and(stage.page.locator(':focus')).waitFor();
+    await button('Undo').click();
+    await row('eve').waitFor();
+    assert.equal((await signIn('eve', PASSWORD)).status, 200);
+    await stage.isAccessible('people');
+  });
+
+  it('offers people to no viewer, operator or link', async () => {
+    for (const role of ['viewer', 'operator', 'link']) {
+      await hub.open(role, `${PEOPLE}&show=new`);
+      const sections = stage.page.getByRole('navigation', { name: 'Sections of the settings' });
+      await sections.getByRole('link', { name: 'Limits' }).waitFor();
+      await stage.page.getByRole('button', { name: /^Signed in as/ }).waitFor();
+      const offers = (name) => sections.getByRole('link', { name }).count();
+      assert.deepEqual([await offers('People'), await offers('Account')], [0, +(role !== 'link')]);
+      assert.equal(await button('Add a user').count(), 0);
+      assert.equal((await hub.api(role, 'GET', 'people')).status, 403, role);
+    }
+  });
+
+  it('keeps a wall display going without its cookie, until its link ends', async () => {
+    const link = await hub.user('link', 'hall', '--until', '900d', '--wall', '--web', hub.url);
+    const wall = () => stage.page.locator('[data-live="true"] [data-host]').first().waitFor();
+    await stage.page.goto(link);
+    await wall();
+    const { origins } = await stage.page.context().storageState();
+    const page = await stage.useNewPage({ storageState: { cookies: [], origins } });
+    await page.goto(`${hub.url}#/wall`);
+    await wall();
+
+    stage.expect(/status of 401/);
+    await page.context().clearCookies();
+    await page.evaluate(() => (location.hash = '#/checks'));
+    await page.evaluate(() => (location.hash = '#/settings'));
+    await until(async () => (await page.context().cookies()).length === 1);
+
+    await hub.user('remove', 'hall');
+    await page.getByRole('form', { name: 'Sign in' }).waitFor();
+    assert.doesNotMatch(await page.evaluate(() => Object.keys(localStorage).join()), /link/);
+  });
+
+  for (const login of ['auto', 'required']) {
+    it(`adds the first admin with the printed code, with --login ${login}`, async (test) => {
+      const page = await stage.useNewPage({ width: login === 'auto' ? 1280 : 390 });
+      const folder = mkdtempSync(join(tmpdir(), 'resources-first-'));
+      test.after(() => rmSync(folder, { recursive: true, force: true }));
+      const args = ['--users', join(folder, 'users.sqlite'), '--login', login];
+      const server = stage.use(await startAll({ args }));
+      const code = () => /use the code ([0-9a-f-]+)/.exec(server.log)?.[1];
+      await until(code);
+      stage.expect(/status of 40[13]/);
+      await page.goto(server.url + PEOPLE);
+      const form = page.getByRole('form', { name: 'Create the first admin' });
+      await form.getByLabel('Code').fill('0000');
+      await form.getByLabel('Name').fill('anna');
+      await form.getByLabel('Password', { exact: true }).fill(PASSWORD);
+      await form.getByLabel('Repeat the password').fill(PASSWORD);
+      await page.keyboard.press('Enter');
+      await form.getByText('This is not the code').waitFor();
+      await stage.isAccessible(`first-admin-${login}`);
+      await form.getByLabel('Code').fill(code());
+      await page.keyboard.press('Enter');
+      await row('anna').getByText('you').waitFor();
+    });
+  }
+});

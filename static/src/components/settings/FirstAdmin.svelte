@@ -1,0 +1,114 @@
+<!-- Adds the first admin with the code from the server's log, and signs them in. -->
+<script lang="ts">
+  import { connection } from '../../lib/connection.svelte';
+  import type { FirstAdmin } from '../../lib/generated/FirstAdmin';
+  import type { FirstAdminState } from '../../lib/generated/FirstAdminState';
+  import { send } from '../../lib/settings/api';
+  import { Form, provideForm, refusal } from '../../lib/settings/form.svelte';
+  import { visitor } from '../../lib/visitor.svelte';
+  import { NO_USERS } from '../../lib/words/login';
+  import { FIRST_ADMIN, NEW, OBSTACLES, OWN_PASSWORD } from '../../lib/words/people';
+  import Command from '../Command.svelte';
+  import EmptyState from '../EmptyState.svelte';
+  import Field from './Field.svelte';
+  import FormProblem from './FormProblem.svelte';
+
+  /** `isAlone`: it stands in place of the form to sign in. */
+  const { isAlone = false }: { isAlone?: boolean } = $props();
+
+  const id = $props.id();
+  const form = provideForm(new Form());
+  let offer: FirstAdminState | undefined = $state();
+  let code = $state('');
+  let name = $state('');
+  let password = $state('');
+  let repeated = $state('');
+
+  void form.run(async () => {
+    offer = (await send<FirstAdmin>('GET', 'first-admin')).state;
+  });
+
+  async function submit(event: SubmitEvent) {
+    event.preventDefault();
+    // The page replaces this form as soon as there is a user.
+    const admin = { code, name: name.trim(), password };
+    await form.run(async () => {
+      if (password !== repeated) throw refusal(['repeated'], OWN_PASSWORD.differs);
+      await send('POST', 'first-admin', admin);
+      if (!(await visitor.signIn(admin.name, admin.password))) await visitor.load();
+      connection.retryNow();
+    });
+  }
+</script>
+
+{#if isAlone && offer === 'users_lost'}
+  <EmptyState {...NO_USERS} />
+{:else if offer === undefined}
+  <FormProblem {form} />
+{:else}
+  <form class="form" class:alone={isAlone} aria-labelledby={id} onsubmit={submit}>
+    <svelte:element this={isAlone ? 'h2' : 'h3'} {id} class="heading">
+      {FIRST_ADMIN.heading}
+    </svelte:element>
+    {#if offer === 'possible'}
+      <p>{FIRST_ADMIN.about}</p>
+      <p class="form-note">{FIRST_ADMIN.where}</p>
+      {#each FIRST_ADMIN.places as [place, command] (place)}
+        <div>
+          <p class="form-note">{place}</p>
+          <Command {command} />
+        </div>
+      {/each}
+      <p class="form-note">{FIRST_ADMIN.terminal}</p>
+      <Field label={FIRST_ADMIN.code} path={['code']} required bind:value={code} />
+      <Field label={NEW.name} path={['name']} autocomplete="username" required bind:value={name} />
+      <div class="form-row">
+        <Field
+          label={NEW.password}
+          path={['password']}
+          hint={NEW.passwordHint}
+          type="password"
+          autocomplete="new-password"
+          required
+          bind:value={password}
+        />
+        <Field
+          label={FIRST_ADMIN.repeated}
+          path={['repeated']}
+          type="password"
+          autocomplete="new-password"
+          required
+          bind:value={repeated}
+        />
+      </div>
+      <FormProblem {form} />
+      <div class="form-buttons">
+        <button type="submit" class="primary" aria-disabled={form.isBusy}
+          >{FIRST_ADMIN.submit}</button
+        >
+      </div>
+    {:else}
+      {@const { text, command } = OBSTACLES[offer]}
+      <p>{text}</p>
+      {#if command}<Command {command} />{/if}
+    {/if}
+  </form>
+{/if}
+
+<style>
+  form {
+    max-width: 38rem;
+  }
+
+  .heading {
+    margin: 0;
+  }
+
+  .alone {
+    margin: clamp(1rem, 5vh, 4rem) auto 0;
+    padding: 1.4rem 1.5rem 1.6rem;
+    background: var(--surface);
+    border: 1px solid var(--line);
+    border-radius: var(--radius);
+  }
+</style>

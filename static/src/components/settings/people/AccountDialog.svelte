@@ -1,0 +1,73 @@
+<!-- Sets a password, resets a second factor, or removes an account. -->
+<script lang="ts" module>
+  export type Action = 'password' | 'reset' | 'remove';
+</script>
+
+<script lang="ts">
+  import type { Person } from '../../../lib/generated/Person';
+  import type { Accounts } from '../../../lib/settings/people.svelte';
+  import { visitor } from '../../../lib/visitor.svelte';
+  import { CONFIRM, ROW } from '../../../lib/words/people';
+  import Field from '../Field.svelte';
+  import FormDialog from '../FormDialog.svelte';
+
+  interface Props {
+    person: Person;
+    action: Action;
+    accounts: Accounts;
+    closed: () => void;
+  }
+  const { person, action, accounts, closed }: Props = $props();
+
+  const { name, kind } = $derived(person);
+  const made = $derived(accounts.madeBy(name));
+  let password = $state('');
+  let keepsMade = $state(false);
+</script>
+
+{#if action === 'password'}
+  <FormDialog
+    heading={CONFIRM.password(name)}
+    submit={() => accounts.change(name, 'PUT', '/password', { password })}
+    {closed}
+  >
+    <Field
+      label={CONFIRM.newPassword}
+      path={['password']}
+      hint={CONFIRM.passwordHint(name)}
+      type="password"
+      autocomplete="new-password"
+      required
+      bind:value={password}
+    />
+  </FormDialog>
+{:else if action === 'reset'}
+  <FormDialog
+    heading={CONFIRM.reset(name)}
+    submit={() => accounts.change(name, 'DELETE', '/second-factor')}
+    submitLabel={ROW.reset}
+    isDangerous
+    {closed}
+  >
+    <p>{CONFIRM.resetText(name)}</p>
+  </FormDialog>
+{:else}
+  <FormDialog
+    heading={CONFIRM.remove(person)}
+    submit={() => accounts.change(name, 'DELETE', keepsMade ? '?keep_tokens=true' : '')}
+    submitLabel={kind === 'link' || kind === 'token' ? ROW.end : ROW.remove}
+    isDangerous
+    {closed}
+  >
+    <p>{CONFIRM.removeText[kind]}</p>
+    {#if made.length > 0}
+      <p>{CONFIRM.made(name, made)}</p>
+      {#if name !== visitor.name}
+        <label class="form-choice">
+          <input type="checkbox" bind:checked={keepsMade} />
+          {CONFIRM.keep}
+        </label>
+      {/if}
+    {/if}
+  </FormDialog>
+{/if}

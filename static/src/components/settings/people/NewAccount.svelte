@@ -1,0 +1,119 @@
+<!-- Adds a user, a link or a token, and shows a new secret once. Each role has a button. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import type { Role } from '../../../lib/generated/Role';
+  import type { Accounts } from '../../../lib/settings/people.svelte';
+  import { ROLE_WORDS } from '../../../lib/words/login';
+  import { GROUPS, NEW } from '../../../lib/words/people';
+  import Command from '../../Command.svelte';
+  import Field from '../Field.svelte';
+  import FormDialog from '../FormDialog.svelte';
+
+  interface Props {
+    kind: keyof typeof GROUPS;
+    accounts: Accounts;
+    closed: () => void;
+  }
+  const { kind, accounts, closed }: Props = $props();
+
+  const YEAR_MS = 365 * 86_400_000;
+  const inAYear = new Date(Date.now() + YEAR_MS).toISOString().slice(0, 10);
+
+  let name = $state('');
+  let password = $state('');
+  let until = $state(untrack(() => kind) === 'link' ? inAYear : '');
+  let secret: string | undefined = $state();
+  /** Enter in a field gives the lowest role. */
+  let role: Role = 'viewer';
+
+  const label = $derived(kind === 'user' ? NEW.add : NEW.make);
+  const address = $derived(new URL(`#/link/${secret ?? ''}`, document.baseURI).href);
+
+  async function submit(): Promise<boolean> {
+    // The last day ends where the admin is, not in UTC.
+    const end = until === '' ? {} : { until: new Date(`${until}T23:59:59`).toJSON() };
+    const more = { user: { role, password }, link: end, token: { role, ...end } }[kind];
+    ({ secret } = await accounts.add(kind, { name: name.trim(), ...more }));
+    return secret === undefined;
+  }
+
+  function submitAs(chosen: Role, button: HTMLButtonElement) {
+    role = chosen;
+    button.form?.requestSubmit();
+    role = 'viewer';
+  }
+
+  /** The button that had the focus is gone. */
+  function focusCopy(made: HTMLElement) {
+    made.querySelector('button')?.focus();
+  }
+</script>
+
+<FormDialog
+  heading={secret === undefined ? GROUPS[kind].add : NEW.made(kind, name.trim())}
+  submit={secret === undefined ? submit : undefined}
+  submitLabel={kind === 'link' ? NEW.makeLink : label('viewer')}
+  {closed}
+>
+  {#if secret === undefined}
+    <Field label={NEW.name} path={['name']} required bind:value={name} />
+    {#if kind === 'user'}
+      <Field
+        label={NEW.password}
+        path={['password']}
+        hint={NEW.passwordHint}
+        type="password"
+        autocomplete="new-password"
+        required
+        bind:value={password}
+      />
+    {:else}
+      <Field
+        label={NEW.until}
+        path={['until']}
+        hint={kind === 'token' ? `${NEW.untilHint} ${NEW.maker.token}` : NEW.maker.link}
+        type="date"
+        max="9998-12-31"
+        required={kind === 'link'}
+        bind:value={until}
+      />
+    {/if}
+    {#if kind !== 'link'}
+      <ul class="form-note">
+        {#each Object.values(ROLE_WORDS) as words (words)}<li>{words}</li>{/each}
+      </ul>
+    {/if}
+  {:else}
+    <div class="form" {@attach focusCopy}>
+      <p role="status">{NEW.once}</p>
+      {#if kind === 'link'}
+        <p class="form-note">{NEW.page}</p>
+        <Command command={address} />
+        <p class="form-note">{NEW.wall}</p>
+        <Command command="{address}/wall" />
+      {:else}
+        <Command command={secret} />
+        <p class="form-note">{NEW.header}</p>
+      {/if}
+    </div>
+  {/if}
+  {#snippet actions()}
+    {#if secret === undefined && kind !== 'link'}
+      {#each ['operator', 'admin'] as const as other (other)}
+        <button
+          type="button"
+          class="plain"
+          onclick={({ currentTarget }) => {
+            submitAs(other, currentTarget);
+          }}>{label(other)}</button
+        >
+      {/each}
+    {/if}
+  {/snippet}
+</FormDialog>
+
+<style>
+  ul {
+    padding-left: 1.1rem;
+  }
+</style>

@@ -1,0 +1,70 @@
+/** Users, links and tokens as reactive state, and the ways to change them. */
+
+import type { AccountEdited } from '../generated/AccountEdited';
+import type { People } from '../generated/People';
+import type { Person } from '../generated/Person';
+import type { SettingsOverview } from '../generated/SettingsOverview';
+import { RequestError } from '../request';
+import { failure } from '../words/settings';
+import { send } from './api';
+import { announce } from './saved';
+
+export class Accounts {
+  /** `undefined` until they are read. */
+  all: readonly Person[] | undefined = $state.raw();
+  isLocked = $state(false);
+  /** Why they could not be read. */
+  problem = $state('');
+
+  async load(): Promise<void> {
+    try {
+      const [people, { editing }] = await Promise.all([
+        send<People>('GET', 'people'),
+        send<SettingsOverview>('GET', 'settings'),
+      ]);
+      this.all = people.accounts;
+      this.isLocked = editing === 'locked';
+      this.problem = '';
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      this.problem = failure(error);
+    }
+  }
+
+  /** The links and tokens that end with the account `name`. */
+  madeBy(name: string): string[] {
+    const made = (this.all ?? []).filter((one) => one.made_by === name);
+    return made.flatMap((one) => [one.name, ...this.madeBy(one.name)]);
+  }
+
+  /** Adds an account. Throws `RequestError`. */
+  add(kind: 'user' | 'link' | 'token', body: object): Promise<AccountEdited> {
+    return this.#saving('POST', `${kind}s`, body);
+  }
+
+  /**
+   * Changes the account `name` as it is listed; a change of somebody else since then is a conflict.
+   * Throws `RequestError`.
+   */
+  change(name: string, method: string, part: string, body?: object): Promise<AccountEdited> {
+    const seen = this.all?.find((one) => one.name === name)?.revision;
+    const search = seen === undefined ? '' : `${part.includes('?') ? '&' : '?'}seen=${seen}`;
+    return this.#saving(method, `accounts/${encodeURIComponent(name)}${part}${search}`, body);
+  }
+
+  async #saving(method: string, path: string, body?: object): Promise<AccountEdited> {
+    const edited = await this.#sending(method, path, body);
+    const { id, can_undo: canUndo } = edited.change;
+    announce(canUndo ? () => this.#sending('POST', `changes/${id}/undo`) : undefined);
+    return edited;
+  }
+
+  /** Also a refusal reads the list again: it may name a change of somebody else. */
+  async #sending(method: string, path: string, body?: object): Promise<AccountEdited> {
+    try {
+      return await send<AccountEdited>(method, `people/${path}`, body);
+    } finally {
+      await this.load();
+    }
+  }
+}
