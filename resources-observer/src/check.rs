@@ -1,13 +1,15 @@
 //! Which rules file a check examines: on a machine with the observer's unit, that of the service.
 
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
+use resources_core::editing::{self, Part, SettingsDir};
 use resources_core::service::reload::Source;
 use resources_core::service::{Failure, Unit, read_text};
 
 use crate::alerts::Rules;
-use crate::reactions::Reactions;
-use crate::rules_file::{named_files, read_rules};
+use crate::reactions::{InForce, Reactions};
+use crate::rules_file::{RulesFile, named_files};
 
 const SERVICE: &str = "resources-observer";
 
@@ -45,34 +47,70 @@ pub(crate) fn source(named: Option<PathBuf>, default: Option<PathBuf>) -> Option
 /// # Errors
 /// When the file has a mistake, or the service cannot read it.
 pub fn check_rules(named: Option<&Path>, default: Option<&Path>) -> Result<Checked, Failure> {
-    let own = source(named.map(Path::to_owned), default.map(Path::to_owned));
-    let unit = Unit::adopt(SERVICE, own.is_some())?;
-    check(own, unit.as_ref())
+    check_rules_with_page(named, default, &SettingsDir::default())
 }
 
-fn check(own: Option<Source>, unit: Option<&Unit>) -> Result<Checked, Failure> {
+/// Like [`check_rules`], joined with the rules that were made on the page in `folder`.
+///
+/// # Errors
+/// As [`check_rules`], for both files.
+pub fn check_rules_with_page(
+    named: Option<&Path>,
+    default: Option<&Path>,
+    folder: &SettingsDir,
+) -> Result<Checked, Failure> {
+    let own = source(named.map(Path::to_owned), default.map(Path::to_owned));
+    let unit = Unit::adopt(SERVICE, own.is_some())?;
+    check(own, unit.as_ref(), folder)
+}
+
+fn check(
+    own: Option<Source>,
+    unit: Option<&Unit>,
+    folder: &SettingsDir,
+) -> Result<Checked, Failure> {
     let of_service = unit.and_then(rules_of);
-    let mut checked = Checked { is_of_service: unit.is_some(), ..Checked::default() };
-    let Some(source) = own.as_ref().or(of_service.as_ref()) else {
-        checked.heading = "No rules file is set, so these are the default rules.\n".to_owned();
-        return Ok(checked);
+    let source = own.as_ref().or(of_service.as_ref());
+    // Everybody may check a file of their own, also without the right to read the page's.
+    let is_there = |file: &PathBuf| match std::fs::File::open(file) {
+        Ok(_) => true,
+        Err(error) => error.kind() != ErrorKind::NotFound && own.is_none(),
+    };
+    let page = folder.of(Part::Rules.name()).map(|part| part.join(Part::Rules.file_name()));
+    let page = page.filter(is_there);
+    let folder = if page.is_some() { folder.clone() } else { SettingsDir::default() };
+    let InForce { rules, reactions } = editing::read(&RulesFile, source, &folder)?;
+    let mut heading = heading(source, of_service.as_ref(), unit)?;
+    if let Some(page) = page {
+        heading += &format!(" The page adds {}.", page.display());
+    }
+    heading.push('\n');
+    let reactions = reactions.unwrap_or_default();
+    Ok(Checked { rules, reactions, heading, is_of_service: unit.is_some() })
+}
+
+/// Says which file `source` is. That of the service must be readable by the service.
+fn heading(
+    source: Option<&Source>,
+    of_service: Option<&Source>,
+    unit: Option<&Unit>,
+) -> Result<String, Failure> {
+    let Some(source) = source else {
+        return Ok("No rules file is set, so these are the default rules.".to_owned());
     };
     let name = source.path.display();
-    if source.is_absent() {
-        checked.heading = format!("{name} does not exist, so these are the default rules.\n");
-        return Ok(checked);
-    }
-    (checked.rules, checked.reactions) = read_rules(&source.path)?;
     let real = |source: &Source| source.path.canonicalize().ok();
-    checked.heading = match unit {
-        None => format!("Checked {name}.\n"),
-        Some(unit) if of_service.as_ref().and_then(real) == real(source) => {
-            check_access(unit, &source.path)?;
-            format!("Checked {name}, the rules of {}.\n", unit.name())
+    Ok(match unit {
+        _ if source.is_absent() => {
+            format!("{name} does not exist, so these are the default rules.")
         }
-        Some(unit) => format!("Checked {name}, which {} does not use.\n", unit.name()),
-    };
-    Ok(checked)
+        None => format!("Checked {name}."),
+        Some(unit) if of_service.and_then(real) == real(source) => {
+            check_access(unit, &source.path)?;
+            format!("Checked {name}, the rules of {}.", unit.name())
+        }
+        Some(unit) => format!("Checked {name}, which {} does not use.", unit.name()),
+    })
 }
 
 /// Root reads every file, and the service does not.
@@ -96,7 +134,7 @@ mod tests {
                 default.display()
             );
             let unit = Unit::from_properties("resources-observer.service", &shown).unwrap();
-            check(own.map(Source::new), unit.as_ref())
+            check(own.map(Source::new), unit.as_ref(), &SettingsDir::default())
                 .map_or_else(|it| it.to_string(), |it| it.heading)
         };
         assert!(checked(None, "").contains("default does not exist"));

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Parser;
+use resources_core::editing::SettingsDir;
 use resources_core::service::{self, ServiceArgs};
 
 use crate::config::ObserverArgs;
@@ -28,6 +29,8 @@ pub struct CommandLine {
 
     #[command(flatten)]
     pub observer: ObserverArgs,
+    #[command(flatten)]
+    pub folder: SettingsDir,
     #[command(flatten)]
     pub service: ServiceArgs,
 }

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use resources_core::editing::{self, SettingsDir};
 use resources_core::service::Failure;
 use resources_core::text::Word;
 use resources_store::Location;
@@ -89,14 +90,30 @@ impl ObserverArgs {
     /// # Errors
     /// As [`settings`](Self::settings), unless the last good rules are stored beside the state.
     pub fn reloading(&self, default_rules: Option<&Path>) -> Result<ReloadingSettings, Failure> {
-        let Some(mut source) = source(self.rules.clone(), default_rules.map(Path::to_owned)) else {
-            return self.settings().map(Into::into);
-        };
+        self.editable(default_rules, &SettingsDir::default())
+    }
+
+    /// Like [`reloading`](Self::reloading), joined with the rules that are made on the page in `folder`.
+    ///
+    /// # Errors
+    /// As [`reloading`](Self::reloading).
+    pub fn editable(
+        &self,
+        default_rules: Option<&Path>,
+        folder: &SettingsDir,
+    ) -> Result<ReloadingSettings, Failure> {
+        let mut source = source(self.rules.clone(), default_rules.map(Path::to_owned));
         let state = self.location()?;
-        if let Location::File(path) = &state {
+        if let (Some(source), Location::File(path)) = (&mut source, &state) {
             source.copy = Some(path.with_added_extension("rules"));
         }
-        Ok(ReloadingSettings { in_force: source.follow(RulesFile)?, state, dry_run: self.dry_run })
+        // A dry run must not take the requests of the page from the observer beside it.
+        let in_force = if self.dry_run && folder.settings_dir.is_some() {
+            watch::channel(editing::read(&RulesFile, source.as_ref(), folder)?).1
+        } else {
+            editing::follow(RulesFile, source, folder)?
+        };
+        Ok(ReloadingSettings { in_force, state, dry_run: self.dry_run })
     }
 
     /// Where the state is stored.

@@ -104,7 +104,11 @@ fn any_at(value: &Value, path: &str, test: &dyn Fn(&Value) -> bool) -> bool {
         return test(value);
     }
     let (name, rest) = path.split_once('.').unwrap_or((path, ""));
-    value.get(name).is_some_and(|below| any_at(below, rest, test))
+    match value.get(name) {
+        Some(below) if any_at(below, rest, test) => true,
+        // The name of a label may have dots.
+        _ => !rest.is_empty() && value.get(path).is_some_and(|below| any_at(below, "", test)),
+    }
 }
 
 impl fmt::Display for Filter {

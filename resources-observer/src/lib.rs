@@ -34,7 +34,7 @@ mod state_writer;
 mod storage;
 mod zone;
 
-pub use check::{Checked, check_rules, rules_of};
+pub use check::{Checked, check_rules, check_rules_with_page, rules_of};
 pub use command_line::CommandLine;
 pub use config::{ObserverArgs, ReloadingSettings, Settings};
 #[doc(hidden)]

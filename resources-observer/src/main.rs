@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 use resources_core::service::{self, Failure};
 use resources_core::text::escape_direction_marks;
-use resources_observer::{CommandLine, check_rules};
+use resources_observer::{CommandLine, check_rules_with_page};
 use tokio_util::sync::CancellationToken;
 
 /// An analysis is some 40 allocations, made on one thread and freed on another, which the
@@ -25,7 +25,7 @@ fn start(args: &CommandLine) -> Result<(), Failure> {
         return check(args);
     }
     args.service.run(NAME, || {
-        let settings = args.observer.reloading(args.default_rules.as_deref())?;
+        let settings = args.observer.editable(args.default_rules.as_deref(), &args.folder)?;
         let rules = args.observer.rules.as_ref().or(args.default_rules.as_ref());
         tracing::info!(rules = rules.map(|file| file.display().to_string()), "watching hosts");
         Ok(async |bus, stop: CancellationToken| {
@@ -38,7 +38,8 @@ fn start(args: &CommandLine) -> Result<(), Failure> {
 /// Prints what the settings do, if they can be used.
 fn check(args: &CommandLine) -> Result<(), Failure> {
     args.service.log.init()?;
-    let checked = check_rules(args.observer.rules.as_deref(), args.default_rules.as_deref())?;
+    let (named, default) = (args.observer.rules.as_deref(), args.default_rules.as_deref());
+    let checked = check_rules_with_page(named, default, &args.folder)?;
     args.observer.location()?;
     args.service.bus.config(NAME).map_err(Failure::settings)?;
     let text = checked.heading + &checked.rules.explain() + &checked.reactions.explain();

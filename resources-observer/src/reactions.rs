@@ -33,23 +33,24 @@ mod router;
 pub(crate) mod secret;
 mod sender;
 mod service;
+mod trial;
 mod values;
 mod warnings;
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use resources_core::bus::{Link, Publisher};
+use resources_core::bus::Link;
 use resources_core::service::settings_file::{self, SettingsFileError};
-use resources_core::service::{Failure, now_ms};
 
 use tokio::sync::watch;
 
-use self::config::{Config, Reaction, position};
+pub(crate) use self::config::OF_PAGE;
+use self::config::{Config, Reaction};
 pub(crate) use self::in_force::InForce;
-use self::notification::Notification;
 pub(crate) use self::notifier::REPAIR;
-use self::sender::{Sender, Sent};
+use self::sender::Sender;
+pub(crate) use self::sender::reads_environment;
 pub use self::service::run;
 pub(crate) use self::service::{Wiring, run_with};
 
@@ -73,40 +74,6 @@ impl Reactions {
     /// Names the file, the line and what is allowed there.
     pub fn parse(path: &str, text: &str) -> Result<Self, SettingsFileError> {
         Ok(Self(settings_file::parse(path, text, config::parse)?.into()))
-    }
-
-    /// Sends an example alert through one reaction, once and now, and says what was sent and
-    /// answered. A service that opens an incident is sent its end, too.
-    ///
-    /// # Errors
-    /// When there is no such reaction, or the attempt failed for any of its receivers.
-    pub async fn test(&self, name: &str, publisher: &Publisher) -> Result<String, Failure> {
-        let index = position(&self.0.reactions, name).map_err(Failure::settings)?;
-        let (Reaction { sender, limits, .. }, page) =
-            (&self.0.reactions[index], self.0.page.as_ref());
-        let raised = Notification::made_up(name, now_ms(), page, false);
-        let cleared = limits.per_alert.then(|| raised.cleared(page));
-        let (mut lines, mut failures) = (Vec::new(), Vec::new());
-        for receiver in self.0.receivers.iter().filter(|receiver| receiver.reaction == index) {
-            for notification in [&raised].into_iter().chain(&cleared) {
-                let notification = self.0.timed(notification);
-                let sent =
-                    format!("  sent: {}", sender.shown(&notification).replace('\n', "\n        "));
-                match sender.send(&notification, receiver.address, publisher).await {
-                    Ok(Sent { how, answer, .. }) => {
-                        lines.extend([how, sent]);
-                        lines.extend((!answer.is_empty()).then(|| format!("  answer: {answer}")));
-                    }
-                    Err(error) => {
-                        failures.extend([format!("{} failed: {error}", sender.target()), sent]);
-                        break;
-                    }
-                }
-            }
-        }
-        let has_failed = !failures.is_empty();
-        let text = [failures, lines].concat().join("\n");
-        if has_failed { Err(Failure::failed(text)) } else { Ok(text) }
     }
 
     /// Sends the heartbeat of the rules file, if it has one, while `link` is up.

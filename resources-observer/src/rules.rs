@@ -34,6 +34,7 @@ pub(crate) use checks::CheckRule;
 pub(crate) use effective::{HostRules, SERVICE};
 pub(crate) use event::EventRule;
 use file::{Group, RulesFile};
+pub(crate) use file::{ITEM_ALIASES, METRIC_ALIASES};
 pub(crate) use findings::Findings;
 pub(crate) use kinds::{Flapping, PipelineRule};
 pub(crate) use limit::LimitRule;

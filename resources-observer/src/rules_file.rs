@@ -1,5 +1,11 @@
 //! The rules file as a whole: rules, reactions, and the files of secrets that it names.
 
+mod allowed;
+mod editable;
+mod join;
+#[cfg(test)]
+mod page_tests;
+
 use std::path::{Path, PathBuf};
 
 use resources_core::service::Failure;

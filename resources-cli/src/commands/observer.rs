@@ -6,8 +6,9 @@ use std::time::Duration;
 use clap::{Args, Subcommand};
 use resources_core::bus::{BusArgs, BusConfig};
 use resources_core::contract::{HostName, Labels};
+use resources_core::editing::SettingsDir;
 use resources_core::service::Failure;
-use resources_observer::{Checked, check_rules};
+use resources_observer::{Checked, check_rules_with_page};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
@@ -56,6 +57,9 @@ struct CheckArgs {
     /// A label of that host, such as `role=db`; may be repeated, or a list with commas.
     #[arg(long = "label", value_name = "NAME=VALUE", requires = "host", value_delimiter = ',')]
     labels: Vec<String>,
+
+    #[command(flatten)]
+    folder: SettingsDir,
 }
 
 #[derive(Debug, Args)]
@@ -67,6 +71,9 @@ struct TestArgs {
     /// The rules file it is in; without it that of resources-observer.service.
     #[arg(long, value_name = "FILE", env = "RESOURCES_RULES")]
     rules: Option<PathBuf>,
+
+    #[command(flatten)]
+    folder: SettingsDir,
 
     /// The broker, for a reaction that publishes.
     #[command(flatten)]
@@ -84,9 +91,9 @@ pub(crate) async fn run(args: ObserverArgs, stop: CancellationToken) -> Result<(
 }
 
 fn check(args: &CheckArgs) -> Result<(), Failure> {
-    let CheckArgs { rules, host, labels } = args;
+    let CheckArgs { rules, host, labels, folder } = args;
     let Checked { rules, reactions, heading, is_of_service, .. } =
-        check_rules(rules.as_deref(), None)?;
+        check_rules_with_page(rules.as_deref(), None, folder)?;
     let labels = Labels::parse(labels.iter().map(String::as_str))
         .map_err(|error| Failure::settings(format_args!("--label: {error}")))?;
     if is_of_service {
@@ -101,8 +108,9 @@ fn check(args: &CheckArgs) -> Result<(), Failure> {
 }
 
 async fn test(args: &TestArgs) -> Result<(), Failure> {
-    let Checked { reactions, is_of_service, .. } = check_rules(args.rules.as_deref(), None)?;
-    if args.rules.is_none() && !is_of_service {
+    let Checked { reactions, is_of_service, .. } =
+        check_rules_with_page(args.rules.as_deref(), None, &args.folder)?;
+    if args.rules.is_none() && args.folder.settings_dir.is_none() && !is_of_service {
         return Err(Failure::settings("name the rules file with --rules <FILE>"));
     }
     let config = if reactions.needs_broker(&args.name) {

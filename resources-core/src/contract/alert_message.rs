@@ -5,7 +5,7 @@ use std::ops::{Deref, DerefMut};
 use serde::{Deserialize, Serialize};
 
 use super::range::written;
-use super::{Alert, AlertState, Rejection, parse_object};
+use super::{Alert, AlertState, Labels, Rejection, parse_object};
 
 /// The whole message on `<host>.alert`. [`Alert`] reads the same bytes without the other fields.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -20,6 +20,9 @@ pub struct AlertMessage {
     /// The cause in words, where no metric explains the alert.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<Box<str>>,
+    /// The labels of its host, if that has any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub labels: Option<Box<Labels>>,
 }
 
 /// Why an alert was cleared.
@@ -96,7 +99,7 @@ impl AlertMessage {
     #[must_use]
     pub fn cleared(alert: Alert, reason: EndReason) -> Self {
         let alert = Alert { state: AlertState::Cleared, ..alert };
-        Self { alert, reason: Some(reason), note: None }
+        Self { reason: Some(reason), ..alert.into() }
     }
 
     /// Why the alert ended; `None` while it is raised. A publisher that names no reason reports a
@@ -115,18 +118,22 @@ impl AlertMessage {
         struct OtherFields {
             reason: Option<EndReason>,
             note: Option<Box<str>>,
+            labels: Option<serde_json::Value>,
         }
         let alert = Alert::decode(key, body)?;
         // Other publishers may use these names for fields of their own, which must not cost the alert.
-        let Ok(OtherFields { reason, note }) = parse_object(body) else { return Ok(alert.into()) };
+        let Ok(OtherFields { reason, note, labels }) = parse_object(body) else {
+            return Ok(alert.into());
+        };
         let note = note.filter(|note| written(note, Self::MAX_NOTE, "", "note").is_ok());
-        Ok(Self { alert, reason, note })
+        let labels = labels.and_then(|labels| serde_json::from_value(labels).ok());
+        Ok(Self { alert, reason, note, labels })
     }
 }
 
 impl From<Alert> for AlertMessage {
     fn from(alert: Alert) -> Self {
-        Self { alert, reason: None, note: None }
+        Self { alert, reason: None, note: None, labels: None }
     }
 }
 

@@ -51,6 +51,7 @@ type SharedRules = HashMap<Membership, Arc<HostRules>>;
 #[derive(Debug)]
 pub(super) struct Reported {
     pub(super) host: HostName,
+    pub(super) labels: Labels,
     pub(super) rules: Arc<HostRules>,
     pub(super) findings: Findings,
 }
@@ -403,7 +404,7 @@ impl Engine {
             for (name, host) in hosts.filter(|(_, host)| !host.is_removed()).take(most) {
                 host.is_reported = true;
                 let (rules, findings) = (Arc::clone(&host.rules), host.findings());
-                taken.push(Reported { host: name.clone(), rules, findings });
+                taken.push(Reported { host: name.clone(), labels: host.labels(), rules, findings });
             }
             self.has_unreported = taken.len() == most;
         }
@@ -433,6 +434,11 @@ impl Engine {
                 host.unusual.set_band(figure, band);
             }
         }
+    }
+
+    /// The labels of `host`, if it has any.
+    pub(super) fn labels_of(&self, host: &HostName) -> Option<Labels> {
+        Some(self.hosts.get(host)?.labels()).filter(|labels| !labels.is_empty())
     }
 
     /// Hosts judged.

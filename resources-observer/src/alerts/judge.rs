@@ -152,9 +152,17 @@ impl Judge {
         self.invalid += u64::from(judged.is_err());
         span.end_process(delivery, judged.err().map(|rejection| rejection.kind().into()));
         self.judging.observe(begun.elapsed().as_secs_f64());
-        self.alerts.extend(alerts.into_iter().map(|alert| (alert, Some(span.trace()))));
+        self.add(alerts, Some(span.trace()));
         if let Some(offset) = delivery.offset {
             self.last = Some((offset, delivery.body.clone()));
+        }
+    }
+
+    /// Keeps `alerts` until they are stored. They get the labels of their hosts, by which routes choose.
+    fn add(&mut self, alerts: Vec<AlertMessage>, trace: Option<TraceParent>) {
+        for mut alert in alerts {
+            alert.labels = self.engine.labels_of(&alert.host).map(Box::new);
+            self.alerts.push((alert, trace));
         }
     }
 
@@ -184,7 +192,7 @@ impl Judge {
                 delivery.topic
             );
         }
-        self.alerts.extend(alerts.into_iter().map(|alert| (alert, delivery.trace)));
+        self.add(alerts, delivery.trace);
     }
 
     pub(super) fn set_link(&mut self, is_up: bool, now_ms: u64) {
@@ -205,7 +213,7 @@ impl Judge {
             tracing::warn!("rules: {warning}");
         }
         HOSTS.set(as_gauge(self.engine.host_count()));
-        self.alerts.extend(alerts.into_iter().map(|alert| (alert, None)));
+        self.add(alerts, None);
     }
 
     /// Whether alerts wait to be stored, before which they must not be published.

@@ -70,11 +70,11 @@ fn reports(hosts: Hosts, reactions: &Reactions, known_since_ms: u64) -> Vec<Repo
     };
     let mut lines: HashMap<*const HostRules, Vec<RuleText>> = HashMap::new();
     let mut reports: Vec<Report> = Vec::new();
-    for Reported { host, rules, findings } in &hosts {
+    for Reported { host, labels, rules, findings } in &hosts {
         if findings.is_crowded {
             tracing::warn!(%host, "{host}: {}", Findings::crowded());
         }
-        let notifications = reactions.lines_of_host(host, rules);
+        let notifications = reactions.lines_of_host(host, labels, rules);
         let rules = match findings.is_empty() {
             true => &*lines.entry(Arc::as_ptr(rules)).or_insert_with(|| rules.lines(findings)),
             false => &rules.lines(findings),

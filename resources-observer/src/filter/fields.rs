@@ -130,6 +130,8 @@ impl Filter {
             }
             if field == "key" {
                 term.check_values(Values::Key(kind.pattern().trim_start_matches('#')))?;
+            } else if kind == Kind::Alert && term.is_of_label() {
+                term.check_values(Values::Text)?;
             } else if is_sample && name == "lists" {
                 let of_list = field.strip_prefix("lists.");
                 unknown.extend(of_list.filter(|path| !has_field::<List>(path)).map(|_| field));
@@ -149,17 +151,24 @@ impl Filter {
     }
 
     fn check(&self, event: &str, fields: &[(&str, Values)]) -> Result<(), String> {
-        self.0.iter().try_for_each(|term| term.check(event, fields))
+        let mut terms = self.0.iter().filter(|term| !term.is_of_label());
+        terms.try_for_each(|term| term.check(event, fields))
     }
 }
 
 impl Term {
+    fn is_of_label(&self) -> bool {
+        self.field.strip_prefix("labels.").is_some_and(|name| !name.is_empty())
+    }
+
     fn check(&self, event: &str, fields: &[(&str, Values)]) -> Result<(), String> {
         let field = &*self.field;
         let Some((_, values)) = fields.iter().find(|(name, _)| *name == field) else {
             let names: Vec<&str> = fields.iter().map(|(name, _)| *name).collect();
             let names = names.join(", ");
-            return Err(format!("filter: `{self}`: {event} has no field {field}; it has {names}"));
+            return Err(format!(
+                "filter: `{self}`: {event} has no field {field}; it has {names}, labels.NAME"
+            ));
         };
         self.check_values(*values)
     }
@@ -475,7 +484,7 @@ mod tests {
         }
         for (text, expected) in [
             ("levl=HIGH", "`levl=HIGH`: an alert has no field levl; it has host, state, level"),
-            ("host=a labels.role=db", "has no field labels.role"),
+            ("host=a role=db", "has no field role"),
             ("level=high", "`level=high`: level is one of LOW, MEDIUM, HIGH"),
             ("level=HIGH|hi*", "level is one of"),
             ("level!=high", "level is one of"),

@@ -87,7 +87,12 @@ pub(super) struct Reaction {
     pub(super) limits: Limits,
     /// How long a notification is retried.
     pub(super) retry_for: Duration,
+    /// Whether it was made on the page. Its errors then quote no answer.
+    pub(super) is_of_page: bool,
 }
+
+/// The key that marks a reaction of the page, once both files are joined.
+pub(crate) const OF_PAGE: &str = "of_page";
 
 /// The rest of a rules file. Its other keys are rules, which are read apart.
 #[derive(Deserialize)]
@@ -230,6 +235,7 @@ fn reaction(
     let Some(kind) = table.remove("type") else {
         return Err(Mistake::of(name, format!("it needs a type: {TYPES}")));
     };
+    let is_of_page = table.remove(OF_PAGE).map(read::<bool>).transpose()?.unwrap_or_default();
     let common = COMMON_KEYS.iter().filter_map(|key| table.remove_entry(*key)).collect();
     let common: CommonTable = read(Spanned::new(span.clone(), DeValue::Table(common)))?;
     let sender = Sender::read(&read(kind)?, Spanned::new(span, DeValue::Table(table)));
@@ -278,7 +284,7 @@ fn reaction(
         return Err(Mistake::at(at, reason));
     }
     let retry_for = Duration::from_millis(common.retry_for.map_or(retry_ms, |time| time.0));
-    Ok(Reaction { name: name.get_ref().as_ref().into(), sender, limits, retry_for })
+    Ok(Reaction { name: name.get_ref().as_ref().into(), sender, limits, retry_for, is_of_page })
 }
 
 fn route(table: Spanned<RouteTable>, reactions: &[Reaction]) -> Result<Route, Mistake> {

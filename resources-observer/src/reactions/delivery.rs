@@ -260,7 +260,7 @@ impl DeliveryWorker {
                 return Err(Stopped);
             }
             let assigned = assignment.borrow_and_update().clone();
-            let Reaction { name, sender, retry_for, .. } = assigned.reaction();
+            let Reaction { name, sender, retry_for, is_of_page, .. } = assigned.reaction();
             let address = assigned.config.receivers[assigned.receiver].address;
             let wait_until = next.max(*not_before()).filter(|until| *until > Instant::now());
             if let Some(until) = wait_until {
@@ -299,6 +299,7 @@ impl DeliveryWorker {
                     );
                     return Ok(Ok(()));
                 }
+                Err(error) if *is_of_page => SendError { cause: error.short_reason(), ..error },
                 Err(error) => error,
             };
             if let Retry::After(wait) = error.retry {

@@ -4,13 +4,13 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use humantime::format_duration;
-use resources_core::contract::{Alert, AlertKind, AlertState, HostName, Labels, Level, RuleText};
+use resources_core::contract::{Alert, AlertKind, AlertMessage, HostName, Labels, Level, RuleText};
 
 use super::Reactions;
 use super::config::{Config, PERIODS, Reaction};
 use super::notification::example;
 use super::outbox::{Limits, Rate};
-use super::route::{Route, Target, listeners, targets};
+use super::route::{Route, Target, as_cleared, listeners, targets};
 use crate::rules::{HostRules, Rules};
 
 impl Reactions {
@@ -69,44 +69,52 @@ impl Reactions {
         let shown = |RuleText { name, text, .. }: &RuleText| {
             format!("  {name:<10} {}\n", text.replace('\n', "\n               "))
         };
-        let lines = self.lines_of_host(host, &rules.for_host(host, labels));
+        let lines = self.lines_of_host(host, labels, &rules.for_host(host, labels));
         let mut text = format!("\nNotifications about {host}:\n");
         text.extend(lines.iter().map(shown));
         if let Ok(fleet) = HostName::new(Alert::PIPELINE) {
             text += "\nNotifications when no samples arrive from any host:\n";
-            text += &shown(&self.line("pipeline", &example(&fleet, AlertKind::Pipeline, None)));
+            text +=
+                &shown(&self.line("pipeline", &example(&fleet, AlertKind::Pipeline, None).into()));
         }
         if let Ok(checks) = HostName::new(Alert::CHECKS) {
             text += "\nNotifications about checks:\n";
             let down = example(&checks, AlertKind::Failed, Some("check:example"));
             let resource = Some("certificate:example".into());
             let certificate = Alert { resource, level: Some(Level::Medium), ..down.clone() };
-            text += &shown(&self.line("check", &down));
-            text += &shown(&self.line("certificate", &certificate));
+            text += &shown(&self.line("check", &down.into()));
+            text += &shown(&self.line("certificate", &certificate.into()));
         }
         text
     }
 
     /// A line for each kind of alert that `rules` can raise; none when there is no reaction.
-    pub(crate) fn lines_of_host(&self, host: &HostName, rules: &HostRules) -> Vec<RuleText> {
+    pub(crate) fn lines_of_host(
+        &self,
+        host: &HostName,
+        labels: &Labels,
+        rules: &HostRules,
+    ) -> Vec<RuleText> {
         if self.0.reactions.is_empty() {
             return Vec::new();
         }
         let line = |(name, kind, resource): (String, _, Option<String>)| {
-            self.line(&name, &example(host, kind, resource.as_deref()))
+            let mut alert = AlertMessage::from(example(host, kind, resource.as_deref()));
+            alert.labels = Some(labels.clone().into());
+            self.line(&name, &alert)
         };
         rules.examples().into_iter().map(line).collect()
     }
 
     /// Which reactions notify when `alert` is raised, and where that differs, of reminders and when
     /// it is cleared.
-    fn line(&self, name: &str, alert: &Alert) -> RuleText {
+    fn line(&self, name: &str, alert: &AlertMessage) -> RuleText {
         let routes = &self.0.routes;
         let raised = targets(routes, alert, None);
-        let reminder = Alert { repeat: Some(1), ..alert.clone() };
+        let mut reminder = alert.clone();
+        reminder.repeat = Some(1);
         let reminders = targets(routes, &reminder, None);
-        let end = Alert { state: AlertState::Cleared, ..alert.clone() };
-        let mut ends = targets(routes, &end, Some(alert));
+        let mut ends = targets(routes, &as_cleared(alert), Some(alert));
         for target in listeners(routes, &reminder, &reminders) {
             if !ends.iter().any(|known| known.reaction == target.reaction) {
                 ends.push(target);
@@ -152,8 +160,9 @@ fn words(reaction: &Reaction) -> String {
         true => "one notification for each alert, at once".to_owned(),
         false => format!("lists up to {listed} alerts in one notification"),
     };
+    let origin = if reaction.is_of_page { "; made on the page" } else { "" };
     format!(
-        "{}{rate}{parallel}; {lists}; retried for {}",
+        "{}{rate}{parallel}; {lists}; retried for {}{origin}",
         sender.target(),
         format_duration(*retry_for),
     )

@@ -305,7 +305,7 @@ impl Notifier {
     }
 
     /// Of the reactions that were `notified` of a raised alert, those that notify of its end.
-    fn listeners_of(&self, alert: &Alert, notified: &[Target]) -> Listeners {
+    fn listeners_of(&self, alert: &AlertMessage, notified: &[Target]) -> Listeners {
         let Config { reactions, routes, .. } = &*self.config;
         let mut found = listeners(routes, alert, notified);
         if failing_reaction(alert).is_some() {

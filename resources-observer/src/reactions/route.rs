@@ -70,7 +70,11 @@ impl Target {
 ///
 /// A cleared alert takes the routes that it took when it was `raised`: filters see its figures of
 /// that time, so that a route with `level=HIGH` also leads to the notification that it is over.
-pub(super) fn targets(routes: &[Route], alert: &Alert, raised: Option<&Alert>) -> Vec<Target> {
+pub(super) fn targets(
+    routes: &[Route],
+    alert: &AlertMessage,
+    raised: Option<&AlertMessage>,
+) -> Vec<Target> {
     if routes.is_empty() {
         return Vec::new();
     }
@@ -100,28 +104,40 @@ pub(super) fn targets(routes: &[Route], alert: &Alert, raised: Option<&Alert>) -
 
 /// Of the reactions that `notified` of a raised alert, those that notify of its end: where routes
 /// lead the same alert once it is cleared, so that `state=raised` leaves out ends.
-pub(super) fn listeners(routes: &[Route], alert: &Alert, notified: &[Target]) -> Vec<Target> {
-    let end = Alert { state: AlertState::Cleared, ..alert.clone() };
-    let mut ends = targets(routes, &end, None);
+pub(super) fn listeners(
+    routes: &[Route],
+    alert: &AlertMessage,
+    notified: &[Target],
+) -> Vec<Target> {
+    let mut ends = targets(routes, &as_cleared(alert), None);
     ends.retain(|end| notified.iter().any(|target| target.reaction == end.reaction));
     ends
 }
 
+/// `alert` with all its fields, once it is cleared.
+pub(super) fn as_cleared(alert: &AlertMessage) -> AlertMessage {
+    let mut end = alert.clone();
+    end.state = AlertState::Cleared;
+    end
+}
+
 /// The fields that filters see.
-fn fields(alert: &Alert, raised: Option<&Alert>) -> Value {
+fn fields(alert: &AlertMessage, raised: Option<&AlertMessage>) -> Value {
     let fields = match (alert.state, raised) {
-        (AlertState::Cleared, Some(raised)) => &Alert {
-            state: AlertState::Cleared,
-            timestamp_ms: alert.timestamp_ms,
-            ..raised.clone()
-        },
-        _ => alert,
+        (AlertState::Cleared, Some(raised)) => {
+            let mut end = as_cleared(raised);
+            end.timestamp_ms = alert.timestamp_ms;
+            serde_json::to_value(end)
+        }
+        _ => serde_json::to_value(alert),
     };
-    serde_json::to_value(fields).unwrap_or_default()
+    fields.unwrap_or_default()
 }
 
 #[cfg(test)]
 mod tests {
+    use resources_core::contract::Labels;
+
     use super::*;
     use crate::reactions::notification::Notification;
 
@@ -131,7 +147,8 @@ mod tests {
     }
 
     fn names(routes: &[Route], alert: &Alert, raised: Option<&Alert>) -> Vec<(usize, u64)> {
-        let found = targets(routes, alert, raised);
+        let raised = raised.cloned().map(AlertMessage::from);
+        let found = targets(routes, &alert.clone().into(), raised.as_ref());
         found.iter().map(|target| (target.reaction, target.group_ms)).collect()
     }
 
@@ -150,7 +167,7 @@ mod tests {
         let end = Alert { state: AlertState::Cleared, ..failed("ups:main") };
         let of_checks = |it| Alert { host: Alert::CHECKS.parse().unwrap(), ..failed(it) };
         for urgent in [of_checks("check:shop"), failed("cut-off")] {
-            let waits = targets(&routes, &urgent, None).into_iter();
+            let waits = targets(&routes, &urgent.into(), None).into_iter();
             let waits: Vec<_> = waits.map(|it| (it.group_ms, it.busy_group_ms)).collect();
             assert_eq!(waits, [(0, GROUP_MS), (7, 7)]);
         }
@@ -177,7 +194,21 @@ mod tests {
         let other = Alert { host: "other".parse().unwrap(), ..low };
         assert_eq!(names(&routes, &other, None), [(2, 0)]);
         let raised_only = [route("state=raised", &[0], 0, false)];
-        assert_eq!(targets(&raised_only, &cleared, Some(&high)), []);
-        assert_eq!(targets(&raised_only, &high, None).len(), 1);
+        assert_eq!(names(&raised_only, &cleared, Some(&high)), []);
+        assert_eq!(names(&raised_only, &high, None).len(), 1);
+    }
+
+    #[test]
+    fn a_route_chooses_by_the_labels_that_a_host_had_when_its_alert_was_raised() {
+        let plain = Notification::made_up("x", 0, None, false).alerts.remove(0).alert;
+        let mut raised = plain.clone();
+        raised.labels = Some(Labels::parse(["role=db", "k8s.io/zone=a"]).unwrap().into());
+        let routes = ["labels.role=db", "labels.role=web", "labels.k8s.io/zone=a"];
+        let routes: Vec<_> = (0..).zip(routes).map(|(to, it)| route(it, &[to], 0, false)).collect();
+        assert!(routes.iter().all(|route| route.filter.check_for(Kind::Alert).is_ok()));
+        let expected = [Target::new(0, 0), Target::new(2, 0)];
+        assert_eq!(targets(&routes, &raised, None), expected);
+        assert_eq!(targets(&routes, &as_cleared(&plain), Some(&raised)), expected);
+        assert_eq!(targets(&routes, &plain, None), []);
     }
 }

@@ -33,7 +33,7 @@ pub(super) type Listeners = BTreeMap<Box<str>, u64>;
 pub(super) struct NotifiedAlert {
     pub(super) alert: AlertMessage,
     /// The message that raised it, when it is known and another one.
-    pub(super) raised: Option<Alert>,
+    pub(super) raised: Option<AlertMessage>,
     /// When it is cleared: who was notified that it was raised.
     pub(super) listeners: Listeners,
     /// When it is cleared: who received that.
@@ -233,7 +233,7 @@ impl Router {
         self.changes.episodes.insert(alert.id.clone());
         if !is_skipped && !episode.acknowledged {
             episode.notified = Notified::Yes;
-            let raised = Some(episode.raised.alert.clone());
+            let raised = Some(episode.raised.clone());
             let notified = NotifiedAlert { raised, ..NotifiedAlert::new(alert, context.trace) };
             context.notified.push(notified);
         }
@@ -377,7 +377,7 @@ impl Episode {
     fn ended(self, cleared: AlertMessage, trace: Option<TraceParent>) -> NotifiedAlert {
         let Self { raised, listeners, beginnings, .. } = self;
         NotifiedAlert {
-            raised: Some(raised.alert),
+            raised: Some(raised),
             listeners,
             beginnings,
             ..NotifiedAlert::new(cleared, trace)

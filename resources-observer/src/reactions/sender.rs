@@ -6,6 +6,7 @@ mod exec;
 mod headers;
 mod preset;
 mod publish;
+mod short_reason;
 mod template;
 mod webhook;
 
@@ -28,6 +29,7 @@ pub(super) use self::exec::CANNOT_START;
 use self::exec::Exec;
 use self::preset::Preset;
 use self::publish::PublishTo;
+pub(crate) use self::template::reads_environment;
 use self::webhook::Webhook;
 use super::notification::{Listed, Notification};
 use super::values::read;

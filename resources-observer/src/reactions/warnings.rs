@@ -2,11 +2,15 @@
 
 use super::Reactions;
 use super::config::Config;
+use super::route::Route;
 
 impl Reactions {
     /// One line for each route that no alert reaches.
     pub(super) fn unreachable_routes(&self) -> impl Iterator<Item = String> {
-        let routes = &self.0.routes;
+        let Config { reactions, routes, .. } = &*self.0;
+        // The routes of the page stand in front and never stop. The numbers are those of the file.
+        let is_of_page = |route: &&Route| route.to.iter().all(|to| reactions[*to].is_of_page);
+        let routes = &routes[routes.iter().take_while(is_of_page).count()..];
         let last = routes.iter().position(|route| route.stop && route.filter.takes_everything());
         let reached = last.map_or(routes.len(), |at| at + 1);
         (reached + 1..=routes.len()).map(move |number| {

@@ -49,6 +49,8 @@ pub(crate) struct HostRules {
     pub(crate) quiet: Vec<QuietHours>,
     /// Whether it may be off at any time, without an alert.
     pub(crate) expected_offline: bool,
+    /// Whether all its rules are off.
+    pub(crate) paused: bool,
     /// That of rules which later tables add.
     repeat_ms: Option<u64>,
 }
@@ -75,6 +77,7 @@ impl Default for HostRules {
             depends_on: Parents::default(),
             quiet: Vec::new(),
             expected_offline: false,
+            paused: false,
             repeat_ms: None,
         });
         RULES.clone()
@@ -87,6 +90,9 @@ impl HostRules {
         let mut rules = Self::default();
         let usual_raise = rules.raise_of_swap();
         tables.for_each(|table| rules.apply(table));
+        if rules.paused {
+            return rules.turned_off();
+        }
         let is_written = |entry: &Entry| entry.memory_above.is_some() && !entry.key.is_empty();
         // A file with a limit for swap, and none for memory, asks for an alert at that limit.
         if rules.raise_of_swap() != usual_raise && !rules.metrics.rules.entries().any(is_written) {
@@ -96,6 +102,25 @@ impl HostRules {
         let all = [&rules.metrics.rules, &rules.states, &rules.lists];
         let need_survey = all.into_iter().flat_map(LimitRules::entries).any(|it| it.is_surveyed);
         Self { metrics: MetricRules::new(rules.metrics.rules), need_survey, ..rules }
+    }
+
+    /// These rules with each one off, so that a raised alert ends as it does when its rule is removed.
+    fn turned_off(mut self) -> Self {
+        self.metrics = MetricRules::new(LimitRules::default());
+        (self.states, self.lists) = Default::default();
+        self.events.clear();
+        for enabled in [
+            &mut self.filling.enabled,
+            &mut self.unusual.enabled,
+            &mut self.restarted.enabled,
+            &mut self.clock.enabled,
+            &mut self.shared_name.enabled,
+            &mut self.cut_off.enabled,
+        ] {
+            *enabled = false;
+        }
+        // It is then neither silent nor stopped, and does not count for the pipeline.
+        Self { expected_offline: true, ..self }
     }
 
     fn raise_of_swap(&self) -> Option<f64> {
@@ -132,6 +157,7 @@ impl HostRules {
         set(&mut self.depends_on, table.depends_on.clone());
         set(&mut self.quiet, table.quiet.clone());
         set(&mut self.expected_offline, table.expected_offline);
+        set(&mut self.paused, table.paused);
     }
 
     fn repeat_all(&mut self, Repeat(repeat): Repeat) {

@@ -125,6 +125,9 @@ impl HostRules {
 
     /// One line for each rule, with its `findings` on one host.
     pub(crate) fn lines(&self, findings: &Findings) -> Vec<RuleText> {
+        if self.paused {
+            return vec![RuleText::new("paused", "no alert is raised until the host is resumed")];
+        }
         let mut lines = self.lines_of_metrics(findings);
         lines.extend(self.lines_of_trends());
         lines.extend(self.lines_of_lists(findings));
@@ -145,6 +148,9 @@ impl HostRules {
         use AlertKind::{
             Clock, Failed, Filling, Flapping, Missing, Restarted, Silent, Stopped, Unusual,
         };
+        if self.paused {
+            return Vec::new();
+        }
         let expected_offline = self.expected_offline;
         let unusual = self.unusual.metrics.first().map_or("", |name| name);
         let fixed = [

@@ -24,6 +24,27 @@ use super::selector::Selector;
 use super::values::{EventName, FigureName, Repeat};
 use crate::zone::Zone;
 
+/// The keys that are other names of a pattern of metrics, in the order of the fields of `Table`.
+pub(crate) const METRIC_ALIASES: [(&str, &str); 9] = [
+    ("cpu", "cpu"),
+    ("memory", "memory"),
+    ("swap", "swap"),
+    ("disk", "disk:*"),
+    ("load", "load"),
+    ("iowait", "cpu_iowait"),
+    ("inodes", "inodes:*"),
+    ("temperature", "temperature"),
+    ("network", "network:*"),
+];
+
+/// The keys whose tables are by item, with the kind of those metrics.
+pub(crate) const ITEM_ALIASES: [(&str, &str); 4] = [
+    ("disks", "disk"),
+    ("temperatures", "temperature"),
+    ("networks", "network"),
+    ("figures", "figure"),
+];
+
 /// The whole file.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -98,6 +119,7 @@ pub(super) struct Table {
     pub(super) repeat: Option<Repeat>,
     pub(super) quiet: Option<Vec<QuietHours>>,
     pub(super) expected_offline: Option<bool>,
+    pub(super) paused: Option<bool>,
 }
 
 /// The entries of one table.
@@ -140,19 +162,20 @@ impl Table {
     /// The entries of the keys that are other names of a pattern.
     fn aliases(&self) -> impl Iterator<Item = Result<Entry, Mistake>> + use<> {
         let general = [
-            ("cpu", "cpu", &self.cpu),
-            ("memory", "memory", &self.memory),
-            ("swap", "swap", &self.swap),
-            ("disk", "disk:*", &self.disk),
-            ("load", "load", &self.load),
-            ("iowait", "cpu_iowait", &self.iowait),
-            ("inodes", "inodes:*", &self.inodes),
-            ("temperature", "temperature", &self.temperature),
-            ("network", "network:*", &self.network),
+            &self.cpu,
+            &self.memory,
+            &self.swap,
+            &self.disk,
+            &self.load,
+            &self.iowait,
+            &self.inodes,
+            &self.temperature,
+            &self.network,
         ];
-        let general = general.into_iter().filter_map(|(key, pattern, table)| {
-            Some(table.as_ref()?.entry(key, Selector::built_in(pattern)))
-        });
+        let general =
+            METRIC_ALIASES.into_iter().zip(general).filter_map(|((key, pattern), table)| {
+                Some(table.as_ref()?.entry(key, Selector::built_in(pattern)))
+            });
         let named = |kind: &str, item: &str, table: &LimitTable| {
             table.entry(
                 &key_of(&format!("{kind}s"), item),

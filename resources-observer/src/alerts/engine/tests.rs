@@ -14,6 +14,7 @@ mod lists;
 mod metrics;
 mod month;
 mod other_runs;
+mod paused;
 mod properties;
 mod removal;
 mod schedules;

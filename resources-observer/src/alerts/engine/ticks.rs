@@ -22,7 +22,9 @@ impl Engine {
             let before = alerts.len();
             let has_changed = if held.absence || !host.is_forgotten(&self.fleet, now_ms) {
                 host.tick(held, &self.fleet, &mut Context { host: &name, now_ms, alerts })
-            } else if self.rules.hosts_with_events().any(|named| *named == name) {
+            } else if !host.rules.paused
+                && self.rules.hosts_with_events().any(|named| *named == name)
+            {
                 host.forget_tracker();
                 true
             } else {

@@ -156,16 +156,23 @@ impl Notifier {
 
     /// The reactions that notify of `alert`. The failure of a reaction is never sent through that
     /// reaction, and when the routes lead it to no working reaction for people, it goes to all of those.
-    pub(super) fn targets_of(&self, alert: &Alert, raised: Option<&Alert>) -> Vec<Target> {
+    pub(super) fn targets_of(
+        &self,
+        alert: &AlertMessage,
+        raised: Option<&AlertMessage>,
+    ) -> Vec<Target> {
         let (reactions, routes) = (&self.config.reactions, &self.config.routes);
         let mut found = targets(routes, alert, raised);
         let Some(failing) = failing_reaction(alert) else { return found };
         found.retain(|target| *reactions[target.reaction].name != *failing);
-        let is_heard = found.iter().any(|&Target { reaction, .. }| {
+        let mut hearing = found.iter().map(|target| target.reaction).filter(|&reaction| {
             !matches!(reactions[reaction].sender, Sender::Log)
                 && self.failing_since_ms(reaction).is_none()
         });
-        if is_heard || alert.state == AlertState::Cleared {
+        let is_heard = hearing.clone().next().is_some();
+        // A route of the page must not take this alert from the reactions of the operator.
+        let is_heard_by_operator = hearing.any(|reaction| !reactions[reaction].is_of_page);
+        if is_heard_by_operator || alert.state == AlertState::Cleared {
             return found;
         }
         for (reaction, other) in reactions.iter().enumerate() {
@@ -174,6 +181,7 @@ impl Notifier {
             let own_routes = routes.iter().filter(|route| route.to.contains(&reaction));
             if let Some(group_ms) = own_routes.map(Route::usual_group_ms).min()
                 && is_for_people
+                && !(is_heard && other.is_of_page)
                 && *other.name != *failing
                 && !found.iter().any(|target| target.reaction == reaction)
             {

@@ -138,9 +138,7 @@ impl Template {
 
     /// The variables that it reads; `with_fields` as paths such as `secrets.key`.
     fn variables(&self, with_fields: bool) -> Result<HashSet<String>, String> {
-        let environment = Environment::empty();
-        let template = environment.template_from_named_str(NAME, &self.source);
-        Ok(template.map_err(|error| one_line(&error))?.undeclared_variables(with_fields))
+        variables_of(&self.source, with_fields)
     }
 
     /// Reads the secrets that it names. It gets no others.
@@ -212,6 +210,18 @@ impl Template {
         limits::render(environment, &self.source, self.form.escape(), context)
             .map_err(|error| self.secrets.masked(&one_line(&error)))
     }
+}
+
+fn variables_of(source: &str, with_fields: bool) -> Result<HashSet<String>, String> {
+    let environment = Environment::empty();
+    let template = environment.template_from_named_str(NAME, source);
+    Ok(template.map_err(|error| one_line(&error))?.undeclared_variables(with_fields))
+}
+
+/// Whether the template of a web hook would be given a variable of the environment.
+pub(crate) fn reads_environment(source: &str) -> bool {
+    let paths = variables_of(&limits::without_constant_products(source), true).unwrap_or_default();
+    paths.iter().any(|path| path.split('.').next() == Some(ENV))
 }
 
 /// Whether this error of [`Template::render`] may not occur with fewer alerts.

@@ -1,0 +1,67 @@
+//! What the page may not set in the rules. The parser finds every other mistake.
+
+use resources_core::editing::Refusal;
+use toml::{Table, Value};
+
+use crate::reactions::reads_environment;
+
+const KEYS: [&str; 8] =
+    ["default", "group", "host", "check", "reaction", "route", "page_url", "time_zone"];
+
+/// Checks the table of the `page` beside the operator's `own`.
+pub(super) fn check(own: &Table, page: &Table) -> Result<(), Refusal> {
+    if let Some(key) = page.keys().find(|key| !KEYS.contains(&key.as_str())) {
+        let reason = format!("the page sets only {}; use the rules file", KEYS.join(", "));
+        return Err(Refusal::at(&[key], reason));
+    }
+    for key in ["default", "host", "check", "reaction"] {
+        if page.get(key).is_some_and(|value| !value.is_table()) {
+            return Err(Refusal::at(&[key], "write a table"));
+        }
+    }
+    for key in ["group", "route"] {
+        let are_tables = |list: &Vec<Value>| list.iter().all(Value::is_table);
+        if page.get(key).is_some_and(|value| !value.as_array().is_some_and(are_tables)) {
+            return Err(Refusal::at(&[key], "write a list of tables"));
+        }
+    }
+    for (name, reaction) in page.get("reaction").and_then(Value::as_table).into_iter().flatten() {
+        check_reaction(own, name, reaction)?;
+    }
+    let routes = page.get("route").and_then(Value::as_array).into_iter().flatten();
+    routes.enumerate().try_for_each(|(index, route)| check_route(page, &index.to_string(), route))
+}
+
+pub(super) fn has_reaction(file: &Table, name: &str) -> bool {
+    file.get("reaction").is_some_and(|reactions| reactions.get(name).is_some())
+}
+
+fn check_reaction(own: &Table, name: &str, reaction: &Value) -> Result<(), Refusal> {
+    if has_reaction(own, name) {
+        let reason = "the rules file has a notification of this name; choose another name";
+        return Err(Refusal::at(&["reaction", name], reason));
+    }
+    let text = |key: &str| reaction.get(key).and_then(Value::as_str).unwrap_or_default();
+    if matches!(text("type").to_ascii_lowercase().as_str(), "exec" | "publish") {
+        let reason = "the page cannot run a program or publish a message; use the rules file";
+        return Err(Refusal::at(&["reaction", name, "type"], reason));
+    }
+    if reads_environment(text("template")) {
+        let reason = "the page cannot name a variable; write the value itself";
+        return Err(Refusal::at(&["reaction", name, "template"], reason));
+    }
+    Ok(())
+}
+
+fn check_route(page: &Table, index: &str, route: &Value) -> Result<(), Refusal> {
+    if route.get("stop").and_then(Value::as_bool) == Some(true) {
+        let reason = "a route of the page cannot stop those of the rules file; use `where` instead";
+        return Err(Refusal::at(&["route", index, "stop"], reason));
+    }
+    let mut names = route.get("to").and_then(Value::as_array).into_iter().flatten();
+    if names.any(|name| !name.as_str().is_some_and(|name| has_reaction(page, name))) {
+        let reason = "a route of the page leads only to notifications that were made on the page";
+        return Err(Refusal::at(&["route", index, "to"], reason));
+    }
+    Ok(())
+}

@@ -1,0 +1,91 @@
+//! The rules as a part that the page edits.
+
+use resources_core::editing::{Editable, Part, Refusal, Trial};
+use toml::Table;
+use url::Url;
+
+use super::{RulesFile, allowed, join};
+use crate::reactions::InForce;
+
+/// The keys of a reaction that hold no secret. Any other key is hidden, also one that is added later.
+const PUBLIC: [&str; 19] = [
+    "type",
+    "rate",
+    "retry_for",
+    "parallel",
+    "list",
+    "per_alert",
+    "priority",
+    "timeout",
+    "method",
+    "content_type",
+    "chat",
+    "topic",
+    "room",
+    "server",
+    "port",
+    "tls",
+    "hello",
+    "from",
+    "to",
+];
+
+/// The keys of a reaction that are tables, each of whose values is a secret of its own.
+const TABLES: [&str; 4] = ["headers", "secrets", "env", "oauth"];
+
+/// A template decides where its secrets are written, and could write them into an error.
+const ADDRESSES: [&str; 8] =
+    ["type", "url", "proxy", "server", "port", "tls", "method", "template"];
+
+impl Editable for RulesFile {
+    const PART: Part = Part::Rules;
+
+    fn join(&self, own: Table, page: Table) -> Result<Table, Refusal> {
+        allowed::check(&own, &page)?;
+        Ok(join::both(own, page))
+    }
+
+    fn give_way(own: &Table, page: &mut Table) {
+        join::remove_clashes(own, page);
+    }
+
+    fn is_secret(path: &[&str]) -> bool {
+        match path {
+            // It may have an access link in it.
+            ["page_url"] => true,
+            ["heartbeat", key] => *key != "every",
+            ["reaction", _, key] => !PUBLIC.contains(key) && !TABLES.contains(key),
+            ["reaction", _, table, key] => {
+                TABLES.contains(table) && (*table, *key) != ("oauth", "scope")
+            }
+            _ => false,
+        }
+    }
+
+    fn hint(path: &[&str], secret: &str) -> Option<String> {
+        let is_url = matches!(
+            path,
+            ["page_url"]
+                | ["heartbeat", "url" | "proxy"]
+                | ["reaction", _, "url" | "proxy"]
+                | ["reaction", _, "oauth", "token_url" | "proxy"]
+        );
+        let url: Url = secret.parse().ok().filter(|_| is_url)?;
+        url.has_host().then(|| url.origin().ascii_serialization())
+    }
+
+    fn is_address(path: &[&str]) -> bool {
+        match path {
+            ["reaction", _, key] => ADDRESSES.contains(key),
+            ["reaction", _, "oauth", key] => {
+                !matches!(*key, "client_id" | "client_secret" | "scope")
+            }
+            _ => false,
+        }
+    }
+
+    fn trial(&self, settings: InForce, name: &str) -> Result<Trial, Refusal> {
+        let trial = settings.reactions.unwrap_or_default().trial(name);
+        trial.map_err(|reason| Refusal::at(&["reaction", name], reason))
+    }
+}

@@ -1,0 +1,115 @@
+//! Joins the operator's table of rules and the page's into one.
+//!
+//! In a table that both have, such as `[host.db-1]`, a key of the page replaces the operator's.
+
+use resources_core::editing::overlay;
+use resources_core::metric::MetricName;
+use toml::{Table, Value};
+
+use super::allowed::has_reaction;
+use crate::reactions::OF_PAGE;
+use crate::rules::{ITEM_ALIASES, METRIC_ALIASES};
+
+/// Keys that only make sense together, so that one of the page replaces all of the operator's.
+const TOGETHER: [&[&str]; 3] = [
+    &["raise", "clear", "raise_below", "clear_above"],
+    &["every", "at", "days", "day_of_month", "zone"],
+    // Two names of one key of `unusual`.
+    &["metrics", "figures"],
+];
+
+/// Values that may be tables or lists of tables, and are replaced as a whole.
+const WHOLE: [&str; 2] = ["depends_on", "quiet"];
+
+/// `page` has passed [`check`](super::allowed::check).
+pub(super) fn both(mut own: Table, mut page: Table) -> Table {
+    make_room(own.get_mut("default"), page.get("default"));
+    for key in ["host", "check"] {
+        for (name, table) in page.get(key).and_then(Value::as_table).into_iter().flatten() {
+            make_room(own.get_mut(key).and_then(|tables| tables.get_mut(name)), Some(table));
+        }
+    }
+    let reactions = page.get_mut("reaction").and_then(Value::as_table_mut).into_iter().flatten();
+    for reaction in reactions.filter_map(|(_, reaction)| reaction.as_table_mut()) {
+        reaction.insert(OF_PAGE.to_owned(), Value::Boolean(true));
+    }
+    let groups = [take_list(&mut own, "group"), take_list(&mut page, "group")].concat();
+    // The page's routes never stop, so in front they cut off no route, and none cuts them off.
+    let routes = [take_list(&mut page, "route"), take_list(&mut own, "route")].concat();
+    own.insert("group".to_owned(), Value::Array(groups));
+    own.insert("route".to_owned(), Value::Array(routes));
+    overlay(&mut own, page);
+    own
+}
+
+/// Removes the reactions of `page` whose names the operator uses, and the routes to them.
+pub(super) fn remove_clashes(own: &Table, page: &mut Table) {
+    if let Some(reactions) = page.get_mut("reaction").and_then(Value::as_table_mut) {
+        reactions.retain(|name, _| !has_reaction(own, name));
+    }
+    let Some(routes) = page.get_mut("route").and_then(Value::as_array_mut) else { return };
+    routes.retain_mut(|route| {
+        let Some(names) = route.get_mut("to").and_then(Value::as_array_mut) else { return true };
+        names.retain(|name| !name.as_str().is_some_and(|name| has_reaction(own, name)));
+        !names.is_empty()
+    });
+}
+
+fn take_list(table: &mut Table, key: &str) -> Vec<Value> {
+    match table.remove(key) {
+        Some(Value::Array(list)) => list,
+        _ => Vec::new(),
+    }
+}
+
+/// Removes the keys from a table of rules that the page's table of the same scope replaces.
+fn make_room(own: Option<&mut Value>, page: Option<&Value>) {
+    let own = own.and_then(Value::as_table_mut);
+    let (Some(own), Some(mut page)) = (own, page.and_then(Value::as_table).cloned()) else {
+        return;
+    };
+    own.retain(|key, _| !(WHOLE.contains(&key) && page.contains_key(key)));
+    let of_page = rules_in(&mut page);
+    for (subject, rule) in rules_in(own) {
+        for (_, replacing) in of_page.iter().filter(|(other, _)| *other == subject) {
+            rule.retain(|key, _| !replaces(replacing, key));
+        }
+    }
+}
+
+fn replaces(rule: &Table, key: &str) -> bool {
+    let together = TOGETHER.iter().filter(|keys| keys.contains(&key));
+    rule.contains_key(key) || together.copied().flatten().any(|key| rule.contains_key(*key))
+}
+
+/// Each rule of a table with its subject. That is the same for `cpu` and for `metrics.cpu`.
+fn rules_in(table: &mut Table) -> Vec<(String, &mut Table)> {
+    let mut rules = Vec::new();
+    for (key, value) in table.iter_mut() {
+        let Some(below) = value.as_table_mut() else { continue };
+        let key = key.as_str();
+        let kind = ITEM_ALIASES.iter().find(|(alias, _)| *alias == key).map(|(_, kind)| *kind);
+        if kind.is_none() && !matches!(key, "metrics" | "states" | "events") {
+            rules.push((subject_of(key), below));
+            continue;
+        }
+        for (name, rule) in below.iter_mut() {
+            let subject = match (kind, key) {
+                (Some(kind), _) => format!("metrics {kind}:{name}"),
+                (None, "metrics") => format!("metrics {}", MetricName::of_resource(name)),
+                (None, "states") if !name.contains(':') => format!("states {name}:*"),
+                _ => format!("{key} {name}"),
+            };
+            rules.extend(rule.as_table_mut().map(|rule| (subject, rule)));
+        }
+    }
+    rules
+}
+
+fn subject_of(key: &str) -> String {
+    match METRIC_ALIASES.iter().find(|(alias, _)| *alias == key) {
+        Some((_, pattern)) => format!("metrics {pattern}"),
+        None if key == "services" => "states service:*".to_owned(),
+        None => key.to_owned(),
+    }
+}

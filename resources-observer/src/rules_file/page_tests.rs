@@ -1,0 +1,195 @@
+//! The rules of the page beside the operator's.
+
+use resources_core::contract::Labels;
+use resources_core::editing::{Editable as _, Refusal};
+use resources_core::service::reload::Format as _;
+use serde_json::Value;
+
+use super::RulesFile;
+use crate::reactions::InForce;
+
+const PHONE: &str = "reaction.phone = { type = 'ntfy', url = 'http://127.0.0.1:1/topic' }\n";
+
+fn try_join(own: &str, page: &str) -> Result<InForce, Refusal> {
+    let both = RulesFile.join(own.parse().unwrap(), page.parse().unwrap())?;
+    let parsed = RulesFile.parse("r.toml", &toml::to_string(&both).unwrap());
+    parsed.map_err(|failure| Refusal::at(&["parser"], failure))
+}
+
+/// The rules and notifications of the host `web` in words.
+fn words(own: &str, page: &str) -> String {
+    let InForce { rules, reactions } = try_join(own, page).unwrap();
+    let (host, labels) = ("web".parse().unwrap(), Labels::default());
+    let of_rules = rules.explain_host(&host, &labels);
+    let (_, of_rules) = of_rules.split_once('\n').unwrap();
+    of_rules.to_owned() + &reactions.unwrap().explain_host_with(&host, &labels, &rules)
+}
+
+#[test]
+fn a_key_of_the_page_replaces_the_operators_under_any_of_its_names() {
+    for (own, page, expected) in [
+        (
+            "cpu = { raise = 95, clear = 90, hold = '9m' }",
+            "cpu.raise = 70",
+            "cpu = { raise = 70, hold = '9m' }",
+        ),
+        ("metrics.cpu = { raise = 95, clear = 90 }", "cpu.raise = 70", "cpu.raise = 70"),
+        (
+            "cpu = { raise = 95, hold = '9m' }",
+            "cpu.hold = '1m'",
+            "cpu = { raise = 95, hold = '1m' }",
+        ),
+        ("metrics.'disk:/var'.raise = 95", "disks.'/var'.raise = 70", "disks.'/var'.raise = 70"),
+        ("metrics.cpu_iowait.enabled = false", "iowait.enabled = true", "iowait.enabled = true"),
+        ("states.service.hold = '9m'", "services.hold = '2m'", "services.hold = '2m'"),
+        (
+            "events.x = { at = '03:00', days = 'mon' }",
+            "events.x.every = '1h'",
+            "events.x.every = '1h'",
+        ),
+        ("depends_on.host = 'a'", "depends_on.check = 'b'", "depends_on.check = 'b'"),
+        ("quiet = [{ from = '01:00', to = '02:00' }]", "quiet = []", "quiet = []"),
+    ] {
+        for table in ["[default]", "[host.web]"] {
+            let [own, page, expected] = [own, page, expected].map(|it| format!("{table}\n{it}"));
+            let joined = words(&own, &page);
+            // A pattern under `metrics` that is left without keys still gets a line.
+            let expected = words(&expected, "");
+            assert!(
+                expected.lines().all(|line| joined.contains(line)),
+                "{page}:\n{joined}\n{expected}"
+            );
+            assert_ne!(joined, words(&own, ""), "{page}");
+        }
+    }
+}
+
+#[test]
+fn a_narrower_scope_of_the_operator_wins_and_the_groups_of_the_page_come_last() {
+    let raise = |percent: u8| words(&format!("default.cpu.raise = {percent}"), "");
+    let group = |percent: u8| format!("group = [{{ hosts = '*', rules.cpu.raise = {percent} }}]");
+    assert_eq!(words(&group(60), "default.cpu.raise = 70"), raise(60));
+    assert_eq!(words(&group(60), &group(70)), raise(70));
+    assert_eq!(words(&group(60), "group = []"), raise(60));
+    assert_eq!(words("host.web.cpu.raise = 50", &group(70)), raise(50));
+}
+
+#[test]
+fn the_routes_of_both_files_leave_each_other_alone() {
+    let own = "reaction.ops.type = 'log'\nroute = [{ to = ['ops'], stop = true }]";
+    let both = words(own, &format!("{PHONE}route = [{{ to = ['phone'] }}]"));
+    assert!(both.contains("phone, grouped for 30s; ops, grouped for 30s"), "{both}");
+    assert_eq!(words(own, "route = []"), words(own, ""));
+}
+
+#[test]
+fn the_page_cannot_reach_into_the_hub_or_the_operators_notifications() {
+    let own = "reaction.ops.type = 'log'";
+    let hook = "reaction.a = { type = 'webhook', url = 'http://127.0.0.1:1/', template";
+    for (page, field) in [
+        ("heartbeat.url = 'http://127.0.0.1:1/'", "heartbeat"),
+        ("pipeline.enabled = false", "pipeline"),
+        ("default = []", "default"),
+        ("reaction.ops.rate = '1/day'", "reaction.ops"),
+        ("reaction.a = { type = 'EXEC', command = ['/bin/true'] }", "reaction.a.type"),
+        ("reaction.a = { type = 'publish', key = 'a' }", "reaction.a.type"),
+        (format!("{hook} = '{{{{ env.PATH }}}}' }}").as_str(), "reaction.a.template"),
+        (
+            "reaction.a = { type = 'gotify', url = 'http://127.0.0.1:1/', token = ['PATH'] }",
+            "parser",
+        ),
+        ("route = [{ to = ['ops'] }]", "route.0.to"),
+        ("route = [['kind=silent', ['ops'], '0s', true]]", "route"),
+        (format!("{PHONE}route = [{{ to = ['phone'], stop = true }}]").as_str(), "route.0.stop"),
+    ] {
+        assert_eq!(try_join(own, page).expect_err(page).field.join("."), field, "{page}");
+    }
+}
+
+#[test]
+fn a_name_that_the_operator_takes_costs_only_that_notification() {
+    let page = format!(
+        "{PHONE}reaction.ops.type = 'log'\nroute = [{{ to = ['ops'] }}, {{ to = ['ops', 'phone'] }}]"
+    );
+    let mut page = page.parse().unwrap();
+    RulesFile::give_way(&"reaction.ops.type = 'log'".parse().unwrap(), &mut page);
+    assert_eq!(
+        page,
+        format!("{PHONE}route = [{{ to = ['phone'] }}]").parse::<toml::Table>().unwrap()
+    );
+}
+
+#[test]
+fn secrets_of_all_kinds_are_hidden_and_a_hint_has_only_the_server() {
+    let is_secret = |path: &str| RulesFile::is_secret(&path.split('.').collect::<Vec<_>>());
+    let keys = "url proxy token key user password secret template command headers.A secrets.a env.A \
+                oauth.client_secret oauth.token_url";
+    for key in keys.split_whitespace() {
+        assert!(is_secret(&format!("reaction.a.{key}")), "{key}");
+    }
+    assert!(is_secret("heartbeat.url") && is_secret("page_url") && !is_secret("reaction.a.type"));
+    let url = "https://me:word@chat.example.com:8443/hook/key?key=1";
+    let hint = |key| RulesFile::hint(&["reaction", "a", key], url);
+    assert_eq!(hint("url").as_deref(), Some("https://chat.example.com:8443"));
+    assert_eq!(hint("token"), None);
+}
+
+#[tokio::test]
+async fn a_trial_runs_no_program_of_the_operator() {
+    let own = "reaction.run = { type = 'exec', command = ['/bin/sh'] }\nreaction.note.type = 'log'";
+    let trial = |name| RulesFile.trial(try_join(own, "").unwrap(), name);
+    assert!(trial("run").err().unwrap().reason.contains("cannot run a program"));
+    assert!(trial("none").is_err());
+    assert_eq!(trial("note").unwrap().await.unwrap(), "it is in the log");
+}
+
+/// The names in backticks in the parser's answer to a key or a type that it does not know.
+fn known_keys(kind: &str) -> Vec<String> {
+    let text = format!("reaction.a = {{ type = '{kind}', zzz = 1 }}");
+    let reason = try_join("", &text).unwrap_err().reason;
+    reason.split('`').skip(3).step_by(2).map(str::to_owned).collect()
+}
+
+/// The page makes its forms from `services.json`.
+#[test]
+fn the_forms_of_the_page_have_every_service_with_its_keys() {
+    // Rare keys that only files and the API set.
+    const NO_FIELD: &str = "headers secrets oauth proxy timeout hello subject body rate retry_for \
+                            parallel list per_alert priority";
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../static/src/lib/words/services.json");
+    let services: Vec<Value> = serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap();
+    let mut offered: Vec<_> = services.iter().map(|it| it["type"].as_str().unwrap()).collect();
+    offered.extend(["exec", "publish", "log"]);
+    offered.sort_unstable();
+    let reason = try_join("", "reaction.a = {}").unwrap_err().reason;
+    let mut types: Vec<_> = reason.split('"').skip(1).step_by(2).collect();
+    types.sort_unstable();
+    assert_eq!(offered, types);
+    for service in &services {
+        let (kind, fields) =
+            (service["type"].as_str().unwrap(), service["fields"].as_array().unwrap());
+        let key = |field: &Value| field["key"].as_str().unwrap().to_owned();
+        let is_required = |field: &&Value| field["optional"] != true;
+        let is_good = |fields: Vec<&Value>| {
+            let lines = fields.into_iter().map(|it| format!("{} = {}\n", key(it), it["example"]));
+            try_join("", &format!("[reaction.a]\ntype = '{kind}'\n{}", lines.collect::<String>()))
+        };
+        is_good(fields.iter().collect()).expect(kind);
+        is_good(fields.iter().filter(is_required).collect()).expect(kind);
+        for field in fields {
+            let is_secret = RulesFile::is_secret(&["reaction", "a", key(field).as_str()]);
+            assert_eq!(field["secret"] == true, is_secret, "{kind}: {field}");
+            let others = fields.iter().filter(|other| *other != field).collect();
+            assert!(!is_required(&field) || is_good(others).is_err(), "{kind} needs no {field}");
+        }
+        let known = known_keys(kind);
+        assert!(known.len() > 5, "{kind}: {known:?}");
+        for name in known {
+            let has_field = fields.iter().any(|field| key(field) == name);
+            assert!(
+                has_field || NO_FIELD.split_whitespace().any(|it| it == name),
+                "{kind}: {name}"
+            );
+        }
+    }
+}
