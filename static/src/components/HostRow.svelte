@@ -1,5 +1,7 @@
 <!-- One host in the table: a row, or a card on narrow screens. -->
 <script lang="ts">
+  import { alerts } from '../lib/alerts/alerts.svelte';
+  import { alertLevelOf } from '../lib/alerts/colour';
   import { clock } from '../lib/clock.svelte';
   import {
     isLabelColumn,
@@ -39,6 +41,15 @@
   }
   const { index, place, id, columns, hasLabels, picked, rows, isSelected }: Props = $props();
 
+  /** The series whose alerts colour a column. */
+  const SERIES: Partial<Record<Column, string>> = {
+    load: 'load_1m',
+    received: 'network:',
+    sent: 'network:',
+    temperature: 'temperature:',
+    uptime: 'uptime',
+  };
+
   let samples = $state(0);
   $effect(() =>
     rows.follow(index, () => {
@@ -57,7 +68,8 @@
   /** By itself, so that a new sample does not read the labels again. */
   const info = $derived(row.info);
   const showsLabel = (name: string) => hasLabels && !columns.includes(labelColumn(name));
-  const causes = $derived(row.info ? words.causes(row.info) : '');
+  const raised = $derived(alerts.of(row.name));
+  const causes = $derived(row.info ? words.causes(row.info, raised) : '');
   const totalBytes = $derived(row.info?.memory_total_bytes);
   const bootedMs = $derived(row.info?.booted_ms);
 </script>
@@ -95,13 +107,19 @@
   </div>
 {/snippet}
 
+{#snippet figure(text: string, series?: string)}
+  {@const level = series === undefined ? undefined : alertLevelOf(raised, series)}
+  <span class="figure" data-alert-level={level}>{text}</span>
+  {#if level}<span class="unseen">{LEVEL_WORDS[level]}</span>{/if}
+{/snippet}
+
 {#snippet number(column: Column, value: number, write: (value: number) => string, title?: string)}
   <div role="gridcell" class="number" data-cell={column} {title}>
     <span class="label">{words.heading(column)}</span>
     {#if Number.isNaN(value)}
       {@render missing()}
     {:else}
-      <span class="figure">{write(value)}</span>
+      {@render figure(write(value), SERIES[column])}
     {/if}
   </div>
 {/snippet}
@@ -133,7 +151,7 @@
       {@const text = fleet.version > 0 && metricText(fleet.store, metricOf(column), index)}
       <div role="gridcell" class="number" data-cell={column}>
         <span class="label">{words.heading(column)}</span>
-        {#if text}<span class="figure">{text}</span>{:else}{@render missing()}{/if}
+        {#if text}{@render figure(text, metricOf(column))}{:else}{@render missing()}{/if}
       </div>
     {:else if column === 'level'}
       <div role="gridcell" class="level" data-cell="level">
@@ -222,6 +240,14 @@
   .figure {
     font-weight: 550;
     white-space: nowrap;
+  }
+
+  [data-alert-level='MEDIUM'] {
+    color: var(--medium);
+  }
+
+  [data-alert-level='HIGH'] {
+    color: var(--high);
   }
 
   small {

@@ -281,6 +281,7 @@ export class Connection {
     if (batch.addHostCommand !== undefined) this.addHostCommand = batch.addHostCommand;
     if (batch.alerts !== undefined) alerts.take(batch.alerts);
     this.#fleet.takeSilent(alerts.silent);
+    if (batch.alerts !== undefined) this.#fleet.takeLeastLevels(alerts.leastLevels);
     const wasKnown = this.#fleet.known;
     this.#fleet.apply(batch);
     // The first list must not wait for the clock's next tick.

@@ -95,6 +95,14 @@ export class Fleet {
     this.#store.silent = hosts;
   }
 
+  /** Takes the levels that raised alerts give their hosts at least. */
+  takeLeastLevels(levels: ReadonlyMap<string, readonly number[]>): void {
+    const indices = Uint32Array.from(this.#store.setLeastLevels(levels));
+    if (indices.length === 0) return;
+    this.#changed = true;
+    for (const listener of this.#listeners) listener(indices);
+  }
+
   /** Takes the hosts that have an item of the filter. */
   takeOwners(key: string, hosts: readonly string[]): void {
     // eslint-disable-next-line svelte/prefer-svelte-reactivity -- lists follow `version`

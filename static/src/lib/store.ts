@@ -10,7 +10,7 @@ import { MetricValues } from './metric-values';
 
 /** All of the same length, which doubles as hosts come: read them from the store each time. */
 export interface Columns {
-  /** 0 LOW, 1 MEDIUM, 2 HIGH; `NaN` where there is none, here and below. */
+  /** 0 LOW, 1 MEDIUM, 2 HIGH, and at least that of a raised alert. `NaN` for none, here and below. */
   readonly level: Float32Array;
   /** Percentages. */
   readonly cpu: Float32Array;
@@ -66,6 +66,8 @@ export interface Store {
   isSilent(host: string): boolean;
 }
 
+const LEVEL_COLUMNS = ['level', 'cpuLevel', 'memoryLevel', 'swapLevel', 'diskLevel'] as const;
+
 /** The store with its methods to write. */
 export class HostStore implements Store {
   #columns = makeColumns(64);
@@ -80,6 +82,11 @@ export class HostStore implements Store {
   judgedUntilMs = Infinity;
   /** Names of the hosts that the observer calls silent. */
   silent: ReadonlySet<string> = new Set();
+
+  /** What alerts make of the `LEVEL_COLUMNS` of their hosts. */
+  #leastLevels: ReadonlyMap<string, readonly number[]> = new Map();
+  /** The analyzer's levels of those hosts, by index, for the time after their alerts. */
+  readonly #analysed = new Map<number, readonly number[]>();
 
   get columns(): Columns {
     return this.#columns;
@@ -134,6 +141,7 @@ export class HostStore implements Store {
     if (before === undefined) {
       this.#size += 1;
       erase(this.#columns, index);
+      this.#analysed.delete(index);
     } else if (before.host !== info.host) {
       this.#byName.delete(before.host);
     }
@@ -173,6 +181,30 @@ export class HostStore implements Store {
     const promisedMs = at(FIGURE.promisedIntervalMs);
     const seenMs = at(FIGURE.seenIntervalMs);
     columns.intervalMs[index] = promisedMs || seenMs || DEFAULT_INTERVAL_MS;
+    if (this.#leastLevels.size > 0) this.#lift(index);
+  }
+
+  /** Lifts the levels of hosts to those of their alerts. Returns the hosts whose levels may differ now. */
+  setLeastLevels(levels: ReadonlyMap<string, readonly number[]>): Set<number> {
+    const before = [...this.#analysed.keys()];
+    for (const [index, analysed] of this.#analysed) {
+      LEVEL_COLUMNS.forEach((name, i) => (this.#columns[name][index] = analysed[i] ?? NaN));
+    }
+    this.#analysed.clear();
+    this.#leastLevels = levels;
+    for (const host of levels.keys()) this.#lift(this.indexOf(host) ?? -1);
+    return new Set([...before, ...this.#analysed.keys()].filter((index) => this.has(index)));
+  }
+
+  #lift(index: number): void {
+    const least = this.#leastLevels.get(this.#infos[index]?.host ?? '');
+    if (!least?.[0]) return;
+    const analysed = LEVEL_COLUMNS.map((name) => this.#columns[name][index] ?? NaN);
+    this.#analysed.set(index, analysed);
+    LEVEL_COLUMNS.forEach((name, i) => {
+      const level = least[i] ?? 0;
+      if (level > ((analysed[i] ?? 0) || 0)) this.#columns[name][index] = level;
+    });
   }
 
   /** Takes over the content of another store, which must not be used afterwards. */
@@ -182,6 +214,8 @@ export class HostStore implements Store {
     this.#size = other.#size;
     this.#byName.clear();
     for (const [name, index] of other.#byName) this.#byName.set(name, index);
+    this.#analysed.clear();
+    this.setLeastLevels(this.#leastLevels);
   }
 
   #grow(index: number): void {

@@ -9,6 +9,7 @@
   import { MediaQuery } from 'svelte/reactivity';
   import type { AlertAction } from '../../lib/alerts/action';
   import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { levelOfAlert } from '../../lib/alerts/colour';
   import { readAllActive } from '../../lib/alerts/api';
   import { ActiveByRule } from '../../lib/alerts/by-rule.svelte';
   import { gradeOf, isOpen, ordered, oneOrFirst, ORDERS } from '../../lib/alerts/list';
@@ -238,7 +239,7 @@
             tabindex="-1"
             aria-rowindex={place + 1}
             data-alert={alert.id}
-            data-level={isOpen(alert, nowMs) ? alert.level : undefined}
+            data-level={isOpen(alert, nowMs) ? levelOfAlert(alert) : undefined}
           >
             <AlertRow
               {alert}

@@ -4,6 +4,7 @@
 -->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { levelOfAlert } from '../../lib/alerts/colour';
   import { alertLink, mostUrgent } from '../../lib/alerts/list';
   import { presentFigure } from '../../lib/alerts/present';
   import { clock } from '../../lib/clock.svelte';
@@ -47,8 +48,9 @@
       {@const nowMs = clock.serverNowMs}
       {@const what = words.BANNER.what(alert, nowMs)}
       <a class="alert" href={alertLink(alert, nowMs)} title={what.join(' ')}
-        ><span class="what" data-level={alert.level}
-          ><LevelShape level={alert.level ?? 'HIGH'} /><b>{what[0]}</b> <span>{what[1]}</span></span
+        ><span class="what" data-level={levelOfAlert(alert)}
+          ><LevelShape level={levelOfAlert(alert) ?? 'HIGH'} /><b>{what[0]}</b>
+          <span>{what[1]}</span></span
         >
         <span class="since">{what[2]}</span>
         <small>{presentFigure(alert, fleet, nowMs) || words.asOf(alert, nowMs)}</small></a

@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { levelOfAlert } from '../../lib/alerts/colour';
   import { alertLink, historyLink, isOpen, isSilenced, subjectLink } from '../../lib/alerts/list';
   import { presentFigure } from '../../lib/alerts/present';
   import { clock } from '../../lib/clock.svelte';
@@ -39,6 +40,7 @@
 
   const tabindex = $derived(isTabbed ? 0 : -1);
   const { acknowledged } = $derived(alert);
+  const level = $derived(levelOfAlert(alert));
   const subject = $derived(subjectLink(alert));
   const endMs = $derived(alert.cleared_ms);
   const nowMs = $derived(clock.serverNowMs);
@@ -79,8 +81,8 @@
   <div role={cell} class="level">
     <span class="unseen">{words.COLUMNS.level}</span>
     {@render choice?.()}
-    {#if alert.level}
-      <LevelBadge level={alert.level} />
+    {#if level}
+      <LevelBadge {level} />
     {:else}
       <span class="none" aria-hidden="true">–</span><span class="unseen">{words.ROW.noLevel}</span>
     {/if}
@@ -246,8 +248,7 @@
   .actions {
     display: flex;
     gap: 0.4rem;
-    justify-content: end;
-    min-width: 12.6rem;
+    min-width: 16rem;
   }
 
   .actions :global(button) {

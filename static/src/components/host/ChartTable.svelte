@@ -1,5 +1,7 @@
 <!-- The figures of a chart as a table: at the cursor or the latest, and over the range. -->
 <script lang="ts">
+  import { alertLevelOf } from '../../lib/alerts/colour';
+  import type { AlertEntry } from '../../lib/generated/AlertEntry';
   import type { Summary } from '../../lib/host/chart-data';
   import type { Chart, Line } from '../../lib/host/charts';
   import { figure } from '../../lib/host/units';
@@ -14,8 +16,10 @@
     areGone: readonly boolean[];
     /** The figure of each line at the cursor; `undefined` without a cursor. */
     atCursor: readonly string[] | undefined;
+    /** A raised one colours the latest value of its line. */
+    alerts?: readonly AlertEntry[];
   }
-  const { chart, summaries, areGone, atCursor }: Props = $props();
+  const { chart, summaries, areGone, atCursor, alerts = [] }: Props = $props();
 </script>
 
 {#snippet extreme(value: number, { parts }: Line)}
@@ -49,7 +53,9 @@
           ></th
         >
         {#if summary}
-          <td class="main"
+          <td
+            class="main"
+            data-level={atCursor ? undefined : alertLevelOf(alerts, line.parts[0] ?? '')}
             >{atCursor?.[i] ??
               (areGone[i] ? '–' : figure(chart.unit, summary.latest, chart.symbol))}</td
           >
@@ -133,5 +139,13 @@
     td[colspan] {
       grid-column: 1 / -1;
     }
+  }
+
+  td[data-level='MEDIUM'] {
+    color: var(--medium);
+  }
+
+  td[data-level='HIGH'] {
+    color: var(--high);
   }
 </style>

@@ -1,5 +1,6 @@
 <!-- The main figures of the last sample, at a glance. -->
 <script lang="ts">
+  import { alerts } from '../../lib/alerts/alerts.svelte';
   import type { Detail } from '../../lib/detail';
   import { coresOf, gaugesOf } from '../../lib/host/gauges';
   import { LEVEL_WORDS } from '../../lib/words/common';
@@ -10,7 +11,9 @@
 
   const ARC = 'M14 62a40 40 0 1 1 72 0';
 
-  const gauges = $derived(gaugesOf(detail.analysis, coresOf(detail), detail.shared_load));
+  const gauges = $derived(
+    gaugesOf(detail.analysis, coresOf(detail), detail.shared_load, alerts.of(detail.analysis.host)),
+  );
 </script>
 
 {#if gauges.length > 0}

@@ -9,7 +9,7 @@
   import { nearest, stepped, summarised } from '../../lib/host/chart-data';
   import { resourcesOf, type Chart } from '../../lib/host/charts';
   import { HistoryLoader } from '../../lib/host/history-loader.svelte';
-  import { limitLines } from '../../lib/host/limits';
+  import { isAcross, limitLines } from '../../lib/host/limits';
   import type { Navigation } from '../../lib/host/navigation.svelte';
   import type { ChartPalette } from '../../lib/host/palette';
   import { columnsFor, plot } from '../../lib/host/plot.svelte';
@@ -22,6 +22,7 @@
   import { linesOfStack } from '../../lib/lists/stacks';
   import { link } from '../../lib/route.svelte';
   import * as words from '../../lib/words/host';
+  import ChartLimits from './ChartLimits.svelte';
   import ChartMarks from './ChartMarks.svelte';
   import ChartTable from './ChartTable.svelte';
 
@@ -113,6 +114,7 @@
   const limits = $derived(
     limitLines(outline, { rules, thresholds, cores, duplicates: timeline.duplicates }),
   );
+  const across = $derived(limits.filter((limit) => isAcross(limit, summaries)));
   const pinnedMs = $derived.by(() => {
     const atMs = navigation.pinnedMs;
     return atMs !== undefined && isIn(span, atMs) ? atMs : undefined;
@@ -121,7 +123,10 @@
     chart,
     data,
     span,
-    thresholds: limits.map(({ value }) => value),
+    thresholds: across.map(({ value }) => value),
+    limitMarks: limits.flatMap(({ value, names, lines }) =>
+      names.length === 0 ? [] : lines.map((line) => ({ value, line })),
+    ),
     palette,
     alerts: marked,
     usual,
@@ -292,10 +297,8 @@
     {/if}
   </div>
 
-  {#if chart.lines.length > 0}<ChartTable {chart} {summaries} {areGone} {atCursor} />{/if}
-  {#each limits as limit (`${limit.isBelow} ${limit.value}`)}
-    <small class="limit" title={limit.text}>{words.limitLine(chart, limit, cores)}</small>
-  {/each}
+  {#if chart.lines.length > 0}<ChartTable {chart} {summaries} {areGone} {atCursor} {alerts} />{/if}
+  <ChartLimits {chart} {host} {limits} {across} {thresholds} {cores} hasRules={rules.length > 0} />
   {#if usual.length > 0}
     <small class="usual"
       >{words.usualBand(chart.lines.length > 1 ? chart.lines[0]?.name : undefined)}</small
@@ -375,15 +378,6 @@
     vertical-align: -0.05rem;
     content: '';
     background: color-mix(in srgb, var(--ink-soft) 20%, transparent);
-  }
-
-  .limit::before {
-    display: inline-block;
-    width: 1.375rem;
-    margin-right: 0.5rem;
-    vertical-align: 0.2rem;
-    content: '';
-    border-top: 1px dashed var(--high);
   }
 
   .frame {

@@ -280,6 +280,7 @@
   {#if showsLists}
     <div class:below={charts.length > 0}>
       <HostLists
+        alerts={episodes.active}
         {lists}
         {stored}
         stacks={tab === 'lists' ? stacks : []}

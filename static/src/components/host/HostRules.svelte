@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { RuleText } from '../../lib/generated/RuleText';
   import type { RulesAnswer } from '../../lib/host/rules';
+  import { link } from '../../lib/route.svelte';
   import * as words from '../../lib/words/host';
   import Instant from './Instant.svelte';
   import Panel from './Panel.svelte';
@@ -33,7 +34,11 @@
       {/if}
     </Panel>
   </div>
-  <p class="note">{words.RULES.reported} <Instant atMs={timestamp_ms} /></p>
+  <p class="note">
+    {words.RULES.reported}
+    <Instant atMs={timestamp_ms} /> ·
+    <a href={link('settings', { tab: 'limits' })}>{words.LIMITS.explain}</a>
+  </p>
 {:else}
   <p class="note">
     {answer.state === 'unreported' ? words.RULES.unreported : words.RULES.failed(answer.sentence)}
@@ -61,6 +66,10 @@
     font-weight: 400;
     text-align: left;
     white-space: pre-line;
+  }
+
+  a {
+    color: var(--accent);
   }
 
   .note {

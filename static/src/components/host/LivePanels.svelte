@@ -1,5 +1,7 @@
 <!-- The metrics of the last sample that belong on a tab. What the host does not send has no panel. -->
 <script lang="ts">
+  import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { withAlerts } from '../../lib/alerts/colour';
   import { clock } from '../../lib/clock.svelte';
   import type { Detail } from '../../lib/detail';
   import * as format from '../../lib/format';
@@ -29,6 +31,9 @@
       { name: words.PANELS.swap, resource: 'swap', usage: analysis.swap },
     ].flatMap(({ usage, ...rest }) => (usage === undefined ? [] : [{ ...rest, usage }])),
   );
+
+  const shownLevel = (resource: string) =>
+    withAlerts(levelOf(analysis, resource), alerts.of(analysis.host), resource);
 </script>
 
 <!-- Mount points and labels of sensors may repeat, so the lists below have no keys. -->
@@ -97,7 +102,7 @@
             <span>{name}</span>
             <span class="soft">{format.usedOfTotal(usage.used_bytes, usage.total_bytes)}</span>
             <span class="main">{format.percentage(percentageOf(usage))}</span>
-            <Meter percentage={percentageOf(usage)} level={levelOf(analysis, resource)} />
+            <Meter percentage={percentageOf(usage)} level={shownLevel(resource)} />
             {#if parts !== ''}<small>{parts}</small>{/if}
           </li>
         {/each}
@@ -109,7 +114,7 @@
     <Panel heading={words.PANELS.disks}>
       <ul class="usages">
         {#each disks as disk}
-          {@const level = levelOf(analysis, `disk:${disk.mount_point}`)}
+          {@const level = shownLevel(`disk:${disk.mount_point}`)}
           <li>
             <span class="cut" title={disk.mount_point}>{disk.mount_point}</span>
             <span class="soft">{format.usedOfTotal(disk.used_bytes, disk.total_bytes)}</span>

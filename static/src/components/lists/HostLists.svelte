@@ -2,6 +2,7 @@
 <script lang="ts">
   import { tick, untrack, type Snippet } from 'svelte';
   import { CHECK, LIST, partsOf } from '../../lib/alerts/kinds';
+  import type { AlertEntry } from '../../lib/generated/AlertEntry';
   import type { HeldList } from '../../lib/generated/HeldList';
   import type { StoredSeries } from '../../lib/generated/StoredSeries';
   import type { Chart } from '../../lib/host/charts';
@@ -12,6 +13,8 @@
   import ListPanel from './ListPanel.svelte';
 
   interface Props {
+    /** Those of the host. */
+    alerts: readonly AlertEntry[];
     lists: readonly HeldList[];
     stored: readonly StoredSeries[];
     /** Each is drawn below its list, while no item of that is open. */
@@ -21,7 +24,7 @@
     nowMs: number;
     draw: Snippet<[charts: readonly Chart[]]>;
   }
-  const { lists, stored, stacks, isFresh, nowMs, draw }: Props = $props();
+  const { alerts, lists, stored, stacks, isFresh, nowMs, draw }: Props = $props();
 
   let all: HTMLElement;
 
@@ -78,7 +81,7 @@
   {#if opened !== undefined && listOf(kind, lists) === undefined}{@render itemCharts()}{/if}
   {#each ordered as held (held.list.kind)}
     {@const own = stacks.filter(({ stack }) => stack?.pattern.startsWith(`${held.list.kind}:`))}
-    <ListPanel {held} {isFresh} {nowMs} {opened}>
+    <ListPanel {held} {alerts} {isFresh} {nowMs} {opened}>
       {#if opened !== undefined && held.list.kind === kind}
         {@render itemCharts()}
       {:else if own.length > 0}

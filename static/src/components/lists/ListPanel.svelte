@@ -1,6 +1,8 @@
 <!-- Any list of a host, as a table that can be sorted and searched. -->
 <script lang="ts">
   import { flushSync, type Snippet } from 'svelte';
+  import { alertLevelOf } from '../../lib/alerts/colour';
+  import type { AlertEntry } from '../../lib/generated/AlertEntry';
   import type { HeldList } from '../../lib/generated/HeldList';
   import {
     commonFacts,
@@ -22,6 +24,8 @@
 
   interface Props {
     held: HeldList;
+    /** Those of the host. A raised one colours its value. */
+    alerts: readonly AlertEntry[];
     /** Whether samples of the host arrive. */
     isFresh: boolean;
     /** By the host's clock. */
@@ -31,7 +35,7 @@
     /** Drawn below the table. */
     children: Snippet;
   }
-  const { held, isFresh, nowMs, opened, children }: Props = $props();
+  const { held, alerts, isFresh, nowMs, opened, children }: Props = $props();
 
   /** A host may have 48 lists of 256 items, which would take long to draw. */
   const FIRST_ROWS = 25;
@@ -160,7 +164,11 @@
               {#if hasTimes}<td class="number"><Since sinceMs={item.since_ms} {nowMs} /></td>{/if}
               {#each columns as column (column.name)}
                 {@const metric = held.metrics[`${name}:${column.name}`]}
-                <td class="number value" class:absent={!metric}>
+                <td
+                  class="number value"
+                  class:absent={!metric}
+                  data-level={alertLevelOf(alerts, `${name}:${column.name}`)}
+                >
                   <small class="label" aria-hidden="true">{columnName(column.name)}</small>
                   {#if metric}
                     {words.itemValue(metric)}
@@ -379,5 +387,14 @@
     input {
       display: none;
     }
+  }
+
+  td.value[data-level] {
+    font-weight: 600;
+    color: var(--high);
+  }
+
+  td.value[data-level='MEDIUM'] {
+    color: var(--medium);
   }
 </style>

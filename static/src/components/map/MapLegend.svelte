@@ -3,8 +3,9 @@
   import { drawCell } from '../../lib/map/atlas';
   import { lookOf } from '../../lib/map/look';
   import type { MapPalette } from '../../lib/map/palette';
+  import { link } from '../../lib/route.svelte';
   import { FRESHNESS_WORDS, LEVEL_WORDS } from '../../lib/words/common';
-  import { LEGEND, MORE_CPU, WITH_ALERTS, WITH_SILENCE } from '../../lib/words/map';
+  import { COLOURS, LEGEND, MORE_CPU, WITH_ALERTS, WITH_SILENCE } from '../../lib/words/map';
 
   interface Props {
     palette: MapPalette;
@@ -66,6 +67,7 @@
       {entry.words}
     </li>
   {/each}
+  <li><a href={link('settings', { tab: 'limits' })}>{COLOURS}</a></li>
 </ul>
 
 <style>
@@ -84,5 +86,9 @@
     display: inline-flex;
     align-items: center;
     gap: 0.4rem;
+  }
+
+  a {
+    color: var(--accent);
   }
 </style>

@@ -1,5 +1,6 @@
 <!-- The open alerts beside the hosts of the wall display: as many as have room. -->
 <script lang="ts">
+  import { levelOfAlert } from '../../lib/alerts/colour';
   import type { AlertEntry } from '../../lib/generated/AlertEntry';
   import { asOf, condition, subjectName } from '../../lib/words/alerts';
   import { lasting, more } from '../../lib/words/wall';
@@ -20,7 +21,7 @@
 <ul>
   {#each shown as alert (alert.id)}
     {@const time = asOf(alert, nowMs)}
-    <li data-alert={alert.id} data-level={alert.level}>
+    <li data-alert={alert.id} data-level={levelOfAlert(alert)}>
       <b>{subjectName(alert)}</b>
       <p>{condition(alert)}</p>
       <small>

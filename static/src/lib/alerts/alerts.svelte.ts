@@ -8,6 +8,7 @@ import type { EndReason } from '../generated/EndReason';
 import type { Silence } from '../generated/Silence';
 import type { StorageProblem } from '../generated/StorageProblem';
 import { UNKNOWN_ALERTING, type ActiveAlerts } from './alert-mirror';
+import { leastLevels } from './colour';
 
 const NONE: ActiveAlerts = {
   status: { state: 'reading' },
@@ -28,6 +29,11 @@ export class Alerts {
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   #reasons: ReadonlyMap<string, EndReason> = $state.raw(new Map());
   readonly #byHost: ReadonlyMap<string, readonly AlertEntry[]> = $derived(byHost(this.active));
+  /** The levels that the listed alerts give their hosts at least. */
+  readonly leastLevels: ReadonlyMap<string, readonly number[]> = $derived(
+    // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
+    new Map([...this.#byHost].map(([host, list]) => [host, leastLevels(list)])),
+  );
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   #silences: ReadonlyMap<string, readonly Silence[]> = $state.raw(new Map());
   /** The silences of each host that wait for their time. They mark nothing as silenced. */

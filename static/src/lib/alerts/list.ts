@@ -6,6 +6,7 @@ import { between, rangeQuery, type RangeQuery } from '../host/range';
 import type { Grade } from '../levels';
 import { compareNames } from '../names';
 import { formatHash, type Query } from '../route';
+import { levelOfAlert } from './colour';
 import { CHECK, checkOf, CUT_OFF, isMachine, LIST } from './kinds';
 
 export const TABS = ['active', 'history', 'silences'] as const;
@@ -44,8 +45,9 @@ export function isSilenced({ silenced_until_ms }: AlertEntry, serverNowMs: numbe
 }
 
 /** What `level:` in a filter compares an alert with. */
-export function gradeOf({ kind, level }: AlertEntry): Grade {
-  return kind === 'silent' || kind === 'stopped' ? 'SILENT' : (level ?? 'UNKNOWN');
+export function gradeOf(alert: AlertEntry): Grade {
+  const { kind } = alert;
+  return kind === 'silent' || kind === 'stopped' ? 'SILENT' : (levelOfAlert(alert) ?? 'UNKNOWN');
 }
 
 const RANK = { SILENT: 0, HIGH: 1, MEDIUM: 2, LOW: 3 } as const;

@@ -2,7 +2,7 @@
 
 import type { AlertEntry } from '../generated/AlertEntry';
 import type { Span } from '../host/range';
-import { shows } from './series';
+import { isAbout, levelOfAlert } from './colour';
 
 /** One mark on a chart; its ends are shares of the range shown. */
 export interface Mark {
@@ -27,14 +27,8 @@ export function alertsOfChart(
     (alert) =>
       alert.since_ms < toMs &&
       (alert.cleared_ms ?? Infinity) > fromMs &&
-      resources.some((series) => isAbout(alert, series)),
+      resources.some((series) => alert.resource === undefined || isAbout(alert, series)),
   );
-}
-
-function isAbout({ resource, details }: AlertEntry, series: string): boolean {
-  if (resource === undefined) return true;
-  const sensor = resource === 'temperature' ? details?.sensor : undefined;
-  return shows(series, sensor === undefined ? resource : `temperature:${sensor}`);
 }
 
 /** The marks in a chart of this width; active alerts end now. */
@@ -52,14 +46,14 @@ export function marksOf(
     const to = Math.max(share(alert.cleared_ms ?? nowMs), from + MIN_WIDTH_PX / widthPx);
     const last = marks.at(-1);
     if (last === undefined || from > last.to + GAP_PX / widthPx) {
-      marks.push({ from, to, alerts: [alert], level: alert.level });
+      marks.push({ from, to, alerts: [alert], level: levelOfAlert(alert) });
       continue;
     }
     marks[marks.length - 1] = {
       from: last.from,
       to: Math.max(last.to, to),
       alerts: [...last.alerts, alert],
-      level: higher(last.level, alert.level),
+      level: higher(last.level, levelOfAlert(alert)),
     };
   }
   return marks;

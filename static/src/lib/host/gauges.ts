@@ -1,7 +1,10 @@
 /** The gauges at the top of the page of a host. Pure. */
 
+import { alertLevelOf, withAlerts } from '../alerts/colour';
 import type { Analysis, Detail } from '../detail';
 import * as format from '../format';
+import type { AlertEntry } from '../generated/AlertEntry';
+import type { Disk } from '../generated/Disk';
 import type { Level } from '../generated/Level';
 import type { Usage } from '../generated/Usage';
 import { GAUGES, uptime } from '../words/host';
@@ -14,7 +17,7 @@ export interface Gauge {
   readonly note: string;
   /** How far its arc is filled, 0–100; a figure without a maximum has no arc. */
   readonly filled?: number;
-  readonly level?: Level | 'UNKNOWN';
+  readonly level?: Level | 'UNKNOWN' | undefined;
 }
 
 export function coresOf({ system, analysis }: Detail): number | undefined {
@@ -26,17 +29,18 @@ export function loadCoresOf(detail: Detail): number | undefined {
   return detail.shared_load ? undefined : coresOf(detail);
 }
 
-/** A gauge for each figure that the host sends. */
+/** A gauge for each figure that the host sends, in the colour of its level or of its raised alert. */
 export function gaugesOf(
   analysis: Analysis,
   cores: number | undefined,
   isLoadShared = false,
+  alerts: readonly AlertEntry[] = [],
 ): Gauge[] {
   const { cpu_percentage: cpu, load_average: load, uptime_seconds: seconds } = analysis;
   const share = (id: string, name: string, filled: number, note: string, resource = id): Gauge => ({
     ...{ id, name, filled, note },
     value: format.wholePercentage(filled),
-    level: levelOf(analysis, resource),
+    level: withAlerts(levelOf(analysis, resource), alerts, resource),
   });
   const size = (usage: Usage) => format.usedOfTotal(usage.used_bytes, usage.total_bytes);
   const gauges: Gauge[] = [];
@@ -45,9 +49,10 @@ export function gaugesOf(
     const usage = analysis[id];
     if (usage?.total_bytes) gauges.push(share(id, GAUGES[id], percentageOf(usage), size(usage)));
   }
+  const hasAlert = ({ mount_point }: Disk) => (alertLevelOf(alerts, `disk:${mount_point}`) ? 1 : 0);
   const [disk] = (analysis.disks ?? [])
     .filter((one) => fullnessOf(one) >= 0)
-    .toSorted((a, b) => fullnessOf(b) - fullnessOf(a));
+    .toSorted((a, b) => hasAlert(b) - hasAlert(a) || fullnessOf(b) - fullnessOf(a));
   if (disk) {
     const [mount, filled] = [disk.mount_point, fullnessOf(disk)];
     const note = filled > percentageOf(disk) ? GAUGES.ofInodes : size(disk);
@@ -59,6 +64,7 @@ export function gaugesOf(
       name: GAUGES.load,
       value: format.load(load[0]),
       note: isLoadShared ? GAUGES.sharedLoad : GAUGES.earlierLoad(load[1], load[2]),
+      level: alertLevelOf(alerts, 'load_1m'),
       // Full when every core has work.
       ...(!isLoadShared && cores && { filled: Math.min(100, (load[0] / cores) * 100) }),
     });
@@ -68,7 +74,13 @@ export function gaugesOf(
     const total = (way: 'received' | 'transmitted') =>
       format.rate(networks.reduce((sum, one) => sum + one[`${way}_bytes_per_second`], 0));
     const value = GAUGES.traffic(total('received'), total('transmitted'));
-    gauges.push({ id: 'network', name: GAUGES.network, value, note: '' });
+    gauges.push({
+      id: 'network',
+      name: GAUGES.network,
+      value,
+      note: '',
+      level: alertLevelOf(alerts, 'network:'),
+    });
   }
   if (seconds !== undefined) {
     gauges.push({ id: 'uptime', name: GAUGES.uptime, value: uptime(seconds), note: '' });

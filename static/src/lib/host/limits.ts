@@ -4,6 +4,7 @@ import { resourcesFor, shows } from '../alerts/series';
 import type { ResourceThresholds } from '../generated/ResourceThresholds';
 import type { RuleText } from '../generated/RuleText';
 import { columnPattern, readMetric } from '../metrics';
+import type { Summary } from './chart-data';
 import { resourcesOf, type Chart } from './charts';
 
 /** The rules of a host, and what is needed to turn them into values. */
@@ -24,6 +25,10 @@ export interface LimitLine {
   readonly isBelow: boolean;
   /** The lines of the chart that it is for; empty when it is for all. */
   readonly names: readonly string[];
+  /** The places of those lines in the chart, also when it is for all. */
+  readonly lines: readonly number[];
+  /** The metric that the limit of the first of them is set for. */
+  readonly metric: string;
   /** The rule in words. */
   readonly text: string;
 }
@@ -37,21 +42,39 @@ export function chartOfResource(charts: readonly Chart[], resource: string): Cha
 
 /** The limits of a chart's lines, each once. A sum has none: rules judge its parts. */
 export function limitLines(chart: Chart, inForce: RulesInForce): LimitLine[] {
-  const limits: (LimitLine & { names: string[] })[] = [];
-  for (const { name, parts } of chart.lines) {
+  const limits: (LimitLine & { names: string[]; lines: number[] })[] = [];
+  for (const [line, { name, parts }] of chart.lines.entries()) {
     for (const limit of parts.length === 1 ? limitsOf(parts[0] ?? '', inForce) : []) {
       const same = limits.find((one) => one.value === limit.value && one.isBelow === limit.isBelow);
-      if (same === undefined) limits.push({ ...limit, names: [name] });
-      else if (!same.names.includes(name)) same.names.push(name);
+      if (same === undefined) limits.push({ ...limit, names: [name], lines: [line] });
+      else if (!same.lines.includes(line)) {
+        same.names.push(name);
+        same.lines.push(line);
+      }
     }
   }
   return limits.map((one) => (one.names.length < chart.lines.length ? one : { ...one, names: [] }));
 }
 
+/**
+ * Whether a limit is drawn across its chart. It is not when a line that it does not concern comes nearer
+ * to it than its own lines, as it would seem to belong to that line.
+ */
+export function isAcross(limit: LimitLine, summaries: readonly (Summary | null)[]): boolean {
+  const reach = (isOwn: boolean) =>
+    Math.max(
+      ...summaries.map((summary, line) => {
+        if (summary === null || limit.lines.includes(line) !== isOwn) return -Infinity;
+        return limit.isBelow ? -summary.minimum : summary.maximum;
+      }),
+    );
+  return reach(true) >= reach(false);
+}
+
 function limitsOf(
   series: string,
   { rules, thresholds, cores, duplicates }: RulesInForce,
-): Omit<LimitLine, 'names'>[] {
+): Omit<LimitLine, 'names' | 'lines'>[] {
   const levels = thresholds.find((one) => one.resource === series);
   const ofLevel = { LOW: 0, MEDIUM: levels?.medium, HIGH: levels?.high };
   const ruleOf = (name: string) => rules.find(({ limit }) => limit?.resource === name);
@@ -65,8 +88,10 @@ function limitsOf(
     const factor = resource === 'load' ? cores : 1;
     if (rule?.limit === undefined || factor === undefined) return [];
     const { from, from_level, below } = rule.limit;
+    const isOfHottest = rule.limit.resource === 'temperature';
+    const metric = resource === 'iowait' ? series : isOfHottest ? kind : resource;
     const line = (value: number | undefined, isBelow: boolean) =>
-      value === undefined ? [] : [{ value: value * factor, isBelow, text: rule.text }];
+      value === undefined ? [] : [{ value: value * factor, isBelow, metric, text: rule.text }];
     return [...line(from ?? (from_level && ofLevel[from_level]), false), ...line(below, true)];
   });
 }

@@ -1,6 +1,7 @@
 /** The uPlot options of a chart: scales, axes, lines with their bands, limits, alerts. */
 
 import type uPlot from 'uplot';
+import { levelOfAlert } from '../alerts/colour';
 import type { AlertEntry } from '../generated/AlertEntry';
 import { isolated } from '../series';
 import { edgesOfStack, type ChartData } from './chart-data';
@@ -16,8 +17,10 @@ export interface Picture {
   readonly chart: Omit<Chart, 'topic'>;
   readonly data: ChartData;
   readonly span: Span;
-  /** The values at which rules raise alerts. */
+  /** The values at which rules raise alerts, drawn across the chart. */
   readonly thresholds: readonly number[];
+  /** The limits of single lines, marked at the right edge in the colour of each. */
+  readonly limitMarks?: readonly { readonly value: number; readonly line: number }[];
   readonly palette: ChartPalette;
   /** Alerts whose time is shaded; active ones end with the chart. */
   readonly alerts: readonly AlertEntry[];
@@ -171,6 +174,7 @@ export function plotOptions(
           drawUsual(plot, picture());
           drawAlerts(plot, picture());
           drawThresholds(plot, picture());
+          drawLimitMarks(plot, picture());
           drawPin(plot, picture());
         },
       ],
@@ -298,7 +302,8 @@ function drawAlerts(plot: uPlot, { alerts, palette, span }: Picture): void {
   const at = (atMs: number) => Math.round(plot.valToPos(atMs, 'x', true));
   const line = Math.max(1, Math.round(window.devicePixelRatio));
   ctx.save();
-  for (const { level, since_ms, cleared_ms } of alerts) {
+  for (const alert of alerts) {
+    const [{ since_ms, cleared_ms }, level] = [alert, levelOfAlert(alert)];
     const colour =
       level === 'HIGH' ? palette.high : level === 'MEDIUM' ? palette.medium : palette.ink;
     const left = at(Math.max(span.fromMs, since_ms));
@@ -329,6 +334,27 @@ function drawThresholds(plot: uPlot, { thresholds, palette }: Picture): void {
     ctx.lineTo(bbox.left + bbox.width, y + 0.5);
     ctx.stroke();
   }
+  ctx.restore();
+}
+
+/** Arrows that point at the chart. Those of one value stand side by side, as far as there is room. */
+function drawLimitMarks(plot: uPlot, picture: Picture): void {
+  const { ctx, bbox } = plot;
+  const size = 6 * window.devicePixelRatio;
+  const marks = picture.limitMarks ?? [];
+  ctx.save();
+  marks.forEach(({ value, line }, i) => {
+    const y = plot.valToPos(value, 'y', true);
+    if (y < bbox.top || y > bbox.top + bbox.height) return;
+    const place = marks.slice(0, i).filter((other) => other.value === value).length;
+    const x = bbox.left + bbox.width + size * (place + 0.3);
+    ctx.fillStyle = colourOf(picture, line);
+    ctx.beginPath();
+    ctx.moveTo(x, y);
+    ctx.lineTo(x + size, y - size * 0.7);
+    ctx.lineTo(x + size, y + size * 0.7);
+    ctx.fill();
+  });
   ctx.restore();
 }
 

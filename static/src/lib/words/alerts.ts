@@ -237,6 +237,7 @@ export const ROW = {
   acknowledged: (by: string) => `Acknowledged by ${by}`,
   silencedUntil: (untilMs: number, nowMs: number) => `Silenced until ${moment(untilMs, nowMs)}`,
   acknowledge: 'Acknowledge',
+  limit: 'Limit',
   acknowledgeAgain: 'Change note',
   silence: 'Silence',
 } as const;

@@ -218,6 +218,13 @@ export function limitLine(
   return `${subject} ${isBelow ? 'below' : 'from'} ${amount(value)}${perCore}`;
 }
 
+export const LIMITS = {
+  change: 'Change limit',
+  set: 'Set a limit',
+  red: (high: number) => `Red already from ${format.amount(high, '%')}, without an alert`,
+  explain: 'Limits and levels',
+} as const;
+
 /** Explains the band of a chart; with several lines, `line` is the one it belongs to. */
 export function usualBand(line?: string): string {
   const of = line === undefined ? '' : ` of ${line.toLowerCase()}`;

@@ -17,6 +17,7 @@ export const BY_LEVEL = 'level';
 export const BY_NAME = 'name, as in web-*';
 export const BY_LABEL = 'label';
 
+export const COLOURS = 'What the colours mean';
 export const LEGEND = 'Legend';
 export const MORE_CPU = 'stronger: more CPU';
 

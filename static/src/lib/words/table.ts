@@ -10,7 +10,9 @@ import {
   type FixedColumn,
   type LabelColumn,
 } from '../columns';
+import { levelOfAlert } from '../alerts/colour';
 import * as format from '../format';
+import type { AlertEntry } from '../generated/AlertEntry';
 import type { Info } from '../generated/Info';
 import type { Grade } from '../levels';
 import { MAX_PICKED } from '../picked';
@@ -144,8 +146,11 @@ export function backFilling(samples: number | undefined): string {
 }
 
 /** Which resources put a host at its level, when that is not the CPU alone: `disk /`. */
-export function causes(info: Info): string {
-  return (info.causes ?? []).map((cause) => cause.replace(':', ' ')).join(', ');
+export function causes(info: Info, alerts: readonly AlertEntry[] = []): string {
+  const alerted = alerts.flatMap((alert) => (levelOfAlert(alert) && alert.resource) ?? []);
+  return [...new Set([...alerted, ...(info.causes ?? [])])]
+    .map((cause) => cause.replace(':', ' '))
+    .join(', ');
 }
 
 /** A row on paper. */

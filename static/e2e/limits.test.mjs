@@ -1,0 +1,202 @@
+/** Limits and levels on the page, with a real observer and analyzer. */
+
+import assert from 'node:assert/strict';
+import { before, beforeEach, describe, it } from 'node:test';
+import { job } from './actions.mjs';
+import { Publisher } from './bus.mjs';
+import { brokerUrl, overflow, until, useStage } from './harness.mjs';
+import { measureOf } from './hosts.mjs';
+import { useHub } from './settings.mjs';
+
+const RULES = `
+[default]
+cpu = { raise = 99, clear = 97 }
+load = { hold = "0s", clear_hold = "0s" }
+flapping.enabled = false
+
+[host.web-2]
+cpu.raise = 98
+`;
+
+/** web-1 is red without an alert, and the load of db-1 has an alert. */
+const HOSTS = {
+  'web-1': { cpu_percentage: 83, labels: { role: 'web' } },
+  'web-2': { labels: { role: 'web' } },
+  'db-1': { load_average: [12, 9, 9], labels: { role: 'db' } },
+};
+
+/** The CPU of web-1 in past minutes: twice at 95 % for six of them. */
+const PAST = [12, ...Array(6).fill(95), 12, 12, ...Array(6).fill(95), 12, 12];
+
+describe('limits and levels', () => {
+  const stage = useStage();
+  const url = brokerUrl('limits');
+  const hub = useHub(stage, (it) => ({
+    brokerUrl: url,
+    rules: it.file('rules.toml', RULES),
+    args: ['--host', 'hub'],
+  }));
+
+  const get = async (path) => (await hub.api('viewer', 'GET', path)).body;
+  const ruleOf = async (host, name) =>
+    (await get(`hosts/${host}/rules`)).rules.find((rule) => rule.name === name);
+  const reported = (host, name, from) =>
+    until(async () => (await ruleOf(host, name))?.limit.from === from);
+  const chart = (id) => stage.page.locator(`[data-chart="${id}"]`);
+  const row = (host) => stage.page.locator(`[role="row"][data-host="${host}"]`);
+  const form = () => stage.page.getByRole('dialog');
+  const button = (name, within = stage.page) => within.getByRole('button', { name });
+  const shows = (within, text) => within.getByText(text).waitFor();
+
+  before(async () => {
+    const publisher = stage.keep(await Publisher.connect(url));
+    const startMs = Math.floor(Date.now() / 60_000) * 60_000 - 60 * 60_000;
+    const past = (cpu_percentage, minute) =>
+      measureOf('web-1', { cpu_percentage, timestamp_ms: startMs + minute * 60_000 });
+    await publisher.measures(PAST.map((cpu, minute) => ['web-1', past(cpu, minute)]));
+    const sample = () =>
+      publisher.measures(Object.entries(HOSTS).map(([host, own]) => [host, measureOf(host, own)]));
+    const timer = setInterval(sample, 500);
+    stage.keep({ stop: () => clearInterval(timer) });
+    await until(async () =>
+      (await get('alerts')).alerts.some(({ resource }) => resource === 'load'),
+    );
+  });
+
+  beforeEach(async () => {
+    const edits = ['default', 'group', 'host'].map((key) => ({ path: [key], value: null }));
+    for (const part of ['rules', 'levels']) {
+      await hub.api('operator', 'POST', `settings/${part}/changes`, { edits });
+    }
+    await reported('web-1', 'cpu', 99);
+    await reported('db-1', 'load', 2);
+  });
+
+  job(stage, 'changes a limit for a label from its chart', 4, async (hands) => {
+    await hub.open('operator');
+    await hands.use(row('web-1').getByRole('link', { name: 'web-1' }));
+    await hands.use(button(/^Change limit/, chart('cpu')));
+    await shows(form(), /alert from 99% for 5m.*from rules.toml/);
+    await shows(form(), 'Would not have fired in the last week.');
+    await hands.use(form().getByRole('radio', { name: 'role=web' }));
+    await hands.type(form().getByLabel('Alert from'), '90');
+    await shows(form(), /Would have fired 2 times in the last week/);
+    await shows(form(), /from only .* of history on 1 host\. Without 1 host with a narrower/);
+    await shows(form().locator('[data-narrower]'), /CPU, web-2: alert from 98%/);
+    await hands.use(button('Save', form()));
+    const savedMs = Date.now();
+    await shows(chart('cpu'), 'Alert from 90%');
+    // Generous, as the machine may be busy; without a new request it takes up to 20 s.
+    assert.ok(Date.now() - savedMs < 8_000);
+    console.log('LINE', Date.now() - savedMs);
+    await reported('web-2', 'cpu', 98);
+    await reported('db-1', 'cpu', 99);
+  });
+
+  job(stage, 'changes a limit for all hosts from its alert', 4, async (hands) => {
+    await hub.open('operator');
+    await hands.use(stage.page.getByRole('link', { name: /^Alerts/ }));
+    const alert = stage.page.locator('[data-alert]', { hasText: 'db-1' }).last();
+    await hands.use(button(/^Limit/, alert));
+    await hands.use(form().getByRole('radio', { name: 'all hosts' }));
+    await hands.type(form().getByLabel('Alert from'), '4');
+    await hands.use(button('Save', form()));
+    await reported('web-2', 'load', 4);
+    await alert.waitFor({ state: 'detached' });
+  });
+
+  it('shows a host, its cell and its gauge in the colour of its alert', async () => {
+    await hub.open('viewer');
+    await row('db-1').locator('[data-cell="load"] [data-alert-level="HIGH"]').waitFor();
+    await row('db-1').and(stage.page.locator('[data-level="HIGH"]')).waitFor();
+    await hub.open('viewer', '#/wall');
+    await stage.page.locator('[data-host="db-1"][data-state="HIGH"]').waitFor();
+    await hub.open('viewer', '#/host/db-1');
+    await stage.page.locator('[data-gauge="load"][data-level="HIGH"]').waitFor();
+    await hub.change('operator', 'rules', ['host', 'db-1', 'load'], { enabled: false });
+    await stage.page.locator('[data-gauge="load"]:not([data-level])').waitFor();
+  });
+
+  it('explains a red host without an alert, and moves the colour with the limit', async () => {
+    const { page } = stage;
+    await hub.open('operator', '#/host/web-1');
+    await shows(chart('cpu'), 'Red already from 75%, without an alert');
+    // Swap is far below memory, so a line across would seem to be that of memory.
+    assert.deepEqual(await chart('memory').locator('.mark').allTextContents(), [
+      'Swap: alert from 80%',
+    ]);
+    await stage.isAccessible('limits-host');
+    await button(/^Change limit/, chart('cpu')).click();
+    await form().getByRole('radio', { name: 'role=web' }).check();
+    await form().getByLabel('Alert from').fill('95');
+    await form().getByLabel('Also turn red from 95 % (now from 75%)').check();
+    await shows(form(), /Would have fired/);
+    await stage.isAccessible('limits-form');
+    await button('Save', form()).click();
+    await page.locator('[data-gauge="cpu"][data-level="MEDIUM"]').waitFor();
+    await chart('cpu').locator('[data-red]').waitFor({ state: 'detached' });
+    await button('Undo').click();
+    await page.locator('[data-gauge="cpu"][data-level="HIGH"]').waitFor();
+    await shows(chart('cpu'), 'Alert from 99%');
+  });
+
+  it('lists limits and levels, and adds, turns off and removes them', async () => {
+    stage.expect(/status of 4(00|22)/);
+    const page = await stage.useNewPage({ width: 390, theme: 'dark' });
+    const item = (text) => page.getByRole('listitem').filter({ hasText: text });
+    await hub.open('operator', '#/settings?tab=limits');
+    await shows(item('Memory, all hosts: alert from 90% for 2m'), 'default');
+
+    await button('Add a limit').click();
+    await form().getByLabel('Metric').fill('disk_free:/var');
+    await form().getByLabel('For', { exact: true }).fill('db-1');
+    await form().getByLabel('Alert below').fill('10 apples');
+    await button('Save', form()).click();
+    await shows(form(), /Write a size such as/);
+    assert.equal(await form().getByLabel('Alert below').getAttribute('aria-invalid'), 'true');
+    await form().getByLabel('Alert below').fill('10GiB');
+    await shows(form(), /Would not have fired/);
+    await stage.isAccessible('limits-form-narrow');
+    await button('Save', form()).click();
+    await shows(item('Free space of /var, db-1: alert below 10GiB'), 'set on this page');
+    await until(async () => (await ruleOf('db-1', 'disk_free /var'))?.limit.below === 10 * 2 ** 30);
+
+    // The file's `clear = 97` must not stay with the page's lower limit.
+    const cpu = button('Change: CPU, all hosts').first();
+    await cpu.click();
+    await form().getByLabel('Alert from').fill('70');
+    await button('Save', form()).click();
+    await reported('db-1', 'cpu', 70);
+    await cpu.click();
+    await button('Turn off', form()).click();
+    await reported('db-1', 'cpu', undefined);
+    await cpu.click();
+    await button('Go back to: alert from 99% for 5m').click();
+    await reported('db-1', 'cpu', 99);
+
+    await button('Add a level').click();
+    await form().getByLabel('Metric').fill('disk:/var');
+    await form().getByLabel('Red from').fill('95');
+    await button('Save', form()).click();
+    await item('Disk /var, all hosts: amber from 80%, red from 95%').waitFor();
+    assert.equal(await overflow(page), 0);
+    await stage.isAccessible('limits-settings-narrow');
+    await button('Remove: Disk /var, all hosts').click();
+    await item('Disk /var').waitFor({ state: 'detached' });
+  });
+
+  for (const role of ['viewer', 'link']) {
+    it(`refuses a ${role}, and offers no control`, async () => {
+      const limit = await hub.change(role, 'rules', ['default', 'cpu'], { raise: 50 });
+      const level = await hub.change(role, 'levels', ['default', 'cpu'], { medium: 1, high: 2 });
+      assert.deepEqual([limit.status, level.status], [403, 403]);
+      await hub.open(role, '#/host/db-1');
+      await shows(chart('cpu'), 'Alert from 99%');
+      assert.equal(await button(/limit/i).count(), 0);
+      await hub.open(role, '#/settings?tab=limits');
+      await shows(stage.page, 'A limit raises an alert');
+      if (role === 'viewer') await shows(stage.page, 'CPU, web-2:');
+      assert.equal(await button(/^(Add a l|Change:|Remove:)/).count(), 0);
+    });
+  }
+});

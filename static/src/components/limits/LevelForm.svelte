@@ -1,0 +1,83 @@
+<!-- Changes from where CPU, memory, swap or a disk is amber and red. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { numberOf, textOf } from '../../lib/limits/draft';
+  import { entriesOf } from '../../lib/limits/entries';
+  import { inForce, winners, type Target } from '../../lib/limits/in-force';
+  import { hasLevel } from '../../lib/limits/metrics';
+  import { members, save, tablesOf } from '../../lib/limits/save';
+  import { ALL } from '../../lib/limits/scope';
+  import { refusal } from '../../lib/settings/form.svelte';
+  import { LEVEL, LIMIT, SCOPE, scopeName } from '../../lib/words/limits';
+  import Field from '../settings/Field.svelte';
+  import FormDialog from '../settings/FormDialog.svelte';
+  import InForceNote from './InForceNote.svelte';
+  import ScopeField from './ScopeField.svelte';
+
+  /** Without `fixed`, metric and hosts are typed. */
+  const { fixed, closed }: { fixed: Target | undefined; closed: () => void } = $props();
+
+  const KEYS = ['medium', 'high'] as const;
+  type Key = (typeof KEYS)[number];
+
+  const id = $props.id();
+  let name = $state(untrack(() => fixed?.metric ?? ''));
+  let scope = $state.raw(untrack(() => fixed?.scope ?? ALL));
+  const typed: Partial<Record<Key, string>> = $state({});
+
+  const fleet = $derived(members());
+  const target = $derived({ metric: name.trim(), scope });
+  const entries = $derived(entriesOf('levels', tablesOf('levels')));
+  const now = $derived(inForce(entries, target, fleet).values);
+  const text = (key: Key) => typed[key] ?? textOf(now, key);
+
+  function percentage(key: Key): number {
+    const value = numberOf(text(key)) ?? -1;
+    if (value < 0 || value > 100) throw refusal([key], LEVEL.noPercentage);
+    return value;
+  }
+
+  async function submit() {
+    if (!hasLevel(target.metric)) throw refusal(['metric'], LEVEL.noLevel);
+    const [medium, high] = [percentage('medium'), percentage('high')];
+    if (high < medium) throw refusal(['high'], LEVEL.order);
+    await save(target, { levels: { medium, high } });
+  }
+</script>
+
+<FormDialog heading={LEVEL.heading(fixed?.metric ?? '')} {submit} {closed}>
+  {#if fixed}
+    <p>{SCOPE.legend} {scopeName(scope)}</p>
+  {:else}
+    <Field
+      label={LIMIT.metric}
+      path={['metric']}
+      hint={LEVEL.metricHint}
+      list={id}
+      bind:value={name}
+    />
+    <datalist {id}>
+      {#each ['cpu', 'memory', 'swap', 'disk:*'] as one (one)}<option value={one}></option>{/each}
+    </datalist>
+    <ScopeField bind:scope {fleet} />
+  {/if}
+  {#if hasLevel(target.metric)}
+    <InForceNote
+      topic="levels"
+      {entries}
+      {target}
+      narrower={winners(entries, target, fleet)}
+      {fleet}
+    />
+  {/if}
+  <div class="form-row">
+    {#each KEYS as key (key)}
+      <Field
+        label={LEVEL[key]}
+        path={[key]}
+        inputmode="decimal"
+        bind:value={() => text(key), (value) => (typed[key] = value)}
+      />
+    {/each}
+  </div>
+</FormDialog>

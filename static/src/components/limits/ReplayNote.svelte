@@ -1,0 +1,52 @@
+<!-- How often a limit would have raised an alert in the last week, and what that count rests on. -->
+<script lang="ts">
+  import type { Replay } from '../../lib/limits/replay.svelte';
+  import { RequestError } from '../../lib/request';
+  import { REPLAY, replayDetails, replayHeadline } from '../../lib/words/limits';
+  import { failure } from '../../lib/words/settings';
+
+  interface Props {
+    replay: Replay;
+    hasLimit: boolean;
+    /** How many hosts are left out for their narrower limit. */
+    leftOut: number;
+    remark?: string | undefined;
+  }
+  const { replay, hasLimit, leftOut, remark }: Props = $props();
+  const { result, isOutdated } = $derived(replay);
+</script>
+
+<div role="status" aria-busy={isOutdated} data-replay>
+  {#if result === undefined}
+    <p>{REPLAY.counting}</p>
+  {:else if result instanceof RequestError}
+    <p>{REPLAY.failed(failure(result))}</p>
+  {:else}
+    <p><strong>{replayHeadline(result, hasLimit)}</strong></p>
+    <p class="form-note">{replayDetails(result, leftOut)} {remark}</p>
+  {/if}
+</div>
+
+<style>
+  /* High enough for the usual answer, so that the buttons stay under the pointer. */
+  div {
+    min-height: 5.2rem;
+    padding: 0.55rem 0.8rem;
+    font-size: 0.92rem;
+    background: var(--surface-raised);
+    border: 1px solid var(--line);
+    border-radius: 7px;
+  }
+
+  strong {
+    font-weight: 600;
+  }
+
+  [aria-busy='true'] {
+    color: var(--ink-soft);
+  }
+
+  div .form-note {
+    font-size: 0.84rem;
+  }
+</style>

@@ -1,0 +1,41 @@
+import { describe, expect, it } from 'vitest';
+import { figuresOf, storeOf } from '../sample';
+import { alertLevelOf, leastLevels, levelOfAlert } from './colour';
+import { alertOf } from './sample';
+
+const LOAD = alertOf({ resource: 'load' });
+delete LOAD.level;
+
+describe('the colour of an alert', () => {
+  it('is never that of LOW, and red for a metric without a level', () => {
+    const alerts = [alertOf({ level: 'LOW' }), LOAD, { ...LOAD, kind: 'clock' as const }];
+    expect(alerts.map(levelOfAlert)).toEqual(['MEDIUM', 'HIGH', undefined]);
+  });
+
+  it('goes only to what it is about, and only while it is raised', () => {
+    const alerts = [
+      LOAD,
+      alertOf({ cleared_ms: 1 }),
+      alertOf({ resource: 'disk:/var', level: 'LOW' }),
+    ];
+    const series = ['load_1m', 'cpu', 'disk:/', 'disk:'];
+    expect(series.map((one) => alertLevelOf(alerts, one))).toEqual([
+      'HIGH',
+      undefined,
+      undefined,
+      'MEDIUM',
+    ]);
+    expect(leastLevels(alerts)).toEqual([2, 0, 0, 0, 1]);
+  });
+
+  it('stays with its host through new samples, and leaves it the newest level', () => {
+    const store = storeOf({ host: 'a', level: 0 }, { host: 'b', level: 0 });
+    const levels = () => [...store.columns.level.slice(0, 2)];
+    expect([...store.setLeastLevels(new Map([['a', leastLevels([LOAD])]]))]).toEqual([0]);
+    expect(levels()).toEqual([2, 0]);
+    store.setFigures(0, figuresOf({ host: 'a', level: 1 }), 0);
+    expect(levels()).toEqual([2, 0]);
+    expect([...store.setLeastLevels(new Map())]).toEqual([0]);
+    expect(levels()).toEqual([1, 0]);
+  });
+});

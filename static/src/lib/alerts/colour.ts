@@ -1,0 +1,60 @@
+/** The level in whose colour an alert shows, and with it the thing that it is about. Pure. */
+
+import type { AlertEntry } from '../generated/AlertEntry';
+import type { Level } from '../generated/Level';
+import { shows } from './series';
+
+export type AlertLevel = Exclude<Level, 'LOW'>;
+
+/** Never LOW. `undefined` for an alert without a level that is about no metric, such as a wrong clock. */
+export function levelOfAlert({ kind, level }: AlertEntry): AlertLevel | undefined {
+  if (level !== undefined) return level === 'HIGH' ? level : 'MEDIUM';
+  if (kind === 'unusual') return 'MEDIUM';
+  return kind === 'level' || kind === 'flapping' || kind === 'filling' ? 'HIGH' : undefined;
+}
+
+/** Whether the resource of an alert is what `series` measures. */
+export function isAbout({ resource, details }: AlertEntry, series: string): boolean {
+  const sensor = resource === 'temperature' ? details?.sensor : undefined;
+  return shows(series, sensor === undefined ? (resource ?? '') : `temperature:${sensor}`);
+}
+
+/** The highest level of the raised ones among `alerts` that `isMeant`. */
+export function highestLevel(
+  alerts: readonly AlertEntry[],
+  isMeant: (alert: AlertEntry) => boolean,
+): AlertLevel | undefined {
+  const levels = alerts.filter((one) => one.cleared_ms === undefined && isMeant(one));
+  return (['HIGH', 'MEDIUM'] as const).find((level) => levels.map(levelOfAlert).includes(level));
+}
+
+/** The level of the alerts about `series`, or about any series of a kind that ends in a colon. */
+export function alertLevelOf(
+  alerts: readonly AlertEntry[],
+  series: string,
+): AlertLevel | undefined {
+  return highestLevel(
+    alerts,
+    (alert) =>
+      isAbout(alert, series) ||
+      (series.endsWith(':') && `${alert.resource ?? ''}:`.startsWith(series)),
+  );
+}
+
+/** The level of `series`: its `own`, unless an alert about it has a higher one. */
+export function withAlerts<Own extends Level | 'UNKNOWN' | undefined>(
+  own: Own,
+  alerts: readonly AlertEntry[],
+  series: string,
+): Own | AlertLevel {
+  return own === 'HIGH' ? own : (alertLevelOf(alerts, series) ?? own);
+}
+
+/** The least level of a host, then of its CPU, memory, swap and disks, as numbers of a row; 0 for none. */
+export function leastLevels(alerts: readonly AlertEntry[]): number[] {
+  const about = ['cpu', 'memory', 'swap', 'disk:'].map((series) => alertLevelOf(alerts, series));
+  // A space alert of any disk counts for the column of the fullest one.
+  about[3] ??= highestLevel(alerts, ({ resource = '' }) => /^disk_(free|used):/.test(resource));
+  const ofHost = highestLevel(alerts, ({ resource }) => resource !== undefined);
+  return [ofHost, ...about].map((level) => (level === 'HIGH' ? 2 : level ? 1 : 0));
+}

@@ -1,0 +1,194 @@
+/** The words of limits and levels: their forms, and their section of the settings. */
+
+import * as format from '../format';
+import type { LimitReplay } from '../generated/LimitReplay';
+import { numberOf, textOf } from '../limits/draft';
+import { isOn, type Target } from '../limits/in-force';
+import { isPattern, type Scope } from '../limits/scope';
+import { familyUnit } from '../metrics';
+import type { Table } from '../settings/values';
+import { hosts } from './common';
+import { metricName } from './metrics';
+
+export const SECTION = {
+  heading: 'Limits and levels',
+  limit: [
+    'A limit raises an alert',
+    'when a metric stays beyond it for a while. The alert is notified.',
+  ],
+  level: [
+    'A level only gives a colour',
+    'to CPU, memory, swap and disks, at once: amber for Medium, red for High.',
+  ],
+  together:
+    'So a host can be red without an alert. But whatever has an alert is amber or red until the alert ends.',
+  precedence: 'A setting for one host wins over one for a label, and that over one for all hosts.',
+  manual: 'More in the manual',
+  rules: { heading: 'Limits', add: 'Add a limit' },
+  levels: { heading: 'Levels', add: 'Add a level' },
+  change: 'Change',
+  remove: 'Remove',
+} as const;
+
+export const LIMIT = {
+  heading: (metric: string) => (metric === '' ? 'New limit' : `Limit: ${metricTitle(metric)}`),
+  metric: 'Metric',
+  metricHint: 'A name such as cpu_steal, or a pattern such as container:*:memory.',
+  noMetric: 'Write the name of a metric',
+  raise: 'Alert from',
+  raise_below: 'Alert below',
+  hold: 'For at least',
+  clear: 'Ends below',
+  clear_above: 'Ends from',
+  clear_hold: 'Ends after',
+  automatic: 'automatic',
+  noLimit: 'Write a value here or under “Alert below”, or turn the limit off',
+  bareTime: (text: string) => `Write the time with its unit, such as ${text}m or ${text}s`,
+  inForce: 'Now:',
+  turnOff: 'Turn off',
+  inherit: (text: string) => `Go back to: ${text}`,
+  moveColour: (high: number, now: string) => `Also turn red from ${high} % (now from ${now})`,
+  swapAlone: 'At 80 % swap counts only while memory is full, which this count ignores.',
+} as const;
+
+export const LEVEL = {
+  heading: (metric: string) => (metric === '' ? 'New level' : `Level: ${metricTitle(metric)}`),
+  metricHint: 'cpu, memory, swap, disk:* for each disk, or one disk such as disk:/var.',
+  noLevel: 'Only cpu, memory, swap and disks have levels',
+  medium: 'Amber from (%)',
+  high: 'Red from (%)',
+  noPercentage: 'Write a percentage from 0 to 100',
+  order: 'Red begins at or above amber',
+} as const;
+
+export const SCOPE = {
+  legend: 'For',
+  hint: 'A host, or a label such as role=db. Leave it empty for all hosts.',
+  matching: (count: number) => `${hosts(count)} now`,
+  winners: (count: number) =>
+    count === 1 ? 'A narrower setting still wins:' : 'Narrower settings still win:',
+  more: (count: number) => `and ${format.count(count)} more`,
+} as const;
+
+const OF_PATTERN = new Map([
+  ['disk:*', 'Each disk'],
+  ['inodes:*', 'Inodes of each disk'],
+  ['network:*', 'Traffic of each interface'],
+  ['temperature', 'Hottest sensor'],
+  ['load', 'Load per core'],
+]);
+
+/** `CPU`, `Each disk`, `Each container memory` */
+export function metricTitle(metric: string): string {
+  const [, kind, column] = /^(\w+):\*:(\w+)$/.exec(metric) ?? [];
+  if (kind !== undefined) return metricName(`${kind}:\0:${column ?? ''}`).replace(' \0', ' (each)');
+  return OF_PATTERN.get(metric) ?? (isPattern(metric) ? metric : metricName(metric));
+}
+
+export function scopeName(scope: Scope): string {
+  if (scope.kind !== 'group') return scope.kind === 'all' ? 'all hosts' : scope.host;
+  return [...scope.hosts, ...Object.entries(scope.labels).map((label) => label.join('='))].join(
+    ', ',
+  );
+}
+
+export const targetName = ({ metric, scope }: Target): string =>
+  `${metricTitle(metric)}, ${scopeName(scope)}`;
+
+/** Lists send their own units; these are those of the built-in limits. */
+const UNITS = new Map([
+  ['memory_used', '%'],
+  ['temperature', '°C'],
+]);
+
+export const unitOf = (metric: string): string =>
+  familyUnit(metric) ||
+  (/^(container|gpu):/.test(metric) ? (UNITS.get(metric.split(':').at(-1) ?? '') ?? '') : '');
+
+/** Sizes, times and traffic are typed with their unit. */
+const EXAMPLES = new Map([
+  ['B', '2GiB'],
+  ['B/s', '100MB/s'],
+  ['s', '90s'],
+]);
+
+export const withUnit = (label: string, unit: string): string =>
+  unit === '' || EXAMPLES.has(unit) ? label : `${label} (${unit})`;
+
+export function unitHint(unit: string): string | undefined {
+  const example = EXAMPLES.get(unit);
+  return example && `With a unit, such as ${example}.`;
+}
+
+function amountText(values: Table, key: string, unit: string): string {
+  const text = textOf(values, key);
+  const value = text.includes('%') ? undefined : numberOf(text);
+  return value === undefined ? text : format.amount(value, unit);
+}
+
+/** `alert from 90% for 5m` */
+export function limitText(values: Table, metric: string): string {
+  if (!isOn(values)) return values['enabled'] === false ? 'turned off' : 'no limit';
+  const sides = [
+    ['from', 'raise'],
+    ['below', 'raise_below'],
+  ] as const;
+  const bounds = sides
+    .filter(([, key]) => key in values)
+    .map(([word, key]) => `${word} ${amountText(values, key, unitOf(metric))}`);
+  const hold = textOf(values, 'hold');
+  return `alert ${bounds.join(' or ')} ${/^0\D*$/.test(hold) ? 'at once' : `for ${hold}`}`;
+}
+
+export const redFrom = (values: Table): string => amountText(values, 'high', '%');
+
+/** `amber from 25%, red from 75%` */
+export const levelText = (values: Table): string =>
+  `amber from ${amountText(values, 'medium', '%')}, red from ${redFrom(values)}`;
+
+const times = (count: number) => (count === 1 ? 'once' : `${format.count(count)} times`);
+
+export const REPLAY = {
+  counting: 'Counting the last week…',
+  unselectable: 'The last week is counted only for one host, one label or all hosts.',
+  failed: (sentence: string) => `No count for the last week. ${sentence}`,
+} as const;
+
+/** The count, or why there is none. */
+export function replayHeadline(replay: LimitReplay, hasLimit: boolean): string {
+  const { alerts, hosts_with_data, misfits, lacks_history, raised_ms } = replay;
+  if (hosts_with_data === 0) {
+    if (misfits > 0) return REPLAY.failed('The unit is missing, or does not fit this metric.');
+    return REPLAY.failed(
+      lacks_history ? 'History does not store this metric.' : 'History has no values of it.',
+    );
+  }
+  if (!hasLimit) return 'Type a limit to see how often it would have fired.';
+  return alerts === 0
+    ? 'Would not have fired in the last week.'
+    : `Would have fired ${times(alerts)} in the last week, for ${format.age(raised_ms)} in all.`;
+}
+
+/** What the count rests on. `leftOut` hosts have a narrower limit. */
+export function replayDetails(replay: LimitReplay, leftOut: number): string {
+  const { hosts_read, hosts_with_data, covered_ms, lowest, highest, unit, brief_peaks } = replay;
+  if (hosts_with_data === 0) return '';
+  const [most] = replay.most;
+  const isWhole = covered_ms > 0.98 * (replay.to_ms - replay.from_ms);
+  return [
+    most && hosts_with_data > 1 && `Most often on ${most.host} (${times(most.alerts)}).`,
+    lowest !== undefined &&
+      highest !== undefined &&
+      `Values went from ${format.amount(lowest, unit)} to ${format.amount(highest, unit)}.`,
+    brief_peaks > 0 && `It was exceeded ${times(brief_peaks)} too briefly for an alert.`,
+    `Estimated by the minute from ${isWhole ? 'the whole week' : `only ${format.age(covered_ms)}`} of history on ${hosts(hosts_with_data)}.`,
+    hosts_read < replay.hosts &&
+      `Only ${format.count(hosts_read)} of ${hosts(replay.hosts)} were looked at.`,
+    replay.truncated && 'Not all matching metrics were read.',
+    leftOut > 0 && `Without ${hosts(leftOut)} with a narrower limit.`,
+    replay.is_estimated && 'Based on today’s size of each host.',
+    replay.misfits > 0 && 'Metrics in another unit are left out.',
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
