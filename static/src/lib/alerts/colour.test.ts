@@ -33,7 +33,7 @@ describe('the colour of an alert', () => {
     const levels = () => [...store.columns.level.slice(0, 2)];
     expect([...store.setLeastLevels(new Map([['a', leastLevels([LOAD])]]))]).toEqual([0]);
     expect(levels()).toEqual([2, 0]);
-    store.setFigures(0, figuresOf({ host: 'a', level: 1 }), 0);
+    store.setFigures(0, figuresOf({ level: 1 }), 0);
     expect(levels()).toEqual([2, 0]);
     expect([...store.setLeastLevels(new Map())]).toEqual([0]);
     expect(levels()).toEqual([1, 0]);

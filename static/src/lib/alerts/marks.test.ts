@@ -81,7 +81,7 @@ describe('marks', () => {
     ];
     const marks = marksOf(list, SPAN, 2_000, 200);
     expect(marks.map((mark) => mark.alerts.map(({ id }) => id).join(''))).toEqual(['ab', 'c']);
-    expect(marks.map(({ level }) => level)).toEqual(['HIGH', 'LOW']);
+    expect(marks.map(({ level }) => level)).toEqual(['HIGH', 'MEDIUM']);
   });
 
   it('need a chart with a width', () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { RuleLimit } from '../generated/RuleLimit';
 import { CHART_WORDS, limitLine } from '../words/host';
 import { chartsOf, plainChart } from './charts';
-import { chartOfResource, limitLines, type RulesInForce } from './limits';
+import { chartOfResource, isAcross, limitLines, type RulesInForce } from './limits';
 import { valueRange } from './plot-options';
 
 const chartsFrom = (...series: string[]) => chartsOf(series, CHART_WORDS);
@@ -98,4 +98,28 @@ it.each([
     ...['cpu', 'cpu_iowait', 'load_1m', 'disk:/var', 'network:eth0:received', 'temperature:a'],
   );
   expect(chartOfResource(charts, resource)?.id).toBe(id);
+});
+
+describe('a limit of only some lines', () => {
+  const ofSecond = (isBelow: boolean) => ({
+    value: 50,
+    isBelow,
+    names: ['b'],
+    lines: [1],
+    metric: 'b',
+    text: '',
+  });
+  const at = (...values: number[]) =>
+    values.map((value) => ({ latest: value, minimum: value, average: value, maximum: value }));
+
+  it('is drawn across the chart unless another line comes nearer to it', () => {
+    expect([at(10, 20), at(30, 20)].map((all) => isAcross(ofSecond(false), all))).toEqual([
+      true,
+      false,
+    ]);
+    expect([at(90, 70), at(60, 70)].map((all) => isAcross(ofSecond(true), all))).toEqual([
+      true,
+      false,
+    ]);
+  });
 });
