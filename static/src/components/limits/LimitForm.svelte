@@ -1,4 +1,12 @@
 <!-- Changes the limit of a metric for a host, a label or all hosts. -->
+<script lang="ts" module>
+  import { PARTS } from '../../lib/settings/part.svelte';
+
+  /** Reads the settings, with whose values the fields begin. */
+  export const load = (): Promise<unknown> =>
+    Promise.all([PARTS.rules.load(), PARTS.levels.load()]);
+</script>
+
 <script lang="ts">
   import { untrack } from 'svelte';
   import { fleet as live } from '../../lib/fleet.svelte';
@@ -8,14 +16,13 @@
   import { entriesOf, matches, metricOfResource } from '../../lib/limits/entries';
   import { inForce, inherited, isOn, pageEntry, winners } from '../../lib/limits/in-force';
   import { hasLevel } from '../../lib/limits/metrics';
-  import type { LimitRequest } from '../../lib/limits/open';
+  import type { LimitRequest } from '../../lib/limits/request';
   import { Replay, replayPath } from '../../lib/limits/replay.svelte';
   import { members, save, tablesOf } from '../../lib/limits/save';
   import { ALL, covers } from '../../lib/limits/scope';
   import { MetricNames } from '../../lib/metric-names.svelte';
   import { RequestError } from '../../lib/request';
   import { Form, refusal } from '../../lib/settings/form.svelte';
-  import { PARTS } from '../../lib/settings/part.svelte';
   import type { Table } from '../../lib/settings/values';
   import * as words from '../../lib/words/limits';
   import { LIMIT } from '../../lib/words/limits';

@@ -1,0 +1,2 @@
+import type { ReplayedMetric } from "./ReplayedMetric";
+export type LimitReplay = { from_ms: number, to_ms: number, step_ms: number, alerts: number, raised_ms: number, brief_peaks: number, most: Array<ReplayedMetric>, hosts: number, hosts_read: number, hosts_with_data: number, covered_ms: number, truncated: boolean, is_estimated: boolean, lacks_history: boolean, misfits: number, unit?: string, lowest?: number, highest?: number, };

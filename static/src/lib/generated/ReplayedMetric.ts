@@ -1,0 +1,1 @@
+export type ReplayedMetric = { host: string, metric: string, alerts: number, last_ms: number, };
