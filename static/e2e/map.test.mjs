@@ -45,6 +45,26 @@ describe('the map', () => {
     await stage.picture('map');
   });
 
+  it('fills the room with 60 hosts, and writes their names', async () => {
+    const { page } = stage;
+    await page.addInitScript(() => {
+      globalThis.written = new Set();
+      const { fillText } = CanvasRenderingContext2D.prototype;
+      CanvasRenderingContext2D.prototype.fillText = function (text, ...place) {
+        globalThis.written.add(text);
+        fillText.call(this, text, ...place);
+      };
+    });
+    await open('?q=sim-00{1,2,3,4,5,6}?');
+    await hasCells(60);
+    await page.waitForFunction(
+      () => [...globalThis.written].filter((text) => /^sim-\d{4}$/.test(text)).length === 60,
+    );
+    const { y, height } = await cells().boundingBox();
+    const below = page.viewportSize().height - y - height;
+    assert.ok(below >= 0 && below < 130, `${below} px are empty`);
+  });
+
   it('has each host in words, with its level', async () => {
     await open(`?selected=${HOST}`);
     assert.match(

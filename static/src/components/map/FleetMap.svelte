@@ -15,6 +15,7 @@
   import { step } from '../../lib/map/navigate';
   import type { MapPalette } from '../../lib/map/palette';
   import { MapScreen } from '../../lib/map/screen.svelte';
+  import { nameWidth } from '../../lib/map/tile-names';
   import { link } from '../../lib/route.svelte';
   import { keepWayBack } from '../../lib/way-back.svelte';
   import { LEVEL_WORDS } from '../../lib/words/common';
@@ -63,6 +64,7 @@
       sizes: arrangement.groups.map(({ first, end }) => end - first),
       hasHeadings: grouping !== 'none',
       sideBySide: grouping !== 'level',
+      nameWidth: nameWidth(fleet.store, arrangement.order),
     };
     const next = layOut(
       groups,

@@ -11,6 +11,7 @@
   import { Painter, type CellSource } from '../../lib/map/painter';
   import { readPalette, type MapPalette } from '../../lib/map/palette';
   import type { MapScreen } from '../../lib/map/screen.svelte';
+  import { tileName } from '../../lib/map/tile-names';
   import { theme } from '../../lib/theme.svelte';
   import { ALERT_SIGN } from '../../lib/words/map';
 
@@ -42,7 +43,7 @@
     tile: (index) => {
       const resource = leadingResource(fleet.store.columns, index);
       return {
-        name: fleet.store.info(index)?.host.split('.', 1)[0] ?? '',
+        name: tileName(fleet.store, index),
         grade: source.grade(index),
         resource,
         percentage: fleet.store.columns[resource][index] ?? NaN,

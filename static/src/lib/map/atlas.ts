@@ -124,7 +124,7 @@ function drawLines(
 }
 
 /** A square in the lower right corner. */
-function drawAlertMark(
+export function drawAlertMark(
   context: CanvasRenderingContext2D,
   x: number,
   y: number,

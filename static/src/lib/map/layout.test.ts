@@ -4,15 +4,20 @@ import { layOut, originOf, placeAt, type Layout, type Space, type GroupSizes } f
 const SCREEN: Space = { width: 1_208, height: 560, rem: 16, isCoarse: false };
 const PHONE: Space = { width: 336 * 3, height: 560 * 3, rem: 48, isCoarse: true };
 
+/** That of `sim-0042`. */
+const NAME_WIDTH = 4.5;
+
 const whole = (hosts: number): GroupSizes => ({
   sizes: [hosts],
   hasHeadings: false,
   sideBySide: false,
+  nameWidth: NAME_WIDTH,
 });
 const grouped = (...sizes: number[]): GroupSizes => ({
   sizes,
   hasHeadings: true,
   sideBySide: true,
+  nameWidth: NAME_WIDTH,
 });
 
 /** Random numbers that are the same in each run. */
@@ -54,8 +59,33 @@ describe('layOut', () => {
     expect(layout.height).toBeLessThanOrEqual(SCREEN.height);
   });
 
+  it.each([
+    [3, SCREEN, 'tiles', 0.45],
+    [20, SCREEN, 'tiles', 0.95],
+    [60, SCREEN, 'tiles', 0.95],
+    [200, SCREEN, 'names', 0.9],
+    [500, SCREEN, 'cells', 0.9],
+    [10_000, SCREEN, 'cells', 0.85],
+    [3, PHONE, 'tiles', 0.95],
+    [60, PHONE, 'names', 0.95],
+    [500, PHONE, 'cells', 0.9],
+  ])('fills the room with %i hosts (case %#)', (hosts, space, shape, share) => {
+    const layout = layOut(whole(hosts), space);
+    expect(layout.shape).toBe(shape);
+    expect(layout.height / space.height).toBeGreaterThan(share);
+    expect(layout.height).toBeLessThanOrEqual(space.height);
+  });
+
+  it('has names in groups, and none that would not fit', () => {
+    const layout = layOut(grouped(12, 12, 12, 12, 12), SCREEN);
+    expect(layout.shape).not.toBe('cells');
+    expect(layout.height / SCREEN.height).toBeGreaterThan(0.9);
+    expect(layOut(grouped(11, 11, 11, 11, 10, 5, 1), PHONE).shape).toBe('names');
+    expect(layOut({ ...whole(300), nameWidth: 11 }, SCREEN).shape).toBe('cells');
+  });
+
   it('has larger cells where there are fewer hosts', () => {
-    const pitches = [200, 1_000, 3_000, 10_000].map((n) => layOut(whole(n), SCREEN).pitchX);
+    const pitches = [500, 1_000, 3_000, 10_000].map((n) => layOut(whole(n), SCREEN).pitchX);
     expect(pitches).toEqual(pitches.toSorted((a, b) => b - a));
     expect(new Set(pitches).size).toBe(pitches.length);
   });
@@ -91,7 +121,7 @@ describe('layOut', () => {
       const sizes = Array.from({ length: 1 + Math.floor(random() * 30) }, () =>
         Math.ceil(random() ** 4 * 800),
       ).sort((a, b) => b - a);
-      expectValid(layOut({ sizes, hasHeadings: true, sideBySide: random() < 0.8 }, space));
+      expectValid(layOut({ ...grouped(...sizes), sideBySide: random() < 0.8 }, space));
     }
   });
 

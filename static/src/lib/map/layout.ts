@@ -1,9 +1,9 @@
 /**
  * Calculates where each cell of the map is. Pure.
  *
- * All lengths are device pixels, so that every edge is crisp on any screen. A small fleet gets tiles
- * with text; a larger one gets square cells, as large as fit the space. The map grows beyond the
- * space only when even the smallest cells do not fit.
+ * All lengths are device pixels, so that every edge is crisp on any screen. Hosts get the first shape
+ * that fits, as large as the space allows: tiles with name and usage, names alone, or square cells. The
+ * map grows beyond the space only for names on a phone, or when even the smallest cells do not fit.
  */
 
 export interface Space {
@@ -22,6 +22,8 @@ export interface GroupSizes {
   readonly hasHeadings: boolean;
   /** Whether small groups may be side by side. */
   readonly sideBySide: boolean;
+  /** The width of a long name, in units of its font's size. */
+  readonly nameWidth: number;
 }
 
 /** The cells of one group. */
@@ -41,7 +43,9 @@ export interface Block {
 }
 
 export interface Layout {
-  readonly shape: 'tiles' | 'cells';
+  readonly shape: 'tiles' | 'names' | 'cells';
+  /** The size of texts, beside their usual one. */
+  readonly zoom: number;
   /** From the left edge of one cell to that of the next. */
   readonly pitchX: number;
   readonly pitchY: number;
@@ -64,13 +68,49 @@ const HEADING = 1.9;
 const LANE_GAP = 1.25;
 const SHELF_GAP = 0.9;
 const MIN_LANE = 15;
-const TILE_WIDTH = 9.25;
-const MAX_TILE_WIDTH = 13;
-const TILE_HEIGHT = 3.1;
-const TILE_GAP = 0.4;
-const MAX_PITCH = 2.75;
+export const TILE_HEIGHT = 3.1;
+export const NAME_SIZE = 0.875;
+const MAX_TILE_WIDTH = 28;
+const MAX_PITCH = 5;
 const MIN_PITCH = 0.44;
 const MIN_COARSE_PITCH = 0.75;
+
+/** A shape with text. Its measures are in rem at a zoom of 1. */
+interface TextShape {
+  readonly shape: 'tiles' | 'names';
+  readonly leastWidth: number;
+  /** The width that it needs beside the name. */
+  readonly besideName: number;
+  readonly height: number;
+  readonly gap: number;
+  readonly leastZoom: number;
+  readonly mostZoom: number;
+}
+
+const TILES: TextShape = {
+  shape: 'tiles',
+  leastWidth: 7.5,
+  besideName: 2.9,
+  height: TILE_HEIGHT,
+  gap: 0.4,
+  leastZoom: 0.88,
+  mostZoom: 2,
+};
+const NAMES: TextShape = {
+  shape: 'names',
+  leastWidth: 3,
+  besideName: 1.75,
+  height: 1.45,
+  gap: 0.2,
+  leastZoom: 0.78,
+  mostZoom: 1,
+};
+
+/** On a phone, names may take this many times the height of the space. */
+const MOST_SCROLLED = 1.7;
+
+/** A tile is at most this high beside its width. */
+const MAX_ASPECT = 0.7;
 
 /** The share of a square cell's pitch that is gap. */
 const GAP_SHARE = 0.14;
@@ -84,38 +124,67 @@ const LEAST_KEPT = 0.8;
 const MOST_KEPT = 1.1;
 
 export function layOut(groups: GroupSizes, space: Space, before?: Layout): Layout {
-  return keep(groups, space, before) ?? tiles(groups, space) ?? cells(groups, space);
+  return (
+    keep(groups, space, before) ??
+    withText(TILES, groups, space) ??
+    withText(NAMES, groups, space) ??
+    scrolledNames(groups, space) ??
+    cells(groups, space)
+  );
 }
 
 /** The same sizes as before, if the groups have changed little. */
 function keep(groups: GroupSizes, space: Space, before: Layout | undefined): Layout | undefined {
-  if (before?.shape !== 'cells' || before.width !== space.width) return undefined;
+  if (before?.width !== space.width) return undefined;
   const layout = { ...before, ...blocksOf(groups, space, before) };
   const share = layout.height / space.height;
   return share >= LEAST_KEPT && share <= MOST_KEPT ? layout : undefined;
 }
 
-function tiles(groups: GroupSizes, space: Space): Layout | undefined {
+/** The layout with the largest text, and then the largest tiles; `undefined` when no text is legible. */
+function withText(text: TextShape, groups: GroupSizes, space: Space): Layout | undefined {
   const { rem } = space;
-  const gap = Math.round(TILE_GAP * rem);
+  const gap = Math.round(text.gap * rem);
+  const needed = Math.max(text.leastWidth, groups.nameWidth * NAME_SIZE + text.besideName) * rem;
+  const leastY = Math.ceil(text.height * text.leastZoom * rem) + gap;
+  const area = ({ pitchX, pitchY }: Layout) => pitchX * pitchY;
   let best: Layout | undefined;
   for (let lanes = 1; lanes <= mostLanes(groups, space); lanes += 1) {
-    const width = laneWidth(space, lanes);
-    const columns = Math.max(1, Math.floor((width + gap) / (TILE_WIDTH * rem + gap)));
-    const pitchX = Math.min(
-      Math.floor((width + gap) / columns),
-      Math.round(MAX_TILE_WIDTH * rem) + gap,
-    );
-    const sizes = { pitchX, pitchY: Math.round(TILE_HEIGHT * rem) + gap, gap, lanes };
-    const layout: Layout = {
-      shape: 'tiles',
-      ...sizes,
-      width: space.width,
-      ...blocksOf(groups, space, sizes),
-    };
-    if (best === undefined || layout.height < best.height) best = layout;
+    const room = laneWidth(space, lanes) + gap;
+    for (let columns = 1; room / columns - gap >= needed * text.leastZoom; columns += 1) {
+      const pitchX = Math.min(Math.floor(room / columns), Math.round(MAX_TILE_WIDTH * rem));
+      const blocksAt = (pitchY: number) => blocksOf(groups, space, { pitchX, pitchY, gap, lanes });
+      const fits = (pitchY: number) => blocksAt(pitchY).height <= space.height;
+      if (!fits(leastY)) continue;
+      const pitchY = largest(leastY, Math.floor(pitchX * MAX_ASPECT), fits);
+      const zoom = Math.min(
+        text.mostZoom,
+        (pitchX - gap) / needed,
+        (pitchY - gap) / (text.height * rem),
+      );
+      const sizes = { pitchX, pitchY, gap, lanes, zoom };
+      const layout = { shape: text.shape, ...sizes, width: space.width, ...blocksAt(pitchY) };
+      if (best === undefined || (zoom - best.zoom || area(layout) - area(best)) > 0) best = layout;
+    }
   }
-  return best !== undefined && best.height <= space.height ? best : undefined;
+  return best;
+}
+
+/** Nothing is pointed at on a phone, so names are worth a little scrolling there. */
+function scrolledNames(groups: GroupSizes, space: Space): Layout | undefined {
+  if (!space.isCoarse) return undefined;
+  return withText(NAMES, groups, { ...space, height: Math.floor(space.height * MOST_SCROLLED) });
+}
+
+/** The largest whole number up to `most` that fits; `least` does. */
+function largest(least: number, most: number, fits: (number: number) => boolean): number {
+  let [low, high] = [least, most];
+  while (low < high) {
+    const middle = (low + high + 1) >> 1;
+    if (fits(middle)) low = middle;
+    else high = middle - 1;
+  }
+  return low;
 }
 
 function cells(groups: GroupSizes, space: Space): Layout {
@@ -125,7 +194,13 @@ function cells(groups: GroupSizes, space: Space): Layout {
   const sized = (pitch: number, lanes: number): Layout => {
     const gap = Math.max(1, Math.round(Math.min(pitch * GAP_SHARE, MAX_GAP * rem)));
     const sizes = { pitchX: pitch, pitchY: pitch, gap, lanes };
-    return { shape: 'cells', ...sizes, width: space.width, ...blocksOf(groups, space, sizes) };
+    return {
+      shape: 'cells',
+      zoom: 1,
+      ...sizes,
+      width: space.width,
+      ...blocksOf(groups, space, sizes),
+    };
   };
   let best: Layout | undefined;
   for (let lanes = 1; lanes <= lanesThere; lanes += 1) {

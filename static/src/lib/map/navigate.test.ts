@@ -5,6 +5,7 @@ import { step } from './navigate';
 /** Two shelves of two groups, 10 columns each, the last row of each group short. */
 const LAYOUT: Layout = {
   shape: 'cells',
+  zoom: 1,
   pitchX: 10,
   pitchY: 10,
   gap: 1,
@@ -60,7 +61,7 @@ describe('step', () => {
 
   it('never moves against the key, nor out of the map', () => {
     const space = { width: 900, height: 500, rem: 16, isCoarse: false };
-    const wish = { sizes: [400, 90, 60, 5], hasHeadings: true, sideBySide: true };
+    const wish = { sizes: [400, 90, 60, 5], hasHeadings: true, sideBySide: true, nameWidth: 4 };
     const layout = layOut(wish, space);
     const hosts = 555;
     for (let place = 0; place < hosts; place += 1) {

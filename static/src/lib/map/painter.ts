@@ -10,7 +10,7 @@ import type { Layout } from './layout';
 import { RESOURCES } from './leading';
 import { lookOf, LOOKS, tileKey } from './look';
 import type { MapPalette } from './palette';
-import { drawTile, type Tile } from './tile';
+import { drawName, drawTile, type Tile } from './tile';
 
 /** Where to draw which hosts, and in which colours. */
 export interface Scene {
@@ -67,7 +67,7 @@ export class Painter {
     const before = this.#scene;
     this.#scene = scene;
     const { layout, order, palette } = scene;
-    const isTiles = layout.shape === 'tiles';
+    const isTiles = layout.shape !== 'cells';
     if (
       before?.palette !== palette ||
       before.rem !== scene.rem ||
@@ -155,7 +155,7 @@ export class Painter {
     const hasAlerts = source.hasAlerts(index);
     const isSilenced = source.isSilenced(index);
     const look = lookOf(source.grade(index), cpu, source.isLate(index), hasAlerts, isSilenced);
-    const tile = layout.shape === 'tiles' ? source.tile(index) : undefined;
+    const tile = layout.shape === 'cells' ? undefined : source.tile(index);
     const key = tile ? tileKey(look, tile.percentage, RESOURCES.indexOf(tile.resource)) : look;
     if (this.#drawn[place] === key) return false;
     this.#drawn[place] = key;
@@ -169,7 +169,8 @@ export class Painter {
       return true;
     }
     const rectangle = { x, y, width: pitchX - gap, height: pitchY - gap };
-    if (tile) drawTile(context, tile, rectangle, rem, palette);
+    const draw = layout.shape === 'tiles' ? drawTile : drawName;
+    if (tile) draw(context, tile, rectangle, rem * layout.zoom, palette);
     return true;
   }
 }
@@ -183,6 +184,7 @@ function isDrawnAlike(a: Scene, b: Scene): boolean {
     a.layout.width === b.layout.width &&
     a.layout.height === b.layout.height &&
     a.layout.pitchX === b.layout.pitchX &&
+    a.layout.pitchY === b.layout.pitchY &&
     a.layout.gap === b.layout.gap &&
     a.layout.blocks.length === b.layout.blocks.length &&
     a.layout.blocks.every((block, i) => {

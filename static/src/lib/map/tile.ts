@@ -1,9 +1,11 @@
-/** Draws a cell of a small fleet, which is large enough for text. */
+/** Draws a cell that is large enough for text. */
 
 import * as format from '../format';
 import type { Grade } from '../levels';
 import { FRESHNESS_WORDS, LEVEL_WORDS } from '../words/common';
 import { COLUMN_WORDS } from '../words/table';
+import { drawAlertMark, drawSilenceMark } from './atlas';
+import { NAME_SIZE, TILE_HEIGHT } from './layout';
 import type { Resource } from './leading';
 import type { MapPalette } from './palette';
 import { drawShape, drawStripes } from './shapes';
@@ -30,7 +32,6 @@ interface Rectangle {
 
 /** Measures in rem. */
 const PADDING = 0.65;
-const NAME_SIZE = 0.875;
 const WORD_SIZE = 0.78;
 const RADIUS = 0.4;
 const BELL_SIZE = 0.85;
@@ -38,15 +39,15 @@ const BELL_SIZE = 0.85;
 /** A bell that is crossed out, in a square of 12. */
 const BELL = 'M2 9h8L9 7V5a3 3 0 0 0-6 0v2zM5 11h2M1 1l10 10';
 
-export function drawTile(
+/** Draws ground and frame, and returns the colours for text on them. */
+function drawFrame(
   context: CanvasRenderingContext2D,
   tile: Tile,
   { x, y, width, height }: Rectangle,
   rem: number,
   palette: MapPalette,
-): void {
+) {
   const { grade, isLate } = tile;
-  const isOld = isLate || grade === 'SILENT';
   const isUnknown = grade === 'UNKNOWN';
   const isFilled = grade === 'HIGH' || grade === 'SILENT';
   const line = Math.max(1, Math.round(rem / 16));
@@ -90,6 +91,20 @@ export function drawTile(
   context.stroke();
   context.setLineDash([]);
 
+  return { isFilled, ink, word };
+}
+
+export function drawTile(
+  context: CanvasRenderingContext2D,
+  tile: Tile,
+  rectangle: Rectangle,
+  rem: number,
+  palette: MapPalette,
+): void {
+  const { isFilled, ink, word } = drawFrame(context, tile, rectangle, rem, palette);
+  const { grade } = tile;
+  const { x, width } = rectangle;
+  const y = rectangle.y + (rectangle.height - TILE_HEIGHT * rem) / 2;
   const left = Math.round(x + PADDING * rem);
   const right = Math.round(x + width - PADDING * rem);
   let nameRight = right;
@@ -139,14 +154,69 @@ export function drawTile(
   context.fillText(figure(tile), right, wordLine, right - wordLeft);
   context.textAlign = 'left';
 
-  if (isOld || Number.isNaN(tile.percentage)) return;
-  const [bar, barTop] = [Math.max(2, Math.round(0.2 * rem)), Math.round(y + height - 0.5 * rem)];
+  drawBar(
+    context,
+    tile,
+    { x: left, y: y + 2.6 * rem, width: right - left, height: 0.2 * rem },
+    isFilled,
+    palette,
+  );
+}
+
+/** Draws a tile with room for only the shape of its level and its name. It has the marks of a cell. */
+export function drawName(
+  context: CanvasRenderingContext2D,
+  tile: Tile,
+  rectangle: Rectangle,
+  rem: number,
+  palette: MapPalette,
+): void {
+  const { isFilled, ink, word } = drawFrame(context, tile, rectangle, rem, palette);
+  const { x, y, width, height } = rectangle;
+  const [left, right] = [Math.round(x + 0.4 * rem), Math.round(x + width - 0.35 * rem)];
+  const shape = Math.round(0.62 * rem);
+  const middle = y + height / 2;
+  drawShape(context, tile.grade, left, Math.round(middle - shape / 2), shape, word);
+  const nameLeft = left + shape + Math.round(0.25 * rem);
+  context.font = `600 ${NAME_SIZE * rem}px ${palette.fontFamily}`;
+  context.textBaseline = 'alphabetic';
+  context.fillStyle = ink;
+  context.fillText(
+    shorten(context, tile.name, right - nameLeft),
+    nameLeft,
+    Math.round(middle + 0.3 * rem),
+  );
+  if (height >= 2 * rem) {
+    drawBar(
+      context,
+      tile,
+      { x: left, y: y + height - 0.42 * rem, width: right - left, height: 0.15 * rem },
+      isFilled,
+      palette,
+    );
+  }
+  const side = Math.round(1.4 * rem);
+  if (tile.alertSign !== '')
+    drawAlertMark(context, x + width - side, y + height - side, side, palette);
+  if (tile.isSilenced) drawSilenceMark(context, x, y, side, palette);
+}
+
+/** The usage, while it is known. */
+function drawBar(
+  context: CanvasRenderingContext2D,
+  { grade, isLate, percentage }: Tile,
+  { x, y, width, height }: Rectangle,
+  isFilled: boolean,
+  palette: MapPalette,
+): void {
+  if (isLate || grade === 'SILENT' || Number.isNaN(percentage)) return;
+  const [top, thickness] = [Math.round(y), Math.max(2, Math.round(height))];
   context.fillStyle = isFilled ? palette.mark : palette.track;
   context.globalAlpha = isFilled ? 0.3 : 1;
-  context.fillRect(left, barTop, right - left, bar);
+  context.fillRect(x, top, width, thickness);
   context.globalAlpha = 1;
   context.fillStyle = isFilled ? palette.mark : palette.levels[grade];
-  context.fillRect(left, barTop, Math.round(((right - left) * tile.percentage) / 100), bar);
+  context.fillRect(x, top, Math.round((width * percentage) / 100), thickness);
 }
 
 function figure(tile: Tile): string {
