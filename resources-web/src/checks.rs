@@ -34,7 +34,7 @@ impl Places {
         let is_late = place.heard.is_none_or(|heard| heard.late_ms <= self.now_ms);
         match place.held.unknown() {
             _ if self.closed.is_some() => self.closed,
-            Some(UnknownReason::Silent) => Some("the place is silent"),
+            Some(UnknownReason::Silent) => Some("the place is offline"),
             _ if is_late => Some("the place is late"),
             Some(UnknownReason::Error) => place.held.list.error.as_deref(),
             Some(_) => Some("the checker sends no results"),

@@ -51,7 +51,7 @@ use crate::output::print;
 #[derive(Debug, Args)]
 pub(crate) struct DoctorArgs {
     /// Also check the web server at this address, its history, and the hosts it knows: lists those
-    /// that are silent or late.
+    /// that are offline or late.
     #[arg(long, value_name = "URL", value_parser = parse_base)]
     web: Option<Url>,
 

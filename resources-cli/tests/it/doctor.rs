@@ -291,7 +291,7 @@ async fn silent_hosts_and_shared_names_are_listed_and_a_missing_base_path_is_nam
     assert!(status == "wrong" && text.contains(&format!("http://{address}/monitor/")), "{text}");
     eventually("the silent host is listed", async || {
         let (status, text) = check("/monitor", "hosts").await;
-        status == "warning" && text.contains("db is silent") && text.contains("was stopped")
+        status == "warning" && text.contains("db is offline") && text.contains("was stopped")
     })
     .await;
     assert!(check("/monitor", "names").await.1.contains("two machines send under the name web"));

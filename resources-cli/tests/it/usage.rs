@@ -167,7 +167,7 @@ async fn reactions_are_explained_and_tested_one_by_one() {
     for (arguments, words) in [
         (vec!["check", path], "alerts with kind=silent go to page, at once"),
         (vec!["check", path, "--host", "web"], "silent     page, at once"),
-        (vec!["check", path, "--host", "web"], "cpu        no reaction"),
+        (vec!["check", path, "--host", "web"], "cpu        nobody"),
         (vec!["test-reaction", "page", "--rules", path], "ended with exit code 0"),
     ] {
         let output = run(&[&["observer"][..], &arguments].concat()).await;

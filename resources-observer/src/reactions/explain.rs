@@ -135,7 +135,7 @@ impl Reactions {
             format!("{name}, {}", group_words(if limits.per_alert { 0 } else { target.group_ms }))
         };
         let targets: Vec<String> = targets.iter().map(words).collect();
-        if targets.is_empty() { "no reaction".to_owned() } else { targets.join("; ") }
+        if targets.is_empty() { "nobody".to_owned() } else { targets.join("; ") }
     }
 }
 

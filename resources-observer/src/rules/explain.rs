@@ -110,7 +110,7 @@ impl Rules {
 impl PipelineRule {
     fn words(&self) -> String {
         let alert =
-            if self.enabled { "one alert" } else { "no alert, and no host is called silent" };
+            if self.enabled { "one alert" } else { "no alert, and no host is called offline" };
         format!("nothing from any host for {}: {alert}", time(self.after_ms))
     }
 }

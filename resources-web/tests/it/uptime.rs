@@ -67,7 +67,7 @@ async fn places_agree_and_a_silent_or_broken_one_has_no_vote() {
         "id": "a", "host": "r", "state": "raised", "kind": "silent", "since_ms": now, "timestamp_ms": now,
     });
     crate::alerts::publish(&dashboard.bus, &silent).await;
-    until(&dashboard, "checks/shop", "/places/2/text", json!("the place is silent")).await;
+    until(&dashboard, "checks/shop", "/places/2/text", json!("the place is offline")).await;
     assert_eq!(get(&dashboard, "checks/shop").await["verdict"], "down");
     assert_eq!(dashboard.get("/api/v1/checks/shop/uptime").await.status, 503);
     dashboard.stop().await;

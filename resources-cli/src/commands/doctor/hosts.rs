@@ -1,4 +1,4 @@
-//! Judges the hosts that the web server knows: which are silent or late and why, and whose clock is behind.
+//! Judges the hosts that the web server knows: which are offline or late and why, and whose clock is behind.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -91,12 +91,12 @@ pub(super) fn judge(hosts: &Hosts, connections: &Connections, findings: &mut Fin
         return;
     }
     if absent.is_empty() {
-        findings.ok("hosts", format!("none of {} is silent or late", hosts.len()));
+        findings.ok("hosts", format!("none of {} is offline or late", hosts.len()));
     }
     for host in &absent {
         let seconds = server_time_ms.saturating_sub(host.received_ms) / 1_000;
         let time = in_words(Duration::from_secs(seconds));
-        let state = if host.silent { "silent for" } else { "late, without a sample for" };
+        let state = if host.silent { "offline for" } else { "late, without a sample for" };
         let (reason, advice) = reason(host, &sending, connections);
         findings.warning("hosts", format!("{} is {state} {time}: {reason}", host.host), advice);
     }

@@ -12,8 +12,8 @@ const STALLED_MS: u64 = 5_000;
 const PROBE_AFTER_MS: u64 = 2_000;
 
 /// Without a link nobody knows whether hosts send, so these replace the usual words of the alert.
-const LINK_LOST: &str = "the observer lost its connection to the broker";
-const LINK_BACK: &str = "the observer is connected to the broker again";
+const LINK_LOST: &str = "alerting lost its connection to the broker";
+const LINK_BACK: &str = "alerting is connected to the broker again";
 
 impl Engine {
     /// Whether a host is late while no other one sends, so that the broker may be the cause.

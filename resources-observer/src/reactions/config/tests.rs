@@ -309,6 +309,6 @@ fn a_host_is_explained_with_reminders_ends_and_the_pipeline() {
     let expected = "  cpu        chat, at once\n               reminders: chat, at once; boss, at once\n\
                     \x20              when cleared: ends, at once; boss, at once\n";
     assert!(explained.contains(expected), "{explained}");
-    assert!(explained.contains("  silent     no reaction\n  stopped"), "{explained}");
+    assert!(explained.contains("  silent     nobody\n  stopped"), "{explained}");
     assert!(explained.contains("  pipeline   fleet, at once\n"), "{explained}");
 }

@@ -40,9 +40,9 @@ fn each_silent_host_is_listed_with_the_reason() {
     let (before, now) = (host("old-name", HOUR_MS, 10_000), host("new-name", 500, 13_600));
     let found = judged(&[now, host("lost", HOUR_MS, 50), before, stopped]);
     let expected = [
-        "lost is silent for 1h: the reason is unknown here",
-        "old-name is silent for 1h: the same machine seems to send as new-name now",
-        "stopped is silent for 1h: its tracker was stopped",
+        "lost is offline for 1h: the reason is unknown here",
+        "old-name is offline for 1h: the same machine seems to send as new-name now",
+        "stopped is offline for 1h: its tracker was stopped",
     ];
     assert_eq!(found.iter().map(|(.., text)| &**text).collect::<Vec<_>>(), expected);
     assert!(found.iter().all(|(check, status, _)| (*check, *status) == ("hosts", Found::Warning)));
@@ -57,8 +57,8 @@ fn on_a_hub_the_reason_is_whether_the_tracker_is_connected() {
     ]);
     let found = judged_on_a_hub(&hosts, &connections);
     let expected = [
-        "off is silent for 1h: its tracker is not connected",
-        "refused is silent for 1h: its tracker is connected from 192.0.2.7, but no sample arrives",
+        "off is offline for 1h: its tracker is not connected",
+        "refused is offline for 1h: its tracker is connected from 192.0.2.7, but no sample arrives",
     ];
     assert_eq!(found.iter().map(|(.., text)| &**text).collect::<Vec<_>>(), expected);
 }
@@ -74,7 +74,7 @@ fn on_a_hub_a_login_without_a_host_on_the_page_is_listed() {
         found.into_iter().map(|(.., text)| text).collect::<Vec<_>>()
     };
     let new = "new has a login, but is not on the page: its tracker is not connected";
-    assert_eq!(texts(&[host("a", 500, 1)]), [new, "none of 1 is silent or late"]);
+    assert_eq!(texts(&[host("a", 500, 1)]), [new, "none of 1 is offline or late"]);
     assert_eq!(texts(&[])[1..], [new, "the web server knows none"]);
 }
 
@@ -95,7 +95,7 @@ fn a_host_is_silent_by_the_alert_of_the_observer_and_otherwise_only_late() {
     (alerted["silent"], overdue["silent"]) = (true.into(), false.into());
     let found = judged(&[host("a", 100, 1), alerted, overdue]);
     let expected = [
-        "alerted is silent for 2s: the reason is unknown here",
+        "alerted is offline for 2s: the reason is unknown here",
         "overdue is late, without a sample for 1h: the reason is unknown here",
     ];
     assert_eq!(found.iter().map(|(.., text)| &**text).collect::<Vec<_>>(), expected);

@@ -137,10 +137,7 @@ fn a_lost_link_is_named_and_the_only_host_then_replaces_it() {
     stage.observe(&sample("web", 0, 0, 1.0), 0);
     stage.engine.link(false, START_MS + 500);
     stage.wait(0, 60);
-    assert_eq!(
-        stage.alerts[0].note.as_deref(),
-        Some("the observer lost its connection to the broker")
-    );
+    assert_eq!(stage.alerts[0].note.as_deref(), Some("alerting lost its connection to the broker"));
     stage.engine.link(true, START_MS + 60_000);
     stage.wait(60, 100);
     assert_eq!(stage.alerts[1].timestamp_ms, stage.alerts[2].timestamp_ms);
