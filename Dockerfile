@@ -14,6 +14,7 @@ WORKDIR /resources/static
 COPY static/package.json static/package-lock.json static/.npmrc ./
 RUN --mount=type=cache,id=resources-npm,target=/root/.npm npm ci
 COPY static ./
+COPY docs ../docs
 RUN npm run build
 
 

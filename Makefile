@@ -2,7 +2,8 @@
 
 .DEFAULT_GOAL := help
 
-PAGE_SOURCES := $(shell find static -name node_modules -prune -o -name dist -prune -o -name e2e -prune -o -type f -print)
+PAGE_SOURCES := $(shell find static -name node_modules -prune -o -name dist -prune -o -name e2e -prune -o -type f -print) \
+	$(shell find docs -name '*.md')
 TARGET_DIR := $(abspath $(or $(CARGO_TARGET_DIR),target))
 
 .PHONY: help

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { svelte } from '@sveltejs/vite-plugin-svelte';
 import type { Plugin } from 'vite';
 import { defineConfig } from 'vitest/config';
+import { MANUAL, manual } from './manual.js';
 import { FIRST_VIEW_LIMIT_BYTES, firstViewBytes } from './script-size.js';
 
 /** Where `npm run dev` finds the API: any running server. */
@@ -71,10 +72,12 @@ function startFirst(): Plugin {
   };
 }
 
+const LOADED_APART = ['uPlot.esm', MANUAL, 'views/Manual.svelte'];
+
 export default defineConfig({
   // Relative addresses, so that the same bundle works under any base path behind a proxy.
   base: './',
-  plugins: [svelte(), startFirst(), emptyOutputButIgnoreFile(), keepScriptsSmall()],
+  plugins: [svelte(), manual(), startFirst(), emptyOutputButIgnoreFile(), keepScriptsSmall()],
   build: {
     target: 'es2022',
     emptyOutDir: false,
@@ -82,13 +85,18 @@ export default defineConfig({
     modulePreload: { polyfill: false },
     assetsInlineLimit: 0,
     // One script for the first view, one for all others, and uPlot: many small ones compress badly.
+    // The manual is large, and is loaded page by page.
     rolldownOptions: {
       output: {
         codeSplitting: {
           groups: [
             { name: 'start', test: (id) => id === START, priority: 3 },
             { name: 'first', tags: ['$initial'], priority: 2 },
-            { name: 'views', test: (id) => !id.includes('uPlot.esm'), priority: 1 },
+            {
+              name: 'views',
+              test: (id) => !LOADED_APART.some((part) => id.includes(part)),
+              priority: 1,
+            },
           ],
         },
       },

@@ -419,7 +419,7 @@ describe('alerts', () => {
     await observer.reset([]);
     await open();
     await page.getByRole('heading', { name: 'No active alerts' }).waitFor();
-    await page.getByText('resources observer check rules.toml').waitFor();
+    await page.getByText('An alert appears here when').waitFor();
     // The shared fleet has no observer, and so no past.
     await page.goto(`${fleetAddress()}#/alerts`);
     await page.getByRole('heading', { name: 'No alerts can be raised' }).waitFor();

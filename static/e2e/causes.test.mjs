@@ -148,6 +148,6 @@ describe('a host in trouble', () => {
 
   it('says so when no observer has reported its rules', async () => {
     await stage.page.goto(`${fleetAddress()}#/hosts/this-machine?tab=rules`);
-    await stage.page.getByText('No observer has reported the rules of this host.').waitFor();
+    await stage.page.getByText('The rules of this host are not known yet.').waitFor();
   });
 });

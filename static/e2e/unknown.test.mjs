@@ -35,20 +35,20 @@ describe('hosts without good news', () => {
     const isOrdered = async () => (await listed()).join() === [DEAD, LATE, WELL, ODD].join();
     await open('/?q=backup');
     await until(isOrdered);
-    await page.locator(`[data-host="${DEAD}"]`).getByText('Silent', { exact: true }).waitFor();
+    await page.locator(`[data-host="${DEAD}"]`).getByText('Offline', { exact: true }).waitFor();
     for (const grade of ['SILENT', 'UNKNOWN']) {
       await page.locator(`[data-count="${grade}"]`, { hasText: /^1$/ }).waitFor();
     }
     await page.locator(`[data-host="${ODD}"]`).getByText('0.0412%').waitFor();
     await stage.isAccessible('dead-in-table');
     await open('/map?q=backup&group=name');
-    await page.getByText('4 hosts: 1 Silent, 1 Unknown, 2 Low.').waitFor();
+    await page.getByText('4 hosts: 1 Offline, 1 Unknown, 2 Low.').waitFor();
     await open(`/map?q=backup&group=name&selected=${DEAD}`);
     await page.getByRole('listbox', { name: 'Map of hosts' }).focus();
-    await page.locator('.tip').getByText('Silent').waitFor();
+    await page.locator('.tip').getByText('Offline').waitFor();
     await stage.isAccessible('dead-on-map');
     await open('/wall?q=backup');
-    await page.getByText(/1 silent\s*1 unknown\s*2 low/).waitFor();
+    await page.getByText(/1 offline\s*1 unknown\s*2 low/).waitFor();
     await until(isOrdered);
     const small = page.locator(`[data-host="${ODD}"]`).getByText('0.0412%');
     assert.ok(await small.evaluate((one) => one.scrollWidth <= one.clientWidth));
@@ -84,7 +84,7 @@ describe('hosts without good news', () => {
       await stage.isAccessible(`silenced-${view || 'table'}`);
     }
     await open(`/map?q=backup&selected=${DEAD}`);
-    await page.getByRole('option', { name: /Silent, .*partly silenced/ }).waitFor();
+    await page.getByRole('option', { name: /Offline, .*partly silenced/ }).waitFor();
     await stage.picture('silenced-map');
     await open(`/hosts/${WELL}`);
     const heading = page.getByRole('heading', { name: 'Notifications are silenced' });

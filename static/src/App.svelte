@@ -48,6 +48,7 @@
     machine: () => import('./views/Machine.svelte'),
     compare: () => import('./views/Compare.svelte'),
     wall: () => import('./views/Wall.svelte'),
+    manual: () => import('./views/Manual.svelte'),
     status: () => import('./views/Status.svelte'),
     settings: () => import('./views/Settings.svelte'),
   };
@@ -143,7 +144,9 @@
   $effect(() => {
     // By the address: the only machine replaces the table without anybody's doing.
     const isTable = route.view === 'table' && route.query.show === 'table';
-    const current = visitor.mustSignIn ? '' : [route.view, route.host, route.check, isTable].join();
+    const current = visitor.mustSignIn
+      ? ''
+      : [route.view, route.host, route.check, route.page, isTable].join();
     if (shown !== undefined && shown !== current) expectNewView();
     shown = current;
   });

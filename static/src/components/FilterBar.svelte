@@ -3,11 +3,13 @@
   import type { Snippet } from 'svelte';
   import { COMPARED, requestedMetrics } from '../lib/filter';
   import { fleet } from '../lib/fleet.svelte';
+  import { manualLink } from '../lib/manual/link';
   import { itemProblems } from '../lib/requested.svelte';
   import { selection } from '../lib/selection.svelte';
   import { unknownLabel } from '../lib/suggest';
   import * as words from '../lib/words/filter';
   import FilterField from './FilterField.svelte';
+  import ManualLink from './ManualLink.svelte';
   import Menu from './Menu.svelte';
 
   interface Props {
@@ -43,7 +45,7 @@
       (name) => fleet.version > 0 && fleet.store.metrics.unit(name) === null,
     );
     if (missing !== undefined) return words.unknownMetric(missing);
-    if (filter.labels.length === 0 || !fleet.known) return undefined;
+    if (filter.labels.length + filter.excluded.length === 0 || !fleet.known) return undefined;
     const unknown = unknownLabel(filter, selection.catalogue);
     return unknown && words.unknownLabel(unknown);
   });
@@ -65,6 +67,7 @@
       </dl>
       <p class="figures">{words.FILTER.figures(Object.keys(COMPARED))}</p>
       <p class="figures">{words.FILTER.keys}</p>
+      <p class="figures"><ManualLink href={manualLink('page', 'search')} topic="search" /></p>
     </Menu>
   </FilterField>
 

@@ -280,16 +280,12 @@
     display: grid;
     grid-template-columns: auto 1fr;
     align-items: baseline;
-    gap: 0.2rem 0.5rem;
+    gap: 0.2rem 0.25rem;
   }
 
   .usage > :global(.track) {
     grid-column: 1 / -1;
     grid-row: 3;
-  }
-
-  .usage .total {
-    justify-self: end;
   }
 
   .chart {

@@ -6,7 +6,7 @@
   import { MORE } from '../lib/words/page';
   import Menu from './Menu.svelte';
 
-  const VIEWS = ['items', 'compare', 'wall', 'status'] as const;
+  const VIEWS = ['items', 'compare', 'wall', 'status', 'manual'] as const;
 
   /** The view for which a phone has no room beside this menu. */
   const spare = $derived(connection.hasChecks ? 'map' : 'checks');

@@ -1,12 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import {
-  alertMatcher,
   isEmpty,
   itemKey,
   metricTerm,
   labelTerm,
-  matcher,
-  namedHost,
   parseFilter,
   requestedItems,
   withAlerts,
@@ -15,6 +12,7 @@ import {
   withStates,
   type Filter,
 } from './filter';
+import { alertMatcher, matcher, namedHost } from './filter-match';
 import { storeOf } from './sample';
 
 const store = storeOf(
@@ -229,7 +227,7 @@ describe('the text of a filter', () => {
       'level:high,medium web "a b" cpu>8',
     );
     expect(withLevels('level:high web', [])).toBe('web');
-    expect(withStates('level:high', ['silent'])).toBe('state:silent level:high');
+    expect(withStates('level:high', ['silent'])).toBe('state:offline level:high');
   });
 });
 
@@ -260,4 +258,50 @@ it('an alert is not ruled out by an item that the server has not searched for', 
   expect(fits('item:unanswered')).toBeUndefined();
   expect(fits('item:unanswered web')).toBe(false);
   expect(fits('item:service:"a b"=ok')).toBe(false);
+});
+
+describe('a negated term', () => {
+  const terms = [
+    'web',
+    '*.fra',
+    'web-1,db',
+    '"db"',
+    'role:web',
+    'label:role=web',
+    'level:high',
+    'level:offline,low',
+    'state:offline',
+    'state:silent',
+    'has:alerts',
+    'has:failed',
+    'cpu > 20',
+    'cpu_steal>1',
+    'item:service:"a b"=ok',
+  ];
+
+  it.each(terms)('matches exactly the hosts that %s does not match', (term) => {
+    const others = everyone.split(' ').filter((host) => !found(term).includes(host));
+    expect(found(term)).not.toBe('');
+    expect(found(`-${term}`)).toBe(others.join(' '));
+    expect(found(`!${term}`)).toBe(others.join(' '));
+    expect(found(`${term} -${term}`)).toBe('');
+  });
+
+  it('is ignored when it cannot be read', () => {
+    const kinds = parseFilter('- !level:odd').problems.map(({ term, kind }) => `${term} ${kind}`);
+    expect(kinds).toEqual(['- negation', '!level:odd level']);
+    expect(found('- !level:odd')).toBe(everyone);
+  });
+
+  it('of a level leaves the other levels, and is replaced with them', () => {
+    expect(parseFilter('-level:low,medium').levels).toEqual(['SILENT', 'HIGH', 'UNKNOWN']);
+    expect(withLevels('-level:low -db', ['SILENT'])).toBe('level:offline -db');
+  });
+
+  it('asks the server for its items, and keeps the alerts of checks', () => {
+    expect(requestedItems(parseFilter('-item:nginx'))).toHaveLength(1);
+    const fits = alertMatcher(parseFilter('-role:web'), store, 100_000);
+    const hosts = ['web-1.fra', 'web-2.ams', 'web-9', 'resources.checks'];
+    expect(hosts.map((host) => fits({ host }))).toEqual([false, true, undefined, true]);
+  });
 });

@@ -1,21 +1,19 @@
 /**
- * The filter for hosts: reads its text into terms, and matches hosts against them.
+ * The filter for hosts: reads its text into terms, and writes terms.
  *
  * `level:high cpu>80 state:silent has:alerts role:web web-1,web-2 fra item:nginx`: a host must match
  * all terms. Any metric can be compared, as in `container:db:memory>2GiB`.
+ * `-term` and `!term` match the hosts that `term` does not match.
  * Several levels or states, and values with commas between them, mean any of them. Unreadable terms are
  * listed in `problems` and ignored, so that the others still filter.
  */
 
-import { checkOf } from './alerts/kinds';
-import type { AlertEntry } from './generated/AlertEntry';
-import type { Info } from './generated/Info';
 import type { ItemState } from './generated/ItemState';
-import { fitsPattern, withoutBraces } from './glob';
+import { withoutBraces } from './glob';
 import { GRADES, type Grade } from './levels';
 import { isItemState } from './lists/states';
 import { isMetricName } from './metrics';
-import type { Columns, Freshness, Store } from './store';
+import type { Columns, Freshness } from './store';
 
 /** The metrics that every row has, by their names in the filter. The server sends others on request. */
 export const COMPARED = {
@@ -44,7 +42,8 @@ export interface FilterProblem {
     | 'number'
     | 'operator'
     | 'label'
-    | 'name';
+    | 'name'
+    | 'negation';
 }
 
 export interface Comparison {
@@ -84,6 +83,8 @@ export interface Filter {
   readonly comparisons: readonly Comparison[];
   readonly labels: readonly WantedLabel[];
   readonly items: readonly WantedItem[];
+  /** A filter for each negated term; a host must match none. Negated levels are not in `levels`. */
+  readonly excluded: readonly Filter[];
   readonly problems: readonly FilterProblem[];
 }
 
@@ -103,6 +104,9 @@ const TERM = /(?:"[^"]*"?|'[^']*'|[^\s"])+/g;
 const LOOSE = /"[^"]*"?|'[^']*'|\s*(>=|<=|==|[≥≤><=])\s*|([:,])\s+|\s+(?=%)/g;
 const EXACT: Readonly<Partial<Record<string, string>>> = { '≥': '>=', '≤': '<=', '==': '=' };
 
+/** Before a negated term. */
+export const NEGATION = /^[-!]/;
+
 /** What names have, and what stands for it. */
 const NAME = /^[\w.*?-]*$/;
 
@@ -110,6 +114,26 @@ const NAME = /^[\w.*?-]*$/;
 const PREFIXES = ['', 'k', 'm', 'g', 't'];
 
 export function parseFilter(text: string): Filter {
+  const terms = termsOf(text);
+  const filter = parseTerms(terms.filter((term) => !NEGATION.test(term)));
+  const problems = [...filter.problems];
+  const excluded: Filter[] = [];
+  let { levels } = filter;
+  for (const term of terms.filter((one) => NEGATION.test(one))) {
+    const negated = parseTerms([term.slice(1)]);
+    const rest = (levels.length > 0 ? levels : GRADES).filter(
+      (one) => !negated.levels.includes(one),
+    );
+    if (isEmpty(negated)) problems.push({ term, kind: negated.problems[0]?.kind ?? 'negation' });
+    else if (negated.levels.length === 0) excluded.push(negated);
+    // As other levels, because the counts above the list show them, and alerts have their own.
+    else if (rest.length > 0) levels = rest;
+    else excluded.push({ ...negated, levels: GRADES });
+  }
+  return { ...filter, levels, excluded, problems };
+}
+
+function parseTerms(terms: readonly string[]): Filter {
   const names: string[] = [];
   const hosts: string[] = [];
   let hasAlerts = false;
@@ -120,7 +144,7 @@ export function parseFilter(text: string): Filter {
   const items: WantedItem[] = [];
   const problems: FilterProblem[] = [];
 
-  for (const term of termsOf(text)) {
+  for (const term of terms) {
     const complain = (kind: FilterProblem['kind']) => problems.push({ term, kind });
     const addName = (quoted: string, list: string[]) => {
       const name = unquoted(quoted).toLowerCase();
@@ -149,10 +173,10 @@ export function parseFilter(text: string): Filter {
       const value = unquoted(quoted);
       switch (key.toLowerCase()) {
         case 'level':
-          if (!addWords(value.toUpperCase(), GRADES, levels)) complain('level');
+          if (!addWords(withKeys(value).toUpperCase(), GRADES, levels)) complain('level');
           break;
         case 'state':
-          if (!addWords(value.toLowerCase(), STATES, states)) complain('state');
+          if (!addWords(withKeys(value).toLowerCase(), STATES, states)) complain('state');
           break;
         case 'has':
           if (/^alerts?$/i.test(value)) hasAlerts = true;
@@ -188,6 +212,7 @@ export function parseFilter(text: string): Filter {
     comparisons,
     labels,
     items,
+    excluded: [],
     problems,
   };
 }
@@ -195,113 +220,43 @@ export function parseFilter(text: string): Filter {
 /** Whether a filter lets every host through. */
 export function isEmpty(filter: Filter): boolean {
   const { names, hosts, hasAlerts, levels, states, comparisons, labels, items } = filter;
-  const lists = [names, hosts, levels, states, comparisons, labels, items];
+  const lists = [names, hosts, levels, states, comparisons, labels, items, filter.excluded];
   return !hasAlerts && lists.every((terms) => terms.length === 0);
 }
 
 /** Whether new samples can change which hosts match. */
-export function followsFigures({ levels, states, comparisons, items }: Filter): boolean {
-  return levels.length + states.length + comparisons.length + items.length > 0;
+export function followsFigures({ levels, states, comparisons, items, excluded }: Filter): boolean {
+  const own = levels.length + states.length + comparisons.length + items.length;
+  return own > 0 || excluded.some(followsFigures);
 }
 
+/** Whether alerts can change which hosts match. */
+export const followsAlerts = (filter: Filter): boolean =>
+  withExcluded(filter).some(({ hasAlerts }) => hasAlerts);
+
+/** A filter and those of its negated terms. */
+export const withExcluded = (filter: Filter): Filter[] => [filter, ...filter.excluded];
+
 /** The metrics of a filter that rows do not have. */
-export function requestedMetrics({ comparisons }: Filter): string[] {
+export function requestedMetrics(filter: Filter): string[] {
+  const comparisons = withExcluded(filter).flatMap((one) => one.comparisons);
   return comparisons.map(({ metric }) => metric).filter((metric) => !isCompared(metric));
 }
 
 /** The items of a filter that the server must search for. Each host brings its own counts of problems. */
-export function requestedItems({ items }: Filter): WantedItem[] {
+export function requestedItems(filter: Filter): WantedItem[] {
+  const items = withExcluded(filter).flatMap((one) => one.items);
   return items.filter((item) => countedState(item) === undefined);
 }
 
 /** The state of a term such as `has:failed`, which asks for nothing but a problem. */
-function countedState({ kind, name, state }: WantedItem) {
+export function countedState({ kind, name, state }: WantedItem) {
   return (kind ?? name) === undefined && state !== 'ok' ? state : undefined;
 }
 
 /** Identifies the hosts with such an item in the store. */
 export const itemKey = ({ kind, name, state }: WantedItem): string =>
   JSON.stringify([kind, name, state]);
-
-/**
- * Returns a function that matches hosts by index; create it once for many hosts. `alerted` has the
- * hosts with active alerts. Without it, as in a list of alerts, all hosts match `has:alerts`.
- */
-export function matcher(
-  filter: Filter,
-  store: Store,
-  serverNowMs: number,
-  alerted?: ReadonlySet<number>,
-): (index: number) => boolean {
-  const { levels } = filter;
-  const hosts = filter.hosts.map(nameTest);
-  const names = filter.names.map((wanted) => [nameTest(wanted), valueTest(wanted)] as const);
-  const comparisons = filter.comparisons.map((one) => comparisonTest(one, store));
-  const items = filter.items.map((item) => itemTest(item, store));
-  return (index) => {
-    if (levels.length > 0 && !levels.includes(store.grade(index, serverNowMs))) return false;
-    if (filter.hasAlerts && alerted?.has(index) === false) return false;
-    if (!comparisons.every((holds) => holds(index))) return false;
-    if (!items.every((has) => has(store.info(index)))) return false;
-    if (filter.states.length > 0) {
-      if (!filter.states.includes(store.freshness(index, serverNowMs))) return false;
-    }
-    if (names.length + hosts.length + filter.labels.length === 0) return true;
-    const info = store.info(index);
-    if (info === undefined) return false;
-    const name = info.host.toLowerCase();
-    return (
-      hosts.every((fits) => fits(name)) &&
-      names.every(
-        ([fits, fitsValue]) => fits(name) || Object.values(info.labels ?? {}).some(fitsValue),
-      ) &&
-      filter.labels.every((label) => hasLabel(info, label))
-    );
-  };
-}
-
-/**
- * Returns a function that matches alerts by their own host, also one that is not in the fleet. Its
- * answer is `undefined` when that depends on labels, which are not known of such a host, or on a search
- * for items that the server has not answered. The alert of a check matches by the name of the check.
- */
-export function alertMatcher(
-  filter: Filter,
-  store: Store,
-  serverNowMs: number,
-): (alert: Pick<AlertEntry, 'host' | 'resource'>) => boolean | undefined {
-  const open = requestedItems(filter).filter((item) => !store.owners.has(itemKey(item)));
-  const items = filter.items.filter((item) => !open.includes(item));
-  const matches = matcher({ ...filter, items }, store, serverNowMs);
-  const names = [...filter.names, ...filter.hosts].map(nameTest);
-  const allows = <T>(wanted: readonly T[], one: T) => wanted.length === 0 || wanted.includes(one);
-  return (alert) => {
-    const { host } = alert;
-    const index = store.indexOf(host);
-    if (index !== undefined) return matches(index) && (open.length === 0 ? true : undefined);
-    const isSilent = store.isSilent(host);
-    const mayMatch =
-      names.every((fits) => fits((checkOf(alert) ?? host).toLowerCase())) &&
-      allows(filter.levels, isSilent ? 'SILENT' : 'UNKNOWN') &&
-      allows(filter.states, isSilent ? 'silent' : 'late') &&
-      filter.comparisons.length + filter.items.length === 0;
-    return mayMatch && filter.labels.length > 0 ? undefined : mayMatch;
-  };
-}
-
-/** The host whose name is in the filter: in full, or else up to its first dot. */
-export function namedHost({ names, hosts }: Filter, store: Store): number | undefined {
-  const typed = [...names, ...hosts];
-  if (typed.length === 0) return undefined;
-  const short: number[] = [];
-  for (const index of store.all()) {
-    const name = store.info(index)?.host.toLowerCase() ?? '';
-    if (typed.includes(name)) return index;
-    if (typed.includes(shortName(name))) short.push(index);
-  }
-  // `db-1` names neither of `db-1.fra` and `db-1.ams`, but still fits them better than `db-10`.
-  return short[0];
-}
 
 /** The term for a label, or without a value its beginning. */
 export function labelTerm(name: string, value?: string): string {
@@ -350,9 +305,14 @@ export function withStates(text: string, states: readonly Freshness[]): string {
 }
 
 function withTerm(text: string, key: string, values: readonly string[]): string {
-  const others = termsOf(text).filter((term) => KEYED.exec(term)?.[1]?.toLowerCase() !== key);
-  return (values.length > 0 ? [`${key}:${values.join(',')}`, ...others] : others).join(' ');
+  const keyOf = (term: string) => KEYED.exec(term.replace(NEGATION, ''))?.[1]?.toLowerCase();
+  const others = termsOf(text).filter((term) => keyOf(term) !== key);
+  const own = `${key}:${values.join(',').replace('silent', 'offline')}`;
+  return (values.length > 0 ? [own, ...others] : others).join(' ');
 }
+
+/** The page says "offline" where messages and rules say `silent`. A filter accepts both. */
+const withKeys = (words: string) => words.replace(/offline/gi, 'silent');
 
 /** The terms of a filter, without blanks in them unless these are in quotes. */
 function termsOf(text: string): string[] {
@@ -418,7 +378,7 @@ function parseItem(text: string): WantedItem | undefined {
   return (kind ?? name ?? state) === undefined ? undefined : { kind, name, state };
 }
 
-function isCompared(name: string): name is ComparedName {
+export function isCompared(name: string): name is ComparedName {
   return Object.hasOwn(COMPARED, name);
 }
 
@@ -427,80 +387,6 @@ function unquoted(text: string): string {
 }
 
 /** Each text that one stands for: `web-1,web-2`, and `web-{1,2}` for the same. */
-function alternatives(text: string): string[] {
+export function alternatives(text: string): string[] {
   return withoutBraces(text).flatMap((one) => one.split(','));
-}
-
-const isPattern = (text: string) => /[*?]/.test(text);
-
-function shortName(name: string): string {
-  const dot = name.indexOf('.');
-  return dot < 0 ? name : name.slice(0, dot);
-}
-
-function nameTest(wanted: string): (name: string) => boolean {
-  const all = alternatives(wanted).filter((one) => one !== '');
-  const tests = all.map((one) => {
-    if (isPattern(one)) {
-      return (name: string) => fitsPattern(one, name) || fitsPattern(one, shortName(name));
-    }
-    if (all.length === 1 || !/\d$/.test(one)) return (name: string) => name.includes(one);
-    // A list means these hosts: `web-1,web-2` is without `web-10`.
-    const whole = new RegExp(`${one.replace(/\W/g, '\\$&')}(?!\\d)`);
-    return (name: string) => whole.test(name);
-  });
-  return (name) => tests.some((fits) => fits(name));
-}
-
-/** Many hosts share a value, so each is tested once. */
-function valueTest(wanted: string): (value: string) => boolean {
-  const patterns = alternatives(wanted)
-    .filter((one) => one !== '')
-    .map((one) => (isPattern(one) ? one : `${one}*`));
-  const tested = new Map<string, boolean>();
-  return (value) => {
-    let fits = tested.get(value);
-    if (fits === undefined) {
-      fits = patterns.some((pattern) => fitsPattern(pattern, value.toLowerCase()));
-      tested.set(value, fits);
-    }
-    return fits;
-  };
-}
-
-function itemTest(item: WantedItem, store: Store): (info: Info | undefined) => boolean {
-  const state = countedState(item);
-  if (state === undefined) {
-    const owners = store.owners.get(itemKey(item));
-    return (info) => owners?.has(info?.host ?? '') === true;
-  }
-  // An unknown list may have no item with a state.
-  return (info) =>
-    Boolean(info?.items?.[state]) || (state === 'unknown' && Boolean(info?.items?.unknown_lists));
-}
-
-function comparisonTest({ metric, operator, limit }: Comparison, store: Store) {
-  const column = isCompared(metric) ? store.columns[COMPARED[metric]] : undefined;
-  // A 32-bit column holds 12.3 only roughly, so the limit is rounded in the same way.
-  const rounded = column instanceof Float32Array ? Math.fround(limit) : limit;
-  const at = (index: number) =>
-    column ? (column[index] ?? NaN) : store.metrics.value(metric, store.info(index)?.host ?? '');
-  switch (operator) {
-    case '>':
-      return (index: number) => at(index) > rounded;
-    case '>=':
-      return (index: number) => at(index) >= rounded;
-    case '<':
-      return (index: number) => at(index) < rounded;
-    case '<=':
-      return (index: number) => at(index) <= rounded;
-    case '=':
-      return (index: number) => at(index) === rounded;
-  }
-}
-
-function hasLabel({ labels }: Info, { name, values }: WantedLabel): boolean {
-  if (labels === undefined || !Object.hasOwn(labels, name)) return false;
-  const value = labels[name]?.toLowerCase() ?? '';
-  return values.length === 0 || values.some((wanted) => fitsPattern(wanted, value));
 }

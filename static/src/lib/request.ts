@@ -54,8 +54,27 @@ export async function request(
   options: RequestInit,
   fetch: Fetch,
 ): Promise<unknown> {
+  const { text, status } = await answerTo(address, options, TIMEOUT_MS, fetch);
+  const body = parsed(text);
+  // The login page of a proxy is no answer of the server.
+  if (body !== undefined || text === '') return body;
+  throw new RequestError('something unexpected', status);
+}
+
+/** The text of an answer that is CSV. Throws `RequestError`. */
+export async function requestCsv(
+  address: string,
+  timeoutMs: number,
+  fetch: Fetch,
+): Promise<string> {
+  const { text, status, headers } = await answerTo(address, {}, timeoutMs, fetch);
+  if (headers.get('content-type')?.startsWith('text/csv')) return text;
+  throw new RequestError('something unexpected', status);
+}
+
+async function answerTo(address: string, options: RequestInit, timeoutMs: number, fetch: Fetch) {
   const { signal } = options;
-  const timeout = AbortSignal.timeout(TIMEOUT_MS);
+  const timeout = AbortSignal.timeout(timeoutMs);
   let response: Response;
   let text: string;
   try {
@@ -69,16 +88,13 @@ export async function request(
     signal?.throwIfAborted();
     throw new RequestError(error instanceof Error ? error.message : String(error));
   }
-  if (response.status === 401) unauthorized?.();
+  const { ok, status, headers } = response;
+  if (ok) return { text, status, headers };
+  if (status === 401) unauthorized?.();
   const body = parsed(text);
-  if (response.ok) {
-    // The login page of a proxy is no answer of the server.
-    if (body !== undefined || text === '') return body;
-    throw new RequestError('something unexpected', response.status);
-  }
   const sentence = errorOf(body);
   const details = sentence === undefined ? undefined : (body as Details);
-  throw new RequestError(`status ${response.status}`, response.status, sentence, details);
+  throw new RequestError(`status ${status}`, status, sentence, details);
 }
 
 /** `undefined` for text that is not JSON, as an empty answer or that of a proxy. */

@@ -48,6 +48,11 @@ export class Route {
     return this.#address.check;
   }
 
+  /** `undefined` unless a page of the manual is open. */
+  get page(): string | undefined {
+    return this.#address.page;
+  }
+
   get query(): Query {
     return this.#address.query;
   }
@@ -141,7 +146,7 @@ export class Route {
   get #target(): Target {
     if (this.view === 'host') return { host: this.host ?? '' };
     if (this.view === 'check') return { check: this.check ?? '' };
-    return this.view;
+    return this.page === undefined ? this.view : { page: this.page };
   }
 }
 

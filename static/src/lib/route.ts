@@ -12,6 +12,7 @@ export const VIEWS = [
   'wall',
   'status',
   'settings',
+  'manual',
   'host',
   'check',
 ] as const;
@@ -29,6 +30,7 @@ const PATHS: Readonly<Record<PlainView, string>> = {
   compare: '/compare',
   wall: '/wall',
   status: '/status',
+  manual: '/manual',
   settings: '/settings',
 };
 
@@ -71,6 +73,8 @@ export interface Query {
   readonly by?: string;
   /** Where the page of past alerts begins. */
   readonly before?: string;
+  /** The anchor of a heading in the manual. */
+  readonly heading?: string;
   /** `light` or `dark`, in any view. */
   readonly theme?: string;
 }
@@ -81,8 +85,9 @@ export type FleetView = 'table' | 'map' | 'alerts';
 export const isFleetView = (view: View): view is FleetView =>
   view === 'table' || view === 'map' || view === 'alerts';
 
-/** A view to open; a host or a check is opened by name. */
-export type Target = PlainView | { readonly host: string } | { readonly check: string };
+/** A view to open; a host, a check or a page of the manual is opened by name. */
+export type Target =
+  PlainView | { readonly host: string } | { readonly check: string } | { readonly page: string };
 
 export interface PageAddress {
   readonly view: View;
@@ -90,6 +95,8 @@ export interface PageAddress {
   readonly host: string | undefined;
   /** Only in the view of a check. */
   readonly check?: string;
+  /** Only in the manual, such as `reference/routes`. */
+  readonly page?: string;
   readonly query: Query;
 }
 
@@ -118,6 +125,7 @@ const QUERY_NAMES = [
   'place',
   'by',
   'before',
+  'heading',
   'theme',
 ] as const satisfies readonly (keyof Query)[];
 
@@ -139,6 +147,8 @@ export function parseHash(hash: string): PageAddress {
       ? { view: 'host', host: withoutMarks(name), query }
       : { view: 'check', host: undefined, check: withoutMarks(name), query };
   }
+  const [, page] = /^\/manual\/([\w/-]*\w)\/?$/.exec(path) ?? [];
+  if (page !== undefined) return { view: 'manual', host: undefined, page, query };
   const view = VIEWS.find(
     (one) => one !== 'host' && one !== 'check' && path.replace(/\/$/, '') === PATHS[one],
   );
@@ -157,6 +167,7 @@ export function formatHash(target: Target, query: Query = {}): string {
 
 function pathOf(target: Target): string {
   if (typeof target === 'string') return PATHS[target];
+  if ('page' in target) return `${PATHS.manual}/${target.page}`;
   return 'host' in target
     ? `/hosts/${encodeURIComponent(target.host)}`
     : `/checks/${encodeURIComponent(target.check)}`;

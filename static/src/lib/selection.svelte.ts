@@ -4,7 +4,8 @@ import { untrack } from 'svelte';
 import { alerts } from './alerts/alerts.svelte';
 import { catalogueOf, type Catalogue } from './catalogue';
 import { clock } from './clock.svelte';
-import { isEmpty, matcher, namedHost, parseFilter, type Filter } from './filter';
+import { followsAlerts, isEmpty, parseFilter, type Filter } from './filter';
+import { matcher, namedHost } from './filter-match';
 import { fleet } from './fleet.svelte';
 import { route } from './route.svelte';
 
@@ -26,7 +27,7 @@ class Selection {
     const { filter } = this;
     if (fleet.version === 0) return new Uint32Array(0);
     const serverNowMs = untrack(() => clock.serverNowMs);
-    const alerted = filter.hasAlerts ? alerts.indices : undefined;
+    const alerted = followsAlerts(filter) ? alerts.indices : undefined;
     const matches = matcher(filter, fleet.store, serverNowMs, alerted);
     const all = Uint32Array.from(fleet.store.all());
     return this.isFiltered ? all.filter(matches) : all;

@@ -7,7 +7,9 @@ import {
   isEmpty,
   labelTerm,
   metricTerm,
+  NEGATION,
   quotedIfNeeded,
+  withExcluded,
   type Filter,
 } from './filter';
 import type { FleetMetric } from './generated/FleetMetric';
@@ -32,8 +34,8 @@ const FIELDS = [
 ];
 
 const VALUES = [
-  ...['high', 'medium', 'low', 'unknown', 'silent'].map((level) => `level:${level}`),
-  ...['silent', 'late', 'fresh'].map((state) => `state:${state}`),
+  ...['high', 'medium', 'low', 'unknown', 'offline'].map((level) => `level:${level}`),
+  ...['offline', 'late', 'fresh'].map((state) => `state:${state}`),
   HAS_ALERTS,
   ...['failed', 'warning', 'unknown'].map((state) => `has:${state}`),
 ];
@@ -47,7 +49,7 @@ const MIN_METRIC_LENGTH = 3;
 
 /** The text by which to ask the server for the metrics that `suggest` needs; it changes seldom. */
 export function metricsWanted(text: string): string | undefined {
-  const typed = lastTerm(text).replace(/["']/g, '');
+  const typed = lastTerm(text).replace(NEGATION, '').replace(/["']/g, '');
   if (typed.length < MIN_METRIC_LENGTH || /[<>=]/.test(typed)) return undefined;
   return /^item:/i.test(typed) ? `:${STATE_COLUMN}` : typed.slice(0, typed.lastIndexOf(':') + 1);
 }
@@ -75,10 +77,21 @@ function ofMetrics(typed: string, metrics: readonly FleetMetric[]): Suggestion[]
 /** Terms that could replace the last one of `text`, the best first. */
 export function suggest(
   text: string,
-  { labels }: Catalogue,
+  catalogue: Catalogue,
   metrics: readonly FleetMetric[] = [],
 ): Suggestion[] {
   const typed = lastTerm(text).toLowerCase();
+  const [sign = ''] = NEGATION.exec(typed) ?? [];
+  const found = completions(typed.slice(sign.length), catalogue, metrics);
+  // The count would be that of the hosts that are left out.
+  return sign === '' ? found : found.map(({ term }) => ({ term: sign + term }));
+}
+
+function completions(
+  typed: string,
+  { labels }: Catalogue,
+  metrics: readonly FleetMetric[],
+): Suggestion[] {
   const [, field, start = ''] =
     /^(?:label:)?(?:([^:=]+)[:=])?(.*)$/.exec(typed.replaceAll('"', '')) ?? [];
   const names = [...labels.keys()].map((name) => labelTerm(name));
@@ -132,7 +145,7 @@ export interface UnknownLabel {
 }
 
 export function unknownLabel(filter: Filter, { labels }: Catalogue): UnknownLabel | undefined {
-  for (const { name, values } of filter.labels) {
+  for (const { name, values } of withExcluded(filter).flatMap((one) => one.labels)) {
     const known = [...(labels.get(name)?.keys() ?? [])];
     if (known.length === 0) return { name, known: [...labels.keys()] };
     const isKnown = (wanted: string) => known.some((one) => fitsPattern(wanted, one.toLowerCase()));

@@ -21,6 +21,8 @@ class Table {
     (route.query.sort ?? route.query.order) === undefined ? this.#storedOrder : route.query,
   );
 
+  /** The listed hosts in their order, while the table is shown. */
+  listed: (() => ArrayLike<number>) | undefined;
   /** Holds the order while the list is in use. */
   readonly hold = new Hold();
   readonly sortKey: SortKey = $derived(isSortKey(this.#order.sort) ? this.#order.sort : 'level');

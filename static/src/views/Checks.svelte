@@ -1,24 +1,33 @@
 <!-- All checks, the worst first. State, search and the period of uptime are in the address. -->
 <script lang="ts">
   import CheckTable from '../components/checks/CheckTable.svelte';
+  import CsvButton from '../components/CsvButton.svelte';
   import EmptyState from '../components/EmptyState.svelte';
   import HistoryNotice from '../components/host/HistoryNotice.svelte';
   import StateButtons from '../components/lists/StateButtons.svelte';
+  import ManualLink from '../components/ManualLink.svelte';
   import OrderNote from '../components/OrderNote.svelte';
   import UptimeKey from '../components/uptime/UptimeKey.svelte';
+  import { CHECK } from '../lib/alerts/kinds';
   import { oneOrFirst } from '../lib/alerts/list';
   import { found, lastKnown, VERDICTS, VOTE_GRADES, worstFirst } from '../lib/checks/checks';
   import { checksVersion, Followed } from '../lib/checks/followed.svelte';
   import { PERIODS } from '../lib/checks/uptime';
+  import { clock } from '../lib/clock.svelte';
   import { connection } from '../lib/connection.svelte';
+  import type { CsvFile } from '../lib/csv';
   import type { Check } from '../lib/generated/Check';
   import type { Checks } from '../lib/generated/Checks';
   import { HoldableList } from '../lib/held-order';
   import { Hold } from '../lib/hold.svelte';
+  import { exportRequests } from '../lib/host/export';
+  import { HOUR_MS } from '../lib/host/range';
+  import { manualLink } from '../lib/manual/link';
   import { route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';
   import { visitor } from '../lib/visitor.svelte';
   import * as words from '../lib/words/checks';
+  import { CSV } from '../lib/words/common';
   import { LOADING, NO_SERVER } from '../lib/words/page';
   import * as uptimeWords from '../lib/words/uptime';
   import '../components/lists/filters.css';
@@ -68,6 +77,20 @@
     connection.look({ rows: [], detail: [] });
   });
 
+  const file = (): CsvFile => ({
+    name: 'checks',
+    requests: [['checks', { period }]],
+    rows: listed.map(({ name }) => name),
+  });
+
+  /** The last day of the checks in sight; the page of a check has other ranges. */
+  function responseTimes(): CsvFile {
+    const metrics = rows.map(({ name }) => `${CHECK}:${name}:duration`);
+    const span = { fromMs: clock.serverNowMs - 24 * HOUR_MS, toMs: clock.serverNowMs };
+    const requests = exportRequests(undefined, metrics, span, { tier: '1m', stepMs: 60_000 });
+    return { name: CSV.responseTimes, requests };
+  }
+
   function showAll() {
     route.change({ state: undefined, find: undefined });
     field?.focus();
@@ -79,7 +102,7 @@
     <h2 class="view" {@attach (heading: HTMLElement) => void focusNewView(heading)}>
       {words.ALL.heading}
     </h2>
-    <p>{words.ALL.text}</p>
+    <p>{words.ALL.text} <ManualLink href={manualLink('checks')} topic="checks" /></p>
   </div>
   {#if hasChecks && isAdmin}
     {#await import('../components/checks/AddCheck.svelte') then { default: AddCheck }}
@@ -120,6 +143,10 @@
       }}
     />
     <p role="status">{words.ALL.listed(rows.length, listed.length)}</p>
+    {#if rows.length > 0}
+      <CsvButton what={CSV.checks} {file} />
+      {#if hasHistory}<CsvButton what={CSV.responseTimes} isNamed file={responseTimes} />{/if}
+    {/if}
     <OrderNote isHeld={hold.isHeld} />
     {#if period}
       <div class="periods" role="group" aria-label={uptimeWords.PERIODS_LABEL}>

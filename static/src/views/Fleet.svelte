@@ -26,6 +26,11 @@
   });
   const picked = $derived(parsePicked(route.query.hosts));
 
+  $effect(() => {
+    table.listed = () => hosts;
+    return () => (table.listed = undefined);
+  });
+
   function focus() {
     list.focus();
   }

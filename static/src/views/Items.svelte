@@ -1,18 +1,23 @@
 <!-- The items of all hosts. Kind, state, search and grouping are in the address. -->
 <script lang="ts">
+  import CsvButton from '../components/CsvButton.svelte';
   import EmptyState from '../components/EmptyState.svelte';
   import HistoryNotice from '../components/host/HistoryNotice.svelte';
   import FleetItemTable from '../components/lists/FleetItemTable.svelte';
   import StateButtons from '../components/lists/StateButtons.svelte';
+  import ManualLink from '../components/ManualLink.svelte';
   import { LIST } from '../lib/alerts/kinds';
   import { connection } from '../lib/connection.svelte';
+  import type { CsvFile } from '../lib/csv';
   import type { FleetItems } from '../lib/generated/FleetItems';
   import type { KindCounts } from '../lib/generated/KindCounts';
   import { followItems } from '../lib/lists/fleet-items.svelte';
   import { isItemState, ITEM_STATES, STATE_GRADES } from '../lib/lists/states';
+  import { manualLink } from '../lib/manual/link';
   import { RequestError } from '../lib/request';
   import { link, route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';
+  import { CSV } from '../lib/words/common';
   import * as words from '../lib/words/lists';
   import { LOADING, NO_SERVER } from '../lib/words/page';
   import '../components/lists/filters.css';
@@ -21,6 +26,9 @@
 
   /** More rows make the page slow; the filters narrow them. */
   const MAX_ROWS = 2_000;
+
+  /** The most that one answer of the server has. */
+  const MAX_IN_FILE = 10_000;
 
   let answer: FleetItems | undefined = $state.raw();
   let groupOfAnswer: string | undefined = $state();
@@ -56,6 +64,11 @@
     });
   });
 
+  const file = (): CsvFile => ({
+    name: 'items',
+    requests: [['items', { kind, state: wanted, text, group, limit: MAX_IN_FILE }]],
+  });
+
   function showAll() {
     route.change({ kind: undefined, state: undefined, find: undefined, group: undefined });
     field.focus();
@@ -65,7 +78,10 @@
 <h2 class="view" {@attach (heading: HTMLElement) => void focusNewView(heading)}>
   {words.FLEET.heading}
 </h2>
-<p>{words.FLEET.text}</p>
+<p>
+  {words.FLEET.text}
+  <ManualLink href={manualLink('page', 'items-of-all-hosts')} topic="items" />
+</p>
 
 <div class="list-filters" role="search">
   <StateButtons
@@ -119,6 +135,7 @@
   <p role="status">
     {answer && words.FLEET.listed(answer.items.length, answer.total, answer.hosts.length)}
   </p>
+  {#if answer?.total}<CsvButton what={CSV.items} {file} />{/if}
 </div>
 
 {#if problem}

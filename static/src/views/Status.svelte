@@ -3,7 +3,9 @@
   import Command from '../components/Command.svelte';
   import HistoryStatus from '../components/HistoryStatus.svelte';
   import LinkStatus from '../components/LinkStatus.svelte';
+  import ManualLink from '../components/ManualLink.svelte';
   import { connection } from '../lib/connection.svelte';
+  import { manualLink } from '../lib/manual/link';
   import { focusNewView } from '../lib/view-focus';
   import { MORE } from '../lib/words/page';
   import { STATUS } from '../lib/words/status';
@@ -17,7 +19,7 @@
   <h2 class="view" {@attach (heading: HTMLElement) => void focusNewView(heading)}>
     {MORE.views.status}
   </h2>
-  <p>{STATUS.text}</p>
+  <p>{STATUS.text} <ManualLink href={manualLink('operate')} topic="operating a hub" /></p>
   <LinkStatus isFull />
   <HistoryStatus />
   <p>{STATUS.doctor}</p>

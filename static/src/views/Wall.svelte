@@ -10,7 +10,7 @@
   import { isOpen, ordered } from '../lib/alerts/list';
   import { clock } from '../lib/clock.svelte';
   import { connection } from '../lib/connection.svelte';
-  import { alertMatcher } from '../lib/filter';
+  import { alertMatcher } from '../lib/filter-match';
   import { fleet } from '../lib/fleet.svelte';
   import * as format from '../lib/format';
   import { GRADES } from '../lib/levels';

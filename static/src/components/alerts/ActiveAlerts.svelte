@@ -9,26 +9,32 @@
   import { MediaQuery } from 'svelte/reactivity';
   import type { AlertAction } from '../../lib/alerts/action';
   import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { MAX_ALERTS, readAllActive } from '../../lib/alerts/api';
   import { levelOfAlert } from '../../lib/alerts/colour';
-  import { readAllActive } from '../../lib/alerts/api';
   import { ActiveByRule } from '../../lib/alerts/by-rule.svelte';
   import { gradeOf, isOpen, ordered, oneOrFirst, ORDERS } from '../../lib/alerts/list';
   import { clock } from '../../lib/clock.svelte';
   import { connection } from '../../lib/connection.svelte';
-  import { alertMatcher, isEmpty } from '../../lib/filter';
+  import type { CsvFile } from '../../lib/csv';
+  import { isEmpty } from '../../lib/filter';
+  import { alertMatcher } from '../../lib/filter-match';
   import { fleet } from '../../lib/fleet.svelte';
   import type { AlertEntry } from '../../lib/generated/AlertEntry';
   import { HoldableList } from '../../lib/held-order';
   import { Hold } from '../../lib/hold.svelte';
+  import { manualLink } from '../../lib/manual/link';
   import { remPx } from '../../lib/rem.svelte';
   import { route } from '../../lib/route.svelte';
   import { selection } from '../../lib/selection.svelte';
   import { step } from '../../lib/step';
   import { visitor } from '../../lib/visitor.svelte';
   import * as words from '../../lib/words/alerts';
+  import { CSV } from '../../lib/words/common';
+  import CsvButton from '../CsvButton.svelte';
   import EmptyState from '../EmptyState.svelte';
   import FilterBar from '../FilterBar.svelte';
   import LongList from '../LongList.svelte';
+  import ManualLink from '../ManualLink.svelte';
   import OrderNote from '../OrderNote.svelte';
   import AlertFilters from './AlertFilters.svelte';
   import AlertRow from './AlertRow.svelte';
@@ -185,6 +191,12 @@
     void focusRow(next, control + (aside ?? 0));
   }
 
+  function file(): CsvFile {
+    const { host, kind, resource } = route.query;
+    const requests = [['alerts', { host, kind, resource, limit: MAX_ALERTS }]] as const;
+    return { name: 'alerts', requests, rows: shown.map(({ id }) => id) };
+  }
+
   function showAll() {
     route.change({ q: undefined, host: undefined, kind: undefined, resource: undefined });
   }
@@ -193,7 +205,11 @@
 <FilterBar
   listed={words.listed(matching.length, Math.max(alerts.total, ofRule.active.length), open)}
 />
-<AlertFilters tab="active"><OrderNote isHeld={hold.isHeld} /></AlertFilters>
+<AlertFilters tab="active"
+  >{#if shown.length > 0}<CsvButton what={CSV.alerts} {file} />{/if}<OrderNote
+    isHeld={hold.isHeld}
+  /></AlertFilters
+>
 {#if !ofRule.isComplete && !ofRule.isLoading}
   <p class="hint">
     {words.onlyNewest((ofRule.problem ? alerts : ofRule).active.length)}
@@ -270,7 +286,9 @@
     </LongList>
   </div>
 {:else if alerts.total === 0}
-  <EmptyState {...words.NONE_ACTIVE[connection.alerting.state]} />
+  <EmptyState {...words.NONE_ACTIVE[connection.alerting.state]}
+    ><ManualLink href={manualLink('alerts')} topic="alerts" /></EmptyState
+  >
 {:else if ofRule.isLoading}
   <EmptyState {...words.LOADING} quiet />
 {:else}

@@ -1,9 +1,11 @@
 <!-- Past alerts, page by page; the page is in the address. -->
 <script lang="ts">
-  import { AlertsError, readAlerts } from '../../lib/alerts/api';
+  import { AlertsError, MAX_ALERTS, readAlerts } from '../../lib/alerts/api';
   import type { AlertList } from '../../lib/generated/AlertList';
   import { route } from '../../lib/route.svelte';
   import * as words from '../../lib/words/alerts';
+  import { CSV } from '../../lib/words/common';
+  import CsvButton from '../CsvButton.svelte';
   import EmptyState from '../EmptyState.svelte';
   import HistoryNotice from '../host/HistoryNotice.svelte';
   import AlertFilters from './AlertFilters.svelte';
@@ -48,7 +50,15 @@
   }
 </script>
 
-<AlertFilters tab="history" />
+<AlertFilters tab="history">
+  {#if answer?.alerts.length}<CsvButton
+      what={CSV.alerts}
+      file={() => ({
+        name: 'past alerts',
+        requests: [['alerts', { ...question, limit: MAX_ALERTS }]],
+      })}
+    />{/if}
+</AlertFilters>
 {#if problem !== undefined}
   <HistoryNotice
     sentence={problem}

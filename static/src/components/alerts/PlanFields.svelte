@@ -5,6 +5,7 @@
   import { clock } from '../../lib/clock.svelte';
   import { MAX_NOTE_CHARACTERS } from '../../lib/generated/constants';
   import { DAYS, FORM } from '../../lib/words/schedule';
+  import MomentField from '../MomentField.svelte';
 
   interface Props {
     plan: Plan;
@@ -32,13 +33,12 @@
     <input type="radio" bind:group={plan.isLater} value={true} />
     {FORM.later}
   </label>
-  <input
-    type="datetime-local"
-    class="field time"
-    aria-label={FORM.time}
-    required
-    disabled={!plan.isLater}
+  <MomentField
+    label={FORM.time}
     bind:value={plan.begin}
+    nowMs={clock.serverNowMs}
+    which="next"
+    disabled={!plan.isLater}
   />
 </fieldset>
 {@render children()}
@@ -161,15 +161,6 @@
     background: var(--surface);
     border: 1px solid var(--control);
     border-radius: 8px;
-  }
-
-  .time {
-    flex: 1 1 12.5rem;
-    width: auto;
-  }
-
-  .time:disabled {
-    opacity: 0.6;
   }
 
   .series {

@@ -13,9 +13,11 @@
   import { visitor } from '../../lib/visitor.svelte';
   import { DIALOG } from '../../lib/words/alerts';
   import * as words from '../../lib/words/checks';
+  import { CSV } from '../../lib/words/common';
   import { LOADING, NO_SERVER } from '../../lib/words/page';
   import ActionDialog from '../alerts/ActionDialog.svelte';
   import Silences from '../alerts/Silences.svelte';
+  import CsvButton from '../CsvButton.svelte';
   import EmptyState from '../EmptyState.svelte';
   import HistoryNotice from '../host/HistoryNotice.svelte';
   import HostAlerts from '../host/HostAlerts.svelte';
@@ -128,7 +130,16 @@
   {#if check && hasPlaces}
     <section>
       <h2>{words.HEADINGS.places}</h2>
-      <p>{words.placesPassing(check)}. {words.agreement(check)}</p>
+      <p>
+        {words.placesPassing(check)}. {words.agreement(check)}
+        <CsvButton
+          what={CSV.places}
+          file={() => ({
+            name: check.name,
+            requests: [[`checks/${encodeURIComponent(check.name)}`]],
+          })}
+        />
+      </p>
       <PlaceTable {check} />
     </section>
   {/if}

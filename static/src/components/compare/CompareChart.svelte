@@ -14,6 +14,7 @@
   import { theme } from '../../lib/theme.svelte';
   import { HOST } from '../../lib/words/compare';
   import * as words from '../../lib/words/host';
+  import CsvButton from '../CsvButton.svelte';
   import CompareRow from './CompareRow.svelte';
   import '../host/host.css';
 
@@ -110,7 +111,16 @@
 <figure data-chart="compare">
   <figcaption>
     <h3>{figure.name}</h3>
-    {isBroken ? words.DRAWING_FAILED : columnMs && format.localTime(columnMs)}
+    <span>{isBroken ? words.DRAWING_FAILED : columnMs && format.localTime(columnMs)}</span>
+    {#if lines.some(({ loader }) => loader.answer)}
+      <CsvButton
+        what={figure.name}
+        file={() => ({
+          name: figure.name,
+          requests: lines.flatMap((line) => line.exportRequests()),
+        })}
+      />
+    {/if}
   </figcaption>
   <div
     class="plot"
@@ -196,13 +206,12 @@
 
   figcaption {
     display: flex;
-    justify-content: space-between;
     gap: 0.75rem;
     color: var(--ink-soft);
   }
 
   h3 {
-    margin: 0 0 0.35rem;
+    margin: 0 auto 0.35rem 0;
     font-size: 0.95rem;
     color: var(--ink);
   }

@@ -2,12 +2,15 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { alertsOfChart } from '../../lib/alerts/marks';
+  import type { CsvFile } from '../../lib/csv';
   import * as format from '../../lib/format';
   import type { AlertEntry } from '../../lib/generated/AlertEntry';
   import type { ResourceThresholds } from '../../lib/generated/ResourceThresholds';
   import type { RuleText } from '../../lib/generated/RuleText';
-  import { nearest, stepped, summarised } from '../../lib/host/chart-data';
+  import { firstTimeMs, nearest, stepped, summarised } from '../../lib/host/chart-data';
   import { resourcesOf, type Chart } from '../../lib/host/charts';
+  import { exportRequests } from '../../lib/host/export';
+  import type { HistoryAnswer } from '../../lib/host/history';
   import { HistoryLoader } from '../../lib/host/history-loader.svelte';
   import { isAcross, limitLines } from '../../lib/host/limits';
   import type { Navigation } from '../../lib/host/navigation.svelte';
@@ -22,6 +25,7 @@
   import { linesOfStack } from '../../lib/lists/stacks';
   import { link } from '../../lib/route.svelte';
   import * as words from '../../lib/words/host';
+  import CsvButton from '../CsvButton.svelte';
   import ChartLimits from './ChartLimits.svelte';
   import ChartMarks from './ChartMarks.svelte';
   import ChartTable from './ChartTable.svelte';
@@ -71,7 +75,7 @@
 
   const range = $derived(navigation.range);
   const span = $derived(navigation.span);
-  const points = $derived(width === 0 ? 0 : columnsFor(width));
+  const points = $derived(width === 0 ? 0 : navigation.pointsFor(columnsFor(width)));
   const resources = $derived(resourcesOf(outline));
   const pattern = $derived(outline.stack?.pattern);
   const stacked = $derived(
@@ -161,11 +165,17 @@
   $effect(() => {
     if (question === null) return;
     return untrack(() => {
-      const { fromMs } = span;
+      const { fromMs } = navigation.wholeSpan;
       // The span ends at a round time, which may be in the future.
       const toMs = Math.max(fromMs + 1, Math.min(span.toMs, hostNowMs()));
       return loader.load({ host, resources, stack: pattern, fromMs, toMs, points });
     });
+  });
+
+  $effect(() => {
+    if (hasHistory && loader.answer === undefined) return;
+    // With its alert, the time in which a host was offline stays in sight.
+    navigation.noteFirst(Math.min(firstTimeMs(data), ...alerts.map(({ since_ms }) => since_ms)));
   });
 
   $effect(() => {
@@ -187,6 +197,19 @@
       control.abort();
     };
   });
+
+  $effect(() => {
+    if (loader.answer) timeline.resolution = loader.answer;
+  });
+
+  function file(answer: HistoryAnswer): CsvFile {
+    // The sum of the other items of a stack is no stored metric.
+    const metrics = [...answer.series.keys()].filter((name) => name !== pattern);
+    return {
+      name: `${host} ${chart.heading}`,
+      requests: exportRequests(host, metrics, span, answer),
+    };
+  }
 
   const moveCursor = (fromMs: number, steps: number) => {
     timeline.cursorMs = stepped(data, fromMs, steps, span);
@@ -246,6 +269,10 @@
       <small title={words.resolution(loader.answer.stepMs, isRaw)}>
         {words.shortResolution(loader.answer.stepMs, isRaw)}
       </small>
+    {/if}
+    {#if loader.answer}
+      {@const { answer } = loader}
+      <CsvButton what={chart.heading} file={() => file(answer)} />
     {/if}
   </figcaption>
 

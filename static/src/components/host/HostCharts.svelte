@@ -8,6 +8,7 @@
   import type { StoredSeries } from '../../lib/generated/StoredSeries';
   import type { RuleText } from '../../lib/generated/RuleText';
   import { interfaceChartsOf, type Chart } from '../../lib/host/charts';
+  import { exportRequests } from '../../lib/host/export';
   import { loadCoresOf } from '../../lib/host/gauges';
   import { chartOfResource } from '../../lib/host/limits';
   import type { Navigation } from '../../lib/host/navigation.svelte';
@@ -19,8 +20,10 @@
   import { route } from '../../lib/route.svelte';
   import { theme } from '../../lib/theme.svelte';
   import * as alertWords from '../../lib/words/alerts';
+  import { CSV } from '../../lib/words/common';
   import * as words from '../../lib/words/host';
   import { PANEL } from '../../lib/words/lists';
+  import CsvButton from '../CsvButton.svelte';
   import HostLists from '../lists/HostLists.svelte';
   import HistoryChart from './HistoryChart.svelte';
   import HistoryNotice from './HistoryNotice.svelte';
@@ -110,7 +113,7 @@
   $effect(() => {
     if (episodesKey === undefined) return;
     return untrack(() => {
-      const { fromMs, toMs } = navigation.span;
+      const { fromMs, toMs } = navigation.wholeSpan;
       return episodes.read({ from: Math.floor(fromMs), to: Math.ceil(toMs) });
     });
   });
@@ -250,6 +253,17 @@
         <span class="by-touch">{words.TOUCH_HELP}</span>
       {/if}
     {/snippet}
+    {#if timeline.resolution && charts.length > 0}
+      {@const { resolution } = timeline}
+      <CsvButton
+        what={CSV.allCharts}
+        isNamed
+        file={() => ({
+          name: host,
+          requests: exportRequests(host, undefined, navigation.span, resolution),
+        })}
+      />
+    {/if}
   </RangeBar>
   {#if notice !== null}
     <HistoryNotice
@@ -280,6 +294,7 @@
   {#if showsLists}
     <div class:below={charts.length > 0}>
       <HostLists
+        {host}
         alerts={episodes.active}
         {lists}
         {stored}

@@ -5,10 +5,12 @@
 <script lang="ts">
   import type { Detail } from '../../lib/detail';
   import { hasOnlyCpu } from '../../lib/host/analysis';
-  import type { ProcessFigure } from '../../lib/host/busy-samples';
+  import { processesPath, type ProcessFigure } from '../../lib/host/busy-samples';
   import type { Navigation } from '../../lib/host/navigation.svelte';
   import type { Timeline } from '../../lib/host/timeline.svelte';
+  import { CSV } from '../../lib/words/common';
   import * as words from '../../lib/words/host';
+  import CsvButton from '../CsvButton.svelte';
   import Panel from './Panel.svelte';
   import PastProcesses from './PastProcesses.svelte';
   import ProcessTable from './ProcessTable.svelte';
@@ -47,6 +49,15 @@
   {#if detail && (processes.length > 0 || !hasOnlyCpu(detail.analysis))}
     <div class="now">
       <Panel heading={isFresh ? words.PANELS.processes : words.PANELS.lastProcesses}>
+        {#snippet action()}
+          {#if processes.length > 0}<CsvButton
+              what={CSV.processes}
+              file={() => ({
+                name: `${host} processes`,
+                requests: [[processesPath(host), { when: 'now' }]],
+              })}
+            />{/if}
+        {/snippet}
         {#if processes.length === 0}
           <p class="soft">{words.PANELS.noProcesses}</p>
         {:else}

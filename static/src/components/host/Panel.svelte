@@ -6,12 +6,15 @@
     heading: string;
     /** Whether it fills the whole width. */
     wide?: boolean;
+    /** Drawn beside the heading. */
+    action?: Snippet;
     children: Snippet;
   }
-  const { heading, wide = false, children }: Props = $props();
+  const { heading, wide = false, action, children }: Props = $props();
 </script>
 
 <section class:wide>
+  {#if action}<div class="action">{@render action()}</div>{/if}
   <h3>{heading}</h3>
   {@render children()}
 </section>
@@ -28,6 +31,12 @@
 
   .wide {
     grid-column: 1 / -1;
+  }
+
+  .action {
+    float: right;
+    display: flex;
+    padding-top: 0.1rem;
   }
 
   h3 {

@@ -1,11 +1,14 @@
 <!-- The busiest processes at a moment of the charts. -->
 <script lang="ts">
   import { untrack } from 'svelte';
+  import type { CsvFile } from '../../lib/csv';
   import * as busy from '../../lib/host/busy-samples';
   import type { Span } from '../../lib/host/range';
   import type { Timeline } from '../../lib/host/timeline.svelte';
   import { RequestError } from '../../lib/request';
+  import { CSV } from '../../lib/words/common';
   import * as words from '../../lib/words/host';
+  import CsvButton from '../CsvButton.svelte';
   import HistoryNotice from './HistoryNotice.svelte';
   import Panel from './Panel.svelte';
   import ProcessTable from './ProcessTable.svelte';
@@ -66,10 +69,22 @@
       control.abort();
     };
   });
+
+  /** History has one sample of the five minutes around that time. */
+  const file = (from: number): CsvFile => ({
+    name: `${host} processes`,
+    requests: [[busy.processesPath(host), { from, to: from + 1 }]],
+  });
 </script>
 
 {#if atMs !== undefined}
   <Panel heading={words.PAST.heading(shown?.timestamp_ms ?? atMs)}>
+    {#snippet action()}
+      {#if unpin && shown && hasHistory}<CsvButton
+          what={CSV.processes}
+          file={() => file(shown.timestamp_ms)}
+        />{/if}
+    {/snippet}
     <p class="about">
       <span class="soft">{shown && words.PAST.cpu(shown.cpu_percentage)}</span>
       {#if unpin}

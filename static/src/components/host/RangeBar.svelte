@@ -4,14 +4,19 @@
   import type { Navigation } from '../../lib/host/navigation.svelte';
   import { between, LENGTHS, rangeKey } from '../../lib/host/range';
   import * as times from '../../lib/host/times';
+  import { fromTyped } from '../../lib/typed-time';
   import * as words from '../../lib/words/host';
+  import { unreadableTime } from '../../lib/words/times';
+  import MomentField from '../MomentField.svelte';
 
   interface Props {
     navigation: Navigation;
     /** Has the line of a zoomed range while there is none, so that zooming does not move the charts. */
     hint?: Snippet;
+    /** Drawn at the end of that line. */
+    children?: Snippet;
   }
-  const { navigation, hint }: Props = $props();
+  const { navigation, hint, children }: Props = $props();
 
   const range = $derived(navigation.range);
   const span = $derived(navigation.span);
@@ -38,9 +43,9 @@
 
   function show(event: SubmitEvent) {
     event.preventDefault();
-    const [fromMs, toMs] = [times.fromInput(from), times.fromInput(to)];
+    const [fromMs, toMs] = [fromTyped(from, navigation.nowMs), fromTyped(to, navigation.nowMs)];
     if (fromMs === null || toMs === null) {
-      problem = words.FREE_RANGE.incomplete;
+      problem = unreadableTime(fromMs === null ? from : to);
       return;
     }
     const chosen = between(fromMs, toMs);
@@ -54,7 +59,7 @@
     {#each LENGTHS as length (length)}
       <button
         type="button"
-        aria-pressed={range.kind === 'last' && range.length === length}
+        aria-pressed={range.kind === 'last' && range.length === length && !navigation.isGrowing}
         title={words.LENGTH_WORDS[length].long}
         onclick={() => {
           navigation.choose({ kind: 'last', length });
@@ -110,18 +115,35 @@
 
 {#if isOpen}
   <form onsubmit={show}>
-    <label>{words.FREE_RANGE.from} <input type="datetime-local" step="1" bind:value={from} /></label
-    >
-    <label>{words.FREE_RANGE.to} <input type="datetime-local" step="1" bind:value={to} /></label>
+    <div>
+      <span aria-hidden="true">{words.FREE_RANGE.from}</span>
+      <MomentField
+        label={words.FREE_RANGE.from}
+        bind:value={from}
+        nowMs={navigation.nowMs}
+        which="last"
+      />
+    </div>
+    <div>
+      <span aria-hidden="true">{words.FREE_RANGE.to}</span>
+      <MomentField
+        label={words.FREE_RANGE.to}
+        bind:value={to}
+        nowMs={navigation.nowMs}
+        which="last"
+      />
+    </div>
     <button type="submit" class="primary">{words.FREE_RANGE.show}</button>
     <span role="alert">{problem}</span>
   </form>
 {/if}
-{#if isZoomed || hint}
+{#if isZoomed || navigation.isGrowing || hint}
   <p class="shown">
     {#if range.kind === 'between'}
       <span title={words.spanUtc(span.fromMs, span.toMs)}>{words.span(span.fromMs, span.toMs)}</span
       >
+    {:else if navigation.isGrowing}
+      <small>{words.GROWING}</small>
     {/if}
     {#if navigation.canReset}
       <button
@@ -132,7 +154,8 @@
         }}>{words.ZOOM.reset}</button
       >
     {/if}
-    <small class:unseen={isZoomed}>{@render hint?.()}</small>
+    <small class:unseen={isZoomed || navigation.isGrowing}>{@render hint?.()}</small>
+    {#if children}<span class="end">{@render children()}</span>{/if}
   </p>
 {/if}
 <p class="paper">
@@ -200,7 +223,7 @@
   form {
     display: flex;
     flex-wrap: wrap;
-    align-items: center;
+    align-items: baseline;
     gap: 0.5rem 0.9rem;
     margin-top: 0.6rem;
     font-size: 0.88rem;
@@ -210,11 +233,15 @@
     padding: 0.32rem 0.9rem;
   }
 
-  input {
-    padding: 0.25rem 0.45rem;
-    background: var(--surface);
-    border: 1px solid var(--control);
-    border-radius: 7px;
+  form div {
+    display: flex;
+    align-items: baseline;
+    gap: 0.4rem;
+  }
+
+  form div span {
+    min-width: 2.2rem;
+    text-align: right;
   }
 
   [role='alert'] {
@@ -234,6 +261,15 @@
     align-items: center;
     min-height: 1.65rem;
     margin-block: 0.3rem;
+  }
+
+  .shown small {
+    flex: 1 1 0;
+  }
+
+  .end {
+    display: flex;
+    margin-left: auto;
   }
 
   .shown button {

@@ -1,9 +1,10 @@
 <!-- Leads the charts to a typed time. A digit typed anywhere on the page begins it. -->
 <script lang="ts">
   import type { Navigation } from '../../lib/host/navigation.svelte';
-  import { fromTyped } from '../../lib/host/times';
   import { isShortcut } from '../../lib/shortcut';
+  import { fromTyped } from '../../lib/typed-time';
   import { TIME_FIELD as words } from '../../lib/words/host';
+  import { unreadableTime } from '../../lib/words/times';
 
   const { navigation }: { navigation: Navigation } = $props();
 
@@ -18,7 +19,7 @@
     problem = '';
     const { nowMs } = navigation;
     const atMs = fromTyped(text, nowMs);
-    if (atMs === null) problem = words.unreadable(text);
+    if (atMs === null) problem = unreadableTime(text);
     else if (atMs > nowMs) problem = words.future(text);
     else navigation.goTo(atMs);
     // A keyboard on the screen would cover the processes. Elsewhere the next time replaces this one.

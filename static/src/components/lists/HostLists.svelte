@@ -13,6 +13,7 @@
   import ListPanel from './ListPanel.svelte';
 
   interface Props {
+    host: string;
     /** Those of the host. */
     alerts: readonly AlertEntry[];
     lists: readonly HeldList[];
@@ -24,7 +25,7 @@
     nowMs: number;
     draw: Snippet<[charts: readonly Chart[]]>;
   }
-  const { alerts, lists, stored, stacks, isFresh, nowMs, draw }: Props = $props();
+  const { host, alerts, lists, stored, stacks, isFresh, nowMs, draw }: Props = $props();
 
   let all: HTMLElement;
 
@@ -81,7 +82,7 @@
   {#if opened !== undefined && listOf(kind, lists) === undefined}{@render itemCharts()}{/if}
   {#each ordered as held (held.list.kind)}
     {@const own = stacks.filter(({ stack }) => stack?.pattern.startsWith(`${held.list.kind}:`))}
-    <ListPanel {held} {alerts} {isFresh} {nowMs} {opened}>
+    <ListPanel {host} {held} {alerts} {isFresh} {nowMs} {opened}>
       {#if opened !== undefined && held.list.kind === kind}
         {@render itemCharts()}
       {:else if own.length > 0}

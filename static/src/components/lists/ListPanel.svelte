@@ -2,6 +2,7 @@
 <script lang="ts">
   import { flushSync, type Snippet } from 'svelte';
   import { alertLevelOf } from '../../lib/alerts/colour';
+  import type { CsvFile } from '../../lib/csv';
   import type { AlertEntry } from '../../lib/generated/AlertEntry';
   import type { HeldList } from '../../lib/generated/HeldList';
   import {
@@ -17,12 +18,14 @@
   import { route } from '../../lib/route.svelte';
   import * as words from '../../lib/words/lists';
   import { columnName } from '../../lib/words/metrics';
+  import CsvButton from '../CsvButton.svelte';
   import ItemText from './ItemText.svelte';
   import Since from './Since.svelte';
   import StateBadge from './StateBadge.svelte';
   import './items.css';
 
   interface Props {
+    host: string;
     held: HeldList;
     /** Those of the host. A raised one colours its value. */
     alerts: readonly AlertEntry[];
@@ -35,7 +38,7 @@
     /** Drawn below the table. */
     children: Snippet;
   }
-  const { held, alerts, isFresh, nowMs, opened, children }: Props = $props();
+  const { host, held, alerts, isFresh, nowMs, opened, children }: Props = $props();
 
   /** A host may have 48 lists of 256 items, which would take long to draw. */
   const FIRST_ROWS = 25;
@@ -69,6 +72,11 @@
     const reversed = order.direction === 'ascending' ? 'descending' : 'ascending';
     order = key === order.key ? { key, direction: reversed } : firstOrder(key);
   }
+
+  const file = (): CsvFile => ({
+    name: `${host} ${title}`,
+    requests: [['items', { host, kind: list.kind, text: search }]],
+  });
 
   function showAll() {
     showsAll = true;
@@ -115,6 +123,7 @@
         bind:value={search}
       />
     {/if}
+    {#if items.length > 0}<CsvButton what={title} {file} />{/if}
   </div>
   {#if held.unknown !== undefined}
     <p class="doubt">

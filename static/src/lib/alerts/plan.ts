@@ -3,8 +3,10 @@
 import type { NewSilence } from '../generated/NewSilence';
 import type { Repeat } from '../generated/Repeat';
 import type { Weekday } from '../generated/Weekday';
-import { fromInput, inputValue } from '../host/times';
+import { inputValue } from '../host/times';
+import { fromTyped } from '../typed-time';
 import { PROBLEMS } from '../words/schedule';
+import { unreadableTime } from '../words/times';
 
 export const WEEKDAYS: readonly Weekday[] = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
 export const REPEATS = ['never', 'daily', 'weekly', 'monthly'] as const;
@@ -16,7 +18,7 @@ const SHORTEST_MONTH_DAYS = 28;
 
 export interface Plan {
   isLater: boolean;
-  /** The value of an `<input type="datetime-local">`. */
+  /** A time as it was typed. */
   begin: string;
   repeat: (typeof REPEATS)[number];
   days: Weekday[];
@@ -38,7 +40,7 @@ export function newPlan(nowMs: number, isMaintenance: boolean): Plan {
 
 /** The days of a series that begins with `plan`, until the user chooses others. */
 export function firstDays(plan: Plan, nowMs: number): Pick<Plan, 'days' | 'dayOfMonth'> {
-  const date = new Date((plan.isLater ? fromInput(plan.begin) : null) ?? nowMs);
+  const date = new Date((plan.isLater ? fromTyped(plan.begin, nowMs, 'next') : null) ?? nowMs);
   const days = WEEKDAYS.filter((_, index) => index === (date.getDay() + 6) % 7);
   return { days, dayOfMonth: date.getDate() };
 }
@@ -47,9 +49,10 @@ export const localZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZ
 
 /** The fields of the request, or a sentence that says what to correct. */
 export function planned(plan: Plan, forMs: number, nowMs: number): Planned | string {
-  const fromMs = plan.isLater ? fromInput(plan.begin) : nowMs;
-  // The field has no seconds, so the present minute is allowed.
-  if (fromMs === null || fromMs <= nowMs - MINUTE_MS) return PROBLEMS.past;
+  const fromMs = plan.isLater ? fromTyped(plan.begin, nowMs, 'next') : nowMs;
+  if (fromMs === null) return unreadableTime(plan.begin, 'next');
+  // People type no seconds, so the present minute is allowed.
+  if (fromMs <= nowMs - MINUTE_MS) return PROBLEMS.past;
   const repeat = plan.repeat === 'never' ? undefined : repeatOf(plan, fromMs, forMs);
   if (typeof repeat === 'string') return repeat;
   const notice = plan.notice.trim();
@@ -71,7 +74,7 @@ function repeatOf(plan: Plan, fromMs: number, forMs: number): Repeat | string {
     zone: localZone(),
   };
   if (plan.lastDay === '') return repeat;
-  const lastMs = fromInput(plan.lastDay + inputValue(fromMs).slice(10));
+  const lastMs = fromTyped(plan.lastDay + inputValue(fromMs).slice(10), fromMs);
   if (lastMs === null || lastMs < fromMs - MINUTE_MS) return PROBLEMS.endsEarly;
   // The server's "now" is a moment later than ours.
   return { ...repeat, until_ms: lastMs + forMs + (plan.isLater ? 0 : MINUTE_MS) };

@@ -7,6 +7,7 @@ import type { Verdict } from '../generated/Verdict';
 import type { Vote } from '../generated/Vote';
 import type { Grade } from '../levels';
 import { sortByName } from '../names';
+import { wordsTest } from '../search-words';
 
 /** The worst first. */
 export const VERDICTS = ['down', 'unknown', 'up'] as const satisfies Verdict[];
@@ -84,13 +85,12 @@ export function worstFirst(checks: readonly Check[]): Check[] {
     .map(({ check }) => check);
 }
 
-/** The checks that have every word of `text` in their name, cause, places or targets. */
+/** The checks that match `text` by their name, cause, places or targets. */
 export function found(checks: readonly Check[], text: string): Check[] {
-  const words = text.toLowerCase().split(/\s+/);
+  const matches = wordsTest(text);
   return checks.filter(({ name, cause, places }) => {
     const ofPlaces = places.flatMap(({ host, target, text }) => [host, target, text]);
-    const all = [name, cause, ...ofPlaces].join(' ').toLowerCase();
-    return words.every((word) => all.includes(word));
+    return matches([name, cause, ...ofPlaces]);
   });
 }
 

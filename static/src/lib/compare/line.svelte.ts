@@ -3,11 +3,13 @@
 import { untrack } from 'svelte';
 import { clock } from '../clock.svelte';
 import { connection } from '../connection.svelte';
+import type { CsvRequest } from '../csv';
 import { metricOf, sampleIntervalMs } from '../detail';
 import { DEFAULT_INTERVAL_MS } from '../figures';
 import { fleet } from '../fleet.svelte';
 import { readHostName } from '../host-name';
-import type { ChartData } from '../host/chart-data';
+import { firstTimeMs, type ChartData } from '../host/chart-data';
+import { exportRequests } from '../host/export';
 import { HistoryLoader } from '../host/history-loader.svelte';
 import { gapMs } from '../host/live-tail';
 import type { Navigation } from '../host/navigation.svelte';
@@ -58,7 +60,12 @@ export class HostLine {
     const canAsk = fleet.known && hasHistory && connection.isOpen;
     if (!canAsk || columns === 0 || !this.#isName) return '';
     const generation = timeline.generation + this.timeline.generation;
-    return [generation, rangeKey(navigation.range), columns, ...this.#asked].join();
+    return [
+      generation,
+      rangeKey(navigation.range),
+      navigation.pointsFor(columns),
+      ...this.#asked,
+    ].join();
   });
 
   readonly #lists = $derived(this.#detail?.lists);
@@ -96,6 +103,14 @@ export class HostLine {
     return !hasHistory || !this.#isName || timeline.troubles.get(this.host)?.trouble === 'unknown';
   }
 
+  /** The requests for its rows of history. */
+  exportRequests(): CsvRequest[] {
+    const { answer } = this.loader;
+    return answer
+      ? exportRequests(this.host, this.#resources, this.#shared.navigation.span, answer)
+      : [];
+  }
+
   get #isName(): boolean {
     return readHostName(this.host) === this.host;
   }
@@ -113,12 +128,16 @@ export class HostLine {
       this.timeline.follow(this.#shared.figure.id);
     });
     $effect(() => {
+      const { navigation, hasHistory } = this.#shared;
+      if (!hasHistory || this.loader.answer) navigation.noteFirst(firstTimeMs(this.data));
+    });
+    $effect(() => {
       if (this.#question === '') return;
       return untrack(() => {
-        const { span } = this.#shared.navigation;
+        const { wholeSpan: span } = this.#shared.navigation;
         const { fromMs } = span;
         const toMs = Math.max(fromMs + 1, Math.min(span.toMs, clock.serverNowMs));
-        const { columns: points } = this.#shared;
+        const points = this.#shared.navigation.pointsFor(this.#shared.columns);
         return this.loader.load({ host: this.host, resources: this.#asked, fromMs, toMs, points });
       });
     });

@@ -36,6 +36,8 @@ export function spanAround(atMs: number, shown: Span): Span {
   return { fromMs: startMs - marginMs, toMs: startMs + blockMs + marginMs };
 }
 
+export const processesPath = (host: string) => `hosts/${encodeURIComponent(host)}/processes`;
+
 /** Reads the busiest sample of every five minutes of a span. */
 export async function readBusySamples(
   host: string,
@@ -44,7 +46,7 @@ export async function readBusySamples(
   fetch: Fetch,
 ): Promise<readonly BusySample[]> {
   const from = Math.max(0, Math.floor(fromMs));
-  const path = `hosts/${encodeURIComponent(host)}/processes?from=${from}&to=${Math.ceil(toMs)}`;
+  const path = `${processesPath(host)}?from=${from}&to=${Math.ceil(toMs)}`;
   const answer = (await request(apiAddress(path), { signal }, fetch)) as {
     readonly samples: readonly BusySample[];
   };

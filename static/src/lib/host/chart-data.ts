@@ -316,3 +316,10 @@ export function stepped(
   const index = nearest(times, instantMs) + steps;
   return times[Math.min(times.length - 1, Math.max(0, index))];
 }
+
+/** The time of the first value of any line; `Infinity` without one. */
+export function firstTimeMs({ timesMs, lines }: ChartData): number {
+  const hasValue = (column: number) =>
+    lines.some(({ average }) => typeof average[column] === 'number');
+  return timesMs.find((_, column) => hasValue(column)) ?? Infinity;
+}

@@ -1,11 +1,15 @@
 /** The range and the pinned moment of charts, which are in the address, and the ways to change them. */
 
+import { untrack } from 'svelte';
 import { route } from '../route.svelte';
 import * as ranges from './range';
 import type { Span, TimeRange } from './range';
 
 /** A range that ends now moves on in this many steps over its length. */
 const STEPS_PER_RANGE = 1_200;
+
+/** The default range keeps its length when less than this is empty: samples may be a minute apart. */
+const LEAST_EMPTY_MS = 90_000;
 
 export class Navigation {
   readonly #hostNowMs: () => number;
@@ -14,18 +18,30 @@ export class Navigation {
   /** The range after the last step by button or key. */
   #steppedTo: string | undefined;
   #pinnedInChartMs: number | undefined = $state();
+  /** The earliest time at which a chart has something to show. */
+  #firstMs = $state(Infinity);
 
   /** `hostNowMs` returns the current time by the host's clock, and is reactive. */
   constructor(hostNowMs: () => number) {
     this.#hostNowMs = hostNowMs;
   }
 
+  readonly #hasLittleData: boolean = $derived.by(() => {
+    const { fromMs } = ranges.spanAt(ranges.DEFAULT_RANGE, this.#hostNowMs());
+    return Number.isFinite(this.#firstMs) && this.#firstMs > fromMs + LEAST_EMPTY_MS;
+  });
+
   readonly range: TimeRange = $derived.by(() => {
     const { range, from } = route.query;
     // An address with a moment alone shows the time around it.
     const atMs = range === undefined && from === undefined ? this.pinnedMs : undefined;
-    return atMs === undefined ? ranges.parseRange(route.query) : ranges.around(atMs, Infinity);
+    if (atMs !== undefined) return ranges.around(atMs, Infinity);
+    const named = ranges.parseRange(route.query);
+    return named === ranges.DEFAULT_RANGE && this.#hasLittleData ? ranges.GROWING_RANGE : named;
   });
+
+  /** Whether the range begins with the first sample. */
+  readonly isGrowing: boolean = $derived(this.range === ranges.GROWING_RANGE);
 
   /** The moment whose figures and processes are shown. */
   readonly pinnedMs: number | undefined = $derived(ranges.parseMoment(route.query.at));
@@ -49,8 +65,27 @@ export class Navigation {
     return Math.ceil(this.#hostNowMs() / stepMs) * stepMs;
   });
 
+  /** The time to load. A growing range has to find out whether there are earlier samples. */
+  readonly wholeSpan: Span = $derived(ranges.spanAt(this.range, this.#nowMs));
+
   /** The ends of the range now. */
-  readonly span: Span = $derived(ranges.spanAt(this.range, this.#nowMs));
+  readonly span: Span = $derived(
+    this.isGrowing ? ranges.grown(this.wholeSpan, this.#firstMs) : this.wholeSpan,
+  );
+
+  /** The points to load for a chart of `columns`. A growing range shows only a part of them. */
+  pointsFor(columns: number): number {
+    const { fromMs, toMs } = this.wholeSpan;
+    return this.isGrowing ? Math.max(columns, (toMs - fromMs) / 1_000 + 1) : columns;
+  }
+
+  /** A chart reports its first sample or alert, once it has loaded its history. */
+  noteFirst(atMs: number): void {
+    this.#firstMs = Math.min(
+      untrack(() => this.#firstMs),
+      atMs,
+    );
+  }
 
   /** By the host's clock. */
   get nowMs(): number {
@@ -80,7 +115,8 @@ export class Navigation {
   /** Makes the range `factor` times as long, around a time, the pinned moment or its middle. */
   scale(factor: number, aroundMs = this.pinnedMs): void {
     const neighbour = ranges.neighbour(this.range, factor);
-    if (aroundMs === undefined && neighbour !== null) {
+    // The next shorter range may be longer than a growing one.
+    if (aroundMs === undefined && neighbour !== null && !(this.isGrowing && factor < 1)) {
       this.#step(neighbour);
       return;
     }

@@ -26,6 +26,20 @@ export const LENGTHS = Object.keys(LENGTHS_MS) as readonly Length[];
 /** The range without one in the address. */
 export const DEFAULT_RANGE: TimeRange = { kind: 'last', length: '15m' };
 
+/** The default range while there is less data than it has room for. */
+export const GROWING_RANGE: TimeRange = { kind: 'last', length: '15m' };
+
+/** Its name in the address. */
+export const GROWING = 'auto';
+
+/** It begins with this length. */
+const FIRST_LENGTH_MS = 30_000;
+
+/** The part of `span` from the first sample on. */
+export function grown({ fromMs, toMs }: Span, firstMs: number): Span {
+  return { fromMs: Math.max(fromMs, Math.min(firstMs, toMs - FIRST_LENGTH_MS)), toMs };
+}
+
 /** The shortest range to zoom to; a shorter one would have hardly a sample. */
 export const SHORTEST_MS = 10_000;
 
@@ -72,7 +86,7 @@ export function isIn({ fromMs, toMs }: Span, atMs: number): boolean {
 
 export function rangeQuery(range: TimeRange): RangeQuery {
   return range.kind === 'last'
-    ? { range: range.length }
+    ? { range: range === GROWING_RANGE ? GROWING : range.length }
     : { from: String(range.fromMs), to: String(range.toMs) };
 }
 

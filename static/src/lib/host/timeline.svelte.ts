@@ -10,6 +10,7 @@ import { hasHistory, isSparse, readMetric } from '../metrics';
 import { duplicatesIn } from './analysis';
 import type { BusySample } from './busy-samples';
 import { joined, joinedSparse, joinedStack, type ChartData } from './chart-data';
+import type { Resolution } from './export';
 import type { HistoryAnswer, HistoryError } from './history';
 import {
   isContinued,
@@ -45,6 +46,8 @@ const MAX_STACKED = 240;
 type Metrics = NonNullable<Detail['metrics']>;
 
 export class Timeline {
+  /** That of the chart which was loaded last. */
+  resolution: Resolution | undefined = $state.raw();
   readonly semaphore = new Semaphore(MAX_REQUESTS);
   readonly #tail = new LiveTail();
   #newest: Numbered | undefined;

@@ -7,6 +7,7 @@ import type { Item } from '../generated/Item';
 import type { ItemState } from '../generated/ItemState';
 import type { List } from '../generated/List';
 import { sortByName } from '../names';
+import { wordsTest } from '../search-words';
 import { ITEM_STATES, shownState } from './states';
 
 /** A number is the place of a column. */
@@ -30,13 +31,12 @@ export function itemsOf({ list }: HeldList, isFresh: boolean): Item[] {
   );
 }
 
-/** The items that have every word of `text` in their name, state, text or facts. */
+/** The items that match `text` by their name, state, text or facts. */
 export function found(items: readonly Item[], text: string): Item[] {
-  const words = text.toLowerCase().split(/\s+/);
-  return items.filter(({ name, state, text: said, facts = {} }) => {
-    const all = [name, state, said, ...Object.values(facts)].join(' ').toLowerCase();
-    return words.every((word) => all.includes(word));
-  });
+  const matches = wordsTest(text);
+  return items.filter(({ name, state, text: said, facts = {} }) =>
+    matches([name, state, said, ...Object.values(facts)]),
+  );
 }
 
 /** Sorts items that are in the order of their names. Those without the value come last. */

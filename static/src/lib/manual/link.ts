@@ -1,6 +1,8 @@
 /** Links into the manual, which the page serves from `docs/`. */
 
+import { formatHash } from '../route';
+
 /** The address of `docs/PAGE.md`, at the heading with this anchor: `manualLink('alerts', 'rules')`. */
-export function manualLink(page: string, anchor?: string): string {
-  return `#/manual/${page}${anchor === undefined ? '' : `?heading=${anchor}`}`;
+export function manualLink(page: string, anchor = ''): string {
+  return formatHash({ page }, { heading: anchor });
 }

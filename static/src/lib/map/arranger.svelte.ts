@@ -1,7 +1,8 @@
 /** Arranges the hosts on the map, and follows the fleet at a pace that people can follow. */
 
 import { untrack } from 'svelte';
-import { followsFigures, isEmpty, matcher, type Filter } from '../filter';
+import { followsAlerts, followsFigures, isEmpty, type Filter } from '../filter';
+import { matcher } from '../filter-match';
 import type { Fleet } from '../fleet.svelte';
 import { NameRanks } from '../names';
 import { arrange, isSameArrangement, type Arrangement, type Grouping } from './grouping';
@@ -98,7 +99,7 @@ export class Arranger {
     if (isHeld) return false;
     const elapsedMs = nowMs - last.atMs;
     return (
-      (request.filter.hasAlerts && alerted !== last.alerted && elapsedMs >= MEMBERS_MS) ||
+      (followsAlerts(request.filter) && alerted !== last.alerted && elapsedMs >= MEMBERS_MS) ||
       (membership !== last.membership && elapsedMs >= MEMBERS_MS) ||
       (version !== last.version && elapsedMs >= FIGURES_MS && dependsOnFigures(request))
     );

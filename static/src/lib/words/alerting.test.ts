@@ -16,9 +16,9 @@ describe('the notice about alerting', () => {
     const off: Alerting = { state: 'off', targets: [PHONE] };
     expect(alertingProblem(off, 9)).toEqual({
       happened: 'Alerting is off.',
-      why: 'No sign of life from the observer.',
+      why: 'It has sent no sign of life.',
     });
-    expect(alertingProblem({ ...off, last_sign_ms: 1 }, 9)?.why).toContain('observer since');
+    expect(alertingProblem({ ...off, last_sign_ms: 1 }, 9)?.why).toContain('life since');
   });
 
   it('shows a mistake in a file with its line, and what is in force meanwhile', () => {

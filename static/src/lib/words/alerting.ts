@@ -23,7 +23,7 @@ export function alertingProblem(alerting: Alerting, nowMs: number): AlertingProb
   if (state === 'off') {
     const since =
       last_sign_ms === undefined ? '' : ` since ${format.recentTime(last_sign_ms, nowMs)}`;
-    return { happened: 'Alerting is off.', why: `No sign of life from the observer${since}.` };
+    return { happened: 'Alerting is off.', why: `It has sent no sign of life${since}.` };
   }
   const failing = state === 'on' ? targets.filter(isFailing) : [];
   const mistakes = state === 'on' ? (alerting.mistakes ?? []) : [];
@@ -70,5 +70,5 @@ export function targetFacts(target: TargetStatus, nowMs: number): string[] {
 export const TARGETS = {
   heading: 'Notifications',
   none: 'No target is set up, so alerts are only shown on this page.',
-  unknown: 'The targets are listed once the observer sends a sign of life.',
+  unknown: 'The targets are listed once alerting sends a sign of life.',
 } as const;

@@ -12,7 +12,7 @@ describe('an alert in words', () => {
     [alertOf(), 'CPU at 93%', 'Level · CPU'],
     [alertOf({ resource: 'disk:/var', percentage: 91 }), 'Disk /var at 91%', 'Level · Disk /var'],
     [alertOf({ kind: 'flapping' }), 'CPU keeps crossing its limit', 'Flapping · CPU'],
-    [{ ...ofHost, kind: 'silent' as const }, 'Sends nothing', 'Silent'],
+    [{ ...ofHost, kind: 'silent' as const }, 'Sends nothing', 'Offline'],
     [{ ...ofHost, kind: 'smoke' as never }, 'Host: smoke', 'smoke'],
   ])('%#: names the problem and the rule', (alert, condition, rule) => {
     expect(words.condition(alert)).toBe(condition);
@@ -162,7 +162,7 @@ describe('the alerts about Resources itself', () => {
     const failing = { ...own, kind: 'failed' as const, resource: 'notification:phone' };
     expect(words.condition(failing)).toBe('Notifications to phone keep failing');
     const cutOff = { ...own, kind: 'pipeline' as const, note: 'no connection' };
-    expect(words.condition(cutOff)).toBe('The observer receives nothing');
+    expect(words.condition(cutOff)).toBe('Alerting receives no samples');
   });
 });
 

@@ -38,7 +38,7 @@ export const KIND_WORDS: Readonly<Record<AlertKind, string>> = {
   unusual: 'Unusual',
   failed: 'Failed',
   missing: 'Missing',
-  silent: 'Silent',
+  silent: 'Offline',
   flapping: 'Flapping',
   stopped: 'Stopped',
   restarted: 'Restarted',
@@ -71,7 +71,7 @@ export function resourceName(resource: string, kind?: AlertKind): string {
 export function condition(alert: AlertEntry): string {
   const { kind, resource, details } = alert;
   // Samples may well arrive at the broker while the observer cannot receive them.
-  if (kind === 'pipeline' && alert.note !== undefined) return 'The observer receives nothing';
+  if (kind === 'pipeline' && alert.note !== undefined) return 'Alerting receives no samples';
   const fixed = CONDITIONS[kind];
   if (fixed !== undefined) return fixed;
   const name = resource === undefined ? 'Host' : resourceName(resource, kind);
@@ -314,17 +314,16 @@ export const PAST_OF_HOST = 'Past alerts of this host';
 export const NONE_ACTIVE = {
   on: {
     heading: 'No active alerts',
-    text: 'resources-observer raises alerts by the rules in a file. To check such a file, run:',
-    command: 'resources observer check rules.toml',
+    text: 'An alert appears here when a host is offline, a limit is passed, or a check or a service fails.',
   },
   off: {
     heading: 'No alerts can be raised',
-    text: 'Hosts may have problems that are not listed here. Start resources-observer, or find out why it sends no sign of life:',
+    text: 'Hosts may have problems that are not listed here. Start the service resources-observer, or find out why it sends no sign of life:',
     command: 'resources doctor',
   },
   unknown: {
     heading: 'Alerts may be missing',
-    text: 'None is listed, but this page does not know whether the observer runs.',
+    text: 'None is listed, but this page does not know whether alerting is on.',
   },
 } as const satisfies Record<AlertingState, object>;
 export const NO_MATCH = {

@@ -75,7 +75,7 @@ export const ALL = {
   text: 'Whether your services answer, as seen from each place that checks them.',
   states: 'Show checks by state',
   search: 'Search checks',
-  placeholder: 'Name, place, target or cause',
+  placeholder: 'Name, place, cause or -not',
   caption: 'All checks, the worst first',
   listed: (shown: number, total: number) =>
     `${shown < total ? `${format.count(shown)} of ` : ''}${checks(total)}`,

@@ -5,7 +5,7 @@ import type { Grade } from '../levels';
 import type { Freshness } from '../store';
 
 export const LEVEL_WORDS: Readonly<Record<Grade, string>> = {
-  SILENT: 'Silent',
+  SILENT: 'Offline',
   HIGH: 'High',
   UNKNOWN: 'Unknown',
   MEDIUM: 'Medium',
@@ -15,7 +15,7 @@ export const LEVEL_WORDS: Readonly<Record<Grade, string>> = {
 export const FRESHNESS_WORDS: Readonly<Record<Freshness, string>> = {
   fresh: '',
   late: 'late',
-  silent: 'silent',
+  silent: 'offline',
 };
 
 /** Beside a list whose order is held. */
@@ -36,3 +36,17 @@ export function checks(count: number): string {
 export function withoutStop(reason: string): string {
   return reason.replace(/\.$/, '');
 }
+
+export const CSV = {
+  short: 'CSV',
+  label: (what: string) => `Download ${what} as CSV`,
+  notLoaded: 'The download failed. Reload the page and try again.',
+  hosts: 'these hosts',
+  alerts: 'these alerts',
+  checks: 'these checks',
+  items: 'these items',
+  places: 'these places',
+  processes: 'these processes',
+  allCharts: 'All charts',
+  responseTimes: 'Response times',
+} as const;

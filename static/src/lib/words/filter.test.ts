@@ -4,12 +4,12 @@ import * as words from './filter';
 
 it('hosts that are not fresh are counted in one sentence', () => {
   expect(words.silentHosts(0, 0)).toBe('');
-  expect(words.silentHosts(2, 1)).toBe('1 host is silent, 2 hosts are late.');
+  expect(words.silentHosts(2, 1)).toBe('1 host is offline, 2 hosts are late.');
 });
 
 it.each([
-  ['level:urgent', 'Unknown level in “level:urgent”. Use high, medium, low, unknown or silent.'],
-  ['state:dead', 'Unknown state in “state:dead”. Use fresh, late or silent.'],
+  ['level:urgent', 'Unknown level in “level:urgent”. Use high, medium, low, unknown or offline.'],
+  ['state:dead', 'Unknown state in “state:dead”. Use fresh, late or offline.'],
   ['cpu>a', '“cpu>a” needs a number, as in cpu>80 or received>10M.'],
   ['label:', '“label:” needs a name, as in role:web.'],
   [

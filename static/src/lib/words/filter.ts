@@ -13,7 +13,7 @@ export const GRADE_EXPLANATIONS: Readonly<Partial<Record<Grade, string>>> = {
 
 export const ALL = 'All';
 export const WITH_ALERTS = { name: 'Has alerts', explanation: 'Hosts with active alerts' } as const;
-export const COUNTS_LABEL = 'Show hosts by level, alerts or silence';
+export const COUNTS_LABEL = 'Show hosts by level or alerts';
 
 export const FILTER = {
   label: 'Filter hosts',
@@ -25,10 +25,11 @@ export const FILTER = {
     ['web-1,web-2', 'any of them'],
     ['web-*', 'start of the name; ? is one character'],
     ['role:db', 'a label of the host'],
+    ['-web -role:db', 'hosts that do not match; also !web'],
     ['place:"New York"', 'quoted, as it has a blank'],
     ['has:alerts', 'hosts with active alerts'],
-    ['level:high,medium', 'one of these; also low, unknown and silent'],
-    ['state:late', 'missed three samples; also fresh and silent'],
+    ['level:high,medium', 'one of these; also low, unknown and offline'],
+    ['state:late', 'missed three samples; also fresh and offline'],
     ['cpu>80', 'also >=, <, <= and ='],
     ['received>10M', 'bytes per second; also k and G'],
     ['container:db:memory>2GiB', 'any metric, by its name'],
@@ -55,7 +56,7 @@ export function listed(count: number, total: number): string {
 /** How many hosts of the fleet are not fresh; empty when all are. */
 export function silentHosts(late: number, silent: number): string {
   const parts = [
-    ...(silent > 0 ? [`${hosts(silent)} ${silent === 1 ? 'is' : 'are'} silent`] : []),
+    ...(silent > 0 ? [`${hosts(silent)} ${silent === 1 ? 'is' : 'are'} offline`] : []),
     ...(late > 0 ? [`${hosts(late)} ${late === 1 ? 'is' : 'are'} late`] : []),
   ];
   return parts.length === 0 ? '' : `${parts.join(', ')}.`;
@@ -65,9 +66,9 @@ export function silentHosts(late: number, silent: number): string {
 export function filterProblem({ term, kind }: FilterProblem): string {
   switch (kind) {
     case 'level':
-      return `Unknown level in “${term}”. Use high, medium, low, unknown or silent.`;
+      return `Unknown level in “${term}”. Use high, medium, low, unknown or offline.`;
     case 'state':
-      return `Unknown state in “${term}”. Use fresh, late or silent.`;
+      return `Unknown state in “${term}”. Use fresh, late or offline.`;
     case 'has':
       return `Unknown term “${term}”. Use has:alerts, has:failed, has:warning or has:unknown.`;
     case 'item':
@@ -76,6 +77,8 @@ export function filterProblem({ term, kind }: FilterProblem): string {
       return `“${term}” needs a number, as in cpu>80 or received>10M.`;
     case 'label':
       return `“${term}” needs a name, as in role:web.`;
+    case 'negation':
+      return `“${term}” needs a term right after it, as in ${term}web or ${term}role:db.`;
     case 'operator':
       return `“${term}” needs a comparison, as in cpu>80.`;
     case 'name':

@@ -27,7 +27,7 @@ export const LAST_KNOWN = 'Last known';
 export const HOST_FRESHNESS: Readonly<Record<Freshness, string>> = {
   fresh: 'Live',
   late: 'Late',
-  silent: 'Silent',
+  silent: 'Offline',
 };
 
 /** How new the figures are; the time of the last sample stands beside it. */
@@ -83,12 +83,13 @@ export const ZOOM = {
   resetLong: 'Back to the range before zooming (Escape)',
 };
 
+export const GROWING = 'Since the first sample. The range grows to 15 minutes.';
+
 export const FREE_RANGE = {
   open: 'From … to …',
   from: 'From',
   to: 'To',
   show: 'Show',
-  incomplete: 'Enter both a start and an end.',
   reversed: 'The start must be before the end.',
 };
 
@@ -339,12 +340,12 @@ export const RULES = {
   heading: 'Alert rules',
   rules: 'When alerts are raised',
   notifications: 'Who is notified',
-  nobody: 'Nobody: the rules file has no reaction. Alerts appear on this page only.',
+  nobody: 'Nobody: no notification is set up. Alerts appear on this page only.',
   unreported:
-    'No observer has reported the rules of this host. They appear here once resources-observer runs and has received a sample of it.',
+    'The rules of this host are not known yet. They appear here once alerting is on and has received a sample of it.',
   failed: (sentence: string | undefined) =>
     `The rules could not be loaded: ${withoutStop(sentence ?? 'the server cannot be reached')}. Retrying…`,
-  reported: 'Reported by the observer:',
+  reported: 'Last reported:',
   inForce: 'Rules in force:',
   all: 'All rules',
 };
@@ -412,15 +413,11 @@ export const PAST = {
     `The processes could not be loaded: ${withoutStop(sentence ?? 'the server cannot be reached')}.`,
 };
 
-const TIME_EXAMPLES = 'Write 03:00, yesterday 15:30 or 2026-11-20 03:00.';
-
 export const TIME_FIELD = {
   label: 'What ran at',
-  example: 'e.g. 03:00',
+  example: '03:00 or 2h ago',
   go: 'Go',
   hint: 'Type a time, or pick a moment in a chart.',
-  unreadable: (text: string) =>
-    text.trim() === '' ? TIME_EXAMPLES : `“${text}” is not a time. ${TIME_EXAMPLES}`,
   future: (text: string) => `${text} is in the future. Enter an earlier time.`,
 };
 

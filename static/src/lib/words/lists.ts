@@ -40,7 +40,7 @@ export const HEADINGS = {
 
 export const PANEL = {
   search: (title: string) => `Search in ${title}`,
-  placeholder: 'Search',
+  placeholder: 'Search, or -not',
   caption: (title: string) => `${title}. The name of an item opens its charts.`,
   count: (shown: number, all: number) =>
     shown === all ? items(all) : `${format.count(shown)} of ${items(all)}`,
@@ -77,7 +77,7 @@ export const HOST_SAYS = 'The host reports:';
 const REASONS: Readonly<Record<UnknownReason, string>> = {
   error: 'cannot be read',
   stale: 'is out of date',
-  silent: 'is unknown, as its host is silent',
+  silent: 'is unknown, as its host is offline',
 };
 
 export const unknownList = (reason: UnknownReason) => `The list ${REASONS[reason]}.`;
@@ -118,7 +118,7 @@ export const FLEET = {
   heading: 'Items',
   text: 'Services, containers and everything else that hosts list.',
   search: 'Search items',
-  placeholder: 'Name, host, image or text',
+  placeholder: 'Name, host, text or -not',
   kind: 'Kind',
   anyKind: 'All kinds',
   states: 'Show items by state',

@@ -5,7 +5,7 @@ import type { Counts } from '../levels';
 import { checks } from './common';
 
 /**
- * The title of the tab: how many alerts are open, how many hosts are silent or HIGH, how many checks are
+ * The title of the tab: how many alerts are open, how many hosts are offline or HIGH, how many checks are
  * down, and which host or check is shown; first of all, when the figures are old.
  */
 export function title(
@@ -21,7 +21,7 @@ export function title(
     ...(openAlerts > 0
       ? [`${format.count(openAlerts)} ${openAlerts === 1 ? 'alert' : 'alerts'}`]
       : []),
-    ...(silent > 0 ? [`${format.count(silent)} silent`] : []),
+    ...(silent > 0 ? [`${format.count(silent)} offline`] : []),
     ...(high > 0 ? [`${format.count(high)} HIGH`] : []),
     ...(checksDown > 0 ? [`${checks(checksDown)} down`] : []),
   ];
@@ -48,6 +48,7 @@ export const MORE = {
     compare: 'Compare hosts',
     wall: 'Wall display',
     status: 'Status of Resources',
+    manual: 'Manual',
   },
 } as const;
 

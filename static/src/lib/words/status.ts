@@ -23,7 +23,7 @@ export const LINKS = {
   server: { name: 'Server', explanation: 'Connection from this page to the server' },
   broker: { name: 'Broker', explanation: 'Connection from the server to the broker' },
   analyzer: { name: 'Analyzer', explanation: 'Whether analyzers process the measures' },
-  observer: { name: 'Alerting', explanation: 'Whether the observer runs, which raises the alerts' },
+  observer: { name: 'Alerting', explanation: 'Whether alerts are raised and notifications sent' },
   history: { name: 'History', explanation: 'Whether the server stores past figures' },
   alerts: { name: 'Alerts', explanation: 'Whether the server stores alerts' },
 } as const;

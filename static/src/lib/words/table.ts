@@ -41,7 +41,7 @@ export const COLUMN_WORDS: Readonly<Record<FixedColumn, string>> = {
 
 export const COLUMN_EXPLANATIONS: Readonly<Record<FixedColumn, string>> = {
   name: 'Name of the host',
-  level: 'Highest level of all its resources; silent or unknown without news',
+  level: 'Highest level of all its resources; offline or unknown without news',
   cpu: 'CPU in use, all cores together',
   chart: 'CPU over the last two minutes',
   memory: 'Memory in use',
@@ -202,5 +202,5 @@ export function printedCaption(
 
 /** `of 16 GiB` */
 export function ofBytes(totalBytes: number): string {
-  return `of ${format.bytes(totalBytes)}`;
+  return `of ${format.bytes(totalBytes).replace(/\.0\b/, '')}`;
 }

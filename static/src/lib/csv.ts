@@ -1,0 +1,77 @@
+/**
+ * Saves a chart or a table as CSV. The server writes every cell, so only it decides what is safe in a
+ * spreadsheet; the page chooses the rows and their order.
+ */
+
+import { apiAddress, requestCsv, RequestError, type Fetch } from './request';
+import { withoutStop } from './words/common';
+
+export interface CsvFile {
+  /** Without the ending. */
+  readonly name: string;
+  /** Requests of the API whose answers have the same columns. */
+  readonly requests: readonly CsvRequest[];
+  /** The first cells of the wanted rows, in their order; without it, all rows. */
+  readonly rows?: readonly string[];
+}
+
+export type CsvRequest = readonly [
+  path: string,
+  parameters?: Readonly<Record<string, string | number | readonly string[] | undefined>>,
+];
+
+/** The server ends a connection after this time. */
+const TIMEOUT_MS = 120_000;
+
+const NO_ROWS = 'There are no stored values to download. Choose another range, or try again later.';
+
+const failed = (sentence = 'the server cannot be reached') =>
+  `The download failed: ${withoutStop(sentence)}.`;
+
+function addressOf([path, parameters = {}]: CsvRequest): string {
+  const search = new URLSearchParams({ format: 'csv' });
+  for (const [name, values = []] of Object.entries(parameters)) {
+    for (const value of [values].flat()) search.append(name, String(value));
+  }
+  return apiAddress(`${path}?${search.toString()}`);
+}
+
+/** The head, and the wanted rows of all answers. The server puts no line break into a cell. */
+export function joined(answers: readonly string[], wanted?: readonly string[]): string[] {
+  const parts = answers.map((text) => text.split('\r\n').slice(0, -1));
+  const [head = ''] = parts[0] ?? [];
+  const rows = parts.flatMap((lines) => lines.slice(1));
+  if (wanted === undefined) return [head, ...rows];
+  const byKey = new Map<string, string[]>(wanted.map((key) => [key, []]));
+  // Names and ids have neither commas nor quotes, but may be written `="007"`.
+  for (const row of rows)
+    byKey.get(row.slice(0, row.indexOf(',')).replace(/^"=|"/g, ''))?.push(row);
+  return [head, ...[...byKey.values()].flat()];
+}
+
+/** Saves the file; returns a sentence for the visitor if that is not possible. */
+export async function download({ name, requests, rows }: CsvFile, fetch: Fetch): Promise<string> {
+  const answers: string[] = [];
+  try {
+    for (const one of requests) answers.push(await requestCsv(addressOf(one), TIMEOUT_MS, fetch));
+  } catch (error) {
+    if (error instanceof RequestError) return failed(error.sentence);
+    throw error;
+  }
+  const lines = joined(answers, rows);
+  if (lines.length < 2) return NO_ROWS;
+  // Reading the answer has removed its byte-order mark.
+  const blob = new Blob(['\ufeff', lines.join('\r\n'), '\r\n'], { type: 'text/csv' });
+  const link = document.createElement('a');
+  link.href = URL.createObjectURL(blob);
+  link.download = `${name
+    .toLowerCase()
+    .replace(/[^\w.]+/g, '-')
+    .replace(/-$/, '')}.csv`;
+  link.click();
+  // Safari reads the blob after the click has returned.
+  setTimeout(() => {
+    URL.revokeObjectURL(link.href);
+  }, TIMEOUT_MS);
+  return '';
+}
