@@ -1,5 +1,6 @@
 <!-- All limits, or all levels, each with its origin. -->
 <script lang="ts">
+  import { untrack } from 'svelte';
   import { entriesOf, type Topic } from '../../lib/limits/entries';
   import { inForce, isFor, targetsOf, type Target } from '../../lib/limits/in-force';
   import { members, save, tablesOf } from '../../lib/limits/save';
@@ -11,7 +12,6 @@
   import FormProblem from '../settings/FormProblem.svelte';
   import Origin from '../settings/Origin.svelte';
   import PartNotice from '../settings/PartNotice.svelte';
-  import { untrack } from 'svelte';
 
   /** `edit` opens the form, for a new entry without a target. */
   const { topic, edit }: { topic: Topic; edit: (target?: Target) => void } = $props();

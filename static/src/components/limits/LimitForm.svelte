@@ -54,7 +54,7 @@
   const narrower = $derived(winners(entries, target, fleet));
   const draft = $derived(draftOf(now, typed));
   const hasLimit = $derived(`${draft.raise}${draft.raise_below}`.trim() !== '');
-  const path = $derived(pathOf('rules', tablesOf('rules'), target));
+  const path = $derived(pathOf('rules', target));
   const canSave = $derived(PARTS.rules.state !== undefined && !PARTS.rules.isLocked);
 
   const leftOut = $derived.by(() => {

@@ -7,13 +7,8 @@ import type { Tables, Topic } from './entries';
 import { isFor, type Target } from './in-force';
 import { isPattern, scopeKey } from './scope';
 
-/** Its key within the table of its scope. That of the operator's file, which might win under another. */
-function keyOf(topic: Topic, tables: Tables, target: Target): Path {
-  const { metric } = target;
-  const own = entriesOf(topic, tables).findLast(
-    (one) => one.source === 'file' && isFor(one, target),
-  );
-  if (topic === 'rules' && own !== undefined) return own.key;
+/** The shortest key of `metric` within the table of a scope. */
+function keyOf(topic: Topic, metric: string): Path {
   const [short] = [...SHORT_KEYS].find(([, pattern]) => pattern === metric) ?? [];
   if (short !== undefined) return [short];
   const isDisk = metric.startsWith('disk:') && (topic === 'levels' || !isPattern(metric));
@@ -21,9 +16,9 @@ function keyOf(topic: Topic, tables: Tables, target: Target): Path {
 }
 
 /** The path of its table in a refusal. */
-export function pathOf(topic: Topic, tables: Tables, target: Target): Path {
+export function pathOf(topic: Topic, target: Target): Path {
   const { scope } = target;
-  const key = keyOf(topic, tables, target);
+  const key = keyOf(topic, target.metric);
   if (scope.kind === 'group') return ['group', '*', ...inGroup(topic), ...key];
   return scope.kind === 'all' ? ['default', ...key] : ['host', scope.host, ...key];
 }
@@ -44,7 +39,7 @@ export function editsFor(
   values: Table | null,
 ): Edit[] {
   const { scope } = target;
-  const key = keyOf(topic, tables, target);
+  const key = keyOf(topic, target.metric);
   const outdated = entriesOf(topic, tables).filter(
     (entry) => entry.source === 'page' && isFor(entry, target) && entry.key.join() !== key.join(),
   );

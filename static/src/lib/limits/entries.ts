@@ -126,8 +126,7 @@ export function entriesOf(topic: Topic, { own, page }: Tables): Entry[] {
       add({ kind: 'host', host }, OF_HOST, tableAt(file, ['host', host]));
     }
   }
-  const isLong = ({ key }: Entry) => Number(key[0] === 'metrics');
-  return entries.sort((a, b) => comparePlaces(a, b) || isLong(a) - isLong(b));
+  return entries.sort(comparePlaces);
 }
 
 /** Whether an entry for `pattern` applies to `metric`. A pattern fits itself and narrower ones. */

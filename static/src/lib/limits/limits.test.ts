@@ -68,11 +68,11 @@ describe('a pattern', () => {
 });
 
 describe('the edits of a limit', () => {
-  it('use the key of the operator’s file, or else the shortest one', () => {
+  it('use the shortest key', () => {
     const path = (metric: string) =>
       editsFor('rules', TABLES, { metric, scope: ALL }, { raise: 1 })[0]?.path.join(' ');
     expect(['cpu_iowait', 'load', 'disk:/srv', 'gpu:*:power'].map(path)).toEqual([
-      'default metrics iowait',
+      'default iowait',
       'default load',
       'default disks /srv',
       'default metrics gpu:*:power',
