@@ -12,7 +12,7 @@ use resources_core::contract::{
     SilenceMessage,
 };
 
-pub(crate) use board::{Board, Filter, MAX_AHEAD_MS, REMEMBERED_MS, Unwritten};
+pub(crate) use board::{Board, Filter, MAX_AHEAD_MS, REMEMBERED_MS, Unwritten, is_paused};
 
 use crate::zone::Zone;
 

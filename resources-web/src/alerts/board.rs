@@ -9,6 +9,7 @@ mod filter;
 mod lookup;
 mod orphans;
 mod overview;
+mod paused;
 mod silences;
 mod unwritten;
 mod updates;
@@ -27,6 +28,7 @@ use super::Event;
 use crate::protocol::{Acknowledged, AlertEntry, Alerting, AlertsStatus, StorageProblem};
 pub(crate) use filter::Filter;
 use overview::Overview;
+pub(crate) use paused::is_paused;
 pub(crate) use silences::REMEMBERED_MS;
 use silences::Silences;
 pub(crate) use unwritten::Unwritten;
@@ -47,6 +49,7 @@ pub(crate) struct Board {
     overview: Overview,
     silences: Silences,
     removals: orphans::Removals,
+    paused: paused::Paused,
     /// Counts the changes of entries.
     revision: u64,
     /// The revision of each alert that pages have.
@@ -299,6 +302,7 @@ impl Board {
             }
         }
         if !report.hosts.is_empty() {
+            self.note_paused(&report);
             self.unwritten.reports.push(report);
         }
     }

@@ -160,6 +160,7 @@ fn restore(
     let silences = silences::read_recent(connection, now_ms)?;
     board.restore(active, ended, silences, now_ms);
     board.restore_check_rules(uptime::read_check_rules(connection)?);
+    board.restore_paused(&rules::read_paused(connection)?);
     read_position(connection, "alert_position")
 }
 

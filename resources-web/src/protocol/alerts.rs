@@ -66,6 +66,10 @@ pub struct Alerts {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<HostName>>", optional))]
     pub silent: Vec<HostName>,
+    /// All hosts about which no alert is raised: behind a snapshot if there are any, otherwise when
+    /// they changed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub paused: Option<Vec<HostName>>,
     /// The current silences of each host: behind a snapshot for every host with any, otherwise for
     /// those where they may have changed, down to none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

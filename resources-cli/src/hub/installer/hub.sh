@@ -80,7 +80,7 @@ wait_until_live() {
     sleep 1
   done
   show_log >&2 || true
-  fail "the hub did not report $host as live; its terminal says why"
+  fail "the hub did not report $host as live; its page or terminal says why"
 }
 
 finish() {

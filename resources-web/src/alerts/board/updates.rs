@@ -39,7 +39,8 @@ impl Board {
         let reasons = std::mem::take(&mut self.unsent_reasons).into_iter().collect();
         let unsent = std::mem::take(&mut self.unsent_silences);
         let (silences, planned) = self.silences_of(unsent);
-        let (number, figures) = (Some(number), self.figures(server_time_ms));
+        let (number, paused) = (Some(number), self.paused.take_update());
+        let figures = Alerts { paused, ..self.figures(server_time_ms) };
         Alerts { number, changed, cleared, reasons, hosts, silent, silences, planned, ..figures }
     }
 
@@ -53,7 +54,8 @@ impl Board {
         let silent = self.silent_among(&hosts);
         let (mut silences, planned) = self.silences_of(self.silences.hosts());
         silences.retain(|(_, running)| !running.is_empty());
-        Alerts { active, hosts, silent, silences, planned, ..self.figures(server_time_ms) }
+        let paused = self.paused.all();
+        Alerts { active, hosts, silent, paused, silences, planned, ..self.figures(server_time_ms) }
     }
 
     /// The running silences of each of `hosts`, and the planned ones of those that have any; sorted

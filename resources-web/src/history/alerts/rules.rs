@@ -1,9 +1,10 @@
 //! The rules of each host in the database, as the observer reported them.
 
-use resources_core::contract::{Report, RuleText};
+use resources_core::contract::{HostName, Report, RuleText};
 use resources_store::Json;
-use rusqlite::{Connection, OptionalExtension as _, Transaction};
+use rusqlite::{Connection, OptionalExtension as _, Row, Transaction};
 
+use crate::alerts::is_paused;
 use crate::protocol::HostRules;
 
 /// The observer reports each host once a day. One that is left out for this long is gone.
@@ -30,6 +31,19 @@ pub(super) fn delete_old(transaction: &Transaction<'_>, now_ms: u64) -> rusqlite
     transaction.execute(unused, []).map(drop)
 }
 
+/// The hosts that were paused when they were last reported. A row that cannot be read is skipped.
+pub(super) fn read_paused(connection: &Connection) -> rusqlite::Result<Vec<HostName>> {
+    let paused = |row: &Row<'_>| {
+        let Json::<(Vec<RuleText>, Vec<RuleText>)>((rules, _)) = row.get(1).ok()?;
+        HostName::new(&row.get::<_, String>(0).ok()?).ok().filter(|_| is_paused(&rules))
+    };
+    let mut statement = connection.prepare(
+        "SELECT host, text FROM host_rules JOIN rules ON id = rules_id
+         WHERE id IN (SELECT id FROM rules WHERE CAST(text AS TEXT) LIKE '%\"paused\"%')",
+    )?;
+    statement.query_map([], |row| Ok(paused(row)))?.filter_map(Result::transpose).collect()
+}
+
 /// Reads the rules of one host; `None` when no observer has reported it.
 pub(crate) fn read_rules(
     connection: &Connection,
@@ -44,4 +58,30 @@ pub(crate) fn read_rules(
             Ok(HostRules { rules, notifications, timestamp_ms: row.get(1)? })
         })
         .optional()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn paused_hosts_are_known_after_a_restart() {
+        let mut connection = Connection::open_in_memory().unwrap();
+        let tables = "CREATE TABLE rules (id INTEGER PRIMARY KEY, text UNIQUE);
+                      CREATE TABLE host_rules (host PRIMARY KEY, rules_id, timestamp_ms)";
+        connection.execute_batch(tables).unwrap();
+        let transaction = connection.transaction().unwrap();
+        let host = |name| HostName::new(name).unwrap();
+        for (name, rule) in [("a", "paused"), ("b", "paused"), ("b", "cpu")] {
+            let report = Report {
+                hosts: vec![host(name)],
+                rules: vec![RuleText::new(rule, "paused")],
+                notifications: Vec::new(),
+                known_since_ms: 0,
+                timestamp_ms: 1,
+            };
+            write(&transaction, &report).unwrap();
+        }
+        assert_eq!(read_paused(&transaction).unwrap(), [host("a")]);
+    }
 }
