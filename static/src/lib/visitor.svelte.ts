@@ -19,11 +19,16 @@ const LINK = /^#\/link\/([0-9a-f]+)(\/[^?]*)?(\?.*)?$/;
  */
 const keptLink = () => `link.${new URL(document.baseURI).pathname}`;
 
+/** The status with which the server asks for a second factor. */
+const NEEDS_CODE = 428;
+
 export class Visitor {
   /** The last answer of the server. */
   #login: Login | undefined = $state.raw();
   /** Why signing in failed. */
   problem = $state('');
+  /** Whether the password was right, and the user has a second factor. */
+  needsCode = $state(false);
   /** The secret of the link with which the page was opened. */
   #link: string | undefined;
   /** Counts calls of `load`, as only the last one asks again. */
@@ -85,6 +90,11 @@ export class Visitor {
     return this.isOpen || this.may('admin');
   }
 
+  /** The text of the button that leads to the OpenID Connect provider, if there is one. */
+  get ssoLabel(): string | undefined {
+    return this.#login?.sso_label;
+  }
+
   may(role: Role): boolean {
     return this.role !== undefined && ROLES.indexOf(this.role) >= ROLES.indexOf(role);
   }
@@ -137,9 +147,9 @@ export class Visitor {
     void this.load().finally(() => (this.#isRenewing = false));
   }
 
-  /** Returns whether the password was right; `problem` says why not. */
-  signIn(name: string, password: string): Promise<boolean> {
-    return this.#signIn({ name, password });
+  /** Returns whether the user is signed in; `problem` or `needsCode` says why not. */
+  signIn(name: string, password: string, code?: string): Promise<boolean> {
+    return this.#signIn({ name, password, ...(code !== undefined && { code }) });
   }
 
   /** Returns why that failed; empty when it did not. */
@@ -161,12 +171,14 @@ export class Visitor {
       this.#login = (await this.#send('POST', '', proof)) as Login;
       this.#signIns += 1;
       storeChoice(keptLink(), proof['link']);
+      this.needsCode = false;
       return true;
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       const hasEnded = error.status === 401 && proof['link'] === loadChoice(keptLink());
       if (hasEnded) storeChoice(keptLink(), undefined);
-      this.problem = words.failure(error.status, error.sentence);
+      if (error.status === NEEDS_CODE) this.needsCode = true;
+      else this.problem = words.failure(error.status, error.sentence);
       return false;
     }
   }

@@ -35,4 +35,9 @@ ends_ms?: number,
  * `true` when other machines are served without a login, and no setting says that this is
  * intended.
  */
-open_to_others?: boolean, };
+open_to_others?: boolean, 
+/**
+ * The text of the button that leads to the OpenID Connect provider; only while they have to sign
+ * in, at a server that has one.
+ */
+sso_label?: string, };

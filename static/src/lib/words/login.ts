@@ -9,6 +9,9 @@ export const SIGN_IN = {
   name: 'Name',
   password: 'Password',
   submit: 'Sign in',
+  code: 'Code',
+  codeHint: 'The 6 digits from your authenticator app, or a recovery code.',
+  back: 'Back',
 } as const;
 
 export const NEEDS_HTTPS = {

@@ -1,0 +1,79 @@
+<!-- Leads to the OpenID Connect provider, and says why the last sign-in there failed. -->
+<script lang="ts">
+  import { RequestError } from '../lib/request';
+  import { send } from '../lib/settings/api';
+  import { failure } from '../lib/words/login';
+  import { OR_LOCAL, SSO_FAILURES } from '../lib/words/sso';
+
+  const { label }: { label: string } = $props();
+
+  let problem = $state('');
+  let isBusy = $state(false);
+
+  // The word leaves the address, or a reload would show the failure again.
+  $effect(() => {
+    const address = new URL(location.href);
+    const word = address.searchParams.get('sso');
+    if (word === null) return;
+    problem = SSO_FAILURES.get(word) ?? '';
+    address.searchParams.delete('sso');
+    history.replaceState(null, '', address);
+  });
+
+  async function begin() {
+    if (isBusy) return;
+    isBusy = true;
+    problem = '';
+    try {
+      const view = location.hash.slice(1);
+      const { address } = await send<{ address: string }>('POST', 'session/sso', { view });
+      location.assign(address);
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      problem = failure(error.status, error.sentence);
+    } finally {
+      isBusy = false;
+    }
+  }
+</script>
+
+<button type="button" class="primary" aria-disabled={isBusy} onclick={begin}>{label}</button>
+<!-- Always present, or screen readers would miss it. -->
+<p role="alert">{problem}</p>
+<p class="or">{OR_LOCAL}</p>
+
+<style>
+  button {
+    width: 100%;
+    overflow-wrap: anywhere;
+  }
+
+  p {
+    margin: 0.9rem 0 0;
+    font-size: 0.9rem;
+    overflow-wrap: anywhere;
+  }
+
+  p:empty {
+    margin: 0;
+  }
+
+  [role='alert'] {
+    font-weight: 550;
+    color: var(--high);
+  }
+
+  .or {
+    display: flex;
+    align-items: center;
+    gap: 0.6rem;
+    color: var(--ink-soft);
+  }
+
+  .or::before,
+  .or::after {
+    flex: 1;
+    content: '';
+    border-top: 1px solid var(--line);
+  }
+</style>

@@ -1,0 +1,141 @@
+<!-- The visitor's own second factor. Shows nothing to a visitor without a password. -->
+<script lang="ts">
+  import { onMount, tick } from 'svelte';
+  import type { NewTotpKey } from '../../lib/generated/NewTotpKey';
+  import type { RecoveryCodes } from '../../lib/generated/RecoveryCodes';
+  import type { SecondFactorStatus } from '../../lib/generated/SecondFactorStatus';
+  import { send } from '../../lib/settings/api';
+  import { Form } from '../../lib/settings/form.svelte';
+  import { RECOVERY, SECOND_FACTOR, SET_UP, TURN_OFF } from '../../lib/words/second-factor';
+  import Command from '../Command.svelte';
+  import Field from './Field.svelte';
+  import FormDialog from './FormDialog.svelte';
+  import FormProblem from './FormProblem.svelte';
+  import './settings.css';
+
+  const FEW_CODES = 3;
+
+  /** For the requests outside of a dialog. */
+  const form = new Form();
+
+  let status: SecondFactorStatus | undefined = $state.raw();
+  let offer: NewTotpKey | undefined = $state.raw();
+  let recoveryCodes: string[] | undefined = $state.raw();
+  let isRemoving = $state(false);
+  let password = $state('');
+  let code = $state('');
+  let button: HTMLButtonElement | undefined = $state();
+
+  const load = () =>
+    form.run(async () => {
+      status = await send<SecondFactorStatus>('GET', 'second-factor');
+    });
+
+  async function open() {
+    if (status?.is_on) {
+      isRemoving = true;
+      return;
+    }
+    await form.run(async () => {
+      offer = await send<NewTotpKey>('POST', 'second-factor/key');
+    });
+  }
+
+  async function turnOn() {
+    const proof = { password, key: offer?.key, code };
+    recoveryCodes = (await send<RecoveryCodes>('POST', 'second-factor', proof)).recovery_codes;
+  }
+
+  function closed() {
+    offer = undefined;
+    isRemoving = false;
+    password = '';
+    code = '';
+    void load();
+  }
+
+  async function closeCodes() {
+    recoveryCodes = undefined;
+    await tick();
+    button?.focus();
+  }
+
+  onMount(() => void load());
+</script>
+
+{#snippet passwordField()}
+  <Field
+    label={SECOND_FACTOR.password}
+    path={['password']}
+    type="password"
+    autocomplete="current-password"
+    required
+    bind:value={password}
+  />
+{/snippet}
+
+{#if status?.is_available}
+  <h3>{SECOND_FACTOR.heading}</h3>
+  <p role="status">
+    {status.is_on ? SECOND_FACTOR.on(status.recovery_codes_left) : SECOND_FACTOR.off}
+    {#if status.is_on && status.recovery_codes_left <= FEW_CODES}{SECOND_FACTOR.fewLeft}{/if}
+  </p>
+  <div class="form-buttons">
+    <button type="button" class="plain" onclick={open} bind:this={button}
+      >{status.is_on ? TURN_OFF.open : SET_UP.open}</button
+    >
+  </div>
+{/if}
+<FormProblem {form} />
+
+{#if offer}
+  <FormDialog heading={SET_UP.heading} submitLabel={SET_UP.submit} submit={turnOn} {closed}>
+    <p>{SET_UP.scan}</p>
+    <div class="picture">
+      {#await import('./QrCode.svelte') then { default: QrCode }}
+        <QrCode text={offer.uri} label={SET_UP.picture} />
+      {:catch}
+        <!-- The key below is enough. -->
+      {/await}
+    </div>
+    <p class="form-note">{SET_UP.type}</p>
+    <Command command={offer.key.replace(/.{4}(?!$)/g, '$& ')} />
+    <div class="form-row">
+      <Field
+        label={SET_UP.code}
+        path={['code']}
+        inputmode="numeric"
+        autocomplete="one-time-code"
+        required
+        autofocus
+        bind:value={code}
+      />
+      {@render passwordField()}
+    </div>
+    <p class="form-note">{SET_UP.others}</p>
+  </FormDialog>
+{:else if recoveryCodes}
+  <FormDialog heading={RECOVERY.heading} closed={closeCodes}>
+    <p>{RECOVERY.text}</p>
+    <Command command={recoveryCodes.join('\n')} />
+  </FormDialog>
+{:else if isRemoving}
+  <FormDialog
+    heading={TURN_OFF.heading}
+    submitLabel={TURN_OFF.submit}
+    submit={() => send('POST', 'second-factor/removal', { password })}
+    isDangerous
+    {closed}
+  >
+    <p>{TURN_OFF.text}</p>
+    {@render passwordField()}
+  </FormDialog>
+{/if}
+
+<style>
+  /* The fields stay in place while the picture loads. */
+  .picture {
+    display: grid;
+    min-height: 12.5rem;
+  }
+</style>
