@@ -141,7 +141,8 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     // Before the other parts create their folders, which would hide a mistyped path of users.
     let web = args.web.settings()?.personal();
     let (analyzer, thresholds) = args.analyzer.editable(&settings)?;
-    let observer = if args.no_observer { None } else { Some(args.observer.reloading(None)?) };
+    let observer =
+        if args.no_observer { None } else { Some(args.observer.editable(None, &settings)?) };
     let checker = open_checker(&args, &folders)?;
     // Last, as it may log a warning: a mistake in another setting must be the only line.
     let mut tracker = args.tracker.settings()?;
