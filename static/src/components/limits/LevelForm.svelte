@@ -76,7 +76,7 @@
         label={LEVEL[key]}
         path={[key]}
         inputmode="decimal"
-        bind:value={() => text(key), (value) => (typed[key] = value)}
+        bind:value={() => text(key), (value: string) => (typed[key] = value)}
       />
     {/each}
   </div>

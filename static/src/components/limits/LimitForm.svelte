@@ -1,12 +1,4 @@
 <!-- Changes the limit of a metric for a host, a label or all hosts. -->
-<script lang="ts" module>
-  import { PARTS } from '../../lib/settings/part.svelte';
-
-  /** Reads the settings, with whose values the fields begin. */
-  export const load = (): Promise<unknown> =>
-    Promise.all([PARTS.rules.load(), PARTS.levels.load()]);
-</script>
-
 <script lang="ts">
   import { untrack } from 'svelte';
   import { fleet as live } from '../../lib/fleet.svelte';
@@ -23,6 +15,7 @@
   import { MetricNames } from '../../lib/metric-names.svelte';
   import { RequestError } from '../../lib/request';
   import { Form, refusal } from '../../lib/settings/form.svelte';
+  import { PARTS } from '../../lib/settings/part.svelte';
   import type { Table } from '../../lib/settings/values';
   import * as words from '../../lib/words/limits';
   import { LIMIT } from '../../lib/words/limits';
@@ -85,9 +78,7 @@
   const newHigh = $derived.by(() => {
     const high = numberOf(draft.raise);
     const canMove = hasLevel(metric) && PARTS.levels.state?.is_present === true;
-    return canMove && high !== undefined && high <= 100 && high !== levels['high']
-      ? high
-      : undefined;
+    return canMove && high !== undefined && high <= 100 && high !== levels.high ? high : undefined;
   });
 
   async function submit() {
@@ -117,7 +108,7 @@
     hint={key === 'raise' ? words.unitHint(unit) : undefined}
     placeholder={key.startsWith('clear') && !isTime ? LIMIT.automatic : undefined}
     autofocus={key === 'raise' && metrics.length > 0}
-    bind:value={() => draft[key], (text) => (typed = { ...typed, [key]: text })}
+    bind:value={() => draft[key], (text: string) => (typed = { ...typed, [key]: text })}
   />
 {/snippet}
 

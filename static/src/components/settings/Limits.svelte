@@ -28,7 +28,7 @@
   </li>
 </ul>
 <EntryList topic="rules" edit={editLimit} />
-<EntryList topic="levels" edit={(fixed) => (level = { fixed })} />
+<EntryList topic="levels" edit={(fixed?: Target) => (level = { fixed })} />
 {#if level}<LevelForm fixed={level.fixed} closed={() => (level = undefined)} />{/if}
 
 <style>

@@ -50,7 +50,7 @@ export function valuesOf(draft: Draft, inherited: Table, earlier: Table = {}): T
     return [[key, text.includes('%') ? text : (numberOf(text) ?? text)] as const];
   });
   const values = Object.fromEntries([...kept, ...written]);
-  return inherited['enabled'] === false ? { ...values, enabled: true } : values;
+  return inherited.enabled === false ? { ...values, enabled: true } : values;
 }
 
 /** The levels with HIGH from `high`. MEDIUM stays, unless it would leave no room. */

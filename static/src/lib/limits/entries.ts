@@ -74,12 +74,10 @@ function keysOf(table: Table): (readonly [metric: string, key: Path])[] {
 
 /** The groups of a file. In 0.1 the list `host` had those of levels. */
 export const groupsOf = (file: Table): Table[] =>
-  [file['group'], file['host']].flatMap((list) =>
-    Array.isArray(list) ? list.filter(isTable) : [],
-  );
+  [file.group, file.host].flatMap((list) => (Array.isArray(list) ? list.filter(isTable) : []));
 
 export function scopeOfGroup(group: Table): Scope {
-  const hosts = [group['hosts'] ?? group['pattern'] ?? []].flat().map(String);
+  const hosts = [group.hosts ?? group.pattern ?? []].flat().map(String);
   return { kind: 'group', hosts, labels: tableAt(group, ['labels']) as Labels };
 }
 

@@ -22,7 +22,7 @@ const BOUNDS: readonly string[] = ['raise', 'clear', 'raise_below', 'clear_above
 const hasLimit = (values: Table) => 'raise' in values || 'raise_below' in values;
 const decides = ({ values }: Entry) => hasLimit(values) || 'enabled' in values || 'high' in values;
 
-export const isOn = (values: Table): boolean => hasLimit(values) && values['enabled'] !== false;
+export const isOn = (values: Table): boolean => hasLimit(values) && values.enabled !== false;
 
 export const isFor = (entry: Entry, { metric, scope }: Target): boolean =>
   entry.metric === metric && scopeKey(entry.scope) === scopeKey(scope);

@@ -34,10 +34,9 @@ describe('the limit in force', () => {
   });
 
   it('is that of a name before that of a pattern in the same table', () => {
-    const raise = (metric: string) =>
-      inForce(ENTRIES, { metric, scope: ALL }, FLEET).values['raise'];
+    const raise = (metric: string) => inForce(ENTRIES, { metric, scope: ALL }, FLEET).values.raise;
     expect(['disk:/var', 'disk:/', 'temperature:Core 0'].map(raise)).toEqual([70, 95, 90]);
-    expect(inherited(ENTRIES, { metric: 'disk:*', scope: ALL }, FLEET).values['raise']).toBe(90);
+    expect(inherited(ENTRIES, { metric: 'disk:*', scope: ALL }, FLEET).values.raise).toBe(90);
   });
 
   it('names the narrower limits that win, and no others', () => {
@@ -113,7 +112,7 @@ describe('the form', () => {
 
   it('moves amber below a red that it would reach', () => {
     const levels = { medium: 80, high: 90 };
-    expect([95, 70].map((high) => levelsWithHigh(levels, high)['medium'])).toEqual([80, 60]);
+    expect([95, 70].map((high) => levelsWithHigh(levels, high).medium)).toEqual([80, 60]);
   });
 
   it('offers the metric that rules judge a series by', () => {

@@ -128,7 +128,7 @@ function amountText(values: Table, key: string, unit: string): string {
 
 /** `alert from 90% for 5m` */
 export function limitText(values: Table, metric: string): string {
-  if (!isOn(values)) return values['enabled'] === false ? 'turned off' : 'no limit';
+  if (!isOn(values)) return values.enabled === false ? 'turned off' : 'no limit';
   const sides = [
     ['from', 'raise'],
     ['below', 'raise_below'],
