@@ -6,6 +6,8 @@ use std::process::ExitCode;
 
 use resources_analyzer::{CommandLine, report_mistakes, run_reloading};
 use resources_core::bus::Bus;
+use resources_core::editing;
+use resources_core::service::reload::Source;
 use resources_core::service::{self, Failure, Unit};
 use tokio_util::sync::CancellationToken;
 
@@ -52,6 +54,7 @@ fn check(args: &CommandLine) -> Result<(), Failure> {
     let unit = Unit::adopt(NAME, file.is_some() || args.service.bus.broker_url_file.is_some())?;
     args.service.log.init()?;
     args.analyzer.settings()?;
+    editing::read(&args.analyzer.thresholds, file.map(Source::new).as_ref(), &args.folder)?;
     args.service.bus.config(NAME).map_err(Failure::settings)?;
     let used =
         unit.as_ref().and_then(|unit| unit.path("RESOURCES_THRESHOLDS")?.canonicalize().ok());
