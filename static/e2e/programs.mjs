@@ -17,7 +17,7 @@ const RESOURCES = process.env.RESOURCES_BIN ?? here('../../target/debug/resource
 const DIST = here('../dist');
 
 /** Only a fault lets a test wait so long; a busy machine must not. */
-export const PATIENCE_MS = 90_000;
+export const PATIENCE_MS = Number(process.env.E2E_PATIENCE_MS ?? 90_000);
 
 /** How much of a program's log an error shows. */
 const LOG_SHOWN = 4_000;

@@ -144,10 +144,12 @@ async fn a_change_is_in_force_with_its_answer_and_leaves_the_operators_file_alon
     let state = service.state();
     assert_eq!(state.own, json!({"limit": {"cpu": 90, "disk": 80}}));
     assert_eq!(state.page, json!({"limit": {"cpu": 70}}));
-    assert_eq!(follow_in(service.root.path()).borrow().limit["cpu"], 70, "after a restart");
 
     service.set("limit.cpu", Value::Null).await.unwrap();
     assert_eq!((service.limit("cpu"), service.state().page), (Some(90), json!({})));
+
+    service.undo(2).await.unwrap();
+    assert_eq!(follow_in(service.root.path()).borrow().limit["cpu"], 70, "after a restart");
 }
 
 #[tokio::test]
