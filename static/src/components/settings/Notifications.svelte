@@ -1,1 +1,78 @@
-<h3>Notifications</h3>
+<!-- Who is notified, by the operator's file and by the page. -->
+<script lang="ts">
+  import { manualLink } from '../../lib/manual/link';
+  import { notificationsOf, type Notification } from '../../lib/notifications/draft';
+  import { route } from '../../lib/route.svelte';
+  import { Form } from '../../lib/settings/form.svelte';
+  import { settingsOf } from '../../lib/settings/part.svelte';
+  import { isHidden } from '../../lib/settings/values';
+  import { NOTIFICATIONS as WORDS } from '../../lib/words/notifications';
+  import ManualLink from '../ManualLink.svelte';
+  import NotificationForm from '../notifications/NotificationForm.svelte';
+  import NotificationRow from '../notifications/NotificationRow.svelte';
+  import FormProblem from './FormProblem.svelte';
+  import PartNotice from './PartNotice.svelte';
+
+  const part = settingsOf('rules');
+  const form = new Form();
+  const here = new URL('.', document.baseURI);
+
+  let heading: HTMLElement | undefined = $state();
+  let edited: Notification | undefined = $state.raw();
+
+  const notifications = $derived(part.state ? notificationsOf(part.state) : []);
+  const mayEdit = $derived(part.state !== undefined && !part.isLocked);
+  const pageUrl = $derived(part.state?.page['page_url']);
+  /** The first admin may have come through a tunnel, or before the hub had its name. */
+  const otherAddress = $derived(
+    isHidden(pageUrl) && pageUrl.hint !== here.origin ? pageUrl.hint : undefined,
+  );
+
+  function closed() {
+    edited = undefined;
+    route.change({ show: undefined }, 'replace');
+  }
+</script>
+
+<div class="settings-head">
+  <h3 tabindex="-1" bind:this={heading}>{WORDS.heading}</h3>
+  {#if mayEdit}
+    <button
+      type="button"
+      class="primary"
+      onclick={() => {
+        route.change({ show: 'new' }, 'replace');
+      }}>{WORDS.add}</button
+    >
+  {/if}
+</div>
+<p class="form-note">
+  {part.state?.is_present && notifications.length === 0 ? WORDS.none : WORDS.text}
+  <ManualLink href={manualLink('notifications')} topic={WORDS.manual} />
+</p>
+<PartNotice {part} />
+<ul class="settings-list">
+  {#each notifications as notification (`${notification.source} ${notification.name}`)}
+    <NotificationRow
+      {part}
+      {notification}
+      edit={() => (edited = notification)}
+      removed={() => heading?.focus()}
+    />
+  {/each}
+</ul>
+{#if otherAddress !== undefined && mayEdit}
+  <p class="form-note">
+    {WORDS.links(otherAddress)}
+    <button
+      type="button"
+      class="form-link"
+      onclick={() => form.run(() => part.change([{ path: ['page_url'], value: here.href }]))}
+      >{WORDS.useOwnAddress(here.origin)}</button
+    >
+  </p>
+{/if}
+<FormProblem {form} />
+{#if mayEdit && (edited !== undefined || route.query.show === 'new')}
+  <NotificationForm {part} before={edited} pageUrl={here.href} {closed} />
+{/if}

@@ -372,6 +372,7 @@ export function rulesSummary(answer: RulesAnswer | undefined): string {
   if (answer.state === 'failed') return RULES.failed(answer.sentence);
   if (answer.state === 'unreported') return 'none reported yet.';
   const { rules, notifications } = answer.report;
+  if (rules.some(({ name }) => name === 'paused')) return 'none, as this host is paused.';
   const limits = rules.flatMap(({ limit }) => (limit ? summarisedLimit(limit) : []));
   const alerts =
     limits.length === 0 ? 'no limit on CPU, memory or disks' : `alerts for ${limits.join(', ')}`;

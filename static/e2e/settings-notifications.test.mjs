@@ -1,0 +1,257 @@
+/** Notifications as they are set up on the page. The phone and the mail server are mocks on loopback. */
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { createServer as createTcpServer } from 'node:net';
+import { createInterface } from 'node:readline';
+import { text } from 'node:stream/consumers';
+import { before, describe, it } from 'node:test';
+import { job } from './actions.mjs';
+import { overflow, Program, until, useStage } from './harness.mjs';
+import { useHub } from './settings.mjs';
+
+const SERVICES = JSON.parse(
+  readFileSync(new URL('../src/lib/words/services.json', import.meta.url), 'utf8'),
+);
+const SETTINGS = '#/settings?tab=notifications';
+const REFUSED = /status of 400/;
+const PRIVATE = 'text-of-the-answer';
+
+const RULES = `
+[default]
+disk.enabled = false
+[reaction.journal]
+type = "log"
+[reaction.script]
+type = "exec"
+command = ["/bin/sh", "-c", ": key-of-the-script"]
+[[route]]
+to = ["journal"]
+stop = true
+`;
+
+/** Accepts every e-mail, and adds its lines to `lines`. */
+const mailServer = (lines) =>
+  createTcpServer((socket) => {
+    let isData = false;
+    socket.on('error', () => undefined).write('220 mock\r\n');
+    createInterface({ input: socket }).on('line', (line) => {
+      lines.push(line);
+      if (isData && line !== '.') return;
+      isData = line === 'DATA';
+      socket.write(isData ? '354 go on\r\n' : '250 ok\r\n');
+    });
+  });
+
+describe('notifications in the settings', () => {
+  const stage = useStage();
+  const hub = useHub(stage, () => ({
+    rules: hub.file('rules.toml', RULES),
+    args: ['--host', 'hub', '--label', 'role=db'],
+  }));
+  const calls = [];
+  const mail = [];
+  let phone;
+  let mailPort;
+
+  async function listen(server) {
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    stage.keep({ stop: async () => server.close() });
+    return server.address().port;
+  }
+
+  before(async () => {
+    const server = createServer(async (request, response) => {
+      calls.push({ url: request.url, headers: request.headers, body: await text(request) });
+      response.writeHead(request.url.startsWith('/locked') ? 401 : 200).end(PRIVATE);
+    });
+    phone = `http://127.0.0.1:${await listen(server)}`;
+    mailPort = await listen(mailServer(mail));
+  });
+
+  const control = (role, name) => stage.page.getByRole(role, { name, exact: true });
+  const button = (name) => control('button', name);
+  const field = (name) => stage.page.getByRole('dialog').getByLabel(name, { exact: true });
+  const shows = (words) => stage.page.getByText(words).first().waitFor();
+  const row = (name) => stage.page.locator(`[data-notification="${name}"]`);
+  const callsOf = (path) => calls.filter(({ url }) => url.startsWith(path));
+  const rules = async () => (await hub.api('admin', 'GET', 'settings/rules')).body;
+
+  async function set(edits) {
+    const changes = Object.entries(edits).map(([path, value]) => ({
+      path: path.split('.'),
+      value,
+    }));
+    const answer = await hub.api('admin', 'POST', 'settings/rules/changes', { edits: changes });
+    assert.equal(answer.status, 200, JSON.stringify(answer.body));
+  }
+
+  job(stage, 'sets up, tests and narrows a notification', 6, async (hands) => {
+    await set({ reaction: null, route: null });
+    await hub.open('admin');
+    await hands.use(control('link', 'Settings'));
+    await hands.use(button('Add a notification'));
+    await hands.choose(field('Send to'), 'Gotify');
+    await hands.type(field('Address of the server'), `${phone}/${hands.way}`);
+    await hands.type(field('Token of the application'), 'secret-token');
+    await hands.use(control('radio', 'Only machines that are down'));
+    await hands.use(button('Test'));
+    await shows('Test sent');
+    assert.equal(callsOf(`/${hands.way}/message`)[0].headers['x-gotify-key'], 'secret-token');
+    assert.equal((await rules()).page.reaction, undefined, 'a test saves nothing');
+    await hands.use(button('Save'));
+    await row('gotify').getByText('Gets alerts about machines that are down').waitFor();
+    await row('gotify').getByText('nothing sent yet').waitFor();
+    assert.doesNotMatch(JSON.stringify(await rules()), /secret-token|key-of-the-script/);
+  });
+
+  it('sends a real alert of a label to the phone, and its end when the machine is paused', async () => {
+    await hub.open('admin', `${SETTINGS}&show=new`);
+    await field('Address of the topic').fill(`${phone}/topic`);
+    await control('radio', 'Machines with a label').click();
+    await field('Label').fill('role=web');
+    await shows('No machine matches role=web now.');
+    await field('Label').fill('role:db');
+    await stage.isAccessible('notification-form');
+    await button('Save').click();
+    await row('ntfy').getByText('machines with role=db').waitFor();
+    const { route } = (await rules()).page;
+    await set({
+      'reaction.locked': { type: 'ntfy', url: `${phone}/locked` },
+      'reaction.other': { type: 'ntfy', url: `${phone}/other` },
+      route: [...route, { to: ['locked'] }, { to: ['other'], where: 'labels.role=web' }].map(
+        (one) => ({ ...one, group: '0s' }),
+      ),
+      'host.hub.memory': { raise: 0.1, hold: '0s' },
+    });
+    const about = (pattern) => callsOf('/topic').find(({ body }) => pattern.test(body));
+    await until(() => about(/hub.*memory/i));
+    assert.ok(about(/hub.*memory/i).headers.click.startsWith(hub.url));
+
+    await stage.page.reload();
+    await row('ntfy').getByText('delivered').waitFor();
+    await row('locked').getByText('answered 401 Unauthorized').waitFor();
+    await until(async () => /401/.test(JSON.stringify(await hub.api('admin', 'GET', 'alerts'))));
+    for (const path of ['alerting', 'alerts']) {
+      const { body } = await hub.api('admin', 'GET', path);
+      assert.match(JSON.stringify(body), /401/, path);
+      assert.doesNotMatch(JSON.stringify(body), new RegExp(PRIVATE), path);
+    }
+    assert.ok(!callsOf('/other').some(({ body }) => /memory/i.test(body)));
+    await stage.isAccessible('notifications');
+
+    await set({ 'host.hub.paused': true });
+    await until(() => about(/no longer watched/));
+    await hub.open('viewer', '#/host/hub');
+    await stage.page.locator('[data-rules-summary]').getByText('paused').waitFor();
+  });
+
+  it('has a form that reaches each service', async () => {
+    await hub.open('admin', `${SETTINGS}&show=new`);
+    await stage.page.getByText('More', { exact: true }).last().click();
+    for (const { type, name, fields } of SERVICES.filter((one) => one.type !== 'email')) {
+      await field('Send to').selectOption({ label: name });
+      for (const { key, label, example, optional } of fields) {
+        // Each service gets the address of the mock, also where the address is optional.
+        if (key === 'url') await field(label).fill(`${phone}/each/${type}`);
+        else if (!optional) await field(label).fill(example);
+      }
+      assert.ok(fields.some(({ key }) => key === 'url'));
+      await button('Test').click();
+      await shows('Test sent');
+      assert.notEqual(callsOf(`/each/${type}`).length, 0, type);
+    }
+    await stage.page.setViewportSize({ width: 390, height: 800 });
+    await field('Send to').selectOption({ label: 'E-mail' });
+    await field('To').fill('a@example.com, b@example.com');
+    await field('From').fill('hub@example.com');
+    await field('Mail server').fill('127.0.0.1');
+    await field('Port').fill(String(mailPort));
+    await field('Encryption').selectOption('none');
+    await button('Test').click();
+    await shows('Test sent');
+    assert.equal(mail.filter((line) => line.startsWith('RCPT')).length, 2);
+    await stage.isAccessible('notification-form-390');
+    await button('Cancel').click();
+    assert.equal(await overflow(stage.page), 0);
+    await stage.picture('notifications-390');
+  });
+
+  it('shows refusals at their fields, and sends no stored secret to a new address', async () => {
+    stage.expect(REFUSED);
+    await set({ 'reaction.edited': { type: 'gotify', url: `${phone}/old`, token: 'stored' } });
+    await hub.open('admin', SETTINGS);
+    await button('Edit edited').click();
+    await button('Test').click();
+    await shows('Test sent');
+    assert.equal(callsOf('/old')[0].headers['x-gotify-key'], 'stored');
+
+    const isInvalid = (name) => field(name).and(stage.page.locator('[aria-invalid="true"]'));
+    await field('Address of the server').fill(`${phone}/locked-new`);
+    await button('Test').click();
+    await isInvalid('Token of the application').waitFor();
+    assert.deepEqual(callsOf('/locked-new'), []);
+    await field('Token of the application').fill('two words');
+    await button('Test').click();
+    await shows(/^A token or key is one word/);
+    await field('Token of the application').fill('new');
+    await button('Test').click();
+    await shows('Test failed: the server answered 401 Unauthorized; check the token or key.');
+    await control('radio', 'My own filter').click();
+    await field('Filter').fill('levl=HIGH');
+    await button('Save').click();
+    await isInvalid('Filter').waitFor();
+    await button('Cancel').click();
+
+    await button('Remove edited').click();
+    await row('edited').waitFor({ state: 'detached' });
+    await button('Undo').click();
+    await button('Test edited').click();
+    await row('edited').getByText('Test sent').waitFor();
+  });
+
+  it("tests the operator's notifications, changes none, and runs no program", async () => {
+    await hub.open('admin', SETTINGS);
+    await button('Test journal').click();
+    await row('journal').getByText('Test sent: it is in the log.').waitFor();
+    assert.equal(await row('journal').getByRole('button').count(), 1);
+    assert.equal(await row('script').getByRole('button').count(), 0);
+    const trial = await hub.api('admin', 'POST', 'settings/rules/trial', {
+      name: 'script',
+      edits: [],
+    });
+    assert.equal(trial.status, 400);
+  });
+
+  it("has the page's notifications in the commands of the hub", async () => {
+    await set({ 'reaction.listed': { type: 'slack', url: `${phone}/command` } });
+    const run = (...args) =>
+      stage.use(new Program('resources', ['observer', ...args, '--settings-dir', hub.settingsDir]));
+    await run('check').prints(/listed .*made on the page/);
+    await run('test-reaction', 'listed').prints(/answered 200/);
+  });
+
+  it('lets only admins see, test or change them', async () => {
+    const edits = [{ path: ['reaction', 'x'], value: { type: 'ntfy', url: `${phone}/forbidden` } }];
+    for (const role of ['operator', 'viewer', 'link']) {
+      for (const [path, body] of [
+        ['changes', { edits }],
+        ['changes', { edits: [{ path: ['route'], value: null }] }],
+        ['trial', { name: 'x', edits }],
+        ['trial', { name: 'journal', edits: [] }],
+      ]) {
+        const { status } = await hub.api(role, 'POST', `settings/rules/${path}`, body);
+        assert.equal(status, 403, `${role} ${path}`);
+      }
+      const { body } = await hub.api(role, 'GET', 'settings/rules');
+      assert.doesNotMatch(JSON.stringify(body), /journal/, role);
+      await hub.open(role, `${SETTINGS}&show=new`);
+      await stage.page.locator('main h2, main table').first().waitFor();
+      await until(async () => (await stage.page.getByText('Loading…').count()) === 0);
+      assert.equal(await stage.page.getByText('Add a notification').count(), 0, role);
+    }
+    assert.deepEqual(callsOf('/forbidden'), []);
+  });
+});

@@ -1,0 +1,133 @@
+<!-- The dialog that adds or changes a notification, and tests it before it is saved. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import type { Edit } from '../../lib/generated/Edit';
+  import type { Tried } from '../../lib/generated/Tried';
+  import {
+    editsOf,
+    freeName,
+    NAME_PATH,
+    singleScopeOf,
+    valuesOf,
+    type Notification,
+  } from '../../lib/notifications/draft';
+  import type { Scope } from '../../lib/notifications/scope';
+  import { serviceOf, SERVICES } from '../../lib/notifications/services';
+  import { RequestError } from '../../lib/request';
+  import { Form, refusal } from '../../lib/settings/form.svelte';
+  import type { Part } from '../../lib/settings/part.svelte';
+  import {
+    NOTIFICATION_FORM as WORDS,
+    NOTIFICATIONS,
+    withoutTable,
+  } from '../../lib/words/notifications';
+  import { FORM } from '../../lib/words/settings';
+  import Field from '../settings/Field.svelte';
+  import FormDialog from '../settings/FormDialog.svelte';
+  import ScopeFields from './ScopeFields.svelte';
+  import ServiceInput from './ServiceInput.svelte';
+  import TestResult from './TestResult.svelte';
+
+  interface Props {
+    part: Part;
+    /** `undefined` for a new one. */
+    before: Notification | undefined;
+    /** For the links in notifications, if the rules have no address yet. */
+    pageUrl: string;
+    closed: () => void;
+  }
+  const { part, before, pageUrl, closed }: Props = $props();
+
+  const form = new Form();
+  const first = untrack(() => before);
+  const firstService = first?.service ?? serviceOf('ntfy');
+
+  let service = $state.raw(firstService);
+  let values = $state(valuesOf(firstService, first?.table));
+  let scope: Scope | undefined = $state.raw(
+    first ? singleScopeOf(first) : { kind: 'all', text: '' },
+  );
+  let typedName = $state('');
+  let test: { of: string; result: Tried | 'sending' } | undefined = $state.raw();
+
+  const tables = $derived(part.state ?? { own: {}, page: {} });
+  const usualName = $derived(freeName(service.type, tables));
+  const name = $derived(first?.name ?? (typedName.trim() || usualName));
+  const rare = $derived(service.fields.filter((field) => field.rare));
+  /** The result of a test says nothing about other values. */
+  const tested = $derived(JSON.stringify([service.type, values]));
+
+  function choose(type: string) {
+    service = serviceOf(type);
+    values = valuesOf(service);
+    form.error = undefined;
+  }
+
+  async function withEdits<T>(request: (edits: Edit[]) => Promise<T>): Promise<T> {
+    try {
+      return await request(editsOf({ name, service, values, scope }, first, tables, pageUrl));
+    } catch (error) {
+      if (!(error instanceof RequestError) || error.field[0] !== 'reaction') throw error;
+      const [, , ...keys] = error.field;
+      const isNamed = keys.length === 0 || service.fields.some(({ key }) => key === keys[0]);
+      const sentence = withoutTable(error.sentence ?? '');
+      throw refusal(error.field, isNamed ? sentence : `${keys.join('.')}: ${sentence}`);
+    }
+  }
+
+  async function sendTest({ currentTarget }: { currentTarget: HTMLButtonElement }) {
+    if (form.isBusy || !currentTarget.form?.reportValidity()) return;
+    const of = tested;
+    test = { of, result: 'sending' };
+    const isTried = await form.run(async () => {
+      test = { of, result: await withEdits((edits) => part.trial(name, edits)) };
+    });
+    if (!isTried) test = undefined;
+  }
+</script>
+
+<FormDialog
+  heading={first ? WORDS.edit(first.name) : NOTIFICATIONS.add}
+  submit={() => withEdits((edits) => part.change(edits))}
+  {form}
+  {closed}
+>
+  {#if first === undefined}
+    <Field label={WORDS.service}>
+      {#snippet children(attributes)}
+        <select {...attributes} bind:value={() => service.type, choose}>
+          {#each SERVICES as one (one.type)}<option value={one.type}>{one.name}</option>{/each}
+        </select>
+      {/snippet}
+    </Field>
+  {/if}
+  {#each service.fields.filter((field) => !field.rare) as field (field)}
+    <ServiceInput {field} bind:value={values[field.key]} />
+  {/each}
+  <ScopeFields bind:scope />
+  {#if first === undefined || rare.length > 0}
+    <details>
+      <summary>{FORM.more}</summary>
+      {#if first === undefined}
+        <Field
+          label={WORDS.name}
+          path={NAME_PATH}
+          hint={WORDS.nameHint}
+          placeholder={usualName}
+          bind:value={typedName}
+        />
+      {/if}
+      {#each rare as field (field)}
+        <ServiceInput {field} bind:value={values[field.key]} />
+      {/each}
+    </details>
+  {/if}
+  <TestResult result={test?.of === tested ? test.result : undefined} />
+  {#snippet actions()}
+    {#if part.state?.is_present}
+      <button type="button" class="plain" aria-disabled={form.isBusy} onclick={sendTest}
+        >{NOTIFICATIONS.test}</button
+      >
+    {/if}
+  {/snippet}
+</FormDialog>

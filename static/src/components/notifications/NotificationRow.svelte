@@ -1,0 +1,119 @@
+<!-- One notification in the list: where it sends to, what it gets, and how its deliveries fare. -->
+<script lang="ts">
+  import { clock } from '../../lib/clock.svelte';
+  import { connection } from '../../lib/connection.svelte';
+  import * as format from '../../lib/format';
+  import type { Tried } from '../../lib/generated/Tried';
+  import { destinationOf, removalOf, type Notification } from '../../lib/notifications/draft';
+  import { scopeOf } from '../../lib/notifications/scope';
+  import { Form } from '../../lib/settings/form.svelte';
+  import type { Part } from '../../lib/settings/part.svelte';
+  import { targetCondition } from '../../lib/words/alerting';
+  import { NOTIFICATIONS as WORDS, SCOPE } from '../../lib/words/notifications';
+  import FormProblem from '../settings/FormProblem.svelte';
+  import Origin from '../settings/Origin.svelte';
+  import TestResult from './TestResult.svelte';
+
+  interface Props {
+    part: Part;
+    notification: Notification;
+    edit: () => void;
+    removed: () => void;
+  }
+  const { part, notification, edit, removed }: Props = $props();
+
+  const form = new Form();
+  let result: Tried | 'sending' | undefined = $state.raw();
+
+  const { name, source, service, filters } = $derived(notification);
+  const mayAsk = $derived(part.state?.is_present === true && !part.isLocked);
+  const actsOnHub = $derived(['exec', 'publish'].includes(service.type.toLowerCase()));
+  const scopes = $derived(filters.map(scopeOf).map(({ kind, text }) => SCOPE.summary[kind](text)));
+
+  const status = $derived(connection.alerting.targets.find((target) => target.name === name));
+  const condition = $derived(status && targetCondition(status, connection.alerting));
+  const hasFailed = $derived(condition?.mood === 'bad' || condition?.mood === 'waiting');
+  const atMs = $derived(hasFailed ? status?.last_failure_ms : status?.last_success_ms);
+
+  async function sendTest() {
+    if (form.isBusy) return;
+    result = 'sending';
+    if (!(await form.run(async () => (result = await part.trial(name))))) result = undefined;
+  }
+
+  async function remove() {
+    const { state } = part;
+    if (state && (await form.run(() => part.change(removalOf(name, state))))) removed();
+  }
+</script>
+
+{#snippet button(word: string, onclick: () => unknown)}
+  <button type="button" class="plain" aria-label="{word} {name}" {onclick}>{word}</button>
+{/snippet}
+
+<li data-notification={name}>
+  <div>
+    <div class="name">
+      <strong>{name}</strong>
+      {#if condition}
+        <span data-mood={condition.mood}>
+          {condition.words}{#if atMs !== undefined && condition.mood !== 'unknown'}, {format.recentTime(
+              atMs,
+              clock.serverNowMs,
+            )}{/if}
+        </span>
+      {/if}
+      <Origin {part} {source} />
+    </div>
+    <p class="form-note">
+      {[service.name, destinationOf(notification)].filter(Boolean).join(' · ')}<br />
+      {scopes.length > 0 ? WORDS.gets(scopes) : WORDS.noRoute}
+    </p>
+    {#if hasFailed && status?.last_failure}<p class="form-problem">{status.last_failure}</p>{/if}
+    <TestResult {result} />
+    <FormProblem {form} />
+  </div>
+  {#if mayAsk}
+    <div class="form-buttons">
+      {#if !actsOnHub}{@render button(WORDS.test, sendTest)}{/if}
+      {#if source === 'page'}
+        {@render button(WORDS.edit, () => {
+          result = undefined;
+          edit();
+        })}
+        {@render button(WORDS.remove, remove)}
+      {/if}
+    </div>
+  {/if}
+</li>
+
+<style>
+  .name {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: baseline;
+    gap: 0.2rem 0.6rem;
+  }
+
+  strong {
+    font-weight: 600;
+  }
+
+  [data-mood] {
+    font-size: 0.85rem;
+    font-weight: 550;
+    color: var(--ink-soft);
+  }
+
+  [data-mood='good'] {
+    color: var(--accent);
+  }
+
+  [data-mood='waiting'] {
+    color: var(--medium);
+  }
+
+  [data-mood='bad'] {
+    color: var(--high);
+  }
+</style>

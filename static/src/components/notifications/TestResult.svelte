@@ -1,0 +1,23 @@
+<!-- How a test notification went. It is always there, so that screen readers announce its text. -->
+<script lang="ts">
+  import type { Tried } from '../../lib/generated/Tried';
+  import { SENDING, testResult } from '../../lib/words/notifications';
+
+  const { result }: { result: Tried | 'sending' | undefined } = $props();
+
+  const tried = $derived(result === 'sending' ? undefined : result);
+</script>
+
+<p
+  role="status"
+  class={['form-note', { unseen: !result, sent: tried?.ok, 'form-problem': tried?.ok === false }]}
+>
+  {tried ? testResult(tried) : result && SENDING}
+</p>
+
+<style>
+  .sent {
+    font-weight: 550;
+    color: var(--accent);
+  }
+</style>

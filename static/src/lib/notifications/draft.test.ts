@@ -1,0 +1,78 @@
+import { describe, expect, it } from 'vitest';
+import { editsOf, freeName, notificationsOf, removalOf, singleScopeOf, valuesOf } from './draft';
+import { filterOf, scopeOf, type Scope } from './scope';
+import { serviceOf } from './services';
+
+const HERE = 'http://hub.example/';
+const hidden = { hidden: true };
+const tables = {
+  own: { page_url: hidden, reaction: { ntfy: { type: 'log' } } },
+  page: {
+    reaction: { a: { type: 'ntfy', url: hidden, priority: 5, rate: '1/s' }, b: { type: 'log' } },
+    route: [
+      { to: ['a', 'b'], where: 'level=HIGH', group: '0s' },
+      { to: ['b'], where: 'kind=clock' },
+    ],
+  },
+};
+const sent = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
+
+describe('the scope of a notification', () => {
+  it.each<[Scope, string]>([
+    [{ kind: 'all', text: '' }, ''],
+    [{ kind: 'hosts', text: 'web-1, db-*' }, 'host=web-1|db-*'],
+    [{ kind: 'label', text: 'k8s.io/role=db' }, 'labels.k8s.io/role=db'],
+    [{ kind: 'label', text: 'team=a|b "c*"' }, 'labels.team="a|b \\"c\\*\\""'],
+    [{ kind: 'filter', text: 'labels.role=db level=HIGH' }, 'labels.role=db level=HIGH'],
+    [{ kind: 'filter', text: 'labels.role="d*"' }, 'labels.role="d*"'],
+  ])('%o is read back from its filter', (scope, filter) => {
+    expect(filterOf(scope)).toBe(filter);
+    expect(scopeOf(filter)).toEqual(scope);
+  });
+
+  it.each<Scope>([
+    { kind: 'hosts', text: ' , ' },
+    { kind: 'hosts', text: 'a level=HIGH' },
+    { kind: 'label', text: 'db' },
+    { kind: 'filter', text: ' ' },
+  ])('%o is refused, and does not stand for every alert', (scope) => {
+    expect(() => filterOf(scope)).toThrow(/^Enter/);
+  });
+});
+
+describe('the edits of a notification', () => {
+  const [a, b] = notificationsOf(tables);
+  if (!a || !b) throw new Error('two are listed');
+  const draft = { name: 'a', service: a.service, values: valuesOf(a.service, a.table) };
+
+  it('keep secrets, keys without a field, and routes that were not changed', () => {
+    const edits = editsOf({ ...draft, scope: singleScopeOf(a) }, a, tables, HERE);
+    expect(sent(edits)).toEqual([{ path: ['reaction', 'a'], value: tables.page.reaction.a }]);
+    expect(singleScopeOf(b)).toBeUndefined();
+  });
+
+  it('leave the routes of other notifications', () => {
+    const [shared, second] = tables.page.route;
+    const others = [{ ...shared, to: ['b'] }, second];
+    const edits = editsOf({ ...draft, scope: { kind: 'all', text: '' } }, a, tables, HERE);
+    expect(sent(edits[1]?.value)).toEqual([...others, { to: ['a'], group: '0s' }]);
+    expect(removalOf('a', tables)[1]?.value).toEqual(others);
+  });
+
+  it('replace no other notification', () => {
+    expect(freeName('ntfy', tables)).toBe('ntfy-2');
+    expect(() => editsOf({ ...draft, scope: undefined }, undefined, tables, HERE)).toThrow(/name/);
+  });
+
+  it('have lists and numbers, and the address of the page if none is set', () => {
+    const values = { to: '"Doe, J" <j@a.b>, k@a.b,', port: '25', password: ' x ', user: '' };
+    const mail = { name: 'm', service: serviceOf('email'), values, scope: undefined };
+    expect(sent(editsOf(mail, undefined, { own: {}, page: {} }, HERE))).toEqual([
+      {
+        path: ['reaction', 'm'],
+        value: { type: 'email', to: ['"Doe, J" <j@a.b>', 'k@a.b'], port: 25, password: ' x ' },
+      },
+      { path: ['page_url'], value: HERE },
+    ]);
+  });
+});

@@ -1,0 +1,137 @@
+/** Notifications as the tables of the rules have them, and the edits that a form makes of them. */
+
+import type { Edit } from '../generated/Edit';
+import type { PartSettings } from '../generated/PartSettings';
+import { refusal } from '../settings/form.svelte';
+import { isHidden, isTable, tableAt, valueAt, type Hidden, type Table } from '../settings/values';
+import { NOTIFICATION_FORM as WORDS } from '../words/notifications';
+import { filterOf, scopeOf, type Scope } from './scope';
+import { serviceOf, type Service, type ServiceField } from './services';
+
+export type Tables = Pick<PartSettings, 'own' | 'page'>;
+
+export interface Notification {
+  readonly name: string;
+  readonly source: 'file' | 'page';
+  readonly service: Service;
+  readonly table: Table;
+  /** One for each route that leads to it. */
+  readonly filters: readonly string[];
+}
+
+/** What is typed, or the stand-in of a stored secret, by key. */
+export type Values = Record<string, string | Hidden | undefined>;
+
+export interface Draft {
+  readonly name: string;
+  readonly service: Service;
+  readonly values: Values;
+  /** `undefined` leaves its routes as they are. */
+  readonly scope: Scope | undefined;
+}
+
+export const NAME_PATH = ['name'];
+
+const listAt = (tree: unknown, key: string): unknown[] => {
+  const list = valueAt(tree, [key]);
+  return Array.isArray(list) ? list : [];
+};
+const routesOf = (file: Table) => listAt(file, 'route').filter(isTable);
+const routesTo = (file: Table, name: string) =>
+  routesOf(file).filter((route) => listAt(route, 'to').includes(name));
+
+function textOf(value: unknown): string {
+  if (Array.isArray(value)) return value.join(', ');
+  return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
+}
+
+/** Those of the page, then those of the operator's file. */
+export function notificationsOf({ own, page }: Tables): Notification[] {
+  const of = (source: Notification['source'], file: Table) =>
+    Object.keys(tableAt(file, ['reaction'])).map((name) => {
+      const table = tableAt(file, ['reaction', name]);
+      const filters = routesTo(file, name).map((route) => textOf(route['where']));
+      return { name, source, table, filters, service: serviceOf(textOf(table['type'])) };
+    });
+  return [...of('page', page), ...of('file', own)];
+}
+
+/** Where it sends to, as far as that is no secret. */
+export function destinationOf({ table }: Notification): string {
+  const { to, chat, room, url } = table;
+  return textOf(to ?? chat ?? room) || (isHidden(url) ? (url.hint ?? '') : '');
+}
+
+/** `undefined` unless exactly one route leads to it. */
+export const singleScopeOf = ({ filters: [first, second] }: Notification): Scope | undefined =>
+  first === undefined || second !== undefined ? undefined : scopeOf(first);
+
+export function valuesOf({ fields }: Service, table: Table = {}): Values {
+  const typed = (value: unknown) => (isHidden(value) ? value : textOf(value));
+  return Object.fromEntries(fields.map(({ key }) => [key, typed(table[key])]));
+}
+
+/** `type`, with a number if that name is taken. */
+export function freeName(type: string, tables: Tables): string {
+  const taken = new Set(notificationsOf(tables).map(({ name }) => name));
+  let name = type;
+  for (let number = 2; taken.has(name); number += 1) name = `${type}-${number}`;
+  return name;
+}
+
+function valueOf(field: ServiceField, typed: Values[string], stored: unknown): unknown {
+  if (typeof typed !== 'string') return typed;
+  // A password may begin or end with a space.
+  const text = field.key === 'password' ? typed : typed.trim();
+  if (text === '') return undefined;
+  if (text === textOf(stored)) return stored;
+  if (Array.isArray(field.example)) {
+    return text.match(/(?:"[^"]*"|[^,;])+/g)?.flatMap((one) => one.trim() || []) ?? [];
+  }
+  return typeof field.example === 'number' && /^\d{1,9}$/.test(text) ? Number(text) : text;
+}
+
+function routesWithout(page: Table, name: string): Table[] {
+  return routesOf(page).flatMap((route) => {
+    const to = listAt(route, 'to').filter((one) => one !== name);
+    return to.length > 0 ? [{ ...route, to }] : [];
+  });
+}
+
+/**
+ * The edits that store `draft`. Keys without a field stay as they were `before`. Throws `RequestError`
+ * for a mistake that the service cannot know.
+ */
+export function editsOf(
+  { name, service, values, scope }: Draft,
+  before: Notification | undefined,
+  tables: Tables,
+  pageUrl: string,
+): Edit[] {
+  if (before === undefined) {
+    if (!/^[\w-]{1,64}$/.test(name)) throw refusal(NAME_PATH, WORDS.wrongName);
+    if (freeName(name, tables) !== name) throw refusal(NAME_PATH, WORDS.takenName);
+  }
+  const table: Record<string, unknown> = { type: service.type, ...before?.table };
+  for (const field of service.fields) {
+    table[field.key] = valueOf(field, values[field.key], table[field.key]);
+  }
+  const edits: Edit[] = [{ path: ['reaction', name], value: table }];
+  const filter = scope && filterOf(scope);
+  if (filter !== undefined && (before?.filters.length !== 1 || before.filters[0] !== filter)) {
+    const route = { ...routesTo(tables.page, name)[0], to: [name], where: filter || undefined };
+    edits.push({ path: ['route'], value: [...routesWithout(tables.page, name), route] });
+  }
+  if ((tables.page['page_url'] ?? tables.own['page_url']) === undefined) {
+    edits.push({ path: ['page_url'], value: pageUrl });
+  }
+  return edits;
+}
+
+export function removalOf(name: string, { page }: Tables): Edit[] {
+  const routes = routesWithout(page, name);
+  return [
+    { path: ['reaction', name], value: null },
+    { path: ['route'], value: routes.length > 0 ? routes : null },
+  ];
+}

@@ -1,0 +1,55 @@
+/** Which alerts a notification gets: the choice in the form, and the filter of its route. */
+
+import { readLabel } from '../label';
+import { refusal } from '../settings/form.svelte';
+import { SCOPE } from '../words/notifications';
+
+export const SCOPES = ['all', 'high', 'down', 'hosts', 'label', 'filter'] as const;
+
+export interface Scope {
+  kind: (typeof SCOPES)[number];
+  /** What is typed for hosts, a label or a filter. */
+  text: string;
+}
+
+/** Where a refusal of the filter is. */
+export const FILTER_PATH = ['route', '*', 'where'];
+
+const FILTERS = { all: '', high: 'level=HIGH', down: 'kind=silent|stopped|pipeline' } as const;
+
+const HOST = /^[\w.*?-]+$/;
+
+/** The filter of `scope`; empty for every alert. Throws `RequestError` for a wrong text. */
+export function filterOf({ kind, text }: Scope): string {
+  if (kind === 'hosts') {
+    const hosts = text.split(/[\s,]+/).filter(Boolean);
+    if (hosts.length > 0 && hosts.every((host) => HOST.test(host))) {
+      return `host=${hosts.join('|')}`;
+    }
+  } else if (kind === 'label') {
+    const [, name, value] = /^([\w./-]+)=(.*)$/.exec(readLabel(text)) ?? [];
+    if (name !== undefined && value !== undefined) return `labels.${name}=${quoted(value)}`;
+  } else if (kind === 'filter') {
+    if (text.trim() !== '') return text.trim();
+  } else {
+    return FILTERS[kind];
+  }
+  throw refusal(FILTER_PATH, SCOPE.fields[kind].wrong);
+}
+
+/** Filters give other signs a meaning. */
+const quoted = (value: string) =>
+  /^[\w./-]+$/.test(value) ? value : `"${value.replace(/["\\*?]/g, '\\$&')}"`;
+
+/** The choice that gives `filter`. */
+export function scopeOf(filter: string): Scope {
+  const kind = (['all', 'high', 'down'] as const).find((one) => FILTERS[one] === filter);
+  if (kind !== undefined) return { kind, text: '' };
+  const hosts = /^host=(.+)$/.exec(filter)?.[1]?.split('|');
+  if (hosts?.every((host) => HOST.test(host))) return { kind: 'hosts', text: hosts.join(', ') };
+  const [, name, written = ''] = /^labels\.([\w./-]+)=(.+)$/.exec(filter) ?? [];
+  const value = written.replace(/^"(.*)"$/, '$1').replace(/\\(.)/g, '$1');
+  return name !== undefined && quoted(value) === written && value === value.trim()
+    ? { kind: 'label', text: `${name}=${value}` }
+    : { kind: 'filter', text: filter };
+}

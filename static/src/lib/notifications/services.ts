@@ -1,0 +1,28 @@
+/** The services that can be notified. A test of the observer compares the list with its own. */
+
+import services from '../words/services.json';
+
+export interface ServiceField {
+  readonly key: string;
+  readonly label: string;
+  /** A good value, which also says whether the key takes a text, a number or a list. */
+  readonly example: string | number | readonly string[];
+  readonly hint?: string;
+  readonly secret?: boolean;
+  readonly optional?: boolean;
+  /** It stands under "More". */
+  readonly rare?: boolean;
+  readonly choices?: readonly string[];
+}
+
+export interface Service {
+  readonly type: string;
+  readonly name: string;
+  readonly fields: readonly ServiceField[];
+}
+
+export const SERVICES: readonly Service[] = services;
+
+/** A type without a form, such as `exec`, has no fields. */
+export const serviceOf = (type: string): Service =>
+  SERVICES.find((one) => one.type === type.toLowerCase()) ?? { type, name: type, fields: [] };
