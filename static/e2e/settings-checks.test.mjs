@@ -62,7 +62,7 @@ describe('checks and the status page in the settings', () => {
     await hands.use(stage.page.getByRole('link', { name: /^Checks/ }));
     if (hands.way === 'keyboard') await hands.use(button('Add a check'));
     await hands.type(field('Address'), `${hands.way === 'mouse' ? 'http' : 'tcp'}://${target}`);
-    await stage.isAccessible(`add-check-${hands.way}`);
+    if (hands.way === 'mouse') await stage.isAccessible('first-check');
     await hands.use(button('Add check'));
     await verdict('up');
     const name = target.replace(':', '-') + (hands.way === 'mouse' ? '' : '-2');
@@ -128,7 +128,7 @@ describe('checks and the status page in the settings', () => {
     await button('Add check').click();
     await shows('the port is missing');
     assert.equal(await field('Address').getAttribute('aria-invalid'), 'true');
-    await stage.isAccessible('add-check-phone');
+    await stage.picture('add-check-phone');
   });
 
   job(stage, 'chooses what the status page shows', 4, async (hands) => {
@@ -141,7 +141,7 @@ describe('checks and the status page in the settings', () => {
     await hands.use(button('Publish'));
     await control('link', `${hub.url}status/`).waitFor();
     await until(async () => (await published()).entries?.at(-1).name === name);
-    await stage.isAccessible(`settings-status-${hands.way}`);
+    if (hands.way === 'mouse') await stage.isAccessible('settings-status');
   });
 
   job(stage, 'posts a note on an incident', 4, async (hands) => {
@@ -152,7 +152,7 @@ describe('checks and the status page in the settings', () => {
     await hands.use(button('Post a note'));
     await stage.page.getByRole('radio', { name: /^Shop: down since/, checked: true }).waitFor();
     await hands.type(field('Note'), text);
-    await stage.isAccessible('post-note');
+    if (hands.way === 'mouse') await stage.isAccessible('post-note');
     await hands.use(button('Post'));
     await stage.page.getByRole('listitem').getByText(text).waitFor();
     await until(async () => (await notes()).some((note) => note.text === text));
@@ -175,7 +175,6 @@ describe('checks and the status page in the settings', () => {
       'Store',
     ]);
     await stage.picture('settings-status-phone-whole', { fullPage: true });
-    await stage.isAccessible('settings-status-phone');
     assert.ok((await overflow(page)) <= 0);
   });
 

@@ -101,3 +101,14 @@ export function editsFor(page: unknown, rows: readonly Row[]): Edit[] {
     .filter(([, before, after]) => JSON.stringify(before) !== JSON.stringify(after))
     .map(([key, , after]) => listEdit(key, after));
 }
+
+/** A request may have 16 KiB, and has all notes. */
+const MOST_NOTE_BYTES = 12_000;
+
+/** The last of `notes` that fit into a request, so that old ones never keep a new one from being posted. */
+export function lastNotes(notes: readonly Note[]): Note[] {
+  let bytes = 0;
+  const isTooMuch = (note: Note) =>
+    (bytes += new TextEncoder().encode(JSON.stringify(note)).length + 1) > MOST_NOTE_BYTES;
+  return notes.slice(Math.min(notes.findLastIndex(isTooMuch) + 1, notes.length - 1));
+}
