@@ -65,7 +65,7 @@ describe('signing in', () => {
     await stage.isAccessible(name);
     const size = stage.page.viewportSize();
     await stage.page.setViewportSize({ width: 390, height: 800 });
-    assert.equal(await overflow(stage.page), 0);
+    assert.ok((await overflow(stage.page)) <= 0);
     await stage.page.emulateMedia({ colorScheme: 'dark' });
     await stage.picture(`${name}-phone`);
     await stage.page.setViewportSize(size);

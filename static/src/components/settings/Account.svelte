@@ -7,6 +7,7 @@
   import { OWN_PASSWORD } from '../../lib/words/people';
   import Field from './Field.svelte';
   import FormProblem from './FormProblem.svelte';
+  import SecondFactor from './SecondFactor.svelte';
 
   const id = $props.id();
   const form = provideForm(new Form());
@@ -70,6 +71,7 @@
       <p role="status">{isChanged ? OWN_PASSWORD.changed : ''}</p>
     </div>
   </form>
+  <SecondFactor />
 {:else if hasPassword === false}
   <p class="form-note">{OWN_PASSWORD.elsewhere}</p>
 {:else}
