@@ -82,7 +82,9 @@ describe('downloads', () => {
 
   job(stage, 'saves a chart of a host', 2, async (hands) => {
     await hub.open('viewer', '#/?q=web-1');
-    await hands.use(link('web-1'));
+    await link('web-1').waitFor();
+    // Enter in the search opens the first host.
+    await hands.use(hands.way === 'mouse' ? link('web-1') : search());
     const { name, rows } = await save(hands, 'CPU');
     assert.equal(name, 'web-1-cpu.csv');
     assert.ok(cells(rows, 0, 1, 4).includes('web-1 cpu 11.0'), rows.join('\n'));
@@ -94,33 +96,34 @@ describe('downloads', () => {
     await hands.type(search(), 'role:web ');
     await hands.use(link('Compare'));
     await stage.page.locator('[data-chart] tbody').getByText('22.0%').first().waitFor();
-    await stage.page.waitForLoadState('networkidle');
     const { rows } = await save(hands, 'CPU');
     assert.deepEqual(cells(rows, 1, 4).sort(), ['cpu 11.0', 'cpu 15.0', 'cpu 22.0']);
   });
 
-  for (const [view, what, expected] of [
-    [/^web-1/, 'All charts', `web-1,backup:${FORMULA}:size,`],
-    [/^web-1/, 'these processes', `,web-1,7,${AS_TEXT},3,9`],
-    [/^Items/, 'these items', `web-1,backup,${AS_TEXT},ok,`],
-    [/^Alerts/, 'these alerts', `a,web-1,,clock,,,,,${AS_TEXT},`],
-    [/^Checks/, 'these checks', 'shop,up,'],
-    [/^Checks/, 'Response times', 'web-1,check:shop:duration,'],
-  ]) {
-    job(stage, `saves ${what}`, 2, async (hands) => {
-      await hub.open('viewer', '#/?q=web-1');
-      const within = stage.page.getByRole(view.test('web-1') ? 'grid' : 'banner');
-      await hands.use(within.getByRole('link', { name: view }));
-      const { rows } = await save(hands, what);
+  it('saves everything else with one click in the view that one click opens', async () => {
+    await hub.open('viewer');
+    for (const [view, what, expected] of [
+      ['web-1', 'All charts', `web-1,backup:${FORMULA}:size,`],
+      ['web-1', 'these processes', `,web-1,7,${AS_TEXT},3,9`],
+      ['Items', 'these items', `web-1,backup,${AS_TEXT},ok,`],
+      ['Alerts', 'these alerts', `a,web-1,,clock,,,,,${AS_TEXT},`],
+      ['Checks', 'these checks', 'shop,up,'],
+      ['Checks', 'Response times', 'web-1,check:shop:duration,'],
+    ]) {
+      await stage.page.goto(`${hub.url}#/?q=web-1`);
+      const within = stage.page.getByRole(view === 'web-1' ? 'grid' : 'banner');
+      await within.getByRole('link', { name: view }).click();
+      const { rows } = await save(mouse, what);
       assert.ok(
         rows.some((row) => row.includes(expected)),
-        rows.join('\n'),
+        `${what}: ${rows.join('\n')}`,
       );
-      assert.ok(!rows.some((row) => row.includes('db-1')), rows.join('\n'));
-    });
-  }
+      assert.ok(!rows.some((row) => row.includes('db-1')), `${what}: ${rows.join('\n')}`);
+    }
+  });
 
   it('saves what the pages of a list, a check and a moment show', async () => {
+    await hub.open('viewer');
     for (const [hash, what, expected] of [
       [`hosts/web-1?tab=lists`, 'Backup', `web-1,backup,${AS_TEXT},ok,`],
       [`hosts/web-1?tab=lists&item=backup:${FORMULA}`, '=1+1: Size', ',7.0,'],
@@ -128,7 +131,7 @@ describe('downloads', () => {
       ['checks/shop', 'Response time', ',42.0,'],
       ['checks/shop', 'these places', 'shop,up,'],
     ]) {
-      await hub.open('viewer', `#/${hash}`);
+      await stage.page.goto(`${hub.url}#/${hash}`);
       if (hash.includes('at=')) await stage.page.locator('[data-pinned] table').waitFor();
       const { rows } = await save(mouse, what);
       assert.ok(

@@ -112,7 +112,7 @@
   <figcaption>
     <h3>{figure.name}</h3>
     <span>{isBroken ? words.DRAWING_FAILED : columnMs && format.localTime(columnMs)}</span>
-    {#if lines.some(({ loader }) => loader.answer)}
+    {#if lines.some(({ loader }) => loader.answer) && lines.every(({ loader, isUnknown }) => loader.answer ?? isUnknown)}
       <CsvButton
         what={figure.name}
         file={() => ({
