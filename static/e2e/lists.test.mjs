@@ -134,7 +134,7 @@ describe('lists', () => {
     await all.getByRole('row', { name: /Failed mail exited with 137 1.h/ }).waitFor();
     await all.getByRole('row', { name: /OK db image postgres:17 3.1% 3.0.GiB/ }).waitFor();
     assert.equal(await page.locator('main img').count(), 0);
-    await all.getByRole('button', { name: 'CPU' }).click();
+    await all.getByRole('button', { name: 'CPU', exact: true }).click();
     await lists(all, 'item', 'web', 'db', HOSTILE, 'mail');
     await all.getByRole('searchbox').fill('postgres');
     await lists(all, 'item', 'db');

@@ -126,7 +126,7 @@ describe('a past moment of a host', () => {
       await page.keyboard.press('Enter');
     };
     await enter('25:00');
-    await page.getByText('“25:00” is not a time. Write 03:00').waitFor();
+    await page.getByText('“25:00” is not a time. Type 03:00').waitFor();
     await enter('2999-01-01 03:00');
     await page.getByText('is in the future').waitFor();
     await enter('2001-01-01 03:00');
