@@ -6,15 +6,16 @@ use std::time::Duration;
 use clap::Parser;
 use reqwest::{Client, Method};
 use resources_analyzer::{Settings, ThresholdRules};
-use resources_core::bus::Source;
-use resources_core::contract::Alert;
-use resources_core::test_support::{in_time, open_bus};
+use resources_core::bus::{Bus, Message, Source};
+use resources_core::contract::{Alert, TraceParent};
+use resources_core::service::now_ms;
+use resources_core::test_support::{full_measure, in_time, open_bus};
 use resources_web::{Server, WebArgs};
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
 
 use super::machine::Machine;
-use super::{Broker, Hub, fetch, fetched, is_refused, keep_sending, publish, successor};
+use super::{Broker, Hub, fetch, fetched, is_refused, publish, successor};
 use crate::support::{Running, ended, resources};
 
 #[derive(Parser)]
@@ -79,10 +80,23 @@ impl Routes {
         let tracker = machine.tracker();
         tokio::select! {
             offer = self.until("live") => assert!(offer["lines"].is_null(), "{offer}"),
-            () = keep_sending(&tracker, host) => panic!("it sends without an end"),
+            () = keep_sending_now(&tracker, host) => panic!("it sends without an end"),
         }
         assert!(ended(installer).await.status.success());
         tracker.close().await;
+    }
+}
+
+/// A removal frees a name only of samples that were taken before it.
+async fn keep_sending_now(bus: &Bus, host: &str) {
+    let publisher = bus.publisher();
+    for sequence in 0.. {
+        let mut measure = full_measure(host, sequence);
+        measure.timestamp_ms = now_ms();
+        let topic = format!("{host}.measure").parse().expect("a topic");
+        let message = Message::json(topic, &measure, measure.timestamp_ms, TraceParent::begin());
+        publisher.publish_until_confirmed(&message.expect("JSON")).await.expect("a confirm");
+        tokio::time::sleep(Duration::from_millis(50)).await;
     }
 }
 
