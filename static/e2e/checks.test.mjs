@@ -151,7 +151,9 @@ describe('checks', () => {
     stage.use({ stop: async () => target.close() });
     const file = join(folder, 'checks.toml');
     writeFileSync(file, '');
-    const own = stage.use(await startAll({ args: ['--checks', file, ...ONLY_CHECKS] }));
+    // With editing, the empty view has a form in place of the lines.
+    const args = ['--checks', file, '--editing', 'off', ...ONLY_CHECKS];
+    const own = stage.use(await startAll({ args }));
     await page.goto(`${own.url}#/checks`);
     const lines = await page.locator('code', { hasText: '[check.shop]' }).innerText();
 

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { before, describe, it } from 'node:test';
 import { job } from './actions.mjs';
-import { overflow, until, useStage } from './harness.mjs';
+import { overflow, Program, until, useStage } from './harness.mjs';
 import { useHub } from './settings.mjs';
 
 /** Other tests run without any collector. */
@@ -104,6 +104,11 @@ describe('checks and the status page in the settings', () => {
     await shows('No place makes a check of this name');
     await button('Undo').click();
     await verdict('down');
+  });
+
+  it('runs a check of the page with `resources check`', async () => {
+    const args = ['check', `${hub.folder}/checks.toml`, 'api', '--settings-dir', hub.settingsDir];
+    await stage.use(new Program('resources', args)).prints(/^api .*status 503/m);
   });
 
   it('lists the checks of both files on a phone, and refuses a mistake at its field', async () => {

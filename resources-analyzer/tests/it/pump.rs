@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use resources_analyzer::{Hosts, Settings, ThresholdRules};
 use resources_core::bus::{Bus, Message, Source};
 use resources_core::contract::{HostName, Kind, Level, MAX_BODY_BYTES, Measure, RoutingKey};
 use resources_core::contract::{Topic, TraceParent};
@@ -57,6 +58,24 @@ async fn analyses_wait_for_their_batch_and_a_stop_publishes_them_in_order() {
     for sequence in 1..=3 {
         assert_eq!(next_analysis(&mut results).await.sequence, Some(sequence));
     }
+}
+
+#[tokio::test]
+async fn labels_of_the_hub_that_make_a_sample_too_large_are_left_out() {
+    let bus = in_memory();
+    let mut results = analyses(&bus).await;
+    let labels: Vec<_> = (0..16).map(|i| format!("l{i} = '{}'", "v".repeat(128))).collect();
+    let hosts = Hosts::parse("hosts.toml", &format!("[host.web.labels]\n{}", labels.join("\n")));
+    let mut settings = Settings::new(ThresholdRules::default());
+    settings.hosts = Some(tokio::sync::watch::channel(hosts.unwrap()).1);
+    let analyzer = Analyzer::with_settings(&bus, settings, Duration::ZERO);
+    for (bytes, count) in [(0, 16), (MAX_BODY_BYTES - 1_000, 0)] {
+        let body =
+            serde_json::json!({"cpu_percentage": 1, "system": {}, "more": "x".repeat(bytes)});
+        publish(&bus, "web.measure", body.to_string()).await;
+        assert_eq!(next_analysis(&mut results).await.labels.iter().count(), count);
+    }
+    analyzer.stop().await;
 }
 
 async fn the_smallest_measure_gets_its_analysis(bus: Bus) {

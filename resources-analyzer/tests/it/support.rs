@@ -35,8 +35,11 @@ impl Analyzer {
     }
 
     pub(crate) fn with_batch_interval(bus: &Bus, interval: Duration) -> Self {
+        Self::with_settings(bus, Settings::new(ThresholdRules::default()), interval)
+    }
+
+    pub(crate) fn with_settings(bus: &Bus, settings: Settings, interval: Duration) -> Self {
         let stop = CancellationToken::new();
-        let settings = Settings::new(ThresholdRules::default());
         let run = resources_analyzer::run_batched(settings, interval, bus.clone(), stop.clone());
         Self { stop, task: tokio::spawn(run) }
     }

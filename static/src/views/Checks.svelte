@@ -1,6 +1,8 @@
 <!-- All checks, the worst first. State, search and the period of uptime are in the address. -->
 <script lang="ts">
+  import AddCheck from '../components/checks/AddCheck.svelte';
   import CheckTable from '../components/checks/CheckTable.svelte';
+  import FirstCheck from '../components/checks/FirstCheck.svelte';
   import CsvButton from '../components/CsvButton.svelte';
   import EmptyState from '../components/EmptyState.svelte';
   import HistoryNotice from '../components/host/HistoryNotice.svelte';
@@ -105,14 +107,12 @@
     <p>{words.ALL.text} <ManualLink href={manualLink('checks')} topic="checks" /></p>
   </div>
   {#if hasChecks && isAdmin}
-    {#await import('../components/checks/AddCheck.svelte') then { default: AddCheck }}
-      <AddCheck
-        others={[...byName.keys()]}
-        added={(check: string) => {
-          route.go({ check });
-        }}
-      />
-    {/await}
+    <AddCheck
+      others={[...byName.keys()]}
+      added={(check: string) => {
+        route.go({ check });
+      }}
+    />
   {/if}
 </div>
 
@@ -180,11 +180,7 @@
     <EmptyState {...LOADING} quiet />
   {/if}
 {:else if total === 0 && isAdmin}
-  {#await import('../components/checks/FirstCheck.svelte') then { default: FirstCheck }}
-    <FirstCheck />
-  {:catch}
-    <EmptyState {...words.NO_CHECKS} />
-  {/await}
+  <FirstCheck />
 {:else if total === 0}
   <EmptyState {...words.NO_CHECKS} text={words.NO_CHECKS_ASK} />
 {:else if rows.length === 0}

@@ -23,6 +23,7 @@
   import HostAlerts from '../host/HostAlerts.svelte';
   import UptimeReport from '../uptime/UptimeReport.svelte';
   import CheckCharts from './CheckCharts.svelte';
+  import CheckSetup from './CheckSetup.svelte';
   import PlaceTable from './PlaceTable.svelte';
   import VoteBadge from './VoteBadge.svelte';
 
@@ -93,15 +94,13 @@
 {#if cause}<p class="cause">{cause}</p>{/if}
 
 {#if isAdmin}
-  {#await import('./CheckSetup.svelte') then { default: CheckSetup }}
-    <CheckSetup
-      {name}
-      isMissing={newest.isMissing}
-      removed={() => {
-        heading.focus();
-      }}
-    />
-  {/await}
+  <CheckSetup
+    {name}
+    isMissing={newest.isMissing}
+    removed={() => {
+      heading.focus();
+    }}
+  />
 {/if}
 
 {#if newest.isMissing}
