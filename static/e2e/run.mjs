@@ -7,7 +7,7 @@
  */
 
 import { setMaxListeners } from 'node:events';
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { run } from 'node:test';
 import { spec as SpecReporter } from 'node:test/reporters';
 import { fileURLToPath } from 'node:url';
@@ -47,12 +47,18 @@ const names = [...new Set([...LONGEST, ...all])].filter(
   (name) => wanted.length === 0 || wanted.includes(name),
 );
 
+const files = names.map((name) => fileURLToPath(new URL(name + SUFFIX, import.meta.url)));
+
+/** Broker and fleet are costly, so they start only for files that ask `shared.mjs` for them. */
+const isUsed = (address) =>
+  files.some((file) => readFileSync(file, 'utf8').includes(`${address}(`));
+
 const [browser, broker, fleet] = await Promise.all([
   startBrowserServer(),
-  Broker.start({ virtualHosts: names }),
-  startAll({ hosts: SIMULATED, args: FLEET_ARGS }),
+  isUsed('brokerUrl') ? Broker.start({ virtualHosts: names }) : undefined,
+  isUsed('fleetAddress') ? startAll({ hosts: SIMULATED, args: FLEET_ARGS }) : undefined,
 ]);
-share({ browser: browser.wsEndpoint(), broker: broker.origin, fleet: fleet.url });
+share({ browser: browser.wsEndpoint(), broker: broker?.origin, fleet: fleet?.url });
 
 // Test files are processes that would go on without this one.
 const end = new AbortController();
@@ -61,13 +67,13 @@ process.on('exit', () => end.abort());
 
 run({
   signal: end.signal,
-  files: names.map((name) => fileURLToPath(new URL(name + SUFFIX, import.meta.url))),
+  files,
   concurrency: FILES_AT_A_TIME,
   timeout: TIMEOUT_MS,
 })
   .on('test:fail', () => {
     process.exitCode = 1;
   })
-  .once('end', () => void Promise.all([browser.close(), broker.stop(), fleet.stop()]))
+  .once('end', () => void Promise.all([browser.close(), broker?.stop(), fleet?.stop()]))
   .compose(new SpecReporter())
   .pipe(process.stdout);
