@@ -1,0 +1,11 @@
+// Generated from the code by `make reference`; do not edit.
+import type { FirstAdminState } from "./FirstAdminState";
+
+/**
+ * `GET /api/v1/first-admin`: whether the first admin can be added on the page.
+ */
+export type FirstAdmin = { 
+/**
+ * Whether that is possible, or why not.
+ */
+state: FirstAdminState, };
