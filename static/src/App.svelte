@@ -5,6 +5,7 @@
   import EmptyState from './components/EmptyState.svelte';
   import FleetHead from './components/FleetHead.svelte';
   import LinkStatus from './components/LinkStatus.svelte';
+  import AddButton from './components/machines/AddButton.svelte';
   import MoreMenu from './components/MoreMenu.svelte';
   import Notice from './components/Notice.svelte';
   import OpenWarning from './components/OpenWarning.svelte';
@@ -245,7 +246,9 @@
         text={words.ADD_HOST.run}
         command={addHostCommand}
         after={words.ADD_HOST.next}
-      />
+      >
+        {#if visitor.may('admin')}<AddButton />{/if}
+      </EmptyState>
     {:else if fleet.known && connection.isOpen}
       <EmptyState
         heading={words.NO_HOST.heading}

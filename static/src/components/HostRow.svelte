@@ -17,7 +17,7 @@
   import { levelOfNumber } from '../lib/levels';
   import type { LiveRows } from '../lib/live-rows';
   import { labelValue, metricText, readRow } from '../lib/row-figures';
-  import { FRESHNESS_WORDS, LEVEL_WORDS } from '../lib/words/common';
+  import { FRESHNESS_WORDS, LEVEL_WORDS, PAUSED } from '../lib/words/common';
   import * as words from '../lib/words/table';
   import HostName from './HostName.svelte';
   import LabelValue from './LabelValue.svelte';
@@ -62,6 +62,7 @@
   const freshness = $derived(fleet.store.freshness(index, clock.serverNowMs));
   /** The columns are not reactive, so this reads `tick`. */
   const grade = $derived(tick < 0 ? 'UNKNOWN' : fleet.store.grade(index, clock.serverNowMs));
+  const isPaused = $derived(alerts.paused.has(row.name));
   const silence = $derived(
     words.hostSilence(freshness, clock.serverNowMs - row.receivedMs, row.intervalMs),
   );
@@ -127,7 +128,7 @@
 <div
   {id}
   class="row row-columns"
-  class:stale={freshness !== 'fresh' || !fleet.isJudging}
+  class:stale={freshness !== 'fresh' || !fleet.isJudging || isPaused}
   role="row"
   tabindex="-1"
   aria-rowindex={place + 1}
@@ -155,8 +156,8 @@
       </div>
     {:else if column === 'level'}
       <div role="gridcell" class="level" data-cell="level">
-        <LevelBadge level={grade} />
-        {#if causes && grade !== 'SILENT'}<small title={causes}>{causes}</small>{/if}
+        <LevelBadge level={grade} word={isPaused ? PAUSED : undefined} />
+        {#if causes && grade !== 'SILENT' && !isPaused}<small title={causes}>{causes}</small>{/if}
       </div>
     {:else if column === 'cpu'}
       {@render usage('cpu', row.cpu, row.cpuLevel)}

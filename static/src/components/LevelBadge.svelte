@@ -4,7 +4,7 @@
   import { LEVEL_WORDS } from '../lib/words/common';
   import LevelShape from './LevelShape.svelte';
 
-  const { level, word }: { level: Grade; word?: string } = $props();
+  const { level, word }: { level: Grade; word?: string | undefined } = $props();
 </script>
 
 <span class="badge" data-level={level}>

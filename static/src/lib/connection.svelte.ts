@@ -282,6 +282,7 @@ export class Connection {
     if (batch.alerts !== undefined) alerts.take(batch.alerts);
     this.#fleet.takeSilent(alerts.silent);
     if (batch.alerts !== undefined) this.#fleet.takeLeastLevels(alerts.leastLevels);
+    this.#fleet.takePaused(alerts.paused);
     const wasKnown = this.#fleet.known;
     this.#fleet.apply(batch);
     // The first list must not wait for the clock's next tick.

@@ -103,6 +103,12 @@ export class Fleet {
     for (const listener of this.#listeners) listener(indices);
   }
 
+  /** Takes the names of all paused hosts. */
+  takePaused(hosts: ReadonlySet<string>): void {
+    this.#changed ||= hosts !== this.#store.paused;
+    this.#store.paused = hosts;
+  }
+
   /** Takes the hosts that have an item of the filter. */
   takeOwners(key: string, hosts: readonly string[]): void {
     // eslint-disable-next-line svelte/prefer-svelte-reactivity -- lists follow `version`

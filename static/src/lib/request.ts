@@ -53,6 +53,7 @@ export async function request(
   address: string,
   options: RequestInit,
   fetch: Fetch,
+  timeoutMs = TIMEOUT_MS,
 ): Promise<unknown> {
   const { text, status } = await answerTo(address, options, TIMEOUT_MS, fetch);
   const body = parsed(text);

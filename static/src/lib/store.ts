@@ -82,6 +82,8 @@ export class HostStore implements Store {
   judgedUntilMs = Infinity;
   /** Names of the hosts that the observer calls silent. */
   silent: ReadonlySet<string> = new Set();
+  /** Names of the hosts about which the observer raises no alert. */
+  paused: ReadonlySet<string> = new Set();
 
   /** What alerts make of the `LEVEL_COLUMNS` of their hosts. */
   #leastLevels: ReadonlyMap<string, readonly number[]> = new Map();
@@ -125,6 +127,8 @@ export class HostStore implements Store {
   grade(index: number, serverNowMs: number): Grade {
     const freshness = this.freshness(index, serverNowMs);
     if (freshness === 'silent') return 'SILENT';
+    // Nothing watches it, so it is neither well nor alarming.
+    if (this.paused.size > 0 && this.paused.has(this.#infos[index]?.host ?? '')) return 'UNKNOWN';
     const level = levelOfNumber(this.#columns.level[index]);
     // Old bad news still counts; old good news does not.
     return freshness === 'late' && level !== 'HIGH' ? 'UNKNOWN' : level;

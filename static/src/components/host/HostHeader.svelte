@@ -1,13 +1,18 @@
 <!-- The name of the host, its level with causes, its labels, and how fresh its figures are. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { alerts } from '../../lib/alerts/alerts.svelte';
   import { clock } from '../../lib/clock.svelte';
   import type { Detail } from '../../lib/detail';
   import type { Grade } from '../../lib/levels';
   import type { FleetView } from '../../lib/route';
+  import { settingsOf } from '../../lib/settings/part.svelte';
   import type { Freshness } from '../../lib/store';
+  import { PAUSED } from '../../lib/words/common';
   import * as words from '../../lib/words/host';
   import LevelBadge from '../LevelBadge.svelte';
+  import MachineBar from '../machines/MachineBar.svelte';
+  import MachineNotes from '../machines/MachineNotes.svelte';
   import Instant from './Instant.svelte';
 
   interface Props {
@@ -23,6 +28,9 @@
     actions: Snippet | undefined;
   }
   const { host, detail, grade, freshness, back, backTo, actions }: Props = $props();
+
+  settingsOf('rules');
+  settingsOf('hosts');
 
   const state = $derived(freshness ?? 'unknown');
   const causes = $derived(
@@ -42,7 +50,7 @@
   <div class="title">
     <h2>{host}</h2>
     <span class:old={freshness === undefined && grade !== 'SILENT'}
-      ><LevelBadge level={grade} /></span
+      ><LevelBadge level={grade} word={alerts.paused.has(host) ? PAUSED : undefined} /></span
     >
     {#if causes.length > 0}
       <p class="causes"><span class="unseen">{words.CAUSES}</span> {causes.join(', ')}</p>
@@ -56,28 +64,32 @@
     {/if}
   </div>
   {#if actions}<div class="actions">{@render actions()}</div>{/if}
-  {#if detail}
-    <p class="freshness" data-freshness={state}>
-      <svg viewBox="0 0 12 12" aria-hidden="true"><circle cx="6" cy="6" r="4.6" /></svg>
-      <strong role="status">
-        {freshness === undefined ? words.LAST_KNOWN : words.HOST_FRESHNESS[freshness]}
-      </strong>
-      <!-- Changes four times a second, which must not be read aloud. -->
-      <span aria-live="off">
-        {#if freshness !== undefined}
-          {words.freshness(
-            freshness,
-            clock.serverNowMs - detail.received_ms,
-            detail.analysis.interval_ms,
-          )}
-        {/if}
-        {#if freshness !== 'fresh'}
-          · {words.LAST_RECEIVED}
-          <Instant atMs={detail.received_ms} />
-        {/if}
-      </span>
-    </p>
-  {/if}
+  <div class="below">
+    {#if detail}
+      <p class="freshness" data-freshness={state}>
+        <svg viewBox="0 0 12 12" aria-hidden="true"><circle cx="6" cy="6" r="4.6" /></svg>
+        <strong role="status">
+          {freshness === undefined ? words.LAST_KNOWN : words.HOST_FRESHNESS[freshness]}
+        </strong>
+        <!-- Changes four times a second, which must not be read aloud. -->
+        <span aria-live="off">
+          {#if freshness !== undefined}
+            {words.freshness(
+              freshness,
+              clock.serverNowMs - detail.received_ms,
+              detail.analysis.interval_ms,
+            )}
+          {/if}
+          {#if freshness !== 'fresh'}
+            · {words.LAST_RECEIVED}
+            <Instant atMs={detail.received_ms} />
+          {/if}
+        </span>
+      </p>
+    {/if}
+    <MachineBar {host} />
+  </div>
+  <MachineNotes {host} />
 </header>
 
 <style>
@@ -89,8 +101,16 @@
   }
 
   a,
-  .freshness {
+  .below {
     grid-column: 1 / -1;
+  }
+
+  .below {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    justify-content: space-between;
+    gap: 0 1.5rem;
   }
 
   a {

@@ -31,6 +31,8 @@ export interface ActiveAlerts {
   readonly hosts?: ReadonlyMap<string, number>;
   /** The hosts that the observer calls silent, when they changed. */
   readonly silent?: ReadonlySet<string>;
+  /** The hosts about which no alert is raised, when they changed. */
+  readonly paused?: ReadonlySet<string>;
   /** Why the last alerts ended, by their id, when another one ended. */
   readonly reasons?: ReadonlyMap<string, EndReason>;
   /** The current silences of each host that has any, when they changed. */
@@ -47,6 +49,8 @@ export class AlertMirror {
   readonly #reasons = new Map<string, EndReason>();
   readonly #silences = new Map<string, readonly Silence[]>();
   readonly #planned = new Map<string, readonly Silence[]>();
+  /** `undefined` while the page is up to date. */
+  #paused: ReadonlySet<string> | undefined;
   #haveSilencesChanged = false;
   #haveHostsChanged = false;
   #hasSilentChanged = false;
@@ -65,6 +69,7 @@ export class AlertMirror {
     this.#alerting = alerting;
     this.#storage = message.storage;
     this.#takeSilent(message);
+    if ((message.paused ?? active) !== undefined) this.#paused = new Set(message.paused);
     this.#takeReasons(message);
     this.#takeSilences(message);
     this.#count = count;
@@ -94,6 +99,8 @@ export class AlertMirror {
     this.#hasChanged = false;
     const hosts = this.#haveHostsChanged ? { hosts: this.#hosts } : {};
     const silent = this.#hasSilentChanged ? { silent: new Set(this.#silent) } : {};
+    const paused = this.#paused && { paused: this.#paused };
+    this.#paused = undefined;
     const reasons = this.#haveReasonsChanged ? { reasons: new Map(this.#reasons) } : {};
     const silences = this.#haveSilencesChanged
       ? { silences: new Map(this.#silences), planned: new Map(this.#planned) }
@@ -109,6 +116,7 @@ export class AlertMirror {
       active: this.#newestFirst(),
       ...hosts,
       ...silent,
+      ...paused,
       ...reasons,
       ...silences,
     };

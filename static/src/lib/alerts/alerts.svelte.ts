@@ -26,6 +26,9 @@ export class Alerts {
   /** Hosts with a raised `silent` or `stopped` alert, listed or not. No other host is silent. */
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   silent: ReadonlySet<string> = $state.raw(new Set());
+  /** Hosts about which no alert is raised. */
+  // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
+  paused: ReadonlySet<string> = $state.raw(new Set());
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   #reasons: ReadonlyMap<string, EndReason> = $state.raw(new Map());
   readonly #byHost: ReadonlyMap<string, readonly AlertEntry[]> = $derived(byHost(this.active));
@@ -118,6 +121,7 @@ export class Alerts {
     this.#newest = newest;
     if (newest.hosts !== undefined) this.#counts = newest.hosts;
     if (newest.silent !== undefined) this.silent = newest.silent;
+    if (newest.paused !== undefined) this.paused = newest.paused;
     if (newest.reasons !== undefined) this.#reasons = newest.reasons;
     if (newest.silences !== undefined) this.#silences = newest.silences;
     if (newest.planned !== undefined) this.planned = newest.planned;

@@ -69,6 +69,11 @@ hosts?: Array<[HostName, number]>,
  */
 silent?: Array<HostName>, 
 /**
+ * All hosts about which no alert is raised: behind a snapshot if there are any, otherwise when
+ * they changed.
+ */
+paused?: Array<HostName>, 
+/**
  * The current silences of each host: behind a snapshot for every host with any, otherwise for
  * those where they may have changed, down to none.
  */

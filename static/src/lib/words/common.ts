@@ -50,3 +50,6 @@ export const CSV = {
   allCharts: 'All charts',
   responseTimes: 'Response times',
 } as const;
+
+/** In place of the level of a host about which no alert is raised. */
+export const PAUSED = 'Paused';

@@ -73,17 +73,8 @@ export const COPY_WORDS = { copy: 'Copy', copied: 'Copied' } as const;
 export const ADD_HOST = {
   heading: 'Add a machine',
   onlyOne: 'Only one machine is monitored so far.',
-  name: 'Name of the machine (optional)',
-  wrongName: 'Use letters, digits, “-” and “_”, with single dots between them.',
   run: 'Run this on the server of this page:',
   next: 'It prints a line. Run that line on the new machine, which then appears here.',
-  close: 'Close',
-} as const;
-
-/** How to add a machine where the server has no command for that. */
-export const ADD_HOST_WITHOUT_HUB = {
-  run: 'Other machines send through a broker. Install the package “resources”, which brings one, and run this on that server:',
-  command: 'sudo resources host add',
 } as const;
 
 export const FIRST_HOST = { heading: 'The first host has arrived', text: 'Looking for more…' };

@@ -1,0 +1,88 @@
+/** A hub with NATS and `resources hub serve`, and machines that run its lines. */
+
+import { execFile } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { promisify } from 'node:util';
+import { Program, until } from './programs.mjs';
+
+const run = promisify(execFile);
+
+const CONFIG = new URL('../../deploy/nats/server.conf', import.meta.url);
+
+function natsServer() {
+  const folders = [...process.env.PATH.split(delimiter), '/usr/sbin'];
+  const paths = [process.env.RESOURCES_TEST_NATS, ...folders.map((one) => `${one}/nats-server`)];
+  const found = paths.find((path) => path && existsSync(path));
+  if (!found) throw new Error('No nats-server on this machine: run "make setup".');
+  return found;
+}
+
+/** Starts the broker of `hub`, and returns the URL of its services. */
+export async function startNats(stage, { folder }) {
+  const making = new Program('resources', [
+    'hub',
+    'nats',
+    '1',
+    folder,
+    '--group',
+    String(process.getgid()),
+  ]);
+  await until(() => making.hasEnded);
+  const config = readFileSync(CONFIG, 'utf8')
+    .replace('port: 4222', 'listen: "127.0.0.1:-1"')
+    .replace('/var/lib/resources-nats', folder)
+    .replaceAll('/etc/resources', folder);
+  writeFileSync(join(folder, 'nats/server.conf'), config);
+  const nats = stage.keep(new Program(natsServer(), ['-c', join(folder, 'nats/server.conf')]));
+  const [, address] = await nats.prints(/client connections on (\S+)/, 'stderr');
+  const [url] = ['services-url', 'system-url'].map((name) => {
+    const file = join(folder, 'nats', name);
+    writeFileSync(file, readFileSync(file, 'utf8').replace('localhost:1', address));
+    return readFileSync(file, 'utf8').trim();
+  });
+  return url;
+}
+
+export async function startServing(hub, brokerUrl) {
+  const program = new Program('resources', [
+    ...['hub', 'serve', '--broker-url', brokerUrl, '--settings-dir', hub.settingsDir],
+    ...['--certificates', join(hub.folder, 'tls'), '--address', '127.0.0.1', '--port', '0'],
+    // The machines of these tests do not run the program in the installer.
+    ...['--tracker', hub.file('tracker', '#!/bin/sh\n'), '--log', 'info'],
+  ]);
+  await program.prints(/taking the page's requests/, 'stderr');
+  return program;
+}
+
+/** The installer that `line` fetches on a machine that calls itself `name`. */
+export async function fetchInstaller(line, name) {
+  const curl = line.replace(/ \| sudo sh$/, '').replace('$(uname -n)', name);
+  return (await run('sh', ['-c', curl])).stdout;
+}
+
+/**
+ * Does what the installer `script` does with the hub, and starts a real tracker with its login. The
+ * tests of `resources-cli` run the script itself.
+ */
+export async function install(hub, script) {
+  const variable = (name) => new RegExp(`^${name}='?(.*?)'?$`, 'm').exec(script)[1];
+  const derive = (purpose) =>
+    createHash('sha256')
+      .update(`${variable('key')}:${purpose}:${variable('nonce')}`)
+      .digest('hex');
+  const report = (step) =>
+    run('curl', [
+      ...['-fsSk', '--noproxy', '*', '--pinnedpubkey', variable('pin')],
+      `${variable('hub_url')}?step=${derive(step)}`,
+    ]);
+  await report('ready');
+  const url = variable('broker_url').replace(/'".*"'/, derive('password'));
+  const tracker = new Program('resources-tracker', [
+    ...['--broker-url', url, '--broker-ca-file', join(hub.folder, 'tls/authority.pem')],
+    ...['--host', variable('host'), '--label', 'from=tracker', '--interval', '500ms'],
+  ]);
+  await report('started');
+  return tracker;
+}

@@ -1,0 +1,235 @@
+/** Adding, renaming, removing, pausing, silencing and labelling machines, with a real broker. */
+
+import assert from 'node:assert/strict';
+import { before, describe, it } from 'node:test';
+import { job } from './actions.mjs';
+import { overflow, until, useStage } from './harness.mjs';
+import { fetchInstaller, install, startNats, startServing } from './machine-hub.mjs';
+import { useHub } from './settings.mjs';
+
+const FLEET = '#/?show=table';
+
+describe('machines', () => {
+  const stage = useStage();
+  let brokerUrl;
+  let serving;
+  const hub = useHub(stage, async (hub) => {
+    brokerUrl = await startNats(stage, hub);
+    const args = ['--host', 'own', '--add-host-command', 'sudo resources host add'];
+    return { brokerUrl, rules: hub.file('rules.toml', ''), args };
+  });
+  before(async () => {
+    serving = stage.keep(await startServing(hub, brokerUrl));
+  });
+
+  const trackers = new Map();
+  const button = (name, within = stage.page) => within.getByRole('button', { name, exact: true });
+  const dialog = () => stage.page.getByRole('dialog');
+  const row = (host) => stage.page.locator(`[role="row"][data-host="${host}"]`);
+  const line = (within = dialog()) => within.locator('code').first().textContent();
+  const pageOf = async (part) => (await hub.api('admin', 'GET', `settings/${part}`)).body.page;
+
+  /** One action, from the fleet to the page of `host`. */
+  async function openMachine(hands, host, role = 'operator') {
+    await hub.open(role, `${FLEET}&selected=${host}`);
+    await row(host).waitFor();
+    const grid = stage.page.getByRole('grid', { name: 'Hosts' });
+    await hands.use(hands.way === 'mouse' ? row(host).getByRole('link', { name: host }) : grid);
+    await stage.page.getByRole('group', { name: `Change ${host}` }).waitFor();
+  }
+
+  /** Checks the screen on a desk and on a telephone. */
+  async function looksRight(hands, name) {
+    if (hands.way === 'keyboard') await stage.page.setViewportSize({ width: 390, height: 800 });
+    await stage.isAccessible(`machines-${name}-${hands.way}`);
+    assert.ok((await overflow(stage.page)) <= 0);
+  }
+
+  job(stage, 'adds a machine and opens it', 2, async (hands) => {
+    const host = `new-${hands.way}`;
+    await hub.open('admin', FLEET);
+    await hands.use(button('Add a machine'));
+    await dialog().getByText('Waiting for the machine').waitFor();
+    assert.match(await dialog().locator('code').last().textContent(), /\/docker" \| sudo sh$/);
+    assert.equal(await button('Copy', dialog()).count(), 2);
+    await looksRight(hands, 'add');
+    await fetchInstaller(await line(), 'own');
+    await dialog().getByText('A machine got no installer').waitFor();
+    const script = await fetchInstaller(await line(), host);
+    await dialog().getByText(`${host} has fetched the installer`).waitFor();
+    trackers.set(hands.way, stage.keep(await install(hub, script)));
+    await hands.use(dialog().getByRole('link', { name: `Open ${host}` }));
+    await dialog().waitFor({ state: 'detached' });
+    await stage.page.getByRole('heading', { name: host, exact: true }).waitFor();
+  });
+
+  job(stage, 'gives a machine labels and a note', 3, async (hands) => {
+    await openMachine(hands, `new-${hands.way}`);
+    await hands.use(button('Labels and note'));
+    await dialog().getByText('From its tracker: from=tracker').waitFor();
+    await hands.type(dialog().getByRole('textbox', { name: 'Labels' }), 'role = web');
+    await hands.type(dialog().getByRole('textbox', { name: 'Note' }), '<b>Ask</b> Ada');
+    await looksRight(hands, 'labels');
+    await hands.use(button('Save'));
+    await stage.page.getByRole('note').getByText('<b>Ask</b> Ada').waitFor();
+    await stage.page.getByRole('list', { name: 'Labels' }).getByText('role web').waitFor();
+  });
+
+  job(stage, 'silences a machine', 3, async (hands) => {
+    const host = `new-${hands.way}`;
+    await openMachine(hands, host);
+    await hands.use(button('Silence'));
+    await hands.use(dialog().locator('[type="submit"]'));
+    await until(async () => {
+      const { silences } = (await hub.api('viewer', 'GET', 'silences')).body;
+      return silences.some((one) => one.host === host && one.resource === undefined);
+    });
+  });
+
+  job(stage, 'pauses a machine', 3, async (hands) => {
+    const host = `new-${hands.way}`;
+    await openMachine(hands, host);
+    await hands.use(button('Pause'));
+    await button('Resume').waitFor();
+    await stage.page.getByText('This machine is paused').waitFor();
+    await looksRight(hands, 'paused');
+    await hub.open('link', FLEET);
+    await row(host).getByText('Paused').waitFor();
+    assert.equal(await row(host).getAttribute('data-level'), 'UNKNOWN');
+  });
+
+  job(stage, 'renames a machine with its settings', 3, async (hands) => {
+    const [former, host] = [`new-${hands.way}`, `shop-${hands.way}`];
+    await openMachine(hands, former, 'admin');
+    stage.expect(/status of 404/);
+    await hands.use(button('Rename'));
+    await hands.type(dialog().getByRole('textbox', { name: 'New name' }), host);
+    await hands.use(button('Get the line'));
+    const script = await fetchInstaller(await line(), former);
+    await trackers.get(hands.way).stop();
+    stage.keep(await install(hub, script));
+    await dialog().getByText(`${host} is live`).waitFor();
+    await until(async () => (await pageOf('hosts')).host[host] !== undefined);
+    await stage.page.keyboard.press('Escape');
+    await stage.page.getByRole('heading', { name: host, exact: true }).waitFor();
+    await stage.page.getByText('This machine is paused').waitFor();
+    await stage.page.getByRole('note').getByText('Ada').waitFor();
+    assert.equal((await pageOf('hosts')).host[former], undefined);
+  });
+
+  job(stage, 'resumes a machine', 3, async (hands) => {
+    const host = `shop-${hands.way}`;
+    await openMachine(hands, host);
+    await hands.use(button('Resume'));
+    await button('Pause').waitFor();
+    assert.equal((await pageOf('rules')).host?.[host]?.paused, undefined);
+  });
+
+  it('refuses and offers nothing to those who may not', async () => {
+    for (const role of ['operator', 'viewer', 'link']) {
+      for (const [method, path, body] of [
+        ['GET', 'machines'],
+        ['GET', 'machines/changes'],
+        ['POST', 'machines/offers', {}],
+        ['DELETE', 'machines/offers/1'],
+        ['POST', 'machines/removals', { host: 'shop-mouse' }],
+        ['POST', 'machines/changes/3/undo'],
+      ]) {
+        assert.equal((await hub.api(role, method, path, body)).status, 403, `${role} ${path}`);
+      }
+      await hub.open(role, FLEET);
+      await row('shop-mouse').waitFor();
+      assert.equal(await button('Add a machine').count(), 0);
+      await row('shop-mouse').getByRole('link', { name: 'shop-mouse' }).click();
+      await stage.page.getByRole('note').waitFor();
+      const offered = stage.page.getByRole('group', { name: /^Change/ }).getByRole('button');
+      if (role === 'operator') {
+        await button('Pause').waitFor();
+        assert.deepEqual(await offered.allTextContents(), ['Silence', 'Pause', 'Labels and note']);
+        continue;
+      }
+      assert.equal(await offered.count(), 0);
+      const refused = [
+        await hub.change(role, 'rules', ['host', 'own', 'paused'], true),
+        await hub.change(role, 'hosts', ['host', 'own', 'note'], 'mine'),
+        await hub.api(role, 'POST', 'silences', { host: 'own', for_ms: 60_000 }),
+      ];
+      assert.deepEqual(
+        refused.map(({ status }) => status),
+        [403, 403, 403],
+      );
+    }
+  });
+
+  it('shows no line for other values, keeps one that waits, and cancels it', async () => {
+    const { page } = stage;
+    stage.expect(/status of 400/);
+    await hub.open('admin', '#/settings?tab=machines&show=new');
+    const first = await line();
+    await dialog().getByText('More', { exact: true }).click();
+    await dialog().getByLabel('Address of this hub').fill('hub:5670');
+    assert.equal(await dialog().locator('code').count(), 0);
+    await button('Get the line').click();
+    await dialog().getByRole('alert').getByText('without a port').waitFor();
+    await dialog().getByLabel('Address of this hub').fill('localhost');
+    await dialog().getByLabel('Name of the machine').fill('shop-mouse');
+    await button('Get the line').click();
+    await dialog().getByRole('alert').getByText('would lose its login').waitFor();
+    await dialog().getByLabel('Replace the machine').check();
+    await button('Get the line').click();
+    assert.match(await line(), /https:\/\/localhost:/);
+    await assert.rejects(fetchInstaller(first, 'late'));
+    await button('Close').click();
+    const waiting = page.getByRole('region', { name: 'Line for shop-mouse, made by ada' });
+    assert.match(await line(waiting), /https:\/\/localhost:/);
+    await looksRight({ way: 'mouse' }, 'list');
+    await looksRight({ way: 'keyboard' }, 'list');
+    await button('Cancel this line').click();
+    await waiting.getByText('The line was cancelled').waitFor();
+  });
+
+  job(stage, 'removes a machine with its settings', 3, async (hands) => {
+    const host = `shop-${hands.way}`;
+    await openMachine(hands, host, 'admin');
+    stage.expect(/status of 404/);
+    await hands.use(button('Remove'));
+    await dialog().getByText('Its login ends').waitFor();
+    await looksRight(hands, 'remove');
+    await hands.use(button('Remove', dialog()));
+    await dialog().getByText('uninstall-tracker').waitFor();
+    assert.equal((await pageOf('hosts')).host?.[host], undefined);
+    await until(async () => (await hub.api('viewer', 'GET', `hosts/${host}`)).status === 404);
+    const [newest] = (await hub.api('admin', 'GET', 'machines/changes')).body.changes;
+    assert.deepEqual([newest.by, newest.host, newest.can_undo], ['ada', host, false]);
+    await stage.page.keyboard.press('Escape');
+    await until(() => !stage.page.url().includes(host));
+  });
+
+  it('gives no line over a connection that others could read', async () => {
+    const token = await hub.user('token', 'script', '--role', 'admin');
+    const send = async (method, path, headers) => {
+      const answer = await fetch(`${hub.url}api/v1/${path}`, {
+        method,
+        headers: { authorization: `Bearer ${token}`, ...headers },
+        body: method === 'POST' ? '{"host": "web", "replace": true}' : undefined,
+      });
+      return { status: answer.status, body: await answer.json() };
+    };
+    const plain = { 'x-forwarded-proto': 'http' };
+    assert.equal((await send('POST', 'machines/offers', plain)).status, 403);
+    assert.equal((await send('POST', 'machines/offers')).status, 201);
+    await until(async () => (await send('GET', 'machines')).body.offer.lines !== undefined);
+    assert.equal((await send('GET', 'machines', plain)).body.offer.lines, undefined);
+  });
+
+  it('offers the commands where nothing serves the page', async () => {
+    await serving.stop();
+    await hub.open('admin', '#/settings?tab=machines&show=new');
+    await dialog().getByText('“resources hub serve” does not run').waitFor();
+    assert.equal(await line(), 'sudo resources host add');
+    await button('Close').click();
+    await button('Remove', stage.page.getByRole('group', { name: 'Change own' })).click();
+    await dialog().getByText('comes back with its next sample').waitFor();
+    assert.equal(await line(), 'sudo resources host remove own');
+  });
+});

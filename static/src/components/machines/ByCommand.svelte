@@ -1,0 +1,54 @@
+<!-- The command that adds or renames a machine, where the page cannot. -->
+<script lang="ts">
+  import { connection } from '../../lib/connection.svelte';
+  import { MAX_HOST_BYTES } from '../../lib/generated/constants';
+  import { readHostName } from '../../lib/host-name';
+  import { hostCommand } from '../../lib/machines/commands';
+  import { link } from '../../lib/route.svelte';
+  import { visitor } from '../../lib/visitor.svelte';
+  import { BY_COMMAND, OFFER, WRONG_NAME } from '../../lib/words/machines';
+  import { ADD_HOST } from '../../lib/words/page';
+  import { SETTINGS } from '../../lib/words/settings';
+  import Command from '../Command.svelte';
+  import Field from '../settings/Field.svelte';
+
+  /** `why` says why the page cannot. */
+  const { former, why }: { former: string | undefined; why: string } = $props();
+
+  let typed = $state('');
+  const name = $derived(readHostName(typed));
+  const isWrong = $derived(name === undefined && typed.trim() !== '');
+  const command = $derived(
+    former === undefined
+      ? hostCommand('add', ...(name === undefined ? [] : [name]))
+      : hostCommand('rename', former, name ?? 'NEW'),
+  );
+  const hasHub = $derived(connection.addHostCommand !== '');
+</script>
+
+<Field
+  label={former === undefined ? BY_COMMAND.name : OFFER.newName}
+  maxlength={MAX_HOST_BYTES}
+  bind:value={typed}
+  onkeydown={(event) => {
+    // It would close the dialog.
+    if (event.key === 'Enter') event.preventDefault();
+  }}
+  {@attach (field: HTMLElement) => {
+    field.focus();
+  }}
+/>
+{#if isWrong}<p class="form-problem" role="alert">{WRONG_NAME}</p>{/if}
+<p class="form-note">
+  {hasHub || former !== undefined ? ADD_HOST.run : BY_COMMAND.withoutHub}
+</p>
+<Command {command} />
+<p class="form-note">
+  {former === undefined ? ADD_HOST.next : `${BY_COMMAND.nextOfRename} ${BY_COMMAND.ownName}`}
+</p>
+<p class="settings-notice">
+  {why}
+  {#if visitor.isOpen && !visitor.may('admin')}
+    <a href={link('settings', { tab: 'people' })}>{SETTINGS.makeAdmin}</a>
+  {/if}
+</p>

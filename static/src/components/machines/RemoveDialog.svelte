@@ -1,0 +1,75 @@
+<!-- Asks before a machine is removed, and says what is left to do on it. -->
+<script lang="ts">
+  import type { RemovedMachine } from '../../lib/generated/RemovedMachine';
+  import { hostCommand } from '../../lib/machines/commands';
+  import { connection } from '../../lib/connection.svelte';
+  import { machines } from '../../lib/machines/machines.svelte';
+  import { link, route } from '../../lib/route.svelte';
+  import { Form } from '../../lib/settings/form.svelte';
+  import { PARTS } from '../../lib/settings/part.svelte';
+  import { REMOVE } from '../../lib/words/machines';
+  import Command from '../Command.svelte';
+  import FormDialog from '../settings/FormDialog.svelte';
+
+  const { host, closed }: { host: string; closed: () => void } = $props();
+
+  const form = new Form();
+  let removed: RemovedMachine | undefined = $state.raw();
+  let wasCluster = $state(false);
+
+  void machines.load();
+
+  const isServed = $derived(machines.state?.is_served);
+  const login = $derived(machines.login(host));
+  const aboutLogin = $derived.by(() => {
+    if (isServed !== true) return isServed === false ? REMOVE.notServed : '';
+    if (login) return login.is_cluster ? REMOVE.cluster : REMOVE.login;
+    return machines.isHub(host) ? REMOVE.hub : REMOVE.noLogin;
+  });
+
+  async function submit() {
+    wasCluster = login?.is_cluster === true;
+    removed = await machines.remove(host);
+    for (const part of [PARTS.rules, PARTS.hosts]) void part.load();
+    return false;
+  }
+
+  function leave() {
+    if (removed && route.host === host) location.replace(link('table'));
+    closed();
+  }
+
+  /** Enter must not remove a machine by accident. */
+  function focusLast(inside: HTMLElement) {
+    requestAnimationFrame(() => {
+      inside.closest('form')?.querySelector<HTMLElement>('.form-buttons > :last-child')?.focus();
+    });
+  }
+</script>
+
+<FormDialog
+  heading={REMOVE.heading(host)}
+  submit={removed ? undefined : submit}
+  submitLabel={form.isBusy ? REMOVE.busy : REMOVE.submit}
+  isDangerous
+  {form}
+  closed={leave}
+>
+  {#if removed}
+    <p role="alert" {@attach focusLast}>{REMOVE.done(host)}</p>
+    {#if removed.has_lost_login && !wasCluster}
+      <p class="form-note">{REMOVE.uninstall}</p>
+      <Command command={REMOVE.uninstaller} />
+    {/if}
+    {#if removed.settings_problem}
+      <p class="form-problem">{REMOVE.left} {removed.settings_problem}.</p>
+    {/if}
+  {:else}
+    <p {@attach focusLast}>{REMOVE.what}</p>
+    {#if aboutLogin}<p class={login ? 'form-note' : 'settings-notice'}>{aboutLogin}</p>{/if}
+  {/if}
+  {#if isServed === false && connection.addHostCommand !== ''}
+    <p class="form-note">{REMOVE.byCommand}</p>
+    <Command command={hostCommand('remove', host)} />
+  {/if}
+</FormDialog>

@@ -1,0 +1,13 @@
+// Generated from the code by `make reference`; do not edit.
+/**
+ * A machine that has a login at the broker.
+ */
+export type MachineLogin = { 
+/**
+ * Its name.
+ */
+host: string, 
+/**
+ * Whether it is a cluster, whose nodes `HOST.NODE` share the login.
+ */
+is_cluster: boolean, };

@@ -1,0 +1,33 @@
+// Generated from the code by `make reference`; do not edit.
+import type { MachineLogin } from "./MachineLogin";
+import type { Offer } from "./Offer";
+
+/**
+ * `GET /api/v1/machines`: the machines with a login, and the line for a new one.
+ */
+export type Machines = { 
+/**
+ * Changes with each step of an offer, and with each removal.
+ */
+revision: number, 
+/**
+ * Whether `resources hub serve` takes the requests of this server. Without it there are no
+ * offers, and the logins are unknown.
+ */
+is_served: boolean, 
+/**
+ * Whether machines can send through the relay of this server.
+ */
+has_relay: boolean, 
+/**
+ * What the hub calls itself; absent with Docker Compose.
+ */
+hub?: string, 
+/**
+ * The machines that were added to the hub, by name.
+ */
+logins: Array<MachineLogin>, 
+/**
+ * The newest offer, also after its end.
+ */
+offer?: Offer, };

@@ -1,0 +1,41 @@
+// Generated from the code by `make reference`; do not edit.
+import type { HostName } from "./HostName";
+
+/**
+ * `POST /api/v1/machines/offers`: asks for the line that adds or renames a machine.
+ */
+export type NewOffer = { 
+/**
+ * The name of the machine; by default what it calls itself.
+ */
+host?: HostName, 
+/**
+ * Renames the machine that has this name now to `host`.
+ */
+former_host?: HostName, 
+/**
+ * The name or address by which the machine reaches the hub, without a port. By default the one
+ * that the hub knows, else the one in this request, else that of the last added machine.
+ */
+address?: string, 
+/**
+ * Whether the machine sends through the relay. By default it does if the relay is on and this
+ * request came over HTTPS, by another name than `localhost`.
+ */
+relay?: boolean, 
+/**
+ * Also installs the checker.
+ */
+checker?: boolean, 
+/**
+ * Declines the inspector, which runs as root.
+ */
+no_inspector?: boolean, 
+/**
+ * Takes a name that is in use: this is the machine that sends under it, or replaces it.
+ */
+replace?: boolean, 
+/**
+ * Finishes a rename after which the machine sends under its new name already. There is no line.
+ */
+merge?: boolean, };

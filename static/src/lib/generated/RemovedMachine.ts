@@ -1,0 +1,13 @@
+// Generated from the code by `make reference`; do not edit.
+/**
+ * What a removal did, besides deleting history and alerts.
+ */
+export type RemovedMachine = { 
+/**
+ * Whether it had a login, which has ended now. If not, it comes back unless its tracker is stopped.
+ */
+has_lost_login: boolean, 
+/**
+ * Why some of what the page had set for it is still there.
+ */
+settings_problem?: string, };
