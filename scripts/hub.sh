@@ -98,8 +98,10 @@ reports() {
   grep -qE -- "$1" <<<"$report"
 }
 
-# warnings MACHINE
-warnings() { on "$1" journalctl --quiet --priority warning --unit 'resources-*'; }
+# warnings MACHINE: all but the code for the first admin, which each new hub logs.
+warnings() {
+  on "$1" journalctl --quiet --priority warning --unit 'resources-*' | sed '/add the first admin/d'
+}
 
 # reaches MACHINE PORT: whether the hub accepts connections of that machine.
 reaches() { on "$1" timeout 5 bash -c "exec 3<>/dev/tcp/$hub_name/$2" 2>/dev/null; }
