@@ -65,7 +65,7 @@ x-service: &service
 
 # Each volume settings-… has one kind of the settings that are made on the page: docs/settings.md. Only the
 # web server and the service that applies them mount it, and this group owns it.
-x-settings-group: &page-group ["10004"]
+x-settings-group: &settings-group ["10004"]
 
 services:
   rabbitmq:

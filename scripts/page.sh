@@ -62,7 +62,7 @@ check_settings() {
   now=$(date +%s%3N)
   wait_for 120 shows settings '.present | length == 5'
   wait_for 180 shows hosts "any(.hosts[]; .host == \"$1\" and .timestamp_ms > $now)"
-  wait_for 90 shows "hosts/$1" 'any(.. | .labels?; .role? == "web")'
+  wait_for 90 shows "hosts/$1" '.labels.role == "web"'
   wait_for 60 shows "alerts?host=$1&resource=memory" '.alerts | length == 1'
   wait_for 60 shows checks 'any(.checks[]; .name == "phone")'
   wait_for 60 browser -fsS "$page/status/"
