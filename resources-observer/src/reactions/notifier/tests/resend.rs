@@ -208,6 +208,19 @@ fn a_target_that_keeps_failing_is_an_alert_through_the_others_until_it_works() {
 }
 
 #[test]
+fn a_route_of_the_page_does_not_take_the_alert_about_a_failure_from_the_operator() {
+    let of_page = hook("page").replace("[[route]]", "of_page = true\n[[route]]");
+    let mut stage =
+        Stage::new(&(of_page + &hook("phone") + &reaction("ops", "webhook", "host=web")));
+    stage.refused = vec!["phone"];
+    stage.raise("a");
+    let calls = stage.calls();
+    for expected in ["page notification:phone (400)", "ops notification:phone (400)"] {
+        assert!(calls.iter().any(|call| call == expected), "{calls:?}");
+    }
+}
+
+#[test]
 fn deleting_a_failing_reaction_clears_its_alert() {
     let mut stage = Stage::new(&(hook("chat") + &hook("phone")));
     stage.refused = vec!["phone"];
