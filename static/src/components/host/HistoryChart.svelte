@@ -172,6 +172,8 @@
     });
   });
 
+  $effect(() => (loader.isLoading ? navigation.noteLoading() : undefined));
+
   $effect(() => {
     if (hasHistory && loader.answer === undefined) return;
     // With its alert, the time in which a host was offline stays in sight.

@@ -127,6 +127,7 @@ export class HostLine {
     $effect(() => {
       this.timeline.follow(this.#shared.figure.id);
     });
+    $effect(() => (this.loader.isLoading ? this.#shared.navigation.noteLoading() : undefined));
     $effect(() => {
       const { navigation, hasHistory } = this.#shared;
       if (!hasHistory || this.loader.answer) navigation.noteFirst(firstTimeMs(this.data));

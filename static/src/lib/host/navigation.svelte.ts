@@ -1,6 +1,5 @@
 /** The range and the pinned moment of charts, which are in the address, and the ways to change them. */
 
-import { untrack } from 'svelte';
 import { route } from '../route.svelte';
 import * as ranges from './range';
 import type { Span, TimeRange } from './range';
@@ -20,6 +19,8 @@ export class Navigation {
   #pinnedInChartMs: number | undefined = $state();
   /** The earliest time at which a chart has something to show. */
   #firstMs = $state(Infinity);
+  #notedMs = Infinity;
+  #loading = 0;
 
   /** `hostNowMs` returns the current time by the host's clock, and is reactive. */
   constructor(hostNowMs: () => number) {
@@ -81,10 +82,21 @@ export class Navigation {
 
   /** A chart reports its first sample or alert, once it has loaded its history. */
   noteFirst(atMs: number): void {
-    this.#firstMs = Math.min(
-      untrack(() => this.#firstMs),
-      atMs,
-    );
+    this.#notedMs = Math.min(this.#notedMs, atMs);
+    // A young metric of an old host may be loaded first, and must not shorten the range for a moment.
+    if (this.#loading === 0) this.#firstMs = this.#notedMs;
+  }
+
+  /** A chart is loading until it calls the returned function. */
+  noteLoading(): () => void {
+    this.#loading += 1;
+    return () => {
+      this.#loading -= 1;
+      // Its own report follows in the same update.
+      queueMicrotask(() => {
+        this.noteFirst(Infinity);
+      });
+    };
   }
 
   /** By the host's clock. */
