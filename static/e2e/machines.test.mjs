@@ -15,7 +15,8 @@ describe('machines', () => {
   let serving;
   const hub = useHub(stage, async (hub) => {
     brokerUrl = await startNats(stage, hub);
-    const args = ['--host', 'own', '--add-host-command', 'sudo resources host add'];
+    const command = ['--add-host-command', 'sudo resources host add'];
+    const args = ['--host', 'own', '--state', 'memory', ...command];
     return { brokerUrl, rules: hub.file('rules.toml', ''), args };
   });
   before(async () => {

@@ -55,7 +55,7 @@ export async function request(
   fetch: Fetch,
   timeoutMs = TIMEOUT_MS,
 ): Promise<unknown> {
-  const { text, status } = await answerTo(address, options, TIMEOUT_MS, fetch);
+  const { text, status } = await answerTo(address, options, timeoutMs, fetch);
   const body = parsed(text);
   // The login page of a proxy is no answer of the server.
   if (body !== undefined || text === '') return body;

@@ -30,7 +30,7 @@
   label={former === undefined ? BY_COMMAND.name : OFFER.newName}
   maxlength={MAX_HOST_BYTES}
   bind:value={typed}
-  onkeydown={(event) => {
+  onkeydown={(event: KeyboardEvent) => {
     // It would close the dialog.
     if (event.key === 'Enter') event.preventDefault();
   }}
