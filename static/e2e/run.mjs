@@ -49,14 +49,13 @@ const names = [...new Set([...LONGEST, ...all])].filter(
 
 const files = names.map((name) => fileURLToPath(new URL(name + SUFFIX, import.meta.url)));
 
-/** Broker and fleet are costly, so they start only for files that ask `shared.mjs` for them. */
-const isUsed = (address) =>
-  files.some((file) => readFileSync(file, 'utf8').includes(`${address}(`));
+/** Broker and fleet are costly, so they start only for files that use them. */
+const isUsed = (sign) => files.some((file) => sign.test(readFileSync(file, 'utf8')));
 
 const [browser, broker, fleet] = await Promise.all([
   startBrowserServer(),
-  isUsed('brokerUrl') ? Broker.start({ virtualHosts: names }) : undefined,
-  isUsed('fleetAddress') ? startAll({ hosts: SIMULATED, args: FLEET_ARGS }) : undefined,
+  isUsed(/brokerUrl\(|observer\.mjs/) ? Broker.start({ virtualHosts: names }) : undefined,
+  isUsed(/fleetAddress\(/) ? startAll({ hosts: SIMULATED, args: FLEET_ARGS }) : undefined,
 ]);
 share({ browser: browser.wsEndpoint(), broker: broker?.origin, fleet: fleet?.url });
 
