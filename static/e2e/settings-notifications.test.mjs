@@ -96,7 +96,7 @@ describe('notifications in the settings', () => {
     await hands.choose(field('Send to'), 'Gotify');
     await hands.type(field('Address of the server'), `${phone}/${hands.way}`);
     await hands.type(field('Token of the application'), 'secret-token');
-    await hands.use(control('radio', 'Only machines that are down'));
+    await hands.use(control('radio', 'Machines that are down'));
     await hands.use(button('Test'));
     await shows('Test sent');
     assert.equal(callsOf(`/${hands.way}/message`)[0].headers['x-gotify-key'], 'secret-token');
@@ -150,7 +150,7 @@ describe('notifications in the settings', () => {
 
   it('has a form that reaches each service', async () => {
     await hub.open('admin', `${SETTINGS}&show=new`);
-    await stage.page.getByText('More', { exact: true }).last().click();
+    await stage.page.getByRole('dialog').getByText('More', { exact: true }).click();
     for (const { type, name, fields } of SERVICES.filter((one) => one.type !== 'email')) {
       await field('Send to').selectOption({ label: name });
       for (const { key, label, example, optional } of fields) {

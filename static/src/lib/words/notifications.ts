@@ -34,7 +34,7 @@ export const SCOPE = {
   choices: {
     all: 'Every alert',
     high: 'Only HIGH usage',
-    down: 'Only machines that are down',
+    down: 'Machines that are down',
     hosts: 'Chosen machines',
     label: 'Machines with a label',
     filter: 'My own filter',
