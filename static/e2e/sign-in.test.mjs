@@ -132,9 +132,9 @@ describe('signing in', () => {
       row.flatMap((isDark, x) => (isDark ? [`${x} ${y}`] : [])),
     );
     assert.deepEqual(drawn.match(/\d+ \d+/g), squares);
+    if (isByMouse) await looksRight('second-factor');
     await hands.type(dialog.getByLabel('Code from the app'), codeOf(key));
     await hands.type(dialog.getByLabel('Your password'), PASSWORD);
-    if (isByMouse) await looksRight('second-factor');
     await hands.use(button('Turn on'));
     await dialog.getByRole('heading', { name: 'Save your recovery codes' }).waitFor();
     assert.match(await dialog.locator('code').textContent(), /^([a-z2-7-]{19}\n?){10}$/);
