@@ -125,10 +125,10 @@ describe('downloads', () => {
   it('saves what the pages of a list, a check and a moment show', async () => {
     await hub.open('viewer');
     for (const [hash, what, expected] of [
-      [`hosts/web-1?tab=lists`, 'Backup', `web-1,backup,${AS_TEXT},ok,`],
-      [`hosts/web-1?tab=lists&item=backup:${FORMULA}`, '=1+1: Size', ',7.0,'],
+      ['hosts/web-1?tab=lists', 'Backup', `web-1,backup,${AS_TEXT},ok,`],
+      [`hosts/web-1?tab=lists&item=backup:${encodeURIComponent(FORMULA)}`, 'Size', ',7.0,'],
       [`hosts/web-1?at=${sampledMs}`, 'these processes', `${sampledMs},`],
-      ['checks/shop', 'Response time', ',42.0,'],
+      ['checks/shop', 'By place', ',42.0,'],
       ['checks/shop', 'these places', 'shop,up,'],
     ]) {
       await stage.page.goto(`${hub.url}#/${hash}`);

@@ -116,7 +116,7 @@
       <CsvButton
         what={figure.name}
         file={() => ({
-          name: figure.name,
+          name: figure.id,
           requests: lines.flatMap((line) => line.exportRequests()),
         })}
       />
