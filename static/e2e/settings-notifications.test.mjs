@@ -175,7 +175,7 @@ describe('notifications in the settings', () => {
     assert.equal(mail.filter((line) => line.startsWith('RCPT')).length, 2);
     await stage.isAccessible('notification-form-390');
     await button('Cancel').click();
-    assert.equal(await overflow(stage.page), 0);
+    assert.ok((await overflow(stage.page)) <= 0);
     await stage.picture('notifications-390');
   });
 

@@ -67,7 +67,7 @@
     placeholder={example}
     list="{id}-known"
     required
-    bind:value={() => text, (value) => (scope = { kind, text: value })}
+    bind:value={() => text, (value: string) => (scope = { kind, text: value })}
   />
   <datalist id="{id}-known">
     {#each suggestions as value (value)}<option {value}></option>{/each}

@@ -39,7 +39,7 @@
     {#snippet children(attributes)}
       <select {...attributes} bind:value={text, type}>
         {#each new Set(['', ...choices, stored]) as choice (choice)}
-          <option value={choice}>{choice || WORDS.usual}</option>
+          <option value={choice}>{choice === '' ? WORDS.usual : choice}</option>
         {/each}
       </select>
     {/snippet}

@@ -22,7 +22,7 @@
 
   const notifications = $derived(part.state ? notificationsOf(part.state) : []);
   const mayEdit = $derived(part.state !== undefined && !part.isLocked);
-  const pageUrl = $derived(part.state?.page['page_url']);
+  const pageUrl = $derived(part.state?.page.page_url);
   /** The first admin may have come through a tunnel, or before the hub had its name. */
   const otherAddress = $derived(
     isHidden(pageUrl) && pageUrl.hint !== here.origin ? pageUrl.hint : undefined,

@@ -50,8 +50,8 @@ export function notificationsOf({ own, page }: Tables): Notification[] {
   const of = (source: Notification['source'], file: Table) =>
     Object.keys(tableAt(file, ['reaction'])).map((name) => {
       const table = tableAt(file, ['reaction', name]);
-      const filters = routesTo(file, name).map((route) => textOf(route['where']));
-      return { name, source, table, filters, service: serviceOf(textOf(table['type'])) };
+      const filters = routesTo(file, name).map((route) => textOf(route.where));
+      return { name, source, table, filters, service: serviceOf(textOf(table.type)) };
     });
   return [...of('page', page), ...of('file', own)];
 }
@@ -122,7 +122,7 @@ export function editsOf(
     const route = { ...routesTo(tables.page, name)[0], to: [name], where: filter || undefined };
     edits.push({ path: ['route'], value: [...routesWithout(tables.page, name), route] });
   }
-  if ((tables.page['page_url'] ?? tables.own['page_url']) === undefined) {
+  if ((tables.page.page_url ?? tables.own.page_url) === undefined) {
     edits.push({ path: ['page_url'], value: pageUrl });
   }
   return edits;
