@@ -34,7 +34,7 @@ describe('limits and levels', () => {
   const hub = useHub(stage, (it) => ({
     brokerUrl: url,
     rules: it.file('rules.toml', RULES),
-    args: ['--host', 'hub'],
+    args: ['--host', 'hub', '--state', 'memory'],
   }));
 
   const get = async (path) => (await hub.api('viewer', 'GET', path)).body;
@@ -48,16 +48,35 @@ describe('limits and levels', () => {
   const button = (name, within = stage.page) => within.getByRole('button', { name });
   const shows = (within, text) => within.getByText(text).waitFor();
 
+  /** The table is one stop of the keyboard, in which arrows move the focus. */
+  async function openHost(hands, host) {
+    if (hands.way === 'mouse') return hands.use(row(host).getByRole('link', { name: host }));
+    const table = stage.page.getByRole('grid');
+    await row(host).waitFor();
+    await until(async () => {
+      await table.press('ArrowDown');
+      return (await row(host).getAttribute('aria-selected')) === 'true';
+    });
+    return hands.use(table);
+  }
+
   before(async () => {
-    const publisher = stage.keep(await Publisher.connect(url));
+    const publisher = await Publisher.connect(url);
     const startMs = Math.floor(Date.now() / 60_000) * 60_000 - 60 * 60_000;
     const past = (cpu_percentage, minute) =>
       measureOf('web-1', { cpu_percentage, timestamp_ms: startMs + minute * 60_000 });
     await publisher.measures(PAST.map((cpu, minute) => ['web-1', past(cpu, minute)]));
     const sample = () =>
       publisher.measures(Object.entries(HOSTS).map(([host, own]) => [host, measureOf(host, own)]));
-    const timer = setInterval(sample, 500);
-    stage.keep({ stop: () => clearInterval(timer) });
+    let sent = sample();
+    const timer = setInterval(() => (sent = sent.then(sample)), 500);
+    stage.keep({
+      async stop() {
+        clearInterval(timer);
+        await sent;
+        await publisher.stop();
+      },
+    });
     await until(async () =>
       (await get('alerts')).alerts.some(({ resource }) => resource === 'load'),
     );
@@ -74,14 +93,17 @@ describe('limits and levels', () => {
 
   job(stage, 'changes a limit for a label from its chart', 4, async (hands) => {
     await hub.open('operator');
-    await hands.use(row('web-1').getByRole('link', { name: 'web-1' }));
+    await openHost(hands, 'web-1');
     await hands.use(button(/^Change limit/, chart('cpu')));
     await shows(form(), /alert from 99% for 5m.*from rules.toml/);
-    await shows(form(), 'Would not have fired in the last week.');
+    await shows(form(), /Would not have fired in .* of history/);
     await hands.use(form().getByRole('radio', { name: 'role=web' }));
     await hands.type(form().getByLabel('Alert from'), '90');
-    await shows(form(), /Would have fired 2 times in the last week/);
-    await shows(form(), /from only .* of history on 1 host\. Without 1 host with a narrower/);
+    await shows(form(), /Would have fired 2 times/);
+    await shows(
+      form(),
+      /of the last week has values, on 1 host\..* Without 1 host with a narrower/,
+    );
     await shows(form().locator('[data-narrower]'), /CPU, web-2: alert from 98%/);
     await hands.use(button('Save', form()));
     const savedMs = Date.now();
@@ -97,6 +119,7 @@ describe('limits and levels', () => {
     await hub.open('operator');
     await hands.use(stage.page.getByRole('link', { name: /^Alerts/ }));
     const alert = stage.page.locator('[data-alert]', { hasText: 'db-1' }).last();
+    await stage.picture('limits-alert');
     await hands.use(button(/^Limit/, alert));
     await hands.use(form().getByRole('radio', { name: 'all hosts' }));
     await hands.type(form().getByLabel('Alert from'), '4');
@@ -111,15 +134,16 @@ describe('limits and levels', () => {
     await row('db-1').and(stage.page.locator('[data-level="HIGH"]')).waitFor();
     await hub.open('viewer', '#/wall');
     await stage.page.locator('[data-host="db-1"][data-state="HIGH"]').waitFor();
-    await hub.open('viewer', '#/host/db-1');
+    await hub.open('viewer', '#/hosts/db-1');
     await stage.page.locator('[data-gauge="load"][data-level="HIGH"]').waitFor();
+    await stage.picture('limits-gauge', { fullPage: true });
     await hub.change('operator', 'rules', ['host', 'db-1', 'load'], { enabled: false });
     await stage.page.locator('[data-gauge="load"]:not([data-level])').waitFor();
   });
 
   it('explains a red host without an alert, and moves the colour with the limit', async () => {
     const { page } = stage;
-    await hub.open('operator', '#/host/web-1');
+    await hub.open('operator', '#/hosts/web-1');
     await shows(chart('cpu'), 'Red already from 75%, without an alert');
     // Swap is far below memory, so a line across would seem to be that of memory.
     assert.deepEqual(await chart('memory').locator('.mark').allTextContents(), [
@@ -147,6 +171,7 @@ describe('limits and levels', () => {
     await hub.open('operator', '#/settings?tab=limits');
     await shows(item('Memory, all hosts: alert from 90% for 2m'), 'default');
 
+    await stage.picture('limits-settings-top');
     await button('Add a limit').click();
     await form().getByLabel('Metric').fill('disk_free:/var');
     await form().getByLabel('For', { exact: true }).fill('db-1');
@@ -179,7 +204,7 @@ describe('limits and levels', () => {
     await form().getByLabel('Red from').fill('95');
     await button('Save', form()).click();
     await item('Disk /var, all hosts: amber from 80%, red from 95%').waitFor();
-    assert.equal(await overflow(page), 0);
+    assert.ok((await overflow(page)) <= 0);
     await stage.isAccessible('limits-settings-narrow');
     await button('Remove: Disk /var, all hosts').click();
     await item('Disk /var').waitFor({ state: 'detached' });
@@ -190,7 +215,7 @@ describe('limits and levels', () => {
       const limit = await hub.change(role, 'rules', ['default', 'cpu'], { raise: 50 });
       const level = await hub.change(role, 'levels', ['default', 'cpu'], { medium: 1, high: 2 });
       assert.deepEqual([limit.status, level.status], [403, 403]);
-      await hub.open(role, '#/host/db-1');
+      await hub.open(role, '#/hosts/db-1');
       await shows(chart('cpu'), 'Alert from 99%');
       assert.equal(await button(/limit/i).count(), 0);
       await hub.open(role, '#/settings?tab=limits');

@@ -81,6 +81,11 @@
     return canMove && high !== undefined && high <= 100 && high !== levels.high ? high : undefined;
   });
 
+  function type(key: keyof Draft, text: string) {
+    typed = { ...typed, [key]: text };
+    form.error = undefined;
+  }
+
   async function submit() {
     if (metric === '') throw refusal(['metric'], LIMIT.noMetric);
     if (!hasLimit) throw refusal([...path, 'raise'], LIMIT.noLimit);
@@ -108,7 +113,12 @@
     hint={key === 'raise' ? words.unitHint(unit) : undefined}
     placeholder={key.startsWith('clear') && !isTime ? LIMIT.automatic : undefined}
     autofocus={key === 'raise' && metrics.length > 0}
-    bind:value={() => draft[key], (text: string) => (typed = { ...typed, [key]: text })}
+    bind:value={
+      () => draft[key],
+      (text: string) => {
+        type(key, text);
+      }
+    }
   />
 {/snippet}
 

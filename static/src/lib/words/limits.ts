@@ -154,6 +154,9 @@ export const REPLAY = {
   failed: (sentence: string) => `No count for the last week. ${sentence}`,
 } as const;
 
+const isWholeWeek = ({ covered_ms, from_ms, to_ms }: LimitReplay) =>
+  covered_ms > 0.98 * (to_ms - from_ms);
+
 /** The count, or why there is none. */
 export function replayHeadline(replay: LimitReplay, hasLimit: boolean): string {
   const { alerts, hosts_with_data, misfits, lacks_history, raised_ms } = replay;
@@ -164,9 +167,12 @@ export function replayHeadline(replay: LimitReplay, hasLimit: boolean): string {
     );
   }
   if (!hasLimit) return 'Type a limit to see how often it would have fired.';
+  const time = isWholeWeek(replay)
+    ? 'the last week'
+    : `${format.age(replay.covered_ms)} of history`;
   return alerts === 0
-    ? 'Would not have fired in the last week.'
-    : `Would have fired ${times(alerts)} in the last week, for ${format.age(raised_ms)} in all.`;
+    ? `Would not have fired in ${time}.`
+    : `Would have fired ${times(alerts)} in ${time}, for ${format.age(raised_ms)} in all.`;
 }
 
 /** What the count rests on. `leftOut` hosts have a narrower limit. */
@@ -174,14 +180,14 @@ export function replayDetails(replay: LimitReplay, leftOut: number): string {
   const { hosts_read, hosts_with_data, covered_ms, lowest, highest, unit, brief_peaks } = replay;
   if (hosts_with_data === 0) return '';
   const [most] = replay.most;
-  const isWhole = covered_ms > 0.98 * (replay.to_ms - replay.from_ms);
   return [
     most && hosts_with_data > 1 && `Most often on ${most.host} (${times(most.alerts)}).`,
     lowest !== undefined &&
       highest !== undefined &&
       `Values went from ${format.amount(lowest, unit)} to ${format.amount(highest, unit)}.`,
     brief_peaks > 0 && `It was exceeded ${times(brief_peaks)} too briefly for an alert.`,
-    `Estimated by the minute from ${isWhole ? 'the whole week' : `only ${format.age(covered_ms)}`} of history on ${hosts(hosts_with_data)}.`,
+    `${isWholeWeek(replay) ? 'All' : `Only ${format.age(covered_ms)}`} of the last week has values, on ${hosts(hosts_with_data)}.`,
+    'The count is an estimate by the minute.',
     hosts_read < replay.hosts &&
       `Only ${format.count(hosts_read)} of ${hosts(replay.hosts)} were looked at.`,
     replay.truncated && 'Not all matching metrics were read.',
