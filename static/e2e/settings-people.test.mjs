@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { job } from './actions.mjs';
+import { codeOf } from './authenticator.mjs';
 import { overflow, startAll, until, useStage } from './harness.mjs';
 import { PASSWORD, useHub } from './settings.mjs';
 
@@ -92,6 +93,19 @@ describe('people on the page', () => {
     assert.equal((await account(name)).browsers, 1);
     assert.equal((await signIn(name, 'a third horse')).status, 200);
     if (hands.way === 'mouse') await stage.isAccessible('account');
+  });
+
+  job(stage, 'resets a second factor', 4, async (hands) => {
+    const [name, password] = [`new/${hands.way}`, 'a third horse'];
+    const post = (path, data) => stage.page.request.post(`${hub.url}api/v1/${path}`, { data });
+    await post('session', { name, password });
+    const { key } = await (await post('second-factor/key', {})).json();
+    await post('second-factor', { password, key, code: codeOf(key) });
+    await openPeople(hands);
+    await hands.use(button('Reset second factor', row(name)));
+    await hands.use(button('Reset second factor', dialog()));
+    await saved().waitFor();
+    assert.equal((await (await signIn(name, password)).json()).name, name);
   });
 
   job(stage, 'removes a user', 4, async (hands) => {
@@ -201,7 +215,6 @@ describe('people on the page', () => {
 
     stage.expect(/status of 401/);
     await page.context().clearCookies();
-    await page.evaluate(() => (location.hash = '#/checks'));
     await page.evaluate(() => (location.hash = '#/settings'));
     await until(async () => (await page.context().cookies()).length === 1);
 
@@ -232,6 +245,9 @@ describe('people on the page', () => {
       await form.getByLabel('Code').fill(code());
       await page.keyboard.press('Enter');
       await row('anna').getByText('you').waitFor();
+      const data = { code: code(), name: 'eve', password: PASSWORD };
+      const again = await page.request.post(`${server.url}api/v1/first-admin`, { data });
+      assert.equal(again.status(), 409);
     });
   }
 });

@@ -1,27 +1,16 @@
 /** Signing in at a real OpenID Connect provider, and with a second factor. */
 
 import assert from 'node:assert/strict';
-import { createHmac } from 'node:crypto';
 import { beforeEach, describe, it } from 'node:test';
 import { encode } from 'uqr';
 import { job } from './actions.mjs';
+import { codeOf } from './authenticator.mjs';
 import { overflow, useStage } from './harness.mjs';
 import { CLIENT, startProvider } from './provider.mjs';
 import { freePort } from './proxies.mjs';
 import { PASSWORD, useHub, USERS } from './settings.mjs';
 
 const LABEL = 'Sign in with Example Inc.';
-
-/** What an authenticator app shows for `key`, `ahead` steps after now. */
-function codeOf(key, ahead = 0) {
-  const digits = [...key].map((letter) => 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567'.indexOf(letter));
-  const bits = digits.map((digit) => digit.toString(2).padStart(5, '0')).join('');
-  const bytes = Buffer.from(bits.match(/.{8}/g).map((byte) => parseInt(byte, 2)));
-  const step = Buffer.alloc(8);
-  step.writeBigUInt64BE(BigInt(Math.floor(Date.now() / 30_000) + ahead));
-  const tag = createHmac('sha1', bytes).update(step).digest();
-  return String((tag.readUInt32BE(tag[19] & 0xf) & 0x7fffffff) % 1e6).padStart(6, '0');
-}
 
 describe('signing in', () => {
   const stage = useStage();
