@@ -170,12 +170,12 @@ export class Visitor {
     try {
       this.#login = (await this.#send('POST', '', proof)) as Login;
       this.#signIns += 1;
-      storeChoice(keptLink(), proof['link']);
+      storeChoice(keptLink(), proof.link);
       this.needsCode = false;
       return true;
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
-      const hasEnded = error.status === 401 && proof['link'] === loadChoice(keptLink());
+      const hasEnded = error.status === 401 && proof.link === loadChoice(keptLink());
       if (hasEnded) storeChoice(keptLink(), undefined);
       if (error.status === NEEDS_CODE) this.needsCode = true;
       else this.problem = words.failure(error.status, error.sentence);
