@@ -65,11 +65,13 @@ describe('a new installation', () => {
     const cell = stage.page.locator('[data-host="sim-0001"] [data-cell="memory"]');
     await cell.locator('.total').waitFor();
     const gap = await cell.evaluate((one) => {
-      const [usage, total] = [one.querySelector('b'), one.querySelector('.total')].map((part) => {
-        const range = document.createRange();
-        range.selectNodeContents(part);
-        return range.getBoundingClientRect();
-      });
+      const [usage, total] = [one.querySelector('.figure'), one.querySelector('.total')].map(
+        (part) => {
+          const range = document.createRange();
+          range.selectNodeContents(part);
+          return range.getBoundingClientRect();
+        },
+      );
       return total.left - usage.right;
     });
     assert.ok(gap > 0 && gap < 8, `${gap} px`);

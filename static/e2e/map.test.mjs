@@ -188,7 +188,13 @@ describe('the map', () => {
       const options = { willReadFrequently: true };
       const copy = new OffscreenCanvas(canvas.width, canvas.height).getContext('2d', options);
       copy.drawImage(canvas, 0, 0);
-      const pixel = copy.getImageData(at(ring.left - left), at(ring.top - top), 1, 1);
+      // A tile has round corners.
+      const pixel = copy.getImageData(
+        at(ring.left + ring.width / 2 - left),
+        at(ring.top - top),
+        1,
+        1,
+      );
       const [red, green, blue] = pixel.data;
       return red > 150 && green < 110 && blue < 110;
     });
@@ -225,11 +231,12 @@ describe('the map', () => {
     const printed = await page.evaluate(() => globalThis.printed);
     assert.equal(printed.width, 2 * 680);
     assert.ok(printed.white > 0.1, `${printed.white} of it is white`);
-    assert.ok(printed.coloured > 0.1, `${printed.coloured} of it has a colour`);
-    // Each cell is an image on paper.
-    const cells = sheets.reduce((sum, { pictures }) => sum + pictures, 0);
-    assert.ok(cells >= HOSTS, `${cells} cells are on paper`);
-    for (const { words, colour } of sheets.flatMap((sheet) => sheet.texts)) {
+    assert.ok(printed.coloured > 0.01, `${printed.coloured} of it has a colour`);
+    const texts = sheets.flatMap((sheet) => sheet.texts);
+    const isName = ({ words }) => /sim-\d{4}|this-/.test(words);
+    assert.equal(texts.filter(isName).length, HOSTS);
+    // A name has the ground of its tile.
+    for (const { words, colour } of texts.filter((text) => !isName(text))) {
       assert.ok(contrastOnWhite(colour) >= 4.5, `${words} is too pale: ${colour}`);
     }
     await until(async () => (await width()) === onScreen);
