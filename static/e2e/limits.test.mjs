@@ -110,7 +110,6 @@ describe('limits and levels', () => {
     await shows(chart('cpu'), 'Alert from 90%');
     // Generous, as the machine may be busy; without a new request it takes up to 20 s.
     assert.ok(Date.now() - savedMs < 8_000);
-    console.log('LINE', Date.now() - savedMs);
     await reported('web-2', 'cpu', 98);
     await reported('db-1', 'cpu', 99);
   });
