@@ -54,12 +54,12 @@
     {#if !mayChoose}{@render fixed(chosen, 'page')}{/if}
   </ul>
   {#if mayChoose}<EntriesForm {part} />{/if}
-  <NoteList {part} removed={() => heading?.focus()} />
   {#if isOn && mayChoose}
     <p class="form-note">
       <a href={manualLink('status-page', 'make-it-public')}>{WORDS.manual}</a>
     </p>
   {/if}
+  <NoteList {part} removed={() => heading?.focus()} />
 {/if}
 {#if isPosting}<NoteDialog {part} closed={() => (isPosting = false)} />{/if}
 

@@ -8,7 +8,7 @@ export const STATUS_PAGE = {
   on: 'The status page is public at',
   off: 'The status page is off. It turns on with its first entry.',
   needsAdmin: 'An admin chooses what it shows.',
-  manual: 'Give it an address of its own',
+  manual: 'Give the status page an address of its own',
 } as const;
 
 export const ENTRIES = {
