@@ -40,8 +40,10 @@ class HubMachines {
   /** Returns whether the server answered. With `after` that waits for the next change. */
   async load(after?: number, signal?: AbortSignal): Promise<boolean> {
     const address = apiAddress(after === undefined ? 'machines' : `machines?after=${after}`);
+    // With its cache, a browser sends equal requests one after the other, and the second times out.
+    const options: RequestInit = { signal: signal ?? null, cache: 'no-store' };
     try {
-      const state = (await request(address, { signal: signal ?? null }, fetch)) as Machines;
+      const state = (await request(address, options, fetch)) as Machines;
       // Answers may overtake each other.
       if (!state.is_served || state.revision >= (this.state?.revision ?? 0)) this.state = state;
       this.problem = '';
