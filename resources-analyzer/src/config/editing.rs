@@ -17,6 +17,12 @@ impl Editable for ThresholdArgs {
         if own.get("host").is_some_and(Value::is_array)
             && let Some(groups) = own.remove("host")
         {
+            // A table has lost the order between the two, which decides where they overlap.
+            if own.contains_key("group") {
+                let reason =
+                    "the thresholds file has both [[host]] and [[group]]; write [[group]] for all";
+                return Err(Refusal::at(&[""; 0], reason));
+            }
             overlay(&mut own, Table::from_iter([("group".to_owned(), groups)]));
         }
         drop_replaced_disks(&mut own, &page);

@@ -14,11 +14,11 @@ use super::exchange::{Desk, Reply};
 use super::files::{self, write_shared};
 use super::joined::{Own, OwnFormat};
 use super::log::Log;
-use super::messages::{Answer, Change, Changed, Edit, Refusal, RefusalKind, Request, State};
+use super::messages::{Answer, Change, Edit, Refusal, RefusalKind, Request, State};
 use super::{draft, secrets, tree};
 use crate::contract::FileMistake;
 use crate::service::reload::Source;
-use crate::service::{Failure, FileChanges, Listed, now_ms};
+use crate::service::{Failure, FileChanges, Listed};
 
 /// Further trials are refused.
 const TRIALS_AT_A_TIME: usize = 4;
@@ -130,7 +130,8 @@ impl<F: Editable> Editor<F> {
             }
             Err(error) => error,
         };
-        let rest = self.without_clashes();
+        let rest = draft::read(&self.file).ok().and_then(|page| self.rest_of(&page));
+        let rest = rest.filter(|rest| self.join(rest).is_ok());
         let has_rest = rest.is_some();
         if let Some(rest) = rest {
             self.in_force = rest;
@@ -153,11 +154,11 @@ impl<F: Editable> Editor<F> {
         settings
     }
 
-    /// The page's table without what clashes with the operator's file, if the rest is good.
-    fn without_clashes(&self) -> Option<Value> {
-        let mut page = tree::to_toml(&draft::read(&self.file).ok()?).ok()?;
+    /// `page` without what clashes with the operator's file.
+    fn rest_of(&self, page: &Value) -> Option<Value> {
+        let mut page = tree::to_toml(page).ok()?;
         F::give_way(&self.own.table(), &mut page);
-        Some(tree::from_toml(page.into())).filter(|rest| self.join(rest).is_ok())
+        Some(tree::from_toml(page.into()))
     }
 
     fn join(&self, page: &Value) -> Result<F::Settings, Refusal> {
@@ -166,8 +167,11 @@ impl<F: Editable> Editor<F> {
 
     fn publish(&self) {
         let Some(desk) = &self.desk else { return };
-        let page = draft::read(&self.file).unwrap_or_else(|_| self.in_force.clone());
-        let log = Log::read(&self.folder).unwrap_or_default();
+        let _alone = self.lock();
+        let stored = draft::read(&self.file).ok();
+        let log = stored.as_ref().and_then(|page| self.log(page).ok());
+        let log = log.or_else(|| Log::read(&self.folder).ok()).unwrap_or_default();
+        let page = stored.unwrap_or_else(|| self.in_force.clone());
         let state = State {
             own_file: self.own_file.clone(),
             own: secrets::hide::<F>(&tree::from_toml(self.own.table().into()), &[]),
@@ -176,7 +180,7 @@ impl<F: Editable> Editor<F> {
             mistake: self.mistake.get().map(|mistake| {
                 format!("{}. {}", mistake.cause.as_deref().unwrap_or_default(), mistake.effect)
             }),
-            changes: log.0.iter().map(secrets::hide_in_change::<F>).collect(),
+            changes: log.changes.iter().map(secrets::hide_in_change::<F>).collect(),
         };
         if let Err(error) = desk.publish(&state) {
             tracing::warn!(
@@ -199,9 +203,9 @@ impl<F: Editable> Editor<F> {
         };
         let answer = changed.map_or_else(Answer::Refused, |(change, changed)| {
             settings.send_replace(changed);
-            self.publish();
             Answer::Changed(secrets::hide_in_change::<F>(&change))
         });
+        self.publish();
         reply.send(&answer);
     }
 
@@ -211,43 +215,55 @@ impl<F: Editable> Editor<F> {
         undoes: Option<u64>,
         edits: impl FnOnce(&Log, &Value) -> Result<Vec<Edit>, Refusal>,
     ) -> Result<(Change, F::Settings), Refusal> {
-        let folder = self.folder.display();
-        let unwritable =
-            |error: io::Error| failed(format_args!("cannot write in {folder}: {error}"));
-        let _alone = self.lock().map_err(unwritable)?;
+        let _alone = self.lock()?;
         let before = self.stored()?;
-        let log = Log::read(&self.folder).map_err(failed)?;
+        let mut log = self.log(&before)?;
         let edits = edits(&log, &before)?;
         let after = draft::edited::<F>(&before, &edits)?;
-        let settings = self.join(&after)?;
+        if let Some(id) = undoes {
+            secrets::check_restored::<F>(&after, &edits, &log.table_before(id))?;
+        }
+        let settings = self.join_edited(&before, &after)?;
         let text = draft::file_text(F::PART, &after)?;
-        let changed = edits.into_iter().map(|Edit { path, .. }| Changed {
-            before: tree::get(&before, &path).clone(),
-            after: tree::get(&after, &path).clone(),
-            path,
-        });
-        let (id, edits) = (log.revision().saturating_add(1), changed.collect());
-        let change = Change { id, at_ms: now_ms(), by, edits, undoes };
-        // The log first: after a crash it may have a change that was not made, and lacks none.
-        Log([log.0.clone(), vec![change.clone()]].concat())
-            .write(&self.folder)
-            .map_err(unwritable)?;
+        let former = log.clone();
+        let change = log.add(by, undoes, edits.into_iter().map(|edit| edit.path).collect(), &after);
+        // The log first, so that it lacks no change after a crash.
+        log.write(&self.folder).map_err(|error| self.unwritable(&error))?;
         if let Err(error) = write_shared(&self.file, text.as_bytes()) {
-            log.write(&self.folder).ok();
-            return Err(unwritable(error));
+            former.write(&self.folder).ok();
+            return Err(self.unwritable(&error));
         }
         let keys: Vec<String> = change.edits.iter().map(|edit| edit.path.join(".")).collect();
         tracing::info!(by = ?change.by, ?keys, "changed the {} on the page", F::NAME);
-        self.in_force = after;
-        self.mistake.set(None);
-        Ok((change, settings))
+        Ok((change, self.load().unwrap_or(settings)))
+    }
+
+    /// The settings with the table `after`. What clashed with the operator's file `before` may stay, or
+    /// two clashes could be removed only at once.
+    fn join_edited(&self, before: &Value, after: &Value) -> Result<F::Settings, Refusal> {
+        self.join(after).or_else(|refusal| {
+            let clashing = |page: &Value| {
+                Some(page.to_string().len().saturating_sub(self.rest_of(page)?.to_string().len()))
+            };
+            let is_no_worse = clashing(after).zip(clashing(before)).is_some_and(|(a, b)| a <= b);
+            self.join(&self.rest_of(after).filter(|_| is_no_worse).ok_or(refusal)?)
+        })
+    }
+
+    /// The log up to the stored table `page`. Needs the lock.
+    fn log(&self, page: &Value) -> Result<Log, Refusal> {
+        let mut log = Log::read(&self.folder).map_err(failed)?;
+        if log.catch_up(page) {
+            log.write(&self.folder).map_err(|error| self.unwritable(&error))?;
+        }
+        Ok(log)
     }
 
     fn trial(&self, name: &str, edits: &[Edit], reply: Reply) {
         let begun = self.stored().and_then(|page| {
             let permit = Arc::clone(&self.trials).try_acquire_owned();
             let permit = permit.map_err(|_| failed("other tests are running; try again"))?;
-            let settings = self.join(&draft::edited::<F>(&page, edits)?)?;
+            let settings = self.join_edited(&page, &draft::edited::<F>(&page, edits)?)?;
             Ok((self.format.trial(settings, name)?, permit))
         });
         match begun {
@@ -267,11 +283,14 @@ impl<F: Editable> Editor<F> {
         draft::read(&self.file).map_err(|error| failed(format_args!("{error}; correct that first")))
     }
 
-    fn lock(&self) -> io::Result<File> {
+    fn lock(&self) -> Result<File, Refusal> {
         let path = self.folder.join(LOCK_FILE);
-        let file = files::create(&path).or_else(|error| files::open(&path).map_err(|_| error))?;
-        file.lock()?;
-        Ok(file)
+        let file = files::create(&path).or_else(|error| files::open(&path).map_err(|_| error));
+        file.and_then(|file| file.lock().map(|()| file)).map_err(|error| self.unwritable(&error))
+    }
+
+    fn unwritable(&self, error: &io::Error) -> Refusal {
+        failed(format_args!("cannot write in {}: {error}", self.folder.display()))
     }
 }
 

@@ -5,8 +5,8 @@ use std::convert::Infallible;
 use serde_json::{Value, json};
 
 use super::editable::Editable;
-use super::messages::{Change, Refusal};
-use super::tree::{borrowed, get, walk};
+use super::messages::{Change, Edit, Refusal};
+use super::tree::{borrowed, get, set, walk};
 
 /// The key of what stands for a secret.
 const HIDDEN: &str = "hidden";
@@ -72,6 +72,19 @@ pub(super) fn reveal<F: Editable>(draft: &mut Value, stored: &Value) -> Result<(
         }
     }
     Ok(())
+}
+
+/// Checks that the secrets which `edits` bring back into `page` find the addresses they had `then`.
+pub(super) fn check_restored<F: Editable>(
+    page: &Value,
+    edits: &[Edit],
+    then: &Value,
+) -> Result<(), Refusal> {
+    let mut draft = page.clone();
+    for Edit { path, value } in edits {
+        set(&mut draft, path, hide::<F>(value, path));
+    }
+    reveal::<F>(&mut draft, then)
 }
 
 /// A key of the table at `path` that is an address, and differs.

@@ -52,8 +52,19 @@ impl Editable for HooksFile {
     const PART: Part = Part::Rules;
 
     fn join(&self, mut own: toml::Table, page: toml::Table) -> Result<toml::Table, Refusal> {
+        let mut rest = page.clone();
+        Self::give_way(&own, &mut rest);
+        if rest != page {
+            return Err(Refusal::at(&["hook"], "the name is taken"));
+        }
         overlay(&mut own, page);
         Ok(own)
+    }
+
+    fn give_way(own: &toml::Table, page: &mut toml::Table) {
+        if let Some(toml::Value::Table(hooks)) = page.get_mut("hook") {
+            hooks.retain(|name, _| own.get("hook").is_none_or(|own| own.get(name).is_none()));
+        }
     }
 
     fn is_secret(path: &[&str]) -> bool {
@@ -224,6 +235,59 @@ async fn undoing_an_address_does_not_send_a_later_secret_there() {
     let moved = service.set("hook.a.server", json!("second")).await.unwrap();
     service.set("hook.a.token", json!("hunter2")).await.unwrap();
     assert_eq!(service.undo(moved.id).await.unwrap_err().field.join("."), "hook.a.token");
+}
+
+#[tokio::test]
+async fn undoing_does_not_bring_a_secret_back_to_a_later_address() {
+    let service = Service::start("");
+    service.set("hook.a", json!({"server": "first", "token": "hunter2"})).await.unwrap();
+    let removed = service.set("hook.a.token", Value::Null).await.unwrap();
+    let moved = service.set("hook.a.server", json!("second")).await.unwrap();
+    assert_eq!(service.undo(removed.id).await.unwrap_err().field.join("."), "hook.a.token");
+    service.undo(moved.id).await.unwrap();
+    service.undo(removed.id).await.unwrap();
+    assert_eq!(service.token(), "hunter2");
+}
+
+#[tokio::test]
+async fn an_edit_of_the_pages_file_is_logged_and_not_overwritten() {
+    let service = Service::start("");
+    service.set("limit.cpu", json!(1)).await.unwrap();
+    fs::write(service.folder().join("rules.toml"), "limit.cpu = 2").unwrap();
+    let refusal = service.set_after(Some(1), "limit.cpu", json!(3)).await.unwrap_err();
+    assert!(refusal.reason.starts_with("an edit of the file changed this"), "{refusal:?}");
+    assert_eq!(service.state().revision(), 2);
+    service.undo(2).await.unwrap();
+    assert_eq!(service.limit("cpu"), Some(1));
+}
+
+#[tokio::test]
+async fn a_value_is_logged_once_however_often_a_change_names_it() {
+    let service = Service::start("");
+    let edits =
+        ["limit.cpu", "limit", "labels", "limit"].map(|path| edit(path, Value::Null)).into();
+    let change =
+        service.ask(Request::Change { by: "ada".into(), seen: None, edits }).await.unwrap();
+    assert_eq!(
+        change.edits.iter().map(|edit| edit.path.join(".")).collect::<Vec<_>>(),
+        ["labels", "limit"]
+    );
+}
+
+#[tokio::test]
+async fn names_that_the_operator_took_later_block_no_other_change() {
+    let mut service = Service::start("");
+    service.set("hook", json!({"a": {"server": "s"}, "b": {"server": "s"}})).await.unwrap();
+    let own = "hook = { a.server = 'own', b.server = 'own', c.server = 'own' }";
+    fs::write(service.root.path().join("own.toml"), own).unwrap();
+    service.settings.wait_for(|hooks| hooks.hook.contains_key("c")).await.unwrap();
+    service.set("limit.cpu", json!(1)).await.unwrap();
+    assert_eq!(service.limit("cpu"), Some(1));
+    assert!(service.set("hook.c.server", json!("s")).await.is_err());
+    service.set("hook.a", Value::Null).await.unwrap();
+    assert!(service.state().mistake.is_some());
+    service.set("hook.b", Value::Null).await.unwrap();
+    assert_eq!(service.state().mistake, None);
 }
 
 #[tokio::test]

@@ -161,7 +161,10 @@ pub(super) async fn change(
     if !is_present(&state, part) {
         let mut table = json!({});
         edits.iter().try_for_each(|edit| edit.apply(&mut table)).map_err(refused)?;
-        return Err(elsewhere(part).with_text(editing::text_of(&table).map_err(refused)?));
+        let text = editing::text_of(&table).map_err(refused)?;
+        // A stored secret is not known here.
+        let is_whole = !text.contains("hidden = true");
+        return Err(if is_whole { elsewhere(part).with_text(text) } else { elsewhere(part) });
     }
     let request = Request::Change { by: author(&state, &visitor)?, seen, edits };
     changed(ask(&state, part, &request, CHANGE_LIMIT).await?)

@@ -42,9 +42,14 @@
     draft.kind = kindOf(address) ?? draft.kind;
   }
 
+  /** The address as it was before another kind took its scheme. */
+  let typed = '';
+
   function choose(kind: Kind) {
+    if (kindOf(draft.address) !== undefined) typed = draft.address;
+    const rest = withoutScheme(draft.address);
     draft.kind = kind;
-    draft.address = withoutScheme(draft.address);
+    draft.address = kindOf(typed) === kind && withoutScheme(typed) === rest ? typed : rest;
   }
 </script>
 

@@ -109,7 +109,7 @@ export function draftOf(stored: Table = {}): Draft {
     kind: kindOf(target) ?? 'http',
     texts: Object.fromEntries(TEXTS.map((key) => [key, shown(key, stored[key])])) as Draft['texts'],
     secrets: Object.fromEntries(SECRETS.map((key) => [key, secret(key)])) as Draft['secrets'],
-    verify: stored.verify !== false,
+    verify: !/^(false|off|no|0)$/i.test(JSON.stringify(stored.verify ?? true).replaceAll('"', '')),
   };
 }
 
@@ -172,6 +172,7 @@ export function tableOf(draft: Draft, stored: Table = {}): Table {
     const secret = draft.secrets[key];
     table[key] = typeof secret === 'string' ? secretValue(key, secret) : secret;
   }
-  if (fits('verify', kind) && !draft.verify) table.verify = false;
+  if (fits('verify', kind))
+    table.verify = draft.verify === before.verify ? stored.verify : draft.verify;
   return Object.fromEntries(Object.entries(table).filter(([, value]) => value !== undefined));
 }

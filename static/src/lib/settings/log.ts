@@ -59,7 +59,11 @@ export function differences(path: string, before: unknown, after: unknown): stri
   return [CHANGES.changed(path, shown(before), shown(after))];
 }
 
-function entriesOf(part: (typeof PARTS)[number], changes: readonly Change[]): Entry[] {
+function entriesOf(
+  part: (typeof PARTS)[number],
+  changes: readonly Change[],
+  isAdmin: boolean,
+): Entry[] {
   const undone = new Set(changes.map(({ undoes }) => undoes));
   return changes.map(({ id, at_ms, by, edits }) => {
     const named = (path: readonly string[]) => CHANGES.path(part, path);
@@ -72,7 +76,10 @@ function entriesOf(part: (typeof PARTS)[number], changes: readonly Change[]): En
       by,
       // Two secrets look alike.
       lines: lines.length > 0 ? lines : edits.map(({ path }) => CHANGES.savedAgain(named(path))),
-      canUndo: !undone.has(id),
+      // Operators see the entries of the status page, and change only its notes.
+      canUndo:
+        !undone.has(id) &&
+        (isAdmin || part !== 'status' || edits.every(({ path }) => path[0] === 'note')),
     };
   });
 }
@@ -81,7 +88,11 @@ function entriesOf(part: (typeof PARTS)[number], changes: readonly Change[]): En
 export async function readLog(isAdmin: boolean): Promise<{ entries: Entry[]; problems: string[] }> {
   const logs = await Promise.allSettled([
     ...PARTS.map(async (part) =>
-      entriesOf(part, (await send<SettingsChanges>('GET', `settings/${part}/changes`)).changes),
+      entriesOf(
+        part,
+        (await send<SettingsChanges>('GET', `settings/${part}/changes`)).changes,
+        isAdmin,
+      ),
     ),
     ...(isAdmin ? OTHERS : []).map(async (name) => {
       const { changes } = await send<{ changes: Worded[] }>('GET', `${name}/changes`);

@@ -30,7 +30,7 @@ export const FORM = {
   cancel: 'Cancel',
   close: 'Close',
   more: 'More',
-  copy: 'Add this to its file, in place of what that has for the same keys:',
+  copy: 'Add this to its file, in place of what that has for the same keys. Lines before the first [ belong at the top:',
   stored: 'Stored. Leave this empty to keep it.',
   forget: 'Remove it',
 } as const;
