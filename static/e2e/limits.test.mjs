@@ -77,9 +77,7 @@ describe('limits and levels', () => {
         await publisher.stop();
       },
     });
-    await until(async () =>
-      (await get('alerts')).alerts.some(({ resource }) => resource === 'load'),
-    );
+    await until(async () => (await get('alerts')).alerts.some(({ host }) => host === 'db-1'));
   });
 
   beforeEach(async () => {
@@ -152,7 +150,7 @@ describe('limits and levels', () => {
     await button(/^Change limit/, chart('cpu')).click();
     await form().getByRole('radio', { name: 'role=web' }).check();
     await form().getByLabel('Alert from').fill('95');
-    await form().getByLabel('Also turn red from 95 % (now from 75%)').check();
+    await form().getByLabel('Also turn red from 95% (now from 75%)').check();
     await shows(form(), /Would have fired/);
     await stage.isAccessible('limits-form');
     await button('Save', form()).click();

@@ -12,10 +12,7 @@ import { metricName } from './metrics';
 
 export const SECTION = {
   heading: 'Limits and levels',
-  limit: [
-    'A limit raises an alert',
-    'when a metric stays beyond it for a while. The alert is notified.',
-  ],
+  limit: ['A limit raises an alert', 'when a metric stays beyond it for a while.'],
   level: [
     'A level only gives a colour',
     'to CPU, memory, swap and disks, at once: amber for Medium, red for High.',
@@ -47,7 +44,7 @@ export const LIMIT = {
   inForce: 'Now:',
   turnOff: 'Turn off',
   inherit: (text: string) => `Go back to: ${text}`,
-  moveColour: (high: number, now: string) => `Also turn red from ${high} % (now from ${now})`,
+  moveColour: (high: number, now: string) => `Also turn red from ${high}% (now from ${now})`,
   swapAlone: 'At 80 % swap counts only while memory is full, which this count ignores.',
 } as const;
 
