@@ -76,7 +76,7 @@ describe('downloads', () => {
     await stage.page.getByText('3 of 5 hosts').waitFor();
     const { name, head, rows } = await save(hands, 'these hosts');
     assert.equal(name, 'hosts.csv');
-    assert.match(head, /^host,state,level,cpu_percent,.*,label:role,load_5m$/);
+    assert.match(head, /^host,state,usage_level,cpu_percent,.*,label:role,load_5m$/);
     assert.deepEqual(cells(rows, 0, 3), ['web-2 22', '"=""007""" 15', 'web-1 11']);
   });
 

@@ -25,7 +25,7 @@ pub(super) async fn hosts(
     State(state): State<Arc<AppState>>,
     RawQuery(sent): RawQuery,
 ) -> Result<Response, ApiError> {
-    let query = Query::parse(sent.as_deref(), PARAMETERS)?;
+    let query = Query::parse_known(sent.as_deref(), PARAMETERS)?;
     let metrics = query.resources()?;
     if Format::asked(&query)? == Format::Csv {
         let sheet = sheet::sheet(&state.live, metrics).await;
@@ -55,7 +55,7 @@ pub(super) async fn host(
 #[cfg(test)]
 pub(super) fn describe_all() -> Operation {
     let metric = "With CSV: a metric or pattern that gets a column. May be repeated.";
-    Operation::new("Every known host, with its latest analysis.")
+    Operation::new("Every known host, with its latest analysis. Unknown parameters are ignored.")
         .query(PARAMETERS, [Format::describe(), Parameter::text("metric", metric, "load_5m")])
         .json::<crate::fleet::Hosts<'_>>(200, "The hosts.")
         .content::<String>(200, "text/csv")

@@ -40,6 +40,15 @@ impl Query {
         Ok(Self(parameters))
     }
 
+    /// Like [`Self::parse`], for a route that was released without parameters: its clients may send
+    /// others, such as `_=123` against caches.
+    pub(super) fn parse_known(sent: Option<&str>, known: &[&str]) -> Result<Self, ApiError> {
+        let pairs = form_urlencoded::parse(sent.unwrap_or_default().as_bytes());
+        let pairs = pairs.filter(|(name, _)| known.contains(&&**name));
+        let kept = form_urlencoded::Serializer::new(String::new()).extend_pairs(pairs).finish();
+        Self::parse(Some(&kept), known)
+    }
+
     /// The value of a parameter; `None` when it is not given.
     pub(crate) fn value(&self, name: &str) -> Option<&str> {
         self.0.iter().find(|(given, _)| given == name).map(|(_, value)| &**value)

@@ -50,6 +50,9 @@ async fn every_list_is_a_spreadsheet_without_formulas() {
     eventually("the alert is there", async || lines(&dashboard, "alerts?").await.len() == 2).await;
 
     let hosts = lines(&dashboard, "hosts?metric=load_5m&").await;
+    assert!(hosts[0].starts_with("host,state,usage_level,"), "{hosts:?}");
+    assert_eq!(lines(&dashboard, "hosts?_=123&metric=load_5m&").await[0], hosts[0]);
+    assert_eq!(dashboard.get("/api/v1/hosts?_=123&_=4").await.status, 200);
     assert!(hosts[0].ends_with(",last_sample_utc,label:role,load_5m"), "{hosts:?}");
     assert!(hosts[1].starts_with("db,fresh,LOW,12.5,,,,1,"), "{hosts:?}");
     assert!(hosts[1].ends_with(&format!(",{NO_FORMULA},2.5")), "{hosts:?}");

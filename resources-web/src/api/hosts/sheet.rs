@@ -7,9 +7,10 @@ use crate::fleet::{Current, lateness_allowance_ms};
 use crate::live::{Live, column_values};
 use crate::protocol::Field;
 
-const COLUMNS: &str = "host,state,level,cpu_percent,memory_percent,swap_percent,disk_percent,load_1m,\
-                       received_bytes_per_second,sent_bytes_per_second,temperature_celsius,\
-                       uptime_seconds,last_sample_utc";
+/// `usage_level` is the analyzer's level. The page's table also shows alerts and pauses in its level.
+const COLUMNS: &str = "host,state,usage_level,cpu_percent,memory_percent,swap_percent,disk_percent,\
+                       load_1m,received_bytes_per_second,sent_bytes_per_second,\
+                       temperature_celsius,uptime_seconds,last_sample_utc";
 
 /// The fields of a row in the order of [`COLUMNS`], with their units in one unit of the metric.
 const FIELDS: [(Field, f64); 8] = [
