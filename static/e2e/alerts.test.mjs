@@ -383,15 +383,15 @@ describe('alerts', () => {
       [corner, across, down],
     );
 
-  for (const [shape, filter, sign] of [
-    ['cells', '', ['bottom', -3, -3]],
-    // Beside the sign, in its background.
-    ['tiles', '&q=web-', ['top', -13, 14]],
+  for (const [shape, filter, sign, marked] of [
+    ['cells', '', ['bottom', -3, -3], 0],
+    // Beside the sign, in its background. That is dark on the amber tile of a MEDIUM alert.
+    ['tiles', '&q=web-', ['top', -28, 42], 10],
   ]) {
     it(`mark their hosts on a map of ${shape}, and no others`, async () => {
       for (const [host, isMarked] of [
         [hostName(20), false],
-        [HOST, true],
+        [hostName(marked), true],
       ]) {
         await page.goto(`${server.url}#/map?selected=${host}${filter}`);
         await page.locator(`[id="map-${host}"]`).waitFor({ state: 'attached' });
@@ -399,7 +399,7 @@ describe('alerts', () => {
         await page.locator('[role=listbox] canvas').waitFor();
         await until(async () => (await isInk(...sign)) === isMarked);
       }
-      await observer.clear([ids[0]]);
+      await observer.clear([ids[marked]]);
       await until(async () => !(await isInk(...sign)));
     });
   }
