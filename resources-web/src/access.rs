@@ -209,14 +209,21 @@ impl Visitor {
 
 impl Access {
     pub(crate) async fn new(users: Option<UsersFile>, gate: Gate) -> Self {
-        let users = users.map(Arc::new);
+        let (users, gate) = (users.map(Arc::new), Arc::new(gate));
         let has_user = match &users {
             // While the file cannot be read, every request is refused.
-            Some(users) => users.with(|users| users.has_user()).await.unwrap_or(true),
+            Some(users) => {
+                let gate = Arc::clone(&gate);
+                let read = users.with(move |users| {
+                    gate.warns_of_no_local_admin(users)?;
+                    users.has_user()
+                });
+                read.await.unwrap_or(true)
+            }
             None => false,
         };
         let served_at_start = gate.served(has_user);
-        Self { users, gate: Arc::new(gate), served_at_start, attempts: Mutex::default() }
+        Self { users, gate, served_at_start, attempts: Mutex::default() }
     }
 
     /// Who sends a request with these headers. A proxy names the user in `user_header`.

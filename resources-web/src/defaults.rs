@@ -62,6 +62,9 @@ pub(crate) const PROVIDER_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long the provider's endpoints and keys are used before they are requested again.
 pub(crate) const PROVIDER_CACHE: Duration = Duration::from_secs(5 * 60);
 
+/// How long a failed discovery is not repeated, as anybody can begin a sign-in.
+pub(crate) const PROVIDER_FAILURE_CACHE: Duration = Duration::from_secs(5);
+
 /// Largest answer of the provider.
 pub(crate) const MAX_PROVIDER_BYTES: usize = 1 << 20;
 

@@ -12,7 +12,7 @@ mod pending;
 mod token;
 
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use resources_core::service::{Failure, Hidden, now_ms};
 use serde::Deserialize;
@@ -21,11 +21,12 @@ use url::Url;
 use self::claims::Claims;
 use self::client::Client;
 use self::discovery::Discovery;
+use self::failure::FailureLog;
 pub(crate) use self::failure::SsoError;
 pub(crate) use self::pending::Pending;
 use self::token::{Expected, Keys, TokenError};
 use crate::config::OidcSettings;
-use crate::defaults::PROVIDER_CACHE;
+use crate::defaults::{PROVIDER_CACHE, PROVIDER_FAILURE_CACHE};
 use crate::users::{Identity, Role};
 
 /// Where the provider sends the browser back to.
@@ -35,9 +36,11 @@ pub(crate) const CALLBACK_PATH: &str = "/api/v1/session/sso/callback";
 #[derive(Debug)]
 pub(crate) struct Provider {
     pub(crate) settings: OidcSettings,
+    pub(crate) failures: FailureLog,
     secret: Option<Hidden>,
     client: Client,
     discovery: Cache<Discovery>,
+    failed_discovery: Cache<SsoError>,
     keys: Cache<Keys>,
 }
 
@@ -45,7 +48,8 @@ pub(crate) struct Provider {
 #[derive(Debug)]
 pub(crate) struct Person {
     pub(crate) identity: Identity,
-    pub(crate) groups: Vec<String>,
+    /// `None` when the provider sent no claim with groups.
+    pub(crate) groups: Option<Vec<String>>,
     /// The highest role of these groups; `None` when none has a role.
     pub(crate) role: Option<Role>,
 }
@@ -64,8 +68,10 @@ impl Provider {
             secret: settings.client_secret()?,
             client: Client::new(settings.args.oidc_ca_file.as_deref())?,
             settings: settings.clone(),
-            discovery: Cache(Mutex::default()),
-            keys: Cache(Mutex::default()),
+            failures: FailureLog::default(),
+            discovery: Cache::new(PROVIDER_CACHE),
+            failed_discovery: Cache::new(PROVIDER_FAILURE_CACHE),
+            keys: Cache::new(PROVIDER_CACHE),
         };
         tracing::info!(
             "people can sign in at {}; the redirect URI to register there is {}",
@@ -116,7 +122,8 @@ impl Provider {
             claims.add_userinfo(self.client.json("userinfo", request).await?)?;
         }
         let groups = claims.groups(&self.settings.args.oidc_groups_claim);
-        let roles = self.settings.roles.iter().filter(|(group, _)| groups.contains(group));
+        let known = groups.as_deref().unwrap_or_default();
+        let roles = self.settings.roles.iter().filter(|(group, _)| known.contains(group));
         let role = roles.map(|(_, role)| *role).max();
         let identity = Identity {
             issuer: discovery.issuer.clone(),
@@ -130,10 +137,16 @@ impl Provider {
         if let Some(discovery) = self.discovery.fresh() {
             return Ok(discovery);
         }
+        if let Some(error) = self.failed_discovery.fresh() {
+            return Err(SsoError::clone(&error));
+        }
         let issuer = &self.settings.issuer;
         let request = self.client.get(&discovery::address(issuer));
-        let document = self.client.json("discovery", request).await?;
-        Ok(self.discovery.keep(Discovery::check(document, issuer).map_err(SsoError::Invalid)?))
+        let document = self.client.json("discovery", request).await;
+        document
+            .and_then(|document| Discovery::check(document, issuer).map_err(SsoError::Invalid))
+            .map(|discovery| self.discovery.keep(discovery))
+            .inspect_err(|error| drop(self.failed_discovery.keep(error.clone())))
     }
 
     /// Exchanges the code for tokens.
@@ -186,20 +199,27 @@ impl Provider {
     }
 }
 
-/// An answer of the provider, which is used for [`PROVIDER_CACHE`].
+/// An answer of the provider, which is used for some time.
 #[derive(Debug)]
-struct Cache<T>(Mutex<Option<(Instant, Arc<T>)>>);
+struct Cache<T> {
+    length: Duration,
+    kept: Mutex<Option<(Instant, Arc<T>)>>,
+}
 
 impl<T> Cache<T> {
+    const fn new(length: Duration) -> Self {
+        Self { length, kept: Mutex::new(None) }
+    }
+
     fn fresh(&self) -> Option<Arc<T>> {
-        let kept = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
         let (since, value) = kept.as_ref()?;
-        (since.elapsed() < PROVIDER_CACHE).then(|| Arc::clone(value))
+        (since.elapsed() < self.length).then(|| Arc::clone(value))
     }
 
     fn keep(&self, value: T) -> Arc<T> {
         let value = Arc::new(value);
-        let mut kept = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
         *kept = Some((Instant::now(), Arc::clone(&value)));
         value
     }

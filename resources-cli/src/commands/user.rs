@@ -70,7 +70,7 @@ enum Action {
         #[arg(value_name = "NAME")]
         name: String,
 
-        /// Remove even the last admin, or the last user, so that nobody has to sign in.
+        /// Remove even the last user, so that nobody has to sign in.
         #[arg(long)]
         last: bool,
 

@@ -17,7 +17,7 @@ use std::sync::{Mutex, PoisonError};
 use super::first_admin::Code;
 use super::{Arrival, Way};
 use crate::config::{LoginMode, Records, Settings, UsersPath};
-use crate::users::{Mark, Role};
+use crate::users::{Account, AccountKind, Mark, Role, Users};
 
 const ADD_USER: &str = "add a user with `resources user add NAME --role admin`";
 
@@ -135,11 +135,31 @@ impl Gate {
         if warns && !self.has_warned.swap(true, Ordering::Relaxed) {
             tracing::warn!(
                 "there is no user, so nobody has to sign in: everyone who reaches this server sees \
-                 every host and can silence alerts; {ADD_USER}, or set --login optional \
-                 (RESOURCES_LOGIN) if that is intended"
+                 every host and can {}; {ADD_USER}, or set --login optional (RESOURCES_LOGIN) if \
+                 that is intended",
+                if self.is_locked {
+                    "silence alerts"
+                } else {
+                    "silence alerts, change limits and post notes"
+                }
             );
         }
         warns
+    }
+
+    /// Whether no admin could sign in while the provider is down, which is then logged.
+    pub(super) fn warns_of_no_local_admin(&self, users: &Users) -> rusqlite::Result<bool> {
+        let is_admin = |one: &Account| one.kind == AccountKind::User && one.role == Role::Admin;
+        // Without any user the page is closed, and the log says so.
+        let warns =
+            self.has_provider && users.has_user()? && !users.accounts(0)?.iter().any(is_admin);
+        if warns {
+            tracing::warn!(
+                "no local user is an admin, so no admin can sign in while the provider of \
+                 --oidc-issuer is down; {ADD_USER}"
+            );
+        }
+        Ok(warns)
     }
 
     /// Who is served now. Reads and writes files.

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
 
 use resources_core::service::FileWatch;
 use resources_store::{Location, OpenError, is_damage};
@@ -11,6 +12,9 @@ use tokio::task::spawn_blocking;
 
 use crate::error::ApiError;
 use crate::users::Users;
+
+/// How soon a file that could not be migrated is tried again.
+const MIGRATE_AGAIN_AFTER: Duration = Duration::from_secs(1);
 
 /// Reads and changes the file of users. What other processes change is seen at once.
 #[derive(Debug)]
@@ -22,7 +26,7 @@ pub(crate) struct UsersFile {
     changed: watch::Sender<()>,
     /// Whether the last use failed, which is logged once.
     is_failing: AtomicBool,
-    /// Whether sessions wait in memory for room on the disk.
+    /// Whether sessions or a migration wait for room on the disk.
     has_unwritten: AtomicBool,
 }
 
@@ -30,6 +34,7 @@ pub(crate) struct UsersFile {
 struct Opened {
     users: Users,
     id: FileId,
+    since: Instant,
     /// `None` when the system cannot watch the file.
     _watch: Option<FileWatch>,
 }
@@ -46,6 +51,8 @@ enum FileError {
         "the file cannot be found: {0}; bring it back, or add a user with `resources user add`"
     )]
     Gone(#[from] std::io::Error),
+    #[error("its disk is full, or it is read-only; free some space, or make the file writable")]
+    Unwritable,
     #[error("{0}")]
     Panic(tokio::task::JoinError),
 }
@@ -55,7 +62,16 @@ impl UsersFile {
     pub(crate) fn open(path: &Path) -> Result<Self, OpenError> {
         let changed = watch::Sender::new(());
         let opened = match Opened::open(path, &changed) {
-            Ok(opened) => Some(opened),
+            Ok(opened) => {
+                if opened.users.is_copy() {
+                    tracing::warn!(
+                        "cannot migrate {}, so people can sign in but not be changed: {}",
+                        path.display(),
+                        FileError::Unwritable
+                    );
+                }
+                Some(opened)
+            }
             // Each request tries again.
             Err(error) if matches!(error, OpenError::Damaged { .. }) || error.lacks_room() => {
                 tracing::error!("cannot use the file of users, {error}");
@@ -113,6 +129,9 @@ impl UsersFile {
                 "the file of users is damaged, so nobody can sign in; run `sudo resources repair` on \
                  the hub"
             }
+            FileError::Unwritable => {
+                "nothing was saved, as the hub's disk is full or its file of users is read-only"
+            }
             _ => "the file of users cannot be used; the server's log says why",
         }))
     }
@@ -122,6 +141,18 @@ impl UsersFile {
         opened: &mut Option<Opened>,
         work: impl FnOnce(&mut Users) -> rusqlite::Result<T>,
     ) -> Result<T, FileError> {
+        if let Some(copy) = opened.as_mut().filter(|opened| opened.users.is_copy())
+            && copy.since.elapsed() >= MIGRATE_AGAIN_AFTER
+        {
+            // Opening would create a file that is gone.
+            FileId::of(&self.path)?;
+            let mut new = Opened::open(&self.path, &self.changed)?;
+            new.users.take_unwritten(&mut copy.users);
+            *copy = new;
+            if !copy.users.is_copy() {
+                self.changed.send_replace(());
+            }
+        }
         let Opened { users, .. } = match opened {
             // Somebody may have put another file in its place, such as a copy.
             Some(opened) if FileId::of(&self.path)? == opened.id => opened,
@@ -135,31 +166,38 @@ impl UsersFile {
                     if error.lacks_room()
                         && !self.path.metadata().is_ok_and(|file| file.len() > 0) =>
                 {
-                    return Ok(work(&mut Users::empty(&self.path)?)?);
+                    let mut empty = Users::empty(&self.path)?;
+                    return work(&mut empty).map_err(|error| self.failure(&empty, error));
                 }
                 Err(error) => return Err(error.into()),
             },
         };
         let before = users.unwritten_count();
         let done = work(users);
-        self.has_unwritten.store(users.unwritten_count() > 0, Ordering::Relaxed);
+        let is_waiting = users.unwritten_count() > 0 || users.is_copy();
+        self.has_unwritten.store(is_waiting, Ordering::Relaxed);
         // No watch on the file sees a session end in memory.
         if users.unwritten_count() != before {
             self.changed.send_replace(());
         }
-        done.map_err(|error| match is_damage(&error) {
+        done.map_err(|error| self.failure(users, error))
+    }
+
+    fn failure(&self, users: &Users, error: rusqlite::Error) -> FileError {
+        match is_damage(&error) {
             true => {
                 let location = Location::File(self.path.clone());
                 OpenError::Damaged { location, reason: error.to_string() }.into()
             }
+            false if users.is_copy() && users.cannot_write(&error) => FileError::Unwritable,
             false => error.into(),
-        })
+        }
     }
 }
 
 impl Opened {
     fn open(path: &Path, changed: &watch::Sender<()>) -> Result<Self, OpenError> {
-        let users = Users::open(path)?;
+        let users = Users::open_or_copy(path)?;
         let id =
             FileId::of(path).map_err(|source| OpenError::Io { path: path.to_owned(), source })?;
         let changed = changed.clone();
@@ -172,7 +210,7 @@ impl Opened {
                 path.display()
             );
         });
-        Ok(Self { users, id, _watch: watch.ok() })
+        Ok(Self { users, id, since: Instant::now(), _watch: watch.ok() })
     }
 }
 
@@ -199,7 +237,7 @@ mod tests {
     use resources_core::test_support::in_time;
 
     use super::*;
-    use crate::users::{FILE_NAME, HashedPassword, Role};
+    use crate::users::{FILE_NAME, HashedPassword, Proof, Role};
 
     fn add(users: &Users, name: &str) {
         let password = HashedPassword::new("correct horse").unwrap();
@@ -217,6 +255,38 @@ mod tests {
         add(&Users::open(&path).unwrap(), "ada");
         in_time("a change", changes.changed()).await.unwrap();
         assert!(file.with(|users| users.has_user()).await.unwrap());
+    }
+
+    #[tokio::test]
+    async fn a_read_only_file_of_format_1_signs_people_in_and_is_migrated_later() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join(FILE_NAME);
+        let old = "INSERT INTO account VALUES ('ada', 'user', 'admin', 'a', NULL, 1, NULL);
+                   PRAGMA application_id = 0x52557365; PRAGMA user_version = 1";
+        let old = [include_str!("../users/version_1.sql"), old].concat();
+        rusqlite::Connection::open(&path).unwrap().execute_batch(&old).unwrap();
+        // With a write version above 2, SQLite only reads a file, even as root.
+        let set_write_version = |version: u8| {
+            let mut bytes = std::fs::read(&path).unwrap();
+            bytes[18] = version;
+            std::fs::write(&path, bytes).unwrap();
+        };
+        set_write_version(3);
+        let file = Arc::new(UsersFile::open(&path).unwrap());
+        let proof = Proof::Password(
+            "ada".into(),
+            file.with(|users| users.password("ada")).await.unwrap().unwrap(),
+        );
+        let holder = file.with(move |users| users.sign_in(&proof, &[1; 32], 2, 9)).await;
+        assert!(holder.unwrap().is_some());
+        let refused = file.with(|users| users.set_role("ada", Role::Viewer)).await.unwrap_err();
+        assert!(refused.sentence().contains("nothing was saved"), "{}", refused.sentence());
+
+        set_write_version(1);
+        file.opened.lock().await.as_mut().unwrap().since -= MIGRATE_AGAIN_AFTER;
+        file.store_sessions().await;
+        let stored = Users::open(&path).unwrap().session(&[1; 32], 3).unwrap();
+        assert_eq!(stored.unwrap().role, Role::Admin);
     }
 
     #[tokio::test]

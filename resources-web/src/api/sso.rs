@@ -64,7 +64,7 @@ pub(super) async fn begin(
     }
     let pending = Pending::new(&view).map_err(session::no_random_bytes)?;
     let address = provider.begin(&pending).await.map_err(|error| {
-        tracing::warn!(client = %arrival.client, "cannot begin a sign-in at the provider: {error}");
+        provider.failures.warn(arrival.client, &error);
         let problem = match error {
             SsoError::Unreachable(_) => "the sign-in provider does not answer",
             _ => "the answer of the sign-in provider cannot be used",
@@ -107,7 +107,7 @@ pub(super) async fn callback(
         None => Err(SsoError::Expired),
     };
     if let Err(error) = outcome {
-        tracing::warn!(client = %arrival.client, "a sign-in at the provider failed: {error}");
+        provider.failures.warn(arrival.client, &error);
         page.set_query(Some(&format!("sso={}", error.word())));
     }
     let cookies = AppendHeaders(cookies.into_iter().map(|cookie| (SET_COOKIE, cookie)));
@@ -123,16 +123,26 @@ async fn sign_in(
     pending: &Pending,
     sent: &str,
 ) -> Result<String, SsoError> {
-    let Person { identity, mut groups, role } =
+    let Person { identity, groups, role } =
         identify(state, provider, arrival, pending, sent).await?;
     let failed = |error: ApiError| SsoError::Invalid(error.sentence().to_owned());
     let users = session::users_of(state).map_err(failed)?;
+    let claim = &provider.settings.args.oidc_groups_claim;
+    let Some(mut groups) = groups else {
+        let reason = format!(
+            "{:?} has no role, as the claim {claim:?} is absent or cannot be used; check \
+             --oidc-groups-claim, --oidc-scopes, and that the provider sends this claim",
+            identity.name
+        );
+        users.with(move |users| users.suspend(&identity, now_ms())).await.map_err(failed)?;
+        return Err(SsoError::NoRole(reason));
+    };
     let Some(role) = role else {
         groups.truncate(MAX_LOGGED_GROUPS);
         let reason = format!(
-            "{:?} has no role, as the claim {:?} has the groups {groups:?}; to admit the person, \
+            "{:?} has no role, as the claim {claim:?} has the groups {groups:?}; to admit the person, \
              add one to --oidc-viewer-groups, or check --oidc-groups-claim and --oidc-scopes",
-            identity.name, provider.settings.args.oidc_groups_claim
+            identity.name
         );
         users.with(move |users| users.dismiss(&identity, now_ms())).await.map_err(failed)?;
         return Err(SsoError::NoRole(reason));

@@ -160,7 +160,7 @@ impl Places {
 
 /// A file of an earlier version has no mark.
 fn has_or_had_users(path: &Path) -> bool {
-    let has_user = || Users::open(path).is_ok_and(|users| users.has_user().unwrap_or(true));
+    let has_user = || Users::open_or_copy(path).is_ok_and(|users| users.has_user().unwrap_or(true));
     Mark::of(path) == Some(Mark::Required) || (path.exists() && has_user())
 }
 

@@ -43,11 +43,12 @@ impl Claims {
         names.into_iter().find(|name| !name.trim().is_empty()).unwrap_or(self.subject())
     }
 
-    /// The groups in `claim`: a list of texts, one text, or the keys of an object.
-    pub(super) fn groups(&self, claim: &str) -> Vec<String> {
+    /// The groups in `claim`: a list of texts, one text, or the keys of an object. `None` when the
+    /// claim is absent or cannot be used.
+    pub(super) fn groups(&self, claim: &str) -> Option<Vec<String>> {
         // At some providers people can type any address.
         if claim == "email" && self.get("email_verified") != Some(&Value::Bool(true)) {
-            return Vec::new();
+            return None;
         }
         // The whole name counts first, as claims are often named like URLs.
         let value = self.get(claim).or_else(|| {
@@ -57,11 +58,11 @@ impl Claims {
         });
         match value {
             Some(Value::Array(all)) => {
-                all.iter().filter_map(Value::as_str).map(str::to_owned).collect()
+                Some(all.iter().filter_map(Value::as_str).map(str::to_owned).collect())
             }
-            Some(Value::String(one)) => vec![one.clone()],
-            Some(Value::Object(all)) => all.keys().cloned().collect(),
-            _ => Vec::new(),
+            Some(Value::String(one)) => Some(vec![one.clone()]),
+            Some(Value::Object(all)) => Some(all.keys().cloned().collect()),
+            _ => None,
         }
     }
 }
@@ -82,19 +83,19 @@ mod tests {
             "groups": ["a", 7, "b"], "realm_access": {"roles": ["c"]},
             "https://example.com/roles": "d e", "urn:roles": {"f": {}},
         }));
-        assert_eq!(all.groups("groups"), ["a", "b"]);
-        assert_eq!(all.groups("realm_access.roles"), ["c"]);
-        assert_eq!(all.groups("https://example.com/roles"), ["d e"]);
-        assert_eq!(all.groups("urn:roles"), ["f"]);
-        assert!(all.groups("groups.missing").is_empty());
+        assert_eq!(all.groups("groups").unwrap(), ["a", "b"]);
+        assert_eq!(all.groups("realm_access.roles").unwrap(), ["c"]);
+        assert_eq!(all.groups("https://example.com/roles").unwrap(), ["d e"]);
+        assert_eq!(all.groups("urn:roles").unwrap(), ["f"]);
+        assert!(all.groups("groups.missing").is_none());
     }
 
     #[test]
     fn an_address_gives_a_role_only_if_it_is_verified() {
         let mut person = claims(json!({"sub": "1", "email": "a@b.c", "email_verified": true}));
-        assert_eq!(person.groups("email"), ["a@b.c"]);
+        assert_eq!(person.groups("email").unwrap(), ["a@b.c"]);
         person.add_userinfo(claims(json!({"sub": "1", "email": "boss@b.c"}))).unwrap();
-        assert!(person.groups("email").is_empty());
+        assert!(person.groups("email").is_none());
         assert_eq!(person.name(), "boss@b.c");
     }
 }

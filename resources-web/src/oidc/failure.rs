@@ -1,12 +1,16 @@
 //! Why a sign-in at the provider failed.
 
+use std::net::IpAddr;
+
 use resources_core::text::plain_line;
+
+use crate::security::SeldomLog;
 
 /// Most characters of a text of the provider that are logged.
 const MAX_QUOTED: usize = 200;
 
 /// The text of each is for the log. The page gets only its [`word`](Self::word).
-#[derive(Debug, thiserror::Error)]
+#[derive(Debug, Clone, thiserror::Error)]
 pub(crate) enum SsoError {
     /// The provider does not answer.
     #[error("{0}")]
@@ -54,4 +58,29 @@ impl SsoError {
 /// A text of the provider, for the log.
 pub(super) fn quoted(text: &str) -> String {
     format!("{:?}", plain_line(text).chars().take(MAX_QUOTED).collect::<String>())
+}
+
+/// Logs failed sign-ins. Anybody can cause them, so each kind is logged seldom.
+#[derive(Debug, Default)]
+pub(crate) struct FailureLog {
+    unreachable: SeldomLog,
+    invalid: SeldomLog,
+    abandoned: SeldomLog,
+}
+
+impl FailureLog {
+    pub(crate) fn warn(&self, client: IpAddr, error: &SsoError) {
+        let problem = format!("a sign-in at the provider failed for {client}");
+        let log = match error {
+            SsoError::Unreachable(_) => &self.unreachable,
+            SsoError::Invalid(_) => &self.invalid,
+            SsoError::Expired | SsoError::Denied => &self.abandoned,
+            // The provider has signed this person in, and the admin needs the groups of each.
+            SsoError::NoRole(_) => {
+                tracing::warn!("{problem}: {error}");
+                return;
+            }
+        };
+        log.warn(&problem, &error.to_string());
+    }
 }

@@ -50,16 +50,20 @@ impl Users {
         all.query_map([oldest_undo_ms(now_ms)], change)?.collect()
     }
 
-    /// The number of the last change to an account; 0 when the log has none.
+    /// The number of the last change to an account, or to a link or token that depends on it; 0 when
+    /// the log has none.
     pub(crate) fn revision(&self, name: &str) -> rusqlite::Result<u64> {
-        let last = "SELECT coalesce(max(id), 0) FROM change WHERE account = ?1";
-        self.connection.prepare_cached(last)?.query_row([name], |row| row.get(0))
+        let last = format!(
+            "{FAMILY} SELECT coalesce(max(id), 0) FROM change
+             WHERE account IN (SELECT name FROM family)"
+        );
+        self.connection.prepare_cached(&last)?.query_row([name], |row| row.get(0))
     }
 
-    /// Who changed an account last, and what.
+    /// Who made the change of that revision, and what it was.
     pub(super) fn last_change(&self, name: &str) -> rusqlite::Result<Option<(String, String)>> {
-        let last = "SELECT editor, summary FROM change WHERE account = ?1 ORDER BY id DESC LIMIT 1";
-        self.connection.query_row(last, [name], |row| row.try_into()).optional()
+        let last = "SELECT editor, summary FROM change WHERE id = ?1";
+        self.connection.query_row(last, [self.revision(name)?], |row| row.try_into()).optional()
     }
 
     /// The account of a change and how to undo it; `None` when it cannot be undone.
@@ -109,23 +113,16 @@ impl Users {
         })
     }
 
-    /// Copies a user with their links and tokens, so that the change `id` can be undone.
+    /// Copies a user, so that the change `id` can be undone. Their links and tokens never return.
     pub(super) fn keep_for_undo(&self, id: u64, name: &str) -> rusqlite::Result<()> {
         let copy = format!(
-            "{FAMILY} INSERT INTO removed (change, {KEPT_COLUMNS})
-             SELECT ?2, {KEPT_COLUMNS} FROM account WHERE name IN (SELECT name FROM family)"
+            "INSERT INTO removed (change, {KEPT_COLUMNS})
+             SELECT ?2, {KEPT_COLUMNS} FROM account WHERE name = ?1"
         );
         self.connection.execute(&copy, (name, id)).map(drop)
     }
 
-    /// The names of the accounts that the change `id` removed.
-    pub(super) fn removed_by(&self, id: u64) -> rusqlite::Result<Vec<String>> {
-        let mut names =
-            self.connection.prepare("SELECT name FROM removed WHERE change = ?1 ORDER BY name")?;
-        names.query_map([id], |row| row.get(0))?.collect()
-    }
-
-    /// Adds those accounts again.
+    /// Adds the user again whom the change `id` removed.
     pub(super) fn restore(&self, id: u64) -> rusqlite::Result<()> {
         let copy = format!(
             "INSERT INTO account ({KEPT_COLUMNS}) SELECT {KEPT_COLUMNS} FROM removed WHERE change = ?1"

@@ -29,7 +29,7 @@ pub enum Edit<'a> {
     SignOut,
     /// Removes the account, with the links and tokens that it made.
     Remove {
-        /// Whether the last admin and the last user are removed, too.
+        /// Whether the last user is removed, too.
         even_last: bool,
         /// Whether the editor takes over those links and tokens, so that they go on working.
         keep_made: bool,
@@ -159,7 +159,7 @@ impl Users {
             Edit::SetRole(role) => {
                 let user = self.user(name, now_ms)?;
                 if role != Role::Admin {
-                    self.check_other_admin(&user)?;
+                    self.check_other_admin(by, &user)?;
                 }
                 self.set_role(name, role)?;
                 let summary = format!(

@@ -59,6 +59,16 @@ pub enum EditError {
     /// A link or token would end after the token that makes it.
     #[error("the token {0} ends at {1}, and what it makes cannot end later; choose an earlier end")]
     OutlivesMaker(String, String),
+    /// The editor ends with the account, and so cannot take over its links and tokens.
+    #[error(
+        "your own access ends with {0}, so you cannot keep its links and tokens; let them end, or ask another admin"
+    )]
+    CannotKeep(String),
+    /// An undo would end links and tokens that were made after the change.
+    #[error(
+        "this change cannot be undone, as these links and tokens would end with {0}: {1}; remove {0} in Settings > People"
+    )]
+    HasDependents(String, String),
     /// The editor was removed, signed out or given a lower role during the request.
     #[error("your own account was changed meanwhile; load the page again")]
     EditorChanged,

@@ -25,11 +25,14 @@ pub const REPAIR: Kind = Kind {
 fn finish(new: &Connection, _: &Connection, saved: &[Saved]) -> rusqlite::Result<Vec<String>> {
     // A later change may be lost, and an undo would then overwrite it.
     new.execute("UPDATE change SET undo = NULL", [])?;
-    // A token whose maker is lost must not pass to a new user of that name.
-    new.execute(
-        "UPDATE account SET made_by = NULL WHERE made_by NOT IN (SELECT name FROM account)",
-        [],
+    // A token whose maker is lost must not pass to a new user of that name. The maker may have been
+    // demoted, so it keeps only the lowest role.
+    let mut orphans = new.prepare(
+        "UPDATE account SET made_by = NULL, role = 'viewer'
+         WHERE made_by NOT IN (SELECT name FROM account) RETURNING name",
     )?;
+    let orphans: Vec<String> =
+        orphans.query_map([], |row| row.get(0))?.collect::<Result<_, _>>()?;
     let mut names = new.prepare("SELECT name FROM account ORDER BY name")?;
     let names: Vec<String> = names.query_map([], |row| row.get(0))?.collect::<Result<_, _>>()?;
     let mut report =
@@ -39,6 +42,12 @@ fn finish(new: &Connection, _: &Connection, saved: &[Saved]) -> rusqlite::Result
             "lost all others; add them again, such as with `resources user add NAME --role admin`"
                 .to_owned(),
         );
+    }
+    if !orphans.is_empty() {
+        report.push(format!(
+            "lost the makers of these links and tokens, which are viewers now: {}",
+            orphans.join(", ")
+        ));
     }
     report.push("lost all sessions: everybody signs in again".to_owned());
     Ok(report)

@@ -1,5 +1,6 @@
 //! The file of users, links, tokens and sessions.
 
+mod copy;
 pub(super) mod second_factor;
 mod sso;
 mod unwritten;
@@ -26,6 +27,8 @@ pub struct Users {
     pub(super) connection: Connection,
     pub(super) path: PathBuf,
     unwritten: Unwritten,
+    /// Whether this is a read-only copy in memory.
+    is_copy: bool,
 }
 
 /// What became of an account that was to be removed.
@@ -76,14 +79,12 @@ impl Users {
             }
             error => error,
         })?;
-        Ok(Self { connection, path: path.to_owned(), unwritten: Unwritten::default() })
-    }
-
-    /// No users, in place of a new file at `path` that the disk has no room for.
-    pub(crate) fn empty(path: &Path) -> rusqlite::Result<Self> {
-        let connection = Connection::open_in_memory()?;
-        connection.execute_batch(&FORMAT.versions.concat())?;
-        Ok(Self { connection, path: path.to_owned(), unwritten: Unwritten::default() })
+        Ok(Self {
+            connection,
+            path: path.to_owned(),
+            unwritten: Unwritten::default(),
+            is_copy: false,
+        })
     }
 
     /// Whether anybody has to sign in.

@@ -28,7 +28,7 @@ CREATE TABLE change (
 
 CREATE INDEX change_by_account ON change (account);
 
--- Removed users with their links and tokens, while the removal can be undone.
+-- Removed users, while the removal can be undone.
 CREATE TABLE removed (
     change INTEGER NOT NULL,
     name TEXT NOT NULL,

@@ -35,7 +35,7 @@ fn judge(login: &Login, findings: &mut Findings) {
         LoginState::Off if login.open_to_others == Some(true) => findings.warning(
             "sign-in",
             "there is no user, so everyone who reaches the server sees every host and can silence \
-             alerts",
+             alerts; unless editing is off, they can also change limits and post notes",
             "run `resources user add NAME --role admin`, or set RESOURCES_LOGIN=optional if that is \
              intended",
         ),

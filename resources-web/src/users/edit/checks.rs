@@ -61,10 +61,18 @@ impl Users {
         self.check_free(name)
     }
 
-    /// Checks that an admin with a password remains without `account`.
-    pub(super) fn check_other_admin(&self, account: &Account) -> Result<(), EditError> {
+    /// Checks that an admin with a password remains without `account`. A command needs none, as
+    /// it can make another admin at any time.
+    pub(super) fn check_other_admin(
+        &self,
+        by: &Editor,
+        account: &Account,
+    ) -> Result<(), EditError> {
         let is_admin = |one: &Account| one.kind == AccountKind::User && one.role == Role::Admin;
-        if is_admin(account) && self.accounts(0)?.iter().filter(|one| is_admin(one)).count() == 1 {
+        if by.is_account
+            && is_admin(account)
+            && self.accounts(0)?.iter().filter(|one| is_admin(one)).count() == 1
+        {
             return Err(EditError::LastAdmin(account.name.to_string()));
         }
         Ok(())

@@ -13,14 +13,16 @@ impl Users {
             match undo {
                 Undo::SetRole(role) => users.apply(by, &name, Edit::SetRole(role)),
                 Undo::Remove => {
+                    let made = users.dependents(&name)?;
+                    if !made.is_empty() {
+                        return Err(EditError::HasDependents(name, made.join(", ")));
+                    }
                     users.apply(by, &name, Edit::Remove { even_last: false, keep_made: false })
                 }
                 Undo::Restore => {
-                    let mut names = users.removed_by(id)?;
-                    names.iter().try_for_each(|name| users.check_free(name))?;
+                    users.check_free(&name)?;
                     users.restore(id)?;
-                    names.retain(|other| *other != name);
-                    let summary = format!("Restored the user {name}{}", along_with(&names));
+                    let summary = format!("Restored the user {name}");
                     Ok(users.log((&by.name, by.now_ms), &name, summary, Some(Undo::Remove))?)
                 }
             }
@@ -43,12 +45,19 @@ impl Users {
             if is_last && !(by.is_account && account.role == Role::Admin) {
                 return Err(EditError::LastUser(name.to_owned()));
             }
-            self.check_other_admin(&account)?;
+            self.check_other_admin(by, &account)?;
         }
         let mut made = self.dependents(name)?;
         if keep_made {
+            // Otherwise a token could free itself, or what it made, from its maker.
+            if by.own_account().is_some_and(|own| own == name || made.iter().any(|one| one == own))
+            {
+                return Err(EditError::CannotKeep(name.to_owned()));
+            }
             for one in made.drain(..) {
-                self.take_over(by, name, &one)?;
+                if self.maker(&one)?.as_deref() == Some(name) {
+                    self.take_over(by, name, &one)?;
+                }
             }
         }
         // A link or a token is often ended because it leaked, so it never returns by itself.
@@ -67,9 +76,11 @@ impl Users {
         // Its role in effect is stored, or it would rise with that of the new maker.
         let account = self.account(name, by.now_ms)?;
         self.check_ends_before_editor(by, account.ends_ms)?;
-        let maker = by.own_account().filter(|own| ![leaver, name].contains(own));
         let take = "UPDATE account SET made_by = ?2, role = ?3 WHERE name = ?1";
-        self.connection.execute(take, (name, maker, account.role))?;
+        self.connection.execute(take, (name, by.own_account(), account.role))?;
+        // This raises the revision of the new maker.
+        let summary = format!("Kept the {} {name}, which {leaver} made", account.kind.name());
+        self.log((&by.name, by.now_ms), name, summary, None)?;
         Ok(())
     }
 }

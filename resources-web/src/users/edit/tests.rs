@@ -41,14 +41,14 @@ fn role_of(users: &Users, token: &Digest) -> Option<Role> {
 }
 
 #[test]
-fn the_last_admin_with_a_password_stays() {
+fn only_a_command_demotes_or_removes_the_last_admin_with_a_password() {
     let (mut users, _folder) = team();
     admin_token(&mut users, "ada", "script", None);
     let of_provider =
         "INSERT INTO account (name, kind, role, created_ms) VALUES ('eve', 'sso', 'admin', 1)";
     users.connection.execute(of_provider, []).unwrap();
     users.edit(&by("ada"), "bob", Edit::SetRole(Role::Operator), None).unwrap();
-    for editor in [by("ada"), by("script"), by("eve"), root()] {
+    for editor in [by("ada"), by("script"), by("eve")] {
         for edit in [REMOVE, Edit::SetRole(Role::Operator)] {
             assert_eq!(
                 users.edit(&editor, "ada", edit, None),
@@ -58,6 +58,9 @@ fn the_last_admin_with_a_password_stays() {
     }
     let late = users.edit(&by("bob"), "vera", REMOVE, None);
     assert_eq!(late, Err(EditError::EditorChanged), "bob is no admin any more");
+    for edit in [Edit::SetRole(Role::Viewer), Edit::SetRole(Role::Admin), REMOVE] {
+        users.edit(&root(), "ada", edit, None).unwrap();
+    }
 }
 
 #[test]
@@ -85,7 +88,7 @@ fn a_token_has_at_most_the_role_of_its_maker_and_ends_with_it() {
     assert!(removed.summary.ends_with("first, second"), "{}", removed.summary);
     assert_eq!([role_of(&users, &first), role_of(&users, &second)], [None; 2]);
     users.undo(&by("ada"), removed.id).unwrap();
-    assert_eq!(role_of(&users, &second), Some(Role::Admin));
+    assert_eq!([role_of(&users, &first), role_of(&users, &second)], [None; 2]);
     assert_eq!(users.password("bob").unwrap(), Some(hash("bob")));
 }
 
@@ -99,6 +102,40 @@ fn a_token_that_is_kept_gains_no_role() {
         .unwrap();
     assert_eq!(role_of(&users, &token), Some(Role::Operator));
     assert_eq!(users.maker("script").unwrap().as_deref(), Some("ada"));
+}
+
+#[test]
+fn no_account_frees_a_token_from_a_maker_that_it_depends_on() {
+    let (mut users, _folder) = team();
+    admin_token(&mut users, "bob", "first", None);
+    admin_token(&mut users, "first", "second", None);
+    let keep = Edit::Remove { even_last: false, keep_made: true };
+    for (editor, leaver) in
+        [("bob", "bob"), ("first", "first"), ("first", "bob"), ("second", "bob")]
+    {
+        let refused = users.edit(&by(editor), leaver, keep, None);
+        assert_eq!(refused, Err(EditError::CannotKeep(leaver.into())), "{editor}");
+    }
+    let seen = users.revision("ada").unwrap();
+    users.edit(&by("ada"), "bob", keep, None).unwrap();
+    assert_eq!(users.maker("second").unwrap().as_deref(), Some("first"));
+    assert!(users.revision("ada").unwrap() > seen, "more ends with ada now");
+}
+
+#[test]
+fn a_token_that_was_made_meanwhile_does_not_end_unseen() {
+    let (mut users, _folder) = team();
+    let added =
+        users.edit(&by("ada"), "zoe", Edit::AddUser(Role::Admin, &hash("z")), None).unwrap();
+    let token = admin_token(&mut users, "zoe", "script", None);
+    let summary = "Made the token script as admin".to_owned();
+    let removal = users.edit(&by("ada"), "zoe", REMOVE, Some(added.id));
+    assert_eq!(removal, Err(EditError::Changed { by: "zoe".into(), summary }));
+    let undo = users.undo(&by("ada"), added.id);
+    assert_eq!(undo, Err(EditError::HasDependents("zoe".into(), "script".into())));
+    assert_eq!(role_of(&users, &token), Some(Role::Admin));
+    let seen = users.revision("zoe").unwrap();
+    users.edit(&by("ada"), "zoe", REMOVE, Some(seen)).unwrap();
 }
 
 #[test]
@@ -156,15 +193,18 @@ fn a_removal_keeps_every_column_of_a_user() {
 #[test]
 fn the_log_is_bounded_and_forgets_removed_users() {
     let (mut users, _folder) = team();
-    let removed = users.edit(&by("ada"), "vera", REMOVE, None).unwrap();
-    assert_eq!(users.removed_by(removed.id).unwrap(), ["vera"]);
+    users.edit(&by("ada"), "vera", REMOVE, None).unwrap();
+    let kept = |users: &Users| -> u32 {
+        users.connection.query_row("SELECT count(*) FROM removed", [], |row| row.get(0)).unwrap()
+    };
+    assert_eq!(kept(&users), 1);
     let filled = users.atomically(|users| {
         (0..MAX_ACCOUNT_CHANGES)
             .try_for_each(|_| users.log(("ada", NOW_MS), "bob", String::new(), None).map(drop))
     });
     filled.unwrap();
     assert_eq!(users.changes(NOW_MS).unwrap().len() as u64, MAX_ACCOUNT_CHANGES);
-    assert!(users.removed_by(removed.id).unwrap().is_empty());
+    assert_eq!(kept(&users), 0);
 }
 
 #[test]
@@ -193,4 +233,31 @@ fn a_repair_keeps_the_log_and_the_makers_of_tokens() {
     let changes = users.changes(NOW_MS).unwrap();
     assert!(changes.len() == 4 && changes.iter().all(|change| !change.can_undo), "{changes:?}");
     assert_eq!(users.maker("script").unwrap().as_deref(), Some("ada"));
+}
+
+#[test]
+fn a_repair_makes_a_viewer_of_a_token_whose_maker_is_lost() {
+    let (mut users, folder) = team();
+    let tokens =
+        ["ada", "bob"].map(|maker| admin_token(&mut users, maker, &format!("of {maker}"), None));
+    let lose = "PRAGMA foreign_keys = OFF; DELETE FROM account WHERE name = 'bob'";
+    users.connection.execute_batch(lose).unwrap();
+    drop(users);
+    let path = folder.path().join(FILE_NAME);
+    let report = REPAIR.repair(&path, "test").unwrap().report.concat();
+    assert!(report.contains("viewers now: of bob"), "{report}");
+    let users = Users::open(&path).unwrap();
+    assert_eq!(
+        tokens.map(|token| role_of(&users, &token)),
+        [Some(Role::Admin), Some(Role::Viewer)]
+    );
+}
+
+#[test]
+fn no_first_admin_is_added_without_a_file() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join(FILE_NAME);
+    let added = Users::empty(&path).unwrap().add_first_admin("ada", &hash("a"), NOW_MS);
+    assert!(matches!(added, Err(EditError::File(_))), "{added:?}");
+    assert_eq!(Mark::of(&path), None);
 }

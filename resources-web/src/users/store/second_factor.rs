@@ -1,6 +1,6 @@
 //! The second factors of users in the file.
 
-use resources_store::{begin_write, lacks_room};
+use resources_store::begin_write;
 use rusqlite::{Connection, OptionalExtension as _, Row};
 
 use super::Users;
@@ -86,7 +86,7 @@ impl Users {
         }
         match write_spent(&transaction, name, &factor).and_then(|()| transaction.commit()) {
             Ok(()) => self.unwritten.factors.remove(name),
-            Err(error) if lacks_room(&error, &self.path) => {
+            Err(error) if self.cannot_write(&error) => {
                 self.unwritten.factors.insert(name.into(), factor)
             }
             Err(error) => return Err(error),

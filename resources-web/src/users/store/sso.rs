@@ -5,7 +5,6 @@
 
 use resources_core::contract::Acknowledgement;
 use resources_core::text::plain_line;
-use resources_store::lacks_room;
 use rusqlite::{Connection, OptionalExtension as _};
 
 use super::Users;
@@ -59,6 +58,17 @@ impl Users {
         })
     }
 
+    /// Signs out a person whose groups did not arrive, and makes the account a viewer. The cause
+    /// may be a wrong setting, so the account keeps its links and tokens.
+    pub(crate) fn suspend(&mut self, person: &Identity, now_ms: u64) -> rusqlite::Result<()> {
+        let Some(name) = name_of(&self.connection, person)? else { return Ok(()) };
+        self.end_sessions(&name)?;
+        match self.admit(person, Role::Viewer, now_ms) {
+            Err(error) if self.cannot_write(&error) => Ok(()),
+            lowered => lowered.map(drop),
+        }
+    }
+
     /// Signs out a person who has no role any more, and removes the account. The links and tokens
     /// that the person made end with it, or they would keep the access open.
     pub(crate) fn dismiss(&mut self, person: &Identity, now_ms: u64) -> rusqlite::Result<()> {
@@ -73,7 +83,7 @@ impl Users {
             users.log((EDITOR, now_ms), &name, summary, None).map(drop)
         });
         match removed {
-            Err(error) if lacks_room(&error, &self.path) => Ok(()),
+            Err(error) if self.cannot_write(&error) => Ok(()),
             removed => removed,
         }
     }

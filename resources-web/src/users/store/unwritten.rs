@@ -2,7 +2,6 @@
 
 use std::collections::{HashMap, VecDeque};
 
-use resources_store::lacks_room;
 use rusqlite::OptionalExtension as _;
 
 use super::{Holder, Proof, Users, holder};
@@ -56,7 +55,7 @@ impl Users {
         ends_ms: u64,
     ) -> rusqlite::Result<Option<Holder>> {
         match self.write_session(proof, session, now_ms, ends_ms) {
-            Err(error) if lacks_room(&error, &self.path) => {
+            Err(error) if self.cannot_write(&error) => {
                 let begun = Begun { id: *session, proof: proof.clone(), begun_ms: now_ms, ends_ms };
                 // A wrong link must not push out the session of somebody else.
                 if self.holder_of(&begun, now_ms)?.is_some() {
@@ -107,7 +106,7 @@ impl Users {
         self.unwritten.begun.retain(|begun| begun.id != *id);
         match self.delete_session(id) {
             Err(error)
-                if lacks_room(&error, &self.path) && self.unwritten.ended.len() < MAX_UNWRITTEN =>
+                if self.cannot_write(&error) && self.unwritten.ended.len() < MAX_UNWRITTEN =>
             {
                 self.unwritten.ended.push(*id);
                 Ok(())
@@ -120,7 +119,7 @@ impl Users {
     pub(crate) fn end_sessions(&mut self, name: &str) -> rusqlite::Result<()> {
         self.unwritten.forget_begun(name, None);
         match self.sign_out(name) {
-            Err(error) if lacks_room(&error, &self.path) => {
+            Err(error) if self.cannot_write(&error) => {
                 let ids: Vec<Digest> = self
                     .connection
                     .prepare("SELECT id FROM session WHERE account = ?1")?

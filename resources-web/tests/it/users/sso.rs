@@ -100,6 +100,29 @@ async fn groups_decide_the_role_at_each_sign_in() {
 }
 
 #[tokio::test]
+async fn an_absent_claim_of_groups_signs_out_and_demotes_but_removes_nothing() {
+    let company = Company::start(Team::new()).await;
+    company.provider.answers().userinfo = json!({"sub": "7", "name": "eve", "groups": ["it"]});
+    let session = company.sign_in().await.unwrap();
+    let name = company.login(&session).await["name"].as_str().unwrap().to_owned();
+    let (path, token) = ("/api/v1/people/tokens", r#"{"name": "of eve", "role": "admin"}"#);
+    let made = company.dashboard.send("POST", path, &[("cookie", &session)], token).await;
+    assert_eq!(made.status, 200, "{}", made.text());
+    let roles =
+        || [&*name, "of eve"].map(|name| company.team.users().account(name, 0).unwrap().role);
+
+    company.provider.answers().userinfo = json!({"sub": "7"});
+    assert_eq!(company.sign_in().await.unwrap_err(), "no_role");
+    assert_eq!(company.login(&session).await["state"], "needed");
+    assert_eq!(roles(), [Role::Viewer; 2]);
+
+    company.provider.answers().userinfo = json!({"sub": "7", "groups": ["it"]});
+    company.sign_in().await.unwrap();
+    assert_eq!(roles(), [Role::Admin; 2]);
+    company.dashboard.stop().await;
+}
+
+#[tokio::test]
 async fn an_address_is_not_required_to_be_verified_and_joins_no_accounts() {
     let company = Company::start(Team::new()).await;
     for (subject, name) in [("1", "a@example.com (SSO)"), ("2", "a@example.com 2 (SSO)")] {
@@ -177,8 +200,16 @@ async fn local_users_sign_in_while_the_provider_is_down() {
     let company = Company::start(Team::new()).await;
     company.provider.answers().is_down = true;
     assert_eq!(company.dashboard.send("POST", BEGIN, &[], "{}").await.status, 503);
-    sign_in(&company.dashboard, "ada").await;
     company.provider.answers().is_down = false;
+    let again = company.dashboard.send("POST", BEGIN, &[], "{}").await;
+    assert_eq!(again.status, 503, "the provider is not called again at once");
+    sign_in(&company.dashboard, "ada").await;
+    company.dashboard.stop().await;
+}
+
+#[tokio::test]
+async fn a_provider_that_fails_during_a_sign_in_is_called_unreachable() {
+    let company = Company::start(Team::new()).await;
     let (cookie, state) = company.begin().await;
     company.provider.answers().is_down = true;
     let outcome = company.finish(&cookie, &format!("code=1&state={state}")).await;
