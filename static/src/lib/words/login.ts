@@ -30,7 +30,7 @@ export const NO_USERS = {
 export const OPEN_TO_OTHERS = {
   happened: 'This page has no login.',
   brief: 'Everyone who reaches it can use it.',
-  text: 'Everyone who reaches it sees every host and can silence alerts. Set RESOURCES_LOGIN=optional if that is intended, or',
+  text: 'Everyone who reaches it sees every host and can silence alerts. Unless editing is off, they can also change limits and post notes. Set RESOURCES_LOGIN=optional if that is intended, or',
   link: 'create the first admin',
 } as const;
 
@@ -41,7 +41,7 @@ export function refusedNotice(problem: string): Notice {
 }
 
 export const ROLE_WORDS: Readonly<Record<Role, string>> = {
-  viewer: 'Viewer: sees everything',
+  viewer: 'Viewer: sees hosts, history and alerts',
   operator: 'Operator: also handles alerts, silences and limits',
   admin: 'Admin: also sets up notifications, checks, machines and people',
 };

@@ -67,7 +67,7 @@ export const CONFIRM = {
     token: 'Programs that use it are refused at once. This cannot be undone.',
   },
   made: (name: string, names: readonly string[]) =>
-    `These links and tokens end, too, as ${name} made them: ${names.join(', ')}.`,
+    `These links and tokens end, too, as ${name} made them: ${names.join(', ')}. Undo does not bring them back.`,
   keep: 'Keep them working, as mine',
 } as const;
 
