@@ -238,7 +238,7 @@ describe('people on the page', () => {
       await form.getByLabel('Code').fill('0000');
       await form.getByLabel('Name').fill('anna');
       await form.getByLabel('Password', { exact: true }).fill(PASSWORD);
-      await form.getByLabel('Repeat the password').fill(PASSWORD);
+      await form.getByLabel('Repeat it').fill(PASSWORD);
       await page.keyboard.press('Enter');
       await form.getByText('This is not the code').waitFor();
       await stage.isAccessible(`first-admin-${login}`);

@@ -15,19 +15,15 @@
 
   const accounts = new Accounts();
   const adders: Partial<Record<Kind, HTMLButtonElement | null>> = $state({});
-  let adding: Kind | undefined = $state();
+  let chosen: Kind | undefined = $state();
+  const isAsked = $derived(route.query.show === 'new' && accounts.all !== undefined);
+  const adding = $derived(chosen ?? (isAsked && !accounts.isLocked ? 'user' : undefined));
   let acting: { person: Person; action: Action } | undefined = $state.raw();
 
   const groupOf = ({ kind }: Person): Kind => (kind === 'sso' ? 'user' : kind);
 
   $effect(() => {
     if (!visitor.isOpen) void accounts.load();
-  });
-
-  $effect(() => {
-    if (route.query.show !== 'new' || accounts.all === undefined) return;
-    if (!accounts.isLocked) adding = 'user';
-    route.change({ show: undefined }, 'replace');
   });
 
   /** The button that opened a dialog may be gone with its account. */
@@ -52,7 +48,7 @@
             type="button"
             class={kind === 'user' ? 'primary' : 'plain'}
             bind:this={adders[kind]}
-            onclick={() => (adding = kind)}>{add}</button
+            onclick={() => (chosen = kind)}>{add}</button
           >
         {/if}
       </div>
@@ -78,7 +74,8 @@
     {accounts}
     closed={() => {
       if (adding) keepFocus(adding);
-      adding = undefined;
+      chosen = undefined;
+      if (isAsked) route.change({ show: undefined }, 'replace');
     }}
   />
 {/if}

@@ -110,7 +110,7 @@ export const FIRST_ADMIN = {
     ['With Docker Compose', 'docker compose logs resources-web | grep "first admin"'],
   ],
   terminal: 'With "resources up" it is in that terminal.',
-  repeated: 'Repeat the password',
+  repeated: 'Repeat it',
   submit: 'Create and sign in',
 } as const;
 
