@@ -20,6 +20,7 @@ use crate::protocol::{Message, RawAnalysis};
 use crate::state::AppState;
 
 const PARAMETERS: &[&str] = &["format", "metric"];
+const PARAMETERS_OF_ONE: &[&str] = &["format"];
 
 pub(super) async fn hosts(
     State(state): State<Arc<AppState>>,
@@ -45,11 +46,16 @@ pub(super) async fn hosts(
 pub(super) async fn host(
     State(state): State<Arc<AppState>>,
     HostPath(host): HostPath,
-) -> Result<Json<Message<RawAnalysis>>, ApiError> {
+    RawQuery(sent): RawQuery,
+) -> Result<Response, ApiError> {
+    let format = Format::asked(&Query::parse_known(sent.as_deref(), PARAMETERS_OF_ONE)?)?;
     let known = state.live.detail(host.as_str(), None, now_ms());
     let missing = || ApiError::missing(format!("there is no host {} now", host.as_str()));
     let (_, detail) = known.ok_or_else(missing)?;
-    Ok(Json(Message::Detail(detail)))
+    match format {
+        Format::Json => Ok(Json(Message::<RawAnalysis>::Detail(detail)).into_response()),
+        Format::Csv => sheet::metrics_sheet(&detail).into_response("metrics"),
+    }
 }
 
 #[cfg(test)]
@@ -63,9 +69,11 @@ pub(super) fn describe_all() -> Operation {
 
 #[cfg(test)]
 pub(super) fn describe_one() -> Operation {
-    Operation::new("Everything current about one host.")
+    Operation::new("Everything current about one host. Unknown parameters are ignored.")
         .host()
-        .json::<DetailMessage>(200, "The same message as on the WebSocket.")
+        .query(PARAMETERS_OF_ONE, [Format::describe()])
+        .json::<DetailMessage>(200, "The same message as on the WebSocket; as CSV, its metrics.")
+        .content::<String>(200, "text/csv")
         .status(404, "The server has no such host now.")
 }
 

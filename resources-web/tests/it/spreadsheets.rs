@@ -63,6 +63,9 @@ async fn every_list_is_a_spreadsheet_without_formulas() {
             format!("db,backup,{NO_FORMULA},ok,,,,{NO_FORMULA},7"),
         ]
     );
+    let metrics = lines(&dashboard, "hosts/db?_=123&").await;
+    assert_eq!(metrics[0], "metric,value,unit,time_utc");
+    assert!(metrics.iter().any(|line| line.starts_with("cpu,12.5,%,2")), "{metrics:?}");
     let checks = lines(&dashboard, "checks?").await;
     assert!(checks[1].starts_with("shop,down,"), "{checks:?}");
     assert!(checks[1].ends_with(&format!(",db,down,,{NO_FORMULA},,,")), "{checks:?}");

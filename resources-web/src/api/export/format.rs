@@ -180,7 +180,7 @@ pub(in crate::api) fn as_text(name: &str) -> Cow<'_, str> {
 }
 
 /// A unit, likewise. `%` needs no protection, although it has no letter.
-fn unit_as_text(unit: &str) -> Cow<'_, str> {
+pub(in crate::api) fn unit_as_text(unit: &str) -> Cow<'_, str> {
     if matches!(unit, "" | "%") { unit.into() } else { as_text(unit) }
 }
 

@@ -1,11 +1,12 @@
-//! The fleet as CSV: the columns of the page's table.
+//! As CSV: the fleet with the columns of the page's table, and the metrics of one host.
 
 use resources_core::service::now_ms;
 
+use crate::api::export::format::unit_as_text;
 use crate::api::spreadsheet::{NamedCells, Sheet, metric, number, text, utc, word};
 use crate::fleet::{Current, lateness_allowance_ms};
 use crate::live::{Live, column_values};
-use crate::protocol::Field;
+use crate::protocol::{Detail, Field, RawAnalysis};
 
 /// `usage_level` is the analyzer's level. The page's table also shows alerts and pauses in its level.
 const COLUMNS: &str = "host,state,usage_level,cpu_percent,memory_percent,swap_percent,disk_percent,\
@@ -41,6 +42,23 @@ pub(super) async fn sheet(live: &Live, metrics: Vec<Box<str>>) -> Sheet {
         sheet.add_with(cells(&host, now_ms), named);
     })
     .await;
+    sheet
+}
+
+/// The last value of each metric of a host, apart from its lists. A figure has its own time.
+pub(super) fn metrics_sheet(detail: &Detail<RawAnalysis>) -> Sheet {
+    let mut sheet = Sheet::new("metric,value,unit,time_utc");
+    for (name, found) in detail.metrics.iter().flatten() {
+        let own_name = name.strip_prefix("figure:");
+        let figure = detail.figures.iter().flatten().find(|one| Some(&*one.name) == own_name);
+        let time_ms = figure.map(|figure| figure.timestamp_ms).or(detail.received_ms);
+        sheet.add([
+            text(name),
+            found.value.to_string(),
+            unit_as_text(&found.unit).replace(char::is_control, " "),
+            time_ms.map(utc).unwrap_or_default(),
+        ]);
+    }
     sheet
 }
 
