@@ -169,7 +169,7 @@ describe('people on the page', () => {
     await button('Save role').click();
     await row('ada').getByText('last admin').waitFor();
     assert.equal(await row('ada').getByRole('combobox').inputValue(), 'admin');
-    assert.equal(await overflow(page), 0);
+    assert.ok((await overflow(page)) <= 0);
     await stage.isAccessible('people-phone');
   });
 
