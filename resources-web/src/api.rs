@@ -43,6 +43,7 @@ use resources_core::contract::HostName;
 
 use crate::error::{ApiError, reader};
 
+pub(crate) use machines::follow_moves;
 pub use metrics::{HostMetric, host_metrics};
 pub(crate) use routes::{access_rules, health_router, router, status_router};
 

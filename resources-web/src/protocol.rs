@@ -74,7 +74,7 @@ pub use lists::{
 };
 pub use login::{Login, LoginState};
 pub use look::{Look, LookError, MAX_LOOK_BYTES, PageMessage};
-pub use machine_requests::{MachineRefusal, MachineRequest};
+pub use machine_requests::{MachineMove, MachineRefusal, MachineRequest};
 pub use machines::{
     MachineChange, MachineChanges, MachineLogin, Machines, NewOffer, NewRemoval, Offer, OfferLines,
     OfferStage, RemovedMachine,

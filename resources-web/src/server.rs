@@ -41,7 +41,7 @@ use crate::oidc::Provider;
 use crate::pipeline::PipelineWatch;
 use crate::protocol::{Alerting, AlertingState};
 use crate::relay::Relay;
-use crate::state::AppState;
+use crate::state::{AppState, Moves};
 use crate::status_page::{self, Cache, Followed, Rendered};
 use crate::{api, feed, security, status_page_feed};
 
@@ -154,6 +154,7 @@ impl Server {
             provider,
             relay: Relay::new(&args.relay),
             status_page,
+            moves: Moves::default(),
             socket_permits: Arc::new(Semaphore::new(args.max_connections as usize)),
             sockets: TaskTracker::new(),
             closing: CancellationToken::new(),
@@ -272,6 +273,7 @@ impl Server {
         parts.spawn(feed::run(bus.clone(), Arc::clone(live), arrivals, handover, closing.clone()));
         let rendering = status_page_feed::run(Arc::clone(&state), status_file, closing.clone());
         parts.spawn(rendering.map(Ok));
+        parts.spawn(api::follow_moves(Arc::clone(&state)).map(Ok));
         if let Some((listener, _)) = status_listener {
             // Without TLS: the certificate of the dashboard has its internal names.
             let router = status_router(Arc::clone(&state));

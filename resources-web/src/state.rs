@@ -1,9 +1,11 @@
 //! The parts of a running server, as the handlers of requests get them.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use resources_core::bus::Bus;
-use tokio::sync::Semaphore;
+use resources_core::editing::Part;
+use tokio::sync::{Mutex, Semaphore, watch};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -32,10 +34,20 @@ pub(crate) struct AppState {
     pub(crate) provider: Option<Provider>,
     pub(crate) relay: Relay,
     pub(crate) status_page: Cache,
+    pub(crate) moves: Moves,
     /// A permit for each WebSocket there may be.
     pub(crate) socket_permits: Arc<Semaphore>,
     /// Every open WebSocket.
     pub(crate) sockets: TaskTracker,
     /// Cancelled when the server stops.
     pub(crate) closing: CancellationToken,
+}
+
+/// How far the page's settings have followed renamed and removed machines.
+#[derive(Debug, Default)]
+pub(crate) struct Moves {
+    /// The parts that are done, by the id of an open move. A retry must not touch their newer settings.
+    pub(crate) done: Mutex<BTreeMap<u64, Vec<Part>>>,
+    /// Why a move is still open.
+    pub(crate) problem: watch::Sender<Option<String>>,
 }

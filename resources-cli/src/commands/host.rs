@@ -1,8 +1,10 @@
 //! `resources host`: adds, lists, renames and removes the machines of this hub.
 
 mod add;
+mod changes;
 mod in_use;
 mod offer_args;
+mod page_limits;
 mod progress;
 mod removal;
 pub(super) mod serve;
@@ -17,6 +19,7 @@ use resources_core::service::Failure;
 use tokio_util::sync::CancellationToken;
 
 use self::add::{Hub, Wanted};
+use self::changes::Log;
 use self::offer_args::OfferArgs;
 use self::removal::{Removed, remove};
 use crate::broker;
@@ -83,7 +86,8 @@ enum Action {
 
     /// Give a machine another name. Its history goes on under the new one.
     ///
-    /// Prints a command to run on that machine, as `add` does.
+    /// Prints a command to run on that machine, as `add` does. What the page has set for it follows,
+    /// once `resources hub serve` and the web server run. Change your own files by hand.
     Rename {
         #[arg(value_name = "OLD")]
         from: HostName,
@@ -100,6 +104,8 @@ enum Action {
     },
 
     /// Take away the login of a machine, its place on the page, its alerts and its history.
+    ///
+    /// What the page has set for it is dropped, once `resources hub serve` and the web server run.
     Remove {
         #[arg(value_name = "HOST")]
         host: HostName,
@@ -143,10 +149,20 @@ pub(crate) async fn run(args: HostArgs, stop: CancellationToken) -> Result<(), F
             let (host, before) = (Some(to.clone()), Some(from.clone()));
             let wanted =
                 Wanted { host, before, is_live: *merge, replaces: false, is_from_page: false };
-            hub(offer).add(&wanted, terminal::stopped(stop)?).await
+            hub(offer).add(&wanted, terminal::stopped(stop)?).await?;
+            let action = changes::Action::Renamed { from: from.clone() };
+            Log::append(certificates, "resources host rename", to, action, None);
+            Ok(())
         }
         Action::Remove { host } => {
             let Removed { had_login, is_shared } = remove(&config, &logins, host, &stop).await?;
+            Log::append(
+                certificates,
+                "resources host remove",
+                host,
+                changes::Action::Removed,
+                None,
+            );
             print(&if is_shared {
                 format!(
                     "the login of the cluster {host} was removed; its trackers can no longer connect\n\

@@ -28,6 +28,11 @@ use crate::output::{print, time};
 
 const NATS: &str = "resources-nats";
 
+/// Adds the files that the units name and that are missing, as the package's installation does.
+const ADD_EXAMPLES: &str = "set -e; . /usr/lib/resources/checker.sh; prepare_checker; \
+                            add_example hosts.toml 644 root; add_example rules.toml 644 root; \
+                            add_example status.toml 644 root";
+
 const TRACKER_SPOOL: &str = "/var/lib/resources-tracker";
 
 /// Make this machine the hub of a backup. Its machines return by themselves.
@@ -169,8 +174,9 @@ async fn replace_files(manifest: &Manifest, placed: Placed) -> Result<Owned, Fai
 /// Starts the restored hub in place of one with the broker `before`. Returns a note for the operator.
 async fn start(manifest: &Manifest, before: &Owned) -> Result<String, Failure> {
     systemctl("daemon-reload", &[]).await?;
-    // An older backup lacks the folders for the settings of the page.
+    // An older backup lacks the folders for the settings of the page, and files such as hosts.toml.
     run_program("systemd-tmpfiles", &["--create", "resources.conf"]).await?;
+    run_program("sh", &["-c", ADD_EXAMPLES]).await?;
     let note = keep_name(manifest)?;
     match Owned::read()? {
         Owned::RabbitMq(_) => prepare::open_rabbitmq(Path::new(FOLDER)).await?,
@@ -208,4 +214,18 @@ fn keep_name(manifest: &Manifest) -> Result<String, Failure> {
     let file = Path::new(SETTINGS).join("tracker.env");
     set_variables(&file, &[("RESOURCES_HOST", Some(old.to_string()))])?;
     Ok(format!("The page goes on calling this machine {old}, as {} says.\n", file.display()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_restore_adds_every_missing_file_that_the_installation_adds() {
+        let installation = include_str!("../../../deploy/packages/resources.postinst");
+        let adds = |line: &&str| line.starts_with("add_example ") || *line == "prepare_checker";
+        let lines: Vec<&str> = installation.lines().filter(adds).collect();
+        assert!(lines.iter().any(|line| line.contains("hosts.toml")));
+        assert_eq!(ADD_EXAMPLES.split("; ").skip(2).collect::<Vec<_>>(), lines);
+    }
 }

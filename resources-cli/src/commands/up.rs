@@ -28,6 +28,9 @@ use super::simulate::lists::ListPlan;
 use crate::broker::Broker;
 use crate::output::print;
 
+/// The default of `--checker-dir`. It differs from the tracker's, so that naming that folder counts.
+const ANY_CHECKER: &str = "auto";
+
 /// Monitor this machine: tracker, analyzer, observer and web page in one process.
 ///
 /// No other program needs to run. Prints the address of the page once it is served. With
@@ -46,6 +49,7 @@ use crate::output::print;
     // A trial must not publish anything.
     mut_arg("status_page", |file| file.env(None::<&str>)),
     mut_arg("status_listen", |address| address.env(None::<&str>)),
+    mut_arg("checker_dir", any_checker),
     mut_arg("state", state_in_memory),
     mut_arg("history", history_in_memory),
     mut_arg("add_host_command", |command| command.env(None::<&str>))
@@ -98,6 +102,14 @@ fn history_in_memory(history: Arg) -> Arg {
     )
 }
 
+fn any_checker(folder: Arg) -> Arg {
+    folder.default_value(ANY_CHECKER).help(format!(
+        "Folder in which another checker leaves its results, or `off`. With `auto` that is {} if it \
+         has results; else this program runs the checks of the page",
+        checks::DEFAULT_FOLDER
+    ))
+}
+
 fn settings_as_history(folder: Arg) -> Arg {
     folder.env(None::<&str>).help(
         "Where to store the settings that are made on the page. By default in a folder `settings` \
@@ -143,7 +155,10 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     let (analyzer, thresholds) = args.analyzer.editable(&settings)?;
     let observer =
         if args.no_observer { None } else { Some(args.observer.editable(None, &settings)?) };
-    let checker = open_checker(&args, &folders)?;
+    let checker = open_checker(&args, &folders, Path::new(checks::DEFAULT_FOLDER))?;
+    if args.tracker.checker_dir == Path::new(ANY_CHECKER) {
+        args.tracker.checker_dir = checks::DEFAULT_FOLDER.into();
+    }
     // Last, as it may log a warning: a mistake in another setting must be the only line.
     let mut tracker = args.tracker.settings()?;
     let telemetry = args.telemetry.start(crate::NAME, &config)?;
@@ -215,13 +230,15 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     early.and(late)
 }
 
-/// The checker, and the folder in which the tracker finds its results. None runs if the tracker is to
-/// read another checker, or if there is no such folder and no file of checks.
+/// The checker, and the folder in which the tracker finds its results. Without a file of checks, none
+/// runs if another checker is named, if the `installed` one has results, or if there is no such folder.
 fn open_checker<'a>(
     args: &UpArgs,
     folders: &'a Folders,
+    installed: &Path,
 ) -> Result<Option<(Checker, &'a Path)>, Failure> {
-    let has_other = args.tracker.checker_dir != Path::new(checks::DEFAULT_FOLDER);
+    let has_other =
+        args.tracker.checker_dir != Path::new(ANY_CHECKER) || installed.join(checks::FILE).exists();
     if args.checks.is_none() && (has_other || folders.results().is_err()) {
         return Ok(None);
     }

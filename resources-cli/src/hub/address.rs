@@ -85,6 +85,23 @@ pub(crate) fn parse(text: &str) -> Result<String, &'static str> {
     }
 }
 
+/// An IP address or a name that DNS allows, for a shell's line and for a certificate.
+pub(crate) fn strict(text: &str) -> Option<String> {
+    let is_label = |label: &str| {
+        (1..=63).contains(&label.len()) && !label.starts_with('-') && !label.ends_with('-')
+    };
+    // Clients would read a name such as `10.1` as an address.
+    let is_name = |name: &str| {
+        let last = name.rsplit('.').next().unwrap_or_default();
+        name.split('.').all(is_label) && !last.bytes().all(|byte| byte.is_ascii_digit())
+    };
+    let is_usable = |address: &String| match address.parse::<IpAddr>() {
+        Ok(address) => !address.is_unspecified() && !address.is_multicast(),
+        Err(_) => is_name(address),
+    };
+    parse(text.trim()).ok().filter(is_usable)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

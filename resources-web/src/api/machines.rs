@@ -4,6 +4,7 @@
 mod carried;
 #[cfg(test)]
 pub(super) mod describe;
+mod edits;
 mod hub;
 mod way;
 
@@ -17,6 +18,7 @@ use axum::{Extension, Json};
 use resources_core::contract::{HostName, Kind, Removal};
 use resources_core::service::now_ms;
 
+pub(crate) use self::carried::follow_moves;
 use self::hub::{ask, ask_if_served};
 use self::way::PageAddress;
 use super::events::{self, read_body};
@@ -40,14 +42,9 @@ pub(super) async fn machines(
     let found: Option<Machines> = ask_if_served(&state, &MachineRequest::Look { after }).await?;
     let mut machines = found.unwrap_or_default();
     machines.has_relay = state.settings.args.relay.relay.is_some();
-    if let Some(offer) = &mut machines.offer {
-        // Also after a restart of this server.
-        if offer.stage.is_open() {
-            carried::follow(&state, offer);
-        }
-        if arrival.way == Way::Plain {
-            offer.lines = None;
-        }
+    machines.settings_problem.clone_from(&state.moves.problem.borrow());
+    if let Some(offer) = machines.offer.as_mut().filter(|_| arrival.way == Way::Plain) {
+        offer.lines = None;
     }
     Ok(Json(machines))
 }
@@ -77,7 +74,6 @@ async fn begin(
     let via = page.via(&asked, args.relay.relay.is_some(), &args.base_path)?;
     let (by, page_host) = (author(state, visitor)?, page.host().map(str::to_owned));
     let offer: Offer = ask(state, &MachineRequest::Offer { by, asked, page_host, via }).await?;
-    carried::follow(state, &offer);
     Ok((StatusCode::CREATED, Json(offer)))
 }
 
@@ -112,13 +108,15 @@ async fn removal(
 ) -> Result<RemovedMachine, ApiError> {
     let request = MachineRequest::Remove { by: by.clone(), host: host.clone() };
     let had_login: Option<bool> = ask_if_served(&state, &request).await?;
-    if had_login.is_none() {
+    let settings_problem = if had_login.is_some() {
+        carried::catch_up(&state).await
+    } else {
         let removal = Removal { host: host.clone(), successor: None, timestamp_ms: now_ms() };
         events::publish(&state, host.clone(), Kind::Removal, &removal, removal.timestamp_ms)
             .await?;
         tracing::info!("{by} removed the history and the alerts of {host}");
-    }
-    let settings_problem = carried::move_settings(&state, &by, &host, None).await;
+        carried::drop_settings(&state, &by, &host).await
+    };
     Ok(RemovedMachine { has_lost_login: had_login == Some(true), settings_problem })
 }
 

@@ -43,6 +43,25 @@ pub enum MachineRequest {
     },
     /// Answered with `MachineChanges`.
     Changes,
+    /// Answered with the list of each `MachineMove` that is still open, the oldest first. The hub also
+    /// publishes that list as its state.
+    Moves {
+        /// The moves that the web server has carried out.
+        done: Vec<u64>,
+    },
+}
+
+/// A rename or a removal, which the page's settings are to follow.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MachineMove {
+    /// The id of the change.
+    pub id: u64,
+    /// Who made it.
+    pub by: String,
+    /// The former name.
+    pub from: HostName,
+    /// The new name; `None` after a removal.
+    pub to: Option<HostName>,
 }
 
 impl MachineRequest {

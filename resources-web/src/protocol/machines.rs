@@ -24,6 +24,9 @@ pub struct Machines {
     /// The newest offer, also after its end.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offer: Option<Offer>,
+    /// Why settings of a renamed or removed machine still have its former name. The server retries.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub settings_problem: Option<String>,
 }
 
 /// A machine that has a login at the broker.
@@ -168,7 +171,7 @@ pub struct RemovedMachine {
     pub settings_problem: Option<String>,
 }
 
-/// `GET /api/v1/machines/changes`: the machines that were added, renamed and removed on the page.
+/// `GET /api/v1/machines/changes`: the machines that were added, renamed and removed.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct MachineChanges {

@@ -21,6 +21,7 @@ use tokio::time::{sleep, timeout};
 pub(super) use self::wanted::Wanted;
 use super::in_use::NamesInUse;
 use super::offer_args::OfferArgs;
+use super::page_limits::{check_hub_name, check_open};
 use super::progress::{Progress, Report};
 use super::removal::announce;
 use super::terminal::name_advice;
@@ -114,6 +115,9 @@ impl Hub<'_> {
         let mut offer = unless(&mut interrupted, self.open_offer(wanted)).await?;
         let (machine, ready) =
             unless(&mut interrupted, self.wait_until_ready(wanted, &names, &mut offer)).await?;
+        if wanted.is_from_page {
+            check_open(self.certificates)?;
+        }
         (self.report)(Progress::Waiting(&machine.host))?;
         let trial = async {
             self.logins.try_out(&machine.login).await?;
@@ -203,6 +207,11 @@ impl Hub<'_> {
                  --tracker and the path of one for it",
                 asked.processor
             ));
+        }
+        if wanted.is_from_page {
+            // Whoever has the line chooses this name, and the broker's certificate gets it.
+            let name = self.broker_name(&asked.hub);
+            check_hub_name(self.certificates, name).map_err(|failure| failure.to_string())?;
         }
         wanted.judge(&asked.name, names)
     }

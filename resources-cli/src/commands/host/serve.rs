@@ -6,7 +6,6 @@
 
 mod answers;
 mod board;
-mod changes;
 mod plan;
 mod work;
 
@@ -16,7 +15,7 @@ use std::sync::Arc;
 use clap::Args;
 use resources_core::bus::BusArgs;
 use resources_core::editing::SettingsDir;
-use resources_core::editing::exchange::Desk;
+use resources_core::editing::exchange::{Changes, Desk};
 use resources_core::service::Failure;
 use resources_web::protocol::{MachineRefusal, MachineRequest};
 use tokio::sync::Mutex;
@@ -26,8 +25,10 @@ use tokio_util::sync::CancellationToken;
 use self::answers::Service;
 use self::board::Board;
 use self::work::Site;
+use super::changes::Log;
 use super::offer_args::OfferArgs;
-use crate::hub::files::cannot_write;
+use crate::hub::files::{cannot_read, cannot_write, make_folder};
+use crate::hub::record;
 
 /// Requests that wait for their answers; further ones are refused.
 const MAX_WAITING: usize = 32;
@@ -50,8 +51,13 @@ pub(crate) async fn run(
     let folder = args.folder.of(MachineRequest::FOLDER).ok_or_else(|| {
         Failure::settings("--settings-dir is missing; name the folder that the web server has")
     })?;
+    // Commands in a terminal write the log, too.
+    let log_folder = certificates.with_file_name(record::FOLDER);
+    make_folder(&log_folder)?;
+    let logged = Changes::new(&log_folder).map_err(|error| cannot_read(&log_folder, &error))?;
     let desk = Desk::open(&folder).and_then(|desk| desk.attend().map(|()| desk));
     let desk = desk.map_err(|error| cannot_write(&folder, &error))?;
+    publish_moves(&desk, certificates);
     tracing::info!("taking the page's requests in {}", folder.display());
     let service = Arc::new(Service {
         site: Site { bus: bus.clone(), certificates: certificates.to_owned() },
@@ -61,8 +67,16 @@ pub(crate) async fn run(
         stop: stop.clone(),
     });
     let mut waiting = JoinSet::new();
-    while let Some((request, reply)) = stop.run_until_cancelled(desk.next::<MachineRequest>()).await
-    {
+    loop {
+        let (request, reply) = tokio::select! {
+            biased;
+            () = stop.cancelled() => break,
+            () = logged.next() => {
+                publish_moves(&desk, certificates);
+                continue;
+            }
+            asked = desk.next::<MachineRequest>() => asked,
+        };
         while waiting.try_join_next().is_some() {}
         if waiting.len() >= MAX_WAITING {
             let busy = MachineRefusal::Failed("too many requests wait; try again".to_owned());
@@ -78,4 +92,13 @@ pub(crate) async fn run(
     service.board.touch();
     while waiting.join_next().await.is_some() {}
     Ok(())
+}
+
+/// Tells the web server which renames and removals its settings have not followed yet.
+fn publish_moves(desk: &Desk, certificates: &Path) {
+    let published = Log::read(certificates)
+        .and_then(|log| desk.publish(&log.open_moves()).map_err(Failure::failed));
+    if let Err(failure) = published {
+        tracing::warn!("the page's settings cannot follow renamed and removed machines: {failure}");
+    }
 }

@@ -89,3 +89,17 @@ fn settings_of_a_fleet_are_not_read_from_the_environment() {
         assert_eq!(argument.unwrap().get_env(), None, "{id}");
     }
 }
+
+#[tokio::test]
+async fn no_checker_runs_beside_one_that_is_named_or_has_results() {
+    let installed = tempfile::tempdir().unwrap();
+    let runs_own = |arguments: &[&str]| {
+        let args = parsed(arguments);
+        let folders = Folders::new(&args.web).unwrap();
+        open_checker(&args, &folders, installed.path()).unwrap().is_some()
+    };
+    assert!(runs_own(&[]));
+    assert!(!runs_own(&["--checker-dir", checks::DEFAULT_FOLDER]));
+    std::fs::write(installed.path().join(checks::FILE), "{}").unwrap();
+    assert!(!runs_own(&[]));
+}

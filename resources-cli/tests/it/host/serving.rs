@@ -8,6 +8,7 @@ use reqwest::{Client, Method};
 use resources_analyzer::{Settings, ThresholdRules};
 use resources_core::bus::{Bus, Message, Source};
 use resources_core::contract::{Alert, TraceParent};
+use resources_core::editing::exchange::Changes;
 use resources_core::service::now_ms;
 use resources_core::test_support::{full_measure, in_time, open_bus};
 use resources_web::{Server, WebArgs};
@@ -239,4 +240,54 @@ async fn without_the_hub_only_history_and_alerts_are_removed() {
     assert_eq!(successor(&mut removals).await, Value::Null);
     stop.cancel();
     services.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn settings_follow_a_removal_in_a_terminal_while_nothing_runs() {
+    let (hub, stop) = (Hub::with_nats().await, CancellationToken::new());
+    hub.make_streams().await;
+    let folder = std::path::PathBuf::from(hub.path("settings")).join("status");
+    std::fs::create_dir_all(&folder).expect("a folder");
+    let entry = |host: &str| format!("[[show]]\nhost = '{host}'\nname = 'Our {host}'\n");
+    let file = folder.join("status.toml");
+    std::fs::write(&file, ["web-01", "web-02", "web-03"].map(entry).concat()).expect("a file");
+    let changes = Changes::new(&folder).expect("a watch");
+    let is_shown = |host: &str| std::fs::read_to_string(&file).expect("a file").contains(host);
+    hub.run(&["remove", "web-01"]).await;
+    let (routes, serving) = (hub.routes(&stop).await, hub.serve().await);
+    let gone = async |host: &str| {
+        while is_shown(host) {
+            changes.next().await;
+        }
+    };
+    in_time("the earlier removal", gone("web-01")).await;
+    hub.run(&["remove", "web-02"]).await;
+    in_time("the later removal", gone("web-02")).await;
+    assert!(is_shown("web-03"));
+    let removed = routes.post("/removals", json!({"host": "web-03"})).await;
+    assert_eq!(removed, (200, json!({"has_lost_login": false})));
+    assert!(!is_shown("web-03"));
+    assert!(serving.terminate().await.0.success());
+    stop.cancel();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_line_takes_no_odd_name_of_the_hub_and_a_closed_hub_gives_no_line() {
+    let (hub, stop) = (Hub::with_nats().await, CancellationToken::new());
+    hub.make_streams().await;
+    let (routes, serving) = (hub.routes(&stop).await, hub.serve().await);
+    let line = routes.line("/offers", json!({"host": "web-01", "replace": true})).await;
+    let odd = line.replacen("curl ", "curl -H 'Host: a-.example' ", 1);
+    assert!(fetched(&odd, "web-01").await.contains("a-.example is no valid name"));
+
+    let mut close = resources(&["hub", "close", "--certificates", &hub.path("tls")]);
+    close.env("RESOURCES_BROKER_URL", hub.broker.services_url());
+    hub.broker.prepare(&mut close);
+    assert!(close.output().await.expect("a command").status.success());
+    for path in ["/offers", "/removals"] {
+        let (status, refusal) = routes.post(path, json!({"host": "web-02"})).await;
+        assert!(status == 503 && refusal.to_string().contains("closed for a move"), "{refusal}");
+    }
+    assert!(serving.terminate().await.0.success());
+    stop.cancel();
 }

@@ -1,86 +1,129 @@
 //! What the page has set for a machine follows it to its new name, and ends with it. The operator's
 //! files stay as they are.
+//!
+//! This server does that, as `resources hub serve` must not see the secrets of the settings. The hub's log
+//! keeps each rename and removal as open until this server reports it as done, so a restart loses none.
 
+use std::collections::BTreeMap;
+use std::path::Path;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
 
+use axum::http::StatusCode;
 use resources_core::contract::HostName;
-use resources_core::editing::{Edit, Part, Request};
-use serde_json::Value;
+use resources_core::editing::exchange::{self, Changes};
+use resources_core::editing::{Part, Request};
+use tokio::time::{Instant, sleep_until};
 
+use super::edits::edits;
 use super::hub::ask;
 use crate::api::settings;
 use crate::error::ApiError;
-use crate::protocol::{MachineChanges, MachineRequest, Machines, Offer, OfferStage};
+use crate::protocol::{MachineMove, MachineRequest};
 use crate::state::AppState;
 
-/// The parts that have tables `[host.NAME]`.
-const PARTS: [Part; 3] = [Part::Rules, Part::Levels, Part::Hosts];
+/// The parts that name hosts.
+const PARTS: [Part; 4] = [Part::Rules, Part::Levels, Part::Hosts, Part::Status];
 
-/// The id of the offer that a task follows. Ids are times, and there is one offer at a time.
-static FOLLOWED: AtomicU64 = AtomicU64::new(0);
+/// The wait after a failure doubles from the first time up to the second.
+const FIRST_RETRY: Duration = Duration::from_secs(1);
+const LONGEST_RETRY: Duration = Duration::from_secs(60);
 
-/// Moves the settings when the machine of `offer` is live under its new name, also if no page is open then.
-pub(super) fn follow(state: &Arc<AppState>, offer: &Offer) {
-    let (Some(from), Some(to)) = (offer.asked.former_host.clone(), offer.asked.host.clone()) else {
-        return;
-    };
-    let (state, id, by) = (Arc::clone(state), offer.id, offer.by.clone());
-    if FOLLOWED.swap(id, Ordering::Relaxed) == id {
-        return;
+/// Carries out the moves that the hub publishes, until the server stops.
+pub(crate) async fn follow_moves(state: Arc<AppState>) {
+    if let Some(folder) = state.settings.args.edit.folder.of(MachineRequest::FOLDER) {
+        state.closing.run_until_cancelled(follow(&state, &folder)).await;
     }
-    tokio::spawn(async move {
-        let problem = match is_renamed(&state, id, &from, &to).await {
-            Ok(true) => move_settings(&state, &by, &from, Some(&to)).await,
-            Ok(false) => None,
-            Err(error) => {
-                // The next look at the offer begins again.
-                FOLLOWED.store(0, Ordering::Relaxed);
-                Some(error.sentence().to_owned())
-            }
-        };
-        if let Some(problem) = problem {
-            tracing::warn!("the page's settings of {from} were not moved to {to}: {problem}");
-        }
-    });
+    state.closing.cancelled().await;
 }
 
-/// Waits for the end of the offer `id`.
-async fn is_renamed(
-    state: &AppState,
-    id: u64,
-    from: &HostName,
-    to: &HostName,
-) -> Result<bool, ApiError> {
-    let mut after = None;
+async fn follow(state: &AppState, folder: &Path) {
+    // The hub may create the folder later.
+    let nearest = || folder.ancestors().find(|path| path.is_dir()).unwrap_or(Path::new("."));
+    let mut seen: Vec<MachineMove> = Vec::new();
+    let (mut retry_at, mut wait) = (None, FIRST_RETRY);
     loop {
-        let machines: Machines = ask(state, &MachineRequest::Look { after }).await?;
-        match machines.offer.filter(|offer| offer.id == id) {
-            Some(offer) if offer.stage.is_open() => after = Some(machines.revision),
-            Some(offer) => return Ok(offer.stage == OfferStage::Live),
-            None => break,
+        let watched = nearest();
+        let changes = Changes::new(watched).ok();
+        while nearest() == watched {
+            let open: Vec<MachineMove> = exchange::state(folder).ok().flatten().unwrap_or_default();
+            if open != seen || retry_at.is_some_and(|at| at <= Instant::now()) {
+                if open.is_empty() || catch_up(state).await.is_none() {
+                    state.moves.problem.send_replace(None);
+                    (retry_at, wait) = (None, FIRST_RETRY);
+                } else {
+                    (retry_at, wait) = (Some(Instant::now() + wait), LONGEST_RETRY.min(wait * 2));
+                }
+                seen = open;
+            }
+            match (&changes, retry_at) {
+                (Some(changes), None) => changes.next().await,
+                (Some(changes), Some(at)) => {
+                    tokio::time::timeout_at(at, changes.next()).await.ok();
+                }
+                // The system has no watch left.
+                (None, _) => sleep_until(retry_at.unwrap_or(Instant::now() + LONGEST_RETRY)).await,
+            }
         }
     }
-    // The next offer has taken its place already.
-    let log: MachineChanges = ask(state, &MachineRequest::Changes).await?;
-    let mut standing = log.changes.iter().filter(|change| change.can_undo);
-    Ok(standing.any(|change| change.host == *to && change.former_host.as_ref() == Some(from)))
 }
 
-/// Moves the page's settings of `from` to `to`, or drops them. Returns why some are left.
-pub(super) async fn move_settings(
+/// Carries out the open moves of the hub's log. Returns why one is still open.
+pub(super) async fn catch_up(state: &AppState) -> Option<String> {
+    let mut done = state.moves.done.lock().await;
+    let outcome = move_open(state, &mut done).await;
+    let problem = outcome.unwrap_or_else(|error| Some(error.sentence().to_owned()));
+    let before = state.moves.problem.send_replace(problem.clone());
+    if let Some(problem) = problem.as_ref().filter(|_| before != problem) {
+        tracing::warn!("settings of a renamed or removed machine are left; will retry: {problem}");
+    }
+    problem
+}
+
+async fn move_open(
     state: &AppState,
-    by: &str,
-    from: &HostName,
-    to: Option<&HostName>,
-) -> Option<String> {
+    done: &mut BTreeMap<u64, Vec<Part>>,
+) -> Result<Option<String>, ApiError> {
+    let open: Vec<MachineMove> = ask(state, &MachineRequest::Moves { done: Vec::new() }).await?;
+    done.retain(|id, _| open.iter().any(|one| one.id == *id));
     let mut problem = None;
     for part in PARTS {
-        if let Err(error) = move_in(state, part, by, from, to).await {
-            problem = Some(format!("{}: {}", part.file_name(), error.sentence()));
+        for MachineMove { id, by, from, to } in &open {
+            if done.get(id).is_some_and(|parts| parts.contains(&part)) {
+                continue;
+            }
+            let Err(error) = move_in(state, part, by, from, to.as_ref()).await else {
+                done.entry(*id).or_default().push(part);
+                continue;
+            };
+            problem.get_or_insert_with(|| described(part, from, &error));
+            // Later moves wait for their turn, but not behind one that may be refused each time.
+            if error.status() != StatusCode::BAD_REQUEST {
+                break;
+            }
+        }
+    }
+    let whole = done.iter().filter(|(_, parts)| parts.len() == PARTS.len());
+    let whole: Vec<u64> = whole.map(|(id, _)| *id).collect();
+    if !whole.is_empty() {
+        ask::<Vec<MachineMove>>(state, &MachineRequest::Moves { done: whole }).await?;
+    }
+    Ok(problem)
+}
+
+/// Drops the page's settings of `host` where no hub logs its removal. Returns why some are left.
+pub(super) async fn drop_settings(state: &AppState, by: &str, host: &HostName) -> Option<String> {
+    let mut problem = None;
+    for part in PARTS {
+        if let Err(error) = move_in(state, part, by, host, None).await {
+            problem = Some(described(part, host, &error));
         }
     }
     problem
+}
+
+fn described(part: Part, host: &HostName, error: &ApiError) -> String {
+    format!("{host} in {}: {}", part.file_name(), error.sentence())
 }
 
 async fn move_in(
@@ -98,37 +141,4 @@ async fn move_in(
     let request = Request::Change { by: by.to_owned(), seen: Some(found.revision()), edits };
     let answer = settings::ask(state, part, &request, settings::CHANGE_LIMIT).await?;
     settings::changed(answer).map(drop)
-}
-
-/// Keys that only the new name has stay.
-fn edits(page: &Value, from: &HostName, to: Option<&HostName>) -> Vec<Edit> {
-    let of = |host: &HostName| page["host"][host.as_str()].as_object().cloned();
-    let edit =
-        |host: &HostName, value| Edit { path: vec!["host".to_owned(), host.to_string()], value };
-    let Some(moved) = of(from) else { return Vec::new() };
-    let mut edits = vec![edit(from, Value::Null)];
-    if let Some(to) = to {
-        let mut joined = of(to).unwrap_or_default();
-        joined.extend(moved);
-        edits.push(edit(to, Value::Object(joined)));
-    }
-    edits
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn settings_move_over_those_of_the_new_name_or_end() {
-        let [a, b, c] = ["a", "b", "c"].map(|name| HostName::new(name).unwrap());
-        let page = json!({"host": {"a": {"note": "new"}, "b": {"note": "old", "paused": true}}});
-        let ended = json!({"path": ["host", "a"], "value": null});
-        let moved = json!({"path": ["host", "b"], "value": {"note": "new", "paused": true}});
-        assert_eq!(json!(edits(&page, &a, Some(&b))), json!([ended, moved]));
-        assert_eq!(json!(edits(&page, &a, None)), json!([ended]));
-        assert!(edits(&page, &c, Some(&b)).is_empty() && edits(&Value::Null, &a, None).is_empty());
-    }
 }

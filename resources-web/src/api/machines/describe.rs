@@ -30,8 +30,8 @@ pub(in crate::api) fn machines() -> Operation {
 pub(in crate::api) fn offer() -> Operation {
     let details = "Run one of the lines on the machine within an hour. They are secrets, so this needs \
                    HTTPS or `localhost`. There is one offer at a time; the same request of the same \
-                   sender gets the open one again. After a rename, the page's limits, levels, labels \
-                   and note follow the new name.";
+                   sender gets the open one again. After a rename, the page's limits, levels, labels, \
+                   note, routes and status entries follow the new name.";
     begins(Operation::new("Asks for the line that adds or renames a machine."))
         .details(details)
         .body::<NewOffer>()
@@ -61,7 +61,7 @@ pub(in crate::api) fn remove() -> Operation {
 }
 
 pub(in crate::api) fn changes() -> Operation {
-    Operation::new("The last 500 machines that were added, renamed or removed by these routes.")
+    Operation::new("The last 500 machines that were added, renamed or removed by these routes, or renamed or removed in a terminal.")
         .json::<MachineChanges>(200, "Empty without `resources hub serve`.")
         .status(503, "The log cannot be read.")
         .status(504, LATE)

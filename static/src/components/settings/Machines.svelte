@@ -85,6 +85,9 @@
 </div>
 <PartNotice part={hosts} />
 {#if machines.problem}<p class="form-problem" role="alert">{machines.problem}</p>{/if}
+{#if machines.state?.settings_problem}
+  <p class="form-problem" role="alert">{LIST.left(machines.state.settings_problem)}</p>
+{/if}
 {#if offer}
   <section class="offer" aria-label={offerOf(offer)}>
     <h4>{offerOf(offer)}</h4>

@@ -30,4 +30,8 @@ logins: Array<MachineLogin>,
 /**
  * The newest offer, also after its end.
  */
-offer?: Offer, };
+offer?: Offer, 
+/**
+ * Why settings of a renamed or removed machine still have its former name. The server retries.
+ */
+settings_problem?: string, };

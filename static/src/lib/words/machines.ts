@@ -126,6 +126,8 @@ export const LIST = {
   find: 'Find a machine',
   none: 'No machine has this name.',
   empty: 'No machine sends yet.',
+  left: (problem: string) =>
+    `Settings of a renamed or removed machine still have its former name: ${problem}. The hub retries.`,
   more: (count: number) => `${format.count(count)} more. Type a part of a name to find them.`,
   hub: 'this hub',
   cluster: 'login of a cluster',

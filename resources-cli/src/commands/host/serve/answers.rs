@@ -8,16 +8,18 @@ use resources_web::protocol::{
     MachineLogin, MachineRefusal, MachineRequest, Machines, NewOffer, Offer, OfferStage,
 };
 use serde_json::{Value, json};
-use tokio::sync::Mutex;
+use tokio::sync::{Mutex, MutexGuard};
+use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 use super::board::{Board, Shown};
-use super::changes::{Action, Log};
 use super::plan::{Addresses, Plan, check_by};
 use super::work::Site;
 use crate::commands::host::add::OFFER_LENGTH;
+use crate::commands::host::changes::{Action, Log};
 use crate::commands::host::in_use::own_name;
 use crate::commands::host::offer_args::OfferArgs;
+use crate::commands::host::page_limits::check_open;
 use crate::hub::record::Record;
 
 /// Used by one thread, so nothing happens between a look at the board and the next `await`.
@@ -64,6 +66,12 @@ impl Service {
             MachineRequest::Changes => {
                 json!(Log::read(&self.site.certificates).map_err(failed)?.shown())
             }
+            MachineRequest::Moves { done } => {
+                if !done.is_empty() {
+                    Log::close_moves(&self.site.certificates, &done).map_err(failed)?;
+                }
+                json!(Log::read(&self.site.certificates).map_err(failed)?.open_moves())
+            }
         })
     }
 
@@ -76,7 +84,7 @@ impl Service {
             is_cluster: login.is_shared(),
         });
         let (logins, hub) = (logins.collect(), own_name());
-        Ok(Machines { revision, is_served: true, has_relay: false, hub, logins, offer })
+        Ok(Machines { revision, is_served: true, hub, logins, offer, ..Machines::default() })
     }
 
     /// The offer `id` when its stage is as `wanted`, or as it is when that takes too long.
@@ -101,6 +109,7 @@ impl Service {
         via: Option<&str>,
     ) -> Result<u64, MachineRefusal> {
         let certificates = &self.site.certificates;
+        check_open(certificates).map_err(failed)?;
         let last = Log::read(certificates).ok().and_then(|log| log.address);
         let addresses = Addresses {
             is_known_to_hub: self.args.known_address(certificates).is_some(),
@@ -142,7 +151,8 @@ impl Service {
                 let action =
                     asked.former_host.map_or(Action::Added, |from| Action::Renamed { from });
                 let address = address.filter(|_| !is_relayed);
-                Log::append(&self.site.certificates, &by, &host, action, address);
+                let summary = Log::append(&self.site.certificates, &by, &host, action, address);
+                tracing::info!("{by}: {summary}");
             }
             (Err(failure), _) => tracing::info!("no machine was added: {failure}"),
             (Ok(()), _) => {}
@@ -151,8 +161,22 @@ impl Service {
     }
 
     async fn remove(&self, by: &str, host: &HostName) -> Result<bool, Failure> {
-        let _alone = self.removing.lock().await;
-        // An offer for this machine would give it a login again.
+        check_open(&self.site.certificates)?;
+        // The web server waits for this limit and for that of the removal, and no longer.
+        let _alone =
+            timeout(MachineRequest::HOLD_LIMIT, self.turn_of(host)).await.map_err(|_| {
+                Failure::failed("nothing was removed, as the hub is busy with a machine; try again")
+            })?;
+        let had_login = self.site.clone().remove(host.clone(), self.stop.clone()).await?;
+        let summary = Log::append(&self.site.certificates, by, host, Action::Removed, None);
+        tracing::info!("{by}: {summary}");
+        self.board.touch();
+        Ok(had_login)
+    }
+
+    /// Waits for other removals, and ends an offer for `host`, which would give it a login again.
+    async fn turn_of(&self, host: &HostName) -> MutexGuard<'_, ()> {
+        let alone = self.removing.lock().await;
         let shown = self.board.now();
         let is_about_it = |offer: &Offer| {
             let names = [&offer.host, &offer.asked.host, &offer.asked.former_host];
@@ -162,10 +186,7 @@ impl Service {
             shown.cancel.cancel();
             self.board.hold(|shown| !shown.open_offer().is_some_and(is_about_it)).await;
         }
-        let had_login = self.site.clone().remove(host.clone(), self.stop.clone()).await?;
-        Log::append(&self.site.certificates, by, host, Action::Removed, None);
-        self.board.touch();
-        Ok(had_login)
+        alone
     }
 }
 
@@ -177,4 +198,36 @@ fn conflict(open: &Offer) -> MachineRefusal {
         open.by,
         machine.map_or("a new machine", HostName::as_str)
     ))
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::Parser;
+    use resources_core::bus::BusArgs;
+
+    use super::*;
+
+    #[derive(Parser)]
+    struct Flags {
+        #[command(flatten)]
+        bus: BusArgs,
+        #[command(flatten)]
+        args: OfferArgs,
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_removal_that_waits_for_another_is_refused_in_time() {
+        let folder = tempfile::tempdir().unwrap();
+        let Flags { bus, args } = Flags::parse_from(["serve", "--broker-url=memory:"]);
+        let service = Service {
+            site: Site { bus, certificates: folder.path().join("tls") },
+            args,
+            board: Board::new(),
+            removing: Mutex::new(()),
+            stop: CancellationToken::new(),
+        };
+        let (_other, host) = (service.removing.lock().await, HostName::new("a").unwrap());
+        let answer = timeout(MachineRequest::HOLD_LIMIT * 2, service.remove("ada", &host)).await;
+        assert!(answer.unwrap().unwrap_err().to_string().contains("nothing was removed"));
+    }
 }

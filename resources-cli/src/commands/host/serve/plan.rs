@@ -3,8 +3,6 @@
 //! The web server may be in the hands of an attacker. So a request sets names, switches and an address,
 //! and never a file, a port of the hub or a header.
 
-use std::net::IpAddr;
-
 use resources_core::bus::Via;
 use resources_web::protocol::{MachineRefusal, NewOffer};
 
@@ -97,21 +95,8 @@ fn check_names(wanted: &Wanted) -> Result<(), MachineRefusal> {
     }
 }
 
-/// An IP address or a name that DNS allows. It goes into a shell's line and into a certificate.
 fn strict_address(text: &str) -> Result<String, MachineRefusal> {
-    let is_label = |label: &str| {
-        (1..=63).contains(&label.len()) && !label.starts_with('-') && !label.ends_with('-')
-    };
-    // Clients would read a name such as `10.1` as an address.
-    let is_name = |name: &str| {
-        let last = name.rsplit('.').next().unwrap_or_default();
-        name.split('.').all(is_label) && !last.bytes().all(|byte| byte.is_ascii_digit())
-    };
-    let is_usable = |address: &String| match address.parse::<IpAddr>() {
-        Ok(address) => !address.is_unspecified() && !address.is_multicast(),
-        Err(_) => is_name(address),
-    };
-    address::parse(text.trim()).ok().filter(is_usable).ok_or_else(|| {
+    address::strict(text).ok_or_else(|| {
         let sentence = "write the hub's name or address without a port, such as hub.example.com \
                         or 192.0.2.1";
         invalid("address", sentence)

@@ -16,13 +16,10 @@ use super::board::Board;
 use super::plan::Plan;
 use crate::broker;
 use crate::commands::host::add::Hub;
+use crate::commands::host::page_limits::check_hub_name;
 use crate::commands::host::progress::Progress;
 use crate::commands::host::removal::remove;
-use crate::hub::authority::{Authority, BROKER};
 use crate::hub::logins::Logins;
-
-/// The page adds no name to a certificate of the broker that has so many.
-const MAX_CERTIFICATE_NAMES: usize = 64;
 
 /// Where the hub has its broker and its certificates.
 #[derive(Debug, Clone)]
@@ -41,7 +38,7 @@ impl Site {
     ) -> Result<(), Failure> {
         on_own_thread(move || async move {
             if let Some(name) = &plan.name_from_page {
-                self.check_room_for(name)?;
+                check_hub_name(&self.certificates, name)?;
             }
             let (config, certificates) = (&broker::config(&self.bus)?, &*self.certificates);
             let logins = &Logins::beside(certificates, config);
@@ -70,18 +67,6 @@ impl Site {
             removed.map(|removed| removed.had_login)
         })
         .await
-    }
-
-    fn check_room_for(&self, name: &str) -> Result<(), Failure> {
-        let names = Authority::open(&self.certificates)?.certificate(BROKER)?.names;
-        if names.len() < MAX_CERTIFICATE_NAMES || names.contains(name) {
-            return Ok(());
-        }
-        Err(Failure::failed(format_args!(
-            "the broker's certificate has {} names, and {name} is not among them; use one of them, \
-             or add it on the hub with `resources certificate`",
-            names.len()
-        )))
     }
 }
 

@@ -1,14 +1,15 @@
-//! The log of the machines that were added, renamed and removed on the page. It lies beside the hub's
-//! record, where the web server cannot change it.
+//! The log of the machines that were added on the page, and of all that were renamed or removed. It lies
+//! beside the hub's record, where the web server cannot change it.
 
+use std::fs::File;
 use std::path::{Path, PathBuf};
 
 use resources_core::contract::HostName;
 use resources_core::service::{Failure, now_ms};
-use resources_web::protocol::{MachineChange, MachineChanges};
+use resources_web::protocol::{MachineChange, MachineChanges, MachineMove};
 use serde::{Deserialize, Serialize};
 
-use crate::hub::files::{make_folder, read, write};
+use crate::hub::files::{cannot_write, make_folder, read, write};
 use crate::hub::record::FOLDER;
 
 const FILE: &str = "changes.json";
@@ -31,6 +32,9 @@ struct Entry {
     by: String,
     host: HostName,
     action: Action,
+    /// Whether the page's settings are still to follow it.
+    #[serde(default)]
+    is_open: bool,
 }
 
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -56,29 +60,61 @@ impl Log {
         })
     }
 
-    /// Logs a change that was made. If the file cannot be written, the log of the service still has it.
+    /// Logs a change that was made, and returns its summary.
     pub(super) fn append(
         certificates: &Path,
         by: &str,
         host: &HostName,
         action: Action,
         address: Option<String>,
-    ) {
-        let mut entry =
-            Entry { id: 1, at_ms: now_ms(), by: by.to_owned(), host: host.clone(), action };
-        tracing::info!("{by}: {}", entry.summary());
-        let stored = Self::read(certificates).and_then(|mut log| {
+    ) -> String {
+        let (by, is_open) = (by.to_owned(), !matches!(action, Action::Added));
+        let mut entry = Entry { id: 1, at_ms: now_ms(), by, host: host.clone(), action, is_open };
+        let summary = entry.summary();
+        let stored = Self::change(certificates, |log| {
             entry.id += log.changes.first().map_or(0, |newest| newest.id);
             log.changes.insert(0, entry);
             log.changes.truncate(MAX_CHANGES);
-            log.address = address.or(log.address);
-            make_folder(&certificates.with_file_name(FOLDER))?;
-            let text = serde_json::to_string(&log).map_err(Failure::failed)?;
-            write(&path(certificates), &text, 0o600)
+            log.address = address.or(log.address.take());
         });
         if let Err(failure) = stored {
-            tracing::error!("the change of {host} is missing in the page's list: {failure}");
+            tracing::error!(
+                "the change of {host} is missing in the page's list, and the page's settings for it \
+                 stay as they are: {failure}"
+            );
         }
+        summary
+    }
+
+    /// Notes that the page's settings have followed the changes with these `ids`.
+    pub(super) fn close_moves(certificates: &Path, ids: &[u64]) -> Result<(), Failure> {
+        Self::change(certificates, |log| {
+            for entry in &mut log.changes {
+                entry.is_open &= !ids.contains(&entry.id);
+            }
+        })
+    }
+
+    /// Locks the folder, as commands and `hub serve` write the file.
+    fn change(certificates: &Path, change: impl FnOnce(&mut Self)) -> Result<(), Failure> {
+        let folder = certificates.with_file_name(FOLDER);
+        make_folder(&folder)?;
+        let locked = File::open(&folder).and_then(|file| file.lock().map(|()| file));
+        let _alone = locked.map_err(|error| cannot_write(&folder, &error))?;
+        let mut log = Self::read(certificates)?;
+        change(&mut log);
+        write(&path(certificates), &serde_json::to_string(&log).map_err(Failure::failed)?, 0o600)
+    }
+
+    /// The changes that the page's settings have not followed yet, the oldest first.
+    pub(super) fn open_moves(&self) -> Vec<MachineMove> {
+        let as_move = |entry: &Entry| MachineMove {
+            id: entry.id,
+            by: entry.by.clone(),
+            from: entry.former().unwrap_or(&entry.host).clone(),
+            to: entry.former().map(|_| entry.host.clone()),
+        };
+        self.changes.iter().rev().filter(|entry| entry.is_open).map(as_move).collect()
     }
 
     pub(super) fn shown(&self) -> MachineChanges {
@@ -128,7 +164,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_rename_whose_names_did_not_change_since_can_be_undone() {
+    fn the_log_knows_which_renames_can_be_undone_and_which_moves_are_open() {
         let folder = tempfile::tempdir().unwrap();
         let certificates = folder.path().join("tls");
         let host = |name| HostName::new(name).unwrap();
@@ -144,5 +180,10 @@ mod tests {
         let shown: Vec<_> = log.shown().changes.iter().map(|it| (it.id, it.can_undo)).collect();
         assert_eq!(shown, [(4, false), (3, true), (2, false), (1, false)]);
         assert_eq!(log.address.as_deref(), Some("hub"));
+
+        Log::close_moves(&certificates, &[3]).unwrap();
+        let open = Log::read(&certificates).unwrap().open_moves();
+        let open: Vec<_> = open.into_iter().map(|it| (it.id, it.from, it.to)).collect();
+        assert_eq!(open, [(2, host("a"), Some(host("b"))), (4, host("a"), None)]);
     }
 }

@@ -1,0 +1,62 @@
+//! What the hub refuses the page, and allows root in a terminal.
+
+use std::path::Path;
+
+use resources_core::service::Failure;
+
+use crate::hub::authority::{Authority, BROKER};
+use crate::hub::{address, closure};
+
+/// The page adds no name to a certificate of the broker that has so many.
+const MAX_CERTIFICATE_NAMES: usize = 64;
+
+/// Refuses while the hub is closed for a move: the last backup would lack the change.
+pub(super) fn check_open(certificates: &Path) -> Result<(), Failure> {
+    if !closure::is_closed(certificates) {
+        return Ok(());
+    }
+    Err(Failure::failed(
+        "this hub is closed for a move; use the new hub, or open this one with `resources hub prepare`",
+    ))
+}
+
+/// Checks that the broker's certificate has `name`, or may get it.
+pub(super) fn check_hub_name(certificates: &Path, name: &str) -> Result<(), Failure> {
+    let names = Authority::open(certificates)?.certificate(BROKER)?.names;
+    if names.contains(name) {
+        return Ok(());
+    }
+    if address::strict(name).is_none() {
+        return Err(Failure::failed(format_args!(
+            "{name} is no valid name or address for the hub; use one such as hub.example.com"
+        )));
+    }
+    if names.len() < MAX_CERTIFICATE_NAMES {
+        return Ok(());
+    }
+    Err(Failure::failed(format_args!(
+        "the broker's certificate has {} names, and {name} is not among them; use one of them, or add \
+         it on the hub with `resources certificate`",
+        names.len()
+    )))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_full_certificate_takes_only_the_names_that_it_has() {
+        let folder = tempfile::tempdir().unwrap();
+        let certificates = folder.path().join("tls");
+        assert!(check_hub_name(&certificates, "new").is_ok());
+        assert!(check_hub_name(&certificates, "10.1").is_err());
+        let authority = Authority::open(&certificates).unwrap();
+        let mut certificate = authority.certificate(BROKER).unwrap();
+        certificate.names.extend((0..MAX_CERTIFICATE_NAMES).map(|index| format!("hub-{index}")));
+        authority.renew(&mut certificate).unwrap();
+        drop(authority);
+        assert!(check_hub_name(&certificates, "hub-7").is_ok());
+        assert!(check_hub_name(&certificates, "new").is_err());
+    }
+}
