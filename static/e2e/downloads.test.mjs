@@ -28,6 +28,7 @@ function measureAt(host, timestamp_ms) {
   return measureOf(host, {
     ...{ interval_ms: HOUR_MS, timestamp_ms, cpu_percentage: CPU[host] },
     processes: [{ pid: 7, name: FORMULA, cpu_percentage: 3, memory_bytes: 9 }],
+    temperatures: [{ label: 'board', celsius: 41 }],
     labels: { role: host === 'db-1' ? 'db' : 'web' },
     lists: host === 'web-1' ? lists : [],
   });
@@ -128,6 +129,7 @@ describe('downloads', () => {
       ['hosts/web-1?tab=lists', 'Backup', `web-1,backup,${AS_TEXT},ok,`],
       [`hosts/web-1?tab=lists&item=backup:${encodeURIComponent(FORMULA)}`, 'Size', ',7.0,'],
       [`hosts/web-1?at=${sampledMs}`, 'these processes', `${sampledMs},`],
+      ['hosts/web-1?tab=other', 'the table of temperatures', 'temperature:board,41,'],
       ['checks/shop', 'By place', ',42.0,'],
       ['checks/shop', 'these places', 'shop,up,'],
     ]) {

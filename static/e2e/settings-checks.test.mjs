@@ -121,6 +121,16 @@ describe('checks and the status page in the settings', () => {
     await own.getByText('from checks.toml').waitFor();
     assert.equal(await own.getByRole('button').count(), 0);
     await stage.isAccessible('settings-checks-phone');
+    const size = page.viewportSize();
+    const views = page.getByRole('banner').getByRole('navigation');
+    for (const width of [360, size.width]) {
+      await page.setViewportSize({ ...size, width });
+      assert.equal(await views.evaluate((nav) => nav.scrollWidth - nav.clientWidth), 0);
+    }
+    await page.getByRole('button', { name: 'More views' }).click();
+    await page.getByRole('button', { name: 'Switch to the dark theme' }).click();
+    await page.getByRole('button', { name: 'Switch to the light theme' }).click();
+    await page.keyboard.press('Escape');
     assert.ok((await overflow(page)) <= 0);
 
     await button('Add a check').click();

@@ -190,7 +190,7 @@
       {/if}
       <div class="corner">
         {#if !visitor.mustSignIn}<MoreMenu /><SettingsLink />{/if}
-        <ThemeToggle />
+        <div class:in-menu={!visitor.mustSignIn}><ThemeToggle /></div>
         {#if !visitor.mustSignIn}<AccountMenu />{/if}
       </div>
     </header>
@@ -347,6 +347,24 @@
       height: 1px;
       overflow: hidden;
       clip-path: inset(50%);
+    }
+  }
+
+  /* The menu "More" has the theme then. */
+  @media (max-width: 30rem) {
+    .in-menu {
+      display: none;
+    }
+  }
+
+  @media (max-width: 26rem) {
+    header {
+      grid-template-columns: minmax(1.4rem, 1fr) minmax(0, auto) auto;
+      column-gap: 0.25rem;
+    }
+
+    .brand svg {
+      width: 1.4rem;
     }
   }
 </style>

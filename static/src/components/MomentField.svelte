@@ -11,14 +11,23 @@
     nowMs: number;
     /** Whether a time without a day is the last such time or the next. */
     which: 'last' | 'next';
+    /** With it, a time without a day is the first such time after this one. */
+    afterMs?: number | null;
     disabled?: boolean;
   }
-  let { label, value = $bindable(), nowMs, which, disabled = false }: Props = $props();
+  let {
+    label,
+    value = $bindable(),
+    nowMs,
+    which,
+    afterMs = null,
+    disabled = false,
+  }: Props = $props();
 
   const id = $props.id();
   let picker: HTMLInputElement;
 
-  const atMs = $derived(fromTyped(value, nowMs, which));
+  const atMs = $derived(fromTyped(value, nowMs, afterMs ?? which));
   /** A time in words is repeated with its date, so that nobody is misunderstood. */
   const meaning = $derived(atMs === null || /^\d{4}-/.test(value) ? '' : format.localTime(atMs));
 

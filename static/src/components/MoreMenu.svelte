@@ -3,7 +3,8 @@
   import { connection } from '../lib/connection.svelte';
   import { firstScreen } from '../lib/first-screen.svelte';
   import { link, route } from '../lib/route.svelte';
-  import { MORE } from '../lib/words/page';
+  import { theme } from '../lib/theme.svelte';
+  import { MORE, THEME_WORDS } from '../lib/words/page';
   import Menu from './Menu.svelte';
 
   const VIEWS = ['items', 'compare', 'wall', 'status', 'manual'] as const;
@@ -34,6 +35,12 @@
         aria-current={route.view === view ? 'page' : undefined}>{MORE.views[view]}</a
       >
     {/each}
+    <button
+      type="button"
+      onclick={() => {
+        theme.toggle();
+      }}>{THEME_WORDS[theme.current === 'dark' ? 'light' : 'dark']}</button
+    >
   </Menu>
 {/key}
 
@@ -63,7 +70,8 @@
     }
   }
 
-  a {
+  a,
+  button {
     display: block;
     margin-inline: -0.5rem;
     padding: 0.55rem 0.6rem;
@@ -71,6 +79,19 @@
     color: inherit;
     text-decoration: none;
     border-radius: 7px;
+  }
+
+  button {
+    font-weight: inherit;
+    background: none;
+    border: 0;
+  }
+
+  /* With room, the header has the theme. */
+  @media (width > 30rem) {
+    button {
+      display: none;
+    }
   }
 
   /* With room, that view is beside table, map and alerts. */
@@ -87,6 +108,7 @@
   }
 
   a:hover,
+  button:hover,
   a[aria-current] {
     background: var(--track);
   }

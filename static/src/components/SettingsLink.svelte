@@ -55,6 +55,12 @@
     }
   }
 
+  @media (max-width: 26rem) {
+    a {
+      padding-inline: 0.35rem;
+    }
+  }
+
   @media print {
     a {
       display: none;

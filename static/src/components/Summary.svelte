@@ -7,7 +7,7 @@
   import { GRADES, type Grade } from '../lib/levels';
   import { route } from '../lib/route.svelte';
   import { selection } from '../lib/selection.svelte';
-  import { LEVEL_WORDS } from '../lib/words/common';
+  import { LEVEL_WORDS, PAUSED } from '../lib/words/common';
   import * as words from '../lib/words/filter';
   import LevelShape from './LevelShape.svelte';
 
@@ -16,6 +16,15 @@
   const states = $derived(selection.filter.states);
   const hasAlerts = $derived(selection.filter.hasAlerts);
   const { counts } = $derived(fleet);
+
+  /** Paused hosts count as unknown. When there is no other unknown host, the count says so. */
+  const names = $derived.by(() => {
+    const paused = [...alerts.paused].filter(
+      (host) => fleet.indexOf(host) !== undefined && !alerts.silent.has(host),
+    );
+    const isOnlyPaused = counts.UNKNOWN > 0 && counts.UNKNOWN === paused.length;
+    return isOnlyPaused ? { ...LEVEL_WORDS, UNKNOWN: PAUSED } : LEVEL_WORDS;
+  });
 
   function toggle(grade: Grade) {
     const chosen = levels.includes(grade)
@@ -49,7 +58,7 @@
         toggle(level);
       }}
     >
-      <span class="name"><LevelShape {level} />{LEVEL_WORDS[level]}</span>
+      <span class="name"><LevelShape {level} />{names[level]}</span>
       <span class="number" data-count={level}>{format.count(counts[level])}</span>
     </button>
   {/each}

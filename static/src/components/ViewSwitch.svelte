@@ -132,8 +132,14 @@
 
     a {
       gap: 0.2rem;
-      padding-inline: 0.3rem;
+      padding: 0.3rem 0.25rem;
+      font-size: 0.8rem;
       outline-offset: -2px;
+    }
+
+    .count {
+      padding-inline: 0.35em;
+      font-size: 0.72rem;
     }
   }
 </style>

@@ -18,3 +18,11 @@ it('rows are chosen and ordered by their first cell, also a protected one', () =
     '"=""007""",x',
   ]);
 });
+
+it('rows are chosen by another column, whose cells may have commas, quotes and marks', () => {
+  const rows = ['h,"a,""b""",1', 'h,"=""=""""x""",2', 'h,c\\u202e,3', 'h,d,4'];
+  const answer = ['host,name,size', ...rows, ''].join('\r\n');
+  expect(joined([answer], ['c\u202e', '="x', 'a,"b"'], 1).slice(1)).toEqual(
+    rows.slice(0, 3).reverse(),
+  );
+});

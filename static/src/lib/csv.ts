@@ -11,8 +11,10 @@ export interface CsvFile {
   readonly name: string;
   /** Requests of the API whose answers have the same columns. */
   readonly requests: readonly CsvRequest[];
-  /** The first cells of the wanted rows, in their order; without it, all rows. */
+  /** The keys of the wanted rows, in their order; without it, all rows. */
   readonly rows?: readonly string[];
+  /** The place of the column with the keys; without it, the first. */
+  readonly keyColumn?: number;
 }
 
 export type CsvRequest = readonly [
@@ -36,21 +38,47 @@ function addressOf([path, parameters = {}]: CsvRequest): string {
   return apiAddress(`${path}?${search.toString()}`);
 }
 
+const CELL = /("(?:[^"]|"")*"|[^,]*),/gy;
+
+const unquoted = (text: string) => text.slice(1, -1).replaceAll('""', '"');
+
+/** The text of a cell, also of one that is written `="007"`. */
+function cellOf(row: string, place: number): string {
+  const written = [...`${row},`.matchAll(CELL)][place]?.[1] ?? '';
+  const cell = written.startsWith('"') ? unquoted(written) : written;
+  return cell.startsWith('="') ? unquoted(cell.slice(1)) : cell;
+}
+
+/** A key as the server writes it: in one line, and with escaped marks of direction. */
+const asWritten = (key: string) =>
+  key
+    .replace(/\p{Cc}/gu, ' ')
+    .trimStart()
+    .replace(
+      /\p{Bidi_Control}/gu,
+      (mark) => `\\u${mark.charCodeAt(0).toString(16).padStart(4, '0')}`,
+    );
+
 /** The head, and the wanted rows of all answers. The server puts no line break into a cell. */
-export function joined(answers: readonly string[], wanted?: readonly string[]): string[] {
+export function joined(
+  answers: readonly string[],
+  wanted?: readonly string[],
+  keyColumn = 0,
+): string[] {
   const parts = answers.map((text) => text.split('\r\n').slice(0, -1));
   const [head = ''] = parts[0] ?? [];
   const rows = parts.flatMap((lines) => lines.slice(1));
   if (wanted === undefined) return [head, ...rows];
-  const byKey = new Map<string, string[]>(wanted.map((key) => [key, []]));
-  // Names and ids have neither commas nor quotes, but may be written `="007"`.
-  for (const row of rows)
-    byKey.get(row.slice(0, row.indexOf(',')).replace(/^"=|"/g, ''))?.push(row);
+  const byKey = new Map<string, string[]>(wanted.map((key) => [asWritten(key), []]));
+  for (const row of rows) byKey.get(cellOf(row, keyColumn))?.push(row);
   return [head, ...[...byKey.values()].flat()];
 }
 
 /** Saves the file; returns a sentence for the visitor if that is not possible. */
-export async function download({ name, requests, rows }: CsvFile, fetch: Fetch): Promise<string> {
+export async function download(
+  { name, requests, rows, keyColumn }: CsvFile,
+  fetch: Fetch,
+): Promise<string> {
   const answers: string[] = [];
   try {
     for (const one of requests) answers.push(await requestCsv(addressOf(one), TIMEOUT_MS, fetch));
@@ -58,7 +86,7 @@ export async function download({ name, requests, rows }: CsvFile, fetch: Fetch):
     if (error instanceof RequestError) return failed(error.sentence);
     throw error;
   }
-  const lines = joined(answers, rows);
+  const lines = joined(answers, rows, keyColumn);
   if (lines.length < 2) return NO_ROWS;
   // Reading the answer has removed its byte-order mark.
   const blob = new Blob(['\ufeff', lines.join('\r\n'), '\r\n'], { type: 'text/csv' });

@@ -7,6 +7,16 @@ describe('a typed time', () => {
   const NOW_MS = at(20, 12);
 
   it.each([
+    ['17:00', at(20, 17)],
+    ['8:00', at(21, 8)],
+    ['9:00', at(21, 9)],
+    ['2h ago', at(20, 10)],
+    ['yesterday 17:00', at(19, 17)],
+  ])('%s ends a range that begins today at 09:00', (text, expected) => {
+    expect(fromTyped(text, NOW_MS, at(20, 9))).toBe(expected);
+  });
+
+  it.each([
     ['03:00', at(20, 3)],
     [' 3 ', at(20, 3)],
     ['3.15', at(20, 3, 15)],

@@ -2,6 +2,8 @@
 
 import { MAX_TIME_MS } from './generated/constants';
 
+type Which = 'last' | 'next' | number;
+
 const DAYS: Readonly<Partial<Record<string, number>>> = { yesterday: -1, today: 0, tomorrow: 1 };
 
 const DAY = /^(yesterday|today|tomorrow|\d{4}-\d\d-\d\d)(?:$|t|,? (?:at )?)(.*)$/;
@@ -19,14 +21,10 @@ const UNITS: readonly (readonly [RegExp, number])[] = [
 
 /**
  * `03:00`, `3:15 pm`, `today 03:00`, `yesterday`, `2026-11-20 03:00`, `10 minutes ago`, `in 1h 30m`,
- * `now`. A time without a day is the last such time, or with `next` the next one; a day without a time
- * is its start. `null` when the text is no time.
+ * `now`. A time without a day is the last such time, or with `next` the next one, or with a number the
+ * first one after that time; a day without a time is its start. `null` when the text is no time.
  */
-export function fromTyped(
-  text: string,
-  nowMs: number,
-  which: 'last' | 'next' = 'last',
-): number | null {
+export function fromTyped(text: string, nowMs: number, which: Which = 'last'): number | null {
   const tidy = text.trim().toLowerCase().replace(/\s+/g, ' ');
   const atMs = tidy === 'now' ? nowMs : (relative(tidy, nowMs) ?? absolute(tidy, nowMs, which));
   return atMs !== null && atMs >= 0 && atMs <= MAX_TIME_MS ? atMs : null;
@@ -46,7 +44,7 @@ function relative(text: string, nowMs: number): number | null {
   return read === amounts.length ? Math.round(nowMs + (back === undefined ? sumMs : -sumMs)) : null;
 }
 
-function absolute(text: string, nowMs: number, which: 'last' | 'next'): number | null {
+function absolute(text: string, nowMs: number, which: Which): number | null {
   const [, day, clock = text] = DAY.exec(text) ?? [];
   const match = CLOCK.exec(day === text ? '0' : clock);
   if (match === null) return null;
@@ -59,6 +57,10 @@ function absolute(text: string, nowMs: number, which: 'last' | 'next'): number |
   };
   const now = new Date(nowMs);
   if (day === undefined) {
+    if (typeof which === 'number') {
+      const start = new Date(which);
+      return on(start, 0) > which ? on(start, 0) : on(start, 1);
+    }
     const todayMs = on(now, 0);
     if (which === 'last') return todayMs > nowMs ? on(now, -1) : todayMs;
     // The present minute is not over yet.

@@ -12,7 +12,7 @@
   import type { FleetItems } from '../lib/generated/FleetItems';
   import type { KindCounts } from '../lib/generated/KindCounts';
   import { followItems } from '../lib/lists/fleet-items.svelte';
-  import { isItemState, ITEM_STATES, STATE_GRADES } from '../lib/lists/states';
+  import { isItemState, ITEM_STATES, STATE_GRADES, MAX_IN_FILE } from '../lib/lists/states';
   import { manualLink } from '../lib/manual/link';
   import { RequestError } from '../lib/request';
   import { link, route } from '../lib/route.svelte';
@@ -26,9 +26,6 @@
 
   /** More rows make the page slow; the filters narrow them. */
   const MAX_ROWS = 2_000;
-
-  /** The most that one answer of the server has. */
-  const MAX_IN_FILE = 10_000;
 
   let answer: FleetItems | undefined = $state.raw();
   let groupOfAnswer: string | undefined = $state();

@@ -3,12 +3,14 @@
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { withAlerts } from '../../lib/alerts/colour';
   import { clock } from '../../lib/clock.svelte';
+  import type { CsvFile } from '../../lib/csv';
   import type { Detail } from '../../lib/detail';
   import * as format from '../../lib/format';
   import { fullnessOf, levelOf, percentageOf } from '../../lib/host/analysis';
   import type { Tab } from '../../lib/host/tabs';
   import { celsius } from '../../lib/host/units';
   import * as words from '../../lib/words/host';
+  import CsvButton from '../CsvButton.svelte';
   import Meter from '../Meter.svelte';
   import Facts from './Facts.svelte';
   import Panel from './Panel.svelte';
@@ -34,13 +36,25 @@
 
   const shownLevel = (resource: string) =>
     withAlerts(levelOf(analysis, resource), alerts.of(analysis.host), resource);
+
+  /** The metrics of this host whose names fit `pattern`. */
+  const file = (heading: string, pattern: RegExp): CsvFile => ({
+    name: `${analysis.host} ${heading}`,
+    requests: [[`hosts/${encodeURIComponent(analysis.host)}`]],
+    rows: Object.keys(detail.metrics ?? {}).filter((name) => pattern.test(name)),
+  });
 </script>
+
+{#snippet csv(heading: string, pattern: RegExp)}
+  <CsvButton what={words.PANELS.tableOf(heading)} file={() => file(heading, pattern)} />
+{/snippet}
 
 <!-- Mount points and labels of sensors may repeat, so the lists below have no keys. -->
 <!-- eslint-disable svelte/require-each-key -->
 <div class="panels">
   {#if isOn('other') && figures.length > 0}
     <Panel heading={words.PANELS.figures}>
+      {#snippet action()}{@render csv(words.PANELS.figures, /^figure:/)}{/snippet}
       <table>
         <thead>
           <tr>
@@ -145,6 +159,10 @@
 
   {#if isOn('network') && networks.length > 0}
     <Panel heading={words.PANELS.networks}>
+      {#snippet action()}{@render csv(
+          words.PANELS.networks,
+          /^network:.+:(received|transmitted)$/,
+        )}{/snippet}
       <table>
         <thead>
           <tr>
@@ -168,6 +186,7 @@
 
   {#if isOn('other') && temperatures.length > 0}
     <Panel heading={words.PANELS.temperatures}>
+      {#snippet action()}{@render csv(words.PANELS.temperatures, /^temperature:/)}{/snippet}
       <table>
         <thead>
           <tr>

@@ -43,7 +43,8 @@
 
   function show(event: SubmitEvent) {
     event.preventDefault();
-    const [fromMs, toMs] = [fromTyped(from, navigation.nowMs), fromTyped(to, navigation.nowMs)];
+    const fromMs = fromTyped(from, navigation.nowMs);
+    const toMs = fromTyped(to, navigation.nowMs, fromMs ?? 'last');
     if (fromMs === null || toMs === null) {
       problem = unreadableTime(fromMs === null ? from : to);
       return;
@@ -129,6 +130,7 @@
       <MomentField
         label={words.FREE_RANGE.to}
         bind:value={to}
+        afterMs={fromTyped(from, navigation.nowMs)}
         nowMs={navigation.nowMs}
         which="last"
       />

@@ -2,16 +2,29 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { fleet as live } from '../../lib/fleet.svelte';
-  import { MAX_HISTORY_NAMES } from '../../lib/generated/constants';
-  import { draftOf, levelsWithHigh, numberOf, valuesOf, type Draft } from '../../lib/limits/draft';
+  import {
+    draftOf,
+    levelsWithHigh,
+    numberOf,
+    valuesOf,
+    withHolds,
+    type Draft,
+  } from '../../lib/limits/draft';
   import { pathOf } from '../../lib/limits/edits';
-  import { entriesOf, matches, metricOfResource } from '../../lib/limits/entries';
-  import { inForce, inherited, isOn, pageEntry, winners } from '../../lib/limits/in-force';
+  import { entriesOf, metricOfResource } from '../../lib/limits/entries';
+  import {
+    inForce,
+    inherited,
+    isOn,
+    leftOutOf,
+    pageEntry,
+    winners,
+  } from '../../lib/limits/in-force';
   import { hasLevel } from '../../lib/limits/metrics';
   import type { LimitRequest } from '../../lib/limits/request';
   import { Replay, replayPath } from '../../lib/limits/replay.svelte';
   import { members, save, tablesOf } from '../../lib/limits/save';
-  import { ALL, covers } from '../../lib/limits/scope';
+  import { ALL } from '../../lib/limits/scope';
   import { MetricNames } from '../../lib/metric-names.svelte';
   import { RequestError } from '../../lib/request';
   import { Form, refusal } from '../../lib/settings/form.svelte';
@@ -50,13 +63,12 @@
   const path = $derived(pathOf('rules', target));
   const canSave = $derived(PARTS.rules.state !== undefined && !PARTS.rules.isLocked);
 
-  const leftOut = $derived.by(() => {
-    const whole = narrower.filter((entry) => matches(entry.metric, metric));
-    const isLeftOut = (one: (typeof fleet)[number]) => whole.some((it) => covers(it.scope, one));
-    const hosts = fleet.filter((one) => covers(scope, one) && isLeftOut(one));
-    return hosts.slice(0, MAX_HISTORY_NAMES).map(({ host }) => host);
-  });
-  const question = $derived(metric === '' ? undefined : replayPath(target, draft, leftOut));
+  const isTurnOffWider = $derived(narrower.some(({ values }) => !('enabled' in values)));
+
+  const leftOut = $derived(leftOutOf(narrower, target, fleet));
+  /** An empty hold is inherited, so the count needs that one. */
+  const filled = $derived(withHolds(draft, before));
+  const question = $derived(metric === '' ? undefined : replayPath(target, filled, leftOut.hosts));
   const replay = new Replay(() => question);
   const names = new MetricNames(() => (metrics.length === 0 ? metric : undefined));
   /** Lists and scripts send their units, so only an answer has them. */
@@ -94,7 +106,7 @@
       if (numberOf(draft[key])) throw refusal([...path, key], LIMIT.bareTime(draft[key].trim()));
     }
     await save(target, {
-      rules: valuesOf(draft, before, own),
+      rules: valuesOf(filled, before, own, scope.kind === 'group'),
       ...(movesColour && newHigh !== undefined && { levels: levelsWithHigh(levels, newHigh) }),
     });
   }
@@ -171,7 +183,7 @@
     <ReplayNote
       {replay}
       {hasLimit}
-      leftOut={leftOut.length}
+      {leftOut}
       remark={metric === 'swap' && numberOf(draft.raise) === 80 ? LIMIT.swapAlone : undefined}
     />
   {:else if metric !== ''}
@@ -197,11 +209,16 @@
     >
   {/if}
 
+  {#if isOn(now) && canSave && isTurnOffWider}
+    <p class="form-note" id="{id}-off">{LIMIT.turnsOffNarrower}</p>
+  {/if}
+
   {#snippet actions()}
     {#if isOn(now) && canSave}
       <button
         type="button"
         class="plain"
+        aria-describedby={isTurnOffWider ? `${id}-off` : undefined}
         onclick={(event) => saveInstead({ ...own, enabled: false }, event)}>{LIMIT.turnOff}</button
       >
     {/if}

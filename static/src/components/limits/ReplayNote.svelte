@@ -1,5 +1,6 @@
 <!-- How often a limit would have raised an alert in the last week, and what that count rests on. -->
 <script lang="ts">
+  import type { LeftOutHosts } from '../../lib/limits/in-force';
   import type { Replay } from '../../lib/limits/replay.svelte';
   import { RequestError } from '../../lib/request';
   import { REPLAY, replayDetails, replayHeadline } from '../../lib/words/limits';
@@ -8,8 +9,7 @@
   interface Props {
     replay: Replay;
     hasLimit: boolean;
-    /** How many hosts are left out for their narrower limit. */
-    leftOut: number;
+    leftOut: LeftOutHosts;
     remark?: string | undefined;
   }
   const { replay, hasLimit, leftOut, remark }: Props = $props();
@@ -22,7 +22,7 @@
   {:else if result instanceof RequestError}
     <p>{REPLAY.failed(failure(result))}</p>
   {:else}
-    <p><strong>{replayHeadline(result, hasLimit)}</strong></p>
+    <p><strong>{replayHeadline(result, hasLimit, leftOut)}</strong></p>
     <p class="form-note">{replayDetails(result, leftOut)} {remark}</p>
   {/if}
 </div>

@@ -15,6 +15,7 @@
     ordered,
     type RowKey,
   } from '../../lib/lists/rows';
+  import { MAX_IN_FILE } from '../../lib/lists/states';
   import { route } from '../../lib/route.svelte';
   import * as words from '../../lib/words/lists';
   import { columnName } from '../../lib/words/metrics';
@@ -75,7 +76,10 @@
 
   const file = (): CsvFile => ({
     name: `${host} ${title}`,
-    requests: [['items', { host, kind: list.kind, text: search }]],
+    // The server's search differs from this panel's, so the panel chooses the rows by their names.
+    requests: [['items', { host, kind: list.kind, limit: MAX_IN_FILE }]],
+    rows: matching.map(({ name }) => name),
+    keyColumn: 2,
   });
 
   function showAll() {
@@ -123,7 +127,7 @@
         bind:value={search}
       />
     {/if}
-    {#if items.length > 0}<CsvButton what={title} {file} />{/if}
+    {#if matching.length > 0}<CsvButton what={title} {file} />{/if}
   </div>
   {#if held.unknown !== undefined}
     <p class="doubt">

@@ -18,7 +18,6 @@
   import { nameWidth } from '../../lib/map/tile-names';
   import { link } from '../../lib/route.svelte';
   import { keepWayBack } from '../../lib/way-back.svelte';
-  import { LEVEL_WORDS } from '../../lib/words/common';
   import { KEYS, MAP } from '../../lib/words/map';
   import MapCanvas from './MapCanvas.svelte';
   import MapGroups from './MapGroups.svelte';
@@ -153,7 +152,7 @@
   /** Read aloud when the focused host gets another level or freshness. */
   const change = $derived(
     hasFocus && focusedWords !== undefined
-      ? `${focusedWords.host}: ${[LEVEL_WORDS[focusedWords.level], focusedWords.freshness]
+      ? `${focusedWords.host}: ${[focusedWords.levelWord, focusedWords.freshness]
           .filter(Boolean)
           .join(', ')}`
       : '',

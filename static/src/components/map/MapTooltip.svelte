@@ -58,7 +58,7 @@
 >
   <p class="name">{host.host}</p>
   <p class="state">
-    <LevelBadge level={host.level} />
+    <LevelBadge level={host.level} word={host.levelWord} />
     {#if host.freshness}<span class="freshness">{host.freshness}</span>{/if}
     {#if host.causes}<span class="causes">{host.causes}</span>{/if}
   </p>

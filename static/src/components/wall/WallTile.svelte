@@ -5,7 +5,7 @@
   import * as format from '../../lib/format';
   import { levelOfNumber } from '../../lib/levels';
   import { alerts as countOfAlerts, silenceMark } from '../../lib/words/alerts';
-  import { FRESHNESS_WORDS, LEVEL_WORDS } from '../../lib/words/common';
+  import { FRESHNESS_WORDS, LEVEL_WORDS, PAUSED } from '../../lib/words/common';
   import { FIGURES } from '../../lib/words/wall';
   import Meter from '../Meter.svelte';
 
@@ -31,8 +31,8 @@
     ] as const;
     const count = alerts.countOf(host);
     const age = format.age(nowMs - (columns.receivedMs[index] ?? nowMs));
-    const words =
-      freshness === 'fresh' ? LEVEL_WORDS[grade] : `${FRESHNESS_WORDS[freshness]} ${age}`;
+    const level = alerts.paused.has(host) ? PAUSED : LEVEL_WORDS[grade];
+    const words = freshness === 'fresh' ? level : `${FRESHNESS_WORDS[freshness]} ${age}`;
     const silence = silenceMark(alerts.silencesOf(host));
     return {
       state: grade,

@@ -12,6 +12,12 @@ describe('the colour of an alert', () => {
     expect(alerts.map(levelOfAlert)).toEqual(['MEDIUM', 'HIGH', undefined]);
   });
 
+  it.each(['failed', 'missing'] as const)('makes the host of a %s thing red', (kind) => {
+    const alert = { ...LOAD, kind, resource: 'service:cron.service' };
+    expect(leastLevels([alert])).toEqual([2, 0, 0, 0, 0]);
+    expect(leastLevels([{ ...alert, level: 'MEDIUM' }])).toEqual([1, 0, 0, 0, 0]);
+  });
+
   it('goes only to what it is about, and only while it is raised', () => {
     const alerts = [
       LOAD,

@@ -6,11 +6,19 @@ import { shows } from './series';
 
 export type AlertLevel = Exclude<Level, 'LOW'>;
 
-/** Never LOW. `undefined` for an alert without a level that is about no metric, such as a wrong clock. */
+const HIGH_KINDS: readonly AlertEntry['kind'][] = [
+  'level',
+  'flapping',
+  'filling',
+  'failed',
+  'missing',
+];
+
+/** Never LOW. `undefined` for an alert about a whole host or the hub, such as a wrong clock. */
 export function levelOfAlert({ kind, level }: AlertEntry): AlertLevel | undefined {
   if (level !== undefined) return level === 'HIGH' ? level : 'MEDIUM';
   if (kind === 'unusual') return 'MEDIUM';
-  return kind === 'level' || kind === 'flapping' || kind === 'filling' ? 'HIGH' : undefined;
+  return HIGH_KINDS.includes(kind) ? 'HIGH' : undefined;
 }
 
 /** Whether the resource of an alert is what `series` measures. */

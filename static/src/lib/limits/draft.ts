@@ -41,12 +41,27 @@ export function draftOf(inForce: Table, typed: Partial<Draft>): Draft {
   };
 }
 
-/** The page's table for `draft`. It keeps other keys of the `earlier` one, and leaves out `inherited` holds. */
-export function valuesOf(draft: Draft, inherited: Table, earlier: Table = {}): Table {
+/** `draft` with the `inherited` holds in place of empty ones. */
+export function withHolds(draft: Draft, inherited: Table): Draft {
+  const hold = (key: keyof Draft) => draft[key].trim() || textOf(inherited, key);
+  return { ...draft, hold: hold('hold'), clear_hold: hold('clear_hold') };
+}
+
+/**
+ * The page's table for `draft`. It keeps other keys of the `earlier` one, and leaves out `inherited`
+ * holds. A group always gets its `hold`, as its hosts may inherit different ones from other groups.
+ */
+export function valuesOf(
+  draft: Draft,
+  inherited: Table,
+  earlier: Table = {},
+  isGroup = false,
+): Table {
   const kept = Object.entries(earlier).filter(([key]) => key !== 'enabled' && !(key in draft));
   const written = FIELDS.flatMap((key) => {
     const text = draft[key].trim();
-    if (text === '' || (key.endsWith('hold') && text === textOf(inherited, key))) return [];
+    const mayInherit = key === 'clear_hold' || (key === 'hold' && !isGroup);
+    if (text === '' || (mayInherit && text === textOf(inherited, key))) return [];
     return [[key, text.includes('%') ? text : (numberOf(text) ?? text)] as const];
   });
   const values = Object.fromEntries([...kept, ...written]);

@@ -1,5 +1,6 @@
 /** Which limit or level holds for a metric and some hosts, and which narrower ones win over it. Pure. */
 
+import { MAX_HISTORY_NAMES } from '../generated/constants';
 import type { Table } from '../settings/values';
 import { HOLDS } from './built-in';
 import { comparePlaces, matches, NEW_GROUP, OF_HOST, type Entry } from './entries';
@@ -92,6 +93,28 @@ export function winners(
         members.some((member) => covers(entry.scope, member))),
   );
   return later.filter((entry) => later.findLast((other) => isFor(other, entry)) === entry);
+}
+
+/** The hosts that a count leaves out for their narrower limit. */
+export interface LeftOutHosts {
+  readonly hosts: readonly string[];
+  /** Whether the count still includes something with a narrower limit: single items, or further hosts. */
+  readonly isIncomplete: boolean;
+}
+
+export function leftOutOf(
+  narrower: readonly Entry[],
+  { metric, scope }: Target,
+  fleet: readonly Member[],
+): LeftOutHosts {
+  const whole = narrower.filter((entry) => matches(entry.metric, metric));
+  const all = fleet.filter(
+    (one) => covers(scope, one) && whole.some((it) => covers(it.scope, one)),
+  );
+  return {
+    hosts: all.slice(0, MAX_HISTORY_NAMES).map(({ host }) => host),
+    isIncomplete: all.length > MAX_HISTORY_NAMES || whole.length < narrower.length,
+  };
 }
 
 /** Every target that has an entry, once: those for all hosts first. */

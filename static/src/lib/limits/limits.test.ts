@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { draftOf, levelsWithHigh, valuesOf } from './draft';
+import type { LimitReplay } from '../generated/LimitReplay';
+import { replayDetails, replayHeadline } from '../words/limits';
+import { draftOf, levelsWithHigh, valuesOf, withHolds } from './draft';
 import { editsFor } from './edits';
 import { entriesOf, matches } from './entries';
-import { inForce, inherited, winners } from './in-force';
+import { inForce, inherited, leftOutOf, winners } from './in-force';
 import { metricsOfSeries } from './metrics';
 import { ALL, fitsGlob, labelScope, readScope } from './scope';
 
@@ -110,6 +112,13 @@ describe('the form', () => {
     expect(values).toEqual({ raise: 70, repeat: '4h', enabled: true });
   });
 
+  it('takes an empty hold as the inherited one, and writes it only for a group', () => {
+    const draft = withHolds(draftOf(NOW, { raise: '70', hold: ' ' }), NOW);
+    expect(draft.hold).toBe('5m');
+    expect(valuesOf(draft, NOW)).toEqual({ raise: 70 });
+    expect(valuesOf(draft, NOW, {}, true)).toEqual({ raise: 70, hold: '5m' });
+  });
+
   it('moves amber below a red that it would reach', () => {
     const levels = { medium: 80, high: 90 };
     expect([95, 70].map((high) => levelsWithHigh(levels, high).medium)).toEqual([80, 60]);
@@ -123,5 +132,32 @@ describe('the form', () => {
       ['network:eth0', 'network:eth0:received', 'network:*'],
       ['container:db:memory', 'container:*:memory'],
     ]);
+  });
+});
+
+describe('the count', () => {
+  const leftOut = (metric: string, fleet = FLEET) => {
+    const target = { metric, scope: ALL };
+    return leftOutOf(winners(ENTRIES, target, fleet), target, fleet);
+  };
+  const NONE: LimitReplay = {
+    ...{ from_ms: 0, to_ms: 1, step_ms: 1, alerts: 0, raised_ms: 0, brief_peaks: 0, most: [] },
+    ...{ hosts: 0, hosts_read: 0, hosts_with_data: 0, covered_ms: 0, misfits: 0 },
+    ...{ truncated: false, is_estimated: false, lacks_history: false },
+  };
+
+  it('leaves out hosts with a narrower limit, and says when it cannot', () => {
+    expect(leftOut('cpu')).toEqual({ hosts: ['web-1', 'db-1'], isIncomplete: false });
+    const many = Array.from({ length: 65 }, (_, i) => ({ host: `w${i}`, labels: { role: 'web' } }));
+    expect(leftOut('cpu', many).hosts).toHaveLength(64);
+    for (const one of [leftOut('cpu', many), leftOut('disk:*')]) {
+      expect(replayDetails({ ...NONE, hosts_with_data: 1 }, one)).toContain('includes some items');
+    }
+  });
+
+  it('blames history only when it had a host to look at', () => {
+    expect(replayHeadline(NONE, true, leftOut('cpu'))).toContain('Each host has a narrower');
+    expect(replayHeadline(NONE, true, leftOut('swap'))).toContain('No host matches');
+    expect(replayHeadline({ ...NONE, hosts: 1 }, true, leftOut('swap'))).toContain('History has');
   });
 });

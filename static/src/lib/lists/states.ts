@@ -20,3 +20,6 @@ export const STATE_GRADES: Readonly<Record<ItemState, Grade>> = {
 /** As with the grade of a host, old bad news still counts, and old good news does not. */
 export const shownState = (state: ItemState, isFresh: boolean): ItemState =>
   state === 'ok' && !isFresh ? 'unknown' : state;
+
+/** The most items that one answer of the server has. */
+export const MAX_IN_FILE = 10_000;

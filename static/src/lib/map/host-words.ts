@@ -6,13 +6,15 @@ import type { Info } from '../generated/Info';
 import type { Grade } from '../levels';
 import type { Store } from '../store';
 import { ofHost, silenceMark } from '../words/alerts';
-import { FRESHNESS_WORDS, LEVEL_WORDS } from '../words/common';
+import { FRESHNESS_WORDS, LEVEL_WORDS, PAUSED } from '../words/common';
 import * as words from '../words/map';
 import { causes } from '../words/table';
 
 export interface HostWords {
   readonly host: string;
   readonly level: Grade;
+  /** The word of the level, or that the host is paused. */
+  readonly levelWord: string;
   /** `late`, or empty. */
   readonly freshness: string;
   /** Which resources have that level, when it is not the CPU alone; else empty. */
@@ -38,9 +40,11 @@ export function hostWords(
     return Number.isNaN(value) ? words.NOT_SENT : write(value);
   };
   const count = alerts.countOf(info.host);
+  const level = store.grade(index, serverNowMs);
   return {
     host: info.host,
-    level: store.grade(index, serverNowMs),
+    level,
+    levelWord: store.paused.has(info.host) ? PAUSED : LEVEL_WORDS[level],
     freshness: store.freshness(index, serverNowMs) === 'late' ? FRESHNESS_WORDS.late : '',
     causes: causes(info),
     alerts: count === 0 ? '' : ofHost(count, alerts.of(info.host)),
@@ -61,7 +65,7 @@ export function sentence(one: HostWords): string {
   const figures = one.figures.filter(([, value]) => value !== words.NOT_SENT);
   return [
     one.host,
-    LEVEL_WORDS[one.level],
+    one.levelWord,
     ...[one.freshness, one.causes, one.alerts, one.silence].filter((text) => text !== ''),
     ...figures.map(([name, value]) => `${name} ${value}`),
     ...one.labels,

@@ -8,7 +8,7 @@ import { hosts, withoutStop } from './common';
 
 export const GRADE_EXPLANATIONS: Readonly<Partial<Record<Grade, string>>> = {
   SILENT: 'Hosts with an alert that they send nothing',
-  UNKNOWN: 'Hosts that missed three samples, or send nothing that has a level',
+  UNKNOWN: 'Hosts that are paused, missed three samples, or send nothing that has a level',
 };
 
 export const ALL = 'All';

@@ -325,6 +325,7 @@ export const PANELS = {
   busy: 'busy',
   sortByCpu: 'Sort by CPU',
   sortByMemory: 'Sort by memory',
+  tableOf: (heading: string) => `the table of ${heading.toLowerCase()}`,
   figures: 'Figures of scripts',
   figure: 'Figure',
   value: 'Value',

@@ -3,7 +3,7 @@
 import * as format from '../format';
 import type { LimitReplay } from '../generated/LimitReplay';
 import { numberOf, textOf } from '../limits/draft';
-import { isOn, type Target } from '../limits/in-force';
+import { isOn, type LeftOutHosts, type Target } from '../limits/in-force';
 import { isPattern, type Scope } from '../limits/scope';
 import { familyUnit } from '../metrics';
 import type { Table } from '../settings/values';
@@ -18,7 +18,7 @@ export const SECTION = {
     'to CPU, memory, swap and disks, at once: amber for Medium, red for High.',
   ],
   together:
-    'So a host can be red without an alert. But whatever has an alert is amber or red until the alert ends.',
+    'So a host can be red without an alert. But an alert makes its host amber or red until it ends, unless it is only about the host’s clock or a restart.',
   precedence: 'A setting for one host wins over one for a label, and that over one for all hosts.',
   manual: 'More in the manual',
   rules: { heading: 'Limits', add: 'Add a limit' },
@@ -43,6 +43,8 @@ export const LIMIT = {
   bareTime: (text: string) => `Write the time with its unit, such as ${text}m or ${text}s`,
   inForce: 'Now:',
   turnOff: 'Turn off',
+  turnsOffNarrower:
+    '“Turn off” also turns off the narrower limits, except those with enabled = true.',
   inherit: (text: string) => `Go back to: ${text}`,
   moveColour: (high: number, now: string) => `Also turn red from ${high}% (now from ${now})`,
   swapAlone: 'At 80 % swap counts only while memory is full, which this count ignores.',
@@ -155,8 +157,17 @@ const isWholeWeek = ({ covered_ms, from_ms, to_ms }: LimitReplay) =>
   covered_ms > 0.98 * (to_ms - from_ms);
 
 /** The count, or why there is none. */
-export function replayHeadline(replay: LimitReplay, hasLimit: boolean): string {
+export function replayHeadline(
+  replay: LimitReplay,
+  hasLimit: boolean,
+  leftOut: LeftOutHosts,
+): string {
   const { alerts, hosts_with_data, misfits, lacks_history, raised_ms } = replay;
+  if (replay.hosts === 0) {
+    return REPLAY.failed(
+      leftOut.hosts.length > 0 ? 'Each host has a narrower limit.' : 'No host matches now.',
+    );
+  }
   if (hosts_with_data === 0) {
     if (misfits > 0) return REPLAY.failed('The unit is missing, or does not fit this metric.');
     return REPLAY.failed(
@@ -172,8 +183,8 @@ export function replayHeadline(replay: LimitReplay, hasLimit: boolean): string {
     : `Would have fired ${times(alerts)} in ${time}, for ${format.age(raised_ms)} in all.`;
 }
 
-/** What the count rests on. `leftOut` hosts have a narrower limit. */
-export function replayDetails(replay: LimitReplay, leftOut: number): string {
+/** What the count rests on. */
+export function replayDetails(replay: LimitReplay, leftOut: LeftOutHosts): string {
   const { hosts_read, hosts_with_data, covered_ms, lowest, highest, unit, brief_peaks } = replay;
   if (hosts_with_data === 0) return '';
   const [most] = replay.most;
@@ -188,7 +199,8 @@ export function replayDetails(replay: LimitReplay, leftOut: number): string {
     hosts_read < replay.hosts &&
       `Only ${format.count(hosts_read)} of ${hosts(replay.hosts)} were looked at.`,
     replay.truncated && 'Not all matching metrics were read.',
-    leftOut > 0 && `Without ${hosts(leftOut)} with a narrower limit.`,
+    leftOut.hosts.length > 0 && `Without ${hosts(leftOut.hosts.length)} with a narrower limit.`,
+    leftOut.isIncomplete && 'The count includes some items or hosts that have a narrower limit.',
     replay.is_estimated && 'Based on today’s size of each host.',
     replay.misfits > 0 && 'Metrics in another unit are left out.',
   ]
