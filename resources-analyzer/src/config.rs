@@ -17,6 +17,9 @@ use tokio::sync::watch;
 use crate::hosts::{Hosts, HostsFile};
 use crate::thresholds::{Resource, ThresholdRules};
 
+/// The package names this file, which an older backup lacks. That must not stop all analyses.
+const HOSTS_OF_PACKAGE: &str = "/etc/resources/hosts.toml";
+
 /// Default of `--prefetch`.
 const PREFETCH: NonZeroU16 = NonZeroU16::new(512).unwrap();
 
@@ -34,7 +37,8 @@ pub struct AnalyzerArgs {
     /// A TOML file with labels and a note for single hosts, such as `[host.web-1]` with
     /// `labels = { role = "web" }`. These labels count before those of the host's tracker.
     ///
-    /// The file is read again when it changes, and on SIGHUP.
+    /// The file is read again when it changes, and on SIGHUP. Only /etc/resources/hosts.toml, which the
+    /// package names, may be missing.
     #[arg(long = "hosts", value_name = "FILE", env = "RESOURCES_HOSTS_FILE")]
     pub hosts_file: Option<PathBuf>,
 
@@ -125,7 +129,7 @@ impl AnalyzerArgs {
     /// Names the setting, or the file and its line, and what is allowed.
     pub fn settings(&self) -> Result<Settings, Failure> {
         let rules = self.thresholds.rules()?;
-        let hosts = self.hosts_file.as_ref().map(|path| Source::new(path).read(&HostsFile));
+        let hosts = self.hosts_source().map(|source| source.read(&HostsFile));
         let hosts = hosts.transpose()?.map(|hosts| watch::channel(hosts).1);
         Ok(Settings { rules, hosts, prefetch: self.prefetch, window: self.window })
     }
@@ -154,8 +158,14 @@ impl AnalyzerArgs {
         Ok((Settings { rules, hosts, prefetch: self.prefetch, window: self.window }, thresholds))
     }
 
+    fn hosts_source(&self) -> Option<Source> {
+        let mut source = source(self.hosts_file.as_deref()?, "hosts.toml");
+        source.is_optional = source.path == Path::new(HOSTS_OF_PACKAGE);
+        Some(source)
+    }
+
     fn follow_hosts(&self, page: &SettingsDir) -> Result<Option<watch::Receiver<Hosts>>, Failure> {
-        let source = self.hosts_file.as_deref().map(|path| source(path, "hosts.toml"));
+        let source = self.hosts_source();
         let is_used = source.is_some() || page.settings_dir.is_some();
         is_used.then(|| follow(HostsFile, source, page)).transpose()
     }

@@ -129,7 +129,8 @@ quiet on $hub resources host list
 ! printed web-01 || fail 'the login of web-01 is still there'
 
 step 'restoring a backup without the folders, as older versions made it'
-on $hub mv $settings /root/
+on $hub mv $settings /etc/resources/hosts.toml /root/
+on $hub find /var/lib/resources-analyzer/ -type f -delete
 quiet on $hub resources backup old.backup
 quiet on $hub resources restore old.backup --replace
 wait_for 60 shows settings '.present | length == 5'
