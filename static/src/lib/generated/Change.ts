@@ -1,4 +1,27 @@
 // Generated from the code by `make reference`; do not edit.
-
 import type { Changed } from "./Changed";
-export type Change = { id: number, at_ms: number, by: string, edits: Array<Changed>, undoes?: number, };
+
+/**
+ * One entry of the log.
+ */
+export type Change = { 
+/**
+ * The revision that it made.
+ */
+id: number, 
+/**
+ * When it was made.
+ */
+at_ms: number, 
+/**
+ * Who made it.
+ */
+by: string, 
+/**
+ * The keys that it changed.
+ */
+edits: Array<Changed>, 
+/**
+ * The change that it took back.
+ */
+undoes?: number, };

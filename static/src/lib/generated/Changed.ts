@@ -1,3 +1,17 @@
 // Generated from the code by `make reference`; do not edit.
-
-export type Changed = { path: Array<string>, before: unknown, after: unknown, };
+/**
+ * A key before and after a change; `null` where it was not set.
+ */
+export type Changed = { 
+/**
+ * The keys that lead to it.
+ */
+path: Array<string>, 
+/**
+ * The former value.
+ */
+before: unknown, 
+/**
+ * The new value.
+ */
+after: unknown, };

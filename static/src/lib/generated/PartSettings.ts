@@ -1,4 +1,43 @@
 // Generated from the code by `make reference`; do not edit.
-
 import type { Editing } from "./Editing";
-export type PartSettings = { editing: Editing, service: string, is_present: boolean, revision: number, own: Record<string, unknown>, own_file?: string, page: Record<string, unknown>, page_file?: string, mistake?: string, };
+
+/**
+ * `GET /api/v1/settings/{part}`. Each secret is `{"hidden": true}`, and may have a `hint`.
+ */
+export type PartSettings = { 
+/**
+ * Whether the page may change settings.
+ */
+editing: Editing, 
+/**
+ * The program that applies them.
+ */
+service: string, 
+/**
+ * Whether it takes changes now. If not, the tables are those that it last had here, if any.
+ */
+is_present: boolean, 
+/**
+ * The id of the last change; send it as `seen`.
+ */
+revision: number, 
+/**
+ * The table of the operator's file.
+ */
+own: Record<string, unknown>, 
+/**
+ * The path of that file.
+ */
+own_file?: string, 
+/**
+ * The table of the page's file.
+ */
+page: Record<string, unknown>, 
+/**
+ * The path of that file.
+ */
+page_file?: string, 
+/**
+ * Why the page's file is not in force.
+ */
+mistake?: string, };

@@ -1,4 +1,11 @@
 // Generated from the code by `make reference`; do not edit.
-
 import type { Change } from "./Change";
-export type SettingsChanges = { changes: Array<Change>, };
+
+/**
+ * `GET /api/v1/settings/{part}/changes`.
+ */
+export type SettingsChanges = { 
+/**
+ * Newest first.
+ */
+changes: Array<Change>, };

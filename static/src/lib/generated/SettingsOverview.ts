@@ -1,5 +1,16 @@
 // Generated from the code by `make reference`; do not edit.
-
 import type { Editing } from "./Editing";
 import type { SettingsPart } from "./SettingsPart";
-export type SettingsOverview = { editing: Editing, present: Array<SettingsPart>, };
+
+/**
+ * `GET /api/v1/settings`.
+ */
+export type SettingsOverview = { 
+/**
+ * Whether the page may change settings.
+ */
+editing: Editing, 
+/**
+ * The parts whose service takes changes now.
+ */
+present: Array<SettingsPart>, };

@@ -1,3 +1,13 @@
 // Generated from the code by `make reference`; do not edit.
-
-export type Tried = { ok: boolean, text: string, };
+/**
+ * The result of a trial.
+ */
+export type Tried = { 
+/**
+ * Whether it succeeded.
+ */
+ok: boolean, 
+/**
+ * A status and a short reason.
+ */
+text: string, };
