@@ -2,12 +2,12 @@
 <script lang="ts">
   import type { Person } from '../../lib/generated/Person';
   import { route } from '../../lib/route.svelte';
-  import { Accounts } from '../../lib/settings/people.svelte';
+  import { Accounts, type Action } from '../../lib/settings/people.svelte';
   import { visitor } from '../../lib/visitor.svelte';
   import { GROUPS } from '../../lib/words/people';
   import { SETTINGS } from '../../lib/words/settings';
   import FirstAdmin from './FirstAdmin.svelte';
-  import AccountDialog, { type Action } from './people/AccountDialog.svelte';
+  import AccountDialog from './people/AccountDialog.svelte';
   import AccountRow from './people/AccountRow.svelte';
   import NewAccount from './people/NewAccount.svelte';
 
@@ -73,7 +73,7 @@
     kind={adding}
     {accounts}
     closed={() => {
-      if (adding) keepFocus(adding);
+      keepFocus(adding);
       chosen = undefined;
       if (isAsked) route.change({ show: undefined }, 'replace');
     }}

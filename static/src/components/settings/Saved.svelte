@@ -1,5 +1,6 @@
 <!-- Says that a change is in force. It stays until it is closed, or the next one comes. -->
 <script lang="ts">
+  import { onMount } from 'svelte';
   import { Form } from '../../lib/settings/form.svelte';
   import { FORM, SAVED } from '../../lib/words/settings';
 
@@ -12,7 +13,7 @@
   let isAnnounced = $state(false);
   let closer: HTMLButtonElement;
 
-  $effect(() => {
+  onMount(() => {
     isAnnounced = true;
   });
 

@@ -68,3 +68,6 @@ export class Accounts {
     }
   }
 }
+
+/** What a dialog does to an account. */
+export type Action = 'password' | 'reset' | 'remove';

@@ -13,7 +13,7 @@ export const isTable = (value: unknown): value is Table =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 export const isHidden = (value: unknown): value is Hidden =>
-  isTable(value) && value['hidden'] === true;
+  isTable(value) && value.hidden === true;
 
 /** `undefined` where there is nothing. */
 export const valueAt = (tree: unknown, path: Path): unknown =>

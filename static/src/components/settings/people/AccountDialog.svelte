@@ -1,11 +1,7 @@
 <!-- Sets a password, resets a second factor, or removes an account. -->
-<script lang="ts" module>
-  export type Action = 'password' | 'reset' | 'remove';
-</script>
-
 <script lang="ts">
   import type { Person } from '../../../lib/generated/Person';
-  import type { Accounts } from '../../../lib/settings/people.svelte';
+  import type { Accounts, Action } from '../../../lib/settings/people.svelte';
   import { visitor } from '../../../lib/visitor.svelte';
   import { CONFIRM, ROW } from '../../../lib/words/people';
   import Field from '../Field.svelte';

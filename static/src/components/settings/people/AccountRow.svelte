@@ -3,10 +3,9 @@
   import { clock } from '../../../lib/clock.svelte';
   import type { Person } from '../../../lib/generated/Person';
   import { Form } from '../../../lib/settings/form.svelte';
-  import type { Accounts } from '../../../lib/settings/people.svelte';
+  import type { Accounts, Action } from '../../../lib/settings/people.svelte';
   import { visitor } from '../../../lib/visitor.svelte';
   import { facts, ROLE_NAMES, ROW } from '../../../lib/words/people';
-  import type { Action } from './AccountDialog.svelte';
 
   interface Props {
     person: Person;
