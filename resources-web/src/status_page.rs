@@ -11,7 +11,7 @@ mod model;
 mod render;
 
 pub(crate) use cache::{Cache, Document, Rendered};
-pub(crate) use file::{Followed, Shown, StatusFile, follow};
+pub(crate) use file::{Followed, Shown, StatusFile, follow, slug};
 #[cfg(test)]
 pub(crate) use model::StatusPage;
 pub(crate) use model::{News, Observed, Window};

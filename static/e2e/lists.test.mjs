@@ -139,7 +139,7 @@ describe('lists', () => {
     await all.getByRole('searchbox').fill('postgres');
     await lists(all, 'item', 'db');
     await all.getByText('Start the inspector.').waitFor();
-    assert.equal(await all.getByRole('button', { name: 'Limit' }).count(), 0);
+    assert.equal(await all.getByRole('columnheader', { name: 'Limit' }).count(), 0);
     await panel('port').getByText('7 items are left out and unknown').waitFor();
     assert.equal(await panel('port').locator('[data-item]').count(), 25);
     await panel('port').getByRole('button', { name: 'Show all 256 items' }).click();

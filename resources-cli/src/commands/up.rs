@@ -231,14 +231,16 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
 }
 
 /// The checker, and the folder in which the tracker finds its results. Without a file of checks, none
-/// runs if another checker is named, if the `installed` one has results, or if there is no such folder.
+/// runs if another checker is named, if the `installed` one has new results, or if there is no such folder.
 fn open_checker<'a>(
     args: &UpArgs,
     folders: &'a Folders,
     installed: &Path,
 ) -> Result<Option<(Checker, &'a Path)>, Failure> {
-    let has_other =
-        args.tracker.checker_dir != Path::new(ANY_CHECKER) || installed.join(checks::FILE).exists();
+    // A checker leaves its list when it stops, and writes it every 10 s while it runs.
+    let written = installed.join(checks::FILE).metadata().and_then(|file| file.modified());
+    let is_running = written.is_ok_and(|at| at.elapsed().unwrap_or_default().as_secs() < 60);
+    let has_other = args.tracker.checker_dir != Path::new(ANY_CHECKER) || is_running;
     if args.checks.is_none() && (has_other || folders.results().is_err()) {
         return Ok(None);
     }

@@ -242,12 +242,15 @@ impl<F: Editable> Editor<F> {
     /// two clashes could be removed only at once.
     fn join_edited(&self, before: &Value, after: &Value) -> Result<F::Settings, Refusal> {
         self.join(after).or_else(|refusal| {
-            let clashing = |page: &Value| {
-                Some(page.to_string().len().saturating_sub(self.rest_of(page)?.to_string().len()))
-            };
-            let is_no_worse = clashing(after).zip(clashing(before)).is_some_and(|(a, b)| a <= b);
+            let former = self.clashes(before);
+            let is_no_worse = self.clashes(after).iter().all(|clash| former.contains(clash));
             self.join(&self.rest_of(after).filter(|_| is_no_worse).ok_or(refusal)?)
         })
+    }
+
+    /// The entries of `page` that give way to the operator's file, with their paths.
+    fn clashes(&self, page: &Value) -> Vec<(Vec<String>, Value)> {
+        self.rest_of(page).map(|rest| tree::lacking(page, &rest, &[])).unwrap_or_default()
     }
 
     /// The log up to the stored table `page`. Needs the lock.
@@ -263,7 +266,12 @@ impl<F: Editable> Editor<F> {
         let begun = self.stored().and_then(|page| {
             let permit = Arc::clone(&self.trials).try_acquire_owned();
             let permit = permit.map_err(|_| failed("other tests are running; try again"))?;
-            let settings = self.join_edited(&page, &draft::edited::<F>(&page, edits)?)?;
+            let after = draft::edited::<F>(&page, edits)?;
+            let gives_way = |(path, _): &(Vec<String>, Value)| path.iter().any(|key| key == name);
+            // Or the operator's entry of that name would be tried.
+            let is_left_out = self.clashes(&after).iter().any(gives_way);
+            let settings =
+                if is_left_out { self.join(&after) } else { self.join_edited(&page, &after) }?;
             Ok((self.format.trial(settings, name)?, permit))
         });
         match begun {

@@ -283,7 +283,9 @@ async fn names_that_the_operator_took_later_block_no_other_change() {
     service.settings.wait_for(|hooks| hooks.hook.contains_key("c")).await.unwrap();
     service.set("limit.cpu", json!(1)).await.unwrap();
     assert_eq!(service.limit("cpu"), Some(1));
-    assert!(service.set("hook.c.server", json!("s")).await.is_err());
+    for path in ["hook.c.server", "hook.a.server"] {
+        assert!(service.set(path, json!("t")).await.is_err(), "{path}");
+    }
     service.set("hook.a", Value::Null).await.unwrap();
     assert!(service.state().mistake.is_some());
     service.set("hook.b", Value::Null).await.unwrap();

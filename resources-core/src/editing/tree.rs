@@ -61,6 +61,25 @@ pub(super) fn walk<E>(
     Ok(())
 }
 
+/// The keys and items of `whole`, which is at `path`, that `rest` lacks.
+pub(super) fn lacking(whole: &Value, rest: &Value, path: &[String]) -> Vec<(Vec<String>, Value)> {
+    match whole {
+        _ if whole == rest => Vec::new(),
+        Value::Object(table) if !table.is_empty() => table
+            .iter()
+            .flat_map(|(key, one)| {
+                lacking(one, &rest[key], &[path, std::slice::from_ref(key)].concat())
+            })
+            .collect(),
+        Value::Array(list) => list
+            .iter()
+            .filter(|item| rest.as_array().is_none_or(|rest| !rest.contains(item)))
+            .map(|item| (path.to_vec(), item.clone()))
+            .collect(),
+        _ => vec![(path.to_vec(), whole.clone())],
+    }
+}
+
 /// Whether one path leads to the other.
 pub(super) fn overlap(one: &[String], other: &[String]) -> bool {
     one.starts_with(other) || other.starts_with(one)

@@ -56,6 +56,8 @@ pub enum MachineRequest {
 pub struct MachineMove {
     /// The id of the change.
     pub id: u64,
+    /// When it was made.
+    pub at_ms: u64,
     /// Who made it.
     pub by: String,
     /// The former name.

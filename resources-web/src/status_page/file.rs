@@ -14,7 +14,7 @@ use toml::{Spanned, Value};
 
 use crate::defaults::{MAX_STATUS_ENTRIES, MAX_STATUS_NOTES};
 pub(crate) use page::follow;
-pub(super) use values::slug;
+pub(crate) use values::slug;
 
 /// Most characters of a title, a name or a group.
 const MAX_NAME: usize = 100;

@@ -1,7 +1,6 @@
 //! The log of the machines that were added on the page, and of all that were renamed or removed. It lies
 //! beside the hub's record, where the web server cannot change it.
 
-use std::fs::File;
 use std::path::{Path, PathBuf};
 
 use resources_core::contract::HostName;
@@ -9,7 +8,7 @@ use resources_core::service::{Failure, now_ms};
 use resources_web::protocol::{MachineChange, MachineChanges, MachineMove};
 use serde::{Deserialize, Serialize};
 
-use crate::hub::files::{cannot_write, make_folder, read, write};
+use crate::hub::files::{lock, make_folder, read, write};
 use crate::hub::record::FOLDER;
 
 const FILE: &str = "changes.json";
@@ -95,12 +94,11 @@ impl Log {
         })
     }
 
-    /// Locks the folder, as commands and `hub serve` write the file.
+    /// Takes a lock, as commands and `hub serve` write the file.
     fn change(certificates: &Path, change: impl FnOnce(&mut Self)) -> Result<(), Failure> {
         let folder = certificates.with_file_name(FOLDER);
         make_folder(&folder)?;
-        let locked = File::open(&folder).and_then(|file| file.lock().map(|()| file));
-        let _alone = locked.map_err(|error| cannot_write(&folder, &error))?;
+        let _alone = lock(&folder.join(FILE).with_extension("lock"))?;
         let mut log = Self::read(certificates)?;
         change(&mut log);
         write(&path(certificates), &serde_json::to_string(&log).map_err(Failure::failed)?, 0o600)
@@ -110,6 +108,7 @@ impl Log {
     pub(super) fn open_moves(&self) -> Vec<MachineMove> {
         let as_move = |entry: &Entry| MachineMove {
             id: entry.id,
+            at_ms: entry.at_ms,
             by: entry.by.clone(),
             from: entry.former().unwrap_or(&entry.host).clone(),
             to: entry.former().map(|_| entry.host.clone()),

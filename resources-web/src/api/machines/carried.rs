@@ -13,6 +13,8 @@ use axum::http::StatusCode;
 use resources_core::contract::HostName;
 use resources_core::editing::exchange::{self, Changes};
 use resources_core::editing::{Part, Request};
+use resources_core::service::now_ms;
+use serde_json::Map;
 use tokio::time::{Instant, sleep_until};
 
 use super::edits::edits;
@@ -28,6 +30,9 @@ const PARTS: [Part; 4] = [Part::Rules, Part::Levels, Part::Hosts, Part::Status];
 /// The wait after a failure doubles from the first time up to the second.
 const FIRST_RETRY: Duration = Duration::from_secs(1);
 const LONGEST_RETRY: Duration = Duration::from_secs(60);
+
+/// By then the fleet has long lost a name that was removed or renamed.
+const GONE_AFTER_MS: u64 = 600_000;
 
 /// Carries out the moves that the hub publishes, until the server stops.
 pub(crate) async fn follow_moves(state: Arc<AppState>) {
@@ -88,16 +93,28 @@ async fn move_open(
     done.retain(|id, _| open.iter().any(|one| one.id == *id));
     let mut problem = None;
     for part in PARTS {
-        for MachineMove { id, by, from, to } in &open {
+        let mut held: Vec<&HostName> = Vec::new();
+        for one @ MachineMove { id, by, from, to, .. } in &open {
             if done.get(id).is_some_and(|parts| parts.contains(&part)) {
                 continue;
             }
-            let Err(error) = move_in(state, part, by, from, to.as_ref()).await else {
+            let names = || std::iter::once(from).chain(to);
+            if names().any(|name| held.contains(&name)) {
+                held.extend(names());
+                continue;
+            }
+            let moved = if is_overtaken(state, one) {
+                Ok(())
+            } else {
+                move_in(state, part, by, from, to.as_ref()).await
+            };
+            let Err(error) = moved else {
                 done.entry(*id).or_default().push(part);
                 continue;
             };
             problem.get_or_insert_with(|| described(part, from, &error));
-            // Later moves wait for their turn, but not behind one that may be refused each time.
+            held.extend(names());
+            // Moves of other names do not wait behind one that may be refused each time.
             if error.status() != StatusCode::BAD_REQUEST {
                 break;
             }
@@ -109,6 +126,12 @@ async fn move_open(
         ask::<Vec<MachineMove>>(state, &MachineRequest::Moves { done: whole }).await?;
     }
     Ok(problem)
+}
+
+/// Whether the former name belongs to another machine by now, whose settings must stay.
+fn is_overtaken(state: &AppState, MachineMove { at_ms, from, .. }: &MachineMove) -> bool {
+    now_ms().saturating_sub(*at_ms) > GONE_AFTER_MS
+        && state.live.fleet(|fleet| fleet.has(from.as_str()))
 }
 
 /// Drops the page's settings of `host` where no hub logs its removal. Returns why some are left.
@@ -134,6 +157,12 @@ async fn move_in(
     to: Option<&HostName>,
 ) -> Result<(), ApiError> {
     let found = settings::published(state, part).await?;
+    let file = state.settings.args.edit.folder.of(part.name()).map(|it| it.join(part.file_name()));
+    let is_empty = found.page.as_object().is_none_or(Map::is_empty);
+    let is_unread = found.mistake.is_some() || found.page.is_null();
+    if is_empty && is_unread && file.is_some_and(|file| file.exists()) {
+        return Err(ApiError::unavailable(format!("{} has not read that file", part.service())));
+    }
     let edits = edits(&found.page, from, to);
     if edits.is_empty() {
         return Ok(());

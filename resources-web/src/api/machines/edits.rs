@@ -4,6 +4,8 @@ use resources_core::contract::HostName;
 use resources_core::editing::Edit;
 use serde_json::Value;
 
+use crate::status_page::slug;
+
 /// Without `to`, the host was removed. Its routes stay then, as a route without its filter would match
 /// every alert.
 pub(super) fn edits(page: &Value, from: &HostName, to: Option<&HostName>) -> Vec<Edit> {
@@ -58,12 +60,14 @@ fn entries<'a>(page: &'a mut Value, key: &str) -> impl Iterator<Item = &'a mut V
 
 /// Takes the entries that are `gone` out of a note of the status page. Returns whether the note stays.
 fn is_about_more(note: &mut Value, gone: &[Value]) -> bool {
+    let is_gone =
+        |name: &Value| gone.iter().any(|one| one.as_str().map(slug) == name.as_str().map(slug));
     match note.get_mut("about") {
         Some(Value::Array(names)) if !names.is_empty() => {
-            names.retain(|name| !gone.contains(name));
+            names.retain(|name| !is_gone(name));
             !names.is_empty()
         }
-        Some(name) => !gone.contains(name),
+        Some(name) => !is_gone(name),
         None => true,
     }
 }

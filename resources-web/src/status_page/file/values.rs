@@ -13,7 +13,7 @@ use super::{MAX_NAME, MAX_TEXT, Text};
 use crate::security::OriginRule;
 
 /// The letters and digits of `name` in lower case, with a hyphen between its words.
-pub(in crate::status_page) fn slug(name: &str) -> String {
+pub(crate) fn slug(name: &str) -> String {
     let name = name.to_lowercase();
     let words = name.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
     words.collect::<Vec<_>>().join("-")
