@@ -63,7 +63,8 @@ describe('settings on the page', () => {
     assert.ok((await overflow(page)) <= 0);
     const download = page.waitForEvent('download');
     await page.getByRole('link', { name: 'Download: Limits and notifications' }).click();
-    const text = readFileSync(await (await download).path(), 'utf8');
+    await (await download).saveAs(join(hub.folder, 'download'));
+    const text = readFileSync(join(hub.folder, 'download'), 'utf8');
     assert.match(text, /type = "ntfy"/);
     const answers = await Promise.all(
       ['', '/changes'].map((path) => hub.api('admin', 'GET', `settings/rules${path}`)),

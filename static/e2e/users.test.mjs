@@ -201,9 +201,10 @@ describe('a page with users', () => {
     await account('lobby').click();
     await page.getByRole('button', { name: 'Sign out', exact: true }).waitFor();
     assert.equal(await page.getByRole('button', { name: 'Sign out everywhere' }).count(), 0);
+    // The browser has kept the link, and tries it once more.
+    stage.expect(/status of 401/);
     await user('remove', 'lobby');
     await form().waitFor();
-    stage.expect(/status of 401/);
     await page.goto('about:blank');
     await page.goto(link);
     await page.getByRole('alert').filter({ hasText: 'has ended' }).waitFor();
@@ -215,6 +216,7 @@ describe('a page with users', () => {
     await page.goto(await user('link', 'tv', '--until', '1h', '--wall', '--web', server.url));
     await page.locator('[data-live="true"] [data-host]').first().waitFor();
     assert.equal(await page.evaluate(() => location.hash), '#/wall');
+    stage.expect(/status of 401/);
     await user('remove', 'tv');
     await form().waitFor();
   });

@@ -21,7 +21,7 @@
   import { layout } from '../lib/wall/layout';
   import { worst } from '../lib/wall/worst';
   import { alertingProblem } from '../lib/words/alerting';
-  import { hosts as countOfHosts } from '../lib/words/common';
+  import { hosts as countOfHosts, LEVEL_WORDS } from '../lib/words/common';
   import { OPEN_TO_OTHERS } from '../lib/words/login';
   import { CONNECTING, MORE } from '../lib/words/page';
   import { alertsLag } from '../lib/words/status';
@@ -108,8 +108,9 @@
         {[route.query.q, tiles < total && words.worstOf(tiles)].filter(Boolean).join(' · ')}
       </span>
       {#each GRADES as grade (grade)}
-        {@const word = grade.toLowerCase()}
-        {#if counts[grade]}<span data-count={word}><b>{format.count(counts[grade])}</b> {word}</span
+        {@const word = LEVEL_WORDS[grade].toLowerCase()}
+        {#if counts[grade]}<span data-count={grade.toLowerCase()}
+            ><b>{format.count(counts[grade])}</b> {word}</span
           >{/if}
       {/each}
       {#if connection.checks.down > 0}

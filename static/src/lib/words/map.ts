@@ -51,7 +51,7 @@ export function groupName({ kind, key, first, end }: Group, label: string | unde
   }
 }
 
-/** `120 hosts: 2 Silent, 3 High, 20 Medium, 95 Low.` */
+/** `120 hosts: 2 Offline, 3 High, 20 Medium, 95 Low.` */
 export function tallyWords({ hosts: all, counts }: Tally): string {
   const parts = GRADES.filter((grade) => counts[grade] > 0).map(
     (grade) => `${format.count(counts[grade])} ${LEVEL_WORDS[grade]}`,
