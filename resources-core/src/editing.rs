@@ -1,10 +1,10 @@
 //! Settings that people change on the page.
 //!
-//! Each [`Part`] has a folder that the web server shares with the service that applies it. The web
-//! server leaves a [`Request`] there, and that service writes the page's file and answers. So a refused
+//! Each `Part` has a folder that the web server shares with the service that applies it. The web
+//! server leaves a `Request` there, and that service writes the page's file and answers. So a refused
 //! change never reaches a file, and the web server reads no stored secret.
 //!
-//! - [`exchange`] carries requests, answers and the published [`State`].
+//! - `exchange` carries requests, answers and the published `State`.
 //! - `draft` applies edits to the page's table, and `secrets` keeps what is hidden in it.
 //! - `joined` reads that table together with the operator's file.
 //! - `editor` is the task in the service, and `log` its record of changes.

@@ -14,7 +14,7 @@ const HOSTS = 200;
 /** A little longer than the charts of the table. */
 const HISTORY_MS = 125_000;
 
-const server = await startAll({ hosts: HOSTS });
+const server = await startAll({ hosts: HOSTS, args: ['--add-host-command', 'resources host add'] });
 const browser = await launchBrowser();
 try {
   console.error(`${HOSTS} hosts are simulated; the picture follows in ${HISTORY_MS / 1_000} s`);
@@ -23,6 +23,7 @@ try {
     colorScheme: 'light',
   });
   await page.goto(server.url);
+  await page.getByRole('button', { name: 'Hide the first steps' }).click();
   await page.locator('[data-host] canvas').first().waitFor();
   await page.waitForTimeout(HISTORY_MS);
   await page.screenshot({ path: PICTURE });

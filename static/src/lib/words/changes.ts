@@ -38,7 +38,7 @@ export const FILES = {
   text: 'What you set on this page is stored in files of the same format as your own, which the page never changes. Secrets are left out here.',
   manual: 'Settings in the manual',
   empty: 'Nothing is set on this page.',
-  own: (file: string) => `Joined with ${file}.`,
+  own: (file: string) => `is joined with ${file}.`,
   download: 'Download',
 } as const;
 
