@@ -152,6 +152,10 @@ async fn try_page(stage: &Stage, name: &str, page: &str) {
             );
             continue;
         }
+        if rules.contains("\nnote = ") {
+            resources_analyzer::Hosts::parse(name, rules).expect("labels and notes of hosts");
+            continue;
+        }
         if name.ends_with("status-page.md") {
             status_file += &format!("{rules}\n");
             assert!(resources_web::fuzz::status_page(&status_file), "{name}: {rules}");

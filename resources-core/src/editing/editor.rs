@@ -35,7 +35,7 @@ pub(super) fn start<F: Editable>(
     let own_file = source.as_ref().map(|source| source.path.display().to_string());
     let mut own = match source {
         Some(source) => source.follow(OwnFormat(Arc::clone(&format)))?,
-        None => watch::channel(Own::none::<F>()).1,
+        None => watch::channel(Own::read(&*format, None)?).1,
     };
     let cannot_edit = |error: &io::Error| {
         tracing::warn!(

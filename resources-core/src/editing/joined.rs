@@ -24,13 +24,9 @@ pub(super) struct Own {
 }
 
 impl Own {
-    /// For a service without such a file.
-    pub(super) fn none<F: Format>() -> Self {
-        Self { path: F::FILE.to_owned(), text: String::new(), is_whole: true }
-    }
-
+    /// Without a `source` the text is empty. It is parsed all the same, as flags may be wrong.
     pub(super) fn read<F: Editable>(format: &F, source: Option<&Source>) -> Result<Self, Failure> {
-        let Some(source) = source else { return Ok(Self::none::<F>()) };
+        let Some(source) = source else { return Self::checked(format, F::FILE, "") };
         Self::checked(format, &source.path.display().to_string(), &source.text::<F>()?)
     }
 

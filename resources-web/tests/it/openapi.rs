@@ -88,7 +88,7 @@ async fn every_address_answers_as_the_file_says() {
             {
                 continue;
             }
-            let asked = asked.replace("{entry}", "shop");
+            let asked = asked.replace("{entry}", "shop").replace("{part}", "rules");
             let answer = dashboard.get(&asked).await;
             assert_eq!(answer.status, 200, "{asked}: {}", answer.text());
             let kind = answer.header("content-type").unwrap().split(';').next().unwrap();

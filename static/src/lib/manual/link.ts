@@ -2,7 +2,7 @@
 
 import { formatHash } from '../route';
 
-/** The address of `docs/PAGE.md`, at the heading with this anchor: `manualLink('alerts', 'rules')`. */
+/** The address of a page in `docs/`, at the heading with this anchor: `manualLink('alerts', 'rules')`. */
 export function manualLink(page: string, anchor = ''): string {
   return formatHash({ page }, { heading: anchor });
 }
