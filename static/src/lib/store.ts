@@ -48,6 +48,8 @@ export interface Store {
   readonly metrics: Pick<MetricValues, 'value' | 'unit'>;
   /** The hosts with an item of the filter, by `itemKey`; no entry until the server has answered. */
   readonly owners: ReadonlyMap<string, ReadonlySet<string>>;
+  /** Names of the hosts about which the observer raises no alert. */
+  readonly paused: ReadonlySet<string>;
   /** Number of hosts. */
   readonly size: number;
   has(index: number): boolean;
@@ -82,7 +84,6 @@ export class HostStore implements Store {
   judgedUntilMs = Infinity;
   /** Names of the hosts that the observer calls silent. */
   silent: ReadonlySet<string> = new Set();
-  /** Names of the hosts about which the observer raises no alert. */
   paused: ReadonlySet<string> = new Set();
 
   /** What alerts make of the `LEVEL_COLUMNS` of their hosts. */
