@@ -9,6 +9,7 @@ use rusqlite::config::DbConfig;
 use rusqlite::{Connection, OpenFlags};
 
 use crate::check::MAGIC;
+use crate::commit::{COMMIT_INTERVAL, request_commit};
 
 /// A reader waits only while the service opens or closes the file.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(60);
@@ -20,11 +21,14 @@ pub fn is_database(path: &Path) -> bool {
     File::open(path).and_then(|mut file| file.read_exact(&mut head)).is_ok() && head == MAGIC
 }
 
-/// Opens the database of a running service, to read it.
+/// Opens the database of a running service to read it, after asking that service to commit.
 ///
 /// # Errors
 /// When SQLite refuses.
 pub fn open_beside(path: &Path) -> rusqlite::Result<Connection> {
+    if let Err(error) = request_commit(path) {
+        tracing::warn!("{} may lack the last {COMMIT_INTERVAL:?}: {error}", path.display());
+    }
     // A connection that only reads could not use the log that a killed service left.
     let connection = Connection::open_with_flags(path, OpenFlags::SQLITE_OPEN_READ_WRITE)?;
     connection.set_db_config(DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, true)?;
@@ -64,7 +68,8 @@ mod tests {
     fn a_copy_has_whole_transactions_of_a_busy_database() {
         let folder = tempfile::tempdir().unwrap();
         let [path, copy] = ["busy", "copy"].map(|name| folder.path().join(name));
-        let (_database, writer) = Database::open(&Location::File(path.clone()), &FORMAT).unwrap();
+        // Without the lock, as nothing here responds to a commit request.
+        let (_, writer) = Database::open(&Location::File(path.clone()), &FORMAT).unwrap();
         let write = move || {
             writer
                 .execute_batch("BEGIN; INSERT INTO a VALUES (1); INSERT INTO c VALUES (1); COMMIT")

@@ -6,6 +6,7 @@
 //!   of its own, where SQLite may block.
 //! - The worker writes a batch and the [position](position_from_columns) of its last message in one
 //!   transaction. So a service that is killed continues without a gap and counts nothing twice.
+//! - Routine batches are committed every [`COMMIT_INTERVAL`], or on [request](CommitRequests).
 //! - [`retry`] repeats a write that failed. Meanwhile the stream is not read, and the broker keeps
 //!   the messages.
 //! - A [`State`] goes on in memory while its disk is full or its file is damaged. [`Disk`] says how
@@ -14,6 +15,7 @@
 
 mod check;
 mod clock;
+mod commit;
 mod copy;
 mod database;
 mod disk;
@@ -30,6 +32,7 @@ mod state;
 mod stream;
 
 pub use clock::SteadyClock;
+pub use commit::{COMMIT_INTERVAL, CommitRequests};
 pub use copy::{copy_database, is_database, open_beside};
 pub use database::{Database, begin_write};
 pub use disk::{Disk, broker_limit, lacks_room};

@@ -55,7 +55,7 @@ use std::time::Duration;
 use resources_core::bus::Bus;
 use resources_core::service::{Failure, now_ms};
 use resources_store::{broker_limit, run_worker};
-use tokio::sync::watch;
+use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
 pub use crate::protocol::HistoryState;
@@ -69,6 +69,7 @@ pub(crate) use values::View;
 use crate::handover::{Handover, WAITING};
 use crate::protocol::{HistoryExtent, TierExtent};
 use database::read_position;
+use reader::WaitingReader;
 use recorder::LeftOutHosts;
 use reserve::Reserve;
 use room::Cuts;
@@ -221,7 +222,7 @@ impl History {
 struct Progress {
     /// Time of the newest sample or removal written since the start.
     newest_ms: Option<u64>,
-    /// The same of the open batch, which a large fleet keeps open for seconds.
+    /// The same of the open batch.
     newest_in_batch_ms: Option<u64>,
     /// Whether samples were received that are not written.
     is_waiting: bool,
@@ -240,6 +241,7 @@ pub(crate) struct Recording {
     state: watch::Sender<HistoryState>,
     progress: watch::Sender<Progress>,
     reader: Reader,
+    waiting_readers: mpsc::Receiver<WaitingReader>,
 }
 
 impl Recording {
@@ -255,7 +257,7 @@ impl Recording {
         let progress =
             Progress { retention: limits.retention, cuts: recorder.cuts(), ..Progress::default() };
         let (progress, watched_progress) = watch::channel(progress);
-        let reader =
+        let (reader, waiting_readers) =
             Reader::beside(Arc::clone(recorder.database()), Arc::clone(recorder.unwritten()));
         let stored = Stored {
             reader: reader.clone(),
@@ -264,7 +266,7 @@ impl Recording {
             max_bytes: limits.max_bytes,
         };
         let history = History { state: watched, stored: Some(stored) };
-        Ok((Self { recorder, state, progress, reader }, history))
+        Ok((Self { recorder, state, progress, reader, waiting_readers }, history))
     }
 
     /// Writes what the stream holds after the stored position, and what arrives, until `stop`.
@@ -277,12 +279,13 @@ impl Recording {
         handover: Arc<Handover>,
         stop: CancellationToken,
     ) -> Result<(), Failure> {
-        let Self { recorder, state, progress, reader } = self;
+        let Self { recorder, state, progress, reader, waiting_readers } = self;
         // Ends with the server, and may end before it.
         let stop = stop.child_token();
         let last = recorder.position();
         let mut writer = Writer::new(recorder, state, progress, stop.clone());
         writer.broker_limit = broker_limit(&bus);
+        writer.waiting_readers = waiting_readers;
         WAITING.set(0);
         let work = move |chunks| async move {
             let recorder = writer.run(chunks).await;

@@ -128,6 +128,7 @@ impl<'a> Pages<'a> {
         now_ms: u64,
     ) -> Result<Self, ApiError> {
         let reader = reader(&state.history)?;
+        reader.refresh().await;
         let (from_ms, mut places) = (period.start_ms(now_ms), state.live.places(now_ms));
         let checks = subjects.iter().filter(|subject| matches!(subject, Subject::Check(_)));
         let checks: HashSet<Box<str>> = checks.map(|check| check.name().into()).collect();

@@ -34,6 +34,8 @@ pub(super) struct Judge {
     /// Offset and body of the last message that is judged and not stored. Only its fingerprint is needed,
     /// and computing one for each message would take a tenth of the time.
     last: Option<(u64, Bytes)>,
+    /// Whether the removal or rename of a host is not stored.
+    has_removal: bool,
     /// Alerts that are not stored.
     alerts: Vec<(AlertMessage, Option<TraceParent>)>,
     /// Numbers of alerts that are confirmed and still stored.
@@ -92,6 +94,7 @@ impl Judge {
             checkpoint,
             event_names,
             last: None,
+            has_removal: false,
             alerts: Vec::new(),
             confirmed: Vec::new(),
             invalid: 0,
@@ -137,8 +140,10 @@ impl Judge {
         let mut alerts = Vec::new();
         let (topic, body) = (&*delivery.topic, &*delivery.body);
         let judged = match Kind::of_key(topic) {
-            Some(Kind::Removal) => Removal::decode(topic, body)
-                .map(|removal| self.engine.judge_removal(&removal, now_ms, &mut alerts)),
+            Some(Kind::Removal) => Removal::decode(topic, body).map(|removal| {
+                self.has_removal = true;
+                self.engine.judge_removal(&removal, now_ms, &mut alerts);
+            }),
             _ => AnalysisMessage::decode(topic, body).map(|mut message| {
                 let sampled_ms = message.newest.analysis.timestamp_ms;
                 self.lag.observe(metrics::seconds_between(sampled_ms, now_ms));
@@ -204,7 +209,7 @@ impl Judge {
         if let Some(away_s) = self.engine.absence_ms(now_ms).map(|away_ms| away_ms / 1_000) {
             tracing::warn!(
                 away_s,
-                "no alerts were raised for {away_s} s, as the observer was away; judging the samples of that time"
+                "no alerts were raised for up to {away_s} s, as the observer was away; judging the samples of that time"
             );
         }
         self.engine.follow_clock(now_ms);
@@ -221,9 +226,13 @@ impl Judge {
         !self.alerts.is_empty()
     }
 
-    /// Whether anything was judged or confirmed that is not stored.
-    pub(super) const fn has_changes(&self) -> bool {
-        self.last.is_some() || self.has_alerts() || !self.confirmed.is_empty()
+    /// Whether more than routine samples waits to be stored. Storing also gives a new hour its usual
+    /// range, and returns a state from memory to its file.
+    pub(super) fn has_pressing_changes(&self) -> bool {
+        self.has_removal
+            || !self.confirmed.is_empty()
+            || !self.engine.new_hours().is_empty()
+            || self.checkpoint.displaced().is_some()
     }
 
     /// Stores all changes; to be called again when it fails.
@@ -240,7 +249,7 @@ impl Judge {
                 AlertState::Cleared => cleared.inc(),
             }
         }
-        self.last = None;
+        (self.last, self.has_removal) = (None, false);
         self.confirmed.clear();
         let dropped = self.engine.take_dropped();
         DROPPED.inc_by(dropped);

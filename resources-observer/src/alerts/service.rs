@@ -6,7 +6,9 @@ use std::time::Duration;
 
 use resources_core::bus::{Bus, Publisher, Source};
 use resources_core::service::{Failure, now_ms};
-use resources_store::{Chunk, Location, Stopped, StreamReader, batch_time};
+use resources_store::{
+    COMMIT_INTERVAL, Chunk, CommitRequests, Location, Stopped, StreamReader, batch_time,
+};
 use tokio::sync::{Notify, mpsc, watch};
 use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
@@ -32,9 +34,8 @@ const MAX_PUBLISHING: usize = 256;
 /// How often the engine gets the time.
 const TICK: Duration = Duration::from_secs(1);
 
-/// How long judged messages without an alert wait to be stored. An alert waits for the write before
-/// it, so that should be short. The longest time also holds when nothing arrives: the next start
-/// then knows for how long no observer ran.
+/// How long changes other than alerts and routine samples wait to be stored. An alert waits for the
+/// write before it, so that should be short.
 const BATCH_TIME: RangeInclusive<Duration> = Duration::from_millis(100)..=Duration::from_secs(5);
 
 /// How often skipped messages are summed up in the log.
@@ -122,6 +123,10 @@ pub(crate) async fn run_with(
     };
     let worker = Worker {
         judge,
+        commit_requests: CommitRequests::watch(match &state {
+            Location::File(file) => Some(file),
+            Location::Memory => None,
+        }),
         in_force,
         events,
         to_report,
@@ -165,6 +170,7 @@ async fn publishing_failed(publishing: &mut JoinHandle<()>) -> Failure {
 /// Judges messages, stores what follows, then has the alerts published.
 struct Worker {
     judge: Judge,
+    commit_requests: CommitRequests,
     in_force: watch::Receiver<InForce>,
     events: mpsc::Receiver<EventChunk>,
     to_report: mpsc::Sender<report::Hosts>,
@@ -220,7 +226,8 @@ impl Worker {
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut summary = interval(SUMMARY_EVERY);
         let mut report_all = interval(report::REPEAT_EVERY);
-        let (mut stored_at, mut open_for) = (Instant::now(), *BATCH_TIME.start());
+        let started_at = Instant::now();
+        let (mut stored_at, mut open_for) = (started_at, *BATCH_TIME.start());
         loop {
             tokio::select! {
                 chunk = chunks.recv() => match chunk {
@@ -233,6 +240,10 @@ impl Worker {
                 Some(question) = self.questions.recv(), if self.is_reading => {
                     question.send(self.judge.engine.known_since_ms()).ok();
                 }
+                () = self.commit_requests.next() => {
+                    self.store().await?;
+                    self.commit_requests.confirm();
+                }
                 _ = report_all.tick() => self.judge.engine.report_all(),
                 _ = ticks.tick() => self.tick(now_ms()),
                 _ = summary.tick() => self.judge.log_summary(),
@@ -241,7 +252,10 @@ impl Worker {
             tokio::task::yield_now().await;
             self.writer.alive(self.judge.checkpoint.displaced());
             self.storage.note(self.judge.checkpoint.displaced());
-            let due = if self.judge.has_changes() { open_for } else { *BATCH_TIME.end() };
+            // The interval doubles after a start, so an observer that keeps crashing still advances.
+            // It also holds without messages: the next start then knows how long no observer ran.
+            let routine = (stored_at - started_at).clamp(open_for, COMMIT_INTERVAL);
+            let due = if self.judge.has_pressing_changes() { open_for } else { routine };
             if self.judge.has_alerts() || stored_at.elapsed() >= due {
                 let begun = Instant::now();
                 self.store().await?;

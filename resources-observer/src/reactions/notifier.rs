@@ -31,6 +31,10 @@ use super::router::{Beginning, Listeners, MAX_SILENCES, NotifiedAlert, Router};
 use crate::direct::Traced;
 use crate::zone::Zone;
 
+/// Most reports that are read again after a restart: ten minutes of heartbeats. A report that changes
+/// nothing is not worth a synchronous write.
+const MAX_UNSTORED_REPORTS: u32 = 40;
+
 /// Decides which reactions are notified of an alert, and stores that before anything is sent.
 #[derive(Debug)]
 pub(super) struct Notifier {
@@ -48,6 +52,7 @@ pub(super) struct Notifier {
     metrics: Vec<ReactionMetrics>,
     /// The last message that was received.
     position: Option<Position>,
+    unstored_reports: u32,
     /// Notifications that are not given to their receiver yet, with its index.
     notifications: Vec<(usize, Formed)>,
     /// Messages since the last summary that are not alerts.
@@ -88,6 +93,7 @@ impl Notifier {
             router,
             store,
             position,
+            unstored_reports: 0,
             notifications: Vec::new(),
             invalid: 0,
             has_logged_full: false,
@@ -193,8 +199,9 @@ impl Notifier {
     /// Receives one message of the stream of alerts.
     pub(super) fn receive(&mut self, delivery: &Delivery, now_ms: u64) {
         self.position = delivery.position().or(self.position);
-        self.has_changes = true;
         let (topic, body) = (&*delivery.topic, &*delivery.body);
+        self.unstored_reports += u32::from(topic == Report::KEY);
+        self.has_changes |= topic != Report::KEY || self.unstored_reports >= MAX_UNSTORED_REPORTS;
         let kind = topic.parse::<RoutingKey>().map(|key| key.kind);
         let (begun, span) = (Instant::now(), Span::after(delivery.trace));
         let mut routed = Vec::new();
@@ -232,8 +239,6 @@ impl Notifier {
     fn receive_alert(&mut self, alert: AlertMessage, trace: Option<TraceParent>, now_ms: u64) {
         let mut routed = Vec::new();
         self.router.alert(alert, trace, now_ms, &mut routed);
-        let changes = &self.router.changes;
-        self.has_changes |= !changes.episodes.is_empty() || !changes.cleared.is_empty();
         self.add_routed(routed, now_ms);
     }
 
@@ -265,6 +270,8 @@ impl Notifier {
 
     /// Adds what the router decided to the outboxes of the reactions it is for.
     fn add_routed(&mut self, routed: Vec<NotifiedAlert>, now_ms: u64) {
+        let changes = &self.router.changes;
+        self.has_changes |= !changes.episodes.is_empty() || !changes.cleared.is_empty();
         let config = Arc::clone(&self.config);
         let Config { reactions, receivers, .. } = &*config;
         for one in routed {
@@ -359,7 +366,7 @@ impl Notifier {
             metrics.waiting.set(i64::try_from(waiting).unwrap_or(i64::MAX));
         }
         self.receivers.iter_mut().for_each(|state| state.has_changes = false);
-        self.has_changes = false;
+        (self.has_changes, self.unstored_reports) = (false, 0);
         Ok(())
     }
 

@@ -87,6 +87,7 @@ async fn past(state: &AppState, host: &HostName, query: &Query) -> Result<Vec<Bu
     let reader = reader(&state.history)?;
     let range = query.short_range(DEFAULT_RANGE_MS, MAX_PROCESSES_DAYS)?;
     let name = host.clone();
+    reader.refresh().await;
     let samples = reader.read(move |connection| read::busiest(connection, name.as_str(), range));
     // A new host is on the page seconds before history has written it.
     let of_new_host = || state.live.fleet(|fleet| fleet.has(host.as_str())).then(Vec::new);

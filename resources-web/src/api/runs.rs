@@ -21,6 +21,7 @@ pub(super) async fn runs(
     let reader = reader(&state.history)?;
     Query::parse(sent.as_deref(), &[])?;
     let name = host.clone();
+    reader.refresh().await;
     let runs = reader.read_values(move |view| Runs::of(view, name.as_str())).await?;
     runs.map(Json).ok_or_else(|| unknown_host(host.as_str()))
 }

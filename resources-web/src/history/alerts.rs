@@ -83,6 +83,9 @@ impl Store {
         unwritten: &Unwritten,
         position: Option<Position>,
     ) -> rusqlite::Result<()> {
+        // A broker that keeps its streams in memory cannot repeat these after a power cut.
+        let synchronous = if unwritten.has_events() { "FULL" } else { "NORMAL" };
+        self.connection.pragma_update(None, "synchronous", synchronous)?;
         let transaction = begin_write(&mut self.connection)?;
         for entry in unwritten.entries.values() {
             write_entry(&transaction, entry)?;

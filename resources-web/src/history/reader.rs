@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use resources_store::Database;
 use rusqlite::Connection;
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, mpsc, oneshot};
 use tokio::time::timeout;
 
 use super::unwritten::Unwritten;
@@ -17,6 +17,15 @@ const MAX_READS: usize = 4;
 /// How long a read waits for others to end.
 const WAIT_LIMIT: Duration = Duration::from_secs(5);
 
+/// Most readers that wait for a commit. Further readers get the tables as they are.
+const MAX_WAITING: usize = 16;
+
+/// How long a reader waits for a commit: the disk may be full.
+const COMMIT_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// A reader that the writer wakes once the tables are current.
+pub(super) type WaitingReader = oneshot::Sender<()>;
+
 /// Reads history. Cloning is cheap; all clones share a few connections.
 #[derive(Debug, Clone)]
 pub struct Reader(Arc<Shared>);
@@ -26,6 +35,7 @@ struct Shared {
     permits: Arc<Semaphore>,
     idle: Mutex<Vec<Connection>>,
     unwritten: Arc<Unwritten>,
+    to_writer: mpsc::Sender<WaitingReader>,
     /// After the connections, which are closed first.
     database: Arc<Database>,
 }
@@ -47,13 +57,26 @@ pub enum ReadError {
 impl Reader {
     /// Reads a database without a recorder.
     pub(crate) fn new(database: Arc<Database>) -> Self {
-        Self::beside(database, Arc::default())
+        Self::beside(database, Arc::default()).0
     }
 
-    /// Reads a database and the open batch of its recorder.
-    pub(super) fn beside(database: Arc<Database>, unwritten: Arc<Unwritten>) -> Self {
+    /// Reads a database and the open batch of its recorder. The receiver is for the writer.
+    pub(super) fn beside(
+        database: Arc<Database>,
+        unwritten: Arc<Unwritten>,
+    ) -> (Self, mpsc::Receiver<WaitingReader>) {
         let (permits, idle) = (Arc::new(Semaphore::new(MAX_READS)), Mutex::default());
-        Self(Arc::new(Shared { permits, idle, unwritten, database }))
+        let (to_writer, waiting) = mpsc::channel(MAX_WAITING);
+        (Self(Arc::new(Shared { permits, idle, unwritten, to_writer, database })), waiting)
+    }
+
+    /// Has the open batch committed, unless it has just begun. Call this before reading runs, processes
+    /// or uptime, which unlike values cannot be read from the batch.
+    pub(crate) async fn refresh(&self) {
+        let (reader, woken) = oneshot::channel();
+        if self.0.to_writer.try_send(reader).is_ok() {
+            timeout(COMMIT_TIMEOUT, woken).await.ok();
+        }
     }
 
     /// The database it reads.

@@ -212,6 +212,11 @@ impl Recorder {
         self.batch.messages > 0 || self.removal.is_some()
     }
 
+    /// Whether the batch has a host, series or unit that readers cannot find before its commit.
+    pub(super) fn changes_catalog(&self) -> bool {
+        self.hosts.in_batch().any(|host| host.id.is_none() || host.series.changes_catalog())
+    }
+
     /// Whether the batch has to be committed before the next message.
     #[must_use]
     pub const fn is_full(&self) -> bool {

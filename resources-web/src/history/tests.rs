@@ -3,6 +3,7 @@
 mod alert_minutes;
 mod blocks;
 mod broker;
+mod commits;
 mod earlier;
 mod files;
 mod lagging;

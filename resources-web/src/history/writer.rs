@@ -1,7 +1,8 @@
 //! The thread that writes history.
 //!
-//! A batch costs a few pages for each host, however many samples it has. So the larger the fleet, the
-//! longer a batch is collected; readers see it meanwhile.
+//! A batch costs a few pages for each host, however many samples it has. So a routine batch stays open
+//! for [`COMMIT_INTERVAL`], and charts read it from memory. It is committed earlier when a reader needs
+//! it in the tables, but not before its minimum time, which grows with the fleet.
 
 use std::ops::RangeInclusive;
 use std::path::Path;
@@ -10,24 +11,30 @@ use std::time::Duration;
 
 use resources_core::service::now_ms;
 use resources_core::telemetry::metrics::{self, Counter, Histogram};
-use resources_store::{Disk, Stopped, batch_time, lacks_room, retry};
+use resources_store::{
+    COMMIT_INTERVAL, CommitRequests, Disk, Stopped, batch_time, lacks_room, retry,
+};
 use rusqlite::ErrorCode;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
 use tokio_util::sync::CancellationToken;
 
+use super::reader::WaitingReader;
 use super::recorder::{Counts, Recorder};
 use super::reserve::Reserve;
 use super::room::Need;
 use super::{HistoryState, Progress};
 use crate::handover::{Received, WAITING};
 
-/// How long a batch stays open: all its samples share the cost of one write.
-const BATCH_TIME: RangeInclusive<Duration> = Duration::from_secs(1)..=Duration::from_secs(30);
+/// How long a batch stays open at least: all its samples share the cost of one write.
+const BATCH_TIME: RangeInclusive<Duration> = Duration::from_secs(1)..=COMMIT_INTERVAL;
 
 /// A batch stays open for this long for each host of the last one, up to the second time.
 const BATCH_TIME_OF_HOST: Duration = Duration::from_millis(10);
 const BATCH_TIME_OF_FLEET: Duration = Duration::from_secs(10);
+
+/// No commit is put off this soon after the start, while the live view restores hosts from the tables.
+const STARTUP: Duration = Duration::from_secs(5);
 
 /// How often it looks for hours to pack, and for room.
 const UPKEEP_EVERY: Duration = Duration::from_millis(500);
@@ -78,8 +85,12 @@ pub(super) struct Writer {
     state: watch::Sender<HistoryState>,
     progress: watch::Sender<Progress>,
     stop: CancellationToken,
-    /// How long the next batch stays open.
+    /// How long the next batch stays open at least.
     batch_time: Duration,
+    /// When the open batch got its first message.
+    opened_at: Instant,
+    started_at: Instant,
+    pub(super) waiting_readers: mpsc::Receiver<WaitingReader>,
     last_sweep: Instant,
     /// See [`Disk::broker_limit`].
     pub(super) broker_limit: u64,
@@ -107,6 +118,9 @@ impl Writer {
             progress,
             stop,
             batch_time: *BATCH_TIME.start(),
+            opened_at: Instant::now(),
+            started_at: Instant::now(),
+            waiting_readers: mpsc::channel(1).1,
             last_sweep: Instant::now(),
             broker_limit: 0,
             #[cfg(test)]
@@ -133,6 +147,7 @@ impl Writer {
         let mut sweep = interval(UPKEEP_EVERY);
         sweep.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut summary = interval(SUMMARY_EVERY);
+        let requests = CommitRequests::watch(self.recorder.database().file());
         let mut due = Instant::now();
         loop {
             tokio::select! {
@@ -140,16 +155,44 @@ impl Writer {
                     let Some(chunk) = chunk else { break };
                     WAITING.sub(i64::try_from(chunk.len()).unwrap_or(i64::MAX));
                     if !self.recorder.has_batch() {
-                        due = Instant::now() + self.batch_time;
+                        self.opened_at = Instant::now();
+                        due = self.opened_at + self.batch_time;
                     }
                     self.receive(chunk).await?;
                 }
-                () = sleep_until(due), if self.recorder.has_batch() => self.commit().await?,
+                () = sleep_until(due), if self.recorder.has_batch() => {
+                    let deadline = self.opened_at + COMMIT_INTERVAL;
+                    if due < deadline && self.can_put_off_commit() {
+                        due = deadline.min(Instant::now() + self.batch_time);
+                        // History is not behind: readers see the batch.
+                        self.set_waiting(!chunks.is_empty());
+                    } else {
+                        self.commit().await?;
+                    }
+                }
+                Some(reader) = self.waiting_readers.recv() => {
+                    if self.recorder.has_batch() && self.opened_at.elapsed() >= self.batch_time {
+                        self.commit().await?;
+                    }
+                    reader.send(()).ok();
+                }
+                () = requests.next() => {
+                    self.commit().await?;
+                    requests.confirm();
+                }
                 _ = sweep.tick() => self.upkeep(),
                 _ = summary.tick() => self.log_summary(),
             }
         }
         self.commit().await
+    }
+
+    /// Memory does not wear out, and old rows are deleted only between batches.
+    fn can_put_off_commit(&mut self) -> bool {
+        !self.recorder.is_in_memory()
+            && self.started_at.elapsed() >= STARTUP
+            && !self.recorder.changes_catalog()
+            && self.recorder.is_swept(now_ms())
     }
 
     async fn receive(&mut self, chunk: Vec<Received>) -> Result<(), Stopped> {
@@ -177,6 +220,7 @@ impl Writer {
     }
 
     async fn commit(&mut self) -> Result<(), Stopped> {
+        self.set_waiting(self.recorder.has_batch());
         let newest_ms = self.recorder.newest_ms();
         let hosts = u32::try_from(self.recorder.hosts_in_batch()).unwrap_or(u32::MAX);
         let mut begun = Instant::now();
@@ -193,6 +237,7 @@ impl Writer {
             progress.newest_ms = newest_ms.max(progress.newest_ms);
             progress.is_waiting = false;
         });
+        self.opened_at = Instant::now();
         self.sweep();
         Ok(())
     }

@@ -20,6 +20,13 @@ pub(crate) struct Unwritten {
     pub(crate) check_rules: Option<Vec<CheckRule>>,
 }
 
+impl Unwritten {
+    /// Whether it has an alert, an acknowledgement or a silence.
+    pub(crate) fn has_events(&self) -> bool {
+        !(self.entries.is_empty() && self.acknowledged.is_empty() && self.silences.is_empty())
+    }
+}
+
 impl Board {
     /// How many alerts, silences and rules of hosts are not in the database yet.
     pub(crate) fn unwritten_count(&self) -> usize {

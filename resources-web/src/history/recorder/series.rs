@@ -100,6 +100,13 @@ impl SeriesOfHost {
         Ok(Some(series.id))
     }
 
+    /// Whether the tables `host_series` or `series` lack something of the batch.
+    pub(super) fn changes_catalog(&self) -> bool {
+        self.all.iter().any(|series| {
+            series.has_new_hour || series.description.as_ref().is_some_and(|it| !it.is_stored)
+        })
+    }
+
     /// How many series are in memory.
     pub(super) const fn len(&self) -> usize {
         self.all.len()
