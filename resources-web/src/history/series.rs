@@ -16,6 +16,14 @@ const FIGURE: &str = "figure";
 /// The family of failed services. They come and go as items do, and have the room of a list.
 const FAILED: &str = "failed";
 
+/// How the names of internal series begin. No metric does, and no reader lists them.
+pub(super) const INTERNAL: char = '#';
+
+/// The internal series that has the period of each list of a stacked `kind`, also of an empty list.
+pub(super) fn periods_of(kind: &str) -> String {
+    format!("{INTERNAL}{kind}")
+}
+
 /// One value of one series.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Value<'a> {
@@ -76,6 +84,12 @@ pub(super) fn each_value(
                 });
             }
         }
+    }
+    let is_stacked =
+        |list: &&List| !list.ended && list.columns.iter().any(|it| it.part_of.is_some());
+    for list in lists.iter().filter(is_stacked) {
+        let (name, value) = (&periods_of(&list.kind), list.every_ms as f64);
+        each(Value { name, value, unit: None, every_ms: None, has_room: true });
     }
 }
 

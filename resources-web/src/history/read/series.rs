@@ -7,7 +7,7 @@ use super::tables;
 use crate::defaults::MAX_METRIC_NAMES_IN_ANSWER;
 use crate::history::database::host_id;
 use crate::history::encoding::unless_damaged;
-use crate::history::series::unit_of_family;
+use crate::history::series::{INTERNAL, unit_of_family};
 use crate::history::values::View;
 use crate::history::{catalog, rows};
 use crate::protocol::{HostSeries, SkippedValues, StoredSeries};
@@ -58,9 +58,12 @@ pub(crate) fn series_of_host(
     Ok(Some(HostSeries { host, series, truncated, skipped: skipped.optional()? }))
 }
 
+/// The name of a metric; `None` for an internal series.
 pub(super) fn resource_name(
     connection: &Connection,
     id: i64,
 ) -> rusqlite::Result<Option<Box<str>>> {
-    connection.prepare_cached(tables::RESOURCE_NAME)?.query_row([id], |row| row.get(0)).optional()
+    let mut find = connection.prepare_cached(tables::RESOURCE_NAME)?;
+    let name: Option<Box<str>> = find.query_row([id], |row| row.get(0)).optional()?;
+    Ok(name.filter(|name| !name.starts_with(INTERNAL)))
 }

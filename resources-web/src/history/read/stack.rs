@@ -3,15 +3,20 @@
 //! An item that has values for half of a column counts half there. So many short jobs do not
 //! add up to more than the host has.
 
+use rusqlite::Connection;
+
 use super::columns::Series;
 use super::plan::Grid;
 use super::series::describe;
 use super::tables;
 use crate::defaults::{ITEMS_IN_STACK, MAX_METRIC_NAMES_IN_ANSWER};
+use crate::history::database::resource_id;
 use crate::history::decimal::Decimal;
 use crate::history::rollup::{Rollup, Steps};
+use crate::history::series::periods_of;
+use crate::history::spans::host_spans;
 use crate::history::tier::{Tier, hour_s};
-use crate::history::values::View;
+use crate::history::values::{Values, View};
 use crate::protocol::StoredSeries;
 
 /// So many cells are in memory at a time: 128 series of a usual chart.
@@ -39,21 +44,17 @@ pub(crate) fn stack(
     // Of equal peaks the older name wins, so that a new item changes no chart.
     found.reverse();
 
-    let steps = Steps { range_ms: grid.start_ms..grid.end_ms(), step_ms: grid.step_ms };
-    // The lists of a column are counted by the item that is in most of them.
+    // A column has at least as many lists as any item has values.
     let mut lists = vec![0; grid.columns];
     let mut largest: Vec<(&str, Totals)> = Vec::new();
     let mut others: Totals = vec![None; grid.columns];
     for some in found.chunks((CELLS_AT_A_TIME / grid.columns.max(1)).clamp(1, 128)) {
         let ids: Vec<_> = some.iter().map(|(id, _)| Some(*id)).collect();
-        let mut cells = vec![vec![Rollup::default(); grid.columns]; some.len()];
-        values.each(tier, &ids, &steps, |index, (time_ms, rollup)| {
-            if let Some(column) = grid.column(time_ms) {
-                cells[index][column].merge(&rollup);
-                lists[column] = cells[index][column].samples.max(lists[column]);
-            }
-        })?;
-        for ((_, name), cells) in some.iter().zip(cells) {
+        for ((_, name), cells) in some.iter().zip(read_cells(&values, tier, &ids, grid)?) {
+            lists
+                .iter_mut()
+                .zip(&cells)
+                .for_each(|(lists, cell)| *lists = cell.samples.max(*lists));
             let totals = cells.iter().map(|cell| (cell.samples > 0).then_some(cell.total));
             largest.push((name, totals.collect()));
         }
@@ -71,6 +72,18 @@ pub(crate) fn stack(
     }
     let Some((id, name)) = found.first() else { return Ok(Vec::new()) };
     let StoredSeries { unit, every_ms, .. } = describe(view.connection, (host_id, *id), name)?;
+    let ids =
+        [resource_id(view.connection, &periods_of(kind))?, resource_id(view.connection, "cpu")?];
+    let counters = read_cells(&values, tier, &ids, grid)?;
+    for (at, sampled_ms) in sampled_ms(view.connection, host_id, grid)?.into_iter().enumerate() {
+        let (periods, host_samples) = (counters[0][at], counters[1][at].samples);
+        let counted = lists[at].max(periods.samples);
+        // A host without items may send no list, and older history has not counted its lists.
+        let period_ms = if periods.samples > 0 { Some(periods.average() as u64) } else { every_ms };
+        let expected = period_ms.map_or(0, |ms| sampled_ms / ms.max(1)).min(host_samples);
+        // One list may have slipped into the next column.
+        lists[at] = if expected > counted + 1 { expected } else { counted };
+    }
     let series = largest.into_iter().map(|(name, totals)| Series {
         resource: name.into(),
         cells: totals.into_iter().zip(&lists).map(|(total, lists)| spread(total, *lists)).collect(),
@@ -79,6 +92,37 @@ pub(crate) fn stack(
         previous: None,
     });
     Ok(series.collect())
+}
+
+/// The columns of each series in `ids`.
+fn read_cells(
+    values: &Values<'_>,
+    tier: Tier,
+    ids: &[Option<i64>],
+    grid: Grid,
+) -> rusqlite::Result<Vec<Vec<Rollup>>> {
+    let steps = Steps { range_ms: grid.start_ms..grid.end_ms(), step_ms: grid.step_ms };
+    let mut cells = vec![vec![Rollup::default(); grid.columns]; ids.len()];
+    values.each(tier, ids, &steps, |index, (time_ms, rollup)| {
+        if let Some(column) = grid.column(time_ms) {
+            cells[index][column].merge(&rollup);
+        }
+    })?;
+    Ok(cells)
+}
+
+/// For how long the host sent samples in each column.
+fn sampled_ms(connection: &Connection, host_id: i64, grid: Grid) -> rusqlite::Result<Vec<u64>> {
+    let mut sampled_ms = vec![0; grid.columns];
+    for span in host_spans(connection, host_id, grid.start_ms)? {
+        let mut from_ms = span.from_ms.max(grid.start_ms);
+        while let Some(column) = grid.column(from_ms).filter(|_| from_ms < span.until_ms) {
+            let end_ms = grid.start_ms + (column as u64 + 1) * grid.step_ms;
+            sampled_ms[column] += end_ms.min(span.until_ms) - from_ms;
+            from_ms = end_ms;
+        }
+    }
+    Ok(sampled_ms)
 }
 
 fn add(sums: &mut Totals, totals: &Totals) {

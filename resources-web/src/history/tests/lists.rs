@@ -158,6 +158,28 @@ fn an_item_counts_in_a_stack_only_for_the_time_that_it_had_values() {
 }
 
 #[test]
+fn items_that_follow_each_other_do_not_add_up_in_a_stack() {
+    // Without `part_of` the lists are not counted, as in older history.
+    for part_of in [json!("cpu"), Value::Null] {
+        let (folder, at_ms) = (Folder::new(), this_hour_ms() - HOUR_MS);
+        let mut recorder = folder.recorder();
+        for step in 0..30 {
+            let mut jobs = list("job", step / 3..step / 3 + 1, 80.0);
+            (jobs["every_ms"], jobs["columns"][0]["part_of"]) = (5_000.into(), part_of.clone());
+            // The host idles for half of the second minute, and sends no list.
+            let lists = if (18..24).contains(&step) { vec![] } else { vec![jobs] };
+            let fields = json!({"interval_ms": 5_000, "lists": lists});
+            store(&mut recorder, at_ms + u64::from(step) * 5_000, &fields);
+        }
+        let found = stack(&folder, at_ms);
+        let top = |at: usize| found.iter().filter_map(|(_, it)| it[at].as_f64()).sum::<f64>();
+        assert_eq!([top(0), top(1)], [80.0, 40.0], "{part_of}");
+        assert!(part_of.is_null() || top(2) == 80.0, "the unfinished minute has {}", top(2));
+        assert_eq!(count(&series(&folder, "a"), |name| !name.starts_with("job:")), 1, "only cpu");
+    }
+}
+
+#[test]
 fn names_that_were_sent_once_keep_no_other_out() {
     let (folder, at_ms) = (Folder::new(), this_hour_ms());
     for job in 0..10 {
