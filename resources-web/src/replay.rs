@@ -30,6 +30,9 @@ const REPLAYED_MS: u64 = REPLAYED_DAYS * 24 * 60 * STEP_MS;
 /// How many metrics an answer names.
 const NAMED: usize = 5;
 
+/// Each read decodes all fresh samples of its host, and each series takes about 0.5 MB.
+const SERIES_PER_READ: usize = 16;
+
 /// A host to look at.
 #[derive(Debug)]
 pub(crate) struct Subject {
@@ -72,14 +75,24 @@ pub(crate) fn replay(
         total.hosts_read += 1;
         total.lacks_history |= found.lacks_history;
         let mut covered_ms = 0;
+        let names = found.sources.iter().flat_map(|source| source.parts.iter().cloned());
+        let names: Vec<_> = names.take(room).collect();
+        let (mut unread, mut read) = (names.chunks(SERIES_PER_READ), Vec::new());
         for source in found.sources {
             let Some(left) = room.checked_sub(source.parts.len()) else {
                 total.truncated = true;
                 break;
             };
             room = left;
-            let parts = read::series(view, Tier::Minute, host.as_str(), &source.parts, grid)?;
-            let parts = parts.unwrap_or_default();
+            while read.len() < source.parts.len()
+                && let Some(names) = unread.next()
+            {
+                read.extend(
+                    read::series(view, Tier::Minute, host.as_str(), names, grid)?
+                        .unwrap_or_default(),
+                );
+            }
+            let parts: Vec<_> = read.drain(..source.parts.len().min(read.len())).collect();
             let steps = steps(&source, &parts, grid);
             let Some(first) = parts.first().filter(|_| !steps.is_empty()) else { continue };
             let name = MetricName::of_resource(&source.name);

@@ -102,6 +102,45 @@ impl Values<'_> {
         Ok(buckets)
     }
 
+    /// All buckets in `range_ms`, oldest first, of as many leading resources as have fewer than `most`
+    /// together. They share one pass over the fresh samples, which hold all series of the host.
+    pub(super) fn whole_series(
+        &self,
+        tier: Tier,
+        resource_ids: &[Option<i64>],
+        range_ms: Range<u64>,
+        most: usize,
+    ) -> rusqlite::Result<Vec<Vec<Bucket>>> {
+        let steps = Steps::of_each_bucket(range_ms);
+        let (mut all, mut count) = (Vec::new(), 0);
+        for resource_id in resource_ids {
+            let mut buckets = Vec::new();
+            if let Some(id) = *resource_id {
+                self.packed(tier, id, &steps, most - count, |one| buckets.push(one))?;
+            }
+            if count + buckets.len() >= most {
+                break;
+            }
+            count += buckets.len();
+            all.push(buckets);
+        }
+        self.fresh(tier, &resource_ids[..all.len()], &steps.range_ms, |index, bucket| {
+            let Some(buckets) = all.get_mut(index) else { return };
+            match buckets.last_mut() {
+                Some((last_ms, last)) if *last_ms == bucket.0 => return last.merge(&bucket.1),
+                _ => buckets.push(bucket),
+            }
+            count += 1;
+            while count >= most
+                && let Some(dropped) = all.pop()
+            {
+                count -= dropped.len();
+            }
+        })?;
+        all.iter_mut().for_each(|buckets| roll_up(buckets, tier));
+        Ok(all)
+    }
+
     /// Calls `each` with the first `most` buckets of each place that has whole buckets.
     fn packed(
         &self,

@@ -1,17 +1,23 @@
 //! Reads all rows of a tier in order, a page at a time.
 
+use std::collections::VecDeque;
+
 use rusqlite::{Connection, OptionalExtension as _};
 
 use super::plan::Range;
 use super::series::{describe, resource_name};
 use super::tables;
 use crate::history::database::resource_id;
-use crate::history::rollup::Rollup;
+use crate::history::rollup::{Bucket, Rollup};
 use crate::history::tier::Tier;
 use crate::history::values::View;
 
-/// Most series that one page looks at: many may be empty.
-const MAX_SERIES: usize = 100;
+/// Most series that one read looks at: many may be empty.
+const MAX_SERIES: usize = 256;
+
+/// A read takes the rows of this many pages, a few MB. Each read decodes all fresh samples of its host,
+/// so one read for each series would cost the square of their number.
+const PAGES_PER_READ: usize = 32;
 
 /// Which rows to export.
 #[derive(Debug)]
@@ -61,8 +67,7 @@ pub(crate) struct Row<'a> {
     pub(crate) cell: Rollup,
 }
 
-/// Reads the rows by host, resource and time. No statement stays open between two pages: each
-/// starts after the key of the last row.
+/// Reads the rows by host, resource and time. No statement stays open between two pages.
 #[derive(Debug)]
 pub(crate) struct Exporter {
     wanted: Wanted,
@@ -70,19 +75,28 @@ pub(crate) struct Exporter {
     is_done: bool,
 }
 
-/// The current host, and its next row.
-#[derive(Debug)]
+/// The current host, and its rows that are not exported yet.
+#[derive(Debug, Default)]
 struct Cursor {
     host_id: i64,
     host: Box<str>,
-    /// The id and name of the current resource, and the time from which on its rows are missing.
-    series: Option<(i64, Box<str>, u64)>,
-    /// Its unit.
-    unit: Option<Box<str>>,
+    /// Its next series; at most [`MAX_SERIES`].
+    series: VecDeque<PendingSeries>,
     /// The last resource, when all are exported.
     last_resource_id: i64,
     /// Index in `wanted.resources`, when there are any.
     next_resource: usize,
+}
+
+#[derive(Debug)]
+struct PendingSeries {
+    id: i64,
+    name: Box<str>,
+    unit: Option<Box<str>>,
+    /// Read, and not exported yet.
+    buckets: std::vec::IntoIter<Bucket>,
+    /// Where reading continues; `None` when all is read.
+    unread_ms: Option<u64>,
 }
 
 impl Exporter {
@@ -103,86 +117,95 @@ impl Exporter {
         most: usize,
         mut receive: impl FnMut(Row<'_>),
     ) -> rusqlite::Result<()> {
-        let (connection, mut room) = (view.connection, most);
-        for _ in 0..MAX_SERIES {
-            if room == 0 {
-                break;
-            }
-            let Some(cursor) = self.cursor.as_mut() else {
-                let Some((host_id, host)) = self.wanted.hosts.next(connection)? else {
+        let cursor = match &mut self.cursor {
+            Some(cursor) => cursor,
+            None => {
+                let Some((host_id, host)) = self.wanted.hosts.next(view.connection)? else {
                     self.is_done = true;
-                    break;
+                    return Ok(());
                 };
-                self.cursor = Some(Cursor::new(host_id, host));
-                continue;
-            };
-            if cursor.series.is_none() {
-                cursor.series = cursor.following_resource(view, &self.wanted)?;
-                match &cursor.series {
-                    Some((id, name, _)) => {
-                        cursor.unit = describe(connection, (cursor.host_id, *id), name)?.unit;
-                    }
-                    None => self.cursor = None,
-                }
-                continue;
+                self.cursor.insert(Cursor { host_id, host, ..Cursor::default() })
             }
-            room -= cursor.rows(view, &self.wanted, room, &mut receive)?;
+        };
+        if cursor
+            .series
+            .front()
+            .is_none_or(|series| series.buckets.len() == 0 && series.unread_ms.is_some())
+        {
+            cursor.read(view, &self.wanted, most.saturating_mul(PAGES_PER_READ))?;
         }
+        let mut room = most;
+        while let Some(series) = cursor.series.front_mut() {
+            let (host, resource, unit) = (&*cursor.host, &*series.name, series.unit.as_deref());
+            for (time_ms, cell) in series.buckets.by_ref().take(room) {
+                receive(Row { host, resource, unit, time_ms, cell });
+                room -= 1;
+            }
+            if series.buckets.len() > 0 || series.unread_ms.is_some() {
+                return Ok(());
+            }
+            cursor.series.pop_front();
+        }
+        cursor.find_series(view, &self.wanted)?;
+        self.cursor.take_if(|cursor| cursor.series.is_empty());
         Ok(())
     }
 }
 
 impl Cursor {
-    const fn new(host_id: i64, host: Box<str>) -> Self {
-        Self { host_id, host, series: None, unit: None, last_resource_id: 0, next_resource: 0 }
+    fn find_series(&mut self, view: View<'_>, wanted: &Wanted) -> rusqlite::Result<()> {
+        while self.series.len() < MAX_SERIES
+            && let Some((id, name)) = self.following_resource(view, wanted)?
+        {
+            let unit = describe(view.connection, (self.host_id, id), &name)?.unit;
+            let (buckets, unread_ms) = (Vec::new().into_iter(), Some(wanted.range.from_ms));
+            self.series.push_back(PendingSeries { id, name, unit, buckets, unread_ms });
+        }
+        Ok(())
     }
 
     fn following_resource(
         &mut self,
         view: View<'_>,
         wanted: &Wanted,
-    ) -> rusqlite::Result<Option<(i64, Box<str>, u64)>> {
-        let (connection, from_ms) = (view.connection, wanted.range.from_ms);
+    ) -> rusqlite::Result<Option<(i64, Box<str>)>> {
         while wanted.resources.is_empty()
             && let Some(id) = view.next_resource((self.host_id, self.last_resource_id))?
         {
             self.last_resource_id = id;
-            if let Some(name) = resource_name(connection, id)? {
-                return Ok(Some((id, name, from_ms)));
+            if let Some(name) = resource_name(view.connection, id)? {
+                return Ok(Some((id, name)));
             }
         }
         while let Some(name) = wanted.resources.get(self.next_resource) {
             self.next_resource += 1;
-            if let Some(id) = resource_id(connection, name)? {
-                return Ok(Some((id, name.clone(), from_ms)));
+            if let Some(id) = resource_id(view.connection, name)? {
+                return Ok(Some((id, name.clone())));
             }
         }
         Ok(None)
     }
 
-    /// Reads up to `room` rows of the current series. Returns how many there were.
-    fn rows(
-        &mut self,
-        view: View<'_>,
-        wanted: &Wanted,
-        room: usize,
-        receive: &mut impl FnMut(Row<'_>),
-    ) -> rusqlite::Result<usize> {
-        let Some((resource_id, resource, next_ms)) = &mut self.series else { return Ok(0) };
-        let buckets = match view.of(&self.host)? {
-            Some(values) => {
-                values.first(wanted.tier, *resource_id, *next_ms..wanted.range.to_ms, room)?
-            }
-            None => Vec::new(),
+    /// Reads up to `most` rows: several whole series, or a part of a long one.
+    fn read(&mut self, view: View<'_>, wanted: &Wanted, most: usize) -> rusqlite::Result<()> {
+        self.find_series(view, wanted)?;
+        let from_ms = self.series.front().and_then(|first| first.unread_ms);
+        let Some((values, from_ms)) = view.of(&self.host)?.zip(from_ms) else {
+            self.series.clear();
+            return Ok(());
         };
-        let count = buckets.len();
-        for (time_ms, cell) in buckets {
-            receive(Row { host: &self.host, resource, unit: self.unit.as_deref(), time_ms, cell });
-            *next_ms = time_ms + 1;
+        if from_ms == wanted.range.from_ms {
+            let ids: Vec<_> = self.series.iter().map(|series| Some(series.id)).collect();
+            let whole = values.whole_series(wanted.tier, &ids, wanted.range.ms(), most)?;
+            for (series, buckets) in self.series.iter_mut().zip(whole) {
+                (series.buckets, series.unread_ms) = (buckets.into_iter(), None);
+            }
         }
-        if count < room {
-            self.series = None;
+        if let Some(long) = self.series.front_mut().filter(|first| first.unread_ms.is_some()) {
+            let buckets = values.first(wanted.tier, long.id, from_ms..wanted.range.to_ms, most)?;
+            long.unread_ms = buckets.get(most - 1).map(|(last_ms, _)| last_ms + 1);
+            long.buckets = buckets.into_iter();
         }
-        Ok(count)
+        Ok(())
     }
 }

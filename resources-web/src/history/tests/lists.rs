@@ -267,3 +267,30 @@ fn the_figures_of_a_database_of_version_6_get_their_units() {
     );
     assert_eq!(rows(&connection, Tier::Hour, "a", "figure:lag"), [(3_600, 5, 5, 5, 1)]);
 }
+
+#[test]
+fn an_export_has_each_value_once_although_samples_are_packed_meanwhile() {
+    // A read holds a part of a series, a few series, or more than it may look at.
+    for (page_rows, items) in [(1, 2), (5, 4), (1_000, 100)] {
+        let (folder, at_ms) = (Folder::new(), this_hour_ms() - HOUR_MS);
+        let mut recorder = folder.recorder();
+        let times_ms: Vec<u64> = (0..40).map(|second| at_ms + second * 1_000).collect();
+        for time_ms in times_ms.iter().rev() {
+            store(&mut recorder, *time_ms, &json!({"lists": [list("job", 0..items, 1.0)]}));
+        }
+        let (range, hosts) = (read::Range::ALL, read::Hosts::After(0));
+        let wanted = read::Wanted { tier: Tier::Raw, range, hosts, resources: Vec::new() };
+        let (mut exporter, connection) = (read::Exporter::new(wanted), folder.connect());
+        let mut found = std::collections::BTreeMap::<String, Vec<u64>>::new();
+        while !exporter.is_done() {
+            let receive = |row: read::Row<'_>| {
+                assert_eq!(row.cell.samples, 1);
+                found.entry(row.resource.into()).or_default().push(row.time_ms);
+            };
+            exporter.page(View::new(&connection), page_rows, receive).unwrap();
+            recorder.pack_all();
+        }
+        assert_eq!(found.len(), 1 + 3 * items as usize);
+        assert!(found.values().all(|found_ms| *found_ms == times_ms), "{page_rows}");
+    }
+}
