@@ -198,8 +198,11 @@ pub(crate) const STATUS_OUTDATED_AFTER: Duration = Duration::from_secs(90);
 /// `--history-keep-raw`, `-10s`, `-1m` and `-1h`: for how many days each tier is kept.
 pub(crate) const HISTORY_DAYS: [u64; 4] = [3, 1, 14, 730];
 
-/// An alert keeps every sample of its host from this long before its start until this long after it.
+/// An alert keeps the samples that concern it from this long before its start until this long after it.
 pub(crate) const ALERT_MINUTES_MS: u64 = 600_000;
+
+/// Only this many alerts about one resource keep their samples each day.
+pub(crate) const ALERTS_WITH_MINUTES_PER_DAY: u32 = 4;
 
 /// Smallest `--history-max-size`.
 pub(crate) const LEAST_HISTORY_BYTES: u64 = 10_000_000;

@@ -105,8 +105,8 @@ pub(super) async fn history(
     let retention = state.history.retention().unwrap_or_default();
     let (name, names) = (host.clone(), resources.clone());
     let answer = reader.read_values(move |view| {
-        let is_kept_for_alert =
-            read::is_kept_for_alert(view.connection, name.as_str(), &range.ms())?;
+        let is_kept_for_alert = stack.is_none()
+            && read::is_kept_for_alert(view.connection, name.as_str(), &names, &range.ms())?;
         let plan = Plan::new(
             range,
             points,
