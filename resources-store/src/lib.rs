@@ -40,7 +40,7 @@ pub use error::{OpenError, is_damage};
 pub use format::Format;
 pub use json::Json;
 pub use location::Location;
-pub use position::{position_from_columns, position_to_columns};
+pub use position::{is_new_stream, position_from_columns, position_to_columns};
 pub use retry::{Stopped, batch_time, retry};
 pub use shared::{SharedFormat, open_shared};
 pub use state::{Displaced, State};

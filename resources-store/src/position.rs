@@ -2,6 +2,12 @@
 
 use resources_core::bus::Position;
 
+/// Whether the broker has lost the stream between the `last` message and the one at `offset`.
+#[must_use]
+pub fn is_new_stream(last: Option<Position>, offset: Option<u64>) -> bool {
+    last.zip(offset).is_some_and(|(last, offset)| offset <= last.offset)
+}
+
 /// The columns `offset` and `fingerprint` of a position. SQLite has signed integers only, so each
 /// holds the same bits as a signed number.
 #[must_use]

@@ -13,8 +13,11 @@ use std::time::Duration;
 
 use futures_util::future::OptionFuture;
 use resources_core::bus::{Bus, CatchUp, Delivery, Position, Source, Start};
+use resources_core::contract::SilenceMessage;
 use resources_core::service::{Failure, now_ms, within};
 use resources_core::telemetry::metrics;
+use resources_store::is_new_stream;
+use tokio::task::JoinSet;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
 
@@ -103,6 +106,7 @@ impl AlertsFeed {
         LazyLock::force(&DROPPED);
         let mut writer = Writer::new(self.store, self.reader, Arc::clone(&live));
         let mut rejecter = Rejecter::new(&bus);
+        let (mut position, mut republishing) = (self.position, JoinSet::new());
         let mut is_full = false;
         let mut delete = interval(DELETE_EVERY);
         delete.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -121,6 +125,14 @@ impl AlertsFeed {
                     let Some(chunk) = chunk else {
                         return Err(Failure::failed("the bus was closed while alerts were read"));
                     };
+                    for delivery in &chunk {
+                        if is_new_stream(position, delivery.offset) {
+                            let silences = live.alerts(|board| board.silence_messages());
+                            republishing.shutdown().await;
+                            republishing.spawn(republish(bus.clone(), silences));
+                        }
+                        position = delivery.position().or(position);
+                    }
                     receive(&live, &chunk, catch_up.is_some(), &mut rejecter);
                     if catch_up.as_mut().is_some_and(|catch_up| catch_up.ends_with(&chunk)) {
                         catch_up = None;
@@ -157,6 +169,13 @@ impl AlertsFeed {
         rejecter.finish().await;
         within(FLUSH_LIMIT, "acknowledging", alerts.flush()).await;
         Ok(())
+    }
+}
+
+/// The observer may not have read these silences before the broker lost their stream.
+async fn republish(bus: Bus, silences: Vec<SilenceMessage>) {
+    for silence in &silences {
+        removals::publish(&bus, silence).await;
     }
 }
 

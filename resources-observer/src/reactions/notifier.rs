@@ -15,7 +15,7 @@ use resources_core::contract::{
     TraceParent,
 };
 use resources_core::telemetry::{Span, metrics};
-use resources_store::{Displaced, Location, OpenError};
+use resources_store::{Displaced, Location, OpenError, is_new_stream};
 
 use self::own_alerts::{OwnAlerts, failing_reaction};
 use self::resend::Resend;
@@ -44,6 +44,9 @@ pub(super) struct Notifier {
     /// One for each receiver, in the order of the configuration.
     receivers: Vec<ReceiverState>,
     own: OwnAlerts,
+    /// The ids of active alerts to publish again: the dashboard may not have read them before the
+    /// broker lost its stream.
+    to_republish: Vec<Box<str>>,
     /// Since when the broker has a problem, and which.
     broker_problem: Option<(u64, Box<str>)>,
     /// Whether a target began or stopped to fail or to work.
@@ -86,6 +89,7 @@ impl Notifier {
         let mut notifier = Self {
             receivers: config.receivers.iter().map(|_| ReceiverState::default()).collect(),
             own,
+            to_republish: Vec::new(),
             broker_problem: None,
             has_news: false,
             metrics: config.reactions.iter().map(|one| ReactionMetrics::of(&one.name)).collect(),
@@ -198,6 +202,11 @@ impl Notifier {
 
     /// Receives one message of the stream of alerts.
     pub(super) fn receive(&mut self, delivery: &Delivery, now_ms: u64) {
+        if is_new_stream(self.position, delivery.offset) {
+            let raised = self.router.all_raised().into_iter();
+            self.to_republish = raised.map(|message| message.alert.id).collect();
+            self.has_changes = true;
+        }
         self.position = delivery.position().or(self.position);
         let (topic, body) = (&*delivery.topic, &*delivery.body);
         self.unstored_reports += u32::from(topic == Report::KEY);

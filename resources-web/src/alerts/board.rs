@@ -190,6 +190,11 @@ impl Board {
         }
     }
 
+    /// The messages that give another reader the same silences.
+    pub(crate) fn silence_messages(&self) -> Vec<SilenceMessage> {
+        self.silences.messages()
+    }
+
     /// When the next silence begins or ends.
     pub(crate) fn next_change_ms(&self) -> Option<u64> {
         self.silences.next_change_ms(self.now_ms)

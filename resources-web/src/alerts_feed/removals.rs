@@ -43,7 +43,7 @@ fn copy_for(successor: HostName, silence: &SilenceMessage, renamed_ms: u64) -> S
     copy
 }
 
-async fn publish(bus: &Bus, silence: &SilenceMessage) {
+pub(super) async fn publish(bus: &Bus, silence: &SilenceMessage) {
     let host = &silence.host;
     let topic = Topic::from(RoutingKey::new(host.clone(), Kind::Silence));
     let published = match Message::json(topic, silence, silence.timestamp_ms, TraceParent::begin())
@@ -56,8 +56,7 @@ async fn publish(bus: &Bus, silence: &SilenceMessage) {
     if let Err(error) = published {
         tracing::warn!(
             %host,
-            "cannot change a silence of {host} after a rename or removal: {error}; correct it under \
-             Alerts, Silences"
+            "cannot publish a silence of {host}: {error}; correct it under Alerts, Silences"
         );
     }
 }

@@ -308,3 +308,26 @@ async fn a_silence_that_can_never_match_is_refused() {
     }
     dashboard.stop().await;
 }
+
+#[tokio::test]
+async fn silences_are_published_again_when_the_broker_has_lost_their_stream() {
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("history.sqlite");
+    let history = ["--history", file.to_str().unwrap()];
+    let first = Dashboard::start(&history).await;
+    let asked = json!({"host": "db", "for_ms": 600_000, "by": "Ada"});
+    let silence = first.post("silences", &asked).await.json();
+    eventually("it is read back", async || {
+        first.get("/api/v1/silences").await.json()["silences"] == json!([silence])
+    })
+    .await;
+    first.stop().await;
+
+    let second = Dashboard::start(&history).await;
+    let mut stream = second.bus.subscribe(Source::Alerts(Start::First), NonZeroU16::MAX);
+    raise(&second.bus, "a", "web").await;
+    in_time("the alert", stream.next()).await.unwrap();
+    let again = in_time("the silence", stream.next()).await.unwrap();
+    assert_eq!(serde_json::from_slice::<Value>(&again.body).unwrap()["id"], silence["id"]);
+    second.stop().await;
+}

@@ -193,11 +193,13 @@ impl Notifier {
 
     /// The next of these alerts for the stream.
     pub(in crate::reactions) fn unpublished(&self) -> Option<&AlertMessage> {
-        self.own.unpublished.front()
+        let again = || self.to_republish.iter().find_map(|id| self.router.raised(id));
+        self.own.unpublished.front().or_else(again)
     }
 
     /// The broker has confirmed `alert`.
     pub(in crate::reactions) fn published(&mut self, alert: &AlertMessage) {
+        self.to_republish.retain(|id| *id != alert.id);
         self.own.unpublished.retain(|other| other != alert);
         (self.own.has_changes, self.has_changes) = (true, true);
     }

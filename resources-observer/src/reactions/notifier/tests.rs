@@ -308,3 +308,16 @@ fn people_are_notified_of_the_hubs_disk_before_the_broker_blocks_and_of_damage()
     let damage = notified(3_000, Some("state.sqlite: run `resources repair`")).concat();
     assert!(damage.contains("is damaged") && damage.contains("resources repair"), "{damage}");
 }
+
+#[tokio::test]
+async fn active_alerts_are_published_again_when_the_broker_has_lost_their_stream() {
+    let deliveries = stream(2).await;
+    let mut notifier = Notifier::open(config(RULES), &Location::Memory, 0).unwrap();
+    deliveries[..3].iter().for_each(|delivery| notifier.receive(delivery, 100));
+    assert_eq!(notifier.unpublished(), None);
+    notifier.receive(&deliveries[0], 100);
+    let again = notifier.unpublished().unwrap().clone();
+    assert_eq!((&*again.id, again.state), ("episode-1", AlertState::Raised));
+    notifier.published(&again);
+    assert_eq!(notifier.unpublished(), None);
+}

@@ -69,6 +69,11 @@ impl Silences {
         Some(message)
     }
 
+    /// All, also those that ended lately.
+    pub(super) fn messages(&self) -> Vec<SilenceMessage> {
+        self.of_host.values().flatten().map(|known| known.message.clone()).collect()
+    }
+
     /// How many more can be known: those that have ended make room.
     pub(super) fn room(&self) -> usize {
         MAX_SILENCES.saturating_sub(self.open().count())
