@@ -16,7 +16,7 @@ use crate::collectors::collector_descriptions;
 use crate::filter::NameFilter;
 use crate::outbox::OutboxSettings;
 use crate::scrape::{self, Exporter};
-use crate::send_schedule::SendSchedule;
+use crate::send_schedule::SendEvery;
 use crate::spool::SpoolSettings;
 use crate::textfile;
 
@@ -62,18 +62,21 @@ pub struct TrackerArgs {
     )]
     pub interval: Duration,
 
-    /// Publish quiet samples together, in one message after this time, at most 1m [default: one
-    /// message for each sample]
+    /// Publish quiet samples together, in one message after this time, at most 1m; or `auto`
+    /// [default: one message for each sample]
     ///
     /// It spares the broker of a large fleet. A sample with news goes at once, with those before it: a
     /// state has changed, or a resource is high or has moved far.
+    ///
+    /// `auto` sends each sample while the broker confirms promptly, and batches of up to 10 s while it
+    /// is slow. The hub's install command sets it.
     #[arg(
         long,
         value_name = "DURATION",
         env = "RESOURCES_SEND_EVERY",
-        value_parser = SendSchedule::parse_period
+        value_parser = SendEvery::parse
     )]
-    pub send_every: Option<Duration>,
+    pub send_every: Option<SendEvery>,
 
     /// Samples held in memory while the broker is away, 128–1000000; beyond that the oldest are
     /// dropped [default: samples of one hour, at least 128]
@@ -260,8 +263,8 @@ pub struct Settings {
     pub labels: Labels,
     /// Time between two samples.
     pub interval_ms: u64,
-    /// Longest time between two messages; without effect when it is below two intervals.
-    pub send_every: Duration,
+    /// Longest time between two messages.
+    pub send_every: SendEvery,
     /// How samples are held and published.
     pub outbox: OutboxSettings,
     /// What to read of this machine.
@@ -288,7 +291,7 @@ impl TrackerArgs {
             limit_bytes: self.spool_bytes,
         };
         let exporters = self.exporters();
-        let send_every = self.send_every.unwrap_or_default();
+        let send_every = self.send_every.unwrap_or(SendEvery::SAMPLE);
         Ok(Settings {
             exporters: exporters
                 .map_err(|error| Failure::settings(format!("--scrape: {error}")))?,
@@ -303,7 +306,7 @@ impl TrackerArgs {
                 spool: self.spool_dir.as_ref().map(spool),
                 ..OutboxSettings::new(usize::try_from(capacity).map_err(Failure::settings)?)
             }
-            .sending_every(send_every),
+            .sending_every(send_every.longest()),
             collect: self.collect_settings()?,
         })
     }

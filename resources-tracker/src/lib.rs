@@ -46,7 +46,7 @@ pub use self::outbox::{BusClosed, Outbox, OutboxCounts, OutboxSettings};
 pub use self::sample::Sample;
 pub use self::sampler::{SystemSchedule, measure_once, message_once};
 pub use self::scrape::Exporter;
-pub use self::send_schedule::SendSchedule;
+pub use self::send_schedule::{SendEvery, SendSchedule};
 pub use self::spool::{SpoolError, SpoolSettings};
 
 /// For fuzzing only; may change at any time.
@@ -116,6 +116,7 @@ pub async fn run(settings: Settings, bus: Bus, stop: CancellationToken) -> Resul
                 break Ok(());
             }
             () = sampler.tick() => {
+                sampler.adapt(outbox.confirm_delay());
                 let Some(sample) = sampler.sample(outbox.unreported_drops()) else { continue };
                 if !std::mem::replace(&mut capacity_logged, true) {
                     log_capacity(&settings, &sample);

@@ -26,7 +26,7 @@ use futures_util::future::BoxFuture;
 use futures_util::stream::FuturesUnordered;
 use resources_core::bus::{Backoff, Bus, Link, LinkState, PublishError, Publisher};
 use resources_core::contract::{HostName, RoutingKey};
-use resources_core::service::PartHealth;
+use resources_core::service::{PartHealth, now_ms};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
@@ -109,6 +109,8 @@ pub struct OutboxCounts {
 struct Outcome {
     ids: Vec<u64>,
     priority: Priority,
+    /// When its newest sample was taken.
+    sampled_ms: u64,
     result: Result<(), PublishError>,
 }
 
@@ -169,6 +171,7 @@ pub struct Outbox {
     /// `None` while stopping: then the backlog has no limit.
     pace: Option<Pace>,
     backoff: Backoff,
+    confirm_delay: Option<Duration>,
     refusal: Option<Refusal>,
     /// Reports a refused key until a sample is confirmed.
     problem: Option<PartHealth>,
@@ -199,6 +202,7 @@ impl Outbox {
             backlog_in_flight: 0,
             pace: Some(Pace::new(settings.replay_rate)),
             backoff: Backoff::default(),
+            confirm_delay: None,
             refusal: None,
             problem: None,
             pause: None,
@@ -234,6 +238,12 @@ impl Outbox {
     #[must_use]
     pub fn counts(&self) -> OutboxCounts {
         self.buffer.counts()
+    }
+
+    /// The time from sampling to confirm of the latest live message; `None` until this connection has one.
+    #[must_use]
+    pub const fn confirm_delay(&self) -> Option<Duration> {
+        self.confirm_delay
     }
 
     /// How many of the held samples wait for a later one of their host.
@@ -334,7 +344,7 @@ impl Outbox {
             self.key_refused(&key, &user);
         }
         if up_since_ms != self.up_since_ms {
-            self.up_since_ms = up_since_ms;
+            (self.up_since_ms, self.confirm_delay) = (up_since_ms, None);
             if up_since_ms.is_some() {
                 self.buffer.newest_is_live();
                 self.backoff.reset();
@@ -376,18 +386,22 @@ impl Outbox {
             }
         }
         self.in_flight.push(Box::pin(async move {
-            Outcome { ids, priority, result: publisher.publish(&message).await }
+            let result = publisher.publish(&message).await;
+            Outcome { ids, priority, sampled_ms: message.timestamp_ms, result }
         }));
         true
     }
 
     fn settle(&mut self, outcome: Outcome) -> Result<(), BusClosed> {
-        let Outcome { ids, priority, result } = outcome;
+        let Outcome { ids, priority, sampled_ms, result } = outcome;
         if priority == Priority::Backlog {
             self.backlog_in_flight -= ids.len();
         }
         let Err(error) = result else {
             ids.into_iter().for_each(|id| self.buffer.confirm(id));
+            if priority == Priority::Live {
+                self.confirm_delay = now_ms().checked_sub(sampled_ms).map(Duration::from_millis);
+            }
             self.backoff.reset();
             if self.refusal.take().is_some() {
                 self.problem = None;

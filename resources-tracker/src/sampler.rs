@@ -191,6 +191,14 @@ impl Sampler {
         }
     }
 
+    /// See [`SendSchedule::adapt`].
+    pub(crate) fn adapt(&mut self, confirm_delay: Option<Duration>) {
+        let changed = self.send_schedule.adapt(self.sequence, confirm_delay);
+        if let Some((period, delay)) = changed.zip(confirm_delay) {
+            tracing::info!("the broker confirms after {delay:?}; now sending every {period:?}");
+        }
+    }
+
     /// Samples the machine now and reports `dropped` samples; `None` when nothing can be reported.
     pub(crate) fn sample(&mut self, dropped: u64) -> Option<Sample> {
         self.host_name.check(&self.identity.host);

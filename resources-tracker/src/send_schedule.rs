@@ -1,16 +1,57 @@
 //! Which samples are published at once, and which wait for a later one (`--send-every`).
 
+mod congestion;
 mod news;
 
 use std::time::Duration;
 
 use resources_core::contract::MeasureMessage;
 use resources_core::service::parse_duration;
+use resources_core::text::clean;
 
+use self::congestion::Congestion;
 use self::news::News;
 
 /// Readers begin a minute back in the stream, and must find every host there.
 const LONGEST_PERIOD: Duration = Duration::from_secs(60);
+
+/// The value of `--send-every`: the longest time between two messages.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SendEvery {
+    /// Always this time. It has no effect below two intervals.
+    Fixed(Duration),
+    /// One interval while the broker confirms promptly, and up to 10 s while it is slow.
+    Auto,
+}
+
+impl SendEvery {
+    /// One message for each sample.
+    pub const SAMPLE: Self = Self::Fixed(Duration::ZERO);
+
+    /// Reads a duration or `auto`.
+    ///
+    /// # Errors
+    /// Says what is allowed.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        if clean(text).eq_ignore_ascii_case("auto") {
+            return Ok(Self::Auto);
+        }
+        let period = parse_duration(text).map_err(|error| format!("{error}; or write `auto`"))?;
+        if period > LONGEST_PERIOD {
+            return Err("use at most 1m; for fewer messages raise --interval".to_owned());
+        }
+        Ok(Self::Fixed(period))
+    }
+
+    /// The longest period that it may lead to.
+    #[must_use]
+    pub const fn longest(self) -> Duration {
+        match self {
+            Self::Fixed(period) => period,
+            Self::Auto => Duration::from_millis(congestion::LONGEST_MS),
+        }
+    }
+}
 
 /// Decides for the samples of one host whether they can wait. Reads no clock.
 #[derive(Debug)]
@@ -21,28 +62,38 @@ pub struct SendSchedule {
     /// Added to the number of a sample. News do not move it, so a fleet stays spread.
     phase: u64,
     news: News,
+    /// `None` when the period is fixed.
+    congestion: Option<Congestion>,
+    has_new_period: bool,
 }
 
 impl SendSchedule {
     /// For samples that are `interval_ms` apart and are published at least every `period`, which is
     /// rounded down to whole intervals. Hosts with successive `phase`s publish one after another.
     #[must_use]
-    pub fn new(interval_ms: u64, period: Duration, phase: u32) -> Self {
-        let period_ms = u64::try_from(period.as_millis()).unwrap_or(u64::MAX);
-        let samples = (period_ms / interval_ms.max(1)).max(1);
-        Self { interval_ms, samples, phase: phase.into(), news: News::default() }
+    pub fn new(interval_ms: u64, period: SendEvery, phase: u32) -> Self {
+        let phase = phase.into();
+        let (period_ms, congestion) = match period {
+            SendEvery::Fixed(period) => {
+                (u64::try_from(period.as_millis()).unwrap_or(u64::MAX), None)
+            }
+            SendEvery::Auto => (0, Some(Congestion::new(phase))),
+        };
+        let (samples, news) = (samples_in(period_ms, interval_ms), News::default());
+        Self { interval_ms, samples, phase, news, congestion, has_new_period: false }
     }
 
-    /// Reads the value of `--send-every`.
-    ///
-    /// # Errors
-    /// Says what is allowed.
-    pub fn parse_period(text: &str) -> Result<Duration, String> {
-        let period = parse_duration(text)?;
-        if period > LONGEST_PERIOD {
-            return Err("use at most 1m; for fewer messages raise --interval".to_owned());
-        }
-        Ok(period)
+    /// With `auto`, adapts the period to [`Outbox::confirm_delay`](crate::Outbox::confirm_delay). To
+    /// be called before the sample `sequence` is taken. Returns the new period if it changed.
+    pub fn adapt(&mut self, sequence: u64, confirm_delay: Option<Duration>) -> Option<Duration> {
+        // Readers rely on the promised period, so it changes only with a sample that is published.
+        self.wait_after(sequence)?;
+        let elapsed_ms = sequence * self.interval_ms;
+        let period_ms = self.congestion.as_mut()?.period_ms(confirm_delay, elapsed_ms);
+        let samples = samples_in(period_ms, self.interval_ms);
+        let has_changed = std::mem::replace(&mut self.samples, samples) != samples;
+        self.has_new_period |= has_changed;
+        has_changed.then(|| Duration::from_millis(samples * self.interval_ms))
     }
 
     /// If the sample `sequence` ends a period: the longest time that a sample of the next one waits.
@@ -60,12 +111,17 @@ impl SendSchedule {
 
     /// Whether `sample` can wait for a later one. To be called once for each sample.
     pub fn can_wait(&mut self, sample: &MeasureMessage) -> bool {
-        if self.samples == 1 {
+        if self.samples == 1 && self.congestion.is_none() {
             return false;
         }
         let ends_period = self.wait_after(sample.measure.sequence.unwrap_or_default()).is_some();
-        !self.news.take(sample, self.interval_ms, ends_period)
+        let is_due = std::mem::take(&mut self.has_new_period) || ends_period;
+        !self.news.take(sample, self.interval_ms, is_due)
     }
+}
+
+fn samples_in(period_ms: u64, interval_ms: u64) -> u64 {
+    (period_ms / interval_ms.max(1)).max(1)
 }
 
 #[cfg(test)]

@@ -58,7 +58,7 @@ pub(crate) struct FleetArgs {
     #[arg(long, value_name = "FOLDER")]
     before: Option<PathBuf>,
 
-    /// How long each fleet runs before it is measured [default: 5 to 20].
+    /// How long each fleet runs before it is measured [default: 5 to 60].
     #[arg(long, value_name = "SECONDS")]
     warm_up: Option<u64>,
 }
@@ -97,9 +97,11 @@ pub(crate) async fn measure(
 }
 
 fn plan(context: &Context, choice: &Choice, warm_up_seconds: Option<u64>) -> Plan {
-    let Choice { hosts, senders, send_seconds, .. } = *choice;
+    let Choice { hosts, senders, send_seconds, is_auto, .. } = *choice;
     let (usual_warm_up_seconds, seconds) = match (hosts, senders) {
         _ if context.quick => (2, 3),
+        // Hosts take 20 s to adapt, and the hub then works off the backlog of that time.
+        _ if is_auto => (60, 30),
         (LARGE_HOSTS.., _) => (20, 60),
         (..=COMPARED_HOSTS, Senders::Aligned) => (8, 30_u64),
         _ => (5, 20),
@@ -109,6 +111,7 @@ fn plan(context: &Context, choice: &Choice, warm_up_seconds: Option<u64>) -> Pla
         senders,
         interval_seconds: 1,
         send_seconds,
+        is_auto,
         partitions: 1,
         has_open_page: hosts > COMPARED_HOSTS,
         warm_up_seconds: warm_up_seconds.unwrap_or(usual_warm_up_seconds).max(send_seconds),
@@ -130,7 +133,7 @@ fn row(choice: &Choice, cost: &Cost, scraping: Option<&Scraping>) -> Row {
     let ratio = scraping.map(|scraping| cost.cores() / scraping.cores);
     let is_valid = cost.keeps_up() && scraping.is_none_or(Scraping::is_complete);
     let at_most = |limit| is_valid && ratio.is_some_and(|ratio| ratio <= limit);
-    let Choice { transport, hosts, send_seconds, senders } = *choice;
+    let Choice { transport, hosts, send_seconds, senders, .. } = *choice;
     let target = match (transport, hosts, send_seconds, senders) {
         (Transport::RabbitMq, 1_000, 5, Senders::Aligned) => Some(("ratio ≤ 0.8", at_most(0.8))),
         (Transport::Nats, 1_000, 1, Senders::Aligned) => Some(("ratio ≤ 0.6", at_most(0.6))),
@@ -172,6 +175,7 @@ pub(crate) async fn measure_cluster(context: &Context, report: &mut Report) -> a
             senders: Senders::Spread,
             interval_seconds,
             send_seconds: interval_seconds,
+            is_auto: false,
             partitions,
             has_open_page: true,
             // The first sample of a host costs more than the others.

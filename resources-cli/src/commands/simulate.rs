@@ -15,7 +15,7 @@ use clap::Args;
 use resources_core::bus::BusArgs;
 use resources_core::service::{Failure, file_parser, parse_duration};
 use resources_core::text::parse_percentage;
-use resources_tracker::{Outbox, OutboxSettings, SendSchedule};
+use resources_tracker::{Outbox, OutboxSettings, SendEvery};
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 
@@ -43,10 +43,10 @@ pub(crate) struct SimulateArgs {
     #[arg(long, value_name = "DURATION", default_value = "1s", value_parser = interval)]
     interval: Duration,
 
-    /// Publish the quiet samples of a host together, as the same flag of a tracker does; at most 1m
-    /// [default: one message for each sample]
-    #[arg(long, value_name = "DURATION", value_parser = SendSchedule::parse_period)]
-    send_every: Option<Duration>,
+    /// Publish the quiet samples of a host together, as the same flag of a tracker does; at most 1m,
+    /// or `auto` [default: one message for each sample]
+    #[arg(long, value_name = "DURATION", value_parser = SendEvery::parse)]
+    send_every: Option<SendEvery>,
 
     /// All hosts sample at the same moment, as trackers with synchronised clocks do. Like trackers
     /// they take turns within --send-every [default: evenly spread over the interval]
@@ -149,7 +149,7 @@ pub(crate) async fn run(args: SimulateArgs, stop: CancellationToken) -> Result<(
     let plan = FleetPlan {
         hosts: args.hosts,
         interval: args.interval,
-        send_every: args.send_every.unwrap_or_default(),
+        send_every: args.send_every.unwrap_or(SendEvery::SAMPLE),
         is_aligned: args.aligned,
         name_prefix: &args.name_prefix,
         seed: args.seed,
@@ -201,7 +201,7 @@ fn outbox_settings(args: &SimulateArgs) -> OutboxSettings {
     OutboxSettings {
         replay_rate: NonZeroU32::new(replay_rate).unwrap_or(args.replay_rate),
         window: usize::from(args.window),
-        ..of_one.sending_every(args.send_every.unwrap_or_default())
+        ..of_one.sending_every(args.send_every.unwrap_or(SendEvery::SAMPLE).longest())
     }
 }
 

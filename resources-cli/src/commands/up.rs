@@ -17,7 +17,7 @@ use resources_core::service::reload::Source;
 use resources_core::service::{self, Failure, GRACE};
 use resources_core::telemetry::TelemetryArgs;
 use resources_observer::ObserverArgs;
-use resources_tracker::TrackerArgs;
+use resources_tracker::{SendEvery, TrackerArgs};
 use resources_web::{Server, WebArgs};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
@@ -98,7 +98,8 @@ pub(crate) struct UpArgs {
 fn history_in_memory(history: Arg) -> Arg {
     history.default_value("memory").long_help(
         "Where to store what hosts reported: `off`, `memory` (lost when the program ends), or a \
-         file, which is created when it does not exist",
+         file, which is created when it does not exist. Without a broker, a crash loses up to \
+         the last 30 s of that file's samples",
     )
 }
 
@@ -254,7 +255,7 @@ const fn plan(hosts: u32) -> FleetPlan<'static> {
     FleetPlan {
         hosts,
         interval,
-        send_every: Duration::ZERO,
+        send_every: SendEvery::SAMPLE,
         is_aligned: false,
         name_prefix: "sim-",
         seed: 1,

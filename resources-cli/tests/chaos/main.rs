@@ -23,6 +23,7 @@ mod stalls;
 
 use std::time::Duration;
 
+use resources_tracker::SendEvery;
 use tokio::sync::Mutex;
 
 use self::faults::Faults;
@@ -45,7 +46,8 @@ async fn faults_lose_no_sample_and_each_episode_has_one_alert() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_short_run_over_nats_loses_no_sample_and_raises_no_false_alert() {
     let _alone = ALONE.lock().await;
-    let (duration, send_every) = (Duration::from_secs(25), Duration::from_secs(2));
+    let (duration, send_every) =
+        (Duration::from_secs(25), SendEvery::Fixed(Duration::from_secs(2)));
     let settings = Settings { broker: BrokerKind::Nats, duration, send_every, ..Settings::short() };
     let mut stage = Stage::start(&settings).await;
     Faults::new(&settings).run(&mut stage).await;

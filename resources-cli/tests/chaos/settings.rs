@@ -3,7 +3,7 @@
 use std::str::FromStr;
 use std::time::Duration;
 
-use resources_tracker::SendSchedule;
+use resources_tracker::SendEvery;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum BrokerKind {
@@ -35,8 +35,8 @@ pub(crate) struct Settings {
     pub(crate) hosts: u32,
     /// Time between two samples of a host, as an argument of the programs.
     pub(crate) interval: String,
-    /// `--send-every` of the simulation and of one tracker; zero for one message for each sample.
-    pub(crate) send_every: Duration,
+    /// `--send-every` of the simulation and of one tracker.
+    pub(crate) send_every: SendEvery,
     /// For how long simulated hosts have planned episodes, if they have any.
     pub(crate) episodes: Option<Duration>,
     pub(crate) broker: BrokerKind,
@@ -53,7 +53,7 @@ impl Settings {
             seed: 1,
             hosts: 20,
             interval: "200ms".to_owned(),
-            send_every: Duration::ZERO,
+            send_every: SendEvery::SAMPLE,
             episodes: None,
             broker: broker_kind(),
             nodes: 1,
@@ -66,7 +66,7 @@ impl Settings {
             Duration::from_secs_f64(variable(name, default.as_secs_f64() / 60.0) * 60.0)
         };
         let short = Self::short();
-        let send_every = SendSchedule::parse_period(&variable("CHAOS_SEND_EVERY", "0s".to_owned()));
+        let send_every = SendEvery::parse(&variable("CHAOS_SEND_EVERY", "0s".to_owned()));
         Self {
             duration: minutes("CHAOS_MINUTES", short.duration),
             outage: minutes("CHAOS_OUTAGE_MINUTES", short.outage),
@@ -88,7 +88,7 @@ impl Settings {
     /// A short run has no calm time: most of its episodes are after the last fault.
     pub(crate) fn calms(&self) -> Calms {
         let count = if self.duration + after(self.duration) >= LONG_RUN { 2 } else { 0 };
-        Calms { count, time: Duration::from_secs(25) + 2 * self.send_every }
+        Calms { count, time: Duration::from_secs(25) + 2 * self.send_every.longest() }
     }
 }
 

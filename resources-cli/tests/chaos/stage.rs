@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use resources_core::bus::{Pattern, Source};
 use resources_core::service::now_ms;
 use resources_core::test_support::{Proxy, free_port, in_time, open_bus};
+use resources_tracker::SendEvery;
 use serde_json::json;
 use tokio::process::Command;
 
@@ -104,7 +105,7 @@ impl Stage {
             stalls,
             episodes,
             episodes_end,
-            send_every: settings.send_every,
+            send_every: settings.send_every.longest(),
             hook,
             page,
             folder,
@@ -266,7 +267,10 @@ fn programs(
     }
     let history = file("history.sqlite");
     start("web", "resources-web", &web, &["--listen", listen, "--history", &history]);
-    let send_every = format!("--send-every={}ms", settings.send_every.as_millis());
+    let send_every = match settings.send_every {
+        SendEvery::Fixed(period) => format!("--send-every={}ms", period.as_millis()),
+        SendEvery::Auto => "--send-every=auto".to_owned(),
+    };
     for (name, send_every) in [("tracker-0", "--send-every=0s"), ("tracker-1", &send_every)] {
         let interval = &settings.interval;
         let arguments =

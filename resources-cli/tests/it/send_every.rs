@@ -8,7 +8,7 @@ use resources_core::contract::{
     ReceivedMeasure,
 };
 use resources_observer::alerts::{Engine, Rules};
-use resources_tracker::SendSchedule;
+use resources_tracker::{SendEvery, SendSchedule};
 use serde_json::json;
 
 const START_MS: u64 = 1_800_000_000_000;
@@ -76,7 +76,7 @@ fn sample(sequence: u64, (problem, lasts_s): (&str, u64)) -> MeasureMessage {
 
 /// The alerts with their times, and how many samples have waited.
 fn alerts(problem: (&str, u64), send_every: Duration) -> (Vec<(String, AlertState, u64)>, usize) {
-    let mut schedule = SendSchedule::new(INTERVAL_MS, send_every, 0);
+    let mut schedule = SendSchedule::new(INTERVAL_MS, SendEvery::Fixed(send_every), 0);
     let mut engine = Engine::new(Rules::default());
     let (mut bodies, mut alerts, mut waited) = (Vec::new(), Vec::new(), 0);
     for sequence in 0..(problem.1 + 150) * 1_000 / INTERVAL_MS {

@@ -123,7 +123,7 @@ fn settings() -> Settings {
         host: HostName::new("me").unwrap(),
         labels: Labels::parse(["role=web"]).unwrap(),
         interval_ms: 100,
-        send_every: Duration::ZERO,
+        send_every: crate::SendEvery::SAMPLE,
         outbox: OutboxSettings::new(128),
         collect: CollectSettings::default(),
         textfile_dir: None,
@@ -181,8 +181,10 @@ fn without_any_usage_there_is_no_sample() {
 
 #[test]
 fn the_system_is_repeated_each_minute_in_a_sample_that_is_published_anyway() {
-    let (send, mut system) =
-        (SendSchedule::new(1_000, Duration::from_secs(10), 7), SystemSchedule::default());
+    let (send, mut system) = (
+        SendSchedule::new(1_000, crate::SendEvery::Fixed(Duration::from_secs(10)), 7),
+        SystemSchedule::default(),
+    );
     let is_due = |at: &u64| system.is_due(Duration::from_secs(*at), None, send.wait_after(*at));
     assert_eq!((0..180).filter(is_due).collect::<Vec<_>>(), [0, 53, 113, 173]);
 }

@@ -6,7 +6,7 @@ use super::*;
 
 /// The seconds at which a host publishes that sends every minute, from second 1 to 119.
 fn published(change: impl Fn(u64, &mut MeasureMessage)) -> Vec<u64> {
-    let mut schedule = SendSchedule::new(1_000, Duration::from_secs(60), 0);
+    let mut schedule = SendSchedule::new(1_000, SendEvery::Fixed(Duration::from_secs(60)), 0);
     let is_published = |second: &u64| {
         let measure = Measure::new("me".parse().unwrap(), second * 1_000, 10.0);
         let measure = Measure { sequence: Some(*second), ..measure };
@@ -27,7 +27,8 @@ fn the_period_is_whole_intervals_and_is_promised() {
     for (period_ms, promised) in
         [(0, (2_000, None)), (3_999, (2_000, None)), (5_000, (4_000, Some(2_000)))]
     {
-        let mut schedule = SendSchedule::new(2_000, Duration::from_millis(period_ms), 1);
+        let mut schedule =
+            SendSchedule::new(2_000, SendEvery::Fixed(Duration::from_millis(period_ms)), 1);
         let measure = Measure::new("me".parse().unwrap(), 0, 1.0);
         let mut sample = MeasureMessage::new(measure, Coverage::default());
         schedule.promise(&mut sample);
@@ -103,4 +104,59 @@ fn a_new_item_a_stop_and_steps_of_the_clock_are_news_and_other_values_are_not() 
         it.measure.stopping = second == 119;
     });
     assert_eq!(seconds, [15, 41, 60, 80, 119]);
+}
+
+/// The period in seconds that a host with `auto` has promised at each second of 20 minutes.
+fn automatic_periods(delay_ms: impl Fn(u64) -> u64) -> Vec<u64> {
+    let mut schedule = SendSchedule::new(1_000, SendEvery::parse(" Auto ").unwrap(), 3);
+    let (mut published_at, mut promised) = (0, 1);
+    let promised_at = |second: u64| {
+        schedule.adapt(second, Some(Duration::from_millis(delay_ms(second))));
+        let measure = Measure::new("me".parse().unwrap(), second * 1_000, 10.0);
+        let measure = Measure { sequence: Some(second), ..measure };
+        let mut sample = MeasureMessage::new(measure, Coverage::default());
+        schedule.promise(&mut sample);
+        assert!(second <= published_at + promised, "the host is late at {second}");
+        if !schedule.can_wait(&sample) {
+            (published_at, promised) = (second, sample.measure.interval_ms.unwrap() / 1_000);
+        }
+        promised
+    };
+    (0..1_200).map(promised_at).collect()
+}
+
+#[test]
+fn auto_batches_only_while_the_broker_is_slow_and_keeps_each_promise() {
+    let mut periods = automatic_periods(|second| if (60..180).contains(&second) { 900 } else { 5 });
+    assert_eq!([periods[60], periods[80], periods[230], periods[760]], [1, 10, 10, 1]);
+    periods.dedup();
+    assert_eq!(periods, [1, 2, 5, 10, 5, 2, 1]);
+}
+
+#[test]
+fn auto_ignores_short_stalls_and_a_long_round_trip() {
+    assert_eq!(automatic_periods(|second| if second % 30 < 2 { 3_000 } else { 5 }), [1; 1_200]);
+    assert_eq!(automatic_periods(|_| 800), [1; 1_200]);
+}
+
+#[test]
+fn a_fleet_with_auto_settles_below_the_capacity_of_its_broker() {
+    for capacity in [40.0, 100.0, 180.0] {
+        let host = |phase| SendSchedule::new(1_000, SendEvery::Auto, phase);
+        let mut fleet: Vec<_> = (0..200).map(host).collect();
+        let (mut backlog, mut delay, mut late_changes) = (0.0_f64, Duration::ZERO, 0);
+        for second in 0..7_200 {
+            for host in &mut fleet {
+                backlog += f64::from(host.wait_after(second).is_some());
+                let has_changed = host.adapt(second, Some(delay)).is_some();
+                late_changes += usize::from(has_changed && second >= 3_600);
+            }
+            // All hosts publish at the full second, so the average message waits for half of the others.
+            let left = (backlog - capacity).max(0.0);
+            delay = Duration::from_secs_f64(backlog.midpoint(left) / capacity);
+            backlog = left;
+            assert!(second < 120 || backlog == 0.0, "overloaded at {second} with {capacity}");
+        }
+        assert!(late_changes < fleet.len() / 10, "{late_changes} changes with {capacity}");
+    }
 }

@@ -206,7 +206,9 @@ async fn start_senders(
 ) -> anyhow::Result<Vec<Program>> {
     let hosts = plan.hosts / plan.partitions;
     let mut pace = vec![format!("--interval={}s", plan.interval_seconds)];
-    if plan.send_seconds > plan.interval_seconds {
+    if plan.is_auto {
+        pace.push("--send-every=auto".to_owned());
+    } else if plan.send_seconds > plan.interval_seconds {
         pace.push(format!("--send-every={}s", plan.send_seconds));
     }
     if plan.senders == Senders::Trackers {

@@ -4,6 +4,8 @@ use std::fmt::{self, Display};
 use std::num::{NonZeroU64, NonZeroUsize};
 use std::str::FromStr;
 
+use resources_tracker::SendEvery;
+
 use crate::statistics::number;
 
 /// A fleet, and how long it is measured.
@@ -15,6 +17,8 @@ pub(super) struct Plan {
     pub(super) interval_seconds: u64,
     /// Longest time between two messages of a host.
     pub(super) send_seconds: u64,
+    /// Whether hosts choose a shorter time by themselves.
+    pub(super) is_auto: bool,
     /// The hosts are divided among this many exchanges, each with its queue, stream and services.
     pub(super) partitions: usize,
     pub(super) has_open_page: bool,
@@ -48,7 +52,9 @@ impl Display for Plan {
             Senders::Trackers => "real trackers",
         };
         write!(f, "{hosts} hosts every {interval_seconds} s, {senders}")?;
-        if send_seconds > interval_seconds {
+        if self.is_auto {
+            write!(f, ", `--send-every auto`")?;
+        } else if send_seconds > interval_seconds {
             write!(f, ", sent every {send_seconds} s")?;
         }
         if *partitions > 1 {
@@ -64,6 +70,7 @@ pub(crate) struct Choice {
     pub(super) transport: Transport,
     pub(super) hosts: usize,
     pub(super) send_seconds: u64,
+    pub(super) is_auto: bool,
     pub(super) senders: Senders,
 }
 
@@ -91,14 +98,16 @@ impl Choice {
             _ => return None,
         };
         let hosts = words.next()?.parse::<NonZeroUsize>().ok()?.get();
-        let send_seconds = words.next()?.strip_suffix('s')?.parse::<NonZeroU64>().ok()?.get();
+        let send_every = SendEvery::parse(words.next()?).ok()?;
+        let send_seconds = NonZeroU64::new(send_every.longest().as_secs())?.get();
+        let is_auto = send_every == SendEvery::Auto;
         let senders = match words.next() {
             None => Senders::Aligned,
             Some("spread") => Senders::Spread,
             Some("trackers") => Senders::Trackers,
             Some(_) => return None,
         };
-        words.next().is_none().then_some(Self { transport, hosts, send_seconds, senders })
+        words.next().is_none().then_some(Self { transport, hosts, send_seconds, is_auto, senders })
     }
 }
 
@@ -108,7 +117,7 @@ impl FromStr for Choice {
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         Self::parse(text).ok_or(
             "write broker, hosts and the time between messages, such as `rabbitmq-1000-1s` or \
-             `nats-3000-5s`; `-spread` or `-trackers` may follow",
+             `nats-3000-auto`; `-spread` or `-trackers` may follow",
         )
     }
 }

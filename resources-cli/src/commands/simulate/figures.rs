@@ -11,7 +11,7 @@ use resources_core::contract::{
     BlockDevice, CpuModes, Disk, HostName, Inodes, Labels, Measure, Memory, Network, Temperature,
     Usage,
 };
-use resources_tracker::{SendSchedule, SystemSchedule};
+use resources_tracker::{SendEvery, SendSchedule, SystemSchedule};
 
 use self::machine::Machine;
 use self::profile::{Profile, Range};
@@ -115,7 +115,7 @@ impl SimulatedHost {
             booted_seconds_ago: rng.u64(3_600..90 * 86_400),
             machine: Machine::new(&mut rng),
             system_schedule: SystemSchedule::default(),
-            send_schedule: SendSchedule::new(interval_ms, Duration::ZERO, 0),
+            send_schedule: SendSchedule::new(interval_ms, SendEvery::SAMPLE, 0),
             cpu: DailyWave::new(profile.cpu, &mut rng),
             load: 0.0,
             memory_total: GIB << rng.u32(2..=7),
@@ -130,8 +130,13 @@ impl SimulatedHost {
     }
 
     /// The same host, which publishes quiet samples together; see [`SendSchedule::new`].
-    pub(super) fn sending_every(self, period: Duration, phase: u32) -> Self {
+    pub(super) fn sending_every(self, period: SendEvery, phase: u32) -> Self {
         Self { send_schedule: SendSchedule::new(self.interval_ms, period, phase), ..self }
+    }
+
+    /// See [`SendSchedule::adapt`].
+    pub(super) fn adapt(&mut self, confirm_delay: Option<Duration>) {
+        self.send_schedule.adapt(self.sequence, confirm_delay);
     }
 
     pub(crate) const fn name(&self) -> &HostName {

@@ -6,7 +6,7 @@ use resources_core::bus::{Bus, Link, Message};
 use resources_core::contract::{Coverage, HostName, Kind, MeasureMessage, RoutingKey, Topic};
 use resources_core::service::{Failure, now_ms};
 use resources_core::telemetry::begin_trace;
-use resources_tracker::{Outbox, OutboxSettings, Sample};
+use resources_tracker::{Outbox, OutboxSettings, Sample, SendEvery};
 use tokio::sync::watch;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -29,8 +29,8 @@ pub(crate) struct FleetPlan<'a> {
     pub(crate) hosts: u32,
     /// Time between two samples of one host.
     pub(crate) interval: Duration,
-    /// Longest time between two messages of one host; zero for one message for each sample.
-    pub(crate) send_every: Duration,
+    /// Longest time between two messages of one host.
+    pub(crate) send_every: SendEvery,
     /// Whether all sample at the same moment, instead of evenly spread.
     pub(crate) is_aligned: bool,
     /// Their names are this prefix and a number from 0001.
@@ -133,7 +133,7 @@ impl SimulatedFleet {
                 // Before sampling: with too many hosts a sample is always due.
                 closed = outbox.drive() => return Err(Failure::failed(closed)),
                 () = tokio::time::sleep_until(self.next_due()) => {
-                    if let Some(sample) = self.sample()? {
+                    if let Some(sample) = self.sample(outbox.confirm_delay())? {
                         outbox.push(sample);
                     }
                 }
@@ -142,7 +142,7 @@ impl SimulatedFleet {
     }
 
     /// The next sample; `None` when its host is away.
-    fn sample(&mut self) -> Result<Option<Sample>, Failure> {
+    fn sample(&mut self, confirm_delay: Option<Duration>) -> Result<Option<Sample>, Failure> {
         let up_since_ms = self.link.borrow().up_since_ms();
         let index = usize::try_from(self.handled % self.hosts.len() as u64).unwrap_or_default();
         let host = self.hosts.get_mut(index).ok_or_else(|| Failure::failed("no host"))?;
@@ -157,6 +157,7 @@ impl SimulatedFleet {
                 return Ok(None);
             }
         };
+        host.adapt(confirm_delay);
         let measure = host.sample(at_ms, up_since_ms, load);
         if let Some(ledger) = &mut self.ledger {
             ledger.write(&measure).map_err(|error| {
@@ -212,7 +213,7 @@ mod tests {
         FleetPlan {
             hosts: 4,
             interval,
-            send_every: Duration::ZERO,
+            send_every: SendEvery::SAMPLE,
             is_aligned,
             name_prefix: "sim-",
             seed: 1,
@@ -232,7 +233,7 @@ mod tests {
             assert_eq!(fleet.due_by_now(), due_at_first);
             for hour in hours {
                 assert_eq!(fleet.next_due() - fleet.start, Duration::from_hours(hour));
-                fleet.sample().unwrap();
+                fleet.sample(None).unwrap();
             }
         }
     }
@@ -242,13 +243,13 @@ mod tests {
         let bus = open_bus("memory:", "resources");
         for is_aligned in [false, true] {
             let plan = FleetPlan {
-                send_every: Duration::from_secs(4),
+                send_every: SendEvery::Fixed(Duration::from_secs(4)),
                 lists: ListPlan { hosts_percentage: 0.0, ..ListPlan::DEFAULT },
                 ..plan(Duration::from_secs(1), is_aligned)
             };
             let mut fleet = SimulatedFleet::new(&plan, bus.link()).unwrap();
             let mut messages =
-                || (0..4).filter(|_| !fleet.sample().unwrap().unwrap().can_wait).count();
+                || (0..4).filter(|_| !fleet.sample(None).unwrap().unwrap().can_wait).count();
             assert_eq!([(); 5].map(|()| messages()), [4, 1, 1, 1, 1]);
         }
     }
@@ -258,7 +259,7 @@ mod tests {
         let bus = open_bus("memory:", "resources");
         let mut fleet =
             SimulatedFleet::new(&plan(Duration::from_secs(1), true), bus.link()).unwrap();
-        let lists = List::all_of_body(&fleet.sample().unwrap().unwrap().message.body);
+        let lists = List::all_of_body(&fleet.sample(None).unwrap().unwrap().message.body);
         assert!(!lists.is_empty() && lists.iter().all(List::is_whole));
     }
 

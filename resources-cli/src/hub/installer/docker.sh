@@ -85,7 +85,8 @@ main() {
     add_user
     user=$(id -u resources-tracker):$(id -g resources-tracker)
   fi
-  image | docker import --change 'ENTRYPOINT ["@PROGRAM_PATH@"]' - resources-tracker >/dev/null
+  image | docker import --change 'ENTRYPOINT ["@PROGRAM_PATH@"]' \
+    --change 'ENV RESOURCES_SEND_EVERY=auto' - resources-tracker >/dev/null
   mkdir -p "$folder"
   write_uninstaller
   begin

@@ -122,6 +122,13 @@ check_package() {
   esac
 }
 
+# The tracker of an older package or archive would refuse to start with it.
+knows_auto() {
+  tracker_path=/usr/local/bin/resources-tracker
+  ! has_package || tracker_path=/usr/bin/resources-tracker
+  "$tracker_path" --send-every auto --version >/dev/null 2>&1
+}
+
 show_log() {
   journalctl --unit resources-tracker.service --lines 3 --output cat --no-pager
 }
@@ -151,6 +158,8 @@ END
 EnvironmentFile=$folder/hub.env
 EnvironmentFile=-$folder/proxy.env
 END
+  # In the unit, so that tracker.env can override it.
+  ! knows_auto || echo 'Environment=RESOURCES_SEND_EVERY=auto' >>"$drop_in"
   stop_container
   systemctl daemon-reload
   systemctl --quiet enable resources-tracker.service

@@ -1,0 +1,90 @@
+//! Chooses the period for `--send-every auto` from the broker's confirm delay.
+//!
+//! The period grows within seconds and shrinks within minutes. Three things keep a fleet from
+//! oscillating: a range of delays in which nothing changes, a random wait before each step down, and a
+//! wait that doubles whenever a step down had to be taken back.
+
+use std::time::Duration;
+
+/// The periods to choose from.
+const PERIODS_MS: [u64; 4] = [0, 2_000, 5_000, LONGEST_MS];
+pub(super) const LONGEST_MS: u64 = 10_000;
+
+/// The broker is slow above the first delay and prompt below the second, beyond the network's round trip.
+const SLOW: Duration = Duration::from_millis(500);
+const PROMPT: Duration = Duration::from_millis(200);
+
+/// The most that counts as round trip: a tracker may start while the broker is slow.
+const LONGEST_ROUND_TRIP: Duration = Duration::from_millis(500);
+
+/// How long the broker must stay slow. A single stall of its disk changes nothing.
+const SLOW_FOR_MS: u64 = 3_000;
+
+/// How long the broker must stay prompt: at first, and at most. Each wait is up to three times that.
+const FIRST_WAIT_MS: u64 = 60_000;
+const LONGEST_WAIT_MS: u64 = 32 * FIRST_WAIT_MS;
+
+#[derive(Debug)]
+pub(super) struct Congestion {
+    /// Index in [`PERIODS_MS`].
+    level: usize,
+    round_trip: Duration,
+    slow_since_ms: Option<u64>,
+    step_down_ms: Option<u64>,
+    /// When the last step was taken, if it went down.
+    stepped_down_ms: Option<u64>,
+    wait_ms: u64,
+    random: fastrand::Rng,
+}
+
+impl Congestion {
+    pub(super) fn new(seed: u64) -> Self {
+        Self {
+            level: 0,
+            round_trip: LONGEST_ROUND_TRIP,
+            slow_since_ms: None,
+            step_down_ms: None,
+            stepped_down_ms: None,
+            wait_ms: FIRST_WAIT_MS,
+            random: fastrand::Rng::with_seed(seed),
+        }
+    }
+
+    /// Takes the latest confirm delay, once in each period, and returns the next period.
+    pub(super) fn period_ms(&mut self, delay: Option<Duration>, now_ms: u64) -> u64 {
+        self.round_trip = self.round_trip.min(delay.unwrap_or(Duration::MAX));
+        match delay.map(|delay| delay - self.round_trip) {
+            Some(queued) if queued > SLOW => self.note_slow(now_ms),
+            Some(queued) if queued < PROMPT => self.note_prompt(now_ms),
+            _ => self.slow_since_ms = None,
+        }
+        // A wait that ends while the broker is not prompt begins again, so the fleet stays spread.
+        self.step_down_ms.take_if(|due_ms| *due_ms <= now_ms);
+        PERIODS_MS[self.level]
+    }
+
+    fn note_slow(&mut self, now_ms: u64) {
+        if now_ms - *self.slow_since_ms.get_or_insert(now_ms) < SLOW_FOR_MS {
+            return;
+        }
+        self.level = (self.level + 1).min(PERIODS_MS.len() - 1);
+        (self.slow_since_ms, self.step_down_ms) = (Some(now_ms), None);
+        if let Some(down_ms) = self.stepped_down_ms.take() {
+            let was_too_early = now_ms - down_ms < 3 * LONGEST_WAIT_MS;
+            self.wait_ms =
+                if was_too_early { (2 * self.wait_ms).min(LONGEST_WAIT_MS) } else { FIRST_WAIT_MS };
+        }
+    }
+
+    fn note_prompt(&mut self, now_ms: u64) {
+        self.slow_since_ms = None;
+        if self.level == 0 {
+            return;
+        }
+        let due_ms = || now_ms + self.random.u64(self.wait_ms..3 * self.wait_ms);
+        if now_ms >= *self.step_down_ms.get_or_insert_with(due_ms) {
+            self.level -= 1;
+            (self.step_down_ms, self.stepped_down_ms) = (None, Some(now_ms));
+        }
+    }
+}
