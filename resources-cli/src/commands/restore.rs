@@ -16,7 +16,7 @@ use crate::hub::backup::contents::OLD;
 use crate::hub::backup::placing::Placed;
 use crate::hub::backup::progress::{self, Counter};
 use crate::hub::backup::{BrokerKind, Manifest, archive, contents};
-use crate::hub::files::{cannot_read, delete, list, name, read};
+use crate::hub::files::{cannot_read, empty, list, name, read};
 use crate::hub::logins::Logins;
 use crate::hub::logins::rabbitmq::services::Contents;
 use crate::hub::place::{BROKER_URL, OBSERVER_STATE, Place, SERVICES, SETTINGS, WEB_STATE, bus_in};
@@ -195,11 +195,12 @@ async fn start(manifest: &Manifest, before: &Owned) -> Result<String, Failure> {
 }
 
 async fn delete_messages(broker: &Owned) -> Result<(), Failure> {
-    let empty = |folder: &str| list(Path::new(folder))?.iter().try_for_each(|path| delete(path));
-    empty(TRACKER_SPOOL)?;
+    empty(Path::new(TRACKER_SPOOL))?;
     match broker {
         Owned::RabbitMq(_) => Contents::read().await?.delete_messages().await,
-        Owned::Nats => empty(nats::STORE),
+        Owned::Nats => {
+            empty(Path::new(nats::STORE)).and(empty(Path::new(prepare::flash::DIRECTORY)))
+        }
         Owned::No => Ok(()),
     }
 }

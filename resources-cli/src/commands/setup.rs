@@ -26,7 +26,7 @@ use crate::hub::files::{delete, make_folder, read, share_folder, update};
 use crate::hub::logins::Logins;
 use crate::hub::logins::rabbitmq::services::Contents;
 use crate::hub::place::{BROKER_URL, Place, SETTINGS, WEB_STATE, bus_in};
-use crate::hub::prepare::{self, Owned};
+use crate::hub::prepare::{self, Owned, flash};
 use crate::hub::record::{Editor, Record};
 use crate::hub::renewal::{copy_for_page, page_copy};
 use crate::hub::system::{Names, systemctl};
@@ -91,6 +91,17 @@ pub(crate) struct SetupArgs {
     /// Turn that off again.
     #[arg(long)]
     no_relay: bool,
+
+    /// Spare an SD card or eMMC: keep the broker's messages in memory.
+    ///
+    /// A power cut then loses about the last minute of samples. A change of this setting restarts the
+    /// broker, and deletes the messages that wait there.
+    #[arg(long, overrides_with = "no_flash_storage")]
+    flash_storage: bool,
+
+    /// Keep the broker's messages on disk again.
+    #[arg(long)]
+    no_flash_storage: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -139,6 +150,11 @@ pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), 
         }
         None => None,
     };
+    let is_flash = questions.flash_storage(flash::is_on()).await?;
+    if is_flash != flash::is_on() {
+        flash::check().await?;
+        flash::switch(is_flash).await?;
+    }
 
     if let Some((password, name)) = &admin {
         edit(&mut users, name, Edit::AddUser(Role::Admin, password))?;

@@ -91,6 +91,11 @@ pub(crate) fn delete(path: &Path) -> Result<(), Failure> {
     }
 }
 
+/// Deletes everything in a directory.
+pub(crate) fn empty(directory: &Path) -> Result<(), Failure> {
+    list(directory)?.iter().try_for_each(|path| delete(path))
+}
+
 /// The paths in a folder, in order; none when it does not exist.
 pub(crate) fn list(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     let paths = fs::read_dir(folder).and_then(|all| all.map(|one| Ok(one?.path())).collect());

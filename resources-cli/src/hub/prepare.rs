@@ -4,6 +4,7 @@
 //! beside its broker; a container of Compose runs `container`, which then becomes the broker.
 
 pub(crate) mod container;
+pub(crate) mod flash;
 pub(crate) mod nats;
 pub(crate) mod rabbitmq;
 
@@ -18,7 +19,7 @@ use resources_web::users::Secret;
 use self::rabbitmq::Opening;
 use super::authority::FOLDER;
 use super::files::{cannot_write, delete, list, lock, make_folder, name, read, write};
-use super::logins::rabbitmq::services::{Contents, USER, VIRTUAL_HOST};
+use super::logins::rabbitmq::services::{Contents, USER, VIRTUAL_HOST, prepare_queues};
 use super::logins::{Logins, reload_nats};
 use super::place::{BROKER_URL, CHECKER, HUB, Place, SERVICES, SETTINGS, bus_in};
 use super::record::Record;
@@ -91,12 +92,17 @@ pub(crate) async fn package() -> Result<(), Failure> {
         Owned::RabbitMq(password) => {
             let contents = Contents::read().await?;
             contents.make_login(&password).await?;
+            prepare_queues(VIRTUAL_HOST, flash::is_on().then_some(flash::QUEUE_BYTES)).await?;
             agree(certificates, &bus_in(BROKER_URL)?).await?;
             if Record::read(certificates)?.relay {
                 rabbitmq::shut_out_guest(&contents).await?;
             }
         }
-        Owned::Nats => agree(certificates, &bus_in(BROKER_URL)?).await?,
+        Owned::Nats => {
+            // The files may come from the backup of another machine.
+            flash::configure_nats(flash::is_on())?;
+            agree(certificates, &bus_in(BROKER_URL)?).await?;
+        }
         Owned::No => return agree_with_broker_of_operator().await,
     }
     // The services must start without it, as on a full disk.
@@ -170,6 +176,7 @@ async fn agree_with_broker_of_operator() -> Result<(), Failure> {
 /// Takes the login of the services and the settings of RabbitMQ away. All data stays.
 pub(crate) async fn withdraw() -> Result<(), Failure> {
     rabbitmq::unconfigure()?;
+    flash::delete_units()?;
     let owned = Owned::read()?;
     for file in list(Path::new(SETTINGS))? {
         if name(&file).ends_with("broker-url") && file.is_symlink() {

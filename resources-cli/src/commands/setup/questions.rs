@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use clap::ValueEnum as _;
 use resources_core::service::{Failure, Unit};
+use resources_core::text::parse_switch;
 use resources_web::users::{AccountKind, Users};
 use tokio_util::sync::CancellationToken;
 
@@ -15,6 +16,7 @@ use crate::commands::user::password::Input;
 use crate::commands::user::unusable;
 use crate::hub::address;
 use crate::hub::authority::FOLDER;
+use crate::hub::prepare::Owned;
 use crate::hub::record::{PageFiles, Record};
 
 const DEFAULT_LISTEN: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8888);
@@ -25,15 +27,24 @@ const SOURCES: &str = "The certificate of the page comes from
   proxy  a proxy in front of the page, such as nginx or Caddy
 Certificate";
 
+const FLASH_STORAGE: &str =
+    "On an SD card, the broker should keep its messages in memory. A power cut then loses about
+the last minute of samples. Is this hub on an SD card or similar flash storage?";
+
 pub(super) struct Questions<'a> {
     args: &'a SetupArgs,
     /// `None` in a script.
     terminal: Option<Input<'a>>,
+    has_asked: bool,
 }
 
 impl<'a> Questions<'a> {
     pub(super) fn new(args: &'a SetupArgs, stop: &'a CancellationToken) -> Self {
-        Self { args, terminal: std::io::stdin().is_terminal().then(|| Input::new(stop)) }
+        Self {
+            args,
+            terminal: std::io::stdin().is_terminal().then(|| Input::new(stop)),
+            has_asked: false,
+        }
     }
 
     pub(super) async fn page(&mut self, record: &Record, unit: &Unit) -> Result<Page, Failure> {
@@ -148,6 +159,19 @@ impl<'a> Questions<'a> {
         }
     }
 
+    pub(super) async fn flash_storage(&mut self, former: bool) -> Result<bool, Failure> {
+        if self.args.flash_storage || self.args.no_flash_storage {
+            return Ok(self.args.flash_storage);
+        }
+        // A script on a terminal that gives all other answers must not wait for this one.
+        if !self.has_asked || Owned::read()? == Owned::No {
+            return Ok(former);
+        }
+        let default = Some(if former { "yes" } else { "no" }.to_owned());
+        let parse = |text: &str| parse_switch(text).map_err(|_| "write yes or no");
+        self.ask(FLASH_STORAGE, "--flash-storage", default, parse).await
+    }
+
     /// Asks until the answer can be used. Without a terminal, `default` is the answer.
     async fn ask<T>(
         &mut self,
@@ -161,6 +185,7 @@ impl<'a> Questions<'a> {
                 || Failure::settings(format_args!("give {flag}, or run this on a terminal"));
             return parse(&default.ok_or_else(missing)?).map_err(|_| missing());
         };
+        self.has_asked = true;
         let shown = default.as_ref().map(|text| format!(" [{text}]")).unwrap_or_default();
         let mut complaint = String::new();
         loop {

@@ -8,13 +8,14 @@ use std::time::Duration;
 
 use resources_core::bus::{BusConfig, Protocol};
 use resources_core::service::Failure;
+use resources_core::text::parse_switch;
 use tokio::net::TcpStream;
 use tokio::time::sleep;
 
-use super::{agree, nats, rabbitmq};
+use super::{agree, flash, nats, rabbitmq};
 use crate::hub::authority::{BROKER, FOLDER};
 use crate::hub::files::{cannot_write, read, update};
-use crate::hub::logins::rabbitmq::services::{GUEST, administrator};
+use crate::hub::logins::rabbitmq::services::{GUEST, administrator, prepare_queues};
 use crate::hub::logins::reload_nats;
 use crate::hub::place::{SETTINGS, bus_in};
 use crate::hub::renewal::{Renew, renew};
@@ -52,6 +53,12 @@ pub(super) fn why_closed() -> &'static str {
      docker compose up -d --wait"
 }
 
+fn has_flash_storage() -> Result<bool, Failure> {
+    const NAME: &str = "RESOURCES_FLASH_STORAGE";
+    parse_switch(&variable(NAME, "false"))
+        .map_err(|error| Failure::settings(format_args!("{NAME}: {error}")))
+}
+
 fn has_default_password() -> bool {
     variable("RABBITMQ_DEFAULT_PASS", GUEST) == GUEST
 }
@@ -64,13 +71,21 @@ pub(crate) async fn start(program: &str, arguments: &[String]) -> Result<(), Fai
     // The image of RabbitMQ starts it through a script.
     let is = |broker: &str| program == broker || arguments.first().is_some_and(|one| one == broker);
     let is_root = rustix::process::geteuid().is_root();
+    let is_flash = has_flash_storage()?;
     let is_broker = if is("nats-server") {
         prepare_nats().await?;
+        flash::prepare_volume(is_flash, nats::GROUP)?;
+        flash::configure_nats(is_flash)?;
         // Root keeps the key of the authority.
         command.uid(Names::users().id(nats::GROUP)?).gid(Names::groups().id(nats::GROUP)?);
         true
     } else if is("rabbitmq-server") && is_root {
         prepare_rabbitmq()?;
+        flash::prepare_volume(is_flash, rabbitmq::GROUP)?;
+        flash::configure_rabbitmq(is_flash)?;
+        if is_flash {
+            command.envs(flash::rabbitmq_environment());
+        }
         true
     } else {
         false
@@ -131,6 +146,14 @@ pub(crate) async fn maintain(config: &BusConfig) {
         // Earlier, `rabbitmqctl` would make a cookie that only root may read.
         while TcpStream::connect(RABBITMQ).await.is_err() {
             sleep(RETRY).await;
+        }
+        let max_bytes = has_flash_storage().unwrap_or(false).then_some(flash::QUEUE_BYTES);
+        while let Err(failure) = prepare_queues("/", max_bytes).await {
+            tracing::warn!("the broker's queues are not prepared: {failure}");
+            if max_bytes.is_none() {
+                break;
+            }
+            sleep(RESTART).await;
         }
         if has_default_password() {
             // The page can still remove machines, and learns why it cannot add one.

@@ -19,7 +19,7 @@ pub(crate) const GROUP: &str = "nats";
 /// Where `server.conf` has the server store its streams.
 pub(crate) const STORE: &str = "/var/lib/resources-nats";
 
-const SERVER: &str = include_str!("../../../../deploy/nats/server.conf");
+pub(super) const SERVER: &str = include_str!("../../../../deploy/nats/server.conf");
 
 const NO_TRACKERS: &str =
     "# One account for each machine, on one line. `resources host` changes this file.\n";
@@ -70,7 +70,7 @@ pub(super) fn make_server(settings: &Path, port: u16) -> Result<(), Failure> {
 }
 
 /// The accounts, with these hashes of passwords.
-fn accounts(system: &str, services: &str) -> String {
+pub(super) fn accounts(system: &str, services: &str) -> String {
     format!(
         r#"system_account: SYS
 accounts {{

@@ -26,6 +26,8 @@ pub(super) const TLS: Part<'_> =
     ("tls.conf", include_str!("../../../../deploy/broker/15-resources-tls.conf"));
 pub(super) const DISK: Part<'_> =
     ("disk.conf", include_str!("../../../../deploy/broker/15-resources-disk.conf"));
+pub(super) const FLASH: Part<'_> =
+    ("flash.conf", include_str!("../../../../deploy/broker/15-resources-flash.conf"));
 const LOOPBACK: Part<'_> =
     ("loopback.conf", include_str!("../../../../deploy/broker/15-resources-loopback.conf"));
 const GUEST: Part<'_> =
@@ -73,10 +75,10 @@ pub(crate) async fn open(opening: Opening) -> Result<(), Failure> {
     // A limit of others stays.
     parts.extend((!has(&["disk_free_limit"])).then_some(DISK));
     make_certificate()?;
-    parts.into_iter().try_for_each(configure)?;
+    parts.iter().copied().try_for_each(configure)?;
     let restart = || run("service", &["rabbitmq-server", "restart"]);
     if restart().await.is_err() {
-        unconfigure()?;
+        parts.into_iter().try_for_each(remove)?;
         restart().await?;
         tracing::warn!("RabbitMQ did not start with TLS, so it runs without; its log says why");
     }
@@ -94,6 +96,10 @@ pub(super) fn configure((name, text): Part<'_>) -> Result<(), Failure> {
     let folder = Path::new(CONFIGURATION);
     make_folder(folder)?;
     update(&folder.join(format!("{PREFIX}{name}")), text, 0o644).map(drop)
+}
+
+pub(super) fn remove((name, _): Part<'_>) -> Result<(), Failure> {
+    delete(&Path::new(CONFIGURATION).join(format!("{PREFIX}{name}")))
 }
 
 /// Deletes our configuration, which RabbitMQ follows when it restarts.

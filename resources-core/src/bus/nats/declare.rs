@@ -21,6 +21,9 @@ use crate::bus::topology::{
 const NO_ROOM: [u32; 3] = [10002, 10005, 10047];
 const SUBJECTS_TAKEN: u32 = 10065;
 
+/// Its code for `max_bytes` above the account's limit for one stream.
+const ABOVE_ACCOUNT_LIMIT: u32 = 10122;
+
 /// Its codes for more replicas than there are nodes with room, and for replicas without a cluster.
 const TOO_FEW_NODES: [u32; 2] = [10005, 10074];
 
@@ -67,7 +70,11 @@ async fn declare_one(
                 .map_or(Ok(()), |fault| Err(refusal(fault).into()));
         }
         if of_url.is_some() || !connection.is_in_cluster() {
-            let created = create(connection, stream, &wanted).await;
+            let mut created = create(connection, stream, &wanted).await;
+            if matches!(&created, Err(ApiError::Failed(_, it)) if it.code == ABOVE_ACCOUNT_LIMIT) {
+                fit_to_account(connection, &mut wanted).await?;
+                created = create(connection, stream, &wanted).await;
+            }
             // Another service may just have created it. The server then counts its room twice.
             if created.is_err() && api::stream(connection, &name).await?.is_some() {
                 continue;
@@ -91,6 +98,19 @@ async fn declare_one(
          with room for it; {}",
         more_replicas(&name, CLUSTER_REPLICAS)
     );
+    Ok(())
+}
+
+/// Lowers the size in a stream's `config` to the account's `disk_max_stream_bytes`, if it has one.
+pub(super) async fn fit_to_account(
+    connection: &Connection,
+    config: &mut Value,
+) -> Result<(), ApiError> {
+    let account: Value = api::call(connection, "INFO", &Value::Null).await?;
+    let limit = account["limits"]["storage_max_stream_bytes"].as_i64().filter(|bytes| *bytes > 0);
+    if let Some((limit, wanted)) = limit.zip(config["max_bytes"].as_i64()) {
+        config["max_bytes"] = limit.min(wanted).into();
+    }
     Ok(())
 }
 

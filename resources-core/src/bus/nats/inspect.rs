@@ -86,7 +86,11 @@ impl Inspector {
         let Some(found) = api::stream(&self.connection, &stream.name(names)).await? else {
             return Ok(Presence::Missing);
         };
-        let wanted = declare::config(stream, names);
+        let mut wanted = declare::config(stream, names);
+        if found.config["max_bytes"] != wanted["max_bytes"] {
+            // Without the permission to ask, the difference is reported.
+            declare::fit_to_account(&self.connection, &mut wanted).await.ok();
+        }
         let replicas = found.config["num_replicas"].as_u64().filter(|n| *n < self.replicas.into());
         let difference = declare::fault(&wanted, &found.config)
             .or_else(|| {

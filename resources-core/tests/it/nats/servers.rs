@@ -55,6 +55,19 @@ async fn messages_wait_until_the_store_has_room_for_the_streams() {
 }
 
 #[tokio::test]
+async fn streams_are_created_within_the_limit_of_their_account() {
+    let server = Nats::start_plain(
+        "jetstream { store_dir: data, max_file_store: 10MB }
+         accounts { A { jetstream: { disk_max_stream_bytes: 1MB }, users: [{user: a}] } }
+         no_auth_user: a",
+    );
+    let bus = bus(&server);
+    publish(&bus, "web.measure", "1").await;
+    assert_eq!(bodies(&mut subscribed(&bus, Source::Measures).await, 1).await, ["1"]);
+    bus.close().await;
+}
+
+#[tokio::test]
 async fn a_full_queue_keeps_its_measures_and_accepts_more_once_they_are_read() {
     let server = Nats::start();
     let first = bus(&server);

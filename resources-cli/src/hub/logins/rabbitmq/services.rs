@@ -28,11 +28,15 @@ impl Contents {
 
     /// Whether it has virtual hosts, users or queues of other programs.
     pub(crate) fn is_shared(&self) -> bool {
-        let Definitions { vhosts, users, queues, .. } = &self.0;
+        let Definitions { vhosts, users, .. } = &self.0;
         let is_ours = |user: &str| [GUEST, USER].contains(&user) || user.starts_with(PREFIX);
         vhosts.iter().any(|vhost| !["/", VIRTUAL_HOST].contains(&vhost.name.as_str()))
             || users.iter().any(|user| !is_ours(&user.name))
-            || queues.iter().any(|queue| queue.vhost != VIRTUAL_HOST)
+            || self.has_foreign_queues()
+    }
+
+    pub(crate) fn has_foreign_queues(&self) -> bool {
+        self.0.queues.iter().any(|queue| queue.vhost != VIRTUAL_HOST)
     }
 
     /// Whether the login that everybody knows may still work.
@@ -79,6 +83,28 @@ impl Contents {
     fn has_virtual_host(&self) -> bool {
         self.0.vhosts.iter().any(|vhost| vhost.name == VIRTUAL_HOST)
     }
+}
+
+/// Limits each queue and stream of `virtual_host` to `max_bytes`, or lifts that limit. Also revives the
+/// quorum queues whose files are gone: they come back empty, but elect no leader by themselves.
+pub(crate) async fn prepare_queues(
+    virtual_host: &'static str,
+    max_bytes: Option<u64>,
+) -> Result<(), Failure> {
+    // An operator policy leaves ordinary policies in effect.
+    let policy = match max_bytes {
+        Some(bytes) => format!(
+            r#"ok = rabbit_policy:set_op(V, P, <<".">>, [{{<<"max-length-bytes">>, {bytes}}}], 0, <<"queues">>, P)"#
+        ),
+        None => "rabbit_policy:delete_op(V, P, P)".to_owned(),
+    };
+    let code = format!(
+        "V = <<\"{virtual_host}\">>, P = <<\"resources-flash-storage\">>, \
+         [ra:trigger_election(S) || Q <- rabbit_amqqueue:list(V), \
+         amqqueue:get_type(Q) == rabbit_quorum_queue, {{Name, _}} = S <- [amqqueue:get_pid(Q)], \
+         ra_leaderboard:lookup_leader(Name) == undefined], {policy}, ok."
+    );
+    run(&["eval", &code]).await.map(drop)
 }
 
 /// Definitions for RabbitMQ's start, which make `user` its administrator.

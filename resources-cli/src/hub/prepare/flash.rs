@@ -1,0 +1,199 @@
+//! The setting for flash storage: the broker keeps its messages on a tmpfs, within small limits.
+//!
+//! Its credentials and permissions stay on disk, as does everything that the services store. The
+//! setting belongs to the machine, so a backup of the package does not carry it to another one.
+
+use std::os::unix::fs::{PermissionsExt as _, chown};
+use std::path::{Path, PathBuf};
+
+use resources_core::service::Failure;
+
+use super::{Owned, nats, rabbitmq};
+use crate::hub::files::{cannot_write, delete, empty, list, make_folder, read, update};
+use crate::hub::logins::rabbitmq::services::Contents;
+use crate::hub::place::{BROKER_URL, SETTINGS};
+use crate::hub::system::{Names, systemctl};
+
+/// Where the package and Compose mount the tmpfs.
+pub(crate) const DIRECTORY: &str = "/run/resources/broker";
+
+const UNITS: &str = "/etc/systemd/system";
+const MOUNT_UNIT: &str = "run-resources-broker.mount";
+const RABBITMQ_UNIT: &str = "rabbitmq-server";
+const NATS_UNIT: &str = "resources-nats";
+
+/// Has a directory for each RabbitMQ node.
+const RABBITMQ_DATA: &str = "/var/lib/rabbitmq/mnesia";
+
+/// The directories of a node that hold messages, with the environment variables that move them.
+const RABBITMQ_MESSAGES: [(&str, &str); 2] =
+    [("quorum", "RABBITMQ_QUORUM_DIR"), ("stream", "RABBITMQ_STREAM_DIR")];
+
+/// The size limit of each queue and stream.
+pub(super) const QUEUE_BYTES: u64 = 64 << 20;
+
+/// Whether the package on this machine has the setting.
+pub(crate) fn is_on() -> bool {
+    Path::new(UNITS).join(MOUNT_UNIT).exists()
+}
+
+/// Checks that the package's broker holds no messages of other programs.
+pub(crate) async fn check() -> Result<(), Failure> {
+    match Owned::read()? {
+        Owned::No => Err(Failure::settings(format_args!(
+            "{BROKER_URL} names your own broker, which --flash-storage cannot configure; see \
+             docs/flash-storage.md"
+        ))),
+        Owned::RabbitMq(_) if Contents::read().await?.has_foreign_queues() => {
+            Err(Failure::settings(
+                "RabbitMQ has queues of other programs, whose messages a change of the flash storage \
+             setting would delete; move them to another broker first",
+            ))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Turns the package's setting on or off, and restarts the broker without its messages. The hub must
+/// be [prepared](super::package) afterwards.
+pub(crate) async fn switch(is_on: bool) -> Result<(), Failure> {
+    let is_nats = Owned::read()? == Owned::Nats;
+    let (unit, user) =
+        if is_nats { (NATS_UNIT, nats::GROUP) } else { (RABBITMQ_UNIT, rabbitmq::GROUP) };
+    systemctl("stop", &[unit]).await?;
+    let configured = async {
+        let _alone = super::alone()?;
+        if is_nats { configure_nats(is_on) } else { configure_rabbitmq(is_on) }?;
+        if is_on {
+            write_units(unit, user)?;
+        } else {
+            systemctl("stop", &[MOUNT_UNIT]).await?;
+            delete_units()?;
+        }
+        systemctl("daemon-reload", &[]).await
+    };
+    // The broker starts again after an error, too.
+    configured.await.and(systemctl("start", &[unit]).await)
+}
+
+fn write_units(broker_unit: &str, user: &str) -> Result<(), Failure> {
+    let service = if broker_unit == NATS_UNIT {
+        format!("ReadWritePaths={DIRECTORY}\n")
+    } else {
+        rabbitmq_environment().map(|(name, path)| format!("Environment={name}={path}\n")).concat()
+    };
+    let file = drop_in(broker_unit);
+    file.parent().map_or(Ok(()), make_folder)?;
+    update(
+        &file,
+        &format!("[Unit]\nRequiresMountsFor={DIRECTORY}\n\n[Service]\n{service}"),
+        0o644,
+    )?;
+    let mount = format!(
+        "[Unit]\nDescription=Resources broker: messages in memory\n\n[Mount]\nWhat=tmpfs\n\
+         Where={DIRECTORY}\nType=tmpfs\nOptions=size=768M,mode=0700,uid={},nosuid,nodev,noexec\n",
+        Names::users().id(user)?
+    );
+    update(&Path::new(UNITS).join(MOUNT_UNIT), &mount, 0o644).map(drop)
+}
+
+pub(super) fn delete_units() -> Result<(), Failure> {
+    for file in [RABBITMQ_UNIT, NATS_UNIT].map(drop_in) {
+        delete(&file)?;
+        // It stays if it has files of the operator.
+        file.parent().map(std::fs::remove_dir);
+    }
+    delete(&Path::new(UNITS).join(MOUNT_UNIT))
+}
+
+fn drop_in(unit: &str) -> PathBuf {
+    Path::new(UNITS).join(format!("{unit}.service.d/resources-flash.conf"))
+}
+
+/// Gives Compose's tmpfs to the broker's `user`, or empties it when the setting is off.
+pub(super) fn prepare_volume(is_on: bool, user: &str) -> Result<(), Failure> {
+    let directory = Path::new(DIRECTORY);
+    if !is_on {
+        return empty(directory);
+    }
+    chown(directory, Some(Names::users().id(user)?), None)
+        .and_then(|()| std::fs::set_permissions(directory, std::fs::Permissions::from_mode(0o700)))
+        .map_err(|error| cannot_write(directory, &error))
+}
+
+pub(super) fn rabbitmq_environment() -> [(&'static str, String); 2] {
+    RABBITMQ_MESSAGES.map(|(name, variable)| (variable, format!("{DIRECTORY}/{name}")))
+}
+
+/// To be called while RabbitMQ is stopped.
+pub(super) fn configure_rabbitmq(is_on: bool) -> Result<(), Failure> {
+    if !is_on {
+        return rabbitmq::remove(rabbitmq::FLASH);
+    }
+    rabbitmq::configure(rabbitmq::FLASH)?;
+    // Old messages would be delivered again once the setting is turned off.
+    for node in list(Path::new(RABBITMQ_DATA))?.iter().filter(|path| path.is_dir()) {
+        RABBITMQ_MESSAGES.iter().try_for_each(|(name, _)| delete(&node.join(name)))?;
+    }
+    Ok(())
+}
+
+/// Takes effect at the next start of NATS.
+pub(super) fn configure_nats(is_on: bool) -> Result<(), Failure> {
+    edit_nats_files(&Path::new(SETTINGS).join("nats"), is_on)?;
+    // As for RabbitMQ.
+    if is_on { empty(Path::new(nats::STORE)) } else { Ok(()) }
+}
+
+/// Replaces one setting in each of two files, which the operator may have edited.
+fn edit_nats_files(directory: &Path, is_on: bool) -> Result<(), Failure> {
+    let limited = format!("jetstream: {{ disk_max_stream_bytes: {QUEUE_BYTES} }}");
+    let mut edits = Vec::new();
+    for (name, [off, on]) in [
+        ("accounts.conf", ["jetstream: enabled".to_owned(), limited]),
+        ("server.conf", [nats::STORE, DIRECTORY].map(|path| format!("store_dir: \"{path}\""))),
+    ] {
+        let file = directory.join(name);
+        let text = read(&file)?.unwrap_or_default();
+        let (old, new) = if is_on { (off, on) } else { (on, off) };
+        if text.contains(&old) {
+            edits.push((file, text.replace(&old, &new)));
+        } else if is_on && !text.contains(&new) {
+            return Err(Failure::settings(format_args!(
+                "the flash storage setting needs the line `{old}` in {}; put it back",
+                file.display()
+            )));
+        }
+    }
+    edits.iter().try_for_each(|(file, text)| update(file, text, 0o640).map(drop))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn nats_files_change_together_and_can_be_changed_back() {
+        let directory = tempfile::tempdir().unwrap();
+        let files = ["accounts.conf", "server.conf"].map(|name| directory.path().join(name));
+        let texts = || files.each_ref().map(|file| fs::read_to_string(file).unwrap());
+        fs::write(&files[0], nats::accounts("a", "b")).unwrap();
+        fs::write(&files[1], nats::SERVER).unwrap();
+        let before = texts();
+        for _ in 0..2 {
+            edit_nats_files(directory.path(), true).unwrap();
+            let [accounts, server] = texts();
+            assert!(accounts.contains("disk_max_stream_bytes") && server.contains(DIRECTORY));
+        }
+        edit_nats_files(directory.path(), false).unwrap();
+        assert_eq!(texts(), before);
+
+        fs::write(&files[1], "jetstream { store_dir: /elsewhere }").unwrap();
+        let error = edit_nats_files(directory.path(), true).unwrap_err().to_string();
+        assert!(error.contains("server.conf"), "{error}");
+        assert_eq!(texts()[0], before[0]);
+        edit_nats_files(directory.path(), false).unwrap();
+    }
+}
