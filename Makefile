@@ -19,6 +19,10 @@ setup: ## Install what is missing on this machine for building and testing
 tools:
 	@scripts/setup.sh build
 
+.PHONY: linters
+linters:
+	@scripts/setup.sh check
+
 # Tools for benchmarks and chaos, without the proxies of the tests.
 .PHONY: instruments
 instruments:
@@ -65,68 +69,23 @@ run: page ## Show this machine on http://localhost:8888/ (options: ARGS="--inter
 	cargo run --locked -p resources-cli --bin resources -- up $(ARGS)
 
 .PHONY: reference
-reference: tools ## Rewrite what is generated from the code: docs/reference and the page's types
-	REWRITE_GENERATED=1 cargo test --locked -p resources-web -p resources-cli --lib --bins --test it generated_
+reference: linters ## Rewrite what is generated from the code: docs/reference and the page's types
+	REWRITE_GENERATED=1 scripts/test.py test --only rust --filter generated_
+
+# ONLY is a crate, or rust, dashboard, browser or scripts. FILTER selects tests within it.
+SELECTION = $(if $(ONLY),--only '$(ONLY)') $(if $(FILTER),--filter '$(FILTER)')
 
 .PHONY: lint
-lint: tools lint-rust lint-docs lint-page ## Check format, lints, documentation and types
-
-.PHONY: lint-rust
-lint-rust:
-	cargo fmt --all --check
-	cargo clippy --workspace --all-targets --locked -- -D warnings
-
-# With the examples, the libraries have the features with which clippy has checked them already.
-.PHONY: lint-docs
-lint-docs:
-	RUSTDOCFLAGS=-Dwarnings cargo doc --workspace --no-deps --locked --lib --bin resources --examples
-
-.PHONY: lint-page
-lint-page: static/node_modules/.installed
-	cd static && npm run lint
-	cd static && npm run check
+lint: linters ## Check format, lints, documentation and types
+	@scripts/test.py lint $(SELECTION)
 
 .PHONY: check
-check: tools ## Check format, lints and types and run the unit tests, without a broker or a browser
-	$(MAKE) --jobs=2 --output-sync=target check-rust check-page
+check: linters ## The same with the unit tests; ONLY=resources-web or ONLY=dashboard limits it
+	@scripts/test.py check $(SELECTION)
 
-# In the name of each unit test that needs a broker.
-NEEDS_BROKER := real_broker
-
-.PHONY: check-rust
-check-rust: lint-rust
-	scripts/run-tests.sh 2 --lib --bins -- --skip $(NEEDS_BROKER)
-
-.PHONY: check-page
-check-page: lint-page
-	cd static && npm test
-
-# One suite after the other: each keeps two cores busy, and together they only stall each other.
 .PHONY: test
-test: setup ## Check and test everything, with a broker and a browser
-	$(MAKE) --jobs=2 --output-sync=target page check-page test-build
-	$(MAKE) --jobs=1 --keep-going test-rust test-browser
-
-# In a row, as cargo works on one build at a time.
-.PHONY: test-build
-test-build: check-rust
-	$(MAKE) lint-docs test-programs
-	MAKEFLAGS= cargo test --workspace --locked --doc
-
-.PHONY: test-programs
-test-programs:
-	cargo test --workspace --locked --no-run --test '*'
-	cargo build --workspace --locked --bins --examples
-
-.PHONY: test-rust
-test-rust: test-programs static/dist/index.html
-	RUST_TEST_THREADS=4 $(TARGET_DIR)/debug/examples/with_broker sh -c \
-		'scripts/run-tests.sh 1 --lib --bins -- $(NEEDS_BROKER) & \
-		scripts/run-tests.sh 4 --test "*"; status=$$?; wait $$! && exit $$status'
-
-.PHONY: test-browser
-test-browser: test-programs static/dist/index.html
-	cd static && RESOURCES_BIN=$(TARGET_DIR)/debug/resources node e2e/run.mjs
+test: setup ## Check and test everything, with brokers and a browser
+	@scripts/test.py test $(SELECTION)
 
 # A thousand trackers need more open files than a shell usually allows. docs/benchmarks.md
 # explains ROWS, BEFORE, WARM_UP and RECORDING.
@@ -139,7 +98,7 @@ bench: instruments build ## Measure all, or ONLY=fan-out,page, beside baselines;
 # How long faults last, how long the broker is down, and how many hosts sample how often. The seed
 # decides the order of the faults and is printed, so that a run can be repeated. CHAOS_CLUSTER=1 kills
 # nodes of a cluster of three instead; they share the machine, so fewer samples are sent.
-# CHAOS_BROKER=nats runs the tests over NATS, CHAOS_SEND_EVERY=5s with that --send-every.
+# CHAOS_BROKER=nats runs the tests over NATS, CHAOS_SEND_EVERY=5s or auto with that --send-every.
 IN_CLUSTER := $(filter-out 0,$(CHAOS_CLUSTER))
 CHAOS_BROKER ?= rabbitmq
 CHAOS_MINUTES ?= 10

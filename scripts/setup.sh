@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
 # Installs what is missing on this machine: `setup.sh build` for building and running,
 # `setup.sh package` for packages as well, `setup.sh measure` for benchmarks and chaos,
-# `setup.sh test` (the default) for all tests.
+# `setup.sh check` for lints and unit tests, `setup.sh test` (the default) for all tests.
 # On Debian as root by apt; elsewhere it names what is missing and exits with 1. Quick when
 # nothing is missing.
 set -euo pipefail
 
 what=${1:-test}
 case $what in
-  build | package | measure | test) ;;
-  *) echo "usage: $0 [build|package|measure|test]" >&2; exit 2 ;;
+  build | check | package | measure | test) ;;
+  *) echo "usage: $0 [build|check|package|measure|test]" >&2; exit 2 ;;
 esac
 
 # The oldest Node that the page's tools run on, and the one installed when apt has only older ones.
@@ -72,11 +72,16 @@ look() {
   missing=() packages=() left_out=() lacks_nats=
   has cc || { missing+=('a C compiler'); packages+=(gcc libc6-dev); }
   node_fits || { missing+=("Node.js $node_oldest or newer, with npm"); packages+=(nodejs npm); }
-  if [ "$what" = package ]; then
+  if [[ $what == @(check|package|test) ]]; then
     has_venv || { missing+=('Python 3 with venv'); packages+=(python3-venv); }
+  fi
+  if [[ $what == @(check|test) ]]; then
+    has shellcheck || { missing+=(ShellCheck); packages+=(shellcheck); }
+  fi
+  if [ "$what" = package ]; then
     has dpkg-deb || { missing+=(dpkg-deb); packages+=(dpkg); }
     has rpmbuild || { missing+=(rpmbuild); packages+=(rpm); }
-  elif [ "$what" != build ]; then
+  elif [[ $what == @(measure|test) ]]; then
     has_broker || { missing+=('RabbitMQ (rabbitmq-server)'); packages+=(rabbitmq-server); }
     has_nats || { missing+=("$(name_missing_nats)"); lacks_nats=1; }
     has_browser || { missing+=('Chromium'); packages+=(chromium chromium-headless-shell fonts-dejavu-core); }
@@ -162,7 +167,7 @@ install_nats() (
 # Rust is the user's own choice of toolchain: named, never installed.
 rust_missing=()
 has cargo || rust_missing+=('cargo: install Rust with rustup')
-if has cargo && [ "$what" = test ]; then
+if has cargo && [[ $what == @(check|test) ]]; then
   cargo fmt --version >/dev/null 2>&1 || rust_missing+=('rustfmt: rustup component add rustfmt')
   cargo clippy --version >/dev/null 2>&1 || rust_missing+=('clippy: rustup component add clippy')
 fi

@@ -113,6 +113,13 @@ export default defineConfig({
   },
   // The tests need Svelte's runtime for browsers, not the one for servers.
   resolve: process.env.VITEST ? { conditions: ['browser'] } : {},
-  // Long, because the tests also run on busy machines.
-  test: { include: ['src/**/*.test.ts'], environment: 'node', testTimeout: 60_000 },
+  test: {
+    include: ['src/**/*.test.ts'],
+    environment: 'node',
+    // Long, because the tests also run on busy machines.
+    testTimeout: 60_000,
+    // A new worker for each file takes ten times as long as the tests.
+    isolate: false,
+    setupFiles: 'src/test-setup.ts',
+  },
 });

@@ -74,6 +74,13 @@ pub fn open_bus(url: &str, exchange: &str) -> Bus {
     Bus::open(bus_config(url, exchange))
 }
 
+/// Reports that the current test cannot run here. `make test` lists it with the `reason`.
+pub fn skip(reason: &str) {
+    let line = format!("NOT TESTED: {}: {reason}\n", std::thread::current().name().unwrap_or("?"));
+    // The test harness hides what `eprintln!` of a passed test prints.
+    std::io::Write::write_all(&mut std::io::stderr(), line.as_bytes()).expect("an open stderr");
+}
+
 /// Waits until `condition` holds, and panics naming `what` when it does not within two minutes.
 pub async fn eventually<F>(what: &str, mut condition: impl FnMut() -> F)
 where

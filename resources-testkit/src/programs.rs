@@ -17,7 +17,8 @@ pub fn installed(program: &str) -> Option<PathBuf> {
         assert!(!has_package && std::env::var_os("CI").is_none(), "{missing}");
         // The test harness hides what `eprintln!` of a passed test prints.
         let mut errors = std::io::stderr();
-        writeln!(errors, "NOT TESTED: the configuration of {program}; {missing}")
+        let thread = std::thread::current();
+        writeln!(errors, "NOT TESTED: {}: {missing}", thread.name().unwrap_or(program))
             .expect("an open stderr");
     }
     found

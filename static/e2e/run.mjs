@@ -73,6 +73,9 @@ run({
   .on('test:fail', () => {
     process.exitCode = 1;
   })
+  .on('test:pass', ({ name, skip }) => {
+    if (skip) console.log(`NOT TESTED: ${name}: ${skip}`);
+  })
   .once('end', () => void Promise.all([browser.close(), broker?.stop(), fleet?.stop()]))
   .compose(new SpecReporter())
   .pipe(process.stdout);

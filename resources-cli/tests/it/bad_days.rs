@@ -104,7 +104,7 @@ impl SmallDisk {
 async fn a_hub_starts_on_a_full_disk_says_so_and_recovers() {
     let folder = tempfile::tempdir().expect("a folder");
     let Some(disk) = SmallDisk::mount(folder.path()) else {
-        return eprintln!("skipped: only root may mount a small disk");
+        return resources_core::test_support::skip("only root may mount a small disk");
     };
     let filler = disk.outside().join("filler");
     let [history, state] = ["history.sqlite", "alerts.sqlite"].map(|name| disk.path.join(name));

@@ -4,7 +4,7 @@ use std::sync::OnceLock;
 
 use super::{RabbitMq, unique_exchange};
 
-/// The folder of a node that all test processes share, set by the example `with_broker`.
+/// The folder of a node that all test processes share, set by the example `shared_broker`.
 pub const SHARED_BROKER_FOLDER: &str = "RESOURCES_TEST_BROKER_FOLDER";
 
 /// RabbitMQ's module for users and rights.

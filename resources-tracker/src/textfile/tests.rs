@@ -250,7 +250,7 @@ async fn only_events_make_an_absent_or_empty_folder_due() {
     assert_has(&next(&mut source, now_ms).await, "it does not exist");
     // The instances of inotify of this user may all be in use.
     if !source.is_watched {
-        return eprintln!("skipped: no inotify");
+        return resources_core::test_support::skip("no inotify");
     }
     fs::create_dir_all(&path).unwrap();
     assert!(next(&mut source, now_ms).await.is_empty());

@@ -268,7 +268,7 @@ fn a_tracker_starts_on_a_full_disk_and_spools_when_there_is_room() {
         .output()
         .unwrap();
     if !output.stdout.starts_with(b"mounted") {
-        eprintln!("skipped: only root can mount a full disk");
+        resources_core::test_support::skip("only root can mount a full disk");
         return;
     }
     assert!(output.status.success(), "{:?}", std::fs::read_to_string(folder.path().join("log")));

@@ -32,9 +32,7 @@ fn is_isolated(variables: &[(&str, &str)]) -> bool {
         command
     };
     if !isolated(SETUP).output().is_ok_and(|output| output.status.success()) {
-        // The test harness hides what `eprintln!` of a passed test prints.
-        let note = b"NOT TESTED: a network of its own needs root, ip and nft\n";
-        std::io::Write::write_all(&mut std::io::stderr(), note).unwrap();
+        resources_core::test_support::skip("a network of its own needs root, ip and nft");
         return false;
     }
     let mut command = isolated(&format!("{SETUP}\nexec \"$0\" --exact \"$1\""));
