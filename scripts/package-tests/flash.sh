@@ -20,7 +20,7 @@ check_hub() {
 step 'setting up a hub with a host, an alert and a silence'
 boot hub 192.0.2.1
 boot web-01 192.0.2.2
-for machine in hub web-01; do echo "192.0.2.1 $hub_name" >>"$machines/$machine/etc/hosts"; done
+resolve $hub_name 192.0.2.1
 install_hub
 quiet on hub resources setup --address $hub_name --admin anna --certificate proxy <<<"$password"
 make_token
@@ -47,7 +47,7 @@ quiet on hub systemctl kill --signal KILL "$broker_unit"
 wait_for_all_samples web-01 1 "$first"
 
 step 'rebooting'
-reboot_machine hub
+reboot hub
 check_hub
 has_streams $memory || fail 'the streams are not in memory after a reboot'
 fail_unit web-01 second

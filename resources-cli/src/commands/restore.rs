@@ -108,6 +108,14 @@ async fn unpack(args: &RestoreArgs, place: Place) -> Result<(Manifest, Placed), 
             "this hub has machines or users of its own; add --replace to put the backup in their place",
         ));
     }
+    if prepare::flash::is_on()
+        && (manifest.broker == Some(BrokerKind::Nats)) != (Owned::read()? == Owned::Nats)
+    {
+        return Err(Failure::failed(
+            "the flash storage setting is for another kind of broker than this backup has; first run \
+             `resources setup --no-flash-storage`",
+        ));
+    }
     if manifest.broker == Some(BrokerKind::RabbitMq) {
         // It must answer later.
         Contents::read().await?;
