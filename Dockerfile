@@ -1,5 +1,5 @@
 # All programs of Resources, one target each: tracker, inspector, checker, analyzer, observer, web, broker,
-# nats, hub, cli.
+# nats, hub, cli. The target `services` has all programs, for Docker Compose.
 #
 #   docker build --target tracker --tag resources-tracker .
 
@@ -20,6 +20,8 @@ RUN npm run build
 
 FROM rust:1-bookworm AS programs
 WORKDIR /resources
+# `quick` compiles in about half the time; Cargo.toml has both profiles.
+ARG RESOURCES_BUILD_PROFILE=release
 COPY . .
 COPY --from=page /resources/static/dist static/dist
 # cargo detects changes by file times, which an earlier build in the same cache may have
@@ -28,9 +30,10 @@ COPY --from=page /resources/static/dist static/dist
 RUN --mount=type=cache,id=resources-registry,target=/usr/local/cargo/registry \
     --mount=type=cache,id=resources-target,target=/resources/target,sharing=locked \
     find resources-* static/dist -type f -exec touch {} + \
-    && scripts/build.sh \
+    && if [ "$RESOURCES_BUILD_PROFILE" = release ]; then scripts/build.sh; \
+        else cargo build --locked --bins --profile "$RESOURCES_BUILD_PROFILE"; fi \
     && mkdir /programs \
-    && cd target/release \
+    && cd "target/$RESOURCES_BUILD_PROFILE" \
     && cp resources resources-tracker resources-inspector resources-checker resources-analyzer \
         resources-observer resources-web /programs/
 
@@ -50,6 +53,26 @@ WORKDIR /
 STOPSIGNAL SIGTERM
 LABEL org.opencontainers.image.vendor="Resources" \
     org.opencontainers.image.licenses="MIT OR Apache-2.0"
+
+
+# docker-compose.yml gives each service its program, user and health check.
+FROM runtime AS services
+LABEL org.opencontainers.image.title="resources-services" \
+    org.opencontainers.image.description="All services of a hub, for Docker Compose"
+# New volumes take their owner and mode from these directories.
+USER root
+RUN groupadd --gid 10003 checker \
+    && useradd --uid 10003 --gid checker --no-create-home --home-dir /nonexistent \
+        --shell /usr/sbin/nologin checker \
+    && install -d -o checker -g checker -m 755 /run/resources-checker \
+    && install -d -o checker -g checker -m 700 /var/lib/resources-checker \
+    && install -d -m 755 /var/lib/resources-inspector \
+    && install -d -o 10001 -g 10001 -m 700 /var/lib/resources /var/lib/resources-observer /var/lib/resources-web
+# For the Compose file of a release, which comes without settings files.
+COPY --chmod=644 deploy/packages/*.toml /etc/resources/
+COPY --from=programs /programs/ /usr/local/bin/
+USER 10001:10001
+ENTRYPOINT ["resources"]
 
 
 FROM runtime AS tracker

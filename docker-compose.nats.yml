@@ -19,11 +19,12 @@ services:
 
   nats:
     image: resources-nats
-    build: { context: ., target: nats, args: [NATS_IMAGE] }
+    build: { context: ., target: nats, args: ["RESOURCES_BUILD_PROFILE=${RESOURCES_BUILD_PROFILE:-quick}", NATS_IMAGE] }
     restart: unless-stopped
     stop_grace_period: 1m
     security_opt: ["no-new-privileges:true"]
     environment:
+      RESOURCES_FLASH_STORAGE:
       # For the tracker, which has the network of the machine.
       NATS_PUBLISHED: ${NATS_BIND:-127.0.0.1}:${NATS_PORT:-4222}
       # For `docker compose exec nats resources …`.
@@ -35,6 +36,7 @@ services:
       - "${NATS_BIND:-0.0.0.0}:5670:5670"
     volumes:
       - nats:/var/lib/resources-nats
+      - broker-memory:/run/resources/broker
       - nats-logins:/etc/resources/nats
       - nats-url:/etc/resources/broker
       - certificates:/etc/resources/tls
@@ -46,21 +48,21 @@ services:
 
   resources-analyzer:
     <<: *client
-    depends_on: !override { nats: { condition: service_healthy } }
+    depends_on: !override { image: { condition: service_started }, nats: { condition: service_healthy } }
     environment:
       RESOURCES_BROKER_URL: !reset null
       RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
 
   resources-observer:
     <<: *client
-    depends_on: !override { nats: { condition: service_healthy } }
+    depends_on: !override { image: { condition: service_started }, nats: { condition: service_healthy } }
     environment:
       RESOURCES_BROKER_URL: !reset null
       RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
 
   resources-web:
     <<: *client
-    depends_on: !override { nats: { condition: service_healthy } }
+    depends_on: !override { image: { condition: service_started }, nats: { condition: service_healthy } }
     environment:
       RESOURCES_BROKER_URL: !reset null
       RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
@@ -68,7 +70,7 @@ services:
 
   resources-tracker:
     <<: *client
-    depends_on: !override { nats: { condition: service_healthy } }
+    depends_on: !override { image: { condition: service_started }, nats: { condition: service_healthy } }
     environment:
       RESOURCES_BROKER_URL: !reset null
       RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url-of-machine

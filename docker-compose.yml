@@ -12,6 +12,8 @@
 # docker-compose.nats.yml puts NATS in the place of RabbitMQ.
 #
 # Settings, from the shell or a file named .env beside this one:
+#   RESOURCES_FLASH_STORAGE     false      `true` spares an SD card: docs/flash-storage.md
+#   RESOURCES_BUILD_PROFILE     quick      with `--build`: `release` compiles longer, for a large fleet
 #   RESOURCES_WEB_PORT          8888       the page
 #   RESOURCES_WEB_BIND          127.0.0.1  address the page is published on; add a user before you
 #                                          change it: docs/users.md
@@ -53,7 +55,19 @@
 
 name: resources
 
+x-image: &image
+  image: resources-services
+  pull_policy: never
+  depends_on: [image]
+
+x-image-and-broker: &image-and-broker
+  image: { condition: service_started }
+  rabbitmq: { condition: service_healthy }
+
+x-healthcheck: &healthcheck { interval: 10s, timeout: 5s, start_period: 30s, retries: 3 }
+
 x-service: &service
+  <<: *image
   restart: unless-stopped
   read_only: true
   tmpfs: [/tmp]
@@ -68,9 +82,15 @@ x-service: &service
 x-settings-group: &settings-group ["10004"]
 
 services:
+  # Runs no container. It builds the one image of all services except the broker.
+  image:
+    image: resources-services
+    build: { context: ., target: services, args: [&profile "RESOURCES_BUILD_PROFILE=${RESOURCES_BUILD_PROFILE:-quick}"] }
+    deploy: { replicas: 0 }
+
   rabbitmq:
     image: resources-broker
-    build: { context: ., target: broker, args: [RABBITMQ_IMAGE] }
+    build: { context: ., target: broker, args: [*profile, RABBITMQ_IMAGE] }
     # The node's name, and with it the place of its data, is made from this.
     hostname: rabbitmq
     restart: unless-stopped
@@ -78,6 +98,7 @@ services:
     environment:
       RABBITMQ_DEFAULT_USER: ${RABBITMQ_USER:-guest}
       RABBITMQ_DEFAULT_PASS: ${RABBITMQ_PASSWORD:-guest}
+      RESOURCES_FLASH_STORAGE:
       # Sockets and files at once. Without it, memory is reserved for as many as the system allows,
       # which on some is a billion.
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +Q 65536
@@ -93,6 +114,7 @@ services:
       - "127.0.0.1:${RABBITMQ_MANAGEMENT_PORT:-15672}:15672"
     volumes:
       - rabbitmq:/var/lib/rabbitmq
+      - broker-memory:/run/resources/broker
       - certificates:/etc/resources/tls
       - machines:/etc/resources/hub
       - settings-machines:/etc/resources/settings/machines
@@ -115,12 +137,13 @@ services:
 
   resources-analyzer:
     <<: *service
-    image: resources-analyzer
-    build: { context: ., target: analyzer }
-    depends_on: { rabbitmq: { condition: service_healthy } }
+    entrypoint: [resources-analyzer]
+    healthcheck: { <<: *healthcheck, test: [CMD, resources-analyzer, --health-check] }
+    depends_on: *image-and-broker
     environment:
       RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@rabbitmq:5672/%2f
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
+      RESOURCES_HEALTH_FILE: /tmp/health
       RESOURCES_BATCH_INTERVAL:
       RESOURCES_HOSTS_FILE: /etc/resources/hosts.toml
       RESOURCES_SETTINGS_DIR: /etc/resources/settings
@@ -131,15 +154,19 @@ services:
       - ${RESOURCES_HOSTS_FILE:-./deploy/hosts.toml}:/etc/resources/hosts.toml:ro
       - settings-hosts:/etc/resources/settings/hosts
       - settings-levels:/etc/resources/settings/levels
+      # Only the broker can read it. This mount keeps its content while the broker restarts.
+      - broker-memory:/run/resources/broker:ro
 
   resources-observer:
     <<: *service
-    image: resources-observer
-    build: { context: ., target: observer }
-    depends_on: { rabbitmq: { condition: service_healthy } }
+    entrypoint: [resources-observer]
+    healthcheck: { <<: *healthcheck, test: [CMD, resources-observer, --health-check] }
+    depends_on: *image-and-broker
     environment:
       RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@rabbitmq:5672/%2f
       RESOURCES_RULES: /etc/resources/rules.toml
+      RESOURCES_OBSERVER_STATE: /var/lib/resources/alerts.sqlite
+      RESOURCES_HEALTH_FILE: /tmp/health
       RESOURCES_SETTINGS_DIR: /etc/resources/settings
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
       RESOURCES_METRICS_LISTEN: 0.0.0.0:9464
@@ -151,12 +178,16 @@ services:
 
   resources-web:
     <<: *service
-    image: resources-web
-    build: { context: ., target: web }
-    depends_on: { rabbitmq: { condition: service_healthy } }
+    entrypoint: [resources-web]
+    healthcheck: { <<: *healthcheck, test: [CMD, resources-web, --health-check] }
+    depends_on: *image-and-broker
     environment:
       RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@rabbitmq:5672/%2f
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
+      STATE_DIRECTORY: /var/lib/resources
+      RESOURCES_HISTORY: /var/lib/resources/history.sqlite
+      RESOURCES_USERS: /var/lib/resources/users.sqlite
+      RESOURCES_LISTEN: 0.0.0.0:8888
       # Everybody is remote to a container. Who reaches the page is decided by the address below.
       RESOURCES_ALLOW_REMOTE: "true"
       RESOURCES_PUBLISHED_ON: ${RESOURCES_WEB_BIND:-127.0.0.1}
@@ -204,9 +235,9 @@ services:
   # So it can open neither Docker's socket nor a disk.
   resources-tracker:
     <<: *service
-    image: resources-tracker
-    build: { context: ., target: tracker }
-    depends_on: { rabbitmq: { condition: service_healthy } }
+    entrypoint: [resources-tracker]
+    healthcheck: { <<: *healthcheck, test: [CMD, resources-tracker, --health-check] }
+    depends_on: *image-and-broker
     network_mode: host
     uts: host
     pid: host
@@ -215,6 +246,7 @@ services:
       RESOURCES_HOST:
       RESOURCES_LABELS:
       RESOURCES_HOST_ROOT: /host
+      RESOURCES_HEALTH_FILE: /tmp/health
       RESOURCES_INSPECTOR_DIR: /var/lib/resources-inspector/inspector
       RESOURCES_SPOOL_DIR: /var/lib/resources
       RESOURCES_COLLECTORS_INCLUDE:
@@ -244,26 +276,36 @@ services:
   # the tracker. Docker's socket is as good as root on the machine, so this service has no network.
   inspector:
     <<: *service
-    image: resources-inspector
-    build: { context: ., target: inspector }
+    entrypoint: [resources-inspector]
+    # Root owns the socket.
+    user: root
+    # It has no work to finish, and as the first process it would ignore SIGTERM.
+    stop_signal: SIGKILL
     network_mode: none
     # SELinux keeps containers from the socket.
     security_opt: ["no-new-privileges:true", "label:disable"]
     environment:
+      RESOURCES_TEXTFILE_DIR: /var/lib/resources-inspector
+      RESOURCES_INSPECTOR_STATE_DIR: /var/lib/resources-inspector
+      # The image has no smartctl, zpool or nvidia-smi.
+      RESOURCES_INSPECTOR_EXCLUDE: gpu,smart,zpool
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
     volumes:
       - ${DOCKER_SOCKET:-/var/run/docker.sock}:/run/docker.sock:ro
-      - inspector:/var/lib/resources
+      - inspector:/var/lib/resources-inspector
 
   # Checks the services in its file, and leaves the results in a volume for the tracker. It has the
   # machine's network, so `localhost` is the machine, and IPv6 works where the machine has it. Ping
   # needs the group 10003 in the machine's net.ipv4.ping_group_range.
   resources-checker:
     <<: *service
-    image: resources-checker
-    build: { context: ., target: checker }
+    entrypoint: [resources-checker]
+    # Its own user, so that the tracker cannot read the secrets of checks below /host.
+    user: "10003:10003"
     network_mode: host
     environment:
+      STATE_DIRECTORY: /var/lib/resources-checker
+      RESOURCES_CHECKS: /etc/resources/checks.toml
       RESOURCES_SETTINGS_DIR: /etc/resources/settings
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
     ulimits: { nofile: 16384 }
@@ -273,16 +315,18 @@ services:
       - settings-checks:/etc/resources/settings/checks
       - checker:/run/resources-checker
       # The last good checks, for a start while their file has a mistake.
-      - last-checks:/var/lib/resources
+      - last-checks:/var/lib/resources-checker
 
   # Runs only for `backup` and `restore`: docs/operate.md#back-up.
   hub:
-    image: resources-hub
-    build: { context: ., target: hub }
+    <<: *image
+    # Root reads the key of the certificate authority.
+    user: root
     profiles: [tools]
     security_opt: ["no-new-privileges:true"]
     environment:
       RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@rabbitmq:5672/%2f
+      RESOURCES_HUB_IN_COMPOSE: "true"
       RESOURCES_RULES_FILE: ${RESOURCES_RULES_FILE:-./deploy/rules.toml}
       RESOURCES_CHECKS_FILE: ${RESOURCES_CHECKS_FILE:-./deploy/checks.toml}
       RESOURCES_HOSTS_FILE: ${RESOURCES_HOSTS_FILE:-./deploy/hosts.toml}
@@ -340,6 +384,9 @@ services:
 volumes:
   prometheus:
   rabbitmq:
+  # Empty without RESOURCES_FLASH_STORAGE.
+  broker-memory:
+    driver_opts: { type: tmpfs, device: tmpfs, o: "size=768m,mode=0700" }
   certificates:
   machines:
   nats-logins:
