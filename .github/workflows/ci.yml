@@ -16,10 +16,15 @@ env:
   CARGO_TERM_COLOR: always
 
 jobs:
+  # Together, these jobs are `make test`.
   test:
-    name: make test
+    strategy:
+      fail-fast: false
+      matrix:
+        only: [rust, browser, dashboard, scripts]
+    name: make test ONLY=${{ matrix.only }}
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 90
     # Debian as root: `make setup` installs RabbitMQ, NATS and the browser.
     container:
       image: rust:1-trixie
@@ -29,9 +34,41 @@ jobs:
         with:
           persist-credentials: false
       - run: rustup component add clippy rustfmt
+      - if: matrix.only == 'rust' || matrix.only == 'browser'
+        uses: Swatinem/rust-cache@v2
+        with:
+          shared-key: test
+          save-if: ${{ matrix.only == 'rust' }}
+          cache-on-failure: true
+      - if: matrix.only != 'scripts'
+        uses: actions/cache@v4
+        with:
+          path: ~/.npm
+          key: npm-${{ hashFiles('static/package-lock.json') }}
       - run: .ci/run
-      - name: What fuzzes still builds
-        run: cargo check --locked --manifest-path fuzz/Cargo.toml
+        env:
+          ONLY: ${{ matrix.only }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs-${{ matrix.only }}
+          path: |
+            target/test-logs
+            static/e2e/screenshots
+
+  fuzz:
+    name: the fuzz targets build
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    container: rust:1-trixie
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: Swatinem/rust-cache@v2
+        with:
+          workspaces: fuzz
+      - run: cargo check --locked --manifest-path fuzz/Cargo.toml
 
   # A release needs these trackers, and `make test` compiles none of their code.
   systems:
@@ -41,18 +78,19 @@ jobs:
         runner: [macos-15, windows-2025]
     name: tracker on ${{ matrix.runner }}
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 20
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
       - run: rustup toolchain install stable --profile minimal --no-self-update
+      - uses: Swatinem/rust-cache@v2
       - run: cargo +stable check --locked -p resources-tracker
 
   images:
     name: docker compose up
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
         with:
@@ -71,5 +109,9 @@ jobs:
           docker compose up --detach --wait --wait-timeout 300
           docker compose exec -T rabbitmq resources host add web-01 --address 127.0.0.1 --print |
             grep -F 'amqps://tracker-web-01:' >/dev/null
+      - name: The Compose file for a release can be made
+        run: |
+          scripts/release-compose.py example.com/resources 0 "$RUNNER_TEMP/hub"
+          docker compose --project-directory "$RUNNER_TEMP/hub" config --quiet
       - if: failure()
         run: docker compose ps && docker compose logs

@@ -1,6 +1,7 @@
 name: release
 
-# Builds packages, archives and images of a tag such as v1.2.3, and attaches them to its release.
+# Builds packages, archives and images of a tag such as v1.2.3, and attaches them to its release. The
+# images for Compose also go to the repository's container registry.
 on:
   push:
     tags: ["v*"]
@@ -10,6 +11,7 @@ permissions:
 
 env:
   CARGO_TERM_COLOR: always
+  PUSHED_TARGETS: services broker nats tracker
 
 jobs:
   build:
@@ -20,7 +22,7 @@ jobs:
           - { arch: arm64, runner: ubuntu-24.04-arm }
     name: ${{ matrix.arch }}
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 90
+    timeout-minutes: 150
     steps:
       - uses: actions/checkout@v4
         with:
@@ -55,21 +57,61 @@ jobs:
           sudo --preserve-env=PREVIOUS_PACKAGES scripts/test-packages.sh rabbitmq
           sudo --preserve-env=PREVIOUS_PACKAGES DEBIAN_RELEASE=trixie scripts/test-packages.sh rabbitmq
           sudo --preserve-env=PREVIOUS_PACKAGES scripts/test-packages.sh nats
-      - name: Images
-        run: |
-          images=()
-          for target in tracker inspector checker analyzer observer web broker nats cli; do
-            image=resources-$target
-            [ $target != cli ] || image=resources
-            docker build --target $target --tag $image --tag "$image:${GITHUB_REF_NAME#v}" .
-            images+=("$image" "$image:${GITHUB_REF_NAME#v}")
-          done
-          docker save "${images[@]}" |
-            gzip >"target/packages/resources-images-${GITHUB_REF_NAME#v}-linux-${{ matrix.arch }}.tar.gz"
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.arch }}
           path: target/packages
+          if-no-files-found: error
+
+  images:
+    strategy:
+      matrix:
+        include:
+          - { arch: amd64, runner: ubuntu-24.04 }
+          - { arch: arm64, runner: ubuntu-24.04-arm }
+    name: images for ${{ matrix.arch }}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 90
+    permissions:
+      contents: read
+      packages: write
+    env:
+      ARCH: ${{ matrix.arch }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - name: Build
+        run: |
+          version=${GITHUB_REF_NAME#v} images=()
+          for target in services tracker inspector checker analyzer observer web broker nats cli; do
+            image=resources-$target
+            [ $target != cli ] || image=resources
+            docker build --target $target --tag $image --tag "$image:$version" \
+              --tag "ghcr.io/${GITHUB_REPOSITORY,,}/$target:$version" \
+              --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" .
+            images+=("$image" "$image:$version")
+          done
+          docker save "${images[@]}" | gzip >"resources-images-$version-linux-$ARCH.tar.gz"
+      - name: The release's Compose file starts without a checkout
+        run: |
+          scripts/release-compose.py "ghcr.io/${GITHUB_REPOSITORY,,}" "${GITHUB_REF_NAME#v}" "$RUNNER_TEMP/hub"
+          cd "$RUNNER_TEMP/hub"
+          docker compose up --detach --wait --wait-timeout 300
+      - name: Push under a tag for this architecture
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          for target in $PUSHED_TARGETS; do
+            image=ghcr.io/${GITHUB_REPOSITORY,,}/$target:${GITHUB_REF_NAME#v}
+            docker tag "$image" "$image-$ARCH"
+            docker push "$image-$ARCH"
+          done
+      - uses: actions/upload-artifact@v4
+        with:
+          name: images-${{ matrix.arch }}
+          path: resources-images-*.tar.gz
           if-no-files-found: error
 
   tracker:
@@ -118,15 +160,29 @@ jobs:
           if-no-files-found: error
 
   publish:
-    needs: [build, tracker]
+    needs: [build, images, tracker]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
+      packages: write
     steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
       - uses: actions/download-artifact@v4
         with:
           path: files
           merge-multiple: true
+      - name: Publish the images for both architectures under one tag
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          for target in $PUSHED_TARGETS; do
+            image=ghcr.io/${GITHUB_REPOSITORY,,}/$target:${GITHUB_REF_NAME#v}
+            docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
+          done
+          scripts/release-compose.py "ghcr.io/${GITHUB_REPOSITORY,,}" "${GITHUB_REF_NAME#v}" files
       - name: Attach all files to the release, with their checksums
         env:
           GH_TOKEN: ${{ github.token }}
