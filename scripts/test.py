@@ -64,7 +64,9 @@ class Report:
         log = LOGS / (re.sub(r"\W+", "-", name) + ".log")
         started = time.monotonic()
         with log.open("w") as file:
-            status = subprocess.call(command, cwd=directory, stdin=subprocess.DEVNULL, stdout=file, stderr=file)
+            status = subprocess.call(
+                command, cwd=directory, stdin=subprocess.DEVNULL, stdout=file, stderr=file
+            )
         return self.add(Stage(name, time.monotonic() - started, status == 0, log.read_text(errors="replace")))
 
     def add(self, stage: Stage) -> bool:

@@ -4,6 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::future::BoxFuture;
 use resources_core::contract::{FileMistake, List};
 use resources_core::editing::{self, SettingsDir};
 use resources_core::service::reload::{Format as _, Source};
@@ -57,7 +58,12 @@ impl Checker {
     ///
     /// # Errors
     /// When an attempt has panicked.
-    pub async fn run(mut self, stop: CancellationToken) -> Result<(), Failure> {
+    pub fn run(self, stop: CancellationToken) -> BoxFuture<'static, Result<(), Failure>> {
+        // Boxed, so that the service is compiled here once, and not again in each crate that awaits it.
+        Box::pin(self.run_until(stop))
+    }
+
+    async fn run_until(mut self, stop: CancellationToken) -> Result<(), Failure> {
         let running = async {
             loop {
                 if let Err(failure) = self.run_until_jump().await {

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use futures_util::future::BoxFuture;
 use resources_core::bus::{Bus, BusConfig};
 use resources_core::service::{Failure, mistakes};
 use tokio::sync::{Notify, mpsc, watch};
@@ -27,7 +28,16 @@ pub async fn run(settings: Settings, bus: Bus, stop: CancellationToken) -> Resul
 ///
 /// # Errors
 /// As [`run`].
-pub async fn run_reloading(
+pub fn run_reloading(
+    settings: ReloadingSettings,
+    bus: Bus,
+    stop: CancellationToken,
+) -> BoxFuture<'static, Result<(), Failure>> {
+    // Boxed, so that the service is compiled here once, and not again in each crate that awaits it.
+    Box::pin(observe(settings, bus, stop))
+}
+
+async fn observe(
     settings: ReloadingSettings,
     bus: Bus,
     stop: CancellationToken,

@@ -15,6 +15,7 @@ use std::sync::Arc;
 use axum::Router;
 use axum::middleware::{from_fn_with_state, map_response};
 use futures_util::FutureExt as _;
+use futures_util::future::BoxFuture;
 use resources_core::bus::Bus;
 use resources_core::service::{Failure, GRACE, now_ms, within};
 use tokio::net::{TcpListener, TcpSocket};
@@ -100,12 +101,14 @@ impl Server {
     ///
     /// # Errors
     /// When the address cannot be bound, or a file cannot be used: history, users or the certificate.
-    pub async fn bind(settings: Settings, bus: Bus) -> Result<Self, Failure> {
-        let status_file = status_page::follow(
-            settings.args.status.status_page.as_deref(),
-            &settings.args.edit.folder,
-        )?;
-        Self::bind_with(settings, bus, status_file).await
+    pub fn bind(settings: Settings, bus: Bus) -> BoxFuture<'static, Result<Self, Failure>> {
+        Box::pin(async move {
+            let status_file = status_page::follow(
+                settings.args.status.status_page.as_deref(),
+                &settings.args.edit.folder,
+            )?;
+            Self::bind_with(settings, bus, status_file).await
+        })
     }
 
     async fn bind_with(
@@ -217,7 +220,12 @@ impl Server {
     ///
     /// # Errors
     /// When a part of the service ends by itself.
-    pub async fn run(mut self, stop: CancellationToken) -> Result<(), Failure> {
+    pub fn run(self, stop: CancellationToken) -> BoxFuture<'static, Result<(), Failure>> {
+        // Boxed, so that the service is compiled here once, and not again in each crate that awaits it.
+        Box::pin(self.serve_until(stop))
+    }
+
+    async fn serve_until(mut self, stop: CancellationToken) -> Result<(), Failure> {
         loop {
             let (mut settings, bus) = (self.state.settings.clone(), self.state.bus.clone());
             settings.args.listen = self.address;

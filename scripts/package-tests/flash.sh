@@ -21,7 +21,7 @@ step 'setting up a hub with a host, an alert and a silence'
 boot hub 192.0.2.1
 boot web-01 192.0.2.2
 resolve $hub_name 192.0.2.1
-install_hub
+install_hub "$PACKAGES"
 quiet on hub resources setup --address $hub_name --admin anna --certificate proxy <<<"$password"
 make_token
 printf '[default.services]\nhold = "1s"\n' >"$machines/hub/etc/resources/rules.toml"
