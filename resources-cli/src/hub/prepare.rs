@@ -92,7 +92,8 @@ pub(crate) async fn package() -> Result<(), Failure> {
         Owned::RabbitMq(password) => {
             let contents = Contents::read().await?;
             contents.make_login(&password).await?;
-            prepare_queues(VIRTUAL_HOST, flash::is_on().then_some(flash::QUEUE_BYTES)).await?;
+            let max_bytes = flash::is_on().then_some(flash::QUEUE_BYTES);
+            prepare_queues(VIRTUAL_HOST, max_bytes).await?;
             agree(certificates, &bus_in(BROKER_URL)?).await?;
             if Record::read(certificates)?.relay {
                 rabbitmq::shut_out_guest(&contents).await?;

@@ -29,7 +29,8 @@ Certificate";
 
 const FLASH_STORAGE: &str =
     "On an SD card, the broker should keep its messages in memory. A power cut then loses about
-the last minute of samples. Is this hub on an SD card or similar flash storage?";
+the last minute of samples. A change restarts the broker, and deletes the messages that wait there.
+Is this hub on an SD card or similar flash storage?";
 
 pub(super) struct Questions<'a> {
     args: &'a SetupArgs,

@@ -150,9 +150,6 @@ pub(crate) async fn maintain(config: &BusConfig) {
         let max_bytes = has_flash_storage().unwrap_or(false).then_some(flash::QUEUE_BYTES);
         while let Err(failure) = prepare_queues("/", max_bytes).await {
             tracing::warn!("the broker's queues are not prepared: {failure}");
-            if max_bytes.is_none() {
-                break;
-            }
             sleep(RESTART).await;
         }
         if has_default_password() {

@@ -29,8 +29,9 @@ const RABBITMQ_DATA: &str = "/var/lib/rabbitmq/mnesia";
 const RABBITMQ_MESSAGES: [(&str, &str); 2] =
     [("quorum", "RABBITMQ_QUORUM_DIR"), ("stream", "RABBITMQ_STREAM_DIR")];
 
-/// The size limit of each queue and stream.
-pub(super) const QUEUE_BYTES: u64 = 64 << 20;
+/// The size limit of each queue and stream. RabbitMQ deletes whole segments of 64 MiB, so a limit of
+/// one segment would empty the stream of analyses whenever a segment is full.
+pub(super) const QUEUE_BYTES: u64 = 96 << 20;
 
 /// Whether the package on this machine has the setting.
 pub(crate) fn is_on() -> bool {

@@ -21,9 +21,6 @@ use crate::bus::topology::{
 const NO_ROOM: [u32; 3] = [10002, 10005, 10047];
 const SUBJECTS_TAKEN: u32 = 10065;
 
-/// Its code for `max_bytes` above the account's limit for one stream.
-const ABOVE_ACCOUNT_LIMIT: u32 = 10122;
-
 /// Its codes for more replicas than there are nodes with room, and for replicas without a cluster.
 const TOO_FEW_NODES: [u32; 2] = [10005, 10074];
 
@@ -71,8 +68,7 @@ async fn declare_one(
         }
         if of_url.is_some() || !connection.is_in_cluster() {
             let mut created = create(connection, stream, &wanted).await;
-            if matches!(&created, Err(ApiError::Failed(_, it)) if it.code == ABOVE_ACCOUNT_LIMIT) {
-                fit_to_account(connection, &mut wanted).await?;
+            if created.is_err() && fit_to_account(connection, &mut wanted).await {
                 created = create(connection, stream, &wanted).await;
             }
             // Another service may just have created it. The server then counts its room twice.
@@ -101,17 +97,16 @@ async fn declare_one(
     Ok(())
 }
 
-/// Lowers the size in a stream's `config` to the account's `disk_max_stream_bytes`, if it has one.
-pub(super) async fn fit_to_account(
-    connection: &Connection,
-    config: &mut Value,
-) -> Result<(), ApiError> {
-    let account: Value = api::call(connection, "INFO", &Value::Null).await?;
-    let limit = account["limits"]["storage_max_stream_bytes"].as_i64().filter(|bytes| *bytes > 0);
-    if let Some((limit, wanted)) = limit.zip(config["max_bytes"].as_i64()) {
-        config["max_bytes"] = limit.min(wanted).into();
+/// Lowers the size in a stream's `config` to the account's `disk_max_stream_bytes`, if it has one and
+/// this login may ask for it. Returns whether the size changed.
+pub(super) async fn fit_to_account(connection: &Connection, config: &mut Value) -> bool {
+    let account: Value = api::call(connection, "INFO", &Value::Null).await.unwrap_or_default();
+    let limit = account["limits"]["storage_max_stream_bytes"].as_i64().unwrap_or_default();
+    let is_lower = limit > 0 && Some(limit) < config["max_bytes"].as_i64();
+    if is_lower {
+        config["max_bytes"] = limit.into();
     }
-    Ok(())
+    is_lower
 }
 
 /// What to do about the stream `name`, which has fewer replicas than `wanted`.

@@ -88,8 +88,7 @@ impl Inspector {
         };
         let mut wanted = declare::config(stream, names);
         if found.config["max_bytes"] != wanted["max_bytes"] {
-            // Without the permission to ask, the difference is reported.
-            declare::fit_to_account(&self.connection, &mut wanted).await.ok();
+            declare::fit_to_account(&self.connection, &mut wanted).await;
         }
         let replicas = found.config["num_replicas"].as_u64().filter(|n| *n < self.replicas.into());
         let difference = declare::fault(&wanted, &found.config)

@@ -62,7 +62,7 @@ async fn streams_are_created_within_the_limit_of_their_account() {
          no_auth_user: a",
     );
     let bus = bus(&server);
-    publish(&bus, "web.measure", "1").await;
+    in_time("a confirm", publish(&bus, "web.measure", "1")).await;
     assert_eq!(bodies(&mut subscribed(&bus, Source::Measures).await, 1).await, ["1"]);
     bus.close().await;
 }

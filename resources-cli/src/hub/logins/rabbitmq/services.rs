@@ -100,11 +100,18 @@ pub(crate) async fn prepare_queues(
     };
     let code = format!(
         "V = <<\"{virtual_host}\">>, P = <<\"resources-flash-storage\">>, \
-         [ra:trigger_election(S) || Q <- rabbit_amqqueue:list(V), \
+         [catch ra:trigger_election(S) || Q <- rabbit_amqqueue:list(V), \
          amqqueue:get_type(Q) == rabbit_quorum_queue, {{Name, _}} = S <- [amqqueue:get_pid(Q)], \
          ra_leaderboard:lookup_leader(Name) == undefined], {policy}, ok."
     );
-    run(&["eval", &code]).await.map(drop)
+    match run(&["eval", &code]).await {
+        // A hub without the limit normally has nothing to do here.
+        Err(failure) if max_bytes.is_none() => {
+            tracing::warn!("the broker's queues were not checked: {failure}");
+            Ok(())
+        }
+        done => done.map(drop),
+    }
 }
 
 /// Definitions for RabbitMQ's start, which make `user` its administrator.
