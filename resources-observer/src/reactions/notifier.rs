@@ -44,8 +44,7 @@ pub(super) struct Notifier {
     /// One for each receiver, in the order of the configuration.
     receivers: Vec<ReceiverState>,
     own: OwnAlerts,
-    /// The ids of active alerts to publish again: the dashboard may not have read them before the
-    /// broker lost its stream.
+    /// The ids of active alerts to publish again.
     to_republish: Vec<Box<str>>,
     /// Since when the broker has a problem, and which.
     broker_problem: Option<(u64, Box<str>)>,
@@ -203,9 +202,7 @@ impl Notifier {
     /// Receives one message of the stream of alerts.
     pub(super) fn receive(&mut self, delivery: &Delivery, now_ms: u64) {
         if is_new_stream(self.position, delivery.offset) {
-            let raised = self.router.all_raised().into_iter();
-            self.to_republish = raised.map(|message| message.alert.id).collect();
-            self.has_changes = true;
+            self.republish();
         }
         self.position = delivery.position().or(self.position);
         let (topic, body) = (&*delivery.topic, &*delivery.body);
@@ -218,6 +215,9 @@ impl Notifier {
             match kind {
                 Ok(Kind::Alert) => AlertMessage::decode(topic, body).map(|alert| {
                     self.lag.observe(metrics::seconds_between(alert.timestamp_ms, now_ms));
+                    if alert.state == AlertState::Cleared {
+                        self.remember_end(&alert);
+                    }
                     self.router.alert(alert, Some(span.trace()), now_ms, &mut routed);
                 }),
                 Ok(Kind::Acknowledgement) => Acknowledgement::decode(topic, body)

@@ -22,10 +22,16 @@ const ID_PREFIX: &str = "reactions-";
 /// Most messages that wait for the broker. The oldest is dropped; people were notified of it.
 const MAX_UNPUBLISHED: usize = 256;
 
+/// Most ends of alerts that are published again after the broker lost its stream. The oldest is dropped.
+const MAX_RECENT_ENDS: usize = 64;
+
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(in crate::reactions) struct OwnAlerts {
     raised: Vec<AlertMessage>,
     unpublished: VecDeque<AlertMessage>,
+    /// The last ends in the stream, of any alert.
+    #[serde(default, skip_serializing_if = "VecDeque::is_empty")]
+    recent_ends: VecDeque<AlertMessage>,
     #[serde(skip)]
     pub(in crate::reactions) has_changes: bool,
 }
@@ -195,6 +201,27 @@ impl Notifier {
     pub(in crate::reactions) fn unpublished(&self) -> Option<&AlertMessage> {
         let again = || self.to_republish.iter().find_map(|id| self.router.raised(id));
         self.own.unpublished.front().or_else(again)
+    }
+
+    pub(super) fn remember_end(&mut self, end: &AlertMessage) {
+        let ends = &mut self.own.recent_ends;
+        if !ends.iter().any(|known| known.id == end.id) {
+            ends.truncate(MAX_RECENT_ENDS - 1);
+            ends.push_front(end.clone());
+            self.own.has_changes = true;
+        }
+    }
+
+    /// Has the active alerts and the last ends published again: the dashboard may not have read them
+    /// before the broker lost its stream.
+    pub(super) fn republish(&mut self) {
+        let raised = self.router.all_raised().into_iter();
+        self.to_republish = raised.map(|message| message.alert.id).collect();
+        let room = MAX_UNPUBLISHED.saturating_sub(self.own.unpublished.len());
+        for end in self.own.recent_ends.iter().take(room) {
+            self.own.unpublished.push_front(end.clone());
+        }
+        (self.own.has_changes, self.has_changes) = (true, true);
     }
 
     /// The broker has confirmed `alert`.

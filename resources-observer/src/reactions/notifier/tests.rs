@@ -171,6 +171,7 @@ async fn forty_thousand_silent_hosts_that_return_make_a_few_small_notifications(
             let alert = Alert { id, state, timestamp_ms: at_ms, host, ..alert.clone() };
             delivery.topic = format!("{}.alert", alert.host).into();
             delivery.body = serde_json::to_vec(&alert).unwrap().into();
+            delivery.offset = delivery.offset.map(|offset| offset + 1);
             notifier.receive(&delivery, at_ms);
             if number.is_multiple_of(256) {
                 notifier.tick(at_ms);
@@ -310,14 +311,16 @@ fn people_are_notified_of_the_hubs_disk_before_the_broker_blocks_and_of_damage()
 }
 
 #[tokio::test]
-async fn active_alerts_are_published_again_when_the_broker_has_lost_their_stream() {
+async fn alerts_are_published_again_when_the_broker_has_lost_their_stream() {
     let deliveries = stream(2).await;
     let mut notifier = Notifier::open(config(RULES), &Location::Memory, 0).unwrap();
     deliveries[..3].iter().for_each(|delivery| notifier.receive(delivery, 100));
     assert_eq!(notifier.unpublished(), None);
     notifier.receive(&deliveries[0], 100);
-    let again = notifier.unpublished().unwrap().clone();
-    assert_eq!((&*again.id, again.state), ("episode-1", AlertState::Raised));
-    notifier.published(&again);
+    for expected in [("episode-0", AlertState::Cleared), ("episode-1", AlertState::Raised)] {
+        let again = notifier.unpublished().unwrap().clone();
+        assert_eq!((&*again.id, again.state), expected);
+        notifier.published(&again);
+    }
     assert_eq!(notifier.unpublished(), None);
 }
