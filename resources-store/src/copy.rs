@@ -21,14 +21,11 @@ pub fn is_database(path: &Path) -> bool {
     File::open(path).and_then(|mut file| file.read_exact(&mut head)).is_ok() && head == MAGIC
 }
 
-/// Opens the database of a running service to read it, after asking that service to commit.
+/// Opens the database of a running service, to read it.
 ///
 /// # Errors
 /// When SQLite refuses.
 pub fn open_beside(path: &Path) -> rusqlite::Result<Connection> {
-    if let Err(error) = request_commit(path) {
-        tracing::warn!("{} may lack the last {COMMIT_INTERVAL:?}: {error}", path.display());
-    }
     // A connection that only reads could not use the log that a killed service left.
     let connection = Connection::open_with_flags(path, OpenFlags::SQLITE_OPEN_READ_WRITE)?;
     connection.set_db_config(DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, true)?;
@@ -36,7 +33,8 @@ pub fn open_beside(path: &Path) -> rusqlite::Result<Connection> {
     Ok(connection)
 }
 
-/// Writes the database at `path`, as it is at this moment, to the new file `copy`.
+/// Writes the database at `path`, as it is at this moment, to the new file `copy`. Its service is
+/// asked to commit first.
 ///
 /// It reads in one transaction, so it ends however much is written meanwhile. SQLite's own backup would
 /// start again at each write.
@@ -45,6 +43,12 @@ pub fn open_beside(path: &Path) -> rusqlite::Result<Connection> {
 /// When the database is damaged, or the copy cannot be written.
 pub fn copy_database(path: &Path, copy: &Path) -> rusqlite::Result<()> {
     let copy = copy.to_str().ok_or_else(|| rusqlite::Error::InvalidPath(copy.to_owned()))?;
+    if let Err(error) = request_commit(path) {
+        tracing::warn!(
+            "the copy of {} may lack the last {COMMIT_INTERVAL:?}: {error}",
+            path.display()
+        );
+    }
     open_beside(path)?.execute("VACUUM INTO ?1", [copy]).map(drop)
 }
 
