@@ -48,6 +48,9 @@ class TestProgram:
     path: str
     is_unit: bool
 
+    def kind_of(self, test: str) -> str:
+        return "unit" if self.is_unit and NEEDS_BROKER not in test else "integration"
+
 
 @dataclass
 class Report:
@@ -110,6 +113,7 @@ class Suite:
     test_filter: str
     report: Report = field(default_factory=Report)
     programs: list[TestProgram] = field(default_factory=list)
+    has_tests: bool = False
 
     def wants(self, *parts: str) -> bool:
         return self.only is None or self.only in parts
@@ -128,6 +132,8 @@ class Suite:
                 os.environ["RESOURCES_BIN"] = str(TARGET / "debug/resources")
                 files = self.test_filter.split()
                 self.report.run("browser tests", "node", "e2e/run.mjs", *files, directory=DASHBOARD)
+        if self.test_filter and self.programs and self.wants("rust", *CRATES) and not self.has_tests:
+            self.report.add(Stage("filter", 0, False, f"no test has {self.test_filter!r} in its name"))
         return self.report.finish()
 
     def check_rust(self) -> None:
@@ -137,7 +143,7 @@ class Suite:
             self.compile()
         if self.goal == "lint" or not self.programs:
             return
-        jobs = self.tests("unit tests", True, f"--skip={NEEDS_BROKER}", self.test_filter)
+        jobs = self.tests("unit")
         if self.goal == "test" and self.wants("rust") and not self.test_filter:
             command = ["cargo", "test", "--workspace", "--locked", "--doc"]
             jobs.append(partial(self.report.run, "Rust: documentation tests", *command))
@@ -163,21 +169,25 @@ class Suite:
         passed = cargo.returncode == 0 and not diagnostics
         self.report.add(Stage(name, time.monotonic() - started, passed, "".join(dict.fromkeys(diagnostics))))
 
-    def tests(self, title: str, is_unit: bool, *arguments: str) -> list[Callable[[], bool]]:
-        """A job for each program that has such tests. By their names, the longest come first."""
+    def tests(self, kind: str) -> list[Callable[[], bool]]:
+        """A job for each program that has tests of this kind. By their names, the longest come first."""
         jobs: list[Callable[[], bool]] = []
         for program in sorted(self.programs, key=lambda program: program.name):
-            command = [program.path, f"--test-threads={THREADS_PER_PROGRAM}", *arguments]
-            is_wanted = program.is_unit == is_unit and self.wants("rust", program.crate.name)
-            if is_wanted and subprocess.check_output([*command, "--list", "--format=terse"]):
-                name = f"{title}: {program.name}"
-                jobs.append(partial(self.report.run, name, *command, directory=program.crate))
+            if not self.wants("rust", program.crate.name):
+                continue
+            listed = subprocess.check_output([program.path, "--list", self.test_filter], text=True)
+            names = [
+                name for name in re.findall(r"(?m)^(.+): test$", listed) if program.kind_of(name) == kind
+            ]
+            if names:
+                self.has_tests = True
+                command = [program.path, f"--test-threads={THREADS_PER_PROGRAM}", "--exact", *names]
+                title = f"{kind} tests: {program.name}"
+                jobs.append(partial(self.report.run, title, *command, directory=program.crate))
         return jobs
 
     def test_integration(self) -> None:
-        jobs = self.tests("integration tests", False, self.test_filter)
-        if not self.test_filter or NEEDS_BROKER in self.test_filter:
-            jobs += self.tests("broker tests", True, self.test_filter or NEEDS_BROKER)
+        jobs = self.tests("integration")
         if self.test_filter:
             # Most selections need no broker, and the others start their own.
             return in_parallel(jobs, PROGRAMS_AT_A_TIME)

@@ -21,8 +21,8 @@ const FILES_AT_A_TIME = Number(process.env.E2E_FILES_AT_A_TIME ?? 4);
 
 const TIMEOUT_MS = 1_800_000;
 
-/** These take longest, so they start first. */
-const LONGEST = ['pipeline', 'broker', 'connection', 'proxies'];
+/** These take longest, so they start early. */
+const LONGEST = ['pipeline', 'broker'];
 
 const SUFFIX = '.test.mjs';
 
@@ -43,19 +43,23 @@ if (unknown.length > 0) {
   console.error(`No test file is called ${unknown.join(', ')}. There are ${all.join(', ')}.`);
   process.exit(2);
 }
-const names = [...new Set([...LONGEST, ...all])].filter(
-  (name) => wanted.length === 0 || wanted.includes(name),
-);
+const fileOf = (name) => fileURLToPath(new URL(name + SUFFIX, import.meta.url));
+const chosen = wanted.length === 0 ? all : all.filter((name) => wanted.includes(name));
 
-const files = names.map((name) => fileURLToPath(new URL(name + SUFFIX, import.meta.url)));
+// Broker and fleet are costly, so they run only for files that use them.
+const using = (sign) => chosen.filter((name) => sign.test(readFileSync(fileOf(name), 'utf8')));
+const withBroker = using(/brokerUrl\(|observer\.mjs/);
+const withFleet = using(/fleetAddress\(/);
+const unfinishedWithFleet = new Set(withFleet.map(fileOf));
 
-/** Broker and fleet are costly, so they start only for files that use them. */
-const isUsed = (sign) => files.some((file) => sign.test(readFileSync(file, 'utf8')));
+const files = [...new Set([...withFleet, ...LONGEST, ...chosen])]
+  .filter((name) => chosen.includes(name))
+  .map(fileOf);
 
 const [browser, broker, fleet] = await Promise.all([
   startBrowserServer(),
-  isUsed(/brokerUrl\(|observer\.mjs/) ? Broker.start({ virtualHosts: names }) : undefined,
-  isUsed(/fleetAddress\(/) ? startAll({ hosts: SIMULATED, args: FLEET_ARGS }) : undefined,
+  withBroker.length > 0 ? Broker.start({ virtualHosts: withBroker }) : undefined,
+  withFleet.length > 0 ? startAll({ hosts: SIMULATED, args: FLEET_ARGS }) : undefined,
 ]);
 share({ browser: browser.wsEndpoint(), broker: broker?.origin, fleet: fleet?.url });
 
@@ -72,6 +76,9 @@ run({
 })
   .on('test:fail', () => {
     process.exitCode = 1;
+  })
+  .on('test:complete', ({ name }) => {
+    if (unfinishedWithFleet.delete(name) && unfinishedWithFleet.size === 0) void fleet.stop();
   })
   .on('test:pass', ({ name, skip }) => {
     if (skip) console.log(`NOT TESTED: ${name}: ${skip}`);

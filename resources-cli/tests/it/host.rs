@@ -353,6 +353,12 @@ async fn a_machine_is_added_renamed_and_removed() {
     add_rename_and_remove(&hub).await;
     a_cluster_publishes_only_its_own_nodes(&hub).await;
     record::the_broker_is_made_to_agree(&hub).await;
+}
+
+// On a second broker, as one sequence of all these `rabbitmqctl` runs would outlast all other tests.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_machine_is_added_for_the_dashboard_and_only_at_a_broker_that_it_can_use() {
+    let hub = Hub::with_rabbitmq().await;
     serving::a_machine_is_added_and_removed_while_an_offer_waits(&hub).await;
 
     let certificates = hub.path("tls");

@@ -64,8 +64,7 @@ impl VirtualHost {
     }
 
     fn set_rights(&self, user: &str, [configure, write, read]: [&str; 3]) {
-        let arguments = [user, &self.0, configure, write, read].map(binary).join(", ");
-        shared_node().evaluate(&format!("ok = {LOGINS}:set_permissions({arguments}, {ACTOR})"));
+        self.ctl(&["set_permissions", user, configure, write, read]);
     }
 
     /// Runs `rabbitmqctl` for this virtual host, and returns what it prints.
@@ -73,6 +72,14 @@ impl VirtualHost {
     /// # Panics
     /// When the command fails.
     pub fn ctl(&self, arguments: &[&str]) -> String {
+        // Starting `rabbitmqctl` takes over a second of CPU, so frequent commands call the node directly.
+        if let [command @ ("set_permissions" | "set_topic_permissions"), user, rest @ ..] =
+            arguments
+        {
+            let words = [*user, &self.0].into_iter().chain(rest.iter().copied());
+            let words = words.map(binary).collect::<Vec<_>>().join(", ");
+            return shared_node().evaluate(&format!("ok = {LOGINS}:{command}({words}, {ACTOR})"));
+        }
         shared_node().ctl(&[&["-p", &self.0], arguments].concat())
     }
 }

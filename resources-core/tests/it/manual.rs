@@ -55,7 +55,9 @@ fn links(page: &str) -> Vec<&str> {
 
 /// The paths in `text` that lead into the manual, from the root.
 fn mentions(text: &str) -> Vec<&str> {
-    let words = text.split(|c: char| !c.is_alphanumeric() && !"/.-_#".contains(c));
+    let lines = text.lines().filter(|line| line.contains("docs/"));
+    let words =
+        lines.flat_map(|line| line.split(|c: char| !c.is_alphanumeric() && !"/.-_#".contains(c)));
     let paths = words.map(|word| word.trim_start_matches(['.', '/']).trim_end_matches('.'));
     paths.filter(|path| path.starts_with("docs/")).collect()
 }

@@ -139,7 +139,8 @@ proptest! {
         let (mut outbox, mut now_ms, mut next) = (Outbox::default(), 0, 0);
         let (mut formed_ms, mut notified) = (Vec::new(), 0);
         let finish = [(60_000, 0, 0, true); 300];
-        for (wait_ms, count, window_ms, settles) in steps.into_iter().chain(finish) {
+        let planned = steps.len();
+        for (at, (wait_ms, count, window_ms, settles)) in steps.into_iter().chain(finish).enumerate() {
             now_ms += wait_ms;
             for _ in 0..count {
                 outbox.add(entry(next, None, window_ms), now_ms, &limits);
@@ -162,7 +163,10 @@ proptest! {
             }
             prop_assert_eq!(any, due.is_some_and(|due| due <= now_ms));
             prop_assert!(outbox.under_way().len() <= parallel);
-            outbox = serde_json::from_slice(&serde_json::to_vec(&outbox).unwrap()).unwrap();
+            // Storing takes most of the time, and the last steps are all alike.
+            if at < planned + 3 {
+                outbox = serde_json::from_slice(&serde_json::to_vec(&outbox).unwrap()).unwrap();
+            }
             if settles && let Some(first) = outbox.under_way().first() {
                 let id = first.notification.id.clone();
                 prop_assert!(outbox.settle(&id).is_some());

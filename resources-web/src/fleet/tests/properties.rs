@@ -9,6 +9,9 @@ use crate::client::View;
 use crate::protocol::{CLOSEST_MS, Field, POINTS_KEPT, Snapshot};
 
 proptest! {
+    // Each case has up to 7,200 samples, and only two parameters.
+    #![proptest_config(ProptestConfig::with_cases(48))]
+
     /// At any interval and in any order, the small chart of a host covers two minutes without a
     /// gap and ends with the newest sample.
     #[test]
@@ -38,7 +41,9 @@ proptest! {
             prop_assert!(pair[1] - pair[0] <= CLOSEST_MS, "{:?}", pair);
         }
     }
+}
 
+proptest! {
     /// Three runs of one host, one after the other, as a tracker makes them that restarts.
     #[test]
     fn any_order_of_any_subset_gives_the_newest_state_and_sorted_unique_points(
