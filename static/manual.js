@@ -23,6 +23,7 @@ const FIRST = [
   'sign-in',
   'install',
   'operate',
+  'flash-storage',
 ];
 
 /** @returns {string[]} such as `alerts` and `reference/routes` */

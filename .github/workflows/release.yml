@@ -1,7 +1,8 @@
 name: release
 
 # Builds packages, archives and images of a tag such as v1.2.3, and attaches them to its release. The
-# images for Compose also go to the repository's container registry.
+# images for Compose also go to the repository's container registry. After the first release, check
+# in the settings of those packages that they are public.
 on:
   push:
     tags: ["v*"]
