@@ -88,7 +88,7 @@ class Report:
         skipped = [found for stage in self.stages for form in SKIPPED for found in form.findall(stage.output)]
         print(f"\nskipped tests: {len(skipped)}")
         for test, reason in skipped:
-            print(f"  {test}\n      {reason or 'no reason given'}")
+            print(f"  {test}\n      {reason or 'an example that is marked as ignored'}")
         return passed
 
 

@@ -14,6 +14,9 @@ pub(super) const LONGEST_MS: u64 = 10_000;
 const SLOW: Duration = Duration::from_millis(500);
 const PROMPT: Duration = Duration::from_millis(200);
 
+/// Above this delay the backlog would grow too much while the periods are tried one by one.
+const OVERLOADED: Duration = Duration::from_secs(2);
+
 /// The most that counts as round trip: a tracker may start while the broker is slow.
 const LONGEST_ROUND_TRIP: Duration = Duration::from_millis(500);
 
@@ -54,7 +57,7 @@ impl Congestion {
     pub(super) fn period_ms(&mut self, delay: Option<Duration>, now_ms: u64) -> u64 {
         self.round_trip = self.round_trip.min(delay.unwrap_or(Duration::MAX));
         match delay.map(|delay| delay - self.round_trip) {
-            Some(queued) if queued > SLOW => self.note_slow(now_ms),
+            Some(queued) if queued > SLOW => self.note_slow(queued, now_ms),
             Some(queued) if queued < PROMPT => self.note_prompt(now_ms),
             _ => self.slow_since_ms = None,
         }
@@ -63,11 +66,12 @@ impl Congestion {
         PERIODS_MS[self.level]
     }
 
-    fn note_slow(&mut self, now_ms: u64) {
+    fn note_slow(&mut self, queued: Duration, now_ms: u64) {
         if now_ms - *self.slow_since_ms.get_or_insert(now_ms) < SLOW_FOR_MS {
             return;
         }
-        self.level = (self.level + 1).min(PERIODS_MS.len() - 1);
+        let highest = PERIODS_MS.len() - 1;
+        self.level = if queued > OVERLOADED { highest } else { highest.min(self.level + 1) };
         (self.slow_since_ms, self.step_down_ms) = (Some(now_ms), None);
         if let Some(down_ms) = self.stepped_down_ms.take() {
             let was_too_early = now_ms - down_ms < 3 * LONGEST_WAIT_MS;

@@ -131,6 +131,7 @@ fn auto_batches_only_while_the_broker_is_slow_and_keeps_each_promise() {
     assert_eq!([periods[60], periods[80], periods[230], periods[760]], [1, 10, 10, 1]);
     periods.dedup();
     assert_eq!(periods, [1, 2, 5, 10, 5, 2, 1]);
+    assert_eq!(automatic_periods(|_| 5_000)[2..4], [1, 10], "an overload skips the steps");
 }
 
 #[test]
