@@ -1,8 +1,8 @@
 //! How long a service may put off a commit, and how another process asks for one.
 //!
 //! The request travels through the database's lock file, which also reaches a service in another
-//! container and needs no room on a full disk: the requester gives the file a length, and the service
-//! empties it after the commit.
+//! container and needs no room on a full disk: only the file's length changes. The lock file of a
+//! service that puts off no commit stays empty.
 
 use std::fs::{File, TryLockError};
 use std::io;
@@ -19,14 +19,18 @@ use crate::database::lock_path;
 /// commits would only wear out the disk.
 pub const COMMIT_INTERVAL: Duration = Duration::from_secs(30);
 
-/// How long a requester waits. A service that cannot write, or an older version, never responds.
+/// The lengths of the lock file of a service that takes requests.
+const IDLE: u64 = 1;
+const REQUESTED: u64 = 2;
+
+/// How long a requester waits. A service that cannot write never responds.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The requester polls, because a service that exits releases its lock without an event.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Asks the service that has this database open to commit, and waits until it has. Returns at once
-/// when no service has it open.
+/// when no service has it open, or the service puts off no commit.
 ///
 /// # Errors
 /// When the lock file cannot be written, or the service does not commit within 10 s.
@@ -35,12 +39,12 @@ pub(crate) fn request_commit(database: &Path) -> io::Result<()> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
         opened => opened?,
     };
-    if !is_held(&lock)? {
+    if lock.metadata()?.len() == 0 || !is_held(&lock)? {
         return Ok(());
     }
-    lock.set_len(1)?;
+    lock.set_len(REQUESTED)?;
     let deadline = Instant::now() + REQUEST_TIMEOUT;
-    while lock.metadata()?.len() > 0 && is_held(&lock)? {
+    while lock.metadata()?.len() == REQUESTED && is_held(&lock)? {
         if Instant::now() >= deadline {
             let reason = format!("its service did not commit within {REQUEST_TIMEOUT:?}");
             return Err(io::Error::new(io::ErrorKind::TimedOut, reason));
@@ -82,8 +86,6 @@ impl CommitRequests {
     #[must_use]
     pub fn watch(database: Option<&Path>) -> Self {
         let changed = Arc::new(Notify::new());
-        // A request may have come before the watch.
-        changed.notify_one();
         let watched = database.map(lock_path).and_then(|lock| {
             let changed = Arc::clone(&changed);
             let watch = FileWatch::new(&[&lock], move || changed.notify_one());
@@ -95,7 +97,10 @@ impl CommitRequests {
             });
             Some((lock, watch.ok()?))
         });
-        Self { watched, changed }
+        let requests = Self { watched, changed };
+        // Nothing is uncommitted yet.
+        requests.confirm();
+        requests
     }
 
     /// Resolves when a commit is requested. Safe to drop and call again.
@@ -103,7 +108,7 @@ impl CommitRequests {
         loop {
             self.changed.notified().await;
             if let Some((lock, _)) = &self.watched
-                && lock.metadata().is_ok_and(|file| file.len() > 0)
+                && lock.metadata().is_ok_and(|file| file.len() == REQUESTED)
             {
                 return;
             }
@@ -113,7 +118,7 @@ impl CommitRequests {
     /// Tells the requester that the commit is done.
     pub fn confirm(&self) {
         if let Some((lock, _)) = &self.watched
-            && let Err(error) = open(lock).and_then(|file| file.set_len(0))
+            && let Err(error) = open(lock).and_then(|file| file.set_len(IDLE))
         {
             tracing::debug!(%error, "cannot confirm a requested commit");
         }
@@ -128,11 +133,13 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_request_waits_for_a_running_service_only() {
+    async fn a_request_waits_only_for_a_running_service_that_puts_off_commits() {
         let directory = tempfile::tempdir().unwrap();
         let database = directory.path().join("state.sqlite");
         request_commit(&database).unwrap();
-        drop(FileLock::take(&lock_path(&database)).unwrap());
+        let lock = FileLock::take(&lock_path(&database)).unwrap();
+        request_commit(&database).unwrap();
+        drop((CommitRequests::watch(Some(&database)), lock));
         request_commit(&database).unwrap();
 
         let _lock = FileLock::take(&lock_path(&database)).unwrap();

@@ -72,8 +72,7 @@ mod tests {
     fn a_copy_has_whole_transactions_of_a_busy_database() {
         let folder = tempfile::tempdir().unwrap();
         let [path, copy] = ["busy", "copy"].map(|name| folder.path().join(name));
-        // Without the lock, as nothing here responds to a commit request.
-        let (_, writer) = Database::open(&Location::File(path.clone()), &FORMAT).unwrap();
+        let (_database, writer) = Database::open(&Location::File(path.clone()), &FORMAT).unwrap();
         let write = move || {
             writer
                 .execute_batch("BEGIN; INSERT INTO a VALUES (1); INSERT INTO c VALUES (1); COMMIT")
