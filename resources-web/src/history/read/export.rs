@@ -12,9 +12,6 @@ use crate::history::rollup::{Bucket, Rollup};
 use crate::history::tier::Tier;
 use crate::history::values::View;
 
-/// Most series that one read looks at: many may be empty.
-const MAX_SERIES: usize = 256;
-
 /// A read takes the rows of this many pages, a few MB. Each read decodes all fresh samples of its host,
 /// so one read for each series would cost the square of their number.
 const PAGES_PER_READ: usize = 32;
@@ -80,7 +77,7 @@ pub(crate) struct Exporter {
 struct Cursor {
     host_id: i64,
     host: Box<str>,
-    /// Its next series; at most [`MAX_SERIES`].
+    /// Its next series; at most as many as a page has rows, since many may be empty.
     series: VecDeque<PendingSeries>,
     /// The last resource, when all are exported.
     last_resource_id: i64,
@@ -132,7 +129,7 @@ impl Exporter {
             .front()
             .is_none_or(|series| series.buckets.len() == 0 && series.unread_ms.is_some())
         {
-            cursor.read(view, &self.wanted, most.saturating_mul(PAGES_PER_READ))?;
+            cursor.read(view, &self.wanted, most)?;
         }
         let mut room = most;
         while let Some(series) = cursor.series.front_mut() {
@@ -146,15 +143,20 @@ impl Exporter {
             }
             cursor.series.pop_front();
         }
-        cursor.find_series(view, &self.wanted)?;
+        cursor.find_series(view, &self.wanted, most)?;
         self.cursor.take_if(|cursor| cursor.series.is_empty());
         Ok(())
     }
 }
 
 impl Cursor {
-    fn find_series(&mut self, view: View<'_>, wanted: &Wanted) -> rusqlite::Result<()> {
-        while self.series.len() < MAX_SERIES
+    fn find_series(
+        &mut self,
+        view: View<'_>,
+        wanted: &Wanted,
+        most: usize,
+    ) -> rusqlite::Result<()> {
+        while self.series.len() < most
             && let Some((id, name)) = self.following_resource(view, wanted)?
         {
             let unit = describe(view.connection, (self.host_id, id), &name)?.unit;
@@ -186,9 +188,10 @@ impl Cursor {
         Ok(None)
     }
 
-    /// Reads up to `most` rows: several whole series, or a part of a long one.
-    fn read(&mut self, view: View<'_>, wanted: &Wanted, most: usize) -> rusqlite::Result<()> {
-        self.find_series(view, wanted)?;
+    /// Reads the rows of the next pages: several whole series, or a part of a long one.
+    fn read(&mut self, view: View<'_>, wanted: &Wanted, page_rows: usize) -> rusqlite::Result<()> {
+        self.find_series(view, wanted, page_rows)?;
+        let most = page_rows.saturating_mul(PAGES_PER_READ);
         let from_ms = self.series.front().and_then(|first| first.unread_ms);
         let Some((values, from_ms)) = view.of(&self.host)?.zip(from_ms) else {
             self.series.clear();

@@ -270,8 +270,8 @@ fn the_figures_of_a_database_of_version_6_get_their_units() {
 
 #[test]
 fn an_export_has_each_value_once_although_samples_are_packed_meanwhile() {
-    // A read holds a part of a series, a few series, or more than it may look at.
-    for (page_rows, items) in [(1, 2), (5, 4), (1_000, 100)] {
+    // A read holds a part of a series, a few series, or all of them.
+    for (page_rows, items) in [(1, 2), (5, 4), (1_000, 4)] {
         let (folder, at_ms) = (Folder::new(), this_hour_ms() - HOUR_MS);
         let mut recorder = folder.recorder();
         let times_ms: Vec<u64> = (0..40).map(|second| at_ms + second * 1_000).collect();
