@@ -41,6 +41,9 @@ const MAX_AHEAD_MS: u64 = 24 * 3_600 * 1_000;
 /// Bytes in memory after which a batch is full.
 const MAX_BYTES: usize = 32 << 20;
 
+/// Bytes from which a batch gains little by growing, while a longer write would hold up the stream.
+const LARGE_BYTES: usize = 4 << 20;
+
 /// About what a series takes in memory.
 const SERIES_BYTES: usize = 150;
 
@@ -215,6 +218,10 @@ impl Recorder {
     /// Whether the batch has a host, series or unit that readers cannot find before its commit.
     pub(super) fn changes_catalog(&self) -> bool {
         self.hosts.in_batch().any(|host| host.id.is_none() || host.series.changes_catalog())
+    }
+
+    pub(super) const fn has_large_batch(&self) -> bool {
+        self.batch.bytes >= LARGE_BYTES
     }
 
     /// Whether the batch has to be committed before the next message.

@@ -191,6 +191,7 @@ impl Writer {
     fn can_put_off_commit(&mut self) -> bool {
         !self.recorder.is_in_memory()
             && self.started_at.elapsed() >= STARTUP
+            && !self.recorder.has_large_batch()
             && !self.recorder.changes_catalog()
             && self.recorder.is_swept(now_ms())
     }
