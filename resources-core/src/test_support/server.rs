@@ -5,13 +5,13 @@ use std::process::{Child, Command, Stdio};
 
 /// Starts the server in a process group of its own, and ends it when standard input closes, so that
 /// no server outlives the test that started it. Arguments: the data folder, then the server's command.
+/// The group's id is written before the server starts, so it is there once the server responds.
 const GUARD: &str = r#"
 trap '' INT TERM HUP
 folder=$1; shift
-setsid "$@" >>"$folder/out" 2>&1 </dev/null &
-echo $! >"$folder/group"
+setsid sh -c 'echo $$ >"$0/group"; exec "$@"' "$folder" "$@" >>"$folder/out" 2>&1 </dev/null &
 cat >/dev/null
-kill -KILL "-$(cat "$folder/group")"
+kill -KILL "-$!"
 rm -rf "$folder"
 "#;
 
