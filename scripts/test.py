@@ -181,7 +181,13 @@ class Suite:
             ]
             if names:
                 self.has_tests = True
-                command = [program.path, f"--test-threads={THREADS_PER_PROGRAM}", "--exact", *names]
+                # As `cargo test` sets them.
+                command = [
+                    "env",
+                    f"CARGO_PKG_NAME={program.crate.name}",
+                    f"CARGO_MANIFEST_DIR={program.crate}",
+                ]
+                command += [program.path, f"--test-threads={THREADS_PER_PROGRAM}", "--exact", *names]
                 title = f"{kind} tests: {program.name}"
                 jobs.append(partial(self.report.run, title, *command, directory=program.crate))
         return jobs
