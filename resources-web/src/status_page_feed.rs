@@ -15,7 +15,7 @@ use tokio_util::sync::CancellationToken;
 use crate::defaults::{OUTAGES_OF_REPORT, STATUS_DISTANCE, STATUS_EVERY, STATUS_PLANNED_MS};
 use crate::error::ApiError;
 use crate::history::alerts::Maintenance;
-use crate::protocol::Period;
+use crate::protocol::{Period, PeriodUptime};
 use crate::security::SeldomLog;
 use crate::state::AppState;
 use crate::status_page::{Followed, News, Observed, Rendered, Shown, StatusFile, Window};
@@ -85,9 +85,10 @@ impl Feed {
             }
             let has_changed = shown.as_ref() != Some(&present);
             if has_changed || began >= due {
-                self.render(present.clone()).await;
-                shown = Some(present);
-                due = if has_changed { began } else { began + STATUS_EVERY };
+                let rendered = self.render(present.file).await;
+                let is_settled = !has_changed && shown.as_ref() == Some(&rendered);
+                due = if is_settled { began + STATUS_EVERY } else { began };
+                shown = Some(rendered);
             }
             sleep((began.elapsed() * PAUSE_FACTOR).clamp(STATUS_DISTANCE, STATUS_EVERY / 2)).await;
             let next_look = if had_event { began } else { due };
@@ -126,36 +127,38 @@ impl Feed {
         Present { news, observed: file.shown().map(observe).collect(), file }
     }
 
-    async fn render(&mut self, Present { file, news, mut observed }: Present) {
-        let now_ms = now_ms();
+    /// Reads the states after history, which can take seconds: older states would contradict the incidents.
+    async fn render(&mut self, file: Arc<StatusFile>) -> Present {
+        let mut uptime = BTreeMap::new();
         if self.state.history.reader().is_some() {
-            let read = timeout(READ_LIMIT, self.add_uptime(&file, &mut observed, now_ms)).await;
-            if let Err(error) =
-                read.unwrap_or_else(|_| Err(ApiError::unavailable("history is too slow")))
-            {
-                self.failures
-                    .warn("the status page lacks uptime and new incidents", error.sentence());
-            }
-            for (shown, observed) in file.shown().zip(&mut observed) {
-                observed.outages = self.outages.get(&subject(shown)).cloned().unwrap_or_default();
+            let read = timeout(READ_LIMIT, self.read_uptime(&file)).await;
+            match read.unwrap_or_else(|_| Err(ApiError::unavailable("history is too slow"))) {
+                Ok(read) => uptime = read,
+                Err(error) => self
+                    .failures
+                    .warn("the status page lacks uptime and new incidents", error.sentence()),
             }
         }
-        match spawn_blocking(move || Rendered::new(&file, &observed, news, now_ms)).await {
+        let present = self.present(file).await;
+        let Present { file, news, mut observed } = present.clone();
+        for (subject, observed) in file.shown().map(subject).zip(&mut observed) {
+            observed.periods = uptime.get(&subject).cloned().unwrap_or_default();
+            observed.outages = self.outages.get(&subject).cloned().unwrap_or_default();
+        }
+        match spawn_blocking(move || Rendered::new(&file, &observed, news, now_ms())).await {
             Ok(rendered) => self.state.status_page.set(Some(rendered)),
             Err(error) => self.failures.warn("cannot render the status page", &error.to_string()),
         }
+        present
     }
 
-    /// A check or host that nobody knows stays without uptime.
-    async fn add_uptime(
+    /// Returns the uptime of each known check and host, and keeps their outages.
+    async fn read_uptime(
         &mut self,
         file: &StatusFile,
-        observed: &mut [Observed],
-        now_ms: u64,
-    ) -> Result<(), ApiError> {
-        let subjects: Vec<Subject> = file.shown().map(subject).collect();
-        let distinct = BTreeSet::from_iter(subjects.clone()).into_iter().collect();
-        let mut pages = Pages::new(&self.state, distinct, Period::Year, now_ms).await?;
+    ) -> Result<BTreeMap<Subject, Vec<PeriodUptime>>, ApiError> {
+        let distinct = BTreeSet::from_iter(file.shown().map(subject)).into_iter().collect();
+        let mut pages = Pages::new(&self.state, distinct, Period::Year, now_ms()).await?;
         let numbers = |timeline: &Timeline| {
             let outages = timeline.outages(Period::Year).into_iter().take(OUTAGES_OF_REPORT);
             let mut outages: Vec<_> = outages.map(|one| (one.from_ms, one.until_ms)).collect();
@@ -165,18 +168,15 @@ impl Feed {
             }
             (Period::ALL.map(|period| timeline.uptime(period)), outages)
         };
-        let mut found = BTreeMap::new();
+        let (mut uptime, mut all_outages) = (BTreeMap::new(), BTreeMap::new());
         while let Some(page) = pages.next(numbers).await? {
-            found.extend(page);
-        }
-        for (subject, observed) in subjects.iter().zip(observed) {
-            if let Some((periods, _)) = found.get(subject) {
-                observed.periods = periods.to_vec();
+            for (subject, (periods, outages)) in page {
+                uptime.insert(subject.clone(), periods.to_vec());
+                all_outages.insert(subject, outages);
             }
         }
-        self.outages =
-            found.into_iter().map(|(subject, (_, outages))| (subject, outages)).collect();
-        Ok(())
+        self.outages = all_outages;
+        Ok(uptime)
     }
 
     /// Names each check or host once for as long as it is not known.

@@ -89,17 +89,19 @@ async fn an_outage_is_an_incident_from_its_start_to_its_end() {
 
     let failed_ms = now_ms() - 60_000;
     publish(&dashboard, &sample("place", 1, &check("shop", "failed", failed_ms))).await;
-    let page =
-        until(dashboard.address, "it is down", |page| page["incidents"][0].is_object()).await;
+    // After a start, history and the live view each read the stream, and either may be ahead.
+    let is_down = |page: &Value| page["state"] == "down" && page["incidents"][0].is_object();
+    let page = until(dashboard.address, "it is down", is_down).await;
     let incident = &page["incidents"][0];
-    assert_eq!((&page["state"], &incident["about"]), (&json!("down"), &json!(["Shop"])));
+    assert_eq!(incident["about"], json!(["Shop"]));
     assert!(incident["until_ms"].is_null(), "{page}");
     assert!(dashboard.get("/status/").await.text().contains("Shop is down"));
 
     publish(&dashboard, &sample("place", 2, &check("shop", "ok", now_ms()))).await;
-    let has_ended = |page: &Value| page["incidents"][0]["until_ms"].is_u64();
+    let has_ended =
+        |page: &Value| page["state"] == "up" && page["incidents"][0]["until_ms"].is_u64();
     let page = until(dashboard.address, "it has ended", has_ended).await;
-    assert_eq!((&page["state"], &page["incidents"][0]["id"]), (&json!("up"), &incident["id"]));
+    assert_eq!(page["incidents"][0]["id"], incident["id"]);
     let day = &page["entries"][0]["uptime"][0]["total"];
     assert!(day["percent"].as_f64().unwrap() < 100.0 && day["unknown_ms"] != 0, "{day}");
     let feed = dashboard.get("/status/feed.atom").await;

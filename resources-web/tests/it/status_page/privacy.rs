@@ -61,8 +61,11 @@ async fn fill(dashboard: &Dashboard, login: &[(&str, &str)]) {
         let answer = dashboard.send("POST", "/api/v1/silences", login, &silence.to_string()).await;
         assert_eq!(answer.status, 201, "{}", answer.text());
     }
-    let is_whole =
-        |page: &Value| page["incidents"][0].is_object() && page["maintenance"][1].is_object();
+    let is_whole = |page: &Value| {
+        page["state"] == "down"
+            && page["incidents"][0].is_object()
+            && page["maintenance"][1].is_object()
+    };
     let page = until(dashboard.address, "the page has all of it", is_whole).await;
     let states: Vec<&Value> = (0..3).map(|index| &page["entries"][index]["state"]).collect();
     assert_eq!(states, ["down", "maintenance", "unknown"]);
