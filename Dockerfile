@@ -29,7 +29,7 @@ COPY --from=page /resources/static/dist static/dist
 # counts as changed; what is not stays built.
 RUN --mount=type=cache,id=resources-registry,target=/usr/local/cargo/registry \
     --mount=type=cache,id=resources-target,target=/resources/target,sharing=locked \
-    find resources-* static/dist -type f -exec touch {} + \
+    find resources-* crates static/dist -type f -exec touch {} + \
     && if [ "$RESOURCES_BUILD_PROFILE" = release ]; then scripts/build.sh; \
         else cargo build --locked --bins --profile "$RESOURCES_BUILD_PROFILE"; fi \
     && mkdir /programs \

@@ -21,7 +21,7 @@ ROOT = Path(__file__).resolve().parent.parent
 DASHBOARD = ROOT / "static"
 TARGET = ROOT / os.environ.get("CARGO_TARGET_DIR", "target")
 LOGS = TARGET / "test-logs"
-CRATES = sorted(manifest.parent.name for manifest in ROOT.glob("resources-*/Cargo.toml"))
+CRATES = sorted(crate.name for parent in (ROOT, ROOT / "crates") for crate in parent.glob("resources-*"))
 
 # In the name of each unit test that needs a broker.
 NEEDS_BROKER = "real_broker"

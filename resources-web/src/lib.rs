@@ -26,7 +26,7 @@ mod checks;
 // The unit tests read messages as all tests do. As a dependency the reader would bring its own copy
 // of this crate's types.
 #[cfg(test)]
-#[path = "../../resources-testkit/src/client.rs"]
+#[path = "../../crates/resources-testkit/src/client.rs"]
 pub mod client;
 mod command_line;
 mod config;

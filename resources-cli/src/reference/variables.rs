@@ -80,11 +80,8 @@ fn defaults(readers: &[(&str, Flag)]) -> String {
 /// The variables that the sources of the programs name, and that the page lacks.
 pub(super) fn undescribed(commands: &[Named]) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
-    for package in
-        ["core", "store", "tracker", "inspector", "checker", "analyzer", "observer", "web", "cli"]
-    {
-        let sources = format!("{}/../resources-{package}/src", env!("CARGO_MANIFEST_DIR"));
-        collect_names(Path::new(&sources), &mut names);
+    for sources in resources_testkit::source_directories() {
+        collect_names(&sources, &mut names);
     }
     assert!(names.contains("NO_COLOR"), "the search finds nothing");
     let of_flags = of_flags(commands);

@@ -122,14 +122,13 @@ impl Crate {
 
 #[test]
 fn no_crate_has_a_circle_of_imports() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace");
-    for name in ["core", "store", "tracker", "analyzer", "observer", "web", "cli"] {
+    for sources in resources_testkit::source_directories() {
         let mut files = Crate::default();
-        files.read(&root.join(format!("resources-{name}/src")), &[]);
+        files.read(&sources, &[]);
         let modules = files.in_circles();
         assert!(
             modules.is_empty(),
-            "in resources-{name}, {modules:?} import each other; move what they share to a file of its own"
+            "in {sources:?}, {modules:?} import each other; move what they share to a file of its own"
         );
     }
 }

@@ -102,7 +102,7 @@ struct Printed<T> {
 impl Browser {
     /// `None` when its packages are not installed.
     pub(super) fn find() -> Option<Self> {
-        let static_folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../static");
+        let static_folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../static");
         static_folder.join("node_modules").is_dir().then_some(Self { static_folder })
     }
 

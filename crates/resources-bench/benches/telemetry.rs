@@ -58,7 +58,7 @@ async fn delivery(bus: &Bus) -> Delivery {
     let mut subscription = bus.subscribe(Source::Measures, NonZeroU16::MIN);
     let message = Message {
         topic: Topic::new("web-1.measure").expect("a key"),
-        body: include_bytes!("../../resources-core/tests/golden/measure_full.json")[..].into(),
+        body: include_bytes!("../../../resources-core/tests/golden/measure_full.json")[..].into(),
         timestamp_ms: 1,
         trace: TraceParent::begin(),
     };

@@ -12,7 +12,7 @@ use resources_core::contract::{ReceivedMeasure, RoutingKey};
 const ROUNDS: u32 = 15;
 const MESSAGES: u32 = 10_000;
 
-const FULL: &[u8] = include_bytes!("../../resources-core/tests/golden/measure_full.json");
+const FULL: &[u8] = include_bytes!("../../../resources-core/tests/golden/measure_full.json");
 
 fn main() {
     let plain = ThresholdRules::default();

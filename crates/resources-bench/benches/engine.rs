@@ -7,8 +7,8 @@ use criterion::{BenchmarkId, Criterion, Throughput, criterion_group, criterion_m
 use resources_core::contract::{Analysis, Column, Item, ItemState, List};
 use resources_observer::alerts::{Engine, Rules};
 
-const FULL: &[u8] = include_bytes!("../../resources-core/tests/golden/analysis_full.json");
-const ALL_RULES: &str = include_str!("../../resources-observer/tests/all-rules.toml");
+const FULL: &[u8] = include_bytes!("../../../resources-core/tests/golden/analysis_full.json");
+const ALL_RULES: &str = include_str!("../../../resources-observer/tests/all-rules.toml");
 const KEY: &str = "web-1.eu.example.com.analysis";
 
 /// For the case with lists.

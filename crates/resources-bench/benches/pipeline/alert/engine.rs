@@ -17,7 +17,7 @@ use crate::statistics::number;
 /// Analyses per second on one core.
 const TARGET: f64 = 1_000_000.0;
 
-const ALL_RULES: &str = include_str!("../../../../resources-observer/tests/all-rules.toml");
+const ALL_RULES: &str = include_str!("../../../../../resources-observer/tests/all-rules.toml");
 
 /// Takes decoded analyses of a large fleet. The best of several rounds, as other work on the machine
 /// only adds time.

@@ -14,7 +14,7 @@ pub const REWRITE: &str = "REWRITE_GENERATED";
 pub const NOTICE: &str = "Generated from the code by `make reference`; do not edit.";
 
 fn in_repository(path: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(path)
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(path)
 }
 
 /// Makes sure that the file at `path`, from the root of the repository, holds `text`.

@@ -62,7 +62,7 @@ impl Report {
     pub(crate) fn write(&self, names: &[String], machine: &str, when: &str) -> anyhow::Result<()> {
         let package = std::env::var("CARGO_MANIFEST_DIR")
             .unwrap_or_else(|_| env!("CARGO_MANIFEST_DIR").to_owned());
-        let path = PathBuf::from(package).join("../docs/benchmarks.md");
+        let path = PathBuf::from(package).join("../../docs/benchmarks.md");
         let before = std::fs::read_to_string(&path).unwrap_or_default();
         let mut text = TEMPLATE.replace("{machine}", machine);
         for name in names {
