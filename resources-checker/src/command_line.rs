@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 
 use clap::Parser;
-use resources_core::editing::SettingsDir;
-use resources_core::service::reload::Source;
-use resources_core::service::{self, LogArgs};
+use resources_service::LogArgs;
+use resources_service::editing::SettingsDir;
+use resources_service::reload::Source;
 
 /// The file of checks unless another one is named.
 pub const DEFAULT_FILE: &str = "/etc/resources/checks.toml";
@@ -14,7 +14,7 @@ pub const DEFAULT_FILE: &str = "/etc/resources/checks.toml";
 /// tracker of this machine. It has no link to a broker: its targets come only from files on this
 /// machine.
 #[derive(Debug, Parser)]
-#[command(version, after_help = service::EXIT_CODES)]
+#[command(version, after_help = resources_service::EXIT_CODES)]
 #[doc(hidden)]
 pub struct CommandLine {
     /// The file of checks, which is read again when it changes. The default one may be absent.
@@ -26,7 +26,7 @@ pub struct CommandLine {
         long,
         value_name = "FOLDER",
         env = "RESOURCES_CHECKER_DIR",
-        default_value = resources_core::checks::DEFAULT_FOLDER
+        default_value = resources_model::checks::DEFAULT_FOLDER
     )]
     pub output_dir: PathBuf,
 

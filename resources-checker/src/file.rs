@@ -14,10 +14,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use resources_core::contract::List;
-use resources_core::service::Failure;
-use resources_core::service::reload::Format;
-use resources_core::service::settings_file::{self, Mistake};
+use resources_model::contract::List;
+use resources_service::Failure;
+use resources_service::reload::Format;
+use resources_service::settings_file::{self, Mistake};
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 

@@ -4,9 +4,9 @@ use std::fs::{self, TryLockError};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use resources_core::checks::FILE;
-use resources_core::contract::List;
-use resources_core::service::{Failure, FileLock};
+use resources_model::checks::FILE;
+use resources_model::contract::List;
+use resources_service::{Failure, FileLock};
 
 use crate::list;
 

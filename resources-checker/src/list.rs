@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use resources_core::checks::{self, Number};
-use resources_core::contract::{Item, ItemState, List};
+use resources_model::checks::{self, Number};
+use resources_model::contract::{Item, ItemState, List};
 
 use crate::check::Check;
 use crate::outcome::{Outcome, Status};
@@ -154,7 +154,7 @@ mod tests {
         }
         let json = encode(list).unwrap();
         assert!(
-            json.len() < resources_core::contract::MAX_BODY_BYTES - 16 * 1024,
+            json.len() < resources_model::contract::MAX_BODY_BYTES - 16 * 1024,
             "{}",
             json.len()
         );

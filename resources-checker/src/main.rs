@@ -3,10 +3,10 @@
 use std::process::ExitCode;
 
 use resources_checker::{Checker, CommandLine};
-use resources_core::service::{self, Failure};
+use resources_service::Failure;
 
 fn main() -> ExitCode {
-    service::report("resources-checker", start(&service::parse()))
+    resources_service::report("resources-checker", start(&resources_service::parse()))
 }
 
 fn start(args: &CommandLine) -> Result<(), Failure> {
@@ -16,7 +16,7 @@ fn start(args: &CommandLine) -> Result<(), Failure> {
         .build()
         .map_err(Failure::failed)?;
     let outcome = runtime.block_on(async {
-        let stop = service::stop_on_signal().map_err(Failure::failed)?;
+        let stop = resources_service::stop_on_signal().map_err(Failure::failed)?;
         Checker::open(Some(args.source()), &args.page, &args.output_dir)?.run(stop).await
     });
     // Not waited for: the lookup of a name cannot be cancelled.

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use resources_core::checks::REFUSED;
+use resources_model::checks::REFUSED;
 
 /// The result of one attempt.
 #[derive(Debug, Clone, PartialEq)]
@@ -79,7 +79,7 @@ impl Certificate {
 }
 
 impl Outcome {
-    /// Whether the target answered, as [`Reach`](resources_core::checks::Reach) reads it from the list;
+    /// Whether the target answered, as [`Reach`](resources_model::checks::Reach) reads it from the list;
     /// `None` if the check cannot be made.
     pub(crate) fn reaches(&self) -> Option<bool> {
         let Phases { connect, answer, .. } = self.phases;

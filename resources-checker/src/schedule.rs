@@ -8,8 +8,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use resources_core::bus::fingerprint;
-use resources_core::checks::host_of_target;
+use resources_model::checks::host_of_target;
+use resources_model::fingerprint;
 
 use crate::check::Check;
 use crate::outcome::{Outcome, Status};

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::BoxFuture;
-use resources_core::contract::{FileMistake, List};
-use resources_core::editing::{self, SettingsDir};
-use resources_core::service::reload::{Format as _, Source};
-use resources_core::service::{Failure, mistakes, now_ms};
+use resources_model::contract::{FileMistake, List};
+use resources_service::editing::{self, SettingsDir};
+use resources_service::reload::{Format as _, Source};
+use resources_service::{Failure, mistakes, now_ms};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};

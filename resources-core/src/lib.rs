@@ -5,7 +5,7 @@
 //! - [`calendar`]: when a local time of day recurs. No I/O.
 //! - [`glob`]: patterns of names. No I/O.
 //! - [`alerts`]: finds out which alerts are active, by the messages of their stream. No I/O.
-//! - [`bus`]: carries messages, over RabbitMQ or inside one process.
+//! - [`bus`]: carries messages, over RabbitMQ, over NATS or inside one process.
 //! - [`service`]: runs a service: settings, logs, health, the stop signal, exit codes.
 //! - [`telemetry`]: metrics and spans of a service.
 //! - [`text`]: texts as people type and save them. No I/O.
@@ -13,32 +13,16 @@
 //!
 //! No service depends on another one; they have only these types in common.
 
-pub mod alerts;
 pub mod bus;
-pub mod calendar;
-pub mod checks;
-mod clock;
-pub mod contract;
-/// Shared by the programs of Resources; may change at any time.
-#[doc(hidden)]
-pub mod editing;
-pub mod glob;
-mod journal;
-/// Shared by the programs of Resources; may change at any time.
-#[doc(hidden)]
-pub mod limit;
-pub mod metric;
-mod secrets;
 pub mod service;
 pub mod telemetry;
 #[cfg(feature = "test-support")]
 pub mod test_support;
-pub mod text;
-mod text_file;
+
+pub use resources_model::{alerts, calendar, checks, contract, glob, metric, text, usual};
 /// Shared by the programs of Resources; may change at any time.
 #[doc(hidden)]
-pub mod trust;
-pub mod usual;
+pub use {resources_model::limit, resources_service::editing, resources_service::trust};
 
 /// For fuzzing only; may change at any time.
 #[doc(hidden)]
@@ -46,7 +30,7 @@ pub mod fuzz {
     /// `text` without the secrets that the setting `value` seems to have.
     #[must_use]
     pub fn hide_secrets(value: &str, text: &str) -> String {
-        crate::secrets::Secrets::likely([value]).hide(text)
+        resources_service::secrets::Secrets::likely([value]).hide(text)
     }
 
     /// Reads `bytes` as what a relay or a proxy sends, and as their settings.

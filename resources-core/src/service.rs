@@ -1,77 +1,15 @@
 //! What every service needs around its work: settings, logs, health, the stop signal, exit codes.
 
-mod exit;
-mod file_lock;
-mod file_watch;
 mod health;
-mod hidden;
-mod logs;
-mod mistakes;
-mod parts;
 mod rejections;
-pub mod reload;
 mod run;
-pub mod settings_file;
-mod stop;
-mod unit;
-mod variables;
 
-use std::path::PathBuf;
-
-use clap::builder::{PathBufValueParser, TypedValueParser};
-
-use crate::text::Word;
-
-pub use crate::clock::now_ms;
-pub use crate::text::parse_duration;
-pub use exit::{Failure, parse, report};
-pub use file_lock::FileLock;
-pub use file_watch::{FileChanges, FileWatch};
 pub use health::{HealthArgs, check_health, read_mistakes};
-pub use hidden::Hidden;
-pub use logs::{LogArgs, LogFormat};
-pub(crate) use mistakes::Listed;
-pub use mistakes::mistakes;
-pub use parts::{PartHealth, problems};
 pub use rejections::RejectionLog;
-pub use run::{EXIT_CODES, ServiceArgs};
-pub use settings_file::read_text;
-pub use stop::{stop_on_signal, survive_hangup_signal, within};
-pub use unit::{Unit, fuzz_unit_syntax};
-pub use variables::with_clean_variables;
-
-/// How long a service may take to finish its work once it is asked to stop: less than the 10 s
-/// after which container engines kill it.
-pub const GRACE: std::time::Duration = std::time::Duration::from_secs(8);
-
-/// The parser of a setting that names a file to write. It refuses words such as `off` and `none`,
-/// which would become the name of a file.
-#[must_use]
-pub fn file_parser() -> impl TypedValueParser<Value = PathBuf> {
-    PathBufValueParser::new().try_map(|path: PathBuf| match path.to_str().and_then(Word::of) {
-        None => Ok(path),
-        Some(_) => {
-            let name = path.display();
-            Err(format!(
-                "this names a file: leave it out, or write ./{name} for a file of that name"
-            ))
-        }
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_word_is_no_file() {
-        let argument = clap::Arg::new("file").value_parser(file_parser());
-        let command = clap::Command::new("tool").arg(argument);
-        let parsed = |text: &str| command.clone().try_get_matches_from(["tool", text]);
-        for text in ["off", "None", "memory"] {
-            let error = parsed(text).unwrap_err().to_string();
-            assert!(error.contains(&format!("write ./{text}")), "{error}");
-        }
-        assert!(parsed("./off").is_ok() && parsed("state.sqlite").is_ok());
-    }
-}
+pub use resources_service::{
+    EXIT_CODES, Failure, FileChanges, FileLock, FileWatch, GRACE, Hidden, LogArgs, LogFormat,
+    PartHealth, Unit, file_parser, fuzz_unit_syntax, mistakes, now_ms, parse, parse_duration,
+    problems, read_text, reload, report, settings_file, stop_on_signal, survive_hangup_signal,
+    with_clean_variables, within,
+};
+pub use run::ServiceArgs;

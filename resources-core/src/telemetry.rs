@@ -15,6 +15,7 @@ mod step_error;
 
 use std::time::Duration;
 
+use resources_service::Failure;
 use tokio_util::task::AbortOnDropHandle;
 
 use export::Exporter;
@@ -80,6 +81,15 @@ impl Telemetry {
         let flushed = tokio::task::spawn_blocking(|| export::flush(LAST_EXPORT_LIMIT));
         if tokio::time::timeout(LAST_EXPORT_LIMIT, flushed).await.is_err() {
             tracing::warn!("the last spans were not sent within {LAST_EXPORT_LIMIT:?}");
+        }
+    }
+}
+
+impl From<TelemetryError> for Failure {
+    fn from(error: TelemetryError) -> Self {
+        match error {
+            TelemetryError::Settings(reason) => Self::Settings(reason),
+            TelemetryError::Listen(reason) => Self::Failed(reason),
         }
     }
 }

@@ -7,7 +7,6 @@ mod nats;
 mod ports;
 mod proxy;
 mod rabbitmq;
-mod samples;
 mod server;
 mod virtual_host;
 
@@ -21,14 +20,12 @@ pub use nats::Nats;
 pub use ports::free_port;
 pub use proxy::{Mode, Proxy};
 pub use rabbitmq::{RabbitMq, ServerTls};
-pub use samples::full_measure;
+pub use resources_model::test_support::full_measure;
+pub use resources_service::test_support::{eventually, in_time, skip};
 pub use virtual_host::{SHARED_BROKER_FOLDER, VirtualHost};
 
 use crate::bus::{BrokerUrl, Bus, BusConfig, BusFiles, Delivery, Names, Subscription, TlsFiles};
 use crate::contract::Report;
-
-/// Longest wait for a condition: far above the usual time, as test machines are slow.
-const EVENTUALLY: Duration = Duration::from_secs(120);
 
 /// URL of a broker that tests share: the one in `RESOURCES_TEST_BROKER_URL`, or a node started for
 /// them. Each test uses an exchange of its own, see [`unique_exchange`].
@@ -74,25 +71,6 @@ pub fn open_bus(url: &str, exchange: &str) -> Bus {
     Bus::open(bus_config(url, exchange))
 }
 
-/// Reports that the current test cannot run here. `make test` lists it with the `reason`.
-pub fn skip(reason: &str) {
-    let line = format!("NOT TESTED: {}: {reason}\n", std::thread::current().name().unwrap_or("?"));
-    // The test harness hides what `eprintln!` of a passed test prints.
-    std::io::Write::write_all(&mut std::io::stderr(), line.as_bytes()).expect("an open stderr");
-}
-
-/// Waits until `condition` holds, and panics naming `what` when it does not within two minutes.
-pub async fn eventually<F>(what: &str, mut condition: impl FnMut() -> F)
-where
-    F: Future<Output = bool>,
-{
-    let begun = Instant::now();
-    while !condition().await {
-        assert!(begun.elapsed() < EVENTUALLY, "not within {EVENTUALLY:?}: {what}");
-        tokio::time::sleep(Duration::from_millis(10)).await;
-    }
-}
-
 /// The next message of the stream of alerts that is not a report of the observer.
 pub async fn past_reports(alerts: &mut Subscription) -> Option<Delivery> {
     loop {
@@ -101,13 +79,5 @@ pub async fn past_reports(alerts: &mut Subscription) -> Option<Delivery> {
             return Some(delivery);
         }
         alerts.acknowledge_through(delivery.receipt).await;
-    }
-}
-
-/// Waits for `work` to end, and panics naming `what` when it does not within two minutes.
-pub async fn in_time<T>(what: &str, work: impl Future<Output = T>) -> T {
-    match tokio::time::timeout(EVENTUALLY, work).await {
-        Ok(done) => done,
-        Err(_) => panic!("not within {EVENTUALLY:?}: {what}"),
     }
 }

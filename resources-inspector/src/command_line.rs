@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Parser;
-use resources_core::service::{self, Failure, LogArgs};
+use resources_service::{Failure, LogArgs};
 
 use crate::job::Job;
 use crate::jobs::smart::SmartDevices;
@@ -11,7 +11,7 @@ use crate::jobs::smart::SmartDevices;
 /// Reads what needs root, and writes it into the tracker's folder: containers of Docker and Podman,
 /// SMART, ZFS pools and NVIDIA cards. It uses no network, and takes no input from the tracker.
 #[derive(Debug, Parser)]
-#[command(version, after_help = service::EXIT_CODES)]
+#[command(version, after_help = resources_service::EXIT_CODES)]
 #[doc(hidden)]
 pub struct CommandLine {
     /// Print each list once, as a line of JSON, and exit. Writes no file.

@@ -8,8 +8,8 @@ use std::io::{self, Write as _};
 use std::os::fd::OwnedFd;
 use std::path::{Path, PathBuf};
 
-use resources_core::contract::List;
-use resources_core::service::Failure;
+use resources_model::contract::List;
+use resources_service::Failure;
 use rustix::fs::{self, AtFlags, Mode, OFlags, Timespec, Timestamps};
 use rustix::io::Errno;
 

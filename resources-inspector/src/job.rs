@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use resources_core::contract::{Column, Item, List};
+use resources_model::contract::{Column, Item, List};
 
 use crate::machine::Machine;
 

@@ -14,8 +14,8 @@ mod supervisor;
 
 use std::io::Write as _;
 
-use resources_core::service::Failure;
-use resources_core::text::escape_direction_marks;
+use resources_model::text::escape_direction_marks;
+use resources_service::Failure;
 
 use self::folder::Folder;
 use self::job::Job;
@@ -26,7 +26,7 @@ pub use self::command_line::CommandLine;
 /// For fuzzing only; may change at any time.
 #[doc(hidden)]
 pub mod fuzz {
-    use resources_core::contract::{Item, List};
+    use resources_model::contract::{Item, List};
 
     /// Reads any bytes as an event of an engine, and as its answer about a container.
     #[must_use]

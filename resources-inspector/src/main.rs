@@ -2,9 +2,7 @@
 
 use std::process::ExitCode;
 
-use resources_core::service;
-
 fn main() -> ExitCode {
-    let args: resources_inspector::CommandLine = service::parse();
-    service::report("resources-inspector", resources_inspector::start(&args))
+    let args: resources_inspector::CommandLine = resources_service::parse();
+    resources_service::report("resources-inspector", resources_inspector::start(&args))
 }

@@ -6,8 +6,8 @@
 use std::sync::mpsc::{self, SyncSender};
 use std::time::{Duration, Instant};
 
-use resources_core::contract::List;
-use resources_core::service::Failure;
+use resources_model::contract::List;
+use resources_service::Failure;
 
 use crate::folder::Folder;
 use crate::job::{self, HEARTBEAT, Job};
@@ -136,7 +136,7 @@ impl Output {
 
 #[cfg(test)]
 mod tests {
-    use resources_core::contract::Item;
+    use resources_model::contract::Item;
 
     use super::*;
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use resources_core::text::{parse_duration, parse_switch};
+use resources_model::text::{parse_duration, parse_switch};
 use serde_json::{Map, Value};
 
 /// A key whose value cannot be read stays, and is listed with the unknown ones. Nested keys are written

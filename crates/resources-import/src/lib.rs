@@ -19,7 +19,7 @@ use std::fs::File;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
-use resources_core::service::{Failure, read_text};
+use resources_service::{Failure, read_text};
 
 pub use self::report::Converted;
 

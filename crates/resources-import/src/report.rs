@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use resources_checker::ChecksFile;
-use resources_core::contract::List;
-use resources_core::service::reload::Format as _;
-use resources_core::text::plain_line;
+use resources_model::contract::List;
+use resources_model::text::plain_line;
+use resources_service::reload::Format as _;
 
 use crate::draft::Draft;
 use crate::value::Purpose;

@@ -108,7 +108,7 @@ proptest! {
 
     #[test]
     fn any_text_stays_inside_its_value_or_comment(text in r#"[a'"\\\n\r\x00\x1b\x7f\u{202e}\u{2028}#\[\]=😀]{1,12}"#) {
-        use resources_core::service::reload::Format as _;
+        use resources_service::reload::Format as _;
         let endpoint = serde_json::json!({"name": text, "url": "http://localhost", "body": text, &text: "x"});
         let toml = gatus::convert(serde_json::json!({"endpoints": [endpoint]})).finish().unwrap().toml;
         prop_assert!(!toml.contains(|it: char| it.is_control() && it != '\n'));

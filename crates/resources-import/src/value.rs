@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use resources_core::text::is_direction_mark;
+use resources_model::text::is_direction_mark;
 
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Value {

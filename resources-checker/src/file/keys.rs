@@ -4,9 +4,9 @@ use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use resources_core::service::settings_file::Mistake;
-use resources_core::service::{Hidden, parse_duration};
-use resources_core::text;
+use resources_model::text;
+use resources_service::settings_file::Mistake;
+use resources_service::{Hidden, parse_duration};
 use serde::Deserialize as _;
 use serde_json::json;
 use toml::Spanned;

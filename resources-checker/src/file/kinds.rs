@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use hickory_proto::op::ResponseCode;
 use hickory_proto::rr::{Name, RecordType};
-use resources_core::service::read_text;
-use resources_core::service::settings_file::Mistake;
-use resources_core::text::{Word, parse_size};
+use resources_model::text::{Word, parse_size};
+use resources_service::read_text;
+use resources_service::settings_file::Mistake;
 use rustls::pki_types::ServerName;
 
 use super::keys::{Keys, Value};

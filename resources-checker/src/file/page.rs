@@ -1,6 +1,6 @@
 //! The checks that are made on the page. They stand beside the operator's, and change none of those.
 
-use resources_core::editing::{Editable, Part, Refusal, overlay};
+use resources_service::editing::{Editable, Part, Refusal, overlay};
 use toml::{Table, Value};
 
 use super::ChecksFile;

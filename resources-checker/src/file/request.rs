@@ -8,7 +8,7 @@ use base64::prelude::BASE64_STANDARD;
 use hyper::Method;
 use hyper::header::{AUTHORIZATION, CONTENT_LENGTH, HeaderName, HeaderValue, TRANSFER_ENCODING};
 use percent_encoding::percent_decode_str;
-use resources_core::service::settings_file::Mistake;
+use resources_service::settings_file::Mistake;
 use url::Url;
 
 use super::keys::{Keys, Value};

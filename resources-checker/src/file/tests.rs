@@ -1,8 +1,8 @@
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::{Config, RngSeed};
-use resources_core::service::reload::Source;
-use resources_core::test_support::in_time;
+use resources_service::reload::Source;
+use resources_service::test_support::in_time;
 
 use super::*;
 

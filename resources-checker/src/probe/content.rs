@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use regex_lite::Regex;
-use resources_core::text::{number, without_mark};
+use resources_model::text::{number, without_mark};
 use serde_json::Value;
 
 use super::trace::{Trace, failed, unknown};

@@ -3,8 +3,8 @@
 use hickory_proto::op::{Message, ResponseCode};
 use hyper::HeaderMap;
 use hyper::header::{HeaderValue, SET_COOKIE};
-use resources_core::checks::host_of_target;
-use resources_core::service::reload::Format as _;
+use resources_model::checks::host_of_target;
+use resources_service::reload::Format as _;
 use url::Url;
 
 use super::content::{Content, Field, Pattern};

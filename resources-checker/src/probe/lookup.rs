@@ -10,7 +10,7 @@ use std::net::{IpAddr, ToSocketAddrs as _};
 use std::sync::{Arc, Condvar, LazyLock, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use resources_core::contract::List;
+use resources_model::contract::List;
 use tokio::sync::oneshot;
 
 use super::trace::{cause, failed, unknown};

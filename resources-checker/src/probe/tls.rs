@@ -6,7 +6,7 @@ pub(super) mod witness;
 use std::sync::{Arc, LazyLock};
 use std::time::{Duration, UNIX_EPOCH};
 
-use resources_core::trust::Trust;
+use resources_service::trust::Trust;
 use rustls::ClientConfig;
 use rustls::client::Resumption;
 use rustls::pki_types::pem::PemObject as _;

@@ -3,7 +3,7 @@
 use std::io::{self, ErrorKind};
 use std::time::Duration;
 
-use resources_core::service::now_ms;
+use resources_service::now_ms;
 use rustix::io::Errno;
 use tokio::time::Instant;
 
@@ -115,7 +115,7 @@ pub(super) fn cause(error: io::Error) -> Status {
         ErrorKind::AddrNotAvailable | ErrorKind::AddrInUse => {
             unknown("this machine has no address or port to call from")
         }
-        ErrorKind::ConnectionRefused => failed(resources_core::checks::REFUSED),
+        ErrorKind::ConnectionRefused => failed(resources_model::checks::REFUSED),
         ErrorKind::TimedOut => failed("timed out"),
         ErrorKind::HostUnreachable => failed("host unreachable"),
         ErrorKind::NetworkUnreachable | ErrorKind::NetworkDown => failed("network unreachable"),

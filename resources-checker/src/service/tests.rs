@@ -1,14 +1,14 @@
 use std::net::TcpListener;
 use std::path::PathBuf;
 
-use resources_core::contract::ItemState;
+use resources_model::contract::ItemState;
 use tempfile::TempDir;
 use tokio::time::{sleep, timeout};
 
 use super::*;
 
 async fn list_when(folder: &TempDir, holds: impl Fn(&List) -> bool) -> List {
-    let path = folder.path().join("out").join(resources_core::checks::FILE);
+    let path = folder.path().join("out").join(resources_model::checks::FILE);
     let waiting = async {
         loop {
             let list = std::fs::read(&path).ok().map(|it| serde_json::from_slice(&it).unwrap());

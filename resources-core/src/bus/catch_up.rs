@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use resources_model::clock::now_ms;
 use tokio::time::{Instant, sleep_until};
 
 use super::Delivery;
-use crate::clock::now_ms;
 
 /// Without a message for this long at the start, the stream held no more.
 const QUIET: Duration = Duration::from_secs(1);

@@ -3,13 +3,12 @@
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
+use resources_service::{lock, read_text};
 use tokio::task::spawn_blocking;
 
 use super::broker_url::{BrokerUrl, ServerUrl};
-use super::link::lock;
 use super::settings_error::BusSettingsError;
 use super::tls::{Identity, TlsFiles, holds_certificates, holds_private_key};
-use crate::text_file::read_text;
 
 /// The files that settings of a bus were read from. They are read again for each connection, so a
 /// new password, certificate or authority needs no restart. Clones share what was read last.

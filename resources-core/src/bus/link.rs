@@ -3,10 +3,10 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use resources_model::clock::now_ms;
+use resources_service::lock;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
-
-use crate::clock::now_ms;
 
 /// The state of a link and since when it holds.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -174,11 +174,6 @@ fn change(link: &watch::Sender<Link>, state: LinkState) {
         }
         changed
     });
-}
-
-/// Locks a mutex. Poison is ignored, because no critical section here can panic half-way.
-pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 #[cfg(test)]

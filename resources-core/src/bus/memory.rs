@@ -15,7 +15,9 @@ use tokio::sync::{Notify, watch};
 
 use self::queue::MemoryQueue;
 pub(super) use self::subscription::Subscription;
-use super::link::{Link, LinkState, lock};
+use resources_service::lock;
+
+use super::link::{Link, LinkState};
 use super::topology::{ListenerName, Queue};
 use super::{Delivery, Message, PublishError, Source};
 use crate::contract::{Kind, Report};

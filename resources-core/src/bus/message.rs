@@ -1,6 +1,7 @@
 //! What is published and what is received.
 
 use bytes::Bytes;
+use resources_model::fingerprint;
 use serde::Serialize;
 
 use crate::contract::{Topic, TraceParent};
@@ -110,16 +111,6 @@ impl Position {
     pub fn of(offset: u64, body: &[u8]) -> Self {
         Self { offset, fingerprint: fingerprint(body) }
     }
-}
-
-/// The FNV-1a hash of 64 bits (<http://www.isthe.com/chongo/tech/comp/fnv/>): the same on every
-/// machine and in every version, so that it may be stored. Not safe against chosen input.
-#[must_use]
-pub fn fingerprint<'a>(bytes: impl IntoIterator<Item = &'a u8>) -> u64 {
-    const BASIS: u64 = 0xcbf2_9ce4_8422_2325;
-    const PRIME: u64 = 0x0100_0000_01b3;
-    let step = |hash: u64, byte: &u8| (hash ^ u64::from(*byte)).wrapping_mul(PRIME);
-    bytes.into_iter().fold(BASIS, step)
 }
 
 /// Identifies one delivery of one subscription, to acknowledge it.

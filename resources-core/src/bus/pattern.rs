@@ -1,6 +1,8 @@
 //! Topic patterns: which routing keys a binding takes.
 
-use crate::contract::{Kind, checked_text};
+use resources_model::checked_text;
+
+use crate::contract::Kind;
 
 /// A binding pattern: words between dots, where `*` stands for exactly one word and `#` for any
 /// number of words, none included.

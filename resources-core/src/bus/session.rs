@@ -22,15 +22,15 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use futures_util::{Stream, StreamExt as _};
+use resources_service::{is_journal, lock};
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use self::outage_log::OutageLog;
-use super::link::{LinkBoard, lock};
+use super::link::LinkBoard;
 use super::{Backoff, Link, LinkState};
-use crate::journal::is_journal;
 use crate::telemetry::metrics::{self, LinkMetrics};
 
 /// A session that was up for this long was healthy: the next wait is a short one again.

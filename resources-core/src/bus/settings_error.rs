@@ -2,8 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
+use resources_service::secrets::Secrets;
+
 use super::broker_url::BrokerUrlError;
-use crate::secrets::Secrets;
 
 /// Why the settings of a bus cannot be used.
 #[derive(Debug, thiserror::Error)]

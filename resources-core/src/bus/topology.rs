@@ -5,7 +5,9 @@
 
 use std::time::Duration;
 
-use crate::contract::{Kind, checked_text};
+use resources_model::checked_text;
+
+use crate::contract::Kind;
 
 /// Names of exchanges and queues, all made from the exchange's name.
 #[derive(Debug, Clone, PartialEq, Eq)]

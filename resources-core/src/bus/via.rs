@@ -3,10 +3,10 @@
 use std::fmt;
 use std::path::PathBuf;
 
+use resources_service::read_text;
 use url::Url;
 
 use super::host::Host;
-use crate::text_file::read_text;
 
 /// The path of the relay, below that of the page.
 pub const RELAY_PATH: &str = "/relay";

@@ -12,7 +12,7 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
-use super::{Failure, file_parser, mistakes, now_ms, parts};
+use super::{Failure, file_parser, mistakes, now_ms, problems};
 use crate::bus::Link;
 use crate::contract::FileMistake;
 
@@ -82,7 +82,7 @@ pub(super) fn keep_file(
 
 /// Replaces the file in one step, so that no reader sees half of it.
 fn write(path: &Path, link: &Link) -> std::io::Result<()> {
-    let problems = parts::problems();
+    let problems = problems();
     let mistakes = mistakes().borrow().clone();
     let health = serde_json::json!({
         "written_ms": now_ms(), "link": link, "troubles": problems, "mistakes": mistakes,

@@ -10,10 +10,6 @@ use super::{Failure, GRACE, HealthArgs, LogArgs, stop_on_signal, within};
 use crate::bus::{Bus, BusArgs, BusConfig};
 use crate::telemetry::TelemetryArgs;
 
-/// The exit codes of a service, for its `--help`.
-pub const EXIT_CODES: &str =
-    "Exit codes: 0 asked to stop, 1 failed while running, 2 a setting cannot be used.";
-
 /// The settings that every service has.
 #[derive(Debug, Clone, Args)]
 pub struct ServiceArgs {

@@ -3,7 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use super::EVENTUALLY;
+use resources_service::test_support::EVENTUALLY;
+
 use super::ports::free_port;
 use super::server::Server;
 

@@ -15,8 +15,8 @@ use std::collections::BTreeMap;
 use std::sync::mpsc::{self, Receiver, SyncSender};
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Item, ItemState};
-use resources_core::service::now_ms;
+use resources_model::contract::{Item, ItemState};
+use resources_service::now_ms;
 
 use self::engine::Engine;
 use crate::job::{Job, JobError};

@@ -11,7 +11,7 @@ use std::fs::File;
 use std::io::Read as _;
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Item, ItemState};
+use resources_model::contract::{Item, ItemState};
 
 pub(crate) use self::answer::parse;
 use self::answer::{COLUMNS, QUERY, lost};

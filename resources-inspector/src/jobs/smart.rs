@@ -10,8 +10,8 @@ mod setting;
 use std::collections::HashMap;
 use std::time::Duration;
 
-use resources_core::contract::Item;
-use resources_core::service::now_ms;
+use resources_model::contract::Item;
+use resources_service::now_ms;
 
 use self::devices::Device;
 use self::disks::Disks;

@@ -10,8 +10,8 @@ mod status;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use resources_core::contract::{Item, ItemState, MAX_INTEGER};
-use resources_core::service::now_ms;
+use resources_model::contract::{Item, ItemState, MAX_INTEGER};
+use resources_service::now_ms;
 
 use self::status::Pool;
 use crate::job::{Job, JobError};

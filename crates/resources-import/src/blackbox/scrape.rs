@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use resources_core::glob::Glob;
-use resources_core::service::read_text;
-use resources_core::text::parse_duration;
+use resources_model::glob::Glob;
+use resources_model::text::parse_duration;
+use resources_service::read_text;
 use serde_json::Value;
 use url::Url;
 

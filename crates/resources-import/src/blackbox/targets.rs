@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use resources_core::service::read_text;
+use resources_service::read_text;
 use serde_json::Value;
 
 pub(super) use super::scrape::Target;

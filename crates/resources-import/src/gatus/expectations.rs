@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use regex_lite::{Regex, escape};
-use resources_core::text::parse_duration;
+use resources_model::text::parse_duration;
 
 use super::condition::Operator::{Above, AtLeast, AtMost, Below, Equal, Unequal};
 use super::condition::{Condition, Operand};

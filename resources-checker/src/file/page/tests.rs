@@ -1,7 +1,7 @@
 use std::time::Duration;
 
-use resources_core::editing::{self, Answer, Edit, Request, SettingsDir, State, exchange};
-use resources_core::service::reload::Source;
+use resources_service::editing::{self, Answer, Edit, Request, SettingsDir, State, exchange};
+use resources_service::reload::Source;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::sync::watch;

@@ -1,9 +1,10 @@
 use std::net::Ipv4Addr;
 use std::sync::Barrier;
-use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
+use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::SeqCst;
 
 use futures_util::FutureExt as _;
-use resources_core::test_support::in_time;
+use resources_service::test_support::in_time;
 
 use super::*;
 

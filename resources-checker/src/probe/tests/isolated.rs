@@ -32,7 +32,7 @@ fn is_isolated(variables: &[(&str, &str)]) -> bool {
         command
     };
     if !isolated(SETUP).output().is_ok_and(|output| output.status.success()) {
-        resources_core::test_support::skip("a network of its own needs root, ip and nft");
+        resources_service::test_support::skip("a network of its own needs root, ip and nft");
         return false;
     }
     let mut command = isolated(&format!("{SETUP}\nexec \"$0\" --exact \"$1\""));
@@ -141,5 +141,5 @@ async fn the_authorities_of_the_system_count_beside_an_own_one_and_their_lack_is
     std::fs::copy(Party::new("ca-own", 3000, None).file(), "/dev/shm/own.pem").unwrap();
     let check = check(&url, "authority = '/dev/shm/own.pem'");
     let passes = || async { check.attempt().await.status == Status::Passed };
-    resources_core::test_support::eventually("the authorities are read again", passes).await;
+    resources_service::test_support::eventually("the authorities are read again", passes).await;
 }

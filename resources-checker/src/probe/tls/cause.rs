@@ -2,7 +2,7 @@
 
 use std::io::{self, ErrorKind};
 
-use resources_core::service::now_ms;
+use resources_service::now_ms;
 use rustls::{AlertDescription as Alert, CertificateError as Flaw, Error, PeerIncompatible};
 
 use super::witness::Seen;

@@ -15,11 +15,11 @@ use lapin::message::BasicReturnMessage;
 use lapin::options::{BasicPublishOptions, ConfirmSelectOptions};
 use lapin::types::ShortString;
 use lapin::{BasicProperties, Channel, Confirmation, Connection, ErrorKind};
+use resources_service::lock;
 use tokio::sync::MutexGuard;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
-use crate::bus::link::lock;
 use crate::bus::session::SessionError;
 
 /// A broker that confirms nothing for this long, alive and without an alarm, is taken for broken:

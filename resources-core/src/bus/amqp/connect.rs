@@ -15,6 +15,7 @@ use lapin::uri::{
     AMQPAuthority, AMQPQueryString, AMQPScheme, AMQPUri, AMQPUserInfo, SASLMechanism,
 };
 use lapin::{Connection, ConnectionProperties, ErrorKind};
+use resources_service::lock;
 use socket2::{SockRef, Socket, TcpKeepalive};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::net::TcpStream;
@@ -23,7 +24,6 @@ use tokio::time::timeout;
 use crate::bus::broker_url::ServerUrl;
 use crate::bus::files::Access;
 use crate::bus::findings::{Greeting, Product};
-use crate::bus::link::lock;
 use crate::bus::reach::reach;
 use crate::bus::session::SessionError;
 use crate::bus::settings::BusConfig;

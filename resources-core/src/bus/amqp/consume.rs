@@ -10,6 +10,7 @@ use lapin::options::{
 };
 use lapin::types::{AMQPValue, FieldTable, ShortString};
 use lapin::{Channel, Connection, Consumer};
+use resources_service::lock;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
@@ -18,7 +19,6 @@ use super::RabbitMq;
 use super::declare::{declare_named, table, text};
 use super::delivery::offset;
 use super::handover::{LastRead, Session};
-use crate::bus::link::lock;
 use crate::bus::session::{LinkStatus, SessionError, Worker};
 use crate::bus::source::{log_missed, log_recreated};
 use crate::bus::topology::{PATTERNS_MAX_BYTES, PATTERNS_MAX_MESSAGES};

@@ -11,6 +11,7 @@ use lapin::options::{
 use lapin::protocol::{AMQPErrorKind, AMQPSoftError};
 use lapin::types::{FieldTable, ShortString};
 use lapin::{BasicProperties, Channel, Connection, Event};
+use resources_model::clock::now_ms;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::connect::{connect, protocol_error, reason};
@@ -23,7 +24,6 @@ use crate::bus::findings::{
 use crate::bus::session::SessionError;
 use crate::bus::settings::BusConfig;
 use crate::bus::topology::{ListenerName, Names, Queue};
-use crate::clock::now_ms;
 
 /// A binding that does not exist, to be deleted.
 const NO_BINDING: &str = "resources.inspect.no-such-binding";

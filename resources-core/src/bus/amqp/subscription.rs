@@ -9,6 +9,7 @@ use futures_util::StreamExt as _;
 use lapin::Channel;
 use lapin::message::Delivery as AmqpDelivery;
 use lapin::options::BasicAckOptions;
+use resources_service::lock;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::{CancellationToken, DropGuard};
@@ -18,7 +19,6 @@ use super::connect::reason;
 use super::consume::{ConsumeWorker, consumer_ended};
 use super::delivery::received;
 use super::handover::{LastRead, Session};
-use crate::bus::link::lock;
 use crate::bus::session::Links;
 use crate::bus::{Delivery, Link, Receipt, Source};
 

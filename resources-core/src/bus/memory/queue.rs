@@ -2,8 +2,9 @@
 
 use std::collections::VecDeque;
 
+use resources_model::clock::now_ms;
+
 use crate::bus::{Delivery, Pattern, Start};
-use crate::clock::now_ms;
 
 /// Most a queue holds, in bytes of bodies.
 const MAX_BYTES: usize = 16 << 20;

@@ -5,10 +5,9 @@ use std::sync::{Mutex, MutexGuard};
 
 use async_nats::Subject;
 use bytes::Bytes;
-
+use resources_service::lock;
 use tokio::sync::Notify;
 
-use crate::bus::link::lock;
 use crate::bus::topology::{PATTERNS_MAX_BYTES, PATTERNS_MAX_MESSAGES};
 use crate::bus::{Delivery, Position, Receipt};
 

@@ -12,12 +12,12 @@ use async_nats::{
 };
 use bytes::Bytes;
 use futures_util::StreamExt as _;
+use resources_service::lock;
 use tokio::sync::{oneshot, watch};
 use tokio_util::task::AbortOnDropHandle;
 
 use super::login::{log_in, prefix_of, refused_login};
 use crate::bus::broker_url::ServerUrl;
-use crate::bus::link::lock;
 use crate::bus::session::SessionError;
 use crate::bus::{BusConfig, Names};
 

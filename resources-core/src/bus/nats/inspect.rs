@@ -10,6 +10,7 @@ use std::future::poll_fn;
 use std::time::Duration;
 
 use humantime::parse_rfc3339;
+use resources_model::clock::now_ms;
 use serde_json::Value;
 use tokio::time::{Instant, timeout_at};
 
@@ -26,7 +27,6 @@ use crate::bus::findings::{
 use crate::bus::session::SessionError;
 use crate::bus::topology::Queue;
 use crate::bus::{BusConfig, ListenerName};
-use crate::clock::now_ms;
 
 #[derive(Debug)]
 pub(in crate::bus) struct Inspector {

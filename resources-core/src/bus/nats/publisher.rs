@@ -3,6 +3,7 @@
 use std::sync::{Arc, Mutex as StdMutex};
 use std::time::Duration;
 
+use resources_service::lock;
 use tokio::sync::{Mutex, Semaphore, watch};
 use tokio::task::unconstrained;
 use tokio::time::{Instant, sleep};
@@ -14,7 +15,7 @@ use super::store::{NotStored, Outgoing, confirm};
 use super::subjects::{is_plain, subject_of};
 use super::{Nats, events, headers};
 use crate::bus::confirm::WINDOW;
-use crate::bus::link::{lock, refusal_of_key};
+use crate::bus::link::refusal_of_key;
 use crate::bus::session::{LinkStatus, Links, SessionError, Worker};
 use crate::bus::{Delivery, Link, Message, Names, PublishError};
 use crate::contract::{Kind, Topic};

@@ -5,11 +5,10 @@ use std::io;
 use std::sync::Mutex;
 use std::time::Duration;
 
+use resources_service::lock;
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::sync::Notify;
 use tokio::time::timeout;
-
-use crate::bus::link::lock;
 
 const CONTINUATION: u8 = 0x0;
 const BINARY: u8 = 0x2;

@@ -7,7 +7,7 @@ use std::io;
 use std::ops::Deref;
 use std::time::Instant;
 
-use resources_core::contract::Item;
+use resources_model::contract::Item;
 use serde::Deserialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
 

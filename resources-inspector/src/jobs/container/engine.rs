@@ -6,8 +6,8 @@ use std::sync::mpsc::SyncSender;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Item, ItemState};
-use resources_core::service::now_ms;
+use resources_model::contract::{Item, ItemState};
+use resources_service::now_ms;
 
 use super::api::{self, Api, Events};
 use super::history::History;

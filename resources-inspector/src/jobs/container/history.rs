@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::time::UNIX_EPOCH;
 
-use resources_core::contract::{Item, ItemState};
+use resources_model::contract::{Item, ItemState};
 
 use super::api::{Container, Event, Labels, RestartPolicy, Text};
 

@@ -1,6 +1,6 @@
 //! What `nvidia-smi` prints.
 
-use resources_core::contract::{Item, ItemState};
+use resources_model::contract::{Item, ItemState};
 
 /// The name is last, as it may contain commas.
 pub(super) const QUERY: &str = "--query-gpu=pci.bus_id,utilization.gpu,memory.used,memory.total,temperature.gpu,power.draw,name";

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::{Item, ItemState};
+use resources_model::contract::{Item, ItemState};
 use serde::{Deserialize, Serialize};
 
 use super::devices::Device;

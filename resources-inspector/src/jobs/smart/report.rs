@@ -1,6 +1,6 @@
 //! Reads the JSON of `smartctl`. Any field may be missing or odd, and then costs no other.
 
-use resources_core::contract::MAX_INTEGER;
+use resources_model::contract::MAX_INTEGER;
 use serde_json::Value;
 
 use super::setting::SmartDevice;

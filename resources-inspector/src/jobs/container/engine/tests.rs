@@ -4,7 +4,7 @@ use std::sync::mpsc::{self, Receiver};
 
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
-use resources_core::contract::List;
+use resources_model::contract::List;
 use serde_json::json;
 
 use super::super::socket;
@@ -119,7 +119,7 @@ proptest! {
         let state = json!({"Status": "exited", "FinishedAt": time, "ExitCode": 137});
         let answer = format!("{HEAD}{}", json!({"Name": name, "RestartCount": count, "State": state}));
         let mut list = List::new("container", 1);
-        list.columns = super::super::history::COLUMNS.iter().map(|it| resources_core::contract::Column::new(it, "")).collect();
+        list.columns = super::super::history::COLUMNS.iter().map(|it| resources_model::contract::Column::new(it, "")).collect();
         list.items.extend(fuzz(&answer.as_bytes()[..cut.min(answer.len())]));
         prop_assert_eq!(list.validate(), Ok(()));
     }

@@ -1,0 +1,103 @@
+//! The messages that services exchange, their routing keys and their validation.
+//!
+//! Nothing here does I/O or reads a clock. `docs/messages.md` describes the same for people;
+//! `tests/golden` freezes the bytes.
+
+mod acknowledgement;
+mod alert;
+mod alert_message;
+mod alert_resource;
+mod analysis;
+mod analysis_message;
+mod coverage;
+mod decode;
+mod earlier;
+mod fields;
+mod figure;
+mod host;
+mod join;
+mod labels;
+mod level;
+mod list;
+mod measure;
+mod parts;
+mod range;
+mod received;
+mod rejection;
+mod removal;
+mod report;
+mod resource_levels;
+mod routing_key;
+mod sample;
+mod sign_of_life;
+mod silence;
+mod silence_message;
+mod trace;
+
+pub use crate::clock::MAX_TIME_MS;
+pub use acknowledgement::Acknowledgement;
+pub use alert::{Alert, AlertDetails, AlertKind, AlertState};
+pub use alert_message::{AlertMessage, EndReason};
+pub use alert_resource::{AlertResource, ResourceScope};
+pub use analysis_message::{AnalysedSample, AnalysisMessage};
+pub use coverage::{Coverage, MeasureMessage, Unreadable, UnreadableCode};
+pub use decode::object as parse_object;
+pub use earlier::{Earlier, Skipped};
+pub use figure::{FailedService, Figure};
+pub use host::{HostName, HostNameError, MAX_HOST_BYTES};
+pub use labels::{LabelError, Labels};
+pub use level::{Level, Thresholds, ThresholdsError};
+pub use list::{Column, Item, ItemState, List};
+pub use parts::{
+    BlockDevice, CpuModes, Disk, Inodes, Memory, Network, Process, System, Temperature, Usage,
+};
+pub use range::is_in_seconds;
+pub use received::ReceivedMeasure;
+pub use rejection::Rejection;
+pub use removal::Removal;
+pub use report::{Report, RuleLimit, RuleText};
+pub use resource_levels::{Levels, NoLevels, ResourceLevel, ResourceThresholds};
+#[doc(hidden)]
+pub use routing_key::last_word;
+pub use routing_key::{Kind, RoutingKey, Topic, TopicError};
+pub use sample::{Analysis, Measure};
+pub use sign_of_life::{CheckRule, FileMistake, ReportMessage, SignOfLife, TargetStatus};
+pub use silence::Silence;
+pub use silence_message::{Repeat, SilenceMessage};
+pub use trace::{TRACE_HEADER, TraceIdText, TraceParent, TraceParentError};
+
+/// Gives a checked text the ways to read and show it, besides its `new`.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! checked_text {
+    ($name:ident, $error:ident) => {
+        impl $name {
+            /// The text itself.
+            #[must_use]
+            pub fn as_str(&self) -> &str {
+                &self.0
+            }
+        }
+
+        impl std::str::FromStr for $name {
+            type Err = $error;
+
+            fn from_str(text: &str) -> Result<Self, $error> {
+                Self::new(text)
+            }
+        }
+
+        impl std::fmt::Display for $name {
+            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                f.pad(&self.0)
+            }
+        }
+    };
+}
+pub(crate) use checked_text;
+
+/// Largest message body any part accepts, in bytes (256 KiB).
+pub const MAX_BODY_BYTES: usize = 256 * 1024;
+
+/// Largest integer a message may hold: 2^53 − 1, so that every JSON reader holds it exactly.
+pub const MAX_INTEGER: u64 = (1 << 53) - 1;

@@ -1,0 +1,19 @@
+//! Messages, metrics, units and text. No I/O; only `clock` reads the time.
+//!
+//! Internal to Resources: this interface may change in any release.
+
+pub mod alerts;
+pub mod calendar;
+pub mod checks;
+pub mod clock;
+pub mod contract;
+mod fingerprint;
+pub mod glob;
+pub mod limit;
+pub mod metric;
+#[cfg(any(test, feature = "test-support"))]
+pub mod test_support;
+pub mod text;
+pub mod usual;
+
+pub use fingerprint::fingerprint;

@@ -1,0 +1,28 @@
+//! A sample as named numbers: the one walk that levels, history, rules, `/metrics` and the page use.
+//! No I/O.
+//!
+//! ```
+//! # use resources_model::contract::Measure;
+//! # use resources_model::metric::Sample;
+//! let measure = Measure::decode("db-1.measure", br#"{"cpu_percentage": 12.5}"#, 0)?;
+//! let mut lines = Vec::new();
+//! Sample::from(&measure).each_metric(|metric| {
+//!     lines.push(format!("{} {} {}", metric.name, metric.value, metric.unit));
+//! });
+//! assert_eq!(lines, ["cpu 12.5 %"]);
+//! # Ok::<(), resources_model::contract::Rejection>(())
+//! ```
+
+mod families;
+mod name;
+mod resource;
+mod sample;
+mod walk;
+
+pub use families::Family;
+pub use name::{MetricName, MetricPattern};
+pub use sample::Sample;
+pub use walk::Metric;
+
+#[cfg(test)]
+mod tests;

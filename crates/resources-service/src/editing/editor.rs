@@ -1,0 +1,307 @@
+//! The task that keeps the settings of both files in force, and answers the page.
+
+use std::fs::File;
+use std::future::pending;
+use std::io;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use resources_model::contract::FileMistake;
+use serde_json::Value;
+use tokio::sync::{Semaphore, watch};
+
+use super::editable::Editable;
+use super::exchange::{Desk, Reply};
+use super::files::{self, write_shared};
+use super::joined::{Own, OwnFormat};
+use super::log::Log;
+use super::messages::{Answer, Change, Edit, Refusal, RefusalKind, Request, State};
+use super::{draft, secrets, tree};
+use crate::reload::Source;
+use crate::{Failure, FileChanges, Listed};
+
+/// Further trials are refused.
+const TRIALS_AT_A_TIME: usize = 4;
+
+/// Locked during a change, as several analyzers may share a folder.
+const LOCK_FILE: &str = ".changing";
+
+pub(super) fn start<F: Editable>(
+    format: F,
+    source: Option<Source>,
+    folder: PathBuf,
+) -> Result<watch::Receiver<F::Settings>, Failure> {
+    let format = Arc::new(format);
+    let own_file = source.as_ref().map(|source| source.path.display().to_string());
+    let mut own = match source {
+        Some(source) => source.follow(OwnFormat(Arc::clone(&format)))?,
+        None => watch::channel(Own::read(&*format, None)?).1,
+    };
+    let cannot_edit = |error: &io::Error| {
+        tracing::warn!(
+            "the page cannot change the {}: {}: {error}; let this service write there, or leave out \
+             --settings-dir",
+            F::NAME,
+            folder.display()
+        );
+    };
+    let desk = Desk::open(&folder).inspect_err(cannot_edit).ok();
+    let mut editor = Editor {
+        format,
+        file: folder.join(F::PART.file_name()),
+        folder: folder.clone(),
+        own_file,
+        own: own.borrow_and_update().clone(),
+        in_force: tree::empty(),
+        changes: FileChanges::default(),
+        mistake: Listed::default(),
+        desk,
+        trials: Arc::new(Semaphore::new(TRIALS_AT_A_TIME)),
+    };
+    let first = match editor.load() {
+        Some(settings) => settings,
+        None => editor.format.parse(&editor.own.path, &editor.own.text)?,
+    };
+    editor.publish();
+    editor.desk.take_if(|desk| desk.attend().inspect_err(cannot_edit).is_err());
+    let (sender, settings) = watch::channel(first);
+    tokio::spawn(editor.run(own, sender));
+    Ok(settings)
+}
+
+struct Editor<F> {
+    format: Arc<F>,
+    folder: PathBuf,
+    /// The page's file.
+    file: PathBuf,
+    own_file: Option<String>,
+    own: Own,
+    /// The page's table that is in force.
+    in_force: Value,
+    changes: FileChanges,
+    mistake: Listed,
+    /// `None` where the folder can only be read.
+    desk: Option<Desk>,
+    trials: Arc<Semaphore>,
+}
+
+impl<F: Editable> Editor<F> {
+    async fn run(mut self, mut own: watch::Receiver<Own>, settings: watch::Sender<F::Settings>) {
+        loop {
+            let asked = async {
+                match &self.desk {
+                    Some(desk) => desk.next().await,
+                    None => pending().await,
+                }
+            };
+            tokio::select! {
+                () = settings.closed() => return,
+                Ok(()) = own.changed() => {
+                    self.own = own.borrow_and_update().clone();
+                    self.load().map(|loaded| settings.send_replace(loaded));
+                    self.publish();
+                }
+                () = self.changes.settled() => {
+                    let before = self.in_force.clone();
+                    let loaded = self.load().filter(|_| self.in_force != before);
+                    loaded.map(|loaded| settings.send_replace(loaded));
+                    self.publish();
+                }
+                (request, reply) = asked => self.answer(request, reply, &settings),
+            }
+        }
+    }
+
+    /// The settings of both files. While the page's file has a mistake, its last good table stands in,
+    /// or none: that must not hold back the operator's file.
+    fn load(&mut self) -> Option<F::Settings> {
+        if let Err(error) = self.changes.watch(std::slice::from_ref(&self.file)) {
+            tracing::debug!("cannot watch {}: {error}", self.file.display());
+        }
+        let loaded = draft::read(&self.file).and_then(|page| match self.join(&page) {
+            Ok(settings) => Ok((page, settings)),
+            Err(refusal) => Err(refusal.in_file(&self.file)),
+        });
+        let error = match loaded {
+            Ok((page, settings)) => {
+                self.in_force = page;
+                self.mistake.set(None);
+                return Some(settings);
+            }
+            Err(error) => error,
+        };
+        let rest = draft::read(&self.file).ok().and_then(|page| self.rest_of(&page));
+        let rest = rest.filter(|rest| self.join(rest).is_ok());
+        let has_rest = rest.is_some();
+        if let Some(rest) = rest {
+            self.in_force = rest;
+        }
+        let settings = self.join(&self.in_force).ok().or_else(|| {
+            let alone = self.join(&tree::empty()).ok()?;
+            self.in_force = tree::empty();
+            Some(alone)
+        });
+        let effect = if self.in_force == tree::empty() {
+            format!("The {} that were made on the page are not in force", F::NAME)
+        } else if has_rest {
+            format!("The other {} of the page are in force", F::NAME)
+        } else {
+            format!("The previous {} of the page stay in force", F::NAME)
+        };
+        if self.mistake.set(Some(FileMistake::new(F::NAME, &error, &effect))) {
+            tracing::error!("{error}. {effect} until this is corrected");
+        }
+        settings
+    }
+
+    /// `page` without what clashes with the operator's file.
+    fn rest_of(&self, page: &Value) -> Option<Value> {
+        let mut page = tree::to_toml(page).ok()?;
+        F::give_way(&self.own.table(), &mut page);
+        Some(tree::from_toml(page.into()))
+    }
+
+    fn join(&self, page: &Value) -> Result<F::Settings, Refusal> {
+        self.own.join(&*self.format, page)
+    }
+
+    fn publish(&self) {
+        let Some(desk) = &self.desk else { return };
+        let _alone = self.lock();
+        let stored = draft::read(&self.file).ok();
+        let log = stored.as_ref().and_then(|page| self.log(page).ok());
+        let log = log.or_else(|| Log::read(&self.folder).ok()).unwrap_or_default();
+        let page = stored.unwrap_or_else(|| self.in_force.clone());
+        let state = State {
+            own_file: self.own_file.clone(),
+            own: secrets::hide::<F>(&tree::from_toml(self.own.table().into()), &[]),
+            page_file: self.file.display().to_string(),
+            page: secrets::hide::<F>(&page, &[]),
+            mistake: self.mistake.get().map(|mistake| {
+                format!("{}. {}", mistake.cause.as_deref().unwrap_or_default(), mistake.effect)
+            }),
+            changes: log.changes.iter().map(secrets::hide_in_change::<F>).collect(),
+        };
+        if let Err(error) = desk.publish(&state) {
+            tracing::warn!(
+                "the page cannot show the {}: {}: {error}",
+                F::NAME,
+                self.folder.display()
+            );
+        }
+    }
+
+    fn answer(&mut self, request: Request, reply: Reply, settings: &watch::Sender<F::Settings>) {
+        let changed = match request {
+            Request::Trial { name, edits } => return self.trial(&name, &edits, reply),
+            Request::Undo { by, id } => {
+                self.change(by, Some(id), |log, page| log.undoing(id, page))
+            }
+            Request::Change { by, seen, edits } => self.change(by, None, |log, _| {
+                seen.map_or(Ok(()), |seen| log.check_unseen(seen, &edits)).map(|()| edits)
+            }),
+        };
+        let answer = changed.map_or_else(Answer::Refused, |(change, changed)| {
+            settings.send_replace(changed);
+            Answer::Changed(secrets::hide_in_change::<F>(&change))
+        });
+        self.publish();
+        reply.send(&answer);
+    }
+
+    fn change(
+        &mut self,
+        by: String,
+        undoes: Option<u64>,
+        edits: impl FnOnce(&Log, &Value) -> Result<Vec<Edit>, Refusal>,
+    ) -> Result<(Change, F::Settings), Refusal> {
+        let _alone = self.lock()?;
+        let before = self.stored()?;
+        let mut log = self.log(&before)?;
+        let edits = edits(&log, &before)?;
+        let after = draft::edited::<F>(&before, &edits)?;
+        if let Some(id) = undoes {
+            secrets::check_restored::<F>(&after, &edits, &log.table_before(id))?;
+        }
+        let settings = self.join_edited(&before, &after)?;
+        let text = draft::file_text(F::PART, &after)?;
+        let former = log.clone();
+        let change = log.add(by, undoes, edits.into_iter().map(|edit| edit.path).collect(), &after);
+        // The log first, so that it lacks no change after a crash.
+        log.write(&self.folder).map_err(|error| self.unwritable(&error))?;
+        if let Err(error) = write_shared(&self.file, text.as_bytes()) {
+            former.write(&self.folder).ok();
+            return Err(self.unwritable(&error));
+        }
+        let keys: Vec<String> = change.edits.iter().map(|edit| edit.path.join(".")).collect();
+        tracing::info!(by = ?change.by, ?keys, "changed the {} on the page", F::NAME);
+        Ok((change, self.load().unwrap_or(settings)))
+    }
+
+    /// The settings with the table `after`. What clashed with the operator's file `before` may stay, or
+    /// two clashes could be removed only at once.
+    fn join_edited(&self, before: &Value, after: &Value) -> Result<F::Settings, Refusal> {
+        self.join(after).or_else(|refusal| {
+            let former = self.clashes(before);
+            let is_no_worse = self.clashes(after).iter().all(|clash| former.contains(clash));
+            self.join(&self.rest_of(after).filter(|_| is_no_worse).ok_or(refusal)?)
+        })
+    }
+
+    /// The entries of `page` that give way to the operator's file, with their paths.
+    fn clashes(&self, page: &Value) -> Vec<(Vec<String>, Value)> {
+        self.rest_of(page).map(|rest| tree::lacking(page, &rest, &[])).unwrap_or_default()
+    }
+
+    /// The log up to the stored table `page`. Needs the lock.
+    fn log(&self, page: &Value) -> Result<Log, Refusal> {
+        let mut log = Log::read(&self.folder).map_err(failed)?;
+        if log.catch_up(page) {
+            log.write(&self.folder).map_err(|error| self.unwritable(&error))?;
+        }
+        Ok(log)
+    }
+
+    fn trial(&self, name: &str, edits: &[Edit], reply: Reply) {
+        let begun = self.stored().and_then(|page| {
+            let permit = Arc::clone(&self.trials).try_acquire_owned();
+            let permit = permit.map_err(|_| failed("other tests are running; try again"))?;
+            let after = draft::edited::<F>(&page, edits)?;
+            let gives_way = |(path, _): &(Vec<String>, Value)| path.iter().any(|key| key == name);
+            // Or the operator's entry of that name would be tried.
+            let is_left_out = self.clashes(&after).iter().any(gives_way);
+            let settings =
+                if is_left_out { self.join(&after) } else { self.join_edited(&page, &after) }?;
+            Ok((self.format.trial(settings, name)?, permit))
+        });
+        match begun {
+            Ok((trial, permit)) => drop(tokio::spawn(async move {
+                reply.send(&Answer::Tried(trial.await));
+                drop(permit);
+            })),
+            Err(refusal) => reply.send(&Answer::Refused(refusal)),
+        }
+    }
+
+    /// The table on which edits are made.
+    fn stored(&self) -> Result<Value, Refusal> {
+        if !self.own.is_whole {
+            return Err(failed(format_args!("{} has a mistake; correct it first", self.own.path)));
+        }
+        draft::read(&self.file).map_err(|error| failed(format_args!("{error}; correct that first")))
+    }
+
+    fn lock(&self) -> Result<File, Refusal> {
+        let path = self.folder.join(LOCK_FILE);
+        let file = files::create(&path).or_else(|error| files::open(&path).map_err(|_| error));
+        file.and_then(|file| file.lock().map(|()| file)).map_err(|error| self.unwritable(&error))
+    }
+
+    fn unwritable(&self, error: &io::Error) -> Refusal {
+        failed(format_args!("cannot write in {}: {error}", self.folder.display()))
+    }
+}
+
+fn failed(reason: impl ToString) -> Refusal {
+    Refusal::of(RefusalKind::Failed, reason)
+}

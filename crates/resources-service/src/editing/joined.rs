@@ -1,0 +1,120 @@
+//! The operator's file and the page's table, read as one text by the format's own parser.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use resources_model::text::line_at;
+use serde_json::Value;
+use toml::Spanned;
+use toml::de::{DeTable, DeValue};
+
+use super::editable::Editable;
+use super::messages::{Refusal, RefusalKind};
+use super::{secrets, tree};
+use crate::Failure;
+use crate::reload::{Format, Source};
+
+/// A text of the operator's file that is good by itself.
+#[derive(Clone)]
+pub(super) struct Own {
+    pub(super) path: String,
+    pub(super) text: String,
+    /// `false` while the files that it names are missing.
+    pub(super) is_whole: bool,
+}
+
+impl Own {
+    /// Without a `source` the text is empty. It is parsed all the same, as flags may be wrong.
+    pub(super) fn read<F: Editable>(format: &F, source: Option<&Source>) -> Result<Self, Failure> {
+        let Some(source) = source else { return Self::checked(format, F::FILE, "") };
+        Self::checked(format, &source.path.display().to_string(), &source.text::<F>()?)
+    }
+
+    fn checked<F: Format>(format: &F, path: &str, text: &str) -> Result<Self, Failure> {
+        format.parse(path, text)?;
+        Ok(Self { path: path.to_owned(), text: text.to_owned(), is_whole: true })
+    }
+
+    pub(super) fn table(&self) -> toml::Table {
+        self.text.parse().unwrap_or_default()
+    }
+
+    /// The settings of both.
+    pub(super) fn join<F: Editable>(
+        &self,
+        format: &F,
+        page: &Value,
+    ) -> Result<F::Settings, Refusal> {
+        secrets::refuse_outside::<F>(page)?;
+        let text = if *page == tree::empty() {
+            self.text.clone()
+        } else {
+            let both = format.join(self.table(), tree::to_toml(page)?)?;
+            toml::to_string(&both).map_err(|error| Refusal::of(RefusalKind::Wrong, error))?
+        };
+        format.parse(&self.path, &text).or_else(|failure| {
+            let part = if self.is_whole { None } else { format.parse_part(&self.path, &text) };
+            part.map(|(settings, _)| settings).ok_or_else(|| self.refusal(&failure, &text))
+        })
+    }
+
+    /// Nobody has seen `text`, so the line of a mistake in it becomes the path of a key.
+    fn refusal(&self, failure: &Failure, text: &str) -> Refusal {
+        let sentence = failure.to_string();
+        let located = || {
+            let rest = sentence.split_once(&format!("{}, line ", self.path))?.1;
+            let (line, reason) = rest.split_once(": ")?;
+            let (line, table) = (line.parse::<usize>().ok()?, DeTable::parse(text).ok()?);
+            let is_on_line = |byte| line_at(text.as_bytes(), byte) == line;
+            Some(Refusal::at(&path_in(table.get_ref(), &is_on_line).unwrap_or_default(), reason))
+        };
+        located().unwrap_or_else(|| Refusal::of(RefusalKind::Wrong, &sentence))
+    }
+}
+
+/// The path of the innermost key that begins at a byte that `is_meant`.
+fn path_in(table: &DeTable<'_>, is_meant: &impl Fn(usize) -> bool) -> Option<Vec<String>> {
+    table.iter().find_map(|(key, value)| {
+        let below =
+            path_below(value, is_meant).or_else(|| is_meant(key.span().start).then(Vec::new))?;
+        Some([vec![key.get_ref().to_string()], below].concat())
+    })
+}
+
+fn path_below(
+    value: &Spanned<DeValue<'_>>,
+    is_meant: &impl Fn(usize) -> bool,
+) -> Option<Vec<String>> {
+    match value.get_ref() {
+        DeValue::Table(table) => path_in(table, is_meant),
+        DeValue::Array(list) => list.iter().enumerate().find_map(|(index, item)| {
+            let is_header = || item.get_ref().is_table() && is_meant(item.span().start);
+            let below = path_below(item, is_meant).or_else(|| is_header().then(Vec::new))?;
+            Some([vec![index.to_string()], below].concat())
+        }),
+        _ => None,
+    }
+}
+
+/// Follows the operator's file as `F` does, and keeps its text.
+pub(super) struct OwnFormat<F>(pub(super) Arc<F>);
+
+impl<F: Editable> Format for OwnFormat<F> {
+    type Settings = Own;
+    const NAME: &'static str = F::NAME;
+    const FILE: &'static str = F::FILE;
+    const PATHS_BEGIN_AT_FILE: bool = F::PATHS_BEGIN_AT_FILE;
+
+    fn parse(&self, path: &str, text: &str) -> Result<Own, Failure> {
+        Own::checked(&*self.0, path, text)
+    }
+
+    fn named_files(&self, text: &str) -> Vec<PathBuf> {
+        self.0.named_files(text)
+    }
+
+    fn parse_part(&self, path: &str, text: &str) -> Option<(Own, &'static str)> {
+        let (_, effect) = self.0.parse_part(path, text)?;
+        Some((Own { path: path.to_owned(), text: text.to_owned(), is_whole: false }, effect))
+    }
+}

@@ -1,0 +1,164 @@
+//! The record of changes. It has the former values, secrets too, so that a change can be undone.
+
+use std::collections::BTreeSet;
+use std::io;
+use std::path::Path;
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+
+use super::files::{read_shared, write_shared};
+use super::messages::{Change, Changed, Edit, Refusal, RefusalKind};
+use super::tree::{get, overlap, set};
+use crate::now_ms;
+
+/// Its name in the folder of a part.
+pub const LOG_FILE: &str = "changes.json";
+
+/// Beyond either limit the oldest changes are dropped.
+const MAX_CHANGES: usize = 500;
+const MAX_BYTES: usize = 2 << 20;
+
+/// Who made the changes that were found in the page's file.
+const BY_HAND: &str = "an edit of the file";
+
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(super) struct Log {
+    /// Oldest first.
+    pub(super) changes: Vec<Change>,
+    /// The page's table after the last of them.
+    table: Map<String, Value>,
+}
+
+impl Log {
+    pub(super) fn read(folder: &Path) -> Result<Self, String> {
+        let file = folder.join(LOG_FILE);
+        let name = file.display();
+        match read_shared(&file).map_err(|error| format!("{name}: {error}"))? {
+            None => Ok(Self::default()),
+            Some(bytes) => serde_json::from_slice(&bytes).map_err(|_| {
+                format!("{name} is damaged; restore it, or delete it to begin a new log of changes")
+            }),
+        }
+    }
+
+    pub(super) fn write(&self, folder: &Path) -> io::Result<()> {
+        write_shared(&folder.join(LOG_FILE), &serde_json::to_vec(self)?)
+    }
+
+    pub(super) fn revision(&self) -> u64 {
+        self.changes.last().map_or(0, |change| change.id)
+    }
+
+    /// Adds the change that led to the table `after` by edits at `paths`.
+    pub(super) fn add(
+        &mut self,
+        by: String,
+        undoes: Option<u64>,
+        mut paths: Vec<Vec<String>>,
+        after: &Value,
+    ) -> Change {
+        // Or a small request could have a large value stored many times.
+        paths.sort();
+        paths.dedup_by(|inner, outer| inner.starts_with(outer));
+        let table = after.as_object().cloned().unwrap_or_default();
+        let before = Value::Object(std::mem::replace(&mut self.table, table));
+        let changed = paths.into_iter().map(|path| Changed {
+            before: get(&before, &path).clone(),
+            after: get(after, &path).clone(),
+            path,
+        });
+        let (id, edits) = (self.revision().saturating_add(1), changed.collect());
+        let change = Change { id, at_ms: now_ms(), by, edits, undoes };
+        let mut bytes = 0;
+        let fitting = self.changes.iter().rev().take(MAX_CHANGES - 1).take_while(|older| {
+            bytes += serde_json::to_vec(older).map_or(0, |json| json.len());
+            bytes <= MAX_BYTES
+        });
+        let dropped = self.changes.len() - fitting.count();
+        self.changes.drain(..dropped);
+        self.changes.push(change.clone());
+        change
+    }
+
+    /// Adds what somebody changed in the file itself, which is now `page`, so that an open form does
+    /// not overwrite it. Returns whether there was anything.
+    pub(super) fn catch_up(&mut self, page: &Value) -> bool {
+        let paths = differing(&Value::Object(self.table.clone()), page, Vec::new());
+        let has_changed = !paths.is_empty();
+        if has_changed {
+            self.add(BY_HAND.to_owned(), None, paths, page);
+        }
+        has_changed
+    }
+
+    /// The page's table before the change `id`.
+    pub(super) fn table_before(&self, id: u64) -> Value {
+        let mut table = Value::Object(self.table.clone());
+        let since = self.changes.iter().rev().take_while(|change| change.id >= id);
+        for Changed { path, before, .. } in since.flat_map(|change| &change.edits) {
+            set(&mut table, path, before.clone());
+        }
+        table
+    }
+
+    /// Refuses `edits` that would overwrite a change after the revision `seen`.
+    pub(super) fn check_unseen(&self, seen: u64, edits: &[Edit]) -> Result<(), Refusal> {
+        let has_gap = self.changes.first().is_some_and(|oldest| oldest.id.saturating_sub(1) > seen);
+        if has_gap || seen > self.revision() {
+            let reason = "the settings were changed or restored meanwhile; look at them again";
+            return Err(Refusal::of(RefusalKind::Conflict, reason));
+        }
+        let conflict = edits.iter().find_map(|edit| {
+            let later = self.last_of(&edit.path).filter(|change| change.id > seen)?;
+            Some(conflict(
+                &edit.path,
+                format!("{} changed this meanwhile; look at it again", later.by),
+            ))
+        });
+        conflict.map_or(Ok(()), Err)
+    }
+
+    /// The edits that take the change `id` back in `page`.
+    pub(super) fn undoing(&self, id: u64, page: &Value) -> Result<Vec<Edit>, Refusal> {
+        let change = self.changes.iter().find(|change| change.id == id).ok_or_else(|| {
+            Refusal::of(RefusalKind::Wrong, format_args!("the log has no change {id}"))
+        })?;
+        let undo = |Changed { path, before, after }: &Changed| {
+            if get(page, path) == after {
+                return Ok(Edit { path: path.clone(), value: before.clone() });
+            }
+            let reason = match self.last_of(path).filter(|later| later.id > id) {
+                Some(later) => format!("{} changed this again; undo that first", later.by),
+                None => "this was changed in the file since; change it back by hand".to_owned(),
+            };
+            Err(conflict(path, reason))
+        };
+        change.edits.iter().map(undo).collect()
+    }
+
+    fn last_of(&self, path: &[String]) -> Option<&Change> {
+        self.changes
+            .iter()
+            .rfind(|change| change.edits.iter().any(|edit| overlap(&edit.path, path)))
+    }
+}
+
+fn conflict(path: &[String], reason: String) -> Refusal {
+    Refusal { kind: RefusalKind::Conflict, ..Refusal::at(path, reason) }
+}
+
+/// The paths below `path` at which two tables differ, down to such as `host.web-1`.
+fn differing(before: &Value, after: &Value, path: Vec<String>) -> Vec<Vec<String>> {
+    match (before, after) {
+        _ if before == after => Vec::new(),
+        (Value::Object(one), Value::Object(other)) if path.len() < 2 => {
+            let keys: BTreeSet<&String> = one.keys().chain(other.keys()).collect();
+            let below = |key: &String| {
+                differing(&before[key], &after[key], [path.clone(), vec![key.clone()]].concat())
+            };
+            keys.into_iter().flat_map(below).collect()
+        }
+        _ => vec![path],
+    }
+}

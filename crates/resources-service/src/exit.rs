@@ -1,0 +1,243 @@
+//! How a program ends: its last line on standard error, and its exit code.
+
+use std::error::Error;
+use std::io::{self, Write as _};
+use std::process::ExitCode;
+
+use clap::Parser;
+use clap::error::{ContextKind, ErrorKind};
+use resources_model::text::escape_direction_marks;
+
+use super::with_clean_variables;
+use crate::journal::{is_journal, with_priority};
+use crate::secrets::{Secrets, check_options, given_values, without_values_in_help};
+
+/// Why a program ended although it was not asked to.
+#[derive(Debug, thiserror::Error)]
+pub enum Failure {
+    /// A setting cannot be used; the program did not start. Exit code 2.
+    #[error("{0}")]
+    Settings(String),
+    /// Something went wrong while it ran. Exit code 1.
+    #[error("{0}")]
+    Failed(String),
+}
+
+impl Failure {
+    /// A setting that cannot be used.
+    pub fn settings(reason: impl ToString) -> Self {
+        Self::Settings(reason.to_string())
+    }
+
+    /// A failure while running.
+    pub fn failed(reason: impl ToString) -> Self {
+        Self::Failed(reason.to_string())
+    }
+
+    /// A file of the settings cannot be used because of `error`. systemd does not start a service
+    /// again after exit code 2, so a trouble that may pass, such as a full disk, is no wrong setting.
+    pub fn caused_by(error: &(dyn Error + 'static), reason: impl ToString) -> Self {
+        let mut causes = std::iter::successors(Some(error), |error| (*error).source());
+        if causes.any(|cause| cause.downcast_ref().is_some_and(may_pass)) {
+            Self::failed(reason)
+        } else {
+            Self::settings(reason)
+        }
+    }
+}
+
+/// Whether the system may accept the same request later. An error about a path needs a person.
+fn may_pass(error: &io::Error) -> bool {
+    use io::ErrorKind as Kind;
+
+    let is_about_the_path = matches!(
+        error.kind(),
+        Kind::NotFound
+            | Kind::PermissionDenied
+            | Kind::AlreadyExists
+            | Kind::IsADirectory
+            | Kind::NotADirectory
+            | Kind::InvalidFilename
+            | Kind::InvalidInput
+    );
+    error.raw_os_error().is_some() && !is_about_the_path
+}
+
+/// Reads the command line and the environment. On `--help` and `--version` prints and exits
+/// with 0; on an error prints one line that names it and exits with 2.
+#[must_use]
+pub fn parse<T: Parser>() -> T {
+    let whole = || without_values_in_help(T::command());
+    let (command, line) = with_clean_variables(whole(), std::env::args_os().collect());
+    let parsed = command.try_get_matches_from(line).and_then(|mut matches| {
+        let checked = check_options(&T::command(), &matches);
+        T::from_arg_matches_mut(&mut matches).map(|parsed| checked.map(|()| parsed))
+    });
+    let mistake = match parsed {
+        Ok(Ok(parsed)) => return parsed,
+        Ok(Err(mistake)) => mistake,
+        Err(error) => {
+            // The bare name of the program shows its help, too.
+            let is_help = error.kind() == ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand;
+            if is_help || !error.use_stderr() {
+                // The same help with every variable: `command` lacks those that are empty.
+                let help = whole().try_get_matches().err();
+                help.filter(|help| help.kind() == error.kind()).unwrap_or(error).exit();
+            }
+            // Before its lines are joined, as a secret may have several.
+            let values = given_values();
+            let quoted = error.get(ContextKind::InvalidArg).map(ToString::to_string);
+            let values = values.iter().chain(&quoted).map(String::as_str);
+            one_line(&Secrets::likely(values).hide(&error.to_string()))
+        }
+    };
+    report(T::command().get_name(), Err(Failure::Settings(mistake)));
+    std::process::exit(2);
+}
+
+/// Begins of the lines that a parser error has besides its message and useful tips. The last tip leads
+/// astray: nobody means a misspelt flag as a value.
+const LEFT_OUT: [&str; 3] = ["Usage:", "For more information", "tip: to pass '--"];
+
+/// The message of a parser error in one line: its first paragraph and its tips, without usage.
+fn one_line(text: &str) -> String {
+    let is_wanted =
+        |line: &&str| !line.is_empty() && !LEFT_OUT.iter().any(|begin| line.starts_with(begin));
+    let parts: Vec<&str> = text.lines().map(str::trim).filter(is_wanted).collect();
+    let message = parts.join(" ").replace(" tip: ", "; ");
+    format!("{} (see --help)", in_plain_words(message.trim_start_matches("error: ")))
+}
+
+/// Why Rust cannot read a whole number, and what people do about it.
+const NUMBER_ERRORS: [(&str, &str); 4] = [
+    ("invalid digit found in string", "write a whole number, in digits only"),
+    ("cannot parse integer from empty string", "write a whole number"),
+    ("number too large to fit in target type", "the number is too large"),
+    ("number too small to fit in target type", "the number is too small"),
+];
+
+/// `message` without Rust's words for numbers and their ranges.
+fn in_plain_words(message: &str) -> String {
+    let range = message.rsplit_once(" is not in ").and_then(|(start, range)| {
+        let (least, most) = range.split_once("..")?;
+        Some(match most.strip_prefix('=') {
+            Some(most) => format!("{start} is not from {least} to {most}"),
+            None => format!("{start} is not {least} or more"),
+        })
+    });
+    let plain = |message: String, (rust, plain): (&str, &str)| message.replace(rust, plain);
+    range.unwrap_or_else(|| NUMBER_ERRORS.into_iter().fold(message.to_owned(), plain))
+}
+
+/// Turns the outcome of a program into its exit code, after one line on standard error:
+/// 0 when it was asked to end, 2 for a setting, 1 for anything else.
+pub fn report(program: &str, outcome: Result<(), Failure>) -> ExitCode {
+    match outcome {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(failure) => {
+            let values = given_values();
+            let values = values.iter().map(String::as_str);
+            let (secrets, code) = match failure {
+                Failure::Settings(_) => (Secrets::likely(values), 2),
+                Failure::Failed(_) => (Secrets::certain(values), 1),
+            };
+            let reason = secrets.hide(&failure.to_string());
+            let line = format!("{program}: {}", escape_direction_marks(&reason));
+            let line =
+                if is_journal() { with_priority(tracing::Level::ERROR, &line) } else { line };
+            // `eprintln!` would panic when standard error is a file on a full disk.
+            let _written = writeln!(io::stderr(), "{line}");
+            ExitCode::from(code)
+        }
+    }
+}
+
+/// The exit codes of a service, for its `--help`.
+pub const EXIT_CODES: &str =
+    "Exit codes: 0 asked to stop, 1 failed while running, 2 a setting cannot be used.";
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn a_trouble_that_may_pass_is_no_wrong_setting() {
+        use rustix::io::Errno;
+
+        #[derive(Debug, thiserror::Error)]
+        #[error("cannot read the file")]
+        struct Unreadable(#[source] io::Error);
+
+        let is_setting = |source: io::Error| {
+            let error = Unreadable(source);
+            matches!(Failure::caused_by(&error, &error), Failure::Settings(_))
+        };
+        for passing in [Errno::NOSPC, Errno::DQUOT, Errno::IO, Errno::ROFS, Errno::MFILE] {
+            assert!(!is_setting(passing.into()), "{passing}");
+        }
+        for lasting in [Errno::NOENT, Errno::ACCESS, Errno::ISDIR] {
+            assert!(is_setting(lasting.into()), "{lasting}");
+        }
+        assert!(is_setting(io::ErrorKind::InvalidData.into()));
+    }
+
+    #[test]
+    fn a_misplaced_url_is_shown_without_its_login() {
+        let number = clap::Arg::new("number").long("number").value_parser(clap::value_parser!(u8));
+        let command = clap::Command::new("tool").arg(number);
+        let line = |arguments: &[&str]| {
+            let parsed = command.clone().try_get_matches_from([&["tool"][..], arguments].concat());
+            let secrets = Secrets::certain(arguments.iter().copied());
+            one_line(&secrets.hide(&parsed.unwrap_err().to_string()))
+        };
+        for password in ["s3cr@t", "s3cr t", "s3'cr/t"] {
+            assert_eq!(
+                line(&[&format!("amqp://u:{password}@h/%2f")]),
+                "unexpected argument 'amqp://***@h/%2f' found (see --help)"
+            );
+            let line = line(&["--number", &format!("anna:{password}@h:4318")]);
+            assert!(
+                line.starts_with("invalid value '***@h:4318' for '--number <number>'"),
+                "{line}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_parser_error_becomes_one_line() {
+        let text = "error: unexpected argument '--x' found\n\n  tip: a similar argument exists: \
+                    '--y'\n\nUsage: tool [OPTIONS]\n\nFor more information, try '--help'.\n";
+        let line = one_line(text);
+        assert_eq!(
+            line,
+            "unexpected argument '--x' found; a similar argument exists: '--y' (see --help)"
+        );
+    }
+
+    #[test]
+    fn a_misspelt_flag_or_command_is_named_with_the_one_that_was_meant() {
+        let count = clap::Arg::new("count").long("count");
+        let last = clap::Arg::new("arguments").last(true);
+        let listen = clap::Command::new("listen").arg(count).arg(last);
+        let command = clap::Command::new("tool").subcommand(listen);
+        for (arguments, meant) in
+            [(&["tool", "lisen"][..], "'listen'"), (&["tool", "listen", "--cont"], "'--count'")]
+        {
+            let error = command.clone().try_get_matches_from(arguments).unwrap_err();
+            let line = one_line(&error.to_string());
+            assert!(line.contains(&format!("exists: {meant} (see")), "{line}");
+        }
+    }
+
+    #[test]
+    fn a_wrong_number_is_refused_in_plain_words() {
+        let count = clap::Arg::new("count").value_parser(clap::value_parser!(u16).range(1..=100));
+        let command = clap::Command::new("tool").arg(count);
+        for (value, words) in [("10k", "in digits only"), ("0", "0 is not from 1 to 100")] {
+            let error = command.clone().try_get_matches_from(["tool", value]).unwrap_err();
+            let line = one_line(&error.to_string());
+            assert!(line.contains(words), "{line}");
+        }
+    }
+}

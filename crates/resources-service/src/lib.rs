@@ -1,0 +1,87 @@
+//! What every service needs around its work: settings, logs, health, the stop signal, exit codes.
+//!
+//! Internal to Resources: this interface may change in any release.
+
+pub mod editing;
+mod exit;
+mod file_lock;
+mod file_watch;
+mod hidden;
+mod journal;
+mod logs;
+mod mistakes;
+mod parts;
+pub mod reload;
+pub mod secrets;
+pub mod settings_file;
+mod stop;
+#[cfg(any(test, feature = "test-support"))]
+pub mod test_support;
+mod text_file;
+#[cfg(feature = "net")]
+pub mod trust;
+mod unit;
+mod variables;
+
+use std::path::PathBuf;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use clap::builder::{PathBufValueParser, TypedValueParser};
+use resources_model::text::Word;
+
+pub use exit::{EXIT_CODES, Failure, parse, report};
+pub use file_lock::FileLock;
+pub use file_watch::{FileChanges, FileWatch};
+pub use hidden::Hidden;
+pub use journal::is_journal;
+pub use logs::{LogArgs, LogFormat};
+pub(crate) use mistakes::Listed;
+pub use mistakes::mistakes;
+pub use parts::{PartHealth, problems};
+pub use resources_model::clock::now_ms;
+pub use resources_model::text::parse_duration;
+pub use settings_file::read_text;
+pub use stop::{stop_on_signal, survive_hangup_signal, within};
+pub use unit::{Unit, fuzz_unit_syntax};
+pub use variables::with_clean_variables;
+
+/// How long a service may take to finish its work once it is asked to stop: less than the 10 s
+/// after which container engines kill it.
+pub const GRACE: std::time::Duration = std::time::Duration::from_secs(8);
+
+/// The parser of a setting that names a file to write. It refuses words such as `off` and `none`,
+/// which would become the name of a file.
+#[must_use]
+pub fn file_parser() -> impl TypedValueParser<Value = PathBuf> {
+    PathBufValueParser::new().try_map(|path: PathBuf| match path.to_str().and_then(Word::of) {
+        None => Ok(path),
+        Some(_) => {
+            let name = path.display();
+            Err(format!(
+                "this names a file: leave it out, or write ./{name} for a file of that name"
+            ))
+        }
+    })
+}
+
+/// Locks a mutex. Poison is ignored, so no critical section may panic half-way.
+pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_word_is_no_file() {
+        let argument = clap::Arg::new("file").value_parser(file_parser());
+        let command = clap::Command::new("tool").arg(argument);
+        let parsed = |text: &str| command.clone().try_get_matches_from(["tool", text]);
+        for text in ["off", "None", "memory"] {
+            let error = parsed(text).unwrap_err().to_string();
+            assert!(error.contains(&format!("write ./{text}")), "{error}");
+        }
+        assert!(parsed("./off").is_ok() && parsed("state.sqlite").is_ok());
+    }
+}

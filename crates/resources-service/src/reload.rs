@@ -1,0 +1,325 @@
+//! A settings file that is read again when it changes, and on SIGHUP.
+//!
+//! A file with a mistake changes nothing: the settings before it stay in force, and
+//! [`mistakes`](super::mistakes) lists it. A copy of the last good file makes that last through a
+//! restart.
+
+use std::io::{self, Write as _};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use resources_model::contract::FileMistake;
+use resources_model::fingerprint;
+use tokio::sync::watch;
+use tokio::time::sleep;
+
+use super::mistakes::Listed;
+use super::stop::Hangups;
+use super::{Failure, FileChanges, read_text};
+
+/// How often a file is read that has a mistake or cannot be watched. The cause of a mistake may be
+/// elsewhere, such as a program that is not installed yet.
+const RETRY_AFTER: Duration = Duration::from_secs(30);
+
+/// How long the event of a change may take to arrive.
+const EVENT_DELAY: Duration = Duration::from_millis(50);
+
+/// One kind of settings file.
+pub trait Format: Send + 'static {
+    /// What the file holds.
+    type Settings: Send + Sync + 'static;
+
+    /// What people call these settings, such as `rules`.
+    const NAME: &'static str;
+
+    /// What an error calls the file, before its path.
+    const FILE: &'static str;
+
+    /// Whether relative paths of [`named_files`](Self::named_files) begin at the file's folder, and not
+    /// at the working directory.
+    const PATHS_BEGIN_AT_FILE: bool = false;
+
+    /// Reads the `text` of the file `path`.
+    ///
+    /// # Errors
+    /// Names the file and the line, and no secret.
+    fn parse(&self, path: &str, text: &str) -> Result<Self::Settings, Failure>;
+
+    /// The other files that [`parse`](Self::parse) reads for `text`.
+    fn named_files(&self, _text: &str) -> Vec<PathBuf> {
+        Vec::new()
+    }
+
+    /// The part of a good `text` that works without the files that it names, and what that means for
+    /// people.
+    fn parse_part(&self, _path: &str, _text: &str) -> Option<(Self::Settings, &'static str)> {
+        None
+    }
+}
+
+/// Where settings come from.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct Source {
+    /// The file.
+    pub path: PathBuf,
+    /// Whether it may be missing at the start, which counts as an empty file.
+    pub is_optional: bool,
+    /// Where the last good text is stored.
+    pub copy: Option<PathBuf>,
+}
+
+impl Source {
+    /// A file that must exist, without a copy.
+    pub fn new(path: impl Into<PathBuf>) -> Self {
+        Self { path: path.into(), is_optional: false, copy: None }
+    }
+
+    /// Whether the file does not exist, and need not.
+    #[must_use]
+    pub fn is_absent(&self) -> bool {
+        let error = self.path.symlink_metadata().err();
+        self.is_optional && error.is_some_and(|error| error.kind() == io::ErrorKind::NotFound)
+    }
+
+    /// Reads the file once.
+    ///
+    /// # Errors
+    /// When it cannot be read, or has a mistake.
+    pub fn read<F: Format>(&self, format: &F) -> Result<F::Settings, Failure> {
+        format.parse(&self.name(), &self.text::<F>()?)
+    }
+
+    /// Reads the file now, and again after each change, for as long as the result has a receiver.
+    /// Needs a runtime.
+    ///
+    /// # Errors
+    /// When a file that must exist cannot be used, and there is no copy of an earlier one.
+    pub fn follow<F: Format>(self, format: F) -> Result<watch::Receiver<F::Settings>, Failure> {
+        let hangups = Hangups::new().map_err(Failure::failed)?;
+        // A pipe, as from `<(command)`, can be read only once.
+        if self.path.metadata().is_ok_and(|found| !found.is_file()) {
+            return Ok(watch::channel(self.read(&format)?).1);
+        }
+        let mut follower = Follower {
+            source: self,
+            format,
+            changes: FileChanges::default(),
+            named: Vec::new(),
+            watch_error: None,
+            in_force: None,
+            has_content: false,
+            effect: String::new(),
+            mistake: Listed::default(),
+        };
+        let (sender, settings) = watch::channel(follower.start()?);
+        tokio::spawn(follower.run(sender, hangups));
+        Ok(settings)
+    }
+
+    fn name(&self) -> String {
+        self.path.display().to_string()
+    }
+
+    pub(crate) fn text<F: Format>(&self) -> Result<String, Failure> {
+        if self.is_absent() {
+            return Ok(String::new());
+        }
+        read_text(&self.path).map_err(|error| {
+            Failure::caused_by(&error, format_args!("{} {}: {error}", F::FILE, self.name()))
+        })
+    }
+
+    /// The first line of the copy. A copy of another file must not stand in for this one.
+    fn heading(&self) -> String {
+        format!("# The last good text of {:?}\n", self.path)
+    }
+
+    fn read_copy(&self) -> Option<String> {
+        let copy = std::fs::read_to_string(self.copy.as_ref()?).ok()?;
+        copy.strip_prefix(&self.heading()).map(str::to_owned)
+    }
+
+    fn write_copy(&self, text: &str) {
+        let Some(copy) = &self.copy else { return };
+        if self.read_copy().as_deref() != Some(text)
+            && let Err(error) = replace_privately(copy, &(self.heading() + text))
+        {
+            // An older copy would bring back settings that were replaced.
+            std::fs::remove_file(copy).ok();
+            tracing::warn!(
+                "cannot write {}: {error}; after a restart, a mistake in {} is not bridged by the \
+                 present settings",
+                copy.display(),
+                self.name()
+            );
+        }
+    }
+}
+
+/// Replaces `path` in one step by a file that only its owner can read: settings hold secrets.
+fn replace_privately(path: &Path, text: &str) -> io::Result<()> {
+    let next = path.with_added_extension("next");
+    path.parent().map_or(Ok(()), std::fs::create_dir_all)?;
+    let mut options = std::fs::File::options();
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+    let mut file = options.write(true).create(true).truncate(true).open(&next)?;
+    file.write_all(text.as_bytes())?;
+    file.sync_all()?;
+    std::fs::rename(&next, path)
+}
+
+/// A file without a mistake.
+struct Good<T> {
+    settings: T,
+    text: String,
+    /// Of the text and of the files that it names.
+    fingerprint: u64,
+}
+
+struct Follower<F> {
+    source: Source,
+    format: F,
+    changes: FileChanges,
+    /// The files that the last text names.
+    named: Vec<PathBuf>,
+    watch_error: Option<io::Error>,
+    /// The fingerprint of the settings in force; `None` while these stand in for a file.
+    in_force: Option<u64>,
+    /// Whether the settings in force come from more than comments.
+    has_content: bool,
+    /// What is in force while the file has a mistake, in words.
+    effect: String,
+    mistake: Listed,
+}
+
+impl<F: Format> Follower<F> {
+    fn start(&mut self) -> Result<F::Settings, Failure> {
+        let copy = self.source.read_copy();
+        // A file that is gone must not turn the settings into the defaults at a restart.
+        self.has_content = copy.as_deref().is_some_and(has_content);
+        let failure = match self.load() {
+            Ok(good) => return Ok(self.accept(good)),
+            Err(failure) => failure,
+        };
+        let name = self.source.name();
+        let from_copy = copy.and_then(|text| {
+            let whole = self.format.parse(&name, &text).ok().map(|all| (all, previous_stay::<F>()));
+            whole.or_else(|| {
+                self.format.parse_part(&name, &text).map(|(part, effect)| (part, effect.to_owned()))
+            })
+        });
+        let settings;
+        (settings, self.effect) = match from_copy {
+            Some(found) => found,
+            None if self.source.is_optional => {
+                (self.format.parse(&name, "")?, format!("The default {} are in force", F::NAME))
+            }
+            None => return Err(failure),
+        };
+        self.refuse(&failure);
+        Ok(settings)
+    }
+
+    async fn run(mut self, settings: watch::Sender<F::Settings>, mut hangups: Hangups) {
+        let mut is_logged = false;
+        loop {
+            if let Some(error) = self.watch_error.as_ref().filter(|_| !is_logged) {
+                is_logged = true;
+                tracing::info!(
+                    "cannot watch {} or a file that it names: {error}; they are read every \
+                     {RETRY_AFTER:?} and on SIGHUP",
+                    self.source.name()
+                );
+            }
+            let is_retried = self.mistake.get().is_some() || self.watch_error.is_some();
+            let is_asked = tokio::select! {
+                () = settings.closed() => return,
+                () = hangups.next() => true,
+                () = self.changes.settled() => false,
+                () = sleep(RETRY_AFTER), if is_retried => false,
+            };
+            let loaded = self.load();
+            sleep(EVENT_DELAY).await;
+            // The file may be half written. It is read again when its writer is done.
+            if self.changes.is_changing() {
+                continue;
+            }
+            let (kind, name) = (F::NAME, self.source.name());
+            match loaded {
+                Ok(good) if self.in_force == Some(good.fingerprint) => {
+                    if self.mistake.set(None) || is_asked {
+                        tracing::info!("the {kind} in {name} are those in force");
+                    }
+                }
+                Ok(good) => {
+                    settings.send_replace(self.accept(good));
+                    tracing::info!("reloaded the {kind} from {name}");
+                }
+                Err(failure) => self.refuse(&failure),
+            }
+        }
+    }
+
+    /// Watches first and reads then, so that no change is missed.
+    fn load(&mut self) -> Result<Good<F::Settings>, Failure> {
+        self.watch();
+        if self.has_content && self.source.is_absent() {
+            return Err(Failure::settings(format_args!(
+                "{} no longer exists; put it back, or create an empty file for the default {}",
+                self.source.name(),
+                F::NAME
+            )));
+        }
+        let text = self.source.text::<F>()?;
+        let mut named = self.format.named_files(&text);
+        if let Some(folder) = self.source.path.parent().filter(|_| F::PATHS_BEGIN_AT_FILE) {
+            named = named.iter().map(|file| folder.join(file)).collect();
+        }
+        if named != self.named {
+            self.named = named;
+            self.watch();
+        }
+        let mut bytes = text.clone().into_bytes();
+        // Reading a pipe or a device twice would not give the same.
+        for file in self.named.iter().filter(|file| file.is_file()) {
+            bytes.push(0);
+            bytes.extend(std::fs::read(file).unwrap_or_default());
+        }
+        let settings = self.format.parse(&self.source.name(), &text)?;
+        Ok(Good { settings, text, fingerprint: fingerprint(&bytes) })
+    }
+
+    fn watch(&mut self) {
+        let files = [std::slice::from_ref(&self.source.path), &self.named].concat();
+        self.watch_error = self.changes.watch(&files).err();
+    }
+
+    fn accept(&mut self, good: Good<F::Settings>) -> F::Settings {
+        self.source.write_copy(&good.text);
+        self.in_force = Some(good.fingerprint);
+        self.has_content = has_content(&good.text);
+        self.effect = previous_stay::<F>();
+        self.mistake.set(None);
+        good.settings
+    }
+
+    fn refuse(&mut self, failure: &Failure) {
+        if self.mistake.set(Some(FileMistake::new(F::NAME, &failure.to_string(), &self.effect))) {
+            tracing::error!("{failure}. {} until this is corrected", self.effect);
+        }
+    }
+}
+
+fn previous_stay<F: Format>() -> String {
+    format!("The previous {} stay in force", F::NAME)
+}
+
+fn has_content(text: &str) -> bool {
+    text.lines().map(str::trim).any(|line| !line.is_empty() && !line.starts_with('#'))
+}
+
+#[cfg(test)]
+#[cfg(unix)]
+mod tests;

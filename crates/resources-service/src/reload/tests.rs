@@ -1,0 +1,141 @@
+use std::fs;
+use std::os::unix::fs::{PermissionsExt as _, symlink};
+
+use super::*;
+use crate::mistakes;
+use crate::test_support::in_time;
+
+/// A file with a number, or with the path of a file that has one.
+struct Number;
+
+impl Format for Number {
+    type Settings = u32;
+    const NAME: &'static str = "numbers";
+    const FILE: &'static str = "number file";
+
+    fn parse(&self, path: &str, text: &str) -> Result<u32, Failure> {
+        let named = self.named_files(text).pop();
+        let text =
+            named.map_or_else(|| text.to_owned(), |file| read_text(&file).unwrap_or_default());
+        let number = if text.is_empty() { Ok(0) } else { text.parse() };
+        number.map_err(|_| Failure::settings(format_args!("{path}, line 1: no number")))
+    }
+
+    fn named_files(&self, text: &str) -> Vec<PathBuf> {
+        text.starts_with('/').then(|| text.into()).into_iter().collect()
+    }
+}
+
+async fn becomes(settings: &mut watch::Receiver<u32>, number: u32) {
+    in_time("the file is reloaded", settings.changed()).await.unwrap();
+    assert_eq!(*settings.borrow_and_update(), number);
+}
+
+/// Waits until `path` has a mistake with these words, or none.
+async fn mistake_of(path: &Path, words: Option<&str>) -> Option<FileMistake> {
+    let find = |all: &[FileMistake]| {
+        let is_own = |cause: &str| cause.contains(path.to_str().unwrap());
+        all.iter().find(|one| one.cause.as_deref().is_some_and(is_own)).cloned()
+    };
+    let mut all = mistakes();
+    let found = all.wait_for(|all| match (find(all), words) {
+        (Some(found), Some(words)) => found.cause.unwrap().contains(words),
+        (found, words) => found.is_none() && words.is_none(),
+    });
+    find(&in_time("the mistake is listed or gone", found).await.unwrap())
+}
+
+#[tokio::test]
+async fn a_file_is_reloaded_however_it_is_replaced() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = |name: &str| folder.path().join(name);
+    let file = path("later/file");
+    let source = Source { is_optional: true, ..Source::new(&file) };
+    let mut settings = source.follow(Number).unwrap();
+    assert_eq!(*settings.borrow(), 0);
+    fs::create_dir(path("later")).unwrap();
+    fs::write(&file, "1").unwrap();
+    becomes(&mut settings, 1).await;
+    fs::write(path("next"), "2").unwrap();
+    fs::rename(path("next"), &file).unwrap();
+    becomes(&mut settings, 2).await;
+
+    // A link to a file in a linked folder, as Kubernetes has them.
+    let link = |target: &str, name: &Path| {
+        symlink(target, path("next")).unwrap();
+        fs::rename(path("next"), name).unwrap();
+    };
+    for number in ["3", "5"] {
+        fs::create_dir(path(number)).unwrap();
+        fs::write(path(number).join("file"), number).unwrap();
+    }
+    link("3", &path("data"));
+    link("../data/file", &file);
+    becomes(&mut settings, 3).await;
+    fs::write(path("3/file"), "4").unwrap();
+    becomes(&mut settings, 4).await;
+    link("5", &path("data"));
+    becomes(&mut settings, 5).await;
+
+    fs::write(path("named"), "6").unwrap();
+    fs::write(&file, path("named").to_str().unwrap()).unwrap();
+    becomes(&mut settings, 6).await;
+    fs::write(path("named"), "7").unwrap();
+    becomes(&mut settings, 7).await;
+}
+
+#[cfg(target_os = "linux")]
+#[tokio::test]
+async fn a_half_written_file_is_not_read() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let mut settings = Source::new(file.path()).follow(Number).unwrap();
+    let mut writer = fs::File::create(file.path()).unwrap();
+    writer.write_all(b"1").unwrap();
+    assert!(tokio::time::timeout(Duration::from_secs(1), settings.changed()).await.is_err());
+    writer.write_all(b"2").unwrap();
+    drop(writer);
+    becomes(&mut settings, 12).await;
+}
+
+#[tokio::test]
+async fn a_mistake_or_a_deleted_file_changes_nothing_and_is_listed_until_it_is_corrected() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("file");
+    fs::write(&file, "1").unwrap();
+    let settings = Source { is_optional: true, ..Source::new(&file) }.follow(Number).unwrap();
+    fs::write(&file, "one").unwrap();
+    let mistake = mistake_of(&file, Some("line 1")).await.unwrap();
+    assert_eq!(&*mistake.effect, "The previous numbers stay in force");
+    fs::remove_file(&file).unwrap();
+    mistake_of(&file, Some("no longer exists")).await;
+    fs::write(&file, "1").unwrap();
+    mistake_of(&file, None).await;
+    assert!(!settings.has_changed().unwrap());
+}
+
+#[tokio::test]
+async fn a_start_with_a_mistake_uses_the_last_good_text_of_the_same_file() {
+    let folder = tempfile::tempdir().unwrap();
+    let [file, other, copy] = ["file", "other", "copy"].map(|name| folder.path().join(name));
+    let start = |path: &Path, is_optional| {
+        let source = Source { path: path.to_owned(), is_optional, copy: Some(copy.clone()) };
+        source.follow(Number)
+    };
+    fs::write(&file, "1").unwrap();
+    drop(start(&file, false).unwrap());
+    assert_eq!(copy.metadata().unwrap().permissions().mode() & 0o777, 0o600);
+    fs::remove_file(&file).unwrap();
+    assert_eq!(*start(&file, true).unwrap().borrow(), 1, "a missing file is a mistake, too");
+    fs::write(&file, "one").unwrap();
+    fs::write(&other, "two").unwrap();
+    assert!(start(&other, false).unwrap_err().to_string().contains("other, line 1"));
+    let defaults = start(&other, true).unwrap();
+    let mistake = mistake_of(&other, Some("line 1")).await.unwrap();
+    assert_eq!((*defaults.borrow(), &*mistake.effect), (0, "The default numbers are in force"));
+
+    let mut settings = start(&file, false).unwrap();
+    assert_eq!(*settings.borrow(), 1);
+    mistake_of(&file, Some("line 1")).await;
+    fs::write(&file, "2").unwrap();
+    becomes(&mut settings, 2).await;
+}

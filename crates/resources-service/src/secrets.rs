@@ -1,0 +1,250 @@
+//! Keeps a secret out of errors and logs when somebody typed it into the wrong setting.
+//!
+//! A value that is certainly misplaced is refused before the program starts. Every other error may
+//! quote a value, so the last line of a program is searched for what looks like a secret in its
+//! settings. Looks alone never refuse a value: names and paths have hashes, too.
+
+use std::path::Path;
+
+use clap::parser::ValueSource;
+use clap::{Arg, ArgMatches, Command};
+
+const MASK: &str = "***";
+
+/// Shortest piece of a secret that is hidden where an error quotes it alone.
+const SHORTEST_PIECE: usize = 4;
+
+const SHORTEST_PASSWORD: usize = 8;
+
+/// Shortest run of letters and digits that counts as a token.
+const SHORTEST_TOKEN: usize = 20;
+
+const BROKER_SCHEMES: [&str; 4] = ["amqp", "amqps", "nats", "tls"];
+
+/// Kinds of values that may be a URL with a login.
+const TAKES_URL: [&str; 2] = ["URL", "COMMAND"];
+
+/// The secrets in some values.
+#[derive(Default)]
+#[expect(missing_debug_implementations, reason = "it would show them")]
+pub struct Secrets(Vec<String>);
+
+impl Secrets {
+    /// The logins, private keys and tokens in `values`.
+    pub fn certain<'a>(values: impl IntoIterator<Item = &'a str>) -> Self {
+        Self(values.into_iter().flat_map(secrets_in).map(str::to_owned).collect())
+    }
+
+    /// Also the values that look like a password. Names can look so too, so this is only for errors
+    /// about a value that cannot be used.
+    pub fn likely<'a>(values: impl IntoIterator<Item = &'a str> + Clone) -> Self {
+        let mut secrets = Self::certain(values.clone());
+        let passwords = values.into_iter().map(str::trim).filter(|value| is_like_password(value));
+        secrets.0.extend(passwords.map(str::to_owned));
+        secrets
+    }
+
+    /// `text` without the secrets, and without their pieces: errors escape values and split lists.
+    pub fn hide(&self, text: &str) -> String {
+        let mut text = text.to_owned();
+        for secret in &self.0 {
+            let escaped = format!("{secret:?}");
+            // A short login alone would be found inside of other words.
+            let end = if secret.len() < SHORTEST_PASSWORD { "@" } else { "" };
+            for form in [secret, &escaped[1..escaped.len() - 1]] {
+                text = text.replace(&format!("{form}{end}"), &format!("{MASK}{end}"));
+            }
+            // The name of a user is an ordinary word.
+            let password = secret.split_once(':').map_or(&**secret, |(_, password)| password);
+            let pieces: Vec<&str> =
+                words(password).filter(|piece| piece.len() >= SHORTEST_PIECE).collect();
+            let hidden = text.split_inclusive(ends_word).map(|part| {
+                let word = part.trim_end_matches(ends_word);
+                if pieces.iter().any(|piece| piece.eq_ignore_ascii_case(word)) {
+                    part.replacen(word, MASK, 1)
+                } else {
+                    part.to_owned()
+                }
+            });
+            text = hidden.collect();
+        }
+        text
+    }
+}
+
+fn ends_word(character: char) -> bool {
+    !character.is_alphanumeric()
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(ends_word)
+}
+
+fn secrets_in(value: &str) -> Vec<&str> {
+    let value = value.trim();
+    if value.contains("PRIVATE KEY") {
+        return vec![value];
+    }
+    // The body of a message, or a path with a hash in it.
+    if value.starts_with(['{', '[']) || (is_like_path(value) && value.starts_with(['/', '.'])) {
+        return Vec::new();
+    }
+    let mut secrets: Vec<&str> = login(value).into_iter().collect();
+    if let Some((_, address)) = value.split_once("://") {
+        // The path and the query of a web hook are its password.
+        let host_on = address.rsplit('@').next().unwrap_or(address);
+        let rest = host_on.split_once(['/', '?', '#']).map(|(_, rest)| rest);
+        secrets.extend(rest.filter(|rest| rest.contains('=') || words(rest).any(is_like_password)));
+    }
+    let tokens = value.split(|c: char| ends_word(c) && !"-_+".contains(c));
+    secrets.extend(tokens.filter(|word| is_like_token(word)));
+    secrets
+}
+
+/// The login of a URL, also of one that lacks its scheme. An e-mail address has none.
+fn login(value: &str) -> Option<&str> {
+    let (before, host) = value.rsplit_once('@')?;
+    let login = match before.split_once("://") {
+        Some((_, login)) => login,
+        None => {
+            let user = before.split(':').next().unwrap_or(before);
+            let is_login = !user.contains('=') && (before.contains(':') || host.contains(':'));
+            is_login.then_some(before)?
+        }
+    };
+    Some(login).filter(|login| !login.is_empty())
+}
+
+fn is_like_token(word: &str) -> bool {
+    let has = |kind: fn(&u8) -> bool| word.as_bytes().iter().any(kind);
+    let is_mixed = has(u8::is_ascii_uppercase) && has(u8::is_ascii_lowercase);
+    // Names have separators between short words; so has a UUID, which has only hexadecimal digits.
+    let is_random = words(word).any(|run| run.len() >= SHORTEST_TOKEN)
+        || (word.len() >= 32
+            && (is_mixed || word.chars().all(|c| c == '-' || c.is_ascii_hexdigit())));
+    is_random && has(u8::is_ascii_alphabetic) && (has(u8::is_ascii_digit) || is_mixed)
+}
+
+fn is_like_password(value: &str) -> bool {
+    let count = |kind: fn(&u8) -> bool| value.bytes().filter(kind).count();
+    let kinds = [u8::is_ascii_uppercase, u8::is_ascii_lowercase, u8::is_ascii_digit];
+    value.len() >= SHORTEST_PASSWORD
+        && kinds.into_iter().all(|kind| count(kind) > 0)
+        && count(u8::is_ascii_alphabetic) * 2 >= value.len()
+        && !value.trim_end_matches('=').contains([' ', '=', '/', ':', '"'])
+        && !is_like_path(value)
+}
+
+/// Whether `value` begins as a path or ends with an extension.
+fn is_like_path(value: &str) -> bool {
+    let is_extension = |(_, end): (&str, &str)| {
+        (2..=12).contains(&end.len()) && end.bytes().all(|byte| byte.is_ascii_lowercase())
+    };
+    let begins_so = ["/", "./", "../", "~/"].iter().any(|start| value.starts_with(start))
+        || value.get(1..3) == Some(":\\");
+    !value.contains("://") && (begins_so || value.rsplit_once('.').is_some_and(is_extension))
+}
+
+/// The values on the command line and in the variables of this process, except for the broker's URL:
+/// its password is in the right place, and is often an ordinary word such as `guest`.
+pub(crate) fn given_values() -> Vec<String> {
+    let mut values = Vec::new();
+    let mut flag = String::new();
+    for word in std::env::args_os().skip(1) {
+        let mut value = word.to_string_lossy().into_owned();
+        if value.starts_with("--") && !value.starts_with("---") {
+            let (name, rest) = value.split_once('=').unwrap_or((&value, ""));
+            (flag, value) = (name.to_owned(), rest.to_owned());
+        }
+        if !value.is_empty() && !matches!(&*std::mem::take(&mut flag), "--broker-url" | "--broker")
+        {
+            values.push(value);
+        }
+    }
+    let variables = std::env::vars_os().filter(|(name, _)| {
+        name.to_string_lossy().starts_with("RESOURCES_") && name != "RESOURCES_BROKER_URL"
+    });
+    let clean = |value: std::ffi::OsString| {
+        resources_model::text::clean(&value.to_string_lossy()).to_owned()
+    };
+    values.extend(variables.map(|(_, value)| clean(value)));
+    values
+}
+
+/// `command` with a help that names variables without their values.
+pub(crate) fn without_values_in_help(command: Command) -> Command {
+    command
+        .mut_args(|argument| argument.hide_env_values(true))
+        .mut_subcommands(without_values_in_help)
+}
+
+/// Checks that no option has a secret that belongs elsewhere. It would become the name of a file, or
+/// be logged.
+///
+/// # Errors
+/// Names the option, never its value.
+pub(crate) fn check_options(command: &Command, matches: &ArgMatches) -> Result<(), String> {
+    for argument in command.get_arguments() {
+        let id = argument.get_id().as_str();
+        let (Some(name), Ok(Some(values))) = (argument.get_long(), matches.try_get_raw(id)) else {
+            continue;
+        };
+        let values: Vec<_> = values.map(|value| value.to_string_lossy()).collect();
+        let source = matches.value_source(id);
+        if source != Some(ValueSource::DefaultValue)
+            && let Some(mistake) = mistake(argument, &values.join(","))
+        {
+            let variable = argument.get_env().map(|name| format!(" ({})", name.display()));
+            return Err(format!("--{name}{} {mistake}", variable.unwrap_or_default()));
+        }
+    }
+    let inner = matches.subcommand();
+    let inner = inner.and_then(|(name, matches)| Some((command.find_subcommand(name)?, matches)));
+    inner.map_or(Ok(()), |(command, matches)| check_options(command, matches))
+}
+
+fn mistake(argument: &Arg, value: &str) -> Option<&'static str> {
+    let name = argument.get_long().unwrap_or_default();
+    let kind = argument.get_value_names().and_then(<[_]>::first).map_or("", |kind| kind.as_str());
+    let url = value.split_once("://").filter(|(scheme, _)| {
+        !scheme.is_empty() && scheme.chars().all(|c| c.is_ascii_alphanumeric() || c == '+')
+    });
+    let (scheme, address) = url.unwrap_or_default();
+    let is_broker = BROKER_SCHEMES.contains(&scheme);
+    // The password of a broker may have a slash that nobody escaped.
+    let authority = if is_broker { address } else { address.split('/').next().unwrap_or(address) };
+    let has_login = authority.contains('@');
+    if !["FILE", "PATH", "DIR", "FOLDER"].iter().any(|path| kind.contains(path)) {
+        let is_misplaced = has_login && !TAKES_URL.contains(&kind);
+        return is_misplaced.then_some(
+            "has a URL with a secret, which is not shown; the URL of the broker belongs in \
+             --broker-url (RESOURCES_BROKER_URL), that of a notification in the rules file",
+        );
+    }
+    // Without the right to look, the program says that.
+    if Path::new(value).try_exists().unwrap_or_else(|_| is_like_path(value)) {
+        return None;
+    }
+    let lacks_only_scheme =
+        !value.contains(['/', '\\']) && login(value).is_some_and(|login| login.contains(':'));
+    if has_login || lacks_only_scheme || !matches!(scheme, "" | "file") {
+        return Some(
+            "takes a path, but has a URL, which is not shown; give the path of a file, or move \
+             the URL to its own setting, such as --broker-url (RESOURCES_BROKER_URL)",
+        );
+    }
+    // These files are only read, so the program could not use the value anyway. Others are created.
+    let holds_secret = ["password", "token", "key", "url"].iter().any(|word| name.contains(word));
+    let is_secret = value.contains("PRIVATE KEY-----")
+        // People take it for the place of a user's token.
+        || name == "users" && !value.contains(['/', '\\', '.']) && is_like_token(value)
+        || holds_secret
+            && (!is_like_path(value) || login(value).is_some() && !value.starts_with('/'));
+    is_secret.then_some(
+        "names no file that exists; its value is not shown, as it may be a secret: write the \
+         secret into a file, and give the path of that file",
+    )
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,33 @@
+//! Waiting and skipping in tests. Feature `test-support`; never part of a service.
+
+use std::time::{Duration, Instant};
+
+/// Longest wait for a condition: far above the usual time, as test machines are slow.
+pub const EVENTUALLY: Duration = Duration::from_secs(120);
+
+/// Reports that the current test cannot run here. `make test` lists it with the `reason`.
+pub fn skip(reason: &str) {
+    let line = format!("NOT TESTED: {}: {reason}\n", std::thread::current().name().unwrap_or("?"));
+    // The test harness hides what `eprintln!` of a passed test prints.
+    std::io::Write::write_all(&mut std::io::stderr(), line.as_bytes()).expect("an open stderr");
+}
+
+/// Waits until `condition` holds, and panics naming `what` when it does not within two minutes.
+pub async fn eventually<F>(what: &str, mut condition: impl FnMut() -> F)
+where
+    F: Future<Output = bool>,
+{
+    let begun = Instant::now();
+    while !condition().await {
+        assert!(begun.elapsed() < EVENTUALLY, "not within {EVENTUALLY:?}: {what}");
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
+}
+
+/// Waits for `work` to end, and panics naming `what` when it does not within two minutes.
+pub async fn in_time<T>(what: &str, work: impl Future<Output = T>) -> T {
+    match tokio::time::timeout(EVENTUALLY, work).await {
+        Ok(done) => done,
+        Err(_) => panic!("not within {EVENTUALLY:?}: {what}"),
+    }
+}

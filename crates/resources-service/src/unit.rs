@@ -1,0 +1,298 @@
+//! The settings of one of our services, as systemd has them.
+
+mod access;
+mod syntax;
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::{fmt, fs, io};
+
+use resources_model::glob::Glob;
+use resources_model::text::clean;
+
+use super::Failure;
+
+/// What systemd is asked for. It does not show `LoadCredential=`, which is read from the files.
+const PROPERTIES: &str = "LoadState,MainPID,FragmentPath,DropInPaths,Environment,EnvironmentFiles,\
+                          UnsetEnvironment,ExecStart";
+
+/// Set in a process that [`Unit::adopt`] started.
+const ADOPTED: &str = "RESOURCES_SETTINGS_OF";
+
+/// The `PATH` of a service.
+const SYSTEMD_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+/// A service of systemd, with the settings that it starts with.
+#[derive(Clone, Default)]
+pub struct Unit {
+    /// With `.service`.
+    name: String,
+    program: PathBuf,
+    process: Option<u32>,
+    files: Vec<PathBuf>,
+    variables: BTreeMap<String, String>,
+    /// The file that each credential is copied from.
+    credentials: BTreeMap<String, PathBuf>,
+}
+
+/// Without the variables, which hold secrets.
+impl fmt::Debug for Unit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Unit").field("name", &self.name).finish_non_exhaustive()
+    }
+}
+
+impl Unit {
+    /// Asks systemd for `service`, such as `resources-web`. `None` without systemd or without that
+    /// unit.
+    ///
+    /// # Errors
+    /// When systemd does not answer, or a file of the unit cannot be read, as without root.
+    pub fn read(service: &str) -> Result<Option<Self>, Failure> {
+        if !Path::new("/run/systemd/system").is_dir() {
+            return Ok(None);
+        }
+        let name = format!("{}.service", service.trim_end_matches(".service"));
+        let cannot = |reason: &dyn fmt::Display| {
+            Failure::failed(format_args!("cannot ask systemd for {name}: {reason}"))
+        };
+        let output = Command::new("systemctl").args(["show", "-p", PROPERTIES, &name]).output();
+        let output = match output {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+            output => output.map_err(|error| cannot(&error))?,
+        };
+        if !output.status.success() {
+            return Err(cannot(&String::from_utf8_lossy(&output.stderr).trim()));
+        }
+        Self::from_properties(&name, &String::from_utf8_lossy(&output.stdout))
+    }
+
+    /// The unit `name` from the output of `systemctl show`, and from the files that it names.
+    ///
+    /// # Errors
+    /// When one of these files cannot be read.
+    #[doc(hidden)]
+    pub fn from_properties(name: &str, shown: &str) -> Result<Option<Self>, Failure> {
+        let all = |key: &'static str| {
+            shown.lines().filter_map(move |line| line.strip_prefix(key)?.strip_prefix('='))
+        };
+        let one = |key| all(key).next().unwrap_or_default();
+        if one("LoadState") != "loaded" {
+            return Ok(None);
+        }
+        let process = one("MainPID").parse().ok().filter(|pid| *pid != 0);
+        let mut unit = Self { name: name.to_owned(), process, ..Self::default() };
+        unit.files.push(one("FragmentPath").into());
+        unit.files.extend(syntax::words(one("DropInPaths")).into_iter().map(PathBuf::from));
+        for file in &unit.files {
+            syntax::add_credentials(&read_file(file)?.unwrap_or_default(), &mut unit.credentials);
+        }
+        unit.set_variables(syntax::words(one("Environment")).iter().map(String::as_str));
+        for listed in all("EnvironmentFiles") {
+            let pattern = listed.rsplit_once(" (ignore_errors=").map_or(listed, |(path, _)| path);
+            for file in matching(Path::new(pattern)) {
+                if let Some(text) = read_file(&file)? {
+                    unit.variables.extend(syntax::environment_file(&text));
+                    unit.files.push(file);
+                }
+            }
+        }
+        for unset in syntax::words(one("UnsetEnvironment")) {
+            unit.variables
+                .retain(|name, value| ![name, &format!("{name}={value}")].contains(&&unset));
+        }
+        let line = syntax::command_line(one("ExecStart"), &unit.variables);
+        let service = name.trim_end_matches(".service");
+        // Another program, such as `nice`, may start ours.
+        let program = line.iter().find(|word| word.ends_with(service));
+        unit.program = program.map_or(service, String::as_str).into();
+        unit.variables.extend(syntax::flags_as_variables(&line));
+        Ok(Some(unit))
+    }
+
+    fn set_variables<'a>(&mut self, assignments: impl Iterator<Item = &'a str>) {
+        let pairs = assignments.filter_map(|assignment| assignment.split_once('='));
+        self.variables.extend(pairs.map(|(name, value)| (name.to_owned(), value.to_owned())));
+    }
+
+    /// The name, such as `resources-web.service`.
+    #[must_use]
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// The program that it starts.
+    #[must_use]
+    pub fn program(&self) -> &Path {
+        &self.program
+    }
+
+    /// The unit file, its drop-ins, and those of its environment files that exist.
+    #[must_use]
+    pub fn files(&self) -> &[PathBuf] {
+        &self.files
+    }
+
+    /// The value of a variable, or of its flag in `ExecStart=`. An empty one counts as not set.
+    #[must_use]
+    pub fn variable(&self, name: &str) -> Option<&str> {
+        self.variables.get(name).map(|value| clean(value)).filter(|value| !value.is_empty())
+    }
+
+    /// The file that a variable names. For a credential that is the file which systemd copies: the
+    /// copy exists only while the service runs.
+    #[must_use]
+    pub fn path(&self, variable: &str) -> Option<PathBuf> {
+        // A service starts in the root folder.
+        let path = Path::new("/").join(self.variable(variable)?);
+        Some(self.credential_source(&path).map_or_else(|| path.clone(), Path::to_owned))
+    }
+
+    fn credential_source(&self, path: &Path) -> Option<&Path> {
+        let name = path.strip_prefix(Path::new("/run/credentials").join(&self.name)).ok()?;
+        self.credentials.get(name.to_str()?).map(PathBuf::as_path)
+    }
+
+    /// The same unit with the settings of its process, which differ after an edit without a restart.
+    /// `None` when it does not run, or without the right to look.
+    #[must_use]
+    pub fn running(&self) -> Option<Self> {
+        let read = |part: &str| {
+            let bytes = fs::read(format!("/proc/{}/{part}", self.process?)).ok()?;
+            let text = String::from_utf8_lossy(&bytes);
+            Some(text.split_terminator('\0').map(str::to_owned).collect::<Vec<_>>())
+        };
+        let mut running = Self { variables: BTreeMap::new(), ..self.clone() };
+        running.set_variables(read("environ")?.iter().map(String::as_str));
+        running.variables.extend(syntax::flags_as_variables(&read("cmdline")?));
+        Some(running)
+    }
+
+    /// The names of the variables that were changed since the service started.
+    #[must_use]
+    pub fn changed_since_start(&self) -> Vec<String> {
+        let Some(running) = self.running() else { return Vec::new() };
+        // The process also has variables of systemd's own.
+        let removed = running.variables.keys().filter(|name| {
+            name.starts_with("RESOURCES_") && !self.variables.contains_key(name.as_str())
+        });
+        let names = self.variables.keys().chain(removed);
+        names.filter(|name| self.variable(name) != running.variable(name)).cloned().collect()
+    }
+
+    /// Checks that the running service can read `file`, as root always can.
+    ///
+    /// # Errors
+    /// When it lacks a right, or its sandbox hides the file.
+    pub fn check_readable(&self, file: &Path) -> Result<(), Failure> {
+        let is_copied = self.credentials.values().any(|source| source == file);
+        if !is_copied && self.process.is_some_and(|process| access::is_closed_to(process, file)) {
+            return Err(Failure::settings(format_args!(
+                "{} cannot read {}; make it readable for the service and keep it out of /home, \
+                 /root and /tmp, or hand it over with LoadCredential=",
+                self.name,
+                file.display()
+            )));
+        }
+        Ok(())
+    }
+
+    /// Replaces this process by the same command with the settings of `service`, for a check of them.
+    /// Returns the unit in that new process, and `None` on a machine without it.
+    ///
+    /// `has_own_file`: the caller named a file to check. Then the caller's variables stay, and those
+    /// of the service only add its secrets.
+    ///
+    /// # Errors
+    /// When the settings of the service are needed and cannot be read, as without root.
+    pub fn adopt(service: &str, has_own_file: bool) -> Result<Option<Self>, Failure> {
+        let unit = match Self::read(service) {
+            Err(_) if has_own_file => None,
+            unit => unit?,
+        };
+        let Some(unit) = unit else { return Ok(None) };
+        if std::env::var_os(ADOPTED).is_some() {
+            return Ok(Some(unit));
+        }
+        let mut command = Command::new(std::env::current_exe().map_err(Failure::failed)?);
+        command.args(std::env::args_os().skip(1));
+        if has_own_file {
+            let is_added = |name: &str| {
+                std::env::var_os(name).is_none() && !name.starts_with("RESOURCES_BROKER_")
+            };
+            command.envs(unit.environment().filter(|(name, _)| is_added(name)));
+        } else {
+            // A flag and a variable for the broker's URL exclude each other.
+            let is_url =
+                |word: std::ffi::OsString| word.to_string_lossy().starts_with("--broker-url");
+            let has_url = std::env::args_os().any(is_url);
+            if let Some(file) = unit.path("RESOURCES_BROKER_URL_FILE").filter(|_| !has_url) {
+                read_file(&file)?;
+            }
+            let is_added = |name: &str| !has_url || !name.starts_with("RESOURCES_BROKER_URL");
+            command.env_clear().env("PATH", SYSTEMD_PATH).current_dir("/");
+            command.envs(unit.environment().filter(|(name, _)| is_added(name)));
+        }
+        let error = replace_process(command.env(ADOPTED, &unit.name));
+        Err(Failure::failed(format_args!("cannot run with the settings of {}: {error}", unit.name)))
+    }
+
+    /// The variables for a process outside the service, which has no copies of credentials.
+    fn environment(&self) -> impl Iterator<Item = (&str, &std::ffi::OsStr)> {
+        self.variables.iter().map(|(name, value)| {
+            let source = self.credential_source(Path::new(value));
+            (name.as_str(), source.map_or(value.as_ref(), Path::as_os_str))
+        })
+    }
+}
+
+#[cfg(unix)]
+fn replace_process(command: &mut Command) -> io::Error {
+    std::os::unix::process::CommandExt::exec(command)
+}
+
+#[cfg(not(unix))]
+fn replace_process(_command: &mut Command) -> io::Error {
+    io::ErrorKind::Unsupported.into()
+}
+
+/// The text of a file; `None` when it does not exist.
+fn read_file(path: &Path) -> Result<Option<String>, Failure> {
+    let name = path.display();
+    match fs::read(path) {
+        Ok(bytes) => Ok(Some(String::from_utf8_lossy(&bytes).into_owned())),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
+            Err(Failure::settings(format_args!("run as root: only root can read {name}")))
+        }
+        Err(error) => Err(Failure::settings(format_args!("cannot read {name}: {error}"))),
+    }
+}
+
+/// The files of an `EnvironmentFile=`, whose name may have wildcards, in systemd's order.
+fn matching(pattern: &Path) -> Vec<PathBuf> {
+    let name = pattern.file_name().unwrap_or_default().to_string_lossy();
+    let glob = name.contains(['*', '?', '[']).then(|| Glob::new(&name).ok()).flatten();
+    let (Some(glob), Some(folder)) = (glob, pattern.parent()) else {
+        return vec![pattern.to_owned()];
+    };
+    let entries = fs::read_dir(folder).into_iter().flatten();
+    let entries =
+        entries.flatten().filter(|entry| glob.matches(&entry.file_name().to_string_lossy()));
+    let mut files: Vec<_> = entries.map(|entry| entry.path()).collect();
+    files.sort();
+    files
+}
+
+/// Reads `text` as each kind of text of systemd. For fuzzing only; may change at any time.
+#[doc(hidden)]
+pub fn fuzz_unit_syntax(text: &str) {
+    let variables = syntax::environment_file(text).into_iter().collect();
+    syntax::add_credentials(text, &mut BTreeMap::new());
+    syntax::flags_as_variables(&syntax::words(text));
+    syntax::command_line(&format!("argv[]={text} ; ignore_errors="), &variables);
+}
+
+#[cfg(test)]
+mod tests;
