@@ -10,10 +10,8 @@ mod rabbitmq;
 mod server;
 mod virtual_host;
 
-use std::future::Future;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::time::{Duration, Instant};
 
 pub use metrics::served_metrics;
 pub use nats::Nats;

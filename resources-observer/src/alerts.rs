@@ -16,8 +16,8 @@ mod raised;
 mod report;
 mod service;
 
-pub use crate::rules::{Rules, RulesError};
 pub(crate) use checkpoint::REPAIR;
 pub use engine::Engine;
+pub use resources_rules::{Rules, RulesError};
 pub use service::run;
 pub(crate) use service::{Wiring, run_with};

@@ -10,8 +10,6 @@
 //! `src/defaults.rs` has the default of every rule, and the limits.
 
 pub mod alerts;
-mod amount;
-mod bounded;
 mod broker;
 mod check;
 mod command_line;
@@ -26,13 +24,11 @@ pub mod observer;
 pub mod program;
 mod questions;
 pub mod reactions;
-mod rules;
 mod rules_file;
 mod service;
 mod sign_of_life;
 mod state_writer;
 mod storage;
-mod zone;
 
 pub use check::{Checked, check_rules, check_rules_with_page, rules_of};
 pub use command_line::CommandLine;

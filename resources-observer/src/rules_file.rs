@@ -10,10 +10,10 @@ use std::path::{Path, PathBuf};
 
 use resources_core::service::Failure;
 use resources_core::service::reload::{Format, Source};
+use resources_rules::Rules;
 use toml::de::{DeTable, DeValue};
 
 use crate::reactions::{InForce, Reactions};
-use crate::rules::Rules;
 
 pub(crate) struct RulesFile;
 

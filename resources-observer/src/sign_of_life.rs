@@ -111,10 +111,10 @@ fn sign(
 #[cfg(test)]
 mod tests {
     use resources_core::bus::{Bus, BusConfig, Source, Start};
+    use resources_rules::Rules;
     use tokio::time::timeout;
 
     use super::*;
-    use crate::rules::Rules;
 
     #[tokio::test(start_paused = true)]
     async fn a_sign_needs_an_answer_of_both_workers() {

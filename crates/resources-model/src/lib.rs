@@ -15,5 +15,7 @@ pub mod metric;
 pub mod test_support;
 pub mod text;
 pub mod usual;
+#[cfg(feature = "zones")]
+pub mod zone;
 
 pub use fingerprint::fingerprint;

@@ -1,7 +1,7 @@
 //! The state of the links to the broker, for health checks and the page.
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use resources_model::clock::now_ms;
 use resources_service::lock;

@@ -3,6 +3,7 @@
 
 use resources_core::bus::Position;
 use resources_core::contract::{Alert, AlertMessage, HostName, TraceParent};
+use resources_rules::Rules;
 use resources_store::repair::Kind;
 use resources_store::{
     Displaced, Format, Json, Location, OpenError, State, begin_write, position_from_columns,
@@ -13,7 +14,6 @@ use rusqlite::{Connection, OptionalExtension as _, params};
 
 use super::engine::Engine;
 use super::hours;
-use crate::rules::Rules;
 
 const FORMAT: &Format = &Format {
     program: "observer",

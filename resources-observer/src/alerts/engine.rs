@@ -1,8 +1,6 @@
 //! Decides which alerts follow from analyses and the time. It reads no clock and does no I/O.
 
-mod alert_slot;
 mod checks;
-mod condition;
 mod dependencies;
 mod events;
 mod filling;
@@ -30,16 +28,17 @@ use resources_core::contract::{
     Alert, AlertKind, AlertMessage, Analysis, AnalysisMessage, EndReason, HostName, Labels, List,
     Removal, is_in_seconds,
 };
+use resources_rules::alert_slot::{Context, RaisedAlert};
 
-use self::alert_slot::{Context, RaisedAlert};
 use self::checks::Checks;
 use self::dependencies::Dependencies;
 use self::fleet::Fleet;
 use self::host::{Arrival, Host};
 use self::sending::Sending;
 pub(super) use self::unusual::NewHour;
+use resources_rules::{Findings, HostRules, Membership, Rules};
+
 use crate::defaults::MAX_HOSTS;
-use crate::rules::{Findings, HostRules, Membership, Rules};
 
 /// Most new hours that wait to be stored; further ones are dropped.
 const MAX_NEW_HOURS: usize = 10 * MAX_HOSTS;

@@ -4,11 +4,11 @@ use std::num::NonZeroU16;
 
 use resources_core::bus::{Bus, Delivery, ListenerName, Pattern, Source, Subscription};
 use resources_core::contract::{HostName, parse_object};
+use resources_rules::Rules;
 use serde::Deserialize;
 use tokio::sync::{mpsc, oneshot, watch};
 
 use crate::reactions::InForce;
-use crate::rules::Rules;
 
 /// The queue `<exchange>.on.observer-events` keeps them while no observer runs.
 const LISTENER: &str = "observer-events";

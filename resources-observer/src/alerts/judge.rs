@@ -9,13 +9,13 @@ use resources_core::contract::{
     Alert, AlertMessage, AlertState, AnalysisMessage, Kind, Removal, Skipped, TraceParent,
 };
 use resources_core::telemetry::{Span, metrics};
+use resources_rules::Rules;
 use resources_store::{Location, OpenError};
 
 use super::checkpoint::Checkpoint;
 use super::engine::Engine;
 use super::events::{host_of, names_of};
 use crate::defaults::{MAX_CHECKS, MAX_PLACES};
-use crate::rules::Rules;
 
 /// How far back a first start reads: trackers send their labels once a minute.
 const FIRST_LOOK_BACK: Duration = Duration::from_secs(60);

@@ -11,11 +11,11 @@ use resources_core::bus::{Message, Publisher};
 use resources_core::contract::{Report, RuleText, Topic};
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
+use resources_rules::{Findings, HostRules};
 use tokio::sync::{mpsc, watch};
 
 use super::engine::Reported;
 use crate::reactions::{InForce, Reactions};
-use crate::rules::{Findings, HostRules};
 
 /// Most hosts in one report, and of one second. With the longest names it has room in a message.
 pub(super) const MAX_HOSTS: usize = 500;

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use resources_core::bus::{Bus, Publisher, Source};
 use resources_core::service::{Failure, now_ms};
+use resources_rules::Rules;
 use resources_store::{
     COMMIT_INTERVAL, Chunk, CommitRequests, Location, Stopped, StreamReader, batch_time,
 };
@@ -18,13 +19,11 @@ use super::checkpoint::StoredAlert;
 use super::events::{self, EventChunk};
 use super::judge::Judge;
 use super::publish::publish;
-use super::raised;
-use super::report;
+use super::{raised, report};
 use crate::broker::{Broker, BrokerState};
 use crate::direct::DirectSender;
 use crate::questions::Questions;
 use crate::reactions::InForce;
-use crate::rules::Rules;
 use crate::state_writer::StateWriter;
 use crate::storage::Storage;
 

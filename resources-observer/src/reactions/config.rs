@@ -7,6 +7,8 @@ use resources_core::contract::Kind;
 use resources_core::service::now_ms;
 use resources_core::service::settings_file::Mistake;
 use resources_core::text::{Word, parse_duration};
+use resources_model::zone::Zone;
+use resources_rules::bounded::{DurationWithin, NumberWithin};
 use serde::Deserialize;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
@@ -18,10 +20,8 @@ use super::outbox::{Limits, MAX_PARALLEL, Rate};
 use super::route::Route;
 use super::sender::{Sender, TYPES};
 use super::values::{HttpUrl, mistake, read};
-use crate::bounded::{DurationWithin, NumberWithin};
 use crate::defaults::{self, LISTED, LONGEST_GROUP_MS, LONGEST_RETRY_MS};
 use crate::filter::Filter;
-use crate::zone::Zone;
 
 /// Most alerts listed in all notifications of a reaction that are in flight: they are stored
 /// together whenever one of them changes.

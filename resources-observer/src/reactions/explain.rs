@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use humantime::format_duration;
 use resources_core::contract::{Alert, AlertKind, AlertMessage, HostName, Labels, Level, RuleText};
+use resources_rules::{HostRules, Rules};
 
 use super::Reactions;
 use super::config::{Config, PERIODS, Reaction};
 use super::notification::example;
 use super::outbox::{Limits, Rate};
 use super::route::{Route, Target, as_cleared, listeners, targets};
-use crate::rules::{HostRules, Rules};
 
 impl Reactions {
     /// Each reaction and each route in words; nothing when there is none.

@@ -6,6 +6,7 @@ use reqwest::Method;
 use resources_core::bus::Link;
 use resources_core::service::problems;
 use resources_core::service::settings_file::Mistake;
+use resources_rules::bounded::DurationWithin;
 use serde::Deserialize;
 use tokio::sync::watch;
 use tokio::time::{MissedTickBehavior, interval};
@@ -14,7 +15,6 @@ use toml::Spanned;
 use super::secret::Secrets;
 use super::sender::{Access, Endpoint};
 use super::values::HttpUrl;
-use crate::bounded::DurationWithin;
 
 /// `[heartbeat]`, as it is written in a rules file.
 #[derive(Deserialize)]

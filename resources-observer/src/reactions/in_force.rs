@@ -1,7 +1,8 @@
 //! What the last good rules file says.
 
+use resources_rules::Rules;
+
 use super::Reactions;
-use crate::rules::Rules;
 
 /// The rules and reactions in force.
 #[derive(Debug, Clone)]

@@ -21,6 +21,8 @@ use self::own_alerts::{OwnAlerts, failing_reaction};
 use self::resend::Resend;
 pub(super) use self::status::Status;
 pub(crate) use self::store::REPAIR;
+use resources_model::zone::Zone;
+
 use self::store::{Restored, Store, StoredReceiver};
 use super::Config;
 use super::metrics::{ReactionMetrics, SKIPPED_SILENCES};
@@ -29,7 +31,6 @@ use super::outbox::{Entry, Formed, Outbox};
 use super::route::{Target, listeners, targets};
 use super::router::{Beginning, Listeners, MAX_SILENCES, NotifiedAlert, Router};
 use crate::direct::Traced;
-use crate::zone::Zone;
 
 /// Most reports that are read again after a restart: ten minutes of heartbeats. A report that changes
 /// nothing is not worth a synchronous write.

@@ -8,23 +8,22 @@ use resources_core::bus::{Bus, Message, PublishError, Source};
 use resources_core::contract::{AlertMessage, Kind, RoutingKey, TargetStatus};
 use resources_core::service::{Failure, now_ms};
 use resources_core::telemetry::begin_trace;
+use resources_rules::Rules;
 use resources_store::{Chunk, Location, Stopped, StreamReader};
 use tokio::sync::{Notify, mpsc, watch};
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
-use super::InForce;
 use super::deliveries::Deliveries;
 use super::delivery::{FailedAttempt, Outcome, Settled};
 use super::notifier::Notifier;
 use super::outbox::MAX_PARALLEL;
 use super::sender::FAILED;
-use super::{Mode, Reactions};
+use super::{InForce, Mode, Reactions};
 use crate::broker::Broker;
 use crate::direct::{self, DirectReceiver};
 use crate::questions::Questions;
-use crate::rules::Rules;
 use crate::state_writer::StateWriter;
 use crate::storage::Storage;
 

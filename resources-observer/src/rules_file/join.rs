@@ -4,11 +4,11 @@
 
 use resources_core::editing::overlay;
 use resources_core::metric::MetricName;
+use resources_rules::{ITEM_ALIASES, METRIC_ALIASES};
 use toml::{Table, Value};
 
 use super::allowed::has_reaction;
 use crate::reactions::OF_PAGE;
-use crate::rules::{ITEM_ALIASES, METRIC_ALIASES};
 
 /// Keys that only make sense together, so that one of the page replaces all of the operator's.
 const TOGETHER: [&[&str]; 3] = [

@@ -2,12 +2,11 @@ use std::path::Path;
 
 use resources_core::bus::{Bus, BusConfig, Delivery, Message, Source, Start};
 use resources_core::contract::{Alert, AlertKind, AlertState, Topic};
-
+use resources_rules::Rules;
 use rusqlite::Connection;
 
 use super::*;
 use crate::alerts::judge::Judge;
-use crate::rules::Rules;
 
 const RULES: &str = "default.cpu = { raise = 90, clear = 50, hold = \"0s\", clear_hold = \"0s\" }\n\
      default.flapping.enabled = false";

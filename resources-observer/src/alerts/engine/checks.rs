@@ -13,16 +13,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use resources_core::checks::Reach;
 use resources_core::contract::{Alert, AlertMessage, Analysis, EndReason, HostName, List};
+use resources_rules::Rules;
+use resources_rules::alert_slot::{Context, RaisedAlert};
+use resources_rules::condition::Condition;
 use serde::{Deserialize, Serialize};
 
 use self::check::{Check, Reading};
 use self::place::{Delivery, Place};
 use super::Engine;
-use super::alert_slot::{Context, RaisedAlert};
-use super::condition::Condition;
 use super::sending::Sending;
 use crate::defaults::{MAX_CHECKS, MAX_PLACES};
-use crate::rules::Rules;
 
 /// The state of all checks.
 #[derive(Debug, Default, Serialize, Deserialize)]

@@ -9,6 +9,7 @@ mod walk;
 use std::collections::{BTreeMap, BTreeSet};
 
 use resources_core::contract::{HostName, Labels};
+use resources_rules::{Parent, ParentKind, Rules};
 
 use self::walk::Walk;
 use super::Engine;
@@ -16,7 +17,6 @@ use super::host::Held;
 use super::node::Node;
 use super::outage::Outage;
 use crate::defaults::{CHAIN_RETURN_WAIT_MS, CHECK_RESULT_WAIT_MS, DAY_MS, RECONNECT_WAIT_MS};
-use crate::rules::{Parent, ParentKind, Rules};
 
 /// The parents that the rules name.
 #[derive(Debug, Default)]

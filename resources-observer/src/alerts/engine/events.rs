@@ -2,10 +2,9 @@
 
 use compact_str::CompactString;
 use resources_core::contract::{AlertKind, EndReason};
+use resources_rules::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
+use resources_rules::{EventRule, HostRules};
 use serde::{Deserialize, Serialize};
-
-use super::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
-use crate::rules::{EventRule, HostRules};
 
 /// What the `resource` of an alert has before the name of the event.
 const PREFIX: &str = "event:";

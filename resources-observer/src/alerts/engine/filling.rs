@@ -1,11 +1,10 @@
 //! How fast a disk fills, and whether it will be full soon.
 
 use resources_core::contract::{AlertDetails, AlertKind, Disk, EndReason};
+use resources_rules::HostRules;
+use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::condition::{Condition, ConditionRule};
 use serde::{Deserialize, Serialize};
-
-use super::alert_slot::{Context, Subject};
-use super::condition::{Condition, ConditionRule};
-use crate::rules::HostRules;
 
 const HOUR_S: f64 = 3_600.0;
 

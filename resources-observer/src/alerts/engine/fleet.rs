@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use resources_rules::alert_slot::AlertSlot;
 use resources_store::SteadyClock;
 use serde::{Deserialize, Serialize};
 
-use super::alert_slot::AlertSlot;
 use super::outage::Outage;
 
 /// Ticks come each second: after a longer pause than this the program was away, and hosts are not

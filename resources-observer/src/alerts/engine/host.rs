@@ -17,13 +17,14 @@ use std::sync::Arc;
 
 use resources_core::bus::fingerprint;
 use resources_core::contract::{AlertMessage, Analysis, Disk, EndReason, Labels, List, Process};
+use resources_rules::HostRules;
+use resources_rules::alert_slot::{AlertSlot, Context, Subject};
+use resources_rules::condition::{Condition, is_default};
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
 use self::runs::OtherRun;
 use self::twins::{Twins, with_twins};
-use super::alert_slot::{AlertSlot, Context, Subject};
-use super::condition::{Condition, is_default};
 use super::events::Events;
 use super::fleet::Fleet;
 use super::limits::cores_of;
@@ -33,7 +34,6 @@ use super::resource::Resource;
 use super::sending::Sending;
 use super::survey::Survey;
 use super::unusual::{NewHour, Unusual};
-use crate::rules::HostRules;
 
 pub(super) use self::parent::Held;
 pub(super) use self::runs::Arrival;

@@ -5,12 +5,12 @@ use std::sync::LazyLock;
 
 use resources_core::contract::{AlertDetails, AlertKind, Analysis, EndReason};
 use resources_core::metric::{Family, Metric, MetricName, Sample};
+use resources_rules::alert_slot::Context;
+use resources_rules::condition::ConditionRule;
+use resources_rules::{HostRules, LimitRule};
 
-use super::alert_slot::Context;
-use super::condition::ConditionRule;
 use super::problems::{About, LATE_MS, LastValue, Problem, Problems, is_of_script};
 use crate::defaults::FORGET_AFTER_MS;
-use crate::rules::{HostRules, LimitRule};
 
 const HOTTEST: MetricName<'static> = MetricName::new("temperature", None, None);
 

@@ -10,15 +10,15 @@ use resources_core::contract::{
     AlertKind, AlertMessage, EndReason, FailedService, Item, ItemState, List,
 };
 use resources_core::metric::MetricName;
+use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::condition::{ConditionRule, is_default};
+use resources_rules::{HostRules, LimitRule, SERVICE};
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
-use super::alert_slot::{Context, Subject};
-use super::condition::{ConditionRule, is_default};
 use super::problems::{About, LATE_MS, Listed, News, Problem, Problems};
 use super::shares::{self, Share};
 use crate::defaults::FORGET_AFTER_MS;
-use crate::rules::{HostRules, LimitRule, SERVICE};
 
 const STALE: &str = "no new list has come for three of its periods";
 
@@ -188,7 +188,7 @@ impl Lists {
         });
     }
 
-    /// See [`Condition::shift`](super::condition::Condition::shift). No list ages in a gap.
+    /// See [`Condition::shift`](resources_rules::condition::Condition::shift). No list ages in a gap.
     pub(super) fn shift(&mut self, by_ms: i64) {
         self.0
             .iter_mut()

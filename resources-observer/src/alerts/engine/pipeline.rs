@@ -1,9 +1,9 @@
 //! One alert for all hosts while nothing can be received from any of them.
 
 use resources_core::contract::{AlertKind, AlertMessage, EndReason};
+use resources_rules::alert_slot::{Context, Subject};
 
 use super::Engine;
-use super::alert_slot::{Context, Subject};
 
 /// Hosts are only counted once nothing was received for this long, in milliseconds.
 const STALLED_MS: u64 = 5_000;

@@ -5,13 +5,13 @@
 
 use resources_core::contract::{Alert, AlertKind, AlertMessage, EndReason, ItemState, Level};
 use resources_core::metric::MetricName;
+use resources_rules::alert_slot::{Context, RaisedAlert, Subject};
+use resources_rules::condition::{Condition, Doubt, is_default};
+use resources_rules::{HostRules, LimitRule, SERVICE};
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
-use super::alert_slot::{Context, RaisedAlert, Subject};
-use super::condition::{Condition, Doubt, is_default};
 use crate::defaults::MAX_PROBLEMS;
-use crate::rules::{HostRules, LimitRule, SERVICE};
 
 /// A script's sample that is older than its last one by less than this came late; by more, a clock was set
 /// back.

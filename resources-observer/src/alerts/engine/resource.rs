@@ -2,12 +2,12 @@
 
 use compact_str::CompactString;
 use resources_core::contract::{AlertKind, Analysis, EndReason, ResourceLevel};
+use resources_rules::HostRules;
+use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::condition::{Condition, ConditionRule};
 use serde::{Deserialize, Serialize};
 
-use super::alert_slot::{Context, Subject};
-use super::condition::{Condition, ConditionRule};
 use super::filling::Filling;
-use crate::rules::HostRules;
 
 /// The state of one resource.
 #[derive(Debug, Clone, Serialize, Deserialize)]

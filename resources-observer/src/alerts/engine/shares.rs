@@ -3,9 +3,9 @@
 //! Most samples have no list, so the few largest values of each list are kept until the next one.
 
 use resources_core::contract::{Analysis, List};
+use resources_rules::amount::amount;
 use thin_vec::ThinVec;
 
-use crate::amount::amount;
 use crate::defaults::{CAUSE_ITEMS, CAUSE_LEAST_PERCENTAGE};
 
 /// Longer names are cut, so that all have room in a note.

@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 
 use resources_core::contract::{Analysis, List};
+use resources_rules::{Findings, HostRules, SERVICE};
 
 use super::limits::sample_of;
 use super::lists::Lists;
 use crate::defaults::{HOUR_MS, MINUTE_MS};
-use crate::rules::{Findings, HostRules, SERVICE};
 
 const EVERY_MS: u64 = MINUTE_MS;
 

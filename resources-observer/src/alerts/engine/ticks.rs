@@ -1,8 +1,8 @@
 //! Gives the time to the hosts that have something to do.
 
 use resources_core::contract::{AlertMessage, HostName};
+use resources_rules::alert_slot::Context;
 
-use super::alert_slot::Context;
 use super::host::Held;
 use super::{Engine, doubt_removed_rules, mark_changed};
 

@@ -12,15 +12,15 @@ use resources_core::contract::{
 use resources_core::metric::{Metric, MetricName, Sample};
 use resources_core::text::number;
 use resources_core::usual::HOUR_MS;
+use resources_rules::HostRules;
+use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::condition::{Condition, ConditionRule, is_default};
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
-use super::alert_slot::{Context, Subject};
-use super::condition::{Condition, ConditionRule, is_default};
 use super::limits::details;
 use super::problems::is_of_script;
 use crate::defaults::FORGET_AFTER_MS;
-use crate::rules::HostRules;
 
 /// The band is one of hourly means, so a metric is averaged over about this time before it is compared.
 const SMOOTHING_S: f32 = 10.0 * 60.0;

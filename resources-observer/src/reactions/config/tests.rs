@@ -32,7 +32,7 @@ fn uncommented() -> String {
 fn every_part_of_the_example_file_is_valid() {
     assert!(parse(EXAMPLE).0.reactions.is_empty());
     let text = uncommented();
-    crate::rules::Rules::parse("example", &text).unwrap();
+    resources_rules::Rules::parse("example", &text).unwrap();
     let example = parse(&text);
     let types: Vec<_> = example.0.reactions.iter().map(|one| one.sender.target()).collect();
     assert_eq!(types.len(), 6, "{types:?}");
@@ -226,7 +226,8 @@ fn no_mistake_shows_a_secret() {
         format!("{run}command = [\"true\"]\nenv.\"TOKEN={SECRET}\" = \"\""),
     ] {
         let reactions = Reactions::parse("r.toml", &text).expect_err(&text).to_string();
-        let rules = crate::rules::Rules::parse("r.toml", &text).map_err(|error| error.to_string());
+        let rules =
+            resources_rules::Rules::parse("r.toml", &text).map_err(|error| error.to_string());
         for error in [reactions, rules.err().unwrap_or_default()] {
             assert!(!error.contains("s3cret"), "{text}\n{error}");
         }

@@ -5,11 +5,11 @@ use resources_core::contract::{
 };
 use resources_core::metric::MetricName;
 use resources_core::text::{number, plain_line};
+use resources_model::zone::Zone;
+use resources_rules::SERVICE;
+use resources_rules::amount::amount;
 
 use super::{Counts, Notification, check_of};
-use crate::amount::amount;
-use crate::rules::SERVICE;
-use crate::zone::Zone;
 
 const MINUTE_MS: u64 = 60_000;
 

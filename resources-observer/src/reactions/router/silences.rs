@@ -3,9 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use resources_core::contract::{Alert, Silence, SilenceMessage};
+use resources_model::zone::Zone;
 use serde::{Deserialize, Serialize};
-
-use crate::zone::Zone;
 
 /// Most silences that are known at a time; further ones are dropped.
 pub(in super::super) const MAX_SILENCES: usize = 10_000;

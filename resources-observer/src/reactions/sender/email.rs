@@ -10,6 +10,7 @@ use lettre::Message;
 use lettre::message::header::{ContentType, HeaderName, HeaderValue, MIME_VERSION_1_0};
 use lettre::message::{Mailbox, Mailboxes};
 use resources_core::service::settings_file::Mistake;
+use resources_rules::bounded::DurationWithin;
 use serde::Deserialize;
 use toml::Spanned;
 
@@ -17,7 +18,6 @@ use self::oauth::{OAuth, OAuthTable};
 use self::smtp::{LOGIN_REFUSED, Login, Server, TlsMode};
 use super::template::{Form, Template};
 use super::{Retry, SHORTEST_TIMEOUT_MS, SendError, Sent, one_line};
-use crate::bounded::DurationWithin;
 use crate::reactions::notification::Notification;
 use crate::reactions::secret::Hidden;
 

@@ -8,13 +8,13 @@ use jiff::fmt::rfc2822::DateTimeParser;
 use reqwest::header::{DATE, HeaderMap, RETRY_AFTER};
 use reqwest::{Client, Method, Proxy, RequestBuilder, Response, StatusCode};
 use resources_core::service::settings_file::Mistake;
+use resources_rules::bounded::DurationWithin;
 use serde::Deserialize;
 use serde_json::Value;
 use toml::Spanned;
 use url::Url;
 
 use super::{Retry, SHORTEST_TIMEOUT_MS, SendError, Sent, one_line};
-use crate::bounded::DurationWithin;
 use crate::http;
 use crate::reactions::secret::Secrets;
 use crate::reactions::values::HttpUrl;

@@ -6,11 +6,11 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use resources_core::service::settings_file::Mistake;
+use resources_rules::bounded::DurationWithin;
 use serde::{Deserialize, Serialize};
 use toml::Spanned;
 
 use super::{SHORTEST_TIMEOUT_MS, SendError, one_line};
-use crate::bounded::DurationWithin;
 use crate::program::{MAX_OUTPUT_BYTES, Program, ProgramError};
 use crate::reactions::message::as_json;
 use crate::reactions::notification::{Listed, Notification};

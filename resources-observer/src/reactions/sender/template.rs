@@ -10,12 +10,12 @@ use minijinja::{
     AutoEscape, Environment, Error, ErrorKind, State, UndefinedBehavior, context, escape_formatter,
 };
 use resources_core::service::settings_file::Mistake;
+use resources_model::zone::Zone;
 use toml::Spanned;
 use url::form_urlencoded::byte_serialize;
 
 use crate::reactions::notification::Notification;
 use crate::reactions::secret::{Hidden, MASK, Secrets};
-use crate::zone::Zone;
 
 /// What the engine calls every template.
 const NAME: &str = "template";
@@ -41,7 +41,10 @@ const SECRETS: &str = "secrets";
 /// The variable by which filters know the time zone.
 const ZONE: &str = "__zone";
 
-impl Object for Zone {}
+#[derive(Debug)]
+struct TemplateZone(Zone);
+
+impl Object for TemplateZone {}
 
 /// How values are escaped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -235,8 +238,10 @@ fn datetimeformat(
     time_ms: u64,
     format: Option<&str>,
 ) -> Result<String, Error> {
-    let zone =
-        state.lookup(ZONE).and_then(|zone| zone.downcast_object::<Zone>()).unwrap_or_default();
+    let zone = state
+        .lookup(ZONE)
+        .and_then(|zone| zone.downcast_object::<TemplateZone>().map(|zone| &zone.0))
+        .unwrap_or_default();
     jiff::fmt::strtime::format(format.unwrap_or("%Y-%m-%d %H:%M %Z"), &zone.at(time_ms))
         .map_err(|error| Error::new(ErrorKind::InvalidOperation, error.to_string()))
 }

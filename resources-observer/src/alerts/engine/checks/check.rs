@@ -7,13 +7,13 @@ use std::collections::BTreeMap;
 
 use resources_core::checks::{Number, Reach, Verdict, Vote, agree};
 use resources_core::contract::{HostName, Item, List};
+use resources_rules::CheckRule;
+use resources_rules::condition::Condition;
 use serde::{Deserialize, Serialize};
 
 use super::Checks;
 use super::place::{Delivery, Place, Standing};
-use crate::alerts::engine::condition::Condition;
 use crate::defaults::{CHECK_RESULT_WAIT_MS, MAX_PLACES, PLACE_WAIT_MS};
-use crate::rules::CheckRule;
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]

@@ -5,14 +5,14 @@
 
 use resources_core::checks::{Reach, Verdict, Vote};
 use resources_core::contract::{AlertKind, AlertMessage, EndReason, HostName};
+use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::condition::ConditionRule;
 
 use super::check::{Reading, Tally, is_failure};
 use super::judge::Finding;
 use super::notes;
 use super::place::{Place, Standing};
 use crate::alerts::engine::Engine;
-use crate::alerts::engine::alert_slot::{Context, Subject};
-use crate::alerts::engine::condition::ConditionRule;
 use crate::alerts::engine::node::Node;
 use crate::defaults::{CHECK_RESULT_WAIT_MS, CLOCK_MARGIN_MS};
 

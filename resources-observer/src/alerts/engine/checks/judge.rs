@@ -2,12 +2,12 @@
 
 use resources_core::checks::Vote;
 use resources_core::contract::{AlertKind, AlertMessage, EndReason, HostName, Level};
+use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::condition::{Condition, ConditionRule};
 
 use super::check::{Check, Reading, Tally, is_failure};
 use super::notes;
 use crate::alerts::engine::Engine;
-use crate::alerts::engine::alert_slot::{Context, Subject};
-use crate::alerts::engine::condition::{Condition, ConditionRule};
 use crate::alerts::engine::node::Node;
 use crate::defaults::{CHECK_RESULT_WAIT_MS, DAY_MS, FORGET_AFTER_MS};
 

@@ -2,9 +2,9 @@
 
 use resources_core::checks::Reach;
 use resources_core::contract::List;
+use resources_rules::condition::Condition;
 use serde::{Deserialize, Serialize};
 
-use crate::alerts::engine::condition::Condition;
 use crate::defaults::{CHECK_RESULT_WAIT_MS, PLACE_RETURN_WAIT_MS, PLACE_WAIT_MS};
 
 /// A list whose delay differs from the usual one by more than this is of a backlog…

@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use resources_rules::{Parent, ParentKind};
+
 use super::Node;
 use crate::alerts::engine::Engine;
 use crate::defaults::{CHECK_RESULT_WAIT_MS, CLOCK_MARGIN_MS};
-use crate::rules::{Parent, ParentKind};
 
 pub(super) struct Walk<'a> {
     engine: &'a Engine,

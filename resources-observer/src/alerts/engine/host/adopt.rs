@@ -1,10 +1,10 @@
 //! Alerts that a host takes over from an earlier engine.
 
 use resources_core::contract::{Alert, AlertKind, AlertMessage};
+use resources_rules::alert_slot::RaisedAlert;
+use resources_rules::name_of_usage;
 
 use super::{Host, non_zero, resource_index};
-use crate::alerts::engine::alert_slot::RaisedAlert;
-use crate::rules::name_of_usage;
 
 impl Host {
     /// Takes over `alert`, which an earlier engine raised, as its own.

@@ -1,10 +1,10 @@
 //! The clock of a host compared with ours, and steps of our own.
 
 use resources_core::contract::{AlertKind, EndReason};
+use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::condition::ConditionRule;
 
 use super::{Host, non_zero};
-use crate::alerts::engine::alert_slot::{Context, Subject};
-use crate::alerts::engine::condition::ConditionRule;
 use crate::alerts::engine::fleet::Fleet;
 use crate::defaults::ASSUMED_INTERVAL_MS;
 

@@ -1,8 +1,9 @@
 //! Time between samples in which nobody looked: a step of a clock, a suspend, an outage. It counts
 //! towards no hold, clear time, window or trend.
 
+use resources_rules::condition::SHORTEST_GAP_MS;
+
 use super::Host;
-use crate::alerts::engine::condition::SHORTEST_GAP_MS;
 use crate::defaults::ASSUMED_INTERVAL_MS;
 
 impl Host {

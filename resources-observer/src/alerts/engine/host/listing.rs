@@ -4,13 +4,13 @@
 //! only scripts send has ours.
 
 use resources_core::contract::{Analysis, List};
+use resources_rules::Findings;
+use resources_rules::alert_slot::Context;
 
 use super::Host;
 use super::runs::{Arrival, run_of};
-use crate::alerts::engine::alert_slot::Context;
 use crate::alerts::engine::lists::{Order, Origin};
 use crate::alerts::engine::survey::Survey;
-use crate::rules::Findings;
 
 impl Host {
     /// Takes the lists of a sample that is not judged: a late one, or one of another run.

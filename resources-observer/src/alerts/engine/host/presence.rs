@@ -1,10 +1,10 @@
 //! Whether a host is there: silent, stopped or restarted, and what time alone changes.
 
 use resources_core::contract::{AlertKind, EndReason};
+use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::condition::ConditionRule;
 
 use super::{Held, Host};
-use crate::alerts::engine::alert_slot::{Context, Subject};
-use crate::alerts::engine::condition::ConditionRule;
 use crate::alerts::engine::fleet::{BACKLOG_READ_MS, Fleet};
 use crate::defaults::{ASSUMED_INTERVAL_MS, FORGET_AFTER_MS};
 

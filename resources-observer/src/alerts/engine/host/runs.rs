@@ -6,11 +6,11 @@
 
 use resources_core::bus::fingerprint;
 use resources_core::contract::Analysis;
+use resources_rules::alert_slot::Context;
 use serde::{Deserialize, Serialize};
 
 use super::Host;
 use super::twins::Uptime;
-use crate::alerts::engine::alert_slot::Context;
 use crate::alerts::engine::fleet::Fleet;
 use crate::alerts::engine::sending::Sending;
 

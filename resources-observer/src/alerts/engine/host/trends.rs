@@ -2,10 +2,10 @@
 
 use resources_core::contract::{Analysis, List};
 use resources_core::metric::Sample;
+use resources_rules::alert_slot::Context;
 
 use super::twins::with_twins;
 use super::{Host, disk_of};
-use crate::alerts::engine::alert_slot::Context;
 use crate::alerts::engine::unusual::{NewHour, Values, compares_occasional};
 
 /// Trends are judged this seldom, as their state is mostly not in the cache of the CPU.

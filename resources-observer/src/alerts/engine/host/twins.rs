@@ -5,13 +5,13 @@
 //! from before the new run.
 
 use resources_core::contract::{AlertKind, AlertMessage, Analysis, EndReason};
+use resources_rules::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
+use resources_rules::amount::amount;
+use resources_rules::condition::Doubt;
 use serde::{Deserialize, Serialize};
 
 use super::Host;
-use crate::alerts::engine::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
-use crate::alerts::engine::condition::Doubt;
 use crate::alerts::engine::sending::Sending;
-use crate::amount::amount;
 use crate::defaults::ASSUMED_INTERVAL_MS;
 
 /// Runs that are followed. A further one replaces one that is no twin, or else is not followed.

@@ -4,10 +4,10 @@
 use std::borrow::Cow;
 
 use resources_core::contract::{Analysis, FailedService, ResourceLevel};
+use resources_rules::HostRules;
 
 use super::Host;
 use super::twins::with_twins;
-use crate::rules::HostRules;
 
 impl Host {
     /// `analysis`, with the values of the twins of its machine where those are worse.

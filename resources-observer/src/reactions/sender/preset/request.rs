@@ -2,13 +2,13 @@
 
 use reqwest::Method;
 use resources_core::contract::{AlertKind, AlertMessage, EndReason};
+use resources_model::zone::timestamp;
 use serde_json::{Value, json};
 use url::Url;
 
 use super::Service;
 use super::priority::Priority;
 use crate::reactions::notification::{Notification, Outcome};
-use crate::zone::timestamp;
 
 /// Alertmanager resolves an alert that is not sent again within minutes, unless it has an end. So a
 /// raised one ends this much later.

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use resources_core::contract::{HostName, Labels, RuleText};
+use resources_model::contract::{HostName, Labels, RuleText};
 use serde::Deserialize;
 use toml::Value;
 
@@ -15,14 +15,14 @@ const FORMS: &str = "depends_on is { host = \"NAME\" }, { check = \"NAME\" }, \
 
 /// One entry of `depends_on`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Parent {
-    pub(crate) kind: ParentKind,
+pub struct Parent {
+    pub kind: ParentKind,
     /// Such as `the host gw`. Equal parents have equal names.
-    pub(crate) name: Box<str>,
+    pub name: Box<str>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum ParentKind {
+pub enum ParentKind {
     Host(HostName),
     Check(Box<str>),
     /// Down when all hosts with these labels are.
@@ -32,7 +32,7 @@ pub(crate) enum ParentKind {
 /// Each of them alone explains a failure of the dependent.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(try_from = "Value")]
-pub(crate) struct Parents(pub(crate) Arc<[Parent]>);
+pub struct Parents(pub Arc<[Parent]>);
 
 impl fmt::Display for ParentKind {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -86,7 +86,7 @@ impl TryFrom<Value> for Parents {
 }
 
 impl Parents {
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
@@ -102,7 +102,8 @@ impl Parents {
 
 impl Rules {
     /// Each parent that any table names, once.
-    pub(crate) fn parents(&self) -> Vec<Parent> {
+    #[doc(hidden)]
+    pub fn parents(&self) -> Vec<Parent> {
         let of_hosts = self.file.tables().map(|table| &table.depends_on);
         let of_checks = self.file.checks.0.iter().map(|(_, table)| &table.depends_on);
         let named = of_hosts.chain(of_checks).flatten();

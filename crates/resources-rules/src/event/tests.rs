@@ -1,6 +1,6 @@
-use resources_core::contract::Labels;
+use resources_model::contract::Labels;
 
-use crate::rules::Rules;
+use crate::Rules;
 
 fn explained(text: &str) -> Result<String, String> {
     let rules = Rules::parse("r.toml", text).map_err(|error| error.to_string())?;

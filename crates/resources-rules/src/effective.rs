@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use resources_core::contract::List;
-use resources_core::metric::MetricName;
+use resources_model::contract::List;
+use resources_model::metric::MetricName;
 
 use super::entry::Entry;
 use super::event::EventRule;
@@ -21,36 +21,36 @@ use super::selector::Selector;
 use super::values::{EventName, Repeat, ServicePatterns};
 
 /// The kind of the list of systemd's units, and the first part of the resources of their alerts.
-pub(crate) const SERVICE: &str = "service";
+pub const SERVICE: &str = "service";
 
 /// All rules of one host. Times are in milliseconds.
 #[derive(Debug, Clone)]
-pub(crate) struct HostRules {
-    pub(crate) metrics: MetricRules,
+pub struct HostRules {
+    pub metrics: MetricRules,
     /// For the states of items, by `<kind>:<item>`.
     pub(super) states: LimitRules,
     pub(super) ignored_services: ServicePatterns,
     /// For lists that are stale or cannot be read, by kind.
     pub(super) lists: LimitRules,
     /// Whether the report of a host says what these rules match there.
-    pub(crate) need_survey: bool,
-    pub(crate) filling: FillingRule,
-    pub(crate) unusual: UnusualRule,
+    pub need_survey: bool,
+    pub filling: FillingRule,
+    pub unusual: UnusualRule,
     /// Events that must come, by name.
-    pub(crate) events: BTreeMap<Box<str>, EventRule>,
-    pub(crate) flapping: Flapping,
-    pub(crate) silent: SilentRule,
-    pub(crate) stopped: StoppedRule,
-    pub(crate) restarted: RestartedRule,
-    pub(crate) clock: ClockRule,
-    pub(crate) shared_name: SharedNameRule,
-    pub(crate) cut_off: CutOffRule,
-    pub(crate) depends_on: Parents,
-    pub(crate) quiet: Vec<QuietHours>,
+    pub events: BTreeMap<Box<str>, EventRule>,
+    pub flapping: Flapping,
+    pub silent: SilentRule,
+    pub stopped: StoppedRule,
+    pub restarted: RestartedRule,
+    pub clock: ClockRule,
+    pub shared_name: SharedNameRule,
+    pub cut_off: CutOffRule,
+    pub depends_on: Parents,
+    pub quiet: Vec<QuietHours>,
     /// Whether it may be off at any time, without an alert.
-    pub(crate) expected_offline: bool,
+    pub expected_offline: bool,
     /// Whether all its rules are off.
-    pub(crate) paused: bool,
+    pub paused: bool,
     /// That of rules which later tables add.
     repeat_ms: Option<u64>,
 }
@@ -176,7 +176,7 @@ impl HostRules {
     }
 
     /// The rule for the state of an item, if it can raise an alert.
-    pub(crate) fn of_item(&self, kind: &str, item: &str) -> Option<LimitRule> {
+    pub fn of_item(&self, kind: &str, item: &str) -> Option<LimitRule> {
         let name = MetricName::new(kind, Some(item), None);
         let names_kind =
             |entry: &Entry| entry.text().split_once(':').is_some_and(|it| it.0 == kind);
@@ -190,17 +190,17 @@ impl HostRules {
     }
 
     /// The rule for a list that is unknown, if it can raise an alert.
-    pub(crate) fn of_list(&self, kind: &str) -> Option<LimitRule> {
+    pub fn of_list(&self, kind: &str) -> Option<LimitRule> {
         self.lists.of(MetricName::new(kind, None, None), None)
     }
 
     /// Whether it may send nothing now, without anybody being notified.
-    pub(crate) fn may_be_off(&self, now_ms: u64) -> bool {
+    pub fn may_be_off(&self, now_ms: u64) -> bool {
         self.expected_offline || self.is_quiet(now_ms)
     }
 
     /// Whether quiet hours keep alerts from being raised.
-    pub(crate) fn is_quiet(&self, now_ms: u64) -> bool {
+    pub fn is_quiet(&self, now_ms: u64) -> bool {
         self.quiet.iter().any(|quiet| quiet.holds(now_ms))
     }
 }

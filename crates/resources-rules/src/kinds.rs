@@ -17,9 +17,9 @@ macro_rules! rule {
     ) => {
         $(#[$about])*
         #[derive(Debug, Clone)]
-        pub(crate) struct $Rule {
-            pub(crate) enabled: bool,
-            $($(#[$about_field])* pub(crate) $field: $Type,)*
+        pub struct $Rule {
+            pub enabled: bool,
+            $($(#[$about_field])* pub $field: $Type,)*
         }
 
         $(#[$about])*
@@ -156,7 +156,7 @@ impl PipelineRule {
 
 impl SilentRule {
     /// How long a host that promises a sample each interval may send nothing.
-    pub(crate) fn after_ms(&self, interval_ms: u64) -> u64 {
+    pub fn after_ms(&self, interval_ms: u64) -> u64 {
         interval_ms.saturating_mul(self.intervals as u64).max(self.at_least_ms)
     }
 }

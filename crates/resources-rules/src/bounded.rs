@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use humantime::format_duration;
-use resources_core::service::parse_duration;
+use resources_service::parse_duration;
 use serde::Deserialize;
 
 /// A whole number from `MIN` to `MAX`.
 #[derive(Debug, Clone, Copy, Deserialize)]
 #[serde(try_from = "usize")]
-pub(crate) struct NumberWithin<const MIN: usize, const MAX: usize>(pub(crate) usize);
+pub struct NumberWithin<const MIN: usize, const MAX: usize>(pub usize);
 
 impl<const MIN: usize, const MAX: usize> TryFrom<usize> for NumberWithin<MIN, MAX> {
     type Error = String;
@@ -24,12 +24,12 @@ impl<const MIN: usize, const MAX: usize> TryFrom<usize> for NumberWithin<MIN, MA
 }
 
 /// A duration as people write it.
-#[derive(Deserialize)]
+#[derive(Debug, Deserialize)]
 #[serde(
     untagged,
     expecting = "write a duration in quotes, with its unit, such as \"30s\" or \"5m\""
 )]
-pub(crate) enum DurationText {
+pub enum DurationText {
     Text(String),
     /// Is never accepted, only for its error.
     Number(f64),
@@ -37,7 +37,7 @@ pub(crate) enum DurationText {
 
 impl DurationText {
     /// The text; a number without a unit is an error.
-    pub(crate) fn text(self) -> Result<String, String> {
+    pub fn text(self) -> Result<String, String> {
         match self {
             Self::Text(text) => Ok(text),
             Self::Number(number) => {
@@ -50,10 +50,10 @@ impl DurationText {
 /// A duration such as `"30s"`, from `MIN_MS` to `MAX_MS` milliseconds.
 #[derive(Debug, Clone, Copy, Deserialize)]
 #[serde(try_from = "DurationText")]
-pub(crate) struct DurationWithin<const MIN_MS: u64, const MAX_MS: u64>(pub(crate) u64);
+pub struct DurationWithin<const MIN_MS: u64, const MAX_MS: u64>(pub u64);
 
 impl<const MIN_MS: u64, const MAX_MS: u64> DurationWithin<MIN_MS, MAX_MS> {
-    pub(crate) const fn duration(self) -> Duration {
+    pub const fn duration(self) -> Duration {
         Duration::from_millis(self.0)
     }
 }

@@ -3,12 +3,12 @@
 
 use std::time::Duration;
 
-use resources_core::contract::{AlertKind, EndReason};
+use resources_model::contract::{AlertKind, EndReason};
 use serde::{Deserialize, Serialize};
 use thin_vec::{ThinVec, thin_vec};
 
 use super::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
-use crate::rules::{Flapping, HostRules, LimitRule};
+use crate::{Flapping, HostRules, LimitRule};
 
 /// What held for less than this must be over for this long, in milliseconds, whatever the rule
 /// says: a condition that changes each second is one alert from its first change on. Only where
@@ -16,15 +16,15 @@ use crate::rules::{Flapping, HostRules, LimitRule};
 const BRIEF_MS: u64 = 5_000;
 
 /// A shorter time between two values is never taken for a gap, in milliseconds.
-pub(super) const SHORTEST_GAP_MS: u64 = 10_000;
+pub const SHORTEST_GAP_MS: u64 = 10_000;
 
 /// Whether something holds, and its alert.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct Condition {
+pub struct Condition {
     /// Since when it holds or does not, by the clock that times it.
-    pub(super) since_ms: u64,
-    pub(super) holds: bool,
+    pub since_ms: u64,
+    pub holds: bool,
     flapping: bool,
     /// Why its next end is no recovery, unless it is seen to hold before.
     #[serde(skip_serializing_if = "is_default")]
@@ -39,20 +39,20 @@ pub(super) struct Condition {
     #[serde(skip_serializing_if = "ThinVec::is_empty")]
     changes: ThinVec<u64>,
     #[serde(rename = "raised")]
-    pub(super) alert: AlertSlot,
+    pub alert: AlertSlot,
 }
 
 /// Why the next values may say nothing about a raised alert. The later one outweighs the earlier.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum Doubt {
+pub enum Doubt {
     /// A new tracker may be unable to read them.
     Tracker,
     /// They may be of another machine with the same name.
     Machine,
 }
 
-pub(super) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+pub fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
 
@@ -62,23 +62,23 @@ fn seconds(ms: u64) -> f32 {
 
 /// When a condition is raised, repeated and cleared, and what its alert is about.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct ConditionRule<'a> {
-    pub(super) kind: AlertKind,
-    pub(super) subject: Subject<'a>,
+pub struct ConditionRule<'a> {
+    pub kind: AlertKind,
+    pub subject: Subject<'a>,
     /// Those of the host, for quiet hours and flapping.
-    pub(super) host_rules: &'a HostRules,
-    pub(super) hold_ms: u64,
-    pub(super) clear_hold_ms: u64,
-    pub(super) repeat_ms: Option<u64>,
+    pub host_rules: &'a HostRules,
+    pub hold_ms: u64,
+    pub clear_hold_ms: u64,
+    pub repeat_ms: Option<u64>,
     /// When it began, where that is not when it was noticed.
-    pub(super) since_ms: Option<u64>,
+    pub since_ms: Option<u64>,
     /// What it means when it is over.
-    pub(super) end: EndReason,
+    pub end: EndReason,
 }
 
 impl<'a> ConditionRule<'a> {
     /// Raised and cleared at once, and never repeated.
-    pub(super) fn at_once(kind: AlertKind, host_rules: &'a HostRules) -> Self {
+    pub fn at_once(kind: AlertKind, host_rules: &'a HostRules) -> Self {
         Self {
             kind,
             subject: Subject::default(),
@@ -92,12 +92,12 @@ impl<'a> ConditionRule<'a> {
     }
 
     /// The same, but one that `is_held` raises no alert for now.
-    pub(super) const fn held(self, is_held: bool) -> Self {
+    pub const fn held(self, is_held: bool) -> Self {
         Self { hold_ms: if is_held { u64::MAX } else { self.hold_ms }, ..self }
     }
 
     /// With the times of the `rule` of a metric, an item or a list.
-    pub(super) fn of(
+    pub fn of(
         kind: AlertKind,
         subject: Subject<'a>,
         rule: &LimitRule,
@@ -111,7 +111,7 @@ impl<'a> ConditionRule<'a> {
 impl Condition {
     /// Notes whether it holds at `at_ms`, by the clock that times it: that of the host for what the
     /// host measures, else ours.
-    pub(super) fn judge(
+    pub fn judge(
         &mut self,
         holds: bool,
         at_ms: u64,
@@ -128,7 +128,7 @@ impl Condition {
     }
 
     /// Notes that its value is unknown at `at_ms`. Its hold and its clear time stand still.
-    pub(super) const fn judge_unknown(&mut self, at_ms: u64) {
+    pub const fn judge_unknown(&mut self, at_ms: u64) {
         if self.unknown_since_ms == 0 && self.is_active() {
             self.unknown_since_ms = at_ms;
         }
@@ -136,7 +136,7 @@ impl Condition {
 
     /// Like [`judge_unknown`](Self::judge_unknown). When the value stays away for the clear time,
     /// the alert ends for the reason `end`.
-    pub(super) fn judge_absent(
+    pub fn judge_absent(
         &mut self,
         end: EndReason,
         at_ms: u64,
@@ -152,14 +152,14 @@ impl Condition {
     }
 
     /// The next values may be of another source, which says nothing about the raised alert.
-    pub(super) fn doubt_recovery(&mut self, doubt: Doubt) {
+    pub fn doubt_recovery(&mut self, doubt: Doubt) {
         if self.holds && self.alert.is_raised() {
             self.doubt = self.doubt.max(Some(doubt));
         }
     }
 
     /// The tracker is known to read its values.
-    pub(super) fn trust_tracker(&mut self) {
+    pub fn trust_tracker(&mut self) {
         self.doubt.take_if(|doubt| *doubt == Doubt::Tracker);
     }
 
@@ -258,34 +258,29 @@ impl Condition {
 
     /// Whether the limit that clears counts: a raised alert is only over once its figure stays
     /// beyond that.
-    pub(super) fn is_past_limit(&self) -> bool {
+    pub fn is_past_limit(&self) -> bool {
         self.holds || self.alert.kind().is_some_and(|kind| kind != AlertKind::Flapping)
     }
 
     /// Whether it holds, flaps or has a raised alert.
-    pub(super) const fn is_active(&self) -> bool {
+    pub const fn is_active(&self) -> bool {
         self.holds || self.flapping || self.alert.is_raised()
     }
 
     /// Whether it is over for so long that there is nothing to store.
-    pub(super) fn is_idle(&self) -> bool {
+    pub fn is_idle(&self) -> bool {
         !self.is_active() && self.changes.is_empty()
     }
 
     /// Clears its alert and forgets it.
-    pub(super) fn end(
-        &mut self,
-        subject: Subject<'_>,
-        reason: EndReason,
-        context: &mut Context<'_>,
-    ) {
+    pub fn end(&mut self, subject: Subject<'_>, reason: EndReason, context: &mut Context<'_>) {
         self.alert.clear(subject, reason, context);
         *self = Self::default();
     }
 
     /// The clock that times it jumped by `by_ms`, or nothing was known for as long. That time does
     /// not count.
-    pub(super) fn shift(&mut self, by_ms: i64) {
+    pub fn shift(&mut self, by_ms: i64) {
         let unknown_since_ms = Some(&mut self.unknown_since_ms).filter(|since_ms| **since_ms > 0);
         for time_ms in self.changes.iter_mut().chain([&mut self.since_ms]).chain(unknown_since_ms) {
             *time_ms = time_ms.saturating_add_signed(by_ms);
@@ -294,7 +289,7 @@ impl Condition {
 
     /// Skips a step of the clock of a script. Its values were taken at `sampled_ms`, the earlier one
     /// first, and received `waited_ms` apart.
-    pub(super) fn skip_step(&mut self, [before_ms, sampled_ms]: [u64; 2], waited_ms: u64) {
+    pub fn skip_step(&mut self, [before_ms, sampled_ms]: [u64; 2], waited_ms: u64) {
         let expected_ms = before_ms.saturating_add(waited_ms);
         if sampled_ms < before_ms || sampled_ms > expected_ms.saturating_add(SHORTEST_GAP_MS) {
             self.shift(sampled_ms.cast_signed().saturating_sub(expected_ms.cast_signed()));
@@ -302,14 +297,14 @@ impl Condition {
     }
 
     /// The clock that times it was set back to `at_ms`: what lasts, lasts from then on.
-    pub(super) fn timing_set_back(&mut self, at_ms: u64) {
+    pub fn timing_set_back(&mut self, at_ms: u64) {
         for time_ms in self.changes.iter_mut().chain([&mut self.since_ms]) {
             *time_ms = at_ms.min(*time_ms);
         }
     }
 
     /// Takes over an alert of an earlier engine, unless one is raised already.
-    pub(super) fn adopt(&mut self, raised: RaisedAlert) {
+    pub fn adopt(&mut self, raised: RaisedAlert) {
         if self.alert.is_raised() {
             return;
         }
@@ -321,8 +316,7 @@ impl Condition {
     }
 
     /// Memory it takes beside itself, in bytes, while nothing is raised.
-    #[cfg(test)]
-    pub(super) fn heap_bytes(&self) -> usize {
+    pub fn heap_bytes(&self) -> usize {
         self.changes.len() * size_of::<u64>()
     }
 }

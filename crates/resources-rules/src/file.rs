@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::{HostName, Labels};
-use resources_core::metric::MetricName;
-use resources_core::service::settings_file::{HostPatterns, Mistake, by_mount_point};
+use resources_model::contract::{HostName, Labels};
+use resources_model::metric::MetricName;
+use resources_model::zone::Zone;
+use resources_service::settings_file::{HostPatterns, Mistake, by_mount_point};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use toml::Spanned;
@@ -22,10 +23,9 @@ use super::parents::Parents;
 use super::quiet::QuietHours;
 use super::selector::Selector;
 use super::values::{EventName, FigureName, Repeat};
-use crate::zone::Zone;
 
 /// The keys that are other names of a pattern of metrics, in the order of the fields of `Table`.
-pub(crate) const METRIC_ALIASES: [(&str, &str); 9] = [
+pub const METRIC_ALIASES: [(&str, &str); 9] = [
     ("cpu", "cpu"),
     ("memory", "memory"),
     ("swap", "swap"),
@@ -38,7 +38,7 @@ pub(crate) const METRIC_ALIASES: [(&str, &str); 9] = [
 ];
 
 /// The keys whose tables are by item, with the kind of those metrics.
-pub(crate) const ITEM_ALIASES: [(&str, &str); 4] = [
+pub const ITEM_ALIASES: [(&str, &str); 4] = [
     ("disks", "disk"),
     ("temperatures", "temperature"),
     ("networks", "network"),

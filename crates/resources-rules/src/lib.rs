@@ -1,8 +1,17 @@
 //! When alerts are raised, for which hosts.
+//!
+//! Internal to Resources: this interface may change in any release.
 
+#![expect(missing_docs, reason = "an internal crate documents only what a name does not say")]
+
+pub mod alert_slot;
+pub mod amount;
+pub mod bounded;
 #[cfg(test)]
 mod built_in;
 mod checks;
+pub mod condition;
+pub mod defaults;
 mod effective;
 mod entry;
 mod event;
@@ -25,21 +34,21 @@ mod words;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use resources_core::contract::{HostName, Labels};
-use resources_core::glob::Glob;
-pub use resources_core::service::settings_file::SettingsFileError as RulesError;
-use resources_core::service::settings_file::{self, Mistake};
+use resources_model::contract::{HostName, Labels};
+use resources_model::glob::Glob;
+pub use resources_service::settings_file::SettingsFileError as RulesError;
+use resources_service::settings_file::{self, Mistake};
 
-pub(crate) use checks::CheckRule;
-pub(crate) use effective::{HostRules, SERVICE};
-pub(crate) use event::EventRule;
+pub use checks::CheckRule;
+pub use effective::{HostRules, SERVICE};
+pub use event::EventRule;
 use file::{Group, RulesFile};
-pub(crate) use file::{ITEM_ALIASES, METRIC_ALIASES};
-pub(crate) use findings::Findings;
-pub(crate) use kinds::{Flapping, PipelineRule};
-pub(crate) use limit::LimitRule;
-pub(crate) use limits::name_of_usage;
-pub(crate) use parents::{Parent, ParentKind};
+pub use file::{ITEM_ALIASES, METRIC_ALIASES};
+pub use findings::Findings;
+pub use kinds::{Flapping, PipelineRule};
+pub use limit::LimitRule;
+pub use limits::name_of_usage;
+pub use parents::{Parent, ParentKind};
 
 /// All rules of a file, for every host, for groups of hosts and for single ones.
 ///
@@ -80,7 +89,8 @@ impl Rules {
 
     /// The rules of one host with these labels.
     #[must_use]
-    pub(crate) fn for_host(&self, host: &HostName, labels: &Labels) -> HostRules {
+    #[doc(hidden)]
+    pub fn for_host(&self, host: &HostName, labels: &Labels) -> HostRules {
         let groups = self.membership(host, labels).groups.into_iter();
         let tables = std::iter::once(&self.file.default)
             .chain(groups.map(|number| &self.file.group[number].get_ref().rules))
@@ -89,28 +99,33 @@ impl Rules {
     }
 
     /// The names of all events that must come from any host.
-    pub(crate) fn event_names(&self) -> BTreeSet<&str> {
+    #[doc(hidden)]
+    pub fn event_names(&self) -> BTreeSet<&str> {
         self.file.tables().flat_map(|table| table.events.keys()).map(|name| &*name.0).collect()
     }
 
     /// The hosts whose own table names an event. They need no tracker.
-    pub(crate) fn hosts_with_events(&self) -> impl Iterator<Item = &HostName> {
+    #[doc(hidden)]
+    pub fn hosts_with_events(&self) -> impl Iterator<Item = &HostName> {
         self.file.host.iter().filter(|(_, table)| !table.events.is_empty()).map(|(host, _)| host)
     }
 
     /// Whether the labels of a host may change its rules.
-    pub(crate) fn depend_on_labels(&self) -> bool {
+    #[doc(hidden)]
+    pub fn depend_on_labels(&self) -> bool {
         self.file.group.iter().any(|group| !group.get_ref().labels.is_empty())
     }
 
     /// When nothing is received from any host.
-    pub(crate) fn pipeline(&self) -> PipelineRule {
+    #[doc(hidden)]
+    pub fn pipeline(&self) -> PipelineRule {
         PipelineRule::of(&self.file.pipeline)
     }
 
     /// The tables for a host. Hosts in the same groups have the same rules, unless they have tables of
     /// their own.
-    pub(crate) fn membership(&self, host: &HostName, labels: &Labels) -> Membership {
+    #[doc(hidden)]
+    pub fn membership(&self, host: &HostName, labels: &Labels) -> Membership {
         let belongs = |(number, _): &(usize, _)| {
             let group = self.file.group[*number].get_ref();
             let mut patterns = self.patterns[*number].iter();
@@ -127,10 +142,10 @@ impl Rules {
 
 /// The tables for a host.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-pub(crate) struct Membership {
+pub struct Membership {
     groups: Vec<usize>,
     /// Whether there is a table for this host alone.
-    pub(crate) own: bool,
+    pub own: bool,
 }
 
 #[cfg(test)]

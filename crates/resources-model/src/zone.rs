@@ -2,14 +2,16 @@
 
 use jiff::tz::{Offset, TimeZone};
 use jiff::{Timestamp, Zoned};
-use resources_core::calendar;
 use serde::Deserialize;
+
+use crate::calendar;
 
 /// A zone by its name, or an offset such as `+02:00`.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(try_from = "String")]
-pub(crate) struct Zone {
-    pub(crate) name: Box<str>,
+pub struct Zone {
+    /// As it was written.
+    pub name: Box<str>,
     zone: TimeZone,
 }
 
@@ -60,13 +62,13 @@ impl calendar::TimeZone for Zone {
 
 impl Zone {
     /// Date and time of day at a moment.
-    pub(crate) fn at(&self, time_ms: u64) -> Zoned {
+    pub fn at(&self, time_ms: u64) -> Zoned {
         timestamp(time_ms).to_zoned(self.zone.clone())
     }
 }
 
 /// Shows as RFC 3339 in UTC. The last day of the year 9999 is cut off.
-pub(crate) fn timestamp(time_ms: u64) -> Timestamp {
+pub fn timestamp(time_ms: u64) -> Timestamp {
     let exact = i64::try_from(time_ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
     exact.unwrap_or(Timestamp::MAX)
 }

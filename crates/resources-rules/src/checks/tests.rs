@@ -1,4 +1,4 @@
-use resources_core::checks::Quorums;
+use resources_model::checks::Quorums;
 
 use super::*;
 

@@ -6,9 +6,9 @@
 use std::ops::Range;
 use std::sync::{Arc, LazyLock};
 
-use resources_core::contract::{ItemState, List, ResourceLevel};
-use resources_core::limit::{Bound, Unit};
-use resources_core::metric::{Family, Metric, MetricName};
+use resources_model::contract::{ItemState, List, ResourceLevel};
+use resources_model::limit::{Bound, Unit};
+use resources_model::metric::{Family, Metric, MetricName};
 
 use super::entry::Entry;
 use super::limit::{Limit, LimitRule};
@@ -17,7 +17,7 @@ use crate::defaults::{self, ColumnDefault, MetricDefault, StateDefault};
 
 /// Entries in the order in which they apply.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct LimitRules(pub(super) Vec<Arc<Entry>>);
+pub struct LimitRules(pub(super) Vec<Arc<Entry>>);
 
 impl LimitRules {
     /// The built-in entries for metrics.
@@ -92,18 +92,18 @@ impl LimitRules {
     }
 
     /// The entries that can match a metric of a list of this kind; none if they have no limit.
-    pub(crate) fn for_list(&self, kind: &str) -> Self {
+    pub fn for_list(&self, kind: &str) -> Self {
         let entries = self.0.iter().filter(|entry| entry.matches_kind(kind));
         let has_limit = entries.clone().any(|entry| entry.limit.is_some());
         Self(entries.filter(|_| has_limit).cloned().collect())
     }
 
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
     /// The rule of `metric`, if it can raise an alert.
-    pub(crate) fn of_metric(&self, metric: &Metric<'_>) -> Option<LimitRule> {
+    pub fn of_metric(&self, metric: &Metric<'_>) -> Option<LimitRule> {
         // Its traffic is also that of another interface, and one problem is one alert.
         let is_named = |entry: &Entry| entry.is_for_one_name() && entry.matches(metric.name);
         let counts = !metric.is_duplicate || self.entries().any(is_named);
@@ -111,12 +111,12 @@ impl LimitRules {
     }
 
     /// The rule of `name`, if it can raise an alert. Without a `unit` its limits are as written.
-    pub(crate) fn of(&self, name: MetricName<'_>, unit: Option<&str>) -> Option<LimitRule> {
+    pub fn of(&self, name: MetricName<'_>, unit: Option<&str>) -> Option<LimitRule> {
         self.resolve(name, unit).filter(LimitRule::is_on)
     }
 
     /// The rule of `name`, also one that is off; `None` when no entry is for it.
-    pub(crate) fn resolve(&self, name: MetricName<'_>, unit: Option<&str>) -> Option<LimitRule> {
+    pub fn resolve(&self, name: MetricName<'_>, unit: Option<&str>) -> Option<LimitRule> {
         let (mut rule, mut has_own) = (LimitRule::FIRST, false);
         for entry in self.entries().filter(|entry| entry.matches(name)) {
             entry.apply(&mut rule, unit);
@@ -147,10 +147,10 @@ impl LimitRules {
 
 /// The rules of one host for its metrics.
 #[derive(Debug, Clone)]
-pub(crate) struct MetricRules {
-    pub(crate) rules: LimitRules,
+pub struct MetricRules {
+    pub rules: LimitRules,
     /// The families without a level that have a limit, each with the values that raise no alert.
-    pub(crate) families: Vec<(&'static Family, Range<f64>)>,
+    pub families: Vec<(&'static Family, Range<f64>)>,
     /// Such values for each of [`Family::WITH_LEVEL`].
     usage: Vec<Range<f64>>,
 }
@@ -164,7 +164,7 @@ impl MetricRules {
     }
 
     /// Whether `usage` is known to raise no alert.
-    pub(crate) fn is_calm(&self, usage: &ResourceLevel) -> bool {
+    pub fn is_calm(&self, usage: &ResourceLevel) -> bool {
         let is_its = |family: &Family| match usage.name.strip_prefix(family.kind) {
             Some(rest) if family.item.is_some() => rest.starts_with(':'),
             rest => rest == Some(""),
@@ -174,13 +174,13 @@ impl MetricRules {
     }
 
     /// The rule of a resource of an analysis, if it can raise an alert.
-    pub(crate) fn of_usage(&self, resource: &str) -> Option<LimitRule> {
+    pub fn of_usage(&self, resource: &str) -> Option<LimitRule> {
         self.rules.of(name_of_usage(resource)?, Some("%"))
     }
 }
 
 /// The metric of a resource of an analysis; `None` when its name is that of a metric without a level.
-pub(crate) fn name_of_usage(resource: &str) -> Option<MetricName<'_>> {
+pub fn name_of_usage(resource: &str) -> Option<MetricName<'_>> {
     if let Some(mount_point) = resource.strip_prefix("disk:") {
         return Some(MetricName::new("disk", Some(mount_point), None));
     }

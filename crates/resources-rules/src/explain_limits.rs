@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::{AlertKind, ItemState, List, RuleLimit, RuleText};
-use resources_core::metric::MetricName;
+use resources_model::contract::{AlertKind, ItemState, List, RuleLimit, RuleText};
+use resources_model::metric::MetricName;
 
 use super::effective::{HostRules, SERVICE};
 use super::entry::Entry;
@@ -168,7 +168,7 @@ impl Findings {
     }
 
     /// What it means that a host [is crowded](Self::is_crowded).
-    pub(crate) fn crowded() -> String {
+    pub fn crowded() -> String {
         format!(
             "only {MAX_PROBLEMS} problems and {} lists of a host are followed, and further ones raise no \
              alert; turn off the rules or lists that are not needed",

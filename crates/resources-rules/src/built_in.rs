@@ -1,6 +1,6 @@
 //! Compares the page's table of the built-in limits and levels with the defaults.
 
-use resources_core::contract::Thresholds;
+use resources_model::contract::Thresholds;
 
 use super::limit::{Limit, LimitRule};
 use super::limits::LimitRules;

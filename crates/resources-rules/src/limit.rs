@@ -1,27 +1,27 @@
 //! The rule of one metric, item or list: when it raises an alert, and when it clears it.
 
-use resources_core::contract::{ItemState, Level, ResourceLevel};
-use resources_core::limit::{Bound, Conversion, is_exceeded};
+use resources_model::contract::{ItemState, Level, ResourceLevel};
+use resources_model::limit::{Bound, Conversion, is_exceeded};
 
 use crate::defaults;
 
 /// The rule of one metric, item or list.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct LimitRule {
-    pub(crate) enabled: bool,
+pub struct LimitRule {
+    pub enabled: bool,
     /// Without one there is no alert.
-    pub(crate) limit: Option<Limit>,
+    pub limit: Option<Limit>,
     /// How long the limit must be exceeded before the alert is raised…
-    pub(crate) hold_ms: u64,
+    pub hold_ms: u64,
     /// … and how long that must be over before the alert is cleared.
-    pub(crate) clear_hold_ms: u64,
-    pub(crate) repeat_ms: Option<u64>,
+    pub clear_hold_ms: u64,
+    pub repeat_ms: Option<u64>,
     /// The usage of swap only counts while memory is used to this percentage.
-    pub(crate) memory_above: u8,
+    pub memory_above: u8,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) enum Limit {
+pub enum Limit {
     /// Raised from the `upper` bound on, and below the `lower` one.
     Values { upper: Option<Bound>, lower: Option<Bound> },
     /// By the thresholds of the analyzer.
@@ -55,13 +55,13 @@ impl LimitRule {
     }
 
     /// Whether `value` is beyond a bound: it stays so until the value that clears.
-    pub(crate) fn is_exceeded(&self, was_exceeded: bool, value: f64) -> bool {
+    pub fn is_exceeded(&self, was_exceeded: bool, value: f64) -> bool {
         let Some(Limit::Values { upper, lower }) = self.limit else { return false };
         is_exceeded(upper, lower, was_exceeded, value)
     }
 
     /// The same for a resource with a level.
-    pub(crate) fn is_exceeded_by_usage(&self, was_exceeded: bool, usage: &ResourceLevel) -> bool {
+    pub fn is_exceeded_by_usage(&self, was_exceeded: bool, usage: &ResourceLevel) -> bool {
         match self.limit {
             Some(Limit::Levels { raise, clear }) => {
                 usage.level >= raise || (was_exceeded && usage.level > clear)
@@ -70,13 +70,13 @@ impl LimitRule {
         }
     }
 
-    pub(crate) fn is_exceeded_by_state(&self, state: ItemState) -> bool {
+    pub fn is_exceeded_by_state(&self, state: ItemState) -> bool {
         matches!(self.limit, Some(Limit::State(least)) if state >= least)
     }
 
     /// Whether the usage does no harm, as programs have enough memory: the system keeps what it
     /// once swapped out. Unknown memory is not plenty.
-    pub(crate) fn is_memory_plenty(&self, was_exceeded: bool, resources: &[ResourceLevel]) -> bool {
+    pub fn is_memory_plenty(&self, was_exceeded: bool, resources: &[ResourceLevel]) -> bool {
         let margin = if was_exceeded { defaults::SWAP_MEMORY_CLEARS_BELOW } else { 0 };
         let limit = self.memory_above.saturating_sub(margin);
         resources.iter().any(|usage| usage.percentage < limit.into() && &*usage.name == "memory")

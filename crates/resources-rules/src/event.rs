@@ -2,7 +2,8 @@
 
 use std::fmt;
 
-use resources_core::calendar;
+use resources_model::calendar;
+use resources_model::zone::Zone;
 use serde::Deserialize;
 
 use super::kinds::set;
@@ -11,15 +12,14 @@ use super::week::{Days, TimeOfDay};
 use super::words::{repeated, time};
 use crate::bounded::{DurationWithin, NumberWithin};
 use crate::defaults::{self, DAY_MS, LONGEST_TIME_MS, SECOND_MS};
-use crate::zone::Zone;
 
 /// When an event is missing.
 #[derive(Debug, Clone)]
-pub(crate) struct EventRule {
+pub struct EventRule {
     pub(super) enabled: bool,
     when: When,
     grace: Option<Time>,
-    pub(crate) repeat_ms: Option<u64>,
+    pub repeat_ms: Option<u64>,
 }
 
 #[derive(Debug, Clone)]
@@ -146,7 +146,7 @@ impl EventRule {
 
     /// When the event is missing, if it came at `last_ms`. A schedule awaits only times after
     /// `since_ms`; an event has not come yet while both are equal.
-    pub(crate) fn due_ms(&self, last_ms: u64, since_ms: u64) -> u64 {
+    pub fn due_ms(&self, last_ms: u64, since_ms: u64) -> u64 {
         let awaited_ms = match &self.when {
             When::Every(every_ms) => last_ms.saturating_add(*every_ms),
             When::At(schedule) if last_ms == since_ms => schedule.next_after(since_ms),
@@ -158,7 +158,7 @@ impl EventRule {
     }
 
     /// A text that changes with the schedule or its grace; `None` without a schedule.
-    pub(crate) fn schedule(&self) -> Option<String> {
+    pub fn schedule(&self) -> Option<String> {
         let When::At(schedule) = &self.when else { return None };
         Some(format!("{schedule} {}", self.grace_ms()))
     }

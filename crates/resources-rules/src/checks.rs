@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::num::NonZeroU16;
 
-use resources_core::checks::CERTIFICATE_LEFT_PERCENT;
-use resources_core::contract::{self, RuleText};
-use resources_core::glob::Glob;
-use resources_core::service::settings_file::Mistake;
-use resources_core::text::{Word, number};
+use resources_model::checks::CERTIFICATE_LEFT_PERCENT;
+use resources_model::contract::{self, RuleText};
+use resources_model::glob::Glob;
+use resources_model::text::{Word, number};
+use resources_service::settings_file::Mistake;
 use serde::Deserialize;
 use toml::{Spanned, Value};
 
@@ -38,17 +38,17 @@ const KEYS_OF_CHECKER: &str = "url every timeout retry address family authority 
 
 /// When one check raises alerts. Times are in milliseconds.
 #[derive(Debug, Clone)]
-pub(crate) struct CheckRule {
-    pub(crate) enabled: bool,
+pub struct CheckRule {
+    pub enabled: bool,
     /// How many places must agree; `None` for most of those that are heard.
-    pub(crate) places: Option<NonZeroU16>,
-    pub(crate) hold_ms: u64,
-    pub(crate) clear_hold_ms: u64,
-    pub(crate) repeat_ms: Option<u64>,
+    pub places: Option<NonZeroU16>,
+    pub hold_ms: u64,
+    pub clear_hold_ms: u64,
+    pub repeat_ms: Option<u64>,
     /// The percentage of its lifetime below which a certificate raises an alert.
-    pub(crate) certificate: Option<f64>,
-    pub(crate) certificate_clear_hold_ms: u64,
-    pub(crate) depends_on: Parents,
+    pub certificate: Option<f64>,
+    pub certificate_clear_hold_ms: u64,
+    pub depends_on: Parents,
 }
 
 impl Default for CheckRule {
@@ -216,7 +216,8 @@ impl CheckRule {
 
 impl Rules {
     /// The rule of the check `name`.
-    pub(crate) fn for_check(&self, name: &str) -> CheckRule {
+    #[doc(hidden)]
+    pub fn for_check(&self, name: &str) -> CheckRule {
         self.check_rule(|pattern| pattern.matches(name))
     }
 
@@ -230,7 +231,8 @@ impl Rules {
     }
 
     /// How many places must agree on which checks, for the web server.
-    pub(crate) fn quorums(&self) -> Vec<contract::CheckRule> {
+    #[doc(hidden)]
+    pub fn quorums(&self) -> Vec<contract::CheckRule> {
         let quorum = |(pattern, table): &(Glob, CheckTable)| {
             Some(contract::CheckRule::new(pattern.as_str(), table.places?.0))
         };

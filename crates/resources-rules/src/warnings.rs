@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use resources_core::contract::{HostName, MAX_INTEGER};
+use resources_model::contract::{HostName, MAX_INTEGER};
 
 use super::Rules;
 use super::effective::HostRules;
@@ -18,7 +18,8 @@ const FIGURE: (f64, f64) = (-(MAX_INTEGER as f64), MAX_INTEGER as f64);
 
 impl Rules {
     /// One line for each rule that cannot work as it is written, with the remedy.
-    pub(crate) fn warnings(&self) -> Vec<String> {
+    #[doc(hidden)]
+    pub fn warnings(&self) -> Vec<String> {
         let file = &*self.file;
         let groups =
             file.group.iter().zip(1..).map(|(group, number)| {
@@ -43,7 +44,8 @@ impl Rules {
     }
 
     /// The same for a program that has no broker: nothing reaches it from outside.
-    pub(crate) fn warnings_without_broker(&self) -> Vec<String> {
+    #[doc(hidden)]
+    pub fn warnings_without_broker(&self) -> Vec<String> {
         const REMEDY: &str = "start with --broker-url, or delete the rule";
         let events = self.event_names().into_iter().map(|name| {
             format!("the event {name} cannot arrive without a broker, and will be reported as missing; {REMEDY}")

@@ -1,31 +1,31 @@
 //! The alert of one condition: raised, repeated, cleared, and never raised twice.
 
-use resources_core::bus::fingerprint;
-use resources_core::contract::{
+use resources_model::contract::{
     Alert, AlertDetails, AlertKind, AlertMessage, AlertState, EndReason, HostName, Level,
     is_in_seconds,
 };
+use resources_model::fingerprint;
 use serde::{Deserialize, Serialize};
 
 /// The host that is judged, the time by our clock, and where its alerts go.
 #[derive(Debug)]
-pub(super) struct Context<'a> {
-    pub(super) host: &'a HostName,
-    pub(super) now_ms: u64,
-    pub(super) alerts: &'a mut Vec<AlertMessage>,
+pub struct Context<'a> {
+    pub host: &'a HostName,
+    pub now_ms: u64,
+    pub alerts: &'a mut Vec<AlertMessage>,
 }
 
 /// What an alert is about beside its host; the default is the host as a whole.
 #[derive(Debug, Clone, Copy, Default)]
-pub(super) struct Subject<'a> {
-    pub(super) resource: Option<&'a str>,
-    pub(super) level: Option<Level>,
-    pub(super) percentage: Option<f64>,
-    pub(super) note: Option<&'a str>,
+pub struct Subject<'a> {
+    pub resource: Option<&'a str>,
+    pub level: Option<Level>,
+    pub percentage: Option<f64>,
+    pub note: Option<&'a str>,
 }
 
 impl<'a> Subject<'a> {
-    pub(super) const fn of(resource: &'a str) -> Self {
+    pub const fn of(resource: &'a str) -> Self {
         Self { resource: Some(resource), level: None, percentage: None, note: None }
     }
 }
@@ -33,17 +33,17 @@ impl<'a> Subject<'a> {
 /// Holds at most one raised alert. Boxed, as mostly nothing is raised.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(transparent)]
-pub(super) struct AlertSlot(Option<Box<RaisedAlert>>);
+pub struct AlertSlot(Option<Box<RaisedAlert>>);
 
 /// An alert that was raised and is not cleared yet.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(super) struct RaisedAlert {
+pub struct RaisedAlert {
     id: u64,
-    pub(super) kind: AlertKind,
+    pub kind: AlertKind,
     since_ms: u64,
     /// When its newest message was made.
     #[serde(rename = "told_ms")]
-    pub(super) message_ms: u64,
+    pub message_ms: u64,
     #[serde(default)]
     repeats: u64,
 }
@@ -51,7 +51,7 @@ pub(super) struct RaisedAlert {
 impl Context<'_> {
     /// Runs `judge`, and adds `details` to the alerts that follow from it. Mostly none does, so they
     /// are only made then.
-    pub(super) fn with_details(
+    pub fn with_details(
         &mut self,
         details: impl FnOnce() -> AlertDetails,
         judge: impl FnOnce(&mut Self),
@@ -93,7 +93,7 @@ impl Context<'_> {
 
 impl RaisedAlert {
     /// An alert from the stream; `None` when no engine has raised it.
-    pub(super) fn read(alert: &Alert, now_ms: u64) -> Option<Self> {
+    pub fn read(alert: &Alert, now_ms: u64) -> Option<Self> {
         let id = u64::from_str_radix(&alert.id, 16).ok()?;
         Alert::is_id_of_observer(&alert.id).then_some(Self {
             id,
@@ -126,21 +126,21 @@ fn new_id(kind: AlertKind, subject: Subject<'_>, since_ms: u64, context: &Contex
 
 impl AlertSlot {
     /// The kind of the raised alert.
-    pub(super) fn kind(&self) -> Option<AlertKind> {
+    pub fn kind(&self) -> Option<AlertKind> {
         self.0.as_ref().map(|raised| raised.kind)
     }
 
     /// When the newest message of the raised alert was made.
-    pub(super) fn message_ms(&self) -> Option<u64> {
+    pub fn message_ms(&self) -> Option<u64> {
         self.0.as_ref().map(|raised| raised.message_ms)
     }
 
-    pub(super) const fn is_raised(&self) -> bool {
+    pub const fn is_raised(&self) -> bool {
         self.0.is_some()
     }
 
     /// Raises an alert unless one is raised already.
-    pub(super) fn raise(
+    pub fn raise(
         &mut self,
         kind: AlertKind,
         subject: Subject<'_>,
@@ -157,19 +157,14 @@ impl AlertSlot {
     }
 
     /// Clears the raised alert, if there is one.
-    pub(super) fn clear(
-        &mut self,
-        subject: Subject<'_>,
-        reason: EndReason,
-        context: &mut Context<'_>,
-    ) {
+    pub fn clear(&mut self, subject: Subject<'_>, reason: EndReason, context: &mut Context<'_>) {
         if let Some(raised) = self.0.take() {
             context.publish(&raised, Some(reason), subject);
         }
     }
 
     /// Repeats the raised alert when `repeat_ms` have passed since its last message.
-    pub(super) fn repeat(
+    pub fn repeat(
         &mut self,
         subject: Subject<'_>,
         repeat_ms: Option<u64>,
@@ -184,12 +179,12 @@ impl AlertSlot {
     }
 
     /// Takes over an alert of an earlier engine, unless one is raised already.
-    pub(super) fn adopt(&mut self, raised: RaisedAlert) {
+    pub fn adopt(&mut self, raised: RaisedAlert) {
         self.0.get_or_insert(Box::new(raised));
     }
 
     /// Our clock was set back to `now_ms`: no message was made later.
-    pub(super) fn clock_set_back(&mut self, now_ms: u64) {
+    pub fn clock_set_back(&mut self, now_ms: u64) {
         if let Some(raised) = &mut self.0 {
             raised.message_ms = raised.message_ms.min(now_ms);
         }

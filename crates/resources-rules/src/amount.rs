@@ -1,9 +1,9 @@
 //! Figures with their units, for people.
 
-use resources_core::text::number;
+use resources_model::text::number;
 
 /// `1.5 GB` of the unit `B`, and likewise `B/s`. Others have two decimals, and small ones more.
-pub(crate) fn amount(value: f64, unit: &str) -> String {
+pub fn amount(value: f64, unit: &str) -> String {
     if !matches!(unit, "B" | "B/s") {
         return format!("{} {unit}", number(value, 2)).trim_end().to_owned();
     }

@@ -2,7 +2,7 @@
 
 use std::fmt::{Display, Write as _};
 
-use resources_core::contract::{AlertKind, AlertMessage, HostName, Labels, RuleText};
+use resources_model::contract::{AlertKind, AlertMessage, HostName, Labels, RuleText};
 
 use super::Rules;
 use super::checks::CheckRule;
@@ -124,7 +124,7 @@ impl HostRules {
     }
 
     /// One line for each rule, with its `findings` on one host.
-    pub(crate) fn lines(&self, findings: &Findings) -> Vec<RuleText> {
+    pub fn lines(&self, findings: &Findings) -> Vec<RuleText> {
         if self.paused {
             return vec![RuleText::new("paused", "no alert is raised until the host is resumed")];
         }
@@ -144,7 +144,7 @@ impl HostRules {
     }
 
     /// An alert of each rule that is on: a name for it, its kind and its resource.
-    pub(crate) fn examples(&self) -> Vec<(String, AlertKind, Option<String>)> {
+    pub fn examples(&self) -> Vec<(String, AlertKind, Option<String>)> {
         use AlertKind::{
             Clock, Failed, Filling, Flapping, Missing, Restarted, Silent, Stopped, Unusual,
         };

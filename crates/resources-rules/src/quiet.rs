@@ -3,15 +3,15 @@
 use std::fmt;
 
 use jiff::civil::{Time, Weekday};
+use resources_model::zone::Zone;
 use serde::Deserialize;
 
 use super::week::{Days, TimeOfDay};
-use crate::zone::Zone;
 
 /// Hours of each day, or of some days of the week.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(from = "QuietHoursText")]
-pub(crate) struct QuietHours {
+pub struct QuietHours {
     from: Time,
     to: Time,
     /// Days on which they begin, Monday first.
@@ -78,7 +78,7 @@ impl QuietHours {
     }
 
     /// Whether they include this moment.
-    pub(crate) fn holds(&self, now_ms: u64) -> bool {
+    pub fn holds(&self, now_ms: u64) -> bool {
         let local = self.zone.at(now_ms);
         let begins =
             |day: Weekday| self.days[usize::from(day.to_monday_zero_offset().unsigned_abs())];

@@ -1,11 +1,11 @@
-use resources_core::contract::Level;
-use resources_core::limit::Bound;
-use resources_core::metric::MetricName;
+use resources_model::contract::Level;
+use resources_model::limit::Bound;
+use resources_model::metric::MetricName;
 
 use super::limit::Limit;
 use super::*;
 
-const EXAMPLE: &str = include_str!("../../rules.example.toml");
+const EXAMPLE: &str = include_str!("../../../resources-observer/rules.example.toml");
 
 fn host(name: &str) -> HostName {
     HostName::new(name).unwrap()

@@ -1,8 +1,8 @@
 //! The keys of a rule for metrics, items or lists in the file, and their checks.
 
-use resources_core::contract::{ItemState, Level};
-use resources_core::limit::{Bound, Unit, default_clear, read_amount};
-use resources_core::service::settings_file::Mistake;
+use resources_model::contract::{ItemState, Level};
+use resources_model::limit::{Bound, Unit, default_clear, read_amount};
+use resources_service::settings_file::Mistake;
 use serde::Deserialize;
 use toml::{Spanned, Value};
 

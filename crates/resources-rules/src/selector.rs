@@ -1,9 +1,9 @@
 //! Which metrics, items or lists an entry of the rules is for.
 
-use resources_core::contract::{Column, Figure, List};
-use resources_core::glob::{Glob, GlobError};
-use resources_core::metric::{Family, MetricName, MetricPattern};
-use resources_core::service::settings_file::is_mount_point;
+use resources_model::contract::{Column, Figure, List};
+use resources_model::glob::{Glob, GlobError};
+use resources_model::metric::{Family, MetricName, MetricPattern};
+use resources_service::settings_file::is_mount_point;
 
 /// One name, or a pattern of names.
 #[derive(Debug, Clone)]

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use resources_core::contract::{Figure, Kind, Topic};
-use resources_core::glob::Glob;
-use resources_core::metric::MetricName;
-use resources_core::text::Word;
+use resources_model::contract::{Figure, Kind, Topic};
+use resources_model::glob::Glob;
+use resources_model::metric::MetricName;
+use resources_model::text::Word;
 use serde::Deserialize;
 
 use crate::bounded::{DurationText, DurationWithin};
@@ -17,7 +17,7 @@ pub(super) type Time = DurationWithin<0, LONGEST_TIME_MS>;
 /// How often a raised alert is repeated: a duration of at least a minute, or `"off"`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(try_from = "DurationText")]
-pub(crate) struct Repeat(pub(crate) Option<u64>);
+pub(crate) struct Repeat(pub Option<u64>);
 
 impl TryFrom<DurationText> for Repeat {
     type Error = String;
@@ -70,7 +70,7 @@ impl TryFrom<Vec<Box<str>>> for UnusualMetrics {
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(try_from = "Vec<String>")]
 pub(crate) struct ServicePatterns {
-    pub(crate) texts: Vec<String>,
+    pub texts: Vec<String>,
     globs: Vec<Glob>,
 }
 

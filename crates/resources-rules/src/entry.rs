@@ -1,7 +1,7 @@
 //! One entry of the rules: a selector, and the keys that it sets for all that it matches.
 
-use resources_core::limit::{Conversion, Unit};
-use resources_core::metric::{Family, MetricName};
+use resources_model::limit::{Conversion, Unit};
+use resources_model::metric::{Family, MetricName};
 
 use super::limit::{Limit, LimitRule};
 use super::selector::Selector;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::metric::{Metric, MetricName};
+use resources_model::metric::{Metric, MetricName};
 
 use super::effective::HostRules;
 use super::entry::Entry;
@@ -13,7 +13,7 @@ const MAX_NAME_BYTES: usize = 200;
 
 /// What the patterns of the rules match on one host. Times say when that was last seen.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Findings {
+pub struct Findings {
     /// The keys of the entries that matched.
     pub(super) matched: BTreeMap<Box<str>, u64>,
     /// The units of the metrics that they matched, by resource.
@@ -23,18 +23,18 @@ pub(crate) struct Findings {
     /// The kinds of the host's lists whose items are not known; `None` until the host had time to send.
     pub(super) awaited: Option<Vec<Box<str>>>,
     /// Whether a problem or a list found no room in the state of the host.
-    pub(crate) is_crowded: bool,
+    pub is_crowded: bool,
     /// Whether the report has to be published again.
-    pub(crate) has_changed: bool,
+    pub has_changed: bool,
 }
 
 impl Findings {
     /// Whether the report of the host is that of any other with the same rules.
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.matched.is_empty() && self.awaited.is_none() && !self.is_crowded
     }
 
-    pub(crate) fn add_metric(&mut self, rules: &HostRules, metric: &Metric<'_>, now_ms: u64) {
+    pub fn add_metric(&mut self, rules: &HostRules, metric: &Metric<'_>, now_ms: u64) {
         let mut is_matched = false;
         for entry in rules.metrics.rules.entries().filter(|entry| is_for(entry, metric.name)) {
             is_matched = true;
@@ -62,14 +62,14 @@ impl Findings {
     }
 
     /// Adds an item that has a state.
-    pub(crate) fn add_item(&mut self, rules: &HostRules, kind: &str, item: &str, now_ms: u64) {
+    pub fn add_item(&mut self, rules: &HostRules, kind: &str, item: &str, now_ms: u64) {
         let name = MetricName::new(kind, Some(item), None);
         for entry in rules.states.entries().filter(|entry| is_for(entry, name)) {
             self.add_match(entry, now_ms);
         }
     }
 
-    pub(crate) fn add_list(&mut self, rules: &HostRules, kind: &str, now_ms: u64) {
+    pub fn add_list(&mut self, rules: &HostRules, kind: &str, now_ms: u64) {
         let name = MetricName::new(kind, None, None);
         for entry in rules.lists.entries().filter(|entry| is_for(entry, name)) {
             self.add_match(entry, now_ms);
@@ -84,7 +84,7 @@ impl Findings {
     }
 
     /// Drops the metrics of the list `kind` that were not added at `now_ms`.
-    pub(crate) fn drop_others_of(&mut self, kind: &str, now_ms: u64) {
+    pub fn drop_others_of(&mut self, kind: &str, now_ms: u64) {
         let is_of_list = |name: MetricName<'_>| name.kind == kind && name.column.is_some();
         self.drop_metrics(|name, seen_ms| {
             seen_ms != now_ms && is_of_list(MetricName::of_resource(name))
@@ -99,7 +99,7 @@ impl Findings {
     }
 
     /// From now on an entry without a match is named, unless it may match a list that is `awaited`.
-    pub(crate) fn settle(&mut self, awaited: Vec<Box<str>>, now_ms: u64) {
+    pub fn settle(&mut self, awaited: Vec<Box<str>>, now_ms: u64) {
         let is_old = |seen_ms: u64| now_ms.saturating_sub(seen_ms) >= FORGET_AFTER_MS;
         self.drop_metrics(|_, seen_ms| is_old(seen_ms));
         let forgotten = self.matched.extract_if(.., |_, seen_ms| is_old(*seen_ms)).count();

@@ -1,0 +1,186 @@
+//! The default of every rule. Times are in milliseconds.
+//!
+//! `rules.example.toml` has the same defaults with their keys, and a test compares the two.
+
+pub const SECOND_MS: u64 = 1_000;
+pub const MINUTE_MS: u64 = 60 * SECOND_MS;
+pub const HOUR_MS: u64 = 60 * MINUTE_MS;
+pub const DAY_MS: u64 = 24 * HOUR_MS;
+
+// Rules for metrics
+
+/// The default rule of the metrics that match `pattern`.
+#[derive(Debug)]
+pub struct MetricDefault {
+    pub pattern: &'static str,
+    /// Raised from the first value on, and cleared below the second.
+    pub limit: Option<[f64; 2]>,
+    pub hold_ms: u64,
+}
+
+pub(crate) const METRICS: &[MetricDefault] = &[
+    MetricDefault { pattern: "cpu", limit: Some([90.0, 80.0]), hold_ms: 5 * MINUTE_MS },
+    MetricDefault { pattern: "memory", limit: Some([90.0, 85.0]), hold_ms: 2 * MINUTE_MS },
+    MetricDefault { pattern: "swap", limit: Some([80.0, 70.0]), hold_ms: 5 * MINUTE_MS },
+    MetricDefault { pattern: "disk:*", limit: Some([90.0, 88.0]), hold_ms: MINUTE_MS },
+    MetricDefault { pattern: "load", limit: Some([2.0, 1.5]), hold_ms: 15 * MINUTE_MS },
+    MetricDefault { pattern: "cpu_iowait", limit: Some([50.0, 30.0]), hold_ms: 15 * MINUTE_MS },
+    MetricDefault { pattern: "temperature", limit: Some([90.0, 85.0]), hold_ms: 5 * MINUTE_MS },
+    // Links differ in speed.
+    MetricDefault { pattern: "network:*", limit: None, hold_ms: 5 * MINUTE_MS },
+];
+
+/// The default rule of one column of a list.
+#[derive(Debug)]
+pub struct ColumnDefault {
+    pub kind: &'static str,
+    pub column: &'static str,
+    /// The rule skips a script's column that has the same name and another unit.
+    pub unit: &'static str,
+    /// Raised from the first value on, and cleared below the second.
+    pub limit: [f64; 2],
+    pub hold_ms: u64,
+    /// The note of its alerts, where the metric's name does not explain them.
+    pub note: Option<&'static str>,
+}
+
+impl ColumnDefault {
+    pub fn pattern(&self) -> String {
+        format!("{}:*:{}", self.kind, self.column)
+    }
+}
+
+/// A ZFS pool needs none: its tracker also reports it as a disk.
+pub const COLUMNS: &[ColumnDefault] = &[
+    ColumnDefault {
+        kind: "container",
+        column: "memory_used",
+        unit: "%",
+        limit: [90.0, 85.0],
+        hold_ms: 2 * MINUTE_MS,
+        note: Some("100 % is its memory limit, at which it is killed"),
+    },
+    ColumnDefault {
+        kind: "gpu",
+        column: "temperature",
+        unit: "°C",
+        limit: [90.0, 85.0],
+        hold_ms: 5 * MINUTE_MS,
+        note: None,
+    },
+];
+
+/// The default rule for the states of the items of one kind.
+#[derive(Debug)]
+pub struct StateDefault {
+    pub kind: &'static str,
+    pub hold_ms: u64,
+    /// Whether its alerts wait for no others, on a route that names no `group`.
+    pub is_urgent: bool,
+}
+
+impl StateDefault {
+    pub fn pattern(&self) -> String {
+        format!("{}:*", self.kind)
+    }
+}
+
+pub const STATES: &[StateDefault] = &[
+    // The engine has already waited before it calls a container unhealthy.
+    StateDefault { kind: "container", hold_ms: 15 * SECOND_MS, is_urgent: false },
+    // A battery lasts minutes, and may also feed the hub.
+    StateDefault { kind: "ups", hold_ms: 0, is_urgent: true },
+];
+
+/// How long any other metric must be beyond its limit, an item failed, or a list unknown…
+pub(crate) const HOLD_MS: u64 = MINUTE_MS;
+/// … and how long each of them must be over.
+pub(crate) const CLEAR_HOLD_MS: u64 = MINUTE_MS;
+/// Both times for a figure. Its script may run once a day, so one value suffices.
+pub(crate) const FIGURE_HOLD_MS: u64 = 0;
+
+/// A full swap counts while memory is used to this percentage…
+pub(crate) const SWAP_MEMORY_ABOVE: u8 = 80;
+/// … until that is lower by so many points.
+pub(crate) const SWAP_MEMORY_CLEARS_BELOW: u8 = 10;
+
+/// An alert about CPU or memory names at most so many items…
+pub const CAUSE_ITEMS: usize = 3;
+/// … that each use at least this percentage of what the host has.
+pub const CAUSE_LEAST_PERCENTAGE: f64 = 10.0;
+
+// Rules for trends
+
+pub(crate) const FILLING_WITHIN_MS: u64 = 8 * HOUR_MS;
+pub(crate) const FILLING_ABOVE_PERCENTAGE: usize = 70;
+pub(crate) const FILLING_HOLD_MS: u64 = 30 * MINUTE_MS;
+pub(crate) const FILLING_CLEAR_HOLD_MS: u64 = 30 * MINUTE_MS;
+
+pub(crate) const UNUSUAL_METRICS: [&str; 2] = ["cpu", "memory"];
+pub(crate) const UNUSUAL_HOLD_MS: u64 = HOUR_MS;
+pub(crate) const UNUSUAL_CLEAR_HOLD_MS: u64 = 15 * MINUTE_MS;
+
+pub(crate) const FLAPPING_CHANGES: usize = 6;
+pub(crate) const FLAPPING_WINDOW_MS: u64 = 10 * MINUTE_MS;
+pub(crate) const FLAPPING_CALM_MS: u64 = 10 * MINUTE_MS;
+
+// Rules for a host as a whole
+
+/// A host is silent after so many of its intervals without a sample…
+pub(crate) const SILENT_INTERVALS: usize = 10;
+/// … and never before this time.
+pub(crate) const SILENT_AT_LEAST_MS: u64 = 15 * SECOND_MS;
+pub(crate) const SILENT_CLEAR_HOLD_MS: u64 = 0;
+/// The interval of a host that promises none.
+pub const ASSUMED_INTERVAL_MS: u64 = MINUTE_MS;
+
+pub(crate) const STOPPED_HOLD_MS: u64 = MINUTE_MS;
+pub(crate) const RESTARTED_CLEAR_AFTER_MS: u64 = 5 * MINUTE_MS;
+
+pub(crate) const CLOCK_TOLERANCE_MS: u64 = 30 * SECOND_MS;
+pub(crate) const CLOCK_HOLD_MS: u64 = MINUTE_MS;
+pub(crate) const CLOCK_CLEAR_HOLD_MS: u64 = MINUTE_MS;
+
+pub(crate) const EVENT_EVERY_MS: u64 = DAY_MS;
+/// An event may be late by a tenth of its period, and at most by this time.
+pub(crate) const EVENT_LONGEST_GRACE_MS: u64 = HOUR_MS;
+/// An event counts for a time of its schedule when it is at most this early.
+pub(crate) const EVENT_EARLIEST_MS: u64 = HOUR_MS;
+/// Most times of day in a schedule: one for each quarter of an hour.
+pub(crate) const EVENT_MOST_TIMES: usize = 96;
+
+/// No sample from any host for this long is one alert. A shorter time in a file counts as the least.
+pub(crate) const PIPELINE_AFTER_MS: u64 = 15 * SECOND_MS;
+pub(crate) const PIPELINE_LEAST_MS: u64 = 5 * SECOND_MS;
+
+// Rules for checks and dependencies
+
+/// The checker has already retried a failure.
+pub(crate) const CHECK_HOLD_MS: u64 = 0;
+pub(crate) const CHECK_CLEAR_HOLD_MS: u64 = 0;
+/// Old and new certificates alternate during a roll-out.
+pub(crate) const CERTIFICATE_CLEAR_HOLD_MS: u64 = HOUR_MS;
+
+// Limits
+
+/// Longest time in a rule.
+pub(crate) const LONGEST_TIME_MS: u64 = 366 * DAY_MS;
+
+/// A host without an alert, the value of a script and a stale list are forgotten after this time.
+pub const FORGET_AFTER_MS: u64 = 7 * DAY_MS;
+
+/// Most tables for checks in a rules file, and the longest pattern of one. A sign of life has room for all.
+pub(crate) const MAX_CHECK_RULES: usize = 1_000;
+
+pub(crate) const MAX_CHECK_PATTERN: usize = 128;
+
+/// Most metrics and items of one host that have a problem at a time. Further ones raise no alert, which
+/// the log and the host's report say.
+pub const MAX_PROBLEMS: usize = 512;
+
+/// Most metrics that match a pattern and are named in the report of one host. The page draws no limit
+/// for further ones.
+pub(crate) const MAX_REPORTED_METRICS: usize = 128;
+/// Most places, and most checks of all places together. Further ones raise no alert, which the log says.
+pub const MAX_PLACES: usize = 256;
+pub const MAX_CHECKS: usize = 10_000;
