@@ -4,5 +4,5 @@
 use libfuzzer_sys::fuzz_target;
 
 fuzz_target!(|bytes: &[u8]| {
-    let _values: usize = resources_web::fuzz::history_block(bytes);
+    let _values: usize = resources_history::decode_any(bytes);
 });

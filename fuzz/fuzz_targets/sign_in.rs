@@ -5,5 +5,5 @@ use libfuzzer_sys::fuzz_target;
 
 fuzz_target!(|text: &str| {
     let (keys, text) = text.split_once('\n').unwrap_or(("", text));
-    assert!(!resources_web::fuzz::sign_in(keys, text), "random bytes have no valid signature");
+    assert!(!resources_accounts::read_any(keys, text), "random bytes have no valid signature");
 });

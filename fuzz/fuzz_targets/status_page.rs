@@ -2,11 +2,13 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use resources_web::fuzz::status_page;
+use resources_status::render_any;
 
 fuzz_target!(|text: &str| {
-    status_page(text);
+    render_any(text);
     // Random bytes seldom make a valid entry, and only a file with one is rendered.
-    status_page(&format!("{text}\n[[show]]\ncheck = 'shop'\nname = 'Shop'"));
-    status_page(&format!("[[show]]\ncheck = 'shop'\nname = 'Shop'\n[[note]]\ntext = 'a'\nat = {text}"));
+    render_any(&format!("{text}\n[[show]]\ncheck = 'shop'\nname = 'Shop'"));
+    render_any(&format!(
+        "[[show]]\ncheck = 'shop'\nname = 'Shop'\n[[note]]\ntext = 'a'\nat = {text}"
+    ));
 });

@@ -2,7 +2,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use resources_web::{is_date, parse_time};
+use resources_model::time_text::{is_date, parse_time};
 
 fuzz_target!(|text: &str| {
     if let Some(time_ms) = parse_time(text) {

@@ -19,12 +19,12 @@ use std::time::{Duration, Instant};
 use axum::http::header::{AUTHORIZATION, COOKIE, HOST};
 use axum::http::uri::Authority;
 use axum::http::{HeaderMap, HeaderName, StatusCode};
+use resources_accounts::{Digest, Holder, Role, Users, digest};
 use resources_core::service::now_ms;
 use tokio::time::sleep;
 
 use crate::error::ApiError;
 use crate::security::single;
-use crate::users::{Digest, Holder, Role, Users, digest};
 pub(crate) use arrival::{Arrival, Peer, Way, connection_of};
 use attempts::Attempts;
 use first_admin::Code;

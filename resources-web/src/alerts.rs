@@ -12,9 +12,9 @@ use resources_core::contract::{
     SilenceMessage,
 };
 
-pub(crate) use board::{Board, Filter, MAX_AHEAD_MS, REMEMBERED_MS, Unwritten, is_paused};
+pub(crate) use board::Board;
 
-use crate::zone::Zone;
+use resources_model::zone::Zone;
 
 /// One message of the stream of alerts.
 #[derive(Debug, Clone, PartialEq)]

@@ -16,6 +16,7 @@ use resources_core::bus::{Bus, CatchUp, Delivery, Position, Source, Start};
 use resources_core::contract::SilenceMessage;
 use resources_core::service::{Failure, now_ms, within};
 use resources_core::telemetry::metrics;
+use resources_history::alerts::Restored;
 use resources_store::is_new_stream;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
@@ -23,10 +24,11 @@ use tokio_util::sync::CancellationToken;
 
 pub(crate) use self::removals::follow_removals;
 pub(crate) use self::signs::watch_signs;
+use resources_history::alerts::Store;
+use resources_history::{History, OpenError, Reader};
+
 use self::writer::Writer;
 use crate::alerts::{Board, Event};
-use crate::history::alerts::Store;
-use crate::history::{History, OpenError, Reader};
 use crate::live::Live;
 use crate::rejecter::Rejecter;
 
@@ -75,9 +77,11 @@ impl AlertsFeed {
     /// Opens the database, and gives `board` the stored alerts.
     pub(crate) fn open(history: &History, board: &mut Board) -> Result<(Self, Reader), OpenError> {
         let (store, reader) = Store::open(history)?;
-        let position = store
-            .restore(board, now_ms())
-            .map_err(|source| reader.database().read_error(source))?;
+        let Restored { active, ended, silences, check_rules, paused, position } =
+            store.restore(now_ms()).map_err(|source| reader.database().read_error(source))?;
+        board.restore(active, ended, silences, now_ms());
+        board.restore_check_rules(check_rules);
+        board.restore_paused(&paused);
         if position.is_none() {
             board.catch_up();
         }

@@ -13,7 +13,6 @@ use axum::response::{Html, IntoResponse as _, Response};
 use tower_http::services::ServeDir;
 
 use crate::error::ApiError;
-pub(crate) use embedded::{entity_tag, is_unchanged};
 
 /// Names of files under this path contain a hash of the content, so they never change.
 const HASHED: &str = "/assets/";

@@ -3,7 +3,6 @@
 mod editing;
 mod history;
 mod login;
-mod oidc;
 mod relay;
 mod status_page;
 
@@ -15,13 +14,13 @@ use axum::http::HeaderName;
 use clap::Args;
 use resources_core::service::{Failure, file_parser, parse_duration};
 use resources_core::text::{parse_listen_address, parse_switch};
+use resources_history::defaults::MAX_HOSTS;
+use resources_history::{Location, Retention};
 
 use crate::base_path::BasePath;
 use crate::defaults::{
-    FORGET_AFTER, LISTEN, MAX_HOSTS, MAX_PUSH_INTERVAL, MAX_SOCKETS, MIN_FORGET_AFTER,
-    PUSH_INTERVAL,
+    FORGET_AFTER, LISTEN, MAX_PUSH_INTERVAL, MAX_SOCKETS, MIN_FORGET_AFTER, PUSH_INTERVAL,
 };
-use crate::history::{Location, Retention};
 use crate::security::{Guard, HostRule, Network, OriginRule, is_loopback};
 
 pub use editing::EditingArgs;
@@ -29,10 +28,10 @@ pub use history::{HistoryArgs, HistoryStorage};
 use login::Places;
 pub use login::{LoginArgs, LoginMode, check_users_path, default_users};
 pub(crate) use login::{Records, TlsPaths, UsersPath};
-pub use oidc::OidcArgs;
-pub(crate) use oidc::OidcSettings;
 pub(crate) use relay::Target;
 pub use relay::{INSTALLER_PORT, RelayArgs};
+pub use resources_accounts::oidc::OidcArgs;
+pub(crate) use resources_accounts::oidc::OidcSettings;
 pub use status_page::StatusPageArgs;
 
 /// What the other containers of Docker Compose call the server.
@@ -341,7 +340,7 @@ impl WebArgs {
             retention: self.history.retention()?,
             users_path: places.judge(users.as_deref()),
             login_records: places.records(self.serves_others().then(|| listen.port())),
-            oidc: self.oidc.settings(&self.base_path, users.is_some())?,
+            oidc: self.oidc.settings(&self.base_path.to_string(), users.is_some())?,
             users,
             tls: self.login.tls(),
             is_personal: false,

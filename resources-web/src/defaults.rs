@@ -13,18 +13,6 @@ use std::time::Duration;
 /// The length of a login: how long a browser stays signed in with a password.
 pub(crate) const LOGIN_LENGTH: Duration = Duration::from_secs(30 * 24 * 3_600);
 
-/// Most browsers that are signed in as one account. The one that signed in first makes room.
-pub(crate) const MAX_BROWSERS: u32 = 1_000;
-
-/// Most entries in the log of changes to accounts. The oldest one makes room.
-pub(crate) const MAX_ACCOUNT_CHANGES: u64 = 1_000;
-
-/// How long a change to an account can be undone.
-pub(crate) const UNDO_ACCOUNT_CHANGE_MS: u64 = 7 * 24 * 3_600_000;
-
-/// Shortest password.
-pub(crate) const MIN_PASSWORD_CHARACTERS: usize = 8;
-
 /// How many attempts to sign in there may be at once, and after how long there may be another one.
 pub(crate) type AttemptLimit = (u32, Duration);
 
@@ -46,30 +34,12 @@ pub(crate) const ATTEMPTS_OF_NAME: AttemptLimit = (10, Duration::from_secs(30));
 /// Codes of one user's app from all addresses. Only somebody with the password can use them up.
 pub(crate) const CODES_OF_USER: AttemptLimit = (10, Duration::from_secs(15 * 60));
 
-/// Recovery codes of a new second factor.
-pub(crate) const RECOVERY_CODES: usize = 10;
-
 /// How long a browser stays signed in by the provider. Only a new sign-in shows that a person has
 /// left the company or a group.
 pub(crate) const SSO_LOGIN_LENGTH: Duration = Duration::from_secs(24 * 3_600);
 
 /// How long a browser may stay at the provider.
 pub(crate) const SSO_PENDING_LENGTH: Duration = Duration::from_secs(15 * 60);
-
-/// How long the provider may take for one answer.
-pub(crate) const PROVIDER_TIMEOUT: Duration = Duration::from_secs(10);
-
-/// How long the provider's endpoints and keys are used before they are requested again.
-pub(crate) const PROVIDER_CACHE: Duration = Duration::from_secs(5 * 60);
-
-/// How long a failed discovery is not repeated, as anybody can begin a sign-in.
-pub(crate) const PROVIDER_FAILURE_CACHE: Duration = Duration::from_secs(5);
-
-/// Largest answer of the provider.
-pub(crate) const MAX_PROVIDER_BYTES: usize = 1 << 20;
-
-/// Most requests to the provider at a time. Further sign-ins fail at once.
-pub(crate) const MAX_PROVIDER_REQUESTS: usize = 32;
 
 // Connections
 
@@ -107,37 +77,16 @@ pub(crate) const MAX_RELAYED_PER_ADDRESS: u32 = 250;
 
 // Hosts
 
-/// `--max-hosts`, on the page and in history.
-pub(crate) const MAX_HOSTS: u32 = 20_000;
-
 /// `--forget-after`: a host that sent nothing for this long leaves the page, unless it has an alert.
 pub(crate) const FORGET_AFTER: &str = "24h";
 
 /// With a shorter time a host would be forgotten between two of its samples.
 pub(crate) const MIN_FORGET_AFTER: Duration = Duration::from_secs(10);
 
-/// A figure without a value for this long is no longer shown.
-pub(crate) const FIGURE_SHOWN_MS: u64 = 7 * 24 * 3_600_000;
-
 // Alerts
-
-/// How long a cleared alert stays: a year.
-pub(crate) const CLEARED_RETENTION_MS: u64 = 365 * 24 * 60 * 60 * 1_000;
-
-/// Most cleared alerts in a file.
-pub(crate) const MAX_CLEARED: u32 = 100_000;
-
-/// Most cleared alerts in memory.
-pub(crate) const MAX_CLEARED_IN_MEMORY: u32 = 10_000;
 
 /// Most silences known at a time; further ones are dropped and counted.
 pub(crate) const MAX_SILENCES: usize = 10_000;
-
-/// How long maintenance stays after its end: longer than the longest period of uptime.
-pub(crate) const MAINTENANCE_RETENTION_MS: u64 = 400 * 24 * 60 * 60 * 1_000;
-
-/// Most silences for maintenance that stay after their end; the oldest make room.
-pub(crate) const MAX_PAST_MAINTENANCE: u64 = 100_000;
 
 /// How far a silence may begin in the past, as the clock of a browser may be behind. It then begins
 /// now.
@@ -147,10 +96,6 @@ pub(crate) const SILENCE_CLOCK_SLACK_MS: u64 = 5 * 60 * 1_000;
 pub(crate) const MAX_PLANNED_AHEAD_MS: u64 = 2 * 366 * 24 * 60 * 60 * 1_000;
 
 // Lists
-
-/// How long a list may be on its way, in milliseconds. It is stale this long after three of its periods
-/// and one interval of its host.
-pub(crate) const LIST_DELAY_MS: u64 = 5_000;
 
 /// A stale list is forgotten after a week, as the observer forgets its alerts.
 pub(crate) const UNKNOWN_LIST_KEPT_MS: u64 = 7 * 24 * 3_600_000;
@@ -166,23 +111,8 @@ pub(crate) const LIST_BYTES_WITHOUT_ROOM: usize = 2 << 10;
 
 // The status page
 
-/// Most entries.
-pub(crate) const MAX_STATUS_ENTRIES: usize = 200;
-
-/// Most notes in the file.
-pub(crate) const MAX_STATUS_NOTES: usize = 1_000;
-
-/// Most past incidents that are shown; likewise past announcements, and maintenance.
-pub(crate) const MAX_STATUS_EVENTS: usize = 50;
-
-/// Incidents and announcements are shown for this long after their end.
-pub(crate) const STATUS_PAST_MS: u64 = 90 * 24 * 3_600_000;
-
 /// Maintenance is shown from this long before it begins.
 pub(crate) const STATUS_PLANNED_MS: u64 = 30 * 24 * 3_600_000;
-
-/// An announcement without `until` stands above the entries for this long.
-pub(crate) const STATUS_NOTE_ON_TOP_MS: u64 = 7 * 24 * 3_600_000;
 
 /// Least time between two renderings.
 pub(crate) const STATUS_DISTANCE: Duration = Duration::from_secs(1);
@@ -190,69 +120,18 @@ pub(crate) const STATUS_DISTANCE: Duration = Duration::from_secs(1);
 /// Most time between two renderings.
 pub(crate) const STATUS_EVERY: Duration = Duration::from_secs(30);
 
-/// A rendering of this age shows no state any more.
-pub(crate) const STATUS_OUTDATED_AFTER: Duration = Duration::from_secs(90);
-
 // History
-
-/// `--history-keep-raw`, `-10s`, `-1m` and `-1h`: for how many days each tier is kept.
-pub(crate) const HISTORY_DAYS: [u64; 4] = [3, 1, 14, 730];
-
-/// An alert keeps the samples that concern it from this long before its start until this long after it.
-pub(crate) const ALERT_MINUTES_MS: u64 = 600_000;
-
-/// Only this many alerts about one resource keep their samples each day.
-pub(crate) const ALERTS_WITH_MINUTES_PER_DAY: u32 = 4;
 
 /// Smallest `--history-max-size`.
 pub(crate) const LEAST_HISTORY_BYTES: u64 = 10_000_000;
 
-/// Shortest time a tier may be kept.
-pub(crate) const LEAST_KEPT: Duration = Duration::from_secs(3_600);
-
 /// Longest time a tier may be kept: 100 years.
 pub(crate) const MOST_KEPT: Duration = Duration::from_secs(36_525 * 24 * 3_600);
 
-/// Most values of a sample, apart from figures and lists. Interfaces get the room that is left.
-pub(crate) const MAX_SERIES: usize = 256;
-
-/// Most values of one list: 256 items, each with a state and 11 numbers.
-pub(crate) const MAX_LIST_SERIES: usize = 3_072;
-
-/// The same of the list of checks: 1,000 items, each with a state and 9 numbers.
-pub(crate) const MAX_CHECK_SERIES: usize = 10_000;
-
-/// A host gives up its room in history after three intervals without a sample, and at least this long.
-pub(crate) const HOST_GONE_MS: u64 = 60_000;
-
-/// What history left out is named for this long.
-pub(crate) const LEFT_OUT_NAMED_MS: u64 = 3_600_000;
-
-/// Most hosts that are named for whole samples, and for single values.
-pub(crate) const MAX_LEFT_OUT: usize = 20;
-
-/// Longest name of a series, in bytes.
-pub(crate) const MAX_SERIES_NAME_BYTES: usize = 1_024;
-
 // Uptime
-
-/// How long the spans of uptime are kept, whatever the tiers keep.
-pub(crate) const UPTIME_KEPT_MS: u64 = 370 * 24 * 3_600_000;
 
 /// How long a late place keeps a check from being down, if its vote could change that.
 pub(crate) const PLACE_WAIT_MS: u64 = 60_000;
-
-/// Most checks of one place that have spans. Those that it listed longest ago make room.
-pub(crate) const MAX_CHECKS_WITH_SPANS: usize = 5_000;
-
-/// Most spans of one host, and of one check at one place. The oldest ones make room.
-pub(crate) const MAX_SPANS: usize = 5_000;
-
-/// The interval of a host that promises none, as the observer assumes it.
-pub(crate) const ASSUMED_INTERVAL_MS: u64 = 60_000;
-
-/// No longer gap between two samples counts as up, whatever interval a host promises.
-pub(crate) const LONGEST_ALLOWANCE_MS: u64 = 3 * 24 * 3_600_000;
 
 /// An unknown time up to this long, such as a restart of a checker, does not split an outage.
 pub(crate) const OUTAGE_BRIDGE_MS: u64 = 300_000;
@@ -279,9 +158,6 @@ pub(crate) const MAX_FIGURES: usize = 100_000;
 
 /// Most resources or hosts in one request.
 pub(crate) const MAX_NAMES: usize = 64;
-
-/// Items that a stack names; the others are one sum. The page draws fewer, and chooses among these.
-pub(crate) const ITEMS_IN_STACK: usize = 10;
 
 /// How many days back a limit is replayed.
 pub(crate) const REPLAYED_DAYS: u64 = 7;
@@ -312,9 +188,6 @@ pub(crate) const MAX_ITEMS_IN_ANSWER: usize = 10_000;
 
 /// Names of metrics in an answer without `limit`.
 pub(crate) const METRIC_NAMES_IN_ANSWER: usize = 1_000;
-
-/// Most names of metrics or of series in an answer.
-pub(crate) const MAX_METRIC_NAMES_IN_ANSWER: usize = 10_000;
 
 /// Most words in a search.
 pub(crate) const MAX_SEARCH_WORDS: usize = 8;

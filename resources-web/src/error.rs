@@ -6,9 +6,8 @@ use axum::Json;
 use axum::http::StatusCode;
 use axum::http::header::RETRY_AFTER;
 use axum::response::{IntoResponse, Response};
+use resources_history::{History, HistoryState, ReadError, Reader};
 use serde::Serialize;
-
-use crate::history::{History, HistoryState, ReadError, Reader};
 
 /// A status and one sentence that says why.
 #[derive(Debug)]

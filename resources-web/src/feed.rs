@@ -15,11 +15,11 @@ use resources_core::bus::{Bus, Delivery, Position, Receipt, Source, Start, Subsc
 use resources_core::contract::{Analysis, AnalysisMessage, Kind, Rejection, Removal};
 use resources_core::service::{Failure, now_ms, within};
 use resources_core::telemetry::{Span, metrics};
+use resources_history::handover::{Handover, Received};
 use tokio::time::{Instant, MissedTickBehavior};
 use tokio_util::sync::CancellationToken;
 
 use crate::fleet::{Applied, Fleet, RECENT_MS, ReceiveTime};
-use crate::handover::{Handover, Received};
 use crate::live::Live;
 use crate::pipeline::Arrivals;
 use crate::rejecter::Rejecter;

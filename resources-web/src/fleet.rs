@@ -12,7 +12,6 @@ mod figures;
 mod held;
 mod host;
 mod late;
-mod latest_figures;
 mod levels;
 mod listing;
 mod lists;
@@ -34,9 +33,8 @@ pub(crate) use current::{Current, Fields};
 use entry::Entry;
 pub(crate) use held::Held;
 pub(crate) use host::{Host, Hosts, Judged};
-pub(crate) use latest_figures::LatestFigures;
 use lists::Lists;
-pub(crate) use places::{Heard, Place, lateness_allowance_ms};
+pub(crate) use places::{Heard, Place};
 pub(crate) use recent::{RECENT_MS, Sample, is_kept};
 use removed::Removed;
 

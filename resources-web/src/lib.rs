@@ -34,11 +34,8 @@ mod defaults;
 mod error;
 mod feed;
 mod fleet;
-mod handover;
 pub mod health;
-pub mod history;
 mod live;
-mod oidc;
 #[cfg(test)]
 mod operation;
 mod pipeline;
@@ -49,12 +46,8 @@ mod replay;
 mod security;
 mod server;
 mod state;
-mod status_page;
 mod status_page_feed;
-mod time_text;
 mod uptime;
-pub mod users;
-mod zone;
 
 use resources_core::bus::Bus;
 use resources_core::service::Failure;
@@ -69,7 +62,6 @@ pub use config::{
 };
 pub use security::{HostRule, Network, OriginRule};
 pub use server::{Server, check_certificate};
-pub use time_text::{is_date, parse_time};
 
 /// For fuzzing only; may change at any time.
 #[doc(hidden)]
@@ -79,29 +71,6 @@ pub mod fuzz {
     use axum::http::{HeaderMap, HeaderName};
 
     use crate::access::forwarded;
-
-    /// How many buckets and values there are in the bytes of a block of history, or of fresh samples.
-    #[must_use]
-    pub fn history_block(bytes: &[u8]) -> usize {
-        crate::history::decode_any(bytes)
-    }
-
-    /// Reads the file of a status page, and renders the page if the file has one. Returns whether it has.
-    pub fn status_page(text: &str) -> bool {
-        let Ok(Some(file)) = crate::status_page::StatusFile::parse("status.toml", text) else {
-            return false;
-        };
-        crate::status_page::Rendered::without_news(&file, 1_800_000_000_000);
-        true
-    }
-
-    /// Reads `text` as a code, a key, a cookie and each answer of a provider. Returns whether it is an
-    /// ID token that the set of `keys` accepts.
-    #[must_use]
-    pub fn sign_in(keys: &str, text: &str) -> bool {
-        let _read = (crate::users::Code::parse(text), crate::users::TotpKey::parse(text));
-        crate::oidc::read_any(keys, text)
-    }
 
     /// The client of a request with these headers, and whether it used HTTPS. Proxies are in
     /// 10.0.0.0/8. `None` when HTTP does not allow one of the headers.

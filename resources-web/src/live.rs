@@ -26,13 +26,13 @@ use bytes::Bytes;
 use resources_core::bus::Link;
 use resources_core::contract::{AnalysedSample, AnalysisMessage, HostName, List};
 use resources_core::service::now_ms;
+use resources_history::HistoryState;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, watch};
 use tokio::time::Instant;
 
 use crate::alerts::Board;
 use crate::defaults::MAX_SEARCHES;
 use crate::fleet::{Applied, Current, Fleet, Hosts, Judged, ReceiveTime};
-use crate::history::HistoryState;
 use crate::protocol::{CheckCounts, Detail, LatestFigure, Pipeline, RawAnalysis};
 pub(crate) use alerts::without_causes;
 pub(crate) use columns::column_values;

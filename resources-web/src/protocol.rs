@@ -37,7 +37,6 @@
 mod alerting;
 mod alerts;
 mod figures;
-mod history;
 mod lists;
 mod login;
 mod look;
@@ -64,11 +63,10 @@ use serde::{Deserialize, Serialize, Serializer};
 pub use crate::pipeline::{Pipeline, PipelineState};
 pub use alerting::{Alerting, AlertingState};
 pub use alerts::{
-    Acknowledged, AlertEntry, AlertList, Alerts, AlertsStatus, HostRules, MAX_ACTIVE,
-    NewAcknowledgement, NewLabelSilence, NewSilence, Silence, Silences,
+    AlertList, Alerts, AlertsStatus, MAX_ACTIVE, NewAcknowledgement, NewLabelSilence, NewSilence,
+    Silence, Silences,
 };
 pub use figures::{Field, Figures};
-pub use history::{HistoryExtent, LeftOut, LeftOutReason, TierExtent};
 pub use lists::{
     FleetItem, FleetItems, HeldList, ItemCounts, ItemGroup, KindCounts, UnknownList, UnknownReason,
 };
@@ -79,21 +77,22 @@ pub use machines::{
     MachineChange, MachineChanges, MachineLogin, Machines, NewOffer, NewRemoval, Offer, OfferLines,
     OfferStage, RemovedMachine,
 };
-pub use metrics::{
-    FleetMetric, FleetMetrics, HostSeries, MetricColumns, MetricValue, Metrics, SampleValues,
-    SkippedValues, StoredSeries,
-};
+pub use metrics::{FleetMetric, FleetMetrics, MetricColumns, MetricValue, Metrics, SampleValues};
 pub use people::{AccountChanges, AccountEdited, FirstAdmin, FirstAdminState, People, Person};
 pub use replay::{LimitReplay, ReplayedMetric};
+pub use resources_history::alerts::{Acknowledged, AlertEntry, HostRules};
+pub use resources_history::{
+    HistoryExtent, HistoryState, LatestFigure, LeftOut, LeftOutReason, TierExtent,
+};
+pub use resources_history::{HostSeries, SkippedValues, StoredSeries};
+pub use resources_model::uptime::{Period, PeriodUptime, Times};
 pub use row::{DEFAULT_INTERVAL_MS, Row};
 pub(crate) use second_factor::{NewTotpKey, RecoveryCodes, SecondFactorStatus};
 pub use settings::{
     Editing, NewChange, NewTrial, PartSettings, SettingsChanges, SettingsOverview, Tried,
 };
 pub use storage::{StorageProblem, StorageProblemKind};
-pub use uptime::{
-    Check, CheckCounts, CheckPlace, Checks, Outage, Period, PeriodUptime, Times, Uptime,
-};
+pub use uptime::{Check, CheckCounts, CheckPlace, Checks, Outage, Uptime};
 
 /// Points kept of each host. They cover at least two minutes: from any point to the one after the
 /// next it is at least [`CLOSEST_MS`].
@@ -432,21 +431,6 @@ impl From<Unreadable> for UnreadableSource {
     }
 }
 
-/// The last value of a figure of a script.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
-pub struct LatestFigure {
-    /// Its series in history is `figure:<name>`.
-    pub name: Box<str>,
-    /// The value.
-    pub value: f64,
-    /// Its unit.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub unit: Option<Box<str>>,
-    /// When it was measured.
-    pub timestamp_ms: u64,
-}
-
 /// An analysis in the bytes in which it arrived. Parsed again when a page wants it, so that all
 /// pages get it as docs/messages.md describes it, without `null`.
 #[derive(Debug, Clone, Default)]
@@ -456,23 +440,6 @@ impl Serialize for RawAnalysis {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serde_json::from_slice::<Analysis>(&self.0).ok().serialize(serializer)
     }
-}
-
-/// Whether analyses are stored.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(tag = "state", rename_all = "lowercase")]
-#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(rename = "History"))]
-#[cfg_attr(test, schemars(rename = "HistoryStatus"))]
-pub enum HistoryState {
-    /// History is off.
-    Off,
-    /// Analyses are stored.
-    On,
-    /// Analyses cannot be stored now; they will be read from the stream later.
-    Lagging {
-        /// Why, for people.
-        reason: Box<str>,
-    },
 }
 
 #[cfg(test)]

@@ -16,10 +16,11 @@ use resources_core::metric::MetricName;
 pub(crate) use limit::{Amount, WrittenLimit};
 pub(crate) use sources::Selection;
 
+use resources_history::read::{self, Grid, Series};
+use resources_history::{Tier, View};
+
 use crate::defaults::{MAX_REPLAYED_SERIES, REPLAYED_DAYS};
 use crate::fleet::Current;
-use crate::history::read::{self, Grid, Series};
-use crate::history::{Tier, View};
 use crate::protocol::{LimitReplay, ReplayedMetric};
 use judge::{Outcome, Step};
 use sources::Source;

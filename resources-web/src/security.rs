@@ -3,7 +3,6 @@
 mod headers;
 mod network;
 mod refusals;
-mod rules;
 
 use std::sync::Arc;
 
@@ -16,9 +15,8 @@ use crate::error::ApiError;
 pub(crate) use headers::add_headers;
 pub use network::Network;
 use refusals::RefusalLog;
-pub(crate) use refusals::SeldomLog;
-pub(crate) use rules::is_loopback;
-pub use rules::{HostRule, OriginRule};
+pub(crate) use resources_service::origin::is_loopback;
+pub use resources_service::origin::{HostRule, OriginRule};
 
 /// The first byte of a connection with TLS. That of a request is a letter.
 pub(crate) const TLS_HANDSHAKE: u8 = 0x16;

@@ -16,8 +16,12 @@ use axum::Router;
 use axum::middleware::{from_fn_with_state, map_response};
 use futures_util::FutureExt as _;
 use futures_util::future::BoxFuture;
+use resources_accounts::oidc::Provider;
 use resources_core::bus::Bus;
 use resources_core::service::{Failure, GRACE, now_ms, within};
+use resources_history::handover::Handover;
+use resources_history::{History, OpenError, Recording};
+use resources_status::{Cache, Followed, Rendered};
 use tokio::net::{TcpListener, TcpSocket};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
@@ -35,15 +39,11 @@ use crate::assets::Page;
 use crate::base_path::BasePath;
 use crate::config::Settings;
 use crate::defaults::MAX_BODY_BYTES;
-use crate::handover::Handover;
-use crate::history::{History, OpenError, Recording};
 use crate::live::{Live, States};
-use crate::oidc::Provider;
 use crate::pipeline::PipelineWatch;
 use crate::protocol::{Alerting, AlertingState};
 use crate::relay::Relay;
 use crate::state::{AppState, Moves};
-use crate::status_page::{self, Cache, Followed, Rendered};
 use crate::{api, feed, security, status_page_feed};
 
 /// Connections that may wait to be accepted.
@@ -103,7 +103,7 @@ impl Server {
     /// When the address cannot be bound, or a file cannot be used: history, users or the certificate.
     pub fn bind(settings: Settings, bus: Bus) -> BoxFuture<'static, Result<Self, Failure>> {
         Box::pin(async move {
-            let status_file = status_page::follow(
+            let status_file = resources_status::follow(
                 settings.args.status.status_page.as_deref(),
                 &settings.args.edit.folder,
             )?;

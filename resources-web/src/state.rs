@@ -3,8 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use resources_accounts::oidc::Provider;
 use resources_core::bus::Bus;
 use resources_core::editing::Part;
+use resources_history::{History, Reader};
+use resources_status::Cache;
 use tokio::sync::{Mutex, Semaphore, watch};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -12,11 +15,8 @@ use tokio_util::task::TaskTracker;
 use crate::access::Access;
 use crate::assets::Page;
 use crate::config::Settings;
-use crate::history::{History, Reader};
 use crate::live::Live;
-use crate::oidc::Provider;
 use crate::relay::Relay;
-use crate::status_page::Cache;
 
 /// The state that requests need.
 #[derive(Debug)]

@@ -14,13 +14,13 @@ use std::sync::Arc;
 
 use resources_core::checks::Verdict;
 use resources_core::contract::HostName;
+use resources_history::Reader;
+use resources_history::alerts::absences;
+use resources_history::spans::{check_names, host_names};
 
 use crate::defaults::OUTAGES_OF_REPORT;
 use crate::error::{ApiError, reader};
 use crate::fleet::Heard;
-use crate::history::Reader;
-use crate::history::alerts::absences;
-use crate::history::spans::{check_names, host_names};
 use crate::live::Live;
 use crate::protocol::{Period, Uptime};
 use crate::state::AppState;

@@ -14,6 +14,9 @@ pub mod metric;
 #[cfg(any(test, feature = "test-support"))]
 pub mod test_support;
 pub mod text;
+#[cfg(feature = "zones")]
+pub mod time_text;
+pub mod uptime;
 pub mod usual;
 #[cfg(feature = "zones")]
 pub mod zone;

@@ -1,5 +1,8 @@
 //! Sample messages.
 
+#[cfg(feature = "zones")]
+pub mod silences;
+
 use crate::contract::{
     BlockDevice, CpuModes, Disk, HostName, Inodes, Labels, Measure, Memory, Network, NoLevels,
     Process, System, Temperature, Usage,

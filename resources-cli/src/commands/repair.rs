@@ -9,7 +9,6 @@ use resources_core::service::{Failure, Unit};
 use resources_core::text::Word;
 use resources_store::OpenError;
 use resources_store::repair::{Kind, Repaired};
-use resources_web::{history, users};
 
 use crate::output::print;
 
@@ -140,8 +139,8 @@ fn of_services() -> Result<Vec<Database>, Failure> {
     let [alerts, reactions] = resources_observer::DATABASES;
     let mut all = Vec::new();
     for (service, variable, default, ending, kind) in [
-        (WEB, "RESOURCES_HISTORY", "history.sqlite", "", &history::REPAIR),
-        (WEB, "RESOURCES_USERS", users::FILE_NAME, "", &users::REPAIR),
+        (WEB, "RESOURCES_HISTORY", "history.sqlite", "", &resources_history::REPAIR),
+        (WEB, "RESOURCES_USERS", resources_accounts::FILE_NAME, "", &resources_accounts::REPAIR),
         (OBSERVER, "RESOURCES_OBSERVER_STATE", "alerts.sqlite", "", alerts),
         (OBSERVER, "RESOURCES_OBSERVER_STATE", "alerts.sqlite", ".reactions", reactions),
     ] {
@@ -180,15 +179,15 @@ fn named(file: &Path, known: &[Database]) -> Result<Database, Failure> {
         return Ok(known.clone());
     }
     let [alerts, reactions] = resources_observer::DATABASES;
-    let kinds = [&history::REPAIR, &users::REPAIR, alerts, reactions];
+    let kinds = [&resources_history::REPAIR, &resources_accounts::REPAIR, alerts, reactions];
     // Without a header, the files that a service leaves beside its database show that it is ours.
     let has = |ending: &str| real.with_added_extension(ending).exists();
     let by_neighbours = || match () {
-        () if has("login-required") || has("login-off") => Some(&users::REPAIR),
+        () if has("login-required") || has("login-off") => Some(&resources_accounts::REPAIR),
         () if !has("lock") => None,
         () if real.extension().is_some_and(|ending| ending == "reactions") => Some(reactions),
         () if has("reactions") => Some(alerts),
-        () => Some(&history::REPAIR),
+        () => Some(&resources_history::REPAIR),
     };
     let kind = kinds.into_iter().find(|kind| kind.is_kind_of(&real)).or_else(by_neighbours);
     let kind = kind.ok_or_else(|| {

@@ -5,9 +5,9 @@ use std::io::{self, BufReader, IsTerminal as _, Read};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use resources_accounts::Users;
 use resources_core::contract::HostName;
 use resources_core::service::{Failure, FileLock, Unit};
-use resources_web::users::Users;
 use tokio_util::sync::CancellationToken;
 
 use super::backup::{own_host, work_folder};

@@ -8,9 +8,9 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
+use resources_accounts::{Edit, Role, Users};
 use resources_core::service::{Failure, Unit, file_parser};
 use resources_core::text::clean;
-use resources_web::users::{Edit, Role, Users};
 use resources_web::{BasePath, Network};
 use tokio::net::TcpStream;
 use tokio::time::{sleep, timeout};

@@ -7,11 +7,11 @@ use std::io::ErrorKind;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use resources_core::service::{Failure, file_parser, now_ms};
-use resources_web::users::{
+use resources_accounts::{
     Account, AccountChange, AccountKind, Edit, Editor, HashedPassword, PasswordError, Role, Secret,
     Users, check_name, parse_end,
 };
+use resources_core::service::{Failure, file_parser, now_ms};
 use resources_web::{check_users_path, default_users};
 use tokio_util::sync::CancellationToken;
 use url::Url;

@@ -47,7 +47,7 @@ fn mark(certificates: &Path) -> PathBuf {
 pub(crate) async fn drain(config: &BusConfig, history: &Path) -> Result<(), Failure> {
     let drained = async {
         let last = last_analysis(config).await?;
-        while resources_web::history::stored_offset(history).map_err(Failure::failed)? < last {
+        while resources_history::stored_offset(history).map_err(Failure::failed)? < last {
             sleep(LOOK_EVERY).await;
         }
         Ok(())

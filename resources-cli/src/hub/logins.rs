@@ -12,10 +12,10 @@ pub(crate) mod rabbitmq;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use resources_accounts::Secret;
 use resources_core::bus::{BusConfig, Protocol};
 use resources_core::contract::HostName;
 use resources_core::service::Failure;
-use resources_web::users::Secret;
 use serde::Serialize;
 
 pub(crate) use self::nats::reload_nats;

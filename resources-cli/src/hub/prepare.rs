@@ -12,9 +12,9 @@ use std::fs::File;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 
+use resources_accounts::Secret;
 use resources_core::bus::{BusConfig, Protocol};
 use resources_core::service::Failure;
-use resources_web::users::Secret;
 
 use self::rabbitmq::Opening;
 use super::authority::FOLDER;

@@ -4,8 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
+use resources_accounts::{HashedPassword, Role, Users};
 use resources_core::test_support::eventually;
-use resources_web::users::{HashedPassword, Role, Users};
 
 use crate::support::{Running, body, errors, get, run};
 

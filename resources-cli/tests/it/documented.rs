@@ -158,7 +158,7 @@ async fn try_page(stage: &Stage, name: &str, page: &str) {
         }
         if name.ends_with("status-page.md") {
             status_file += &format!("{rules}\n");
-            assert!(resources_web::fuzz::status_page(&status_file), "{name}: {rules}");
+            assert!(resources_status::render_any(&status_file), "{name}: {rules}");
             continue;
         }
         fs::write(folder.path().join("example.toml"), rules).expect("a file");

@@ -2,7 +2,7 @@
 
 use std::process::Stdio;
 
-use resources_web::users::Users;
+use resources_accounts::Users;
 use tokio::io::AsyncWriteExt as _;
 
 use crate::support::{ended, errors, resources};

@@ -11,12 +11,13 @@ use std::collections::HashMap;
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
+use resources_accounts::{Digest, digest};
+
 use super::arrival::connection_of;
 use crate::defaults::{
     ATTEMPTS_OF_ADDRESS, ATTEMPTS_OF_NAME, ATTEMPTS_OF_NAME_AND_ADDRESS, ATTEMPTS_OF_PEER,
     AttemptLimit, CODES_OF_USER, NEW_NAMES_OF_ADDRESS,
 };
-use crate::users::{Digest, digest};
 
 /// Most counts, at about 100 bytes each. Above it, the one that ends first is dropped.
 const MAX_COUNTS: usize = 20_000;

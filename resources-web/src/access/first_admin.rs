@@ -1,7 +1,7 @@
 //! The code with which the first admin is added on the page. Reading the server's log proves that
 //! somebody runs the server.
 
-use crate::users::{Digest, Secret, digest};
+use resources_accounts::{Digest, Secret, digest};
 
 /// 80 bits, in hexadecimal digits.
 const DIGITS: usize = 20;

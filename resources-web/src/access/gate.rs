@@ -14,10 +14,11 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
 
+use resources_accounts::{Account, AccountKind, Mark, Role, Users};
+
 use super::first_admin::Code;
 use super::{Arrival, Way};
 use crate::config::{LoginMode, Records, Settings, UsersPath};
-use crate::users::{Account, AccountKind, Mark, Role, Users};
 
 const ADD_USER: &str = "add a user with `resources user add NAME --role admin`";
 

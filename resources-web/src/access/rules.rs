@@ -1,8 +1,7 @@
 //! What each address needs. Pure.
 
 use axum::http::Method;
-
-use crate::users::Role;
+use resources_accounts::Role;
 
 /// What a request needs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,10 +1,10 @@
 use std::net::Ipv4Addr;
 use std::pin::pin;
 
+use resources_accounts::{AccountKind, HashedPassword, Secret};
 use resources_core::test_support::in_time;
 
 use super::*;
-use crate::users::{AccountKind, HashedPassword, Secret};
 
 fn headers(pairs: &[(HeaderName, &str)]) -> HeaderMap {
     pairs.iter().map(|(name, value)| (name.clone(), value.parse().unwrap())).collect()

@@ -5,13 +5,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use resources_accounts::Users;
 use resources_core::service::FileWatch;
 use resources_store::{Location, OpenError, is_damage};
 use tokio::sync::{Mutex, watch};
 use tokio::task::spawn_blocking;
 
 use crate::error::ApiError;
-use crate::users::Users;
 
 /// How soon a file that could not be migrated is tried again.
 const MIGRATE_AGAIN_AFTER: Duration = Duration::from_secs(1);
@@ -234,10 +234,10 @@ impl FileId {
 
 #[cfg(test)]
 mod tests {
+    use resources_accounts::{FILE_NAME, HashedPassword, Proof, Role};
     use resources_core::test_support::in_time;
 
     use super::*;
-    use crate::users::{FILE_NAME, HashedPassword, Proof, Role};
 
     fn add(users: &Users, name: &str) {
         let password = HashedPassword::new("correct horse").unwrap();
@@ -263,7 +263,8 @@ mod tests {
         let path = folder.path().join(FILE_NAME);
         let old = "INSERT INTO account VALUES ('ada', 'user', 'admin', 'a', NULL, 1, NULL);
                    PRAGMA application_id = 0x52557365; PRAGMA user_version = 1";
-        let old = [include_str!("../users/version_1.sql"), old].concat();
+        let old =
+            [include_str!("../../../crates/resources-accounts/src/version_1.sql"), old].concat();
         rusqlite::Connection::open(&path).unwrap().execute_batch(&old).unwrap();
         // With a write version above 2, SQLite only reads a file, even as root.
         let set_write_version = |version: u8| {

@@ -5,7 +5,6 @@
 //! the database, and `lookup` answers requests.
 
 mod check_rules;
-mod filter;
 mod lookup;
 mod orphans;
 mod overview;
@@ -23,19 +22,14 @@ use resources_core::contract::{
     Acknowledgement, AlertMessage, AlertState, CheckRule, EndReason, HostName, Report,
     SilenceMessage,
 };
+use resources_history::alerts::MAX_AHEAD_MS;
 
 use super::Event;
 use crate::protocol::{Acknowledged, AlertEntry, Alerting, AlertsStatus, StorageProblem};
-pub(crate) use filter::Filter;
 use overview::Overview;
-pub(crate) use paused::is_paused;
-pub(crate) use silences::REMEMBERED_MS;
+pub(crate) use resources_history::alerts::Filter;
+pub(crate) use resources_history::alerts::Unwritten;
 use silences::Silences;
-pub(crate) use unwritten::Unwritten;
-
-/// Old silences are forgotten by this machine's clock, unless it is further ahead of the newest
-/// event than this, in milliseconds: then the clock may be wrong.
-pub(crate) const MAX_AHEAD_MS: u64 = 24 * 60 * 60 * 1_000;
 
 /// All active alerts.
 #[derive(Debug, Default)]

@@ -4,12 +4,12 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use resources_core::bus::{Backoff, Position};
 use resources_core::service::{Failure, now_ms};
+use resources_history::Reader;
+use resources_history::alerts::Store;
 use rusqlite::ErrorCode;
 use tokio::time::Instant;
 
 use crate::alerts::Board;
-use crate::history::Reader;
-use crate::history::alerts::Store;
 use crate::live::Live;
 use crate::protocol::AlertsStatus;
 

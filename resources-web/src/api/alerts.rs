@@ -10,16 +10,15 @@ use axum::response::{IntoResponse as _, Response};
 use axum::{Extension, Json};
 use resources_core::contract::{Acknowledgement, AlertKind, Kind, MAX_TIME_MS};
 use resources_core::service::now_ms;
+use resources_history::alerts::{Filter, Page, read_cleared, read_entry};
 
 use super::events::{publish, read_body, user};
 use super::query::Query;
 use super::spreadsheet::{Format, Sheet, number, optional, text, utc, word};
 use super::{alerting, host_name};
 use crate::access::Visitor;
-use crate::alerts::Filter;
 use crate::defaults::{ALERTS_IN_ANSWER, MAX_ALERTS_IN_ANSWER};
 use crate::error::ApiError;
-use crate::history::alerts::{Page, read_cleared, read_entry};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Acknowledged, AlertEntry, AlertList, NewAcknowledgement};

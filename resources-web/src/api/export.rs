@@ -10,12 +10,12 @@ use axum::extract::{RawQuery, State};
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::IntoResponse;
 use futures_util::stream;
+use resources_history::read::{self, Exporter, Hosts, Range, Wanted};
+use resources_history::{Reader, Tier};
 
 use super::query::Query;
 use super::{host_name, reader, unknown_host};
 use crate::error::ApiError;
-use crate::history::read::{self, Exporter, Hosts, Range, Wanted};
-use crate::history::{Reader, Tier};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::state::AppState;

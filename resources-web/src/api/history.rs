@@ -7,15 +7,16 @@ use axum::extract::{RawQuery, State};
 use axum::response::IntoResponse;
 use resources_core::contract::{Figure, HostName};
 use resources_core::service::now_ms;
+use resources_history::Tier;
+use resources_history::defaults::ITEMS_IN_STACK;
+use resources_history::read::{self, Decimal, Grid, Plan, Range, Rollup, Samples, Series};
 use serde::Serialize;
 
 use super::query::Query;
 use super::{HostPath, reader, unknown_host};
-use crate::defaults::{DEFAULT_POINTS, DEFAULT_RANGE_MS, ITEMS_IN_STACK, MAX_FIGURES, MAX_POINTS};
+use crate::defaults::{DEFAULT_POINTS, DEFAULT_RANGE_MS, MAX_FIGURES, MAX_POINTS};
 use crate::error::ApiError;
 use crate::fleet::{self, RecentSamples};
-use crate::history::Tier;
-use crate::history::read::{self, Decimal, Grid, Plan, Range, Rollup, Samples, Series};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::state::AppState;

@@ -7,9 +7,10 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{RawQuery, State};
+use resources_history::defaults::MAX_METRIC_NAMES_IN_ANSWER;
 
 use super::query::{Query, Words};
-use crate::defaults::{MAX_METRIC_NAMES_IN_ANSWER, METRIC_NAMES_IN_ANSWER};
+use crate::defaults::METRIC_NAMES_IN_ANSWER;
 use crate::error::ApiError;
 use crate::live::Live;
 #[cfg(test)]

@@ -21,7 +21,7 @@ use crate::error::ApiError;
 use crate::operation::Operation;
 use crate::protocol::{AccountEdited, People, Person};
 use crate::state::AppState;
-use crate::users::{
+use resources_accounts::{
     Account, AccountChange, EditError, Editor, HashedPassword, PasswordError, Users,
 };
 

@@ -6,6 +6,7 @@ use axum::Json;
 use axum::extract::{RawQuery, State};
 use axum::response::{IntoResponse as _, Response};
 use resources_core::contract::{Analysis, HostName};
+use resources_history::read::{self, Busiest};
 use serde::Serialize;
 
 use super::query::Query;
@@ -13,7 +14,6 @@ use super::spreadsheet::{Format, Sheet, text, utc};
 use super::{HostPath, reader, unknown_host};
 use crate::defaults::{DEFAULT_RANGE_MS, MAX_PROCESSES_DAYS};
 use crate::error::ApiError;
-use crate::history::read::{self, Busiest};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::state::AppState;

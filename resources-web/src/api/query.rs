@@ -3,13 +3,13 @@
 use resources_core::contract::MAX_TIME_MS;
 use resources_core::service::now_ms;
 use resources_core::usual::HOUR_MS;
+use resources_history::Tier;
+use resources_history::read::Range;
+use resources_model::time_text::parse_time;
 use url::form_urlencoded;
 
 use crate::defaults::{MAX_NAMES, MAX_SEARCH_WORDS};
 use crate::error::ApiError;
-use crate::history::Tier;
-use crate::history::read::Range;
-use crate::time_text::parse_time;
 
 /// The one parameter that may be repeated. It has a whole name, which may contain commas.
 const METRIC: &str = "metric";

@@ -7,6 +7,8 @@ use axum::Router;
 use axum::extract::DefaultBodyLimit;
 use axum::http::Method;
 use axum::routing::{MethodFilter, MethodRouter, get, on};
+use resources_accounts::Role;
+use resources_accounts::oidc::CALLBACK_PATH;
 use resources_core::bus::RELAY_PATH;
 
 use super::people::{self, accounts, additions, first_admin, own_password};
@@ -17,9 +19,7 @@ use super::{
 };
 use crate::access::{AccessRules, Needed};
 use crate::base_path::BasePath;
-use crate::oidc::CALLBACK_PATH;
 use crate::state::AppState;
-use crate::users::Role;
 
 const ANYBODY: Needed = Needed::Nothing;
 const VIEWER: Needed = Needed::Role(Role::Viewer);

@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::State;
+use resources_history::alerts::read_rules;
 
 use super::HostPath;
 use crate::error::ApiError;
-use crate::history::alerts::read_rules;
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::HostRules;

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{RawQuery, State};
+use resources_history::read::Runs;
 
 use super::query::Query;
 use super::{HostPath, reader, unknown_host};
 use crate::error::ApiError;
-use crate::history::read::Runs;
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::state::AppState;

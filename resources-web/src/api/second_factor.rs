@@ -23,7 +23,7 @@ use crate::error::ApiError;
 use crate::operation::Operation;
 use crate::protocol::{NewTotpKey, RecoveryCodes, SecondFactorStatus};
 use crate::state::AppState;
-use crate::users::{Code, Digest, SecondFactor, TotpKey};
+use resources_accounts::{Code, Digest, SecondFactor, TotpKey};
 
 /// A second factor that is to be turned on.
 // No `Debug`, as it must not be logged.

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{RawQuery, State};
+use resources_history::read;
 
 use super::query::Query;
 use super::{HostPath, reader, unknown_host};
 use crate::error::ApiError;
-use crate::history::read;
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::HostSeries;

@@ -22,7 +22,7 @@ use crate::error::ApiError;
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Login, LoginState};
 use crate::state::AppState;
-use crate::users::{Code, HashedPassword, Holder, Proof, Secret, digest};
+use resources_accounts::{Code, HashedPassword, Holder, Proof, Secret, digest};
 
 const END_PARAMETERS: &[&str] = &["everywhere"];
 

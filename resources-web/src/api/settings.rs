@@ -15,6 +15,7 @@ use axum::http::StatusCode;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
+use resources_accounts::Role;
 use resources_core::editing::exchange::{self, Unanswered};
 use resources_core::editing::{self, Answer, Change, Part, Refusal, RefusalKind, Request};
 use serde_json::json;
@@ -27,7 +28,6 @@ use crate::protocol::{
     Editing, NewChange, NewTrial, PartSettings, SettingsChanges, SettingsOverview, Tried,
 };
 use crate::state::AppState;
-use crate::users::Role;
 
 /// How long a service may take to answer a change, and a trial. The page gives up after 15 s.
 pub(super) const CHANGE_LIMIT: Duration = Duration::from_secs(10);

@@ -17,17 +17,17 @@ use axum::{Extension, Json};
 use futures_util::stream::{self, StreamExt as _, TryStreamExt as _};
 use resources_core::contract::{HostName, Kind, Labels, Silence, SilenceMessage};
 use resources_core::service::now_ms;
+use resources_history::alerts::Filter;
 
 use super::events::{self, known_user, read_body, user};
 use super::query::Query;
 use crate::access::Visitor;
-use crate::alerts::Filter;
 use crate::error::ApiError;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{self, NewLabelSilence, NewSilence, Silences};
 use crate::state::AppState;
-use crate::zone::Zone;
+use resources_model::zone::Zone;
 
 const END_PARAMETERS: &[&str] = &["by"];
 

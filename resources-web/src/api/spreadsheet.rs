@@ -7,13 +7,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse as _, Response};
 use resources_core::text::escape_direction_marks;
+use resources_model::time_text::in_table;
 use serde::Serialize;
 
 use super::export::format::{self, as_text};
 use super::query::Query;
 use crate::error::ApiError;
 use crate::protocol::MetricValue;
-use crate::time_text::in_table;
 
 /// Most columns for names that hosts choose, such as labels. Further names share the column `more`.
 const MAX_NAMED_COLUMNS: usize = 100;

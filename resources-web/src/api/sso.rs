@@ -10,6 +10,7 @@ use axum::http::header::{LOCATION, ORIGIN, SET_COOKIE};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{AppendHeaders, IntoResponse, Response};
 use axum::{Extension, Json};
+use resources_accounts::oidc::{Pending, Person, Provider, SsoError};
 use resources_core::service::now_ms;
 use serde::{Deserialize, Serialize};
 use url::form_urlencoded;
@@ -19,11 +20,10 @@ use super::session;
 use crate::access::{Arrival, NoVisitor, Way, cookie_name, cookie_value};
 use crate::defaults::{SSO_LOGIN_LENGTH, SSO_PENDING_LENGTH};
 use crate::error::ApiError;
-use crate::oidc::{Pending, Person, Provider, SsoError};
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::state::AppState;
-use crate::users::Proof;
+use resources_accounts::Proof;
 
 /// Most groups of a refused person that are logged.
 const MAX_LOGGED_GROUPS: usize = 20;

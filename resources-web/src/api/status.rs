@@ -6,13 +6,13 @@ use axum::extract::{RawQuery, State};
 use axum::response::IntoResponse;
 use axum::{Extension, Json};
 use resources_core::service::now_ms;
+use resources_history::HistoryState;
+use resources_history::read::Overview;
 use serde::Serialize;
 
 use super::query::Query;
 use crate::access::Visitor;
 use crate::error::ApiError;
-use crate::history::HistoryState;
-use crate::history::read::Overview;
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::{HistoryExtent, StorageProblem};

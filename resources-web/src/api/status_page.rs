@@ -12,7 +12,7 @@ use crate::error::ApiError;
 use crate::operation::{Operation, Parameter};
 use crate::protocol::Period;
 use crate::state::AppState;
-use crate::status_page::{DEFAULT_PERIOD, Document, Rendered};
+use resources_status::{DEFAULT_PERIOD, Document, Rendered};
 
 /// The path that all routes of the status page begin with.
 pub(super) const PATH: &str = "/status";
@@ -135,7 +135,7 @@ pub(super) fn describe_page() -> Operation {
 #[cfg(test)]
 pub(super) fn describe_json() -> Operation {
     cached("The status page for programs.")
-        .json::<crate::status_page::StatusPage>(200, "As it was last rendered.")
+        .json::<resources_status::StatusPage>(200, "As it was last rendered.")
 }
 
 #[cfg(test)]

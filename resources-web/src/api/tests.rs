@@ -1,8 +1,8 @@
 use axum::response::IntoResponse as _;
+use resources_history::read::Range;
 
 use super::query::Query;
 use super::*;
-use crate::history::read::Range;
 
 const KNOWN: &[&str] = &["from", "to", "points", "resource", "tier"];
 
@@ -75,6 +75,6 @@ fn names_are_split_at_commas_and_bounded() {
 
 #[test]
 fn a_tier_is_one_of_three() {
-    assert_eq!(query("tier=1h").unwrap().tier().unwrap(), Some(crate::history::Tier::Hour));
+    assert_eq!(query("tier=1h").unwrap().tier().unwrap(), Some(resources_history::Tier::Hour));
     assert!(bad_request(query("tier=1d").unwrap().tier()).contains("10s, 1m or 1h"));
 }

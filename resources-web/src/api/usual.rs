@@ -6,13 +6,13 @@ use axum::Json;
 use axum::extract::{RawQuery, State};
 use resources_core::contract::HostName;
 use resources_core::usual::HOUR_MS;
+use resources_history::read::{self, Band};
 use serde::Serialize;
 
 use super::query::Query;
 use super::{HostPath, reader};
 use crate::defaults::MAX_USUAL_DAYS;
 use crate::error::ApiError;
-use crate::history::read::{self, Band};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::state::AppState;

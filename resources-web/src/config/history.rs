@@ -9,9 +9,10 @@ use std::time::Duration;
 use clap::Args;
 use resources_core::service::{Failure, parse_duration};
 use resources_core::text::{Word, parse_size};
+use resources_history::defaults::LEAST_KEPT;
+use resources_history::{Location, Retention, Tier};
 
-use crate::defaults::{LEAST_HISTORY_BYTES, LEAST_KEPT, MOST_KEPT};
-use crate::history::{Location, Retention, Tier};
+use crate::defaults::{LEAST_HISTORY_BYTES, MOST_KEPT};
 
 /// Name of the database in the default folder.
 const FILE_NAME: &str = "history.sqlite";

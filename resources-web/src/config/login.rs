@@ -3,11 +3,11 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
+use resources_accounts::{FILE_NAME, Mark, Users};
 use resources_core::service::{Failure, file_parser};
+use resources_history::Location;
 
 use super::history::{in_state_folder, service_folder, state_folder};
-use crate::history::Location;
-use crate::users::{FILE_NAME, Mark, Users};
 
 /// Where `deploy/resources-web.service` keeps its state.
 const FOLDER_OF_SERVICE: &str = "/var/lib/resources-web";

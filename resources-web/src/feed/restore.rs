@@ -6,12 +6,12 @@ use std::time::Duration;
 
 use resources_core::contract::{AnalysisMessage, HostName, Kind, MAX_TIME_MS};
 use resources_core::service::now_ms;
+use resources_history::read::{Latest, LatestList};
+use resources_history::{History, ReadError, Reader, read};
 use tokio_util::sync::CancellationToken;
 
 use crate::defaults::UNKNOWN_LIST_KEPT_MS;
 use crate::fleet::RECENT_MS;
-use crate::history::read::{Latest, LatestList};
-use crate::history::{History, ReadError, Reader, read};
 use crate::live::Live;
 use crate::protocol::LatestFigure;
 
@@ -212,13 +212,13 @@ mod tests {
     use resources_core::bus::{Bus, BusConfig, Link, LinkState, Message};
     use resources_core::contract::{Topic, TraceParent};
     use resources_core::test_support::{eventually, in_time};
+    use resources_history::{Limits, Location, Recording};
     use serde_json::{Value, json};
     use tokio::sync::watch;
 
     use super::*;
     use crate::alerts::Board;
     use crate::fleet::Fleet;
-    use crate::history::{Limits, Location, Recording};
     use crate::live::States;
     use crate::protocol::{Pipeline, PipelineState};
 

@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use resources_core::contract::{AnalysedSample, Analysis, Level};
+use resources_history::LatestFigures;
 
 use super::between::Between;
 use super::clock::ClockOffset;
@@ -9,7 +10,6 @@ use super::current::Current;
 use super::facts::Facts;
 use super::figures::figures;
 use super::host::{Age, Host};
-use super::latest_figures::LatestFigures;
 use super::lists::Lists;
 use super::points::Points;
 use super::recent::{Recent, Sample};

@@ -7,6 +7,7 @@
 use std::sync::Arc;
 
 use resources_core::contract::{AnalysedSample, Analysis, HostName, Level, Memory, ResourceLevel};
+use resources_history::lateness::{LATE_INTERVALS, LATE_MS};
 use serde::Serialize;
 
 use super::late::LateSamples;
@@ -17,11 +18,6 @@ use crate::protocol::UnreadableSource;
 /// timestamps than the last one of the old run. When nothing newer arrived for this long, the next
 /// sample counts as the newest, whatever its timestamp.
 const CLOCK_PATIENCE_MS: u64 = 60_000;
-
-/// Of two machines with one name, the shown one is late after this many intervals without a sample,
-/// and at least [`LATE_MS`]. The observer has the same rule for the run that it judges.
-pub(super) const LATE_INTERVALS: u64 = 3;
-pub(super) const LATE_MS: u64 = 5_000;
 
 /// Every host that the server knows.
 #[derive(Debug, Serialize)]

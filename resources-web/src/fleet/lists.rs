@@ -7,11 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use resources_core::contract::{Column, FailedService, HostName, Item, ItemState, List};
+use resources_history::defaults::LIST_DELAY_MS;
 
 use super::held::{Held, unknown};
 use crate::defaults::{
-    LIST_BYTES_OF_FLEET, LIST_BYTES_OF_HOST, LIST_BYTES_WITHOUT_ROOM, LIST_DELAY_MS,
-    UNKNOWN_LIST_KEPT_MS,
+    LIST_BYTES_OF_FLEET, LIST_BYTES_OF_HOST, LIST_BYTES_WITHOUT_ROOM, UNKNOWN_LIST_KEPT_MS,
 };
 use crate::protocol::ItemCounts;
 

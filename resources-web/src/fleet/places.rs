@@ -1,17 +1,10 @@
 //! The hosts that have a list of checks, and whether a host is heard.
 
 use resources_core::contract::HostName;
+use resources_history::lateness::lateness_allowance_ms;
 
 use super::Fleet;
 use super::held::Held;
-use super::host::{LATE_INTERVALS, LATE_MS};
-use crate::defaults::{ASSUMED_INTERVAL_MS, LONGEST_ALLOWANCE_MS};
-
-/// How long after a sample a host with this interval is late.
-pub(crate) fn lateness_allowance_ms(interval_ms: Option<u64>) -> u64 {
-    let interval_ms = interval_ms.filter(|ms| *ms > 0).unwrap_or(ASSUMED_INTERVAL_MS);
-    interval_ms.saturating_mul(LATE_INTERVALS).clamp(LATE_MS, LONGEST_ALLOWANCE_MS)
-}
 
 /// The newest sample of a host's tracker.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,8 +1,7 @@
 //! Who looks at the page, and who may.
 
+use resources_accounts::Role;
 use serde::{Deserialize, Serialize};
-
-use crate::users::Role;
 
 /// `GET /api/v1/session`: who looks at the page, and what they may do.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,8 +1,7 @@
 //! Users, links and tokens, as admins see them.
 
+use resources_accounts::{AccountChange, AccountKind, Role};
 use serde::Serialize;
-
-use crate::users::{AccountChange, AccountKind, Role};
 
 /// `GET /api/v1/people`: every user, link and token.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

@@ -52,7 +52,7 @@ fn constants() -> String {
         ),
         (
             "ALERT_MINUTES_MS",
-            crate::defaults::ALERT_MINUTES_MS,
+            resources_history::defaults::ALERT_MINUTES_MS,
             "An alert keeps every sample from this long before its start until this long after it.",
         ),
     ] {

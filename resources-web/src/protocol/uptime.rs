@@ -2,6 +2,7 @@
 
 use resources_core::checks::{Verdict, Vote};
 use resources_core::contract::HostName;
+use resources_model::uptime::PeriodUptime;
 use serde::{Deserialize, Serialize};
 
 /// All checks.
@@ -93,80 +94,6 @@ pub struct Uptime {
     pub outages: Vec<Outage>,
     /// How many older outages of that period are left out.
     pub omitted_outages: u32,
-}
-
-/// A time that ends now.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
-pub enum Period {
-    /// 24 hours, in 48 bars.
-    #[serde(rename = "24h")]
-    Day,
-    /// 7 days, in 42 bars.
-    #[serde(rename = "7d")]
-    Week,
-    /// 30 days, in 30 bars.
-    #[serde(rename = "30d")]
-    Month,
-    /// 365 days, in 73 bars.
-    #[serde(rename = "365d")]
-    Year,
-}
-
-impl Period {
-    /// The shortest first.
-    pub const ALL: [Self; 4] = [Self::Day, Self::Week, Self::Month, Self::Year];
-
-    /// Its word in the API.
-    #[must_use]
-    pub const fn name(self) -> &'static str {
-        ["24h", "7d", "30d", "365d"][self as usize]
-    }
-
-    pub(crate) const fn length_ms(self) -> u64 {
-        [1, 7, 30, 365][self as usize] * 24 * 3_600_000
-    }
-
-    pub(crate) const fn bars(self) -> u64 {
-        [48, 42, 30, 73][self as usize]
-    }
-
-    pub(crate) const fn start_ms(self, now_ms: u64) -> u64 {
-        now_ms.saturating_sub(self.length_ms())
-    }
-}
-
-/// The uptime in one period.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
-pub struct PeriodUptime {
-    /// Which period.
-    pub period: Period,
-    /// When the period and its first bar begin.
-    pub from_ms: u64,
-    /// The length of each bar.
-    pub step_ms: u64,
-    /// The whole period.
-    pub total: Times,
-    /// Its parts, the oldest first.
-    pub bars: Vec<Times>,
-}
-
-/// How a time divides.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
-pub struct Times {
-    /// Up, outside maintenance.
-    pub up_ms: u64,
-    /// Down, outside maintenance.
-    pub down_ms: u64,
-    /// Nobody knows, also before the first result.
-    pub unknown_ms: u64,
-    /// In maintenance.
-    pub maintenance_ms: u64,
-    /// Up of up and down, rounded down to three decimals; absent when both are zero.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub percent: Option<f64>,
 }
 
 /// A time in which a check or host was down, outside maintenance.

@@ -6,9 +6,9 @@
 use resources_core::contract::{Column, HostName};
 use resources_core::glob::GlobError;
 use resources_core::metric::{Metric, MetricName, MetricPattern};
+use resources_history::{View, read};
 
 use crate::fleet::Current;
-use crate::history::{View, read};
 
 /// The metrics that a limit is for.
 #[derive(Debug)]

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use resources_core::service::Failure;
+use resources_history::{History, Limits, Reader, Recording};
 use resources_store::{Disk, Location, OpenError, broker_limit};
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
@@ -13,7 +14,6 @@ use super::cannot_open;
 use crate::alerts::Board;
 use crate::alerts_feed::AlertsFeed;
 use crate::config::Settings;
-use crate::history::{History, Limits, Reader, Recording};
 use crate::protocol::StorageProblem;
 use crate::protocol::StorageProblemKind::{Damaged, DiskFull, DiskLow};
 use crate::state::AppState;

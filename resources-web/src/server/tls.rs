@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use resources_accounts::{Digest, digest};
 use resources_core::service::{Failure, FileWatch};
 use resources_core::text::without_mark;
 use rustls::ServerConfig;
@@ -16,7 +17,6 @@ use tokio_rustls::TlsAcceptor;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::TlsPaths;
-use crate::users::{Digest, digest};
 
 /// Certificate and key are replaced one after the other: they are read this long after a change.
 const SETTLED_AFTER: Duration = Duration::from_millis(300);

@@ -5,10 +5,10 @@ use std::ops::Range;
 
 use resources_core::checks::{Verdict, Vote, agree};
 use resources_core::contract::HostName;
+use resources_history::spans::CheckSpan;
 
 use super::timeline::{Failure, Piece};
 use crate::checks::{NO_CAUSE, is_failure};
-use crate::history::spans::CheckSpan;
 
 /// A time in which a place had one vote.
 #[derive(Debug, Clone)]

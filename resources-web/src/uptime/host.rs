@@ -5,10 +5,11 @@
 
 use std::ops::Range;
 
+use resources_history::alerts::Absence;
+use resources_history::spans::HostSpan;
+
 use super::timeline::{Failure, Piece};
 use crate::fleet::Heard;
-use crate::history::alerts::Absence;
-use crate::history::spans::HostSpan;
 
 /// Uptime is in whole seconds, so a boot may look this much later than it was.
 const BOOT_ERROR_MS: u64 = 2_000;

@@ -7,15 +7,15 @@ use std::sync::Arc;
 
 use resources_core::checks::{Quorums, Verdict};
 use resources_core::contract::{Alert, HostName};
+use resources_history::alerts::{Absence, Maintenance, maintenance};
+use resources_history::read::host_id;
+use resources_history::spans::{self, CheckSpan, HostSpan, PLACE};
 use rusqlite::Connection;
 
 use super::timeline::{Piece, Timeline};
 use super::{check, host};
 use crate::checks::Places;
 use crate::fleet::Heard;
-use crate::history::alerts::{Absence, Maintenance, maintenance};
-use crate::history::read::host_id;
-use crate::history::spans::{self, CheckSpan, HostSpan, PLACE};
 
 /// A check or a host.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]

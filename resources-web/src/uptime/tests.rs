@@ -8,6 +8,8 @@ mod storage;
 use std::ops::Range;
 
 use resources_core::contract::HostName;
+use resources_history::alerts::Absence;
+use resources_history::{Limits, Location, Recorder};
 use rusqlite::Connection;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -16,8 +18,6 @@ use super::sources::{Asked, Planned, Sources, Subject};
 use super::timeline::{Failure, Piece, Timeline};
 use crate::checks::Places;
 use crate::fleet::Heard;
-use crate::history::alerts::Absence;
-use crate::history::{Limits, Location, Recorder};
 use crate::protocol::{Outage, Period, Times};
 
 /// Tests count seconds from here.

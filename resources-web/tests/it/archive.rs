@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use resources_core::service::now_ms;
-use resources_web::history::{Limits, Location, Recorder};
+use resources_history::{Limits, Location, Recorder};
 use rusqlite::Connection;
 use tempfile::TempDir;
 

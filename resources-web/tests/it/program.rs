@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::{Child, Command, Output, Stdio};
 
 use resources_core::test_support::{eventually, free_port};
-use resources_web::history::{Limits, Location, Recorder};
+use resources_history::{Limits, Location, Recorder};
 
 use crate::dashboard::Dashboard;
 

@@ -6,7 +6,7 @@ use resources_core::bus::Bus;
 use resources_core::contract::Analysis;
 use resources_core::service::now_ms;
 use resources_core::test_support::{eventually, in_time, open_bus, shared_broker, unique_exchange};
-use resources_web::history::HistoryState;
+use resources_history::HistoryState;
 use rusqlite::Connection;
 
 use crate::dashboard::{Dashboard, analysis, publish};
@@ -18,7 +18,7 @@ fn analysis_now(host: &str, sequence: u64) -> Analysis {
 
 /// How many samples of a host are in history; none before there are tables.
 pub(crate) fn counted(file: &Path, host: &str) -> i64 {
-    let count = resources_web::history::stored_samples(file, host).unwrap_or(0);
+    let count = resources_history::stored_samples(file, host).unwrap_or(0);
     count.cast_signed()
 }
 

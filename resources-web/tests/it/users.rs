@@ -8,10 +8,10 @@ mod sso;
 use std::path::PathBuf;
 use std::sync::LazyLock;
 
+use resources_accounts::{AccountKind, HashedPassword, Role, Secret, Users};
 use resources_core::service::now_ms;
 use resources_core::test_support::{eventually, in_time};
 use resources_testkit::client::View;
-use resources_web::users::{AccountKind, HashedPassword, Role, Secret, Users};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio_tungstenite::tungstenite::Message;

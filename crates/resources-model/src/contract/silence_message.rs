@@ -226,3 +226,6 @@ impl Deref for SilenceMessage {
         &self.silence
     }
 }
+
+#[cfg(all(test, feature = "zones"))]
+mod tests;

@@ -5,9 +5,9 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 
 use clap::ValueEnum as _;
+use resources_accounts::{AccountKind, Users};
 use resources_core::service::{Failure, Unit};
 use resources_core::text::parse_switch;
-use resources_web::users::{AccountKind, Users};
 use tokio_util::sync::CancellationToken;
 
 use super::page::{CERTIFICATE, Https, Page};

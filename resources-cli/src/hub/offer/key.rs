@@ -3,8 +3,8 @@
 
 use std::fmt::Write as _;
 
+use resources_accounts::Secret;
 use resources_core::service::Failure;
-use resources_web::users::Secret;
 use ring::digest::{SHA256, digest};
 
 #[derive(Debug)]

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
+use resources_accounts::Secret;
 use resources_core::service::Failure;
-use resources_web::users::Secret;
 
 use super::rabbitmq;
 use crate::hub::authority::BROKER;

@@ -41,7 +41,7 @@ const SECRETS: &str = "secrets";
 /// The variable by which filters know the time zone.
 const ZONE: &str = "__zone";
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct TemplateZone(Zone);
 
 impl Object for TemplateZone {}
@@ -205,7 +205,8 @@ impl Template {
         notification: &Notification,
     ) -> Result<String, String> {
         let fields = Value::from(Serde(notification));
-        let zone = Value::from_object(notification.clock.zone.clone().unwrap_or_default());
+        let zone =
+            Value::from_object(TemplateZone(notification.clock.zone.clone().unwrap_or_default()));
         let (subject, text) = (notification.subject(), notification.text());
         let outcome = Value::from(Serde(notification.outcome()));
         let texts = context! { subject, text, outcome, __zone => zone };
@@ -240,9 +241,9 @@ fn datetimeformat(
 ) -> Result<String, Error> {
     let zone = state
         .lookup(ZONE)
-        .and_then(|zone| zone.downcast_object::<TemplateZone>().map(|zone| &zone.0))
+        .and_then(|zone| zone.downcast_object::<TemplateZone>())
         .unwrap_or_default();
-    jiff::fmt::strtime::format(format.unwrap_or("%Y-%m-%d %H:%M %Z"), &zone.at(time_ms))
+    jiff::fmt::strtime::format(format.unwrap_or("%Y-%m-%d %H:%M %Z"), &zone.0.at(time_ms))
         .map_err(|error| Error::new(ErrorKind::InvalidOperation, error.to_string()))
 }
 

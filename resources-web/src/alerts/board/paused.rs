@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use resources_core::contract::{HostName, Report, RuleText};
+use resources_core::contract::{HostName, Report};
+use resources_history::alerts::is_paused;
 
 use super::Board;
 
@@ -13,11 +14,6 @@ const MAX_PAUSED: usize = 10_000;
 pub(super) struct Paused {
     hosts: BTreeSet<HostName>,
     is_unsent: bool,
-}
-
-/// Whether these are the reported `rules` of a paused host.
-pub(crate) fn is_paused(rules: &[RuleText]) -> bool {
-    matches!(rules, [only] if &*only.name == "paused")
 }
 
 impl Paused {

@@ -4,14 +4,11 @@ use std::collections::{BTreeSet, HashMap};
 use std::ops::Range;
 
 use resources_core::contract::{HostName, SilenceMessage};
+use resources_history::alerts::REMEMBERED_MS;
+use resources_model::zone::Zone;
 
 use crate::defaults::MAX_SILENCES;
 use crate::protocol::{self, AlertEntry};
-use crate::zone::Zone;
-
-/// How long an ended silence stays known, so that its first message does not begin it again when it
-/// comes twice.
-pub(crate) const REMEMBERED_MS: u64 = 24 * 60 * 60 * 1_000;
 
 /// Silences by host, each with the earliest end that a message named.
 #[derive(Debug, Default)]

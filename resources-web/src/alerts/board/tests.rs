@@ -210,7 +210,7 @@ fn pages_are_sent_the_silences_of_hosts_without_alerts() {
 
 #[test]
 fn a_series_silences_only_during_its_occurrences() {
-    use crate::zone::tests::{daily, ms, series};
+    use resources_model::test_support::silences::{daily, ms, series};
     let mut board = Board::default();
     let first_ms = ms("2027-01-01T10:00Z");
     board.apply(Event::Alert(raised("a", "web", 1).into()), first_ms - 1);

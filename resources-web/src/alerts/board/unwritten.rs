@@ -1,31 +1,9 @@
 //! The changes of the board that the database lacks.
 
-use std::collections::BTreeMap;
-
-use resources_core::contract::{CheckRule, HostName, Report, SilenceMessage};
+use resources_history::alerts::Unwritten;
 
 use super::Board;
-use crate::protocol::{Acknowledged, AlertEntry};
-
-/// Changes that are not in the database yet.
-#[derive(Debug, Clone, Default, PartialEq)]
-pub(crate) struct Unwritten {
-    /// Alerts, as they are now.
-    pub(crate) entries: BTreeMap<Box<str>, AlertEntry>,
-    /// Acknowledgements of alerts that ended before.
-    pub(crate) acknowledged: BTreeMap<Box<str>, (HostName, Acknowledged)>,
-    pub(crate) silences: BTreeMap<Box<str>, SilenceMessage>,
-    pub(crate) reports: Vec<Report>,
-    /// The rules of checks, if they changed.
-    pub(crate) check_rules: Option<Vec<CheckRule>>,
-}
-
-impl Unwritten {
-    /// Whether it has an alert, an acknowledgement or a silence.
-    pub(crate) fn has_events(&self) -> bool {
-        !(self.entries.is_empty() && self.acknowledged.is_empty() && self.silences.is_empty())
-    }
-}
+use crate::protocol::AlertEntry;
 
 impl Board {
     /// How many alerts, silences and rules of hosts are not in the database yet.

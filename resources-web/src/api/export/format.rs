@@ -5,11 +5,11 @@ use std::io;
 use std::net::Ipv4Addr;
 
 use resources_core::text::escape_direction_marks;
+use resources_history::read::Row;
+use resources_model::time_text::in_table;
 use serde::Serialize;
 
 use crate::error::ApiError;
-use crate::history::read::Row;
-use crate::time_text::in_table;
 
 /// The format of an export.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -186,8 +186,9 @@ pub(in crate::api) fn unit_as_text(unit: &str) -> Cow<'_, str> {
 
 #[cfg(test)]
 mod tests {
+    use resources_history::read::{Decimal, Rollup};
+
     use super::*;
-    use crate::history::read::{Decimal, Rollup};
 
     fn written(format: Format, resource: &str) -> String {
         let [minimum, maximum, total] = [0, 10_000, 12_345].map(Decimal::hundredths);

@@ -1,10 +1,11 @@
 //! As CSV: the fleet with the columns of the page's table, and the metrics of one host.
 
 use resources_core::service::now_ms;
+use resources_history::lateness::lateness_allowance_ms;
 
 use crate::api::export::format::unit_as_text;
 use crate::api::spreadsheet::{NamedCells, Sheet, metric, number, text, utc, word};
-use crate::fleet::{Current, lateness_allowance_ms};
+use crate::fleet::Current;
 use crate::live::{Live, column_values};
 use crate::protocol::{Detail, Field, RawAnalysis};
 

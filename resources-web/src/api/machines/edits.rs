@@ -2,9 +2,8 @@
 
 use resources_core::contract::HostName;
 use resources_core::editing::Edit;
+use resources_status::slug;
 use serde_json::Value;
-
-use crate::status_page::slug;
 
 /// Without `to`, the host was removed. Its routes stay then, as a route without its filter would match
 /// every alert.

@@ -18,7 +18,7 @@ use crate::error::ApiError;
 use crate::operation::{Operation, Parameter};
 use crate::protocol::AccountEdited;
 use crate::state::AppState;
-use crate::users::{Edit, Role};
+use resources_accounts::{Edit, Role};
 
 const PARAMETERS: &[&str] = &["seen"];
 

@@ -16,7 +16,7 @@ use crate::error::ApiError;
 use crate::operation::Operation;
 use crate::protocol::AccountEdited;
 use crate::state::AppState;
-use crate::users::{Edit, Role, Secret, parse_end};
+use resources_accounts::{Edit, Role, Secret, parse_end};
 
 /// A user to add.
 // No `Debug`, as it must not be logged.

@@ -39,7 +39,7 @@ pub(in crate::api) async fn undo(
 
 #[cfg(test)]
 pub(in crate::api) fn describe() -> Operation {
-    let most = crate::defaults::MAX_ACCOUNT_CHANGES;
+    let most = resources_accounts::defaults::MAX_ACCOUNT_CHANGES;
     Operation::new("Who changed which user, link or token, and when.")
         .details(format!("The last {most} changes, also those of `resources user`."))
         .query(&[], [])
@@ -49,7 +49,7 @@ pub(in crate::api) fn describe() -> Operation {
 
 #[cfg(test)]
 pub(in crate::api) fn describe_undo() -> Operation {
-    let days = crate::defaults::UNDO_ACCOUNT_CHANGE_MS / 86_400_000;
+    let days = resources_accounts::defaults::UNDO_ACCOUNT_CHANGE_MS / 86_400_000;
     super::describe_edit("Undoes a new role, a new account or the removal of a user.")
         .details(format!("Only the last change to an account can be undone, for {days} days."))
         .path("id", "The `id` of the change.", "7")

@@ -21,7 +21,7 @@ use crate::error::ApiError;
 use crate::operation::Operation;
 use crate::protocol::{AccountEdited, FirstAdmin, FirstAdminState};
 use crate::state::AppState;
-use crate::users::EditError;
+use resources_accounts::EditError;
 
 /// Guesses at the code count as attempts at this name, which no account can have.
 const COUNTED_AS: &str = "\0first admin";

@@ -1,11 +1,11 @@
 //! Who may see and change which keys. What is not named here needs an admin.
 
 use axum::http::StatusCode;
+use resources_accounts::Role;
 use resources_core::editing::Part;
 use serde_json::{Map, Value};
 
 use crate::error::ApiError;
-use crate::users::Role;
 
 /// The least role that may change the top-level `key`.
 fn to_change(part: Part, key: &str) -> Role {

@@ -4,10 +4,10 @@ use resources_core::calendar::{TimeZone as _, time_of_day_ms};
 use resources_core::contract::{
     Alert, AlertKind, AlertMessage, Silence, SilenceMessage, is_in_seconds,
 };
+use resources_model::zone::Zone;
 
 use crate::defaults::{MAX_PLANNED_AHEAD_MS, SILENCE_CLOCK_SLACK_MS};
 use crate::protocol::NewSilence;
-use crate::zone::Zone;
 
 /// The message for a request that `by` sent at `now_ms`.
 ///

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use resources_accounts::{AccountKind, HashedPassword, Role, Secret, Users};
 use resources_core::service::now_ms;
-use resources_web::users::{AccountKind, HashedPassword, Role, Secret, Users};
 use serde_json::{Value, json};
 
 use super::{PageFile, check, publish, sample, until};

@@ -4,7 +4,7 @@
 
 use std::path::Path;
 
-use resources_web::history::Tier;
+use resources_history::Tier;
 use rusqlite::Connection;
 
 use super::model::{Model, Writer, start_s, width_s};

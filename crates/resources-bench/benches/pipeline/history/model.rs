@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use anyhow::ensure;
-use resources_web::history::{Counts, Limits, Location, Recorder, Retention, Tier};
+use resources_history::{Counts, Limits, Location, Recorder, Retention, Tier};
 use rusqlite::Connection;
 
 use super::recording::{Analysis, Recording};

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, ensure};
 use resources_core::service::now_ms;
 use resources_core::test_support::unique_exchange;
-use resources_web::history::Tier;
+use resources_history::Tier;
 use rusqlite::{Connection, OptionalExtension as _};
 use serde::Deserialize;
 use tempfile::TempDir;

@@ -6,7 +6,7 @@
 use std::path::Path;
 
 use anyhow::ensure;
-use resources_web::history::Tier;
+use resources_history::Tier;
 use rusqlite::Connection;
 
 use super::model::{HOUR_S, Model, Writer, width_s};

@@ -6,9 +6,9 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
+use resources_accounts::Secret;
 use resources_core::contract::HostName;
 use resources_core::service::Failure;
-use resources_web::users::Secret;
 use tokio::time::{Instant, sleep_until};
 
 use super::{Hub, LOG_ADVICE, Wanted, analyses, closed};

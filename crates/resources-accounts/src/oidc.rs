@@ -1,0 +1,240 @@
+//! Signing in at an OpenID Connect provider: the code flow with discovery and PKCE.
+//!
+//! `pending` is a sign-in while the browser is at the provider. `client` makes the requests,
+//! `discovery` reads where they go, `token` checks the ID token, and `claims` finds name and groups.
+//! Nothing is requested before somebody signs in, so a provider that is down delays nothing else.
+
+mod claims;
+mod client;
+mod discovery;
+mod failure;
+mod pending;
+mod settings;
+mod token;
+
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use resources_service::{Failure, Hidden, now_ms};
+use serde::Deserialize;
+use url::Url;
+
+use self::claims::Claims;
+use self::client::Client;
+use self::discovery::Discovery;
+use self::failure::FailureLog;
+pub use self::failure::SsoError;
+pub use self::pending::Pending;
+pub use self::settings::{OidcArgs, OidcSettings};
+use self::token::{Expected, Keys, TokenError};
+use crate::defaults::{PROVIDER_CACHE, PROVIDER_FAILURE_CACHE};
+use crate::{Identity, Role};
+
+/// Where the provider sends the browser back to.
+pub const CALLBACK_PATH: &str = "/api/v1/session/sso/callback";
+
+/// The provider of this server.
+#[derive(Debug)]
+pub struct Provider {
+    pub settings: OidcSettings,
+    pub failures: FailureLog,
+    secret: Option<Hidden>,
+    client: Client,
+    discovery: Cache<Discovery>,
+    failed_discovery: Cache<SsoError>,
+    keys: Cache<Keys>,
+}
+
+/// A person whom the provider has signed in.
+#[derive(Debug)]
+pub struct Person {
+    pub identity: Identity,
+    /// `None` when the provider sent no claim with groups.
+    pub groups: Option<Vec<String>>,
+    /// The highest role of these groups; `None` when none has a role.
+    pub role: Option<Role>,
+}
+
+// No `Debug`, as it must not be logged.
+#[derive(Deserialize)]
+struct Tokens {
+    id_token: String,
+    access_token: String,
+}
+
+impl Provider {
+    /// Reads the files of the settings. Does not call the provider.
+    pub fn new(settings: &OidcSettings) -> Result<Self, Failure> {
+        let provider = Self {
+            secret: settings.client_secret()?,
+            client: Client::new(settings.args.oidc_ca_file.as_deref())?,
+            settings: settings.clone(),
+            failures: FailureLog::default(),
+            discovery: Cache::new(PROVIDER_CACHE),
+            failed_discovery: Cache::new(PROVIDER_FAILURE_CACHE),
+            keys: Cache::new(PROVIDER_CACHE),
+        };
+        tracing::info!(
+            "people can sign in at {}; the redirect URI to register there is {}",
+            settings.issuer,
+            provider.redirect_uri()
+        );
+        Ok(provider)
+    }
+
+    /// Built from settings, as a request can name any host.
+    fn redirect_uri(&self) -> String {
+        format!("{}{}", self.settings.page_url, &CALLBACK_PATH[1..])
+    }
+
+    /// The address at the provider where the browser signs in.
+    pub async fn begin(&self, pending: &Pending) -> Result<Url, SsoError> {
+        let discovery = self.discovery().await?;
+        let mut address = discovery.authorization.clone();
+        address.query_pairs_mut().extend_pairs([
+            ("response_type", "code"),
+            ("client_id", self.settings.client_id.as_str()),
+            ("redirect_uri", self.redirect_uri().as_str()),
+            ("scope", discovery.scope(&self.settings.args.oidc_scopes).as_str()),
+            ("state", pending.state().as_str()),
+            ("nonce", pending.nonce().as_str()),
+            ("code_challenge", pending.challenge().as_str()),
+            ("code_challenge_method", "S256"),
+        ]);
+        Ok(address)
+    }
+
+    /// Finds out who signed in. The browser brought `code`, and maybe the `issuer` of that code.
+    pub async fn finish(
+        &self,
+        pending: &Pending,
+        code: &str,
+        issuer: Option<&str>,
+    ) -> Result<Person, SsoError> {
+        let discovery = self.discovery().await?;
+        if issuer.is_some_and(|issuer| issuer != discovery.issuer) {
+            return Err(SsoError::Invalid("the code is from another issuer".to_owned()));
+        }
+        let tokens = self.redeem(&discovery, pending, code).await?;
+        let mut claims = self.verify(&discovery, pending, &tokens.id_token).await?;
+        // Many providers leave groups and e-mail out of the ID token.
+        if let Some(userinfo) = &discovery.userinfo {
+            let request = self.client.get(userinfo).bearer_auth(&tokens.access_token);
+            claims.add_userinfo(self.client.json("userinfo", request).await?)?;
+        }
+        let groups = claims.groups(&self.settings.args.oidc_groups_claim);
+        let known = groups.as_deref().unwrap_or_default();
+        let roles = self.settings.roles.iter().filter(|(group, _)| known.contains(group));
+        let role = roles.map(|(_, role)| *role).max();
+        let identity = Identity {
+            issuer: discovery.issuer.clone(),
+            subject: claims.subject().to_owned(),
+            name: claims.name().to_owned(),
+        };
+        Ok(Person { identity, groups, role })
+    }
+
+    async fn discovery(&self) -> Result<Arc<Discovery>, SsoError> {
+        if let Some(discovery) = self.discovery.fresh() {
+            return Ok(discovery);
+        }
+        if let Some(error) = self.failed_discovery.fresh() {
+            return Err(SsoError::clone(&error));
+        }
+        let issuer = &self.settings.issuer;
+        let request = self.client.get(&discovery::address(issuer));
+        let document = self.client.json("discovery", request).await;
+        document
+            .and_then(|document| Discovery::check(document, issuer).map_err(SsoError::Invalid))
+            .map(|discovery| self.discovery.keep(discovery))
+            .inspect_err(|error| drop(self.failed_discovery.keep(error.clone())))
+    }
+
+    /// Exchanges the code for tokens.
+    async fn redeem(
+        &self,
+        discovery: &Discovery,
+        pending: &Pending,
+        code: &str,
+    ) -> Result<Tokens, SsoError> {
+        let (redirect_uri, verifier) = (self.redirect_uri(), pending.verifier());
+        let mut form = vec![
+            ("grant_type", "authorization_code"),
+            ("code", code),
+            ("redirect_uri", redirect_uri.as_str()),
+            ("code_verifier", verifier.as_str()),
+        ];
+        let id = self.settings.client_id.as_str();
+        let secret = self.secret.as_ref().map(Hidden::reveal);
+        let login = secret.filter(|_| discovery.takes_basic_auth).map(|secret| (id, secret));
+        if login.is_none() {
+            form.push(("client_id", id));
+            form.extend(secret.map(|secret| ("client_secret", secret)));
+        }
+        self.client.json("tokens", self.client.post(&discovery.token, &form, login)).await
+    }
+
+    async fn verify(
+        &self,
+        discovery: &Discovery,
+        pending: &Pending,
+        id_token: &str,
+    ) -> Result<Claims, SsoError> {
+        let nonce = pending.nonce();
+        let expected = Expected {
+            issuer: &discovery.issuer,
+            client_id: &self.settings.client_id,
+            nonce: &nonce,
+            now_ms: now_ms(),
+        };
+        let verified = match self.keys.fresh().map(|keys| keys.verify(id_token, &expected)) {
+            // The provider may have a new key. The token came from the provider itself, so no
+            // stranger can cause these requests.
+            None | Some(Err(TokenError::Signature)) => {
+                let keys = self.client.json("keys", self.client.get(&discovery.keys)).await?;
+                self.keys.keep(keys).verify(id_token, &expected)
+            }
+            Some(verified) => verified,
+        };
+        verified.map_err(|error| SsoError::Invalid(format!("the ID token {error}")))
+    }
+}
+
+/// An answer of the provider, which is used for some time.
+#[derive(Debug)]
+struct Cache<T> {
+    length: Duration,
+    kept: Mutex<Option<(Instant, Arc<T>)>>,
+}
+
+impl<T> Cache<T> {
+    const fn new(length: Duration) -> Self {
+        Self { length, kept: Mutex::new(None) }
+    }
+
+    fn fresh(&self) -> Option<Arc<T>> {
+        let kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
+        let (since, value) = kept.as_ref()?;
+        (since.elapsed() < self.length).then(|| Arc::clone(value))
+    }
+
+    fn keep(&self, value: T) -> Arc<T> {
+        let value = Arc::new(value);
+        let mut kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
+        *kept = Some((Instant::now(), Arc::clone(&value)));
+        value
+    }
+}
+
+/// Reads `text` as each thing that a provider or a browser sends. Returns whether it is an ID token
+/// that the set of `keys` accepts.
+pub fn read_any(keys: &str, text: &str) -> bool {
+    let issuer = "https://id.example.com";
+    if let (Ok(document), Ok(issuer)) = (serde_json::from_str(text), Url::parse(issuer)) {
+        drop(Discovery::check(document, &issuer));
+    }
+    drop(serde_json::from_str::<Claims>(text).map(|claims| claims.groups("a.b")));
+    drop(Pending::of_cookie(text));
+    let expected = Expected { issuer, client_id: "resources", nonce: "nonce", now_ms: 0 };
+    serde_json::from_str::<Keys>(keys).is_ok_and(|keys| keys.verify(text, &expected).is_ok())
+}

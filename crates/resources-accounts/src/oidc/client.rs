@@ -1,0 +1,139 @@
+//! Requests to the provider, with limits on their time, their size and their number.
+
+use std::error::Error;
+use std::path::Path;
+
+use reqwest::header::{ACCEPT, CONTENT_TYPE};
+use reqwest::{RequestBuilder, StatusCode, redirect};
+use resources_service::trust::Trust;
+use resources_service::{Failure, read_text};
+use rustls::pki_types::CertificateDer;
+use rustls::pki_types::pem::PemObject as _;
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use tokio::sync::Semaphore;
+use url::{Url, form_urlencoded};
+
+use super::failure::SsoError;
+use crate::defaults::{MAX_PROVIDER_BYTES, MAX_PROVIDER_REQUESTS, PROVIDER_TIMEOUT};
+
+#[derive(Debug)]
+pub(super) struct Client {
+    http: reqwest::Client,
+    /// One for each request under way. Without one, a sign-in fails at once.
+    permits: Semaphore,
+}
+
+/// The body of an error of OAuth.
+#[derive(Deserialize)]
+struct Refusal {
+    error: String,
+}
+
+impl Client {
+    /// Trusts the authorities in `ca_file`, or else those of the system.
+    pub(super) fn new(ca_file: Option<&Path>) -> Result<Self, Failure> {
+        let trust = ca_file.map(read_authority).transpose()?.unwrap_or_else(Trust::of_system);
+        let http = reqwest::Client::builder()
+            .tls_backend_preconfigured(trust.into_client_config())
+            .user_agent(concat!("resources/", env!("CARGO_PKG_VERSION")))
+            // A redirect could take the client's secret elsewhere.
+            .redirect(redirect::Policy::none())
+            .timeout(PROVIDER_TIMEOUT)
+            // Sign-ins are rare, and an idle connection may be dead by the next one.
+            .pool_max_idle_per_host(0)
+            .no_proxy()
+            .build();
+        Ok(Self {
+            http: http.map_err(Failure::failed)?,
+            permits: Semaphore::new(MAX_PROVIDER_REQUESTS),
+        })
+    }
+
+    pub(super) fn get(&self, address: &Url) -> RequestBuilder {
+        self.http.get(address.clone())
+    }
+
+    /// A request with a `form`, and with the id and the secret in `login` as its authorization.
+    pub(super) fn post(
+        &self,
+        address: &Url,
+        form: &[(&str, &str)],
+        login: Option<(&str, &str)>,
+    ) -> RequestBuilder {
+        let body = form_urlencoded::Serializer::new(String::new()).extend_pairs(form).finish();
+        let request = self.http.post(address.clone()).body(body);
+        let request = request.header(CONTENT_TYPE, "application/x-www-form-urlencoded");
+        // RFC 6749 encodes both before they are joined.
+        let encoded =
+            |text: &str| form_urlencoded::byte_serialize(text.as_bytes()).collect::<String>();
+        match login {
+            Some((id, secret)) => request.basic_auth(encoded(id), Some(encoded(secret))),
+            None => request,
+        }
+    }
+
+    /// Sends the request for `what`, and reads its answer. Of a body, which may have tokens, an error
+    /// quotes only the error code.
+    pub(super) async fn json<T: DeserializeOwned>(
+        &self,
+        what: &str,
+        request: RequestBuilder,
+    ) -> Result<T, SsoError> {
+        let _permit = self.permits.try_acquire().map_err(|_| {
+            SsoError::Unreachable(format!("{MAX_PROVIDER_REQUESTS} requests wait for the provider"))
+        })?;
+        let failed = |error| unreachable(what, error);
+        let mut response =
+            request.header(ACCEPT, "application/json").send().await.map_err(failed)?;
+        let status = response.status();
+        let answer = format!("the answer for {what} from {}", response.url());
+        let mut body = Vec::new();
+        while let Some(chunk) = response.chunk().await.map_err(failed)? {
+            if body.len() + chunk.len() > MAX_PROVIDER_BYTES {
+                return Err(SsoError::Invalid(format!(
+                    "{answer} has over {MAX_PROVIDER_BYTES} bytes"
+                )));
+            }
+            body.extend_from_slice(&chunk);
+        }
+        if status == StatusCode::OK {
+            return serde_json::from_slice(&body).map_err(|_| {
+                SsoError::Invalid(format!(
+                    "{answer} is not the JSON of OpenID Connect; check --oidc-issuer, and that the \
+                     provider does not sign or encrypt this answer"
+                ))
+            });
+        }
+        Err(match serde_json::from_slice::<Refusal>(&body) {
+            _ if status.is_server_error() => SsoError::Unreachable(format!("{answer} is {status}")),
+            Ok(refusal) if status != StatusCode::NOT_FOUND => {
+                SsoError::of_oauth(&refusal.error, "")
+            }
+            _ => SsoError::Invalid(format!("{answer} is {status}; check --oidc-issuer")),
+        })
+    }
+}
+
+fn unreachable(what: &str, error: reqwest::Error) -> SsoError {
+    let error = error.without_url();
+    let causes = std::iter::successors(Some(&error as &dyn Error), |&error| error.source());
+    let cause = causes.last().map_or_else(String::new, ToString::to_string);
+    let remedy = match cause.contains("certificate") {
+        true => "name the authority of its certificate with --oidc-ca-file",
+        false => "check that this machine reaches --oidc-issuer",
+    };
+    SsoError::Unreachable(format!("cannot request {what} from the provider: {cause}; {remedy}"))
+}
+
+fn read_authority(path: &Path) -> Result<Trust, Failure> {
+    let failure = |problem: String| {
+        Failure::settings(format!("--oidc-ca-file {}: {problem}", path.display()))
+    };
+    let pem = read_text(path).map_err(|error| failure(error.to_string()))?;
+    let certificates: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(pem.as_bytes()).collect();
+    let certificates = certificates.ok().filter(|all| !all.is_empty());
+    certificates.map(Trust::new).ok_or_else(|| {
+        failure("it has no certificate; name a file with -----BEGIN CERTIFICATE-----".to_owned())
+    })
+}

@@ -1,0 +1,131 @@
+//! What a provider says about itself. Pure.
+
+use resources_service::origin::is_loopback;
+use serde::Deserialize;
+use url::Url;
+
+use super::failure::quoted;
+
+/// The document at `/.well-known/openid-configuration`.
+#[derive(Deserialize)]
+pub(super) struct Document {
+    issuer: String,
+    authorization_endpoint: String,
+    token_endpoint: String,
+    jwks_uri: String,
+    userinfo_endpoint: Option<String>,
+    scopes_supported: Option<Vec<String>>,
+    token_endpoint_auth_methods_supported: Option<Vec<String>>,
+}
+
+/// That document, checked.
+#[derive(Debug)]
+pub(super) struct Discovery {
+    /// Exactly as tokens have it.
+    pub(super) issuer: String,
+    pub(super) authorization: Url,
+    pub(super) token: Url,
+    pub(super) keys: Url,
+    pub(super) userinfo: Option<Url>,
+    /// Otherwise the client's secret goes into the form.
+    pub(super) takes_basic_auth: bool,
+    scopes: Option<Vec<String>>,
+}
+
+/// The address of the document of `issuer`.
+pub(super) fn address(issuer: &Url) -> Url {
+    let mut address = issuer.clone();
+    let path = issuer.path().trim_end_matches('/');
+    address.set_path(&format!("{path}/.well-known/openid-configuration"));
+    address
+}
+
+impl Discovery {
+    /// Checks that the document is that of `issuer`, and that nobody can read requests to its
+    /// endpoints.
+    pub(super) fn check(document: Document, issuer: &Url) -> Result<Self, String> {
+        // Some issuers end with a slash, which people leave out.
+        if !Url::parse(&document.issuer).is_ok_and(|named| address(&named) == address(issuer)) {
+            return Err(format!(
+                "the provider calls itself {}, not {issuer}; correct --oidc-issuer",
+                quoted(&document.issuer)
+            ));
+        }
+        let is_local =
+            |url: &Url| url.scheme() == "http" && url.host_str().is_some_and(is_loopback);
+        let is_private = |url: &Url| url.scheme() == "https" || (is_local(url) && is_local(issuer));
+        let endpoint = |text: &str| {
+            Url::parse(text).ok().filter(is_private).ok_or_else(|| {
+                format!("the provider's endpoint {} has no HTTPS; correct it there", quoted(text))
+            })
+        };
+        let methods = document.token_endpoint_auth_methods_supported.unwrap_or_default();
+        let offers = |method: &str| methods.iter().any(|offered| offered == method);
+        Ok(Self {
+            authorization: endpoint(&document.authorization_endpoint)?,
+            token: endpoint(&document.token_endpoint)?,
+            keys: endpoint(&document.jwks_uri)?,
+            userinfo: document.userinfo_endpoint.as_deref().map(endpoint).transpose()?,
+            takes_basic_auth: offers("client_secret_basic") || !offers("client_secret_post"),
+            issuer: document.issuer,
+            scopes: document.scopes_supported,
+        })
+    }
+
+    /// The value of `scope`: the `chosen` scopes, or else the usual ones.
+    pub(super) fn scope(&self, chosen: &[String]) -> String {
+        let mut scopes = vec!["openid"];
+        if chosen.is_empty() {
+            // Several providers refuse a scope that they do not know, and `groups` is no standard.
+            scopes.extend(["profile", "email", "groups"].into_iter().filter(|&scope| {
+                match &self.scopes {
+                    Some(offered) => offered.iter().any(|offered| offered == scope),
+                    None => scope != "groups",
+                }
+            }));
+        }
+        let chosen = chosen.iter().flat_map(|text| text.split_whitespace());
+        scopes.extend(chosen.filter(|scope| *scope != "openid"));
+        scopes.join(" ")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn check(key: &str, value: Value) -> Result<Discovery, String> {
+        let mut document = json!({
+            "issuer": "https://id.example.com/o/",
+            "authorization_endpoint": "https://id.example.com/auth",
+            "token_endpoint": "https://id.example.com/token",
+            "jwks_uri": "https://keys.example.com/",
+        });
+        document[key] = value;
+        let issuer = Url::parse("https://id.example.com/o").unwrap();
+        Discovery::check(serde_json::from_value(document).unwrap(), &issuer)
+    }
+
+    #[test]
+    fn another_issuer_and_endpoints_without_https_are_refused() {
+        assert_eq!(check("other", json!(1)).unwrap().issuer, "https://id.example.com/o/");
+        let other = check("issuer", json!("https://id.example.com/p")).unwrap_err();
+        assert!(other.contains("correct --oidc-issuer"), "{other}");
+        for key in ["authorization_endpoint", "token_endpoint", "jwks_uri", "userinfo_endpoint"] {
+            for address in ["http://id.example.com/", "http://localhost/", "javascript:alert(1)"] {
+                assert!(check(key, json!(address)).unwrap_err().contains("no HTTPS"), "{key}");
+            }
+        }
+    }
+
+    #[test]
+    fn groups_are_requested_only_where_they_are_offered_or_chosen() {
+        let offering = |scopes| check("scopes_supported", scopes).unwrap();
+        assert_eq!(offering(Value::Null).scope(&[]), "openid profile email");
+        assert_eq!(offering(json!(["groups", "email"])).scope(&[]), "openid email groups");
+        let chosen = ["openid roles".to_owned(), "email".to_owned()];
+        assert_eq!(offering(json!([])).scope(&chosen), "openid roles email");
+    }
+}

@@ -1,0 +1,93 @@
+//! A sign-in while the browser is at the provider.
+//!
+//! The server keeps nothing of it, so strangers cannot fill a table and a restart loses none. The
+//! browser has a random secret in a cookie. `state`, `nonce` and the verifier of PKCE are hashes of
+//! that secret, so a code is of use only to the browser that began the sign-in.
+
+use std::io;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+
+use crate::{Secret, digest};
+
+/// A longer view is dropped, as its cookie would not fit.
+const MAX_VIEW_BYTES: usize = 2_000;
+
+/// Of the text of a [`Secret`].
+const SECRET_CHARACTERS: usize = 64;
+
+// No `Debug`, as it must not be logged.
+#[expect(missing_debug_implementations, reason = "it is secret")]
+pub struct Pending {
+    secret: String,
+    /// What follows the `#` in the address that the person had opened.
+    view: String,
+}
+
+impl Pending {
+    pub fn new(view: &str) -> io::Result<Self> {
+        let view = if view.len() <= MAX_VIEW_BYTES { view } else { "" };
+        Ok(Self { secret: Secret::random()?.reveal().to_owned(), view: view.to_owned() })
+    }
+
+    /// Reads what [`cookie`](Self::cookie) returned.
+    pub fn of_cookie(value: &str) -> Option<Self> {
+        let (secret, view) = value.split_once('.')?;
+        let view = String::from_utf8(URL_SAFE_NO_PAD.decode(view).ok()?).ok()?;
+        (secret.len() == SECRET_CHARACTERS).then(|| Self { secret: secret.to_owned(), view })
+    }
+
+    /// The value of the cookie.
+    pub fn cookie(&self) -> String {
+        format!("{}.{}", self.secret, URL_SAFE_NO_PAD.encode(&self.view))
+    }
+
+    pub fn view(&self) -> Option<&str> {
+        Some(self.view.as_str()).filter(|view| !view.is_empty())
+    }
+
+    pub fn state(&self) -> String {
+        self.derived("state")
+    }
+
+    pub(super) fn nonce(&self) -> String {
+        self.derived("nonce")
+    }
+
+    pub(super) fn verifier(&self) -> String {
+        self.derived("verifier")
+    }
+
+    pub(super) fn challenge(&self) -> String {
+        URL_SAFE_NO_PAD.encode(digest(self.verifier()))
+    }
+
+    fn derived(&self, purpose: &str) -> String {
+        URL_SAFE_NO_PAD.encode(digest(format!("{purpose} {}", self.secret)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
+    use super::*;
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(30), ..ProptestConfig::default() })]
+
+        #[test]
+        fn a_cookie_keeps_any_view_and_has_only_harmless_characters(view in "(?s).{1,40}") {
+            let pending = Pending::new(&view).unwrap();
+            let cookie = pending.cookie();
+            let is_harmless = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
+            prop_assert!(cookie.chars().all(is_harmless));
+            let read = Pending::of_cookie(&cookie).unwrap();
+            prop_assert_eq!((read.view(), read.state()), (Some(&*view), pending.state()));
+            prop_assert!(read.verifier() != read.state() && read.verifier() != read.nonce());
+            prop_assert!(Pending::of_cookie(&view).is_none());
+        }
+    }
+}

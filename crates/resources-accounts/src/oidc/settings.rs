@@ -1,0 +1,217 @@
+//! Settings of signing in with OpenID Connect.
+
+use std::path::PathBuf;
+
+use clap::Args;
+use resources_service::origin::is_loopback;
+use resources_service::{Failure, Hidden, file_parser};
+use url::Url;
+
+use crate::Role;
+
+/// Settings of OpenID Connect as given on the command line or in the environment.
+#[derive(Debug, Clone, Args)]
+#[command(next_help_heading = "OpenID Connect")]
+pub struct OidcArgs {
+    /// Let people sign in at this OpenID Connect provider, such as `https://id.example.com`.
+    ///
+    /// The page then always needs a login, and a local user must exist.
+    #[arg(long, value_name = "ISSUER", env = "RESOURCES_OIDC_ISSUER", value_parser = parse_url)]
+    pub oidc_issuer: Option<Url>,
+
+    /// The id of this server at the provider.
+    #[arg(long, value_name = "ID", env = "RESOURCES_OIDC_CLIENT_ID")]
+    pub oidc_client_id: Option<String>,
+
+    /// The secret of that client; a public client has none. Other users of this machine can read a
+    /// command line, so prefer the variable or a file.
+    #[arg(
+        long,
+        value_name = "SECRET",
+        env = "RESOURCES_OIDC_CLIENT_SECRET",
+        hide_env_values = true,
+        allow_hyphen_values = true,
+        value_parser = parse_secret
+    )]
+    pub oidc_client_secret: Option<Hidden>,
+
+    /// A file with the secret of the client, read at the start.
+    #[arg(
+        long,
+        value_name = "FILE",
+        env = "RESOURCES_OIDC_CLIENT_SECRET_FILE",
+        conflicts_with = "oidc_client_secret",
+        value_parser = file_parser()
+    )]
+    pub oidc_client_secret_file: Option<PathBuf>,
+
+    /// The address at which people open the page, such as `https://hub.example.com:8888/`.
+    ///
+    /// Register this address, followed by `api/v1/session/sso/callback`, as the redirect URI.
+    #[arg(long, value_name = "ADDRESS", env = "RESOURCES_OIDC_PAGE_URL", value_parser = parse_url)]
+    pub oidc_page_url: Option<Url>,
+
+    /// The text of the button.
+    #[arg(
+        long,
+        value_name = "TEXT",
+        env = "RESOURCES_OIDC_LABEL",
+        default_value = "Sign in with your company account"
+    )]
+    pub oidc_label: String,
+
+    /// The scopes to request besides `openid`, with commas or blanks between them. By default
+    /// `profile`, `email` and `groups`, as far as the provider offers them.
+    #[arg(long, value_name = "SCOPE", env = "RESOURCES_OIDC_SCOPES", value_delimiter = ',')]
+    pub oidc_scopes: Vec<String>,
+
+    /// The claim with a person's groups. Dots lead into objects: `realm_access.roles`.
+    #[arg(
+        long,
+        value_name = "CLAIM",
+        env = "RESOURCES_OIDC_GROUPS_CLAIM",
+        default_value = "groups"
+    )]
+    pub oidc_groups_claim: String,
+
+    /// The groups whose members are admins; may be given several times, or as a list with commas.
+    #[arg(long, value_name = "GROUP", env = "RESOURCES_OIDC_ADMIN_GROUPS", value_delimiter = ',')]
+    pub oidc_admin_groups: Vec<String>,
+
+    /// The groups whose members are operators.
+    #[arg(
+        long,
+        value_name = "GROUP",
+        env = "RESOURCES_OIDC_OPERATOR_GROUPS",
+        value_delimiter = ','
+    )]
+    pub oidc_operator_groups: Vec<String>,
+
+    /// The groups whose members are viewers. People in none of the groups are refused.
+    #[arg(long, value_name = "GROUP", env = "RESOURCES_OIDC_VIEWER_GROUPS", value_delimiter = ',')]
+    pub oidc_viewer_groups: Vec<String>,
+
+    /// A PEM file with the authority of the provider's certificate, trusted in place of the system's.
+    #[arg(long, value_name = "FILE", env = "RESOURCES_OIDC_CA_FILE", value_parser = file_parser())]
+    pub oidc_ca_file: Option<PathBuf>,
+}
+
+/// Settings of OpenID Connect, checked.
+#[derive(Debug, Clone)]
+pub struct OidcSettings {
+    pub args: OidcArgs,
+    pub issuer: Url,
+    pub(crate) client_id: String,
+    /// With the base path, and a slash at its end.
+    pub page_url: Url,
+    /// Each group, with the role of its members.
+    pub(crate) roles: Vec<(String, Role)>,
+}
+
+impl OidcArgs {
+    /// `None` without a provider. `base_path` ends with a slash.
+    pub fn settings(
+        &self,
+        base_path: &str,
+        has_users_file: bool,
+    ) -> Result<Option<OidcSettings>, Failure> {
+        let needs = |what: &str| Failure::settings(format!("OpenID Connect needs {what}"));
+        let by_role = [
+            (&self.oidc_admin_groups, Role::Admin),
+            (&self.oidc_operator_groups, Role::Operator),
+            (&self.oidc_viewer_groups, Role::Viewer),
+        ];
+        let roles = by_role.into_iter().flat_map(|(groups, role)| {
+            groups.iter().map(move |group| (group.trim().to_owned(), role))
+        });
+        let roles: Vec<_> = roles.filter(|(group, _)| !group.is_empty()).collect();
+        let Some(issuer) = self.oidc_issuer.clone() else {
+            // A typo in that one variable must not leave the page without its login.
+            return match self.oidc_client_id.is_some() || !roles.is_empty() {
+                true => Err(needs("--oidc-issuer (RESOURCES_OIDC_ISSUER), the provider's address")),
+                false => Ok(None),
+            };
+        };
+        let client_id = self.oidc_client_id.clone().filter(|id| !id.is_empty());
+        let client_id =
+            client_id.ok_or_else(|| needs("--oidc-client-id (RESOURCES_OIDC_CLIENT_ID)"))?;
+        let page_url = self.oidc_page_url.clone().ok_or_else(|| {
+            needs("--oidc-page-url (RESOURCES_OIDC_PAGE_URL), the address of this page")
+        })?;
+        if roles.is_empty() {
+            return Err(needs(
+                "a group, or everybody would be refused; name one with --oidc-admin-groups \
+                 (RESOURCES_OIDC_ADMIN_GROUPS), --oidc-operator-groups or --oidc-viewer-groups",
+            ));
+        }
+        if !has_users_file {
+            return Err(needs("a file of users; name one with --users (RESOURCES_USERS)"));
+        }
+        let page_url = with_base_path(page_url, base_path)?;
+        Ok(Some(OidcSettings { args: self.clone(), issuer, client_id, page_url, roles }))
+    }
+}
+
+impl OidcSettings {
+    /// The secret of the client, from its setting or its file.
+    pub(crate) fn client_secret(&self) -> Result<Option<Hidden>, Failure> {
+        let Some(file) = &self.args.oidc_client_secret_file else {
+            return Ok(self.args.oidc_client_secret.clone());
+        };
+        let secret = serde_json::from_value(serde_json::json!({"file": file.to_string_lossy()}));
+        secret.map_err(|error| Failure::settings(format!("--oidc-client-secret-file: {error}")))
+    }
+}
+
+fn with_base_path(mut page_url: Url, base_path: &str) -> Result<Url, Failure> {
+    let (path, base) = (format!("{}/", page_url.path().trim_end_matches('/')), base_path);
+    // Without a base path, a proxy may remove a path of its own.
+    if path != "/" && base != "/" && path != base {
+        return Err(Failure::settings(format!(
+            "--oidc-page-url has the path {path}, but --base-path is {base}; write the same in both"
+        )));
+    }
+    page_url.set_path(if path == "/" { base } else { &path });
+    Ok(page_url)
+}
+
+fn parse_url(text: &str) -> Result<Url, &'static str> {
+    let url = Url::parse(text).ok().filter(|url| matches!(url.scheme(), "https" | "http"));
+    let url = url.ok_or("write an address such as https://name.example.com")?;
+    if url.scheme() == "http" && !url.host_str().is_some_and(is_loopback) {
+        return Err("others could read a sign-in over plain HTTP; write an address with https://");
+    }
+    if url.query().is_some() || url.fragment().is_some() || url.authority().contains('@') {
+        return Err("write the address without a login, and without `?` or `#` and what follows");
+    }
+    if url.path().contains("/.well-known/") {
+        return Err("write the address without /.well-known/openid-configuration");
+    }
+    Ok(url)
+}
+
+fn parse_secret(text: &str) -> Result<Hidden, serde_json::Error> {
+    serde_json::from_value(text.into())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_loopback_may_do_without_https() {
+        for text in ["https://id.example.com/o/", "http://localhost:9000", "http://[::1]/"] {
+            assert!(parse_url(text).is_ok(), "{text}");
+        }
+        for text in [
+            "id.example.com",
+            "http://id.example.com",
+            "http://localhost.example.com",
+            "https://a:b@id.example.com",
+            "https://hub.example.com/#/alerts",
+            "https://id.example.com/.well-known/openid-configuration",
+        ] {
+            assert!(parse_url(text).is_err(), "{text}");
+        }
+    }
+}

@@ -1,0 +1,159 @@
+//! The second factors of users in the file.
+
+use resources_store::begin_write;
+use rusqlite::{Connection, OptionalExtension as _, Row};
+
+use super::Users;
+use crate::{Code, Digest, SecondFactor, TotpKey};
+
+impl Users {
+    /// Removes the second factor of a user who lost it, and signs the user out everywhere. Returns
+    /// whether the user had one.
+    ///
+    /// # Errors
+    /// When the file cannot be written.
+    pub fn reset_second_factor(&mut self, name: &str) -> rusqlite::Result<bool> {
+        self.atomically(|users| {
+            let had_one = remove(&users.connection, name)?;
+            if had_one {
+                users.connection.execute("DELETE FROM session WHERE account = ?1", [name])?;
+            }
+            Ok(had_one)
+        })
+    }
+
+    /// Removes the second factor at the wish of its user, who stays signed in.
+    pub fn remove_second_factor(&mut self, name: &str, now_ms: u64) -> rusqlite::Result<()> {
+        self.atomically(|users| {
+            if remove(&users.connection, name)? {
+                let summary = format!("Turned the second factor of {name} off");
+                users.log((name, now_ms), name, summary, None)?;
+            }
+            Ok(())
+        })
+    }
+
+    /// Gives a user a second factor. Browsers other than that of `session` never showed it, so they
+    /// are signed out. Returns `false` if the user has one already.
+    pub fn add_second_factor(
+        &mut self,
+        name: &str,
+        factor: &SecondFactor,
+        session: &Digest,
+        now_ms: u64,
+    ) -> rusqlite::Result<bool> {
+        let is_added = self.atomically(|users| -> rusqlite::Result<bool> {
+            let file = &users.connection;
+            let add = "UPDATE account SET totp_key = ?2
+                       WHERE name = ?1 AND kind = 'user' AND totp_key IS NULL";
+            if file.execute(add, (name, factor.key.0))? == 0 {
+                return Ok(false);
+            }
+            write_spent(file, name, factor)?;
+            file.execute("DELETE FROM session WHERE account = ?1 AND id != ?2", (name, session))?;
+            users.log(
+                (name, now_ms),
+                name,
+                format!("Turned the second factor of {name} on"),
+                None,
+            )?;
+            Ok(true)
+        })?;
+        if is_added {
+            self.unwritten.forget_begun(name, Some(session));
+        }
+        Ok(is_added)
+    }
+
+    /// The second factor of a user, if there is one.
+    pub fn second_factor(&self, name: &str) -> rusqlite::Result<Option<SecondFactor>> {
+        Ok(read(&self.connection, name)?.map(|stored| self.unwritten.newest_factor(name, stored)))
+    }
+
+    /// Returns whether `code` is right for the user and unused. It is used afterwards, also while the
+    /// disk is full.
+    pub fn spend_code(&mut self, name: &str, code: &Code, now_ms: u64) -> rusqlite::Result<bool> {
+        let transaction = begin_write(&mut self.connection)?;
+        let Some(stored) = read(&transaction, name)? else { return Ok(false) };
+        let mut factor = self.unwritten.newest_factor(name, stored);
+        if !factor.spend(code, now_ms) {
+            return Ok(false);
+        }
+        match write_spent(&transaction, name, &factor).and_then(|()| transaction.commit()) {
+            Ok(()) => self.unwritten.factors.remove(name),
+            Err(error) if self.cannot_write(&error) => {
+                self.unwritten.factors.insert(name.into(), factor)
+            }
+            Err(error) => return Err(error),
+        };
+        Ok(true)
+    }
+
+    /// Writes the codes that were used while the disk was full.
+    pub fn store_spent_codes(&mut self) -> rusqlite::Result<()> {
+        for (name, factor) in &self.unwritten.factors {
+            write_spent(&self.connection, name, factor)?;
+        }
+        self.unwritten.factors.clear();
+        Ok(())
+    }
+}
+
+fn remove(connection: &Connection, name: &str) -> rusqlite::Result<bool> {
+    let remove = "UPDATE account SET totp_key = NULL, totp_step = NULL, recovery_codes = NULL
+                  WHERE name = ?1 AND totp_key IS NOT NULL";
+    Ok(connection.execute(remove, [name])? > 0)
+}
+
+fn read(connection: &Connection, name: &str) -> rusqlite::Result<Option<SecondFactor>> {
+    let factor = |row: &Row<'_>| {
+        let codes: Vec<u8> = row.get(2)?;
+        Ok(SecondFactor {
+            key: TotpKey(row.get(0)?),
+            used_step: row.get(1)?,
+            recovery_codes: codes.as_chunks().0.to_vec(),
+        })
+    };
+    let select = "SELECT totp_key, totp_step, recovery_codes FROM account
+                  WHERE name = ?1 AND totp_key IS NOT NULL";
+    connection.query_row(select, [name], factor).optional()
+}
+
+/// Writes which codes are used, unless the user has another key by now.
+fn write_spent(connection: &Connection, name: &str, factor: &SecondFactor) -> rusqlite::Result<()> {
+    let update = "UPDATE account SET totp_step = ?3, recovery_codes = ?4
+                  WHERE name = ?1 AND totp_key = ?2";
+    let values = (name, factor.key.0, factor.used_step, factor.recovery_codes.as_flattened());
+    connection.execute(update, values).map(drop)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{HashedPassword, Role};
+
+    #[test]
+    fn a_code_that_was_used_on_a_full_disk_stays_used() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("users.sqlite");
+        let mut users = Users::open(&path).unwrap();
+        users.add_user("ada", Role::Admin, &HashedPassword::of_nobody(), 1).unwrap();
+        let (factor, codes) = SecondFactor::new(TotpKey::random().unwrap()).unwrap();
+        assert!(users.add_second_factor("ada", &factor, &[0; 32], 1).unwrap());
+        // Each change of an account then needs further pages, which the file cannot get.
+        let fill = "CREATE TABLE filler (bytes BLOB);
+                    CREATE TRIGGER fill AFTER UPDATE ON account
+                    BEGIN INSERT INTO filler VALUES (zeroblob(100000)); END;
+                    PRAGMA max_page_count = 1";
+        users.connection.execute_batch(fill).unwrap();
+        let code = Code::parse(&codes[0]).unwrap();
+        assert!(users.spend_code("ada", &code, 2).unwrap());
+        assert_eq!(users.unwritten_count(), 1);
+        assert!(!users.spend_code("ada", &code, 2).unwrap());
+
+        users.connection.execute_batch("PRAGMA max_page_count = 1000").unwrap();
+        users.store_spent_codes().unwrap();
+        assert_eq!(users.unwritten_count(), 0);
+        assert!(!Users::open(&path).unwrap().spend_code("ada", &code, 2).unwrap());
+    }
+}

@@ -1,0 +1,128 @@
+//! The single samples around the start of an alert outlive their tier, for as long as the alert does.
+//!
+//! An alert keeps only the series that concern it, and a problem that keeps returning keeps them only
+//! for its first alerts of each day.
+
+use std::ops::Range;
+
+use resources_core::contract::Alert;
+use resources_core::metric::{Family, MetricName};
+use rusqlite::{Connection, OptionalExtension as _};
+
+use super::database::host_id;
+use super::encoding::OnDamage;
+use super::packed::Shelf;
+use super::tier::{HOUR_S, Tier};
+use crate::defaults::{ALERT_MINUTES_MS, ALERTS_WITH_MINUTES_PER_DAY};
+
+const DAY_MS: u64 = 24 * HOUR_S * 1_000;
+
+/// The time around the start of one alert.
+struct Window {
+    range_ms: Range<u64>,
+    resource: Option<String>,
+    /// Whether the alert is about a check that this host runs, and not about the host.
+    is_of_check: bool,
+    /// Counts the alerts about its resource on that day (UTC), from 1.
+    number: u32,
+}
+
+impl Window {
+    fn keeps(&self, series: &str) -> bool {
+        if self.number > ALERTS_WITH_MINUTES_PER_DAY {
+            return false;
+        }
+        let resource = self.resource.as_deref().filter(|name| Family::of(name).is_none());
+        let Some((kind, item)) = resource.and_then(|name| name.split_once(':')) else {
+            return !self.is_of_check && Family::of(series).is_some();
+        };
+        // The resource is an item, or one of its metrics. The name of an item may have colons.
+        let items = [item, item.rsplit_once(':').map_or(item, |(item, _)| item)];
+        let name = MetricName::of_resource(series);
+        (name.kind == kind && name.item.is_some_and(|item| items.contains(&item)))
+            || (!self.is_of_check && matches!(series, "cpu" | "memory"))
+    }
+}
+
+/// The windows that touch `range_ms`, of the alerts of a host and of the checks that it runs.
+fn windows(
+    connection: &Connection,
+    host_id: i64,
+    range_ms: &Range<u64>,
+) -> rusqlite::Result<Vec<Window>> {
+    let mut starts = connection.prepare_cached(
+        "SELECT DISTINCT * FROM (
+             SELECT since_ms, resource, host = ?4,
+                 dense_rank() OVER (PARTITION BY host, resource, since_ms / ?5 ORDER BY since_ms)
+             FROM alert
+             WHERE host IN (
+                     (SELECT name FROM host WHERE id = ?1),
+                     (SELECT ?4 FROM check_span WHERE host_id = ?1))
+                 AND since_ms >= ?2 / ?5 * ?5 AND since_ms < ?3)
+         WHERE since_ms > ?2",
+    )?;
+    let from_ms = range_ms.start.saturating_sub(ALERT_MINUTES_MS);
+    let to_ms = range_ms.end + ALERT_MINUTES_MS;
+    let found = starts.query_map((host_id, from_ms, to_ms, Alert::CHECKS, DAY_MS), |row| {
+        let (since_ms, resource, is_of_check, number): (u64, _, _, _) = row.try_into()?;
+        let range_ms = since_ms.saturating_sub(ALERT_MINUTES_MS)..since_ms + ALERT_MINUTES_MS;
+        Ok(Window { range_ms, resource, is_of_check, number })
+    })?;
+    found.collect()
+}
+
+const fn hour_ms(start_s: u64) -> Range<u64> {
+    start_s * 1_000..(start_s + HOUR_S) * 1_000
+}
+
+/// Whether alerts keep all of `range_ms` for each of these series of a host.
+pub fn are_kept(
+    connection: &Connection,
+    host: &str,
+    series: &[Box<str>],
+    range_ms: &Range<u64>,
+) -> rusqlite::Result<bool> {
+    let is_short = range_ms.end - range_ms.start <= 2 * ALERT_MINUTES_MS;
+    let Some(host_id) = host_id(connection, host)?.filter(|_| is_short) else { return Ok(false) };
+    let mut windows = windows(connection, host_id, range_ms)?;
+    windows.retain(|it| it.range_ms.start <= range_ms.start && range_ms.end <= it.range_ms.end);
+    if !series.iter().all(|name| windows.iter().any(|window| window.keeps(name))) {
+        return Ok(false);
+    }
+    // Not if the alert is older than this format, or the room was needed.
+    let first = (Shelf::AlertMinutes.start_s(range_ms.start), host_id);
+    let has = |shelf: Shelf| shelf.next(connection, first).map(|next| next == Some(first));
+    Ok(has(Shelf::AlertMinutes)? || has(Shelf::Of(Tier::Raw))?)
+}
+
+/// Deletes up to `most` blocks of single samples of one hour and host, except what alerts keep.
+/// Returns how many there were.
+pub(super) fn expire(
+    connection: &Connection,
+    at @ (start_s, host_id): (u64, i64),
+    most: usize,
+    on_damage: OnDamage<'_>,
+) -> rusqlite::Result<usize> {
+    let windows = windows(connection, host_id, &hour_ms(start_s))?;
+    let mut name_of = connection.prepare_cached("SELECT name FROM resource WHERE id = ?1")?;
+    let raw = Shelf::Of(Tier::Raw);
+    raw.delete(connection, at, most, |resource_id| {
+        let name: Option<String> = name_of.query_row([resource_id], |row| row.get(0)).optional()?;
+        let keeps = |window: &&Window| name.as_ref().is_some_and(|name| window.keeps(name));
+        let kept: Vec<_> = windows.iter().filter(keeps).map(|window| &window.range_ms).collect();
+        if kept.is_empty() {
+            return Ok(());
+        }
+        let mut buckets = raw.get(connection, start_s, (host_id, resource_id), on_damage)?;
+        buckets.retain(|(time_ms, _)| kept.iter().any(|kept| kept.contains(time_ms)));
+        Shelf::AlertMinutes.merge(connection, (host_id, resource_id), &buckets, on_damage)
+    })
+}
+
+/// Whether an alert still keeps samples of this hour and host.
+pub(super) fn has_alert(
+    connection: &Connection,
+    (start_s, host_id): (u64, i64),
+) -> rusqlite::Result<bool> {
+    Ok(!windows(connection, host_id, &hour_ms(start_s))?.is_empty())
+}

@@ -1,0 +1,421 @@
+//! Alerts in the database, beside history.
+
+mod batch;
+mod entry;
+mod filter;
+mod rules;
+mod silences;
+pub(super) mod uptime;
+
+use std::sync::Arc;
+
+use resources_core::bus::Position;
+use resources_core::contract::HostName;
+use resources_store::{Database, Json, Location, OpenError, SteadyClock, begin_write};
+use rusqlite::types::Type;
+use rusqlite::{Connection, OptionalExtension as _, Row, Transaction, named_params, params};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+pub use self::batch::{Restored, Unwritten};
+pub use self::entry::{Acknowledged, AlertEntry};
+pub use self::filter::Filter;
+pub use self::rules::{HostRules, is_paused, read_rules};
+pub use self::silences::{Maintenance, maintenance};
+pub use self::uptime::{Absence, absences};
+use super::database::{FORMAT, read_clock, read_position, write_position};
+use super::recorder::current_name;
+use super::{History, Reader};
+use crate::defaults::{CLEARED_RETENTION_MS, MAX_CLEARED, MAX_CLEARED_IN_MEMORY};
+
+/// Old silences are forgotten by this machine's clock, unless it is further ahead of the newest
+/// event than this, in milliseconds: then the clock may be wrong.
+pub const MAX_AHEAD_MS: u64 = 24 * 60 * 60 * 1_000;
+
+/// How long an ended silence stays known, so that its first message does not begin it again when it
+/// comes twice.
+pub const REMEMBERED_MS: u64 = 24 * 60 * 60 * 1_000;
+
+/// Cleared alerts whose ids are read at the start.
+const RESTORED_CLEARED: u32 = 10_000;
+
+/// Later than every alert.
+const LATEST_MS: u64 = i64::MAX.unsigned_abs();
+
+const COLUMNS: &str = "id, host, resource, kind, level, percentage, since_ms, timestamp_ms, \
+                       cleared_ms, repeats, acknowledged_by, acknowledged_ms, acknowledged_note, \
+                       details, note, reason";
+
+/// The connection that writes alerts.
+#[derive(Debug)]
+pub struct Store {
+    connection: Connection,
+    max_cleared: u32,
+    clock: SteadyClock,
+}
+
+/// A page of cleared alerts.
+#[derive(Debug, Clone)]
+pub struct Page {
+    pub filter: Filter,
+    /// It begins after the alert that cleared at this time and has this id.
+    pub after: Option<(u64, Box<str>)>,
+    pub limit: usize,
+}
+
+impl Store {
+    /// Opens the file of `history`, or a database in memory when history has no file.
+    pub fn open(history: &History) -> Result<(Self, Reader), OpenError> {
+        let shared = history.reader().filter(|reader| !reader.database().is_in_memory());
+        if let Some(reader) = shared {
+            let database = reader.database();
+            let connection =
+                database.open_writer().map_err(|source| database.read_error(source))?;
+            let clock = read_clock(&connection).map_err(|source| database.read_error(source))?;
+            return Ok((Self { connection, max_cleared: MAX_CLEARED, clock }, reader.clone()));
+        }
+        let (database, connection) = Database::open(&Location::Memory, FORMAT)?;
+        let store =
+            Self { connection, max_cleared: MAX_CLEARED_IN_MEMORY, clock: SteadyClock::default() };
+        Ok((store, Reader::new(Arc::new(database))))
+    }
+
+    /// Reads the stored alerts.
+    pub fn restore(&self, now_ms: u64) -> rusqlite::Result<Restored> {
+        restore(&self.connection, now_ms)
+    }
+
+    /// Writes changes in one transaction with their position in the stream.
+    pub fn write(
+        &mut self,
+        unwritten: &Unwritten,
+        position: Option<Position>,
+    ) -> rusqlite::Result<()> {
+        // A broker that keeps its streams in memory cannot repeat these after a power cut.
+        let synchronous = if unwritten.has_events() { "FULL" } else { "NORMAL" };
+        self.connection.pragma_update(None, "synchronous", synchronous)?;
+        let transaction = begin_write(&mut self.connection)?;
+        for entry in unwritten.entries.values() {
+            write_entry(&transaction, entry)?;
+        }
+        for (id, (host, acknowledged)) in &unwritten.acknowledged {
+            let Acknowledged { by, at_ms, note } = acknowledged;
+            let Some(host) = current_name(&transaction, host.as_str(), *at_ms)? else { continue };
+            transaction
+                .prepare_cached(
+                    "UPDATE alert SET acknowledged_by = ?3, acknowledged_ms = ?4,
+                         acknowledged_note = ?5
+                     WHERE id = ?1 AND host = ?2
+                         AND (acknowledged_ms IS NULL OR acknowledged_ms < ?4)",
+                )?
+                .execute(params![id, host, by, at_ms, note])?;
+        }
+        for silence in unwritten.silences.values() {
+            silences::write(&transaction, silence)?;
+        }
+        unwritten.reports.iter().try_for_each(|report| rules::write(&transaction, report))?;
+        if let Some(rules) = &unwritten.check_rules {
+            uptime::write_check_rules(&transaction, rules)?;
+        }
+        if let Some(position) = position {
+            write_position(&transaction, "alert_position", position)?;
+        }
+        transaction.commit()
+    }
+
+    /// Deletes old alerts and silences, and cleared alerts above the limit.
+    pub fn delete_old(&mut self, now_ms: u64) -> rusqlite::Result<()> {
+        let now_ms = self.clock.follow(now_ms);
+        let transaction = begin_write(&mut self.connection)?;
+        rules::delete_old(&transaction, now_ms)?;
+        let newest_ms: Option<u64> = transaction.query_row(
+            "SELECT max(newest_ms) FROM (
+                 SELECT max(timestamp_ms) AS newest_ms FROM alert
+                 UNION ALL SELECT max(timestamp_ms) FROM silence)",
+            [],
+            |row| row.get(0),
+        )?;
+        let newest_ms = newest_ms.unwrap_or(0).saturating_add(MAX_AHEAD_MS);
+        let now_ms = now_ms.min(newest_ms);
+        uptime::delete_old(&transaction, now_ms)?;
+        let oldest_ms = now_ms.saturating_sub(CLEARED_RETENTION_MS);
+        transaction.execute("DELETE FROM alert WHERE cleared_ms < ?1", [oldest_ms])?;
+        transaction.execute(
+            "DELETE FROM alert WHERE id IN (
+                 SELECT id FROM alert WHERE cleared_ms IS NOT NULL
+                 ORDER BY cleared_ms DESC, id DESC LIMIT -1 OFFSET ?1)",
+            [self.max_cleared],
+        )?;
+        silences::delete_old(&transaction, now_ms)?;
+        transaction.commit()
+    }
+}
+
+fn restore(connection: &Connection, now_ms: u64) -> rusqlite::Result<Restored> {
+    let active = connection
+        .prepare(&format!("SELECT {COLUMNS} FROM alert WHERE cleared_ms IS NULL"))?
+        .query_map([], entry)?
+        .collect::<Result<_, _>>()?;
+    let mut ended: Vec<Box<str>> = connection
+        .prepare(
+            "SELECT id FROM alert WHERE cleared_ms IS NOT NULL
+             ORDER BY cleared_ms DESC, id DESC LIMIT ?1",
+        )?
+        .query_map([RESTORED_CLEARED], |row| row.get(0))?
+        .collect::<Result<_, _>>()?;
+    ended.reverse();
+    Ok(Restored {
+        active,
+        ended,
+        silences: silences::read_recent(connection, now_ms)?,
+        check_rules: uptime::read_check_rules(connection)?,
+        paused: rules::read_paused(connection)?,
+        position: read_position(connection, "alert_position")?,
+    })
+}
+
+/// Reads what a server reads at its start.
+pub(super) fn read_stored(connection: &Connection) -> rusqlite::Result<()> {
+    restore(connection, 0).map(drop)
+}
+
+/// Deletes the alerts and silences whose values are damaged. Returns how many.
+pub(super) fn delete_unreadable(connection: &Connection) -> rusqlite::Result<usize> {
+    let delete = |table: &str, columns: &str, is_readable: fn(&Row<'_>) -> bool| {
+        let mut all = connection.prepare(&format!("SELECT {columns} FROM {table}"))?;
+        let ids = all.query_map([], |row| (!is_readable(row)).then(|| row.get(0)).transpose())?;
+        let ids: Vec<String> = ids.filter_map(Result::transpose).collect::<Result<_, _>>()?;
+        let delete = format!("DELETE FROM {table} WHERE id = ?1");
+        ids.iter().map(|id| connection.execute(&delete, [id])).sum::<rusqlite::Result<usize>>()
+    };
+    Ok(delete("alert", COLUMNS, |row| entry(row).is_ok())?
+        + delete("silence", silences::COLUMNS, |row| silences::silence(row).is_ok())?)
+}
+
+fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::Result<()> {
+    let host = match entry.cleared_ms {
+        // As its messages name it, until the last one.
+        None => Some(entry.host.as_str().to_owned()),
+        Some(_) => current_name(transaction, entry.host.as_str(), entry.since_ms)?,
+    };
+    let Some(host) = host else {
+        transaction.prepare_cached("DELETE FROM alert WHERE id = ?1")?.execute([&entry.id])?;
+        return Ok(());
+    };
+    uptime::write_absence(transaction, &host, entry)?;
+    let acknowledged = entry.acknowledged.as_ref();
+    // A cleared alert no longer changes, even when a message arrives again.
+    transaction
+        .prepare_cached(&format!(
+            "INSERT INTO alert ({COLUMNS})
+             VALUES (:id, :host, :resource, :kind, :level, :percentage, :since_ms, :timestamp_ms,
+                     :cleared_ms, :repeats, :by, :at_ms, :note, :details, :alert_note,
+                     :reason)
+             ON CONFLICT (id) DO UPDATE SET
+                 host = excluded.host, level = excluded.level, percentage = excluded.percentage,
+                 timestamp_ms = excluded.timestamp_ms, cleared_ms = excluded.cleared_ms,
+                 repeats = excluded.repeats, acknowledged_by = excluded.acknowledged_by,
+                 acknowledged_ms = excluded.acknowledged_ms,
+                 acknowledged_note = excluded.acknowledged_note, details = excluded.details,
+                 note = excluded.note, reason = excluded.reason
+             WHERE alert.cleared_ms IS NULL"
+        ))?
+        .execute(named_params! {
+            ":id": entry.id,
+            ":host": host,
+            ":resource": entry.resource,
+            ":kind": word(entry.kind),
+            ":level": word(entry.level),
+            ":percentage": entry.percentage,
+            ":details": entry.details.as_ref().map(Json),
+            ":alert_note": entry.note,
+            ":reason": word(entry.reason),
+            ":since_ms": entry.since_ms,
+            ":timestamp_ms": entry.timestamp_ms,
+            ":cleared_ms": entry.cleared_ms,
+            ":repeats": entry.repeat,
+            ":by": acknowledged.map(|acknowledged| &acknowledged.by),
+            ":at_ms": acknowledged.map(|acknowledged| acknowledged.at_ms),
+            ":note": acknowledged.and_then(|acknowledged| acknowledged.note.as_ref()),
+        })?;
+    Ok(())
+}
+
+/// Reads cleared alerts, the latest first.
+pub fn read_cleared(connection: &Connection, page: &Page) -> rusqlite::Result<Vec<AlertEntry>> {
+    let Page { filter, after, limit } = page;
+    let (after_ms, after_id) = after.as_ref().map_or((LATEST_MS, ""), |(ms, id)| (*ms, id));
+    // SQLite uses the index of hosts only when the host is a condition of its own.
+    let of_host = if filter.host.is_some() { "host = :host" } else { ":host IS NULL" };
+    connection
+        .prepare_cached(&format!(
+            "SELECT {COLUMNS} FROM alert
+             WHERE {of_host} AND cleared_ms >= :from_ms
+                 AND (cleared_ms, id) < (:after_ms, :after_id)
+                 AND (:resource IS NULL OR resource = :resource)
+                 AND (:kind IS NULL OR kind = :kind)
+                 AND since_ms < :to_ms
+             ORDER BY cleared_ms DESC, id DESC LIMIT :limit"
+        ))?
+        .query_map(
+            named_params! {
+                ":host": filter.host.as_ref().map(HostName::as_str),
+                ":resource": filter.resource,
+                ":kind": word(filter.kind),
+                ":from_ms": filter.from_ms.unwrap_or(0),
+                ":to_ms": filter.to_ms.unwrap_or(LATEST_MS),
+                ":after_ms": after_ms,
+                ":after_id": after_id,
+                ":limit": limit,
+            },
+            entry,
+        )?
+        .collect()
+}
+
+/// Reads one alert.
+pub fn read_entry(connection: &Connection, id: &str) -> rusqlite::Result<Option<AlertEntry>> {
+    connection
+        .prepare_cached(&format!("SELECT {COLUMNS} FROM alert WHERE id = ?1"))?
+        .query_row([id], entry)
+        .optional()
+}
+
+fn entry(row: &Row<'_>) -> rusqlite::Result<AlertEntry> {
+    let by: Option<Box<str>> = row.get(10)?;
+    let at_ms: Option<u64> = row.get(11)?;
+    let note = row.get(12)?;
+    Ok(AlertEntry {
+        id: row.get(0)?,
+        host: of_word(row, 1)?,
+        resource: row.get(2)?,
+        kind: of_word(row, 3)?,
+        level: of_word(row, 4)?,
+        percentage: row.get(5)?,
+        details: row.get::<_, Option<_>>(13)?.map(|Json(details)| details),
+        note: row.get(14)?,
+        since_ms: row.get(6)?,
+        timestamp_ms: row.get(7)?,
+        cleared_ms: row.get(8)?,
+        reason: of_word(row, 15)?,
+        repeat: row.get(9)?,
+        acknowledged: by.zip(at_ms).map(|(by, at_ms)| Acknowledged { by, at_ms, note }),
+        silenced_until_ms: None,
+    })
+}
+
+/// The text of a value that is one in JSON.
+fn word(value: impl Serialize) -> Option<String> {
+    match serde_json::to_value(value) {
+        Ok(serde_json::Value::String(word)) => Some(word),
+        _ => None,
+    }
+}
+
+fn of_word<T: DeserializeOwned>(row: &Row<'_>, column: usize) -> rusqlite::Result<T> {
+    let word: Option<String> = row.get(column)?;
+    serde_json::from_value(word.into()).map_err(|error| {
+        rusqlite::Error::FromSqlConversionFailure(column, Type::Text, Box::new(error))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use resources_core::contract::{AlertKind, Removal};
+
+    use super::*;
+    use crate::{Limits, Recorder};
+
+    fn ended(id: &str, cleared_ms: u64) -> AlertEntry {
+        AlertEntry {
+            id: id.into(),
+            host: HostName::new("web").unwrap(),
+            resource: None,
+            kind: AlertKind::Silent,
+            level: None,
+            percentage: None,
+            since_ms: cleared_ms - 1,
+            timestamp_ms: cleared_ms,
+            cleared_ms: Some(cleared_ms),
+            details: None,
+            note: None,
+            reason: None,
+            repeat: None,
+            acknowledged: None,
+            silenced_until_ms: None,
+        }
+    }
+
+    fn write(store: &mut Store, entry: AlertEntry) {
+        let mut unwritten = Unwritten::default();
+        unwritten.entries.insert(entry.id.clone(), entry);
+        store.write(&unwritten, None).unwrap();
+    }
+
+    #[test]
+    fn year_old_alerts_are_deleted_unless_the_clock_is_wrong() {
+        let (mut store, _reader) = Store::open(&History::off()).unwrap();
+        let now_ms = resources_core::service::now_ms();
+        let ids = |store: &Store| -> Vec<Box<str>> {
+            let page = Page { filter: Filter::default(), after: None, limit: 10 };
+            let found = read_cleared(&store.connection, &page).unwrap();
+            found.into_iter().map(|entry| entry.id).collect()
+        };
+        store.delete_old(now_ms).unwrap();
+        write(&mut store, ended("old", now_ms));
+        let later_ms = now_ms + 2 * CLEARED_RETENTION_MS;
+        store.delete_old(later_ms).unwrap();
+        assert_eq!(ids(&store), ["old".into()], "the clock jumped by two years");
+        write(&mut store, ended("new", later_ms));
+        store.delete_old(later_ms).unwrap();
+        assert_eq!(ids(&store).len(), 2, "an alert by the same clock proves nothing");
+        store.clock = SteadyClock::at(later_ms);
+        store.delete_old(later_ms).unwrap();
+        assert_eq!(ids(&store), ["new".into()]);
+    }
+
+    #[test]
+    fn cleared_alerts_are_renamed_and_deleted_with_their_host() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("history.sqlite");
+        let limits = Limits { max_hosts: 10, ..Limits::default() };
+        let mut recorder = Recorder::open(&Location::File(file.clone()), limits).unwrap();
+        let connection = Connection::open(file).unwrap();
+        let mut store =
+            Store { connection, max_cleared: MAX_CLEARED, clock: SteadyClock::default() };
+        let now_ms = resources_core::service::now_ms();
+        let removed_ms = now_ms - 10_000;
+        let mut remove = |host: &str, successor: Option<&str>, timestamp_ms| {
+            let successor = successor.map(|name| HostName::new(name).unwrap());
+            let removal = Removal { host: HostName::new(host).unwrap(), successor, timestamp_ms };
+            let body = serde_json::to_vec(&removal).unwrap();
+            recorder.receive(&format!("{host}.removal"), &body.into(), None, now_ms).unwrap();
+            recorder.commit(now_ms).unwrap();
+        };
+        let host_of = |store: &Store, id| {
+            let found = read_entry(&store.connection, id).unwrap();
+            found.map(|entry| entry.host.to_string())
+        };
+        let cleared = |id| AlertEntry { cleared_ms: Some(now_ms), ..ended(id, removed_ms) };
+
+        write(&mut store, cleared("before"));
+        write(&mut store, AlertEntry { cleared_ms: None, ..cleared("active") });
+        // Of another machine that has the old name now.
+        write(&mut store, ended("other", removed_ms + 2));
+        remove("web", Some("shop"), removed_ms);
+        let hosts = |store: &Store| ["before", "active", "other"].map(|id| host_of(store, id));
+        let [web, shop] = ["web", "shop"].map(|name| Some(name.to_owned()));
+        assert_eq!(hosts(&store), [shop.clone(), web.clone(), web.clone()]);
+        write(&mut store, cleared("active"));
+        assert_eq!(absences(&store.connection, "shop", 0).unwrap().len(), 1);
+        // The same message again.
+        remove("web", Some("shop"), removed_ms);
+        assert_eq!(hosts(&store), [shop.clone(), shop, web.clone()]);
+
+        remove("shop", None, removed_ms + 1);
+        write(&mut store, cleared("late"));
+        let absent = |host| absences(&store.connection, host, 0).unwrap().len();
+        assert_eq!(["web", "shop"].map(absent), [1, 0]);
+        assert_eq!((hosts(&store), host_of(&store, "late")), ([None, None, web], None));
+    }
+}

@@ -1,0 +1,40 @@
+//! What is written in one transaction, and what is read at a start.
+
+use std::collections::BTreeMap;
+
+use resources_core::bus::Position;
+use resources_core::contract::{CheckRule, HostName, Report, SilenceMessage};
+
+use super::{Acknowledged, AlertEntry};
+
+/// Changes that are not in the database yet.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Unwritten {
+    /// Alerts, as they are now.
+    pub entries: BTreeMap<Box<str>, AlertEntry>,
+    /// Acknowledgements of alerts that ended before.
+    pub acknowledged: BTreeMap<Box<str>, (HostName, Acknowledged)>,
+    pub silences: BTreeMap<Box<str>, SilenceMessage>,
+    pub reports: Vec<Report>,
+    /// The rules of checks, if they changed.
+    pub check_rules: Option<Vec<CheckRule>>,
+}
+
+impl Unwritten {
+    /// Whether it has an alert, an acknowledgement or a silence.
+    pub(crate) fn has_events(&self) -> bool {
+        !(self.entries.is_empty() && self.acknowledged.is_empty() && self.silences.is_empty())
+    }
+}
+
+/// What a server continues with.
+#[derive(Debug)]
+pub struct Restored {
+    pub active: Vec<AlertEntry>,
+    /// The ids of the last cleared alerts, oldest first.
+    pub ended: Vec<Box<str>>,
+    pub silences: Vec<SilenceMessage>,
+    pub check_rules: Vec<CheckRule>,
+    pub paused: Vec<HostName>,
+    pub position: Option<Position>,
+}

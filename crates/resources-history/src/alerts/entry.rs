@@ -1,0 +1,77 @@
+//! An alert as it is stored.
+
+use resources_core::contract::{Alert, AlertDetails, AlertKind, EndReason, HostName, Level};
+use serde::{Deserialize, Serialize};
+
+/// One episode of an alert, from raised to cleared.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+pub struct AlertEntry {
+    /// Identifies the episode.
+    pub id: Box<str>,
+    /// The host; `resources.pipeline` for the kind `pipeline`, and for a notification target that
+    /// keeps failing; `resources.checks` for a check and its certificate.
+    pub host: HostName,
+    /// Such as `cpu`, `disk:/var` or `service:nginx.service`; absent for the whole host.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub resource: Option<Box<str>>,
+    /// The kind of condition.
+    pub kind: AlertKind,
+    /// The last level while it was raised, if the condition has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub level: Option<Level>,
+    /// Usage at that moment, 0–100, if the condition has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schema", schemars(range(min = 0, max = 100)))]
+    pub percentage: Option<f64>,
+    /// Figures that explain it, and its cause, at that moment.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub details: Option<Box<AlertDetails>>,
+    /// Its cause in words, where no metric explains it. Access links do not get that of a
+    /// notification target.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub note: Option<Box<str>>,
+    /// When the condition began.
+    pub since_ms: u64,
+    /// When its last event was published.
+    pub timestamp_ms: u64,
+    /// When it cleared; absent while it is active.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cleared_ms: Option<u64>,
+    /// Why it cleared; only `recovered` means that the problem is over. Absent while it is active,
+    /// and in entries stored without a reason.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<EndReason>,
+    /// How many reminders there were.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
+    pub repeat: Option<u64>,
+    /// Who acknowledged it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub acknowledged: Option<Acknowledged>,
+    /// When its silence ends; absent when it is not silenced now.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub silenced_until_ms: Option<u64>,
+}
+
+impl AlertEntry {
+    /// Removes the note of an alert about a notification target, for an access link.
+    pub fn hide_cause(&mut self) {
+        if self.host.as_str() == Alert::PIPELINE && self.kind == AlertKind::Failed {
+            self.note = None;
+        }
+    }
+}
+
+/// The acknowledgement of an alert.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+pub struct Acknowledged {
+    /// The name of the user.
+    pub by: Box<str>,
+    /// When.
+    pub at_ms: u64,
+    /// The note of the user.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub note: Option<Box<str>>,
+}

@@ -1,0 +1,101 @@
+//! The rules of each host in the database, as the observer reported them.
+
+use resources_core::contract::{HostName, Report, RuleText};
+use resources_store::Json;
+use rusqlite::{Connection, OptionalExtension as _, Row, Transaction};
+
+use serde::{Deserialize, Serialize};
+
+/// `GET /api/v1/hosts/{host}/rules`.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+pub struct HostRules {
+    /// When alerts of the host are raised.
+    pub rules: Vec<RuleText>,
+    /// Which reactions are notified of each kind of alert; empty when there is no reaction.
+    pub notifications: Vec<RuleText>,
+    /// When the observer reported them; missing while none has.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub timestamp_ms: Option<u64>,
+}
+
+/// Whether these are the reported `rules` of a paused host.
+pub fn is_paused(rules: &[RuleText]) -> bool {
+    matches!(rules, [only] if &*only.name == "paused")
+}
+
+/// The observer reports each host once a day. One that is left out for this long is gone.
+const RETENTION_MS: u64 = 3 * 24 * 60 * 60 * 1_000;
+
+pub(super) fn write(transaction: &Transaction<'_>, report: &Report) -> rusqlite::Result<()> {
+    let id: i64 = transaction
+        .prepare_cached(
+            "INSERT INTO rules (text) VALUES (?1)
+             ON CONFLICT (text) DO UPDATE SET text = excluded.text RETURNING id",
+        )?
+        .query_one([Json((&report.rules, &report.notifications))], |row| row.get(0))?;
+    let mut put = transaction.prepare_cached("REPLACE INTO host_rules VALUES (?1, ?2, ?3)")?;
+    report
+        .hosts
+        .iter()
+        .try_for_each(|host| put.execute((host.as_str(), id, report.timestamp_ms)).map(drop))
+}
+
+pub(super) fn delete_old(transaction: &Transaction<'_>, now_ms: u64) -> rusqlite::Result<()> {
+    let oldest_ms = now_ms.saturating_sub(RETENTION_MS);
+    transaction.execute("DELETE FROM host_rules WHERE timestamp_ms < ?1", [oldest_ms])?;
+    let unused = "DELETE FROM rules WHERE id NOT IN (SELECT rules_id FROM host_rules)";
+    transaction.execute(unused, []).map(drop)
+}
+
+/// The hosts that were paused when they were last reported. A row that cannot be read is skipped.
+pub(super) fn read_paused(connection: &Connection) -> rusqlite::Result<Vec<HostName>> {
+    let paused = |row: &Row<'_>| {
+        let Json::<(Vec<RuleText>, Vec<RuleText>)>((rules, _)) = row.get(1).ok()?;
+        HostName::new(&row.get::<_, String>(0).ok()?).ok().filter(|_| is_paused(&rules))
+    };
+    let mut statement = connection.prepare(
+        "SELECT host, text FROM host_rules JOIN rules ON id = rules_id
+         WHERE id IN (SELECT id FROM rules WHERE CAST(text AS TEXT) LIKE '%\"paused\"%')",
+    )?;
+    statement.query_map([], |row| Ok(paused(row)))?.filter_map(Result::transpose).collect()
+}
+
+/// Reads the rules of one host; `None` when no observer has reported it.
+pub fn read_rules(connection: &Connection, host: &str) -> rusqlite::Result<Option<HostRules>> {
+    connection
+        .prepare_cached(
+            "SELECT text, timestamp_ms FROM host_rules JOIN rules ON id = rules_id WHERE host = ?1",
+        )?
+        .query_row([host], |row| {
+            let Json::<(Vec<RuleText>, _)>((rules, notifications)) = row.get(0)?;
+            Ok(HostRules { rules, notifications, timestamp_ms: row.get(1)? })
+        })
+        .optional()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn paused_hosts_are_known_after_a_restart() {
+        let mut connection = Connection::open_in_memory().unwrap();
+        let tables = "CREATE TABLE rules (id INTEGER PRIMARY KEY, text UNIQUE);
+                      CREATE TABLE host_rules (host PRIMARY KEY, rules_id, timestamp_ms)";
+        connection.execute_batch(tables).unwrap();
+        let transaction = connection.transaction().unwrap();
+        let host = |name| HostName::new(name).unwrap();
+        for (name, rule) in [("a", "paused"), ("b", "paused"), ("b", "cpu")] {
+            let report = Report {
+                hosts: vec![host(name)],
+                rules: vec![RuleText::new(rule, "paused")],
+                notifications: Vec::new(),
+                known_since_ms: 0,
+                timestamp_ms: 1,
+            };
+            write(&transaction, &report).unwrap();
+        }
+        assert_eq!(read_paused(&transaction).unwrap(), [host("a")]);
+    }
+}

@@ -1,0 +1,183 @@
+//! The table of silences, and the times of maintenance that follow from it.
+
+use std::ops::Range;
+
+use resources_core::contract::{HostName, Silence, SilenceMessage};
+use resources_model::zone::Zone;
+use resources_store::Json;
+use rusqlite::{Connection, OptionalExtension as _, Row, Transaction, params};
+
+use super::{LATEST_MS, of_word, word};
+use crate::alerts::{MAX_AHEAD_MS, REMEMBERED_MS};
+use crate::defaults::{MAINTENANCE_RETENTION_MS, MAX_PAST_MAINTENANCE};
+use crate::recorder::current_name;
+
+pub(super) const COLUMNS: &str = "id, host, resource, kind, from_ms, until_ms, asked_by, reason, \
+                                  timestamp_ms, repeat, maintenance, notice";
+
+/// [`SilenceMessage::end_ms`] in SQL. A series without an end, or with damaged JSON, ends last.
+const END_MS: &str = "CASE WHEN repeat IS NULL THEN until_ms ELSE coalesce(
+    CASE WHEN json_valid(CAST(repeat AS TEXT))
+        THEN json_extract(CAST(repeat AS TEXT), '$.until_ms') END,
+    1 << 62) END";
+
+/// Most occurrences of one series in an answer: more than two years of daily ones.
+const MAX_OCCURRENCES: usize = 1_000;
+
+/// One occurrence of a silence that is marked as maintenance.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Maintenance {
+    /// The current name of the host; `resources.checks` for checks.
+    pub host: HostName,
+    /// `check:NAME`; absent for a whole host, or for all checks.
+    pub resource: Option<Box<str>>,
+    pub from_ms: u64,
+    pub until_ms: u64,
+    /// The only text that may be shown in public.
+    pub notice: Option<Box<str>>,
+    /// Whether it is one of a series.
+    pub repeats: bool,
+}
+
+/// The past and planned maintenance that overlaps `range`, sorted by its begin and not cut to the
+/// range. Occurrences with different notices or subjects may overlap.
+pub fn maintenance(
+    connection: &Connection,
+    range: Range<u64>,
+    is_host_wanted: impl Fn(&str) -> bool,
+) -> rusqlite::Result<Vec<Maintenance>> {
+    let mut select = connection.prepare_cached(&format!(
+        "SELECT {COLUMNS}, maintained_host FROM silence
+         WHERE maintained_host IS NOT NULL AND from_ms < ?2 AND {END_MS} > ?1"
+    ))?;
+    let mut rows = select.query([range.start.min(LATEST_MS), range.end.min(LATEST_MS)])?;
+    let mut found = Vec::new();
+    while let Some(row) = rows.next()? {
+        let host: HostName = of_word(row, 12)?;
+        if !is_host_wanted(host.as_str()) {
+            continue;
+        }
+        let message = silence(row)?;
+        let occurrences = message.occurrences::<Zone>(range.start).take(MAX_OCCURRENCES);
+        found.extend(occurrences.take_while(|one| one.start < range.end).map(|one| Maintenance {
+            host: host.clone(),
+            resource: message.resource.clone(),
+            from_ms: one.start,
+            until_ms: one.end,
+            notice: message.notice.clone(),
+            repeats: message.repeat.is_some(),
+        }));
+    }
+    // A renamed host has a series under both names.
+    found.sort_by(|a, b| (a.subject(), a.from_ms).cmp(&(b.subject(), b.from_ms)));
+    found.dedup_by(|later, first| {
+        let overlaps = later.subject() == first.subject() && later.from_ms < first.until_ms;
+        if overlaps {
+            first.until_ms = first.until_ms.max(later.until_ms);
+        }
+        overlaps
+    });
+    found.sort_by_key(|one| one.from_ms);
+    Ok(found)
+}
+
+impl Maintenance {
+    fn subject(&self) -> (&HostName, Option<&str>, Option<&str>) {
+        (&self.host, self.resource.as_deref(), self.notice.as_deref())
+    }
+}
+
+/// The silences that the board remembers at `now_ms`, unless that clock is far ahead of them.
+pub(super) fn read_recent(
+    connection: &Connection,
+    now_ms: u64,
+) -> rusqlite::Result<Vec<SilenceMessage>> {
+    connection
+        .prepare(&format!(
+            "SELECT {COLUMNS} FROM silence
+             WHERE {END_MS} >= min(?1, (SELECT max(timestamp_ms) FROM silence) + ?2) - ?3"
+        ))?
+        .query_map([now_ms.min(LATEST_MS), MAX_AHEAD_MS, REMEMBERED_MS], silence)?
+        .collect()
+}
+
+pub(super) fn write(transaction: &Transaction<'_>, new: &SilenceMessage) -> rusqlite::Result<()> {
+    let stored = transaction
+        .prepare_cached(&format!("SELECT {COLUMNS} FROM silence WHERE id = ?1"))?
+        .query_row([&new.id], |row| Ok(silence(row).ok()))
+        .optional()?;
+    let mut message = stored.flatten().unwrap_or_else(|| new.clone());
+    if message.host != new.host {
+        return Ok(());
+    }
+    message.merge(new);
+    let maintained_host = match message.maintenance {
+        true => current_name(transaction, message.host.as_str(), message.timestamp_ms)?,
+        false => None,
+    };
+    transaction
+        .prepare_cached(&format!(
+            "INSERT INTO silence ({COLUMNS}, maintained_host)
+             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13)
+             ON CONFLICT (id) DO UPDATE SET
+                 until_ms = ?6, repeat = ?10, maintenance = ?11, notice = ?12,
+                 maintained_host = CASE WHEN maintenance THEN maintained_host ELSE ?13 END"
+        ))?
+        .execute(params![
+            message.id,
+            message.host.as_str(),
+            message.resource,
+            word(message.kind),
+            message.from_ms,
+            message.until_ms,
+            message.by,
+            message.reason,
+            message.timestamp_ms,
+            message.repeat.as_ref().map(Json),
+            message.maintenance,
+            message.notice,
+            maintained_host,
+        ])?;
+    Ok(())
+}
+
+pub(super) fn delete_old(transaction: &Transaction<'_>, now_ms: u64) -> rusqlite::Result<()> {
+    let over_ms = now_ms.saturating_sub(REMEMBERED_MS);
+    transaction.execute(
+        &format!(
+            "DELETE FROM silence
+             WHERE {END_MS} < CASE WHEN maintained_host IS NULL THEN ?1 ELSE ?2 END"
+        ),
+        [over_ms, now_ms.saturating_sub(MAINTENANCE_RETENTION_MS)],
+    )?;
+    transaction.execute(
+        &format!(
+            "DELETE FROM silence WHERE id IN (
+                 SELECT id FROM silence WHERE {END_MS} < ?1
+                 ORDER BY {END_MS} DESC LIMIT -1 OFFSET ?2)"
+        ),
+        [over_ms, MAX_PAST_MAINTENANCE],
+    )?;
+    Ok(())
+}
+
+pub(super) fn silence(row: &Row<'_>) -> rusqlite::Result<SilenceMessage> {
+    let mut message = SilenceMessage::from(Silence {
+        id: row.get(0)?,
+        host: of_word(row, 1)?,
+        resource: row.get(2)?,
+        kind: of_word(row, 3)?,
+        from_ms: row.get(4)?,
+        until_ms: row.get(5)?,
+        by: row.get(6)?,
+        reason: row.get(7)?,
+        timestamp_ms: row.get(8)?,
+    });
+    message.repeat = row.get::<_, Option<_>>(9)?.map(|Json(repeat)| repeat);
+    message.maintenance = row.get(10)?;
+    message.notice = row.get(11)?;
+    Ok(message)
+}
+
+#[cfg(test)]
+mod tests;

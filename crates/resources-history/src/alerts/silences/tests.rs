@@ -1,0 +1,79 @@
+use resources_core::calendar::DAY_MS;
+use resources_core::contract::Removal;
+use resources_model::test_support::silences::{daily, ms, series};
+use resources_store::Location;
+use serde_json::json;
+
+use super::*;
+use crate::{Limits, Recorder};
+
+fn open() -> (tempfile::TempDir, Recorder, Connection) {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("history.sqlite");
+    let recorder = Recorder::open(&Location::File(file.clone()), Limits::default()).unwrap();
+    (folder, recorder, Connection::open(file).unwrap())
+}
+
+fn store(connection: &mut Connection, message: &SilenceMessage, now_ms: u64) {
+    let transaction = connection.transaction().unwrap();
+    write(&transaction, message).unwrap();
+    delete_old(&transaction, now_ms).unwrap();
+    transaction.commit().unwrap();
+}
+
+#[test]
+fn an_ended_series_keeps_its_past_for_more_than_a_year() {
+    let (_folder, _recorder, mut connection) = open();
+    let whole = series("2026-01-01T10:00Z", &daily("UTC"));
+    let mut muted = whole.clone();
+    (muted.silence.id, muted.maintenance, muted.notice) = ("muted".into(), false, None);
+    let end_ms = ms("2026-01-03T10:20Z");
+    let mut ended = whole.clone();
+    ended.end_at(end_ms);
+    for message in [&ended, &whole, &muted] {
+        store(&mut connection, message, end_ms + 366 * DAY_MS);
+    }
+    let found = maintenance(&connection, ms("2026-01-02T10:30Z")..u64::MAX, |_| true).unwrap();
+    let times: Vec<_> = found.iter().map(|one| (one.from_ms, one.until_ms)).collect();
+    let second = (ms("2026-01-02T10:00Z"), ms("2026-01-02T11:00Z"));
+    assert_eq!(times, [second, (ms("2026-01-03T10:00Z"), end_ms)]);
+    assert_eq!(found[0].notice.as_deref(), Some("Upgrade"));
+
+    store(&mut connection, &muted, end_ms + 401 * DAY_MS);
+    assert_eq!(maintenance(&connection, 0..u64::MAX, |_| true).unwrap(), []);
+    let kept = read_recent(&connection, end_ms + 401 * DAY_MS).unwrap();
+    assert_eq!(kept, [muted], "a series without an end is never deleted");
+}
+
+#[test]
+fn maintenance_is_renamed_and_removed_with_its_host() {
+    let (_folder, mut recorder, mut connection) = open();
+    let now_ms = resources_core::service::now_ms();
+    let mut remove = |host: &str, successor: Option<&str>, at| {
+        let successor = successor.map(|name| HostName::new(name).unwrap());
+        let removal =
+            Removal { host: HostName::new(host).unwrap(), successor, timestamp_ms: ms(at) };
+        let body = serde_json::to_vec(&removal).unwrap();
+        recorder.receive(&format!("{host}.removal"), &body.into(), None, now_ms).unwrap();
+        recorder.commit(now_ms).unwrap();
+    };
+    let once = |id: &str, at| {
+        let mut message = series(at, &json!(null));
+        message.silence.id = id.into();
+        message
+    };
+    let hosts = |connection: &Connection| -> Vec<String> {
+        let found = maintenance(connection, 0..u64::MAX, |_| true).unwrap();
+        found.iter().map(|one| one.host.to_string()).collect()
+    };
+    store(&mut connection, &once("before", "2025-01-01T10:00Z"), 0);
+    store(&mut connection, &once("of another machine", "2025-03-01T10:00Z"), 0);
+    remove("web", Some("shop"), "2025-02-01T00:00Z");
+    store(&mut connection, &once("read late", "2025-01-02T10:00Z"), 0);
+    let mut copy = once("copy", "2025-01-02T10:00Z");
+    copy.silence.host = HostName::new("shop").unwrap();
+    store(&mut connection, &copy, 0);
+    assert_eq!(hosts(&connection), ["shop", "shop", "web"]);
+    remove("shop", None, "2025-04-01T00:00Z");
+    assert_eq!(hosts(&connection), ["web"]);
+}

@@ -1,0 +1,87 @@
+//! What uptime needs of the stream of alerts: when the observer missed each host, and its rules of checks.
+
+use resources_core::contract::{AlertKind, CheckRule};
+use resources_store::Json;
+use rusqlite::{Connection, OptionalExtension as _};
+
+use crate::alerts::AlertEntry;
+use crate::defaults::{MAX_SPANS, UPTIME_KEPT_MS};
+
+/// The cleared absences of a host (1) that end after a time (2).
+const CLEARED: &str =
+    "SELECT from_ms, until_ms, is_stopped FROM absence WHERE host = ?1 AND until_ms > ?2";
+
+/// The active one of a host (1).
+const ACTIVE: &str = "SELECT since_ms, NULL, kind = 'stopped' FROM alert \
+     WHERE host = ?1 AND cleared_ms IS NULL AND kind IN ('silent', 'stopped')";
+
+/// Those of a host (1) that have a number (2) of newer ones.
+const DELETE_OLDEST: &str = "DELETE FROM absence WHERE host = ?1 AND until_ms <= \
+     (SELECT until_ms FROM absence WHERE host = ?1 ORDER BY until_ms DESC LIMIT 1 OFFSET ?2)";
+
+const DELETE_OLD: &str = "DELETE FROM absence WHERE until_ms < ?1";
+
+#[cfg(test)]
+pub(crate) const STATEMENTS: [&str; 4] = [CLEARED, ACTIVE, DELETE_OLDEST, DELETE_OLD];
+
+/// The time of an alert that a host is silent or its tracker stopped.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Absence {
+    pub from_ms: u64,
+    /// `None` while the alert is active.
+    pub until_ms: Option<u64>,
+    pub is_stopped: bool,
+}
+
+/// Stores `entry` if it is a cleared absence. `host` is the current name of its host.
+pub(super) fn write_absence(
+    connection: &Connection,
+    host: &str,
+    entry: &AlertEntry,
+) -> rusqlite::Result<()> {
+    let Some(until_ms) = entry.cleared_ms.filter(|_| entry.kind.slot() == AlertKind::Silent) else {
+        return Ok(());
+    };
+    connection
+        .prepare_cached("INSERT OR IGNORE INTO absence VALUES (?1, ?2, ?3, ?4)")?
+        .execute((host, until_ms, entry.since_ms, entry.kind == AlertKind::Stopped))?;
+    connection.prepare_cached(DELETE_OLDEST)?.execute((host, MAX_SPANS)).map(drop)
+}
+
+pub(super) fn delete_old(connection: &Connection, now_ms: u64) -> rusqlite::Result<()> {
+    connection.execute(DELETE_OLD, [now_ms.saturating_sub(UPTIME_KEPT_MS)]).map(drop)
+}
+
+/// The absences of `host` that reach into the time from `from_ms` on.
+pub fn absences(
+    connection: &Connection,
+    host: &str,
+    from_ms: u64,
+) -> rusqlite::Result<Vec<Absence>> {
+    let absence = |row: &rusqlite::Row<'_>| {
+        let (from_ms, until_ms, is_stopped) = row.try_into()?;
+        Ok(Absence { from_ms, until_ms, is_stopped })
+    };
+    // The active one first: an alert that clears meanwhile is then read twice, and not missed.
+    let mut all: Vec<Absence> =
+        connection.prepare_cached(ACTIVE)?.query_map([host], absence)?.collect::<Result<_, _>>()?;
+    for cleared in connection.prepare_cached(CLEARED)?.query_map((host, from_ms), absence)? {
+        all.push(cleared?);
+    }
+    Ok(all)
+}
+
+pub(super) fn write_check_rules(
+    connection: &Connection,
+    rules: &[CheckRule],
+) -> rusqlite::Result<()> {
+    connection.execute("REPLACE INTO check_rules VALUES (1, ?1)", [Json(rules)]).map(drop)
+}
+
+/// Rules that cannot be read count as none: the observer's next sign of life brings them again.
+pub(super) fn read_check_rules(connection: &Connection) -> rusqlite::Result<Vec<CheckRule>> {
+    let stored = connection.query_row("SELECT rules FROM check_rules", [], |row| {
+        Ok(row.get(0).map(|Json(rules)| rules).unwrap_or_default())
+    });
+    Ok(stored.optional()?.unwrap_or_default())
+}

@@ -1,0 +1,88 @@
+//! One column of a block: integers, stored in one of three forms.
+
+use pco::ChunkConfig;
+use pco::standalone::{simple_compress, simple_decompress_into};
+
+use crate::encoding::{Damaged, Input, put, put_signed};
+
+/// How a column is stored: one number; the difference of each to the one before it; a length and the
+/// output of `pco`.
+const CONSTANT: u64 = 0;
+const DIFFERENCES: u64 = 1;
+const COMPRESSED: u64 = 2;
+
+/// A shorter column is not worth the header and the time of `pco`.
+const FEWEST_COMPRESSED: usize = 32;
+
+/// On real samples its default of 8 takes 40 % longer, and saves less than 1 %.
+const COMPRESSION_LEVEL: usize = 6;
+
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Column {
+    Constant(i64),
+    Each(Vec<i64>),
+}
+
+impl Column {
+    pub(super) fn put(bytes: &mut Vec<u8>, numbers: impl Iterator<Item = i64> + Clone) {
+        let first = numbers.clone().next().unwrap_or_default();
+        if numbers.clone().all(|number| number == first) {
+            put(bytes, CONSTANT);
+            return put_signed(bytes, first);
+        }
+        let numbers: Vec<i64> = numbers.collect();
+        let config = ChunkConfig::default().with_compression_level(COMPRESSION_LEVEL);
+        if numbers.len() >= FEWEST_COMPRESSED
+            && let Ok(compressed) = simple_compress(&numbers, &config)
+        {
+            put(bytes, COMPRESSED);
+            put(bytes, compressed.len() as u64);
+            return bytes.extend(compressed);
+        }
+        put(bytes, DIFFERENCES);
+        let mut before = 0;
+        for number in numbers {
+            put_signed(bytes, number.wrapping_sub(std::mem::replace(&mut before, number)));
+        }
+    }
+
+    /// Reads a column of `count` numbers.
+    pub(super) fn take(input: &mut Input<'_>, count: usize) -> Result<Self, Damaged> {
+        match input.number()? {
+            CONSTANT => input.signed().map(Self::Constant),
+            DIFFERENCES => {
+                let mut number = 0_i64;
+                let mut next = |_| {
+                    number = number.wrapping_add(input.signed()?);
+                    Ok(number)
+                };
+                (0..count).map(&mut next).collect::<Result<_, _>>().map(Self::Each)
+            }
+            COMPRESSED => {
+                let length = input.number()?;
+                let mut numbers = vec![0; count];
+                match simple_decompress_into(input.bytes(length)?, &mut numbers) {
+                    Ok(progress) if progress.n_processed == count => Ok(Self::Each(numbers)),
+                    _ => Err(Damaged),
+                }
+            }
+            _ => Err(Damaged),
+        }
+    }
+
+    /// `index` is below the count that it was read with.
+    #[inline]
+    pub(super) fn at(&self, index: usize) -> i64 {
+        match self {
+            Self::Constant(number) => *number,
+            Self::Each(numbers) => numbers[index],
+        }
+    }
+
+    pub(super) fn all(&self, is_right: impl Fn(i64) -> bool) -> bool {
+        match self {
+            Self::Constant(number) => is_right(*number),
+            Self::Each(numbers) => numbers.iter().copied().all(is_right),
+        }
+    }
+}

@@ -1,0 +1,104 @@
+//! The database of history and alerts.
+
+use resources_core::bus::Position;
+use resources_store::{Format, Json, SteadyClock, position_from_columns, position_to_columns};
+use rusqlite::{Connection, OptionalExtension as _};
+
+/// History and alerts share a file.
+pub(crate) const FORMAT: &Format = &Format {
+    program: "server",
+    // "Rsrc"
+    application_id: 0x5273_7263,
+    versions: &[
+        include_str!("schema.sql"),
+        include_str!("alerts/schema.sql"),
+        concat!(
+            include_str!("latest.sql"),
+            include_str!("removed.sql"),
+            include_str!("processes.sql"),
+        ),
+        include_str!("version_4.sql"),
+        include_str!("version_5.sql"),
+        include_str!("version_6.sql"),
+        include_str!("version_7.sql"),
+        concat!(include_str!("version_8.sql"), include_str!("raw_since.sql")),
+        concat!(include_str!("version_9.sql"), include_str!("alerts/planned.sql")),
+    ],
+    // A batch changes a few pages for each host, and a block fills its last page only in part. Small
+    // pages waste little on both.
+    page_bytes: 1_024,
+    // A batch of a large fleet changes more pages than any cache holds, each of them once.
+    cache_bytes: 4 << 20,
+    // Large, so that a page that several batches changed is written back once.
+    log_bytes: 64 << 20,
+};
+
+/// The tables whose rows are deleted with their host, apart from blocks and runs.
+pub(super) const TABLES_OF_HOST: [&str; 11] = [
+    "latest",
+    "facts",
+    "processes",
+    "figure",
+    "list",
+    "series",
+    "skipped",
+    "fresh",
+    "host_series",
+    "host_span",
+    "check_span",
+];
+
+/// The id of a host; `None` when it is not in history.
+pub fn host_id(connection: &Connection, host: &str) -> rusqlite::Result<Option<i64>> {
+    let mut find = connection.prepare_cached("SELECT id FROM host WHERE name = ?1")?;
+    find.query_row([host], |row| row.get(0)).optional()
+}
+
+/// The id of a resource; `None` when no host has it.
+pub(super) fn resource_id(
+    connection: &Connection,
+    resource: &str,
+) -> rusqlite::Result<Option<i64>> {
+    let mut find = connection.prepare_cached("SELECT id FROM resource WHERE name = ?1")?;
+    find.query_row([resource], |row| row.get(0)).optional()
+}
+
+/// Reads the position that `table` holds.
+pub(crate) fn read_position(
+    connection: &Connection,
+    table: &str,
+) -> rusqlite::Result<Option<Position>> {
+    let sql = format!("SELECT stream_offset, fingerprint FROM {table}");
+    let columns = connection.query_row(&sql, [], |row| row.try_into()).optional()?;
+    Ok(columns.and_then(position_from_columns))
+}
+
+/// Writes the position that `table` holds.
+pub(crate) fn write_position(
+    connection: &Connection,
+    table: &str,
+    position: Position,
+) -> rusqlite::Result<()> {
+    connection
+        .prepare_cached(&format!(
+            "REPLACE INTO {table} (only, stream_offset, fingerprint) VALUES (1, ?1, ?2)"
+        ))?
+        .execute(position_to_columns(Some(position)))
+        .map(drop)
+}
+
+/// Reads the clock that decides what is old. In an older file it stands at the last write.
+pub(crate) fn read_clock(connection: &Connection) -> rusqlite::Result<SteadyClock> {
+    let stored =
+        connection.query_row("SELECT state FROM clock", [], |row| row.get(0)).optional()?;
+    if let Some(Json(clock)) = stored {
+        return Ok(clock);
+    }
+    let written_ms: Option<u64> =
+        connection.query_row("SELECT max(seen_ms) FROM run", [], |row| row.get(0))?;
+    Ok(written_ms.map(SteadyClock::at).unwrap_or_default())
+}
+
+pub(super) fn write_clock(connection: &Connection, clock: SteadyClock) -> rusqlite::Result<()> {
+    connection.prepare_cached("REPLACE INTO clock VALUES (1, ?1)")?.execute([Json(clock)]).map(drop)
+}

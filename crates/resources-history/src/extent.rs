@@ -1,0 +1,82 @@
+//! How far history reaches, and what it lacks.
+
+use serde::{Deserialize, Serialize};
+
+/// The limits of history, how far back it reaches, and what it lacks.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+pub struct HistoryExtent {
+    /// The finest first.
+    pub tiers: Vec<TierExtent>,
+    /// The limit of its size; absent without one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max_bytes: Option<u64>,
+    /// Whether it is larger than that, and the rest is too new to delete.
+    pub is_above_limit: bool,
+    /// How much of a file of an older format is migrated; absent when there is nothing to migrate.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub migrated_percentage: Option<u8>,
+    /// What it did not store in the last hour: of up to 20 hosts whole samples, of up to 20 single values.
+    pub left_out: Vec<LeftOut>,
+}
+
+/// How far back one tier reaches.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+pub struct TierExtent {
+    /// `raw`, `10s`, `1m` or `1h`.
+    pub tier: Box<str>,
+    /// For how long it is to be kept.
+    pub kept_ms: u64,
+    /// Where it begins, if that is later: older values were deleted to make room, or are from a format
+    /// without this tier.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub since_ms: Option<u64>,
+}
+
+/// Something of one host that history did not store.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+pub struct LeftOut {
+    /// The name of the host.
+    pub host: Box<str>,
+    /// Why.
+    pub reason: LeftOutReason,
+    /// Of single values, the name of the first.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub resource: Option<Box<str>>,
+    /// How many whole samples, or how many values of the last sample.
+    pub count: u32,
+    /// When it last happened.
+    pub timestamp_ms: u64,
+}
+
+/// Why history did not store something.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
+pub enum LeftOutReason {
+    /// Whole samples: `--max-hosts` other hosts are sending.
+    TooManyHosts,
+    /// Whole samples: they are more than a day ahead of the server's clock, or older than history is kept.
+    ImpossibleTime,
+    /// Single values: the sample or one of its lists has too many, or their names are too long.
+    TooManyValues,
+}
+
+/// Whether analyses are stored.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "state", rename_all = "lowercase")]
+#[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema), ts(rename = "History"))]
+#[cfg_attr(feature = "schema", schemars(rename = "HistoryStatus"))]
+pub enum HistoryState {
+    /// History is off.
+    Off,
+    /// Analyses are stored.
+    On,
+    /// Analyses cannot be stored now; they will be read from the stream later.
+    Lagging {
+        /// Why, for people.
+        reason: Box<str>,
+    },
+}

@@ -1,0 +1,168 @@
+//! The messages that the live view has read, on their way to history.
+//!
+//! Each reader of the stream costs the broker as much as it costs us. So history takes its messages
+//! from here, already decoded, for as long as it keeps up. The live view never waits for it: when
+//! too much has gathered, the oldest messages are dropped, and history has to [`join`](Handover::join)
+//! again.
+//!
+//! The queue is always an unbroken part of the stream. History joins at a message that both have, known
+//! by offset and fingerprint. Offsets are never counted on: NATS may skip some, and a stream that was
+//! created again repeats them.
+
+use std::collections::VecDeque;
+use std::sync::{LazyLock, Mutex, PoisonError};
+
+use bytes::Bytes;
+use resources_core::bus::{Delivery, Position};
+use resources_core::contract::{AnalysedSample, AnalysisMessage};
+use resources_core::telemetry::metrics::{self, Gauge};
+use tokio::sync::Notify;
+
+/// Memory for the messages that wait: about four seconds of 10,000 hosts.
+const MAX_BYTES: usize = 128 << 20;
+
+/// How long a message may wait, in milliseconds. A small hub never needs [`MAX_BYTES`].
+const MAX_WAIT_MS: u64 = 10_000;
+
+/// Memory after which a chunk is complete.
+const CHUNK_BYTES: usize = 1 << 20;
+
+/// Messages that wait for the thread of history: here, or in a chunk.
+pub static WAITING: LazyLock<Gauge> = LazyLock::new(|| {
+    metrics::gauge(
+        "resources_history_waiting_analyses",
+        "Analyses read for history that its thread has not yet received",
+    )
+});
+
+/// A message of the stream of analyses.
+#[derive(Debug)]
+pub struct Received {
+    pub topic: Box<str>,
+    pub body: Bytes,
+    pub offset: Option<u64>,
+    /// Its samples, when the live view has decoded them from `body`.
+    pub decoded: Option<Box<AnalysisMessage>>,
+}
+
+impl From<Delivery> for Received {
+    fn from(Delivery { topic, body, offset, .. }: Delivery) -> Self {
+        Self { topic, body, offset, decoded: None }
+    }
+}
+
+impl Received {
+    pub fn position(&self) -> Option<Position> {
+        self.offset.map(|offset| Position::of(offset, &self.body))
+    }
+
+    /// About what it takes in memory. Decoded, its texts and lists take twice as much as their JSON.
+    fn bytes(&self) -> usize {
+        let samples = self.decoded.as_ref().map_or(1, |message| message.earlier.len() + 1);
+        3 * self.body.len() + samples * size_of::<AnalysedSample>()
+    }
+}
+
+/// A bounded queue from the live view to history.
+#[derive(Debug, Default)]
+pub struct Handover {
+    queue: Mutex<Queue>,
+    changed: Notify,
+}
+
+#[derive(Debug, Default)]
+struct Queue {
+    /// With the time at which each was read, in milliseconds.
+    messages: VecDeque<(u64, Received)>,
+    bytes: usize,
+    /// Whether history has every message before these.
+    is_joined: bool,
+}
+
+impl Handover {
+    /// Appends the message that follows the last one in the stream.
+    pub fn push(&self, message: Received, now_ms: u64) {
+        self.change(|queue| {
+            queue.bytes += message.bytes();
+            queue.messages.push_back((now_ms, message));
+            while queue.is_over_limit(now_ms) {
+                queue.is_joined = false;
+                queue.pop();
+            }
+        });
+        self.changed.notify_one();
+    }
+
+    /// Notes that the next message will not follow the last one.
+    pub fn interrupt(&self) {
+        self.change(|queue| *queue = Queue::default());
+        self.changed.notify_one();
+    }
+
+    /// Lets history continue here behind `last`, if the queue has that message.
+    pub fn join(&self, last: Position) -> bool {
+        self.change(|queue| {
+            // Unsorted for some seconds after the stream was created again, which only delays a join.
+            let found = queue.messages.binary_search_by_key(&Some(last.offset), |(_, m)| m.offset);
+            let is_last = |at: &usize| queue.messages[*at].1.position() == Some(last);
+            let Some(at) = found.ok().filter(is_last) else { return false };
+            for _ in 0..=at {
+                queue.pop();
+            }
+            queue.is_joined = true;
+            true
+        })
+    }
+
+    /// The next chunk, which may be empty. `None` when messages before it are missing.
+    pub fn take(&self) -> Option<Vec<Received>> {
+        self.change(|queue| {
+            let (mut chunk, before) = (queue.is_joined.then(Vec::new)?, queue.bytes);
+            while before - queue.bytes < CHUNK_BYTES
+                && let Some(message) = queue.pop()
+            {
+                chunk.push(message);
+            }
+            Some(chunk)
+        })
+    }
+
+    /// Resolves when the live view has changed the queue since the last call.
+    pub async fn changed(&self) {
+        self.changed.notified().await;
+    }
+
+    fn change<T>(&self, change: impl FnOnce(&mut Queue) -> T) -> T {
+        // No holder panics half-way through a change.
+        let mut queue = self.queue.lock().unwrap_or_else(PoisonError::into_inner);
+        let before = queue.waiting();
+        let outcome = change(&mut queue);
+        WAITING.add(queue.waiting() - before);
+        outcome
+    }
+}
+
+impl Queue {
+    /// The limits are halved while history is behind. Otherwise it would join with a full queue, and
+    /// fall behind with the next message.
+    fn is_over_limit(&self, now_ms: u64) -> bool {
+        let halvings = u8::from(!self.is_joined);
+        self.messages.front().is_some_and(|(read_ms, _)| {
+            self.bytes > MAX_BYTES >> halvings
+                || now_ms.abs_diff(*read_ms) > MAX_WAIT_MS >> halvings
+        })
+    }
+
+    fn pop(&mut self) -> Option<Received> {
+        let (_, message) = self.messages.pop_front()?;
+        self.bytes -= message.bytes();
+        Some(message)
+    }
+
+    fn waiting(&self) -> i64 {
+        if self.is_joined { self.messages.len().try_into().unwrap_or(i64::MAX) } else { 0 }
+    }
+}
+
+#[cfg(test)]
+mod tests;

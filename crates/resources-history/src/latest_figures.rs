@@ -1,0 +1,72 @@
+//! The last value of each figure that the scripts of a host send.
+
+use resources_core::contract::{Analysis, Figure};
+
+use crate::defaults::FIGURE_SHOWN_MS;
+use serde::{Deserialize, Serialize};
+
+/// The last value of a figure of a script.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+pub struct LatestFigure {
+    /// Its series in history is `figure:<name>`.
+    pub name: Box<str>,
+    /// The value.
+    pub value: f64,
+    /// Its unit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unit: Option<Box<str>>,
+    /// When it was measured.
+    pub timestamp_ms: u64,
+}
+
+/// A value that is older than the last one by less than this came late; by more, a clock was set back.
+const LATE_MS: u64 = 3_600_000;
+
+/// At most [`Figure::MOST`], by name; the oldest makes room for another.
+#[derive(Debug, Clone, Default)]
+pub struct LatestFigures(Vec<LatestFigure>);
+
+impl LatestFigures {
+    /// Takes the figures of `analysis` that are newer than those known.
+    pub fn update(&mut self, analysis: &Analysis) {
+        let timestamp_ms = analysis.timestamp_ms;
+        for Figure { name, value, unit } in analysis.figures.iter().cloned() {
+            self.put(LatestFigure { name, value, unit, timestamp_ms }, LATE_MS);
+        }
+    }
+
+    /// Takes a figure from history, unless a newer one is known.
+    pub fn restore(&mut self, figure: LatestFigure) {
+        self.put(figure, u64::MAX);
+    }
+
+    fn put(&mut self, figure: LatestFigure, late_ms: u64) {
+        match self.0.binary_search_by(|known| known.name.cmp(&figure.name)) {
+            Ok(at) => {
+                let older_ms = self.0[at].timestamp_ms.saturating_sub(figure.timestamp_ms);
+                if !(1..late_ms).contains(&older_ms) {
+                    self.0[at] = figure;
+                }
+            }
+            Err(at) => self.0.insert(at, figure),
+        }
+        if self.0.len() > Figure::MOST {
+            let oldest = self.0.iter().enumerate().min_by_key(|(_, figure)| figure.timestamp_ms);
+            self.0.remove(oldest.map_or(0, |(at, _)| at));
+        }
+    }
+
+    pub fn all(&self) -> &[LatestFigure] {
+        &self.0
+    }
+
+    /// Those to show beside a sample of `sampled_ms`; `None` without any.
+    pub fn shown(&self, sampled_ms: u64) -> Option<Vec<LatestFigure>> {
+        let is_shown = |figure: &&LatestFigure| {
+            sampled_ms.saturating_sub(figure.timestamp_ms) < FIGURE_SHOWN_MS
+        };
+        Some(self.0.iter().filter(is_shown).cloned().collect())
+            .filter(|all: &Vec<_>| !all.is_empty())
+    }
+}

@@ -1,0 +1,35 @@
+//! Queries. Each reads by keys alone and a bounded number of rows at a time, so that no query keeps
+//! the write-ahead log from being written back.
+
+mod chart;
+mod columns;
+mod export;
+mod latest;
+mod overview;
+mod plan;
+mod processes;
+mod runs;
+mod series;
+mod stack;
+mod tables;
+mod usual;
+
+pub use super::alert_minutes::are_kept as is_kept_for_alert;
+pub use super::database::host_id;
+pub use super::decimal::Decimal;
+pub use super::rollup::Rollup;
+pub use chart::series;
+pub use columns::Series;
+pub use export::{Exporter, Hosts, Row, Wanted};
+pub use latest::{Latest, LatestList, figures, latest, latest_of, lists, removed};
+pub use overview::Overview;
+pub(crate) use overview::left_out_values;
+pub use plan::{Grid, Plan, Range, Samples};
+pub use processes::{Busiest, busiest};
+pub use runs::Runs;
+pub use series::series_of_host;
+pub use stack::stack;
+pub use usual::{Band, usual};
+
+#[cfg(test)]
+mod tests;

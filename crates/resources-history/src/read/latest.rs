@@ -1,0 +1,112 @@
+//! The last analysis of each host.
+
+use std::ops::Range;
+
+use bytes::Bytes;
+use resources_core::contract::{HostName, List};
+use rusqlite::{Connection, OptionalExtension as _, Row, params};
+
+use super::tables;
+use crate::LatestFigure;
+
+/// The last analysis of one host.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Latest {
+    pub host_id: i64,
+    pub host: Box<str>,
+    /// The analysis as it arrived.
+    pub body: Bytes,
+    /// The last one that has labels and the like.
+    pub facts: Option<Bytes>,
+}
+
+/// The last analyses that were sampled in `sampled_ms`, of at most `most` hosts after the one with
+/// the id `after`, in the order of their ids.
+pub fn latest(
+    connection: &Connection,
+    after: i64,
+    sampled_ms: &Range<u64>,
+    most: usize,
+) -> rusqlite::Result<Vec<Latest>> {
+    let mut statement = connection.prepare_cached(tables::LATEST)?;
+    statement
+        .query_map(params![after, sampled_ms.start, sampled_ms.end, most], read_latest)?
+        .collect()
+}
+
+/// The last analyses of those of `hosts` that were sampled before `until_ms`.
+pub fn latest_of(
+    connection: &Connection,
+    hosts: &[HostName],
+    until_ms: u64,
+) -> rusqlite::Result<Vec<Latest>> {
+    let mut statement = connection.prepare_cached(tables::LATEST_OF_HOST)?;
+    let read = |host: &HostName| {
+        statement.query_row(params![host.as_str(), until_ms], read_latest).optional().transpose()
+    };
+    hosts.iter().filter_map(read).collect()
+}
+
+fn read_latest(row: &Row<'_>) -> rusqlite::Result<Latest> {
+    let (host_id, host, facts, body): (_, _, Option<Vec<u8>>, Vec<u8>) = row.try_into()?;
+    Ok(Latest { host_id, host, body: body.into(), facts: facts.map(Into::into) })
+}
+
+/// The last values of scripts, of the first `most` hosts after the one with the id `after` that have
+/// any. Each has the id and the name of its host, in the order of those ids.
+pub fn figures(
+    connection: &Connection,
+    after: i64,
+    most: usize,
+) -> rusqlite::Result<Vec<(i64, Box<str>, LatestFigure)>> {
+    let mut statement = connection.prepare_cached(
+        "SELECT host_id, host.name, figure.name, value, unit, timestamp_ms
+         FROM figure JOIN host ON id = host_id
+         WHERE host_id IN (
+             SELECT DISTINCT host_id FROM figure WHERE host_id > ?1 ORDER BY host_id LIMIT ?2)
+         ORDER BY host_id",
+    )?;
+    let rows = statement.query_map(params![after, most], |row| {
+        let (host_id, host, name, value, unit, timestamp_ms) = row.try_into()?;
+        Ok((host_id, host, LatestFigure { name, value, unit, timestamp_ms }))
+    })?;
+    rows.collect()
+}
+
+/// The last list of one kind and host.
+#[derive(Debug)]
+pub struct LatestList {
+    pub host_id: i64,
+    pub host: Box<str>,
+    pub timestamp_ms: u64,
+    /// `None` when it cannot be read.
+    pub list: Option<List>,
+}
+
+/// The lists that were not stale before `since_ms`, of the first `most` hosts after the one with the id
+/// `after` that have any. In the order of those ids; of one host those that hold longest come first.
+pub fn lists(
+    connection: &Connection,
+    after: i64,
+    since_ms: u64,
+    most: usize,
+) -> rusqlite::Result<Vec<LatestList>> {
+    let mut statement = connection.prepare_cached(
+        "SELECT host_id, name, timestamp_ms, body FROM list JOIN host ON id = host_id
+         WHERE stale_ms >= ?2 AND host_id IN (
+             SELECT DISTINCT host_id FROM list WHERE host_id > ?1 AND stale_ms >= ?2
+             ORDER BY host_id LIMIT ?3)
+         ORDER BY host_id, stale_ms DESC",
+    )?;
+    let rows = statement.query_map(params![after, since_ms, most], |row| {
+        let (host_id, host, timestamp_ms, body): (_, _, _, Vec<u8>) = row.try_into()?;
+        let list = serde_json::from_slice(&body).ok().filter(|list: &List| list.validate().is_ok());
+        Ok(LatestList { host_id, host, timestamp_ms, list })
+    })?;
+    rows.collect()
+}
+
+/// The hosts that were removed, up to when their samples are skipped, and their successors.
+pub fn removed(connection: &Connection) -> rusqlite::Result<Vec<(String, u64, Option<String>)>> {
+    connection.prepare_cached(tables::REMOVED)?.query_map([], |row| row.try_into())?.collect()
+}

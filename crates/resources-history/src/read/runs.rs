@@ -1,0 +1,82 @@
+//! Which samples of a host are in history.
+
+use rusqlite::params;
+use serde::Serialize;
+
+use super::plan::Range;
+use super::tables;
+use crate::database::resource_id;
+use crate::rollup::Steps;
+use crate::tier::Tier;
+use crate::values::View;
+
+/// Most runs in a response, the latest ones; a tracker begins one at each start.
+const MAX_RUNS: usize = 10_000;
+
+/// Most ranges in a response, of all runs together. Each gap adds one.
+const MAX_RANGES: usize = 200_000;
+
+/// The samples of one host that are in history.
+#[derive(Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Runs {
+    /// Its name.
+    pub host: Box<str>,
+    /// Samples of `cpu`, or of `memory` if those are more, in the buckets of 1 hour; also those
+    /// without run or sequence.
+    pub counted: u64,
+    /// The run that was received last comes first.
+    pub runs: Vec<Run>,
+    /// `true` when there are more than 10,000 runs or 200,000 ranges.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub truncated: bool,
+}
+
+/// One run of the host's tracker.
+#[derive(Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Run {
+    /// Identifies the run.
+    pub run: Box<str>,
+    /// The first and the last sequence of each range, both included; ascending.
+    pub(crate) sequences: Vec<(u64, u64)>,
+    /// How many samples the ranges have.
+    pub samples: u64,
+}
+
+impl Runs {
+    /// Reads the runs of `host`; `None` when it is not in history.
+    pub fn of(view: View<'_>, host: &str) -> rusqlite::Result<Option<Self>> {
+        // Without the open batch, and in one transaction: values and ranges are of the same moment.
+        let Some(values) = view.written().of(host)? else { return Ok(None) };
+        let (connection, host_id) = (view.connection, values.host_id);
+        let ids = [resource_id(connection, "cpu")?, resource_id(connection, "memory")?];
+        let mut counts = [0, 0];
+        values.each(
+            Tier::Hour,
+            &ids,
+            &Steps::of_each_bucket(Range::ALL.ms()),
+            |at, (_, one)| counts[at] += one.samples,
+        )?;
+        let counted = counts[0].max(counts[1]);
+        let named: Vec<(i64, Box<str>)> = connection
+            .prepare_cached(tables::RUNS)?
+            .query_map(params![host_id, MAX_RUNS + 1], |row| row.try_into())?
+            .collect::<Result<_, _>>()?;
+        let mut truncated = named.len() > MAX_RUNS;
+        let mut room = MAX_RANGES;
+        let mut runs = Vec::new();
+        for (id, run) in named.into_iter().take(MAX_RUNS) {
+            let mut sequences: Vec<(u64, u64)> = connection
+                .prepare_cached(tables::TAKEN)?
+                .query_map(params![id, room + 1], |row| row.try_into())?
+                .collect::<Result<_, _>>()?;
+            truncated |= sequences.len() > room;
+            sequences.truncate(room);
+            room -= sequences.len();
+            let samples = sequences.iter().map(|(first, last)| last.saturating_sub(*first) + 1);
+            runs.push(Run { run, samples: samples.sum(), sequences });
+        }
+        Ok(Some(Self { host: host.into(), counted, runs, truncated }))
+    }
+}

@@ -1,0 +1,65 @@
+//! Which series a host has, with their units.
+
+use resources_core::contract::HostName;
+use rusqlite::{Connection, OptionalExtension as _};
+
+use super::tables;
+use crate::database::host_id;
+use crate::defaults::MAX_METRIC_NAMES_IN_ANSWER;
+use crate::encoding::unless_damaged;
+use crate::series::{INTERNAL, unit_of_family};
+use crate::values::View;
+use crate::{HostSeries, SkippedValues, StoredSeries, catalog, rows};
+
+/// The unit and period of the series `resource`; `ids` are those of its host and its name.
+pub(super) fn describe(
+    connection: &Connection,
+    ids: (i64, i64),
+    resource: &str,
+) -> rusqlite::Result<StoredSeries> {
+    let mut statement = connection.prepare_cached(tables::DESCRIPTION)?;
+    let stored = statement.query_row(ids, |row| row.try_into()).optional()?;
+    let (unit, every_ms) =
+        stored.unwrap_or_else(|| (unit_of_family(resource).map(Into::into), None));
+    Ok(StoredSeries { resource: resource.into(), unit, every_ms })
+}
+
+/// The series of `host`; `None` when it is not in history.
+pub fn series_of_host(view: View<'_>, host: HostName) -> rusqlite::Result<Option<HostSeries>> {
+    let connection = view.connection.unchecked_transaction()?;
+    let Some(host_id) = host_id(&connection, host.as_str())? else { return Ok(None) };
+    let mut ids = catalog::newest(&connection, host_id, MAX_METRIC_NAMES_IN_ANSWER + 1)?;
+    let mut last = 0;
+    while ids.len() <= MAX_METRIC_NAMES_IN_ANSWER
+        && let Some(Some(id)) =
+            unless_damaged(rows::next_resource(&connection, (host_id, last)), view.on_damage)?
+    {
+        if !ids.contains(&id) {
+            ids.push(id);
+        }
+        last = id;
+    }
+    let truncated = ids.len() > MAX_METRIC_NAMES_IN_ANSWER;
+    let mut series = Vec::new();
+    for id in ids.into_iter().take(MAX_METRIC_NAMES_IN_ANSWER) {
+        if let Some(name) = resource_name(&connection, id)? {
+            series.push(describe(&connection, (host_id, id), &name)?);
+        }
+    }
+    series.sort_unstable_by(|one, other| one.resource.cmp(&other.resource));
+    let skipped = connection.prepare_cached(tables::SKIPPED)?.query_row([host_id], |row| {
+        let (resource, count, timestamp_ms) = row.try_into()?;
+        Ok(SkippedValues { resource, count, timestamp_ms })
+    });
+    Ok(Some(HostSeries { host, series, truncated, skipped: skipped.optional()? }))
+}
+
+/// The name of a metric; `None` for an internal series.
+pub(super) fn resource_name(
+    connection: &Connection,
+    id: i64,
+) -> rusqlite::Result<Option<Box<str>>> {
+    let mut find = connection.prepare_cached(tables::RESOURCE_NAME)?;
+    let name: Option<Box<str>> = find.query_row([id], |row| row.get(0)).optional()?;
+    Ok(name.filter(|name| !name.starts_with(INTERNAL)))
+}

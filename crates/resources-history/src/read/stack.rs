@@ -1,0 +1,140 @@
+//! One column of all items of a list, for a stacked chart: the largest items, and the sum of the others.
+//!
+//! An item that has values for half of a column counts half there. So many short jobs do not
+//! add up to more than the host has.
+
+use rusqlite::Connection;
+
+use super::columns::Series;
+use super::plan::Grid;
+use super::series::describe;
+use super::tables;
+use crate::StoredSeries;
+use crate::database::resource_id;
+use crate::decimal::Decimal;
+use crate::defaults::{ITEMS_IN_STACK, MAX_METRIC_NAMES_IN_ANSWER};
+use crate::rollup::{Rollup, Steps};
+use crate::series::periods_of;
+use crate::spans::host_spans;
+use crate::tier::{Tier, hour_s};
+use crate::values::{Values, View};
+
+/// So many cells are in memory at a time: 128 series of a usual chart.
+const CELLS_AT_A_TIME: usize = 128 * 1024;
+
+/// The sum of the values in each column; `None` in a gap.
+type Totals = Vec<Option<Decimal>>;
+
+/// The series `<kind>:<item>:<column>` with the highest peaks in `grid`, the highest first. Then, if
+/// there are more, the sum of the others as `<kind>:*:<column>`.
+pub fn stack(
+    view: View<'_>,
+    tier: Tier,
+    host: &str,
+    (kind, column): (&str, &str),
+    grid: Grid,
+) -> rusqlite::Result<Vec<Series>> {
+    let Some(values) = view.of(host)? else { return Ok(Vec::new()) };
+    let Some(host_id) = values.host_id else { return Ok(Vec::new()) };
+    let of_others = format!("{kind}:*:{column}");
+    let mut statement = view.connection.prepare_cached(tables::SERIES_LIKE)?;
+    let wanted = (host_id, hour_s(grid.start_ms), &of_others, MAX_METRIC_NAMES_IN_ANSWER);
+    let found = statement.query_map(wanted, |row| row.try_into())?;
+    let mut found: Vec<(i64, Box<str>)> = found.collect::<Result<_, _>>()?;
+    // Of equal peaks the older name wins, so that a new item changes no chart.
+    found.reverse();
+
+    // A column has at least as many lists as any item has values.
+    let mut lists = vec![0; grid.columns];
+    let mut largest: Vec<(&str, Totals)> = Vec::new();
+    let mut others: Totals = vec![None; grid.columns];
+    for some in found.chunks((CELLS_AT_A_TIME / grid.columns.max(1)).clamp(1, 128)) {
+        let ids: Vec<_> = some.iter().map(|(id, _)| Some(*id)).collect();
+        for ((_, name), cells) in some.iter().zip(read_cells(&values, tier, &ids, grid)?) {
+            lists
+                .iter_mut()
+                .zip(&cells)
+                .for_each(|(lists, cell)| *lists = cell.samples.max(*lists));
+            let totals = cells.iter().map(|cell| (cell.samples > 0).then_some(cell.total));
+            largest.push((name, totals.collect()));
+        }
+        largest.retain(|(_, totals)| totals.iter().any(Option::is_some));
+        // An item may be named `*`, and must not pass for the sum.
+        let rank = |(name, totals): &(&str, Totals)| {
+            totals.iter().max().copied().flatten().filter(|_| *name != of_others)
+        };
+        largest.sort_by_cached_key(|one| std::cmp::Reverse(rank(one)));
+        let named = largest.iter().take(ITEMS_IN_STACK).filter(|one| rank(one).is_some()).count();
+        largest.drain(named..).for_each(|(_, totals)| add(&mut others, &totals));
+    }
+    if others.iter().any(Option::is_some) {
+        largest.push((&of_others, others));
+    }
+    let Some((id, name)) = found.first() else { return Ok(Vec::new()) };
+    let StoredSeries { unit, every_ms, .. } = describe(view.connection, (host_id, *id), name)?;
+    let ids =
+        [resource_id(view.connection, &periods_of(kind))?, resource_id(view.connection, "cpu")?];
+    let counters = read_cells(&values, tier, &ids, grid)?;
+    for (at, sampled_ms) in sampled_ms(view.connection, host_id, grid)?.into_iter().enumerate() {
+        let (periods, host_samples) = (counters[0][at], counters[1][at].samples);
+        let counted = lists[at].max(periods.samples);
+        // A host without items may send no list, and older history has not counted its lists.
+        let period_ms = if periods.samples > 0 { Some(periods.average() as u64) } else { every_ms };
+        let expected = period_ms.map_or(0, |ms| sampled_ms / ms.max(1)).min(host_samples);
+        // One list may have slipped into the next column.
+        lists[at] = if expected > counted + 1 { expected } else { counted };
+    }
+    let series = largest.into_iter().map(|(name, totals)| Series {
+        resource: name.into(),
+        cells: totals.into_iter().zip(&lists).map(|(total, lists)| spread(total, *lists)).collect(),
+        unit: unit.clone(),
+        every_ms,
+        previous: None,
+    });
+    Ok(series.collect())
+}
+
+/// The columns of each series in `ids`.
+fn read_cells(
+    values: &Values<'_>,
+    tier: Tier,
+    ids: &[Option<i64>],
+    grid: Grid,
+) -> rusqlite::Result<Vec<Vec<Rollup>>> {
+    let steps = Steps { range_ms: grid.start_ms..grid.end_ms(), step_ms: grid.step_ms };
+    let mut cells = vec![vec![Rollup::default(); grid.columns]; ids.len()];
+    values.each(tier, ids, &steps, |index, (time_ms, rollup)| {
+        if let Some(column) = grid.column(time_ms) {
+            cells[index][column].merge(&rollup);
+        }
+    })?;
+    Ok(cells)
+}
+
+/// For how long the host sent samples in each column.
+fn sampled_ms(connection: &Connection, host_id: i64, grid: Grid) -> rusqlite::Result<Vec<u64>> {
+    let mut sampled_ms = vec![0; grid.columns];
+    for span in host_spans(connection, host_id, grid.start_ms)? {
+        let mut from_ms = span.from_ms.max(grid.start_ms);
+        while let Some(column) = grid.column(from_ms).filter(|_| from_ms < span.until_ms) {
+            let end_ms = grid.start_ms + (column as u64 + 1) * grid.step_ms;
+            sampled_ms[column] += end_ms.min(span.until_ms) - from_ms;
+            from_ms = end_ms;
+        }
+    }
+    Ok(sampled_ms)
+}
+
+fn add(sums: &mut Totals, totals: &Totals) {
+    for (sum, total) in sums.iter_mut().zip(totals) {
+        *sum = sum.iter().chain(total).copied().reduce(Decimal::plus);
+    }
+}
+
+/// The average of `total` over so many lists. Extremes of parts do not add up, so it has none.
+fn spread(total: Option<Decimal>, lists: u64) -> Rollup {
+    total.map_or_else(Rollup::default, |total| {
+        let average = total.divided_by(lists);
+        Rollup { minimum: average, maximum: average, total, samples: lists }
+    })
+}

@@ -1,0 +1,150 @@
+//! Reads the database beside the thread that writes it.
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use resources_store::Database;
+use rusqlite::Connection;
+use tokio::sync::{Semaphore, mpsc, oneshot};
+use tokio::time::timeout;
+
+use super::unwritten::Unwritten;
+use super::values::View;
+
+/// Most reads at a time. Each needs a thread, and the writer shares its cores with them.
+const MAX_READS: usize = 4;
+
+/// How long a read waits for others to end.
+const WAIT_LIMIT: Duration = Duration::from_secs(5);
+
+/// Most readers that wait for a commit. Further readers get the tables as they are.
+const MAX_WAITING: usize = 16;
+
+/// How long a reader waits for a commit: the disk may be full.
+const COMMIT_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// A reader that the writer wakes once the tables are current.
+pub(super) type WaitingReader = oneshot::Sender<()>;
+
+/// Reads history. Cloning is cheap; all clones share a few connections.
+#[derive(Debug, Clone)]
+pub struct Reader(Arc<Shared>);
+
+#[derive(Debug)]
+struct Shared {
+    permits: Arc<Semaphore>,
+    idle: Mutex<Vec<Connection>>,
+    unwritten: Arc<Unwritten>,
+    to_writer: mpsc::Sender<WaitingReader>,
+    /// After the connections, which are closed first.
+    database: Arc<Database>,
+}
+
+/// Why nothing was read.
+#[derive(Debug, thiserror::Error)]
+pub enum ReadError {
+    /// Too many others read.
+    #[error("too many reads of history at a time; try again")]
+    Busy,
+    /// The database did not answer.
+    #[error("history could not be read: {0}")]
+    Database(#[from] rusqlite::Error),
+    /// The read panicked, or the server stops.
+    #[error("a read of history was aborted")]
+    Aborted,
+}
+
+impl Reader {
+    /// Reads a database without a recorder.
+    pub fn new(database: Arc<Database>) -> Self {
+        Self::beside(database, Arc::default()).0
+    }
+
+    /// Reads a database and the open batch of its recorder. The receiver is for the writer.
+    pub(super) fn beside(
+        database: Arc<Database>,
+        unwritten: Arc<Unwritten>,
+    ) -> (Self, mpsc::Receiver<WaitingReader>) {
+        let (permits, idle) = (Arc::new(Semaphore::new(MAX_READS)), Mutex::default());
+        let (to_writer, waiting) = mpsc::channel(MAX_WAITING);
+        (Self(Arc::new(Shared { permits, idle, unwritten, to_writer, database })), waiting)
+    }
+
+    /// Has the open batch committed, unless it has just begun. Call this before reading runs, processes
+    /// or uptime, which unlike values cannot be read from the batch.
+    pub async fn refresh(&self) {
+        let (reader, woken) = oneshot::channel();
+        if self.0.to_writer.try_send(reader).is_ok() {
+            timeout(COMMIT_TIMEOUT, woken).await.ok();
+        }
+    }
+
+    /// The database it reads.
+    pub fn database(&self) -> &Database {
+        &self.0.database
+    }
+
+    /// Runs `work` on a thread where it may block, with a connection that only reads. At most 4
+    /// at a time; others wait, up to 5 s.
+    ///
+    /// While a statement or transaction of the read is open it sees one state of the database, and
+    /// the write-ahead log cannot be written back. Keep long reads rare.
+    ///
+    /// # Errors
+    /// See [`ReadError`].
+    pub async fn read<T, W>(&self, work: W) -> Result<T, ReadError>
+    where
+        T: Send + 'static,
+        W: FnOnce(&Connection) -> rusqlite::Result<T> + Send + 'static,
+    {
+        let permit = timeout(WAIT_LIMIT, Arc::clone(&self.0.permits).acquire_owned())
+            .await
+            .map_err(|_| ReadError::Busy)?
+            .map_err(|_| ReadError::Aborted)?;
+        let shared = Arc::clone(&self.0);
+        let read = tokio::task::spawn_blocking(move || {
+            // Held until the read ends, even when its request was cancelled.
+            let _permit = permit;
+            let idle = shared.idle().pop();
+            let connection = match idle {
+                Some(connection) => connection,
+                None => shared
+                    .database
+                    .open_reader()
+                    .inspect_err(|error| shared.database.note(error))?,
+            };
+            let outcome = work(&connection).inspect_err(|error| shared.database.note(error));
+            // A connection that failed, or is still inside a transaction, is not used again.
+            if outcome.is_ok() && connection.is_autocommit() {
+                shared.idle().push(connection);
+            }
+            outcome
+        });
+        Ok(read.await.map_err(|_| ReadError::Aborted)??)
+    }
+
+    /// As [`read`](Self::read), for values: `work` also sees the samples that are not written yet.
+    pub async fn read_values<T, W>(&self, work: W) -> Result<T, ReadError>
+    where
+        T: Send + 'static,
+        W: FnOnce(View<'_>) -> rusqlite::Result<T> + Send + 'static,
+    {
+        let shared = Arc::clone(&self.0);
+        self.read(move |connection| {
+            let on_damage = &|error: &_| shared.database.note(error);
+            work(View { connection, unwritten: Some(&shared.unwritten), on_damage })
+        })
+        .await
+    }
+
+    /// Closes the connections that are not in use.
+    pub(super) fn close_idle(&self) {
+        self.0.idle().clear();
+    }
+}
+
+impl Shared {
+    fn idle(&self) -> MutexGuard<'_, Vec<Connection>> {
+        self.idle.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}

@@ -1,0 +1,476 @@
+//! Collects samples, and writes each batch in one transaction.
+
+mod host;
+mod hosts;
+mod left_out;
+mod names;
+mod removal;
+mod series;
+mod upkeep;
+mod write;
+
+use std::borrow::Cow;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use resources_core::bus::Position;
+use resources_core::contract::{AnalysedSample, Analysis, AnalysisMessage, Kind, List, Removal};
+use resources_store::{Database, Location, OpenError, SteadyClock, begin_write};
+use rusqlite::Connection;
+
+use super::database::{FORMAT, read_clock, read_position, write_clock, write_position};
+use super::decimal::Decimal;
+use super::packer::Packer;
+use super::retention::Sweep;
+use super::room::Room;
+use super::rows::Migration;
+use super::series::each_value;
+use super::size::Growth;
+use super::tier::Retention;
+use super::unwritten::Unwritten;
+use crate::LeftOutReason;
+use crate::defaults::{HOST_GONE_MS, MAX_HOSTS};
+use hosts::Hosts;
+pub(super) use left_out::LeftOutHosts;
+pub(crate) use removal::current_name;
+use removal::removed_ms;
+
+/// A sample may be this far ahead of our clock, in milliseconds. Beyond that its clock is wrong.
+const MAX_AHEAD_MS: u64 = 24 * 3_600 * 1_000;
+
+/// Bytes in memory after which a batch is full.
+const MAX_BYTES: usize = 32 << 20;
+
+/// Bytes from which a batch gains little by growing, while a longer write would hold up the stream.
+const LARGE_BYTES: usize = 4 << 20;
+
+/// About what a series takes in memory.
+const SERIES_BYTES: usize = 150;
+
+/// Messages after which a batch is full: a server that is killed reads at most so many again.
+const MAX_MESSAGES: u64 = 100_000;
+
+/// Ranges of sequences in memory, of all runs together, at about 50 bytes each. With more a batch
+/// is full, and after its write they are read from the database again.
+const MAX_RANGES: usize = 250_000;
+
+/// Bounds of history.
+#[derive(Debug, Clone, Copy)]
+pub struct Limits {
+    /// How long rows are kept.
+    pub retention: Retention,
+    /// Most hosts that send at a time.
+    pub max_hosts: usize,
+    /// Above this size the oldest values are deleted, the finest first.
+    pub max_bytes: Option<u64>,
+}
+
+impl Default for Limits {
+    fn default() -> Self {
+        Self { retention: Retention::DEFAULT, max_hosts: MAX_HOSTS as usize, max_bytes: None }
+    }
+}
+
+/// Writes history. Analyses are in the database once [`commit`](Self::commit) returned. A recorder
+/// that is dropped before that leaves no trace of the batch, nor of its position in the stream.
+///
+/// Memory is bounded: by the hosts and their limited series, a batch by its bytes,
+/// runs by their ranges.
+#[derive(Debug)]
+pub struct Recorder {
+    connection: Connection,
+    /// After the connection, which is closed first.
+    database: Arc<Database>,
+    limits: Limits,
+    hosts: Hosts,
+    /// The samples of the batch.
+    unwritten: Arc<Unwritten>,
+    left_out: Arc<LeftOutHosts>,
+    batch: Batch,
+    /// Samples that the batch has of a message that failed half-way.
+    samples_added: usize,
+    /// A removal that came after the batch.
+    removal: Option<removal::Unwritten>,
+    position: Option<Position>,
+    /// Time of the newest sample since the start, by its host's clock.
+    newest_ms: Option<u64>,
+    clock: SteadyClock,
+    packer: Packer,
+    migration: Migration,
+    growth: Growth,
+    sweep: Sweep,
+    room: Room,
+    counts: Counts,
+    /// Reused for the names of series.
+    name: String,
+    /// Reused for the values of a sample, with the ids of their resources.
+    values: Vec<(i64, Decimal)>,
+}
+
+/// The messages since the last commit.
+#[derive(Debug, Default)]
+struct Batch {
+    messages: u64,
+    bytes: usize,
+    hosts: usize,
+    /// Offset and body of the last message.
+    last: Option<(u64, Bytes)>,
+    /// Time of the newest sample, by its host's clock.
+    newest_ms: Option<u64>,
+}
+
+/// Samples and values that were not stored.
+#[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
+pub struct Counts {
+    /// Samples that arrived before.
+    pub duplicates: u64,
+    /// Samples more than a day ahead of our clock, or older than every tier keeps.
+    pub impossible_times: u64,
+    /// Analyses skipped because there are too many hosts.
+    pub skipped_hosts: u64,
+    /// Missing samples of runs with too many gaps. They will be skipped if they still arrive.
+    pub closed_gaps: u64,
+    /// Values skipped because their sample has too many.
+    pub skipped_series: u64,
+}
+
+impl Recorder {
+    /// Opens the database, or creates it.
+    ///
+    /// # Errors
+    /// See [`OpenError`].
+    pub fn open(location: &Location, limits: Limits) -> Result<Self, OpenError> {
+        let (database, connection) = Database::open(location, FORMAT)?;
+        let position =
+            read_position(&connection, "position").map_err(|error| database.read_error(error))?;
+        let unwritten =
+            Unwritten::after(&connection).map_err(|error| database.read_error(error))?;
+        let clock = read_clock(&connection).map_err(|error| database.read_error(error))?;
+        let room = Room::open(&connection).map_err(|error| database.read_error(error))?;
+        Ok(Self {
+            clock,
+            room,
+            connection,
+            database: Arc::new(database),
+            limits,
+            hosts: Hosts::default(),
+            unwritten: Arc::new(unwritten),
+            left_out: Arc::default(),
+            batch: Batch::default(),
+            samples_added: 0,
+            removal: None,
+            position,
+            newest_ms: None,
+            packer: Packer::default(),
+            migration: Migration::default(),
+            growth: Growth::default(),
+            sweep: Sweep::default(),
+            counts: Counts::default(),
+            name: String::new(),
+            values: Vec::new(),
+        })
+    }
+
+    pub(super) const fn database(&self) -> &Arc<Database> {
+        &self.database
+    }
+
+    pub(super) const fn unwritten(&self) -> &Arc<Unwritten> {
+        &self.unwritten
+    }
+
+    pub(super) const fn left_out(&self) -> &Arc<LeftOutHosts> {
+        &self.left_out
+    }
+
+    /// How long values are kept, and how large history may be.
+    pub(super) const fn limits(&self) -> Limits {
+        self.limits
+    }
+
+    /// How many hosts have samples in the batch.
+    pub(super) const fn hosts_in_batch(&self) -> usize {
+        self.batch.hosts
+    }
+
+    /// Whether history ends with this process.
+    pub(super) fn is_in_memory(&self) -> bool {
+        self.database.is_in_memory()
+    }
+
+    /// The last message of the stream that is in the database.
+    #[must_use]
+    pub const fn position(&self) -> Option<Position> {
+        self.position
+    }
+
+    /// What was not stored since the last call.
+    pub fn take_counts(&mut self) -> Counts {
+        std::mem::take(&mut self.counts)
+    }
+
+    /// Whether messages wait to be committed.
+    #[must_use]
+    pub const fn has_batch(&self) -> bool {
+        self.batch.messages > 0 || self.removal.is_some()
+    }
+
+    /// Whether the batch has a host, series or unit that readers cannot find before its commit.
+    pub(super) fn changes_catalog(&self) -> bool {
+        self.hosts.in_batch().any(|host| host.id.is_none() || host.series.changes_catalog())
+    }
+
+    pub(super) const fn has_large_batch(&self) -> bool {
+        self.batch.bytes >= LARGE_BYTES
+    }
+
+    /// Whether the batch has to be committed before the next message.
+    #[must_use]
+    pub const fn is_full(&self) -> bool {
+        self.has_batch()
+            && (self.batch.messages >= MAX_MESSAGES
+                || self.batch.bytes >= MAX_BYTES
+                || self.hosts.range_count >= MAX_RANGES
+                || self.removal.is_some())
+    }
+
+    /// Time of the newest sample in the batch, by its host's clock and at most ours, or of the
+    /// removal of a host, in milliseconds.
+    #[must_use]
+    pub fn newest_ms(&self) -> Option<u64> {
+        self.batch.newest_ms.max(self.removal.as_ref().map(|removal| removal.until_ms))
+    }
+
+    /// Adds one message to the batch: its routing key, body and offset in the stream. An invalid
+    /// one is skipped: the live feed rejects it.
+    ///
+    /// # Errors
+    /// When the database cannot be read. The call must then be repeated before a commit; it goes on at
+    /// the sample that failed.
+    pub fn receive(
+        &mut self,
+        topic: &str,
+        body: &Bytes,
+        offset: Option<u64>,
+        now_ms: u64,
+    ) -> rusqlite::Result<()> {
+        if Kind::of_key(topic) == Some(Kind::Removal)
+            && let Ok(removal) = Removal::decode(topic, body)
+        {
+            let position = offset.map(|offset| Position::of(offset, body));
+            self.removal = Some(removal::Unwritten::new(removal, now_ms, position));
+            return Ok(());
+        }
+        let message = AnalysisMessage::decode(topic, body).ok();
+        self.receive_decoded(message.as_ref(), body, offset, now_ms)
+    }
+
+    /// The same for the `message` that was decoded from `body`; `None` when it is invalid.
+    pub(super) fn receive_decoded(
+        &mut self,
+        message: Option<&AnalysisMessage>,
+        body: &Bytes,
+        offset: Option<u64>,
+        now_ms: u64,
+    ) -> rusqlite::Result<()> {
+        if let Some(message) = message {
+            for sample in message.earlier.iter().skip(self.samples_added) {
+                let AnalysedSample { analysis, lists, .. } = sample;
+                // Without a body it is not stored whole. Only its facts outlive the newest sample.
+                let facts =
+                    analysis.system.as_ref().and_then(|_| serde_json::to_vec(analysis).ok());
+                self.add_analysis(analysis, lists, &facts.unwrap_or_default().into(), now_ms)?;
+                self.samples_added += 1;
+            }
+            let AnalysedSample { analysis, lists, .. } = &message.newest;
+            self.add_analysis(analysis, lists, &message.newest_body(body), now_ms)?;
+            self.samples_added = 0;
+        }
+        self.batch.messages += 1;
+        if let Some(offset) = offset {
+            self.batch.last = Some((offset, body.clone()));
+        }
+        Ok(())
+    }
+
+    /// The time that decides which rows are old: that of our clock, unless it has jumped or is far
+    /// ahead of every sample. Then it may be wrong, and all of history would be deleted. `None`
+    /// before the first sample.
+    fn retention_now_ms(&mut self, now_ms: u64) -> Option<u64> {
+        Some(self.clock.follow(now_ms).min(self.newest_ms?.saturating_add(MAX_AHEAD_MS)))
+    }
+
+    /// Whether a sample of this time can be kept.
+    fn is_possible(&mut self, timestamp_ms: u64, now_ms: u64) -> bool {
+        if timestamp_ms > now_ms + MAX_AHEAD_MS {
+            return false;
+        }
+        self.newest_ms = self.newest_ms.max(Some(timestamp_ms));
+        let by_ms = self.retention_now_ms(now_ms).unwrap_or(now_ms);
+        timestamp_ms / 1_000 >= self.limits.retention.oldest_of_all_s(by_ms)
+    }
+
+    /// The name that a host has now which was called `host` at `sampled_ms`; `None` when it was
+    /// removed since.
+    fn name_now<'a>(
+        &self,
+        host: &'a str,
+        sampled_ms: u64,
+    ) -> rusqlite::Result<Option<Cow<'a, str>>> {
+        let removed_ms = match self.hosts.by_name.get(host) {
+            Some(known) => known.removed_ms,
+            None => removed_ms(&self.connection, host)?,
+        };
+        if Some(sampled_ms) > removed_ms {
+            return Ok(Some(host.into()));
+        }
+        Ok(current_name(&self.connection, host, sampled_ms)?.map(Cow::Owned))
+    }
+
+    /// Adds one sample to the batch. After an error it is not in it.
+    fn add_analysis(
+        &mut self,
+        analysis: &Analysis,
+        lists: &[List],
+        body: &Bytes,
+        now_ms: u64,
+    ) -> rusqlite::Result<()> {
+        let (sent_as, timestamp_ms) = (analysis.host.as_str(), analysis.timestamp_ms);
+        // Before its sequence counts as seen: it may arrive again once the clocks are right.
+        if !self.is_possible(timestamp_ms, now_ms) {
+            self.counts.impossible_times += 1;
+            self.left_out.note(sent_as, LeftOutReason::ImpossibleTime, now_ms);
+            return Ok(());
+        }
+        let Some(name) = self.name_now(sent_as, timestamp_ms)? else { return Ok(()) };
+        let (name, connection) = (&*name, &self.connection);
+        // By the times of samples, as a backlog has days of coming and going hosts within minutes.
+        let present_ms = self.newest_ms.unwrap_or_default().min(now_ms);
+        let silence_ms = HOST_GONE_MS.max(analysis.interval_ms.unwrap_or(0).saturating_mul(3));
+        let sending = (name, timestamp_ms.min(now_ms).saturating_add(silence_ms));
+        let room = (self.limits.max_hosts, present_ms);
+        let Some((host, range_count)) = self.hosts.admit(connection, sending, room)? else {
+            self.counts.skipped_hosts += 1;
+            self.left_out.note(name, LeftOutReason::TooManyHosts, now_ms);
+            return Ok(());
+        };
+        let sequence = analysis.run.as_deref().zip(analysis.sequence);
+        if let Some(sequence) = sequence {
+            let (is_counted, ranges_read) = host.has_counted(connection, sequence)?;
+            *range_count += ranges_read;
+            if is_counted {
+                self.counts.duplicates += 1;
+                return Ok(());
+            }
+        }
+
+        let (mut added, mut skipped, series_before) = (Ok(()), None, host.series.len());
+        self.values.clear();
+        host.series.begin_sample(timestamp_ms);
+        each_value(analysis, lists, &mut self.name, |value| {
+            if !value.has_room {
+                skipped.get_or_insert_with(|| (value.name.to_owned(), 0)).1 += 1;
+            } else if added.is_ok() && value.value.is_finite() {
+                added = host.series.add(connection, value, now_ms).map(|id| {
+                    self.values.extend(id.map(|id| (id, Decimal::of(value.value))));
+                });
+            }
+        });
+        added?;
+
+        // Nothing fails from here on.
+        if let Some(sequence) = sequence {
+            let (closed, ranges_more) = host.count(sequence);
+            *range_count = range_count.saturating_add_signed(ranges_more);
+            self.counts.closed_gaps += closed;
+        }
+        self.batch.hosts += usize::from(!std::mem::replace(&mut host.in_batch, true));
+        self.batch.newest_ms = self.batch.newest_ms.max(Some(timestamp_ms.min(now_ms)));
+        self.batch.bytes += self.unwritten.add(name, timestamp_ms, &self.values)
+            + (host.series.len() - series_before) * SERIES_BYTES
+            + host.busiest.note(analysis)
+            + host.spans.note(analysis, lists);
+        if let Some((first, count)) = skipped {
+            host.note_skipped(&first, count, timestamp_ms);
+            self.counts.skipped_series += u64::from(count);
+        }
+        host.figures.update(analysis);
+        // One with a former name in it is of no use after a restart.
+        if name == sent_as {
+            host.note_latest(analysis, body);
+        }
+        if !lists.is_empty() {
+            self.batch.bytes += body.len();
+            host.note_lists(lists.to_vec(), timestamp_ms);
+        }
+        Ok(())
+    }
+
+    /// Writes the batch, in one transaction with its position in the stream, and then the removal of
+    /// a host, if there is one.
+    ///
+    /// # Errors
+    /// When the database cannot be written. The call may be repeated: what is written is not written
+    /// again.
+    pub fn commit(&mut self, now_ms: u64) -> rusqlite::Result<()> {
+        if self.batch.messages > 0 {
+            self.commit_batch(now_ms)?;
+        }
+        let Some(removal) = &self.removal else { return Ok(()) };
+        removal.write(&mut self.connection, &|error| self.database.note(error))?;
+        self.position = removal.position.or(self.position);
+        let both = [Some(&removal.host), removal.successor.as_ref()];
+        self.hosts.retain(|name, _| !both.iter().flatten().any(|host| host.as_str() == name));
+        self.packer.look_again();
+        self.removal = None;
+        Ok(())
+    }
+
+    fn commit_batch(&mut self, now_ms: u64) -> rusqlite::Result<()> {
+        write::give_ids(&self.connection, &mut self.hosts, now_ms)?;
+        let last = self.batch.last.as_ref();
+        let position = last.map(|(offset, body)| Position::of(*offset, body));
+        let by_ms = self.retention_now_ms(now_ms).unwrap_or(now_ms);
+        let transaction = begin_write(&mut self.connection)?;
+        let batch = self.unwritten.read();
+        write::samples(&transaction, &self.hosts, &batch)?;
+        write::processes(&transaction, &self.hosts, &self.limits.retention, by_ms)?;
+        write::runs(&transaction, &self.hosts, now_ms)?;
+        write::descriptions(&transaction, &self.hosts, now_ms)?;
+        write::spans(&transaction, &mut self.hosts, !self.database.is_in_memory())?;
+        write_clock(&transaction, self.clock)?;
+        // For the next process, which has nothing of a database in memory.
+        if !self.database.is_in_memory() {
+            write::latest(&transaction, &self.hosts, now_ms)?;
+            write::lists(&transaction, &self.hosts, now_ms)?;
+        }
+        if let Some(position) = position {
+            write_position(&transaction, "position", position)?;
+        }
+        transaction.commit()?;
+
+        for (host_id, _, hours) in write::in_order(&self.hosts, &batch) {
+            for (hour_s, samples) in hours {
+                self.packer.note(*hour_s, host_id, samples.len(), now_ms);
+            }
+        }
+        drop(batch);
+        self.unwritten.begin_next();
+        self.position = position.or(self.position);
+        self.batch = Batch::default();
+        self.hosts.committed(MAX_RANGES);
+        Ok(())
+    }
+
+    /// Lets the time until `now_ms` pass, for tests.
+    #[cfg(test)]
+    pub(super) const fn run_until(&mut self, now_ms: u64) {
+        self.clock = SteadyClock::at(now_ms);
+    }
+
+    /// The connection that writes, for tests that limit its room.
+    #[cfg(test)]
+    pub(super) const fn connection(&self) -> &Connection {
+        &self.connection
+    }
+}

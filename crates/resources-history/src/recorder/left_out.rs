@@ -1,0 +1,41 @@
+//! The hosts of which whole samples are not in history, for the page and `doctor`.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use crate::defaults::{LEFT_OUT_NAMED_MS, MAX_LEFT_OUT};
+use crate::{LeftOut, LeftOutReason};
+
+/// Names the first few hosts. Each stays named for a while after its last such sample.
+#[derive(Debug, Default)]
+pub(crate) struct LeftOutHosts(Mutex<BTreeMap<Box<str>, LeftOut>>);
+
+impl LeftOutHosts {
+    pub(super) fn note(&self, host: &str, reason: LeftOutReason, now_ms: u64) {
+        let mut hosts = self.recent(now_ms);
+        if let Some(known) = hosts.get_mut(host) {
+            (known.reason, known.timestamp_ms) = (reason, now_ms);
+            known.count = known.count.saturating_add(1);
+        } else if hosts.len() < MAX_LEFT_OUT {
+            let new = LeftOut {
+                host: host.into(),
+                reason,
+                resource: None,
+                count: 1,
+                timestamp_ms: now_ms,
+            };
+            hosts.insert(host.into(), new);
+        }
+    }
+
+    /// In the order of their names.
+    pub(crate) fn all(&self, now_ms: u64) -> Vec<LeftOut> {
+        self.recent(now_ms).values().cloned().collect()
+    }
+
+    fn recent(&self, now_ms: u64) -> MutexGuard<'_, BTreeMap<Box<str>, LeftOut>> {
+        let mut hosts = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        hosts.retain(|_, known| known.timestamp_ms.abs_diff(now_ms) <= LEFT_OUT_NAMED_MS);
+        hosts
+    }
+}

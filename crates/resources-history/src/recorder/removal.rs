@@ -1,0 +1,273 @@
+//! Deletes the history and the cleared alerts of a removed host, or keeps both under the name of its
+//! successor.
+
+use resources_core::bus::Position;
+use resources_core::contract::{HostName, Removal};
+use resources_store::begin_write;
+use rusqlite::{Connection, OptionalExtension as _, Transaction};
+
+use super::MAX_AHEAD_MS;
+use super::host::read_counted;
+use crate::database::{TABLES_OF_HOST, host_id, write_position};
+use crate::encoding::OnDamage;
+use crate::packed::Shelf;
+use crate::rows::migrate_host;
+use crate::spans;
+
+/// Most blocks that a transaction moves or deletes: alerts are written to the same file meanwhile.
+const MAX_BLOCKS: usize = 1_000;
+
+/// Most removals that are stored. The first one makes room.
+const MAX_REMOVALS: usize = 10_000;
+
+/// A removal that is to be written.
+#[derive(Debug)]
+pub(super) struct Unwritten {
+    pub(super) host: HostName,
+    pub(super) successor: Option<HostName>,
+    /// Samples until then do not bring it back.
+    pub(super) until_ms: u64,
+    /// Its position in the stream.
+    pub(super) position: Option<Position>,
+}
+
+/// Up to when the samples of a host do not count for it, because it was removed or renamed.
+pub(super) fn removed_ms(connection: &Connection, host: &str) -> rusqlite::Result<Option<u64>> {
+    connection
+        .prepare_cached("SELECT until_ms FROM removed WHERE host = ?1")?
+        .query_row([host], |row| row.get(0))
+        .optional()
+}
+
+/// The name that a host has now which was called `host` at `at_ms`; `None` when it was removed.
+pub(crate) fn current_name(
+    connection: &Connection,
+    host: &str,
+    at_ms: u64,
+) -> rusqlite::Result<Option<String>> {
+    let mut next = connection.prepare_cached(
+        "SELECT successor, until_ms FROM removed WHERE host = ?1 AND until_ms >= ?2",
+    )?;
+    let (mut name, mut since_ms) = (host.to_owned(), at_ms);
+    loop {
+        let removal: Option<(Option<String>, u64)> =
+            next.query_row((&name, since_ms), |row| row.try_into()).optional()?;
+        let Some((successor, until_ms)) = removal else { return Ok(Some(name)) };
+        let Some(successor) = successor else { return Ok(None) };
+        // Only later removals follow, so a host that got a former name back is found, too.
+        (name, since_ms) = (successor, until_ms + 1);
+    }
+}
+
+impl Unwritten {
+    pub(super) fn new(removal: Removal, now_ms: u64, position: Option<Position>) -> Self {
+        let until_ms = removal.until_ms(now_ms);
+        let Removal { host, successor, .. } = removal;
+        Self { host, successor, until_ms, position }
+    }
+
+    /// Writes it, in several transactions when there are many rows. The last one has its position:
+    /// after a failure, or in another process, the next call continues.
+    pub(super) fn write(
+        &self,
+        connection: &mut Connection,
+        on_damage: OnDamage<'_>,
+    ) -> rusqlite::Result<()> {
+        // The same message may come twice.
+        let is_new = removed_ms(connection, self.host.as_str())? < Some(self.until_ms);
+        let id = if is_new { self.host_id(connection, on_damage)? } else { None };
+        let successor_id = match &self.successor {
+            Some(successor) => host_id(connection, successor.as_str())?,
+            None => None,
+        };
+        match (id, &self.successor, successor_id) {
+            (Some(id), None, _) => take_blocks(connection, id, None, on_damage)?,
+            // In this direction, as the new name has few blocks in general.
+            (Some(id), _, Some(successor_id)) => {
+                migrate_host(connection, successor_id, on_damage)?;
+                take_blocks(connection, successor_id, Some(id), on_damage)?;
+            }
+            _ => {}
+        }
+        let transaction = begin_write(connection)?;
+        match (id, &self.successor) {
+            (Some(id), None) => delete(&transaction, id)?,
+            (Some(id), Some(successor)) => rename(&transaction, id, successor, successor_id)?,
+            _ => {}
+        }
+        if is_new {
+            remove_cleared(&transaction, &self.host, self.successor.as_ref(), self.until_ms)?;
+            // Later maintenance is of a host that was added again.
+            transaction.execute(
+                "UPDATE silence SET maintained_host = ?3
+                 WHERE maintained_host = ?1 AND timestamp_ms <= ?2",
+                (self.host.as_str(), self.until_ms, self.successor.as_ref().map(HostName::as_str)),
+            )?;
+        }
+        self.store(&transaction)?;
+        if let Some(position) = self.position {
+            write_position(&transaction, "position", position)?;
+        }
+        transaction.commit()
+    }
+
+    /// The id of the host; `None` when history has nothing of it from before the removal.
+    fn host_id(
+        &self,
+        connection: &mut Connection,
+        on_damage: OnDamage<'_>,
+    ) -> rusqlite::Result<Option<i64>> {
+        let Some(id) = host_id(connection, self.host.as_str())? else { return Ok(None) };
+        migrate_host(connection, id, on_damage)?;
+        // All samples so far were published before the removal, whatever the host's clock says. Far
+        // newer ones are of a host that was added again: the message is an old one.
+        let newest_s = self.until_ms.saturating_add(MAX_AHEAD_MS) / 1_000;
+        let was_added_again: bool = connection
+            .prepare_cached(
+                "SELECT EXISTS (SELECT 1 FROM host_series WHERE host_id = ?1 AND hour_s > ?2)",
+            )?
+            .query_row((id, newest_s), |row| row.get(0))?;
+        Ok((!was_added_again).then_some(id))
+    }
+
+    /// Stores what becomes of samples that arrive later.
+    fn store(&self, transaction: &Transaction<'_>) -> rusqlite::Result<()> {
+        let successor = self.successor.as_ref().map(HostName::as_str);
+        transaction
+            .prepare_cached(
+                "INSERT INTO removed (host, until_ms, successor) VALUES (?1, ?2, ?3)
+                 ON CONFLICT (host) DO UPDATE SET
+                     until_ms = excluded.until_ms,
+                     successor = excluded.successor
+                 WHERE excluded.until_ms >= removed.until_ms",
+            )?
+            .execute((self.host.as_str(), self.until_ms, successor))?;
+        transaction
+            .prepare_cached(
+                "DELETE FROM removed WHERE host IN (
+                     SELECT host FROM removed ORDER BY until_ms DESC LIMIT -1 OFFSET ?1)",
+            )?
+            .execute([MAX_REMOVALS])?;
+        Ok(())
+    }
+}
+
+/// Merges all blocks of a host into those of the host `into`, if there is one, and deletes them.
+fn take_blocks(
+    connection: &mut Connection,
+    id: i64,
+    into: Option<i64>,
+    on_damage: OnDamage<'_>,
+) -> rusqlite::Result<()> {
+    for shelf in Shelf::ALL {
+        let mut from_s = 0;
+        while let Some(start_s) = shelf.next_start_s(connection, from_s)? {
+            let transaction = begin_write(connection)?;
+            let count = shelf.delete(&transaction, (start_s, id), MAX_BLOCKS, |resource_id| {
+                let Some(into) = into else { return Ok(()) };
+                let buckets = shelf.get(&transaction, start_s, (id, resource_id), on_damage)?;
+                shelf.merge(&transaction, (into, resource_id), &buckets, on_damage)
+            })?;
+            transaction.commit()?;
+            from_s = if count < MAX_BLOCKS { start_s + 1 } else { start_s };
+        }
+    }
+    Ok(())
+}
+
+/// Deletes the cleared alerts of a host that was removed, or gives them to its successor. Active ones
+/// follow when they are written as cleared. `transaction` also stores the removal.
+fn remove_cleared(
+    transaction: &Transaction<'_>,
+    host: &HostName,
+    successor: Option<&HostName>,
+    until_ms: u64,
+) -> rusqlite::Result<()> {
+    // Later ones are of a host that was added again.
+    const OF_HOST: &str = "WHERE host = ?1 AND cleared_ms IS NOT NULL AND since_ms <= ?2";
+    const ABSENT: &str = "WHERE host = ?1 AND from_ms <= ?2";
+    let host = host.as_str();
+    if let Some(successor) = successor {
+        let rename = format!("UPDATE OR REPLACE absence SET host = ?3 {ABSENT}");
+        transaction.execute(&rename, (host, until_ms, successor.as_str()))?;
+    }
+    transaction.execute(&format!("DELETE FROM absence {ABSENT}"), (host, until_ms))?;
+    match successor {
+        Some(successor) => transaction.execute(
+            &format!("UPDATE alert SET host = ?3 {OF_HOST}"),
+            (host, until_ms, successor.as_str()),
+        ),
+        None => transaction.execute(&format!("DELETE FROM alert {OF_HOST}"), (host, until_ms)),
+    }
+    .map(drop)
+}
+
+/// Deletes what a host has beside its blocks.
+fn delete(transaction: &Transaction<'_>, id: i64) -> rusqlite::Result<()> {
+    for table in TABLES_OF_HOST {
+        transaction.execute(&format!("DELETE FROM {table} WHERE host_id = ?1"), [id])?;
+    }
+    for sql in [
+        "DELETE FROM taken WHERE run_id IN (SELECT id FROM run WHERE host_id = ?1)",
+        "DELETE FROM run WHERE host_id = ?1",
+        "DELETE FROM host WHERE id = ?1",
+    ] {
+        transaction.prepare_cached(sql)?.execute([id])?;
+    }
+    Ok(())
+}
+
+/// Gives a host the name of its successor, with all that the successor has beside its blocks.
+fn rename(
+    transaction: &Transaction<'_>,
+    id: i64,
+    successor: &HostName,
+    successor_id: Option<i64>,
+) -> rusqlite::Result<()> {
+    spans::take_over(transaction, id, successor_id)?;
+    // These analyses have the old name in them.
+    transaction.execute("DELETE FROM latest WHERE host_id = ?1", [id])?;
+    transaction.execute("DELETE FROM facts WHERE host_id = ?1", [id])?;
+    if let Some(successor_id) = successor_id {
+        transaction.execute(
+            "UPDATE host_series AS new SET hour_s = max(new.hour_s, old.hour_s) FROM host_series AS old
+             WHERE new.host_id = ?1 AND old.host_id = ?2 AND old.resource_id = new.resource_id",
+            (successor_id, id),
+        )?;
+        // Where both names have a row, that of the new name stays.
+        for table in TABLES_OF_HOST {
+            let take = format!("UPDATE OR REPLACE {table} SET host_id = ?2 WHERE host_id = ?1");
+            transaction.execute(&take, (successor_id, id))?;
+        }
+        move_runs(transaction, successor_id, id)?;
+        transaction.execute("DELETE FROM host WHERE id = ?1", [successor_id])?;
+    }
+    transaction.execute("UPDATE host SET name = ?2 WHERE id = ?1", (id, successor.as_str()))?;
+    Ok(())
+}
+
+/// Gives the runs of a host to the host `into`. Of a run that both have the counted sequences are
+/// merged.
+fn move_runs(transaction: &Transaction<'_>, id: i64, into: i64) -> rusqlite::Result<()> {
+    let of_both: Vec<(i64, i64)> = transaction
+        .prepare(
+            "SELECT one.id, other.id FROM run AS one
+             JOIN run AS other ON other.host_id = ?2 AND other.name = one.name
+             WHERE one.host_id = ?1",
+        )?
+        .query_map((id, into), |row| row.try_into())?
+        .collect::<Result<_, _>>()?;
+    for (run, into_run) in of_both {
+        let mut counted = read_counted(transaction, into_run)?;
+        counted.merge(&read_counted(transaction, run)?);
+        transaction.execute("DELETE FROM taken WHERE run_id IN (?1, ?2)", (run, into_run))?;
+        transaction.execute("DELETE FROM run WHERE id = ?1", [run])?;
+        let mut insert = transaction
+            .prepare_cached("INSERT INTO taken (run_id, first, last) VALUES (?1, ?2, ?3)")?;
+        for range in counted.ranges() {
+            insert.execute((into_run, range.first, range.last))?;
+        }
+    }
+    transaction.execute("UPDATE run SET host_id = ?2 WHERE host_id = ?1", (id, into))?;
+    Ok(())
+}

@@ -1,0 +1,145 @@
+//! The series of one host that had a value lately. Only a cache: a name that is no longer sent takes
+//! room from no other.
+
+use rusqlite::Connection;
+
+use super::names::id_of;
+use crate::defaults::MAX_CHECK_SERIES;
+use crate::series::Value;
+use crate::tier::hour_s;
+
+/// A series without a value for this long, by the times of its host's samples, leaves memory.
+const UNUSED_MS: u64 = 600_000;
+
+/// Above this many, only the series of the last sample stay in memory after a batch.
+const MAX_CACHED: usize = 4_096 + MAX_CHECK_SERIES;
+
+#[derive(Debug, Default)]
+pub(super) struct SeriesOfHost {
+    /// In the order of their names. A hash table would take twice the memory.
+    all: Vec<Series>,
+    /// Counts samples, to notice a series that one sample names twice.
+    sample: u64,
+    /// When the present sample was taken, by the host's clock.
+    timestamp_ms: u64,
+}
+
+#[derive(Debug)]
+pub(super) struct Series {
+    name: Box<str>,
+    /// Its row in the table `resource`.
+    pub(super) id: i64,
+    /// The hour of its newest value, and whether the table `host_series` lacks that.
+    pub(super) hour_s: u64,
+    pub(super) has_new_hour: bool,
+    /// `None` when its family describes it.
+    pub(super) description: Option<Box<Description>>,
+    /// The last sample with a value of it, and when that was taken.
+    sample: u64,
+    seen_ms: u64,
+}
+
+/// A row of the table `series`.
+#[derive(Debug)]
+pub(super) struct Description {
+    pub(super) unit: Box<str>,
+    pub(super) every_ms: Option<u64>,
+    /// Of the newest sample with a value.
+    pub(super) timestamp_ms: u64,
+    pub(super) is_stored: bool,
+}
+
+impl SeriesOfHost {
+    pub(super) fn iter(&self) -> impl Iterator<Item = &Series> {
+        self.all.iter()
+    }
+
+    pub(super) fn forget(&mut self, id: i64) {
+        self.all.retain(|series| series.id != id);
+    }
+
+    /// Begins the next sample: values added from now on belong to it.
+    pub(super) const fn begin_sample(&mut self, timestamp_ms: u64) {
+        self.sample += 1;
+        self.timestamp_ms = timestamp_ms;
+    }
+
+    /// Notes a value and returns the id of its resource; `None` when the sample had one of it already.
+    pub(super) fn add(
+        &mut self,
+        connection: &Connection,
+        value: Value<'_>,
+        now_ms: u64,
+    ) -> rusqlite::Result<Option<i64>> {
+        let hour_s = hour_s(self.timestamp_ms);
+        let found = self.all.binary_search_by(|series| (*series.name).cmp(value.name));
+        if let Err(index) = found {
+            let series = Series {
+                name: value.name.into(),
+                id: id_of(connection, "resource", value.name)?,
+                hour_s,
+                has_new_hour: true,
+                description: None,
+                sample: 0,
+                seen_ms: 0,
+            };
+            self.all.insert(index, series);
+        }
+        let (Ok(index) | Err(index)) = found;
+        let series = &mut self.all[index];
+        if std::mem::replace(&mut series.sample, self.sample) == self.sample {
+            return Ok(None);
+        }
+        series.seen_ms = self.timestamp_ms;
+        if hour_s > series.hour_s {
+            (series.hour_s, series.has_new_hour) = (hour_s, true);
+        }
+        if let Some(unit) = value.unit {
+            series.describe(unit, value.every_ms, self.timestamp_ms, now_ms);
+        }
+        Ok(Some(series.id))
+    }
+
+    /// Whether the tables `host_series` or `series` lack something of the batch.
+    pub(super) fn changes_catalog(&self) -> bool {
+        self.all.iter().any(|series| {
+            series.has_new_hour || series.description.as_ref().is_some_and(|it| !it.is_stored)
+        })
+    }
+
+    /// How many series are in memory.
+    pub(super) const fn len(&self) -> usize {
+        self.all.len()
+    }
+
+    /// Notes that the batch is in the database.
+    pub(super) fn committed(&mut self) {
+        self.all.retain(|series| series.seen_ms.abs_diff(self.timestamp_ms) <= UNUSED_MS);
+        if self.all.len() > MAX_CACHED {
+            self.all.retain(|series| series.sample == self.sample);
+        }
+        self.all.shrink_to_fit();
+        for series in &mut self.all {
+            series.has_new_hour = false;
+            series.description.iter_mut().for_each(|description| description.is_stored = true);
+        }
+    }
+}
+
+impl Series {
+    /// Takes the unit and period of a value, unless it is late. A time in the future does not count:
+    /// since then a wrong clock was corrected.
+    fn describe(&mut self, unit: &str, every_ms: Option<u64>, timestamp_ms: u64, now_ms: u64) {
+        match self.description.as_deref_mut() {
+            Some(known) if timestamp_ms < known.timestamp_ms && known.timestamp_ms <= now_ms => {}
+            Some(known) if *known.unit == *unit && known.every_ms == every_ms => {
+                known.timestamp_ms = timestamp_ms;
+            }
+            _ => {
+                let new =
+                    Description { unit: unit.into(), every_ms, timestamp_ms, is_stored: false };
+                self.description = Some(Box::new(new));
+            }
+        }
+    }
+}

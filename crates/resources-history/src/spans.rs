@@ -1,0 +1,84 @@
+//! The spans of time from which uptime is computed: when each host had samples, and which vote each
+//! check had at each place.
+//!
+//! Spans are merged by minimum and maximum alone, so the order and repetition of samples do not change
+//! them. They hold no verdict: `uptime` joins them when they are read, and late samples correct the past.
+
+mod checks;
+mod hosts;
+
+use resources_core::contract::{Analysis, List};
+use rusqlite::Connection;
+
+pub use checks::{CheckSpan, PLACE, check_names, check_spans, each_span, places_of};
+pub use hosts::{HostSpan, host_names, host_spans};
+
+/// The spans of one host in the open batch.
+#[derive(Debug, Default)]
+pub(super) struct SpansOfBatch {
+    host: hosts::Unwritten,
+    checks: checks::Unwritten,
+}
+
+impl SpansOfBatch {
+    /// Notes a sample. Returns about how many bytes that took.
+    pub(super) fn note(&mut self, analysis: &Analysis, lists: &[List]) -> usize {
+        let Analysis { timestamp_ms, interval_ms, uptime_seconds, .. } = *analysis;
+        let sample = HostSpan::of_sample(timestamp_ms, interval_ms, uptime_seconds);
+        let mut bytes = if analysis.has_only_figures() { 0 } else { self.host.note(sample) };
+        if let Some(list) = lists.iter().find(|list| &*list.kind == List::CHECKS) {
+            each_span(list, (timestamp_ms, sample.booted_ms), interval_ms, |name, span| {
+                bytes += self.checks.note(name, span);
+            });
+        }
+        bytes
+    }
+
+    /// Writes them, before the table `latest` gets the host's sample of `latest_ms`.
+    pub(super) fn write(
+        &mut self,
+        connection: &Connection,
+        host_id: i64,
+        latest_ms: Option<u64>,
+    ) -> rusqlite::Result<()> {
+        self.host.write(connection, host_id, latest_ms)?;
+        self.checks.write(connection, host_id)
+    }
+
+    /// Notes that the batch is in the database.
+    pub(super) fn committed(&mut self) {
+        self.host.committed();
+        self.checks = checks::Unwritten::default();
+    }
+}
+
+/// Gives the spans of the host `other`, if there is one, to the host `id`. To be called before their rows
+/// in `latest` change.
+pub(super) fn take_over(
+    connection: &Connection,
+    id: i64,
+    other: Option<i64>,
+) -> rusqlite::Result<()> {
+    hosts::close(connection, id)?;
+    other.map_or(Ok(()), |other| {
+        hosts::take_over(connection, id, other)?;
+        checks::take_over(connection, id, other)
+    })
+}
+
+/// Deletes the spans of a host that ended before `oldest_ms`, and the oldest ones above the limit. Returns
+/// about how many rows that deleted or looked at.
+pub(super) fn delete_old(
+    connection: &Connection,
+    host_id: i64,
+    oldest_ms: u64,
+) -> rusqlite::Result<usize> {
+    Ok(hosts::delete_old(connection, host_id, oldest_ms)?
+        + checks::delete_old(connection, host_id, oldest_ms)?)
+}
+
+/// The statements that find rows, for the test that each uses a key.
+#[cfg(test)]
+pub(super) fn statements() -> impl Iterator<Item = &'static str> {
+    hosts::STATEMENTS.into_iter().chain(checks::STATEMENTS)
+}

@@ -1,0 +1,280 @@
+//! The times in which a check has one vote at one place.
+//!
+//! All lists that give an item the same state and `since_ms` share one span. Whether the place was cut
+//! off is stored once, under the name [`PLACE`], and not for each of its checks.
+
+use std::collections::HashMap;
+
+use resources_core::checks::{Reach, Vote};
+use resources_core::contract::{ItemState, List};
+use rusqlite::{Connection, OptionalExtension as _, Row};
+
+use crate::defaults::{LIST_DELAY_MS, MAX_CHECKS_WITH_SPANS, MAX_SPANS};
+
+/// The name of the spans in which all checks of a place fail. Their vote says whether it is cut off. No
+/// item has this name.
+pub const PLACE: &str = "";
+
+/// Spans that are read beyond the beginning of a period. After a clock was set back, the one that reaches
+/// into the period is not the last to begin before it.
+const EARLIER_SPANS: usize = 8;
+
+/// The votes by their numbers in the table.
+const VOTES: [Vote; 4] = [Vote::Unknown, Vote::Up, Vote::Down, Vote::CutOff];
+
+/// The spans of a place (1) and check (2), the newest first.
+const NEWEST: &str = "SELECT since_ms, vote, from_ms, first_ms, last_ms, stale_ms, cause \
+     FROM check_span WHERE host_id = ?1 AND name = ?2 ORDER BY since_ms DESC, vote DESC";
+
+/// The first check after a name (1).
+const NEXT_NAME: &str = "SELECT name FROM check_span WHERE name > ?1 ORDER BY name LIMIT 1";
+
+/// The first check of a place (1) after a name (2).
+const NEXT_OF_PLACE: &str =
+    "SELECT name FROM check_span WHERE host_id = ?1 AND name > ?2 ORDER BY name LIMIT 1";
+
+/// The first place of a check (1) after an id (2).
+const NEXT_PLACE: &str = "SELECT id, host.name FROM check_span INDEXED BY check_span_by_name \
+     CROSS JOIN host ON id = host_id WHERE check_span.name = ?1 AND host_id > ?2 \
+     ORDER BY host_id LIMIT 1";
+
+/// The beginning of the span of a place (1) and check (2) that has a number (3) of newer ones.
+const NTH: &str = "SELECT since_ms FROM check_span WHERE host_id = ?1 AND name = ?2 \
+     ORDER BY since_ms DESC LIMIT 1 OFFSET ?3";
+
+/// The spans of a place (1) and check (2) that began before one time (3) and ended before another (4).
+const DELETE: &str =
+    "DELETE FROM check_span WHERE host_id = ?1 AND name = ?2 AND since_ms < ?3 AND last_ms < ?4";
+
+#[cfg(test)]
+pub(super) const STATEMENTS: [&str; 6] =
+    [NEWEST, NEXT_NAME, NEXT_OF_PLACE, NEXT_PLACE, NTH, DELETE];
+
+/// The lists of one place that say the same about one check.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CheckSpan {
+    /// As the lists have it. With `vote` it identifies the span.
+    pub since_ms: u64,
+    /// `CutOff` only for [`PLACE`].
+    pub vote: Vote,
+    /// The lists vouch for the time from then until `last_ms`.
+    pub from_ms: u64,
+    /// The time of the first list.
+    pub first_ms: u64,
+    /// The time of the last list.
+    pub last_ms: u64,
+    /// When that list became stale.
+    pub stale_ms: u64,
+    /// The cause of a failure in the first list.
+    pub cause: Option<Box<str>>,
+}
+
+impl CheckSpan {
+    /// Adds `self` to the first of `spans` that is the same span; gives it back when there is none.
+    pub fn merge_into<'a>(self, spans: impl IntoIterator<Item = &'a mut Self>) -> Option<Self> {
+        let is_same = |it: &&mut Self| (it.since_ms, it.vote) == (self.since_ms, self.vote);
+        let Some(known) = spans.into_iter().find(is_same) else { return Some(self) };
+        if self.first_ms < known.first_ms {
+            (known.first_ms, known.cause) = (self.first_ms, self.cause);
+        }
+        known.from_ms = known.from_ms.max(self.from_ms);
+        known.last_ms = known.last_ms.max(self.last_ms);
+        known.stale_ms = known.stale_ms.max(self.stale_ms);
+        None
+    }
+
+    /// The same in the table.
+    fn write(&self, connection: &Connection, host_id: i64, name: &str) -> rusqlite::Result<()> {
+        let Self { since_ms, vote, from_ms, first_ms, last_ms, stale_ms, cause } = self;
+        let vote = VOTES.iter().position(|one| one == vote).unwrap_or(0);
+        connection
+            .prepare_cached(
+                "INSERT INTO check_span VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)
+                 ON CONFLICT DO UPDATE SET
+                     cause = iif(excluded.first_ms < first_ms, excluded.cause, cause),
+                     first_ms = min(first_ms, excluded.first_ms),
+                     from_ms = max(from_ms, excluded.from_ms),
+                     last_ms = max(last_ms, excluded.last_ms),
+                     stale_ms = max(stale_ms, excluded.stale_ms)",
+            )?
+            .execute((host_id, name, since_ms, vote, from_ms, first_ms, last_ms, stale_ms, cause))
+            .map(drop)
+    }
+
+    fn of_row(row: &Row<'_>) -> rusqlite::Result<Self> {
+        let (since_ms, vote, from_ms, first_ms, last_ms, stale_ms, cause) = row.try_into()?;
+        let vote = VOTES.get::<usize>(vote).copied().unwrap_or(Vote::Unknown);
+        Ok(Self { since_ms, vote, from_ms, first_ms, last_ms, stale_ms, cause })
+    }
+}
+
+/// Calls `each` with the name and span of all that a `list` of checks says. Its sample was taken at
+/// `at_ms` by a host that started at `booted_ms`.
+pub fn each_span<'a>(
+    list: &'a List,
+    (at_ms, booted_ms): (u64, Option<u64>),
+    interval_ms: Option<u64>,
+    mut each: impl FnMut(&'a str, CheckSpan),
+) {
+    let patience_ms = list.stale_after_ms() + interval_ms.unwrap_or(0) + LIST_DELAY_MS;
+    let span = |since_ms: u64, vote, cause| CheckSpan {
+        since_ms,
+        vote,
+        // A machine without a battery may start its checks with a clock that is years behind.
+        from_ms: since_ms.max(booted_ms.unwrap_or(0)),
+        first_ms: at_ms,
+        last_ms: at_ms,
+        stale_ms: at_ms + patience_ms,
+        cause,
+    };
+    let mut all_fail_ms = 0;
+    for item in &list.items {
+        let vote = Vote::of(item, Reach::Works);
+        let Some(since_ms) = item.since_ms.or((vote != Vote::Unknown).then_some(at_ms)) else {
+            continue;
+        };
+        let is_failed = item.state == Some(ItemState::Failed);
+        all_fail_ms = all_fail_ms.max(if is_failed { since_ms } else { 0 });
+        each(&item.name, span(since_ms, vote, is_failed.then(|| item.text.clone()).flatten()));
+    }
+    match Reach::of(list) {
+        Reach::CutOff => each(PLACE, span(all_fail_ms, Vote::CutOff, None)),
+        Reach::AllFail => each(PLACE, span(all_fail_ms, Vote::Down, None)),
+        _ => {}
+    }
+}
+
+/// The spans of the checks of one place in the open batch.
+#[derive(Debug, Default)]
+pub(super) struct Unwritten(HashMap<Box<str>, Vec<CheckSpan>>);
+
+impl Unwritten {
+    pub(super) fn note(&mut self, name: &str, span: CheckSpan) -> usize {
+        let bytes = size_of::<CheckSpan>() + name.len() + span.cause.as_deref().map_or(0, str::len);
+        let Some(spans) = self.0.get_mut(name) else {
+            self.0.insert(name.into(), vec![span]);
+            return bytes;
+        };
+        // The table merges those that this misses.
+        let new = span.merge_into(spans.iter_mut().rev().take(4));
+        new.map_or(0, |span| {
+            spans.push(span);
+            bytes
+        })
+    }
+
+    pub(super) fn write(&self, connection: &Connection, host_id: i64) -> rusqlite::Result<()> {
+        let mut all =
+            self.0.iter().flat_map(|(name, spans)| spans.iter().map(move |it| (name, it)));
+        all.try_for_each(|(name, span)| span.write(connection, host_id, name))
+    }
+}
+
+/// The names that have spans at a place, with [`PLACE`]; none when the host is no place.
+fn names_at(connection: &Connection, host_id: i64) -> rusqlite::Result<Vec<Box<str>>> {
+    let mut next = connection.prepare_cached(NEXT_OF_PLACE)?;
+    let mut names: Vec<Box<str>> = Vec::new();
+    while let Some(name) = next
+        .query_row((host_id, names.last().map_or(PLACE, |it| it)), |row| row.get(0))
+        .optional()?
+    {
+        names.push(name);
+    }
+    if !names.is_empty() {
+        names.push(PLACE.into());
+    }
+    Ok(names)
+}
+
+pub(super) fn take_over(connection: &Connection, id: i64, other: i64) -> rusqlite::Result<()> {
+    for name in names_at(connection, other)? {
+        for span in check_spans(connection, other, &name, 0)? {
+            span.write(connection, id, &name)?;
+        }
+    }
+    connection.execute("DELETE FROM check_span WHERE host_id = ?1", [other]).map(drop)
+}
+
+pub(super) fn delete_old(
+    connection: &Connection,
+    host_id: i64,
+    oldest_ms: u64,
+) -> rusqlite::Result<usize> {
+    let mut rows = 0;
+    let mut names = names_at(connection, host_id)?;
+    if names.len() > MAX_CHECKS_WITH_SPANS {
+        let mut newest = connection.prepare_cached(NEWEST)?;
+        let mut heard = Vec::with_capacity(names.len());
+        for name in names {
+            heard.push((
+                newest
+                    .query_row((host_id, &name), CheckSpan::of_row)
+                    .optional()?
+                    .map(|it| it.last_ms),
+                name,
+            ));
+        }
+        heard.sort_unstable();
+        for (_, name) in heard.drain(..heard.len() - MAX_CHECKS_WITH_SPANS) {
+            rows +=
+                connection.prepare_cached(DELETE)?.execute((host_id, name, i64::MAX, i64::MAX))?;
+        }
+        names = heard.into_iter().map(|(_, name)| name).collect();
+    }
+    for name in names {
+        let mut delete = connection.prepare_cached(DELETE)?;
+        rows += 1 + delete.execute((host_id, &name, oldest_ms, oldest_ms))?;
+        let mut nth = connection.prepare_cached(NTH)?;
+        let last_kept: Option<u64> =
+            nth.query_row((host_id, &name, MAX_SPANS - 1), |row| row.get(0)).optional()?;
+        if let Some(since_ms) = last_kept {
+            rows += delete.execute((host_id, &name, since_ms, i64::MAX))?;
+        }
+    }
+    Ok(rows)
+}
+
+/// The spans of a check at a place that reach into the time from `from_ms` on, and a few before them.
+pub fn check_spans(
+    connection: &Connection,
+    host_id: i64,
+    name: &str,
+    from_ms: u64,
+) -> rusqlite::Result<Vec<CheckSpan>> {
+    let mut newest = connection.prepare_cached(NEWEST)?;
+    let (mut spans, mut earlier) = (Vec::new(), 0);
+    for span in newest.query_map((host_id, name), CheckSpan::of_row)?.take(MAX_SPANS) {
+        let span = span?;
+        earlier += usize::from(span.since_ms < from_ms);
+        spans.push(span);
+        if earlier == EARLIER_SPANS {
+            break;
+        }
+    }
+    Ok(spans)
+}
+
+/// The id and name of each place that has spans of a check.
+pub fn places_of(connection: &Connection, check: &str) -> rusqlite::Result<Vec<(i64, Box<str>)>> {
+    let mut next = connection.prepare_cached(NEXT_PLACE)?;
+    let mut places: Vec<(i64, Box<str>)> = Vec::new();
+    while let Some(place) = next
+        .query_row((check, places.last().map_or(i64::MIN, |it| it.0)), |row| row.try_into())
+        .optional()?
+    {
+        places.push(place);
+    }
+    Ok(places)
+}
+
+/// The checks that have spans, sorted.
+pub fn check_names(connection: &Connection) -> rusqlite::Result<Vec<Box<str>>> {
+    let mut next = connection.prepare_cached(NEXT_NAME)?;
+    let mut names: Vec<Box<str>> = Vec::new();
+    while let Some(name) =
+        next.query_row([names.last().map_or(PLACE, |it| it)], |row| row.get(0)).optional()?
+    {
+        names.push(name);
+    }
+    Ok(names)
+}

@@ -1,0 +1,209 @@
+//! Reads the values of a host, wherever they are: in the open batch, among the fresh samples, in
+//! blocks, or in the rows of an older format. Each value is in one of these places.
+
+use std::ops::{ControlFlow, Range};
+
+use rusqlite::{Connection, Transaction};
+
+use super::database::host_id;
+use super::encoding::{OnDamage, unless_damaged};
+use super::packed::{SeriesId, Shelf};
+use super::rollup::{Bucket, Rollup, Steps, roll_up};
+use super::tier::{Tier, hour_s};
+use super::unwritten::{Hours, Unwritten, last_written};
+use super::{catalog, fresh, rows};
+
+/// What a read of values needs.
+#[derive(Clone, Copy)]
+#[expect(missing_debug_implementations, reason = "it has a callback")]
+pub struct View<'a> {
+    pub connection: &'a Connection,
+    pub(super) unwritten: Option<&'a Unwritten>,
+    pub(super) on_damage: OnDamage<'a>,
+}
+
+impl<'a> View<'a> {
+    /// The same without the open batch.
+    pub(super) const fn written(self) -> Self {
+        Self { unwritten: None, ..self }
+    }
+
+    /// The values of a host at this moment; `None` when it is not in history.
+    pub(super) fn of(self, host: &str) -> rusqlite::Result<Option<Values<'a>>> {
+        // Before the database, which then has all earlier batches, and perhaps this one.
+        let copy = self.unwritten.and_then(|unwritten| {
+            let batch = unwritten.read();
+            Some((batch.number, batch.hosts.get(host)?.clone()))
+        });
+        let transaction = self.connection.unchecked_transaction()?;
+        let written = last_written(&transaction)?;
+        let unwritten = copy.filter(|(number, _)| *number > written).map(|(_, hours)| hours);
+        let host_id = host_id(&transaction, host)?;
+        Ok((host_id.is_some() || unwritten.is_some()).then(|| Values {
+            transaction,
+            host_id,
+            unwritten: unwritten.unwrap_or_default(),
+            on_damage: self.on_damage,
+        }))
+    }
+
+    /// The resource of the host that follows this one.
+    pub(super) fn next_resource(self, after: SeriesId) -> rusqlite::Result<Option<i64>> {
+        // In this order, as rows may be migrated between the two.
+        let of_rows = unless_damaged(rows::next_resource(self.connection, after), self.on_damage)?;
+        Ok(of_rows.flatten().into_iter().chain(catalog::next(self.connection, after)?).min())
+    }
+}
+
+/// The values of one host. Those of a damaged block are missing.
+pub(super) struct Values<'a> {
+    transaction: Transaction<'a>,
+    /// `None` until its first batch is written.
+    pub(super) host_id: Option<i64>,
+    unwritten: Hours,
+    on_damage: OnDamage<'a>,
+}
+
+impl Values<'_> {
+    /// Calls `each` with the index of a resource and a bucket of it that starts in `steps`. They
+    /// come in any order; a bucket may come in parts, or merged with others of its step.
+    pub(super) fn each(
+        &self,
+        tier: Tier,
+        resource_ids: &[Option<i64>],
+        steps: &Steps,
+        mut each: impl FnMut(usize, Bucket),
+    ) -> rusqlite::Result<()> {
+        for (index, resource_id) in resource_ids.iter().enumerate() {
+            if let Some(resource_id) = *resource_id {
+                self.packed(tier, resource_id, steps, usize::MAX, |one| each(index, one))?;
+            }
+        }
+        self.fresh(tier, resource_ids, &steps.range_ms, each)
+    }
+
+    /// The first `most` buckets of a resource that start in `range_ms`, oldest first.
+    pub(super) fn first(
+        &self,
+        tier: Tier,
+        resource_id: i64,
+        mut range_ms: Range<u64>,
+        most: usize,
+    ) -> rusqlite::Result<Vec<Bucket>> {
+        let mut buckets = Vec::new();
+        let steps = Steps::of_each_bucket(range_ms.clone());
+        self.packed(tier, resource_id, &steps, most, |one| buckets.push(one))?;
+        roll_up(&mut buckets, tier);
+        if let Some((last_ms, _)) = most.checked_sub(1).and_then(|last| buckets.get(last)) {
+            range_ms.end = last_ms + 1;
+        }
+        self.fresh(tier, &[Some(resource_id)], &range_ms, |_, one| buckets.push(one))?;
+        roll_up(&mut buckets, tier);
+        buckets.truncate(most);
+        Ok(buckets)
+    }
+
+    /// All buckets in `range_ms`, oldest first, of as many leading resources as have fewer than `most`
+    /// together. They share one pass over the fresh samples, which hold all series of the host.
+    pub(super) fn whole_series(
+        &self,
+        tier: Tier,
+        resource_ids: &[Option<i64>],
+        range_ms: Range<u64>,
+        most: usize,
+    ) -> rusqlite::Result<Vec<Vec<Bucket>>> {
+        let steps = Steps::of_each_bucket(range_ms);
+        let (mut all, mut count) = (Vec::new(), 0);
+        for resource_id in resource_ids {
+            let mut buckets = Vec::new();
+            if let Some(id) = *resource_id {
+                self.packed(tier, id, &steps, most - count, |one| buckets.push(one))?;
+            }
+            if count + buckets.len() >= most {
+                break;
+            }
+            count += buckets.len();
+            all.push(buckets);
+        }
+        self.fresh(tier, &resource_ids[..all.len()], &steps.range_ms, |index, bucket| {
+            let Some(buckets) = all.get_mut(index) else { return };
+            match buckets.last_mut() {
+                Some((last_ms, last)) if *last_ms == bucket.0 => return last.merge(&bucket.1),
+                _ => buckets.push(bucket),
+            }
+            count += 1;
+            while count >= most
+                && let Some(dropped) = all.pop()
+            {
+                count -= dropped.len();
+            }
+        })?;
+        all.iter_mut().for_each(|buckets| roll_up(buckets, tier));
+        Ok(all)
+    }
+
+    /// Calls `each` with the first `most` buckets of each place that has whole buckets.
+    fn packed(
+        &self,
+        tier: Tier,
+        resource_id: i64,
+        steps: &Steps,
+        most: usize,
+        mut each: impl FnMut(Bucket),
+    ) -> rusqlite::Result<()> {
+        let Some(host_id) = self.host_id else { return Ok(()) };
+        let series = (host_id, resource_id);
+        for shelf in Shelf::ALL.into_iter().filter(|shelf| shelf.tier() == tier) {
+            let mut count = 0;
+            shelf.read(&self.transaction, series, steps, self.on_damage, |bucket| {
+                each(bucket);
+                count += 1;
+                if count < most { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+            })?;
+        }
+        let read = rows::read(&self.transaction, tier, series, (&steps.range_ms, most), each);
+        unless_damaged(read, self.on_damage).map(drop)
+    }
+
+    /// Calls `each` with a bucket for each single value.
+    fn fresh(
+        &self,
+        tier: Tier,
+        resource_ids: &[Option<i64>],
+        range_ms: &Range<u64>,
+        mut each: impl FnMut(usize, Bucket),
+    ) -> rusqlite::Result<()> {
+        if range_ms.is_empty() || resource_ids.iter().all(Option::is_none) {
+            return Ok(());
+        }
+        // Sorted, as a stack looks for many series among thousands of values in each sample.
+        let mut wanted: Vec<_> = resource_ids.iter().copied().zip(0..).collect();
+        wanted.sort_unstable();
+        let mut take = |fresh::Value { time_ms, resource_id, value }| {
+            let first = wanted.partition_point(|(id, _)| *id < Some(resource_id));
+            for &(_, index) in wanted[first..].iter().take_while(|(id, _)| *id == Some(resource_id))
+            {
+                let bucket_ms = tier.bucket_ms(time_ms);
+                if range_ms.contains(&bucket_ms) {
+                    each(index, (bucket_ms, Rollup::of(value)));
+                }
+            }
+        };
+        let hours_s = hour_s(range_ms.start)..=hour_s(range_ms.end - 1);
+        if let Some(host_id) = self.host_id {
+            fresh::read(&self.transaction, host_id, &hours_s, self.on_damage, &mut take)?;
+        }
+        for (hour_s, samples) in self.unwritten.range(hours_s) {
+            fresh::decode(*hour_s, samples, &mut take)?;
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+impl<'a> View<'a> {
+    /// What is in a database without damage.
+    pub fn new(connection: &'a Connection) -> Self {
+        Self { connection, unwritten: None, on_damage: &|error| panic!("{error}") }
+    }
+}

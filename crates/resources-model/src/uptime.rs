@@ -1,0 +1,83 @@
+//! Uptime by period, for the API and the status page.
+
+use serde::{Deserialize, Serialize};
+
+/// A time that ends now.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+pub enum Period {
+    /// 24 hours, in 48 bars.
+    #[serde(rename = "24h")]
+    Day,
+    /// 7 days, in 42 bars.
+    #[serde(rename = "7d")]
+    Week,
+    /// 30 days, in 30 bars.
+    #[serde(rename = "30d")]
+    Month,
+    /// 365 days, in 73 bars.
+    #[serde(rename = "365d")]
+    Year,
+}
+
+impl Period {
+    /// The shortest first.
+    pub const ALL: [Self; 4] = [Self::Day, Self::Week, Self::Month, Self::Year];
+
+    /// Its word in the API.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        ["24h", "7d", "30d", "365d"][self as usize]
+    }
+
+    /// How long it is.
+    pub const fn length_ms(self) -> u64 {
+        [1, 7, 30, 365][self as usize] * 24 * 3_600_000
+    }
+
+    /// Into how many bars it is divided.
+    pub const fn bars(self) -> u64 {
+        [48, 42, 30, 73][self as usize]
+    }
+
+    /// When it begins.
+    pub const fn start_ms(self, now_ms: u64) -> u64 {
+        now_ms.saturating_sub(self.length_ms())
+    }
+}
+
+/// The uptime in one period.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+pub struct PeriodUptime {
+    /// Which period.
+    pub period: Period,
+    /// When the period and its first bar begin.
+    pub from_ms: u64,
+    /// The length of each bar.
+    pub step_ms: u64,
+    /// The whole period.
+    pub total: Times,
+    /// Its parts, the oldest first.
+    pub bars: Vec<Times>,
+}
+
+/// How a time divides.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+pub struct Times {
+    /// Up, outside maintenance.
+    pub up_ms: u64,
+    /// Down, outside maintenance.
+    pub down_ms: u64,
+    /// Nobody knows, also before the first result.
+    pub unknown_ms: u64,
+    /// In maintenance.
+    pub maintenance_ms: u64,
+    /// Up of up and down, rounded down to three decimals; absent when both are zero.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub percent: Option<f64>,
+}

@@ -1,0 +1,22 @@
+//! Warnings that repeat, without flooding the log.
+
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+/// Each open page and each tracker retries every few seconds, so a cause is logged at most this often.
+const LOG_EVERY: Duration = Duration::from_secs(60);
+
+/// Logs one kind of warning at most once a minute.
+#[derive(Debug, Default)]
+pub struct SeldomLog(Mutex<Option<Instant>>);
+
+impl SeldomLog {
+    /// Logs `problem` with its cause.
+    pub fn warn(&self, problem: &str, sentence: &str) {
+        let mut last = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if last.is_none_or(|last| last.elapsed() >= LOG_EVERY) {
+            *last = Some(Instant::now());
+            tracing::warn!("{problem}: {sentence}");
+        }
+    }
+}

@@ -1,0 +1,178 @@
+//! The answers of the status page, rendered and compressed ahead. A request only picks one.
+
+use std::collections::BTreeMap;
+use std::io::Write as _;
+use std::sync::{Arc, LazyLock, Mutex, PoisonError};
+
+use axum::http::header::{
+    ACCEPT_ENCODING, ACCESS_CONTROL_ALLOW_ORIGIN, CACHE_CONTROL, CONNECTION, CONTENT_ENCODING,
+    CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG, VARY,
+};
+use axum::http::{HeaderMap, HeaderValue, StatusCode};
+use axum::response::{IntoResponse as _, Response};
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use bytes::Bytes;
+use flate2::Compression;
+use flate2::write::GzEncoder;
+use resources_model::uptime::Period;
+use ring::digest::{SHA256, digest};
+use tokio::time::Instant;
+
+use super::file::StatusFile;
+use super::model::{News, Observed, StatusPage};
+use super::render::{badge, feed, html};
+use crate::defaults::STATUS_OUTDATED_AFTER;
+use crate::etag::{entity_tag, is_unchanged};
+
+/// Short, so that a cache in front of the server takes the load and adds little delay.
+const CACHING: &str = "public, max-age=10, must-revalidate";
+
+static STYLE_HASH: LazyLock<String> =
+    LazyLock::new(|| BASE64_STANDARD.encode(digest(&SHA256, html::STYLE.as_bytes())));
+
+/// One answer. A text is the slug of an entry.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Document {
+    Page(Period),
+    Json,
+    Feed,
+    Badge,
+    StateBadge(String),
+    UptimeBadge(String, Period),
+}
+
+impl Document {
+    const fn media_type(&self) -> &'static str {
+        match self {
+            Self::Page(_) => "text/html; charset=utf-8",
+            Self::Json => "application/json",
+            Self::Feed => "application/atom+xml; charset=utf-8",
+            Self::Badge | Self::StateBadge(_) | Self::UptimeBadge(..) => "image/svg+xml",
+        }
+    }
+}
+
+#[derive(Debug)]
+struct Body {
+    plain: Bytes,
+    gzip: Bytes,
+    tag: String,
+}
+
+impl Body {
+    fn new(text: String) -> Self {
+        let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
+        let gzip = encoder.write_all(text.as_bytes()).and_then(|()| encoder.finish());
+        let tag = entity_tag(digest(&SHA256, text.as_bytes()).as_ref());
+        Self { gzip: gzip.expect("memory takes every write").into(), plain: text.into(), tag }
+    }
+}
+
+type Bodies = BTreeMap<Document, Body>;
+
+fn bodies(page: &StatusPage) -> Bodies {
+    let json = serde_json::to_string(page).expect("the model has only texts as keys");
+    let mut all = vec![
+        (Document::Json, json),
+        (Document::Feed, feed::atom(page)),
+        (Document::Badge, badge::overall(page)),
+    ];
+    all.extend(Period::ALL.map(|period| (Document::Page(period), html::page(page, period))));
+    for entry in &page.entries {
+        all.push((Document::StateBadge(entry.slug.clone()), badge::state(page, entry)));
+        all.extend(Period::ALL.map(|period| {
+            (Document::UptimeBadge(entry.slug.clone(), period), badge::uptime(page, entry, period))
+        }));
+    }
+    all.into_iter().map(|(document, text)| (document, Body::new(text))).collect()
+}
+
+/// All answers of one moment.
+#[derive(Debug)]
+pub struct Rendered {
+    fresh: Bodies,
+    /// Served when no newer rendering came in time. They are made ahead too, as the renderer is the
+    /// part that fails then.
+    outdated: Bodies,
+    outdated_at: Instant,
+    policy: HeaderValue,
+}
+
+impl Rendered {
+    /// `observed` has one element for each entry of `file`.
+    pub fn new(file: &StatusFile, observed: &[Observed], news: News, now_ms: u64) -> Self {
+        let page = StatusPage::new(file, observed, news, now_ms);
+        let sites = file.frame_sites.join(" ");
+        let policy = format!(
+            "default-src 'none'; style-src 'sha256-{}'; img-src data:; base-uri 'none'; \
+             form-action 'none'; frame-ancestors {}",
+            *STYLE_HASH,
+            if sites.is_empty() { "'none'" } else { &sites },
+        );
+        Self {
+            outdated_at: Instant::now() + STATUS_OUTDATED_AFTER,
+            fresh: bodies(&page),
+            outdated: bodies(&page.outdated()),
+            policy: policy.try_into().expect("the file allows only ASCII in a site"),
+        }
+    }
+
+    /// The page of a hub that knows nothing yet.
+    pub fn without_news(file: &StatusFile, now_ms: u64) -> Self {
+        Self::new(file, &vec![Observed::UNKNOWN; file.entries.len()], News::Away, now_ms)
+    }
+
+    /// The answer to a request with these headers; `None` for a badge of no entry.
+    pub fn answer(&self, document: &Document, request: &HeaderMap) -> Option<Response> {
+        let bodies = if Instant::now() < self.outdated_at { &self.fresh } else { &self.outdated };
+        let body = bodies.get(document)?;
+        let kind = (CONTENT_TYPE, document.media_type());
+        let content = if is_unchanged(request, &body.tag) {
+            StatusCode::NOT_MODIFIED.into_response()
+        } else if accepts_gzip(request) {
+            ([kind, (CONTENT_ENCODING, "gzip")], body.gzip.clone()).into_response()
+        } else {
+            ([kind], body.plain.clone()).into_response()
+        };
+        let headers = [
+            (ETAG, body.tag.as_str()),
+            (CACHE_CONTROL, CACHING),
+            (VARY, "accept-encoding"),
+            (ACCESS_CONTROL_ALLOW_ORIGIN, "*"),
+            // A visitor needs one request. An idle connection would hold the place of another visitor.
+            (CONNECTION, "close"),
+        ];
+        let embedding = [("cross-origin-resource-policy", "cross-origin")];
+        let policy = [(CONTENT_SECURITY_POLICY, self.policy.clone())];
+        Some((headers, embedding, policy, content).into_response())
+    }
+}
+
+fn accepts_gzip(request: &HeaderMap) -> bool {
+    let lists = request.get_all(ACCEPT_ENCODING).iter().filter_map(|list| list.to_str().ok());
+    lists.flat_map(|list| list.split(',')).any(|coding| {
+        let (name, weight) = coding.split_once(';').unwrap_or((coding, "q=1"));
+        let weight = weight.split_once('=').and_then(|(_, number)| number.trim().parse().ok());
+        name.trim().eq_ignore_ascii_case("gzip") && weight.is_some_and(|weight: f32| weight > 0.0)
+    })
+}
+
+/// The newest rendering; none while the page is off.
+#[derive(Debug, Default)]
+pub struct Cache(Mutex<Option<Arc<Rendered>>>);
+
+impl Cache {
+    pub fn get(&self) -> Option<Arc<Rendered>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    pub fn set(&self, rendered: Option<Rendered>) {
+        let new = rendered.map(Arc::new);
+        // The old one is freed after the lock is released.
+        let _old =
+            std::mem::replace(&mut *self.0.lock().unwrap_or_else(PoisonError::into_inner), new);
+    }
+}
+
+#[cfg(test)]
+mod tests;

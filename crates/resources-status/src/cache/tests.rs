@@ -1,0 +1,67 @@
+use std::io::Read as _;
+use std::time::Duration;
+
+use resources_model::checks::Verdict;
+
+use super::*;
+use crate::model::tests::{NOW, file, observed};
+
+fn all_up() -> Rendered {
+    Rendered::new(&file(""), &[observed(Verdict::Up), observed(Verdict::Up)], News::Arriving, NOW)
+}
+
+fn ask(rendered: &Rendered, document: &Document, headers: &[(&'static str, &str)]) -> Response {
+    let headers =
+        headers.iter().map(|(name, value)| (name.parse().unwrap(), value.parse().unwrap()));
+    rendered.answer(document, &headers.collect()).unwrap()
+}
+
+async fn body(response: Response) -> Bytes {
+    axum::body::to_bytes(response.into_body(), usize::MAX).await.unwrap()
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_old_rendering_shows_nothing_as_operational() {
+    let rendered = all_up();
+    for (wait, is_fresh) in [(STATUS_OUTDATED_AFTER / 2, true), (STATUS_OUTDATED_AFTER / 2, false)]
+    {
+        tokio::time::advance(wait).await;
+        for (document, fresh, outdated) in [
+            (Document::Page(Period::Day), "perational", "No current information"),
+            (Document::Json, r#""state":"up""#, r#""has_news":false"#),
+            (Document::Badge, "operational", "no news"),
+            (Document::StateBadge("shop".into()), "operational", "no news"),
+            (Document::UptimeBadge("shop".into(), Period::Day), "99.999", "no news"),
+        ] {
+            let body = body(ask(&rendered, &document, &[])).await;
+            let text = String::from_utf8_lossy(&body);
+            assert_eq!(
+                (text.contains(fresh), text.contains(outdated)),
+                (is_fresh, !is_fresh),
+                "{text}"
+            );
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_known_tag_gets_no_body_until_the_content_changes() {
+    let rendered = all_up();
+    let tag = ask(&rendered, &Document::Json, &[]).headers()[ETAG].to_str().unwrap().to_owned();
+    let again = || ask(&rendered, &Document::Json, &[("if-none-match", &tag)]);
+    assert_eq!(again().status(), 304);
+    assert!(body(again()).await.is_empty());
+    tokio::time::advance(STATUS_OUTDATED_AFTER + Duration::from_secs(1)).await;
+    assert_eq!(again().status(), 200);
+}
+
+#[tokio::test]
+async fn requests_share_the_compressed_bytes() {
+    let (rendered, page) = (all_up(), Document::Page(Period::Day));
+    let get = async |codings| body(ask(&rendered, &page, &[("accept-encoding", codings)])).await;
+    let (plain, gzip) = (get("gzip;q=0, br").await, get("br, GZip; q=0.5").await);
+    assert_eq!(gzip.as_ptr(), get("gzip").await.as_ptr());
+    let mut unpacked = Vec::new();
+    flate2::read::GzDecoder::new(&*gzip).read_to_end(&mut unpacked).unwrap();
+    assert_eq!(unpacked, plain);
+}

@@ -1,0 +1,208 @@
+//! The file of the status page: what is shown, under which names, and the operator's notes.
+
+mod page;
+mod values;
+
+use std::sync::Arc;
+
+use jiff::tz::TimeZone;
+use resources_model::contract::HostName;
+use resources_service::settings_file::{self, Mistake, SettingsFileError};
+use serde::Deserialize;
+use tokio::sync::watch;
+use toml::{Spanned, Value};
+
+use crate::defaults::{MAX_STATUS_ENTRIES, MAX_STATUS_NOTES};
+pub use page::follow;
+pub use values::slug;
+
+/// Most characters of a title, a name or a group.
+const MAX_NAME: usize = 100;
+
+/// Most characters of the description or of a note.
+const MAX_TEXT: usize = 4_000;
+
+/// The settings in force; `None` while the page is off.
+pub type Followed = watch::Receiver<Option<Arc<StatusFile>>>;
+
+/// A file with at least one entry.
+#[derive(Debug, Clone, PartialEq)]
+pub struct StatusFile {
+    pub(super) title: String,
+    pub(super) description: Option<String>,
+    /// The public address of the page, with a slash at its end.
+    pub(super) url: Option<String>,
+    pub(super) zone: TimeZone,
+    /// Origins as a content security policy names them.
+    pub(super) frame_sites: Vec<String>,
+    pub(super) entries: Vec<Entry>,
+    pub(super) notes: Vec<Note>,
+}
+
+/// The check or host behind an entry. Its name is never shown.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Shown {
+    Check(Box<str>),
+    Host(HostName),
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub(super) struct Entry {
+    pub(super) shown: Shown,
+    pub(super) name: String,
+    pub(super) slug: String,
+    pub(super) group: Option<String>,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub(super) struct Note {
+    pub(super) at_ms: u64,
+    pub(super) until_ms: Option<u64>,
+    pub(super) text: String,
+    /// Names of entries; none for a note about all.
+    pub(super) about: Vec<String>,
+}
+
+type Text = Spanned<String>;
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct WrittenFile {
+    title: Option<Text>,
+    description: Option<Text>,
+    url: Option<Text>,
+    time_zone: Option<Text>,
+    frame_sites: Option<Spanned<Value>>,
+    #[serde(default)]
+    show: Vec<Spanned<WrittenEntry>>,
+    #[serde(default)]
+    note: Vec<Spanned<WrittenNote>>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct WrittenEntry {
+    check: Option<Text>,
+    host: Option<Text>,
+    name: Option<Text>,
+    group: Option<Text>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct WrittenNote {
+    at: Spanned<Value>,
+    until: Option<Spanned<Value>>,
+    text: Text,
+    about: Option<Spanned<Value>>,
+}
+
+impl StatusFile {
+    /// Reads the `text` of the file `path`; `None` when it shows nothing.
+    pub fn parse(path: &str, text: &str) -> Result<Option<Self>, SettingsFileError> {
+        settings_file::parse(path, text, |text| toml::from_str::<WrittenFile>(text)?.check())
+    }
+
+    /// The check or host of each entry.
+    pub fn shown(&self) -> impl Iterator<Item = &Shown> {
+        self.entries.iter().map(|entry| &entry.shown)
+    }
+}
+
+impl WrittenFile {
+    fn check(self) -> Result<Option<StatusFile>, Mistake> {
+        if let Some(extra) = self.show.get(MAX_STATUS_ENTRIES) {
+            let reason = format!("a page shows at most {MAX_STATUS_ENTRIES} entries; remove some");
+            return Err(Mistake::of(extra, reason));
+        }
+        if let Some(extra) = self.note.get(MAX_STATUS_NOTES) {
+            let reason = format!("a file has at most {MAX_STATUS_NOTES} notes; remove old ones");
+            return Err(Mistake::of(extra, reason));
+        }
+        let title = self.title.map(|title| values::line("title", &title)).transpose()?;
+        let description = self.description.map(|text| values::lines("description", &text));
+        let zone = self.time_zone.as_ref().map_or(Ok(TimeZone::UTC), values::zone)?;
+        let sites = values::texts("frame_sites", self.frame_sites.as_ref())?;
+        let mut entries = Vec::new();
+        for written in &self.show {
+            entries.push(entry(written, &entries)?);
+        }
+        let notes = self.note.iter().map(|written| note(written.get_ref(), &entries, &zone));
+        let file = StatusFile {
+            title: title.unwrap_or_else(|| "Status".to_owned()),
+            description: description.transpose()?,
+            url: self.url.as_ref().map(values::address).transpose()?,
+            frame_sites: sites.iter().map(values::site).collect::<Result<_, _>>()?,
+            notes: notes.collect::<Result<_, _>>()?,
+            zone,
+            entries,
+        };
+        Ok(Some(file).filter(|file| !file.entries.is_empty()))
+    }
+}
+
+fn entry(table: &Spanned<WrittenEntry>, earlier: &[Entry]) -> Result<Entry, Mistake> {
+    let WrittenEntry { check, host, name, group } = table.get_ref();
+    let shown = match (check, host) {
+        (Some(check), None) => Shown::Check(values::check(check)?),
+        (None, Some(host)) => Shown::Host(
+            HostName::new(host.get_ref().trim()).map_err(|error| Mistake::of(host, error))?,
+        ),
+        (Some(_), Some(host)) => {
+            let reason = "this [[show]] has both `check` and `host`; write one [[show]] for each";
+            return Err(Mistake::of(host, reason));
+        }
+        (None, None) => {
+            let reason = "this [[show]] shows nothing; add check = \"NAME\" or host = \"NAME\"";
+            return Err(Mistake::of(table, reason));
+        }
+    };
+    let Some(written) = name else {
+        let reason = "this [[show]] has no `name`, and internal names are never shown; add the \
+                      name for visitors, such as name = \"Shop\"";
+        return Err(Mistake::of(table, reason));
+    };
+    let name = values::line("name", written)?;
+    let slug = slug(&name);
+    if slug.is_empty() {
+        let reason = "the name has no letter or digit for the address of its badges; add one";
+        return Err(Mistake::of(written, reason));
+    }
+    if let Some(other) = earlier.iter().find(|other| other.slug == slug) {
+        let reason = format!(
+            "the name has the same letters and digits as {:?}, so notes and badges cannot tell \
+             them apart; choose another",
+            other.name
+        );
+        return Err(Mistake::of(written, reason));
+    }
+    let group = group.as_ref().map(|group| values::line("group", group)).transpose()?;
+    Ok(Entry { shown, name, slug, group })
+}
+
+fn note(written: &WrittenNote, entries: &[Entry], zone: &TimeZone) -> Result<Note, Mistake> {
+    let at_ms = values::time("at", &written.at, zone)?;
+    let until_ms = written.until.as_ref().map(|until| match values::time("until", until, zone)? {
+        until_ms if until_ms > at_ms => Ok(until_ms),
+        _ => Err(Mistake::of(until, "`until` is not after `at`; write a later time")),
+    });
+    let mut about = Vec::new();
+    for name in values::texts("about", written.about.as_ref())? {
+        let wanted = slug(name.get_ref());
+        let Some(entry) = entries.iter().find(|entry| entry.slug == wanted) else {
+            let reason = format!(
+                "the note is about {:?}, which is not shown; write the `name` of a [[show]]",
+                name.get_ref()
+            );
+            return Err(Mistake::of(&name, reason));
+        };
+        if !about.contains(&entry.name) {
+            about.push(entry.name.clone());
+        }
+    }
+    let text = values::lines("text", &written.text)?;
+    Ok(Note { at_ms, until_ms: until_ms.transpose()?, text, about })
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,115 @@
+//! Follows the operator's file of the status page, joined with what was chosen on the dashboard.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use resources_service::Failure;
+use resources_service::editing::{self, Editable, Part, Refusal, SettingsDir, overlay};
+use resources_service::reload::{Format, Source};
+use toml::{Table, Value};
+
+use super::{Followed, StatusFile, slug};
+
+pub(super) struct StatusFormat;
+
+impl Format for StatusFormat {
+    type Settings = Option<Arc<StatusFile>>;
+    const NAME: &'static str = "status page settings";
+    const FILE: &'static str = "--status-page";
+
+    fn parse(&self, path: &str, text: &str) -> Result<Self::Settings, Failure> {
+        Ok(StatusFile::parse(path, text).map_err(Failure::settings)?.map(Arc::new))
+    }
+}
+
+impl Editable for StatusFormat {
+    const PART: Part = Part::Status;
+
+    fn join(&self, mut own: Table, mut page: Table) -> Result<Table, Refusal> {
+        // An empty list would replace the operator's entries or notes.
+        page.retain(|key, value| {
+            !(matches!(key, "show" | "note") && value.as_array().is_some_and(Vec::is_empty))
+        });
+        overlay(&mut own, page);
+        Ok(own)
+    }
+
+    /// Leaves out the entries whose names the operator has taken, and the notes about entries that the
+    /// operator has removed.
+    fn give_way(own: &Table, page: &mut Table) {
+        let mut shown = slugs(own);
+        if let Some(Value::Array(entries)) = page.get_mut("show") {
+            entries.retain(|entry| slug_of(entry).is_none_or(|slug| !shown.contains(&slug)));
+        }
+        shown.extend(slugs(page));
+        let is_shown = |name: &Value| name.as_str().is_some_and(|name| shown.contains(&slug(name)));
+        if let Some(Value::Array(notes)) = page.get_mut("note") {
+            notes.retain(|note| match note.get("about") {
+                Some(Value::Array(names)) => names.iter().all(is_shown),
+                name => name.is_none_or(is_shown),
+            });
+        }
+    }
+}
+
+fn slug_of(entry: &Value) -> Option<String> {
+    entry.get("name")?.as_str().map(slug)
+}
+
+fn slugs(file: &Table) -> Vec<String> {
+    file.get("show").and_then(Value::as_array).into_iter().flatten().filter_map(slug_of).collect()
+}
+
+/// Reads both files now and after each change. Needs a runtime.
+///
+/// An operator's file that is missing or wrong at the start does not stop the dashboard. It then counts as
+/// empty, unless the last good file is stored in the folder that systemd names in `STATE_DIRECTORY`.
+pub fn follow(path: Option<&Path>, folder: &SettingsDir) -> Result<Followed, Failure> {
+    editing::follow(StatusFormat, path.map(source), folder)
+}
+
+fn source(path: &Path) -> Source {
+    let folders = std::env::var_os("STATE_DIRECTORY").filter(|list| !list.is_empty());
+    let folder = folders.and_then(|list| std::env::split_paths(&list).next());
+    let mut source = Source::new(path);
+    source.copy = folder.map(|folder| folder.join("last-good-status.toml"));
+    source.is_optional = true;
+    if source.is_absent() {
+        tracing::warn!("--status-page {} does not exist; it is read when it does", path.display());
+    }
+    source
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const OWN: &str = "title = 'Acme'\nshow = [{ check = 'shop', name = 'Shop' }]\n\
+                       note = [{ at = 2026-01-31 18:05:00, text = 'of the file' }]";
+
+    fn joined(page: Table) -> Arc<StatusFile> {
+        let both = StatusFormat.join(OWN.parse().unwrap(), page).unwrap();
+        StatusFormat.parse("s.toml", &both.to_string()).unwrap().unwrap()
+    }
+
+    #[test]
+    fn the_page_adds_entries_and_removes_none_of_the_operator() {
+        let page = "title = 'Ours'\nnote = []\nshow = [{ host = 'db', name = 'Data' }]";
+        let file = joined(page.parse().unwrap());
+        let names: Vec<_> = file.entries.iter().map(|entry| &*entry.name).collect();
+        assert_eq!((&*file.title, names, file.notes.len()), ("Ours", vec!["Shop", "Data"], 1));
+    }
+
+    #[test]
+    fn only_what_clashes_with_the_operator_gives_way() {
+        let mut page = "show = [{ check = 'a', name = 'shop' }, { host = 'db', name = 'Data' }]\n\
+                        note = [{ at = '2026-02-01T10:00:00Z', text = 'gone', about = ['Mail'] },\
+                                { at = '2026-02-01T11:00:00Z', text = 'stays', about = 'data' }]"
+            .parse()
+            .unwrap();
+        StatusFormat::give_way(&OWN.parse().unwrap(), &mut page);
+        let file = joined(page);
+        let texts: Vec<_> = file.notes.iter().map(|note| &*note.text).collect();
+        assert_eq!((file.entries.len(), texts), (2, vec!["of the file", "stays"]));
+    }
+}

@@ -1,0 +1,144 @@
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
+use resources_service::reload::Source;
+
+use super::page::StatusFormat;
+use super::*;
+
+const SHOP: &str = "[[show]]\ncheck = \"shop\"\nname = \"Shop\"\n";
+
+/// 2026-01-31 17:00 UTC.
+const EVENING_MS: u64 = 1_769_878_800_000;
+
+fn read(text: &str) -> StatusFile {
+    StatusFile::parse("s.toml", text).unwrap().unwrap()
+}
+
+#[test]
+fn the_example_is_valid() {
+    let file = read(include_str!("../../../../resources-web/status.example.toml"));
+    let shown: Vec<_> = file.shown().cloned().collect();
+    assert_eq!(shown, [Shown::Check("shop".into()), Shown::Host(HostName::new("mail-1").unwrap())]);
+    assert_eq!(file.frame_sites, ["https://acme.example:443"]);
+    assert_eq!(file.notes[0].at_ms, EVENING_MS + 300_000);
+}
+
+#[test]
+fn a_file_without_entries_is_off() {
+    for text in ["", "# nothing", "title = \"Acme\"", "show = []"] {
+        assert_eq!(StatusFile::parse("s.toml", text), Ok(None), "{text}");
+    }
+}
+
+#[test]
+fn a_file_is_read_alike_as_people_save_it() {
+    let plain =
+        format!("{SHOP}[[note]]\nat = 2026-01-31 17:00:00\nabout = [\"Shop\"]\ntext = '''a\nb'''");
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("s.toml");
+    for saved in [
+        format!("\u{feff}{}", plain.replace('\n', "\r\n")),
+        plain.replace('"', "'"),
+        plain.replace("[\"Shop\"]", "\" shop \""),
+        plain.replace("\"shop\"", "\"shop \""),
+    ] {
+        std::fs::write(&path, &saved).unwrap();
+        let file = Source::new(&path).read(&StatusFormat).unwrap().unwrap();
+        assert_eq!(*file, read(&plain), "{saved:?}");
+    }
+}
+
+#[test]
+fn a_time_is_in_the_zone_of_the_file_unless_it_has_an_offset() {
+    for time in [
+        "2026-01-31 18:00",
+        "2026-01-31T18:00:00",
+        "\"2026-01-31 18:00\"",
+        "2026-01-31T17:00:00Z",
+        "2026-01-31T12:00-05:00",
+    ] {
+        let text = format!("time_zone = 'europe/berlin'\n{SHOP}[[note]]\ntext = 'a'\nat = {time}");
+        assert_eq!(read(&text).notes[0].at_ms, EVENING_MS, "{time}");
+    }
+}
+
+#[test]
+fn a_slug_has_the_letters_and_digits_of_a_name() {
+    for (name, expected) in [("Shop", "shop"), (" API (EU/2) ", "api-eu-2"), ("Büro", "büro")] {
+        assert_eq!(slug(name), expected);
+    }
+}
+
+#[test]
+fn a_mistake_has_its_line_and_a_remedy() {
+    let note = |lines: &str| format!("{SHOP}[[note]]\ntext = 'a'\n{lines}");
+    let many = (0..=MAX_STATUS_ENTRIES).map(|n| format!("[[show]]\ncheck = 'a'\nname = '{n}'\n"));
+    for (text, line, wanted) in [
+        ("\n[[show]]\ncheck = 'shop'".to_owned(), 2, "name = \"Shop\""),
+        ("[[show]]\nname = 'Shop'".to_owned(), 1, "add check ="),
+        ("[show]\nname = 'Shop'".to_owned(), 1, "[[show]]"),
+        ("[[show]]\ncheck = 'a'\nname = ' '".to_owned(), 3, "is empty"),
+        ("[[show]]\ncheck = 'a'\nname = '?'".to_owned(), 3, "no letter or digit"),
+        ("[[show]]\ncheck = 'shop*'\nname = 'a'".to_owned(), 2, "[check.NAME]"),
+        ("[[show]]\nhost = 'db 1'\nname = 'a'".to_owned(), 2, "host"),
+        (format!("{SHOP}host = 'db'"), 4, "one [[show]] for each"),
+        (format!("{SHOP}title = 'Acme'"), 4, "unknown field `title`"),
+        (format!("{SHOP}[[show]]\ncheck = 'b'\nname = 'SHOP!'"), 6, "choose another"),
+        (format!("title = '{}'", "x".repeat(101)), 1, "at most 100"),
+        (many.collect(), 601, "at most 200"),
+        ("time_zone = 'Berlin'".to_owned(), 1, "Europe/Berlin"),
+        ("url = 'status.example.com'".to_owned(), 1, "https://"),
+        ("url = 'javascript:alert(1)'".to_owned(), 1, "https://"),
+        ("url = 'https://ada:hunter2@example.com'".to_owned(), 1, "without a login"),
+        ("frame_sites = ['acme.example']".to_owned(), 1, "scheme"),
+        ("frame_sites = ['*']".to_owned(), 1, "scheme"),
+        ("frame_sites = ['https://*.acme.example']".to_owned(), 1, "whole name"),
+        ("frame_sites = ['https://a;script-src']".to_owned(), 1, "whole name"),
+        ("frame_sites = true".to_owned(), 1, "a list"),
+        (note(""), 4, "`at`"),
+        (note("at = 2026-01-31"), 6, "time of day"),
+        (note("at = 18:00:00"), 6, "time of day"),
+        (note("at = 1769878800"), 6, "2026-01-31 18:00"),
+        (note("at = 2026-01-31 18:00\nuntil = 2026-01-31 18:00"), 7, "a later time"),
+        (
+            note("at = 2026-01-31 18:00\nabout = ['Shop', 'Mail']"),
+            7,
+            "\"Mail\", which is not shown",
+        ),
+    ] {
+        let error = StatusFile::parse("s.toml", &text).expect_err(&text).to_string();
+        assert!(error.starts_with(&format!("s.toml, line {line}: ")), "{text}: {error}");
+        assert!(error.contains(wanted) && !error.contains("hunter2"), "{text}: {error}");
+    }
+}
+
+fn any_value() -> impl Strategy<Value = String> {
+    prop_oneof![
+        "'\\PC{0,12}'",
+        "'https://[a-c;,*:\\[\\]. /%-]{1,8}'",
+        "(0000|1969|2026|9999)-(01|03|12)-(01|29|31)[T ](00|02|23):59(:60|:00\\.5)?(Z|[+-]23:59)?",
+        "\\PC{0,8}",
+    ]
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(29), ..ProptestConfig::default() })]
+
+    #[test]
+    fn any_value_is_rendered_or_refused_with_a_line(
+        key in prop::sample::select(&["title", "url", "frame_sites", "time_zone", "name", "at", "until"][..]),
+        value in any_value(),
+    ) {
+        let text = match key {
+            "name" => format!("[[show]]\ncheck = 'a'\nname = {value}"),
+            "at" => format!("{SHOP}[[note]]\ntext = 'a'\nat = {value}"),
+            "until" => format!("{SHOP}[[note]]\ntext = 'a'\nat = 2026-01-01 00:00\nuntil = {value}"),
+            _ => format!("{key} = {value}\n{SHOP}"),
+        };
+        crate::render_any(&text);
+        match StatusFile::parse("s.toml", &text) {
+            Ok(file) => prop_assert!(!file.unwrap().frame_sites.concat().contains([';', ',', '*', ' '])),
+            Err(error) => prop_assert!(error.to_string().starts_with("s.toml, line ")),
+        }
+    }
+}

@@ -1,0 +1,125 @@
+//! Reads the single values of the file.
+
+use jiff::Timestamp;
+use jiff::civil::DateTime;
+use jiff::tz::TimeZone;
+use resources_model::text::{plain_line, without_direction_marks};
+use resources_service::origin::OriginRule;
+use resources_service::settings_file::Mistake;
+use toml::value::Datetime;
+use toml::{Spanned, Value};
+use url::Url;
+
+use super::{MAX_NAME, MAX_TEXT, Text};
+
+/// The letters and digits of `name` in lower case, with a hyphen between its words.
+pub fn slug(name: &str) -> String {
+    let name = name.to_lowercase();
+    let words = name.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
+    words.collect::<Vec<_>>().join("-")
+}
+
+/// A short text of one line.
+pub(super) fn line(key: &str, written: &Text) -> Result<String, Mistake> {
+    bounded(key, written, &plain_line(written.get_ref()), MAX_NAME)
+}
+
+/// A text that keeps its line ends.
+pub(super) fn lines(key: &str, written: &Text) -> Result<String, Mistake> {
+    let text = without_direction_marks(written.get_ref()).replace("\r\n", "\n");
+    bounded(key, written, &text, MAX_TEXT)
+}
+
+fn bounded(key: &str, written: &Text, text: &str, most: usize) -> Result<String, Mistake> {
+    let reason = match text.trim().chars().count() {
+        0 => format!("`{key}` is empty; write a text"),
+        count if count > most => format!("`{key}` has {count} characters; write at most {most}"),
+        _ => return Ok(text.trim().to_owned()),
+    };
+    Err(Mistake::of(written, reason))
+}
+
+/// One text, or a list of texts.
+pub(super) fn texts(key: &str, written: Option<&Spanned<Value>>) -> Result<Vec<Text>, Mistake> {
+    let Some(written) = written else { return Ok(Vec::new()) };
+    let value = written.get_ref();
+    let all = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice);
+    let text = |one: &Value| Some(Spanned::new(written.span(), one.as_str()?.to_owned()));
+    all.iter().map(text).collect::<Option<_>>().ok_or_else(|| {
+        Mistake::of(written, format!("`{key}` takes a text in quotes, or a list of such texts"))
+    })
+}
+
+pub(super) fn check(written: &Text) -> Result<Box<str>, Mistake> {
+    let name = written.get_ref().trim();
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || "_-.".contains(c);
+    if (1..=64).contains(&name.len()) && name.chars().all(is_allowed) {
+        return Ok(name.into());
+    }
+    let reason =
+        "this is no name of a check; write the NAME of one [check.NAME] in a file of checks";
+    Err(Mistake::of(written, reason))
+}
+
+pub(super) fn zone(written: &Text) -> Result<TimeZone, Mistake> {
+    let name = written.get_ref().trim();
+    TimeZone::get(name).ok().filter(|zone| !zone.is_unknown()).ok_or_else(|| {
+        let reason = format!("{name:?} is no time zone; write UTC or a name such as Europe/Berlin");
+        Mistake::of(written, reason)
+    })
+}
+
+/// The public address of the page, with a slash at its end.
+pub(super) fn address(written: &Text) -> Result<String, Mistake> {
+    let is_plain = |url: &Url| {
+        matches!(url.scheme(), "http" | "https")
+            && url.username().is_empty()
+            && url.password().is_none()
+            && url.query().is_none()
+            && url.fragment().is_none()
+    };
+    let url = Url::parse(written.get_ref().trim()).ok().filter(is_plain).ok_or_else(|| {
+        let reason = "`url` is no address for visitors; write one without a login, `?` or `#`, \
+                      such as https://status.example.com/";
+        Mistake::of(written, reason)
+    })?;
+    Ok(format!("{}/", url.as_str().trim_end_matches('/')))
+}
+
+/// A site that may show the page in a frame.
+pub(super) fn site(written: &Text) -> Result<String, Mistake> {
+    let refuse = |remedy: &str| {
+        Mistake::of(written, format!("{:?} is no site for frames; {remedy}", written.get_ref()))
+    };
+    let origin =
+        OriginRule::parse(written.get_ref()).map_err(|remedy| refuse(&remedy))?.to_string();
+    // The host of a URL may hold `;`, `,` and `*`, which mean something in a policy.
+    if origin.chars().all(|c| c.is_ascii_alphanumeric() || "-.:/".contains(c)) {
+        return Ok(origin);
+    }
+    Err(refuse("write each site by its whole name, such as https://www.example.com"))
+}
+
+/// A time of TOML, also in quotes. Without an offset it is in `zone`.
+pub(super) fn time(key: &str, written: &Spanned<Value>, zone: &TimeZone) -> Result<u64, Mistake> {
+    let time = match written.get_ref() {
+        Value::Datetime(time) => Some(*time),
+        Value::String(text) => text.trim().parse::<Datetime>().ok(),
+        _ => None,
+    };
+    let read = |time: Datetime| {
+        let text = time.date.and(time.time).map(|_| time.to_string())?;
+        let moment = match time.offset {
+            Some(_) => text.parse::<Timestamp>().ok()?,
+            None => zone.to_timestamp(text.parse::<DateTime>().ok()?).ok()?,
+        };
+        u64::try_from(moment.as_millisecond()).ok()
+    };
+    time.and_then(read).ok_or_else(|| {
+        let reason = format!(
+            "`{key}` is no date with a time of day; write 2026-01-31 18:00, or with an offset \
+             2026-01-31T18:00:00+01:00"
+        );
+        Mistake::of(written, reason)
+    })
+}

@@ -1,0 +1,203 @@
+//! All that visitors may learn: chosen texts, and numbers. Pure.
+//!
+//! No type here has a field for the name of a host or check, a cause or a reason.
+
+mod events;
+
+use jiff::tz::TimeZone;
+use resources_model::checks::Verdict;
+use resources_model::uptime::{Period, PeriodUptime, Times};
+use serde::Serialize;
+
+use super::file::{Entry, StatusFile};
+pub(super) use events::{StatusIncident, StatusMaintenance, StatusNote};
+
+/// Whether results reach the hub.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum News {
+    /// Nothing is known to keep them away.
+    Arriving,
+    /// Broker or analyzers are away.
+    Away,
+}
+
+/// What the hub knows about one entry.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Observed {
+    pub verdict: Verdict,
+    /// Running and planned maintenance.
+    pub maintenance: Vec<Window>,
+    /// Empty without history.
+    pub periods: Vec<PeriodUptime>,
+    /// The start of each outage, and its end unless it lasts.
+    pub outages: Vec<(u64, Option<u64>)>,
+}
+
+impl Observed {
+    pub const UNKNOWN: Self = Self {
+        verdict: Verdict::Unknown,
+        maintenance: Vec::new(),
+        periods: Vec::new(),
+        outages: Vec::new(),
+    };
+}
+
+/// One occurrence of maintenance.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Window {
+    pub from_ms: u64,
+    pub until_ms: u64,
+    pub notice: Option<String>,
+    /// Whether it is one of a series.
+    pub repeats: bool,
+}
+
+/// The status page.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct StatusPage {
+    /// Its title.
+    pub(super) title: String,
+    /// The text below the title.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) description: Option<String>,
+    /// Its public address.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) url: Option<String>,
+    #[serde(skip)]
+    pub(super) zone: TimeZone,
+    /// When it was made.
+    pub(super) made_ms: u64,
+    /// Whether the hub has current results. Without them every state is `unknown`.
+    pub(super) has_news: bool,
+    /// The worst state of an entry: `down`, then `unknown`, then `maintenance`.
+    pub(super) state: StatusState,
+    /// In the order of the file.
+    pub(super) entries: Vec<StatusEntry>,
+    /// Running and recent incidents, the newest first.
+    pub(super) incidents: Vec<StatusIncident>,
+    /// Running and planned maintenance, the earliest first.
+    pub(super) maintenance: Vec<StatusMaintenance>,
+    /// The notes that belong to no incident, the newest first.
+    pub(super) announcements: Vec<StatusNote>,
+}
+
+/// The state of an entry or of the whole status page.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "lowercase")]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(super) enum StatusState {
+    /// Operational.
+    Up,
+    /// In maintenance, whether it works or not.
+    Maintenance,
+    /// There is no current result.
+    Unknown,
+    /// Down, outside maintenance.
+    Down,
+}
+
+/// A check or host on the status page.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(super) struct StatusEntry {
+    /// The name that was chosen for it.
+    pub(super) name: String,
+    /// Stands for it in the addresses of its badges.
+    pub(super) slug: String,
+    /// Its group.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) group: Option<String>,
+    /// Its state now.
+    pub(super) state: StatusState,
+    /// One for each period, the shortest first; none without history, or before a first result.
+    pub(super) uptime: Vec<StatusUptime>,
+}
+
+/// The uptime of an entry in one period.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(super) struct StatusUptime {
+    /// Which period.
+    pub(super) period: Period,
+    /// How the period divides.
+    pub(super) total: Times,
+    /// The start of each bar, and how the bar divides.
+    #[serde(skip)]
+    pub(super) bars: Vec<(u64, Times)>,
+}
+
+impl StatusPage {
+    /// `observed` has one element for each entry of `file`.
+    pub(super) fn new(file: &StatusFile, observed: &[Observed], news: News, now_ms: u64) -> Self {
+        let both = || file.entries.iter().zip(observed);
+        let has_news = observed
+            .iter()
+            .any(|one| state_of(one.verdict, news) != StatusState::Unknown)
+            || (news == News::Arriving && observed.iter().all(|one| is_maintained(one, now_ms)));
+        let entry = |(entry, observed): (&Entry, &Observed)| StatusEntry {
+            name: entry.name.clone(),
+            slug: entry.slug.clone(),
+            group: entry.group.clone(),
+            state: if has_news && is_maintained(observed, now_ms) {
+                StatusState::Maintenance
+            } else {
+                state_of(observed.verdict, news)
+            },
+            uptime: observed.periods.iter().map(StatusUptime::new).collect(),
+        };
+        let entries: Vec<StatusEntry> = both().map(entry).collect();
+        let named = || both().map(|(entry, observed)| (entry.name.as_str(), observed));
+        let (incidents, announcements) = events::incidents(named(), &file.notes, now_ms);
+        Self {
+            title: file.title.clone(),
+            description: file.description.clone(),
+            url: file.url.clone(),
+            zone: file.zone.clone(),
+            made_ms: now_ms,
+            has_news,
+            state: entries.iter().map(|entry| entry.state).max().unwrap_or(StatusState::Unknown),
+            entries,
+            incidents,
+            maintenance: events::maintenance(named(), now_ms),
+            announcements,
+        }
+    }
+
+    /// The page for the time when this one is too old: without states and uptime.
+    pub(super) fn outdated(mut self) -> Self {
+        for entry in &mut self.entries {
+            (entry.state, entry.uptime) = (StatusState::Unknown, Vec::new());
+        }
+        Self { has_news: false, state: StatusState::Unknown, ..self }
+    }
+}
+
+impl StatusEntry {
+    pub(super) fn uptime_in(&self, period: Period) -> Option<&StatusUptime> {
+        self.uptime.iter().find(|uptime| uptime.period == period)
+    }
+}
+
+impl StatusUptime {
+    fn new(uptime: &PeriodUptime) -> Self {
+        let starts = (0..).map(|index| uptime.from_ms + index * uptime.step_ms);
+        let bars = starts.zip(uptime.bars.iter().copied()).collect();
+        Self { period: uptime.period, total: uptime.total, bars }
+    }
+}
+
+const fn state_of(verdict: Verdict, news: News) -> StatusState {
+    match (verdict, news) {
+        (Verdict::Up, News::Arriving) => StatusState::Up,
+        (Verdict::Down, News::Arriving) => StatusState::Down,
+        _ => StatusState::Unknown,
+    }
+}
+
+fn is_maintained(observed: &Observed, now_ms: u64) -> bool {
+    observed.maintenance.iter().any(|window| (window.from_ms..window.until_ms).contains(&now_ms))
+}
+
+#[cfg(test)]
+pub(super) mod tests;

@@ -1,0 +1,200 @@
+//! Incidents, notes and maintenance, as visitors see them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::Serialize;
+
+use super::{Observed, Window};
+use crate::defaults::{MAX_STATUS_EVENTS, STATUS_NOTE_ON_TOP_MS, STATUS_PAST_MS};
+use crate::file::Note;
+
+/// Outages that overlap and begin within this time are one incident. Without the bound, one long
+/// outage would swallow all later ones, and the feed would announce none of them.
+const TOGETHER_MS: u64 = 5 * MINUTE_MS;
+
+const MINUTE_MS: u64 = 60_000;
+
+/// Outages that began together.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(crate) struct StatusIncident {
+    /// Stays the same while the incident goes on and gets notes.
+    pub(crate) id: String,
+    /// When the first outage began.
+    pub(crate) from_ms: u64,
+    /// When the last outage ended; absent while one lasts, or no result has come since.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) until_ms: Option<u64>,
+    /// The names of the entries that were down.
+    pub(crate) about: Vec<String>,
+    /// The operator's notes, the newest first.
+    pub(crate) notes: Vec<StatusNote>,
+}
+
+/// A note of the operator.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(crate) struct StatusNote {
+    /// Stays the same when the text is corrected.
+    pub(crate) id: String,
+    /// Its time.
+    pub(crate) at_ms: u64,
+    /// Until when it holds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) until_ms: Option<u64>,
+    /// Plain text, which may have several lines.
+    pub(crate) text: String,
+    /// The names of the entries that it is about; none for all.
+    pub(crate) about: Vec<String>,
+}
+
+/// Running or planned maintenance.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(crate) struct StatusMaintenance {
+    /// Stays the same when it begins.
+    pub(crate) id: String,
+    /// When it begins.
+    pub(crate) from_ms: u64,
+    /// When it ends.
+    pub(crate) until_ms: u64,
+    /// The public text of its silence.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) notice: Option<String>,
+    /// The names of the entries that it covers.
+    pub(crate) about: Vec<String>,
+}
+
+impl StatusNote {
+    /// Whether an announcement stands above the entries.
+    pub(crate) fn is_current(&self, now_ms: u64) -> bool {
+        now_ms < self.until_ms.unwrap_or(self.at_ms + STATUS_NOTE_ON_TOP_MS)
+    }
+}
+
+impl StatusIncident {
+    /// The page shows whole minutes, and people copy their times from it.
+    fn takes(&self, note: &StatusNote, now_ms: u64) -> bool {
+        let minutes = self.from_ms / MINUTE_MS..=self.until_ms.unwrap_or(now_ms) / MINUTE_MS;
+        minutes.contains(&(note.at_ms / MINUTE_MS))
+            && (note.about.is_empty() || note.about.iter().any(|name| self.about.contains(name)))
+    }
+}
+
+/// The incidents with their notes, and the other notes.
+pub(super) fn incidents<'a>(
+    entries: impl Iterator<Item = (&'a str, &'a Observed)>,
+    notes: &[Note],
+    now_ms: u64,
+) -> (Vec<StatusIncident>, Vec<StatusNote>) {
+    let mut incidents = join_outages(entries);
+    let mut announcements = Vec::new();
+    for note in newest_first(notes) {
+        match incidents.iter_mut().find(|incident| incident.takes(&note, now_ms)) {
+            Some(incident) => incident.notes.push(note),
+            None => announcements.push(note),
+        }
+    }
+    keep_recent(&mut incidents, now_ms, |incident| incident.until_ms);
+    keep_recent(&mut announcements, now_ms, |note| {
+        (!note.is_current(now_ms)).then(|| note.until_ms.unwrap_or(note.at_ms))
+    });
+    (incidents, announcements)
+}
+
+/// Keeps all events that have no `end`, and the first ones of those that ended recently.
+fn keep_recent<T>(events: &mut Vec<T>, now_ms: u64, end: impl Fn(&T) -> Option<u64>) {
+    let mut ended = 0;
+    events.retain(|event| {
+        end(event).is_none_or(|end_ms| {
+            let is_recent = end_ms + STATUS_PAST_MS > now_ms;
+            ended += usize::from(is_recent);
+            is_recent && ended <= MAX_STATUS_EVENTS
+        })
+    });
+}
+
+/// The newest first.
+fn join_outages<'a>(entries: impl Iterator<Item = (&'a str, &'a Observed)>) -> Vec<StatusIncident> {
+    let mut outages = Vec::new();
+    for (name, observed) in entries {
+        outages
+            .extend(observed.outages.iter().map(|&(from_ms, until_ms)| (from_ms, until_ms, name)));
+    }
+    outages.sort_by_key(|(from_ms, ..)| *from_ms);
+    let mut incidents: Vec<StatusIncident> = Vec::new();
+    for (from_ms, until_ms, name) in outages {
+        let is_together = |last: &&mut StatusIncident| {
+            from_ms <= last.from_ms + TOGETHER_MS && last.until_ms.is_none_or(|end| from_ms <= end)
+        };
+        if let Some(last) = incidents.last_mut().filter(is_together) {
+            last.until_ms = last.until_ms.zip(until_ms).map(|(one, other)| one.max(other));
+            if !last.about.iter().any(|known| known == name) {
+                last.about.push(name.to_owned());
+            }
+        } else {
+            let (id, about) = (format!("incident-{from_ms}"), vec![name.to_owned()]);
+            incidents.push(StatusIncident { id, from_ms, until_ms, about, notes: Vec::new() });
+        }
+    }
+    incidents.reverse();
+    incidents
+}
+
+fn newest_first(notes: &[Note]) -> Vec<StatusNote> {
+    let mut ids = Ids::default();
+    let public = |note: &Note| StatusNote {
+        id: ids.next("note", note.at_ms),
+        at_ms: note.at_ms,
+        until_ms: note.until_ms,
+        text: note.text.clone(),
+        about: note.about.clone(),
+    };
+    let mut notes: Vec<StatusNote> = notes.iter().map(public).collect();
+    notes.sort_by_key(|note| note.at_ms);
+    notes.reverse();
+    notes
+}
+
+/// Joins the entries that have the same maintenance. Of maintenance that repeats, only the running or
+/// the next occurrence is shown.
+pub(super) fn maintenance<'a>(
+    entries: impl Iterator<Item = (&'a str, &'a Observed)>,
+    now_ms: u64,
+) -> Vec<StatusMaintenance> {
+    let mut windows = BTreeMap::<&Window, Vec<&str>>::new();
+    for (name, observed) in entries {
+        for window in observed.maintenance.iter().filter(|window| window.until_ms > now_ms) {
+            let about = windows.entry(window).or_default();
+            if !about.contains(&name) {
+                about.push(name);
+            }
+        }
+    }
+    let (mut ids, mut seen) = (Ids::default(), BTreeSet::new());
+    let is_first = |(window, about): &(&'a Window, Vec<&'a str>)| {
+        !window.repeats
+            || seen.insert((window.until_ms - window.from_ms, &window.notice, about.clone()))
+    };
+    let public = |(window, about): (&Window, Vec<&str>)| StatusMaintenance {
+        id: ids.next("maintenance", window.from_ms),
+        from_ms: window.from_ms,
+        until_ms: window.until_ms,
+        notice: window.notice.clone(),
+        about: about.into_iter().map(str::to_owned).collect(),
+    };
+    windows.into_iter().filter(is_first).take(MAX_STATUS_EVENTS).map(public).collect()
+}
+
+/// Makes ids from times, and numbers the events that have the same time.
+#[derive(Default)]
+struct Ids(BTreeMap<u64, usize>);
+
+impl Ids {
+    fn next(&mut self, kind: &str, time_ms: u64) -> String {
+        match self.0.entry(time_ms).and_modify(|count| *count += 1).or_insert(1) {
+            1 => format!("{kind}-{time_ms}"),
+            count => format!("{kind}-{time_ms}-{count}"),
+        }
+    }
+}

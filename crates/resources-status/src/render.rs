@@ -1,0 +1,40 @@
+//! Writes the model as a page, a feed and badges. Every text of the model passes through
+//! [`Escaped`].
+
+pub(super) mod badge;
+mod bars;
+pub(super) mod feed;
+pub(super) mod html;
+mod words;
+
+use std::fmt::{self, Write as _};
+
+use resources_model::text::is_direction_mark;
+use resources_model::uptime::Period;
+
+/// The period of bars and badges in an address that names none.
+pub const DEFAULT_PERIOD: Period = Period::Month;
+
+/// A text in HTML, XML or SVG, as content or in a quoted attribute.
+struct Escaped<'a>(&'a str);
+
+impl fmt::Display for Escaped<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.chars().try_for_each(|character| match character {
+            '&' => f.write_str("&amp;"),
+            '<' => f.write_str("&lt;"),
+            '>' => f.write_str("&gt;"),
+            '"' => f.write_str("&quot;"),
+            '\'' => f.write_str("&#39;"),
+            '\n' => f.write_char('\n'),
+            // One of these makes a whole XML document unreadable, even as a reference.
+            '\u{fffe}' | '\u{ffff}' => f.write_char(' '),
+            other if other.is_control() => f.write_char(' '),
+            other if is_direction_mark(other) => Ok(()),
+            other => f.write_char(other),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests;

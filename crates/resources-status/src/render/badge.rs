@@ -1,0 +1,68 @@
+//! Badges: small pictures for other sites.
+
+use resources_model::uptime::Period;
+
+use super::{Escaped, words};
+use crate::model::{StatusEntry, StatusPage, StatusState};
+
+const NO_NEWS: &str = "no news";
+
+/// Space on each side of a text.
+const PADDING: usize = 7;
+
+/// The state of the whole page.
+pub(crate) fn overall(page: &StatusPage) -> String {
+    let is_partial = page.entries.iter().any(|entry| entry.state != page.state);
+    match page.state {
+        StatusState::Down if is_partial => draw(&page.title, "partly down", page.state),
+        StatusState::Unknown if is_partial => draw(&page.title, "partly unknown", page.state),
+        state => of_state(page, &page.title, state),
+    }
+}
+
+pub(crate) fn state(page: &StatusPage, entry: &StatusEntry) -> String {
+    of_state(page, &entry.name, entry.state)
+}
+
+fn of_state(page: &StatusPage, label: &str, state: StatusState) -> String {
+    let text = if page.has_news { words::state(state) } else { NO_NEWS };
+    draw(label, &text.to_lowercase(), state)
+}
+
+pub(crate) fn uptime(page: &StatusPage, entry: &StatusEntry, period: Period) -> String {
+    let label = format!("{}, {}", entry.name, words::period(period));
+    match entry.uptime_in(period).and_then(|uptime| words::percent(&uptime.total)) {
+        _ if !page.has_news => draw(&label, NO_NEWS, StatusState::Unknown),
+        None => draw(&label, "unknown", StatusState::Unknown),
+        // The colour is that of the state now, so that a good month does not hide an outage.
+        Some(percent) => draw(&label, &percent, entry.state),
+    }
+}
+
+fn draw(label: &str, text: &str, state: StatusState) -> String {
+    let colour = match state {
+        StatusState::Up => "#17687d",
+        StatusState::Maintenance => "#8a5a00",
+        StatusState::Unknown => "#667178",
+        StatusState::Down => "#b3261e",
+    };
+    let (label_width, text_width) = (width(label), width(text));
+    let (left, right) = (label_width + 2 * PADDING, text_width + 2 * PADDING);
+    let (whole, text_x) = (left + right, left + PADDING);
+    let (label, text) = (Escaped(label), Escaped(text));
+    format!(
+        r##"<svg xmlns="http://www.w3.org/2000/svg" width="{whole}" height="20" role="img" aria-label="{label}: {text}"><title>{label}: {text}</title><rect width="{whole}" height="20" rx="4" fill="{colour}"/><path d="M4 0H{left}V20H4a4 4 0 0 1-4-4V4a4 4 0 0 1 4-4" fill="#2f383d"/><g fill="#fff" font-family="Verdana,DejaVu Sans,sans-serif" font-size="11"><text x="{PADDING}" y="14" textLength="{label_width}" lengthAdjust="spacingAndGlyphs">{label}</text><text x="{text_x}" y="14" textLength="{text_width}" lengthAdjust="spacingAndGlyphs">{text}</text></g></svg>"##
+    )
+}
+
+/// An estimate in pixels, to which the browser fits the text.
+fn width(text: &str) -> usize {
+    let of = |character| match character {
+        'i' | 'j' | 'l' => 3,
+        'f' | 'r' | 't' | 'I' | ' ' | '\u{a0}' | '.' | ',' | ':' | '-' => 4,
+        'm' | 'w' | 'M' | 'W' | '%' | '\u{2e80}'.. => 11,
+        'A'..='Z' => 8,
+        _ => 7,
+    };
+    text.chars().map(of).sum()
+}

@@ -1,0 +1,52 @@
+//! The bars of an entry, as a drawing inside the page.
+
+use jiff::tz::TimeZone;
+use resources_model::uptime::Times;
+
+use super::words;
+use crate::model::StatusUptime;
+
+const HEIGHT: u64 = 32;
+
+/// From one bar to the next; a bar is two less wide.
+const PITCH: usize = 10;
+
+pub(super) fn drawing(uptime: &StatusUptime, zone: &TimeZone) -> String {
+    let mut svg = format!(
+        r#"<svg class="bars" role="img" aria-label="The last {}: {}" viewBox="1 0 {} {HEIGHT}" preserveAspectRatio="none">"#,
+        words::period(uptime.period),
+        words::parts(&uptime.total),
+        (uptime.bars.len() * PITCH).saturating_sub(2),
+    );
+    for (index, (from_ms, times)) in uptime.bars.iter().enumerate() {
+        let from = words::formatted(*from_ms, zone, "%-d %b, %H:%M");
+        svg += &format!("<g><title>From {from}: {}</title>", words::parts(times));
+        let (x, mut y) = (index * PITCH + 1, 0);
+        for (class, height) in heights(times).into_iter().filter(|(_, height)| *height > 0) {
+            svg += &format!(r#"<path class="{class}" d="M{x} {y}h{}v{height}H{x}"/>"#, PITCH - 2);
+            y += height;
+        }
+        svg += "</g>";
+    }
+    svg + "</svg>"
+}
+
+/// The parts of a bar from the top. Each part that is not zero can be seen, an outage best.
+pub(super) fn heights(times: &Times) -> [(&'static str, u64); 4] {
+    let parts = [
+        ("unknown", times.unknown_ms, 1),
+        ("maintenance", times.maintenance_ms, 3),
+        ("up", times.up_ms, 2),
+        ("down", times.down_ms, 7),
+    ];
+    let whole_ms: u64 = parts.iter().map(|(_, ms, _)| ms).sum();
+    let mut heights = parts.map(|(class, ms, least)| {
+        (class, if ms == 0 { 0 } else { (ms * HEIGHT / whole_ms).max(least) })
+    });
+    let sum: u64 = heights.iter().map(|(_, height)| height).sum();
+    // Of equal parts the first is taken, so a bar without any time is unknown.
+    if let Some((_, largest)) = heights.iter_mut().rev().max_by_key(|(_, height)| *height) {
+        *largest = *largest + HEIGHT - sum;
+    }
+    heights
+}

@@ -1,0 +1,108 @@
+//! The Atom feed: an entry for each incident, maintenance and announcement.
+
+use std::cmp::Reverse;
+
+use super::{Escaped, words};
+use crate::file::slug;
+use crate::model::{StatusIncident, StatusMaintenance, StatusNote, StatusPage};
+
+const DAY_MS: u64 = 86_400_000;
+
+struct Item<'a> {
+    id: &'a str,
+    title: String,
+    published_ms: u64,
+    updated_ms: u64,
+    paragraphs: Vec<String>,
+}
+
+/// Has no time of rendering in it, so readers get 304 until something happens.
+pub(crate) fn atom(page: &StatusPage) -> String {
+    let mut items: Vec<Item<'_>> = page.incidents.iter().map(|one| incident(page, one)).collect();
+    items.extend(page.maintenance.iter().map(|one| maintenance(page, one)));
+    items.extend(page.announcements.iter().map(announcement));
+    items.sort_by_key(|item| Reverse(item.updated_ms));
+    let latest_ms = items.iter().map(|item| item.updated_ms).find(|ms| *ms <= page.made_ms);
+    let updated = words::timestamp(latest_ms.unwrap_or(page.made_ms / DAY_MS * DAY_MS));
+    let id =
+        page.url.clone().unwrap_or_else(|| format!("urn:resources:status:{}", slug(&page.title)));
+    // Without a public address, a reader resolves links against that of the feed.
+    let (id, url) = (Escaped(&id), Escaped(page.url.as_deref().unwrap_or("./")));
+    let title = Escaped(&page.title);
+    let mut feed = format!(
+        r#"<?xml version="1.0" encoding="utf-8"?>
+<feed xmlns="http://www.w3.org/2005/Atom">
+<id>{id}</id>
+<title>{title}</title>
+<updated>{updated}</updated>
+<author><name>{title}</name></author>
+<link rel="alternate" type="text/html" href="{url}"/>
+<link rel="self" type="application/atom+xml" href="{url}feed.atom"/>
+"#
+    );
+    if let Some(description) = &page.description {
+        feed += &format!("<subtitle>{}</subtitle>\n", Escaped(description));
+    }
+    for item in items {
+        feed += &format!(
+            r#"<entry>
+<id>{id}#{anchor}</id>
+<title>{}</title>
+<published>{}</published>
+<updated>{}</updated>
+<link rel="alternate" type="text/html" href="{url}#{anchor}"/>
+<content type="text">{}</content>
+</entry>
+"#,
+            Escaped(&item.title),
+            words::timestamp(item.published_ms),
+            words::timestamp(item.updated_ms),
+            Escaped(&item.paragraphs.join("\n\n")),
+            anchor = item.id,
+        );
+    }
+    feed + "</feed>\n"
+}
+
+fn incident<'a>(page: &StatusPage, incident: &'a StatusIncident) -> Item<'a> {
+    let kind = if incident.until_ms.is_some() { "Past outage" } else { "Outage" };
+    let mut paragraphs = vec![words::incident_time(incident, &page.zone)];
+    paragraphs.extend(words::all_names(&incident.about));
+    let dated =
+        |note: &StatusNote| format!("{}: {}", words::time(note.at_ms, &page.zone), note.text);
+    paragraphs.extend(incident.notes.iter().map(dated));
+    let changes = incident.notes.iter().map(|note| note.at_ms).chain(incident.until_ms);
+    Item {
+        id: &incident.id,
+        title: format!("{kind} of {}", words::names(&incident.about)),
+        published_ms: incident.from_ms,
+        updated_ms: changes.fold(incident.from_ms, u64::max),
+        paragraphs,
+    }
+}
+
+fn maintenance<'a>(page: &StatusPage, maintenance: &'a StatusMaintenance) -> Item<'a> {
+    let StatusMaintenance { id, from_ms, until_ms, notice, about } = maintenance;
+    let time = words::span(*from_ms, *until_ms, &page.zone);
+    Item {
+        id,
+        title: format!("Maintenance of {}", words::names(about)),
+        published_ms: *from_ms,
+        updated_ms: *from_ms,
+        paragraphs: [time]
+            .into_iter()
+            .chain(words::all_names(about))
+            .chain(notice.clone())
+            .collect(),
+    }
+}
+
+fn announcement(note: &StatusNote) -> Item<'_> {
+    Item {
+        id: &note.id,
+        title: words::announcement_title(&note.about),
+        published_ms: note.at_ms,
+        updated_ms: note.at_ms,
+        paragraphs: words::all_names(&note.about).into_iter().chain([note.text.clone()]).collect(),
+    }
+}

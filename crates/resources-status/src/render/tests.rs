@@ -1,0 +1,114 @@
+use resources_model::checks::Verdict;
+use resources_model::uptime::Times;
+
+use super::*;
+use crate::file::StatusFile;
+use crate::model::tests::{MINUTE, NOW, file, observed};
+use crate::model::{News, Observed, StatusPage, Window};
+
+/// The page, the feed and all badges of the first entry.
+fn documents(page: &StatusPage) -> [String; 5] {
+    [
+        html::page(page, Period::Day),
+        feed::atom(page),
+        badge::overall(page),
+        badge::state(page, &page.entries[0]),
+        badge::uptime(page, &page.entries[0], Period::Day),
+    ]
+}
+
+#[test]
+fn hostile_texts_stay_text() {
+    let text = r#""<x y='z'>\"&]]>\u0000\u001b\uffff\u202e""#;
+    let file = format!(
+        "title = {text}\ndescription = {text}\nurl = \"https://a.example/'&<x>\"\n\
+         [[show]]\ncheck = 'a'\nname = {text}\ngroup = {text}\n\
+         [[note]]\nat = 2026-01-31 18:00\ntext = {text}\n\
+         [[note]]\nat = 2026-01-30 18:00\ntext = {text}\nabout = {text}"
+    );
+    let file = StatusFile::parse("s.toml", &file).unwrap().unwrap();
+    let notice = Some("<x y='z'>\"&]]>\0\u{202e}".to_owned());
+    let observed = Observed {
+        maintenance: vec![Window {
+            from_ms: NOW + 1,
+            until_ms: NOW + MINUTE,
+            notice,
+            repeats: false,
+        }],
+        outages: vec![(NOW - MINUTE, None)],
+        ..observed(Verdict::Down)
+    };
+    for document in documents(&StatusPage::new(&file, &[observed], News::Arriving, NOW)) {
+        assert!(document.contains("&lt;x y=&#39;z&#39;&gt;&quot;&amp;]]&gt;"), "{document}");
+        for raw in ["<x", "'z'", "]]>", "'&", "\0", "\u{1b}", "\u{ffff}", "\u{202e}"] {
+            assert!(!document.contains(raw), "{raw:?} in {document}");
+        }
+    }
+}
+
+#[test]
+fn page_and_badges_say_that_there_is_no_news() {
+    let all = [observed(Verdict::Up), observed(Verdict::Up)];
+    let [page, _, badges @ ..] = documents(&StatusPage::new(&file(""), &all, News::Away, NOW));
+    assert!(page.contains("No current information") && page.contains("31 Jan 2026, 18:00:00 UTC"));
+    assert!(!page.to_lowercase().contains("operational"));
+    assert!(badges.iter().all(|badge| badge.contains(">no news<")), "{badges:?}");
+}
+
+#[test]
+fn a_millisecond_of_outage_shows_in_percentage_and_bar() {
+    let all = [observed(Verdict::Up), observed(Verdict::Up)];
+    let [page, .., badge] = documents(&StatusPage::new(&file(""), &all, News::Arriving, NOW));
+    assert!(page.contains("<dd>99.999\u{a0}%</dd>") && badge.contains(">99.999\u{a0}%<"));
+    assert!(page.contains(r#"<path class="down" d="M1 25h8v7H1"/>"#), "{page}");
+}
+
+#[test]
+fn a_percentage_says_how_little_of_its_period_it_counts() {
+    let mut young = observed(Verdict::Up);
+    let (up_ms, unknown_ms) = (60 * MINUTE, 1_380 * MINUTE);
+    young.periods[0].total = Times { up_ms, unknown_ms, percent: Some(100.0), ..Times::default() };
+    let page = StatusPage::new(&file(""), &[young.clone(), young], News::Arriving, NOW);
+    let page = html::page(&page, Period::Day).replace('\u{a0}', " ");
+    assert!(page.contains("100 % <small>of 1 h</small>") && page.contains(">unknown 23 h<"));
+}
+
+#[test]
+fn a_bar_is_full_and_has_exactly_the_parts_that_are_not_zero() {
+    for case in 1..81 {
+        let ms = [1, 3, 9, 27].map(|place| [0, 1, 1_000_000][case / place % 3]);
+        let [unknown_ms, maintenance_ms, up_ms, down_ms] = ms;
+        let times = Times { up_ms, down_ms, unknown_ms, maintenance_ms, percent: None };
+        let heights = bars::heights(&times).map(|(_, height)| height);
+        assert_eq!(heights.iter().sum::<u64>(), 32);
+        assert_eq!(heights.map(|height| height > 0), ms.map(|ms| ms > 0), "{ms:?}");
+    }
+    assert_eq!(bars::heights(&Times::default())[0], ("unknown", 32));
+}
+
+#[test]
+fn the_feed_changes_only_when_something_happens() {
+    let feed = |until_ms, now_ms| {
+        let shop = Observed { outages: vec![(NOW - MINUTE, until_ms)], ..observed(Verdict::Down) };
+        feed::atom(&StatusPage::new(
+            &file(""),
+            &[shop, observed(Verdict::Up)],
+            News::Arriving,
+            now_ms,
+        ))
+    };
+    assert_eq!(feed(None, NOW), feed(None, NOW + 2_000 * MINUTE));
+    let id = "<id>urn:resources:status:status#incident-1769882340000</id>";
+    let (running, ended) = (feed(None, NOW), feed(Some(NOW), NOW));
+    assert!(running.contains(&format!("{id}\n<title>Outage of Shop</title>")), "{running}");
+    assert!(ended.contains(&format!("{id}\n<title>Past outage of Shop</title>")), "{ended}");
+    assert_eq!(ended.matches("<updated>2026-01-31T18:00:00Z</updated>").count(), 2);
+}
+
+#[test]
+fn a_span_names_both_zones_when_the_clocks_change() {
+    let zone = jiff::tz::TimeZone::get("Europe/Berlin").unwrap();
+    let span = |from_ms| words::span(from_ms, from_ms + 60 * MINUTE, &zone).replace('\u{a0}', " ");
+    assert_eq!(span(NOW), "31 Jan 2026, 19:00 to 20:00 CET (1 h)");
+    assert_eq!(span(1_792_888_200_000), "25 Oct 2026, 02:30 CEST to 25 Oct 2026, 02:30 CET (1 h)");
+}

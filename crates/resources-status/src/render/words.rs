@@ -1,0 +1,136 @@
+//! The words and numbers that page, feed and badges share. None of them is escaped yet.
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use resources_model::uptime::{Period, Times};
+
+use crate::model::{StatusIncident, StatusPage, StatusState};
+
+/// Most names in a heading.
+const NAMES_IN_HEADING: usize = 3;
+
+pub(super) const fn state(state: StatusState) -> &'static str {
+    match state {
+        StatusState::Up => "Operational",
+        StatusState::Maintenance => "Maintenance",
+        StatusState::Unknown => "Unknown",
+        StatusState::Down => "Down",
+    }
+}
+
+pub(super) const fn period(period: Period) -> &'static str {
+    match period {
+        Period::Day => "24 hours",
+        Period::Week => "7 days",
+        Period::Month => "30 days",
+        Period::Year => "365 days",
+    }
+}
+
+/// The state of the whole page.
+pub(super) fn headline(page: &StatusPage) -> String {
+    let worst = page.entries.iter().filter(|entry| entry.state == page.state);
+    let worst: Vec<&str> = worst.map(|entry| entry.name.as_str()).collect();
+    let is = if worst.len() == 1 { "is" } else { "are" };
+    match page.state {
+        _ if !page.has_news => "No current information".to_owned(),
+        StatusState::Up => "Everything is operational".to_owned(),
+        StatusState::Maintenance => format!("{} {is} in maintenance", names(&worst)),
+        StatusState::Unknown => format!("The state of {} is unknown", names(&worst)),
+        StatusState::Down => format!("{} {is} down", names(&worst)),
+    }
+}
+
+/// `Shop, Mail and 4 more`.
+pub(super) fn names(names: &[impl AsRef<str>]) -> String {
+    let names: Vec<&str> = names.iter().map(AsRef::as_ref).collect();
+    match &*names {
+        [] => String::new(),
+        [only] => (*only).to_owned(),
+        [first @ .., last] if names.len() <= NAMES_IN_HEADING => {
+            format!("{} and {last}", first.join(", "))
+        }
+        _ => {
+            let (first, others) = names.split_at(NAMES_IN_HEADING - 1);
+            format!("{} and {} more", first.join(", "), others.len())
+        }
+    }
+}
+
+/// All names, if a heading leaves some out.
+pub(super) fn all_names(names: &[String]) -> Option<String> {
+    (names.len() > NAMES_IN_HEADING).then(|| format!("Affects {}.", names.join(", ")))
+}
+
+/// Says nothing of a recovery: an outage also ends when its state becomes unknown.
+pub(super) fn incident_time(incident: &StatusIncident, zone: &TimeZone) -> String {
+    match incident.until_ms {
+        None => format!("Since {}", time(incident.from_ms, zone)),
+        Some(until_ms) => span(incident.from_ms, until_ms, zone),
+    }
+}
+
+pub(super) fn announcement_title(about: &[String]) -> String {
+    match about {
+        [] => "Announcement".to_owned(),
+        about => format!("Announcement about {}", names(about)),
+    }
+}
+
+/// The percentage is rounded down already, and is written with all its digits.
+pub(super) fn percent(times: &Times) -> Option<String> {
+    times.percent.map(|percent| format!("{percent}\u{a0}%"))
+}
+
+/// The parts of a time that are not zero: `up 5 h, down 3 min`.
+pub(super) fn parts(times: &Times) -> String {
+    let Times { up_ms, down_ms, unknown_ms, maintenance_ms, .. } = *times;
+    let all = [
+        ("up", up_ms),
+        ("down", down_ms),
+        ("maintenance", maintenance_ms),
+        ("unknown", unknown_ms),
+    ];
+    let some = all.into_iter().filter(|(_, ms)| *ms > 0);
+    some.map(|(word, ms)| format!("{word} {}", duration(ms))).collect::<Vec<_>>().join(", ")
+}
+
+/// The two largest units, rounded down, and at least a second.
+pub(super) fn duration(ms: u64) -> String {
+    let seconds = (ms / 1_000).max(1);
+    let (days, hours, minutes) = (seconds / 86_400, seconds / 3_600 % 24, seconds / 60 % 60);
+    match (days, hours, minutes) {
+        (0, 0, 0) => format!("{seconds}\u{a0}s"),
+        (0, 0, _) => format!("{minutes}\u{a0}min"),
+        (0, _, 0) => format!("{hours}\u{a0}h"),
+        (0, ..) => format!("{hours}\u{a0}h {minutes}\u{a0}min"),
+        (_, 0, _) => format!("{days}\u{a0}d"),
+        _ => format!("{days}\u{a0}d {hours}\u{a0}h"),
+    }
+}
+
+/// Shows as RFC 3339 in UTC.
+pub(super) fn timestamp(time_ms: u64) -> Timestamp {
+    let seconds = i64::try_from(time_ms / 1_000).unwrap_or(i64::MAX);
+    Timestamp::from_second(seconds).unwrap_or(Timestamp::MAX)
+}
+
+pub(super) fn formatted(time_ms: u64, zone: &TimeZone, format: &str) -> String {
+    timestamp(time_ms).to_zoned(zone.clone()).strftime(format).to_string()
+}
+
+/// `31 Jan 2026, 18:00 CET`.
+pub(super) fn time(time_ms: u64, zone: &TimeZone) -> String {
+    formatted(time_ms, zone, "%-d %b %Y, %H:%M %Z")
+}
+
+/// `31 Jan 2026, 18:00 to 18:30 CET (30 min)`.
+pub(super) fn span(from_ms: u64, until_ms: u64, zone: &TimeZone) -> String {
+    let day = |time_ms| formatted(time_ms, zone, "%F %Z");
+    let length = duration(until_ms.saturating_sub(from_ms));
+    if day(from_ms) != day(until_ms) {
+        return format!("{} to {} ({length})", time(from_ms, zone), time(until_ms, zone));
+    }
+    let from = formatted(from_ms, zone, "%-d %b %Y, %H:%M");
+    format!("{from} to {} ({length})", formatted(until_ms, zone, "%H:%M %Z"))
+}
