@@ -139,7 +139,33 @@ fn parse_filter(text: &str) -> Result<Targets, Failure> {
         }
         directives.push(target + level);
     }
-    Targets::from_str(&directives.join(",")).map_err(|error| unusable(&error))
+    Targets::from_str(&directives.join(","))
+        .map(with_internal_crates)
+        .map_err(|error| unusable(&error))
+}
+
+/// Targets that filters may name, each with the module that logs for it.
+const ALIASES: [(&str, &str); 7] = [
+    ("resources_core::service", "resources_service"),
+    ("resources_core::editing", "resources_service::editing"),
+    ("resources_web::history", "resources_history"),
+    ("resources_web::handover", "resources_history::handover"),
+    ("resources_web::users", "resources_accounts"),
+    ("resources_web::oidc", "resources_accounts::oidc"),
+    ("resources_web::status_page", "resources_status"),
+];
+
+/// Extends each target to the internal crates that work for it. A more exact target wins.
+fn with_internal_crates(filter: Targets) -> Targets {
+    let mut named: Vec<_> = filter.iter().collect();
+    named.sort_by_key(|(target, _)| target.len());
+    let implied = named.iter().flat_map(|&(target, level)| {
+        ALIASES.iter().filter_map(move |(alias, module)| {
+            let below = if alias.starts_with(target) { "" } else { target.strip_prefix(alias)? };
+            Some((format!("{module}{below}"), level))
+        })
+    });
+    filter.clone().with_targets(implied).with_targets(&filter)
 }
 
 #[cfg(test)]
@@ -172,5 +198,13 @@ mod tests {
         let mut log = Escaping(Vec::new(), None);
         log.write_all("disk /a\u{202e}b\u{61c}\n".as_bytes()).unwrap();
         assert_eq!(log.0, b"disk /a\\u202eb\\u061c\n");
+    }
+
+    #[test]
+    fn a_target_covers_its_internal_crates() {
+        let filter = "warn,resources_core=debug,resources_web::history::writer=debug,resources_service::unit=off";
+        let is_logged = |target| parse_filter(filter).unwrap().would_enable(target, &Level::DEBUG);
+        assert!(is_logged("resources_service::reload") && is_logged("resources_history::writer"));
+        assert!(!is_logged("resources_service::unit") && !is_logged("resources_history::packer"));
     }
 }
