@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use resources_model::checks::FILE;
 use resources_model::contract::List;
-use resources_service::{Failure, FileLock};
+use resources_service::{Failure, FileLock, atomic_file};
 
 use crate::list;
 
@@ -40,12 +40,10 @@ impl Folder {
 
     /// Replaces the list in one step. If that fails, the old one becomes stale, and the page says so.
     pub(crate) fn write(&mut self, list: List) {
-        let (new, path) = (self.path.join(".new"), self.path.join(FILE));
+        let path = self.path.join(FILE);
         let written = list::encode(list)
             .map_err(io::Error::other)
-            .and_then(|json| fs::write(&new, json))
-            .and_then(|()| let_all_read(&new, 0o644))
-            .and_then(|()| fs::rename(&new, &path));
+            .and_then(|json| atomic_file::write_volatile(&path, &json, Some(0o644)));
         let was_failing = std::mem::replace(&mut self.is_failing, written.is_err());
         match written {
             Err(error) if !was_failing => tracing::error!(

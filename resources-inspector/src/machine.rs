@@ -4,6 +4,7 @@ use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
+use resources_service::atomic_file;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -69,12 +70,9 @@ impl Machine {
     /// Stores `state` for the next start of the job `kind`. A failure is logged.
     pub(crate) fn store(&self, kind: &str, state: &impl Serialize) {
         let Some(folder) = &self.state else { return };
-        let (path, new) = (folder.join(format!("{kind}.json")), folder.join(format!("{kind}.new")));
-        let stored = File::create(&new).and_then(|mut file| {
-            file.write_all(&serde_json::to_vec(state)?)?;
-            file.sync_all()?;
-            fs::rename(&new, &path)
-        });
+        let path = folder.join(format!("{kind}.json"));
+        let json = serde_json::to_vec(state).map_err(Into::into);
+        let stored = json.and_then(|json| atomic_file::write(&path, &json, None));
         if let Err(error) = stored {
             tracing::warn!("cannot write {}: {error}; a restart forgets it", path.display());
         }

@@ -2,6 +2,7 @@
 //!
 //! Internal to Resources: this interface may change in any release.
 
+pub mod atomic_file;
 pub mod editing;
 mod exit;
 mod file_lock;

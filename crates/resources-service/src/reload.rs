@@ -159,15 +159,8 @@ impl Source {
 
 /// Replaces `path` in one step by a file that only its owner can read: settings hold secrets.
 fn replace_privately(path: &Path, text: &str) -> io::Result<()> {
-    let next = path.with_added_extension("next");
     path.parent().map_or(Ok(()), std::fs::create_dir_all)?;
-    let mut options = std::fs::File::options();
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    let mut file = options.write(true).create(true).truncate(true).open(&next)?;
-    file.write_all(text.as_bytes())?;
-    file.sync_all()?;
-    std::fs::rename(&next, path)
+    crate::atomic_file::write(path, text.as_bytes(), Some(0o600))
 }
 
 /// A file without a mistake.

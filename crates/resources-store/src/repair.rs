@@ -5,6 +5,7 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use resources_service::atomic_file;
 use rusqlite::config::DbConfig;
 use rusqlite::{Connection, OpenFlags};
 
@@ -178,7 +179,7 @@ fn replace(path: &Path, new: &Path, kept: &Path) -> io::Result<()> {
     for ending in COMPANIONS {
         unless_missing(fs::rename(with_suffix(path, ending), with_suffix(kept, ending)))?;
     }
-    fs::rename(new, path)
+    atomic_file::rename(new, path)
 }
 
 #[cfg(test)]

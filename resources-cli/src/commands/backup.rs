@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use resources_core::bus::BusArgs;
 use resources_core::service::{Failure, Unit, now_ms};
+use resources_service::atomic_file;
 use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
 
@@ -178,8 +179,7 @@ async fn save(manifest: Manifest, target: &Target) -> Result<(), Failure> {
             let Some(file) = &file else { return Ok(()) };
             // An older backup of that name stays until this one is whole.
             output.sync_all()?;
-            std::fs::rename(partial, file)?;
-            File::open(file.parent().unwrap_or(file))?.sync_all()
+            atomic_file::rename(&partial, file)
         };
         written().map_err(|error| cannot_write(&shown, &error))
     };

@@ -7,6 +7,7 @@ use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _, lchown};
 use std::path::{Path, PathBuf};
 
 use resources_core::service::Failure;
+use resources_service::atomic_file;
 
 /// Waits until no other process has locked the file `path`, and locks it.
 pub(crate) fn lock(path: &Path) -> Result<File, Failure> {
@@ -27,17 +28,8 @@ pub(crate) fn read(path: &Path) -> Result<Option<String>, Failure> {
 
 /// Replaces a file as a whole. It belongs to the group of its folder.
 pub(crate) fn write(path: &Path, text: &str, mode: u32) -> Result<(), Failure> {
-    let next = path.with_extension("new");
-    let written = || -> io::Result<()> {
-        let mut file =
-            OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&next)?;
-        file.write_all(text.as_bytes())?;
-        // Whatever mask this process has.
-        file.set_permissions(Permissions::from_mode(mode))?;
-        file.sync_all()?;
-        fs::rename(&next, path)
-    };
-    written().map_err(|error| cannot_write(path, &error))
+    atomic_file::write(path, text.as_bytes(), Some(mode))
+        .map_err(|error| cannot_write(path, &error))
 }
 
 pub(crate) fn cannot_read(path: &Path, error: &io::Error) -> Failure {

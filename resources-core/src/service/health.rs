@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::Args;
+use resources_service::atomic_file;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
@@ -87,9 +88,7 @@ fn write(path: &Path, link: &Link) -> std::io::Result<()> {
     let health = serde_json::json!({
         "written_ms": now_ms(), "link": link, "troubles": problems, "mistakes": mistakes,
     });
-    let next = path.with_extension("next");
-    std::fs::write(&next, health.to_string())?;
-    std::fs::rename(&next, path)
+    atomic_file::write_volatile(path, health.to_string().as_bytes(), None)
 }
 
 /// Checks a running service by its health file.

@@ -4,6 +4,7 @@ use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
+use resources_service::atomic_file;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -45,8 +46,9 @@ impl Store {
     /// Replaces the file of `kind` in one step, and waits for the disk.
     pub(crate) fn save(&mut self, kind: &str, state: &impl Serialize) {
         let Some(path) = self.path(kind).filter(|_| !self.is_read_only) else { return };
-        let saved =
-            serde_json::to_vec(state).map_err(Into::into).and_then(|it| replace(&path, &it));
+        let saved = serde_json::to_vec(state)
+            .map_err(Into::into)
+            .and_then(|it| atomic_file::write(&path, &it, None));
         let had_failed = std::mem::replace(&mut self.has_failed, saved.is_err());
         if let (Err(error), false) = (saved, had_failed) {
             tracing::warn!("cannot write {}: {error}; a restart forgets its news", path.display());
@@ -56,14 +58,6 @@ impl Store {
     fn path(&self, kind: &str) -> Option<PathBuf> {
         Some(self.folder.as_ref()?.join(format!("{kind}.json")))
     }
-}
-
-fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let new = path.with_extension("new");
-    let mut file = File::create(&new)?;
-    file.write_all(bytes)?;
-    file.sync_all()?;
-    fs::rename(new, path)
 }
 
 #[cfg(test)]

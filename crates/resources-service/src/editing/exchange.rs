@@ -14,8 +14,9 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::sync::Notify;
 
-use super::files::{self, NEXT, read_shared, write_passing};
+use super::files::{self, read_shared, write_passing};
 use crate::FileWatch;
+use crate::atomic_file::NEXT;
 
 const ASK: &str = ".ask-";
 const ANSWER: &str = ".answer-";

@@ -5,8 +5,13 @@ use std::fs::{File, OpenOptions};
 use std::io::{self, Read as _, Write as _};
 use std::path::Path;
 
+use crate::atomic_file;
+
 /// Largest file that is read.
 const MAX_BYTES: u64 = 8 << 20;
+
+/// For the owner and the group.
+const MODE: Option<u32> = Some(0o660);
 
 /// Opens a plain file for reading.
 pub(super) fn open(path: &Path) -> io::Result<File> {
@@ -21,15 +26,8 @@ pub(super) fn open(path: &Path) -> io::Result<File> {
     if file.metadata()?.is_file() { Ok(file) } else { Err(io::Error::other("it is no plain file")) }
 }
 
-/// Creates a file that its owner and its group can use, whatever the umask is.
 pub(super) fn create(path: &Path) -> io::Result<File> {
-    let mut options = OpenOptions::new();
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    let file = options.write(true).create_new(true).open(path)?;
-    #[cfg(unix)]
-    file.set_permissions(std::os::unix::fs::PermissionsExt::from_mode(0o660))?;
-    Ok(file)
+    atomic_file::create(path, MODE)
 }
 
 /// Creates the folder of a part where no installer has, for this user alone.
@@ -61,27 +59,10 @@ pub fn read_shared(path: &Path) -> io::Result<Option<Vec<u8>>> {
 /// # Errors
 /// When the folder cannot be written; the file is then as before.
 pub fn write_shared(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    replace(path, bytes, File::sync_all)?;
-    // Not every system can sync a folder.
-    path.parent().map(|folder| File::open(folder)?.sync_all());
-    Ok(())
+    atomic_file::write(path, bytes, MODE)
 }
 
 /// The same for a file that need not outlast the machine.
 pub(super) fn write_passing(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    replace(path, bytes, |_| Ok(()))
-}
-
-/// Begins the name of a file that is being written.
-pub(super) const NEXT: &str = ".next-";
-
-fn replace(path: &Path, bytes: &[u8], sync: fn(&File) -> io::Result<()>) -> io::Result<()> {
-    let next = path.with_file_name(format!("{NEXT}{:016x}", fastrand::u64(..)));
-    let written = create(&next).and_then(|mut file| {
-        file.write_all(bytes)?;
-        sync(&file)
-    });
-    written.and_then(|()| std::fs::rename(&next, path)).inspect_err(|_| {
-        std::fs::remove_file(&next).ok();
-    })
+    atomic_file::write_volatile(path, bytes, MODE)
 }

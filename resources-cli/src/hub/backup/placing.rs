@@ -9,6 +9,7 @@ use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, lchown, symlink};
 use std::path::{Path, PathBuf};
 
 use resources_core::service::Failure;
+use resources_service::atomic_file;
 
 use super::contents::{LOGS, NEW, OLD, Root};
 use super::{Entry, Kind, Manifest};
@@ -127,7 +128,7 @@ fn make_private(folder: &Path) -> Result<(), Failure> {
 }
 
 fn rename(from: &Path, to: &Path) -> Result<(), Failure> {
-    fs::rename(from, to).map_err(|error| cannot_write(to, &error))
+    atomic_file::rename(from, to).map_err(|error| cannot_write(to, &error))
 }
 
 fn with_end(path: &Path, end: &str) -> PathBuf {

@@ -1,0 +1,85 @@
+//! Replaces files in one step, so that no reader sees half of one. A file has one writer at a time.
+
+use std::fs::{self, File};
+use std::io::{self, Write as _};
+use std::path::Path;
+
+/// Begins the name of a file that is being written.
+pub(crate) const NEXT: &str = ".next-";
+
+/// Replaces `path`, and waits until the disk has it. Without a `mode`, the umask decides who may read it.
+///
+/// # Errors
+/// When the directory cannot be written; the file is then as before.
+pub fn write(path: &Path, bytes: &[u8], mode: Option<u32>) -> io::Result<()> {
+    stage(path, bytes, mode, |file, next| file.sync_all().and_then(|()| rename(next, path)))
+}
+
+/// Like [`write()`], for a file that need not survive a power cut.
+///
+/// # Errors
+/// As [`write()`].
+pub fn write_volatile(path: &Path, bytes: &[u8], mode: Option<u32>) -> io::Result<()> {
+    stage(path, bytes, mode, |_, next| fs::rename(next, path))
+}
+
+/// Renames a file and syncs its new directory: otherwise a power cut could undo the rename.
+///
+/// # Errors
+/// When it cannot be renamed.
+pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
+    fs::rename(from, to)?;
+    // Not every system can sync a directory.
+    File::open(to.with_file_name(".")).and_then(|directory| directory.sync_all()).ok();
+    Ok(())
+}
+
+/// Creates a file that must not exist, not as a link either.
+#[cfg_attr(not(unix), expect(unused_variables, reason = "only Unix has modes"))]
+pub(crate) fn create(path: &Path, mode: Option<u32>) -> io::Result<File> {
+    let mut options = File::options();
+    options.write(true).create_new(true);
+    #[cfg(unix)]
+    if let Some(mode) = mode {
+        use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _};
+        let file = options.mode(mode).open(path)?;
+        file.set_permissions(fs::Permissions::from_mode(mode))?;
+        return Ok(file);
+    }
+    options.open(path)
+}
+
+fn stage(
+    path: &Path,
+    bytes: &[u8],
+    mode: Option<u32>,
+    commit: impl FnOnce(File, &Path) -> io::Result<()>,
+) -> io::Result<()> {
+    let next = path
+        .with_file_name(format!("{NEXT}{}.tmp", path.file_name().unwrap_or_default().display()));
+    // A crash may have left it.
+    fs::remove_file(&next).ok();
+    let mut file = create(&next, mode)?;
+    file.write_all(bytes).and_then(|()| commit(file, &next)).inspect_err(|_| {
+        fs::remove_file(&next).ok();
+    })
+}
+
+#[cfg(all(test, unix))]
+mod tests {
+    use std::os::unix::fs::{MetadataExt as _, symlink};
+
+    use super::*;
+
+    #[test]
+    fn a_leftover_link_is_not_followed() {
+        let directory = tempfile::tempdir().unwrap();
+        let [path, next, other] =
+            ["a", ".next-a.tmp", "other"].map(|name| directory.path().join(name));
+        symlink(other, next).unwrap();
+        write(&path, b"new", Some(0o660)).unwrap();
+        assert_eq!(fs::read(&path).unwrap(), b"new");
+        assert_eq!(path.metadata().unwrap().mode() & 0o777, 0o660);
+        assert_eq!(directory.path().read_dir().unwrap().count(), 1);
+    }
+}
