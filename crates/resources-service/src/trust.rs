@@ -1,16 +1,19 @@
-//! Which servers web hooks, e-mail and checks trust.
+//! Which servers are trusted: brokers, notification channels, identity providers and the targets of checks.
 
 use std::sync::Arc;
 
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
+use rustls::client::{
+    WantsClientCert, verify_server_cert_signed_by_trust_anchor, verify_server_name,
+};
 use rustls::crypto::{
     WebPkiSupportedAlgorithms, ring, verify_tls12_signature, verify_tls13_signature,
 };
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::{
-    CertificateError, ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
+    CertificateError, ClientConfig, ConfigBuilder, DigitallySignedStruct, Error, RootCertStore,
+    SignatureScheme,
 };
 use x509_cert::Certificate;
 use x509_cert::der::Decode as _;
@@ -52,15 +55,20 @@ impl Trust {
         &self.certificates
     }
 
-    /// Uses the provider of cryptography that the broker's links have: no other is compiled in.
+    /// For a client without a certificate of its own.
     #[must_use]
     pub fn into_client_config(self) -> ClientConfig {
+        self.into_builder().with_no_client_auth()
+    }
+
+    /// For a client that may have one.
+    #[must_use]
+    pub fn into_builder(self) -> ConfigBuilder<ClientConfig, WantsClientCert> {
         ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
             .with_safe_default_protocol_versions()
             .unwrap_or_else(|_| unreachable!("the provider has the usual versions"))
             .dangerous()
             .with_custom_certificate_verifier(Arc::new(self))
-            .with_no_client_auth()
     }
 }
 

@@ -1,8 +1,8 @@
 //! Certificates and keys for TLS.
 
 use std::fmt;
-use std::sync::Arc;
 
+use resources_service::trust::Trust;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::{ClientConfig, RootCertStore};
@@ -29,10 +29,7 @@ impl TlsFiles {
     /// # Errors
     /// Says which text cannot be used. It quotes none, as one is a private key.
     pub(super) fn client_config(&self) -> Result<ClientConfig, String> {
-        let mut roots = RootCertStore::empty();
-        // A certificate of the system that cannot be read is one less to trust.
-        roots.add_parsable_certificates(load_native_certs().certs);
-        self.config_with(roots)
+        self.config_with(load_native_certs().certs)
     }
 
     /// The same without the authorities of the system, for the broker behind a relay. A proxy that ends
@@ -45,19 +42,18 @@ impl TlsFiles {
                     .to_owned(),
             );
         }
-        self.config_with(RootCertStore::empty())
+        self.config_with(Vec::new())
     }
 
-    fn config_with(&self, mut roots: RootCertStore) -> Result<ClientConfig, String> {
+    fn config_with(
+        &self,
+        mut trusted: Vec<CertificateDer<'static>>,
+    ) -> Result<ClientConfig, String> {
         let invalid = || "a certificate or the private key is no valid PEM text".to_owned();
         if let Some(pem) = &self.authorities {
-            roots.add_parsable_certificates(certificates(pem.as_bytes()).ok_or_else(invalid)?);
+            trusted.extend(certificates(pem.as_bytes()).ok_or_else(invalid)?);
         }
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
-        let builder = ClientConfig::builder_with_provider(provider)
-            .with_safe_default_protocol_versions()
-            .map_err(|error| error.to_string())?
-            .with_root_certificates(roots);
+        let builder = Trust::new(trusted).into_builder();
         let Some((chain, key)) = &self.identity else { return Ok(builder.with_no_client_auth()) };
         let chain = certificates(chain).ok_or_else(invalid)?;
         let key = PrivateKeyDer::from_pem_slice(key).map_err(|_| invalid())?;
@@ -146,5 +142,30 @@ mod tests {
         let damaged = certificate.replace("AAEC", "A?EC");
         assert!(!holds_certificates(format!("{certificate}{damaged}").as_bytes()));
         assert!(!holds_certificates(b""));
+    }
+
+    #[tokio::test]
+    async fn a_named_self_signed_certificate_is_trusted_although_it_is_an_authority() {
+        let key = rcgen::KeyPair::generate().unwrap();
+        let mut params = rcgen::CertificateParams::new(["hub".to_owned()]).unwrap();
+        params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
+        let certificate = params.self_signed(&key).unwrap();
+        let server = rustls::ServerConfig::builder()
+            .with_no_client_auth()
+            .with_single_cert(vec![certificate.der().clone()], key.into());
+        let server = tokio_rustls::TlsAcceptor::from(std::sync::Arc::new(server.unwrap()));
+        for (is_named, host, expected) in
+            [(true, "hub", true), (true, "other", false), (false, "hub", false)]
+        {
+            let files =
+                TlsFiles { authorities: is_named.then(|| certificate.pem()), identity: None };
+            let client = tokio_rustls::TlsConnector::from(std::sync::Arc::new(
+                files.client_config().unwrap(),
+            ));
+            let (near, far) = tokio::io::duplex(1 << 16);
+            let (connected, _) =
+                tokio::join!(client.connect(host.try_into().unwrap(), near), server.accept(far));
+            assert_eq!(connected.is_ok(), expected, "{host}: {connected:?}");
+        }
     }
 }
