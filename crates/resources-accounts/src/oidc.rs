@@ -10,6 +10,7 @@ mod discovery;
 mod failure;
 mod pending;
 mod settings;
+mod signatures;
 mod token;
 
 use std::sync::{Arc, Mutex, PoisonError};
@@ -185,7 +186,6 @@ impl Provider {
             issuer: &discovery.issuer,
             client_id: &self.settings.client_id,
             nonce: &nonce,
-            now_ms: now_ms(),
         };
         let verified = match self.keys.fresh().map(|keys| keys.verify(id_token, &expected)) {
             // The provider may have a new key. The token came from the provider itself, so no
@@ -235,6 +235,6 @@ pub fn read_any(keys: &str, text: &str) -> bool {
     }
     drop(serde_json::from_str::<Claims>(text).map(|claims| claims.groups("a.b")));
     drop(Pending::of_cookie(text));
-    let expected = Expected { issuer, client_id: "resources", nonce: "nonce", now_ms: 0 };
+    let expected = Expected { issuer, client_id: "resources", nonce: "nonce" };
     serde_json::from_str::<Keys>(keys).is_ok_and(|keys| keys.verify(text, &expected).is_ok())
 }

@@ -1,16 +1,22 @@
 use std::sync::LazyLock;
 
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use jsonwebtoken::get_current_timestamp as now_s;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use ring::hmac;
 use ring::rand::SystemRandom;
-use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair as _};
+use ring::signature::{
+    ECDSA_P256_SHA256_FIXED_SIGNING, ECDSA_P384_SHA384_FIXED_SIGNING, EcdsaKeyPair, Ed25519KeyPair,
+    KeyPair as _,
+};
 use serde_json::json;
 
 use super::*;
 
 const EXPECTED: Expected<'static> =
-    Expected { issuer: "https://id.example.com", client_id: "page", nonce: "n", now_ms: 1_000_000 };
+    Expected { issuer: "https://id.example.com", client_id: "page", nonce: "n" };
 
 static PAIR: LazyLock<EcdsaKeyPair> = LazyLock::new(|| {
     let (algorithm, random) = (&ECDSA_P256_SHA256_FIXED_SIGNING, SystemRandom::new());
@@ -30,7 +36,7 @@ fn keys() -> Keys {
 }
 
 fn claims() -> Value {
-    json!({"iss": EXPECTED.issuer, "aud": "page", "nonce": "n", "sub": "7", "exp": 1_300})
+    json!({"iss": EXPECTED.issuer, "aud": "page", "nonce": "n", "sub": "7", "iat": 1, "exp": now_s() + 300})
 }
 
 fn unsigned(header: &Value, claims: &Value) -> String {
@@ -48,9 +54,11 @@ fn problem(token: &str) -> Option<TokenError> {
 
 #[test]
 fn each_claim_is_checked() {
-    let wrong = |name| Some(TokenError::Claim(name));
+    let wrong = |name: &str| Some(TokenError::Claim(name.to_owned()));
     for (name, value, expected) in [
-        ("aud", json!(["other", "page"]), None),
+        ("aud", json!(["other", "page"]), wrong("azp")),
+        ("aud", json!(["page"]), None),
+        ("iat", Value::Null, wrong("iat")),
         ("aud", json!(["other"]), wrong("aud")),
         ("aud", Value::Null, wrong("aud")),
         ("azp", json!("page"), None),
@@ -59,11 +67,11 @@ fn each_claim_is_checked() {
         ("nonce", json!("m"), wrong("nonce")),
         ("nonce", Value::Null, wrong("nonce")),
         ("sub", json!(""), wrong("sub")),
-        ("exp", json!(941), None),
-        ("exp", json!(940), Some(TokenError::Time)),
+        ("exp", json!(now_s() - 5), None),
+        ("exp", json!(now_s() - 61), Some(TokenError::Time)),
         ("exp", Value::Null, wrong("exp")),
-        ("nbf", json!(1_060), None),
-        ("nbf", json!(1_061), Some(TokenError::Time)),
+        ("nbf", json!(now_s() + 60), None),
+        ("nbf", json!(now_s() + 120), Some(TokenError::Time)),
     ] {
         let mut claims = claims();
         claims[name] = value;
@@ -74,7 +82,7 @@ fn each_claim_is_checked() {
 #[test]
 fn tokens_without_a_signature_or_with_a_shared_secret_are_refused() {
     let none = unsigned(&json!({"alg": "none"}), &claims());
-    assert!(matches!(problem(&format!("{none}.")), Some(TokenError::Algorithm(_))));
+    assert!(matches!(problem(&format!("{none}.")), Some(TokenError::Malformed)));
     let shared = unsigned(&json!({"alg": "HS256", "kid": "1"}), &claims());
     let key = hmac::Key::new(hmac::HMAC_SHA256, PAIR.public_key().as_ref());
     let token = format!("{shared}.{}", encode(hmac::sign(&key, shared.as_bytes())));
@@ -90,6 +98,41 @@ fn the_header_must_fit_the_key() {
         (json!({"alg": "ES256", "crit": ["b64"]}), Some(TokenError::Malformed)),
     ] {
         assert_eq!(problem(&signed(&header, &claims())), expected, "{header}");
+    }
+}
+
+#[test]
+fn es384_and_eddsa_are_verified() {
+    let (curve, random) = (&ECDSA_P384_SHA384_FIXED_SIGNING, SystemRandom::new());
+    let document = EcdsaKeyPair::generate_pkcs8(curve, &random).unwrap();
+    let p384 = EcdsaKeyPair::from_pkcs8(curve, document.as_ref(), &random).unwrap();
+    let edwards = Ed25519KeyPair::from_seed_unchecked(&[7; 32]).unwrap();
+    let (x, y) = p384.public_key().as_ref()[1..].split_at(48);
+    let own = Keys {
+        keys: vec![
+            json!({"kty": "EC", "x": encode(x), "y": encode(y)}),
+            json!({"kty": "OKP", "x": encode(edwards.public_key())}),
+        ],
+    };
+    let [one, other] = ["ES384", "EdDSA"].map(|alg| unsigned(&json!({"alg": alg}), &claims()));
+    for (text, signature) in [
+        (&one, p384.sign(&random, one.as_bytes()).unwrap()),
+        (&other, edwards.sign(other.as_bytes())),
+    ] {
+        let token = format!("{text}.{}", encode(signature));
+        assert_eq!(own.verify(&token, &EXPECTED).unwrap().subject(), "7");
+        assert_eq!(problem(&token), Some(TokenError::Signature));
+    }
+}
+
+/// `ring` makes no RSA keys, so these were signed with OpenSSL.
+#[test]
+fn each_rsa_scheme_is_verified() {
+    let signed: Value = serde_json::from_str(include_str!("rsa.json")).unwrap();
+    let own = Keys::deserialize(&signed).unwrap();
+    for algorithm in ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512"] {
+        let verified = own.verify(signed[algorithm].as_str().unwrap(), &EXPECTED);
+        assert_eq!(verified.expect(algorithm).subject(), "7");
     }
 }
 
