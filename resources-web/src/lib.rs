@@ -44,6 +44,7 @@ mod rejecter;
 mod relay;
 mod replay;
 mod security;
+mod seldom_log;
 mod server;
 mod state;
 mod status_page_feed;

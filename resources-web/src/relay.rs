@@ -13,7 +13,6 @@ use axum::http::StatusCode;
 use axum::http::header::RETRY_AFTER;
 use axum::response::{IntoResponse as _, Response};
 use resources_core::telemetry::metrics::{self, Counter, Gauge};
-use resources_service::SeldomLog;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
@@ -22,6 +21,7 @@ use self::slots::{Full, Slot, Slots};
 use crate::access::Arrival;
 use crate::config::{RelayArgs, Target};
 use crate::error::ApiError;
+use crate::seldom_log::SeldomLog;
 
 /// Time limit for a connection to the broker or the installer, with looking the name up.
 const CONNECT_LIMIT: Duration = Duration::from_secs(5);

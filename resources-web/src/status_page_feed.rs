@@ -9,7 +9,6 @@ use std::time::Duration;
 
 use resources_core::service::now_ms;
 use resources_history::alerts::Maintenance;
-use resources_service::SeldomLog;
 use resources_status::{Followed, News, Observed, Rendered, Shown, StatusFile, Window};
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
@@ -18,6 +17,7 @@ use tokio_util::sync::CancellationToken;
 use crate::defaults::{OUTAGES_OF_REPORT, STATUS_DISTANCE, STATUS_EVERY, STATUS_PLANNED_MS};
 use crate::error::ApiError;
 use crate::protocol::{Period, PeriodUptime};
+use crate::seldom_log::SeldomLog;
 use crate::state::AppState;
 use crate::uptime::{self, Pages, Planned, Subject, Timeline};
 

@@ -50,8 +50,8 @@ pub struct Provider {
 #[derive(Debug)]
 pub struct Person {
     pub identity: Identity,
-    /// `None` when the provider sent no claim with groups.
-    pub groups: Option<Vec<String>>,
+    /// Or why the claim with groups cannot be used, with the remedy.
+    pub groups: Result<Vec<String>, &'static str>,
     /// The highest role of these groups; `None` when none has a role.
     pub role: Option<Role>,
 }
@@ -118,12 +118,18 @@ impl Provider {
         }
         let tokens = self.redeem(&discovery, pending, code).await?;
         let mut claims = self.verify(&discovery, pending, &tokens.id_token).await?;
+        let claim = &self.settings.args.oidc_groups_claim;
         // Many providers leave groups and e-mail out of the ID token.
         if let Some(userinfo) = &discovery.userinfo {
             let request = self.client.get(userinfo).bearer_auth(&tokens.access_token);
-            claims.add_userinfo(self.client.json("userinfo", request).await?)?;
+            match self.client.json("userinfo", request).await {
+                Ok(more) => claims.add_userinfo(more)?,
+                // AD FS refuses its own access token there.
+                Err(SsoError::Refused(_)) if claims.groups(claim).is_some() => {}
+                Err(error) => return Err(error),
+            }
         }
-        let groups = claims.groups(&self.settings.args.oidc_groups_claim);
+        let groups = claims.groups(claim).ok_or_else(|| claims.why_no_groups(claim));
         let known = groups.as_deref().unwrap_or_default();
         let roles = self.settings.roles.iter().filter(|(group, _)| known.contains(group));
         let role = roles.map(|(_, role)| *role).max();

@@ -16,7 +16,6 @@ pub mod origin;
 mod parts;
 pub mod reload;
 pub mod secrets;
-mod seldom_log;
 pub mod settings_file;
 mod stop;
 #[cfg(any(test, feature = "test-support"))]
@@ -44,7 +43,6 @@ pub use mistakes::mistakes;
 pub use parts::{PartHealth, problems};
 pub use resources_model::clock::now_ms;
 pub use resources_model::text::parse_duration;
-pub use seldom_log::SeldomLog;
 pub use settings_file::read_text;
 pub use stop::{stop_on_signal, survive_hangup_signal, within};
 pub use unit::{Unit, fuzz_unit_syntax};

@@ -128,14 +128,13 @@ async fn sign_in(
     let failed = |error: ApiError| SsoError::Invalid(error.sentence().to_owned());
     let users = session::users_of(state).map_err(failed)?;
     let claim = &provider.settings.args.oidc_groups_claim;
-    let Some(mut groups) = groups else {
-        let reason = format!(
-            "{:?} has no role, as the claim {claim:?} is absent or cannot be used; check \
-             --oidc-groups-claim, --oidc-scopes, and that the provider sends this claim",
-            identity.name
-        );
-        users.with(move |users| users.suspend(&identity, now_ms())).await.map_err(failed)?;
-        return Err(SsoError::NoRole(reason));
+    let mut groups = match groups {
+        Ok(groups) => groups,
+        Err(why) => {
+            let reason = format!("{:?} has no role, as the claim {claim:?} {why}", identity.name);
+            users.with(move |users| users.suspend(&identity, now_ms())).await.map_err(failed)?;
+            return Err(SsoError::NoRole(reason));
+        }
     };
     let Some(role) = role else {
         groups.truncate(MAX_LOGGED_GROUPS);

@@ -1,7 +1,8 @@
 //! Names the cause when a proxy keeps the page from its WebSocket.
 
 use axum::http::{HeaderMap, header};
-use resources_service::SeldomLog;
+
+use crate::seldom_log::SeldomLog;
 
 const NO_UPGRADE: &str = "a proxy between browser and server does not pass WebSockets on; let it \
     forward the headers Upgrade and Connection over HTTP/1.1 (nginx: proxy_http_version 1.1; \

@@ -43,20 +43,28 @@ impl Claims {
         names.into_iter().find(|name| !name.trim().is_empty()).unwrap_or(self.subject())
     }
 
+    /// Why `claim` gives no groups, and the remedy.
+    pub(super) fn why_no_groups(&self, claim: &str) -> &'static str {
+        if claim == "email" && self.get(claim).is_some() {
+            "has an address that is not verified; have the provider send email_verified, or use groups"
+        } else if self.get("_claim_names").is_some_and(|names| names.get(claim).is_some()) {
+            "is left out, as Entra ID does with over 200 groups; have it send only the groups that \
+             are assigned to the application, or use app roles"
+        } else {
+            "is absent or cannot be used; check --oidc-groups-claim, --oidc-scopes, and that the \
+             provider sends this claim"
+        }
+    }
+
     /// The groups in `claim`: a list of texts, one text, or the keys of an object. `None` when the
     /// claim is absent or cannot be used.
     pub(super) fn groups(&self, claim: &str) -> Option<Vec<String>> {
         // At some providers people can type any address.
-        if claim == "email" && self.get("email_verified") != Some(&Value::Bool(true)) {
+        let is_verified = self.get("email_verified").is_some_and(|it| it == true || it == "true");
+        if claim == "email" && !is_verified {
             return None;
         }
-        // The whole name counts first, as claims are often named like URLs.
-        let value = self.get(claim).or_else(|| {
-            let mut path = claim.split('.');
-            let outer = self.get(path.next()?)?;
-            path.try_fold(outer, |value, name| value.get(name))
-        });
-        match value {
+        match at(&self.0, claim) {
             Some(Value::Array(all)) => {
                 Some(all.iter().filter_map(Value::as_str).map(str::to_owned).collect())
             }
@@ -65,6 +73,12 @@ impl Claims {
             _ => None,
         }
     }
+}
+
+/// The value at a `path` with dots. Names may have dots too, as URLs and the ids of clients do.
+fn at<'a>(object: &'a Map<String, Value>, path: &str) -> Option<&'a Value> {
+    let below = |(dot, _): (usize, _)| at(object.get(&path[..dot])?.as_object()?, &path[dot + 1..]);
+    object.get(path).or_else(|| path.match_indices('.').find_map(below))
 }
 
 #[cfg(test)]
@@ -97,5 +111,24 @@ mod tests {
         person.add_userinfo(claims(json!({"sub": "1", "email": "boss@b.c"}))).unwrap();
         assert!(person.groups("email").is_none());
         assert_eq!(person.name(), "boss@b.c");
+    }
+
+    #[test]
+    fn the_spellings_of_providers_are_read_or_explained() {
+        let read = |text: &str| serde_json::from_str::<Claims>(text).unwrap();
+        assert_eq!(
+            read(r#"{"access": {"a.b": {"roles": ["it"]}}}"#).groups("access.a.b.roles").unwrap(),
+            ["it"]
+        );
+        assert_eq!(
+            read(r#"{"email": "a@b", "email_verified": "true"}"#).groups("email").unwrap(),
+            ["a@b"]
+        );
+        assert!(read(r#"{"email": "a@b"}"#).why_no_groups("email").contains("not verified"));
+        assert!(
+            read(r#"{"_claim_names": {"groups": "a"}}"#)
+                .why_no_groups("groups")
+                .contains("200 groups")
+        );
     }
 }

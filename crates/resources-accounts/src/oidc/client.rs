@@ -107,8 +107,14 @@ impl Client {
         }
         Err(match serde_json::from_slice::<Refusal>(&body) {
             _ if status.is_server_error() => SsoError::Unreachable(format!("{answer} is {status}")),
+            _ if what == "userinfo" => SsoError::Refused(format!(
+                "{answer} is {status}; have the provider put the groups into the ID token"
+            )),
             Ok(refusal) if status != StatusCode::NOT_FOUND => {
                 SsoError::of_oauth(&refusal.error, "")
+            }
+            _ if what == "tokens" && status == StatusCode::UNAUTHORIZED => {
+                SsoError::of_oauth("invalid_client", "")
             }
             _ => SsoError::Invalid(format!("{answer} is {status}; check --oidc-issuer")),
         })

@@ -3,7 +3,9 @@
 use std::net::IpAddr;
 
 use resources_model::text::plain_line;
-use resources_service::SeldomLog;
+use resources_service::lock;
+use std::sync::Mutex;
+use std::time::{Duration, Instant};
 
 /// Most characters of a text of the provider that are logged.
 const MAX_QUOTED: usize = 200;
@@ -17,6 +19,9 @@ pub enum SsoError {
     /// Its answer cannot be used, often for a wrong setting.
     #[error("{0}")]
     Invalid(String),
+    /// It refuses the request for `userinfo`.
+    #[error("{0}")]
+    Refused(String),
     #[error("the sign-in took too long, was used before, or began in another browser")]
     Expired,
     #[error("the provider denied it, or the person cancelled it")]
@@ -46,7 +51,7 @@ impl SsoError {
     pub const fn word(&self) -> &'static str {
         match self {
             Self::Unreachable(_) => "unreachable",
-            Self::Invalid(_) => "failed",
+            Self::Invalid(_) | Self::Refused(_) => "failed",
             Self::Expired => "expired",
             Self::Denied => "denied",
             Self::NoRole(_) => "no_role",
@@ -59,27 +64,39 @@ pub(super) fn quoted(text: &str) -> String {
     format!("{:?}", plain_line(text).chars().take(MAX_QUOTED).collect::<String>())
 }
 
-/// Logs failed sign-ins. Anybody can cause them, so each kind is logged seldom.
+/// Anybody can cause failures. So within this time each cause is logged once, and at most so many are.
+const QUIET: Duration = Duration::from_secs(60);
+const MAX_CAUSES: usize = 20;
+
+/// Logs failed sign-ins.
 #[derive(Debug, Default)]
-pub struct FailureLog {
-    unreachable: SeldomLog,
-    invalid: SeldomLog,
-    abandoned: SeldomLog,
-}
+pub struct FailureLog(Mutex<Vec<(Instant, String)>>);
 
 impl FailureLog {
     pub fn warn(&self, client: IpAddr, error: &SsoError) {
-        let problem = format!("a sign-in at the provider failed for {client}");
-        let log = match error {
-            SsoError::Unreachable(_) => &self.unreachable,
-            SsoError::Invalid(_) => &self.invalid,
-            SsoError::Expired | SsoError::Denied => &self.abandoned,
-            // The provider has signed this person in, and the admin needs the groups of each.
-            SsoError::NoRole(_) => {
-                tracing::warn!("{problem}: {error}");
-                return;
-            }
-        };
-        log.warn(&problem, &error.to_string());
+        // The provider has signed such a person in, and the admin needs the groups of each.
+        if matches!(error, SsoError::NoRole(_)) || self.is_news(error.to_string()) {
+            tracing::warn!("a sign-in at the provider failed for {client}: {error}");
+        }
+    }
+
+    fn is_news(&self, cause: String) -> bool {
+        let mut logged = lock(&self.0);
+        logged.retain(|(at, _)| at.elapsed() < QUIET);
+        let is_news = logged.len() < MAX_CAUSES && logged.iter().all(|(_, known)| *known != cause);
+        logged.extend(is_news.then(|| (Instant::now(), cause)));
+        is_news
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn one_cause_does_not_hide_another() {
+        let log = FailureLog::default();
+        assert_eq!(["a", "b", "a"].map(|cause| log.is_news(cause.to_owned())), [true, true, false]);
+        assert_eq!((0..100).filter(|cause| log.is_news(cause.to_string())).count(), MAX_CAUSES - 2);
     }
 }

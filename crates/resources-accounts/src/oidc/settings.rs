@@ -75,6 +75,7 @@ pub struct OidcArgs {
     pub oidc_groups_claim: String,
 
     /// The groups whose members are admins; may be given several times, or as a list with commas.
+    /// Write a comma within a name as `\,`.
     #[arg(long, value_name = "GROUP", env = "RESOURCES_OIDC_ADMIN_GROUPS", value_delimiter = ',')]
     pub oidc_admin_groups: Vec<String>,
 
@@ -122,7 +123,7 @@ impl OidcArgs {
             (&self.oidc_viewer_groups, Role::Viewer),
         ];
         let roles = by_role.into_iter().flat_map(|(groups, role)| {
-            groups.iter().map(move |group| (group.trim().to_owned(), role))
+            group_names(groups).into_iter().map(move |group| (group, role))
         });
         let roles: Vec<_> = roles.filter(|(group, _)| !group.is_empty()).collect();
         let Some(issuer) = self.oidc_issuer.clone() else {
@@ -194,6 +195,12 @@ fn parse_secret(text: &str) -> Result<Hidden, serde_json::Error> {
     serde_json::from_value(text.into())
 }
 
+/// Joins the `pieces` of a list again where it had `\,`.
+fn group_names(pieces: &[String]) -> Vec<String> {
+    let names = pieces.split_inclusive(|piece| !piece.ends_with('\\'));
+    names.map(|name| name.join(",").replace("\\,", ",").trim().to_owned()).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -213,5 +220,13 @@ mod tests {
         ] {
             assert!(parse_url(text).is_err(), "{text}");
         }
+    }
+
+    #[test]
+    fn a_group_may_have_commas() {
+        assert_eq!(
+            group_names(&["cn=it\\", "dc=a", " ops"].map(String::from)),
+            ["cn=it,dc=a", "ops"]
+        );
     }
 }

@@ -8,11 +8,11 @@ const LOG_EVERY: Duration = Duration::from_secs(60);
 
 /// Logs one kind of warning at most once a minute.
 #[derive(Debug, Default)]
-pub struct SeldomLog(Mutex<Option<Instant>>);
+pub(crate) struct SeldomLog(Mutex<Option<Instant>>);
 
 impl SeldomLog {
     /// Logs `problem` with its cause.
-    pub fn warn(&self, problem: &str, sentence: &str) {
+    pub(crate) fn warn(&self, problem: &str, sentence: &str) {
         let mut last = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if last.is_none_or(|last| last.elapsed() >= LOG_EVERY) {
             *last = Some(Instant::now());
