@@ -13,7 +13,7 @@ import { overflow, Program, until, useStage } from './harness.mjs';
 import { useHub } from './settings.mjs';
 
 const SERVICES = JSON.parse(
-  readFileSync(new URL('../src/lib/words/services.json', import.meta.url), 'utf8'),
+  readFileSync(new URL('../src/lib/notifications/services.json', import.meta.url), 'utf8'),
 );
 const SETTINGS = '#/settings?tab=notifications';
 const REFUSED = /status of 400/;

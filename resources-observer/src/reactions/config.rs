@@ -18,7 +18,7 @@ use super::heartbeat::{Heartbeat, HeartbeatTable};
 use super::notification::{Clock, Notification};
 use super::outbox::{Limits, MAX_PARALLEL, Rate};
 use super::route::Route;
-use super::sender::{Sender, TYPES};
+use super::sender::{Sender, types};
 use super::values::{HttpUrl, mistake, read};
 use crate::defaults::{self, LISTED, LONGEST_GROUP_MS, LONGEST_RETRY_MS};
 use crate::filter::Filter;
@@ -233,7 +233,7 @@ fn reaction(
     let span = table.span();
     let mut table = keys(table)?;
     let Some(kind) = table.remove("type") else {
-        return Err(Mistake::of(name, format!("it needs a type: {TYPES}")));
+        return Err(Mistake::of(name, format!("it needs a type: {}", types())));
     };
     let is_of_page = table.remove(OF_PAGE).map(read::<bool>).transpose()?.unwrap_or_default();
     let common = COMMON_KEYS.iter().filter_map(|key| table.remove_entry(*key)).collect();

@@ -40,9 +40,10 @@ pub(super) static FAILED: LazyLock<metrics::Counter> = LazyLock::new(|| {
 });
 
 /// The types of reactions, as a rules file names them.
-pub(super) const TYPES: &str = "\"ntfy\", \"telegram\", \"discord\", \"slack\", \"teams\", \"matrix\", \
-    \"gotify\", \"pushover\", \"pagerduty\", \"opsgenie\", \"jsm\", \"alertmanager\", \"webhook\", \
-    \"exec\", \"email\", \"publish\" or \"log\"";
+pub(super) fn types() -> String {
+    let names: Vec<_> = Preset::names().chain(["webhook", "exec", "email", "publish"]).collect();
+    format!("\"{}\" or \"log\"", names.join("\", \""))
+}
 
 /// Shortest timeout of an attempt, in milliseconds.
 const SHORTEST_TIMEOUT_MS: u64 = 100;
@@ -150,7 +151,9 @@ impl Sender {
             }
             other => match Preset::read(other, table)? {
                 Some(preset) => Self::Preset(preset.into()),
-                None => return Err(Mistake::of(kind, format!("type is {TYPES}, not {other:?}"))),
+                None => {
+                    return Err(Mistake::of(kind, format!("type is {}, not {other:?}", types())));
+                }
             },
         })
     }

@@ -156,7 +156,8 @@ fn the_forms_of_the_page_have_every_service_with_its_keys() {
     // Rare keys that only files and the API set.
     const NO_FIELD: &str = "headers secrets oauth proxy timeout hello subject body rate retry_for \
                             parallel list per_alert priority";
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../static/src/lib/words/services.json");
+    let file =
+        concat!(env!("CARGO_MANIFEST_DIR"), "/../static/src/lib/notifications/services.json");
     let services: Vec<Value> = serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap();
     let mut offered: Vec<_> = services.iter().map(|it| it["type"].as_str().unwrap()).collect();
     offered.extend(["exec", "publish", "log"]);

@@ -1,6 +1,6 @@
-/** The services that can be notified. A test of the observer compares the list with its own. */
+/** The services that can be notified. `make reference` generates the list from the observer’s presets. */
 
-import services from '../words/services.json';
+import services from './services.json';
 
 export interface ServiceField {
   readonly key: string;

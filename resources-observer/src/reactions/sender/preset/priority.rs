@@ -6,7 +6,6 @@ use resources_core::service::settings_file::Mistake;
 use serde::Deserialize;
 use toml::Spanned;
 
-use super::Service;
 use crate::reactions::notification::Outcome;
 
 /// The severities of PagerDuty, which Alertmanager is sent too.
@@ -25,41 +24,25 @@ pub(super) enum GivenPriority {
 pub(super) struct Priority(Option<i64>);
 
 /// The priorities of a service.
-struct Scale {
+pub(super) struct Scale {
     /// The numbers that may be written.
-    numbers: Option<RangeInclusive<i64>>,
+    pub(super) numbers: Option<RangeInclusive<i64>>,
     /// The words for the numbers, from the first of them or from 0.
-    words: &'static [&'static str],
-    allowed: &'static str,
+    pub(super) words: &'static [&'static str],
+    pub(super) allowed: &'static str,
 }
 
 impl Scale {
-    const fn of(service: &Service) -> Option<Self> {
-        let (numbers, words, allowed): (_, &[&str], _) = match service {
-            Service::Ntfy { .. } => (
-                Some(1..=5),
-                &["min", "low", "default", "high", "max"],
-                "1 to 5, or \"min\", \"low\", \"default\", \"high\" or \"max\"",
-            ),
-            Service::Gotify { .. } => (Some(0..=10), &[], "0 to 10"),
-            Service::Pushover { .. } => (
-                Some(-2..=2),
-                &["lowest", "low", "normal", "high", "emergency"],
-                "-2 to 2, or \"lowest\", \"low\", \"normal\", \"high\" or \"emergency\"",
-            ),
-            Service::Opsgenie { .. } => {
-                (Some(1..=5), &["p1", "p2", "p3", "p4", "p5"], "\"P1\" to \"P5\"")
-            }
-            Service::PagerDuty { .. } | Service::Alertmanager => {
-                (None, &SEVERITIES, "\"info\", \"warning\", \"error\" or \"critical\"")
-            }
-            Service::Telegram { .. } | Service::Discord | Service::Matrix { .. } => {
-                (None, &["low", "normal"], "\"low\", which makes no sound, or \"normal\"")
-            }
-            Service::Slack | Service::Teams => return None,
-        };
-        Some(Self { numbers, words, allowed })
-    }
+    pub(super) const SEVERITY: Self = Self {
+        numbers: None,
+        words: &SEVERITIES,
+        allowed: "\"info\", \"warning\", \"error\" or \"critical\"",
+    };
+    pub(super) const CHAT: Self = Self {
+        numbers: None,
+        words: &["low", "normal"],
+        allowed: "\"low\", which makes no sound, or \"normal\"",
+    };
 
     fn number(&self, given: &GivenPriority) -> Option<i64> {
         let checked = |number| self.numbers.as_ref()?.contains(&number).then_some(number);
@@ -70,7 +53,7 @@ impl Scale {
         // ntfy has two words for its highest priority.
         let word = if word == "urgent" { "max" } else { &word };
         let first = self.numbers.as_ref().map_or(0, |numbers| *numbers.start());
-        let named = (first..).zip(self.words).find(|(_, known)| **known == word);
+        let named = (first..).zip(self.words).find(|(_, known)| known.eq_ignore_ascii_case(word));
         named.map(|(number, _)| number).or_else(|| checked(word.parse().ok()?))
     }
 }
@@ -78,10 +61,10 @@ impl Scale {
 impl Priority {
     pub(super) fn new(
         given: Option<Spanned<GivenPriority>>,
-        service: &Service,
+        scale: Option<&Scale>,
     ) -> Result<Self, Mistake> {
         let Some(given) = given else { return Ok(Self(None)) };
-        let Some(scale) = Scale::of(service) else {
+        let Some(scale) = scale else {
             return Err(Mistake::of(
                 &given,
                 "messages of this service have no priority; remove it",

@@ -228,3 +228,20 @@ fn each_service_gets_its_pause_or_no_retry() {
     let sent = discord.service.judge(&discord.endpoint, used_up).unwrap();
     assert_eq!(sent.pause, Some(Duration::from_millis(1_500)));
 }
+
+#[test]
+fn generated_forms_are_current() {
+    use resources_core::editing::Editable as _;
+
+    let presets = services::ALL.iter().zip(services::FORMS);
+    let mut forms: Vec<_> =
+        presets.map(|((name, kind), form)| (*name, form().with_common_fields(kind))).collect();
+    forms.extend([("email", form::Form::of_email()), ("webhook", form::Form::of_webhook())]);
+    // The quickest to set up come first.
+    forms.sort_by_key(|(name, _)| (*name != "ntfy", *name != "email"));
+    let is_secret = |key: &str| crate::rules_file::RulesFile::is_secret(&["reaction", "a", key]);
+    let forms: Value =
+        forms.into_iter().map(|(name, form)| form.into_json(name, is_secret)).collect();
+    let file = "static/src/lib/notifications/services.json";
+    resources_testkit::generated::keep_current(file, &format!("{forms:#}\n"));
+}

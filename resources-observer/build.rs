@@ -1,0 +1,16 @@
+//! Registers each `mod` line of the presets. rustfmt would not find modules that a macro declares.
+
+use std::error::Error;
+use std::path::Path;
+use std::{env, fs};
+
+const MODULES: &str = "src/reactions/sender/preset/services.rs";
+
+fn main() -> Result<(), Box<dyn Error>> {
+    println!("cargo::rerun-if-changed={MODULES}");
+    let source = fs::read_to_string(MODULES)?;
+    let names: Vec<&str> =
+        source.lines().filter_map(|line| line.strip_prefix("mod ")?.strip_suffix(';')).collect();
+    let file = Path::new(&env::var("OUT_DIR")?).join("presets.rs");
+    Ok(fs::write(file, format!("register!({});", names.join(" ")))?)
+}

@@ -1,0 +1,31 @@
+//! One module for each preset, named like its `type`. `build.rs` lists these `mod` lines in `ALL`.
+
+mod alertmanager;
+mod discord;
+mod gotify;
+mod jsm;
+mod matrix;
+mod ntfy;
+mod opsgenie;
+mod pagerduty;
+mod pushover;
+mod slack;
+mod teams;
+mod telegram;
+
+use super::copied::Token;
+#[cfg(test)]
+use super::form::{Field, Form};
+use super::priority::Scale;
+use super::request::{Longest, Message, Request, below, is_critical, with_link};
+use super::service::{Kind, Service};
+
+macro_rules! register {
+    ($($name:ident)*) => {
+        pub(super) static ALL: &[(&str, Kind)] = &[$((stringify!($name), $name::KIND)),*];
+        #[cfg(test)]
+        pub(super) static FORMS: &[fn() -> Form] = &[$($name::form),*];
+    };
+}
+
+include!(concat!(env!("OUT_DIR"), "/presets.rs"));

@@ -1,0 +1,52 @@
+//! Gotify.
+
+use serde::Deserialize;
+use serde_json::json;
+
+use super::{Kind, Message, Request, Scale, Service, Token, below};
+
+pub(super) const KIND: Kind = Kind {
+    shown_paths: &["message"],
+    priorities: Some(Scale { numbers: Some(0..=10), words: &[], allowed: "0 to 10" }),
+    ..Kind::of::<Gotify>()
+};
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Gotify {
+    token: Token,
+}
+
+impl Service for Gotify {
+    fn request(&self, message: Message<'_>) -> Option<Request> {
+        let Message { url, text, page, priority, notification } = message;
+        let outcome = notification.outcome();
+        let priority = priority.number(outcome, 8, 4);
+        let mut body =
+            json!({"title": notification.title(), "message": text, "priority": priority});
+        if let Some(page) = page {
+            body["extras"] = json!({"client::notification": {"click": {"url": page}}});
+        }
+        Some(
+            Request::json(below(url, &["message"]), &body)
+                .with("x-gotify-key", self.token.reveal().to_owned()),
+        )
+    }
+
+    fn tokens(&self) -> Vec<&Token> {
+        vec![&self.token]
+    }
+}
+
+#[cfg(test)]
+pub(super) fn form() -> super::Form {
+    use super::{Field, Form};
+    Form::new(
+        "Gotify",
+        [
+            Field::new("url", "Address of the server", "https://gotify.example.com"),
+            Field::new("token", "Token of the application", "AbCd123")
+                .hint("In Gotify: Apps, Create Application."),
+        ],
+    )
+}

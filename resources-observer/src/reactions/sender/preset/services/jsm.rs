@@ -1,0 +1,18 @@
+//! Jira Service Management, which has the API of Opsgenie.
+
+use super::Kind;
+
+pub(super) const KIND: Kind = Kind {
+    default_url: Some("https://api.atlassian.com/jsm/ops/integration"),
+    ..super::opsgenie::KIND
+};
+
+#[cfg(test)]
+pub(super) fn form() -> super::Form {
+    use super::{Field, Form};
+    Form::new(
+        "Jira Service Management",
+        [Field::new("key", "API key", "abcd-1234")
+            .hint("In your team’s Operations: Integrations, API.")],
+    )
+}
