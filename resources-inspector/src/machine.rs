@@ -1,7 +1,7 @@
 //! The machine as a job sees it: its files, its programs, and a place for what must outlast a restart.
 
-use std::fs::{self, File};
-use std::io::{self, Write as _};
+use std::fs::{self};
+use std::io::{self};
 use std::path::{Path, PathBuf};
 
 use resources_service::atomic_file;

@@ -16,7 +16,7 @@ mod token;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use resources_service::{Failure, Hidden, now_ms};
+use resources_service::{Failure, Hidden};
 use serde::Deserialize;
 use url::Url;
 

@@ -4,7 +4,7 @@
 //! [`mistakes`](super::mistakes) lists it. A copy of the last good file makes that last through a
 //! restart.
 
-use std::io::{self, Write as _};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 

@@ -3,9 +3,9 @@
 use std::fmt;
 
 use resources_service::trust::Trust;
+use rustls::ClientConfig;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
-use rustls::{ClientConfig, RootCertStore};
 use rustls_native_certs::load_native_certs;
 use x509_cert::Certificate;
 use x509_cert::der::Decode as _;

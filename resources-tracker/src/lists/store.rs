@@ -1,8 +1,8 @@
 //! The state of collectors that outlasts a restart: one file of JSON for each.
 
-use std::fs::{self, File};
-use std::io::{self, Write as _};
-use std::path::{Path, PathBuf};
+use std::fs::{self};
+use std::io::{self};
+use std::path::PathBuf;
 
 use resources_service::atomic_file;
 use serde::Serialize;

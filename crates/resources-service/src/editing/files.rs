@@ -2,7 +2,7 @@
 //! have more rights than the other.
 
 use std::fs::{File, OpenOptions};
-use std::io::{self, Read as _, Write as _};
+use std::io::{self, Read as _};
 use std::path::Path;
 
 use crate::atomic_file;

@@ -52,6 +52,8 @@ impl Board {
 
 #[cfg(test)]
 mod tests {
+    use resources_core::contract::RuleText;
+
     use super::*;
     use crate::alerts::Event;
 

@@ -2,6 +2,7 @@ use std::collections::BTreeMap;
 
 use proptest::prelude::*;
 use resources_core::contract::{Alert, AlertKind, Level, Silence};
+use resources_history::alerts::REMEMBERED_MS;
 
 use super::*;
 use crate::client::View;

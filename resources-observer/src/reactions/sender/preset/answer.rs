@@ -2,10 +2,7 @@
 
 use std::time::Duration;
 
-use reqwest::StatusCode;
-
 use super::service::Service;
-use crate::reactions::notification::Notification;
 use crate::reactions::sender::endpoint::{Endpoint, HttpAnswer};
 use crate::reactions::sender::{Retry, SendError, Sent};
 

@@ -1,7 +1,6 @@
 //! URLs and tokens of presets, in the forms in which people copy them from a service's pages.
 
 use serde::Deserialize;
-use serde_json::Value;
 use url::Url;
 
 use crate::reactions::secret::{Hidden, unescaped};

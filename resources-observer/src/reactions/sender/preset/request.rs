@@ -1,13 +1,12 @@
 //! The parts of the request by which a service is notified. Pure.
 
 use reqwest::Method;
-use resources_core::contract::{AlertKind, AlertMessage, EndReason};
-use resources_model::zone::timestamp;
-use serde_json::{Value, json};
+use resources_core::contract::AlertKind;
+use serde_json::Value;
 use url::Url;
 
 use super::priority::Priority;
-use crate::reactions::notification::{Notification, Outcome};
+use crate::reactions::notification::Notification;
 
 pub(super) struct Request {
     pub(super) method: Method,

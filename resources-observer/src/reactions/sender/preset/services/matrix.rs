@@ -4,7 +4,7 @@ use reqwest::Method;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Kind, Message, Request, Scale, Service, Token, below, with_link};
+use super::{Kind, Message, Request, Scale, Service, Token, below};
 use crate::reactions::notification::Notification;
 use crate::reactions::secret::unescaped;
 

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::{Kind, Longest, Message, Request, Scale, Service, Token, below, with_link};
+use super::{Kind, Longest, Message, Request, Scale, Service, Token, below};
 use crate::reactions::notification::Notification;
 use crate::reactions::secret::Hidden;
 
