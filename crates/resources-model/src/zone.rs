@@ -1,4 +1,4 @@
-//! The time zones of a rules file and of repeating silences.
+//! The time zones of settings files and of repeating silences.
 
 use jiff::tz::{Offset, TimeZone};
 use jiff::{Timestamp, Zoned};
@@ -61,6 +61,11 @@ impl calendar::TimeZone for Zone {
 }
 
 impl Zone {
+    /// The moment of a local time.
+    pub fn moment(&self, local: jiff::civil::DateTime) -> Option<Timestamp> {
+        self.zone.to_timestamp(local).ok()
+    }
+
     /// Date and time of day at a moment.
     pub fn at(&self, time_ms: u64) -> Zoned {
         timestamp(time_ms).to_zoned(self.zone.clone())

@@ -5,8 +5,8 @@ mod values;
 
 use std::sync::Arc;
 
-use jiff::tz::TimeZone;
 use resources_model::contract::HostName;
+use resources_model::zone::Zone;
 use resources_service::settings_file::{self, Mistake, SettingsFileError};
 use serde::Deserialize;
 use tokio::sync::watch;
@@ -32,7 +32,7 @@ pub struct StatusFile {
     pub(super) description: Option<String>,
     /// The public address of the page, with a slash at its end.
     pub(super) url: Option<String>,
-    pub(super) zone: TimeZone,
+    pub(super) zone: Zone,
     /// Origins as a content security policy names them.
     pub(super) frame_sites: Vec<String>,
     pub(super) entries: Vec<Entry>,
@@ -121,7 +121,7 @@ impl WrittenFile {
         }
         let title = self.title.map(|title| values::line("title", &title)).transpose()?;
         let description = self.description.map(|text| values::lines("description", &text));
-        let zone = self.time_zone.as_ref().map_or(Ok(TimeZone::UTC), values::zone)?;
+        let zone = self.time_zone.as_ref().map(values::zone).transpose()?.unwrap_or_default();
         let sites = values::texts("frame_sites", self.frame_sites.as_ref())?;
         let mut entries = Vec::new();
         for written in &self.show {
@@ -180,7 +180,7 @@ fn entry(table: &Spanned<WrittenEntry>, earlier: &[Entry]) -> Result<Entry, Mist
     Ok(Entry { shown, name, slug, group })
 }
 
-fn note(written: &WrittenNote, entries: &[Entry], zone: &TimeZone) -> Result<Note, Mistake> {
+fn note(written: &WrittenNote, entries: &[Entry], zone: &Zone) -> Result<Note, Mistake> {
     let at_ms = values::time("at", &written.at, zone)?;
     let until_ms = written.until.as_ref().map(|until| match values::time("until", until, zone)? {
         until_ms if until_ms > at_ms => Ok(until_ms),

@@ -4,9 +4,9 @@
 
 mod events;
 
-use jiff::tz::TimeZone;
 use resources_model::checks::Verdict;
 use resources_model::uptime::{Period, PeriodUptime, Times};
+use resources_model::zone::Zone;
 use serde::Serialize;
 
 use super::file::{Entry, StatusFile};
@@ -65,7 +65,7 @@ pub struct StatusPage {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) url: Option<String>,
     #[serde(skip)]
-    pub(super) zone: TimeZone,
+    pub(super) zone: Zone,
     /// When it was made.
     pub(super) made_ms: u64,
     /// Whether the hub has current results. Without them every state is `unknown`.

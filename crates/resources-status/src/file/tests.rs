@@ -142,3 +142,11 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn the_time_zone_may_be_an_offset_as_in_the_rules() {
+    let file = read(&format!(
+        "time_zone = '+02:00'\n{SHOP}[[note]]\ntext = 'a'\nat = 1970-01-01 03:00:00"
+    ));
+    assert_eq!(file.notes[0].at_ms, 3_600_000);
+}

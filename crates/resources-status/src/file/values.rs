@@ -2,8 +2,8 @@
 
 use jiff::Timestamp;
 use jiff::civil::DateTime;
-use jiff::tz::TimeZone;
 use resources_model::text::{plain_line, without_direction_marks};
+use resources_model::zone::Zone;
 use resources_service::origin::OriginRule;
 use resources_service::settings_file::Mistake;
 use toml::value::Datetime;
@@ -61,12 +61,9 @@ pub(super) fn check(written: &Text) -> Result<Box<str>, Mistake> {
     Err(Mistake::of(written, reason))
 }
 
-pub(super) fn zone(written: &Text) -> Result<TimeZone, Mistake> {
-    let name = written.get_ref().trim();
-    TimeZone::get(name).ok().filter(|zone| !zone.is_unknown()).ok_or_else(|| {
-        let reason = format!("{name:?} is no time zone; write UTC or a name such as Europe/Berlin");
-        Mistake::of(written, reason)
-    })
+pub(super) fn zone(written: &Text) -> Result<Zone, Mistake> {
+    Zone::try_from(written.get_ref().trim().to_owned())
+        .map_err(|reason| Mistake::of(written, reason))
 }
 
 /// The public address of the page, with a slash at its end.
@@ -101,7 +98,7 @@ pub(super) fn site(written: &Text) -> Result<String, Mistake> {
 }
 
 /// A time of TOML, also in quotes. Without an offset it is in `zone`.
-pub(super) fn time(key: &str, written: &Spanned<Value>, zone: &TimeZone) -> Result<u64, Mistake> {
+pub(super) fn time(key: &str, written: &Spanned<Value>, zone: &Zone) -> Result<u64, Mistake> {
     let time = match written.get_ref() {
         Value::Datetime(time) => Some(*time),
         Value::String(text) => text.trim().parse::<Datetime>().ok(),
@@ -111,7 +108,7 @@ pub(super) fn time(key: &str, written: &Spanned<Value>, zone: &TimeZone) -> Resu
         let text = time.date.and(time.time).map(|_| time.to_string())?;
         let moment = match time.offset {
             Some(_) => text.parse::<Timestamp>().ok()?,
-            None => zone.to_timestamp(text.parse::<DateTime>().ok()?).ok()?,
+            None => zone.moment(text.parse::<DateTime>().ok()?)?,
         };
         u64::try_from(moment.as_millisecond()).ok()
     };

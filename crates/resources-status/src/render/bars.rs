@@ -1,7 +1,7 @@
 //! The bars of an entry, as a drawing inside the page.
 
-use jiff::tz::TimeZone;
 use resources_model::uptime::Times;
+use resources_model::zone::Zone;
 
 use super::words;
 use crate::model::StatusUptime;
@@ -11,7 +11,7 @@ const HEIGHT: u64 = 32;
 /// From one bar to the next; a bar is two less wide.
 const PITCH: usize = 10;
 
-pub(super) fn drawing(uptime: &StatusUptime, zone: &TimeZone) -> String {
+pub(super) fn drawing(uptime: &StatusUptime, zone: &Zone) -> String {
     let mut svg = format!(
         r#"<svg class="bars" role="img" aria-label="The last {}: {}" viewBox="1 0 {} {HEIGHT}" preserveAspectRatio="none">"#,
         words::period(uptime.period),

@@ -1,8 +1,8 @@
 //! The words and numbers that page, feed and badges share. None of them is escaped yet.
 
 use jiff::Timestamp;
-use jiff::tz::TimeZone;
 use resources_model::uptime::{Period, Times};
+use resources_model::zone::Zone;
 
 use crate::model::{StatusIncident, StatusPage, StatusState};
 
@@ -63,7 +63,7 @@ pub(super) fn all_names(names: &[String]) -> Option<String> {
 }
 
 /// Says nothing of a recovery: an outage also ends when its state becomes unknown.
-pub(super) fn incident_time(incident: &StatusIncident, zone: &TimeZone) -> String {
+pub(super) fn incident_time(incident: &StatusIncident, zone: &Zone) -> String {
     match incident.until_ms {
         None => format!("Since {}", time(incident.from_ms, zone)),
         Some(until_ms) => span(incident.from_ms, until_ms, zone),
@@ -115,17 +115,17 @@ pub(super) fn timestamp(time_ms: u64) -> Timestamp {
     Timestamp::from_second(seconds).unwrap_or(Timestamp::MAX)
 }
 
-pub(super) fn formatted(time_ms: u64, zone: &TimeZone, format: &str) -> String {
-    timestamp(time_ms).to_zoned(zone.clone()).strftime(format).to_string()
+pub(super) fn formatted(time_ms: u64, zone: &Zone, format: &str) -> String {
+    zone.at(time_ms).strftime(format).to_string()
 }
 
 /// `31 Jan 2026, 18:00 CET`.
-pub(super) fn time(time_ms: u64, zone: &TimeZone) -> String {
+pub(super) fn time(time_ms: u64, zone: &Zone) -> String {
     formatted(time_ms, zone, "%-d %b %Y, %H:%M %Z")
 }
 
 /// `31 Jan 2026, 18:00 to 18:30 CET (30 min)`.
-pub(super) fn span(from_ms: u64, until_ms: u64, zone: &TimeZone) -> String {
+pub(super) fn span(from_ms: u64, until_ms: u64, zone: &Zone) -> String {
     let day = |time_ms| formatted(time_ms, zone, "%F %Z");
     let length = duration(until_ms.saturating_sub(from_ms));
     if day(from_ms) != day(until_ms) {
