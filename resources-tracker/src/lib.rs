@@ -24,7 +24,6 @@ mod sample;
 mod sampler;
 mod scrape;
 mod send_schedule;
-mod size;
 mod sources;
 mod spool;
 mod textfile;
@@ -32,6 +31,7 @@ mod textfile;
 use resources_core::bus::Bus;
 use resources_core::contract::List;
 use resources_core::service::Failure;
+use resources_model::quantity::size;
 use tokio_util::sync::CancellationToken;
 
 use self::sampler::Sampler;
@@ -139,7 +139,7 @@ fn log_capacity(settings: &Settings, sample: &Sample) {
     let lists_bytes = serde_json::to_vec(&List::all_of_body(body)).map_or(0, |json| json.len());
     let sample_bytes = body.len().saturating_sub(lists_bytes) as u64 + outbox::OVERHEAD_BYTES;
     let buffer_bytes = sample_bytes * samples as u64;
-    let memory = size::format(buffer_bytes);
+    let memory = size(buffer_bytes);
     match &settings.outbox.spool {
         None => tracing::info!(
             samples,
@@ -153,7 +153,7 @@ fn log_capacity(settings: &Settings, sample: &Sample) {
             "holds up to {samples} samples, about {memory}, in memory while the broker is away, \
              and about {} samples, up to {}, in {}",
             spool.limit_bytes / sample_bytes,
-            size::format(spool.limit_bytes),
+            size(spool.limit_bytes),
             spool.folder.display()
         ),
     }

@@ -2,6 +2,8 @@
 //!
 //! Internal to Resources: this interface may change in any release.
 
+pub mod alert_subject;
+pub mod alert_text;
 pub mod alerts;
 pub mod calendar;
 pub mod checks;
@@ -11,6 +13,7 @@ mod fingerprint;
 pub mod glob;
 pub mod limit;
 pub mod metric;
+pub mod quantity;
 #[cfg(any(test, feature = "test-support"))]
 pub mod test_support;
 pub mod text;

@@ -201,7 +201,7 @@ impl CheckRule {
             format!("raised {hold} when it fails from {places}, cleared {clear_hold}{repeated}");
         let certificate = self.certificate.map(|percent| {
             format!(
-                "raised when less than {} % of its lifetime is left, cleared {} after its renewal{repeated}",
+                "raised when less than {}% of its lifetime is left, cleared {} after its renewal{repeated}",
                 number(percent, 0),
                 time(self.certificate_clear_hold_ms)
             )

@@ -58,7 +58,7 @@ pub const COLUMNS: &[ColumnDefault] = &[
         unit: "%",
         limit: [90.0, 85.0],
         hold_ms: 2 * MINUTE_MS,
-        note: Some("100 % is its memory limit, at which it is killed"),
+        note: Some("100% is its memory limit, at which it is killed"),
     },
     ColumnDefault {
         kind: "gpu",

@@ -187,7 +187,7 @@ impl HostRules {
     fn lines_of_trends(&self) -> [RuleText; 2] {
         let Self { filling, unusual, .. } = self;
         let is_filling = format!(
-            "raised when a disk from {} % on would be full within {}, {}{}",
+            "raised when a disk from {}% on would be full within {}, {}{}",
             filling.above_percentage,
             time(filling.within_ms),
             held(filling.hold_ms),

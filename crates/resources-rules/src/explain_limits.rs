@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use resources_model::contract::{AlertKind, ItemState, List, RuleLimit, RuleText};
 use resources_model::metric::MetricName;
+use resources_model::quantity::amount;
 
 use super::effective::{HostRules, SERVICE};
 use super::entry::Entry;
@@ -11,7 +12,6 @@ use super::findings::Findings;
 use super::limit::{Limit, LimitRule};
 use super::limits::LimitRules;
 use super::words::{held, repeated};
-use crate::amount::amount;
 use crate::defaults::{COLUMNS, MAX_PROBLEMS, MAX_REPORTED_METRICS};
 
 /// The patterns that always have a line: its name, the name of its notifications, and an example of an item.
@@ -224,7 +224,7 @@ impl LimitRule {
         let only = match self.memory_above {
             0 if metric == "swap" => " however much memory is free".to_owned(),
             0 => String::new(),
-            above => format!(" while memory is at {above} % or more"),
+            above => format!(" while memory is at {above}% or more"),
         };
         let (hold, clear_hold) = (held(self.hold_ms), held(self.clear_hold_ms));
         format!(

@@ -5,7 +5,6 @@
 #![expect(missing_docs, reason = "an internal crate documents only what a name does not say")]
 
 pub mod alert_slot;
-pub mod amount;
 pub mod bounded;
 #[cfg(test)]
 mod built_in;

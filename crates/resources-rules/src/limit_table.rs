@@ -211,8 +211,9 @@ impl Reader<'_> {
     }
 
     fn value(&mut self, written: &Written) -> Result<f64, Mistake> {
-        let (value, unit) =
-            self.amount(written.get_ref()).ok_or_else(|| Mistake::of(written, self.advice()))?;
+        let (value, unit) = self
+            .amount(written.get_ref())
+            .ok_or_else(|| Mistake::of(written, self.advice(written.get_ref())))?;
         let is_percent = |unit: &Unit| &*unit.text == "%";
         let converted = match (&unit, self.unit.get_or_insert_with(|| unit.clone())) {
             (Some(own), Some(first)) => own.to_limit(first).map(|by| by.of(value)),
@@ -253,8 +254,12 @@ impl Reader<'_> {
             && self.entry.families.iter().all(|family| family.kind != "process")
     }
 
-    fn advice(&self) -> String {
+    fn advice(&self, written: &Value) -> String {
         const USAGE: &str = "write a percentage from 0 to 100, or \"LOW\", \"MEDIUM\" or \"HIGH\"";
+        if written.as_str().is_some_and(|text| text.contains(',')) {
+            return "this has a comma; write decimals with a point, and thousands without"
+                .to_owned();
+        }
         let of_disk = self.entry.text().strip_prefix("disk:");
         match (self.entry.unit_of_metrics(), of_disk) {
             (_, Some(disk)) if self.entry.is_of_usage() => format!(

@@ -162,7 +162,7 @@ fn each_default_rule_is_named_by_its_key() {
         Rules::parse("r.toml", &text).unwrap();
     }
     assert!(
-        Rules::defaults().iter().any(|line| line.text.starts_with("raised from 90 % for 5 min"))
+        Rules::defaults().iter().any(|line| line.text.starts_with("raised from 90% for 5 min"))
     );
 }
 
@@ -368,7 +368,7 @@ fn rules_are_explained_in_words() {
     assert!(all.contains("Hosts db-*, where it differs:"), "{all}");
     assert!(all.contains("Host laptop, where it differs:\n  silent     no alert: it is"), "{all}");
     let one = rules.explain_host(&host("db-1"), &Labels::default());
-    let memory = "raised from 97 % at once, cleared below 92 % for 1 min, repeated every 1 h";
+    let memory = "raised from 97% at once, cleared below 92% for 1 min, repeated every 1 h";
     assert!(one.contains("(from default, group 1)") && one.contains(memory), "{one}");
 }
 

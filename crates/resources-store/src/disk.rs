@@ -5,6 +5,7 @@ use std::path::Path;
 
 use resources_core::bus::{Bus, Protocol};
 use resources_core::text::number;
+use resources_model::quantity;
 use rusqlite::ErrorCode;
 
 const MB: u64 = 1_000_000;
@@ -103,12 +104,8 @@ impl fmt::Display for Disk {
 }
 
 /// Coarse, so that a text with it seldom changes.
-#[expect(clippy::cast_precision_loss, reason = "two digits are shown")]
 pub(crate) fn size(bytes: u64) -> String {
-    match bytes {
-        GB.. => format!("{} GB", number((bytes / (GB / 10)) as f64 / 10.0, 1)),
-        _ => format!("{} MB", bytes / MB),
-    }
+    quantity::size(bytes >> 20 << 20)
 }
 
 #[cfg(test)]

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use regex_lite::Regex;
+use resources_model::quantity::size;
 use resources_model::text::{number, without_mark};
 use serde_json::Value;
 
@@ -117,11 +118,7 @@ impl Content {
     }
 
     fn limit(&self) -> String {
-        match self.max_bytes {
-            bytes @ ..1024 => format!("{bytes} bytes"),
-            bytes @ ..0x10_0000 => format!("{} KiB", number(bytes as f64 / 1024.0, 0)),
-            bytes => format!("{} MiB", number(bytes as f64 / 1024.0 / 1024.0, 0)),
-        }
+        size(self.max_bytes as u64)
     }
 }
 

@@ -9,13 +9,14 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use resources_core::bus::BusArgs;
 use resources_core::service::{Failure, Unit, now_ms};
+use resources_model::quantity::size;
 use resources_service::atomic_file;
 use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
 
 use crate::broker;
 use crate::hub::authority::{AUTHORITY, FOLDER};
-use crate::hub::backup::progress::{self, Counter, say, size};
+use crate::hub::backup::progress::{self, Counter, say};
 use crate::hub::backup::{BrokerKind, Manifest, archive, contents};
 use crate::hub::closure;
 use crate::hub::files::{cannot_write, list, read};

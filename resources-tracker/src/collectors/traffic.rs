@@ -12,6 +12,7 @@ use std::time::Duration;
 use resources_core::contract::{Item, ItemState, List, MAX_INTEGER};
 use resources_core::service::now_ms;
 use resources_core::text::number;
+use resources_model::quantity::decimal_size;
 
 use self::count::{Count, Month, Reading};
 use crate::collect::{CollectSettings, CollectorArgs, Direction};
@@ -155,8 +156,9 @@ fn item(month: &Month, settings: &CollectorArgs) -> Item {
         // Not `Unknown`, which would keep the alert of the last month raised for all of this one.
         _ => month.is_whole().then_some(ItemState::Ok),
     });
-    let share =
-        quota.map(|quota| format!("{} {words}, of a quota of {}, ", size(billed), size(quota)));
+    let share = quota.map(|quota| {
+        format!("{} {words}, of a quota of {}, ", decimal_size(billed), decimal_size(quota))
+    });
     let mut text = format!("{}since {}", share.unwrap_or_default(), calendar::date(month.since));
     if !month.is_whole() {
         text += &format!("; not the whole month, which began on {}", calendar::date(month.start));
@@ -165,16 +167,6 @@ fn item(month: &Month, settings: &CollectorArgs) -> Item {
         text += &format!("; without {hours} h in which the machine was off or the tracker stopped");
     }
     item.with_text(&text)
-}
-
-/// In the decimal units of providers.
-fn size(bytes: f64) -> String {
-    let (unit, factor) = match bytes {
-        1e12.. => ("TB", 1e12),
-        1e9.. => ("GB", 1e9),
-        _ => ("MB", 1e6),
-    };
-    format!("{} {unit}", number(bytes / factor, 1))
 }
 
 #[cfg(test)]

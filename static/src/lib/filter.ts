@@ -30,7 +30,7 @@ export const COMPARED = {
 export type ComparedName = keyof typeof COMPARED;
 export type Operator = '>' | '>=' | '<' | '<=' | '=';
 
-/** Why a term could not be read; `filterProblem` in `words/filter.ts` explains it. */
+/** Why a term could not be read, or is ambiguous; `filterProblem` in `words/filter.ts` explains it. */
 export interface FilterProblem {
   readonly term: string;
   readonly kind:
@@ -40,6 +40,7 @@ export interface FilterProblem {
     | 'state'
     | 'has'
     | 'number'
+    | 'prefix'
     | 'operator'
     | 'label'
     | 'name'
@@ -165,6 +166,7 @@ function parseTerms(terms: readonly string[]): Filter {
     if (comparison !== undefined) {
       if (typeof comparison === 'string') complain(comparison);
       else comparisons.push(comparison);
+      if (typeof comparison !== 'string' && !isCompared(comparison.metric) && /\d[mgt]$/i.test(term)) complain('prefix');
       continue;
     }
     const keyed = KEYED.exec(term);
@@ -363,10 +365,10 @@ function parseComparison(term: string): Comparison | FilterProblem['kind'] | und
 }
 
 function parseLimit(text: string): number | undefined {
-  const [, digits, prefix = '', binary] =
-    /^(-?\d+(?:\.\d+)?)(?:([kmgt])(i)?)?(?:%|°c|b?(?:\/s)?)$/i.exec(text) ?? [];
-  if (digits === undefined) return undefined;
-  return Number(digits) * (binary ? 1024 : 1000) ** PREFIXES.indexOf(prefix.toLowerCase());
+const [, digits, prefix = '', binary] = /^(-?\d+(?:\.\d+)?)(?:([kmgt])(i)?)?(?:%|°c|bps|(?:bit|b)?(?:\/s)?)$/i.exec(text) ?? [];
+if (digits === undefined) return undefined;
+const factor = (binary ? 1024 : 1000) ** PREFIXES.indexOf(prefix.toLowerCase());
+return (Number(digits) * factor) / (/bit/i.test(text) || text.endsWith('bps') ? 8 : 1);
 }
 
 /** `nginx`, `container:db`, `container:db=failed`, `service:=failed` */

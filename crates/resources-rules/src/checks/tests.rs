@@ -13,7 +13,7 @@ const RULES: &str = r#"
     depends_on = [{ host = "gw" }, { check = "uplink" }, { labels = { role = "gateway" } }]
     [check."*"]
     places = 2
-    certificate = "25 %"
+    certificate = "25%"
 "#;
 
 #[test]
@@ -34,7 +34,7 @@ fn the_rules_of_checks_are_explained() {
     let text = Rules::parse("r.toml", RULES).unwrap().explain();
     for words in [
         "Every check, unless its table says otherwise:\n  check      raised at once when it fails from 2 places",
-        "less than 25 % of its lifetime",
+        "less than 25% of its lifetime",
         "Checks sh*, where it differs:\n  check      raised for 2 min when it fails from any place",
         "while the host gw, the check uplink or every host with role=gateway is down",
         "certificate no alert",

@@ -1,5 +1,6 @@
 //! Judges what history lacks: samples and values that it left out, room, and a migration.
 
+use resources_model::quantity::size;
 use resources_web::protocol::{HistoryExtent, LeftOut, LeftOutReason};
 
 use super::finding::Findings;
@@ -15,7 +16,7 @@ pub(super) fn judge(extent: &HistoryExtent, findings: &mut Findings) {
         findings.ok(CHECK, text);
     }
     if extent.is_above_limit {
-        let limit = extent.max_bytes.map(|bytes| format!(" of {} MB", bytes / 1_000_000));
+        let limit = extent.max_bytes.map(|bytes| format!(" of {}", size(bytes)));
         findings.warning(
             CHECK,
             format!("is above its limit{}, and too new to delete", limit.unwrap_or_default()),

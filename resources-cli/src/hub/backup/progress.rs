@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use resources_core::service::Failure;
+use resources_model::quantity::size;
 use tokio::time::{Instant, interval_at};
 
 /// Counts the bytes that another thread reads.
@@ -61,11 +62,4 @@ pub(crate) async fn show<T: Send + 'static>(
 pub(crate) fn say(text: &str) {
     // Nobody may be reading.
     io::stderr().write_all(text.as_bytes()).ok();
-}
-
-pub(crate) fn size(bytes: u64) -> String {
-    match bytes {
-        0..1_000_000 => format!("{} kB", bytes.div_ceil(1_000)),
-        _ => format!("{:.1} MB", bytes as f64 / 1e6),
-    }
 }

@@ -3,7 +3,7 @@
 //! Most samples have no list, so the few largest values of each list are kept until the next one.
 
 use resources_core::contract::{Analysis, List};
-use resources_rules::amount::amount;
+use resources_model::quantity::amount;
 use thin_vec::ThinVec;
 
 use crate::defaults::{CAUSE_ITEMS, CAUSE_LEAST_PERCENTAGE};

@@ -5,9 +5,9 @@ use resources_core::contract::{
 };
 use resources_core::metric::MetricName;
 use resources_core::text::{number, plain_line};
+use resources_model::quantity::amount;
 use resources_model::zone::Zone;
 use resources_rules::SERVICE;
-use resources_rules::amount::amount;
 
 use super::{Counts, Notification, check_of};
 
@@ -334,7 +334,7 @@ fn name_of(alert: &Alert, details: &AlertDetails) -> String {
 fn value_of(alert: &Alert, details: &AlertDetails) -> String {
     match (details.value, alert.percentage) {
         (Some(value), _) => format!(" at {}", amount(value, details.unit.as_deref().unwrap_or(""))),
-        (None, Some(percentage)) => format!(" at {} %", number(percentage, 0)),
+        (None, Some(percentage)) => format!(" at {}%", number(percentage, 0)),
         (None, None) => String::new(),
     }
 }
@@ -354,7 +354,7 @@ fn causes(alert: &Alert, details: &AlertDetails) -> Vec<String> {
     #[expect(clippy::cast_precision_loss, reason = "sizes are below 2^53")]
     let used = |process: &Process| match is_memory {
         true => amount(process.memory_bytes as f64, "B"),
-        false => format!("{} %", number(process.cpu_percentage, 0)),
+        false => format!("{}%", number(process.cpu_percentage, 0)),
     };
     // A process below half a percent explains nothing.
     let named = details.processes.iter().filter(|one| is_memory || one.cpu_percentage > 0.5);

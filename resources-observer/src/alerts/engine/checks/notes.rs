@@ -48,8 +48,8 @@ pub(super) fn of_certificate(certificate: &Certificate, place: &HostName) -> Str
     let share = number(certificate.percent_left.floor(), 0);
     let state = match certificate.days_left {
         Some(days) if days < 0.0 => format!("expired {} ago", time(-days)),
-        Some(days) => format!("{} left, {share} % of its lifetime", time(days)),
-        None => format!("{share} % of its lifetime left"),
+        Some(days) => format!("{} left, {share}% of its lifetime", time(days)),
+        None => format!("{share}% of its lifetime left"),
     };
     format!("{state}, as seen from {place}")
 }

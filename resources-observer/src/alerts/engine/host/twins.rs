@@ -5,8 +5,8 @@
 //! from before the new run.
 
 use resources_core::contract::{AlertKind, AlertMessage, Analysis, EndReason};
+use resources_model::quantity::amount;
 use resources_rules::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
-use resources_rules::amount::amount;
 use resources_rules::condition::Doubt;
 use serde::{Deserialize, Serialize};
 

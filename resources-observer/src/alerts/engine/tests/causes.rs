@@ -40,7 +40,7 @@ fn cause(resource: &str, list: &List, later_s: u64) -> Option<Box<str>> {
 fn an_alert_names_the_largest_items_of_the_last_list() {
     let list = guests(&[("idle", 9.0, 0.7), ("web", 20.0, 5.0), ("db", 62.4, 0.1)]);
     let of_cpu = cause("cpu", &list, 3).unwrap();
-    assert_eq!(&*of_cpu, "guest db uses 62 % of the CPU, guest web 20 %");
+    assert_eq!(&*of_cpu, "guest db uses 62% of the CPU, guest web 20%");
     for resource in ["memory", "swap"] {
         assert_eq!(&*cause(resource, &list, 3).unwrap(), "guest web uses 5 GB of memory");
     }

@@ -134,7 +134,7 @@ fn a_certificate_is_one_alert_that_survives_missing_values_and_a_roll_out() {
     assert_eq!(world.run(20), NONE);
     (world.at("paris").certificate, world.at("tokyo").certificate) = (Some(7.0), Some(9.0));
     assert_eq!(world.run(20), ["+certificate:shop"]);
-    assert_eq!(world.note(), "6 days left, 7 % of its lifetime, as seen from paris");
+    assert_eq!(world.note(), "6 days left, 7% of its lifetime, as seen from paris");
     assert_eq!(world.published[0].level, Some(Level::Medium));
     world.at("tokyo").certificate = Some(99.0);
     world.fail("paris", "shop", "certificate expired");

@@ -28,16 +28,16 @@ fn a_line_has_the_figure_the_time_and_the_cause() {
     for (fields, expected) in [
         (
             json!({"resource": "cpu", "percentage": 97, "details": {"processes": process("ffmpeg")}}),
-            "db-1: CPU at 97 % since 03:12, ffmpeg 81 %",
+            "db-1: CPU at 97% since 03:12, ffmpeg 81%",
         ),
         (
             json!({"resource": "memory", "percentage": 93, "details": {"processes": process("a\nb")}}),
-            "db-1: memory at 93 % since 03:12, a b 2.1 GB",
+            "db-1: memory at 93% since 03:12, a b 2.1 GB",
         ),
         (
             json!({"resource": "disk:/var", "kind": "filling", "percentage": 82,
                 "details": {"growth_bytes_per_hour": 4e9, "full_in_ms": 16_200_000}}),
-            "db-1: disk /var at 82 % is filling since 03:12, full in 4 h 30 min, grows by 4 GB per hour",
+            "db-1: disk /var at 82% is filling since 03:12, full in 4 h 30 min, grows by 4 GB per hour",
         ),
         (
             json!({"resource": "temperature", "details": {"value": 94, "unit": "°C", "sensor": "Core 1"}}),
@@ -65,16 +65,16 @@ fn a_line_has_the_figure_the_time_and_the_cause() {
         ),
         (
             json!({"resource": "zpool:tank:used", "details": {"value": 95, "unit": "%"}}),
-            "db-1: zpool tank at 95 % since 03:12",
+            "db-1: zpool tank at 95% since 03:12",
         ),
         (
             json!({"resource": "container:db:memory_used", "details": {"value": 93, "unit": "%"}}),
-            "db-1: memory of container db at 93 % since 03:12",
+            "db-1: memory of container db at 93% since 03:12",
         ),
         (
-            json!({"resource": "cpu", "percentage": 97, "note": "container db uses 62 % of the CPU",
+            json!({"resource": "cpu", "percentage": 97, "note": "container db uses 62% of the CPU",
                 "details": {"processes": [{"pid": 1, "name": "pg", "cpu_percentage": 99, "memory_bytes": 1}]}}),
-            "db-1: CPU at 97 % since 03:12, pg 99 %; container db uses 62 % of the CPU",
+            "db-1: CPU at 97% since 03:12, pg 99%; container db uses 62% of the CPU",
         ),
         (
             json!({"resource": "reboot:required", "kind": "failed", "level": "MEDIUM", "note": "new kernel"}),
@@ -94,11 +94,11 @@ fn a_line_has_the_figure_the_time_and_the_cause() {
         ),
         (
             json!({"resource": "cpu", "state": "cleared", "percentage": 12}),
-            "db-1: CPU is back to normal at 12 % since 03:17, after 5 min",
+            "db-1: CPU is back to normal at 12% since 03:17, after 5 min",
         ),
         (
             json!({"resource": "swap", "state": "cleared", "percentage": 100, "note": "memory is plenty"}),
-            "db-1: swap at 100 % is harmless since 03:17, after 5 min: memory is plenty",
+            "db-1: swap at 100% is harmless since 03:17, after 5 min: memory is plenty",
         ),
     ] {
         assert_eq!(line(fields, 0), expected);
@@ -122,14 +122,14 @@ fn a_late_line_says_so_and_has_the_date_on_another_day() {
 fn one_alert_is_a_line_and_several_are_counted() {
     let page: Url = "https://monitor.example.com/page/".parse().unwrap();
     let one = Notification::made_up("chat", 5, Some(&page), false);
-    assert_eq!(one.subject(), "example-host: CPU at 97 % since 00:00 UTC");
+    assert_eq!(one.subject(), "example-host: CPU at 97% since 00:00 UTC");
     let url = "https://monitor.example.com/page/#/hosts/example-host?from=0&to=900005";
     assert_eq!(one.page_url.as_deref(), Some(url));
     let three = Notification::made_up("chat", 5, Some(&page), true);
     assert_eq!(three.subject(), "3 alerts: 2 raised, 1 cleared");
     assert_eq!(
         three.text(),
-        "example-host: CPU at 97 % since 00:00 UTC\n\
+        "example-host: CPU at 97% since 00:00 UTC\n\
          other-host sends samples again since 00:00 UTC, after 0 s\n… and 1 more\n\
          https://monitor.example.com/page/"
     );
@@ -209,7 +209,7 @@ fn a_shared_name_and_a_failing_reaction_have_words_of_their_own() {
 #[test]
 fn small_values_keep_three_significant_digits() {
     let swap = line(json!({"resource": "swap", "percentage": 0.04321}), 0);
-    assert_eq!(swap, "db-1: swap at 0.0432 % since 03:12");
+    assert_eq!(swap, "db-1: swap at 0.0432% since 03:12");
     let errors = line(json!({"resource": "figure:errors", "details": {"value": 0.004}}), 0);
     assert_eq!(errors, "db-1: errors at 0.004 since 03:12");
 }

@@ -1,0 +1,98 @@
+//! Writes a value with its unit. [`read_amount`](crate::limit::read_amount) reads one.
+//!
+//! The dashboard repeats both, and passes the same cases: `static/src/lib/cases/quantities.json`.
+
+use crate::text::number;
+
+/// `93%`, `1,234 jobs`, `6.2 GiB`, `12.4 MB/s`. Sizes are in powers of 1024, traffic in powers of 1000.
+#[must_use]
+pub fn amount(value: f64, unit: &str) -> String {
+    match unit {
+        _ if value < 0.0 => format!("−{}", amount(-value, unit)),
+        "B" => scaled(value, [1024.0; 2], &["B", "KiB", "MiB", "GiB", "TiB", "PiB"]),
+        "B/s" => decimal_size(value) + "/s",
+        "/s" => grouped(&three_digits(value)) + unit,
+        "" | "%" => grouped(&rounded(value, 2)) + unit,
+        _ => format!("{} {unit}", amount(value, "")),
+    }
+}
+
+/// A size in bytes.
+#[must_use]
+pub fn size(bytes: u64) -> String {
+    amount(bytes as f64, "B")
+}
+
+/// A volume of traffic, in the powers of 1000 by which providers count it.
+#[must_use]
+pub fn decimal_size(bytes: f64) -> String {
+    scaled(bytes, [1000.0, 999.5], &["B", "kB", "MB", "GB", "TB"])
+}
+
+/// `39%`, `0.4%`.
+#[must_use]
+pub fn whole_percentage(value: f64) -> String {
+    rounded(value, 0) + "%"
+}
+
+fn scaled(mut value: f64, [base, next_from]: [f64; 2], units: &[&str]) -> String {
+    let mut power = 0;
+    while value >= next_from && power + 1 < units.len() {
+        (value, power) = (value / base, power + 1);
+    }
+    format!("{} {}", if power == 0 { rounded(value, 0) } else { three_digits(value) }, units[power])
+}
+
+/// At least one decimal below 100, none above.
+fn three_digits(value: f64) -> String {
+    match rounded(value, 1) {
+        _ if value >= 99.95 => rounded(value, 0),
+        digits if digits.contains(['.', 'e']) => digits,
+        digits => digits + ".0",
+    }
+}
+
+/// A half rounds up, as in JavaScript. Rust would round it to the even digit.
+fn rounded(value: f64, decimals: usize) -> String {
+    let is_exact = value.fract() != 0.0 && (value * 64.0).fract() == 0.0;
+    number(if is_exact { value.next_up() } else { value }, decimals)
+}
+
+fn grouped(digits: &str) -> String {
+    let mut text = digits.to_owned();
+    let whole = digits.bytes().take_while(u8::is_ascii_digit).count();
+    (1..whole).rev().skip(2).step_by(3).for_each(|at| text.insert(at, ','));
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::limit::read_amount;
+
+    #[test]
+    fn the_cases_of_the_dashboard_hold() {
+        #[derive(serde::Deserialize)]
+        struct Cases {
+            written: Vec<(f64, String, String)>,
+            read: Vec<(f64, String, String)>,
+            ambiguous: Vec<(String, f64, f64)>,
+        }
+        let cases: Cases =
+            serde_json::from_str(include_str!("../../../static/src/lib/cases/quantities.json"))
+                .unwrap();
+        for (value, unit, text) in cases.written {
+            assert_eq!(amount(value, &unit), text);
+        }
+        let in_settings =
+            cases.ambiguous.into_iter().map(|(text, value, _)| (value, "B".into(), text));
+        for (value, unit, text) in cases.read.into_iter().chain(in_settings) {
+            let (number, own) = read_amount(&text).unwrap();
+            assert_eq!(
+                own.map_or(number, |own| own.to_metric(&unit).unwrap().of(number)),
+                value,
+                "{text}"
+            );
+        }
+    }
+}

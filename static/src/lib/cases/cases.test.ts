@@ -1,0 +1,20 @@
+/** What the dashboard repeats of the hub. Its Rust tests read the same files. */
+
+import { expect, it } from 'vitest';
+import { parseFilter } from '../filter';
+import { amount } from '../format';
+import quantities from './quantities.json';
+
+type Quantity = [value: number, unit: string, text: string];
+
+it.each(quantities.written as Quantity[])('writes %d %s as %s', (value, unit, text) => {
+expect(amount(value, unit).replace('\u00a0', ' ')).toBe(text);
+});
+
+it.each(quantities.read as Quantity[])('reads %d %s from %s', (limit, _, text) => {
+expect(parseFilter(`figure:a>${text}`)).toMatchObject({ comparisons: [{ limit }], problems: [] });
+});
+
+it.each(quantities.ambiguous)('warns of %s, which is %d in settings and %d here', (text, _, limit) => {
+expect(parseFilter(`figure:a>${text}`)).toMatchObject({ comparisons: [{ limit }], problems: [{ kind: 'prefix' }] });
+});
