@@ -301,7 +301,9 @@ fn entry(row: &Row<'_>) -> rusqlite::Result<AlertEntry> {
         repeat: row.get(9)?,
         acknowledged: by.zip(at_ms).map(|(by, at_ms)| Acknowledged { by, at_ms, note }),
         silenced_until_ms: None,
-    })
+        text: None,
+    }
+    .worded())
 }
 
 /// The text of a value that is one in JSON.
@@ -343,7 +345,9 @@ mod tests {
             repeat: None,
             acknowledged: None,
             silenced_until_ms: None,
+            text: None,
         }
+        .worded()
     }
 
     fn write(store: &mut Store, entry: AlertEntry) {

@@ -8,6 +8,7 @@ use resources_core::contract::{
     Alert, AlertKind, AlertMessage, AlertState, EndReason, Figure, HostName, Level, TraceParent,
 };
 use resources_core::text::without_direction_marks;
+use resources_model::alert_subject::AlertSubject;
 use serde::{Deserialize, Serialize};
 use url::Url;
 
@@ -307,19 +308,18 @@ pub(super) fn hex(bytes: &[u8]) -> String {
 
 /// The check that `alert` is about, if its name needs no escaping in an address or a header.
 fn check_of(alert: &Alert) -> Option<&str> {
-    let (_, name) = alert.resource.as_deref()?.split_once(':')?;
-    (alert.host.as_str() == Alert::CHECKS && Figure::is_name(name)).then_some(name)
+    AlertSubject::of(alert).check().filter(|name| Figure::is_name(name))
 }
 
 /// The page of the host around that time or of the check, or the page of all when there are several.
 fn page_of(page: &Url, alerts: &[Listed]) -> Box<str> {
     let mut page = page.clone();
     let mut checks = alerts.iter().map(|listed| check_of(&listed.alert));
-    if !alerts.is_empty() && alerts.iter().all(|it| it.alert.host.as_str() == Alert::CHECKS) {
+    if !alerts.is_empty() && alerts.iter().all(|it| AlertSubject::of(&it.alert).check().is_some()) {
         let only = checks.next().flatten().filter(|first| checks.all(|it| it == Some(first)));
         page.set_fragment(Some(&only.map_or("/checks".into(), |name| format!("/checks/{name}"))));
     } else if let Some(Listed { alert: first, .. }) = alerts.first()
-        && !Alert::is_reserved_host(first.host.as_str())
+        && AlertSubject::of(first).is_of_host()
         && alerts.iter().all(|listed| listed.alert.host == first.host)
     {
         // A host name needs no escaping there.

@@ -1,6 +1,7 @@
 //! Which reactions notify of an alert.
 
 use resources_core::contract::{Alert, AlertKind, AlertMessage, AlertState, Kind, RoutingKey};
+use resources_model::alert_subject::AlertSubject;
 use serde_json::Value;
 
 use crate::defaults::{GROUP_MS, STATES};
@@ -36,19 +37,15 @@ impl Route {
 
 /// Whether `alert` says that a check, or all checks of a place, have just failed.
 fn is_failed_check(alert: &Alert) -> bool {
-    let resource = alert.resource.as_deref().unwrap_or_default();
-    let is_of_check =
-        alert.host.as_str() == Alert::CHECKS && resource.starts_with(AlertMessage::CHECK);
     (alert.state, alert.repeat) == (AlertState::Raised, None)
-        && (is_of_check || resource == AlertMessage::CUT_OFF)
+        && matches!(AlertSubject::of(alert), AlertSubject::Check(_) | AlertSubject::CutOff)
 }
 
 /// Whether `alert` says that an item of an urgent kind has just failed. A warning has a level.
 fn is_urgent(alert: &Alert) -> bool {
-    let kind = alert.resource.as_deref().and_then(|it| it.split_once(':')).map(|(kind, _)| kind);
-    (alert.kind, alert.state, alert.level, alert.repeat)
-        == (AlertKind::Failed, AlertState::Raised, None, None)
-        && STATES.iter().any(|state| state.is_urgent && Some(state.kind) == kind)
+    let AlertSubject::Item(kind, _) = AlertSubject::of(alert) else { return false };
+    (alert.state, alert.level, alert.repeat) == (AlertState::Raised, None, None)
+        && STATES.iter().any(|state| state.is_urgent && state.kind == kind)
 }
 
 /// A reaction that notifies of an alert.

@@ -231,7 +231,8 @@ impl Board {
                     cleared_ms,
                     reason: Some(reason),
                     ..entry_of(alert)
-                };
+                }
+                .worded();
                 self.unwritten.entries.insert(entry.id.clone(), entry);
             }
             Cleared::Ended => {}
@@ -368,7 +369,9 @@ fn entry_of(AlertMessage { alert, note, .. }: AlertMessage) -> AlertEntry {
         repeat: alert.repeat,
         acknowledged: None,
         silenced_until_ms: None,
+        text: None,
     }
+    .worded()
 }
 
 #[cfg(test)]

@@ -297,7 +297,9 @@ mod tests {
             repeat: None,
             acknowledged: None,
             silenced_until_ms: None,
+            text: None,
         }
+        .worded()
     }
 
     #[test]

@@ -1,6 +1,10 @@
 //! An alert as it is stored.
 
-use resources_core::contract::{Alert, AlertDetails, AlertKind, EndReason, HostName, Level};
+use resources_core::contract::{
+    Alert, AlertDetails, AlertKind, AlertMessage, AlertState, EndReason, HostName, Level,
+};
+use resources_model::alert_subject::AlertSubject;
+use resources_model::alert_text::AlertText;
 use serde::{Deserialize, Serialize};
 
 /// One episode of an alert, from raised to cleared.
@@ -27,10 +31,13 @@ pub struct AlertEntry {
     /// Figures that explain it, and its cause, at that moment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub details: Option<Box<AlertDetails>>,
-    /// Its cause in words, where no metric explains it. Access links do not get that of a
+    /// Its cause in words, where no metric explains it. Only admins get that of a
     /// notification target.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<Box<str>>,
+    /// The alert in words.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub text: Option<AlertText>,
     /// When the condition began.
     pub since_ms: u64,
     /// When its last event was published.
@@ -55,10 +62,35 @@ pub struct AlertEntry {
 }
 
 impl AlertEntry {
-    /// Removes the note of an alert about a notification target, for an access link.
+    pub fn subject(&self) -> AlertSubject<'_> {
+        AlertSubject::new(self.host.as_str(), self.kind, self.resource.as_deref())
+    }
+
+    /// With the `text` of its other fields.
+    #[must_use]
+    pub fn worded(self) -> Self {
+        let Self { id, host, resource, kind, level, percentage, details, note, .. } = self.clone();
+        let mut message = AlertMessage::from(Alert {
+            id,
+            host,
+            resource,
+            kind,
+            level,
+            percentage,
+            details,
+            state: AlertState::Raised,
+            repeat: None,
+            since_ms: self.since_ms,
+            timestamp_ms: self.timestamp_ms,
+        });
+        message.note = note;
+        Self { text: Some(AlertText::of(&message)), ..self }
+    }
+
+    /// Removes the cause of a failure on the hub, which names addresses and files.
     pub fn hide_cause(&mut self) {
-        if self.host.as_str() == Alert::PIPELINE && self.kind == AlertKind::Failed {
-            self.note = None;
+        if self.subject().is_of_hub() && self.subject() != AlertSubject::Pipeline {
+            *self = Self { note: None, ..self.clone() }.worded();
         }
     }
 }

@@ -7,6 +7,8 @@ use resources_core::contract::{
     AlertKind, AlertMessage, AlertState, EndReason, Kind, Report, RoutingKey,
 };
 use resources_core::service::now_ms;
+use resources_model::alert_text::sentence;
+use resources_model::time_text::in_table;
 
 use super::finding::{Findings, in_words};
 use super::{alerting, recent};
@@ -76,22 +78,8 @@ fn judge(
     }
 }
 
-/// Such as `cpu of web-1 raised`.
 fn describe(alert: &AlertMessage) -> String {
-    let state = match alert.end_reason() {
-        None => "raised",
-        Some(EndReason::Recovered) => "cleared: it recovered",
-        Some(EndReason::Replaced) => "replaced by another alert",
-        Some(EndReason::HostRemoved) => "ended: the host was removed",
-        Some(EndReason::RuleRemoved) => "ended: its rule was removed",
-        Some(EndReason::Forgotten) => "ended: the observer no longer knows it",
-        Some(EndReason::Gone) => "ended: it is no longer reported",
-        Some(_) => "ended for an unknown reason",
-    };
-    let note = alert.note.as_ref().map(|note| format!(" ({note})")).unwrap_or_default();
-    let kind = serde_json::to_value(alert.kind).unwrap_or_default();
-    let subject = alert.resource.as_deref().or(kind.as_str()).unwrap_or_default();
-    format!("{subject} of {} {state}{note}", alert.host)
+    sentence(alert, |time_ms| in_table(time_ms / 1_000) + " UTC")
 }
 
 #[cfg(test)]

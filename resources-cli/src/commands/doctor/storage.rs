@@ -1,6 +1,7 @@
 //! Judges the hub's own disk and databases, by what the web server and the observer report.
 
 use resources_core::contract::{Alert, AlertMessage, AlertState};
+use resources_model::alert_subject::AlertSubject;
 use resources_web::protocol::{AlertList, StorageProblem, StorageProblemKind};
 use serde::Deserialize;
 
@@ -26,27 +27,27 @@ pub(super) async fn check(client: &ApiClient, findings: &mut Findings) {
     let own = [("host", Alert::PIPELINE), ("kind", "failed")];
     if let Ok(list) = client.get_with::<AlertList>(&["api", "v1", "alerts"], &own).await {
         for alert in &list.alerts {
-            report_alert(alert.resource.as_deref(), alert.note.as_deref(), findings);
+            report_alert(alert.subject(), alert.note.as_deref(), findings);
         }
     }
 }
 
 /// Judges the newest alerts of the broker's stream, in their order.
 pub(super) fn judge_alerts(alerts: &[AlertMessage], findings: &mut Findings) {
-    for resource in [AlertMessage::HUB_DISK, AlertMessage::HUB_DATABASE].map(Some) {
-        let last = alerts.iter().rfind(|alert| alert.resource.as_deref() == resource);
+    for subject in [AlertSubject::HubDisk, AlertSubject::HubDatabase] {
+        let last = alerts.iter().rfind(|alert| AlertSubject::of(alert) == subject);
         if let Some(alert) = last.filter(|alert| alert.state == AlertState::Raised) {
-            report_alert(resource, alert.note.as_deref(), findings);
+            report_alert(subject, alert.note.as_deref(), findings);
         }
     }
 }
 
-fn report_alert(resource: Option<&str>, note: Option<&str>, findings: &mut Findings) {
-    let kind = match resource {
-        Some(AlertMessage::HUB_DISK) if !findings.has(|found| found.check == "hub disk") => {
+fn report_alert(subject: AlertSubject<'_>, note: Option<&str>, findings: &mut Findings) {
+    let kind = match subject {
+        AlertSubject::HubDisk if !findings.has(|found| found.check == "hub disk") => {
             StorageProblemKind::DiskLow
         }
-        Some(AlertMessage::HUB_DATABASE) => StorageProblemKind::Damaged,
+        AlertSubject::HubDatabase => StorageProblemKind::Damaged,
         _ => return,
     };
     report(kind, note.unwrap_or_default(), findings);

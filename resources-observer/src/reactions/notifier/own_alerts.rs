@@ -7,6 +7,7 @@ use std::collections::VecDeque;
 use resources_core::contract::{
     Alert, AlertKind, AlertMessage, AlertState, EndReason, HostName, TraceParent,
 };
+use resources_model::alert_subject::AlertSubject;
 use resources_store::Disk;
 use serde::{Deserialize, Serialize};
 
@@ -38,8 +39,7 @@ pub(in crate::reactions) struct OwnAlerts {
 
 /// The name of the reaction whose failure `alert` is about.
 pub(super) fn failing_reaction(alert: &Alert) -> Option<&str> {
-    let is_own = alert.host.as_str() == Alert::PIPELINE && alert.kind == AlertKind::Failed;
-    alert.resource.as_deref().filter(|_| is_own)?.strip_prefix(AlertMessage::FAILING_REACTION)
+    if let AlertSubject::Channel(name) = AlertSubject::of(alert) { Some(name) } else { None }
 }
 
 fn pipeline() -> HostName {

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use resources_core::contract::{AlertKind, AlertMessage, HostName, SilenceMessage};
+use resources_model::alert_subject::AlertSubject;
 
 use super::{ActiveEntry, Board, Filter};
 use crate::protocol::{AlertEntry, Silence};
@@ -24,10 +25,9 @@ impl Board {
 
     /// Whether the observer found two machines under the name `host`.
     pub(crate) fn is_name_shared(&self, host: &HostName) -> bool {
-        self.active.of_host(host).any(|ActiveEntry { entry, .. }| {
-            entry.kind == AlertKind::Failed
-                && entry.resource.as_deref() == Some(AlertMessage::SHARED_NAME)
-        })
+        self.active
+            .of_host(host)
+            .any(|ActiveEntry { entry, .. }| entry.subject() == AlertSubject::SharedName)
     }
 
     /// At most `limit` of the active alerts that match `filter`, newest first, behind the one that

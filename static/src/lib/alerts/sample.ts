@@ -12,6 +12,7 @@ export function alertOf(more: Partial<AlertEntry> = {}): AlertEntry {
     kind: 'level',
     level: 'HIGH',
     percentage: 93.4,
+    text: { summary: 'CPU at 93%', cause: '' },
     since_ms: 100 * MINUTE_MS,
     timestamp_ms: 100 * MINUTE_MS,
     ...more,

@@ -22,7 +22,6 @@ import type { EndReason } from '../generated/EndReason';
 import type { Silence } from '../generated/Silence';
 import { checks, hosts, withoutStop } from './common';
 import { itemName, metricName } from './metrics';
-import { HUB_ALERTS } from './storage';
 
 export const HEADING = 'Alerts';
 export const TABS_LABEL = 'Lists of alerts';
@@ -46,14 +45,6 @@ export const KIND_WORDS: Readonly<Record<AlertKind, string>> = {
   pipeline: 'Pipeline',
 };
 
-const CONDITIONS: Readonly<Partial<Record<string, string>>> = {
-  silent: 'Sends nothing',
-  stopped: 'Tracker stopped',
-  restarted: 'Restarted',
-  clock: 'Clock is wrong',
-  pipeline: 'Nothing arrives from any host',
-};
-
 /** `CPU`, `Disk /var`, `Container db memory`. With the kind `failed` it is never a metric. */
 export function resourceName(resource: string, kind?: AlertKind): string {
   if (resource === SHARED_NAME) return 'Host name';
@@ -67,72 +58,12 @@ export function resourceName(resource: string, kind?: AlertKind): string {
   return isItem ? itemName(family, part) : metricName(resource);
 }
 
-/** What is wrong: `Disk /var at 93%`. */
-export function condition(alert: AlertEntry): string {
-  const { kind, resource, details } = alert;
-  // Samples may well arrive at the broker while the observer cannot receive them.
-  if (kind === 'pipeline' && alert.note !== undefined) return 'Alerting receives no samples';
-  const fixed = CONDITIONS[kind];
-  if (fixed !== undefined) return fixed;
-  const name = resource === undefined ? 'Host' : resourceName(resource, kind);
-  const subject =
-    resource === 'temperature' && details?.sensor ? `${name} of ${details.sensor}` : name;
-  const value = valueOf(alert);
-  const valued = value === undefined ? subject : `${subject} at ${value}`;
-  switch (kind) {
-    case 'flapping':
-      return `${subject} keeps crossing its limit`;
-    case 'filling':
-      return `${valued} is filling`;
-    case 'unusual':
-      return `${valued} is unusual`;
-    case 'missing':
-      return `${subject} is missing`;
-    case 'failed':
-      if (resource === SHARED_NAME) return 'Two machines use this name';
-      if (resource === CUT_OFF) return 'Cut off: all checks from here fail';
-      // The name of the check stands in the place of the host.
-      if (checkOf(alert) !== undefined)
-        return resource?.startsWith(`${CERTIFICATE}:`)
-          ? 'Certificate needs renewal'
-          : 'Check is down';
-      if (alert.host === PIPELINE_HOST)
-        return HUB_ALERTS[resource ?? ''] ?? `${subject} keep failing`;
-      if (resource?.startsWith(`${LIST}:`)) return `${subject} is unknown`;
-      if (alert.level === 'MEDIUM') return `${subject} needs attention`;
-      // Other items may still work, as a degraded RAID or a UPS on battery does.
-      return /^(?!service:).+:/.test(resource ?? '')
-        ? `${subject} has a problem`
-        : `${subject} failed`;
-    default:
-      return value === undefined ? `${subject}: ${kind}` : valued;
-  }
-}
+/** What is wrong, in the server’s words: `Disk /var at 93%`. */
+export const condition = (alert: AlertEntry): string => alert.text?.summary ?? rule(alert);
 
-function valueOf({ percentage, details }: AlertEntry): string | undefined {
-  if (details?.value !== undefined) return format.amount(details.value, details.unit);
-  return percentage === undefined ? undefined : format.wholePercentage(percentage);
-}
 
-/** What explains an alert: `ffmpeg 81%`, `full in 5 h, grows by 2.0 GiB per hour`; may be empty. */
-export function cause({ resource, note, details = {} }: AlertEntry): string {
-  const { usual, unit, full_in_ms, growth_bytes_per_hour: growth, processes = [] } = details;
-  const parts: string[] = [];
-  if (usual !== undefined) {
-    parts.push(`usually ${format.amount(usual[0], unit)} to ${format.amount(usual[1], unit)}`);
-  }
-  if (full_in_ms !== undefined) parts.push(`full in ${format.age(full_in_ms)}`);
-  if (growth !== undefined) {
-    parts.push(growth >= 1 ? `grows by ${format.bytes(growth)} per hour` : 'not growing');
-  }
-  const isMemory = resource === 'memory' || resource === 'swap';
-  for (const { name, cpu_percentage, memory_bytes } of processes) {
-    if (isMemory) parts.push(`${name} ${format.bytes(memory_bytes)}`);
-    // A process below half a percent explains nothing.
-    else if (cpu_percentage > 0.5) parts.push(`${name} ${format.wholePercentage(cpu_percentage)}`);
-  }
-  return [note, parts.join(', ')].filter(Boolean).join('; ');
-}
+/** What explains it: `ffmpeg 81%`; may be empty. */
+export const cause = (alert: AlertEntry): string => alert.text?.cause ?? '';
 
 const ENDS: Readonly<Record<EndReason, string>> = {
   recovered: 'Recovered',
@@ -164,7 +95,7 @@ export function moment(atMs: number, nowMs: number): string {
 /** When the figures of an active alert were measured: `as of 03:12`; empty if it has none. */
 export function asOf(alert: AlertEntry, nowMs: number): string {
   const hasFigure =
-    (alert.kind !== 'flapping' && valueOf(alert) !== undefined) || cause(alert) !== '';
+    (alert.kind !== 'flapping' && (alert.details?.value ?? alert.percentage) !== undefined) || cause(alert) !== '';
   // The time of a cleared alert is that of its end, not of its figures.
   const isKnown = hasFigure && alert.cleared_ms === undefined;
   return isKnown ? `as of ${moment(alert.timestamp_ms, nowMs)}` : '';

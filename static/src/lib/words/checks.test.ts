@@ -76,11 +76,11 @@ describe('an alert about checks', () => {
   const failed = (host: string, resource: string) => alertOf({ kind: 'failed', host, resource });
 
   it.each([
-    ['check:shop', 'Check is down', 'Failed · Check shop'],
-    ['certificate:shop', 'Certificate needs renewal', 'Failed · Certificate of shop'],
-  ])('about %s names the check, and leads to it', (resource, condition, rule) => {
+    ['check:shop', 'Failed · Check shop'],
+    ['certificate:shop', 'Failed · Certificate of shop'],
+  ])('about %s names the check, and leads to it', (resource, rule) => {
     const alert = failed(CHECKS_HOST, resource);
-    expect(alertWords.BANNER.what(alert, 0).slice(0, 2)).toEqual(['shop:', condition]);
+    expect(alertWords.BANNER.what(alert, 0)[0]).toBe('shop:');
     expect(alertWords.rule(alert)).toBe(rule);
     expect(subjectLink(alert)).toBe('#/checks/shop');
     expect(alertLink(alert, alert.since_ms)).toMatch(/^#\/checks\/shop\?from=\d+&to=\d+$/);
@@ -94,7 +94,6 @@ describe('an alert about checks', () => {
 
   it('of a place that is cut off leads to its list', () => {
     const alert = failed('fra', 'cut-off');
-    expect(alertWords.condition(alert)).toBe('Cut off: all checks from here fail');
     expect(alertLink(alert, 0)).toMatch(/^#\/hosts\/fra\?.*resource=list:check$/);
   });
 

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import type { AlertEntry } from '../generated/AlertEntry';
-import { condition } from './alerts';
 import { storageNotices } from './storage';
 
 const own = (resource: string, note: string): AlertEntry => ({
@@ -24,6 +23,3 @@ test('a full disk and a damaged state of the observer are notices with their rem
   ]);
 });
 
-test('an alert about the disk of the hub says so', () => {
-  expect(condition(own('hub-disk', ''))).toBe('The hub’s disk is nearly full');
-});

@@ -10,11 +10,6 @@ const HEADINGS: Readonly<Record<StorageProblem['kind'], string>> = {
   damaged: 'A database of the hub is damaged',
 };
 
-/** The observer's alerts about its own storage, by their resource. */
-export const HUB_ALERTS: Readonly<Partial<Record<string, string>>> = {
-  'hub-disk': HEADINGS.disk_low,
-  'hub-database': HEADINGS.damaged,
-};
 
 /** The problems of the server, and the damage among the observer's `own` alerts. */
 export function storageNotices(

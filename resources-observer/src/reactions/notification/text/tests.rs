@@ -61,7 +61,7 @@ fn a_line_has_the_figure_the_time_and_the_cause() {
         ),
         (
             json!({"resource": "ups:main", "kind": "failed", "state": "cleared"}),
-            "db-1: ups main is back to normal since 03:17, after 5 min",
+            "db-1: UPS main is back to normal since 03:17, after 5 min",
         ),
         (
             json!({"resource": "zpool:tank:used", "details": {"value": 95, "unit": "%"}}),

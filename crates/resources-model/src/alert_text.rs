@@ -1,0 +1,336 @@
+//! Alerts in words. Notifications, the API, the command line and the dashboard all get them from here.
+
+use serde::{Deserialize, Serialize};
+
+use crate::alert_subject::AlertSubject as Subject;
+use crate::contract::{Alert, AlertDetails, AlertKind, AlertMessage, EndReason, Level, Process};
+use crate::metric::MetricName;
+use crate::quantity::{amount, size, whole_percentage};
+use crate::text::plain_line;
+
+const MINUTE_MS: u64 = 60_000;
+
+/// An alert in words, without its host and its times. The wording may change in any release.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+pub struct AlertText {
+    /// What is wrong, such as `Disk /var at 93%`.
+    pub summary: Box<str>,
+    /// What explains it, such as `ffmpeg 81%`; may be empty.
+    pub cause: Box<str>,
+}
+
+impl AlertText {
+    /// The words of a raised `alert`.
+    #[must_use]
+    pub fn of(alert: &AlertMessage) -> Self {
+        let mut words = Words::of(alert);
+        // A list shows the name of a check in the place of the host.
+        match words.subject {
+            Subject::Check(_) => words.name = "check".to_owned(),
+            Subject::Certificate(_) => words.name = "certificate".to_owned(),
+            _ => {}
+        }
+        let mut summary = words.problem(&words.at);
+        let own_name = alert.resource.as_deref().and_then(|it| it.split_once(':'));
+        let begins_with_own =
+            own_name.is_some_and(|(_, own)| own == words.name && summary.starts_with(own));
+        if let Some(first) = summary.get_mut(..1).filter(|_| !begins_with_own) {
+            first.make_ascii_uppercase();
+        }
+        let causes = [alert.note.as_deref().unwrap_or_default(), &words.causes];
+        let causes: Vec<_> = causes.into_iter().filter(|it| !it.is_empty()).collect();
+        Self { summary: summary.into(), cause: causes.join("; ").into() }
+    }
+}
+
+/// A raised or cleared `alert` as one line. `time` writes a moment.
+pub fn sentence(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
+    let words = Words::of(alert);
+    let Words { subject, name, at, causes, .. } = &words;
+    let (since, ended) = (time(alert.since_ms), time(alert.timestamp_ms));
+    let lasted = duration(alert.timestamp_ms.saturating_sub(alert.since_ms));
+    let note = alert.note.as_ref().map(|note| format!(": {note}")).unwrap_or_default();
+    let reminder = if alert.repeat.is_some() { "reminder: " } else { "" };
+    let (host, is_check) = (words.host(), matches!(subject, Subject::Check(_)));
+    let line = match alert.end_reason() {
+        // The cause comes before the time, as a phone shows only the beginning.
+        None if is_check => format!("{reminder}{}{note} (since {since})", words.problem("")),
+        None if causes.is_empty() => format!("{reminder}{}{note}", words.raised(&since)),
+        // After a list of processes, a colon would tie the note to the last one.
+        None => {
+            format!("{reminder}{}, {causes}{}", words.raised(&since), note.replacen(':', ";", 1))
+        }
+        Some(EndReason::Recovered) if is_check => format!("{} after {lasted}", words.recovered()),
+        // The value may still be beyond its threshold, and the note says why that does no harm.
+        Some(EndReason::Recovered) if alert.kind == AlertKind::Level && alert.note.is_some() => {
+            format!("{host}{name}{at} is harmless since {ended}, after {lasted}{note}")
+        }
+        Some(EndReason::Recovered) => {
+            format!("{} since {ended}, after {lasted}", words.recovered())
+        }
+        Some(reason) => {
+            let (why, problem) = (why_ended(reason, name), words.problem(""));
+            format!("{host}{why}; the alert \"{problem}\" ended at {ended}, after {lasted}{note}")
+        }
+    };
+    // The name of a process or a directory must not forge a line.
+    plain_line(&line)
+}
+
+struct Words<'a> {
+    alert: &'a AlertMessage,
+    subject: Subject<'a>,
+    name: String,
+    /// ` at 97%`, or nothing.
+    at: String,
+    causes: String,
+}
+
+impl<'a> Words<'a> {
+    fn of(alert: &'a AlertMessage) -> Self {
+        let details = alert.details.as_deref().cloned().unwrap_or_default();
+        let subject = Subject::of(alert);
+        let value = details.value.map(|it| amount(it, details.unit.as_deref().unwrap_or_default()));
+        let value = value.or_else(|| alert.percentage.map(whole_percentage));
+        Self {
+            alert,
+            subject,
+            name: name_of(subject, details.sensor.as_deref()),
+            at: value.map(|value| format!(" at {value}")).unwrap_or_default(),
+            causes: causes(alert, &details).join(", "),
+        }
+    }
+
+    fn host(&self) -> String {
+        if self.subject.is_of_host() { format!("{}: ", self.alert.host) } else { String::new() }
+    }
+
+    /// What is wrong, with the value `at` where that matters.
+    fn problem(&self, at: &str) -> String {
+        let Self { alert, subject, name, .. } = self;
+        match alert.kind {
+            AlertKind::Level if at.is_empty() => format!("{name} is at its limit"),
+            AlertKind::Level => format!("{name}{at}"),
+            AlertKind::Flapping if *subject == Subject::Host => {
+                "the same alert keeps returning".to_owned()
+            }
+            AlertKind::Flapping => format!("{name} keeps crossing its limit"),
+            AlertKind::Filling => format!("{name}{at} is filling"),
+            AlertKind::Unusual => format!("{name}{at} is unusual"),
+            AlertKind::Missing => format!("no {name}"),
+            AlertKind::Failed => match subject {
+                _ if is_warning(alert) => format!("{name} needs attention"),
+                Subject::Item(..) => format!("{name} has a problem"),
+                Subject::List(_) => format!("the {name} is unknown"),
+                Subject::SharedName => "two machines use this name".to_owned(),
+                Subject::Channel(_) => format!("{name} keep failing"),
+                Subject::HubDisk => format!("{name} is nearly full"),
+                Subject::HubDatabase => format!("{name} is damaged"),
+                Subject::Check(_) => format!("{name} is down"),
+                Subject::Certificate(_) => format!("{name} needs renewal"),
+                Subject::CutOff => "cut off".to_owned(),
+                _ => format!("{name} failed"),
+            },
+            AlertKind::Silent => "no samples".to_owned(),
+            AlertKind::Stopped => "the tracker was stopped".to_owned(),
+            AlertKind::Restarted => "restarted".to_owned(),
+            AlertKind::Clock => "the clock is wrong".to_owned(),
+            // The note says what failed; samples may well arrive at the broker.
+            AlertKind::Pipeline if alert.note.is_some() && alert.end_reason().is_none() => {
+                "no host can be watched".to_owned()
+            }
+            AlertKind::Pipeline => "no samples arrive from any host".to_owned(),
+        }
+    }
+
+    fn raised(&self, since: &str) -> String {
+        let (host, problem) = (&self.alert.host, self.problem(&self.at));
+        match (self.alert.kind, self.subject) {
+            (AlertKind::Flapping, Subject::Host) => {
+                format!("{host} keeps raising and clearing the same alert since {since}")
+            }
+            (AlertKind::Stopped, _) | (_, Subject::Service(_)) if !is_warning(self.alert) => {
+                format!("{host}: {problem} at {since}")
+            }
+            (AlertKind::Silent, _) => format!("{host} sends {problem} since {since}"),
+            (AlertKind::Restarted, _) => format!("{host} {problem} at {since}"),
+            (_, Subject::Certificate(_)) => problem,
+            (_, Subject::CutOff) => format!("{host} is {problem} since {since}"),
+            _ => format!("{}{problem} since {since}", self.host()),
+        }
+    }
+
+    fn recovered(&self) -> String {
+        let Self { alert, subject, name, at, .. } = self;
+        let host = &alert.host;
+        match alert.kind {
+            AlertKind::Level | AlertKind::Unusual => {
+                format!("{host}: {name} is back to normal{at}")
+            }
+            AlertKind::Flapping => format!("{host}: {name} is stable again"),
+            AlertKind::Filling => format!("{host}: {name}{at} is no longer filling fast"),
+            AlertKind::Missing => format!("{host}: {name} is no longer missing"),
+            AlertKind::Failed => match subject {
+                _ if is_warning(alert) => format!("{host}: {name} no longer needs attention"),
+                Subject::Service(_) => format!("{host}: {name} is no longer failed"),
+                Subject::List(_) => format!("{host}: the {name} is known again"),
+                Subject::SharedName => format!("{host}: only one machine uses this name"),
+                Subject::Channel(_) => format!("{name} arrive again"),
+                Subject::HubDisk => "the hub's disk has room again".to_owned(),
+                Subject::HubDatabase => "the hub's database is repaired".to_owned(),
+                Subject::Check(_) => format!("{name} is up again"),
+                Subject::Certificate(_) => format!("{name} no longer needs renewal"),
+                Subject::CutOff => format!("{host} reaches its targets again"),
+                _ => format!("{host}: {name} is back to normal"),
+            },
+            AlertKind::Silent => format!("{host} sends samples again"),
+            AlertKind::Stopped => format!("{host}: the tracker runs again"),
+            AlertKind::Restarted => format!("{host} is up without another restart"),
+            AlertKind::Clock => format!("{host}: the clock is right again"),
+            AlertKind::Pipeline => {
+                alert.note.as_deref().unwrap_or("samples arrive again").to_owned()
+            }
+        }
+    }
+}
+
+/// Whether it is about an item that works, and needs attention.
+fn is_warning(alert: &Alert) -> bool {
+    alert.level == Some(Level::Medium)
+        && matches!(Subject::of(alert), Subject::Service(_) | Subject::Item(..))
+}
+
+/// `CPU`, `disk /var`, `nginx.service`, `memory of container db`.
+fn name_of(subject: Subject<'_>, sensor: Option<&str>) -> String {
+    match subject {
+        Subject::Host | Subject::Pipeline | Subject::SharedName => "the host".to_owned(),
+        Subject::Metric(resource) => metric_name(resource, sensor),
+        Subject::Service(name) | Subject::Check(name) => name.to_owned(),
+        Subject::Item(kind, name) => format!("{} {name}", spelled(kind)),
+        Subject::List(kind) => format!("list {kind}"),
+        Subject::CutOff => "its list of checks".to_owned(),
+        Subject::Certificate(check) => format!("the certificate of {check}"),
+        Subject::Channel(name) => format!("notifications to {name}"),
+        Subject::HubDisk => "the hub's disk".to_owned(),
+        Subject::HubDatabase => "a database of the hub".to_owned(),
+    }
+}
+
+fn metric_name(resource: &str, sensor: Option<&str>) -> String {
+    let name = MetricName::of_resource(resource);
+    if let Some((item, column)) = name.item.zip(name.column) {
+        // The value says that it is a usage, as it does for a disk.
+        return match column.strip_suffix("_used").unwrap_or(column) {
+            "used" | "value" => format!("{} {item}", spelled(name.kind)),
+            column => format!("{} of {} {item}", spelled(column), spelled(name.kind)),
+        };
+    }
+    match (resource.split_once(':').unwrap_or((resource, "")), sensor) {
+        (("iowait", ""), _) => "I/O wait".to_owned(),
+        (("temperature", ""), Some(label)) => format!("temperature of {label}"),
+        ((name, ""), _) => spelled(name),
+        (("figure" | "service" | "event", name), _) => name.to_owned(),
+        (("disk_free", mount_point), _) => format!("free space of {mount_point}"),
+        (("network", interface), _) => format!("traffic of {interface}"),
+        ((kind @ ("inodes" | "temperature"), part), _) => format!("{kind} of {part}"),
+        ((kind, part), _) => format!("{} {part}", spelled(kind)),
+    }
+}
+
+/// `OOM kills` for `oom_kills`.
+fn spelled(name: &str) -> String {
+    const ACRONYMS: [&str; 8] = ["cpu", "crc", "gpu", "oom", "raid", "smart", "tls", "ups"];
+    let spell =
+        |word: &str| if ACRONYMS.contains(&word) { word.to_uppercase() } else { word.to_owned() };
+    name.split('_').map(spell).collect::<Vec<_>>().join(" ")
+}
+
+/// Why an alert ended that is not known to have recovered.
+fn why_ended(reason: EndReason, name: &str) -> String {
+    match reason {
+        EndReason::Replaced => "the problem goes on, replaced by another alert".to_owned(),
+        EndReason::HostRemoved => {
+            "no longer watched, as the host was removed or renamed".to_owned()
+        }
+        EndReason::RuleRemoved => "no longer watched, as the rule was removed".to_owned(),
+        EndReason::Forgotten => "forgotten and no longer watched, its state is unknown".to_owned(),
+        EndReason::Gone => format!("{name} is gone, its state is unknown"),
+        _ => "its state is unknown".to_owned(),
+    }
+}
+
+fn causes(alert: &Alert, details: &AlertDetails) -> Vec<String> {
+    let mut causes = Vec::new();
+    if let Some([low, high]) = details.usual {
+        let unit = details.unit.as_deref().unwrap_or_default();
+        causes.push(format!("usually {} to {}", amount(low, unit), amount(high, unit)));
+    }
+    causes.extend(details.full_in_ms.map(|ms| format!("full in {}", duration(ms))));
+    causes.extend(details.growth_bytes_per_hour.map(|bytes| match bytes {
+        1.0.. => format!("grows by {} per hour", amount(bytes, "B")),
+        _ => "not growing".to_owned(),
+    }));
+    let is_memory = matches!(alert.resource.as_deref(), Some("memory" | "swap"));
+    let used = |process: &Process| match is_memory {
+        true => size(process.memory_bytes),
+        false => whole_percentage(process.cpu_percentage),
+    };
+    // A process below half a percent explains nothing.
+    let named = details.processes.iter().filter(|one| is_memory || one.cpu_percentage > 0.5);
+    causes.extend(named.map(|process| format!("{} {}", process.name, used(process))));
+    causes
+}
+
+/// `40 s`, `12 min`, `3 h 5 min`, `2 days`.
+#[must_use]
+pub fn duration(ms: u64) -> String {
+    match (ms / MINUTE_MS / 60, ms / MINUTE_MS % 60) {
+        (0, 0) => format!("{} s", ms / 1_000),
+        (0, minutes) => format!("{minutes} min"),
+        (hours @ 48.., _) => format!("{} days", hours / 24),
+        (hours, 0) => format!("{hours} h"),
+        (hours, minutes) => format!("{hours} h {minutes} min"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_summary_has_the_words_of_the_notification() {
+        for (host, kind, resource, summary) in [
+            ("db", "level", "q:size:value", "Q size at 10.0 GiB"),
+            ("db", "level", "figure:queue", "queue at 10.0 GiB"),
+            ("db", "level", "gpu:0:memory", "Memory of GPU 0 at 10.0 GiB"),
+            ("db", "unusual", "disk_free:/", "Free space of / at 10.0 GiB is unusual"),
+            ("db", "flapping", "cpu_steal", "CPU steal keeps crossing its limit"),
+            ("db", "missing", "event:backup", "No backup"),
+            ("db", "failed", "service:nginx.service", "nginx.service failed"),
+            ("db", "failed", "check:a:5432", "Check a:5432 has a problem"),
+            ("db", "failed", "list:ups", "The list ups is unknown"),
+            ("db", "failed", "host-name", "Two machines use this name"),
+            ("db", "failed", "cut-off", "Cut off"),
+            (Alert::CHECKS, "failed", "check:my-check", "Check is down"),
+            (Alert::PIPELINE, "failed", "notification:a", "Notifications to a keep failing"),
+            (Alert::PIPELINE, "failed", "hub-disk", "The hub's disk is nearly full"),
+        ] {
+            let alert = AlertMessage::deserialize(json!({
+                "id": "1", "host": host, "kind": kind, "resource": resource, "state": "raised",
+                "since_ms": 1, "timestamp_ms": 1, "note": "why",
+                "details": {"value": 10_u64 << 30, "unit": "B", "full_in_ms": 60_000},
+            }))
+            .unwrap();
+            assert_eq!(
+                AlertText::of(&alert),
+                AlertText { summary: summary.into(), cause: "why; full in 1 min".into() }
+            );
+            let line = sentence(&alert, |_| String::new());
+            assert!(line.contains(&summary[1..]) && !line.contains("resources."), "{line}");
+        }
+    }
+}
