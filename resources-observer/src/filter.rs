@@ -27,6 +27,7 @@
 
 mod fields;
 mod parse;
+mod search;
 mod value;
 
 use std::fmt;

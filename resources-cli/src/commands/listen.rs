@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use clap::Args;
 use resources_core::bus::BusArgs;
+use resources_core::contract::Kind;
 use resources_core::service::{Failure, parse_duration};
 use resources_observer::filter::Filter;
 use tokio_util::sync::CancellationToken;
@@ -37,7 +38,7 @@ pub(crate) struct ListenArgs {
     /// Only messages with these fields, such as `level=HIGH|MEDIUM host=web-* percentage>=90`: terms
     /// that must all hold, with = != < <= > >=; dots lead into objects, `key` is the routing key.
     #[arg(long = "where", value_name = "FILTER")]
-    filter: Option<Filter>,
+    filter: Option<String>,
 
     /// Start with the messages published this long ago, then go on with new ones. Only for messages
     /// that a stream stores: patterns that end in a kind such as `.analysis` or `.alert`.
@@ -90,9 +91,8 @@ fn parse_exec_timeout(text: &str) -> Result<Duration, String> {
 pub(crate) async fn run(args: ListenArgs, stop: CancellationToken) -> Result<(), Failure> {
     let patterns: Vec<_> = args.patterns.iter().map(ToString::to_string).collect();
     let sources = sources(&args.patterns, args.since).map_err(Failure::settings)?;
-    if let (Some(filter), Some(kind)) = (&args.filter, kind_of_all(&args.patterns)) {
-        filter.check_for(kind).map_err(Failure::settings)?;
-    }
+    let filter = args.filter.map(|text| read_filter(&text, kind_of_all(&args.patterns)));
+    let filter = filter.transpose().map_err(Failure::settings)?.unwrap_or_default();
     let (mut action, prefetch) = match &args.exec {
         Some(path) => {
             let program = Action::program(path, args.exec_arguments, args.exec_timeout);
@@ -101,7 +101,6 @@ pub(crate) async fn run(args: ListenArgs, stop: CancellationToken) -> Result<(),
         None => (Action::Print(args.format), PREFETCH),
     };
     let broker = Broker::open(broker::config(&args.bus)?);
-    let filter = args.filter.unwrap_or_default();
     let mut incoming = Incoming::new(&broker.bus, sources, args.patterns, filter, prefetch);
     let (mut listening, mut passed) = (false, 0);
     let work = async {
@@ -155,4 +154,12 @@ async fn process(
         incoming.acknowledge(&delivery).await;
     }
     Ok(())
+}
+
+fn read_filter(text: &str, kind: Option<Kind>) -> Result<Filter, String> {
+    if kind == Some(Kind::Alert) {
+        return Filter::for_alerts(text);
+    }
+    let filter = text.parse::<Filter>().map_err(|error| error.to_string())?;
+    kind.map_or(Ok(()), |kind| filter.check_for(kind)).map(|()| filter)
 }

@@ -20,10 +20,7 @@ impl FromStr for Filter {
     type Err = FilterError;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        if text.len() > LONGEST_BYTES {
-            let bytes = text.len();
-            return Err(FilterError(format!("{bytes} bytes, at most {LONGEST_BYTES} are allowed")));
-        }
+        check_length(text)?;
         let terms = split_outside_quotes(text, char::is_whitespace)?;
         let terms: Vec<Term> = terms
             .into_iter()
@@ -38,8 +35,15 @@ impl FromStr for Filter {
     }
 }
 
+pub(super) fn check_length(text: &str) -> Result<(), FilterError> {
+    match text.len() {
+        ..=LONGEST_BYTES => Ok(()),
+        bytes => Err(FilterError(format!("{bytes} bytes, at most {LONGEST_BYTES} are allowed"))),
+    }
+}
+
 /// The pieces of `text` between characters that separate; none separates inside quotes.
-fn split_outside_quotes(
+pub(super) fn split_outside_quotes(
     text: &str,
     separates: impl Fn(char) -> bool,
 ) -> Result<Vec<&str>, FilterError> {

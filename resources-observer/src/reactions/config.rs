@@ -108,7 +108,7 @@ struct FileTable {
 #[serde(deny_unknown_fields)]
 struct RouteTable {
     #[serde(rename = "where")]
-    filter: Option<Spanned<Filter>>,
+    filter: Option<Spanned<String>>,
     to: Vec<Spanned<String>>,
     group: Option<DurationWithin<0, LONGEST_GROUP_MS>>,
     #[serde(default)]
@@ -296,13 +296,12 @@ fn route(table: Spanned<RouteTable>, reactions: &[Reaction]) -> Result<Route, Mi
         position(reactions, name.get_ref()).map_err(|reason| Mistake::of(name, reason))
     });
     let to = to.collect::<Result<_, _>>()?;
-    if let Some(filter) = filter {
-        let checked = filter.get_ref().check_for(Kind::Alert);
-        checked.map_err(|reason| Mistake::of(filter, reason))?;
-    }
+    let filter = filter
+        .as_ref()
+        .map(|text| Filter::for_alerts(text.get_ref()).map_err(|reason| Mistake::of(text, reason)));
     Ok(Route {
         to,
-        filter: filter.as_ref().map(|filter| filter.get_ref().clone()).unwrap_or_default(),
+        filter: filter.transpose()?.unwrap_or_default(),
         group_ms: group.map(|group| group.0),
         stop: *stop,
     })

@@ -324,7 +324,24 @@ function termsOf(text: string): string[] {
       if (operator !== undefined) return EXACT[operator] ?? operator;
       return separator ?? (/^["']/.test(whole) ? whole : '');
     });
-  return tidy.match(TERM) ?? [];
+  return (tidy.match(TERM) ?? []).map(fromRoute);
+}
+
+const RISING = ['low', 'medium', 'high'];
+
+/** A term as notification routes spell it, such as `labels.role!=db|web`, in the search’s own spelling. */
+function fromRoute(term: string): string {
+const [, side, equal, level = ''] = /^level([<>])(=?)(low|medium|high)$/i.exec(term) ?? [];
+if (side !== undefined) {
+const at = RISING.indexOf(level.toLowerCase());
+return `level:${RISING.filter((_, one) => one === at ? equal === '=' : one > at === (side === '>')).join()}`;
+}
+const [, minus, label, field, not, values = ''] = /^([-!])?(labels\.)?([\w./-]+)(!)?=(.*)$/.exec(term) ?? [];
+if (field === undefined) return term;
+// Behind `labels.`, a comma is part of the value.
+const kept = (one: string) => (label && /^[^"{]*,/.test(one) ? `"${one}"` : one);
+const all = (values.match(/(?:"[^"]*"?|'[^']*'|[^|])+/g) ?? []).map(kept);
+return `${!minus === !not ? '' : '-'}${label ? 'label:' : ''}${field}=${all.join()}`;
 }
 
 function addWords<T extends string>(text: string, allowed: readonly T[], found: Set<T>): boolean {
@@ -344,9 +361,10 @@ function parseLabel(text: string): WantedLabel | undefined {
 }
 
 function valuesOf(quoted: string): string[] {
-  const value = unquoted(quoted);
-  // In quotes, a comma is part of the value.
-  return value === quoted ? alternatives(value.toLowerCase()) : [value.toLowerCase()];
+const text = quoted.toLowerCase();
+if (unquoted(text) === text) return alternatives(text);
+// In quotes, a comma is part of the value.
+return (text.match(/(?:"[^"]*"?|'[^']*'|[^,])+/g) ?? []).map(unquoted);
 }
 
 /** `undefined` for a term that is no comparison, such as `role=db`. */

@@ -1,0 +1,129 @@
+//! Lets filters of alerts take the spellings of the dashboard's search.
+//!
+//! Only text that no alert could match gets a meaning here. The search passes the same cases:
+//! `static/src/lib/cases/filters.json`.
+
+use resources_core::contract::Kind;
+use resources_core::metric::MetricName;
+
+use super::Filter;
+use super::fields::ALERT;
+use super::parse::{check_length, split_outside_quotes};
+
+/// Other fields of alerts and of the search, which are not taken for labels either.
+const RESERVED: [&str; 7] = ["details", "note", "reason", "name", "has", "item", "disk"];
+
+impl Filter {
+    /// Reads a filter for alerts, which may also have `role=db`, `role:db,web`, `-role:db` and `level:high`.
+    ///
+    /// # Errors
+    /// Names a term that cannot be read or never holds, and what is allowed.
+    pub fn for_alerts(text: &str) -> Result<Self, String> {
+        let terms =
+            check_length(text).and_then(|()| split_outside_quotes(text, char::is_whitespace));
+        let filter = terms.and_then(|terms| {
+            let terms =
+                terms.into_iter().map(|term| translated(term).unwrap_or_else(|| term.to_owned()));
+            terms.collect::<Vec<_>>().join(" ").parse::<Self>()
+        });
+        let filter = filter.map_err(|error| error.to_string())?;
+        filter.check_for(Kind::Alert).map(|()| filter)
+    }
+}
+
+/// `None` for a term that is no equality.
+fn translated(term: &str) -> Option<String> {
+    let plain = term.strip_prefix(['-', '!']).unwrap_or(term);
+    let label = plain.strip_prefix("label:");
+    let rest = label.unwrap_or(plain);
+    let (field, rest) = rest.split_at(rest.find([':', '=', '!', '<', '>'])?);
+    let values = rest.strip_prefix("!=").or_else(|| rest.strip_prefix([':', '=']))?;
+    let operator = if (plain == term) == rest.starts_with('!') { "!=" } else { "=" };
+    Some(match field {
+        _ if label.is_some() || (is_label(field) && !values.contains(['<', '>'])) => {
+            format!("labels.{field}{operator}{}", with_bars(values))
+        }
+        "level" => format!("{field}{operator}{}", with_bars(values).to_uppercase()),
+        "host" | "kind" | "state" => format!("{field}{operator}{}", with_bars(values)),
+        _ => format!("{field}{operator}{values}"),
+    })
+}
+
+/// A misspelt field is none: as a label it would match nothing, and nobody would be notified.
+fn is_label(field: &str) -> bool {
+    let first = field.split('.').next().unwrap_or_default().to_lowercase();
+    let is_meant =
+        |known: &str| strsim::osa_distance(&first, known) <= usize::from(known.len() > 3);
+    !first.is_empty()
+        && !ALERT.iter().any(|(known, _)| is_meant(known))
+        && !is_meant("labels")
+        && !RESERVED.contains(&&*first)
+        && MetricName::of_resource(&first).family().is_none()
+}
+
+/// With `|` for each comma outside of quotes and braces.
+fn with_bars(values: &str) -> String {
+    let mut text = String::new();
+    for (index, piece) in
+        split_outside_quotes(values, |c| c == ',').into_iter().flatten().enumerate()
+    {
+        if index > 0 {
+            text.push(if text.rfind('{') > text.rfind('}') { ',' } else { '|' });
+        }
+        text += piece;
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+    use serde_json::Value;
+
+    use super::*;
+
+    #[test]
+    fn the_cases_of_the_search_hold() {
+        let cases: Value =
+            serde_json::from_str(include_str!("../../../static/src/lib/cases/filters.json"))
+                .unwrap();
+        for (text, expected) in cases["filters"].as_object().unwrap() {
+            let filter = Filter::for_alerts(text).unwrap();
+            let hosts =
+                cases["hosts"].as_array().unwrap().iter().filter(|it| filter.matches("", it));
+            assert_eq!(hosts.map(|it| it["host"].clone()).collect::<Value>(), *expected, "{text}");
+        }
+    }
+
+    #[test]
+    fn a_misspelt_field_or_a_term_about_metrics_is_refused() {
+        for text in [
+            "levle=HIGH",
+            "hosts=a",
+            "Kind=silent",
+            "label.role=db",
+            "has:alerts",
+            "cpu=80",
+            "container:db:memory>1",
+        ] {
+            assert!(Filter::for_alerts(text).is_err(), "{text}");
+        }
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+        #[test]
+        fn a_plain_filter_keeps_its_meaning(
+            text in r#"((host|id|labels\.a|resource)(=|!=)[aä*,|{}":]{1,5} ?){1,2}"#,
+        ) {
+            let read = Filter::for_alerts(&text);
+            if let Ok(plain) = text.parse::<Filter>()
+                && plain.check_for(Kind::Alert).is_ok()
+            {
+                prop_assert_eq!(read, Ok(plain));
+            }
+        }
+    }
+}
