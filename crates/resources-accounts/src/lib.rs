@@ -172,9 +172,14 @@ pub fn check_name(name: &str) -> Result<(), &'static str> {
 /// Whether two names differ at most in the case of their letters.
 #[must_use]
 pub fn is_same_name(one: &str, other: &str) -> bool {
+    folded_name(one) == folded_name(other)
+}
+
+/// The same for names that differ only in case.
+#[must_use]
+pub fn folded_name(name: &str) -> String {
     // Through upper case, so that `ß` is `ss`. A Turkish `İ` leaves a combining dot behind.
-    let folded = |name: &str| name.to_lowercase().to_uppercase().replace('\u{307}', "");
-    folded(one) == folded(other)
+    name.to_lowercase().to_uppercase().replace('\u{307}', "")
 }
 
 /// For fuzzing.

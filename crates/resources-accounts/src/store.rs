@@ -244,6 +244,16 @@ impl Users {
         })
     }
 
+    /// The name of the user who typed `name` in any case; `name` itself unless exactly one user fits.
+    pub fn spelling_of(&self, name: &str) -> rusqlite::Result<Box<str>> {
+        let mut users =
+            self.connection.prepare_cached("SELECT name FROM account WHERE kind = 'user'")?;
+        let mut alike: Vec<Box<str>> =
+            users.query_map([], |row| row.get(0))?.collect::<Result<_, _>>()?;
+        alike.retain(|user| is_same_name(user, name));
+        Ok(alike.pop().filter(|_| alike.is_empty()).unwrap_or_else(|| name.into()))
+    }
+
     /// The password of a user; `None` for an unknown name.
     pub fn password(&self, name: &str) -> rusqlite::Result<Option<HashedPassword>> {
         let password = "SELECT password FROM account WHERE name = ?1 AND kind = 'user'";

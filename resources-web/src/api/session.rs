@@ -10,6 +10,7 @@ use axum::http::header::SET_COOKIE;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
+use resources_accounts::folded_name;
 use resources_core::service::now_ms;
 use serde::Deserialize;
 
@@ -93,6 +94,7 @@ pub(super) async fn begin(
     let users = users_of(&state)?;
     let proof = match sign_in {
         SignIn::Password { name, password, code } => {
+            let name = users.with(move |users| users.spelling_of(&name)).await?;
             let proof = check_password(&state, users, arrival, name.clone(), password).await?;
             check_code(&state, users, arrival, name, code.as_deref()).await?;
             proof
@@ -196,7 +198,7 @@ pub(super) async fn check_password(
     name: Box<str>,
     password: Box<str>,
 ) -> Result<Proof, ApiError> {
-    let counted = state.access.attempts().begin(peer, client, &name, Instant::now());
+    let counted = state.access.attempts().begin(peer, client, &folded_name(&name), Instant::now());
     let counted = counted.map_err(ApiError::too_many_attempts)?;
     let compared = compare(users, name.clone(), password).await;
     // Only a wrong password counts.
