@@ -143,6 +143,11 @@ pub(crate) fn cookie_value<'a>(headers: &'a HeaderMap, own: &str) -> Option<&'a 
 }
 
 impl Visitor {
+    /// Whether they may read why a notification or a settings file failed. That names addresses and answers.
+    pub(crate) fn sees_causes(&self) -> bool {
+        self.is_open || self.role >= Role::Admin
+    }
+
     /// Somebody at a server where nobody has to sign in.
     fn without_login(credential: Credential, role: Role) -> Self {
         let name = match &credential {

@@ -25,7 +25,7 @@ pub(super) async fn alerting(
 /// The state of alerting, as far as `visitor` may see it.
 pub(super) fn shown_to(visitor: &Visitor, state: &AppState) -> Alerting {
     let mut alerting = state.live.alerts(|board| board.alerting().clone());
-    if visitor.is_link {
+    if !visitor.sees_causes() {
         alerting.hide_causes();
     }
     alerting

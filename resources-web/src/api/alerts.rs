@@ -57,8 +57,8 @@ pub(super) async fn alerts(
     found.truncate(limit);
     let last = if has_more { found.last() } else { None };
     let next = last.map(Cursor::after);
-    if visitor.is_link {
-        found.iter_mut().for_each(AlertEntry::hide_cause);
+    if !visitor.sees_causes() {
+        found.iter_mut().for_each(|entry| entry.hide_cause(visitor.is_link));
     }
     if format == Format::Csv {
         return sheet(&found).into_response("alerts");
@@ -141,8 +141,8 @@ pub(super) async fn acknowledge(
         }
     };
     let mut entry = entry.ok_or_else(|| ApiError::missing(format!("there is no alert {id:?}")))?;
-    if visitor.is_link {
-        entry.hide_cause();
+    if !visitor.sees_causes() {
+        entry.hide_cause(visitor.is_link);
     }
     let event = Acknowledgement {
         id: entry.id.clone(),

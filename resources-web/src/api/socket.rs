@@ -76,10 +76,10 @@ pub(super) async fn socket(
     let stop = state.closing.clone();
     Ok(upgrade.on_upgrade(async move |socket| {
         let signed_out = state.access.changed(&visitor, arrival);
-        let is_link = visitor.is_link;
+        let (sees_causes, is_link) = (visitor.sees_causes(), visitor.is_link);
         let socket = socket.with(move |message| {
             ready(Ok::<_, axum::Error>(match message {
-                Message::Text(text) if is_link => Message::Text(without_causes(text)),
+                Message::Text(text) if !sees_causes => Message::Text(without_causes(text, is_link)),
                 message => message,
             }))
         });

@@ -78,8 +78,8 @@ pub(super) fn all(board: &Board) -> Utf8Bytes {
     text(&ServerMessage::Alerts(board.snapshot(now_ms())))
 }
 
-/// A message to all browsers as an access link gets it: without why notifications failed.
-pub(crate) fn without_causes(message: Utf8Bytes) -> Utf8Bytes {
+/// A message to all browsers for a visitor who is no admin: without why notifications failed.
+pub(crate) fn without_causes(message: Utf8Bytes, is_link: bool) -> Utf8Bytes {
     if !message.starts_with(r#"{"type":"alerts""#) {
         return message;
     }
@@ -87,7 +87,7 @@ pub(crate) fn without_causes(message: Utf8Bytes) -> Utf8Bytes {
         // The server wrote it, so this does not happen; the causes must not pass even then.
         return text(&ServerMessage::Heartbeat { server_time_ms: now_ms() });
     };
-    alerts.hide_causes();
+    alerts.hide_causes(is_link);
     text(&ServerMessage::Alerts(alerts))
 }
 

@@ -13,9 +13,9 @@ pub struct Alerting {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_sign_ms: Option<u64>,
     /// The notification targets in the last sign of life, with times by the observer's clock.
-    /// Access links do not get `last_failure`.
+    /// Only admins get `last_failure`.
     pub targets: Vec<TargetStatus>,
-    /// The mistakes in settings files in the last sign of life, if it has any. Access links do not
+    /// The mistakes in settings files in the last sign of life, if it has any. Only admins
     /// get their `cause`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mistakes: Option<Vec<FileMistake>>,
@@ -37,7 +37,7 @@ pub enum AlertingState {
 }
 
 impl Alerting {
-    /// Removes the causes of failures, for an access link: they name servers, receivers and files.
+    /// Removes the causes of failures: they name servers, receivers and files.
     pub(crate) fn hide_causes(&mut self) {
         self.targets.iter_mut().for_each(|target| target.last_failure = None);
         self.mistakes.iter_mut().flatten().for_each(|mistake| mistake.cause = None);

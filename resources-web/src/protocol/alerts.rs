@@ -81,11 +81,15 @@ pub struct Alerts {
 }
 
 impl Alerts {
-    /// Removes why notifications failed, for an access link.
-    pub(crate) fn hide_causes(&mut self) {
+    /// Removes why notifications failed, and for an access link also what is wrong with the disk.
+    pub(crate) fn hide_causes(&mut self, is_link: bool) {
         self.alerting.hide_causes();
-        self.storage.iter_mut().for_each(StorageProblem::hide_cause);
-        self.active.iter_mut().flatten().chain(&mut self.changed).for_each(AlertEntry::hide_cause);
+        self.storage.iter_mut().filter(|_| is_link).for_each(StorageProblem::hide_cause);
+        self.active
+            .iter_mut()
+            .flatten()
+            .chain(&mut self.changed)
+            .for_each(|entry| entry.hide_cause(is_link));
     }
 }
 

@@ -87,9 +87,14 @@ impl AlertEntry {
         Self { text: Some(AlertText::of(&message)), ..self }
     }
 
-    /// Removes the cause of a failure on the hub, which names addresses and files.
-    pub fn hide_cause(&mut self) {
-        if self.subject().is_of_hub() && self.subject() != AlertSubject::Pipeline {
+    /// Removes why a notification failed, and for an access link also what is wrong with the hub's files.
+    pub fn hide_cause(&mut self, is_link: bool) {
+        let is_hidden = match self.subject() {
+            AlertSubject::Channel(_) => true,
+            AlertSubject::HubDisk | AlertSubject::HubDatabase => is_link,
+            _ => false,
+        };
+        if is_hidden {
             *self = Self { note: None, ..self.clone() }.worded();
         }
     }
