@@ -128,6 +128,7 @@ fn operation(route: &Route, generator: &mut SchemaGenerator) -> Value {
     let responses =
         responses.map(|(status, one)| (status.to_string(), response(*status, one, generator)));
     let mut described = json!({"summary": own.summary, "responses": Map::from_iter(responses)});
+    described["operationId"] = operation_id(route).into();
     match route.needed {
         Needed::Nothing if own.needs_session => described["security"] = json!([{"session": []}]),
         Needed::Nothing => described["security"] = json!([]),
@@ -187,4 +188,23 @@ pub(super) fn text(value: &Value, indent: &str) -> String {
         _ => return compact,
     };
     format!("{open}\n{inner}{}\n{indent}{close}", lines.join(&format!(",\n{inner}")))
+}
+
+/// Such as `get_hosts_by_host_history`. It is as stable as the route.
+fn operation_id(route: &Route) -> String {
+    let path = route
+        .path
+        .strip_prefix("/api/v1")
+        .map_or_else(|| format!("site{}", route.path), String::from);
+    let path = path.replace('{', "by_") + if path.ends_with('/') { "index" } else { "" };
+    let words = path.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
+    words.fold(route.method.as_str().to_lowercase(), |id, word| id + "_" + word)
+}
+
+#[test]
+fn each_operation_has_its_own_id() {
+    let routes = crate::api::routes::all();
+    let ids: std::collections::BTreeSet<_> = routes.iter().map(operation_id).collect();
+    assert_eq!(ids.len(), routes.len());
+    assert!(ids.contains("get_hosts_by_host_history"));
 }
