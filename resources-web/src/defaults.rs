@@ -66,8 +66,8 @@ pub(crate) const HEAD_LIMIT: Duration = Duration::from_secs(10);
 /// in the end. A WebSocket may last longer.
 pub(crate) const CONNECTION_LIFETIME: Duration = Duration::from_secs(120);
 
-/// Most bytes of the body of a request.
-pub(crate) const MAX_BODY_BYTES: usize = 64 * 1024;
+/// Most bytes of a request that changes settings: their largest file, as JSON.
+pub(crate) const MAX_BODY_BYTES: usize = 2 << 20;
 
 /// `--relay-max-connections`: connections of trackers at a time.
 pub(crate) const MAX_RELAYED: u32 = 5000;

@@ -15,6 +15,7 @@ mod editor;
 pub mod exchange;
 mod files;
 mod joined;
+mod lists;
 mod log;
 mod messages;
 mod secrets;

@@ -18,7 +18,7 @@ use crate::access::{Arrival, NoVisitor, Visitor, Way};
 use crate::error::ApiError;
 use crate::state::AppState;
 
-/// Most bytes of the body of a request.
+/// Most bytes of the body of a request, unless it changes settings.
 pub(super) const MAX_BODY_BYTES: usize = 16 * 1024;
 
 /// For the reference.
@@ -54,7 +54,7 @@ fn complete(body: Result<Bytes, BytesRejection>) -> Result<Bytes, ApiError> {
     body.map_err(|rejection| {
         ApiError::new(
             rejection.status(),
-            format!("the body of the request cannot be read, or has over {MAX_BODY_BYTES} bytes"),
+            format!("the body of the request cannot be read, or has over {MAX_BODY_BYTES} bytes ({} for settings)", crate::defaults::MAX_BODY_BYTES),
         )
     })
 }

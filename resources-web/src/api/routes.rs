@@ -19,6 +19,7 @@ use super::{
 };
 use crate::access::{AccessRules, Needed};
 use crate::base_path::BasePath;
+use crate::defaults::MAX_BODY_BYTES;
 use crate::state::AppState;
 
 const ANYBODY: Needed = Needed::Nothing;
@@ -151,8 +152,14 @@ pub(super) fn all() -> Vec<Route> {
 
 /// Serves every route.
 pub(crate) fn router() -> Router<Arc<AppState>> {
-    let add = |router: Router<_>, route: Route| router.route(route.path, route.handler);
-    all().into_iter().fold(Router::new(), add).layer(DefaultBodyLimit::max(events::MAX_BODY_BYTES))
+    all().into_iter().fold(Router::new(), |router, Route { path, handler, .. }| {
+        let limit = if path.starts_with("/api/v1/settings/") {
+            MAX_BODY_BYTES
+        } else {
+            events::MAX_BODY_BYTES
+        };
+        router.route(path, handler.layer(DefaultBodyLimit::max(limit)))
+    })
 }
 
 /// The routes for service managers and containers, which are served at the root too.

@@ -17,7 +17,7 @@ use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
 use resources_accounts::Role;
 use resources_core::editing::exchange::{self, Unanswered};
-use resources_core::editing::{self, Answer, Change, Part, Refusal, RefusalKind, Request};
+use resources_core::editing::{self, Answer, Change, Edit, Part, Refusal, RefusalKind, Request};
 use serde_json::json;
 use tokio::sync::Semaphore;
 
@@ -160,7 +160,12 @@ pub(super) async fn change(
     may_edit(&state)?;
     if !is_present(&state, part) {
         let mut table = json!({});
-        edits.iter().try_for_each(|edit| edit.apply(&mut table)).map_err(refused)?;
+        edits
+            .into_iter()
+            .try_for_each(|edit| {
+                Edit { entry: edit.entry.map(|_| json!({})), ..edit }.apply(&mut table)
+            })
+            .map_err(refused)?;
         let text = editing::text_of(&table).map_err(refused)?;
         // A stored secret is not known here.
         let is_whole = !text.contains("hidden = true");

@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::editable::Editable;
 use super::files::read_shared;
 use super::messages::{Edit, Part, Refusal, RefusalKind};
-use super::{secrets, tree};
+use super::{lists, secrets, tree};
 use crate::settings_file;
 
 /// Most keys in the path of an edit.
@@ -47,12 +47,22 @@ impl Edit {
     /// Makes this edit in `table`.
     ///
     /// # Errors
-    /// When its path leads to no key of a table.
+    /// When its path leads to no key of a table, or its entry is not there.
     pub fn apply(&self, table: &mut Value) -> Result<(), Refusal> {
-        let done = (self.path.len() <= MAX_DEPTH)
-            .then(|| tree::set(table, &self.path, self.value.clone()));
+        let value = match &self.entry {
+            None => self.value.clone(),
+            Some(entry) => lists::replaced(tree::get(table, &self.path), entry, &self.value)
+                .ok_or_else(|| Refusal {
+                    kind: RefusalKind::Conflict,
+                    ..Refusal::at(
+                        &self.path,
+                        "this entry was changed or removed meanwhile; look at it again",
+                    )
+                })?,
+        };
+        let done = (self.path.len() <= MAX_DEPTH).then(|| tree::set(table, &self.path, value));
         done.flatten().ok_or_else(|| {
-            Refusal::at(&self.path, "the path must lead through tables; replace a list as a whole")
+            Refusal::at(&self.path, "the path must lead through tables; name the `entry` of a list")
         })
     }
 }

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use super::files::{read_shared, write_shared};
+use super::lists;
 use super::messages::{Change, Changed, Edit, Refusal, RefusalKind};
 use super::tree::{get, overlap, set};
 use crate::now_ms;
@@ -109,7 +110,7 @@ impl Log {
             let reason = "the settings were changed or restored meanwhile; look at them again";
             return Err(Refusal::of(RefusalKind::Conflict, reason));
         }
-        let conflict = edits.iter().find_map(|edit| {
+        let conflict = edits.iter().filter(|edit| edit.entry.is_none()).find_map(|edit| {
             let later = self.last_of(&edit.path).filter(|change| change.id > seen)?;
             Some(conflict(
                 &edit.path,
@@ -125,8 +126,11 @@ impl Log {
             Refusal::of(RefusalKind::Wrong, format_args!("the log has no change {id}"))
         })?;
         let undo = |Changed { path, before, after }: &Changed| {
-            if get(page, path) == after {
-                return Ok(Edit { path: path.clone(), value: before.clone() });
+            let now = get(page, path);
+            let former =
+                if now == after { Some(before.clone()) } else { lists::undone(now, before, after) };
+            if let Some(value) = former {
+                return Ok(Edit { path: path.clone(), value, entry: None });
             }
             let reason = match self.last_of(path).filter(|later| later.id > id) {
                 Some(later) => format!("{} changed this again; undo that first", later.by),

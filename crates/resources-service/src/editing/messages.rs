@@ -62,14 +62,18 @@ impl Part {
     }
 }
 
-/// Sets or removes one key of the page's file.
+/// Sets or removes one key, or one entry of a list, in the page's file.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Edit {
-    /// The keys that lead to it, such as `["host", "web-1", "cpu"]`. A list is replaced as a whole.
+    /// The keys that lead to it, such as `["host", "web-1", "cpu"]`.
     pub path: Vec<String>,
+    /// Changes only the entry of the list at `path` that equals this one. `{}` adds an entry at the end.
+    #[cfg_attr(feature = "typescript", ts(type = "unknown", optional))]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub entry: Option<Value>,
     /// Its whole new value; `null` removes it. `{"hidden": true}` in place of a secret keeps that.
     #[cfg_attr(feature = "typescript", ts(type = "unknown"))]
     #[serde(deserialize_with = "Value::deserialize")]

@@ -81,7 +81,7 @@ pub(super) fn check_restored<F: Editable>(
     then: &Value,
 ) -> Result<(), Refusal> {
     let mut draft = page.clone();
-    for Edit { path, value } in edits {
+    for Edit { path, value, .. } in edits {
         set(&mut draft, path, hide::<F>(value, path));
     }
     reveal::<F>(&mut draft, then)

@@ -87,7 +87,7 @@ struct Service {
 }
 
 fn edit(path: &str, value: Value) -> Edit {
-    Edit { path: path.split('.').map(str::to_owned).collect(), value }
+    Edit { path: path.split('.').map(str::to_owned).collect(), value, entry: None }
 }
 
 fn follow_in(root: &Path) -> watch::Receiver<Hooks> {

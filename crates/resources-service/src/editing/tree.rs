@@ -111,3 +111,17 @@ pub(super) fn to_toml(tree: &Value) -> Result<toml::Table, Refusal> {
     })?;
     toml::Table::try_from(tree).map_err(|_| Refusal::at(&[""; 0], "the settings are no table"))
 }
+
+/// Equality by which 1 is 1.0: a browser cannot tell them apart.
+pub(super) fn is_same(one: &Value, other: &Value) -> bool {
+    match (one, other) {
+        (Value::Number(a), Value::Number(b)) => a.as_f64() == b.as_f64(),
+        (Value::Array(a), Value::Array(b)) => {
+            a.len() == b.len() && a.iter().zip(b).all(|(a, b)| is_same(a, b))
+        }
+        (Value::Object(a), Value::Object(b)) => {
+            a.len() == b.len() && a.iter().all(|(key, a)| is_same(a, &other[key]))
+        }
+        _ => one == other,
+    }
+}

@@ -29,7 +29,8 @@ impl Files {
 
     /// The error is the path of the field that was refused.
     async fn set(&self, path: &str, value: Value) -> Result<(), String> {
-        let edits = vec![Edit { path: path.split('.').map(str::to_owned).collect(), value }];
+        let edits =
+            vec![Edit { path: path.split('.').map(str::to_owned).collect(), value, entry: None }];
         let request = Request::Change { by: "ada".to_owned(), seen: None, edits };
         match exchange::ask(&self.folder.path().join("checks"), &request, LONG).await.unwrap() {
             Answer::Refused(refusal) => Err(refusal.field.join(".")),

@@ -32,7 +32,7 @@ pub(super) fn edits(page: &Value, from: &HostName, to: Option<&HostName>) -> Vec
     for key in ["route", "show", "note"] {
         if after[key] != page[key] {
             let list = after[key].as_array().filter(|list| !list.is_empty()).cloned();
-            edits.push(Edit { path: vec![key.to_owned()], value: list.into() });
+            edits.push(Edit { path: vec![key.to_owned()], value: list.into(), entry: None });
         }
     }
     edits
@@ -41,8 +41,11 @@ pub(super) fn edits(page: &Value, from: &HostName, to: Option<&HostName>) -> Vec
 /// Keys that only the new name has stay.
 fn of_host_table(page: &Value, from: &HostName, to: Option<&HostName>) -> Vec<Edit> {
     let of = |host: &HostName| page["host"][host.as_str()].as_object().cloned();
-    let edit =
-        |host: &HostName, value| Edit { path: vec!["host".to_owned(), host.to_string()], value };
+    let edit = |host: &HostName, value| Edit {
+        path: vec!["host".to_owned(), host.to_string()],
+        value,
+        entry: None,
+    };
     let Some(moved) = of(from) else { return Vec::new() };
     let mut edits = vec![edit(from, Value::Null)];
     if let Some(to) = to {

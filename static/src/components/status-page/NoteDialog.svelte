@@ -4,7 +4,7 @@
   import { clock } from '../../lib/clock.svelte';
   import { RequestError } from '../../lib/request';
   import type { Part } from '../../lib/settings/part.svelte';
-  import { lastNotes, listEdit, notesOf, type Note } from '../../lib/status-page/entries';
+  import type { Note } from '../../lib/status-page/entries';
   import { loadIncidents, newNote, type Incident } from '../../lib/status-page/incidents';
   import { failure, FORM } from '../../lib/words/settings';
   import { NOTES as WORDS } from '../../lib/words/status-page';
@@ -40,20 +40,12 @@
   }
   const loading = edited ? undefined : load();
 
-  const notes = $derived(notesOf(part.state?.page));
   const incident = $derived(incidents.find((one) => one.id === chosen));
-  const withNew = (nowMs: number) => lastNotes([...notes, newNote(text, incident, nowMs)]);
-  const dropped = $derived(edited ? 0 : notes.length + 1 - withNew(0).length);
-
-  /** Notes with the same time get their ids by their order, so a corrected one keeps its place. */
-  function corrected(note: Note): Note[] {
-    const at = notes.findIndex((one) => JSON.stringify(one) === JSON.stringify(note));
-    return at < 0 ? [...notes, { ...note, text }] : notes.with(at, { ...note, text });
-  }
 
   async function submit() {
     await loading;
-    await part.change([listEdit('note', edited ? corrected(edited) : withNew(clock.serverNowMs))]);
+    const value = edited ? { ...edited, text } : newNote(text, incident, clock.serverNowMs);
+await part.change([{ path: ['note'], entry: edited ?? {}, value }]);
   }
 </script>
 
@@ -84,7 +76,6 @@
       {/each}
     </fieldset>
   {/if}
-  {#if dropped > 0}<p class="settings-notice">{WORDS.dropped(dropped)}</p>{/if}
   {#if problem}<p class="form-note">{problem}</p>{/if}
 </FormDialog>
 

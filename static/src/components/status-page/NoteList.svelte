@@ -2,7 +2,7 @@
 <script lang="ts">
   import { Form } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';
-  import { aboutOf, listEdit, notesOf, type Note } from '../../lib/status-page/entries';
+  import { aboutOf, notesOf, type Note } from '../../lib/status-page/entries';
   import { NOTES as WORDS } from '../../lib/words/status-page';
   import FormProblem from '../settings/FormProblem.svelte';
   import Origin from '../settings/Origin.svelte';
@@ -22,8 +22,7 @@
   const all = $derived([...notesOf(part.state?.own), ...posted].reverse());
 
   async function remove(note: Note) {
-    const others = posted.filter((one) => one !== note);
-    if (await form.run(() => part.change([listEdit('note', others)]))) removed();
+    if (await form.run(() => part.change([{ path: ['note'], entry: note, value: null }]))) removed();
   }
 </script>
 

@@ -91,11 +91,12 @@ function valueOf(field: ServiceField, typed: Values[string], stored: unknown): u
   return typeof field.example === 'number' && /^\d{1,9}$/.test(text) ? Number(text) : text;
 }
 
-function routesWithout(page: Table, name: string): Table[] {
-  return routesOf(page).flatMap((route) => {
-    const to = listAt(route, 'to').filter((one) => one !== name);
-    return to.length > 0 ? [{ ...route, to }] : [];
-  });
+/** Takes `name` out of each route, and removes a route that leads nowhere else. */
+function unrouted(page: Table, name: string): Edit[] {
+return routesTo(page, name).map((entry) => {
+const to = listAt(entry, 'to').filter((one) => one !== name);
+return { path: ['route'], entry, value: to.length > 0 ? { ...entry, to } : null };
+});
 }
 
 /**
@@ -120,7 +121,7 @@ export function editsOf(
   const filter = scope && filterOf(scope);
   if (filter !== undefined && (before?.filters.length !== 1 || before.filters[0] !== filter)) {
     const route = { ...routesTo(tables.page, name)[0], to: [name], where: filter || undefined };
-    edits.push({ path: ['route'], value: [...routesWithout(tables.page, name), route] });
+    edits.push(...unrouted(tables.page, name), { path: ['route'], entry: {}, value: route });
   }
   if ((tables.page.page_url ?? tables.own.page_url) === undefined) {
     edits.push({ path: ['page_url'], value: pageUrl });
@@ -129,9 +130,8 @@ export function editsOf(
 }
 
 export function removalOf(name: string, { page }: Tables): Edit[] {
-  const routes = routesWithout(page, name);
   return [
     { path: ['reaction', name], value: null },
-    { path: ['route'], value: routes.length > 0 ? routes : null },
+    ...unrouted(page, name),
   ];
 }

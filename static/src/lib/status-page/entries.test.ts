@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { editsFor, entriesOf, lastNotes, newRow, rowOf, type Row } from './entries';
+import { editsFor, entriesOf, newRow, rowOf, type Row } from './entries';
 import { newNote } from './incidents';
 
 const AT = '2026-01-31T18:05:00Z';
@@ -41,13 +41,6 @@ describe('the entries of the status page', () => {
 });
 
 describe('a new note', () => {
-  it('takes the room of the oldest ones', () => {
-    const notes = ['a', 'b', 'ä', 'd'].map((letter) => ({ at: AT, text: letter.repeat(3_000) }));
-    expect(lastNotes(notes)).toEqual(notes.slice(2));
-    expect(lastNotes(notes.slice(0, 2))).toEqual(notes.slice(0, 2));
-    expect(lastNotes([...notes, { at: AT, text: '界'.repeat(4_000) }])).toHaveLength(1);
-  });
-
   it('has a time within its incident', () => {
     const atMs = Date.parse(AT);
     const incident = { id: 'a', from_ms: atMs, about: ['Shop'] };

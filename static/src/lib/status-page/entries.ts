@@ -65,7 +65,7 @@ const slug = (name: string) =>
     ?.join('-');
 
 /** Sets a list, or removes an empty one. */
-export const listEdit = (key: string, list: readonly unknown[]): Edit => ({
+const listEdit = (key: string, list: readonly unknown[]): Edit => ({
   path: [key],
   value: list.length > 0 ? list : null,
 });
@@ -102,13 +102,3 @@ export function editsFor(page: unknown, rows: readonly Row[]): Edit[] {
     .map(([key, , after]) => listEdit(key, after));
 }
 
-/** A request may have 16 KiB, and has all notes. */
-const MOST_NOTE_BYTES = 12_000;
-
-/** The last of `notes` that fit into a request, so that old ones never keep a new one from being posted. */
-export function lastNotes(notes: readonly Note[]): Note[] {
-  let bytes = 0;
-  const isTooMuch = (note: Note) =>
-    (bytes += new TextEncoder().encode(JSON.stringify(note)).length + 1) > MOST_NOTE_BYTES;
-  return notes.slice(Math.min(notes.findLastIndex(isTooMuch) + 1, notes.length - 1));
-}

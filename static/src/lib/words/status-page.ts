@@ -47,8 +47,6 @@ export const NOTES = {
   of: (action: string, time: string) => `${action.replace('…', '')} the note of ${time}`,
   text: 'Note',
   hint: 'It is public at once, as plain text.',
-  dropped: (count: number) =>
-    `To make room, this removes the oldest ${count === 1 ? 'note' : `${count} notes`}.`,
   about: 'About',
   announcement: 'No incident: an announcement',
   noIncidents: (sentence: string) => `The incidents could not be loaded. ${sentence}`,
