@@ -103,6 +103,8 @@ fn read(text: &str, folder: &Path) -> Result<Vec<Check>, Mistake> {
         }
         let keys = Keys::new(table, key.span().start, folder);
         keys.allow_in_check(name)?;
+        // Only the dashboard uses it.
+        keys.read("secret_path", Value::switch)?;
         // Its secrets may be gone, which must not stop the other checks.
         if keys.read("enabled", Value::switch)? == Some(false) {
             continue;

@@ -20,6 +20,7 @@ mod log;
 mod messages;
 mod secrets;
 mod tree;
+mod warnings;
 
 use std::path::PathBuf;
 
@@ -34,6 +35,7 @@ pub use editable::{Editable, Trial, overlay};
 pub use files::{read_shared, write_shared};
 pub use log::LOG_FILE;
 pub use messages::{Answer, Change, Changed, Edit, Part, Refusal, RefusalKind, Request, State};
+pub use secrets::fill_in_hints;
 
 /// The flag that names the folder of all parts.
 #[derive(Debug, Clone, Default, Args)]

@@ -22,7 +22,17 @@ pub(super) const OF_CHECK: [(&[&str], &[Scheme]); 7] = [
     (&["url", "every", "timeout", "retry", "enabled", "address", "family"], &Scheme::ALL),
     (&["authority", "verify", "server_name"], &[Http, Https, Tls]),
     (
-        &["method", "headers", "body", "user", "password", "status", "redirects", "json"],
+        &[
+            "method",
+            "headers",
+            "body",
+            "user",
+            "password",
+            "status",
+            "redirects",
+            "json",
+            "secret_path",
+        ],
         &[Http, Https],
     ),
     (&["contains", "lacks", "matches", "max_body"], &[Http, Https, Tcp, Tls]),

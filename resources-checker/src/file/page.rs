@@ -48,14 +48,22 @@ impl Editable for ChecksFile {
         matches!(path, [CHECK, _, "url" | "headers" | "body" | "password" | "send"])
     }
 
-    /// The target as the list has it, with `/…` where the URL has more.
-    fn hint(path: &[&str], secret: &str) -> Option<String> {
+    /// The URL with `…` for each hidden part.
+    fn hint(path: &[&str], secret: &str, check: &serde_json::Value) -> Option<String> {
         let target = Target::parse(secret).ok().filter(|_| matches!(path, [_, _, "url"]))?;
-        Some(target.shown() + if target.has_secret() { "/…" } else { "" })
+        Some(match target.has_secret() {
+            false => target.shown(),
+            true if check["secret_path"] == false => target.shown_with_path(),
+            true => target.shown() + "/…",
+        })
+    }
+
+    fn is_whole(hint: &str) -> bool {
+        !hint.contains('…')
     }
 
     fn is_address(path: &[&str]) -> bool {
-        matches!(path, [CHECK, _, "url" | "address" | "verify" | "server_name"])
+        matches!(path, [CHECK, _, "url" | "address" | "verify" | "server_name" | "secret_path"])
     }
 }
 

@@ -126,6 +126,14 @@ impl Target {
             && (url.path() != "/" || url.query().is_some() || url.authority().contains('@'))
     }
 
+    /// With its path, and with `…` for credentials and for a query.
+    pub(super) fn shown_with_path(&self) -> String {
+        let login = if self.url.authority().contains('@') { "://…@" } else { "://" };
+        self.shown().replacen("://", login, 1)
+            + self.url.path()
+            + self.url.query().map_or("", |_| "?…")
+    }
+
     /// The part that is no secret.
     pub(super) fn shown(&self) -> String {
         let mut shown = format!("{}://{}", self.scheme.name(), self.host);

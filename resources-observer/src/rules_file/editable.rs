@@ -5,7 +5,7 @@ use toml::Table;
 use url::Url;
 
 use super::{RulesFile, allowed, join};
-use crate::reactions::InForce;
+use crate::reactions::{InForce, Reactions};
 
 /// The keys of a reaction that hold no secret. Any other key is hidden, also one that is added later.
 const PUBLIC: [&str; 19] = [
@@ -62,7 +62,7 @@ impl Editable for RulesFile {
         }
     }
 
-    fn hint(path: &[&str], secret: &str) -> Option<String> {
+    fn hint(path: &[&str], secret: &str, _: &serde_json::Value) -> Option<String> {
         let is_url = matches!(
             path,
             ["page_url"]
@@ -72,6 +72,10 @@ impl Editable for RulesFile {
         );
         let url: Url = secret.parse().ok().filter(|_| is_url)?;
         url.has_host().then(|| url.origin().ascii_serialization())
+    }
+
+    fn warnings(InForce { rules, reactions }: &InForce) -> Vec<String> {
+        rules.warnings().into_iter().chain(reactions.iter().flat_map(Reactions::warnings)).collect()
     }
 
     fn is_address(path: &[&str]) -> bool {

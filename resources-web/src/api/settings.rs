@@ -113,6 +113,7 @@ pub(super) async fn show(
         page: rights::visible(role, part, found.page),
         page_file: Some(found.page_file).filter(|path| !path.is_empty()),
         mistake,
+        warnings: if role >= Role::Operator { found.warnings } else { Vec::new() },
     }))
 }
 
@@ -122,7 +123,8 @@ pub(super) async fn text(
     Path(part): Path<String>,
 ) -> Result<Response, ApiError> {
     let part = part_called(&part)?;
-    let page = rights::visible(role, part, published(&state, part).await?.page);
+    let mut page = rights::visible(role, part, published(&state, part).await?.page);
+    editing::fill_in_hints(&mut page);
     let headers = [
         (CONTENT_TYPE, "text/plain; charset=utf-8".to_owned()),
         (CONTENT_DISPOSITION, format!("attachment; filename=\"{}\"", part.file_name())),

@@ -27,7 +27,8 @@ pub struct SettingsOverview {
     pub present: Vec<Part>,
 }
 
-/// `GET /api/v1/settings/{part}`. Each secret is `{"hidden": true}`, and may have a `hint`.
+/// `GET /api/v1/settings/{part}`. Each secret is `{"hidden": true}`, and may have a `hint`. With
+/// `is_whole` that hint is the value; with `is_missing` the secret must be entered again.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct PartSettings {
@@ -54,6 +55,10 @@ pub struct PartSettings {
     /// Why the page's file is not in force.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mistake: Option<String>,
+    /// The settings that can never take effect, each with its remedy. Viewers do not get them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(test, ts(as = "Option<Vec<String>>", optional))]
+    pub warnings: Vec<String>,
 }
 
 /// `POST /api/v1/settings/{part}/changes`.

@@ -32,10 +32,24 @@ pub trait Editable: Format + Sync {
         false
     }
 
-    /// What may be shown of the `secret` at `path`, such as the host of a URL.
-    fn hint(_path: &[&str], _secret: &str) -> Option<String> {
+    /// What may be shown of the `secret` at `path`, such as the host of a URL. `table` has the keys beside it,
+    /// where they are known.
+    fn hint(_path: &[&str], _secret: &str, _table: &serde_json::Value) -> Option<String> {
         None
     }
+
+    /// Whether such a hint leaves nothing out, so that a download has it in place of the secret.
+    fn is_whole(_hint: &str) -> bool {
+        false
+    }
+
+    /// One line for each setting that is valid but can never take effect, with the remedy.
+    fn warnings(_settings: &Self::Settings) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// Writes what the service's flags override into the operator's table, for the dashboard to show.
+    fn add_flags(&self, _own: &mut Table) {}
 
     /// Whether the value at `path` decides where the secrets in its table and below it go, or how
     /// safely. When it changes, they must be entered again.

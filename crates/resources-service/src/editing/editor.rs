@@ -13,10 +13,10 @@ use tokio::sync::{Semaphore, watch};
 use super::editable::Editable;
 use super::exchange::{Desk, Reply};
 use super::files::{self, write_shared};
-use super::joined::{Own, OwnFormat};
+use super::joined::{Own, OwnFormat, without};
 use super::log::Log;
 use super::messages::{Answer, Change, Edit, Refusal, RefusalKind, Request, State};
-use super::{draft, secrets, tree};
+use super::{draft, secrets, tree, warnings};
 use crate::reload::Source;
 use crate::{Failure, FileChanges, Listed};
 
@@ -55,6 +55,7 @@ pub(super) fn start<F: Editable>(
         in_force: tree::empty(),
         changes: FileChanges::default(),
         mistake: Listed::default(),
+        warnings: Vec::new(),
         desk,
         trials: Arc::new(Semaphore::new(TRIALS_AT_A_TIME)),
     };
@@ -80,6 +81,7 @@ struct Editor<F> {
     in_force: Value,
     changes: FileChanges,
     mistake: Listed,
+    warnings: Vec<String>,
     /// `None` where the folder can only be read.
     desk: Option<Desk>,
     trials: Arc<Semaphore>,
@@ -112,8 +114,8 @@ impl<F: Editable> Editor<F> {
         }
     }
 
-    /// The settings of both files. While the page's file has a mistake, its last good table stands in,
-    /// or none: that must not hold back the operator's file.
+    /// The settings of both files. While the page's file has a mistake, as much of it as possible
+    /// stays in force: a typo must not end notifications, nor hold back the operator's file.
     fn load(&mut self) -> Option<F::Settings> {
         if let Err(error) = self.changes.watch(std::slice::from_ref(&self.file)) {
             tracing::debug!("cannot watch {}: {error}", self.file.display());
@@ -124,22 +126,28 @@ impl<F: Editable> Editor<F> {
         });
         let error = match loaded {
             Ok((page, settings)) => {
-                self.in_force = page;
+                self.adopt(page, &settings);
                 self.mistake.set(None);
                 return Some(settings);
             }
             Err(error) => error,
         };
         let rest = draft::read(&self.file).ok().and_then(|page| self.rest_of(&page));
-        let rest = rest.filter(|rest| self.join(rest).is_ok());
-        let has_rest = rest.is_some();
-        if let Some(rest) = rest {
-            self.in_force = rest;
-        }
-        let settings = self.join(&self.in_force).ok().or_else(|| {
-            let alone = self.join(&tree::empty()).ok()?;
-            self.in_force = tree::empty();
-            Some(alone)
+        let log = Log::read(&self.folder).unwrap_or_default();
+        let is_set = |page: &Value| *page != tree::empty();
+        let previous = Some(self.in_force.clone())
+            .filter(is_set)
+            .into_iter()
+            .chain(log.recent_tables().take_while(is_set));
+        let valid = rest.clone().into_iter().filter_map(|rest| self.valid_part(rest));
+        let found = (rest.into_iter().map(|page| (page, true)))
+            .chain(previous.map(|page| (page, false)))
+            .chain(valid.chain([tree::empty()]).map(|page| (page, true)))
+            .find_map(|(page, has_rest)| Some((self.join(&page).ok()?, page, has_rest)));
+        let has_rest = matches!(found, Some((.., true)));
+        let settings = found.map(|(settings, page, _)| {
+            self.adopt(page, &settings);
+            settings
         });
         let effect = if self.in_force == tree::empty() {
             format!("The {} that were made on the page are not in force", F::NAME)
@@ -152,6 +160,33 @@ impl<F: Editable> Editor<F> {
             tracing::error!("{error}. {effect} until this is corrected");
         }
         settings
+    }
+
+    fn adopt(&mut self, page: Value, settings: &F::Settings) {
+        if page != self.in_force {
+            for path in secrets::missing::<F>(&page) {
+                tracing::warn!(
+                    "{}: {} is missing; enter it in the dashboard",
+                    self.file.display(),
+                    path.join(".")
+                );
+            }
+        }
+        self.warnings = warnings::all::<F>(settings, &page);
+        self.in_force = page;
+    }
+
+    /// `page` without one wrong entry after the other, as far as that helps.
+    fn valid_part(&self, mut page: Value) -> Option<Value> {
+        while let Err(refusal) = self.join(&page) {
+            let mut path = refusal.field;
+            // The number of an entry counts the operator's too, so a list goes as a whole.
+            if page[path.first()?].is_array() {
+                path.truncate(1);
+            }
+            page = without::<F>(&page, &[path]).ok().filter(|rest| *rest != page)?;
+        }
+        Some(page)
     }
 
     /// `page` without what clashes with the operator's file.
@@ -172,9 +207,12 @@ impl<F: Editable> Editor<F> {
         let log = stored.as_ref().and_then(|page| self.log(page).ok());
         let log = log.or_else(|| Log::read(&self.folder).ok()).unwrap_or_default();
         let page = stored.unwrap_or_else(|| self.in_force.clone());
+        let mut own = self.own.table();
+        self.format.add_flags(&mut own);
         let state = State {
+            warnings: self.warnings.clone(),
             own_file: self.own_file.clone(),
-            own: secrets::hide::<F>(&tree::from_toml(self.own.table().into()), &[]),
+            own: secrets::hide::<F>(&tree::from_toml(own.into()), &[]),
             page_file: self.file.display().to_string(),
             page: secrets::hide::<F>(&page, &[]),
             mistake: self.mistake.get().map(|mistake| {
@@ -235,7 +273,10 @@ impl<F: Editable> Editor<F> {
         }
         let keys: Vec<String> = change.edits.iter().map(|edit| edit.path.join(".")).collect();
         tracing::info!(by = ?change.by, ?keys, "changed the {} on the page", F::NAME);
-        Ok((change, self.load().unwrap_or(settings)))
+        let known = self.warnings.clone();
+        let settings = self.load().unwrap_or(settings);
+        let warnings = self.warnings.iter().filter(|it| !known.contains(it)).cloned().collect();
+        Ok((Change { warnings, ..change }, settings))
     }
 
     /// The settings with the table `after`. What clashed with the operator's file `before` may stay, or

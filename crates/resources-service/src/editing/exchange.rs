@@ -15,8 +15,8 @@ use serde::de::DeserializeOwned;
 use tokio::sync::Notify;
 
 use super::files::{self, read_shared, write_passing};
-use crate::FileWatch;
 use crate::atomic_file::NEXT;
+use crate::{FileWatch, lock};
 
 const ASK: &str = ".ask-";
 const ANSWER: &str = ".answer-";
@@ -25,6 +25,9 @@ const STATE: &str = ".state";
 
 /// Nobody waits for a request or an answer of this age.
 const ABANDONED_AFTER: Duration = Duration::from_secs(120);
+
+/// A tool that empties the directory gets this time to finish.
+const RESTORE_AFTER: Duration = Duration::from_secs(1);
 
 /// Why a request has no answer.
 #[derive(Debug, thiserror::Error)]
@@ -127,8 +130,26 @@ impl Drop for Removed {
 #[derive(Debug)]
 pub struct Desk {
     folder: PathBuf,
+    seat: Mutex<Arc<Seat>>,
+    /// What was last published.
+    state: Mutex<Option<Vec<u8>>>,
+}
+
+#[derive(Debug)]
+struct Seat {
     changes: Changes,
     lock: File,
+}
+
+impl Seat {
+    fn open(folder: &Path) -> io::Result<Arc<Self>> {
+        let (path, changes) = (folder.join(DESK), Changes::new(folder)?);
+        let lock = files::create(&path).or_else(|error| match error.kind() {
+            io::ErrorKind::AlreadyExists => files::open(&path),
+            _ => Err(error),
+        })?;
+        Ok(Arc::new(Self { changes, lock }))
+    }
 }
 
 impl Desk {
@@ -139,12 +160,7 @@ impl Desk {
     /// When the folder cannot be written or watched.
     pub fn open(folder: &Path) -> io::Result<Self> {
         files::create_folder(folder)?;
-        let path = folder.join(DESK);
-        let lock = files::create(&path).or_else(|error| match error.kind() {
-            io::ErrorKind::AlreadyExists => files::open(&path),
-            _ => Err(error),
-        })?;
-        Ok(Self { folder: folder.to_owned(), changes: Changes::new(folder)?, lock })
+        Ok(Self { folder: folder.to_owned(), seat: Seat::open(folder)?.into(), state: None.into() })
     }
 
     /// Lets askers know that requests are taken, until this is dropped.
@@ -152,7 +168,7 @@ impl Desk {
     /// # Errors
     /// When the file system has no locks.
     pub fn attend(&self) -> io::Result<()> {
-        self.lock.lock_shared()
+        lock(&self.seat).lock.lock_shared()
     }
 
     /// Replaces what [`state`] reads.
@@ -160,17 +176,44 @@ impl Desk {
     /// # Errors
     /// When it cannot be written.
     pub fn publish(&self, state: &impl Serialize) -> io::Result<()> {
-        write_json(&self.folder.join(STATE), state)
+        write_passing(
+            &self.folder.join(STATE),
+            lock(&self.state).insert(serde_json::to_vec(state)?),
+        )
     }
 
     /// Waits for a request. Loses none when it is cancelled.
     pub async fn next<R: DeserializeOwned>(&self) -> (R, Reply) {
         loop {
+            let seat = Arc::clone(&lock(&self.seat));
             match self.take() {
                 Some(taken) => return taken,
-                None => self.changes.next().await,
+                None if self.is_intact(&seat) => seat.changes.next().await,
+                None => {
+                    tokio::time::sleep(RESTORE_AFTER).await;
+                    self.restore().ok();
+                }
             }
         }
+    }
+
+    /// Restoring the directory from git or with rsync removes or replaces the files of the desk.
+    #[cfg_attr(not(unix), expect(unused_variables, reason = "only Unix removes open files"))]
+    fn is_intact(&self, seat: &Seat) -> bool {
+        #[cfg(unix)]
+        if seat.lock.metadata().is_ok_and(|it| std::os::unix::fs::MetadataExt::nlink(&it) == 0) {
+            return false;
+        }
+        self.folder.join(DESK).exists()
+    }
+
+    fn restore(&self) -> io::Result<()> {
+        let seat = Seat::open(&self.folder)?;
+        if let Some(state) = &*lock(&self.state) {
+            write_passing(&self.folder.join(STATE), state)?;
+        }
+        *lock(&self.seat) = seat;
+        self.attend()
     }
 
     fn take<R: DeserializeOwned>(&self) -> Option<(R, Reply)> {

@@ -39,13 +39,14 @@ impl Own {
         self.text.parse().unwrap_or_default()
     }
 
-    /// The settings of both.
+    /// The settings of both, without the entries that lack a secret.
     pub(super) fn join<F: Editable>(
         &self,
         format: &F,
         page: &Value,
     ) -> Result<F::Settings, Refusal> {
         secrets::refuse_outside::<F>(page)?;
+        let page = &without::<F>(page, &secrets::missing::<F>(page))?;
         let text = if *page == tree::empty() {
             self.text.clone()
         } else {
@@ -70,6 +71,23 @@ impl Own {
         };
         located().unwrap_or_else(|| Refusal::of(RefusalKind::Wrong, &sentence))
     }
+}
+
+/// `page` without the entries that `paths` lead into, such as `reaction.phone`, and what needs them.
+pub(super) fn without<F: Editable>(page: &Value, paths: &[Vec<String>]) -> Result<Value, Refusal> {
+    let (mut rest, mut removed) = (page.clone(), tree::empty());
+    for entry in paths.iter().map(|path| &path[..path.len().min(2)]) {
+        if tree::set(&mut rest, entry, Value::Null).is_some() {
+            tree::set(&mut removed, entry, tree::empty());
+        }
+    }
+    if removed == tree::empty() {
+        return Ok(rest);
+    }
+    // What needs them goes as it would if the operator had taken their names.
+    let mut rest = tree::to_toml(&rest)?;
+    F::give_way(&tree::to_toml(&removed)?, &mut rest);
+    Ok(tree::from_toml(rest.into()))
 }
 
 /// The path of the innermost key that begins at a byte that `is_meant`.

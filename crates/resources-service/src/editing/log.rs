@@ -70,7 +70,7 @@ impl Log {
             path,
         });
         let (id, edits) = (self.revision().saturating_add(1), changed.collect());
-        let change = Change { id, at_ms: now_ms(), by, edits, undoes };
+        let change = Change { id, at_ms: now_ms(), by, edits, undoes, warnings: Vec::new() };
         let mut bytes = 0;
         let fitting = self.changes.iter().rev().take(MAX_CHANGES - 1).take_while(|older| {
             bytes += serde_json::to_vec(older).map_or(0, |json| json.len());
@@ -91,6 +91,15 @@ impl Log {
             self.add(BY_HAND.to_owned(), None, paths, page);
         }
         has_changed
+    }
+
+    /// The last table, and those before the latest edits by hand, newest first.
+    pub(super) fn recent_tables(&self) -> impl Iterator<Item = Value> {
+        let by_hand = self.changes.iter().rev().take_while(|change| change.by == BY_HAND);
+        [u64::MAX]
+            .into_iter()
+            .chain(by_hand.map(|change| change.id))
+            .map(|id| self.table_before(id))
     }
 
     /// The page's table before the change `id`.

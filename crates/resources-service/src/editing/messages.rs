@@ -186,6 +186,10 @@ pub struct Change {
     /// The change that it took back.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub undoes: Option<u64>,
+    /// What it stored that can never take effect. Only in the answer to the change.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "typescript", ts(as = "Option<Vec<String>>", optional))]
+    pub warnings: Vec<String>,
 }
 
 /// A key before and after a change; `null` where it was not set.
@@ -223,6 +227,9 @@ pub struct State {
     pub page: Value,
     /// Why that table is not in force.
     pub mistake: Option<String>,
+    /// What can never take effect.
+    #[serde(default)]
+    pub warnings: Vec<String>,
     /// The log, oldest first.
     pub changes: Vec<Change>,
 }

@@ -10,6 +10,8 @@ use super::tree::{borrowed, get, set, walk};
 
 /// The key of what stands for a secret.
 const HIDDEN: &str = "hidden";
+/// Marks a stand-in whose hint is the whole value.
+const WHOLE: &str = "is_whole";
 
 /// Tables of free names, in which `env` and `file` are names like any other.
 const FREE_NAMES: [&str; 2] = ["labels", "json"];
@@ -24,20 +26,44 @@ pub(super) fn covers<F: Editable>(path: &[String]) -> bool {
     (1..=path.len()).any(|length| F::is_secret(&path[..length]))
 }
 
-/// `value`, which is at `path`, with a stand-in for each secret.
-pub(super) fn hide<F: Editable>(value: &Value, path: &[String]) -> Value {
-    let mut value = value.clone();
-    let Ok(()) = walk::<Infallible>(&mut value, &mut path.to_vec(), &mut |value, path| {
+/// `whole`, which is at `root`, with a stand-in for each secret.
+pub(super) fn hide<F: Editable>(whole: &Value, root: &[String]) -> Value {
+    let mut hidden = whole.clone();
+    let Ok(()) = walk::<Infallible>(&mut hidden, &mut root.to_vec(), &mut |value, path| {
         if value.is_null() || !covers::<F>(path) {
             return Ok(true);
         }
-        *value = match value.as_str().and_then(|secret| F::hint(&borrowed(path), secret)) {
+        let table =
+            path[root.len()..].split_last().map_or(&Value::Null, |(_, table)| get(whole, table));
+        *value = match value.as_str().and_then(|secret| F::hint(&borrowed(path), secret, table)) {
+            Some(hint) if F::is_whole(&hint) => json!({ HIDDEN: true, "hint": hint, WHOLE: true }),
             Some(hint) => json!({ HIDDEN: true, "hint": hint }),
+            None if is_stand_in(value) => json!({ HIDDEN: true, "is_missing": true }),
             None => json!({ HIDDEN: true }),
         };
         Ok(false)
     });
-    value
+    hidden
+}
+
+/// Replaces the stand-ins of a published `table` that hide nothing.
+pub fn fill_in_hints(table: &mut Value) {
+    let Ok(()) = walk::<Infallible>(table, &mut Vec::new(), &mut |value, _| {
+        if is_stand_in(value) && value[WHOLE] == true {
+            *value = value["hint"].take();
+        }
+        Ok(true)
+    });
+}
+
+/// The paths at which a stored `page` has stand-ins, as a download does.
+pub(super) fn missing<F: Editable>(page: &Value) -> Vec<Vec<String>> {
+    let mut paths = Vec::new();
+    let Ok(()) = walk::<Infallible>(&mut page.clone(), &mut Vec::new(), &mut |value, path| {
+        paths.extend((is_stand_in(value) && covers::<F>(path)).then(|| path.to_vec()));
+        Ok(true)
+    });
+    paths
 }
 
 pub(super) fn hide_in_change<F: Editable>(change: &Change) -> Change {

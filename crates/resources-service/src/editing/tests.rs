@@ -14,6 +14,7 @@ use tempfile::TempDir;
 use super::exchange::{self, Desk, Unanswered};
 use super::*;
 use crate::reload::Format;
+use crate::test_support::eventually;
 use crate::{Hidden, settings_file};
 
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -397,4 +398,67 @@ proptest! {
             prop_assert!(!secrets::hide::<HooksFile>(&after, &[]).to_string().contains("hunter2"));
         }
     }
+}
+
+/// A service that starts with this text as the dashboard's file.
+fn restarted(root: TempDir, page: &str) -> Service {
+    fs::create_dir_all(root.path().join("settings/rules")).unwrap();
+    fs::write(root.path().join("settings/rules/rules.toml"), page).unwrap();
+    fs::write(root.path().join("own.toml"), "").unwrap();
+    Service { settings: follow_in(root.path()), root }
+}
+
+#[tokio::test]
+async fn a_missing_secret_turns_off_only_its_entry_until_it_is_entered() {
+    let hook = "{ server = 's', token.hidden = true }";
+    let service = restarted(
+        TempDir::new().unwrap(),
+        &format!("limit.cpu = 5\nhook.a = {hook}\nhook.b = {hook}"),
+    );
+    assert_eq!((service.limit("cpu"), service.settings.borrow().hook.len()), (Some(5), 0));
+    service.set("hook.a.token", json!("t")).await.unwrap();
+    assert_eq!(service.token(), "t");
+    assert_eq!(
+        service.state().warnings,
+        ["b is off, as its token is missing; edit it and enter that"]
+    );
+    assert_eq!(service.state().page["hook"]["b"]["token"]["is_missing"], true);
+}
+
+#[tokio::test]
+async fn a_typo_ends_no_other_setting_after_a_restart() {
+    let hook = "hook.a = { server = 's', token = 't' }";
+    let mut root = TempDir::new().unwrap();
+    // At first there is no earlier table.
+    for (line, limit) in [
+        ("limit.cpu = 'x'", None),
+        ("limit.cpu = 5", Some(5)),
+        ("limit.cpu =", Some(5)),
+        ("limt.cpu = 6", Some(5)),
+        ("limt.cpu = 7", Some(5)),
+    ] {
+        let service = restarted(root, &format!("{hook}\n{line}"));
+        assert_eq!((&*service.token(), service.limit("cpu")), ("t", limit), "{line}");
+        root = service.root;
+    }
+}
+
+#[tokio::test]
+async fn saving_works_after_the_directory_was_emptied() {
+    let service = Service::start("");
+    for file in fs::read_dir(service.folder()).unwrap() {
+        fs::remove_file(file.unwrap().path()).unwrap();
+    }
+    eventually("the service is back", async || exchange::is_attended(&service.folder())).await;
+    service.set("limit.cpu", json!(5)).await.unwrap();
+    assert_eq!(service.limit("cpu"), Some(5));
+}
+
+#[tokio::test]
+async fn a_change_is_answered_with_its_own_warnings() {
+    let service = Service::start("");
+    let change = service.set("labels.role", json!("db, zone=eu")).await.unwrap();
+    assert!(change.warnings[0].contains("each label by itself"));
+    assert!(service.set("labels.city", json!("Paris, Texas")).await.unwrap().warnings.is_empty());
+    assert_eq!(service.state().warnings, change.warnings);
 }

@@ -117,3 +117,21 @@ async fn a_name_that_the_operator_takes_later_stops_no_other_check() {
     drop(tokio::time::timeout(LONG, reloaded).await.unwrap().unwrap());
     assert!(files.state().mistake.unwrap().contains("The other checks of the page are in force"));
 }
+
+#[test]
+fn a_path_is_shown_only_where_it_is_marked_as_no_secret() {
+    use resources_service::editing::Editable as _;
+
+    for (url, check, expected) in [
+        ("https://a.example/b", json!({}), "https://a.example/…"),
+        ("https://a.example/b", json!({"secret_path": true}), "https://a.example/…"),
+        ("https://a.example/b", json!({"secret_path": false}), "https://a.example/b"),
+        ("https://u:p@a.example/b?k=v", json!({"secret_path": false}), "https://…@a.example/b?…"),
+    ] {
+        assert_eq!(ChecksFile::hint(&["check", "a", "url"], url, &check).unwrap(), expected);
+    }
+    assert!(
+        ChecksFile::is_address(&["check", "a", "secret_path"]),
+        "or a stored path could be read"
+    );
+}

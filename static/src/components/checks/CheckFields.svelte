@@ -29,7 +29,7 @@
 
   const id = $props.id();
   const target = $derived(targetOf(stored ?? {}));
-  const isKept = $derived(target.endsWith('…') && draft.kind === kindOf(target));
+  const isKept = $derived(target.includes('…') && draft.kind === kindOf(target));
   const at = (key: string) => ['check', '*', key];
 
   function byDefault(key: string, otherwise: string): string {
@@ -67,6 +67,9 @@
   hint={isKept ? WORDS.hiddenAddress : KIND_WORDS[draft.kind].hint}
   bind:value={() => draft.address, type}
 />
+{#if draft.kind === 'http' && (isKept || /\/./.test(withoutScheme(draft.address)))}
+<label class="form-choice"><input type="checkbox" bind:checked={draft.hasSecretPath} /> {WORDS.secretPath}</label>
+{/if}
 <fieldset>
   <legend>{WORDS.kind}</legend>
   {#each KINDS as kind (kind)}

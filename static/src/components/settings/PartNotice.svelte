@@ -18,3 +18,6 @@
   <p class="settings-notice">{SETTINGS.away(state.service)}</p>
 {/if}
 {#if state?.mistake}<p class="form-problem">{state.mistake}.</p>{/if}
+{#each state?.warnings ?? [] as warning, place (place)}
+<p class="settings-notice" data-warning>{SETTINGS.warning(warning)}</p>
+{/each}

@@ -66,7 +66,7 @@ export class Part {
   async change(edits: readonly Edit[]): Promise<Change> {
     const seen = this.#seen ?? this.state?.revision;
     const change = await this.#changing('changes', { seen, edits });
-    announce(() => this.undo(change.id));
+    announce(() => this.undo(change.id), change.warnings);
     return change;
   }
 

@@ -11,10 +11,10 @@ function close(): void {
 }
 
 /** Says that a change is in force, and offers to `undo` it. */
-export function announce(undo?: () => Promise<unknown>): void {
+export function announce(undo?: () => Promise<unknown>, warnings: readonly string[] = []): void {
   close();
   shown = mount(Saved, {
     target: document.querySelector('main') ?? document.body,
-    props: { undo, close },
+    props: { undo, warnings, close },
   });
 }

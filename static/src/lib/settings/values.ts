@@ -12,8 +12,9 @@ export interface Hidden {
 export const isTable = (value: unknown): value is Table =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
+/** A secret that a restored download lacks is not stored, so forms ask for it. */
 export const isHidden = (value: unknown): value is Hidden =>
-  isTable(value) && value.hidden === true;
+  isTable(value) && value.hidden === true && value.is_missing !== true;
 
 /** `undefined` where there is nothing. */
 export const valueAt = (tree: unknown, path: Path): unknown =>

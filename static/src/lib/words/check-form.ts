@@ -31,7 +31,7 @@ export const CHECK_FORM = {
   submit: 'Add check',
   edit: (name: string) => `Edit ${name}`,
   address: 'Address',
-  hiddenAddress: 'Its path and login are stored as a secret. Leave this empty to keep them.',
+  hiddenAddress: 'A part of it is stored as a secret. Leave this empty to keep it.',
   kind: 'Kind',
   name: 'Name',
   nameHint: 'Optional. By default it comes from the address.',
@@ -50,6 +50,7 @@ export const CHECK_FORM = {
   type: 'Type of record',
   answers: 'Expected records',
   answersHint: 'One on each line. Without any, each record is good.',
+  secretPath: 'The path is a secret',
   verify: 'Verify the certificate',
 } as const;
 

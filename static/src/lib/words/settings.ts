@@ -15,6 +15,7 @@ export const SECTIONS = {
 } as const;
 
 export const SETTINGS = {
+warning: (text: string) => `Warning: ${text}.`,
   sections: 'Sections of the settings',
   loading: 'Loading…',
   notLoaded: 'This section could not be loaded. Reload the page.',
@@ -35,7 +36,7 @@ export const FORM = {
   forget: 'Remove it',
 } as const;
 
-export const SAVED = { text: 'Saved and in force.', undo: 'Undo', undone: 'Undone.' } as const;
+export const SAVED = { text: ([warning]: readonly string[]) => warning === undefined ? 'Saved and in force.' : `Saved. ${SETTINGS.warning(warning)}`, undo: 'Undo', undone: 'Undone.' } as const;
 
 export const SOURCES = {
   page: 'set on this page',
