@@ -4,7 +4,6 @@ use std::fmt;
 use std::path::Path;
 
 use resources_core::bus::{Bus, Protocol};
-use resources_core::text::number;
 use resources_model::quantity;
 use rusqlite::ErrorCode;
 

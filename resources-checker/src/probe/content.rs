@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use regex_lite::Regex;
 use resources_model::quantity::size;
-use resources_model::text::{number, without_mark};
+use resources_model::text::without_mark;
 use serde_json::Value;
 
 use super::trace::{Trace, failed, unknown};

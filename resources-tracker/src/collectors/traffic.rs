@@ -11,7 +11,6 @@ use std::time::Duration;
 
 use resources_core::contract::{Item, ItemState, List, MAX_INTEGER};
 use resources_core::service::now_ms;
-use resources_core::text::number;
 use resources_model::quantity::decimal_size;
 
 use self::count::{Count, Month, Reading};

@@ -3,9 +3,7 @@
 use std::time::Duration;
 
 use resources_core::bus::{Bus, BusConfig, Delivery};
-use resources_core::contract::{
-    AlertKind, AlertMessage, AlertState, EndReason, Kind, Report, RoutingKey,
-};
+use resources_core::contract::{AlertKind, AlertMessage, AlertState, Kind, Report, RoutingKey};
 use resources_core::service::now_ms;
 use resources_model::alert_text::sentence;
 use resources_model::time_text::in_table;

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use resources_core::contract::{AlertKind, AlertMessage, HostName, SilenceMessage};
+use resources_core::contract::{AlertKind, HostName, SilenceMessage};
 use resources_model::alert_subject::AlertSubject;
 
 use super::{ActiveEntry, Board, Filter};

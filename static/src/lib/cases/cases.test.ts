@@ -2,7 +2,10 @@
 
 import { expect, it } from 'vitest';
 import { parseFilter } from '../filter';
+import { matcher } from '../filter-match';
 import { amount } from '../format';
+import { storeOf } from '../sample';
+import { filters, hosts } from './filters.json';
 import quantities from './quantities.json';
 
 type Quantity = [value: number, unit: string, text: string];
@@ -17,4 +20,10 @@ expect(parseFilter(`figure:a>${text}`)).toMatchObject({ comparisons: [{ limit }]
 
 it.each(quantities.ambiguous)('warns of %s, which is %d in settings and %d here', (text, _, limit) => {
 expect(parseFilter(`figure:a>${text}`)).toMatchObject({ comparisons: [{ limit }], problems: [{ kind: 'prefix' }] });
+});
+
+it.each(Object.entries(filters))('%s finds what a route does', (text, expected) => {
+const store = storeOf(...hosts.map(({ host, level, labels }) => ({ host, level: ['LOW', 'MEDIUM', 'HIGH'].indexOf(level), receivedMs: 0, info: { labels: labels as Record<string, string> } })));
+const matches = matcher(parseFilter(text), store, 0);
+expect(hosts.filter((_, index) => matches(index)).map(({ host }) => host)).toEqual(expected);
 });
