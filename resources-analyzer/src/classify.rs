@@ -4,8 +4,7 @@ use resources_core::contract::{
     Level, Levels, Measure, ReceivedMeasure, ResourceLevel, ResourceThresholds,
 };
 use resources_core::metric::{Family, Sample};
-
-use crate::thresholds::{HostThresholds, Resource, ThresholdRules};
+use resources_rules::levels::{HostThresholds, Resource, ThresholdRules};
 
 /// Gives every resource of `measure` its level by the thresholds that hold for its host.
 ///

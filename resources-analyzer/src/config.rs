@@ -12,10 +12,10 @@ use resources_core::editing::{SettingsDir, follow};
 use resources_core::service::Failure;
 use resources_core::service::reload::{Format, Source};
 use resources_core::text::parse_percentage;
+use resources_rules::levels::{Resource, ThresholdRules};
 use tokio::sync::watch;
 
 use crate::hosts::{Hosts, HostsFile};
-use crate::thresholds::{Resource, ThresholdRules};
 
 /// The package names this file, which an older backup lacks. That must not stop all analyses.
 const HOSTS_OF_PACKAGE: &str = "/etc/resources/hosts.toml";

@@ -16,7 +16,6 @@ mod labelling;
 mod mistakes;
 mod pump;
 mod rises;
-mod thresholds;
 
 pub use classify::classify;
 pub use command_line::CommandLine;
@@ -24,4 +23,4 @@ pub use config::{AnalyzerArgs, Settings, ThresholdArgs};
 pub use hosts::Hosts;
 pub use mistakes::report_mistakes;
 pub use pump::{run, run_batched, run_reloading};
-pub use thresholds::{HostThresholds, Resource, Table, ThresholdRules};
+pub use resources_rules::levels::{HostThresholds, Resource, Table, ThresholdRules};

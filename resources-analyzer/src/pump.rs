@@ -13,6 +13,7 @@ use resources_core::bus::{
 use resources_core::contract::{Kind, Levels, ReceivedMeasure, Rejection, RoutingKey, Topic};
 use resources_core::service::{self, Failure, RejectionLog, now_ms};
 use resources_core::telemetry::{Span, metrics};
+use resources_rules::levels::{HostThresholds, ThresholdRules};
 use tokio::sync::watch;
 use tokio::time::{Instant, MissedTickBehavior};
 use tokio_util::sync::CancellationToken;
@@ -22,7 +23,6 @@ use crate::classify::classify_message;
 use crate::config::Settings;
 use crate::labelling::Labeller;
 use crate::rises::Rises;
-use crate::thresholds::{HostThresholds, ThresholdRules};
 
 /// How often counts are checked.
 const TICK: Duration = Duration::from_secs(10);

@@ -2,7 +2,6 @@
 
 mod allowed;
 mod editable;
-mod join;
 #[cfg(test)]
 mod page_tests;
 

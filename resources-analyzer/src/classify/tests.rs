@@ -2,9 +2,9 @@ use proptest::prelude::*;
 use resources_core::contract::{
     Analysis, Disk, HostName, Inodes, Memory, ReceivedMeasure, Rejection, System, Thresholds, Usage,
 };
+use resources_rules::levels::Table;
 
 use super::*;
-use crate::thresholds::Table;
 
 const NOW_MS: u64 = 1_767_225_600_000;
 

@@ -1,6 +1,7 @@
 //! Levels that are set on the page: they count before those of the operator's file.
 
 use resources_core::editing::{Editable, Part, Refusal, overlay};
+use resources_rules::join;
 use toml::{Table, Value};
 
 use super::ThresholdArgs;
@@ -8,26 +9,9 @@ use super::ThresholdArgs;
 impl Editable for ThresholdArgs {
     const PART: Part = Part::Levels;
 
-    fn join(&self, mut own: Table, page: Table) -> Result<Table, Refusal> {
+    fn join(&self, own: Table, page: Table) -> Result<Table, Refusal> {
         self.refuse_flagged(&page)?;
-        if page.get("host").is_some_and(Value::is_array) {
-            return Err(Refusal::at(&["host"], "write a table for each host, as in [host.web-1]"));
-        }
-        // In 0.1 `[[host]]` was a group.
-        if own.get("host").is_some_and(Value::is_array)
-            && let Some(groups) = own.remove("host")
-        {
-            // A table has lost the order between the two, which decides where they overlap.
-            if own.contains_key("group") {
-                let reason =
-                    "the thresholds file has both [[host]] and [[group]]; write [[group]] for all";
-                return Err(Refusal::at(&[""; 0], reason));
-            }
-            overlay(&mut own, Table::from_iter([("group".to_owned(), groups)]));
-        }
-        drop_replaced_disks(&mut own, &page);
-        overlay(&mut own, page);
-        Ok(own)
+        join::levels(own, page)
     }
 }
 
@@ -54,25 +38,13 @@ impl ThresholdArgs {
     }
 }
 
-/// Removes each `"disk:/var"` of 0.1 for which the page has `disks."/var"`, as the older key would win.
-fn drop_replaced_disks(own: &mut Table, page: &Table) {
-    for (key, value) in page {
-        let Value::Table(table) = value else { continue };
-        if key == "disks" {
-            table.keys().for_each(|mount_point| drop(own.remove(&format!("disk:{mount_point}"))));
-        } else if let Some(Value::Table(own)) = own.get_mut(key) {
-            drop_replaced_disks(own, table);
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use resources_core::contract::HostName;
     use resources_core::service::reload::Format as _;
+    use resources_rules::levels::Resource;
 
     use super::*;
-    use crate::thresholds::Resource;
 
     /// From where `resource` of web-1, which has the label role=web, is HIGH.
     fn high(own: &str, page: &str, resource: Resource<'_>) -> f64 {

@@ -65,3 +65,16 @@ fn check_route(page: &Table, index: &str, route: &Value) -> Result<(), Refusal> 
     }
     Ok(())
 }
+
+/// Removes the reactions of `page` whose names the operator uses, and the routes to them.
+pub(super) fn remove_clashes(own: &Table, page: &mut Table) {
+    if let Some(reactions) = page.get_mut("reaction").and_then(Value::as_table_mut) {
+        reactions.retain(|name, _| !has_reaction(own, name));
+    }
+    let Some(routes) = page.get_mut("route").and_then(Value::as_array_mut) else { return };
+    routes.retain_mut(|route| {
+        let Some(names) = route.get_mut("to").and_then(Value::as_array_mut) else { return true };
+        names.retain(|name| !name.as_str().is_some_and(|name| has_reaction(own, name)));
+        !names.is_empty()
+    });
+}

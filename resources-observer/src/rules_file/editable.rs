@@ -1,11 +1,12 @@
 //! The rules as a part that the page edits.
 
 use resources_core::editing::{Editable, Part, Refusal, Trial};
-use toml::Table;
+use resources_rules::join;
+use toml::{Table, Value};
 use url::Url;
 
-use super::{RulesFile, allowed, join};
-use crate::reactions::{InForce, Reactions};
+use super::{RulesFile, allowed};
+use crate::reactions::{InForce, OF_PAGE, Reactions};
 
 /// The keys of a reaction that hold no secret. Any other key is hidden, also one that is added later.
 const PUBLIC: [&str; 19] = [
@@ -40,13 +41,18 @@ const ADDRESSES: [&str; 8] =
 impl Editable for RulesFile {
     const PART: Part = Part::Rules;
 
-    fn join(&self, own: Table, page: Table) -> Result<Table, Refusal> {
+    fn join(&self, own: Table, mut page: Table) -> Result<Table, Refusal> {
         allowed::check(&own, &page)?;
-        Ok(join::both(own, page))
+        let reactions =
+            page.get_mut("reaction").and_then(Value::as_table_mut).into_iter().flatten();
+        for reaction in reactions.filter_map(|(_, reaction)| reaction.as_table_mut()) {
+            reaction.insert(OF_PAGE.to_owned(), Value::Boolean(true));
+        }
+        Ok(join::rules(own, page))
     }
 
     fn give_way(own: &Table, page: &mut Table) {
-        join::remove_clashes(own, page);
+        allowed::remove_clashes(own, page);
     }
 
     fn is_secret(path: &[&str]) -> bool {

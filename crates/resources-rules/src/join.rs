@@ -2,13 +2,11 @@
 //!
 //! In a table that both have, such as `[host.db-1]`, a key of the page replaces the operator's.
 
-use resources_core::editing::overlay;
-use resources_core::metric::MetricName;
-use resources_rules::{ITEM_ALIASES, METRIC_ALIASES};
+use resources_model::metric::MetricName;
+use resources_service::editing::{Refusal, overlay};
 use toml::{Table, Value};
 
-use super::allowed::has_reaction;
-use crate::reactions::OF_PAGE;
+use crate::file::{ITEM_ALIASES, METRIC_ALIASES};
 
 /// Keys that only make sense together, so that one of the page replaces all of the operator's.
 const TOGETHER: [&[&str]; 3] = [
@@ -21,17 +19,13 @@ const TOGETHER: [&[&str]; 3] = [
 /// Values that may be tables or lists of tables, and are replaced as a whole.
 const WHOLE: [&str; 2] = ["depends_on", "quiet"];
 
-/// `page` has passed [`check`](super::allowed::check).
-pub(super) fn both(mut own: Table, mut page: Table) -> Table {
+/// Joins two rules files.
+pub fn rules(mut own: Table, mut page: Table) -> Table {
     make_room(own.get_mut("default"), page.get("default"));
     for key in ["host", "check"] {
         for (name, table) in page.get(key).and_then(Value::as_table).into_iter().flatten() {
             make_room(own.get_mut(key).and_then(|tables| tables.get_mut(name)), Some(table));
         }
-    }
-    let reactions = page.get_mut("reaction").and_then(Value::as_table_mut).into_iter().flatten();
-    for reaction in reactions.filter_map(|(_, reaction)| reaction.as_table_mut()) {
-        reaction.insert(OF_PAGE.to_owned(), Value::Boolean(true));
     }
     let groups = [take_list(&mut own, "group"), take_list(&mut page, "group")].concat();
     // The page's routes never stop, so in front they cut off no route, and none cuts them off.
@@ -40,19 +34,6 @@ pub(super) fn both(mut own: Table, mut page: Table) -> Table {
     own.insert("route".to_owned(), Value::Array(routes));
     overlay(&mut own, page);
     own
-}
-
-/// Removes the reactions of `page` whose names the operator uses, and the routes to them.
-pub(super) fn remove_clashes(own: &Table, page: &mut Table) {
-    if let Some(reactions) = page.get_mut("reaction").and_then(Value::as_table_mut) {
-        reactions.retain(|name, _| !has_reaction(own, name));
-    }
-    let Some(routes) = page.get_mut("route").and_then(Value::as_array_mut) else { return };
-    routes.retain_mut(|route| {
-        let Some(names) = route.get_mut("to").and_then(Value::as_array_mut) else { return true };
-        names.retain(|name| !name.as_str().is_some_and(|name| has_reaction(own, name)));
-        !names.is_empty()
-    });
 }
 
 fn take_list(table: &mut Table, key: &str) -> Vec<Value> {
@@ -111,5 +92,39 @@ fn subject_of(key: &str) -> String {
         Some((_, pattern)) => format!("metrics {pattern}"),
         None if key == "services" => "states service:*".to_owned(),
         None => key.to_owned(),
+    }
+}
+
+/// Joins two files of levels.
+pub fn levels(mut own: Table, page: Table) -> Result<Table, Refusal> {
+    if page.get("host").is_some_and(Value::is_array) {
+        return Err(Refusal::at(&["host"], "write a table for each host, as in [host.web-1]"));
+    }
+    // In 0.1 `[[host]]` was a group.
+    if own.get("host").is_some_and(Value::is_array)
+        && let Some(groups) = own.remove("host")
+    {
+        // A table has lost the order between the two, which decides where they overlap.
+        if own.contains_key("group") {
+            let reason =
+                "the thresholds file has both [[host]] and [[group]]; write [[group]] for all";
+            return Err(Refusal::at(&[""; 0], reason));
+        }
+        overlay(&mut own, Table::from_iter([("group".to_owned(), groups)]));
+    }
+    drop_replaced_disks(&mut own, &page);
+    overlay(&mut own, page);
+    Ok(own)
+}
+
+/// Removes each `"disk:/var"` of 0.1 for which the page has `disks."/var"`, as the older key would win.
+fn drop_replaced_disks(own: &mut Table, page: &Table) {
+    for (key, value) in page {
+        let Value::Table(table) = value else { continue };
+        if key == "disks" {
+            table.keys().for_each(|mount_point| drop(own.remove(&format!("disk:{mount_point}"))));
+        } else if let Some(Value::Table(own)) = own.get_mut(key) {
+            drop_replaced_disks(own, table);
+        }
     }
 }

@@ -20,7 +20,7 @@ fn defaults_are_25_and_75_for_the_cpu_and_80_and_90_for_memory_swap_and_disks() 
 
 #[test]
 fn the_example_file_can_be_used() {
-    let example = include_str!("../../thresholds.example.toml");
+    let example = include_str!("../../../../resources-analyzer/thresholds.example.toml");
     let rules = ThresholdRules::parse("example", example).unwrap();
     assert!(rules.default.cpu.is_some() && !rules.default.disks.is_empty());
     assert!(rules.groups.len() >= 2 && !rules.hosts.is_empty());

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::{HostName, Labels, Thresholds};
-use resources_core::service::settings_file::{HostPatterns, Mistake, by_mount_point};
+use resources_model::contract::{HostName, Labels, Thresholds};
+use resources_service::settings_file::{HostPatterns, Mistake, by_mount_point};
 use serde::Deserialize;
 use toml::Spanned;
 use toml::de::{DeString, DeTable, DeValue, Deserializer};
@@ -108,7 +108,7 @@ fn translate_disks(table: &mut DeTable<'_>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::thresholds::ThresholdRules;
+    use crate::levels::ThresholdRules;
 
     fn error(text: &str) -> String {
         ThresholdRules::parse("t.toml", text).expect_err(text).to_string()

@@ -1,13 +1,13 @@
-//! Which thresholds hold for which host and resource.
+//! From which usage a resource is MEDIUM or HIGH, by host.
 
 mod file;
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::{HostName, Labels, Thresholds};
-use resources_core::glob::Glob;
-use resources_core::metric::MetricName;
-use resources_core::service::settings_file::{
+use resources_model::contract::{HostName, Labels, Thresholds};
+use resources_model::glob::Glob;
+use resources_model::metric::MetricName;
+use resources_service::settings_file::{
     self, HostPatterns, Mistake, SettingsFileError, by_mount_point,
 };
 use serde::Deserialize;
@@ -27,7 +27,7 @@ pub enum Resource<'a> {
 
 impl<'a> Resource<'a> {
     /// The resource whose usage is the metric `name`.
-    pub(crate) fn of(name: MetricName<'a>) -> Option<Self> {
+    pub fn of(name: MetricName<'a>) -> Option<Self> {
         match name.kind {
             "cpu" => Some(Self::Cpu),
             "memory" => Some(Self::Memory),
@@ -94,7 +94,7 @@ impl Table {
 #[derive(Debug, Clone, Default)]
 pub struct ThresholdRules {
     /// For every host; flags change it.
-    pub(crate) default: Table,
+    pub default: Table,
     groups: Vec<Group>,
     hosts: BTreeMap<HostName, Table>,
 }
@@ -110,8 +110,7 @@ struct Group {
 
 impl ThresholdRules {
     /// The same thresholds for every host.
-    #[cfg(test)]
-    pub(crate) fn uniform(default: Table) -> Self {
+    pub fn uniform(default: Table) -> Self {
         Self { default, ..Self::default() }
     }
 
@@ -140,7 +139,7 @@ impl ThresholdRules {
     }
 
     /// The thresholds of one host. `has_label` is asked with a name and a value.
-    pub(crate) fn for_labelled(
+    pub fn for_labelled(
         &self,
         host: &HostName,
         has_label: impl Fn(&str, &str) -> bool,
