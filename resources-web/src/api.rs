@@ -34,6 +34,7 @@ mod spreadsheet;
 mod sso;
 mod status;
 mod status_page;
+mod thresholds;
 mod uptime;
 mod usual;
 

@@ -368,6 +368,10 @@ impl Fleet {
         labelled.map(|entry| entry.latest().host.clone()).collect()
     }
 
+    pub(crate) fn labels(&self) -> resources_rules::scope::Hosts {
+        self.by_name().map(|(_, entry)| (entry.latest().host.clone(), entry.labels())).collect()
+    }
+
     pub(crate) fn has(&self, host: &str) -> bool {
         self.named(host).is_some()
     }

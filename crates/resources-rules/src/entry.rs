@@ -11,6 +11,8 @@ use super::selector::Selector;
 pub(super) struct Entry {
     /// Its key in the rules file, such as `networks.eth0`; empty for a built-in one.
     pub(super) key: Box<str>,
+    /// The same as the keys that lead to it, for an entry of metrics.
+    pub(super) path: Vec<String>,
     /// `None` matches everything.
     pub(super) selector: Option<Selector>,
     /// The families of the metrics that it can match.
@@ -101,5 +103,15 @@ impl Entry {
             repeat_ms: self.repeat_ms.unwrap_or(rule.repeat_ms),
             memory_above: self.memory_above.unwrap_or(rule.memory_above),
         };
+    }
+}
+
+/// The key of `name` in `table`, as TOML needs it written.
+pub(super) fn key_of(table: &str, name: &str) -> String {
+    let is_bare = |c: char| c.is_ascii_alphanumeric() || "_-".contains(c);
+    if !name.is_empty() && name.chars().all(is_bare) {
+        format!("{table}.{name}")
+    } else {
+        format!("{table}.{name:?}")
     }
 }

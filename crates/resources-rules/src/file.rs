@@ -11,7 +11,7 @@ use serde::de::IgnoredAny;
 use toml::Spanned;
 
 use super::checks::{CheckTable, CheckTables};
-use super::entry::Entry;
+use super::entry::{Entry, key_of};
 use super::event::EventTable;
 use super::kinds::{
     ClockTable, CutOffTable, FillingTable, FlappingTable, PipelineTable, RestartedTable,
@@ -135,7 +135,9 @@ impl Table {
     fn make_entries(&mut self, mistakes: &mut Vec<Mistake>) {
         let metrics = self.metrics.iter().map(|(pattern, table)| {
             let name = MetricName::of_resource(pattern.get_ref()).to_string();
-            surveyed("metrics", pattern, &name, |key, selector| table.entry(key, selector))
+            surveyed("metrics", pattern, &name, |_, selector| {
+                table.entry(&["metrics", pattern.get_ref()], selector)
+            })
         });
         let services = self.services.iter();
         let services =
@@ -174,13 +176,10 @@ impl Table {
         ];
         let general =
             METRIC_ALIASES.into_iter().zip(general).filter_map(|((key, pattern), table)| {
-                Some(table.as_ref()?.entry(key, Selector::built_in(pattern)))
+                Some(table.as_ref()?.entry(&[key], Selector::built_in(pattern)))
             });
         let named = |kind: &str, item: &str, table: &LimitTable| {
-            table.entry(
-                &key_of(&format!("{kind}s"), item),
-                Selector::name(&format!("{kind}:{item}")),
-            )
+            table.entry(&[&format!("{kind}s"), item], Selector::name(&format!("{kind}:{item}")))
         };
         let mut entries: Vec<_> = general.collect();
         let by_name = [
@@ -205,16 +204,6 @@ fn surveyed(
 ) -> Result<Entry, Mistake> {
     let selector = Selector::new(text).map_err(|error| Mistake::of(written, error))?;
     Ok(Entry { is_surveyed: true, ..make(&key_of(table, written.get_ref()), selector)? })
-}
-
-/// The key of `name` in `table`, as TOML needs it written.
-fn key_of(table: &str, name: &str) -> String {
-    let is_bare = |c: char| c.is_ascii_alphanumeric() || "_-".contains(c);
-    if !name.is_empty() && name.chars().all(is_bare) {
-        format!("{table}.{name}")
-    } else {
-        format!("{table}.{name:?}")
-    }
 }
 
 impl RulesFile {

@@ -8,9 +8,12 @@ use toml::{Table, Value};
 
 use crate::file::{ITEM_ALIASES, METRIC_ALIASES};
 
+/// The keys of a threshold that replace those of an earlier one all together.
+pub(crate) const BOUNDS: [&str; 4] = ["raise", "clear", "raise_below", "clear_above"];
+
 /// Keys that only make sense together, so that one of the page replaces all of the operator's.
 const TOGETHER: [&[&str]; 3] = [
-    &["raise", "clear", "raise_below", "clear_above"],
+    &BOUNDS,
     &["every", "at", "days", "day_of_month", "zone"],
     // Two names of one key of `unusual`.
     &["metrics", "figures"],

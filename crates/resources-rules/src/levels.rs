@@ -12,6 +12,8 @@ use resources_service::settings_file::{
 };
 use serde::Deserialize;
 
+use crate::scope::HostGroup;
+
 /// A resource that has a level.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Resource<'a> {
@@ -95,17 +97,8 @@ impl Table {
 pub struct ThresholdRules {
     /// For every host; flags change it.
     pub default: Table,
-    groups: Vec<Group>,
-    hosts: BTreeMap<HostName, Table>,
-}
-
-/// The thresholds of the hosts that match a pattern and have all the labels.
-#[derive(Debug, Clone)]
-struct Group {
-    /// `None` for a group that only has labels.
-    patterns: Option<Vec<Glob>>,
-    labels: Labels,
-    table: Table,
+    pub(crate) groups: Vec<(HostGroup, Table)>,
+    pub(crate) hosts: BTreeMap<HostName, Table>,
 }
 
 impl ThresholdRules {
@@ -126,8 +119,7 @@ impl ThresholdRules {
         let file = file::read(text)?;
         let groups = file.group.into_iter().map(|group| {
             let group = group.into_inner();
-            let patterns = group.hosts.as_ref().map(HostPatterns::globs);
-            Group { patterns, labels: group.labels.clone(), table: group.into_table() }
+            (HostGroup::new(group.hosts.as_ref(), &group.labels), group.into_table())
         });
         Ok(Self { default: file.default, groups: groups.collect(), hosts: file.host })
     }
@@ -144,12 +136,8 @@ impl ThresholdRules {
         host: &HostName,
         has_label: impl Fn(&str, &str) -> bool,
     ) -> HostThresholds<'_> {
-        let matches = |patterns: &Vec<Glob>| patterns.iter().any(|it| it.matches(host.as_str()));
-        let is_member = |group: &&Group| {
-            group.patterns.as_ref().is_none_or(matches)
-                && group.labels.iter().all(|(name, value)| has_label(name, value))
-        };
-        let groups = self.groups.iter().rev().filter(is_member).map(|it| &it.table).collect();
+        let groups = self.groups.iter().rev().filter(|(group, _)| group.has(host, &has_label));
+        let groups = groups.map(|(_, table)| table).collect();
         HostThresholds { own: self.hosts.get(host), groups, default: &self.default }
     }
 }

@@ -6,8 +6,6 @@
 
 pub mod alert_slot;
 pub mod bounded;
-#[cfg(test)]
-mod built_in;
 mod checks;
 pub mod condition;
 pub mod defaults;
@@ -26,7 +24,9 @@ mod limit_table;
 mod limits;
 mod parents;
 mod quiet;
+pub mod scope;
 mod selector;
+pub mod thresholds;
 mod values;
 mod warnings;
 mod week;
@@ -37,8 +37,10 @@ use std::sync::Arc;
 
 use resources_model::contract::{HostName, Labels};
 use resources_model::glob::Glob;
+
 pub use resources_service::settings_file::SettingsFileError as RulesError;
 use resources_service::settings_file::{self, Mistake};
+use scope::HostGroup;
 
 pub use checks::CheckRule;
 pub use effective::{HostRules, SERVICE};
@@ -58,8 +60,8 @@ pub use parents::{Parent, ParentKind};
 #[derive(Debug, Clone, Default)]
 pub struct Rules {
     file: Arc<RulesFile>,
-    /// The patterns of host names of each group; none for a group that only has labels.
-    patterns: Vec<Vec<Glob>>,
+    /// The hosts of each `[[group]]`.
+    groups: Vec<HostGroup>,
 }
 
 impl Rules {
@@ -75,27 +77,30 @@ impl Rules {
         checks::CheckTables::check_keys(text)?;
         let mut file: RulesFile = toml::from_str(text)?;
         file.complete()?;
-        let mut patterns = Vec::new();
+        let mut groups = Vec::new();
         for group in &file.group {
             let Group { hosts, labels, .. } = group.get_ref();
             if hosts.is_none() && labels.is_empty() {
                 let needs = "a [[group]] needs hosts, such as \"db-*\", or labels";
                 return Err(Mistake::of(group, needs));
             }
-            patterns.push(hosts.as_ref().map(|hosts| hosts.globs()).unwrap_or_default());
+            groups.push(HostGroup::new(hosts.as_ref(), labels));
         }
-        Ok(Self { file: Arc::new(file), patterns })
+        Ok(Self { file: Arc::new(file), groups })
     }
 
     /// The rules of one host with these labels.
     #[must_use]
     #[doc(hidden)]
     pub fn for_host(&self, host: &HostName, labels: &Labels) -> HostRules {
+        HostRules::of(self.tables_of(host, labels))
+    }
+
+    fn tables_of(&self, host: &HostName, labels: &Labels) -> impl Iterator<Item = &file::Table> {
         let groups = self.membership(host, labels).groups.into_iter();
-        let tables = std::iter::once(&self.file.default)
+        std::iter::once(&self.file.default)
             .chain(groups.map(|number| &self.file.group[number].get_ref().rules))
-            .chain(self.file.host.get(host.as_str()));
-        HostRules::of(tables)
+            .chain(self.file.host.get(host.as_str()))
     }
 
     /// The names of all events that must come from any host.
@@ -126,13 +131,10 @@ impl Rules {
     /// their own.
     #[doc(hidden)]
     pub fn membership(&self, host: &HostName, labels: &Labels) -> Membership {
-        let belongs = |(number, _): &(usize, _)| {
-            let group = self.file.group[*number].get_ref();
-            let mut patterns = self.patterns[*number].iter();
-            (group.hosts.is_none() || patterns.any(|glob| glob.matches(host.as_str())))
-                && group.labels.iter().all(|(name, value)| labels.get(name) == Some(value))
-        };
-        let groups = self.file.group.iter().enumerate().filter(belongs);
+        let groups =
+            self.groups.iter().enumerate().filter(|(_, group)| {
+                group.has(host, |name, value| labels.get(name) == Some(value))
+            });
         Membership {
             groups: groups.map(|(number, _)| number).collect(),
             own: self.file.host.contains_key(host.as_str()),

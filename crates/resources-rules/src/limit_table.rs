@@ -6,7 +6,7 @@ use resources_service::settings_file::Mistake;
 use serde::Deserialize;
 use toml::{Spanned, Value};
 
-use super::entry::Entry;
+use super::entry::{Entry, key_of};
 use super::limit::Limit;
 use super::selector::Selector;
 use super::values::{Repeat, ServicePatterns, Time};
@@ -102,8 +102,10 @@ impl StateTable {
 }
 
 impl LimitTable {
-    pub(super) fn entry(&self, key: &str, selector: Selector) -> Result<Entry, Mistake> {
-        let mut entry = self.plain_entry(key, selector);
+    pub(super) fn entry(&self, path: &[&str], selector: Selector) -> Result<Entry, Mistake> {
+        let key = if let [table, name] = path { key_of(table, name) } else { path.concat() };
+        let mut entry = self.plain_entry(&key, selector);
+        entry.path = path.iter().map(ToString::to_string).collect();
         if let Some(above) = &self.memory_above {
             check(entry.text() == "swap", above, "only swap has memory_above")?;
             entry.memory_above = above.get_ref().0.try_into().ok();

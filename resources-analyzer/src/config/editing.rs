@@ -2,6 +2,8 @@
 
 use resources_core::editing::{Editable, Part, Refusal, overlay};
 use resources_rules::join;
+use resources_rules::levels::ThresholdRules;
+use serde_json::json;
 use toml::{Table, Value};
 
 use super::ThresholdArgs;
@@ -12,6 +14,18 @@ impl Editable for ThresholdArgs {
     fn join(&self, own: Table, page: Table) -> Result<Table, Refusal> {
         self.refuse_flagged(&page)?;
         join::levels(own, page)
+    }
+
+    fn add_flags(&self, own: &mut Table) {
+        let Ok(written) = ThresholdRules::parse("", &own.to_string()) else { return };
+        let Ok(flagged) = self.with_flags(written.clone()) else { return };
+        let [written, flagged] = [written.default, flagged.default].map(|it| {
+            [("cpu", it.cpu), ("memory", it.memory), ("swap", it.swap), ("disk", it.disk)]
+        });
+        for (name, pair) in flagged.into_iter().filter(|it| !written.contains(it)) {
+            let pair = pair.map(|it| json!({"medium": it.medium(), "high": it.high()}));
+            overlay(own, Table::try_from(json!({"default": {name: pair}})).unwrap_or_default());
+        }
     }
 }
 

@@ -19,6 +19,16 @@ const METRIC: &str = "metric";
 pub(crate) struct Query(Vec<(String, String)>);
 
 impl Query {
+    /// A parameter in JSON, or else its default.
+    pub(super) fn json<T: serde::de::DeserializeOwned + Default>(
+        &self,
+        name: &str,
+    ) -> Result<T, ApiError> {
+        let read = self.value(name).map(serde_json::from_str).transpose();
+        read.map(Option::unwrap_or_default)
+            .map_err(|error| ApiError::bad_request(format!("{name}: {error}")))
+    }
+
     /// Reads the parameters `sent`. `known` are those of the address.
     ///
     /// # Errors

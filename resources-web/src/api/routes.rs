@@ -15,7 +15,8 @@ use super::people::{self, accounts, additions, first_admin, own_password};
 use super::{
     alerting, alerts, checks, events, export, history, hosts, items, limit_replay, machines,
     metric_names, metrics, page, processes, readiness, relay, rules, runs, second_factor, series,
-    session, settings, silences, socket, socket_problem, sso, status, status_page, uptime, usual,
+    session, settings, silences, socket, socket_problem, sso, status, status_page, thresholds,
+    uptime, usual,
 };
 use crate::access::{AccessRules, Needed};
 use crate::base_path::BasePath;
@@ -97,6 +98,10 @@ pub(super) fn all() -> Vec<Route> {
             settings::change, settings::describe::change;
         POST "/api/v1/settings/{part}/changes/{id}/undo", OPERATOR,
             settings::undo, settings::describe::undo;
+        GET "/api/v1/settings/{part}/thresholds", VIEWER, thresholds::list, thresholds::describe_list;
+        GET "/api/v1/settings/{part}/threshold", VIEWER, thresholds::show, thresholds::describe_show;
+        POST "/api/v1/settings/{part}/threshold", OPERATOR,
+            thresholds::change, thresholds::describe_change;
         POST "/api/v1/settings/{part}/trial", ADMIN, settings::trial, settings::describe::trial;
         GET "/api/v1/second-factor", VIEWER, second_factor::show, second_factor::describe;
         POST "/api/v1/second-factor", VIEWER, second_factor::add, second_factor::describe_add;

@@ -154,7 +154,15 @@ pub(super) async fn change(
     body: Result<Bytes, BytesRejection>,
 ) -> Result<Json<Change>, ApiError> {
     let part = part_called(&part)?;
-    let NewChange { seen, edits } = read_body(body)?;
+    apply(state, &visitor, part, read_body(body)?).await.map(Json)
+}
+
+pub(super) async fn apply(
+    state: Arc<AppState>,
+    visitor: &Visitor,
+    part: Part,
+    NewChange { seen, edits }: NewChange,
+) -> Result<Change, ApiError> {
     if edits.is_empty() {
         return Err(ApiError::bad_request("edits is empty; it has what to change"));
     }
@@ -173,8 +181,8 @@ pub(super) async fn change(
         let is_whole = !text.contains("hidden = true");
         return Err(if is_whole { elsewhere(part).with_text(text) } else { elsewhere(part) });
     }
-    let request = Request::Change { by: author(&state, &visitor)?, seen, edits };
-    changed(ask(&state, part, &request, CHANGE_LIMIT).await?)
+    let request = Request::Change { by: author(&state, visitor)?, seen, edits };
+    changed(ask(&state, part, &request, CHANGE_LIMIT).await?).map(|change| change.0)
 }
 
 pub(super) async fn undo(
@@ -250,7 +258,7 @@ fn elsewhere(part: Part) -> ApiError {
     ))
 }
 
-fn refused(Refusal { kind, field, reason }: Refusal) -> ApiError {
+pub(super) fn refused(Refusal { kind, field, reason }: Refusal) -> ApiError {
     let status = match kind {
         RefusalKind::Wrong => StatusCode::BAD_REQUEST,
         RefusalKind::Conflict => StatusCode::CONFLICT,

@@ -1,7 +1,7 @@
 //! The state of one host, and what browsers were sent of it.
 
 use bytes::Bytes;
-use resources_core::contract::{AnalysedSample, Analysis, Level};
+use resources_core::contract::{AnalysedSample, Analysis, Labels, Level};
 use resources_history::LatestFigures;
 
 use super::between::Between;
@@ -298,6 +298,10 @@ impl Entry {
 
     pub(super) fn label(&self, name: &str) -> Option<&str> {
         self.facts.labels.as_ref()?.get(name)
+    }
+
+    pub(super) fn labels(&self) -> Labels {
+        self.facts.labels.as_ref().map(|labels| Labels::clone(labels)).unwrap_or_default()
     }
 
     /// What seldom changes.

@@ -126,6 +126,7 @@ fn files() -> BTreeMap<String, String> {
     super::AccountEdited::export_all(&config).unwrap();
     super::FirstAdmin::export_all(&config).unwrap();
     super::SettingsOverview::export_all(&config).unwrap();
+    resources_rules::thresholds::ThresholdDetail::export_all(&config).unwrap();
     super::PartSettings::export_all(&config).unwrap();
     super::NewChange::export_all(&config).unwrap();
     super::Tried::export_all(&config).unwrap();

@@ -210,6 +210,7 @@ impl<F: Editable> Editor<F> {
         let mut own = self.own.table();
         self.format.add_flags(&mut own);
         let state = State {
+            fallback: self.mistake.get().map(|_| secrets::hide::<F>(&self.in_force, &[])),
             warnings: self.warnings.clone(),
             own_file: self.own_file.clone(),
             own: secrets::hide::<F>(&tree::from_toml(own.into()), &[]),

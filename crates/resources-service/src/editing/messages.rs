@@ -227,6 +227,9 @@ pub struct State {
     pub page: Value,
     /// Why that table is not in force.
     pub mistake: Option<String>,
+    /// The table that is in force instead.
+    #[serde(default)]
+    pub fallback: Option<Value>,
     /// What can never take effect.
     #[serde(default)]
     pub warnings: Vec<String>,

@@ -13,7 +13,7 @@ fn of_part(summary: &'static str) -> Operation {
         .status(404, "There is no such part.")
 }
 
-fn asking(summary: &'static str) -> Operation {
+pub(in crate::api) fn asking(summary: &'static str) -> Operation {
     of_part(summary)
         .status(400, "The service refuses a value. `field` has the path of its key.")
         .status(423, "Editing is locked.")

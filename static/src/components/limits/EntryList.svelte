@@ -1,14 +1,15 @@
 <!-- All limits, or all levels, each with its origin. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { entriesOf, type Topic } from '../../lib/limits/entries';
-  import { inForce, isFor, targetsOf, type Target } from '../../lib/limits/in-force';
-  import { members, save, tablesOf } from '../../lib/limits/save';
-  import { scopeKey } from '../../lib/limits/scope';
+import type { Threshold } from '../../lib/generated/Threshold';
+import type { ThresholdTarget as Target } from '../../lib/generated/ThresholdTarget';
+import { Asked } from '../../lib/limits/asked.svelte';
+import { save, type Topic } from '../../lib/limits/save';
   import { Form } from '../../lib/settings/form.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { visitor } from '../../lib/visitor.svelte';
   import { levelText, limitText, SECTION, targetName } from '../../lib/words/limits';
+import { failure } from '../../lib/words/settings';
   import FormProblem from '../settings/FormProblem.svelte';
   import Origin from '../settings/Origin.svelte';
   import PartNotice from '../settings/PartNotice.svelte';
@@ -21,8 +22,7 @@
   const form = new Form();
   let heading: HTMLElement | undefined = $state();
 
-  const fleet = $derived(members());
-  const entries = $derived(part.state ? entriesOf(topic, tablesOf(topic)) : []);
+const list = new Asked<{ thresholds: Threshold[] }>(() => part.state && `settings/${topic}/thresholds`, () => part.state);
   const mayChange = $derived(visitor.may('operator') && part.state !== undefined && !part.isLocked);
 
   async function remove(target: Target) {
@@ -45,20 +45,19 @@
 </div>
 <PartNotice {part} />
 <FormProblem {form} />
+{#if list.error}<p class="form-problem">{failure(list.error)}</p>{/if}
 <ul class="settings-list" aria-labelledby={id}>
-  {#each targetsOf(entries) as target (scopeKey(target.scope) + target.metric)}
+  {#each list.answer?.thresholds ?? [] as { target, values, source, is_removable } (JSON.stringify(target))}
     {@const name = targetName(target)}
-    {@const { values } = inForce(entries, target, fleet)}
-    {@const source = entries.findLast((entry) => isFor(entry, target))?.source ?? 'default'}
     <li>
       <div>
         <strong title={target.metric}>{name}:</strong>
         {topic === 'rules' ? limitText(values, target.metric) : levelText(values)}
-        <Origin {part} {source} />
+        <Origin {part} source={is_removable ? 'page' : source} />
       </div>
       {#if mayChange}
         <div class="form-buttons">
-          {#if source === 'page'}
+          {#if is_removable}
             <button
               type="button"
               class="plain"

@@ -1,32 +1,30 @@
 <!-- What holds for a target now and where that comes from, and the narrower settings that win. -->
 <script lang="ts">
-  import type { Entry, Topic } from '../../lib/limits/entries';
-  import { inForce, isFor, type Target } from '../../lib/limits/in-force';
-  import type { Member } from '../../lib/limits/scope';
+import type { Threshold } from '../../lib/generated/Threshold';
+import type { ThresholdDetail } from '../../lib/generated/ThresholdDetail';
+import type { Asked } from '../../lib/limits/asked.svelte';
+import type { Topic } from '../../lib/limits/save';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { levelText, LIMIT, limitText, SCOPE, targetName } from '../../lib/words/limits';
+import { failure, SETTINGS } from '../../lib/words/settings';
   import Origin from '../settings/Origin.svelte';
 
-  interface Props {
-    topic: Topic;
-    entries: readonly Entry[];
-    target: Target;
-    narrower: readonly Entry[];
-    fleet: readonly Member[];
-  }
-  const { topic, entries, target, narrower, fleet }: Props = $props();
+const { topic, detail }: { topic: Topic; detail: Asked<ThresholdDetail> } = $props();
 
-  const MOST_NAMED = 4;
-
-  const { origin } = $derived(inForce(entries, target, fleet));
-  const textOf = (one: Target) =>
-    (topic === 'rules' ? limitText : levelText)(inForce(entries, one, fleet).values, one.metric);
+const MOST_NAMED = 4;
+const now = $derived(detail.answer?.effective);
+const narrower = $derived(detail.answer?.overrides ?? []);
+const textOf = ({ values, target }: Threshold) => (topic === 'rules' ? limitText : levelText)(values, target.metric);
 </script>
 
-<p class="form-note" data-in-force>
-  {LIMIT.inForce}
-  {textOf(target)}{#if origin && !isFor(origin, target)}&nbsp;({targetName(origin)}){/if}
-  {#if origin}<Origin part={PARTS[topic]} source={origin.source} />{/if}
+<p class="form-note" aria-busy={detail.isOutdated} data-in-force>
+{#if now}
+{LIMIT.inForce}
+{textOf(now)}{#if targetName(now.origin) !== targetName(now.target)}&nbsp;({targetName(now.origin)}){/if}
+<Origin part={PARTS[topic]} source={now.source} />
+{:else}
+{detail.error ? failure(detail.error) : SETTINGS.loading}
+{/if}
 </p>
 {#if narrower.length > 0}
   <div class="settings-notice" data-narrower>
@@ -34,7 +32,7 @@
     <ul>
       {#each narrower.slice(0, MOST_NAMED) as entry (entry)}
         <li>
-          {targetName(entry)}: {textOf(entry)}
+          {targetName(entry.target)}: {textOf(entry)}
           <Origin part={PARTS[topic]} source={entry.source} />
         </li>
       {/each}

@@ -1,12 +1,12 @@
 <!-- Changes from where CPU, memory, swap or a disk is amber and red. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { numberOf, textOf } from '../../lib/limits/draft';
-  import { entriesOf } from '../../lib/limits/entries';
-  import { inForce, winners, type Target } from '../../lib/limits/in-force';
-  import { hasLevel } from '../../lib/limits/metrics';
-  import { members, save, tablesOf } from '../../lib/limits/save';
-  import { ALL } from '../../lib/limits/scope';
+import type { ThresholdTarget as Target } from '../../lib/generated/ThresholdTarget';
+import { detailOf } from '../../lib/limits/asked.svelte';
+import { numberOf, textOf } from '../../lib/limits/draft';
+import { hasLevel } from '../../lib/limits/metrics';
+import { save } from '../../lib/limits/save';
+import { ALL } from '../../lib/limits/scope';
   import { refusal } from '../../lib/settings/form.svelte';
   import { LEVEL, LIMIT, SCOPE, scopeName } from '../../lib/words/limits';
   import Field from '../settings/Field.svelte';
@@ -25,10 +25,9 @@
   let scope = $state.raw(untrack(() => fixed?.scope ?? ALL));
   const typed: Partial<Record<Key, string>> = $state({});
 
-  const fleet = $derived(members());
   const target = $derived({ metric: name.trim(), scope });
-  const entries = $derived(entriesOf('levels', tablesOf('levels')));
-  const now = $derived(inForce(entries, target, fleet).values);
+const detail = detailOf('levels', () => hasLevel(target.metric) && target);
+const now = $derived(detail.answer?.effective.values ?? {});
   const text = (key: Key) => typed[key] ?? textOf(now, key);
 
   function percentage(key: Key): number {
@@ -39,9 +38,9 @@
 
   async function submit() {
     if (!hasLevel(target.metric)) throw refusal(['metric'], LEVEL.noLevel);
-    const [medium, high] = [percentage('medium'), percentage('high')];
-    if (high < medium) throw refusal(['high'], LEVEL.order);
-    await save(target, { levels: { medium, high } });
+const changed = KEYS.filter((key) => key in typed).map((key) => [key, percentage(key)] as const);
+if (!detail.isOutdated && percentage('high') < percentage('medium')) throw refusal(['high'], LEVEL.order);
+await save(target, { levels: Object.fromEntries(changed) });
   }
 </script>
 
@@ -59,16 +58,10 @@
     <datalist {id}>
       {#each ['cpu', 'memory', 'swap', 'disk:*'] as one (one)}<option value={one}></option>{/each}
     </datalist>
-    <ScopeField bind:scope {fleet} />
+    <ScopeField bind:scope count={detail.answer?.hosts} />
   {/if}
   {#if hasLevel(target.metric)}
-    <InForceNote
-      topic="levels"
-      {entries}
-      {target}
-      narrower={winners(entries, target, fleet)}
-      {fleet}
-    />
+    <InForceNote topic="levels" {detail} />
   {/if}
   <div class="form-row">
     {#each KEYS as key (key)}

@@ -1,32 +1,16 @@
 <!-- Changes the limit of a metric for a host, a label or all hosts. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { fleet as live } from '../../lib/fleet.svelte';
-  import {
-    draftOf,
-    levelsWithHigh,
-    numberOf,
-    valuesOf,
-    withHolds,
-    type Draft,
-  } from '../../lib/limits/draft';
-  import { pathOf } from '../../lib/limits/edits';
-  import { entriesOf, metricOfResource } from '../../lib/limits/entries';
-  import {
-    inForce,
-    inherited,
-    isOn,
-    leftOutOf,
-    pageEntry,
-    winners,
-  } from '../../lib/limits/in-force';
-  import { hasLevel } from '../../lib/limits/metrics';
-  import type { LimitRequest } from '../../lib/limits/request';
-  import { Replay, replayPath } from '../../lib/limits/replay.svelte';
-  import { members, save, tablesOf } from '../../lib/limits/save';
-  import { ALL } from '../../lib/limits/scope';
+import { MAX_HISTORY_NAMES } from '../../lib/generated/constants';
+import type { LimitReplay } from '../../lib/generated/LimitReplay';
+import { Asked, detailOf, withQuery } from '../../lib/limits/asked.svelte';
+import { draftOf, FIELDS, isOn, levelsWithHigh, numberOf, textOf, valuesOf } from '../../lib/limits/draft';
+import type { RuleField, Typed } from '../../lib/limits/draft';
+import { hasLevel } from '../../lib/limits/metrics';
+import type { LimitRequest } from '../../lib/limits/request';
+import { save } from '../../lib/limits/save';
+import { ALL } from '../../lib/limits/scope';
   import { MetricNames } from '../../lib/metric-names.svelte';
-  import { RequestError } from '../../lib/request';
   import { Form, refusal } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
   import type { Table } from '../../lib/settings/values';
@@ -47,66 +31,64 @@
   const form = new Form();
   let name = $state(metrics[0] ?? '');
   let scope = $state.raw(first ?? ALL);
-  let typed: Partial<Draft> = $state.raw({});
+  let typed: Typed = $state.raw({});
   let movesColour = $state(false);
 
-  const fleet = $derived(members());
-  const metric = $derived(metricOfResource(name.trim()));
-  const target = $derived({ metric, scope });
-  const entries = $derived(entriesOf('rules', tablesOf('rules')));
-  const now = $derived(inForce(entries, target, fleet).values);
-  const before = $derived(inherited(entries, target, fleet).values);
-  const own = $derived(pageEntry(entries, target)?.values);
-  const narrower = $derived(winners(entries, target, fleet));
-  const draft = $derived(draftOf(now, typed));
-  const hasLimit = $derived(`${draft.raise}${draft.raise_below}`.trim() !== '');
-  const path = $derived(pathOf('rules', target));
-  const canSave = $derived(PARTS.rules.state !== undefined && !PARTS.rules.isLocked);
+const metric = $derived(name.trim());
+const target = $derived({ metric, scope });
+const detail = detailOf('rules', () => metric !== '' && target);
+const now = $derived(detail.answer?.effective.values ?? {});
+const before = $derived(detail.answer?.inherited ?? {});
+const draft = $derived(draftOf(now, typed));
+const hasLimit = $derived([draft.raise, draft.raise_below].join('').trim() !== '');
+const canSave = $derived(PARTS.rules.state !== undefined && !PARTS.rules.isLocked);
+const isTurnOffWider = $derived(detail.answer?.overrides.some(({ values }) => isOn(values)));
 
-  const isTurnOffWider = $derived(narrower.some(({ values }) => !('enabled' in values)));
+const leftOut = $derived.by(() => {
+const { overridden_hosts: hosts = [], has_overridden_items = false } = detail.answer ?? {};
+return { hosts: hosts.slice(0, MAX_HISTORY_NAMES), isIncomplete: has_overridden_items || hosts.length > MAX_HISTORY_NAMES };
+});
+const replay = new Asked<LimitReplay>(() => {
+if (detail.isOutdated || detail.error) return undefined;
+const rule = { ...valuesOf(draft) };
+for (const { key, isTime } of FIELDS) if (isTime) rule[key] ??= before[key];
+const except = leftOut.hosts.join();
+return withQuery('limit-replay', { resource: metric, scope, rule, ...(except !== '' && { except }) });
+});
+const names = new MetricNames(() => (metrics.length === 0 ? metric : undefined));
 
-  const leftOut = $derived(leftOutOf(narrower, target, fleet));
-  /** An empty hold is inherited, so the count needs that one. */
-  const filled = $derived(withHolds(draft, before));
-  const question = $derived(metric === '' ? undefined : replayPath(target, filled, leftOut.hosts));
-  const replay = new Replay(() => question);
-  const names = new MetricNames(() => (metrics.length === 0 ? metric : undefined));
-  /** Lists and scripts send their units, so only an answer has them. */
-  let sentUnits: Readonly<Partial<Record<string, string>>> = $state.raw({});
-  $effect(() => {
-    const { result } = replay;
-    if (result instanceof RequestError || result?.unit === undefined) return;
-    sentUnits = { [untrack(() => metric)]: result.unit };
-  });
-  const unit = $derived(words.unitOf(metric) || (sentUnits[metric] ?? ''));
+/** Lists and scripts send their units, so only an answer has them. */
+let sentUnits: Readonly<Partial<Record<string, string>>> = $state.raw({});
+$effect(() => {
+if (replay.answer?.unit !== undefined) sentUnits = { [untrack(() => metric)]: replay.answer.unit };
+});
+const unit = $derived(words.unitOf(metric) || (sentUnits[metric] ?? ''));
 
-  /** The analyzer's own word also has the effect of its flags. */
-  const levels: Table = $derived.by(() => {
-    const stated = scope.kind === 'host' ? live.detail(scope.host)?.thresholds : undefined;
-    const ofHost = stated?.find(({ resource }) => resource === metric);
-    return ofHost ?? inForce(entriesOf('levels', tablesOf('levels')), target, fleet).values;
-  });
+const level = detailOf('levels', () => hasLevel(metric) && target);
+const levels = $derived(level.answer?.effective.values ?? {});
   /** Where red would begin, if it can be moved to the limit. */
   const newHigh = $derived.by(() => {
-    const high = numberOf(draft.raise);
-    const canMove = hasLevel(metric) && PARTS.levels.state?.is_present === true;
+    const high = numberOf(textOf(draft, 'raise'));
+    const canMove = hasLevel(metric) && 'high' in levels && PARTS.levels.state?.is_present === true;
     return canMove && high !== undefined && high <= 100 && high !== levels.high ? high : undefined;
   });
 
-  function type(key: keyof Draft, text: string) {
+  function type(key: string, text: string) {
     typed = { ...typed, [key]: text };
     form.error = undefined;
   }
 
   async function submit() {
     if (metric === '') throw refusal(['metric'], LIMIT.noMetric);
-    if (!hasLimit) throw refusal([...path, 'raise'], LIMIT.noLimit);
-    for (const key of ['hold', 'clear_hold'] as const) {
-      // The observer would read seconds, and people mostly mean minutes.
-      if (numberOf(draft[key])) throw refusal([...path, key], LIMIT.bareTime(draft[key].trim()));
-    }
-    await save(target, {
-      rules: valuesOf(filled, before, own, scope.kind === 'group'),
+if (!hasLimit && !detail.isOutdated) throw refusal(['raise'], LIMIT.noLimit);
+for (const { key, isTime } of FIELDS) {
+// The observer would read seconds, and people mostly mean minutes.
+const text = textOf(typed, key).trim();
+if (isTime && numberOf(text)) throw refusal([key], LIMIT.bareTime(text));
+}
+const turnsOn = now.enabled === false && Object.keys(typed).length > 0;
+await save(target, {
+rules: { ...valuesOf(typed), ...(turnsOn && { enabled: true }) },
       ...(movesColour && newHigh !== undefined && { levels: levelsWithHigh(levels, newHigh) }),
     });
   }
@@ -117,16 +99,15 @@
   }
 </script>
 
-{#snippet field(key: keyof Draft)}
-  {@const isTime = key.endsWith('hold')}
+{#snippet field({ key, label, isTime, follows }: RuleField)}
   <Field
-    label={isTime ? LIMIT[key] : words.withUnit(LIMIT[key], unit)}
-    path={[...path, key]}
+    label={isTime ? label : words.withUnit(label, unit)}
+    path={[key]}
     hint={key === 'raise' ? words.unitHint(unit) : undefined}
-    placeholder={key.startsWith('clear') && !isTime ? LIMIT.automatic : undefined}
+    placeholder={follows ? LIMIT.automatic : undefined}
     autofocus={key === 'raise' && metrics.length > 0}
     bind:value={
-      () => draft[key],
+      () => textOf(draft, key),
       (text: string) => {
         type(key, text);
       }
@@ -171,24 +152,13 @@
   {#if isFixed}
     <p>{words.SCOPE.legend} {words.scopeName(scope)}</p>
   {:else}
-    <ScopeField bind:scope host={first?.kind === 'host' ? first.host : undefined} {fleet} />
+    <ScopeField bind:scope host={first?.kind === 'host' ? first.host : undefined} count={detail.answer?.hosts} />
   {/if}
-  {#if metric !== ''}<InForceNote topic="rules" {entries} {target} {narrower} {fleet} />{/if}
+  {#if metric !== ''}<InForceNote topic="rules" {detail} />{/if}
   <div class="form-row">
-    {@render field('raise')}
-    {@render field('raise_below')}
-    {@render field('hold')}
+{#each FIELDS.filter((one) => !one.isRare) as one (one.key)}{@render field(one)}{/each}
   </div>
-  {#if question !== undefined}
-    <ReplayNote
-      {replay}
-      {hasLimit}
-      {leftOut}
-      remark={metric === 'swap' && numberOf(draft.raise) === 80 ? LIMIT.swapAlone : undefined}
-    />
-  {:else if metric !== ''}
-    <p class="form-note">{words.REPLAY.unselectable}</p>
-  {/if}
+{#if metric !== '' && !detail.error}<ReplayNote {replay} {hasLimit} {leftOut} />{/if}
   {#if newHigh !== undefined}
     <label class="form-choice">
       <input type="checkbox" bind:checked={movesColour} />
@@ -198,12 +168,10 @@
   <details>
     <summary>{FORM.more}</summary>
     <div class="form-row">
-      {@render field('clear')}
-      {@render field('clear_above')}
-      {@render field('clear_hold')}
+{#each FIELDS.filter((one) => one.isRare) as one (one.key)}{@render field(one)}{/each}
     </div>
   </details>
-  {#if own !== undefined && canSave}
+  {#if detail.answer?.effective.is_removable && canSave}
     <button type="button" class="form-link" onclick={(event) => saveInstead(null, event)}
       >{LIMIT.inherit(words.limitText(before, metric))}</button
     >
@@ -219,8 +187,10 @@
         type="button"
         class="plain"
         aria-describedby={isTurnOffWider ? `${id}-off` : undefined}
-        onclick={(event) => saveInstead({ ...own, enabled: false }, event)}>{LIMIT.turnOff}</button
+        onclick={(event) => saveInstead({ enabled: false }, event)}>{LIMIT.turnOff}</button
       >
+{:else if now.enabled === false && canSave}
+<button type="button" class="plain" onclick={(event) => saveInstead({ enabled: true }, event)}>{LIMIT.turnOn}</button>
     {/if}
   {/snippet}
 </FormDialog>

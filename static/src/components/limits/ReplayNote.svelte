@@ -1,29 +1,25 @@
 <!-- How often a limit would have raised an alert in the last week, and what that count rests on. -->
 <script lang="ts">
-  import type { LeftOutHosts } from '../../lib/limits/in-force';
-  import type { Replay } from '../../lib/limits/replay.svelte';
-  import { RequestError } from '../../lib/request';
-  import { REPLAY, replayDetails, replayHeadline } from '../../lib/words/limits';
+import type { LimitReplay } from '../../lib/generated/LimitReplay';
+import type { Asked } from '../../lib/limits/asked.svelte';
+  import { REPLAY, replayDetails, replayHeadline, type LeftOutHosts } from '../../lib/words/limits';
   import { failure } from '../../lib/words/settings';
 
   interface Props {
-    replay: Replay;
+    replay: Asked<LimitReplay>;
     hasLimit: boolean;
     leftOut: LeftOutHosts;
-    remark?: string | undefined;
   }
-  const { replay, hasLimit, leftOut, remark }: Props = $props();
-  const { result, isOutdated } = $derived(replay);
+  const { replay, hasLimit, leftOut }: Props = $props();
+  const { answer: result, error, isOutdated } = $derived(replay);
 </script>
 
 <div role="status" aria-busy={isOutdated} data-replay>
   {#if result === undefined}
-    <p>{REPLAY.counting}</p>
-  {:else if result instanceof RequestError}
-    <p>{REPLAY.failed(failure(result))}</p>
+<p>{error ? REPLAY.failed(failure(error)) : REPLAY.counting}</p>
   {:else}
     <p><strong>{replayHeadline(result, hasLimit, leftOut)}</strong></p>
-    <p class="form-note">{replayDetails(result, leftOut)} {remark}</p>
+    <p class="form-note">{replayDetails(result, leftOut)}</p>
   {/if}
 </div>
 

@@ -1,8 +1,8 @@
 <!-- Chooses the hosts of a limit or a level: one host, one of its labels or all; or any, by typing. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { ALL, covers, labelScope, readScope, scopeKey } from '../../lib/limits/scope';
-  import type { Member, Scope } from '../../lib/limits/scope';
+import { fleet as live } from '../../lib/fleet.svelte';
+import { ALL, labelScope, readScope, type Scope } from '../../lib/limits/scope';
   import { SCOPE, scopeName } from '../../lib/words/limits';
   import Field from '../settings/Field.svelte';
 
@@ -10,25 +10,26 @@
     scope: Scope;
     /** The host to begin with; without one the hosts are typed. */
     host?: string | undefined;
-    fleet: readonly Member[];
+    /** How many hosts the scope has now. */
+count: number | undefined;
   }
-  let { scope = $bindable(), host, fleet }: Props = $props();
+  let { scope = $bindable(), host, count }: Props = $props();
 
   /** A browser is slow with more suggestions. */
   const MOST_SUGGESTED = 200;
 
   const id = $props.id();
+const fleet = $derived(live.membership > 0 ? [...live.store.all()].flatMap((index) => live.store.info(index) ?? []) : []);
   let typed = $state('');
 
   // The choices stay as they are while the form is open.
   const labels = untrack(() => fleet.find((one) => one.host === host)?.labels ?? {});
-  const ofLabels = Object.entries(labels).map(([name, value]) => labelScope(name, value ?? ''));
+  const ofLabels = Object.entries(labels).map(([name, value]) => labelScope(name, value));
   const suggested = $derived.by(() => {
     const all = fleet.flatMap((one) => Object.entries(one.labels ?? {}).map((it) => it.join('=')));
     const names = [...new Set(all), ...fleet.map((one) => one.host)];
     return names.filter((name) => name.includes(typed.trim())).slice(0, MOST_SUGGESTED);
   });
-  const matching = (one: Scope) => SCOPE.matching(fleet.filter((it) => covers(one, it)).length);
 
   function type(text: string) {
     typed = text;
@@ -39,7 +40,7 @@
 {#if host === undefined}
   <Field
     label={SCOPE.legend}
-    hint="{SCOPE.hint} {matching(scope)}."
+    hint="{SCOPE.hint} {count === undefined ? '' : `${SCOPE.matching(count)}.`}"
     list={id}
     bind:value={() => typed, type}
   />
@@ -49,12 +50,12 @@
 {:else}
   <fieldset>
     <legend>{SCOPE.legend}</legend>
-    {#each [{ kind: 'host', host } as const, ...ofLabels, ALL] as choice (scopeKey(choice))}
-      <label class="form-choice" title={matching(choice)}>
+    {#each [{ kind: 'host', host } as const, ...ofLabels, ALL] as choice (scopeName(choice))}
+      <label class="form-choice">
         <input
           type="radio"
           name={id}
-          checked={scopeKey(choice) === scopeKey(scope)}
+          checked={scopeName(choice) === scopeName(scope)}
           onchange={() => (scope = choice)}
         />
         {scopeName(choice)}

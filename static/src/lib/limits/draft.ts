@@ -2,70 +2,52 @@
 
 import type { Table } from '../settings/values';
 
-export const FIELDS = [
-  'raise',
-  'raise_below',
-  'hold',
-  'clear',
-  'clear_above',
-  'clear_hold',
-] as const;
+export interface RuleField {
+readonly key: string;
+readonly label: string;
+readonly isTime?: boolean;
+/** It stands under "More". */
+readonly isRare?: boolean;
+/** The key whose change resets it. */
+readonly follows?: string;
+}
 
-export type Draft = Readonly<Record<(typeof FIELDS)[number], string>>;
+/** The keys of a rule that the form edits. No other file of the dashboard or the API lists them. */
+export const FIELDS: readonly RuleField[] = [
+{ key: 'raise', label: 'Alert from' },
+{ key: 'raise_below', label: 'Alert below' },
+{ key: 'hold', label: 'For at least', isTime: true },
+{ key: 'clear', label: 'Ends below', isRare: true, follows: 'raise' },
+{ key: 'clear_above', label: 'Ends from', isRare: true, follows: 'raise_below' },
+{ key: 'clear_hold', label: 'Ends after', isRare: true, isTime: true },
+];
 
-/** A value of a file as text. A time may be a bare number of seconds there. */
+/** The texts of fields, by key. */
+export type Typed = Readonly<Record<string, string>>;
+
 export function textOf(values: Table, key: string): string {
-  const value = values[key];
-  if (typeof value === 'number') return key.endsWith('hold') ? `${value}s` : String(value);
-  return typeof value === 'string' ? value : '';
+const value = values[key];
+return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
 }
 
-/** `undefined` unless the text is a plain number, or a percentage. */
+/** `undefined` unless the text is a plain number, or a percentage. `1,5` is one, and `1,500` is not. */
 export function numberOf(text: string): number | undefined {
-  const [, digits] = /^\s*(-?\d+(?:\.\d+)?)\s*%?\s*$/.exec(text) ?? [];
-  return digits === undefined ? undefined : Number(digits);
+const [, digits] = /^\s*(-?\d+(?:\.\d+|,\d\d?)?)\s*%?\s*$/.exec(text) ?? [];
+return digits === undefined ? undefined : Number(digits.replace(',', '.'));
 }
 
-/** What is `typed`, or else in force. A value that clears is kept only with the limit that it belongs to. */
-export function draftOf(inForce: Table, typed: Partial<Draft>): Draft {
-  const field = (key: keyof Draft) => typed[key] ?? textOf(inForce, key);
-  const clearing = (key: keyof Draft, raise: keyof Draft) =>
-    typed[key] ?? (field(raise).trim() === textOf(inForce, raise) ? textOf(inForce, key) : '');
-  return {
-    raise: field('raise'),
-    raise_below: field('raise_below'),
-    hold: field('hold'),
-    clear: clearing('clear', 'raise'),
-    clear_above: clearing('clear_above', 'raise_below'),
-    clear_hold: field('clear_hold'),
-  };
+export const isOn = (values: Table): boolean => ('raise' in values || 'raise_below' in values) && values.enabled !== false;
+
+/** What is `typed`, or else what applies now. */
+export function draftOf(effective: Table, typed: Typed): Typed {
+const text = ({ key, follows = '' }: RuleField) => typed[key] ?? (follows in typed ? '' : textOf(effective, key));
+return Object.fromEntries(FIELDS.map((field) => [field.key, text(field)]));
 }
 
-/** `draft` with the `inherited` holds in place of empty ones. */
-export function withHolds(draft: Draft, inherited: Table): Draft {
-  const hold = (key: keyof Draft) => draft[key].trim() || textOf(inherited, key);
-  return { ...draft, hold: hold('hold'), clear_hold: hold('clear_hold') };
-}
-
-/**
- * The page's table for `draft`. It keeps other keys of the `earlier` one, and leaves out `inherited`
- * holds. A group always gets its `hold`, as its hosts may inherit different ones from other groups.
- */
-export function valuesOf(
-  draft: Draft,
-  inherited: Table,
-  earlier: Table = {},
-  isGroup = false,
-): Table {
-  const kept = Object.entries(earlier).filter(([key]) => key !== 'enabled' && !(key in draft));
-  const written = FIELDS.flatMap((key) => {
-    const text = draft[key].trim();
-    const mayInherit = key === 'clear_hold' || (key === 'hold' && !isGroup);
-    if (text === '' || (mayInherit && text === textOf(inherited, key))) return [];
-    return [[key, text.includes('%') ? text : (numberOf(text) ?? text)] as const];
-  });
-  const values = Object.fromEntries([...kept, ...written]);
-  return inherited.enabled === false ? { ...values, enabled: true } : values;
+/** The values of these texts, with `null` for an empty one. */
+export function valuesOf(typed: Typed): Table {
+const valueOf = (key: string, text: string) => text.includes('%') || FIELDS.some((field) => field.key === key && field.isTime) ? text : (numberOf(text) ?? text);
+return Object.fromEntries(Object.entries(typed).map(([key, text]) => [key, text.trim() === '' ? null : valueOf(key, text.trim())]));
 }
 
 /** The levels with HIGH from `high`. MEDIUM stays, unless it would leave no room. */

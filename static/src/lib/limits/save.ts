@@ -1,27 +1,24 @@
 /** Puts a limit and a level in force, as one step that can be undone. */
 
-import { fleet } from '../fleet.svelte';
+import type { ThresholdTarget } from '../generated/ThresholdTarget';
+import { RequestError } from '../request';
+import { refusal } from '../settings/form.svelte';
 import { PARTS } from '../settings/part.svelte';
 import { announce } from '../settings/saved';
 import type { Table } from '../settings/values';
 import { limitsChanged } from './changed.svelte';
-import { editsFor } from './edits';
-import type { Tables, Topic } from './entries';
-import type { Target } from './in-force';
-import type { Member } from './scope';
 
-/** Reactive. */
-export const tablesOf = (topic: Topic): Tables => PARTS[topic].state ?? { own: {}, page: {} };
+export type Topic = 'rules' | 'levels';
 
-/** The hosts of the fleet with their labels. Reactive. */
-export const members = (): Member[] =>
-  fleet.membership > 0
-    ? [...fleet.store.all()].flatMap((index) => fleet.store.info(index) ?? [])
-    : [];
+/** The fields of a form know only their key, not where the file has it. */
+function atKey(error: unknown): never {
+if (!(error instanceof RequestError) || error.status !== 400) throw error;
+throw refusal(error.field.slice(-1), error.sentence ?? error.message);
+}
 
-/** Sets the page's values of each topic, or removes them with `null`. Throws `RequestError`. */
+/** Changes these keys of each topic, or removes the dashboard’s entry with `null`. Throws `RequestError`. */
 export async function save(
-  target: Target,
+  target: ThresholdTarget,
   values: Readonly<Partial<Record<Topic, Table | null>>>,
 ): Promise<void> {
   const made: [Topic, number][] = [];
@@ -35,9 +32,10 @@ export async function save(
   for (const topic of ['rules', 'levels'] as const) {
     const own = values[topic];
     if (own === undefined) continue;
-    const { id } = await PARTS[topic].change(editsFor(topic, tablesOf(topic), target, own));
-    made.push([topic, id]);
+const change = await PARTS[topic].changeThreshold(target, own).catch(atKey);
+if (change === undefined) continue;
+made.push([topic, change.id]);
     limitsChanged.atMs = performance.now();
-    announce(undo);
+    announce(undo, change.warnings);
   }
 }

@@ -10,7 +10,7 @@ let isOpen = false;
 export async function showLimitForm(request: LimitRequest): Promise<void> {
   if (isOpen) return;
   isOpen = true;
-  // The fields begin with the values in force.
+  // Saving needs their revisions.
   await Promise.all([PARTS.rules.load(), PARTS.levels.load()]);
   const closed = () => {
     isOpen = false;

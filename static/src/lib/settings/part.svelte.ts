@@ -5,12 +5,13 @@ import type { Change } from '../generated/Change';
 import type { Edit } from '../generated/Edit';
 import type { PartSettings } from '../generated/PartSettings';
 import type { SettingsPart } from '../generated/SettingsPart';
+import type { ThresholdTarget } from '../generated/ThresholdTarget';
 import type { Tried } from '../generated/Tried';
 import { RequestError } from '../request';
 import { failure } from '../words/settings';
 import { send } from './api';
 import { announce } from './saved';
-import { valueAt, type Path } from './values';
+import { valueAt, type Path, type Table } from './values';
 
 /** Where a value comes from. */
 export type Source = 'page' | 'file' | 'default';
@@ -65,10 +66,16 @@ export class Part {
   /** Resolves when the edits are in force and `state` has them. Throws `RequestError`. */
   async change(edits: readonly Edit[]): Promise<Change> {
     const seen = this.#seen ?? this.state?.revision;
-    const change = await this.#changing('changes', { seen, edits });
+    const change = await this.#changing<Change>('changes', { seen, edits });
     announce(() => this.undo(change.id), change.warnings);
     return change;
   }
+
+/** `undefined` when there was nothing to change. */
+async changeThreshold(target: ThresholdTarget, values: Table | null): Promise<Change | undefined> {
+const body = { seen: this.#seen ?? this.state?.revision, target, values };
+return (await this.#changing<{ change?: Change }>('threshold', body)).change;
+}
 
   undo(id: number): Promise<Change> {
     return this.#changing(`changes/${id}/undo`);
@@ -84,13 +91,13 @@ export class Part {
     this.#seen = forms > 0 ? (this.#seen ?? untrack(() => this.state?.revision)) : undefined;
   }
 
-  async #changing(path: string, body?: unknown): Promise<Change> {
+  async #changing<T>(path: string, body?: unknown): Promise<T> {
     const catchUp = () => {
       this.#seen = undefined;
       return this.load();
     };
     try {
-      const change = await send<Change>('POST', `settings/${this.name}/${path}`, body);
+      const change = await send<T>('POST', `settings/${this.name}/${path}`, body);
       await catchUp();
       return change;
     } catch (error) {

@@ -2,8 +2,8 @@
 
 import * as format from '../format';
 import type { LimitReplay } from '../generated/LimitReplay';
-import { numberOf, textOf } from '../limits/draft';
-import { isOn, type LeftOutHosts, type Target } from '../limits/in-force';
+import type { ThresholdTarget } from '../generated/ThresholdTarget';
+import { isOn, numberOf, textOf } from '../limits/draft';
 import { isPattern, type Scope } from '../limits/scope';
 import { familyUnit } from '../metrics';
 import type { Table } from '../settings/values';
@@ -32,22 +32,16 @@ export const LIMIT = {
   metric: 'Metric',
   metricHint: 'A name such as cpu_steal, or a pattern such as container:*:memory.',
   noMetric: 'Write the name of a metric',
-  raise: 'Alert from',
-  raise_below: 'Alert below',
-  hold: 'For at least',
-  clear: 'Ends below',
-  clear_above: 'Ends from',
-  clear_hold: 'Ends after',
   automatic: 'automatic',
   noLimit: 'Write a value here or under “Alert below”, or turn the limit off',
   bareTime: (text: string) => `Write the time with its unit, such as ${text}m or ${text}s`,
   inForce: 'Now:',
+turnOn: 'Turn on',
   turnOff: 'Turn off',
   turnsOffNarrower:
     '“Turn off” also turns off the narrower limits, except those with enabled = true.',
   inherit: (text: string) => `Go back to: ${text}`,
   moveColour: (high: number, now: string) => `Also turn red from ${high}% (now from ${now})`,
-  swapAlone: 'At 80 % swap counts only while memory is full, which this count ignores.',
 } as const;
 
 export const LEVEL = {
@@ -91,7 +85,7 @@ export function scopeName(scope: Scope): string {
   );
 }
 
-export const targetName = ({ metric, scope }: Target): string =>
+export const targetName = ({ metric, scope }: ThresholdTarget): string =>
   `${metricTitle(metric)}, ${scopeName(scope)}`;
 
 /** Lists send their own units; these are those of the built-in limits. */
@@ -145,11 +139,17 @@ export const redFrom = (values: Table): string => amountText(values, 'high', '%'
 export const levelText = (values: Table): string =>
   `amber from ${amountText(values, 'medium', '%')}, red from ${redFrom(values)}`;
 
+/** The hosts that a count leaves out for their narrower limit. */
+export interface LeftOutHosts {
+readonly hosts: readonly string[];
+/** Whether the count still includes something with a narrower limit: single items, or further hosts. */
+readonly isIncomplete: boolean;
+}
+
 const times = (count: number) => (count === 1 ? 'once' : `${format.count(count)} times`);
 
 export const REPLAY = {
   counting: 'Counting the last week…',
-  unselectable: 'The last week is counted only for one host, one label or all hosts.',
   failed: (sentence: string) => `No count for the last week. ${sentence}`,
 } as const;
 
@@ -195,7 +195,7 @@ export function replayDetails(replay: LimitReplay, leftOut: LeftOutHosts): strin
       `Values went from ${format.amount(lowest, unit)} to ${format.amount(highest, unit)}.`,
     brief_peaks > 0 && `It was exceeded ${times(brief_peaks)} too briefly for an alert.`,
     `${isWholeWeek(replay) ? 'All' : `Only ${format.age(covered_ms)}`} of the last week has values, on ${hosts(hosts_with_data)}.`,
-    'The count is an estimate by the minute.',
+replay.is_coarse && 'The count is an estimate, as it rests partly on averages.',
     hosts_read < replay.hosts &&
       `Only ${format.count(hosts_read)} of ${hosts(replay.hosts)} were looked at.`,
     replay.truncated && 'Not all matching metrics were read.',

@@ -1,0 +1,169 @@
+//! Which threshold applies to a metric on some hosts, where it comes from, and how to change it.
+//!
+//! It serves alert thresholds and levels alike. The dashboard shows these answers and computes none.
+
+mod edits;
+mod settings;
+mod types;
+
+use resources_model::metric::MetricName;
+use resources_service::editing::{Part, Refusal};
+use serde_json::{Value, json};
+
+use self::settings::{Setting, decides};
+pub use self::types::{SettingSource, Threshold, ThresholdDetail, ThresholdTarget, Values};
+use crate::Rules;
+use crate::join::BOUNDS;
+use crate::levels::ThresholdRules;
+use crate::scope::{Hosts, Scope};
+use crate::selector::Selector;
+
+/// The tables of the operator's file and of the dashboard's.
+#[derive(Debug, Clone)]
+pub struct Tables {
+    pub own: Value,
+    pub page: Value,
+}
+
+impl Tables {
+    /// What the observer makes of them.
+    pub fn rules(&self) -> Result<Rules, Refusal> {
+        Ok(settings::of_rules(&self.own, &self.page)?.0)
+    }
+
+    /// What the analyzer makes of them.
+    pub fn levels(&self) -> Result<ThresholdRules, Refusal> {
+        Ok(settings::of_levels(&self.own, &self.page)?.0)
+    }
+}
+
+/// The thresholds of the rules, or those of the levels.
+#[derive(Debug)]
+pub struct Resolver<'a> {
+    part: Part,
+    tables: Tables,
+    hosts: &'a Hosts,
+    /// In the order in which they apply.
+    settings: Vec<Setting>,
+}
+
+impl<'a> Resolver<'a> {
+    pub fn new(part: Part, tables: Tables, hosts: &'a Hosts) -> Result<Self, Refusal> {
+        let settings = match part {
+            Part::Levels => settings::of_levels(&tables.own, &tables.page)?.1,
+            _ => settings::of_rules(&tables.own, &tables.page)?.1,
+        };
+        Ok(Self { part, tables, hosts, settings })
+    }
+
+    /// That of each target with an entry: by scope, and the most usual metrics first.
+    pub fn all(&self) -> Vec<Threshold> {
+        let is_shown = |it: &&Setting| decides(&it.values) || it.source() != SettingSource::Default;
+        let mut all = self.each_once(self.settings.iter().filter(is_shown));
+        for of_scope in all.chunk_by_mut(|one, next| one.target.scope == next.target.scope) {
+            of_scope.sort_by_cached_key(|Threshold { target, .. }| {
+                (!matches!(&*target.metric, "cpu" | "memory" | "swap"), target.metric.clone())
+            });
+        }
+        all
+    }
+
+    pub fn effective(&self, target: &ThresholdTarget) -> Threshold {
+        let (mut values, mut origin, mut source) = (Values::new(), target, SettingSource::Default);
+        let family =
+            MetricName::of_resource(&target.metric).family().filter(|it| it.kind != "figure");
+        let applies = |it: &&Setting| {
+            it.target.scope.includes(&target.scope, self.hosts)
+                && covers(it.entry.selector.as_ref(), &target.metric)
+        };
+        for setting in self.settings.iter().filter(applies) {
+            let mut own = setting.values.clone();
+            if setting.entry.limit.is_some() {
+                let fits = family.is_none_or(|it| setting.entry.limit_in(it.unit).is_some());
+                let loser = if fits { &mut values } else { &mut own };
+                loser.retain(|key, _| !BOUNDS.contains(&key.as_str()));
+            }
+            if decides(&own) {
+                (origin, source) = (&setting.target, setting.source());
+            }
+            values.extend(own);
+        }
+        Threshold {
+            target: target.clone(),
+            values,
+            origin: origin.clone(),
+            source,
+            is_removable: self.page_entry(target).is_some(),
+        }
+    }
+
+    pub fn detail(&self, target: &ThresholdTarget) -> Result<ThresholdDetail, Refusal> {
+        let (ThresholdTarget { metric, scope }, hosts) = (target, self.hosts);
+        let members: Vec<_> = hosts.keys().filter(|host| scope.has(host, hosts)).collect();
+        // Any entry shows where the parser sorts it in.
+        let any = if self.part == Part::Levels {
+            json!({"medium": 0, "high": 0})
+        } else {
+            json!({"enabled": true})
+        };
+        let tried = self.with_entry(target, any)?;
+        let (own, later) =
+            tried.settings.split_at(tried.page_entry(target).map_or(0, |(at, _)| at + 1));
+        let selector = own.last().and_then(|own| own.entry.selector.as_ref());
+        let meets = |other: &Scope| {
+            scope.includes(other, hosts)
+                || other.includes(scope, hosts)
+                || members.iter().any(|host| other.has(host, hosts))
+        };
+        let is_whole = |it: &Setting| covers(it.entry.selector.as_ref(), metric);
+        let later = later.iter().filter(|it| {
+            decides(&it.values)
+                && (is_whole(it) || covers(selector, it.entry.text()))
+                && meets(&it.target.scope)
+        });
+        let later: Vec<_> = later.collect();
+        let overridden = members
+            .iter()
+            .filter(|host| later.iter().any(|it| it.target.scope.has(host, hosts) && is_whole(it)));
+        Ok(ThresholdDetail {
+            effective: self.effective(target),
+            inherited: self.with_entry(target, Value::Null)?.effective(target).values,
+            hosts: members.len(),
+            overridden_hosts: overridden.copied().cloned().collect(),
+            has_overridden_items: !later.iter().all(|it| is_whole(it)),
+            overrides: self.each_once(later.into_iter()),
+        })
+    }
+
+    fn each_once<'s>(&self, settings: impl Iterator<Item = &'s Setting>) -> Vec<Threshold> {
+        let mut all: Vec<Threshold> = Vec::new();
+        for Setting { target, .. } in settings {
+            if all.iter().all(|known| known.target != *target) {
+                all.push(self.effective(target));
+            }
+        }
+        all
+    }
+
+    /// The dashboard's entry for exactly `target`, with its position.
+    fn page_entry(&self, target: &ThresholdTarget) -> Option<(usize, &Setting)> {
+        self.settings
+            .iter()
+            .enumerate()
+            .rfind(|(_, it)| it.of_page.is_some() && !it.entry.is_inherited && it.target == *target)
+    }
+
+    fn with_entry(&self, target: &ThresholdTarget, values: Value) -> Result<Self, Refusal> {
+        let mut tables = self.tables.clone();
+        self.edit_of(target, values)?.apply(&mut tables.page)?;
+        Self::new(self.part, tables, self.hosts)
+    }
+}
+
+/// Whether `selector` matches `metric`. A pattern counts as a name, so a wider one covers it.
+fn covers(selector: Option<&Selector>, metric: &str) -> bool {
+    selector.is_none_or(|it| *it.text == *metric || it.matches(MetricName::of_resource(metric)))
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,189 @@
+//! Lists the entries of both files in the order of the observer or the analyzer, from their own parsers.
+
+use std::time::Duration;
+
+use resources_model::contract::HostName;
+use resources_service::editing::Refusal;
+use serde_json::{Value, json};
+
+use super::types::{SettingSource, ThresholdTarget, Values};
+use crate::entry::Entry;
+use crate::levels::{self, Resource, ThresholdRules};
+use crate::limit::{Limit, LimitRule};
+use crate::limits::LimitRules;
+use crate::scope::{HostGroup, Scope};
+use crate::selector::Selector;
+use crate::{Rules, join};
+
+/// One entry, with its keys as they are written.
+#[derive(Debug)]
+pub(super) struct Setting {
+    pub(super) target: ThresholdTarget,
+    pub(super) entry: Entry,
+    pub(super) values: Values,
+    /// Those that the dashboard's file has.
+    pub(super) of_page: Option<Values>,
+    /// The number of its group in that file.
+    pub(super) page_group: Option<usize>,
+}
+
+impl Setting {
+    fn new(scope: Scope, entry: Entry, values: &Value) -> Self {
+        let metric = if entry.is_inherited { "temperature" } else { entry.text() }.to_owned();
+        let mut values = values.as_object().cloned().unwrap_or_default();
+        values.retain(|_, value| !value.is_null());
+        // Without `raise`, `clear` is another name of `clear_above`.
+        if !values.contains_key("raise")
+            && let Some(clear) = values.remove("clear")
+        {
+            values.insert("clear_above".to_owned(), clear);
+        }
+        Self {
+            target: ThresholdTarget { metric, scope },
+            entry,
+            values,
+            of_page: None,
+            page_group: None,
+        }
+    }
+
+    pub(super) fn source(&self) -> SettingSource {
+        match &self.of_page {
+            Some(values) if decides(values) => SettingSource::Page,
+            _ if self.entry.path.is_empty() => SettingSource::Default,
+            _ => SettingSource::File,
+        }
+    }
+}
+
+/// Whether these keys set a value, or turn a threshold on or off.
+pub(super) fn decides(values: &Values) -> bool {
+    ["raise", "raise_below", "enabled", "high"].iter().any(|key| values.contains_key(*key))
+}
+
+pub(super) fn of_rules(own: &Value, page: &Value) -> Result<(Rules, Vec<Setting>), Refusal> {
+    let joined = join::rules(to_toml(own)?, to_toml(page)?);
+    let rules = Rules::read(&joined.to_string()).map_err(|mistake| wrong(mistake.reason))?;
+    let LimitRule { hold_ms, clear_hold_ms, .. } = LimitRule::FIRST;
+    let holds =
+        Entry { hold_ms: Some(hold_ms), clear_hold_ms: Some(clear_hold_ms), ..Entry::for_all() };
+    let mut all: Vec<_> =
+        [&holds].into_iter().chain(LimitRules::of_metrics().entries()).map(built_in).collect();
+    let (file, joined) = (&rules.file, json!(joined));
+    let groups = rules.groups.iter().zip(file.group.iter().map(|group| &group.get_ref().rules));
+    for (place, table) in places(&file.default, groups, &file.host, page) {
+        for entry in table.entries.metrics.entries() {
+            let values = place.at(&joined, place.group, &entry.path);
+            all.push(place.setting(entry.clone(), values, page));
+        }
+    }
+    Ok((rules, all))
+}
+
+fn built_in(entry: &Entry) -> Setting {
+    let time = |ms| humantime::format_duration(Duration::from_millis(ms)).to_string();
+    let mut values =
+        json!({"hold": entry.hold_ms.map(time), "clear_hold": entry.clear_hold_ms.map(time)});
+    if let Some(Limit::Values { upper: Some(upper), .. }) = entry.limit {
+        (values["raise"], values["clear"]) = (upper.raise.into(), upper.clear.into());
+    }
+    Setting::new(Scope::All, entry.clone(), &values)
+}
+
+pub(super) fn of_levels(
+    own: &Value,
+    page: &Value,
+) -> Result<(ThresholdRules, Vec<Setting>), Refusal> {
+    let joined = join::levels(to_toml(own)?, to_toml(page)?)?;
+    let rules = ThresholdRules::parse("levels", &joined.to_string()).map_err(wrong)?;
+    let [cpu, memory, swap, disk] =
+        [Resource::Cpu, Resource::Memory, Resource::Swap, Resource::Disk("")]
+            .map(|it| Some(it.default_thresholds()));
+    let defaults = levels::Table { cpu, memory, swap, disk, ..Default::default() };
+    let built_in =
+        |(entry, values)| Setting::new(Scope::All, Entry { path: Vec::new(), ..entry }, &values);
+    let mut all: Vec<_> = entries_of(&defaults).map(built_in).collect();
+    let groups = rules.groups.iter().map(|(group, table)| (group, table));
+    for (place, table) in places(&rules.default, groups, &rules.hosts, page) {
+        all.extend(entries_of(table).map(|(entry, values)| place.setting(entry, &values, page)));
+    }
+    Ok((rules, all))
+}
+
+fn entries_of(table: &levels::Table) -> impl Iterator<Item = (Entry, Value)> {
+    let general = [
+        ("cpu", table.cpu),
+        ("memory", table.memory),
+        ("swap", table.swap),
+        ("disk:*", table.disk),
+    ];
+    let general = general.into_iter().filter_map(|(text, pair)| {
+        Some((Selector::built_in(text), vec![text.replace(":*", "")], pair?))
+    });
+    let disks = table.disks.iter().map(|(disk, pair)| {
+        (Selector::name(&format!("disk:{disk}")), vec!["disks".to_owned(), disk.to_string()], *pair)
+    });
+    general.chain(disks).map(|(selector, path, pair)| {
+        (
+            Entry { path, ..Entry::new(selector) },
+            json!({"medium": pair.medium(), "high": pair.high()}),
+        )
+    })
+}
+
+/// Where a table stands.
+struct Place {
+    scope: Scope,
+    /// The number of its group in the joined file, and in the dashboard's.
+    group: Option<usize>,
+    page_group: Option<usize>,
+}
+
+impl Place {
+    fn at<'a>(&self, file: &'a Value, group: Option<usize>, path: &[String]) -> &'a Value {
+        let table = match &self.scope {
+            Scope::All => &file["default"],
+            Scope::Host { host } => &file["host"][host.as_str()],
+            Scope::Group(_) => group.map_or(&Value::Null, |number| &file["group"][number]),
+        };
+        path.iter().fold(table.get("rules").unwrap_or(table), |table, key| &table[key])
+    }
+
+    fn setting(&self, entry: Entry, values: &Value, page: &Value) -> Setting {
+        let of_page = self.at(page, self.page_group, &entry.path).as_object().cloned();
+        Setting {
+            of_page,
+            page_group: self.page_group,
+            ..Setting::new(self.scope.clone(), entry, values)
+        }
+    }
+}
+
+fn places<'a, T>(
+    default: &'a T,
+    groups: impl ExactSizeIterator<Item = (&'a HostGroup, &'a T)>,
+    hosts: impl IntoIterator<Item = (&'a HostName, &'a T)>,
+    page: &Value,
+) -> impl Iterator<Item = (Place, &'a T)> {
+    let own_groups = groups.len().saturating_sub(page["group"].as_array().map_or(0, Vec::len));
+    let place = move |scope, group: Option<usize>| Place {
+        scope,
+        group,
+        page_group: group.and_then(|number| number.checked_sub(own_groups)),
+    };
+    let groups = groups.enumerate().map(move |(number, (group, table))| {
+        (place(Scope::Group(group.clone()), Some(number)), table)
+    });
+    let hosts = hosts
+        .into_iter()
+        .map(move |(host, table)| (place(Scope::Host { host: host.clone() }, None), table));
+    [(place(Scope::All, None), default)].into_iter().chain(groups).chain(hosts)
+}
+
+fn to_toml(table: &Value) -> Result<toml::Table, Refusal> {
+    toml::Table::try_from(table).map_err(wrong)
+}
+
+fn wrong(reason: impl ToString) -> Refusal {
+    Refusal::at(&[""; 0], reason)
+}

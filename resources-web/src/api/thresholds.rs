@@ -1,0 +1,151 @@
+//! `/api/v1/settings/{part}/thresholds`: the thresholds that apply, as `resources-rules` resolves them.
+
+use std::sync::Arc;
+
+use axum::body::Bytes;
+use axum::extract::rejection::BytesRejection;
+use axum::extract::{Path, RawQuery, State};
+use axum::{Extension, Json};
+use resources_core::editing::{Change, Part, Refusal};
+use resources_core::metric::MetricName;
+use resources_rules::thresholds::{
+    Resolver, Tables, Threshold, ThresholdDetail, ThresholdTarget, Values,
+};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::events::read_body;
+use super::query::Query;
+use super::settings::{apply, may_edit, published, refused};
+use crate::access::Visitor;
+use crate::error::ApiError;
+#[cfg(test)]
+use crate::operation::{Operation, Parameter};
+use crate::protocol::NewChange;
+use crate::state::AppState;
+
+const PARAMETERS: &[&str] = &["metric", "scope"];
+
+/// The thresholds of a part.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct ThresholdList {
+    /// One for each target that has an entry or a default.
+    thresholds: Vec<Threshold>,
+}
+
+/// A change of one threshold.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct ThresholdChange {
+    /// The `revision` of the part that was read.
+    seen: Option<u64>,
+    /// Which threshold.
+    target: ThresholdTarget,
+    /// The keys to change; `null` removes a key. `null` in place of all removes the dashboard's entry.
+    #[serde(deserialize_with = "Option::deserialize")]
+    values: Option<Values>,
+}
+
+/// The result of such a change.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct ThresholdChanged {
+    /// Absent when there was nothing to change.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    change: Option<Change>,
+}
+
+pub(super) async fn list(
+    State(state): State<Arc<AppState>>,
+    Path(part): Path<String>,
+) -> Result<Json<ThresholdList>, ApiError> {
+    resolve(&state, part_called(&part)?, |it| Ok(Json(ThresholdList { thresholds: it.all() })))
+        .await
+}
+
+pub(super) async fn show(
+    State(state): State<Arc<AppState>>,
+    Path(part): Path<String>,
+    RawQuery(sent): RawQuery,
+) -> Result<Json<ThresholdDetail>, ApiError> {
+    let query = Query::parse(sent.as_deref(), PARAMETERS)?;
+    let metric = MetricName::of_resource(query.value("metric").unwrap_or("cpu")).to_string();
+    let target = ThresholdTarget { metric, scope: query.json("scope")? };
+    resolve(&state, part_called(&part)?, move |it| it.detail(&target).map(Json)).await
+}
+
+pub(super) async fn change(
+    State(state): State<Arc<AppState>>,
+    Extension(visitor): Extension<Visitor>,
+    Path(part): Path<String>,
+    body: Result<Bytes, BytesRejection>,
+) -> Result<Json<ThresholdChanged>, ApiError> {
+    let part = part_called(&part)?;
+    let ThresholdChange { seen, mut target, values } = read_body(body)?;
+    may_edit(&state)?;
+    target.metric = MetricName::of_resource(&target.metric).to_string();
+    let Some(edit) = resolve(&state, part, move |it| it.edit(&target, values)).await? else {
+        return Ok(Json(ThresholdChanged { change: None }));
+    };
+    let change = apply(state, &visitor, part, NewChange { seen, edits: vec![edit] }).await?;
+    Ok(Json(ThresholdChanged { change: Some(change) }))
+}
+
+fn part_called(name: &str) -> Result<Part, ApiError> {
+    let found = [Part::Rules, Part::Levels].into_iter().find(|part| part.name() == name);
+    found.ok_or_else(|| ApiError::missing("only rules and levels have thresholds"))
+}
+
+/// The tables that are in force; empty ones where the service shares none.
+pub(super) async fn tables(state: &AppState, part: Part) -> Result<Tables, ApiError> {
+    let found = published(state, part).await?;
+    let or_empty = |table: Value| if table.is_null() { Values::new().into() } else { table };
+    Ok(Tables { own: or_empty(found.own), page: or_empty(found.fallback.unwrap_or(found.page)) })
+}
+
+async fn resolve<T: Send + 'static>(
+    state: &AppState,
+    part: Part,
+    ask: impl FnOnce(&Resolver<'_>) -> Result<T, Refusal> + Send + 'static,
+) -> Result<T, ApiError> {
+    let (tables, hosts) = (tables(state, part).await?, state.live.fleet(|fleet| fleet.labels()));
+    let answer = tokio::task::spawn_blocking(move || ask(&Resolver::new(part, tables, &hosts)?));
+    answer.await.map_err(|_| ApiError::internal())?.map_err(refused)
+}
+
+#[cfg(test)]
+fn of_part(summary: &'static str) -> Operation {
+    Operation::new(summary)
+        .path("part", "`rules` or `levels`.", "rules")
+        .status(404, "There is no such part.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_list() -> Operation {
+    of_part("The thresholds that apply").json::<ThresholdList>(200, "Each with its origin.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_show() -> Operation {
+    let metric =
+        Parameter::text("metric", "The name of a metric, or a pattern.", "cpu").default("cpu");
+    of_part("The threshold of a metric on some hosts")
+        .query(PARAMETERS, [metric, describe_scope()])
+        .json::<ThresholdDetail>(200, "What applies, and what overrides it.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_scope() -> Parameter {
+    Parameter::text(
+        "scope",
+        "The hosts, as the JSON of a `Scope`. By default all.",
+        r#"{"kind":"all"}"#,
+    )
+}
+
+#[cfg(test)]
+pub(super) fn describe_change() -> Operation {
+    super::settings::describe::asking("Change a threshold").details("For the parts `rules` and `levels`. Keys that the request does not name keep their effect.").body::<ThresholdChange>().json::<ThresholdChanged>(200, "The change is stored and in force.").status(409, "Somebody changed the same threshold after the revision `seen`.")
+}
