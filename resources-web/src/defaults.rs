@@ -168,6 +168,9 @@ pub(crate) const MAX_REPLAYED_HOSTS: usize = 50;
 /// Most series of history that such a request reads.
 pub(crate) const MAX_REPLAYED_SERIES: usize = 200;
 
+/// Most hours of single series that it reads more finely than by the minute.
+pub(crate) const MAX_REFINED_HOURS: usize = 600;
+
 /// Longest range of a request for the usual range.
 pub(crate) const MAX_USUAL_DAYS: u64 = 32;
 

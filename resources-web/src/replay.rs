@@ -1,29 +1,26 @@
-//! Replays a limit over the minutes of history, to tell how often it would have raised an alert.
+//! Replays a threshold over history, to tell how often it would have raised an alert.
 //!
-//! `sources` finds the stored series behind each metric, `limit` converts the limit into their unit,
-//! and `judge` counts. Flapping, quiet hours and silences are not replayed.
+//! `sources` finds the stored series behind each metric, `steps` reads them, and `resources-rules` counts.
 
-mod judge;
-mod limit;
 mod sources;
+mod steps;
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use resources_core::contract::HostName;
+use resources_core::contract::{HostName, Labels};
 use resources_core::metric::MetricName;
-
-pub(crate) use limit::{Amount, WrittenLimit};
-pub(crate) use sources::Selection;
-
-use resources_history::read::{self, Grid, Series};
+use resources_history::read::{self, Grid};
 use resources_history::{Tier, View};
+use resources_rules::Rules;
+use resources_rules::levels::{Resource, ThresholdRules};
+use resources_rules::replay::{Draft, Outcome, Replay, Step};
 
-use crate::defaults::{MAX_REPLAYED_SERIES, REPLAYED_DAYS};
+use self::sources::{Source, sources};
+use self::steps::FINEST_MS;
+use crate::defaults::{MAX_REFINED_HOURS, MAX_REPLAYED_SERIES, REPLAYED_DAYS};
 use crate::fleet::Current;
 use crate::protocol::{LimitReplay, ReplayedMetric};
-use judge::{Outcome, Step};
-use sources::Source;
 
 const STEP_MS: u64 = Tier::Minute.width_ms();
 const REPLAYED_MS: u64 = REPLAYED_DAYS * 24 * 60 * STEP_MS;
@@ -38,6 +35,7 @@ const SERIES_PER_READ: usize = 16;
 #[derive(Debug)]
 pub(crate) struct Subject {
     pub(crate) host: HostName,
+    pub(crate) labels: Labels,
     /// `None` for a host that only history knows.
     pub(crate) current: Option<Current>,
 }
@@ -48,26 +46,24 @@ pub(crate) fn spread<T: Clone>(all: &[T], most: usize) -> Vec<T> {
     (0..count).map(|at| all[at * all.len() / count].clone()).collect()
 }
 
-/// Replays `limit` for `subjects`, until [`MAX_REPLAYED_SERIES`] series are read. The caller sets `hosts`.
+/// Replays `draft` for `subjects`, until [`MAX_REPLAYED_SERIES`] series are read. The caller sets `hosts`.
 pub(crate) fn replay(
     view: View<'_>,
     subjects: &[Subject],
-    selection: &Selection,
-    limit: &WrittenLimit,
+    draft: &Draft,
+    (rules, levels): (&Rules, &ThresholdRules),
     now_ms: u64,
 ) -> rusqlite::Result<LimitReplay> {
     let start_ms = Tier::Minute.bucket_ms(now_ms.saturating_sub(REPLAYED_MS));
     let columns = usize::try_from((now_ms - start_ms) / STEP_MS + 1).unwrap_or_default();
     let grid = Grid { start_ms, step_ms: STEP_MS, columns };
-    let mut total = LimitReplay {
-        from_ms: start_ms,
-        to_ms: now_ms,
-        step_ms: STEP_MS,
-        ..LimitReplay::default()
-    };
+    let mut total = LimitReplay { from_ms: start_ms, to_ms: now_ms, ..LimitReplay::default() };
     let (mut room, mut units) = (MAX_REPLAYED_SERIES, BTreeSet::new());
-    for Subject { host, current } in subjects {
-        let found = selection.sources(view, host, current.as_ref())?;
+    let mut budget = MAX_REFINED_HOURS;
+    for Subject { host, labels, current } in subjects {
+        let host_rules = &draft.for_host(rules, host, labels);
+        let levels = levels.for_labelled(host, |name, value| labels.get(name) == Some(value));
+        let found = sources(draft, view, host, current.as_ref())?;
         let needed: usize = found.sources.iter().map(|source| source.parts.len()).sum();
         // Only the first host is read in part: the answer counts whole hosts.
         if needed > room && total.hosts_with_data > 0 {
@@ -94,22 +90,34 @@ pub(crate) fn replay(
                 );
             }
             let parts: Vec<_> = read.drain(..source.parts.len().min(read.len())).collect();
-            let steps = steps(&source, &parts, grid);
+            let steps = steps::of(&source, &parts, grid);
             let Some(first) = parts.first().filter(|_| !steps.is_empty()) else { continue };
             let name = MetricName::of_resource(&source.name);
             let of_family = name.family().filter(|it| it.kind != "figure").map(|it| it.unit);
             let unit = of_family.or(first.unit.as_deref()).unwrap_or_default();
-            let Some(rule) = limit.for_metric(name, unit) else {
+            let Some(rule) = draft.for_metric(host_rules, name, unit) else {
                 total.misfits += 1;
                 continue;
             };
             let period_ms = match name.kind {
                 // The last value of a script counts until its next one.
                 "figure" => REPLAYED_MS,
-                _ => first.every_ms.or(found.interval_ms).unwrap_or_default().max(STEP_MS),
+                _ => first
+                    .every_ms
+                    .or(found.interval_ms)
+                    .unwrap_or_default()
+                    .clamp(FINEST_MS, REPLAYED_MS),
             };
-            let outcome = judge::run(&rule, &steps, STEP_MS, period_ms, now_ms);
-            covered_ms = covered_ms.max(outcome.covered_ms);
+            let memory =
+                &if rule.memory_above > 0 { memory(view, host, grid)? } else { Vec::new() };
+            let levels = Resource::of(name).map(|resource| levels.of(resource));
+            let replay = Replay { host, host_rules, rule, levels, memory, period_ms };
+            let steps = steps::refined(view, &source, &replay, &steps, &mut budget)?;
+            total.is_coarse |= steps.iter().any(|step| {
+                (step.width_ms > FINEST_MS || !memory.is_empty()) && replay.matters(step)
+            });
+            let outcome = replay.run(&steps);
+            covered_ms = covered_ms.max(outcome.covered_ms + period_ms.min(STEP_MS));
             units.insert(Box::<str>::from(unit));
             total.is_estimated |= source.is_estimated();
             add(&mut total, host, &source, &steps, &outcome);
@@ -117,6 +125,7 @@ pub(crate) fn replay(
         total.hosts_with_data += u64::from(covered_ms > 0);
         total.covered_ms += covered_ms;
     }
+    total.step_ms = if total.is_coarse { STEP_MS } else { FINEST_MS };
     total.covered_ms /= total.hosts_with_data.max(1);
     total.most.sort_by_key(|one| Reverse((one.alerts, one.last_ms)));
     total.most.truncate(NAMED);
@@ -128,16 +137,10 @@ pub(crate) fn replay(
     Ok(total)
 }
 
-/// The minutes in which `source` has values.
-fn steps(source: &Source, parts: &[Series], grid: Grid) -> Vec<Step> {
-    let step = |(column, start_ms): (usize, u64)| {
-        let cells = parts.iter().map(|part| &part.cells[column]).filter(|cell| cell.samples > 0);
-        let values = cells.map(|it| [it.minimum.to_f64(), it.average(), it.maximum.to_f64()]);
-        let largest = values.reduce(|one, other| [0, 1, 2].map(|at| one[at].max(other[at])))?;
-        let [one, average, other] = largest.map(|value| source.offset + source.factor * value);
-        Some(Step { start_ms, lowest: one.min(other), average, highest: one.max(other) })
-    };
-    grid.starts_ms().enumerate().filter_map(step).collect()
+fn memory(view: View<'_>, host: &HostName, grid: Grid) -> rusqlite::Result<Vec<Step>> {
+    let source = Source::stored("memory");
+    let parts = read::series(view, Tier::Minute, host.as_str(), &source.parts, grid)?;
+    Ok(steps::of(&source, &parts.unwrap_or_default(), grid))
 }
 
 fn add(

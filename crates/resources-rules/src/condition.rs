@@ -18,6 +18,11 @@ const BRIEF_MS: u64 = 5_000;
 /// A shorter time between two values is never taken for a gap, in milliseconds.
 pub const SHORTEST_GAP_MS: u64 = 10_000;
 
+/// The longest time between two values at this pace that is no gap.
+pub fn longest_pause_ms(pace_ms: u64) -> u64 {
+    pace_ms.saturating_mul(3).max(SHORTEST_GAP_MS)
+}
+
 /// Whether something holds, and its alert.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]

@@ -24,6 +24,7 @@ mod limit_table;
 mod limits;
 mod parents;
 mod quiet;
+pub mod replay;
 pub mod scope;
 mod selector;
 pub mod thresholds;

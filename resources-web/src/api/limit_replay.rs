@@ -5,25 +5,35 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{RawQuery, State};
 use resources_core::contract::{HostName, Labels};
+use resources_core::editing::Part;
 use resources_core::limit::read_amount;
+use resources_core::metric::MetricName;
 use resources_core::service::now_ms;
 use resources_core::text::parse_duration;
+use resources_rules::replay::Draft;
+use resources_rules::scope::{Hosts, Scope};
+use resources_rules::thresholds::Values;
 
 use super::query::Query;
+use super::settings::refused;
+use super::thresholds::tables;
 use super::{host_name, reader};
 use crate::defaults::MAX_REPLAYED_HOSTS;
 use crate::error::ApiError;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::LimitReplay;
-use crate::replay::{self, Amount, Selection, Subject, WrittenLimit};
+use crate::replay::{self, Subject};
 use crate::state::AppState;
 
+/// From `raise` on they are short for keys of `rule`.
 const PARAMETERS: &[&str] = &[
     "resource",
     "host",
     "label",
     "except",
+    "scope",
+    "rule",
     "raise",
     "clear",
     "raise_below",
@@ -41,79 +51,58 @@ pub(super) async fn replay(
 ) -> Result<Json<LimitReplay>, ApiError> {
     let reader = reader(&state.history)?;
     let query = Query::parse(sent.as_deref(), PARAMETERS)?;
-    let (selection, limit) = (selection(&query)?, limit(&query)?);
-    let hosts = hosts(&state, &query)?;
+    let (draft, known) = (draft(&query)?, state.live.fleet(|fleet| fleet.labels()));
+    let hosts = hosts(&known, &query)?;
+    let rules = tables(&state, Part::Rules).await?.rules().map_err(refused)?;
+    let levels = tables(&state, Part::Levels).await?.levels().map_err(refused)?;
     let subjects: Vec<Subject> = state.live.fleet(|fleet| {
-        let subject = |host: HostName| Subject { current: fleet.current(host.as_str()), host };
+        let subject = |host: HostName| Subject {
+            current: fleet.current(host.as_str()),
+            labels: known.get(&host).cloned().unwrap_or_default(),
+            host,
+        };
         replay::spread(&hosts, MAX_REPLAYED_HOSTS).into_iter().map(subject).collect()
     });
-    let replayed = reader
-        .read_values(move |view| replay::replay(view, &subjects, &selection, &limit, now_ms()));
+    let replayed = reader.read_values(move |view| {
+        replay::replay(view, &subjects, &draft, (&rules, &levels), now_ms())
+    });
     Ok(Json(LimitReplay { hosts: hosts.len() as u64, ..replayed.await? }))
 }
 
-fn selection(query: &Query) -> Result<Selection, ApiError> {
-    let text = query.value("resource").unwrap_or("cpu");
-    let selection = Selection::new(text).map_err(ApiError::bad_request)?;
-    if !selection.can_match() {
-        return Err(ApiError::bad_request(format!(
-            "no metric is called {text:?}; write one such as cpu, disk:/var or container:*:memory"
-        )));
-    }
-    Ok(selection)
-}
-
-fn limit(query: &Query) -> Result<WrittenLimit, ApiError> {
-    let limit = WrittenLimit {
-        raise: amount(query, "raise")?,
-        clear: amount(query, "clear")?,
-        raise_below: amount(query, "raise_below")?,
-        clear_above: amount(query, "clear_above")?,
-        hold_ms: hold_ms(query, "hold")?,
-        clear_hold_ms: hold_ms(query, "clear_hold")?,
-    };
-    for (clear, raise) in [("clear", "raise"), ("clear_above", "raise_below")] {
-        if query.value(clear).is_some() && query.value(raise).is_none() {
-            return Err(ApiError::bad_request(format!("{clear} goes with {raise}; give both")));
+fn draft(query: &Query) -> Result<Draft, ApiError> {
+    let mut keys: Values = query.json("rule")?;
+    for key in PARAMETERS.iter().skip_while(|key| **key != "raise") {
+        if let Some(text) = query.value(key).or_else(|| key.ends_with("hold").then_some(HOLD)) {
+            keys.entry(*key).or_insert(text.into());
         }
     }
-    if limit.clears_beyond_raise() {
-        let problem = "clear is at most raise, and clear_above at least raise_below";
-        return Err(ApiError::bad_request(problem));
+    let draft = Draft::new(query.value("resource").unwrap_or("cpu"), keys)
+        .map_err(ApiError::bad_request)?;
+    match draft.name().filter(|name| !MetricName::of_resource(name).can_exist()) {
+        Some(name) => Err(ApiError::bad_request(format!(
+            "no metric is called {name:?}; write one such as cpu, disk:/var or container:*:memory"
+        ))),
+        None => Ok(draft),
     }
-    Ok(limit)
-}
-
-fn amount(query: &Query, name: &str) -> Result<Option<Amount>, ApiError> {
-    let Some(text) = query.value(name) else { return Ok(None) };
-    read_amount(text).map(Some).ok_or_else(|| {
-        ApiError::bad_request(format!(
-            "{name} must be a number, or one with its unit such as 2GiB or 1.5s, not {text:?}"
-        ))
-    })
-}
-
-fn hold_ms(query: &Query, name: &str) -> Result<u64, ApiError> {
-    let time = parse_duration(query.value(name).unwrap_or(HOLD))
-        .map_err(|error| ApiError::bad_request(format!("{name}: {error}")))?;
-    Ok(u64::try_from(time.as_millis()).unwrap_or(u64::MAX))
 }
 
 /// The hosts that the request selects, sorted by name.
-fn hosts(state: &AppState, query: &Query) -> Result<Vec<HostName>, ApiError> {
+fn hosts(known: &Hosts, query: &Query) -> Result<Vec<HostName>, ApiError> {
     let named = query.value("host").map(host_name).transpose()?;
     let labels = Labels::parse(query.value("label")).map_err(ApiError::bad_request)?;
     if query.value("label").is_some() && labels.is_empty() {
         return Err(ApiError::bad_request("label is written name=value, such as role=web"));
     }
     let except = query.names("except")?;
-    let mut hosts: Vec<HostName> = state.live.fleet(|fleet| {
-        let mut hosts = named.map_or_else(|| fleet.names().cloned().collect(), |host| vec![host]);
-        for (name, value) in labels.iter() {
-            let labelled = fleet.labelled(name, value);
-            hosts.retain(|host| labelled.binary_search(host).is_ok());
-        }
-        hosts
+    let scope: Scope = query.json("scope")?;
+    let named =
+        named.or_else(|| if let Scope::Host { host } = &scope { Some(host.clone()) } else { None });
+    let mut hosts = named.map_or_else(|| known.keys().cloned().collect(), |host| vec![host]);
+    hosts.retain(|host| {
+        scope.has(host, known)
+            && labels
+                .iter()
+                .all(|(name, value)| known.get(host).and_then(|it| it.get(name)) == Some(value))
     });
     hosts.retain(|host| except.iter().all(|name| **name != *host.as_str()));
     Ok(hosts)
@@ -126,9 +115,9 @@ pub(super) fn describe() -> Operation {
     let text = Parameter::text;
     Operation::new("How often a limit would have raised an alert in the last week.")
         .details(format!(
-            "Replays the limit over the minute values of the last {REPLAYED_DAYS} days. A minute with \
-             values on both sides of the limit counts by its average. Flapping, quiet hours and \
-             `memory_above` are not replayed. A request reads at most {MAX_REPLAYED_HOSTS} hosts, \
+            "Runs the last {REPLAYED_DAYS} days through the observer's logic, with the flapping rule \
+             and the quiet hours of each host. Where only averages are read, the answer has \
+             `is_coarse`. A request reads at most {MAX_REPLAYED_HOSTS} hosts, \
              spread evenly over their names, and {MAX_REPLAYED_SERIES} series. Without a limit the \
              answer still has the lowest and the highest value."
         ))
@@ -139,7 +128,9 @@ pub(super) fn describe() -> Operation {
                 text("host", "Only this host. By default all hosts that are known now.", "web-1"),
                 text("label", "Only hosts with this label.", "role=web"),
                 Parameter::names("except", "hosts to leave out", "db-1"),
-                text("raise", "Raised from this value on: a number, or one with a unit.", "90"),
+super::thresholds::describe_scope(),
+text("rule", "Any keys of a rule, as a JSON object.", r#"{"hold":"5m"}"#),
+ text("raise", "Raised from this value on: a number, or one with a unit.", "90"),
                 text("clear", "Cleared below this value; by default as in the rules.", "80"),
                 text("raise_below", "Raised below this value.", "1"),
                 text("clear_above", "Cleared from this value on; by default `raise_below`.", "2"),

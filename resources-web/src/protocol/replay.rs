@@ -30,6 +30,8 @@ pub struct LimitReplay {
     pub covered_ms: u64,
     /// Whether the last host that was looked at has more matching metrics than were read.
     pub truncated: bool,
+    /// Whether the count is an estimate, as it rests partly on averages in place of single samples.
+    pub is_coarse: bool,
     /// Whether values were worked out from a percentage or a load, with the size or the cores that the
     /// host has now.
     pub is_estimated: bool,

@@ -7,16 +7,9 @@ use resources_core::contract::{Column, HostName};
 use resources_core::glob::GlobError;
 use resources_core::metric::{Metric, MetricName, MetricPattern};
 use resources_history::{View, read};
+use resources_rules::replay::Draft;
 
 use crate::fleet::Current;
-
-/// The metrics that a limit is for.
-#[derive(Debug)]
-pub(crate) struct Selection {
-    text: String,
-    /// `None` for a name.
-    pattern: Option<MetricPattern>,
-}
 
 /// One metric: `offset + factor ×` the largest of its `parts`.
 #[derive(Debug, PartialEq)]
@@ -38,7 +31,7 @@ pub(super) struct Found {
 }
 
 impl Source {
-    fn stored(name: &str) -> Self {
+    pub(super) fn stored(name: &str) -> Self {
         Self { name: name.into(), parts: vec![name.into()], factor: 1.0, offset: 0.0 }
     }
 
@@ -78,63 +71,41 @@ impl Source {
     }
 }
 
-impl Selection {
-    /// Reads a name or a pattern, as a key of `metrics` in the rules.
-    pub(crate) fn new(text: &str) -> Result<Self, GlobError> {
-        let text = MetricName::of_resource(text).to_string();
-        let is_pattern = text.contains(['*', '?', '[', '{']);
-        let pattern = is_pattern.then(|| MetricPattern::new(&text)).transpose()?;
-        Ok(Self { text, pattern })
+pub(super) fn sources(
+    draft: &Draft,
+    view: View<'_>,
+    host: &HostName,
+    current: Option<&Current>,
+) -> rusqlite::Result<Found> {
+    let mut found = Found::default();
+    let fields = current.and_then(Current::last_fields);
+    let (mut now, mut cores) = (Vec::new(), 0);
+    if let Some(fields) = &fields {
+        fields.sample().each_metric(|metric| now.push(metric));
+        (found.interval_ms, cores) = (fields.interval_ms(), fields.cores());
     }
-
-    /// Whether a metric can have this name. Any pattern may match one.
-    pub(crate) fn can_match(&self) -> bool {
-        self.pattern.is_some() || MetricName::of_resource(&self.text).can_exist()
+    let is_skipped = |metric: &Metric<'_>| metric.is_duplicate && draft.name().is_none();
+    for metric in now.iter().filter(|it| !it.has_history() && draft.matches(it.name)) {
+        match Source::derived(metric.name, &now, cores) {
+            Some(_) if is_skipped(metric) => {}
+            Some(source) => found.sources.push(source),
+            None => found.lacks_history = true,
+        }
     }
-
-    /// As in the observer, a pattern matches an availability only if it names that column.
-    fn matches(&self, name: MetricName<'_>) -> bool {
-        let Some(pattern) = &self.pattern else { return name.is(&self.text) };
-        let names_state = self.text.rsplit(':').next() == Some(Column::STATE);
-        pattern.matches(name) && (name.column != Some(Column::STATE) || names_state)
+    if let Some(name) = draft.name() {
+        let family = MetricName::of_resource(name).family();
+        if family.is_none_or(|family| family.has_history) {
+            found.sources.push(Source::stored(name));
+        }
+        return Ok(found);
     }
-
-    pub(super) fn sources(
-        &self,
-        view: View<'_>,
-        host: &HostName,
-        current: Option<&Current>,
-    ) -> rusqlite::Result<Found> {
-        let mut found = Found::default();
-        let fields = current.and_then(Current::last_fields);
-        let (mut now, mut cores) = (Vec::new(), 0);
-        if let Some(fields) = &fields {
-            fields.sample().each_metric(|metric| now.push(metric));
-            (found.interval_ms, cores) = (fields.interval_ms(), fields.cores());
+    // History also has the items that are gone by now.
+    let stored = read::series_of_host(view, host.clone())?.into_iter().flat_map(|it| it.series);
+    for series in stored {
+        let name = MetricName::of_resource(&series.resource);
+        if draft.matches(name) && !now.iter().any(|it| it.name == name && is_skipped(it)) {
+            found.sources.push(Source::stored(&series.resource));
         }
-        let is_skipped = |metric: &Metric<'_>| metric.is_duplicate && self.pattern.is_some();
-        for metric in now.iter().filter(|it| !it.has_history() && self.matches(it.name)) {
-            match Source::derived(metric.name, &now, cores) {
-                Some(_) if is_skipped(metric) => {}
-                Some(source) => found.sources.push(source),
-                None => found.lacks_history = true,
-            }
-        }
-        if self.pattern.is_none() {
-            let family = MetricName::of_resource(&self.text).family();
-            if family.is_none_or(|family| family.has_history) {
-                found.sources.push(Source::stored(&self.text));
-            }
-            return Ok(found);
-        }
-        // History also has the items that are gone by now.
-        let stored = read::series_of_host(view, host.clone())?.into_iter().flat_map(|it| it.series);
-        for series in stored {
-            let name = MetricName::of_resource(&series.resource);
-            if self.matches(name) && !now.iter().any(|it| it.name == name && is_skipped(it)) {
-                found.sources.push(Source::stored(&series.resource));
-            }
-        }
-        Ok(found)
     }
+    Ok(found)
 }

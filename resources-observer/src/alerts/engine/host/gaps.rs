@@ -1,7 +1,7 @@
 //! Time between samples in which nobody looked: a step of a clock, a suspend, an outage. It counts
 //! towards no hold, clear time, window or trend.
 
-use resources_rules::condition::SHORTEST_GAP_MS;
+use resources_rules::condition::longest_pause_ms;
 
 use super::Host;
 use crate::defaults::ASSUMED_INTERVAL_MS;
@@ -18,7 +18,7 @@ impl Host {
 
     /// The longest time between two samples that is no gap.
     pub(super) fn longest_pause_ms(&self) -> u64 {
-        self.pace_ms().saturating_mul(3).max(SHORTEST_GAP_MS)
+        longest_pause_ms(self.pace_ms())
     }
 
     /// Moves what the clock of the host times over the gap before the sample of `sampled_ms`, if

@@ -1,0 +1,237 @@
+//! Runs past values through the observer's [`Condition`], to count the alerts of a threshold.
+
+use resources_model::contract::{
+    AlertKind, AlertState, HostName, Labels, Level, ResourceLevel, Thresholds,
+};
+use resources_model::metric::MetricName;
+use serde_json::json;
+
+use crate::alert_slot::{Context, Subject};
+use crate::condition::{Condition, ConditionRule, longest_pause_ms};
+use crate::defaults::ASSUMED_INTERVAL_MS;
+use crate::entry::Entry;
+use crate::thresholds::{Tables, Values};
+use crate::{HostRules, LimitRule, Rules};
+
+/// A threshold that is not saved yet.
+#[derive(Debug)]
+pub struct Draft {
+    rules: Rules,
+    entry: Entry,
+}
+
+impl Draft {
+    /// Reads `keys` as the rules file would for `metric`, a name or a pattern.
+    pub fn new(metric: &str, mut keys: Values) -> Result<Self, String> {
+        keys.retain(|_, value| !value.is_null());
+        keys.entry("enabled").or_insert(true.into());
+        let own = json!({"default": {"paused": false, "metrics": {metric: keys}}});
+        let rules = Tables { own, page: json!({}) }.rules().map_err(|refusal| refusal.reason)?;
+        let entry =
+            rules.file.default.entries.metrics.entries().last().cloned().unwrap_or_default();
+        Ok(Self { rules, entry })
+    }
+
+    /// Its metric, unless it has a pattern.
+    pub fn name(&self) -> Option<&str> {
+        self.entry.is_for_one_name().then(|| self.entry.text())
+    }
+
+    pub fn matches(&self, name: MetricName<'_>) -> bool {
+        self.entry.matches(name)
+    }
+
+    /// The `rules` of a host, with this threshold over all others.
+    pub fn for_host(&self, rules: &Rules, host: &HostName, labels: &Labels) -> HostRules {
+        HostRules::of(rules.tables_of(host, labels).chain([&self.rules.file.default]))
+    }
+
+    /// The rule of one metric by such rules; `None` when the unit does not fit.
+    pub fn for_metric(
+        &self,
+        rules: &HostRules,
+        name: MetricName<'_>,
+        unit: &str,
+    ) -> Option<LimitRule> {
+        let limit =
+            if self.entry.limit.is_some() { Some(self.entry.limit_in(unit)?) } else { None };
+        Some(LimitRule { limit, repeat_ms: None, ..rules.metrics.rules.resolve(name, Some(unit))? })
+    }
+}
+
+/// One sample, or several that history has merged.
+#[derive(Debug, Clone, Copy)]
+pub struct Step {
+    pub start_ms: u64,
+    /// From its first to its last sample.
+    pub width_ms: u64,
+    pub lowest: f64,
+    pub average: f64,
+    pub highest: f64,
+}
+
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Outcome {
+    pub alerts: u64,
+    pub raised_ms: u64,
+    pub brief_peaks: u64,
+    /// The time that has values.
+    pub covered_ms: u64,
+    /// When the last alert was raised.
+    pub last_ms: Option<u64>,
+}
+
+/// One metric of one host.
+#[derive(Debug)]
+pub struct Replay<'a> {
+    pub host: &'a HostName,
+    pub host_rules: &'a HostRules,
+    pub rule: LimitRule,
+    /// For a rule that names a level.
+    pub levels: Option<Thresholds>,
+    /// The host's memory usage, for a rule with `memory_above`.
+    pub memory: &'a [Step],
+    /// The time between two values now. It may have been longer.
+    pub period_ms: u64,
+}
+
+impl Replay<'_> {
+    /// Whether a sample of `step` could raise an alert, or keep one raised.
+    pub fn matters(&self, step: &Step) -> bool {
+        self.exceeds(true, step.lowest) || self.exceeds(true, step.highest)
+    }
+
+    /// `steps` are in order.
+    pub fn run(&self, steps: &[Step]) -> Outcome {
+        let rule =
+            ConditionRule::of(AlertKind::Level, Subject::default(), &self.rule, self.host_rules);
+        let (mut condition, mut outcome, mut alerts) =
+            (Condition::default(), Outcome::default(), Vec::new());
+        let (mut before_ms, mut pace_ms) = (None, ASSUMED_INTERVAL_MS.max(self.period_ms));
+        for step in steps {
+            let last_ms = (step.width_ms > 0).then_some(step.start_ms + step.width_ms);
+            for now_ms in [step.start_ms].into_iter().chain(last_ms) {
+                let passed_ms = before_ms.replace(now_ms).map_or(0, |ms| now_ms.saturating_sub(ms));
+                let is_gap = now_ms == step.start_ms && passed_ms > longest_pause_ms(pace_ms);
+                let counted_ms = if is_gap { pace_ms } else { passed_ms };
+                pace_ms = passed_ms.min(pace_ms * 4).max(pace_ms / 2).max(self.period_ms);
+                condition.shift((passed_ms - counted_ms).cast_signed());
+                outcome.covered_ms += counted_ms;
+                outcome.raised_ms += if condition.alert.is_raised() { counted_ms } else { 0 };
+
+                let holds = self.holds(condition.is_past_limit(), step);
+                outcome.brief_peaks +=
+                    u64::from(condition.holds && !holds && !condition.alert.is_raised());
+                condition.judge(
+                    holds,
+                    now_ms,
+                    &rule,
+                    &mut Context { host: self.host, now_ms, alerts: &mut alerts },
+                );
+                if alerts.drain(..).any(|alert| alert.state == AlertState::Raised) {
+                    (outcome.alerts, outcome.last_ms) = (outcome.alerts + 1, Some(now_ms));
+                }
+            }
+        }
+        outcome
+    }
+
+    /// A step with samples on both sides of the threshold counts by its average.
+    fn holds(&self, was_exceeded: bool, step: &Step) -> bool {
+        let extremes = [step.lowest, step.highest];
+        // One sample beyond `raise` is enough while none returns to `clear`.
+        let stays = || extremes.iter().all(|value| self.exceeds(true, *value));
+        let earlier =
+            &self.memory[..self.memory.partition_point(|it| it.start_ms <= step.start_ms)];
+        let memory = earlier.last().map(|it| ResourceLevel {
+            name: "memory".into(),
+            percentage: it.average,
+            level: Level::Low,
+        });
+        extremes.iter().any(|value| self.exceeds(was_exceeded, *value))
+            && (self.rule.hold_ms == 0 || stays() || self.exceeds(was_exceeded, step.average))
+            && !self.rule.is_memory_plenty(was_exceeded, memory.as_slice())
+    }
+
+    fn exceeds(&self, was_exceeded: bool, percentage: f64) -> bool {
+        let level = self.levels.map_or(Level::Low, |levels| levels.level(percentage));
+        self.rule.enabled
+            && self.rule.is_exceeded_by_usage(
+                was_exceeded,
+                &ResourceLevel { name: "".into(), percentage, level },
+            )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A sample each second, with one value for each minute. A negative one is a gap.
+    fn samples(minutes: &[i8]) -> Vec<Step> {
+        let values = minutes.iter().flat_map(|value| [f64::from(*value); 60]);
+        let step = |(start_ms, value)| Step {
+            start_ms,
+            width_ms: 0,
+            lowest: value,
+            average: value,
+            highest: value,
+        };
+        (0..).step_by(1_000).zip(values).map(step).filter(|step| step.lowest >= 0.0).collect()
+    }
+
+    fn replayed(metric: &str, keys: &str, steps: &[Step]) -> Outcome {
+        let (draft, host) =
+            (Draft::new(metric, toml::from_str(keys).unwrap()).unwrap(), &"web".parse().unwrap());
+        let host_rules = &draft.for_host(&Rules::default(), host, &Labels::default());
+        let rule = draft.for_metric(host_rules, MetricName::of_resource(metric), "%").unwrap();
+        Replay {
+            host,
+            host_rules,
+            rule,
+            levels: Some(Thresholds::CPU),
+            memory: &samples(&[50]),
+            period_ms: 1_000,
+        }
+        .run(steps)
+    }
+
+    #[test]
+    fn an_alert_is_raised_after_its_hold_and_cleared_after_its_clear_hold() {
+        let outcome =
+            replayed("cpu", "raise = 90\nhold = '2m'", &samples(&[95, 10, 95, 88, 95, 10, 10]));
+        assert_eq!(
+            outcome,
+            Outcome {
+                alerts: 1,
+                raised_ms: 120_000,
+                brief_peaks: 1,
+                covered_ms: 419_000,
+                last_ms: Some(240_000)
+            }
+        );
+    }
+
+    #[test]
+    fn flapping_levels_gaps_and_memory_count_as_in_the_observer() {
+        for (metric, keys, minutes, alerts) in [
+            ("cpu", "raise = 50\nhold = '90s'", &[100, 0, 100, 0, 100, 0, 100][..], 1),
+            ("cpu", "raise = 'HIGH'", &[80; 6], 1),
+            ("cpu", "raise = 50\nhold = '3m'", &[80, -1, -1, -1, 80], 0),
+            ("cpu", "raise_below = 10\nclear = 20\nhold = '0s'", &[9, 15, 15, 9, 20, 20, 9], 2),
+            ("swap", "raise = 80", &[90; 6], 0),
+            ("swap", "raise = 80\nmemory_above = 40", &[90; 6], 1),
+        ] {
+            assert_eq!(replayed(metric, keys, &samples(minutes)).alerts, alerts, "{keys}");
+        }
+    }
+
+    #[test]
+    fn a_peak_among_merged_samples_raises_an_alert_only_without_a_hold() {
+        let step =
+            Step { start_ms: 0, width_ms: 59_000, lowest: 5.0, average: 10.0, highest: 99.0 };
+        let alerts =
+            |hold| replayed("cpu", &format!("raise = 90\nhold = '{hold}'"), &[step]).alerts;
+        assert_eq!(["0s", "30s"].map(alerts), [1, 0]);
+    }
+}

@@ -1,0 +1,66 @@
+//! Reads a metric by the minute, and as finely as history has it where a threshold is near.
+
+use resources_history::read::{self, Grid, Series};
+use resources_history::{Tier, View};
+use resources_rules::replay::{Replay, Step};
+
+use super::sources::Source;
+
+const HOUR_MS: u64 = Tier::Hour.width_ms();
+
+/// The step in which single samples are read.
+pub(super) const FINEST_MS: u64 = 1_000;
+
+/// The columns of `grid` in which `source` has values.
+pub(super) fn of(source: &Source, parts: &[Series], grid: Grid) -> Vec<Step> {
+    let step = |(column, start_ms): (usize, u64)| {
+        let cells = parts.iter().map(|part| &part.cells[column]).filter(|cell| cell.samples > 0);
+        let samples = u64::from(cells.clone().map(|cell| cell.samples).max()?);
+        let values = cells.map(|it| [it.minimum.to_f64(), it.average(), it.maximum.to_f64()]);
+        let largest = values.reduce(|one, other| [0, 1, 2].map(|at| one[at].max(other[at])))?;
+        let [one, average, other] = largest.map(|value| source.offset + source.factor * value);
+        let width_ms = grid.step_ms - grid.step_ms / samples;
+        Some(Step { start_ms, width_ms, lowest: one.min(other), average, highest: one.max(other) })
+    };
+    grid.starts_ms().enumerate().filter_map(step).collect()
+}
+
+/// `minutes` with finer steps in each hour that matters to `replay`, the newest first. Each series and hour
+/// takes one from `budget`.
+pub(super) fn refined(
+    view: View<'_>,
+    source: &Source,
+    replay: &Replay<'_>,
+    minutes: &[Step],
+    budget: &mut usize,
+) -> rusqlite::Result<Vec<Step>> {
+    let mut all = Vec::new();
+    for hour in minutes.chunk_by(|a, b| a.start_ms / HOUR_MS == b.start_ms / HOUR_MS).rev() {
+        let mut coarse = hour.to_vec();
+        for tier in [Tier::Raw, Tier::TenSeconds] {
+            if *budget == 0 || !coarse.iter().any(|step| replay.matters(step)) {
+                break;
+            }
+            *budget = budget.saturating_sub(source.parts.len());
+            let step_ms = tier.width_ms().max(FINEST_MS);
+            let grid = Grid {
+                start_ms: Tier::Hour.bucket_ms(hour[0].start_ms),
+                step_ms,
+                columns: (HOUR_MS / step_ms) as usize,
+            };
+            let parts = read::series(view, tier, replay.host.as_str(), &source.parts, grid)?;
+            let minute = |step: &Step| Tier::Minute.bucket_ms(step.start_ms);
+            for fine in
+                of(source, &parts.unwrap_or_default(), grid).chunk_by(|a, b| minute(a) == minute(b))
+            {
+                if let Ok(at) = coarse.binary_search_by_key(&minute(&fine[0]), minute) {
+                    coarse.remove(at);
+                    all.extend(fine);
+                }
+            }
+        }
+        all.append(&mut coarse);
+    }
+    all.sort_by_key(|step| step.start_ms);
+    Ok(all)
+}
