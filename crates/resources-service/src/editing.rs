@@ -34,7 +34,9 @@ pub use draft::text_of;
 pub use editable::{Editable, Trial, overlay};
 pub use files::{read_shared, write_shared};
 pub use log::LOG_FILE;
-pub use messages::{Answer, Change, Changed, Edit, Part, Refusal, RefusalKind, Request, State};
+pub use messages::{
+    Answer, Change, Changed, Edit, Part, Refusal, RefusalKind, Request, SettingsOperation, State,
+};
 pub use secrets::fill_in_hints;
 
 /// The flag that names the folder of all parts.

@@ -69,6 +69,8 @@ pub struct Engine {
     changed: Vec<HostName>,
     /// Hours that began since the state was stored.
     hours: Vec<NewHour>,
+    /// The former and the new name of each host that was renamed since then.
+    pub(super) renames: Vec<(HostName, HostName)>,
     /// 0 unless somebody stores them.
     max_hours: usize,
     /// Whether a host may have rules that the page does not know.
@@ -103,6 +105,7 @@ impl Engine {
             hosts,
             changed: Vec::new(),
             hours: Vec::new(),
+            renames: Vec::new(),
             max_hours: 0,
             has_unreported: true,
             fleet: Fleet::default(),
@@ -269,6 +272,8 @@ impl Engine {
         let rules = rules_of(rules, shared, name, &Labels::default());
         let context = &mut Context { host: name, now_ms, alerts };
         host.remove(until_ms, rules, context);
+        self.renames.extend(removal.successor.clone().map(|successor| (name.clone(), successor)));
+        self.renames.truncate(self.max_hours);
         self.checks.remove_place(EndReason::HostRemoved, context);
         self.dependencies.relabel(name, &Labels::default());
         mark_changed(&mut self.changed, name, host);
@@ -471,6 +476,7 @@ impl Engine {
 
     /// Everything that changed is stored.
     pub(super) fn stored(&mut self) {
+        self.renames.clear();
         (self.hours, self.checks.changed) = (Vec::new(), false);
         for name in self.changed.drain(..) {
             if let Some(host) = self.hosts.get_mut(&name) {

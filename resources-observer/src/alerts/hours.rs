@@ -9,7 +9,8 @@ use rusqlite::{Connection, OptionalExtension as _};
 
 use super::engine::{Engine, NewHour};
 
-/// Stores the hours that ended, and gives `engine` the usual ranges for those that began.
+/// Stores the hours that ended, and gives `engine` the usual ranges for those that began. A renamed
+/// host keeps its hours.
 pub(super) fn exchange(connection: &Connection, engine: &mut Engine) -> rusqlite::Result<()> {
     let mut put = connection.prepare_cached("REPLACE INTO hours VALUES (?1, ?2, ?3, ?4)")?;
     let mut delete_old = connection
@@ -33,6 +34,12 @@ pub(super) fn exchange(connection: &Connection, engine: &mut Engine) -> rusqlite
         failure.map_or(Ok(()), Err)?;
     }
     engine.set_bands(bands);
+    for (former, new) in &engine.renames {
+        connection.execute(
+            "UPDATE OR REPLACE hours SET host = ?2 WHERE host = ?1",
+            [former.as_str(), new.as_str()],
+        )?;
+    }
     Ok(())
 }
 

@@ -1,6 +1,6 @@
-//! Ends the planned silences of a removed host, and gives those of a renamed host to its successor.
+//! Ends the silences of a removed host, and gives those of a renamed host to its successor.
 //!
-//! Without this a series would hold for a name that no machine has. The changes are published, so
+//! Without this a silence would hold for a name that no machine has. The changes are published, so
 //! the observer follows. Every server publishes the same messages, which count once.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};

@@ -8,6 +8,7 @@ use axum::Json;
 use axum::extract::{RawQuery, State};
 use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse as _, Response};
+use resources_core::contract::HostName;
 use resources_core::service::now_ms;
 
 use super::query::Query;
@@ -56,6 +57,30 @@ pub(super) async fn host(
         Format::Json => Ok(Json(Message::<RawAnalysis>::Detail(detail)).into_response()),
         Format::Csv => sheet::metrics_sheet(&detail).into_response("metrics"),
     }
+}
+
+/// The name that a host has now.
+#[derive(serde::Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct CurrentName {
+    /// The name in the request, unless that host was renamed and no other has its name.
+    host: HostName,
+}
+
+pub(super) async fn name(
+    State(state): State<Arc<AppState>>,
+    HostPath(host): HostPath,
+) -> Json<CurrentName> {
+    let is_used = state.live.fleet(|fleet| fleet.has(host.as_str()));
+    let successor = state.live.alerts(|board| board.successor_of(&host).cloned());
+    Json(CurrentName { host: successor.filter(|_| !is_used).unwrap_or(host) })
+}
+
+#[cfg(test)]
+pub(super) fn describe_name() -> Operation {
+    Operation::new("The name of a host after its renames.")
+        .host()
+        .json::<CurrentName>(200, "Its name now.")
 }
 
 #[cfg(test)]

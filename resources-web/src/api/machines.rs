@@ -4,7 +4,6 @@
 mod carried;
 #[cfg(test)]
 pub(super) mod describe;
-mod edits;
 mod hub;
 mod way;
 

@@ -57,6 +57,7 @@ pub(super) fn all() -> Vec<Route> {
     table! {
         GET "/api/v1/hosts", VIEWER, hosts::hosts, hosts::describe_all;
         GET "/api/v1/hosts/{host}", VIEWER, hosts::host, hosts::describe_one;
+        GET "/api/v1/hosts/{host}/name", VIEWER, hosts::name, hosts::describe_name;
         GET "/api/v1/hosts/{host}/history", VIEWER, history::history, history::describe;
         GET "/api/v1/hosts/{host}/series", VIEWER, series::series, series::describe;
         GET "/api/v1/hosts/{host}/processes", VIEWER, processes::processes, processes::describe;

@@ -3,6 +3,8 @@
 
 #[cfg(test)]
 pub(super) mod describe;
+pub(super) mod operations;
+mod references;
 mod rights;
 
 use std::sync::Arc;
@@ -21,6 +23,7 @@ use resources_core::editing::{self, Answer, Change, Edit, Part, Refusal, Refusal
 use serde_json::json;
 use tokio::sync::Semaphore;
 
+pub(super) use self::references::Moved;
 use super::events::{known_user, read_body};
 use crate::access::Visitor;
 use crate::error::ApiError;
@@ -30,7 +33,7 @@ use crate::protocol::{
 use crate::state::AppState;
 
 /// How long a service may take to answer a change, and a trial. The page gives up after 15 s.
-pub(super) const CHANGE_LIMIT: Duration = Duration::from_secs(10);
+const CHANGE_LIMIT: Duration = Duration::from_secs(10);
 const TRIAL_LIMIT: Duration = Duration::from_secs(14);
 
 /// Requests that wait for a service; more are refused. Each needs a watch of the system, which limits
@@ -181,8 +184,8 @@ pub(super) async fn apply(
         let is_whole = !text.contains("hidden = true");
         return Err(if is_whole { elsewhere(part).with_text(text) } else { elsewhere(part) });
     }
-    let request = Request::Change { by: author(&state, visitor)?, seen, edits };
-    changed(ask(&state, part, &request, CHANGE_LIMIT).await?).map(|change| change.0)
+    let request = Request::Change { by: author(&state, visitor)?, seen, edits, part_of: None };
+    operations::carry_out(state, part, request, Vec::new()).await
 }
 
 pub(super) async fn undo(
@@ -197,8 +200,12 @@ pub(super) async fn undo(
     })?;
     rights::check(visitor.role, part, change.edits.iter().map(|edit| &edit.path))?;
     may_edit(&state)?;
-    let request = Request::Undo { by: author(&state, &visitor)?, id: change.id };
-    changed(ask(&state, part, &request, CHANGE_LIMIT).await?)
+    let also = operations::siblings(&state, part, change).await?;
+    for (other, change) in &also {
+        rights::check(visitor.role, *other, change.edits.iter().map(|edit| &edit.path))?;
+    }
+    let request = Request::Undo { by: author(&state, &visitor)?, id: change.id, part_of: None };
+    operations::carry_out(state, part, request, also).await.map(Json)
 }
 
 pub(super) async fn trial(
@@ -221,7 +228,7 @@ pub(super) async fn trial(
     }
 }
 
-pub(super) async fn ask(
+async fn ask(
     state: &AppState,
     part: Part,
     request: &Request,
@@ -243,9 +250,9 @@ pub(super) async fn ask(
     })
 }
 
-pub(super) fn changed(answer: Answer) -> Result<Json<Change>, ApiError> {
+fn changed(answer: Answer) -> Result<Change, ApiError> {
     match answer {
-        Answer::Changed(change) => Ok(Json(change)),
+        Answer::Changed(change) => Ok(change),
         Answer::Refused(refusal) => Err(refused(refusal)),
         Answer::Tried(_) => Err(ApiError::internal()),
     }

@@ -15,7 +15,9 @@ use super::exchange::{Desk, Reply};
 use super::files::{self, write_shared};
 use super::joined::{Own, OwnFormat, without};
 use super::log::Log;
-use super::messages::{Answer, Change, Edit, Refusal, RefusalKind, Request, State};
+use super::messages::{
+    Answer, Change, Edit, Refusal, RefusalKind, Request, SettingsOperation, State,
+};
 use super::{draft, secrets, tree, warnings};
 use crate::reload::Source;
 use crate::{Failure, FileChanges, Listed};
@@ -233,12 +235,14 @@ impl<F: Editable> Editor<F> {
     fn answer(&mut self, request: Request, reply: Reply, settings: &watch::Sender<F::Settings>) {
         let changed = match request {
             Request::Trial { name, edits } => return self.trial(&name, &edits, reply),
-            Request::Undo { by, id } => {
-                self.change(by, Some(id), |log, page| log.undoing(id, page))
+            Request::Undo { by, id, part_of } => {
+                self.change(by, Some(id), part_of, |log, page| log.undoing(id, page))
             }
-            Request::Change { by, seen, edits } => self.change(by, None, |log, _| {
-                seen.map_or(Ok(()), |seen| log.check_unseen(seen, &edits)).map(|()| edits)
-            }),
+            Request::Change { by, seen, edits, part_of } => {
+                self.change(by, None, part_of, |log, _| {
+                    seen.map_or(Ok(()), |seen| log.check_unseen(seen, &edits)).map(|()| edits)
+                })
+            }
         };
         let answer = changed.map_or_else(Answer::Refused, |(change, changed)| {
             settings.send_replace(changed);
@@ -252,6 +256,7 @@ impl<F: Editable> Editor<F> {
         &mut self,
         by: String,
         undoes: Option<u64>,
+        part_of: Option<SettingsOperation>,
         edits: impl FnOnce(&Log, &Value) -> Result<Vec<Edit>, Refusal>,
     ) -> Result<(Change, F::Settings), Refusal> {
         let _alone = self.lock()?;
@@ -265,7 +270,8 @@ impl<F: Editable> Editor<F> {
         let settings = self.join_edited(&before, &after)?;
         let text = draft::file_text(F::PART, &after)?;
         let former = log.clone();
-        let change = log.add(by, undoes, edits.into_iter().map(|edit| edit.path).collect(), &after);
+        let change =
+            log.add(by, undoes, part_of, edits.into_iter().map(|edit| edit.path).collect(), &after);
         // The log first, so that it lacks no change after a crash.
         log.write(&self.folder).map_err(|error| self.unwritable(&error))?;
         if let Err(error) = write_shared(&self.file, text.as_bytes()) {

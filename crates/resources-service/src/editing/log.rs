@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 
 use super::files::{read_shared, write_shared};
 use super::lists;
-use super::messages::{Change, Changed, Edit, Refusal, RefusalKind};
+use super::messages::{Change, Changed, Edit, Refusal, RefusalKind, SettingsOperation};
 use super::tree::{get, overlap, set};
 use crate::now_ms;
 
@@ -56,6 +56,7 @@ impl Log {
         &mut self,
         by: String,
         undoes: Option<u64>,
+        part_of: Option<SettingsOperation>,
         mut paths: Vec<Vec<String>>,
         after: &Value,
     ) -> Change {
@@ -70,7 +71,8 @@ impl Log {
             path,
         });
         let (id, edits) = (self.revision().saturating_add(1), changed.collect());
-        let change = Change { id, at_ms: now_ms(), by, edits, undoes, warnings: Vec::new() };
+        let change =
+            Change { id, at_ms: now_ms(), by, edits, undoes, part_of, warnings: Vec::new() };
         let mut bytes = 0;
         let fitting = self.changes.iter().rev().take(MAX_CHANGES - 1).take_while(|older| {
             bytes += serde_json::to_vec(older).map_or(0, |json| json.len());
@@ -88,7 +90,7 @@ impl Log {
         let paths = differing(&Value::Object(self.table.clone()), page, Vec::new());
         let has_changed = !paths.is_empty();
         if has_changed {
-            self.add(BY_HAND.to_owned(), None, paths, page);
+            self.add(BY_HAND.to_owned(), None, None, paths, page);
         }
         has_changed
     }

@@ -97,6 +97,9 @@ pub enum Request {
         by: String,
         /// The revision on which the edits are based.
         seen: Option<u64>,
+        /// The operation that it is a part of.
+        #[serde(default)]
+        part_of: Option<SettingsOperation>,
         /// The edits.
         edits: Vec<Edit>,
     },
@@ -104,6 +107,9 @@ pub enum Request {
     Undo {
         /// Who asks.
         by: String,
+        /// The operation that it is a part of.
+        #[serde(default)]
+        part_of: Option<SettingsOperation>,
         /// The change.
         id: u64,
     },
@@ -186,10 +192,24 @@ pub struct Change {
     /// The change that it took back.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub undoes: Option<u64>,
+    /// The operation that it is a part of.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub part_of: Option<SettingsOperation>,
     /// What it stored that can never take effect. Only in the answer to the change.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<Vec<String>>", optional))]
     pub warnings: Vec<String>,
+}
+
+/// A rename or a removal. Its changes in all parts are one entry of the log, and are undone together.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+pub struct SettingsOperation {
+    /// The same in all its changes: `PART/ID/AT_MS` of the change that began it, where `machines` is a part too.
+    pub id: String,
+    /// Whether it is the rename of a host, which only the log of machines can undo.
+    pub is_rename: bool,
 }
 
 /// A key before and after a change; `null` where it was not set.

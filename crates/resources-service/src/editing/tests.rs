@@ -129,11 +129,17 @@ impl Service {
         path: &str,
         value: Value,
     ) -> Result<Change, Refusal> {
-        self.ask(Request::Change { by: "ada".into(), seen, edits: vec![edit(path, value)] }).await
+        self.ask(Request::Change {
+            part_of: None,
+            by: "ada".into(),
+            seen,
+            edits: vec![edit(path, value)],
+        })
+        .await
     }
 
     async fn undo(&self, id: u64) -> Result<Change, Refusal> {
-        self.ask(Request::Undo { by: "bo".into(), id }).await
+        self.ask(Request::Undo { part_of: None, by: "bo".into(), id }).await
     }
 
     fn limit(&self, name: &str) -> Option<u8> {
@@ -267,8 +273,10 @@ async fn a_value_is_logged_once_however_often_a_change_names_it() {
     let service = Service::start("");
     let edits =
         ["limit.cpu", "limit", "labels", "limit"].map(|path| edit(path, Value::Null)).into();
-    let change =
-        service.ask(Request::Change { by: "ada".into(), seen: None, edits }).await.unwrap();
+    let change = service
+        .ask(Request::Change { part_of: None, by: "ada".into(), seen: None, edits })
+        .await
+        .unwrap();
     assert_eq!(
         change.edits.iter().map(|edit| edit.path.join(".")).collect::<Vec<_>>(),
         ["labels", "limit"]

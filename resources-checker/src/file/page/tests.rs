@@ -31,7 +31,7 @@ impl Files {
     async fn set(&self, path: &str, value: Value) -> Result<(), String> {
         let edits =
             vec![Edit { path: path.split('.').map(str::to_owned).collect(), value, entry: None }];
-        let request = Request::Change { by: "ada".to_owned(), seen: None, edits };
+        let request = Request::Change { part_of: None, by: "ada".to_owned(), seen: None, edits };
         match exchange::ask(&self.folder.path().join("checks"), &request, LONG).await.unwrap() {
             Answer::Refused(refusal) => Err(refusal.field.join(".")),
             _ => Ok(()),

@@ -1,4 +1,4 @@
-//! Finds the planned silences whose host was removed or renamed.
+//! Finds the silences whose host was removed or renamed.
 //!
 //! Removals and silences travel in two streams, so either may be read first.
 
@@ -47,22 +47,31 @@ impl Board {
         }
     }
 
+    /// The name of `host` after all renames; `None` if it was removed.
+    pub(crate) fn successor_of<'a>(&'a self, mut host: &'a HostName) -> Option<&'a HostName> {
+        let mut since_ms = 0;
+        while let Some((next, at_ms)) =
+            self.removals.of_host.get(host).filter(|(_, at_ms)| *at_ms > since_ms)
+        {
+            (host, since_ms) = (next.as_ref()?, *at_ms);
+        }
+        Some(host)
+    }
+
     /// Whether [`take_orphans`](Self::take_orphans) may find any. While the past is read, the end of
     /// a silence may be yet to come.
     pub(crate) fn may_have_orphans(&self) -> bool {
         !self.is_catching_up && !self.removals.unchecked.is_empty()
     }
 
-    /// The silences from before the removal of their host that repeat, are maintenance or had not
-    /// begun, each with the successor and the time of the removal. Other silences soon end anyway.
+    /// The silences from before the removal of their host, each with the successor and the time of
+    /// the removal.
     pub(crate) fn take_orphans(&mut self) -> Vec<(SilenceMessage, Option<HostName>, u64)> {
         let mut orphans = Vec::new();
         for host in std::mem::take(&mut self.removals.unchecked) {
             let Some((successor, until_ms)) = self.removals.of_host.get(&host) else { continue };
             let is_orphan = |one: &&SilenceMessage| {
-                one.timestamp_ms < *until_ms
-                    && one.end_ms().is_none_or(|end_ms| end_ms > *until_ms)
-                    && (one.repeat.is_some() || one.maintenance || one.from_ms > *until_ms)
+                one.timestamp_ms < *until_ms && one.end_ms().is_none_or(|end_ms| end_ms > *until_ms)
             };
             let found = self.silences.open_of(&host).map(|one| &one.message).filter(is_orphan);
             orphans.extend(found.map(|one| (one.clone(), successor.clone(), *until_ms)));

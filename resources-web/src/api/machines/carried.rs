@@ -12,14 +12,13 @@ use std::time::Duration;
 use axum::http::StatusCode;
 use resources_core::contract::HostName;
 use resources_core::editing::exchange::{self, Changes};
-use resources_core::editing::{Part, Request};
+use resources_core::editing::{Part, SettingsOperation};
 use resources_core::service::now_ms;
 use serde_json::Map;
 use tokio::time::{Instant, sleep_until};
 
-use super::edits::edits;
 use super::hub::ask;
-use crate::api::settings;
+use crate::api::settings::{Moved, operations};
 use crate::error::ApiError;
 use crate::protocol::{MachineMove, MachineRequest};
 use crate::state::AppState;
@@ -94,7 +93,7 @@ async fn move_open(
     let mut problem = None;
     for part in PARTS {
         let mut held: Vec<&HostName> = Vec::new();
-        for one @ MachineMove { id, by, from, to, .. } in &open {
+        for one @ MachineMove { id, at_ms, by, from, to } in &open {
             if done.get(id).is_some_and(|parts| parts.contains(&part)) {
                 continue;
             }
@@ -106,7 +105,16 @@ async fn move_open(
             let moved = if is_overtaken(state, one) {
                 Ok(())
             } else {
-                move_in(state, part, by, from, to.as_ref()).await
+                let operation = SettingsOperation {
+                    id: format!("machines/{id}/{at_ms}"),
+                    is_rename: to.is_some(),
+                };
+                let moved = Moved {
+                    kind: "host",
+                    from: from.as_str(),
+                    to: to.as_ref().map(HostName::as_str),
+                };
+                operations::follow(state, part, by, &operation, moved).await
             };
             let Err(error) = moved else {
                 done.entry(*id).or_default().push(part);
@@ -137,8 +145,11 @@ fn is_overtaken(state: &AppState, MachineMove { at_ms, from, .. }: &MachineMove)
 /// Drops the page's settings of `host` where no hub logs its removal. Returns why some are left.
 pub(super) async fn drop_settings(state: &AppState, by: &str, host: &HostName) -> Option<String> {
     let mut problem = None;
+    let operation =
+        SettingsOperation { id: format!("machines/{host}/{}", now_ms()), is_rename: false };
+    let moved = Moved { kind: "host", from: host.as_str(), to: None };
     for part in PARTS {
-        if let Err(error) = move_in(state, part, by, host, None).await {
+        if let Err(error) = operations::follow(state, part, by, &operation, moved).await {
             problem = Some(described(part, host, &error));
         }
     }
@@ -147,27 +158,4 @@ pub(super) async fn drop_settings(state: &AppState, by: &str, host: &HostName) -
 
 fn described(part: Part, host: &HostName, error: &ApiError) -> String {
     format!("{host} in {}: {}", part.file_name(), error.sentence())
-}
-
-async fn move_in(
-    state: &AppState,
-    part: Part,
-    by: &str,
-    from: &HostName,
-    to: Option<&HostName>,
-) -> Result<(), ApiError> {
-    let found = settings::published(state, part).await?;
-    let file = state.settings.args.edit.folder.of(part.name()).map(|it| it.join(part.file_name()));
-    let is_empty = found.page.as_object().is_none_or(Map::is_empty);
-    let is_unread = found.mistake.is_some() || found.page.is_null();
-    if is_empty && is_unread && file.is_some_and(|file| file.exists()) {
-        return Err(ApiError::unavailable(format!("{} has not read that file", part.service())));
-    }
-    let edits = edits(&found.page, from, to);
-    if edits.is_empty() {
-        return Ok(());
-    }
-    let request = Request::Change { by: by.to_owned(), seen: Some(found.revision()), edits };
-    let answer = settings::ask(state, part, &request, settings::CHANGE_LIMIT).await?;
-    settings::changed(answer).map(drop)
 }

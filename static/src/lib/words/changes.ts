@@ -10,28 +10,10 @@ export const PART_WORDS: Readonly<Record<SettingsPart, string>> = {
   status: 'Status page',
 };
 
-/** What visitors call the first keys of the rules. */
-const RULES: Readonly<Record<string, string>> = {
-  reaction: 'Notification',
-  route: 'What notifications get',
-  default: 'Rules of all hosts',
-  group: 'Rules of groups',
-  host: 'Rules of a host',
-};
-
 export const CHANGES = {
   text: 'Who changed what, and when. Changes of your own files are not listed.',
   none: 'Nothing was changed yet.',
   more: 'Show older changes',
-  secret: '(secret)',
-  path(part: SettingsPart, [first = '', ...rest]: readonly string[]): string {
-    const word = part === 'rules' ? RULES[first] : undefined;
-    return [...(word === undefined ? [PART_WORDS[part], first] : [word]), ...rest].join(' › ');
-  },
-  added: (path: string, value: string) => `${path}: added ${value}`,
-  removed: (path: string, value: string) => `${path}: removed ${value}`,
-  changed: (path: string, before: string, after: string) => `${path}: ${before} → ${after}`,
-  savedAgain: (path: string) => `${path}: saved again, perhaps with a new secret`,
 } as const;
 
 export const FILES = {

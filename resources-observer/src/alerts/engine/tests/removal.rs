@@ -60,3 +60,21 @@ fn without_other_hosts_than_removed_ones_no_outage_is_raised() {
     stage.tick(8 * 24 * 60 * MINUTE_MS);
     assert!(stage.engine.hosts.is_empty(), "after a week nothing is left of it");
 }
+
+#[test]
+fn a_renamed_host_keeps_what_is_usual_for_it() {
+    let (mut stage, table) = (Stage::new(""), trends::hours_table());
+    table.execute("INSERT INTO hours VALUES ('web', 'cpu', 1, 50)", []).unwrap();
+    stage.engine.keep_new_hours();
+    let removal = Removal {
+        host: "web".parse().unwrap(),
+        successor: "shop".parse().ok(),
+        timestamp_ms: START_MS,
+    };
+    stage.engine.judge_removal(&removal, START_MS, &mut stage.alerts);
+    crate::alerts::hours::exchange(&table, &mut stage.engine).unwrap();
+    assert_eq!(
+        table.query_one("SELECT host FROM hours", [], |row| row.get(0)),
+        Ok("shop".to_owned())
+    );
+}

@@ -1,0 +1,125 @@
+//! Changes that span several parts: a rename or a removal, and its undo.
+//!
+//! Each service stores its own part, so they are no transaction. What fails is named in a warning.
+
+use std::sync::Arc;
+
+use resources_core::editing::{Change, Part, Request, SettingsOperation};
+use resources_core::service::now_ms;
+use serde_json::Map;
+
+use super::references::Moved;
+use super::{CHANGE_LIMIT, ask, changed, published};
+use crate::error::ApiError;
+use crate::state::AppState;
+
+/// Checks first, so that an undo brings a check back before what refers to it.
+const ORDER: [Part; 5] = [Part::Checks, Part::Rules, Part::Levels, Part::Hosts, Part::Status];
+
+/// The operation that `change` belongs to, or would begin.
+fn operation_of(part: Part, change: &Change) -> SettingsOperation {
+    change.part_of.clone().unwrap_or_else(|| SettingsOperation {
+        id: format!("{}/{}/{}", part.name(), change.id, change.at_ms),
+        is_rename: false,
+    })
+}
+
+/// The other changes of the operation of `change` that are not undone.
+pub(super) async fn siblings(
+    state: &AppState,
+    part: Part,
+    change: &Change,
+) -> Result<Vec<(Part, Change)>, ApiError> {
+    let (operation, mut found) = (operation_of(part, change), Vec::new());
+    if change.part_of.is_none() && change.undoes.is_none() && part != Part::Checks {
+        return Ok(found);
+    }
+    for other in ORDER.into_iter().filter(|other| *other != part) {
+        let log = published(state, other).await?.changes;
+        let is_open = |it: &&Change| {
+            operation_of(other, it) == operation
+                && log.iter().all(|later| later.undoes != Some(it.id))
+        };
+        found.extend(log.iter().rev().filter(is_open).map(|it| (other, it.clone())));
+    }
+    Ok(found)
+}
+
+/// Makes a change, undoes the changes in `also`, and removes what refers to a check that is gone then.
+pub(super) async fn carry_out(
+    state: Arc<AppState>,
+    part: Part,
+    request: Request,
+    also: Vec<(Part, Change)>,
+) -> Result<Change, ApiError> {
+    // In a task, so that a browser that leaves does not stop it halfway.
+    let task = tokio::spawn(async move {
+        let mut change = changed(ask(&state, part, &request, CHANGE_LIMIT).await?)?;
+        let (operation, mut results) = (operation_of(part, &change), Vec::new());
+        for (other, Change { id, .. }) in also {
+            let undo =
+                Request::Undo { by: change.by.clone(), id, part_of: Some(operation.clone()) };
+            results.push((
+                other,
+                ask(&state, other, &undo, CHANGE_LIMIT).await.and_then(changed).map(drop),
+            ));
+        }
+        let gone =
+            if part == Part::Checks { gone_checks(&state, &change).await? } else { Vec::new() };
+        for from in &gone {
+            for other in [Part::Rules, Part::Status] {
+                let moved = Moved { kind: "check", from, to: None };
+                results.push((other, follow(&state, other, &change.by, &operation, moved).await));
+            }
+        }
+        change.warnings.extend(results.into_iter().filter_map(|(other, result)| {
+            Some(format!("{} did not follow: {}", other.file_name(), result.err()?.sentence()))
+        }));
+        Ok(change)
+    });
+    task.await.map_err(|_| ApiError::internal())?
+}
+
+/// The checks that `change` removed, unless the operator's file or another location has them too.
+async fn gone_checks(state: &AppState, change: &Change) -> Result<Vec<String>, ApiError> {
+    let names = change.edits.iter().flat_map(|edit| match (&*edit.path, edit.before.as_object()) {
+        ([_], Some(checks)) => checks.keys().cloned().collect(),
+        ([_, name], Some(_)) => vec![name.clone()],
+        _ => Vec::new(),
+    });
+    let names: Vec<String> = names.collect();
+    let (now, places) = (published(state, Part::Checks).await?, state.live.places(now_ms()));
+    let is_gone = |name: &String| {
+        [&now.page, &now.own].iter().all(|file| file["check"][name].is_null())
+            && places.check(name).is_none_or(|check| check.places.len() <= 1)
+    };
+    Ok(names.into_iter().filter(is_gone).collect())
+}
+
+/// Has one part follow a rename or a removal.
+pub(in crate::api) async fn follow(
+    state: &AppState,
+    part: Part,
+    by: &str,
+    operation: &SettingsOperation,
+    moved: Moved<'_>,
+) -> Result<(), ApiError> {
+    let found = published(state, part).await?;
+    let file = state.settings.args.edit.folder.of(part.name()).map(|it| it.join(part.file_name()));
+    let is_empty = found.page.as_object().is_none_or(Map::is_empty);
+    let is_unread = found.mistake.is_some() || found.page.is_null();
+    if is_empty && is_unread && file.is_some_and(|file| file.exists()) {
+        return Err(ApiError::unavailable(format!("{} has not read that file", part.service())));
+    }
+    let edits = moved.edits(&found.page);
+    if edits.is_empty() {
+        return Ok(());
+    }
+    let request = Request::Change {
+        by: by.to_owned(),
+        seen: Some(found.revision()),
+        edits,
+        part_of: Some(operation.clone()),
+    };
+    changed(ask(state, part, &request, CHANGE_LIMIT).await?).map(drop)
+}

@@ -1,0 +1,254 @@
+//! Every place where the dashboard's settings name a host or a check, and the edits by which they follow its
+//! rename or removal.
+
+use std::collections::BTreeSet;
+
+use resources_core::editing::Edit;
+use resources_status::slug;
+use serde_json::{Map, Value};
+
+/// What happened to a name.
+#[derive(Debug, Clone, Copy)]
+pub(in crate::api) struct Moved<'a> {
+    /// `host` or `check`, the key under which settings name it.
+    pub(in crate::api) kind: &'static str,
+    pub(in crate::api) from: &'a str,
+    /// `None` after a removal.
+    pub(in crate::api) to: Option<&'a str>,
+}
+
+impl Moved<'_> {
+    /// The edits of the table of one part.
+    pub(super) fn edits(self, page: &Value) -> Vec<Edit> {
+        let mut after = page.clone();
+        self.in_own_table(&mut after);
+        self.in_status_page(&mut after);
+        if self.kind == "host" {
+            self.in_groups_and_routes(&mut after);
+        }
+        self.in_rules(&mut after);
+        differences(page, &after, Vec::new())
+    }
+
+    /// Keys that only the new name has stay.
+    fn in_own_table(self, page: &mut Value) {
+        let Some(Value::Object(tables)) = page.get_mut(self.kind) else { return };
+        if let (Some(Value::Object(moved)), Some(to)) = (tables.remove(self.from), self.to)
+            && let Value::Object(own) = tables.entry(to).or_insert(Map::new().into())
+        {
+            own.extend(moved);
+        }
+    }
+
+    fn in_status_page(self, page: &mut Value) {
+        let Some(Value::Array(shown)) = page.get_mut("show") else { return };
+        let gone = shown.extract_if(.., |entry| !self.keeps(entry.get_mut(self.kind)));
+        let gone: Vec<Value> = gone.map(|entry| entry["name"].clone()).collect();
+        if let Some(Value::Array(notes)) = page.get_mut("note") {
+            notes.retain_mut(|note| is_about_more(note, &gone));
+        }
+    }
+
+    /// The routes of a removed host stay: they also lead the ends of its alerts.
+    fn in_groups_and_routes(self, page: &mut Value) {
+        if let Some(Value::Array(groups)) = page.get_mut("group") {
+            groups.retain_mut(|group| {
+                group
+                    .get_mut("hosts")
+                    .is_none_or(|hosts| retain(hosts, |host| self.keeps(Some(host))))
+            });
+        }
+        for route in page.get_mut("route").and_then(Value::as_array_mut).into_iter().flatten() {
+            if let (Some(Value::String(filter)), Some(to)) = (route.get_mut("where"), self.to) {
+                *filter = renamed_in_filter(filter, self.from, to);
+            }
+        }
+    }
+
+    /// `depends_on`, and the thresholds of a check, at any depth.
+    fn in_rules(self, value: &mut Value) {
+        match value {
+            Value::Array(list) => list.iter_mut().for_each(|one| self.in_rules(one)),
+            Value::Object(table) => table.retain(|key, value| {
+                self.in_rules(value);
+                match key.as_str() {
+                    "depends_on" => retain(value, |parent| self.keeps(parent.get_mut(self.kind))),
+                    _ => self.kind != "check" || key.split(':').take(2).ne(["check", self.from]),
+                }
+            }),
+            _ => {}
+        }
+    }
+
+    /// Renames `name` if it is the moved one. Returns `false` if that was removed.
+    fn keeps(self, name: Option<&mut Value>) -> bool {
+        name.filter(|name| **name == self.from)
+            .is_none_or(|name| self.to.map(|to| *name = to.into()).is_some())
+    }
+}
+
+/// Filters one value or a list. Returns `false` if that took the last one.
+fn retain(values: &mut Value, mut keeps: impl FnMut(&mut Value) -> bool) -> bool {
+    match values {
+        Value::Array(list) if !list.is_empty() => {
+            list.retain_mut(keeps);
+            !list.is_empty()
+        }
+        one => keeps(one),
+    }
+}
+
+fn differences(before: &Value, after: &Value, path: Vec<String>) -> Vec<Edit> {
+    match (before, after) {
+        _ if before == after => Vec::new(),
+        (Value::Object(one), Value::Object(other)) => {
+            let keys: BTreeSet<_> = one.keys().chain(other.keys()).cloned().collect();
+            keys.into_iter()
+                .flat_map(|key| {
+                    differences(&before[&key], &after[&key], [path.clone(), vec![key]].concat())
+                })
+                .collect()
+        }
+        (_, Value::Array(list)) if list.is_empty() => {
+            vec![Edit { path, entry: None, value: Value::Null }]
+        }
+        _ => vec![Edit { path, entry: None, value: after.clone() }],
+    }
+}
+
+/// Takes the entries that are `gone` out of a note of the status page. Returns whether the note stays.
+fn is_about_more(note: &mut Value, gone: &[Value]) -> bool {
+    let is_gone =
+        |name: &Value| gone.iter().any(|one| one.as_str().map(slug) == name.as_str().map(slug));
+    note.get_mut("about").is_none_or(|names| retain(names, |name| !is_gone(name)))
+}
+
+/// `filter` with `to` for each value of `host=` and `host!=` that is exactly `from`.
+fn renamed_in_filter(filter: &str, from: &str, to: &str) -> String {
+    let (mut renamed, mut is_host) = (String::new(), false);
+    let mut is_new_term = true;
+    for piece in pieces(filter) {
+        let text = piece.trim_end_matches(is_separator);
+        let mut value = text;
+        if is_new_term {
+            let rest = ["host=", "host!=", "host:"]
+                .iter()
+                .find_map(|field| text.trim_start_matches(['-', '!']).strip_prefix(field));
+            (is_host, value) = (rest.is_some(), rest.unwrap_or(text));
+        }
+        if is_host && value.trim_matches('"') == from {
+            renamed.extend([&text[..text.len() - value.len()], to, &piece[text.len()..]]);
+        } else {
+            renamed.push_str(piece);
+        }
+        is_new_term = !piece.ends_with(['|', ',']);
+    }
+    renamed
+}
+
+fn is_separator(character: char) -> bool {
+    matches!(character, '|' | ',') || character.is_whitespace()
+}
+
+/// Cuts a filter behind each separator that is not in quotes or braces.
+fn pieces(filter: &str) -> Vec<&str> {
+    let (mut pieces, mut start) = (Vec::new(), 0);
+    let (mut is_quoted, mut is_escaped) = (false, false);
+    for (at, character) in filter.char_indices() {
+        if is_escaped {
+            is_escaped = false;
+        } else if character == '"' {
+            is_quoted = !is_quoted;
+        } else if is_quoted {
+            is_escaped = character == '\\';
+        } else if is_separator(character)
+            && (character != ',' || filter[start..at].rfind('{') <= filter[start..at].rfind('}'))
+        {
+            let end = at + character.len_utf8();
+            pieces.push(&filter[start..end]);
+            start = end;
+        }
+    }
+    pieces.push(&filter[start..]);
+    pieces
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn edited(page: &Value, from: &str, to: Option<&str>) -> Value {
+        json!(Moved { kind: "host", from, to }.edits(page))
+    }
+
+    #[test]
+    fn settings_move_over_those_of_the_new_name_or_end() {
+        let page = json!({"host": {"a": {"note": "new"}, "b": {"note": "old", "paused": true}}});
+        let ended = json!({"path": ["host", "a"], "value": null});
+        let moved = json!({"path": ["host", "b", "note"], "value": "new"});
+        assert_eq!(edited(&page, "a", Some("b")), json!([ended, moved]));
+        assert_eq!(edited(&page, "a", None), json!([ended]));
+        assert_eq!(edited(&page, "c", Some("b")), json!([]));
+        assert_eq!(edited(&Value::Null, "a", None), json!([]));
+    }
+
+    #[test]
+    fn routes_get_the_new_name_and_stay_at_a_removal() {
+        let routes = |filter: &str| json!([{"to": ["x"]}, {"to": ["y"], "where": filter}]);
+        for (before, after) in [
+            ("-host:db,web,{a,web,b}-1", "-host:db,shop,{a,web,b}-1"),
+            ("host=web|db", "host=shop|db"),
+            ("level=HIGH  host!=db|\"web\" kind=web", "level=HIGH  host!=db|shop kind=web"),
+            (r#"note="\" host=web|web " host=web"#, r#"note="\" host=web|web " host=shop"#),
+        ] {
+            let page = json!({"route": routes(before)});
+            let expected = json!([{"path": ["route"], "value": routes(after)}]);
+            assert_eq!(edited(&page, "web", Some("shop")), expected);
+            assert_eq!(edited(&page, "web", None), json!([]));
+        }
+        let others = json!({"route": routes("host=web-1|web* labels.host=web kind=a|web")});
+        assert_eq!(edited(&others, "web", Some("shop")), json!([]));
+    }
+
+    #[test]
+    fn a_rename_changes_nothing_of_a_filter_but_the_name() {
+        let words = ["host=", "host!=", "web", "|", " ", "\"", "\\", "ä", "\u{a0}", "*"];
+        let (mut random, mut changed) = (fastrand::Rng::with_seed(30), 0);
+        for _ in 0..5_000 {
+            let filter: String = (0..6).map(|_| words[random.usize(..words.len())]).collect();
+            let renamed = renamed_in_filter(&filter, "web", "shop");
+            assert_eq!(renamed.replace("shop", "web").replace('"', ""), filter.replace('"', ""));
+            changed += usize::from(renamed != filter);
+        }
+        assert!(changed > 10, "{changed}");
+    }
+
+    #[test]
+    fn entries_of_the_status_page_get_the_new_name_or_end_with_their_notes() {
+        let check = json!({"check": "web", "name": "Site"});
+        let page = json!({
+            "show": [{"host": "web", "name": "Shop"}, check],
+            "note": [{"about": "Shop"}, {"about": ["Shop", "Site"]}, {"text": "all"}],
+        });
+        let shown = json!([{"host": "new", "name": "Shop"}, check]);
+        assert_eq!(edited(&page, "web", Some("new")), json!([{"path": ["show"], "value": shown}]));
+        let notes = json!({"path": ["note"], "value": [{"about": ["Site"]}, {"text": "all"}]});
+        let expected = json!([notes, {"path": ["show"], "value": [check]}]);
+        assert_eq!(edited(&page, "web", None), expected);
+    }
+
+    #[test]
+    fn a_check_leaves_rules_and_status_page_and_a_host_of_its_name_stays() {
+        let mut page = json!({
+            "check": {"a": {"hold": "1m"}, "b": {"depends_on": [{"check": "a"}, {"host": "a"}]}},
+            "default": {"metrics": {"check:a:duration": {"raise": 1}}},
+            "show": [{"check": "a", "name": "A"}],
+        });
+        for edit in (Moved { kind: "check", from: "a", to: None }).edits(&page) {
+            edit.apply(&mut page).unwrap();
+        }
+        assert_eq!(page, json!({"check": {"b": {"depends_on": [{"host": "a"}]}}}));
+    }
+}
