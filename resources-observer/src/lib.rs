@@ -7,7 +7,7 @@
 //! - [`observer`] is the library: it calls functions with events; see [`Observer::on`].
 //! - [`filter`] selects events by their fields, [`program`] runs a program for an event.
 //!
-//! `src/defaults.rs` has the default of every rule, and the limits.
+//! The crate `resources-rules` has the default of every rule, and `src/defaults.rs` the limits.
 
 pub mod alerts;
 mod broker;

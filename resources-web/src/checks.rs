@@ -118,6 +118,7 @@ fn result(place: &Place, item: &Item, reach: Reach, no_vote: Option<&str>) -> Ch
         since_ms: known.and_then(|item| item.since_ms),
         duration_ms: number(Number::Duration),
         loss: number(Number::Loss),
+        needs_renewal: None,
         certificate_left: number(Number::CertificateLeft),
         certificate_days: number(Number::CertificateDays),
     }

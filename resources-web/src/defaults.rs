@@ -2,7 +2,7 @@
 //! such as the size of a batch, stay in that module.
 //!
 //! The server has no rule for the silence of a host: only the observer calls a host silent, by
-//! `resources-observer/src/defaults.rs`. The page calls it late before that, by
+//! `crates/resources-rules/src/defaults.rs`. The page calls it late before that, by
 //! `static/src/lib/judgement.ts`. The limits of a message are in `resources_core::contract`, and those
 //! of the WebSocket in [`protocol`](crate::protocol).
 

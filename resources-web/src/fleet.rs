@@ -356,11 +356,6 @@ impl Fleet {
         Some(self.named(host)?.recent(from_ms, to_ms))
     }
 
-    /// The names of all hosts, sorted.
-    pub(crate) fn names(&self) -> impl Iterator<Item = &HostName> {
-        self.indices.keys()
-    }
-
     /// The hosts with this label, sorted by name.
     pub(crate) fn labelled(&self, name: &str, value: &str) -> Vec<HostName> {
         let entries = self.by_name().map(|(_, entry)| entry);

@@ -5,15 +5,15 @@
 //! - `live` sends it to every browser: a snapshot, then the changes, serialised once for all.
 //! - `pipeline` watches whether analyses arrive.
 //! - `alerts_feed` applies the stream of alerts to the board of `alerts`, which `live` sends too.
-//! - `history` stores what the fleet forgets, and alerts.
+//! - `resources-history` stores what the fleet forgets, and alerts.
 //! - `checks` joins the checks of all places; `uptime` computes that of checks and hosts from history.
 //! - `server` binds, accepts, checks and stops. `api` answers requests from the `state`, and `assets`
 //!   has the page.
-//! - `status_page` is the public page, which `status_page_feed` renders ahead.
+//! - `resources-status` is the public page, which `status_page_feed` renders ahead.
 //! - `defaults` has the defaults and limits of the server.
-//! - `oidc` signs people in at an OpenID Connect provider.
+//! - `resources-accounts` has users and single sign-on.
 //! - `relay` carries the connections of trackers to the broker.
-//! - `access` checks who sends a request, by the file of `users`. `security` checks which server and
+//! - `access` checks who sends a request, by the file of users. `security` checks which server and
 //!   which page it is for.
 
 mod access;

@@ -81,7 +81,7 @@ describe('alerts', () => {
     await open();
     await listed('12 alerts');
     const [id] = await observer.raise([{ host: 'db-9', kind: 'silent' }]);
-    await row(id).getByText('Sends nothing').waitFor();
+    await row(id).getByText('No samples').waitFor();
     await listed('13 alerts, 13 open');
     await observer.clear([id]);
     await row(id).waitFor({ state: 'detached' });
@@ -95,7 +95,7 @@ describe('alerts', () => {
     const raised = await observer.raise(
       ['db-7', 'db-8', 'db-9'].map((host) => ({ host, kind: 'silent' })),
     );
-    for (const id of raised) await row(id).getByText('Sends nothing').waitFor();
+    for (const id of raised) await row(id).getByText('No samples').waitFor();
     await someFrames();
     assert.equal(await rows().count(), raised.length);
   });
@@ -311,9 +311,9 @@ describe('alerts', () => {
     await until(async () => (await focusedName()).startsWith('Silence: Disk / at 93%'));
     await observer.clear([ids[1]]);
     await row(ids[1]).waitFor({ state: 'detached' });
-    await until(async () => (await focusedName()).startsWith('Silence: Sends nothing'));
+    await until(async () => (await focusedName()).startsWith('Silence: No samples'));
     await page.keyboard.press('End');
-    await until(async () => (await focusedName()).startsWith('Silence: Clock is wrong'));
+    await until(async () => (await focusedName()).startsWith('Silence: The clock is wrong'));
     // Tab stops in one row only.
     const stops = await page.locator('[role=grid] :is(input, a, button)[tabindex="0"]').count();
     assert.equal(stops, 6);

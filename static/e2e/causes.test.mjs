@@ -80,7 +80,7 @@ describe('a host in trouble', () => {
     // The tracker of this host sends no list, only `failed_services`.
     await stage.page.locator('[data-item="backup.service"][data-state=failed] time').waitFor();
     await panel('When alerts are raised')
-      .getByText(/^raised from 90 % at once/)
+      .getByText(/^raised from 90% at once/)
       .waitFor();
     await panel('Who is notified').getByText('diary').first().waitFor();
     await stage.isAccessible('host-in-trouble');

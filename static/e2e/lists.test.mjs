@@ -159,7 +159,7 @@ describe('lists', () => {
     const { page } = stage;
     await open('/alerts');
     await page.getByRole('link', { name: 'Container mail has a problem' }).waitFor();
-    await page.getByRole('link', { name: /Container db memory at 3.0.GiB/ }).click();
+    await page.getByRole('link', { name: /Memory of container db at 3.0.GiB/ }).click();
     await until(() => hash().endsWith('tab=lists&item=container:db'));
     await chart('Memory').getByText('Alert from 2.0 GiB').waitFor();
     await chart('Memory')

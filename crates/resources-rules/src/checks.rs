@@ -178,6 +178,11 @@ impl CheckTables {
 }
 
 impl CheckRule {
+    /// Whether a certificate with this share of its lifetime left must be renewed.
+    pub fn needs_renewal(&self, percent_left: f64) -> bool {
+        self.certificate.is_some_and(|least| percent_left < least)
+    }
+
     fn apply(&mut self, table: &CheckTable) {
         set(&mut self.enabled, table.enabled);
         set(&mut self.places, table.places.map(|it| it.0));

@@ -25,7 +25,7 @@ use super::selector::Selector;
 use super::values::{EventName, FigureName, Repeat};
 
 /// The keys that are other names of a pattern of metrics, in the order of the fields of `Table`.
-pub const METRIC_ALIASES: [(&str, &str); 9] = [
+pub(crate) const METRIC_ALIASES: [(&str, &str); 9] = [
     ("cpu", "cpu"),
     ("memory", "memory"),
     ("swap", "swap"),
@@ -38,7 +38,7 @@ pub const METRIC_ALIASES: [(&str, &str); 9] = [
 ];
 
 /// The keys whose tables are by item, with the kind of those metrics.
-pub const ITEM_ALIASES: [(&str, &str); 4] = [
+pub(crate) const ITEM_ALIASES: [(&str, &str); 4] = [
     ("disks", "disk"),
     ("temperatures", "temperature"),
     ("networks", "network"),

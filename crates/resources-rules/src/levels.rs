@@ -4,12 +4,9 @@ mod file;
 
 use std::collections::BTreeMap;
 
-use resources_model::contract::{HostName, Labels, Thresholds};
-use resources_model::glob::Glob;
+use resources_model::contract::{HostName, Thresholds};
 use resources_model::metric::MetricName;
-use resources_service::settings_file::{
-    self, HostPatterns, Mistake, SettingsFileError, by_mount_point,
-};
+use resources_service::settings_file::{self, Mistake, SettingsFileError, by_mount_point};
 use serde::Deserialize;
 
 use crate::scope::HostGroup;

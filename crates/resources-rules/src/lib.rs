@@ -37,7 +37,6 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use resources_model::contract::{HostName, Labels};
-use resources_model::glob::Glob;
 
 pub use resources_service::settings_file::SettingsFileError as RulesError;
 use resources_service::settings_file::{self, Mistake};

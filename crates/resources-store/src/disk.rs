@@ -90,7 +90,7 @@ impl Disk {
     }
 }
 
-/// `1.8 GB of 40 GB are free, and RabbitMQ accepts no samples below 1 GB`.
+/// `1.74 GiB of 37.3 GiB are free, and RabbitMQ accepts no samples below 1 GB`.
 impl fmt::Display for Disk {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} of {} are free", size(self.free_bytes), size(self.total_bytes))?;
@@ -128,7 +128,7 @@ mod tests {
         let disk = Disk { total_bytes: 40 * GB, free_bytes: 1_870 * MB, broker_limit: GB };
         let words = disk.to_string();
         assert!(
-            words.starts_with("1.8 GB of 40 GB are free") && words.ends_with("1 GB"),
+            words.starts_with("1.8 GB of 40 GB are free") && words.ends_with("953 MiB"),
             "{words}"
         );
     }

@@ -4,7 +4,7 @@ use resources_core::editing::{Editable, Part, Refusal, overlay};
 use resources_rules::join;
 use resources_rules::levels::ThresholdRules;
 use serde_json::json;
-use toml::{Table, Value};
+use toml::Table;
 
 use super::ThresholdArgs;
 

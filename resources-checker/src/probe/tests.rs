@@ -121,7 +121,7 @@ async fn a_port_is_sent_a_text_and_read_until_the_expected_one() {
         ("+PONG\r\n…", "matches = '^\\+PONG'", Status::Passed),
         ("-ERR", "contains = 'PONG'", failed("text missing")),
         ("-ERR…", "contains = 'PONG'\nlacks = 'ERR'", failed("forbidden text found")),
-        ("-ERR…", "contains = 'PONG'\nmax_body = 2", failed("text missing in the first 2 bytes")),
+        ("-ERR…", "contains = 'PONG'\nmax_body = 2", failed("text missing in the first 2 B")),
         ("-ERR…", "contains = 'PONG'\ntimeout = '700ms'", failed("text missing")),
         ("", "lacks = 'ERR'", failed("connection closed without an answer")),
     ];

@@ -3,7 +3,6 @@
 use std::borrow::Cow;
 use std::time::Duration;
 
-use resources_core::contract::Kind;
 use resources_core::service::now_ms;
 use resources_core::service::settings_file::Mistake;
 use resources_core::text::{Word, parse_duration};

@@ -1,6 +1,6 @@
 //! Which reactions notify of an alert.
 
-use resources_core::contract::{Alert, AlertKind, AlertMessage, AlertState, Kind, RoutingKey};
+use resources_core::contract::{Alert, AlertMessage, AlertState, Kind, RoutingKey};
 use resources_model::alert_subject::AlertSubject;
 use serde_json::Value;
 

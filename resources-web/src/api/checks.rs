@@ -6,10 +6,12 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{RawQuery, State};
 use axum::response::{IntoResponse as _, Response};
+use resources_core::editing::Part;
 use resources_core::service::now_ms;
 
 use super::query::Query;
 use super::spreadsheet::{Format, Sheet, number, optional, text, utc, word};
+use super::thresholds::tables;
 use super::{CheckPath, off_the_live_path, uptime};
 use crate::error::ApiError;
 #[cfg(test)]
@@ -34,6 +36,19 @@ pub(super) async fn checks(
         Format::Csv => sheet(&checks).into_response("checks"),
     })
     .await?
+}
+
+/// By the default rule where the rules cannot be read: the list must not fail for that.
+async fn judge_certificates(state: &AppState, checks: &mut [Check]) {
+    let rules = tables(state, Part::Rules).await.ok();
+    let rules =
+        off_the_live_path(move || rules?.rules().ok()).await.ok().flatten().unwrap_or_default();
+    for check in checks {
+        let rule = rules.for_check(&check.name);
+        for place in &mut check.places {
+            place.needs_renewal = place.certificate_left.map(|left| rule.needs_renewal(left));
+        }
+    }
 }
 
 /// A row for each check and place.
@@ -87,6 +102,7 @@ async fn complete(
     period: Option<Period>,
     now_ms: u64,
 ) -> Result<(), ApiError> {
+    judge_certificates(state, checks).await;
     let subjects: Vec<_> = checks.iter().map(|check| Subject::Check(check.name.clone())).collect();
     // The verdicts are shown also while the file is damaged or busy, as the hosts are.
     let wanted = subjects.clone();

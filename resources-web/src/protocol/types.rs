@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use resources_core::checks::CERTIFICATE_LEFT_PERCENT;
 use resources_core::contract::{Acknowledgement, Analysis, MAX_HOST_BYTES, MAX_TIME_MS, Silence};
 use resources_core::metric::Family;
 use resources_testkit::generated::{NOTICE, keep_folder_current};
@@ -59,7 +58,6 @@ fn constants() -> String {
         text += &format!("\n/** {comment} */\nexport const {name} = {value};\n");
     }
     text += "\n/** A certificate needs renewal with less than this percentage of its lifetime left. */\n";
-    text += &format!("export const CERTIFICATE_LEFT_PERCENT = {CERTIFICATE_LEFT_PERCENT};\n");
     text += "\n/** The figures of a row, in the order of their bits in the mask. */\n";
     text += "export const ROW_FIELDS = [\n";
     for field in Field::ALL {

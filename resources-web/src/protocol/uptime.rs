@@ -79,6 +79,9 @@ pub struct CheckPlace {
     /// The percentage of its lifetime that the certificate has left.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate_left: Option<f64>,
+    /// Whether that is too little, by the rule `certificate` of the check.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub needs_renewal: Option<bool>,
     /// The days until the certificate expires; negative afterwards.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate_days: Option<f64>,

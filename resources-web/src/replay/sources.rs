@@ -3,9 +3,8 @@
 //! Some metrics that have limits are not stored, and follow from others: the load per core, the hottest
 //! sensor, the busier direction of an interface, and bytes of disks, memory and swap.
 
-use resources_core::contract::{Column, HostName};
-use resources_core::glob::GlobError;
-use resources_core::metric::{Metric, MetricName, MetricPattern};
+use resources_core::contract::HostName;
+use resources_core::metric::{Metric, MetricName};
 use resources_history::{View, read};
 use resources_rules::replay::Draft;
 

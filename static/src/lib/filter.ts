@@ -166,7 +166,12 @@ function parseTerms(terms: readonly string[]): Filter {
     if (comparison !== undefined) {
       if (typeof comparison === 'string') complain(comparison);
       else comparisons.push(comparison);
-      if (typeof comparison !== 'string' && !isCompared(comparison.metric) && /\d[mgt]$/i.test(term)) complain('prefix');
+      if (
+        typeof comparison !== 'string' &&
+        !isCompared(comparison.metric) &&
+        /\d[mgt]$/i.test(term)
+      )
+        complain('prefix');
       continue;
     }
     const keyed = KEYED.exec(term);
@@ -331,17 +336,18 @@ const RISING = ['low', 'medium', 'high'];
 
 /** A term as notification routes spell it, such as `labels.role!=db|web`, in the search’s own spelling. */
 function fromRoute(term: string): string {
-const [, side, equal, level = ''] = /^level([<>])(=?)(low|medium|high)$/i.exec(term) ?? [];
-if (side !== undefined) {
-const at = RISING.indexOf(level.toLowerCase());
-return `level:${RISING.filter((_, one) => one === at ? equal === '=' : one > at === (side === '>')).join()}`;
-}
-const [, minus, label, field, not, values = ''] = /^([-!])?(labels\.)?([\w./-]+)(!)?=(.*)$/.exec(term) ?? [];
-if (field === undefined) return term;
-// Behind `labels.`, a comma is part of the value.
-const kept = (one: string) => (label && /^[^"{]*,/.test(one) ? `"${one}"` : one);
-const all = (values.match(/(?:"[^"]*"?|'[^']*'|[^|])+/g) ?? []).map(kept);
-return `${!minus === !not ? '' : '-'}${label ? 'label:' : ''}${field}=${all.join()}`;
+  const [, side, equal, level = ''] = /^level([<>])(=?)(low|medium|high)$/i.exec(term) ?? [];
+  if (side !== undefined) {
+    const at = RISING.indexOf(level.toLowerCase());
+    return `level:${RISING.filter((_, one) => (one === at ? equal === '=' : one > at === (side === '>'))).join()}`;
+  }
+  const [, minus, label, field, not, values = ''] =
+    /^([-!])?(labels\.)?([\w./-]+)(!)?=(.*)$/.exec(term) ?? [];
+  if (field === undefined) return term;
+  // Behind `labels.`, a comma is part of the value.
+  const kept = (one: string) => (label && /^[^"{]*,/.test(one) ? `"${one}"` : one);
+  const all = (values.match(/(?:"[^"]*"?|'[^']*'|[^|])+/g) ?? []).map(kept);
+  return `${!minus === !not ? '' : '-'}${label ? 'label:' : ''}${field}=${all.join()}`;
 }
 
 function addWords<T extends string>(text: string, allowed: readonly T[], found: Set<T>): boolean {
@@ -361,10 +367,10 @@ function parseLabel(text: string): WantedLabel | undefined {
 }
 
 function valuesOf(quoted: string): string[] {
-const text = quoted.toLowerCase();
-if (unquoted(text) === text) return alternatives(text);
-// In quotes, a comma is part of the value.
-return (text.match(/(?:"[^"]*"?|'[^']*'|[^,])+/g) ?? []).map(unquoted);
+  const text = quoted.toLowerCase();
+  if (unquoted(text) === text) return alternatives(text);
+  // In quotes, a comma is part of the value.
+  return (text.match(/(?:"[^"]*"?|'[^']*'|[^,])+/g) ?? []).map(unquoted);
 }
 
 /** `undefined` for a term that is no comparison, such as `role=db`. */
@@ -383,10 +389,11 @@ function parseComparison(term: string): Comparison | FilterProblem['kind'] | und
 }
 
 function parseLimit(text: string): number | undefined {
-const [, digits, prefix = '', binary] = /^(-?\d+(?:\.\d+)?)(?:([kmgt])(i)?)?(?:%|°c|bps|(?:bit|b)?(?:\/s)?)$/i.exec(text) ?? [];
-if (digits === undefined) return undefined;
-const factor = (binary ? 1024 : 1000) ** PREFIXES.indexOf(prefix.toLowerCase());
-return (Number(digits) * factor) / (/bit/i.test(text) || text.endsWith('bps') ? 8 : 1);
+  const [, digits, prefix = '', binary] =
+    /^(-?\d+(?:\.\d+)?)(?:([kmgt])(i)?)?(?:%|°c|bps|(?:bit|b)?(?:\/s)?)$/i.exec(text) ?? [];
+  if (digits === undefined) return undefined;
+  const factor = (binary ? 1024 : 1000) ** PREFIXES.indexOf(prefix.toLowerCase());
+  return (Number(digits) * factor) / (/bit/i.test(text) || text.endsWith('bps') ? 8 : 1);
 }
 
 /** `nginx`, `container:db`, `container:db=failed`, `service:=failed` */

@@ -1,22 +1,28 @@
 <!-- The page of one host, which is created again for another host. -->
 <script lang="ts">
   import HostPage from '../components/host/HostPage.svelte';
-import { fleet } from '../lib/fleet.svelte';
-import { route } from '../lib/route.svelte';
-import { send } from '../lib/settings/api';
+  import { fleet } from '../lib/fleet.svelte';
+  import { route } from '../lib/route.svelte';
+  import { send } from '../lib/settings/api';
 
-const absent = $derived(fleet.membership > 0 && fleet.indexOf(route.host ?? '') === undefined ? route.host : undefined);
+  const absent = $derived(
+    fleet.membership > 0 && fleet.indexOf(route.host ?? '') === undefined ? route.host : undefined,
+  );
 
-/** An old link leads to the new name, and keeps its time range. */
-async function followRename(former: string) {
-const { host } = await send<{ host: string }>('GET', `hosts/${encodeURIComponent(former)}/name`);
-if (host !== former && route.host === former) location.replace(location.hash.replace(/^[^?]*/, `#/hosts/${host}`));
-}
+  /** An old link leads to the new name, and keeps its time range. */
+  async function followRename(former: string) {
+    const { host } = await send<{ host: string }>(
+      'GET',
+      `hosts/${encodeURIComponent(former)}/name`,
+    );
+    if (host !== former && route.host === former)
+      location.replace(location.hash.replace(/^[^?]*/, `#/hosts/${host}`));
+  }
 
-$effect(() => {
-// Without an answer, the page says that the host is unknown.
-if (absent !== undefined) followRename(absent).catch(() => undefined);
-});
+  $effect(() => {
+    // Without an answer, the page says that the host is unknown.
+    if (absent !== undefined) followRename(absent).catch(() => undefined);
+  });
 </script>
 
 {#key route.host}

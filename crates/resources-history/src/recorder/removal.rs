@@ -97,6 +97,10 @@ impl Unwritten {
         }
         if is_new {
             remove_cleared(&transaction, &self.host, self.successor.as_ref(), self.until_ms)?;
+            transaction.execute(
+                "DELETE FROM host_rules WHERE host = ?1 AND timestamp_ms <= ?2",
+                (self.host.as_str(), self.until_ms),
+            )?;
             // Later maintenance is of a host that was added again.
             transaction.execute(
                 "UPDATE silence SET maintained_host = ?3

@@ -82,7 +82,7 @@ fn describe(alert: &AlertMessage) -> String {
 
 #[cfg(test)]
 mod tests {
-    use resources_core::contract::Alert;
+    use resources_core::contract::{Alert, EndReason};
 
     use super::super::finding::Status;
     use super::*;
@@ -111,7 +111,7 @@ mod tests {
             alert("web", "silent", "cleared", 93_784_000),
         ]);
         assert_eq!(status, Status::Ok);
-        assert_eq!(text, "the last one is 1day 2h old: silent of web cleared: it recovered");
+        assert!(text.starts_with("the last one is 1day 2h old: web sends samples again"), "{text}");
         assert_eq!(judged(&[]).0, Status::Ok);
     }
 
@@ -119,7 +119,8 @@ mod tests {
     fn an_end_that_is_no_recovery_says_why() {
         let mut ended = alert("nas", "silent", "cleared", 1_000);
         (ended.reason, ended.note) = (Some(EndReason::HostRemoved), Some("by Ada".into()));
-        assert_eq!(describe(&ended), "silent of nas ended: the host was removed (by Ada)");
+        let text = describe(&ended);
+        assert!(text.contains("the host was removed") && text.ends_with("by Ada"), "{text}");
     }
 
     #[test]

@@ -1,14 +1,8 @@
 //! Notifications in words, for people.
 
-use resources_core::contract::{
-    Alert, AlertDetails, AlertKind, AlertMessage, EndReason, Level, Process,
-};
-use resources_core::metric::MetricName;
-use resources_core::text::{number, plain_line};
+use resources_core::contract::{Alert, AlertMessage, EndReason};
 use resources_model::alert_text::{duration, sentence};
-use resources_model::quantity::amount;
 use resources_model::zone::Zone;
-use resources_rules::SERVICE;
 
 use super::{Counts, Notification, check_of};
 

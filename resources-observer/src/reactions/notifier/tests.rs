@@ -301,7 +301,7 @@ fn people_are_notified_of_the_hubs_disk_before_the_broker_blocks_and_of_damage()
     assert!(notified(2_100, None).is_empty());
     let warning = notified(1_900, None).concat();
     assert!(
-        warning.contains("disk is nearly full") && warning.contains("1.9 GB of 40"),
+        warning.contains("disk is nearly full") && warning.contains("1.77 GiB of 37.3"),
         "{warning}"
     );
     assert!(notified(2_100, None).is_empty() && notified(500, None).is_empty());

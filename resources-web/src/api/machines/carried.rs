@@ -14,7 +14,6 @@ use resources_core::contract::HostName;
 use resources_core::editing::exchange::{self, Changes};
 use resources_core::editing::{Part, SettingsOperation};
 use resources_core::service::now_ms;
-use serde_json::Map;
 use tokio::time::{Instant, sleep_until};
 
 use super::hub::ask;

@@ -68,7 +68,9 @@
   bind:value={() => draft.address, type}
 />
 {#if draft.kind === 'http' && (isKept || /\/./.test(withoutScheme(draft.address)))}
-<label class="form-choice"><input type="checkbox" bind:checked={draft.hasSecretPath} /> {WORDS.secretPath}</label>
+  <label class="form-choice"
+    ><input type="checkbox" bind:checked={draft.hasSecretPath} /> {WORDS.secretPath}</label
+  >
 {/if}
 <fieldset>
   <legend>{WORDS.kind}</legend>

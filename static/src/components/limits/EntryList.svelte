@@ -1,15 +1,15 @@
 <!-- All limits, or all levels, each with its origin. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-import type { Threshold } from '../../lib/generated/Threshold';
-import type { ThresholdTarget as Target } from '../../lib/generated/ThresholdTarget';
-import { Asked } from '../../lib/limits/asked.svelte';
-import { save, type Topic } from '../../lib/limits/save';
+  import type { Threshold } from '../../lib/generated/Threshold';
+  import type { ThresholdTarget as Target } from '../../lib/generated/ThresholdTarget';
+  import { Asked } from '../../lib/limits/asked.svelte';
+  import { save, type Topic } from '../../lib/limits/save';
   import { Form } from '../../lib/settings/form.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { visitor } from '../../lib/visitor.svelte';
   import { levelText, limitText, SECTION, targetName } from '../../lib/words/limits';
-import { failure } from '../../lib/words/settings';
+  import { failure } from '../../lib/words/settings';
   import FormProblem from '../settings/FormProblem.svelte';
   import Origin from '../settings/Origin.svelte';
   import PartNotice from '../settings/PartNotice.svelte';
@@ -22,7 +22,10 @@ import { failure } from '../../lib/words/settings';
   const form = new Form();
   let heading: HTMLElement | undefined = $state();
 
-const list = new Asked<{ thresholds: Threshold[] }>(() => part.state && `settings/${topic}/thresholds`, () => part.state);
+  const list = new Asked<{ thresholds: Threshold[] }>(
+    () => part.state && `settings/${topic}/thresholds`,
+    () => part.state,
+  );
   const mayChange = $derived(visitor.may('operator') && part.state !== undefined && !part.isLocked);
 
   async function remove(target: Target) {

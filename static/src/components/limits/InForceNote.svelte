@@ -1,30 +1,33 @@
 <!-- What holds for a target now and where that comes from, and the narrower settings that win. -->
 <script lang="ts">
-import type { Threshold } from '../../lib/generated/Threshold';
-import type { ThresholdDetail } from '../../lib/generated/ThresholdDetail';
-import type { Asked } from '../../lib/limits/asked.svelte';
-import type { Topic } from '../../lib/limits/save';
+  import type { Threshold } from '../../lib/generated/Threshold';
+  import type { ThresholdDetail } from '../../lib/generated/ThresholdDetail';
+  import type { Asked } from '../../lib/limits/asked.svelte';
+  import type { Topic } from '../../lib/limits/save';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { levelText, LIMIT, limitText, SCOPE, targetName } from '../../lib/words/limits';
-import { failure, SETTINGS } from '../../lib/words/settings';
+  import { failure, SETTINGS } from '../../lib/words/settings';
   import Origin from '../settings/Origin.svelte';
 
-const { topic, detail }: { topic: Topic; detail: Asked<ThresholdDetail> } = $props();
+  const { topic, detail }: { topic: Topic; detail: Asked<ThresholdDetail> } = $props();
 
-const MOST_NAMED = 4;
-const now = $derived(detail.answer?.effective);
-const narrower = $derived(detail.answer?.overrides ?? []);
-const textOf = ({ values, target }: Threshold) => (topic === 'rules' ? limitText : levelText)(values, target.metric);
+  const MOST_NAMED = 4;
+  const now = $derived(detail.answer?.effective);
+  const narrower = $derived(detail.answer?.overrides ?? []);
+  const textOf = ({ values, target }: Threshold) =>
+    (topic === 'rules' ? limitText : levelText)(values, target.metric);
 </script>
 
 <p class="form-note" aria-busy={detail.isOutdated} data-in-force>
-{#if now}
-{LIMIT.inForce}
-{textOf(now)}{#if targetName(now.origin) !== targetName(now.target)}&nbsp;({targetName(now.origin)}){/if}
-<Origin part={PARTS[topic]} source={now.source} />
-{:else}
-{detail.error ? failure(detail.error) : SETTINGS.loading}
-{/if}
+  {#if now}
+    {LIMIT.inForce}
+    {textOf(now)}{#if targetName(now.origin) !== targetName(now.target)}&nbsp;({targetName(
+        now.origin,
+      )}){/if}
+    <Origin part={PARTS[topic]} source={now.source} />
+  {:else}
+    {detail.error ? failure(detail.error) : SETTINGS.loading}
+  {/if}
 </p>
 {#if narrower.length > 0}
   <div class="settings-notice" data-narrower>

@@ -1,12 +1,12 @@
 <!-- Changes from where CPU, memory, swap or a disk is amber and red. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-import type { ThresholdTarget as Target } from '../../lib/generated/ThresholdTarget';
-import { detailOf } from '../../lib/limits/asked.svelte';
-import { numberOf, textOf } from '../../lib/limits/draft';
-import { hasLevel } from '../../lib/limits/metrics';
-import { save } from '../../lib/limits/save';
-import { ALL } from '../../lib/limits/scope';
+  import type { ThresholdTarget as Target } from '../../lib/generated/ThresholdTarget';
+  import { detailOf } from '../../lib/limits/asked.svelte';
+  import { numberOf, textOf } from '../../lib/limits/draft';
+  import { hasLevel } from '../../lib/limits/metrics';
+  import { save } from '../../lib/limits/save';
+  import { ALL } from '../../lib/limits/scope';
   import { refusal } from '../../lib/settings/form.svelte';
   import { LEVEL, LIMIT, SCOPE, scopeName } from '../../lib/words/limits';
   import Field from '../settings/Field.svelte';
@@ -26,8 +26,8 @@ import { ALL } from '../../lib/limits/scope';
   const typed: Partial<Record<Key, string>> = $state({});
 
   const target = $derived({ metric: name.trim(), scope });
-const detail = detailOf('levels', () => hasLevel(target.metric) && target);
-const now = $derived(detail.answer?.effective.values ?? {});
+  const detail = detailOf('levels', () => hasLevel(target.metric) && target);
+  const now = $derived(detail.answer?.effective.values ?? {});
   const text = (key: Key) => typed[key] ?? textOf(now, key);
 
   function percentage(key: Key): number {
@@ -38,9 +38,12 @@ const now = $derived(detail.answer?.effective.values ?? {});
 
   async function submit() {
     if (!hasLevel(target.metric)) throw refusal(['metric'], LEVEL.noLevel);
-const changed = KEYS.filter((key) => key in typed).map((key) => [key, percentage(key)] as const);
-if (!detail.isOutdated && percentage('high') < percentage('medium')) throw refusal(['high'], LEVEL.order);
-await save(target, { levels: Object.fromEntries(changed) });
+    const changed = KEYS.filter((key) => key in typed).map(
+      (key) => [key, percentage(key)] as const,
+    );
+    if (!detail.isOutdated && percentage('high') < percentage('medium'))
+      throw refusal(['high'], LEVEL.order);
+    await save(target, { levels: Object.fromEntries(changed) });
   }
 </script>
 

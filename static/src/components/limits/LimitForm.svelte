@@ -1,15 +1,23 @@
 <!-- Changes the limit of a metric for a host, a label or all hosts. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-import { MAX_HISTORY_NAMES } from '../../lib/generated/constants';
-import type { LimitReplay } from '../../lib/generated/LimitReplay';
-import { Asked, detailOf, withQuery } from '../../lib/limits/asked.svelte';
-import { draftOf, FIELDS, isOn, levelsWithHigh, numberOf, textOf, valuesOf } from '../../lib/limits/draft';
-import type { RuleField, Typed } from '../../lib/limits/draft';
-import { hasLevel } from '../../lib/limits/metrics';
-import type { LimitRequest } from '../../lib/limits/request';
-import { save } from '../../lib/limits/save';
-import { ALL } from '../../lib/limits/scope';
+  import { MAX_HISTORY_NAMES } from '../../lib/generated/constants';
+  import type { LimitReplay } from '../../lib/generated/LimitReplay';
+  import { Asked, detailOf, withQuery } from '../../lib/limits/asked.svelte';
+  import {
+    draftOf,
+    FIELDS,
+    isOn,
+    levelsWithHigh,
+    numberOf,
+    textOf,
+    valuesOf,
+  } from '../../lib/limits/draft';
+  import type { RuleField, Typed } from '../../lib/limits/draft';
+  import { hasLevel } from '../../lib/limits/metrics';
+  import type { LimitRequest } from '../../lib/limits/request';
+  import { save } from '../../lib/limits/save';
+  import { ALL } from '../../lib/limits/scope';
   import { MetricNames } from '../../lib/metric-names.svelte';
   import { Form, refusal } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
@@ -34,38 +42,47 @@ import { ALL } from '../../lib/limits/scope';
   let typed: Typed = $state.raw({});
   let movesColour = $state(false);
 
-const metric = $derived(name.trim());
-const target = $derived({ metric, scope });
-const detail = detailOf('rules', () => metric !== '' && target);
-const now = $derived(detail.answer?.effective.values ?? {});
-const before = $derived(detail.answer?.inherited ?? {});
-const draft = $derived(draftOf(now, typed));
-const hasLimit = $derived([draft.raise, draft.raise_below].join('').trim() !== '');
-const canSave = $derived(PARTS.rules.state !== undefined && !PARTS.rules.isLocked);
-const isTurnOffWider = $derived(detail.answer?.overrides.some(({ values }) => isOn(values)));
+  const metric = $derived(name.trim());
+  const target = $derived({ metric, scope });
+  const detail = detailOf('rules', () => metric !== '' && target);
+  const now = $derived(detail.answer?.effective.values ?? {});
+  const before = $derived(detail.answer?.inherited ?? {});
+  const draft = $derived(draftOf(now, typed));
+  const hasLimit = $derived([draft.raise, draft.raise_below].join('').trim() !== '');
+  const canSave = $derived(PARTS.rules.state !== undefined && !PARTS.rules.isLocked);
+  const isTurnOffWider = $derived(detail.answer?.overrides.some(({ values }) => isOn(values)));
 
-const leftOut = $derived.by(() => {
-const { overridden_hosts: hosts = [], has_overridden_items = false } = detail.answer ?? {};
-return { hosts: hosts.slice(0, MAX_HISTORY_NAMES), isIncomplete: has_overridden_items || hosts.length > MAX_HISTORY_NAMES };
-});
-const replay = new Asked<LimitReplay>(() => {
-if (detail.isOutdated || detail.error) return undefined;
-const rule = { ...valuesOf(draft) };
-for (const { key, isTime } of FIELDS) if (isTime) rule[key] ??= before[key];
-const except = leftOut.hosts.join();
-return withQuery('limit-replay', { resource: metric, scope, rule, ...(except !== '' && { except }) });
-});
-const names = new MetricNames(() => (metrics.length === 0 ? metric : undefined));
+  const leftOut = $derived.by(() => {
+    const { overridden_hosts: hosts = [], has_overridden_items = false } = detail.answer ?? {};
+    return {
+      hosts: hosts.slice(0, MAX_HISTORY_NAMES),
+      isIncomplete: has_overridden_items || hosts.length > MAX_HISTORY_NAMES,
+    };
+  });
+  const replay = new Asked<LimitReplay>(() => {
+    if (detail.isOutdated || detail.error) return undefined;
+    const rule = { ...valuesOf(draft) };
+    for (const { key, isTime } of FIELDS) if (isTime) rule[key] ??= before[key];
+    const except = leftOut.hosts.join();
+    return withQuery('limit-replay', {
+      resource: metric,
+      scope,
+      rule,
+      ...(except !== '' && { except }),
+    });
+  });
+  const names = new MetricNames(() => (metrics.length === 0 ? metric : undefined));
 
-/** Lists and scripts send their units, so only an answer has them. */
-let sentUnits: Readonly<Partial<Record<string, string>>> = $state.raw({});
-$effect(() => {
-if (replay.answer?.unit !== undefined) sentUnits = { [untrack(() => metric)]: replay.answer.unit };
-});
-const unit = $derived(words.unitOf(metric) || (sentUnits[metric] ?? ''));
+  /** Lists and scripts send their units, so only an answer has them. */
+  let sentUnits: Readonly<Partial<Record<string, string>>> = $state.raw({});
+  $effect(() => {
+    if (replay.answer?.unit !== undefined)
+      sentUnits = { [untrack(() => metric)]: replay.answer.unit };
+  });
+  const unit = $derived(words.unitOf(metric) || (sentUnits[metric] ?? ''));
 
-const level = detailOf('levels', () => hasLevel(metric) && target);
-const levels = $derived(level.answer?.effective.values ?? {});
+  const level = detailOf('levels', () => hasLevel(metric) && target);
+  const levels = $derived(level.answer?.effective.values ?? {});
   /** Where red would begin, if it can be moved to the limit. */
   const newHigh = $derived.by(() => {
     const high = numberOf(textOf(draft, 'raise'));
@@ -80,15 +97,15 @@ const levels = $derived(level.answer?.effective.values ?? {});
 
   async function submit() {
     if (metric === '') throw refusal(['metric'], LIMIT.noMetric);
-if (!hasLimit && !detail.isOutdated) throw refusal(['raise'], LIMIT.noLimit);
-for (const { key, isTime } of FIELDS) {
-// The observer would read seconds, and people mostly mean minutes.
-const text = textOf(typed, key).trim();
-if (isTime && numberOf(text)) throw refusal([key], LIMIT.bareTime(text));
-}
-const turnsOn = now.enabled === false && Object.keys(typed).length > 0;
-await save(target, {
-rules: { ...valuesOf(typed), ...(turnsOn && { enabled: true }) },
+    if (!hasLimit && !detail.isOutdated) throw refusal(['raise'], LIMIT.noLimit);
+    for (const { key, isTime } of FIELDS) {
+      // The observer would read seconds, and people mostly mean minutes.
+      const text = textOf(typed, key).trim();
+      if (isTime && numberOf(text)) throw refusal([key], LIMIT.bareTime(text));
+    }
+    const turnsOn = now.enabled === false && Object.keys(typed).length > 0;
+    await save(target, {
+      rules: { ...valuesOf(typed), ...(turnsOn && { enabled: true }) },
       ...(movesColour && newHigh !== undefined && { levels: levelsWithHigh(levels, newHigh) }),
     });
   }
@@ -152,13 +169,17 @@ rules: { ...valuesOf(typed), ...(turnsOn && { enabled: true }) },
   {#if isFixed}
     <p>{words.SCOPE.legend} {words.scopeName(scope)}</p>
   {:else}
-    <ScopeField bind:scope host={first?.kind === 'host' ? first.host : undefined} count={detail.answer?.hosts} />
+    <ScopeField
+      bind:scope
+      host={first?.kind === 'host' ? first.host : undefined}
+      count={detail.answer?.hosts}
+    />
   {/if}
   {#if metric !== ''}<InForceNote topic="rules" {detail} />{/if}
   <div class="form-row">
-{#each FIELDS.filter((one) => !one.isRare) as one (one.key)}{@render field(one)}{/each}
+    {#each FIELDS.filter((one) => !one.isRare) as one (one.key)}{@render field(one)}{/each}
   </div>
-{#if metric !== '' && !detail.error}<ReplayNote {replay} {hasLimit} {leftOut} />{/if}
+  {#if metric !== '' && !detail.error}<ReplayNote {replay} {hasLimit} {leftOut} />{/if}
   {#if newHigh !== undefined}
     <label class="form-choice">
       <input type="checkbox" bind:checked={movesColour} />
@@ -168,7 +189,7 @@ rules: { ...valuesOf(typed), ...(turnsOn && { enabled: true }) },
   <details>
     <summary>{FORM.more}</summary>
     <div class="form-row">
-{#each FIELDS.filter((one) => one.isRare) as one (one.key)}{@render field(one)}{/each}
+      {#each FIELDS.filter((one) => one.isRare) as one (one.key)}{@render field(one)}{/each}
     </div>
   </details>
   {#if detail.answer?.effective.is_removable && canSave}
@@ -189,8 +210,10 @@ rules: { ...valuesOf(typed), ...(turnsOn && { enabled: true }) },
         aria-describedby={isTurnOffWider ? `${id}-off` : undefined}
         onclick={(event) => saveInstead({ enabled: false }, event)}>{LIMIT.turnOff}</button
       >
-{:else if now.enabled === false && canSave}
-<button type="button" class="plain" onclick={(event) => saveInstead({ enabled: true }, event)}>{LIMIT.turnOn}</button>
+    {:else if now.enabled === false && canSave}
+      <button type="button" class="plain" onclick={(event) => saveInstead({ enabled: true }, event)}
+        >{LIMIT.turnOn}</button
+      >
     {/if}
   {/snippet}
 </FormDialog>

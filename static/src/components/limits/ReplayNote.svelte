@@ -1,7 +1,7 @@
 <!-- How often a limit would have raised an alert in the last week, and what that count rests on. -->
 <script lang="ts">
-import type { LimitReplay } from '../../lib/generated/LimitReplay';
-import type { Asked } from '../../lib/limits/asked.svelte';
+  import type { LimitReplay } from '../../lib/generated/LimitReplay';
+  import type { Asked } from '../../lib/limits/asked.svelte';
   import { REPLAY, replayDetails, replayHeadline, type LeftOutHosts } from '../../lib/words/limits';
   import { failure } from '../../lib/words/settings';
 
@@ -16,7 +16,7 @@ import type { Asked } from '../../lib/limits/asked.svelte';
 
 <div role="status" aria-busy={isOutdated} data-replay>
   {#if result === undefined}
-<p>{error ? REPLAY.failed(failure(error)) : REPLAY.counting}</p>
+    <p>{error ? REPLAY.failed(failure(error)) : REPLAY.counting}</p>
   {:else}
     <p><strong>{replayHeadline(result, hasLimit, leftOut)}</strong></p>
     <p class="form-note">{replayDetails(result, leftOut)}</p>

@@ -1,8 +1,8 @@
 <!-- Chooses the hosts of a limit or a level: one host, one of its labels or all; or any, by typing. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-import { fleet as live } from '../../lib/fleet.svelte';
-import { ALL, labelScope, readScope, type Scope } from '../../lib/limits/scope';
+  import { fleet as live } from '../../lib/fleet.svelte';
+  import { ALL, labelScope, readScope, type Scope } from '../../lib/limits/scope';
   import { SCOPE, scopeName } from '../../lib/words/limits';
   import Field from '../settings/Field.svelte';
 
@@ -11,7 +11,7 @@ import { ALL, labelScope, readScope, type Scope } from '../../lib/limits/scope';
     /** The host to begin with; without one the hosts are typed. */
     host?: string | undefined;
     /** How many hosts the scope has now. */
-count: number | undefined;
+    count: number | undefined;
   }
   let { scope = $bindable(), host, count }: Props = $props();
 
@@ -19,7 +19,11 @@ count: number | undefined;
   const MOST_SUGGESTED = 200;
 
   const id = $props.id();
-const fleet = $derived(live.membership > 0 ? [...live.store.all()].flatMap((index) => live.store.info(index) ?? []) : []);
+  const fleet = $derived(
+    live.membership > 0
+      ? [...live.store.all()].flatMap((index) => live.store.info(index) ?? [])
+      : [],
+  );
   let typed = $state('');
 
   // The choices stay as they are while the form is open.

@@ -1,6 +1,6 @@
 <!-- Explains limits and levels, and lists both. -->
 <script lang="ts">
-import type { ThresholdTarget as Target } from '../../lib/generated/ThresholdTarget';
+  import type { ThresholdTarget as Target } from '../../lib/generated/ThresholdTarget';
   import { openLimitForm } from '../../lib/limits/open';
   import { manualLink } from '../../lib/manual/link';
   import { SECTION } from '../../lib/words/limits';

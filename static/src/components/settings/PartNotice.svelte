@@ -19,5 +19,5 @@
 {/if}
 {#if state?.mistake}<p class="form-problem">{state.mistake}.</p>{/if}
 {#each state?.warnings ?? [] as warning, place (place)}
-<p class="settings-notice" data-warning>{SETTINGS.warning(warning)}</p>
+  <p class="settings-notice" data-warning>{SETTINGS.warning(warning)}</p>
 {/each}

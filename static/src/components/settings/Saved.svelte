@@ -4,8 +4,15 @@
   import { Form } from '../../lib/settings/form.svelte';
   import { FORM, SAVED } from '../../lib/words/settings';
 
-  const { undo, warnings, close }: { warnings: readonly string[]; undo: (() => Promise<unknown>) | undefined; close: () => void } =
-    $props();
+  const {
+    undo,
+    warnings,
+    close,
+  }: {
+    warnings: readonly string[];
+    undo: (() => Promise<unknown>) | undefined;
+    close: () => void;
+  } = $props();
 
   const form = new Form();
   let isUndone = $state(false);
@@ -26,7 +33,9 @@
 <svelte:window onhashchange={close} />
 
 <div data-saved>
-  <p role="status">{isAnnounced ? form.problem || (isUndone ? SAVED.undone : SAVED.text(warnings)) : ''}</p>
+  <p role="status">
+    {isAnnounced ? form.problem || (isUndone ? SAVED.undone : SAVED.text(warnings)) : ''}
+  </p>
   {#if undo && !isUndone}<button type="button" onclick={takeBack}>{SAVED.undo}</button>{/if}
   <button type="button" aria-label={FORM.close} onclick={close} bind:this={closer}>×</button>
 </div>

@@ -45,7 +45,7 @@
   async function submit() {
     await loading;
     const value = edited ? { ...edited, text } : newNote(text, incident, clock.serverNowMs);
-await part.change([{ path: ['note'], entry: edited ?? {}, value }]);
+    await part.change([{ path: ['note'], entry: edited ?? {}, value }]);
   }
 </script>
 

@@ -22,7 +22,8 @@
   const all = $derived([...notesOf(part.state?.own), ...posted].reverse());
 
   async function remove(note: Note) {
-    if (await form.run(() => part.change([{ path: ['note'], entry: note, value: null }]))) removed();
+    if (await form.run(() => part.change([{ path: ['note'], entry: note, value: null }])))
+      removed();
   }
 </script>
 

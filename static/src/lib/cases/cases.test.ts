@@ -11,19 +11,32 @@ import quantities from './quantities.json';
 type Quantity = [value: number, unit: string, text: string];
 
 it.each(quantities.written as Quantity[])('writes %d %s as %s', (value, unit, text) => {
-expect(amount(value, unit).replace('\u00a0', ' ')).toBe(text);
+  expect(amount(value, unit).replace('\u00a0', ' ')).toBe(text);
 });
 
 it.each(quantities.read as Quantity[])('reads %d %s from %s', (limit, _, text) => {
-expect(parseFilter(`figure:a>${text}`)).toMatchObject({ comparisons: [{ limit }], problems: [] });
+  expect(parseFilter(`figure:a>${text}`)).toMatchObject({ comparisons: [{ limit }], problems: [] });
 });
 
-it.each(quantities.ambiguous)('warns of %s, which is %d in settings and %d here', (text, _, limit) => {
-expect(parseFilter(`figure:a>${text}`)).toMatchObject({ comparisons: [{ limit }], problems: [{ kind: 'prefix' }] });
-});
+it.each(quantities.ambiguous)(
+  'warns of %s, which is %d in settings and %d here',
+  (text, _, limit) => {
+    expect(parseFilter(`figure:a>${text}`)).toMatchObject({
+      comparisons: [{ limit }],
+      problems: [{ kind: 'prefix' }],
+    });
+  },
+);
 
 it.each(Object.entries(filters))('%s finds what a route does', (text, expected) => {
-const store = storeOf(...hosts.map(({ host, level, labels }) => ({ host, level: ['LOW', 'MEDIUM', 'HIGH'].indexOf(level), receivedMs: 0, info: { labels: labels as Record<string, string> } })));
-const matches = matcher(parseFilter(text), store, 0);
-expect(hosts.filter((_, index) => matches(index)).map(({ host }) => host)).toEqual(expected);
+  const store = storeOf(
+    ...hosts.map(({ host, level, labels }) => ({
+      host,
+      level: ['LOW', 'MEDIUM', 'HIGH'].indexOf(level),
+      receivedMs: 0,
+      info: { labels: labels as Record<string, string> },
+    })),
+  );
+  const matches = matcher(parseFilter(text), store, 0);
+  expect(hosts.filter((_, index) => matches(index)).map(({ host }) => host)).toEqual(expected);
 });

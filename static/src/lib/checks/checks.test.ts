@@ -6,7 +6,7 @@ it('checks are ordered by how bad they are, then by name', () => {
   const checks = [
     sampleCheck([{}], { name: 'a-10' }),
     sampleCheck([{}], { name: 'a-2' }),
-    sampleCheck([{ certificate_left: 9, certificate_days: 8 }], { name: 'certificate' }),
+    sampleCheck([{ needs_renewal: true, certificate_days: 8 }], { name: 'certificate' }),
     sampleCheck([{}, {}, { vote: 'down' }], { name: 'one-fails' }),
     sampleCheck([{ text: '1 of 3 lost' }], { name: 'pings-lost' }),
     sampleCheck([], { name: 'unknown', verdict: 'unknown' }),
@@ -37,16 +37,16 @@ it('the response time is the median of the places that pass', () => {
   expect([of(), of(0), of(100, 20), of(100, 9, 20)]).toEqual([undefined, 0, 60, 20]);
 });
 
-it('a certificate is judged by its share of lifetime, and not by days', () => {
-  const of = (...all: [days: number, left: number][]) =>
+it('a certificate needs renewal if it does at any place', () => {
+  const of = (...all: [days: number, isDue: boolean][]) =>
     certificateOf(
-      sampleCheck(all.map(([days, left]) => ({ certificate_days: days, certificate_left: left })))
+      sampleCheck(all.map(([days, isDue]) => ({ certificate_days: days, needs_renewal: isDue })))
         .places,
     );
   expect(of()).toBeUndefined();
-  expect(of([0.5, 50], [9, 10])).toEqual({ days: 0.5, needsRenewal: false });
-  expect(of([89, 99], [30, 8.2])).toEqual({ days: 30, needsRenewal: true });
-  expect(of([-2, -2.2])).toEqual({ days: -2, needsRenewal: true });
+  expect(of([0.5, false], [9, false])).toEqual({ days: 0.5, needsRenewal: false });
+  expect(of([89, false], [30, true])).toEqual({ days: 30, needsRenewal: true });
+  expect(of([-2, true])).toEqual({ days: -2, needsRenewal: true });
 });
 
 it.each([

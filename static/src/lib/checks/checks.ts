@@ -2,7 +2,6 @@
 
 import type { Check } from '../generated/Check';
 import type { CheckPlace } from '../generated/CheckPlace';
-import { CERTIFICATE_LEFT_PERCENT } from '../generated/constants';
 import type { Verdict } from '../generated/Verdict';
 import type { Vote } from '../generated/Vote';
 import type { Grade } from '../levels';
@@ -64,9 +63,7 @@ export interface Certificate {
 /** The certificate that expires first. Places see different ones during a roll-out. */
 export function certificateOf(places: readonly CheckPlace[]): Certificate | undefined {
   const days = places.flatMap(({ certificate_days }) => certificate_days ?? []);
-  const needsRenewal = places.some(
-    ({ certificate_left = 100 }) => certificate_left < CERTIFICATE_LEFT_PERCENT,
-  );
+  const needsRenewal = places.some((place) => place.needs_renewal);
   return days.length === 0 ? undefined : { days: Math.min(...days), needsRenewal };
 }
 

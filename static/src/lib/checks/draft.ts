@@ -50,7 +50,7 @@ export interface Draft {
   texts: Record<TextKey, string>;
   secrets: Record<SecretKey, string | Hidden | undefined>;
   verify: boolean;
-hasSecretPath: boolean;
+  hasSecretPath: boolean;
 }
 
 /** What is wrong at a key, where the checker would not see what was typed. */
@@ -107,7 +107,7 @@ export function draftOf(stored: Table = {}): Draft {
   const secret = (key: string) => (isHidden(stored[key]) ? stored[key] : undefined);
   return {
     address: target.includes('…') ? '' : target,
-hasSecretPath: target.includes('…') && stored.secret_path !== false,
+    hasSecretPath: target.includes('…') && stored.secret_path !== false,
     kind: kindOf(target) ?? 'http',
     texts: Object.fromEntries(TEXTS.map((key) => [key, shown(key, stored[key])])) as Draft['texts'],
     secrets: Object.fromEntries(SECRETS.map((key) => [key, secret(key)])) as Draft['secrets'],
@@ -163,10 +163,10 @@ export function tableOf(draft: Draft, stored: Table = {}): Table {
   const table = Object.fromEntries(Object.entries(stored).filter(([key]) => isKept(key)));
   const url = urlOf(draft);
   const isSame = url === before.address && draft.verify === before.verify;
-const isMarked = draft.hasSecretPath !== before.hasSecretPath;
-table.url = url === '' || (isSame && !isMarked) ? stored.url : url;
-const hasNewPath = !isSame && /\/./.test(withoutScheme(url));
-if (kind === 'http' && (isMarked || hasNewPath)) table.secret_path = draft.hasSecretPath;
+  const isMarked = draft.hasSecretPath !== before.hasSecretPath;
+  table.url = url === '' || (isSame && !isMarked) ? stored.url : url;
+  const hasNewPath = !isSame && /\/./.test(withoutScheme(url));
+  if (kind === 'http' && (isMarked || hasNewPath)) table.secret_path = draft.hasSecretPath;
   for (const key of TEXTS) {
     const text = draft.texts[key];
     if (!fits(key, kind)) continue;

@@ -3,51 +3,61 @@
 import type { Table } from '../settings/values';
 
 export interface RuleField {
-readonly key: string;
-readonly label: string;
-readonly isTime?: boolean;
-/** It stands under "More". */
-readonly isRare?: boolean;
-/** The key whose change resets it. */
-readonly follows?: string;
+  readonly key: string;
+  readonly label: string;
+  readonly isTime?: boolean;
+  /** It stands under "More". */
+  readonly isRare?: boolean;
+  /** The key whose change resets it. */
+  readonly follows?: string;
 }
 
 /** The keys of a rule that the form edits. No other file of the dashboard or the API lists them. */
 export const FIELDS: readonly RuleField[] = [
-{ key: 'raise', label: 'Alert from' },
-{ key: 'raise_below', label: 'Alert below' },
-{ key: 'hold', label: 'For at least', isTime: true },
-{ key: 'clear', label: 'Ends below', isRare: true, follows: 'raise' },
-{ key: 'clear_above', label: 'Ends from', isRare: true, follows: 'raise_below' },
-{ key: 'clear_hold', label: 'Ends after', isRare: true, isTime: true },
+  { key: 'raise', label: 'Alert from' },
+  { key: 'raise_below', label: 'Alert below' },
+  { key: 'hold', label: 'For at least', isTime: true },
+  { key: 'clear', label: 'Ends below', isRare: true, follows: 'raise' },
+  { key: 'clear_above', label: 'Ends from', isRare: true, follows: 'raise_below' },
+  { key: 'clear_hold', label: 'Ends after', isRare: true, isTime: true },
 ];
 
 /** The texts of fields, by key. */
 export type Typed = Readonly<Record<string, string>>;
 
 export function textOf(values: Table, key: string): string {
-const value = values[key];
-return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
+  const value = values[key];
+  return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
 }
 
 /** `undefined` unless the text is a plain number, or a percentage. `1,5` is one, and `1,500` is not. */
 export function numberOf(text: string): number | undefined {
-const [, digits] = /^\s*(-?\d+(?:\.\d+|,\d\d?)?)\s*%?\s*$/.exec(text) ?? [];
-return digits === undefined ? undefined : Number(digits.replace(',', '.'));
+  const [, digits] = /^\s*(-?\d+(?:\.\d+|,\d\d?)?)\s*%?\s*$/.exec(text) ?? [];
+  return digits === undefined ? undefined : Number(digits.replace(',', '.'));
 }
 
-export const isOn = (values: Table): boolean => ('raise' in values || 'raise_below' in values) && values.enabled !== false;
+export const isOn = (values: Table): boolean =>
+  ('raise' in values || 'raise_below' in values) && values.enabled !== false;
 
 /** What is `typed`, or else what applies now. */
 export function draftOf(effective: Table, typed: Typed): Typed {
-const text = ({ key, follows = '' }: RuleField) => typed[key] ?? (follows in typed ? '' : textOf(effective, key));
-return Object.fromEntries(FIELDS.map((field) => [field.key, text(field)]));
+  const text = ({ key, follows = '' }: RuleField) =>
+    typed[key] ?? (follows in typed ? '' : textOf(effective, key));
+  return Object.fromEntries(FIELDS.map((field) => [field.key, text(field)]));
 }
 
 /** The values of these texts, with `null` for an empty one. */
 export function valuesOf(typed: Typed): Table {
-const valueOf = (key: string, text: string) => text.includes('%') || FIELDS.some((field) => field.key === key && field.isTime) ? text : (numberOf(text) ?? text);
-return Object.fromEntries(Object.entries(typed).map(([key, text]) => [key, text.trim() === '' ? null : valueOf(key, text.trim())]));
+  const valueOf = (key: string, text: string) =>
+    text.includes('%') || FIELDS.some((field) => field.key === key && field.isTime)
+      ? text
+      : (numberOf(text) ?? text);
+  return Object.fromEntries(
+    Object.entries(typed).map(([key, text]) => [
+      key,
+      text.trim() === '' ? null : valueOf(key, text.trim()),
+    ]),
+  );
 }
 
 /** The levels with HIGH from `high`. MEDIUM stays, unless it would leave no room. */

@@ -12,8 +12,8 @@ export type Topic = 'rules' | 'levels';
 
 /** The fields of a form know only their key, not where the file has it. */
 function atKey(error: unknown): never {
-if (!(error instanceof RequestError) || error.status !== 400) throw error;
-throw refusal(error.field.slice(-1), error.sentence ?? error.message);
+  if (!(error instanceof RequestError) || error.status !== 400) throw error;
+  throw refusal(error.field.slice(-1), error.sentence ?? error.message);
 }
 
 /** Changes these keys of each topic, or removes the dashboard’s entry with `null`. Throws `RequestError`. */
@@ -32,9 +32,9 @@ export async function save(
   for (const topic of ['rules', 'levels'] as const) {
     const own = values[topic];
     if (own === undefined) continue;
-const change = await PARTS[topic].changeThreshold(target, own).catch(atKey);
-if (change === undefined) continue;
-made.push([topic, change.id]);
+    const change = await PARTS[topic].changeThreshold(target, own).catch(atKey);
+    if (change === undefined) continue;
+    made.push([topic, change.id]);
     limitsChanged.atMs = performance.now();
     announce(undo, change.warnings);
   }

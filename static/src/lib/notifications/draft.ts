@@ -93,10 +93,10 @@ function valueOf(field: ServiceField, typed: Values[string], stored: unknown): u
 
 /** Takes `name` out of each route, and removes a route that leads nowhere else. */
 function unrouted(page: Table, name: string): Edit[] {
-return routesTo(page, name).map((entry) => {
-const to = listAt(entry, 'to').filter((one) => one !== name);
-return { path: ['route'], entry, value: to.length > 0 ? { ...entry, to } : null };
-});
+  return routesTo(page, name).map((entry) => {
+    const to = listAt(entry, 'to').filter((one) => one !== name);
+    return { path: ['route'], entry, value: to.length > 0 ? { ...entry, to } : null };
+  });
 }
 
 /**
@@ -130,8 +130,5 @@ export function editsOf(
 }
 
 export function removalOf(name: string, { page }: Tables): Edit[] {
-  return [
-    { path: ['reaction', name], value: null },
-    ...unrouted(page, name),
-  ];
+  return [{ path: ['reaction', name], value: null }, ...unrouted(page, name)];
 }

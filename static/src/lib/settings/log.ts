@@ -4,14 +4,15 @@ import type { Change } from '../generated/Change';
 import type { SettingsChanges } from '../generated/SettingsChanges';
 import { RequestError } from '../request';
 import { sentences } from '../words/change-sentences';
+import { CHANGES } from '../words/changes';
 import { failure } from '../words/settings';
 import { send } from './api';
 
 export interface Entry {
   /** The route that undoes it, which also tells it from all others. */
   readonly route: string;
-/** The same for the changes that one rename or removal made. */
-readonly operation: string;
+  /** The same for the changes that one rename or removal made. */
+  readonly operation: string;
   readonly at_ms: number;
   readonly by: string;
   readonly lines: readonly string[];
@@ -30,27 +31,37 @@ interface Worded {
 const PARTS = ['rules', 'levels', 'checks', 'hosts', 'status'] as const;
 const OTHERS = ['people', 'machines'] as const;
 
-function entriesOf(part: (typeof PARTS)[number], changes: readonly Change[], isAdmin: boolean): Entry[] {
-const undone = new Set(changes.map(({ undoes }) => undoes));
-return changes.map(({ id, at_ms, by, edits, part_of }) => ({
-route: `settings/${part}/changes/${id}/undo`,
-operation: part_of?.id ?? `${part}/${id}/${at_ms}`,
-at_ms, by,
-lines: sentences(part, edits),
-// Operators see the entries of the status page, and change only its notes.
-canUndo: !undone.has(id) && !part_of?.is_rename && (isAdmin || part !== 'status' || edits.every(({ path }) => path[0] === 'note')),
-}));
+function entriesOf(
+  part: (typeof PARTS)[number],
+  changes: readonly Change[],
+  isAdmin: boolean,
+): Entry[] {
+  const undone = new Set(changes.map(({ undoes }) => undoes));
+  return changes.map(({ id, at_ms, by, edits, part_of }) => ({
+    route: `settings/${part}/changes/${id}/undo`,
+    operation: part_of?.id ?? `${part}/${id}/${at_ms}`,
+    at_ms,
+    by,
+    lines: sentences(part, edits),
+    // Operators see the entries of the status page, and change only its notes.
+    canUndo:
+      !undone.has(id) &&
+      !part_of?.is_rename &&
+      (isAdmin || part !== 'status' || edits.every(({ path }) => path[0] === 'note')),
+  }));
 }
 
 /** One entry for each operation, newest first. */
 export function merged(entries: readonly Entry[]): Entry[] {
-const operations = new Map<string, Entry>();
-for (const entry of entries.toSorted((a, b) => a.at_ms - b.at_ms)) {
-const first = operations.get(entry.operation);
-const lines = [...(first?.lines ?? []), ...entry.lines];
-operations.set(entry.operation, { ...(first?.canUndo ? first : entry), lines });
-}
-return [...operations.values()].reverse();
+  const operations = new Map<string, Entry>();
+  for (const entry of entries.toSorted((a, b) => a.at_ms - b.at_ms)) {
+    const first = operations.get(entry.operation);
+    const lines = [...(first?.lines ?? []), ...entry.lines];
+    if (first?.route.startsWith('machines/') && !first.canUndo && entry.canUndo)
+      lines.splice(1, 0, CHANGES.onlySettings);
+    operations.set(entry.operation, { ...(first?.canUndo ? first : entry), lines });
+  }
+  return [...operations.values()].reverse();
 }
 
 /** Newest first, and why some logs are missing. */
@@ -66,8 +77,8 @@ export async function readLog(isAdmin: boolean): Promise<{ entries: Entry[]; pro
     ...(isAdmin ? OTHERS : []).map(async (name) => {
       const { changes } = await send<{ changes: Worded[] }>('GET', `${name}/changes`);
       return changes.map(({ id, at_ms, by, summary, can_undo }) => ({
-route: `${name}/changes/${id}/undo`,
-operation: `${name}/${id}/${at_ms}`,
+        route: `${name}/changes/${id}/undo`,
+        operation: `${name}/${id}/${at_ms}`,
         at_ms,
         by,
         lines: [summary],

@@ -71,11 +71,14 @@ export class Part {
     return change;
   }
 
-/** `undefined` when there was nothing to change. */
-async changeThreshold(target: ThresholdTarget, values: Table | null): Promise<Change | undefined> {
-const body = { seen: this.#seen ?? this.state?.revision, target, values };
-return (await this.#changing<{ change?: Change }>('threshold', body)).change;
-}
+  /** `undefined` when there was nothing to change. */
+  async changeThreshold(
+    target: ThresholdTarget,
+    values: Table | null,
+  ): Promise<Change | undefined> {
+    const body = { seen: this.#seen ?? this.state?.revision, target, values };
+    return (await this.#changing<{ change?: Change }>('threshold', body)).change;
+  }
 
   undo(id: number): Promise<Change> {
     return this.#changing(`changes/${id}/undo`);

@@ -101,4 +101,3 @@ export function editsFor(page: unknown, rows: readonly Row[]): Edit[] {
     .filter(([, before, after]) => JSON.stringify(before) !== JSON.stringify(after))
     .map(([key, , after]) => listEdit(key, after));
 }
-

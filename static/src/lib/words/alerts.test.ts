@@ -5,16 +5,15 @@ import * as words from './alerts';
 
 const ofHost = { id: 'a', host: 'web-1', since_ms: 1, timestamp_ms: 1 };
 
-
 describe('an alert in words', () => {
-it.each([
-[alertOf(), 'Level · CPU'],
-[alertOf({ resource: 'disk:/var' }), 'Level · Disk /var'],
-[{ ...ofHost, kind: 'silent' as const }, 'Offline'],
-[{ ...ofHost, kind: 'smoke' as never }, 'smoke'],
-])('%#: names the rule', (alert, rule) => {
-expect(words.rule(alert)).toBe(rule);
-});
+  it.each([
+    [alertOf(), 'Level · CPU'],
+    [alertOf({ resource: 'disk:/var' }), 'Level · Disk /var'],
+    [{ ...ofHost, kind: 'silent' as const }, 'Offline'],
+    [{ ...ofHost, kind: 'smoke' as never }, 'smoke'],
+  ])('%#: names the rule', (alert, rule) => {
+    expect(words.rule(alert)).toBe(rule);
+  });
 
   it('exists for every kind', () => {
     for (const kind of KINDS) {

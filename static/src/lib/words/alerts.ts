@@ -61,7 +61,6 @@ export function resourceName(resource: string, kind?: AlertKind): string {
 /** What is wrong, in the server’s words: `Disk /var at 93%`. */
 export const condition = (alert: AlertEntry): string => alert.text?.summary ?? rule(alert);
 
-
 /** What explains it: `ffmpeg 81%`; may be empty. */
 export const cause = (alert: AlertEntry): string => alert.text?.cause ?? '';
 
@@ -95,7 +94,8 @@ export function moment(atMs: number, nowMs: number): string {
 /** When the figures of an active alert were measured: `as of 03:12`; empty if it has none. */
 export function asOf(alert: AlertEntry, nowMs: number): string {
   const hasFigure =
-    (alert.kind !== 'flapping' && (alert.details?.value ?? alert.percentage) !== undefined) || cause(alert) !== '';
+    (alert.kind !== 'flapping' && (alert.details?.value ?? alert.percentage) !== undefined) ||
+    cause(alert) !== '';
   // The time of a cleared alert is that of its end, not of its figures.
   const isKnown = hasFigure && alert.cleared_ms === undefined;
   return isKnown ? `as of ${moment(alert.timestamp_ms, nowMs)}` : '';

@@ -4,79 +4,98 @@ import type { Changed } from '../generated/Changed';
 import type { SettingsPart } from '../generated/SettingsPart';
 import { isHidden, isTable, tableAt, valueAt, type Path } from '../settings/values';
 
-const isSame = (one: unknown, other: unknown) => JSON.stringify(one ?? null) === JSON.stringify(other ?? null);
+const isSame = (one: unknown, other: unknown) =>
+  JSON.stringify(one ?? null) === JSON.stringify(other ?? null);
 const hasKeys = (value: unknown) => isTable(value) && !isHidden(value);
 const spaced = (keys: Path) => keys.join(' ').replace(/^(rules )?(metrics )?/, '');
 
 function shown(value: unknown): string {
-if (isHidden(value)) return value.hint ?? 'a secret';
-if (Array.isArray(value)) return value.map(shown).join(' and ');
-if (typeof value === 'boolean') return value ? 'on' : 'off';
-if (!isTable(value)) return String(value);
-return Object.entries(value).map(([key, one]) => spaced([key, shown(one)])).join(', ');
+  if (isHidden(value)) return value.hint ?? 'a secret';
+  if (Array.isArray(value)) return value.map(shown).join(' and ');
+  if (typeof value === 'boolean') return value ? 'on' : 'off';
+  if (!isTable(value)) return String(value);
+  return Object.entries(value)
+    .map(([key, one]) => spaced([key, shown(one)]))
+    .join(', ');
 }
 
 /** What an entry of the list `key` is called. Entries that are called alike are compared. */
 function entryName(part: SettingsPart, key: string, entry: unknown): string {
-const at = (name: string) => shown(valueAt(entry, [name]) ?? '');
-if (key === 'route') return `the route to ${at('to')}`;
-if (key === 'show') return `the status page entry “${at('name')}”`;
-if (key === 'note') return 'a status page note';
-const labels = Object.entries(tableAt(entry, ['labels'])).map((label) => label.join('='));
-return `the ${part} of ${[at('hosts'), ...labels].filter(Boolean).join(', ')}`;
+  const at = (name: string) => shown(valueAt(entry, [name]) ?? '');
+  if (key === 'route') return `the route to ${at('to')}`;
+  if (key === 'show') return `the status page entry “${at('name')}”`;
+  if (key === 'note') return 'a status page note';
+  const labels = Object.entries(tableAt(entry, ['labels'])).map((label) => label.join('='));
+  return `the ${part} of ${[at('hosts'), ...labels].filter(Boolean).join(', ')}`;
 }
 
 function ofList(part: SettingsPart, key: string, before: unknown[], after: unknown[]): string[] {
-const only = (list: unknown[], other: unknown[]) => list.filter((entry) => !other.some((one) => isSame(one, entry)));
-const name = (entry: unknown) => entryName(part, key, entry);
-const gone = only(before, after);
-const lines = only(after, before).flatMap((entry) => {
-const at = gone.findIndex((one) => name(one) === name(entry));
-return ofThing(name(entry), [], at < 0 ? null : gone.splice(at, 1)[0], entry);
-});
-return [...gone.flatMap((entry) => ofThing(name(entry), [], entry, null)), ...lines];
+  const only = (list: unknown[], other: unknown[]) =>
+    list.filter((entry) => !other.some((one) => isSame(one, entry)));
+  const name = (entry: unknown) => entryName(part, key, entry);
+  const gone = only(before, after);
+  const lines = only(after, before).flatMap((entry) => {
+    const at = gone.findIndex((one) => name(one) === name(entry));
+    return ofThing(name(entry), [], at < 0 ? null : gone.splice(at, 1)[0], entry);
+  });
+  return [...gone.flatMap((entry) => ofThing(name(entry), [], entry, null)), ...lines];
 }
 
-const keysOf = (...tables: unknown[]) => [...new Set(tables.flatMap((table) => Object.keys(tableAt(table, []))))];
+const keysOf = (...tables: unknown[]) => [
+  ...new Set(tables.flatMap((table) => Object.keys(tableAt(table, [])))),
+];
 
 /** `keys` lead from `thing` to the value that changed. */
 function ofThing(thing: string, keys: Path, before: unknown, after: unknown): string[] {
-if (isSame(before, after)) return [];
-if (hasKeys(before) && hasKeys(after)) {
-return keysOf(before, after).flatMap((key) => ofThing(thing, [...keys, key], valueAt(before, [key]), valueAt(after, [key])));
-}
-const what = keys.length > 0 ? `“${spaced(keys)}” in ${thing}` : thing;
-if (isSame(after, null)) return [`Removed ${what} (${shown(before)}).`];
-if (!isSame(before, null)) return [`Changed ${what} from ${shown(before)} to ${shown(after)}.`];
-return [hasKeys(after) ? `Added ${what} (${shown(after)}).` : `Set ${what} to ${shown(after)}.`];
+  if (isSame(before, after)) return [];
+  if (hasKeys(before) && hasKeys(after)) {
+    return keysOf(before, after).flatMap((key) =>
+      ofThing(thing, [...keys, key], valueAt(before, [key]), valueAt(after, [key])),
+    );
+  }
+  const what = keys.length > 0 ? `“${spaced(keys)}” in ${thing}` : thing;
+  if (isSame(after, null)) return [`Removed ${what} (${shown(before)}).`];
+  if (!isSame(before, null)) return [`Changed ${what} from ${shown(before)} to ${shown(after)}.`];
+  return [hasKeys(after) ? `Added ${what} (${shown(after)}).` : `Set ${what} to ${shown(after)}.`];
 }
 
 /** What `path` leads into, and the keys within that. */
 function thingAt(part: SettingsPart, path: Path): [thing: string, keys: Path] {
-const [first, name = '', ...keys] = path;
-if (first === 'default') return [`the ${part} of all hosts`, path.slice(1)];
-if (first === 'reaction') return [`the notification channel ${name}`, keys];
-if (first === 'host') return [`the ${part === 'hosts' ? 'details' : part} of ${name}`, keys];
-if (first === 'check') return [`${part === 'rules' ? 'the rules of ' : ''}the check ${name}`, keys];
-return [part === 'status' ? 'the status page' : `the ${part}`, path];
+  const [first, name = '', ...keys] = path;
+  if (first === 'default') return [`the ${part} of all hosts`, path.slice(1)];
+  if (first === 'reaction') return [`the notification channel ${name}`, keys];
+  if (first === 'host') return [`the ${part === 'hosts' ? 'details' : part} of ${name}`, keys];
+  if (first === 'check')
+    return [`${part === 'rules' ? 'the rules of ' : ''}the check ${name}`, keys];
+  return [part === 'status' ? 'the status page' : `the ${part}`, path];
 }
 
 function ofEdit(part: SettingsPart, { path, before, after }: Changed): string[] {
-const [first = '', name, key] = path;
-if (name === undefined && ['group', 'route', 'show', 'note'].includes(first)) {
-return ofList(part, first, [before ?? []].flat(), [after ?? []].flat());
-}
-if (name === undefined && hasKeys(before ?? after)) {
-return keysOf(before, after).flatMap((one) => ofEdit(part, { path: [first, one], before: valueAt(before, [one]), after: valueAt(after, [one]) }));
-}
-if (key === (part === 'checks' ? 'enabled' : 'paused')) {
-return [`${after === (key === 'paused') ? 'Paused' : 'Resumed'} the ${first} ${name ?? ''}.`];
-}
-return ofThing(...thingAt(part, path), before, after);
+  const [first = '', name, key] = path;
+  if (name === undefined && ['group', 'route', 'show', 'note'].includes(first)) {
+    return ofList(part, first, [before ?? []].flat(), [after ?? []].flat());
+  }
+  if (name === undefined && hasKeys(before ?? after)) {
+    return keysOf(before, after).flatMap((one) =>
+      ofEdit(part, {
+        path: [first, one],
+        before: valueAt(before, [one]),
+        after: valueAt(after, [one]),
+      }),
+    );
+  }
+  if (key === (part === 'checks' ? 'enabled' : 'paused')) {
+    return [`${after === (key === 'paused') ? 'Paused' : 'Resumed'} the ${first} ${name ?? ''}.`];
+  }
+  return ofThing(...thingAt(part, path), before, after);
 }
 
 export function sentences(part: SettingsPart, edits: readonly Changed[]): string[] {
-const lines = edits.flatMap((edit) => ofEdit(part, edit));
-// Two secrets look alike.
-return lines.length > 0 ? lines : edits.map(({ path }) => `Saved ${thingAt(part, path)[0]} again, perhaps with a new secret or order.`);
+  const lines = edits.flatMap((edit) => ofEdit(part, edit));
+  // Two secrets look alike.
+  return lines.length > 0
+    ? lines
+    : edits.map(
+        ({ path }) => `Saved ${thingAt(part, path)[0]} again, perhaps with a new secret or order.`,
+      );
 }

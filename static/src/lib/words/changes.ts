@@ -13,6 +13,7 @@ export const PART_WORDS: Readonly<Record<SettingsPart, string>> = {
 export const CHANGES = {
   text: 'Who changed what, and when. Changes of your own files are not listed.',
   none: 'Nothing was changed yet.',
+  onlySettings: 'Undo brings back only these settings:',
   more: 'Show older changes',
 } as const;
 

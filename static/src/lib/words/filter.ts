@@ -76,7 +76,7 @@ export function filterProblem({ term, kind }: FilterProblem): string {
     case 'number':
       return `“${term}” needs a number, as in cpu>80 or received>10M.`;
     case 'prefix':
-return `“${term}” counts in powers of 1000. For a size as shown here, write ${term}iB.`;
+      return `“${term}” counts in powers of 1000. For a size as shown here, write ${term}iB.`;
     case 'label':
       return `“${term}” needs a name, as in role:web.`;
     case 'negation':

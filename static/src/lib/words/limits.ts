@@ -36,7 +36,7 @@ export const LIMIT = {
   noLimit: 'Write a value here or under “Alert below”, or turn the limit off',
   bareTime: (text: string) => `Write the time with its unit, such as ${text}m or ${text}s`,
   inForce: 'Now:',
-turnOn: 'Turn on',
+  turnOn: 'Turn on',
   turnOff: 'Turn off',
   turnsOffNarrower:
     '“Turn off” also turns off the narrower limits, except those with enabled = true.',
@@ -141,9 +141,9 @@ export const levelText = (values: Table): string =>
 
 /** The hosts that a count leaves out for their narrower limit. */
 export interface LeftOutHosts {
-readonly hosts: readonly string[];
-/** Whether the count still includes something with a narrower limit: single items, or further hosts. */
-readonly isIncomplete: boolean;
+  readonly hosts: readonly string[];
+  /** Whether the count still includes something with a narrower limit: single items, or further hosts. */
+  readonly isIncomplete: boolean;
 }
 
 const times = (count: number) => (count === 1 ? 'once' : `${format.count(count)} times`);
@@ -195,7 +195,7 @@ export function replayDetails(replay: LimitReplay, leftOut: LeftOutHosts): strin
       `Values went from ${format.amount(lowest, unit)} to ${format.amount(highest, unit)}.`,
     brief_peaks > 0 && `It was exceeded ${times(brief_peaks)} too briefly for an alert.`,
     `${isWholeWeek(replay) ? 'All' : `Only ${format.age(covered_ms)}`} of the last week has values, on ${hosts(hosts_with_data)}.`,
-replay.is_coarse && 'The count is an estimate, as it rests partly on averages.',
+    replay.is_coarse && 'The count is an estimate, as it rests partly on averages.',
     hosts_read < replay.hosts &&
       `Only ${format.count(hosts_read)} of ${hosts(replay.hosts)} were looked at.`,
     replay.truncated && 'Not all matching metrics were read.',

@@ -15,7 +15,7 @@ export const SECTIONS = {
 } as const;
 
 export const SETTINGS = {
-warning: (text: string) => `Warning: ${text}.`,
+  warning: (text: string) => `Warning: ${text}.`,
   sections: 'Sections of the settings',
   loading: 'Loading…',
   notLoaded: 'This section could not be loaded. Reload the page.',
@@ -36,7 +36,12 @@ export const FORM = {
   forget: 'Remove it',
 } as const;
 
-export const SAVED = { text: ([warning]: readonly string[]) => warning === undefined ? 'Saved and in force.' : `Saved. ${SETTINGS.warning(warning)}`, undo: 'Undo', undone: 'Undone.' } as const;
+export const SAVED = {
+  text: ([warning]: readonly string[]) =>
+    warning === undefined ? 'Saved and in force.' : `Saved. ${SETTINGS.warning(warning)}`,
+  undo: 'Undo',
+  undone: 'Undone.',
+} as const;
 
 export const SOURCES = {
   page: 'set on this page',

@@ -22,4 +22,3 @@ test('a full disk and a damaged state of the observer are notices with their rem
     'A database of the hub is damaged. run `resources repair`',
   ]);
 });
-

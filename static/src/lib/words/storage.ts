@@ -10,7 +10,6 @@ const HEADINGS: Readonly<Record<StorageProblem['kind'], string>> = {
   damaged: 'A database of the hub is damaged',
 };
 
-
 /** The problems of the server, and the damage among the observer's `own` alerts. */
 export function storageNotices(
   problems: readonly StorageProblem[],

@@ -139,7 +139,7 @@ impl Check {
     }
 
     pub(super) fn is_expiring(&self, certificate: &Certificate) -> bool {
-        self.rule.certificate.is_some_and(|least| certificate.percent_left < least)
+        self.rule.needs_renewal(certificate.percent_left)
     }
 
     /// Whether it has a problem, or may get one without a further list.

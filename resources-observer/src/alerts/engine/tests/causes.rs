@@ -42,7 +42,7 @@ fn an_alert_names_the_largest_items_of_the_last_list() {
     let of_cpu = cause("cpu", &list, 3).unwrap();
     assert_eq!(&*of_cpu, "guest db uses 62% of the CPU, guest web 20%");
     for resource in ["memory", "swap"] {
-        assert_eq!(&*cause(resource, &list, 3).unwrap(), "guest web uses 5 GB of memory");
+        assert_eq!(&*cause(resource, &list, 3).unwrap(), "guest web uses 4.66 GiB of memory");
     }
 }
 

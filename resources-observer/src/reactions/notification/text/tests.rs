@@ -32,12 +32,12 @@ fn a_line_has_the_figure_the_time_and_the_cause() {
         ),
         (
             json!({"resource": "memory", "percentage": 93, "details": {"processes": process("a\nb")}}),
-            "db-1: memory at 93% since 03:12, a b 2.1 GB",
+            "db-1: memory at 93% since 03:12, a b 1.96 GiB",
         ),
         (
             json!({"resource": "disk:/var", "kind": "filling", "percentage": 82,
                 "details": {"growth_bytes_per_hour": 4e9, "full_in_ms": 16_200_000}}),
-            "db-1: disk /var at 82% is filling since 03:12, full in 4 h 30 min, grows by 4 GB per hour",
+            "db-1: disk /var at 82% is filling since 03:12, full in 4 h 30 min, grows by 3.73 GiB per hour",
         ),
         (
             json!({"resource": "temperature", "details": {"value": 94, "unit": "°C", "sensor": "Core 1"}}),
@@ -86,11 +86,11 @@ fn a_line_has_the_figure_the_time_and_the_cause() {
         ),
         (
             json!({"resource": "container:db:memory", "details": {"value": 3e9, "unit": "B"}}),
-            "db-1: memory of container db at 3 GB since 03:12",
+            "db-1: memory of container db at 2.79 GiB since 03:12",
         ),
         (
             json!({"resource": "disk_free:/var", "details": {"value": 9e9, "unit": "B"}}),
-            "db-1: free space of /var at 9 GB since 03:12",
+            "db-1: free space of /var at 8.38 GiB since 03:12",
         ),
         (
             json!({"resource": "cpu", "state": "cleared", "percentage": 12}),
