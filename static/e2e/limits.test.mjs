@@ -207,6 +207,23 @@ describe('limits and levels', () => {
     await item('Disk /var').waitFor({ state: 'detached' });
   });
 
+  it('shows the threshold of a sensor, and changes nothing unless something is typed', async () => {
+    const rules = { temperature: { raise: 80 }, metrics: { 'temperature:nvme*': { raise: 60 } } };
+    const { body } = await hub.change('operator', 'rules', ['default'], rules);
+    await hub.open('operator', '#/settings?tab=limits');
+    await button('Change: temperature:nvme*').click();
+    await shows(form(), /alert from 60/);
+    await button('Save', form()).click();
+    await form().waitFor({ state: 'detached' });
+    assert.equal((await get('settings/rules')).revision, body.id);
+  });
+
+  it('warns of a threshold that can never match', async () => {
+    await hub.change('operator', 'rules', ['default', 'metrics', 'Memory'], { raise: 5 });
+    await hub.open('operator', '#/settings?tab=limits');
+    await shows(stage.page, /Warning: .*Memory can never match/);
+  });
+
   for (const role of ['viewer', 'link']) {
     it(`refuses a ${role}, and offers no control`, async () => {
       const limit = await hub.change(role, 'rules', ['default', 'cpu'], { raise: 50 });

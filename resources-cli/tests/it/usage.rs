@@ -137,7 +137,7 @@ async fn rules_are_explained_or_refused_with_file_and_line() {
     refused(&["observer", "check", "--host", "a b"], &["--host"]).await;
     let rules = "[[group]]\nlabels.role = \"db\"\nrules.cpu = { raise = 70, hold = \"0s\" }\n";
     std::fs::write(&file, rules).expect("a file");
-    let cpu = "cpu        raised from 70 % at once, cleared below 65 % for 1 min";
+    let cpu = "cpu        raised from 70% at once, cleared below 65% for 1 min";
     for (arguments, there) in [
         (vec![], true),
         (vec!["--host", "web"], false),

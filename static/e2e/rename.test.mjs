@@ -1,0 +1,138 @@
+/** A rename or a removal reaches every store of a hub. A new store is searched without being listed here. */
+
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { before, describe, it } from 'node:test';
+import { until, useStage } from './harness.mjs';
+import { fetchInstaller, install, startNats, startServing } from './machine-hub.mjs';
+import { useHub } from './settings.mjs';
+
+/** What keeps a former name on purpose. */
+const KEPT = [
+  // Logs of changes, and the copies of those for the web server.
+  /changes\.json$|\/\.state$/,
+  // The record of the removal, by which late samples are ignored.
+  /^history\.sqlite removed$|^state\.sqlite hosts$/,
+  // Silences and alerts that have ended, so that a repeated message does not begin them again.
+  / silences?$|\.reactions (cleared|place|own_alerts)$/,
+];
+
+const TABLES_WITH = `
+import sqlite3, sys
+file = sqlite3.connect(f"file:{sys.argv[1]}?mode=ro", uri=True)
+for (table,) in file.execute("SELECT name FROM sqlite_master WHERE type = 'table'").fetchall():
+    if sys.argv[2] in repr(file.execute(f"SELECT * FROM {table}").fetchall()):
+        print(table)
+`;
+
+describe('a rename or a removal', () => {
+  const stage = useStage();
+  let brokerUrl;
+  const hub = useHub(stage, async (hub) => {
+    brokerUrl = await startNats(stage, hub);
+    const files = ['state', 'history'].flatMap((name) => [
+      `--${name}`,
+      join(hub.folder, `${name}.sqlite`),
+    ]);
+    return { brokerUrl, rules: hub.file('rules.toml', ''), args: ['--host', 'own', ...files] };
+  });
+  before(async () => {
+    stage.keep(await startServing(hub, brokerUrl));
+  });
+
+  const get = async (path) => (await hub.api('admin', 'GET', path)).body;
+  async function post(path, body) {
+    const answer = await hub.api('admin', 'POST', path, body);
+    assert.ok(answer.status < 300, JSON.stringify(answer));
+    return answer.body;
+  }
+  const set = (part, table) =>
+    post(`settings/${part}/changes`, {
+      edits: Object.entries(table).map(([key, value]) => ({ path: [key], value })),
+    });
+  const settings = () =>
+    Promise.all(
+      ['rules', 'levels', 'hosts', 'status', 'checks'].map(
+        async (part) => (await get(`settings/${part}`)).page,
+      ),
+    );
+  const silenced = async () => (await get('silences')).silences.map(({ host }) => host).join();
+
+  /** The files and tables that have `name`. */
+  function storesWith(name) {
+    const found = readdirSync(hub.folder, { recursive: true }).flatMap((file) => {
+      const path = join(hub.folder, file);
+      if (/^jetstream|-(wal|shm)$|\/\.(next|ask|answer)-/.test(file) || !statSync(path).isFile())
+        return [];
+      const text = readFileSync(path, 'latin1');
+      if (!text.startsWith('SQLite')) return text.includes(name) ? [file] : [];
+      const tables =
+        String(execFileSync('python3', ['-c', TABLES_WITH, path, name])).match(/.+/g) ?? [];
+      return tables.map((table) => `${file} ${table}`);
+    });
+    return found.filter((store) => !KEPT.some((kept) => kept.test(store)));
+  }
+
+  const isForgotten = (name) =>
+    until(() => storesWith(name).length === 0).catch(() => assert.deepEqual(storesWith(name), []));
+
+  let tracker;
+  async function connect(offer) {
+    await post('machines/offers', offer);
+    await until(async () => (await get('machines')).offer.lines !== undefined);
+    const script = await fetchInstaller((await get('machines')).offer.lines.systemd, offer.host);
+    await tracker?.stop();
+    tracker = stage.keep(await install(hub, script));
+    await until(async () => (await get('machines/changes')).changes[0]?.host === offer.host);
+  }
+
+  it('leaves the former name of a host in no store', async () => {
+    const [host, renamed] = ['zz-former', 'zz-renamed'];
+    await connect({ host });
+    await post('silences', { host, for_ms: 86_400_000 });
+    await set('rules', {
+      host: { [host]: { memory: { raise: 0.001, hold: '0s' } }, own: { depends_on: { host } } },
+      group: [{ hosts: [host], rules: { cpu: { raise: 99 } } }],
+      reaction: { log: { type: 'log' } },
+      route: [{ to: ['log'], where: `host=own,${host}` }],
+    });
+    await set('levels', { host: { [host]: { cpu: { medium: 1, high: 2 } } } });
+    await set('hosts', { host: { [host]: { note: 'Rack 2' } } });
+    await set('status', { show: [{ host, name: 'Shop' }] });
+    await until(() => storesWith(host).includes('history.sqlite alert'));
+    const expected = JSON.parse(JSON.stringify(await settings()).replaceAll(host, renamed));
+
+    await connect({ host: renamed, former_host: host });
+    await isForgotten(host);
+    await until(async () => (await silenced()) === renamed);
+    stage.expect(/status of 404/);
+    await hub.open('admin', `#/hosts/${host}`);
+    await stage.page.getByRole('heading', { name: renamed, exact: true }).waitFor();
+    assert.deepEqual(await settings(), expected);
+    await hub.open('admin', '#/settings?tab=changes');
+    const entry = stage.page.getByRole('listitem').filter({ hasText: renamed });
+    await entry.getByText('status page entry').waitFor();
+    assert.equal(await entry.count(), 1);
+    await stage.picture('rename-changes');
+
+    // A route keeps the name of a removed host.
+    await set('rules', { route: null, reaction: null });
+    await tracker.stop();
+    await post('machines/removals', { host: renamed });
+    await isForgotten(renamed);
+    await until(async () => (await silenced()) === '');
+  });
+
+  it('takes a check out of all settings, and one undo brings it back', async () => {
+    await set('checks', { check: { 'zz-check': { url: hub.url, enabled: false } } });
+    await set('rules', { check: { 'zz-check': { hold: '1m' } } });
+    await set('status', { show: [{ check: 'zz-check', name: 'Site' }] });
+    const expected = await settings();
+    const { id } = await set('checks', { check: null });
+    assert.deepEqual(storesWith('zz-check'), []);
+    await post(`settings/checks/changes/${id}/undo`);
+    assert.deepEqual(await settings(), expected);
+  });
+});
