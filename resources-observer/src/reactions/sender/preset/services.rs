@@ -5,6 +5,7 @@ mod discord;
 mod gotify;
 mod jsm;
 mod matrix;
+mod mattermost;
 mod ntfy;
 mod opsgenie;
 mod pagerduty;
