@@ -30,8 +30,7 @@ fn a_rules_file_takes_ordinary_spellings() {
     std::fs::write(&file, rules).unwrap();
     let run = resources(&["observer", "check", file.path().to_str().unwrap()]);
     let shown = String::from_utf8([run.stdout, run.stderr].concat()).unwrap();
-    for words in ["85.5%", "7 min", "HIGH", "44%", "105 MB/s", "0.001", "17 ", "18 ", "a\\u202eb"]
-    {
+    for words in ["85.5%", "7 min", "HIGH", "44%", "105 MB/s", "0.001", "17 ", "18 ", "a\\u202eb"] {
         assert!(shown.contains(words), "{words}: {shown}");
     }
 }

@@ -133,6 +133,8 @@ fn fields(alert: &AlertMessage, raised: Option<&AlertMessage>) -> Value {
 
 #[cfg(test)]
 mod tests {
+    use resources_core::contract::AlertKind;
+
     use resources_core::contract::Labels;
 
     use super::*;

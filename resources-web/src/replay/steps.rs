@@ -15,7 +15,7 @@ pub(super) const FINEST_MS: u64 = 1_000;
 pub(super) fn of(source: &Source, parts: &[Series], grid: Grid) -> Vec<Step> {
     let step = |(column, start_ms): (usize, u64)| {
         let cells = parts.iter().map(|part| &part.cells[column]).filter(|cell| cell.samples > 0);
-        let samples = u64::from(cells.clone().map(|cell| cell.samples).max()?);
+        let samples = cells.clone().map(|cell| cell.samples).max()?;
         let values = cells.map(|it| [it.minimum.to_f64(), it.average(), it.maximum.to_f64()]);
         let largest = values.reduce(|one, other| [0, 1, 2].map(|at| one[at].max(other[at])))?;
         let [one, average, other] = largest.map(|value| source.offset + source.factor * value);

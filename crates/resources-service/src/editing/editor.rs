@@ -181,14 +181,27 @@ impl<F: Editable> Editor<F> {
     /// `page` without one wrong entry after the other, as far as that helps.
     fn valid_part(&self, mut page: Value) -> Option<Value> {
         while let Err(refusal) = self.join(&page) {
-            let mut path = refusal.field;
-            // The number of an entry counts the operator's too, so a list goes as a whole.
-            if page[path.first()?].is_array() {
-                path.truncate(1);
+            let path = refusal.field;
+            if let Some(index) = self.wrong_entry(&page, &path) {
+                page[&path[0]].as_array_mut()?.remove(index);
+                continue;
             }
             page = without::<F>(&page, &[path]).ok().filter(|rest| *rest != page)?;
         }
         Some(page)
+    }
+
+    /// The entry of a list of `page` that a refusal at `path` is about. The number in that path may also count
+    /// the operator's entries.
+    fn wrong_entry(&self, page: &Value, path: &[String]) -> Option<usize> {
+        let [key, number, ..] = path else { return None };
+        let (list, number) = (page[key].as_array()?, number.parse::<usize>().ok()?);
+        let own = self.own.table().get(key).and_then(toml::Value::as_array).map_or(0, Vec::len);
+        [number.saturating_sub(own), number].into_iter().find(|index| {
+            let mut shorter = page.clone();
+            shorter[key] = list.get(..=*index).unwrap_or_default().into();
+            self.join(&shorter).is_err_and(|refusal| refusal.field == path)
+        })
     }
 
     /// `page` without what clashes with the operator's file.

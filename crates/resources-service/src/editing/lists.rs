@@ -16,6 +16,10 @@ fn position(entries: &[Value], entry: &Value) -> Option<usize> {
     entries.iter().rposition(|one| is_same(one, entry))
 }
 
+pub(super) fn has(list: &Value, entry: &Value) -> bool {
+    list.as_array().is_some_and(|entries| position(entries, entry).is_some())
+}
+
 /// `list` with `value` in the place of `entry`, or without it for `null`. `None` if it lacks that entry.
 pub(super) fn replaced(list: &Value, entry: &Value, value: &Value) -> Option<Value> {
     let mut entries = entries(list)?;

@@ -121,8 +121,10 @@ impl Log {
             let reason = "the settings were changed or restored meanwhile; look at them again";
             return Err(Refusal::of(RefusalKind::Conflict, reason));
         }
-        let conflict = edits.iter().filter(|edit| edit.entry.is_none()).find_map(|edit| {
-            let later = self.last_of(&edit.path).filter(|change| change.id > seen)?;
+        let conflict = edits.iter().find_map(|edit| {
+            let later = self.changes.iter().rfind(|change| {
+                change.id > seen && change.edits.iter().any(|it| touches(it, edit))
+            })?;
             Some(conflict(
                 &edit.path,
                 format!("{} changed this meanwhile; look at it again", later.by),
@@ -157,6 +159,12 @@ impl Log {
             .iter()
             .rfind(|change| change.edits.iter().any(|edit| overlap(&edit.path, path)))
     }
+}
+
+/// Whether `edit` would overwrite what was `changed`.
+fn touches(changed: &Changed, edit: &Edit) -> bool {
+    let is_new = |entry| lists::has(&changed.after, entry) && !lists::has(&changed.before, entry);
+    overlap(&changed.path, &edit.path) && edit.entry.as_ref().is_none_or(is_new)
 }
 
 fn conflict(path: &[String], reason: String) -> Refusal {

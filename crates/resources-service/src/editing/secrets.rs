@@ -33,8 +33,9 @@ pub(super) fn hide<F: Editable>(whole: &Value, root: &[String]) -> Value {
         if value.is_null() || !covers::<F>(path) {
             return Ok(true);
         }
-        let table =
-            path[root.len()..].split_last().map_or(&Value::Null, |(_, table)| get(whole, table));
+        // A part, as in the log, may be older than the wish to hide more.
+        let table = path.split_last().filter(|_| root.is_empty());
+        let table = table.map_or(&Value::Null, |(_, table)| get(whole, table));
         *value = match value.as_str().and_then(|secret| F::hint(&borrowed(path), secret, table)) {
             Some(hint) if F::is_whole(&hint) => json!({ HIDDEN: true, "hint": hint, WHOLE: true }),
             Some(hint) => json!({ HIDDEN: true, "hint": hint }),

@@ -25,6 +25,7 @@ struct Hooks {
     limit: BTreeMap<String, u8>,
     hook: BTreeMap<String, Hook>,
     labels: BTreeMap<String, String>,
+    route: Vec<BTreeMap<String, u8>>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -469,4 +470,27 @@ async fn a_change_is_answered_with_its_own_warnings() {
     assert!(change.warnings[0].contains("each label by itself"));
     assert!(service.set("labels.city", json!("Paris, Texas")).await.unwrap().warnings.is_empty());
     assert_eq!(service.state().warnings, change.warnings);
+}
+
+#[tokio::test]
+async fn a_wrong_entry_leaves_the_others_of_its_list_in_force() {
+    let service = restarted(TempDir::new().unwrap(), "route = [{a = 1}, {a = 'x'}, {a = 3}]");
+    assert_eq!(json!(service.settings.borrow().route), json!([{"a": 1}, {"a": 3}]));
+}
+
+#[tokio::test]
+async fn only_changes_of_the_same_entry_conflict() {
+    let service = Service::start("");
+    let replace = |entry, value| {
+        let edits = vec![Edit { entry: Some(entry), ..edit("route", value) }];
+        service.ask(Request::Change { by: "ada".into(), seen: Some(0), edits, part_of: None })
+    };
+    replace(json!({}), json!({"a": 1})).await.unwrap();
+    replace(json!({}), json!({"b": 1})).await.unwrap();
+    assert_eq!(
+        replace(json!({"a": 1}), Value::Null).await.unwrap_err().kind,
+        RefusalKind::Conflict
+    );
+    service.undo(1).await.unwrap();
+    assert_eq!(service.state().page, json!({"route": [{"b": 1}]}));
 }

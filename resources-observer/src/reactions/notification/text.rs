@@ -1,6 +1,6 @@
 //! Notifications in words, for people.
 
-use resources_core::contract::{Alert, AlertMessage, EndReason};
+use resources_core::contract::{AlertMessage, EndReason};
 use resources_model::alert_text::{duration, sentence};
 use resources_model::zone::Zone;
 

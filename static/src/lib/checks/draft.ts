@@ -1,6 +1,6 @@
 /** A check as it stands in its form, and the table of settings that the form makes of it. */
 
-import { isHidden, type Hidden, type Table } from '../settings/values';
+import { isHidden, isMissing, type Hidden, type Table } from '../settings/values';
 
 export const KINDS = ['http', 'tls', 'tcp', 'ping', 'dns'] as const;
 export type Kind = (typeof KINDS)[number];
@@ -107,7 +107,7 @@ export function draftOf(stored: Table = {}): Draft {
   const secret = (key: string) => (isHidden(stored[key]) ? stored[key] : undefined);
   return {
     address: target.includes('…') ? '' : target,
-    hasSecretPath: target.includes('…') && stored.secret_path !== false,
+    hasSecretPath: stored.secret_path !== false && (target.includes('…') || isMissing(stored.url)),
     kind: kindOf(target) ?? 'http',
     texts: Object.fromEntries(TEXTS.map((key) => [key, shown(key, stored[key])])) as Draft['texts'],
     secrets: Object.fromEntries(SECRETS.map((key) => [key, secret(key)])) as Draft['secrets'],

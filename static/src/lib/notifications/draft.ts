@@ -3,7 +3,15 @@
 import type { Edit } from '../generated/Edit';
 import type { PartSettings } from '../generated/PartSettings';
 import { refusal } from '../settings/form.svelte';
-import { isHidden, isTable, tableAt, valueAt, type Hidden, type Table } from '../settings/values';
+import {
+  isHidden,
+  isMissing,
+  isTable,
+  tableAt,
+  valueAt,
+  type Hidden,
+  type Table,
+} from '../settings/values';
 import { NOTIFICATION_FORM as WORDS } from '../words/notifications';
 import { filterOf, scopeOf, type Scope } from './scope';
 import { serviceOf, type Service, type ServiceField } from './services';
@@ -45,13 +53,33 @@ function textOf(value: unknown): string {
   return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
 }
 
+/** Its service, with a field such as `headers.X-Key` for each missing secret that has none. */
+function serviceFor(table: Table): Service {
+  const service = serviceOf(textOf(table.type));
+  const paths = Object.keys(table).flatMap((key) => [
+    [key],
+    ...Object.keys(tableAt(table, [key])).map((inner) => [key, inner]),
+  ]);
+  const missing = paths
+    .filter((path) => isMissing(valueAt(table, path)))
+    .map((path) => path.join('.'))
+    .filter((key) => service.fields.every((field) => field.key !== key));
+  return {
+    ...service,
+    fields: [
+      ...service.fields,
+      ...missing.map((key) => ({ key, label: key, example: '', secret: true })),
+    ],
+  };
+}
+
 /** Those of the page, then those of the operator's file. */
 export function notificationsOf({ own, page }: Tables): Notification[] {
   const of = (source: Notification['source'], file: Table) =>
     Object.keys(tableAt(file, ['reaction'])).map((name) => {
       const table = tableAt(file, ['reaction', name]);
       const filters = routesTo(file, name).map((route) => textOf(route.where));
-      return { name, source, table, filters, service: serviceOf(textOf(table.type)) };
+      return { name, source, table, filters, service: serviceFor(table) };
     });
   return [...of('page', page), ...of('file', own)];
 }
@@ -115,7 +143,9 @@ export function editsOf(
   }
   const table: Record<string, unknown> = { type: service.type, ...before?.table };
   for (const field of service.fields) {
-    table[field.key] = valueOf(field, values[field.key], table[field.key]);
+    const [key = '', inner] = field.key.split(/\.(.*)/);
+    const value = valueOf(field, values[field.key], table[field.key]);
+    table[key] = inner === undefined ? value : { ...tableAt(table, [key]), [inner]: value };
   }
   const edits: Edit[] = [{ path: ['reaction', name], value: table }];
   const filter = scope && filterOf(scope);
@@ -123,7 +153,10 @@ export function editsOf(
     const route = { ...routesTo(tables.page, name)[0], to: [name], where: filter || undefined };
     edits.push(...unrouted(tables.page, name), { path: ['route'], entry: {}, value: route });
   }
-  if ((tables.page.page_url ?? tables.own.page_url) === undefined) {
+  if (
+    (tables.page.page_url ?? tables.own.page_url) === undefined ||
+    isMissing(tables.page.page_url)
+  ) {
     edits.push({ path: ['page_url'], value: pageUrl });
   }
   return edits;

@@ -13,8 +13,10 @@ export const isTable = (value: unknown): value is Table =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** A secret that a restored download lacks is not stored, so forms ask for it. */
+export const isMissing = (value: unknown): boolean => isTable(value) && value.is_missing === true;
+
 export const isHidden = (value: unknown): value is Hidden =>
-  isTable(value) && value.hidden === true && value.is_missing !== true;
+  isTable(value) && value.hidden === true && !isMissing(value);
 
 /** `undefined` where there is nothing. */
 export const valueAt = (tree: unknown, path: Path): unknown =>

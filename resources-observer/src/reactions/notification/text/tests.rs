@@ -1,3 +1,4 @@
+use resources_core::contract::Alert;
 use serde_json::{Value, json};
 use url::Url;
 
