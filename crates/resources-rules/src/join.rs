@@ -7,9 +7,7 @@ use resources_service::editing::{Refusal, overlay};
 use toml::{Table, Value};
 
 use crate::file::{ITEM_ALIASES, METRIC_ALIASES};
-
-/// The keys of a threshold that replace those of an earlier one all together.
-pub(crate) const BOUNDS: [&str; 4] = ["raise", "clear", "raise_below", "clear_above"];
+use crate::limit_table::BOUNDS;
 
 /// Keys that only make sense together, so that one of the page replaces all of the operator's.
 const TOGETHER: [&[&str]; 3] = [
@@ -100,6 +98,9 @@ fn subject_of(key: &str) -> String {
 
 /// Joins two files of levels.
 pub fn levels(mut own: Table, page: Table) -> Result<Table, Refusal> {
+    if page.is_empty() {
+        return Ok(own);
+    }
     if page.get("host").is_some_and(Value::is_array) {
         return Err(Refusal::at(&["host"], "write a table for each host, as in [host.web-1]"));
     }

@@ -14,6 +14,9 @@ use crate::bounded::NumberWithin;
 
 type Written = Spanned<Value>;
 
+/// The keys of a threshold that replace those of an earlier one all together.
+pub(crate) const BOUNDS: [&str; 4] = ["raise", "clear", "raise_below", "clear_above"];
+
 /// Declares a table with the keys that all these rules have. serde's `flatten` would lose their lines.
 macro_rules! table {
     ($(#[$about:meta])* $Table:ident, $example:literal { $($(#[$of:meta])* $vis:vis $key:ident: $Value:ty,)* }) => {

@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 use self::settings::{Setting, decides};
 pub use self::types::{SettingSource, Threshold, ThresholdDetail, ThresholdTarget, Values};
 use crate::Rules;
-use crate::join::BOUNDS;
 use crate::levels::ThresholdRules;
+use crate::limit_table::BOUNDS;
 use crate::scope::{Hosts, Scope};
 use crate::selector::Selector;
 
@@ -162,7 +162,11 @@ impl<'a> Resolver<'a> {
 
 /// Whether `selector` matches `metric`. A pattern counts as a name, so a wider one covers it.
 fn covers(selector: Option<&Selector>, metric: &str) -> bool {
-    selector.is_none_or(|it| *it.text == *metric || it.matches(MetricName::of_resource(metric)))
+    // A `?` would match the star itself.
+    let is_narrower = |it: &Selector| metric.contains('*') && it.text.contains(['?', '[']);
+    selector.is_none_or(|it| {
+        *it.text == *metric || (it.matches(MetricName::of_resource(metric)) && !is_narrower(it))
+    })
 }
 
 #[cfg(test)]

@@ -10,8 +10,11 @@ use super::Filter;
 use super::fields::ALERT;
 use super::parse::{check_length, split_outside_quotes};
 
-/// Other fields of alerts and of the search, which are not taken for labels either.
-const RESERVED: [&str; 7] = ["details", "note", "reason", "name", "has", "item", "disk"];
+/// Other fields of alerts and of the search, and likely guesses at fields. None is taken for a label.
+const RESERVED: [&str; 13] = [
+    "severity", "hostname", "status", "type", "check", "metric", "details", "note", "reason",
+    "name", "has", "item", "disk",
+];
 
 impl Filter {
     /// Reads a filter for alerts, which may also have `role=db`, `role:db,web`, `-role:db` and `level:high`.
@@ -101,6 +104,7 @@ mod tests {
         for text in [
             "levle=HIGH",
             "hosts=a",
+            "severity=critical",
             "Kind=silent",
             "label.role=db",
             "has:alerts",

@@ -40,6 +40,9 @@ pub(super) async fn checks(
 
 /// By the default rule where the rules cannot be read: the list must not fail for that.
 async fn judge_certificates(state: &AppState, checks: &mut [Check]) {
+    if checks.iter().flat_map(|check| &check.places).all(|place| place.certificate_left.is_none()) {
+        return;
+    }
     let rules = tables(state, Part::Rules).await.ok();
     let rules =
         off_the_live_path(move || rules?.rules().ok()).await.ok().flatten().unwrap_or_default();

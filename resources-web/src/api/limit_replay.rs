@@ -51,8 +51,9 @@ pub(super) async fn replay(
     let query = Query::parse(sent.as_deref(), PARAMETERS)?;
     let (draft, known) = (draft(&query)?, state.live.fleet(|fleet| fleet.labels()));
     let hosts = hosts(&known, &query)?;
-    let rules = tables(&state, Part::Rules).await?.rules().map_err(refused)?;
-    let levels = tables(&state, Part::Levels).await?.levels().map_err(refused)?;
+    let (rules, levels) = (tables(&state, Part::Rules).await?, tables(&state, Part::Levels).await?);
+    let read = super::off_the_live_path(move || Ok((rules.rules()?, levels.levels()?)));
+    let (rules, levels) = read.await?.map_err(refused)?;
     let subjects: Vec<Subject> = state.live.fleet(|fleet| {
         let subject = |host: HostName| Subject {
             current: fleet.current(host.as_str()),

@@ -200,6 +200,10 @@ pub(super) async fn undo(
     })?;
     rights::check(visitor.role, part, change.edits.iter().map(|edit| &edit.path))?;
     may_edit(&state)?;
+    if change.part_of.as_ref().is_some_and(|operation| operation.is_rename) {
+        let sentence = "this is a part of a rename; undo that under /api/v1/machines/changes";
+        return Err(ApiError::new(StatusCode::CONFLICT, sentence));
+    }
     let also = operations::siblings(&state, part, change).await?;
     for (other, change) in &also {
         rights::check(visitor.role, *other, change.edits.iter().map(|edit| &edit.path))?;

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::{Resolver, ThresholdTarget, Values};
 use crate::file::METRIC_ALIASES;
-use crate::join::BOUNDS;
+use crate::limit_table::BOUNDS;
 use crate::scope::Scope;
 use crate::selector::is_pattern;
 
@@ -31,7 +31,14 @@ impl Resolver<'_> {
         if together.iter().any(|key| changed.contains_key(*key)) {
             let mut kept = self.effective(target).values;
             for (raise, clear) in [("raise", "clear"), ("raise_below", "clear_above")] {
-                kept.retain(|key, _| key != clear || !changed.contains_key(raise));
+                let plain =
+                    |value: &Value| value.as_f64().map_or_else(|| value.clone(), Value::from);
+                if changed
+                    .get(raise)
+                    .is_some_and(|new| kept.get(raise).map(plain) != Some(plain(new)))
+                {
+                    kept.remove(clear);
+                }
             }
             values.extend(together.iter().map(|key| ((*key).to_owned(), kept.remove(*key).into())));
         }

@@ -28,8 +28,10 @@ fn saved(resolver: &Resolver<'_>, target: &ThresholdTarget, changed: &Value) -> 
 
 #[test]
 fn a_pattern_of_sensors_wins_over_the_hottest_sensor() {
-    let (own, hosts) =
-        ("[default]\ntemperature.raise = 80\nmetrics.'temperature:nvme*'.raise = 60", hosts());
+    let (own, hosts) = (
+        "[default]\ntemperature.raise = 80\nmetrics.'temperature:nvme*'.raise = 60\nmetrics.'temperature:nvme?'.raise = 70",
+        hosts(),
+    );
     let resolver = Resolver::new(Part::Rules, tables(own, ""), &hosts).unwrap();
     for (metric, raise, origin) in
         [("temperature:nvme*", 60, "temperature:nvme*"), ("temperature:a", 80, "temperature")]
@@ -68,8 +70,8 @@ fn a_group_gets_only_the_changed_keys_and_goes_with_its_last_entry() {
     for (changed, expected) in [
         (json!({"hold": "9m"}), json!({"hold": "9m"})),
         (
-            json!({"raise_below": 5, "hold": null}),
-            json!({"raise": 90.0, "clear": 80.0, "raise_below": 5}),
+            json!({"raise": 90, "raise_below": 5, "hold": null}),
+            json!({"raise": 90, "clear": 80.0, "raise_below": 5}),
         ),
         (json!({"raise": 70}), json!({"raise": 70, "raise_below": 5})),
     ] {

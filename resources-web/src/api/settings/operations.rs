@@ -10,6 +10,7 @@ use serde_json::Map;
 
 use super::references::Moved;
 use super::{CHANGE_LIMIT, ask, changed, published};
+use crate::checks::Places;
 use crate::error::ApiError;
 use crate::state::AppState;
 
@@ -54,6 +55,7 @@ pub(super) async fn carry_out(
 ) -> Result<Change, ApiError> {
     // In a task, so that a browser that leaves does not stop it halfway.
     let task = tokio::spawn(async move {
+        let places = state.live.places(now_ms());
         let mut change = changed(ask(&state, part, &request, CHANGE_LIMIT).await?)?;
         let (operation, mut results) = (operation_of(part, &change), Vec::new());
         for (other, Change { id, .. }) in also {
@@ -64,8 +66,11 @@ pub(super) async fn carry_out(
                 ask(&state, other, &undo, CHANGE_LIMIT).await.and_then(changed).map(drop),
             ));
         }
-        let gone =
-            if part == Part::Checks { gone_checks(&state, &change).await? } else { Vec::new() };
+        let gone = if part == Part::Checks {
+            gone_checks(&state, &change, &places).await?
+        } else {
+            Vec::new()
+        };
         for from in &gone {
             for other in [Part::Rules, Part::Status] {
                 let moved = Moved { kind: "check", from, to: None };
@@ -80,20 +85,25 @@ pub(super) async fn carry_out(
     task.await.map_err(|_| ApiError::internal())?
 }
 
-/// The checks that `change` removed, unless the operator's file or another location has them too.
-async fn gone_checks(state: &AppState, change: &Change) -> Result<Vec<String>, ApiError> {
-    let names = change.edits.iter().flat_map(|edit| match (&*edit.path, edit.before.as_object()) {
-        ([_], Some(checks)) => checks.keys().cloned().collect(),
-        ([_, name], Some(_)) => vec![name.clone()],
-        _ => Vec::new(),
-    });
-    let names: Vec<String> = names.collect();
-    let (now, places) = (published(state, Part::Checks).await?, state.live.places(now_ms()));
-    let is_gone = |name: &String| {
+/// The checks that `change` removed, unless the operator's file or another of the `places` before it has them.
+async fn gone_checks(
+    state: &AppState,
+    change: &Change,
+    places: &Places,
+) -> Result<Vec<String>, ApiError> {
+    let now = published(state, Part::Checks).await?;
+    let before =
+        change.edits.iter().flat_map(|edit| match (&*edit.path, edit.before.as_object()) {
+            ([_], Some(checks)) => checks.iter().collect(),
+            ([_, name], Some(_)) => vec![(name, &edit.before)],
+            _ => Vec::new(),
+        });
+    let gone = before.filter(|(name, table)| {
+        let on_hub = usize::from(table["enabled"] != false);
         [&now.page, &now.own].iter().all(|file| file["check"][name].is_null())
-            && places.check(name).is_none_or(|check| check.places.len() <= 1)
-    };
-    Ok(names.into_iter().filter(is_gone).collect())
+            && places.check(name).is_none_or(|check| check.places.len() <= on_hub)
+    });
+    Ok(gone.map(|(name, _)| name.clone()).collect())
 }
 
 /// Has one part follow a rename or a removal.
