@@ -60,8 +60,8 @@ pub(super) trait Service: Send + Sync {
     /// `None` when it is sent nothing.
     fn request(&self, message: Message<'_>) -> Option<Request>;
 
-    /// The text, escaped so that no name can format anything or mention anybody. By default it is plain,
-    /// and lacks the link to the dashboard.
+    /// The text, by default unescaped and without the link. A service with markup or mentions must escape
+    /// it. A single alert that is still too long is cut afterwards.
     fn text(&self, notification: &Notification) -> String {
         notification.lines(true).join("\n")
     }
@@ -86,7 +86,7 @@ pub(super) trait Service: Send + Sync {
         None
     }
 
-    /// Whether a request with this answer must not be retried.
+    /// Whether a request with this answer must not be retried, although a webhook would be.
     fn is_final(&self, _status: u16) -> bool {
         false
     }
