@@ -2,6 +2,7 @@
 import type { Acknowledged } from "./Acknowledged";
 import type { AlertDetails } from "./AlertDetails";
 import type { AlertKind } from "./AlertKind";
+import type { AlertText } from "./AlertText";
 import type { EndReason } from "./EndReason";
 import type { HostName } from "./HostName";
 import type { Level } from "./Level";
@@ -40,10 +41,14 @@ percentage?: number,
  */
 details?: AlertDetails, 
 /**
- * Its cause in words, where no metric explains it. Access links do not get that of a
+ * Its cause in words, where no metric explains it. Only admins get that of a
  * notification target.
  */
 note?: string, 
+/**
+ * The alert in words.
+ */
+text?: AlertText, 
 /**
  * When the condition began.
  */

@@ -17,11 +17,11 @@ state: AlertingState,
 last_sign_ms?: number, 
 /**
  * The notification targets in the last sign of life, with times by the observer's clock.
- * Access links do not get `last_failure`.
+ * Only admins get `last_failure`.
  */
 targets: Array<TargetStatus>, 
 /**
- * The mistakes in settings files in the last sign of life, if it has any. Access links do not
+ * The mistakes in settings files in the last sign of life, if it has any. Only admins
  * get their `cause`.
  */
 mistakes?: Array<FileMistake>, };

@@ -1,5 +1,6 @@
 // Generated from the code by `make reference`; do not edit.
 import type { Changed } from "./Changed";
+import type { SettingsOperation } from "./SettingsOperation";
 
 /**
  * One entry of the log.
@@ -24,4 +25,12 @@ edits: Array<Changed>,
 /**
  * The change that it took back.
  */
-undoes?: number, };
+undoes?: number, 
+/**
+ * The operation that it is a part of.
+ */
+part_of?: SettingsOperation, 
+/**
+ * What it stored that can never take effect. Only in the answer to the change.
+ */
+warnings?: Array<string>, };

@@ -39,6 +39,10 @@ loss?: number,
  */
 certificate_left?: number, 
 /**
+ * Whether that is too little, by the rule `certificate` of the check.
+ */
+needs_renewal?: boolean, 
+/**
  * The days until the certificate expires; negative afterwards.
  */
 certificate_days?: number, };

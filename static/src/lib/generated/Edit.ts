@@ -1,12 +1,16 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * Sets or removes one key of the page's file.
+ * Sets or removes one key, or one entry of a list, in the page's file.
  */
 export type Edit = { 
 /**
- * The keys that lead to it, such as `["host", "web-1", "cpu"]`. A list is replaced as a whole.
+ * The keys that lead to it, such as `["host", "web-1", "cpu"]`.
  */
 path: Array<string>, 
+/**
+ * Changes only the entry of the list at `path` that equals this one. `{}` adds an entry at the end.
+ */
+entry?: unknown, 
 /**
  * Its whole new value; `null` removes it. `{"hidden": true}` in place of a secret keeps that.
  */

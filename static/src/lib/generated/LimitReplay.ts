@@ -54,6 +54,10 @@ covered_ms: number,
  */
 truncated: boolean, 
 /**
+ * Whether the count is an estimate, as it rests partly on averages in place of single samples.
+ */
+is_coarse: boolean, 
+/**
  * Whether values were worked out from a percentage or a load, with the size or the cores that the
  * host has now.
  */

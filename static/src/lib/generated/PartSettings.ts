@@ -2,7 +2,8 @@
 import type { Editing } from "./Editing";
 
 /**
- * `GET /api/v1/settings/{part}`. Each secret is `{"hidden": true}`, and may have a `hint`.
+ * `GET /api/v1/settings/{part}`. Each secret is `{"hidden": true}`, and may have a `hint`. With
+ * `is_whole` that hint is the value; with `is_missing` the secret must be entered again.
  */
 export type PartSettings = { 
 /**
@@ -40,4 +41,8 @@ page_file?: string,
 /**
  * Why the page's file is not in force.
  */
-mistake?: string, };
+mistake?: string, 
+/**
+ * The settings that can never take effect, each with its remedy. Viewers do not get them.
+ */
+warnings?: Array<string>, };

@@ -46,7 +46,6 @@ export const MAX_NOTE_CHARACTERS = 500;
 export const ALERT_MINUTES_MS = 600000;
 
 /** A certificate needs renewal with less than this percentage of its lifetime left. */
-export const CERTIFICATE_LEFT_PERCENT = 10;
 
 /** The figures of a row, in the order of their bits in the mask. */
 export const ROW_FIELDS = [

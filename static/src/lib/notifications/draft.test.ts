@@ -52,11 +52,28 @@ describe('the edits of a notification', () => {
   });
 
   it('leave the routes of other notifications', () => {
-    const [shared, second] = tables.page.route;
-    const others = [{ ...shared, to: ['b'] }, second];
+    const [entry] = tables.page.route;
+    const unrouted = { path: ['route'], entry, value: { ...entry, to: ['b'] } };
     const edits = editsOf({ ...draft, scope: { kind: 'all', text: '' } }, a, tables, HERE);
-    expect(sent(edits[1]?.value)).toEqual([...others, { to: ['a'], group: '0s' }]);
-    expect(removalOf('a', tables)[1]?.value).toEqual(others);
+    expect(sent(edits.slice(1))).toEqual([
+      unrouted,
+      { path: ['route'], entry: {}, value: { to: ['a'], group: '0s' } },
+    ]);
+    expect(removalOf('a', tables).slice(1)).toEqual([unrouted]);
+  });
+
+  it('have each secret that a restored download lacks', () => {
+    const missing = { ...hidden, is_missing: true };
+    const hook = { type: 'webhook', url: missing, headers: { Key: missing } };
+    const restored = { own: {}, page: { page_url: missing, reaction: { hook } } };
+    const values = { url: HERE, 'headers.Key': 'k' };
+    const edits = notificationsOf(restored).flatMap((one) =>
+      editsOf({ ...one, values, scope: undefined }, one, restored, HERE),
+    );
+    expect(sent(edits.map(({ value }) => value))).toEqual([
+      { ...hook, url: HERE, headers: { Key: 'k' } },
+      HERE,
+    ]);
   });
 
   it('replace no other notification', () => {
