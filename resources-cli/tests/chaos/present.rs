@@ -176,9 +176,21 @@ async fn the_page_has_a_thousand_hosts_within_3_s_of_a_restart() {
 async fn the_page_is_up_to_date_while_a_backlog_is_sent() {
     let _alone = ALONE.lock().await;
     let mut stage = Stage::start(&Settings::short()).await;
-    stage.stop_broker_for(OUTAGE).await;
+    // The programs reconnect at different times. If the last one comes after the backlog of the others,
+    // there is nothing to watch, and a longer backlog is needed.
+    for outage in [OUTAGE, OUTAGE * 2, OUTAGE * 4] {
+        stage.stop_broker_for(outage).await;
+        if late_samples_while_up_to_date(&stage).await > 100 {
+            stage.finish().await;
+            return;
+        }
+    }
+    panic!("each backlog was sent before the page was up to date");
+}
 
-    let OpenPage { mut socket, mut page } = OpenPage::up_to_date(&stage).await;
+/// Watches the page from when it is up to date, and panics if it falls behind.
+async fn late_samples_while_up_to_date(stage: &Stage) -> usize {
+    let OpenPage { mut socket, mut page } = OpenPage::up_to_date(stage).await;
     page.late = 0;
     let mut worst = 0;
     let end = Instant::now() + WATCHED;
@@ -193,6 +205,5 @@ async fn the_page_is_up_to_date_while_a_backlog_is_sent() {
         "while {late} late samples came, the page was at most {worst} ms behind for any of {} hosts",
         page.len()
     ));
-    assert!(late > 100, "the backlog was sent before the page was watched");
-    stage.finish().await;
+    late
 }
