@@ -7,6 +7,7 @@ mod keys;
 mod kinds;
 mod page;
 mod request;
+mod spelling;
 mod target;
 
 use std::collections::HashMap;
@@ -175,7 +176,7 @@ fn misplaced(name: &str, value: &DeValue<'_>) -> String {
             format!("checks are no list, each has a name; {EXAMPLE}")
         }
         (_, DeValue::Table(_) | DeValue::Array(_)) => {
-            match keys::nearest(name, ["check", "default"]) {
+            match spelling::nearest(name, ["check", "default"]) {
                 Some("default") => format!("unknown table `{name}`; write [default]"),
                 _ => format!("unknown table `{name}`; {EXAMPLE}"),
             }

@@ -128,7 +128,7 @@ mod tests {
         let disk = Disk { total_bytes: 40 * GB, free_bytes: 1_870 * MB, broker_limit: GB };
         let words = disk.to_string();
         assert!(
-            words.starts_with("1.8 GB of 40 GB are free") && words.ends_with("953 MiB"),
+            words.starts_with("1.74 GiB of 37.3 GiB are free") && words.ends_with("953 MiB"),
             "{words}"
         );
     }

@@ -12,6 +12,7 @@ use serde_json::json;
 use toml::Spanned;
 use toml::de::{DeString, DeTable, DeValue};
 
+use super::spelling::nearest;
 use super::target::Scheme::{self, Dns, Http, Https, Ping, Tcp, Tls};
 
 /// The keys of `[default]`.
@@ -64,13 +65,6 @@ pub(super) fn in_order<'a>(table: &'a DeTable<'a>) -> Vec<Entry<'a>> {
     let mut entries: Vec<_> = table.iter().collect();
     entries.sort_by_key(|(key, _)| key.span().start);
     entries
-}
-
-/// The word in `known` of which `word` seems to be a misspelling.
-pub(super) fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
-    let word = word.to_ascii_lowercase();
-    let distances = known.into_iter().map(|it| (strsim::damerau_levenshtein(&word, it), it));
-    distances.filter(|(distance, it)| *distance <= it.len() / 3).min().map(|(_, it)| it)
 }
 
 /// The paths of the authority and the secrets in a table.

@@ -270,7 +270,7 @@ mod tests {
         let mut broker = authority.certificate(BROKER).unwrap();
         broker.names.insert("hub".to_owned());
         // In place of the file that would become the certificate.
-        fs::create_dir_all(folder.path().join(BROKER).join("certificate.new")).unwrap();
+        fs::create_dir_all(folder.path().join(BROKER).join(".next-certificate.pem.tmp")).unwrap();
         assert!(authority.renew(&mut broker).is_err());
         assert!(authority.certificate(BROKER).unwrap().names.is_empty());
     }

@@ -105,7 +105,7 @@ async fn an_installation_is_checked_from_its_first_start_on(broker: Broker) {
     });
     broker.send(&["web.alert", &alert.to_string()]).await;
     diagnose_until(&broker, "the alert is shown", |_, report| {
-        finding(report, "alerts").1.contains("silent of web raised")
+        finding(report, "alerts").1.contains("web sends no samples")
     })
     .await;
     let silence = serde_json::json!({
@@ -114,7 +114,7 @@ async fn an_installation_is_checked_from_its_first_start_on(broker: Broker) {
     });
     broker.send(&["web.silence", &silence.to_string()]).await;
     let (_, text) = finding(&diagnose(&broker).await.1, "alerts");
-    assert!(text.contains("silent of web raised"), "a silence hides no alert: {text}");
+    assert!(text.contains("web sends no samples"), "a silence hides no alert: {text}");
 
     bus.close().await;
     diagnose_until(&broker, "no analyzer is left", |code, report| {

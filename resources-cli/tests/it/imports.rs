@@ -59,7 +59,7 @@ impl<'a> Visit<'a> for Paths {
     }
 }
 
-/// The files of a crate by their modules, without tests.
+/// The files of a crate by their modules, without tests and fuzz targets.
 #[derive(Default)]
 struct Crate(BTreeMap<Words, Paths>);
 
@@ -69,7 +69,10 @@ impl Crate {
             let path = entry.expect("an entry").path();
             let name = path.file_stem().expect("a name").to_string_lossy().into_owned();
             let is_root = parent.is_empty() && ["lib", "main"].contains(&&*name);
-            if name.ends_with("tests") || (name == "main" && folder.join("lib.rs").exists()) {
+            if name.ends_with("tests")
+                || name == "fuzz"
+                || (name == "main" && folder.join("lib.rs").exists())
+            {
                 continue;
             }
             let module = if is_root { Vec::new() } else { [parent, &[name]].concat() };
@@ -122,15 +125,17 @@ impl Crate {
 
 #[test]
 fn no_crate_has_a_circle_of_imports() {
+    let mut circles = BTreeMap::new();
     for sources in resources_testkit::source_directories() {
         let mut files = Crate::default();
         files.read(&sources, &[]);
-        let modules = files.in_circles();
-        assert!(
-            modules.is_empty(),
-            "in {sources:?}, {modules:?} import each other; move what they share to a file of its own"
-        );
+        circles.insert(sources, files.in_circles());
     }
+    circles.retain(|_, modules| !modules.is_empty());
+    assert!(
+        circles.is_empty(),
+        "{circles:?} import each other; move what they share to a file of its own"
+    );
 }
 
 #[test]

@@ -34,7 +34,7 @@ async fn flags_and_values_that_cannot_be_used_are_named() {
     refused(&["send", "a", "--timeout", "soon"], &["--timeout", "soon"]).await;
     refused(&["listen"], &["PATTERN"]).await;
     refused(&["listen", "#b"], &["#b", "whole words"]).await;
-    refused(&["listen", "#.alert", "--where", "level=high"], &["LOW, MEDIUM, HIGH"]).await;
+    refused(&["listen", "#.alert", "--where", "level=urgent"], &["LOW, MEDIUM, HIGH"]).await;
     refused(&["listen", "#.alert", "--where", "cpu>90"], &["no field cpu", "percentage"]).await;
     refused(&["listen", "#.alert,#.analysis"], &["PATTERN", "a space between them"]).await;
     refused(&["listen", "#", "--count", "0"], &["--count"]).await;

@@ -97,7 +97,7 @@ async fn a_gateway_gets_the_text_and_a_secret_in_its_query() {
     let call = web.next().await;
     assert_eq!(call.method, "GET");
     assert!(
-        call.query.starts_with("a=1&key=a%26b&text=web%3A+CPU+at+97+%25+since"),
+        call.query.starts_with("a=1&key=a%26b&text=web%3A+CPU+at+97%25+since"),
         "{}",
         call.query
     );

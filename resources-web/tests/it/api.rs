@@ -64,7 +64,7 @@ async fn errors_are_json_of_one_sentence() {
         assert!(answer.json()["error"].is_string(), "{method} {path}");
         assert!(answer.header("allow").unwrap().contains("GET"), "{method} {path}");
     }
-    let large = dashboard.ask("GET", "/healthz", &[("content-length", "65537")]).await;
+    let large = dashboard.ask("GET", "/healthz", &[("content-length", "2097153")]).await;
     assert_eq!((large.status, large.json()["error"].is_string()), (413, true));
     let no_socket = dashboard.get("/ws").await;
     assert!(no_socket.status == 400 && no_socket.json()["error"].is_string(), "{no_socket:?}");

@@ -58,33 +58,34 @@ async fn a_limit_is_replayed_for_a_host_a_label_or_all() {
     let dashboard = Dashboard::start(&["--history", &archive.path()]).await;
     add(&dashboard, &["web-1".into(), "web-2".into()]).await;
 
-    let one = replay(&dashboard, "host=web-1&raise=90&hold=2m").await;
+    let one = replay(&dashboard, "host=web-1&raise=90&hold=1m&clear_hold=0s").await;
     assert_eq!([&one["alerts"], &one["brief_peaks"], &one["hosts_with_data"]], [1, 1, 1]);
     assert_eq!((&one["highest"], &one["unit"]), (&json!(95.0), &json!("%")));
-    assert_eq!(one["most"][0]["last_ms"], (past_hour_s() + 180) * 1_000);
+    assert_eq!(one["most"][0]["last_ms"], (past_hour_s() + 120) * 1_000);
     assert!((600_000..800_000).contains(&one["covered_ms"].as_u64().unwrap()), "{one}");
     for (query, alerts) in [
-        ("raise=90&hold=2m", 2),
-        ("raise=60&hold=2m", 3),
-        ("raise=60&hold=2m&label=role%3Dweb-2", 1),
-        ("raise=60&hold=2m&except=web-2", 2),
-        ("resource=load&raise=2", 1),
-        ("resource=disk:*&raise=80%25", 2),
-        ("resource=disk_free:/var&raise_below=0.1kB", 1),
-        ("resource=container:*:*&raise=40", 1),
+        ("raise=90&hold=1m&clear_hold=0s", 2),
+        ("raise=60&hold=1m&clear_hold=0s", 3),
+        ("raise=60&hold=1m&clear_hold=0s&label=role%3Dweb-2", 1),
+        ("raise=60&hold=1m&clear_hold=0s&except=web-2", 2),
+        ("resource=load&raise=2&hold=0s&clear_hold=0s", 1),
+        ("resource=disk:*&raise=80%25&hold=0s&clear_hold=0s", 2),
+        ("resource=disk_free:/var&raise_below=0.1kB&hold=0s", 1),
+        ("resource=container:*:*&raise=40&hold=0s", 1),
     ] {
         assert_eq!(replay(&dashboard, query).await["alerts"], alerts, "{query}");
     }
     assert_eq!(replay(&dashboard, "resource=load").await["is_estimated"], true);
     assert_eq!(replay(&dashboard, "resource=load_5m&raise=1").await["lacks_history"], true);
-    let misfit = replay(&dashboard, "raise=2GiB").await;
-    assert_eq!([&misfit["misfits"], &misfit["hosts_with_data"]], [2, 0]);
+    let misfit = replay(&dashboard, "resource=container:db:memory&raise=2s").await;
+    assert_eq!([&misfit["misfits"], &misfit["hosts_with_data"]], [1, 0]);
 
     for (query, remedy) in [
-        ("raise=high", "must be a number"),
+        ("raise=much", "number"),
+        ("raise=2GiB", "cpu"),
         ("raise=80&clear=90", "at most raise"),
         ("clear=80", "goes with raise"),
-        ("raise=80&hold=soon", "hold: "),
+        ("raise=80&hold=soon", "soon"),
         ("resource=cpus", "such as cpu"),
         ("label=", "name=value"),
     ] {

@@ -30,7 +30,7 @@ fn example(path: &str, description: &Value) -> String {
         if parameter["in"] == "path" {
             path = path.replace(&format!("{{{name}}}"), &example);
         } else {
-            path += &format!("{separator}{name}={example}");
+            path += &format!("{separator}{name}={}", example.replace('"', "%22"));
             separator = '&';
         }
     }

@@ -34,7 +34,7 @@ async fn every_kind_of_answer_has_the_security_headers() {
         ("GET", "/ws", &[], 400),
         ("GET", "/ws", &[("origin", "http://evil.example.com")], 403),
         ("GET", "/", &[("host", "evil.example.com")], 421),
-        ("GET", "/healthz", &[("content-length", "70000")], 413),
+        ("GET", "/healthz", &[("content-length", "2097153")], 413),
     ] {
         let answer = dashboard.ask(method, path, headers).await;
         assert_eq!(answer.status, status, "{method} {path}");

@@ -277,14 +277,18 @@ async fn a_browser_with_a_link_signs_out_only_itself() {
 }
 
 #[tokio::test]
-async fn a_link_sees_that_notifications_fail_and_only_a_user_sees_why() {
+async fn a_link_sees_that_notifications_fail_and_only_an_admin_sees_why() {
     use crate::alerts::alerting::{CAUSE, fail_target};
     let team = Team::new();
     let dashboard = team.dashboard(&[]).await;
     let secret = team.secret("lobby", AccountKind::Link, Role::Viewer, Some(now_ms() + 3_600_000));
     let body = json!({"link": secret}).to_string();
     let link = session_of(&dashboard.send("POST", SESSION, &[], &body).await);
-    let cookies = [(link, false), (sign_in(&dashboard, "vera").await, true)];
+    let cookies = [
+        (link, false),
+        (sign_in(&dashboard, "vera").await, false),
+        (sign_in(&dashboard, "ada").await, true),
+    ];
     let mut early = Vec::new();
     for (cookie, _) in &cookies {
         early.push(connect(&dashboard, cookie).await);
@@ -294,7 +298,7 @@ async fn a_link_sees_that_notifications_fail_and_only_a_user_sees_why() {
         for mut browser in [early, connect(&dashboard, &cookie).await] {
             browser.until_alerts(|all| all.total == 1 && all.alerting.targets.len() == 1).await;
             let shown = json!(browser.view.alerts()).to_string();
-            assert_eq!(shown.matches(CAUSE).count(), if sees_cause { 2 } else { 0 }, "{shown}");
+            assert_eq!(shown.matches(CAUSE).count(), if sees_cause { 3 } else { 0 }, "{shown}");
         }
         for path in ["/api/v1/alerting", "/api/v1/alerts"] {
             let answer = dashboard.ask("GET", path, &[("cookie", &*cookie)]).await;

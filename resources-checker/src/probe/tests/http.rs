@@ -117,9 +117,9 @@ async fn no_more_than_the_limit_is_read_of_a_body() {
     for (keys, cause) in [
         ("", ""),
         ("contains = 'early'", ""),
-        ("contains = 'late'", "text missing in the first 16 KiB"),
-        ("lacks = 'late'", "body larger than 16 KiB"),
-        ("json = { a = 1 }", "body larger than 16 KiB"),
+        ("contains = 'late'", "text missing in the first 16.0 KiB"),
+        ("lacks = 'late'", "body larger than 16.0 KiB"),
+        ("json = { a = 1 }", "body larger than 16.0 KiB"),
     ] {
         assert_cause(&*endless, &format!("max_body = '16KiB'\n{keys}"), cause).await;
     }
@@ -134,8 +134,12 @@ async fn a_compressed_body_cannot_hide_a_forbidden_text() {
     };
     let long = "error ".repeat(9000);
     assert_cause(answer("gzip", &long), "lacks = 'error error'", "forbidden text found").await;
-    assert_cause(answer("gzip", &long), "lacks = 'x'\nmax_body = '2KiB'", "body larger than 2 KiB")
-        .await;
+    assert_cause(
+        answer("gzip", &long),
+        "lacks = 'x'\nmax_body = '2KiB'",
+        "body larger than 2.0 KiB",
+    )
+    .await;
     let outcome = attempt(&Server::saying(answer("br", "")).await.url("http"), "lacks = 'x'").await;
     assert!(matches!(outcome.status, Status::Unknown(_)), "{outcome:?}");
 }

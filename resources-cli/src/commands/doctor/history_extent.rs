@@ -86,7 +86,7 @@ mod tests {
         assert_eq!(
             lines(&extent),
             "ok       history      is being migrated to a new format in the background: 40 %\n\
-             warning  history      is above its limit of 20 MB, and too new to delete; \
+             warning  history      is above its limit of 19.1 MiB, and too new to delete; \
              raise --history-max-size, or store fewer hosts or metrics\n"
         );
     }

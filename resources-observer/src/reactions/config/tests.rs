@@ -150,7 +150,7 @@ fn a_mistake_is_reported_with_its_file_and_line_and_what_is_allowed() {
         (format!("{hook}method = \"GET\""), 4, "its query is a template"),
         (format!("{mail}hello = \"a b\""), 6, "monitor.example.com"),
         (format!("{preset}'ntfy'\nurl = 'https://a.example/'"), 3, "ends in the topic"),
-        (format!("{preset}'slack'\nurl = 'https://a.example'\ntoken = 'a'"), 4, "expected `url`"),
+        (format!("{preset}'slack'\nurl = 'https://a.example'\ntoken = 'a'"), 4, "takes `url`"),
         (format!("{preset}'slack'\nurl = 'https://a.example'\npriority = 1"), 4, "no priority"),
         (format!("{preset}'ntfy'\nurl = 'https://a.example/t'\npriority = 6"), 4, "1 to 5"),
         (format!("{preset}'jsm'\nkey = 'a'\npriority = 'high'"), 4, "\"P1\" to \"P5\""),

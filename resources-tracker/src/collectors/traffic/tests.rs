@@ -105,7 +105,7 @@ fn the_quota_applies_to_the_chosen_direction() {
         let item =
             item(&month, &CollectorArgs { traffic_quota, traffic_direction, ..Default::default() });
         assert_eq!((item.state, item.values[3]), (Some(state), Some(used)));
-        assert_eq!(*item.text.unwrap(), format!("{text}, of a quota of 1 TB, since 2026-03-01"));
+        assert_eq!(*item.text.unwrap(), format!("{text}, of a quota of 1.0 TB, since 2026-03-01"));
     }
 }
 

@@ -34,7 +34,7 @@ it.each(Object.entries(filters))('%s finds what a route does', (text, expected) 
       host,
       level: ['LOW', 'MEDIUM', 'HIGH'].indexOf(level),
       receivedMs: 0,
-      info: { labels: labels as Record<string, string> },
+      info: { labels },
     })),
   );
   const matches = matcher(parseFilter(text), store, 0);

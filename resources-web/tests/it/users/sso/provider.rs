@@ -139,7 +139,7 @@ impl Answers {
         }
         let mut claims = json!({
             "iss": self.issuer, "aud": "page", "sub": "7", "nonce": self.asked["nonce"],
-            "exp": now_ms() / 1_000 + 60,
+            "iat": now_ms() / 1_000, "exp": now_ms() / 1_000 + 60,
         });
         claims.as_object_mut().unwrap().extend(self.claims.as_object().unwrap().clone());
         let header = json!({"alg": "ES256", "kid": self.kid()});
