@@ -123,6 +123,8 @@ describe('the map', () => {
       page.context().waitForEvent('page'),
       page.mouse.click(...point, { button: 'middle' }),
     ]);
+    // Closing a tab that is still loading can hang.
+    await tab.getByRole('heading', { name: HOST }).waitFor();
     assert.match(tab.url(), new RegExp(`#/hosts/${HOST}$`));
     await tab.close();
   });
