@@ -174,7 +174,7 @@ describe('limits and levels', () => {
     await form().getByLabel('For', { exact: true }).fill('db-1');
     await form().getByLabel('Alert below').fill('10 apples');
     await button('Save', form()).click();
-    await shows(form(), /Write a size such as/);
+    await shows(form(), /^Write a size such as/);
     assert.equal(await form().getByLabel('Alert below').getAttribute('aria-invalid'), 'true');
     await form().getByLabel('Alert below').fill('10GiB');
     await shows(form(), /Would not have fired/);

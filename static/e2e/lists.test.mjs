@@ -163,7 +163,7 @@ describe('lists', () => {
     await until(() => hash().endsWith('tab=lists&item=container:db'));
     await chart('Memory').getByText('Alert from 2.0 GiB').waitFor();
     await chart('Memory')
-      .getByRole('button', { name: /Container db memory/ })
+      .getByRole('button', { name: /Memory of container db/ })
       .waitFor();
     await page.getByRole('button', { name: '1 h', exact: true }).click();
     await hasValue('Memory', '1.0 GiB');

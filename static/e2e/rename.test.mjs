@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, describe, it } from 'node:test';
 import { until, useStage } from './harness.mjs';
@@ -17,6 +17,8 @@ const KEPT = [
   /^history\.sqlite removed$|^state\.sqlite hosts$/,
   // Silences and alerts that have ended, so that a repeated message does not begin them again.
   / silences?$|\.reactions (cleared|place|own_alerts)$/,
+  // Notifications that wait, and texts of rules that no host uses, until the next pruning.
+  /\.reactions outboxes$|^history\.sqlite rules$/,
 ];
 
 const TABLES_WITH = `
@@ -26,6 +28,16 @@ for (table,) in file.execute("SELECT name FROM sqlite_master WHERE type = 'table
     if sys.argv[2] in repr(file.execute(f"SELECT * FROM {table}").fetchall()):
         print(table)
 `;
+
+/** Empty for a directory, and for a file that was removed meanwhile. */
+function contentOf(path) {
+  try {
+    return readFileSync(path, 'latin1');
+  } catch (error) {
+    if (['EISDIR', 'ENOENT', 'ENXIO'].includes(error.code)) return '';
+    throw error;
+  }
+}
 
 describe('a rename or a removal', () => {
   const stage = useStage();
@@ -64,9 +76,8 @@ describe('a rename or a removal', () => {
   function storesWith(name) {
     const found = readdirSync(hub.folder, { recursive: true }).flatMap((file) => {
       const path = join(hub.folder, file);
-      if (/^jetstream|-(wal|shm)$|\/\.(next|ask|answer)-/.test(file) || !statSync(path).isFile())
-        return [];
-      const text = readFileSync(path, 'latin1');
+      if (/^jetstream|-(wal|shm)$|\/\.(next|ask|answer)-/.test(file)) return [];
+      const text = contentOf(path);
       if (!text.startsWith('SQLite')) return text.includes(name) ? [file] : [];
       const tables =
         String(execFileSync('python3', ['-c', TABLES_WITH, path, name])).match(/.+/g) ?? [];
@@ -106,6 +117,7 @@ describe('a rename or a removal', () => {
 
     await connect({ host: renamed, former_host: host });
     await isForgotten(host);
+    await until(async () => JSON.stringify(await get('hosts/own/rules')).includes(renamed));
     await until(async () => (await silenced()) === renamed);
     stage.expect(/status of 404/);
     await hub.open('admin', `#/hosts/${host}`);

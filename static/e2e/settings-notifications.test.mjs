@@ -107,6 +107,16 @@ describe('notifications in the settings', () => {
     assert.doesNotMatch(JSON.stringify(await rules()), /secret-token|key-of-the-script/);
   });
 
+  it('builds the form of a preset from its description', async () => {
+    await hub.open('admin', `${SETTINGS}&show=new`);
+    await field('Send to').selectOption({ label: 'Mattermost' });
+    await field('Webhook URL').fill(`${phone}/hooks/key`);
+    await button('Test').click();
+    await shows('Test sent');
+    assert.match(JSON.parse(callsOf('/hooks/key')[0].body).text, /^```\n/);
+    await button('Cancel').click();
+  });
+
   it('sends a real alert of a label to the phone, and its end when the machine is paused', async () => {
     await hub.open('admin', `${SETTINGS}&show=new`);
     await field('Address of the topic').fill(`${phone}/topic`);

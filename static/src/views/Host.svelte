@@ -15,7 +15,8 @@
       'GET',
       `hosts/${encodeURIComponent(former)}/name`,
     );
-    if (host !== former && route.host === former)
+    // Leaving would close an open dialog, such as the one that confirms the rename.
+    if (host !== former && route.host === former && !document.querySelector('dialog[open]'))
       location.replace(location.hash.replace(/^[^?]*/, `#/hosts/${host}`));
   }
 
