@@ -7,7 +7,6 @@ use std::time::Duration;
 use futures_util::StreamExt as _;
 use resources_core::test_support::in_time;
 use resources_testkit::client::View;
-use resources_web::protocol::Message;
 use tokio::net::TcpStream;
 use tokio::time::Instant;
 use tokio_tungstenite::tungstenite::{self, Utf8Bytes};
@@ -41,20 +40,13 @@ const POLL_EVERY: Duration = Duration::from_millis(20);
 #[derive(Default)]
 struct Page {
     view: View,
-    /// Received samples that were older than [`MOST_BEHIND_MS`].
-    late: usize,
 }
 
 impl Page {
     /// Applies a message. Returns when it was sent.
     fn read(&mut self, message: &str) -> u64 {
         let update = self.view.read(message).expect("a message of the server");
-        let now_ms = update.message.server_time_ms();
-        if let Message::Changes(_) = update.message {
-            let is_late = |at_ms: u64| at_ms + MOST_BEHIND_MS < now_ms;
-            self.late += update.samples.iter().filter(|(_, at_ms)| is_late(*at_ms)).count();
-        }
-        now_ms
+        update.message.server_time_ms()
     }
 
     fn len(&self) -> usize {
@@ -189,9 +181,9 @@ async fn the_page_is_up_to_date_while_a_backlog_is_sent() {
 }
 
 /// Watches the page from when it is up to date, and panics if it falls behind.
-async fn late_samples_while_up_to_date(stage: &Stage) -> usize {
+async fn late_samples_while_up_to_date(stage: &Stage) -> u64 {
     let OpenPage { mut socket, mut page } = OpenPage::up_to_date(stage).await;
-    page.late = 0;
+    let late_before = late_samples(stage).await;
     let mut worst = 0;
     let end = Instant::now() + WATCHED;
     while Instant::now() < end {
@@ -200,10 +192,18 @@ async fn late_samples_while_up_to_date(stage: &Stage) -> usize {
         assert!(behind_ms <= MOST_BEHIND_MS + SLACK_MS, "{host} is {behind_ms} ms behind");
         worst = worst.max(behind_ms);
     }
-    let late = page.late;
+    let late = late_samples(stage).await - late_before;
     say(&format_args!(
         "while {late} late samples came, the page was at most {worst} ms behind for any of {} hosts",
         page.len()
     ));
     late
+}
+
+/// The server's count. An open page gets only those late samples that fit into its sparklines.
+async fn late_samples(stage: &Stage) -> u64 {
+    let mut socket = open(stage).await.expect("the page is served");
+    let mut page = Page::default();
+    page.read(&next_text(&mut socket).await);
+    page.view.hosts().values().filter_map(|host| host.info.late_samples).sum()
 }
