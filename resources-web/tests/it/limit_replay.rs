@@ -65,9 +65,10 @@ async fn a_limit_is_replayed_for_a_host_a_label_or_all() {
     assert!((600_000..800_000).contains(&one["covered_ms"].as_u64().unwrap()), "{one}");
     for (query, alerts) in [
         ("raise=90&hold=1m&clear_hold=0s", 2),
-        ("raise=60&hold=1m&clear_hold=0s", 3),
+        // Six changes in ten minutes add an alert for flapping.
+        ("raise=60&hold=1m&clear_hold=0s", 4),
         ("raise=60&hold=1m&clear_hold=0s&label=role%3Dweb-2", 1),
-        ("raise=60&hold=1m&clear_hold=0s&except=web-2", 2),
+        ("raise=60&hold=1m&clear_hold=0s&except=web-2", 3),
         ("resource=load&raise=2&hold=0s&clear_hold=0s", 1),
         ("resource=disk:*&raise=80%25&hold=0s&clear_hold=0s", 2),
         ("resource=disk_free:/var&raise_below=0.1kB&hold=0s", 1),
@@ -81,8 +82,8 @@ async fn a_limit_is_replayed_for_a_host_a_label_or_all() {
     assert_eq!([&misfit["misfits"], &misfit["hosts_with_data"]], [1, 0]);
 
     for (query, remedy) in [
-        ("raise=much", "number"),
-        ("raise=2GiB", "cpu"),
+        ("raise=much", "a percentage"),
+        ("raise=2GiB", "a percentage"),
         ("raise=80&clear=90", "at most raise"),
         ("clear=80", "goes with raise"),
         ("raise=80&hold=soon", "soon"),

@@ -154,7 +154,7 @@ fn a_mistake_is_reported_with_its_file_and_line_and_what_is_allowed() {
         (format!("{preset}'slack'\nurl = 'https://a.example'\npriority = 1"), 4, "no priority"),
         (format!("{preset}'ntfy'\nurl = 'https://a.example/t'\npriority = 6"), 4, "1 to 5"),
         (format!("{preset}'jsm'\nkey = 'a'\npriority = 'high'"), 4, "\"P1\" to \"P5\""),
-        (format!("{preset}'jsm'\nkey = 'a'\nprio = 1"), 4, "every preset takes `priority`"),
+        (format!("{preset}'jsm'\nkey = 'a'\nprio = 1"), 4, "every preset takes `url`, `priority`"),
         (format!("{preset}'jsm'\nkey = 'a'\nheaders.Authorization = 'b'"), 1, "remove it from"),
         (
             format!("{preset}'telegram'\ntoken = 'a'\nchat = 1\ntopic = 'Ops'"),
@@ -163,7 +163,7 @@ fn a_mistake_is_reported_with_its_file_and_line_and_what_is_allowed() {
         ),
         (
             format!("{preset}'discord'\nurl = 'https://discord.com/channels/1/2'"),
-            1,
+            3,
             "link of a channel",
         ),
         (format!("{mail}{oauth}'http://a.example'"), 8, "https://"),

@@ -79,6 +79,8 @@ impl Schemas {
                         let own = if word == "properties" { &rule[name] } else { rule };
                         if own.is_object() {
                             self.whole(own, field, &format!("{at}.{name}"))?;
+                        }
+                        if own.is_object() || own == true {
                             described.insert(name.clone());
                         }
                     }
