@@ -58,10 +58,6 @@ impl Editable for ChecksFile {
         })
     }
 
-    fn is_whole(hint: &str) -> bool {
-        !hint.contains('…')
-    }
-
     fn is_address(path: &[&str]) -> bool {
         matches!(path, [CHECK, _, "url" | "address" | "verify" | "server_name" | "secret_path"])
     }

@@ -127,7 +127,9 @@ pub(super) async fn text(
 ) -> Result<Response, ApiError> {
     let part = part_called(&part)?;
     let mut page = rights::visible(role, part, published(&state, part).await?.page);
-    editing::fill_in_hints(&mut page);
+    if part == Part::Checks {
+        editing::fill_in_hints(&mut page);
+    }
     let headers = [
         (CONTENT_TYPE, "text/plain; charset=utf-8".to_owned()),
         (CONTENT_DISPOSITION, format!("attachment; filename=\"{}\"", part.file_name())),

@@ -28,7 +28,7 @@ pub struct SettingsOverview {
 }
 
 /// `GET /api/v1/settings/{part}`. Each secret is `{"hidden": true}`, and may have a `hint`. With
-/// `is_whole` that hint is the value; with `is_missing` the secret must be entered again.
+/// `is_missing` the secret must be entered again.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct PartSettings {

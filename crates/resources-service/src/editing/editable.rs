@@ -38,11 +38,6 @@ pub trait Editable: Format + Sync {
         None
     }
 
-    /// Whether such a hint leaves nothing out, so that a download has it in place of the secret.
-    fn is_whole(_hint: &str) -> bool {
-        false
-    }
-
     /// One line for each setting that is valid but can never take effect, with the remedy.
     fn warnings(_settings: &Self::Settings) -> Vec<String> {
         Vec::new()

@@ -10,8 +10,6 @@ use super::tree::{borrowed, get, set, walk};
 
 /// The key of what stands for a secret.
 const HIDDEN: &str = "hidden";
-/// Marks a stand-in whose hint is the whole value.
-const WHOLE: &str = "is_whole";
 
 /// Tables of free names, in which `env` and `file` are names like any other.
 const FREE_NAMES: [&str; 2] = ["labels", "json"];
@@ -37,7 +35,6 @@ pub(super) fn hide<F: Editable>(whole: &Value, root: &[String]) -> Value {
         let table = path.split_last().filter(|_| root.is_empty());
         let table = table.map_or(&Value::Null, |(_, table)| get(whole, table));
         *value = match value.as_str().and_then(|secret| F::hint(&borrowed(path), secret, table)) {
-            Some(hint) if F::is_whole(&hint) => json!({ HIDDEN: true, "hint": hint, WHOLE: true }),
             Some(hint) => json!({ HIDDEN: true, "hint": hint }),
             None if is_stand_in(value) => json!({ HIDDEN: true, "is_missing": true }),
             None => json!({ HIDDEN: true }),
@@ -47,10 +44,11 @@ pub(super) fn hide<F: Editable>(whole: &Value, root: &[String]) -> Value {
     hidden
 }
 
-/// Replaces the stand-ins of a published `table` that hide nothing.
+/// Replaces the stand-ins of a published `table` that hide nothing. Only for a part whose hints mark
+/// each omission with `…`.
 pub fn fill_in_hints(table: &mut Value) {
     let Ok(()) = walk::<Infallible>(table, &mut Vec::new(), &mut |value, _| {
-        if is_stand_in(value) && value[WHOLE] == true {
+        if is_stand_in(value) && value["hint"].as_str().is_some_and(|hint| !hint.contains('…')) {
             *value = value["hint"].take();
         }
         Ok(true)

@@ -3,7 +3,7 @@ import type { Editing } from "./Editing";
 
 /**
  * `GET /api/v1/settings/{part}`. Each secret is `{"hidden": true}`, and may have a `hint`. With
- * `is_whole` that hint is the value; with `is_missing` the secret must be entered again.
+ * `is_missing` the secret must be entered again.
  */
 export type PartSettings = { 
 /**

@@ -42,7 +42,10 @@ export const isOn = (values: Table): boolean =>
 /** What is `typed`, or else what applies now. */
 export function draftOf(effective: Table, typed: Typed): Typed {
   const text = ({ key, follows = '' }: RuleField) =>
-    typed[key] ?? (follows in typed && textOf(typed, follows).trim() !== textOf(effective, follows) ? '' : textOf(effective, key));
+    typed[key] ??
+    (follows in typed && textOf(typed, follows).trim() !== textOf(effective, follows)
+      ? ''
+      : textOf(effective, key));
   return Object.fromEntries(FIELDS.map((field) => [field.key, text(field)]));
 }
 
