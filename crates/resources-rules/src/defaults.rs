@@ -169,7 +169,7 @@ pub(crate) const LONGEST_TIME_MS: u64 = 366 * DAY_MS;
 /// A host without an alert, the value of a script and a stale list are forgotten after this time.
 pub const FORGET_AFTER_MS: u64 = 7 * DAY_MS;
 
-/// Most tables for checks in a rules file, and the longest pattern of one. A sign of life has room for all.
+/// Most tables for checks in a rules file, and the longest pattern of one. A heartbeat has room for all.
 pub(crate) const MAX_CHECK_RULES: usize = 1_000;
 
 pub(crate) const MAX_CHECK_PATTERN: usize = 128;

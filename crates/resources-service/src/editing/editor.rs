@@ -117,7 +117,7 @@ impl<F: Editable> Editor<F> {
     }
 
     /// The settings of both files. While the page's file has a mistake, as much of it as possible
-    /// stays in force: a typo must not end notifications, nor hold back the operator's file.
+    /// stays in effect: a typo must not end notifications, nor hold back the operator's file.
     fn load(&mut self) -> Option<F::Settings> {
         if let Err(error) = self.changes.watch(std::slice::from_ref(&self.file)) {
             tracing::debug!("cannot watch {}: {error}", self.file.display());

@@ -247,7 +247,7 @@ pub struct State {
     pub page: Value,
     /// Why that table is not in force.
     pub mistake: Option<String>,
-    /// The table that is in force instead.
+    /// The table that is in effect instead.
     #[serde(default)]
     pub fallback: Option<Value>,
     /// What can never take effect.
