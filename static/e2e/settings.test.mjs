@@ -58,7 +58,7 @@ describe('settings on the page', () => {
     const page = await stage.useNewPage({ width: 390 });
     await hub.change('admin', 'rules', ['reaction', 'phone'], PHONE);
     await hub.open('admin', '#/settings?tab=files');
-    await page.getByText('[reaction.phone]').waitFor();
+    await page.locator('pre').getByText('[reaction.phone]').waitFor();
     await stage.isAccessible('files');
     assert.ok((await overflow(page)) <= 0);
     const download = page.waitForEvent('download');
