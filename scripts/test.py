@@ -26,9 +26,16 @@ CRATES = sorted(crate.name for parent in (ROOT, ROOT / "crates") for crate in pa
 # In the name of each unit test that needs a broker.
 NEEDS_BROKER = "real_broker"
 
-# Integration tests mostly wait, so more of them run at a time than there are cores.
-PROGRAMS_AT_A_TIME = 4
+# Integration tests often wait, so more of them run at a time than there are cores. With too many, brokers
+# miss the product's own timeouts.
+PROGRAMS_AT_A_TIME = 2
 THREADS_PER_PROGRAM = 4
+
+# Its simulated fleets do not slow down on a busy machine, so it runs alone.
+CHAOS = "resources-cli chaos"
+
+# Where the output of a stage says why a test failed.
+CAUSE = re.compile(r"(?m)^(?:thread .* panicked at|✖) .*\n.*")
 
 SKIPPED = [re.compile(r"NOT TESTED: (.+?): (.+)"), re.compile(r"test (.+) \.\.\. ignored,? ?(.*)")]
 
@@ -49,6 +56,8 @@ class TestProgram:
     is_unit: bool
 
     def kind_of(self, test: str) -> str:
+        if self.name == CHAOS:
+            return "chaos"
         return "unit" if self.is_unit and NEEDS_BROKER not in test else "integration"
 
 
@@ -89,6 +98,10 @@ class Report:
         print(f"\nskipped tests: {len(skipped)}")
         for test, reason in skipped:
             print(f"  {test}\n      {reason or 'an example that is marked as ignored'}")
+        for stage in self.stages:
+            if not stage.passed:
+                causes = CAUSE.findall(stage.output.rpartition("✖ failing tests:")[2])
+                print(f"\nfailed: {stage.name}", *(cause[:500] for cause in causes[:5]), sep="\n")
         return passed
 
 
@@ -128,6 +141,7 @@ class Suite:
         if self.goal == "test" and self.programs:
             if self.wants("rust", *CRATES):
                 self.test_integration()
+                in_parallel(self.tests("chaos"), 1)
             if self.wants("browser"):
                 os.environ["RESOURCES_BIN"] = str(TARGET / "debug/resources")
                 files = self.test_filter.split()

@@ -218,7 +218,8 @@ impl Broker {
 
     /// Sends a message, also one that its receivers reject.
     pub(crate) async fn send(&self, arguments: &[&str]) {
-        let output = run(&self.with(&[&["send", "--unchecked"], arguments].concat())).await;
+        let output =
+            run(&self.with(&[&["send", "--unchecked", "--timeout=50s"], arguments].concat())).await;
         assert!(output.status.success(), "{}", errors(&output));
         assert_eq!(errors(&output), "");
     }

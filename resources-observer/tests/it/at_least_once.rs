@@ -63,10 +63,11 @@ impl World {
     }
 }
 
+/// Has no timeout, as a confirm may have to wait for two restarts of the broker.
 async fn send(sender: &Sender, numbers: std::ops::Range<u64>) {
     for number in numbers {
         let body = json!({ "number": number });
-        in_time("the confirm", sender.send("count.me", &body)).await.expect("a queue");
+        sender.send("count.me", &body).await.expect("a queue");
     }
 }
 
@@ -83,7 +84,7 @@ async fn every_event_is_handled_though_observers_and_the_broker_die() {
     broker.settle();
     observer.abort();
     assert!(in_time("it is gone", observer).await.expect_err("aborted").is_cancelled());
-    send(&sender, 0..300).await;
+    in_time("the confirms", send(&sender, 0..300)).await;
     assert_eq!(world.count(), 0);
 
     // Observers that die in the middle of handlers.
