@@ -3,7 +3,46 @@
 //! Messages encode that in `host`, `kind` and `resource`, with two reserved hosts and many uses of the kind
 //! `failed`. This module is the one place that decodes them.
 
-use crate::contract::{Alert, AlertKind, AlertMessage};
+use crate::contract::{Alert, AlertKind, AlertMessage, HostName};
+
+/// Whom an alert or a silence belongs to.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum AlertOwner {
+    /// A real host.
+    Host,
+    /// The checks, wherever they run.
+    Checks,
+    /// The hub itself.
+    Hub,
+}
+
+impl AlertOwner {
+    /// Decodes the `host` of a message.
+    #[must_use]
+    pub fn of(host: &str) -> Self {
+        match host {
+            Alert::CHECKS => Self::Checks,
+            Alert::PIPELINE => Self::Hub,
+            _ => Self::Host,
+        }
+    }
+}
+
+/// The `host` of messages about checks.
+#[must_use]
+pub fn checks_host() -> HostName {
+    reserved(Alert::CHECKS)
+}
+
+/// The `host` of messages about the hub.
+#[must_use]
+pub fn hub_host() -> HostName {
+    reserved(Alert::PIPELINE)
+}
+
+fn reserved(name: &str) -> HostName {
+    HostName::new(name).unwrap_or_else(|_| unreachable!("it is a host name"))
+}
 
 /// What an alert is about. The variants up to `CutOff` belong to the alert's host.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -46,10 +85,11 @@ impl<'a> AlertSubject<'a> {
             Some(resource) if kind != AlertKind::Failed => return Self::Metric(resource),
             Some(resource) => resource,
         };
-        match (host, resource.split_at(resource.find(':').map_or(0, |colon| colon + 1))) {
-            (Alert::CHECKS, (AlertMessage::CERTIFICATE, check)) => Self::Certificate(check),
-            (Alert::CHECKS, (_, check)) => Self::Check(check),
-            (Alert::PIPELINE, (AlertMessage::FAILING_REACTION, name)) => Self::Channel(name),
+        let parts = resource.split_at(resource.find(':').map_or(0, |colon| colon + 1));
+        match (AlertOwner::of(host), parts) {
+            (AlertOwner::Checks, (AlertMessage::CERTIFICATE, check)) => Self::Certificate(check),
+            (AlertOwner::Checks, (_, check)) => Self::Check(check),
+            (AlertOwner::Hub, (AlertMessage::FAILING_REACTION, name)) => Self::Channel(name),
             (_, ("", AlertMessage::HUB_DISK)) => Self::HubDisk,
             (_, ("", AlertMessage::HUB_DATABASE)) => Self::HubDatabase,
             (_, ("", AlertMessage::SHARED_NAME)) => Self::SharedName,
@@ -64,6 +104,12 @@ impl<'a> AlertSubject<'a> {
     #[must_use]
     pub fn of(alert: &'a Alert) -> Self {
         Self::new(alert.host.as_str(), alert.kind, alert.resource.as_deref())
+    }
+
+    /// That of the failures which a silence of one `resource` covers.
+    #[must_use]
+    pub fn of_silence(host: &str, resource: &'a str) -> Self {
+        Self::new(host, AlertKind::Failed, Some(resource))
     }
 
     /// The check that it belongs to.

@@ -28,6 +28,7 @@ use resources_core::contract::{
     Alert, AlertKind, AlertMessage, Analysis, AnalysisMessage, EndReason, HostName, Labels, List,
     Removal, is_in_seconds,
 };
+use resources_model::alert_subject::{AlertOwner, checks_host, hub_host};
 use resources_rules::alert_slot::{Context, RaisedAlert};
 
 use self::checks::Checks;
@@ -94,7 +95,7 @@ impl Engine {
         for name in rules.hosts_with_events() {
             host_of(&mut hosts, name, &rules, &mut shared_rules);
         }
-        let checks_host = reserved_host(Alert::CHECKS);
+        let checks_host = checks_host();
         Self {
             checks: Checks::default(),
             checks_rules: rules.for_host(&checks_host, &Labels::default()),
@@ -109,7 +110,7 @@ impl Engine {
             max_hours: 0,
             has_unreported: true,
             fleet: Fleet::default(),
-            pipeline: reserved_host(Alert::PIPELINE),
+            pipeline: hub_host(),
             dropped: 0,
         }
     }
@@ -192,7 +193,7 @@ impl Engine {
             known => known,
         };
         let Some(host) = host else {
-            self.dropped += u64::from(*name != self.checks_host);
+            self.dropped += u64::from(AlertOwner::of(name.as_str()) != AlertOwner::Checks);
             return;
         };
         self.has_unreported |= !host.is_reported;
@@ -369,7 +370,7 @@ impl Engine {
             return;
         }
         let name = &alert.host;
-        if *name == self.checks_host {
+        if AlertOwner::of(name.as_str()) == AlertOwner::Checks {
             return self.checks.adopt(alert, raised, &self.rules, now_ms);
         }
         if let Some(host) = host_of(&mut self.hosts, name, &self.rules, &mut self.shared_rules) {
@@ -515,10 +516,6 @@ fn doubt_removed_rules(host: &Host, alerts: &mut [AlertMessage]) {
     }
 }
 
-fn reserved_host(name: &str) -> HostName {
-    HostName::new(name).unwrap_or_else(|_| unreachable!("it is a host name"))
-}
-
 fn mark_changed(changed: &mut Vec<HostName>, name: &HostName, host: &mut Host) {
     if !std::mem::replace(&mut host.changed, true) {
         changed.push(name.clone());
@@ -533,7 +530,7 @@ fn host_of<'a>(
     shared: &mut SharedRules,
 ) -> Option<&'a mut Box<Host>> {
     // The state of checks is stored under that name.
-    let has_room = hosts.len() < MAX_HOSTS && name.as_str() != Alert::CHECKS;
+    let has_room = hosts.len() < MAX_HOSTS && AlertOwner::of(name.as_str()) != AlertOwner::Checks;
     match hosts.entry(name.clone()) {
         Entry::Occupied(known) => Some(known.into_mut()),
         Entry::Vacant(vacant) => has_room.then(|| {

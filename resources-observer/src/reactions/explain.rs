@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use humantime::format_duration;
 use resources_core::contract::{Alert, AlertKind, AlertMessage, HostName, Labels, Level, RuleText};
+use resources_model::alert_subject::{checks_host, hub_host};
 use resources_rules::{HostRules, Rules};
 
 use super::Reactions;
@@ -72,19 +73,15 @@ impl Reactions {
         let lines = self.lines_of_host(host, labels, &rules.for_host(host, labels));
         let mut text = format!("\nNotifications about {host}:\n");
         text.extend(lines.iter().map(shown));
-        if let Ok(fleet) = HostName::new(Alert::PIPELINE) {
-            text += "\nNotifications when no samples arrive from any host:\n";
-            text +=
-                &shown(&self.line("pipeline", &example(&fleet, AlertKind::Pipeline, None).into()));
-        }
-        if let Ok(checks) = HostName::new(Alert::CHECKS) {
-            text += "\nNotifications about checks:\n";
-            let down = example(&checks, AlertKind::Failed, Some("check:example"));
-            let resource = Some("certificate:example".into());
-            let certificate = Alert { resource, level: Some(Level::Medium), ..down.clone() };
-            text += &shown(&self.line("check", &down.into()));
-            text += &shown(&self.line("certificate", &certificate.into()));
-        }
+        text += "\nNotifications when no samples arrive from any host:\n";
+        text +=
+            &shown(&self.line("pipeline", &example(&hub_host(), AlertKind::Pipeline, None).into()));
+        text += "\nNotifications about checks:\n";
+        let down = example(&checks_host(), AlertKind::Failed, Some("check:example"));
+        let resource = Some("certificate:example".into());
+        let certificate = Alert { resource, level: Some(Level::Medium), ..down.clone() };
+        text += &shown(&self.line("check", &down.into()));
+        text += &shown(&self.line("certificate", &certificate.into()));
         text
     }
 

@@ -10,6 +10,7 @@ use resources_core::contract::{Alert, HostName};
 use resources_history::alerts::{Absence, Maintenance, maintenance};
 use resources_history::read::host_id;
 use resources_history::spans::{self, CheckSpan, HostSpan, PLACE};
+use resources_model::alert_subject::{AlertOwner, AlertSubject};
 use rusqlite::Connection;
 
 use super::timeline::{Piece, Timeline};
@@ -37,8 +38,10 @@ fn covers(maintenance: &Maintenance, subject: &Subject) -> bool {
     match subject {
         Subject::Host(name) => host == name.as_str() && resource.is_none(),
         Subject::Check(name) => {
-            host == Alert::CHECKS
-                && resource.is_none_or(|it| it.strip_prefix("check:") == Some(name))
+            AlertOwner::of(host) == AlertOwner::Checks
+                && resource.is_none_or(|it| {
+                    AlertSubject::of_silence(host, it) == AlertSubject::Check(name)
+                })
         }
     }
 }

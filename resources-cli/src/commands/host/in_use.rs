@@ -8,6 +8,7 @@ use resources_core::bus::inspect::{Glimpse, Inspector};
 use resources_core::bus::{Bus, BusConfig, CatchUp, Delivery, Source, Start};
 use resources_core::contract::{Alert, HostName, Kind, RoutingKey};
 use resources_core::service::{Failure, now_ms};
+use resources_model::alert_subject::AlertOwner;
 use tokio::time::timeout;
 
 use crate::hub::logins::{Login, Logins};
@@ -132,11 +133,12 @@ impl NamesInUse {
 
     /// Who uses the name `host`, other than a machine that has the login of exactly that name.
     pub(super) fn other_user(&self, host: &HostName) -> Option<String> {
-        if host.as_str() == Alert::PIPELINE {
-            return Some(format!("{host} is the name of alerts about the hub"));
-        }
-        if host.as_str() == Alert::CHECKS {
-            return Some(format!("{host} is the name of alerts about checks"));
+        match AlertOwner::of(host.as_str()) {
+            AlertOwner::Hub => return Some(format!("{host} is the name of alerts about the hub")),
+            AlertOwner::Checks => {
+                return Some(format!("{host} is the name of alerts about checks"));
+            }
+            AlertOwner::Host => {}
         }
         if self.is_hub(host) {
             return Some(format!("{host} is the name of this hub"));
@@ -239,8 +241,15 @@ mod tests {
             NamesInUse { hub: Some("hub.example.com".into()), added, ..NamesInUse::default() };
         names.senders.read_all(&bus).await;
         let is_used = |name| names.other_user(&HostName::new(name).unwrap()).is_some();
-        for name in ["hub", "HUB.example.com", "nas", "NAS", "Web", Alert::PIPELINE, Alert::CHECKS]
-        {
+        for name in [
+            "hub",
+            "HUB.example.com",
+            "nas",
+            "NAS",
+            "Web",
+            "resources.pipeline",
+            "resources.checks",
+        ] {
             assert!(is_used(name), "{name}");
         }
         for name in ["web", "old", "nas.eu", "new"] {

@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use resources_core::contract::{
     Alert, AlertKind, AlertMessage, AlertState, EndReason, HostName, TraceParent,
 };
-use resources_model::alert_subject::AlertSubject;
+use resources_model::alert_subject::{AlertSubject, hub_host};
 use resources_store::Disk;
 use serde::{Deserialize, Serialize};
 
@@ -40,10 +40,6 @@ pub(in crate::reactions) struct OwnAlerts {
 /// The name of the reaction whose failure `alert` is about.
 pub(super) fn failing_reaction(alert: &Alert) -> Option<&str> {
     if let AlertSubject::Channel(name) = AlertSubject::of(alert) { Some(name) } else { None }
-}
-
-fn pipeline() -> HostName {
-    HostName::new(Alert::PIPELINE).unwrap_or_else(|_| unreachable!("it is a host name"))
 }
 
 impl Notifier {
@@ -87,7 +83,7 @@ impl Notifier {
             (BrokerState::Problem(cause), own) => {
                 // The wait begins after an alert of the engine, which may end before all links are up.
                 let is_raised =
-                    self.router.raised_of(&pipeline()).any(|it| it.kind == AlertKind::Pipeline);
+                    self.router.raised_of(&hub_host()).any(|it| it.kind == AlertKind::Pipeline);
                 let before = self.broker_problem.as_ref().filter(|_| !is_raised);
                 let since_ms = before.map_or(now_ms, |(ms, _)| now_ms.min(*ms));
                 let cause = note_of(&cause);
@@ -155,7 +151,7 @@ impl Notifier {
                 && alert.timestamp_ms < self.router.since_ms
                 && !self.own.raised.iter().any(|own| own.id == alert.id)
         };
-        let host = pipeline();
+        let host = hub_host();
         let orphans: Vec<_> = self.router.raised_of(&host).filter(is_orphan).cloned().collect();
         orphans.into_iter().for_each(|it| self.clear_own(it.alert, EndReason::Forgotten, now_ms));
     }
@@ -241,7 +237,7 @@ impl Notifier {
     ) {
         let mut alert = AlertMessage::from(Alert {
             id: format!("{ID_PREFIX}{}", TraceParent::begin().trace_id_text()).into(),
-            host: pipeline(),
+            host: hub_host(),
             resource,
             state: AlertState::Raised,
             kind,

@@ -4,6 +4,7 @@
 use std::collections::HashMap;
 
 use resources_core::contract::{Alert, AlertKind, AlertMessage, EndReason, HostName};
+use resources_model::alert_subject::hub_host;
 
 use super::{Beginning, Context, Episode, NotifiedAlert, Router};
 
@@ -33,10 +34,8 @@ impl Router {
         if reason.resolves_incident() {
             self.resolve_incidents(&end.host, end, reason, context);
             // When only one host is left, its silence replaces the alert of the pipeline.
-            if end.kind.slot() == AlertKind::Silent
-                && let Ok(pipeline) = HostName::new(Alert::PIPELINE)
-            {
-                self.resolve_incidents(&pipeline, end, reason, context);
+            if end.kind.slot() == AlertKind::Silent {
+                self.resolve_incidents(&hub_host(), end, reason, context);
             }
             return;
         }

@@ -4,6 +4,7 @@ use resources_core::calendar::{TimeZone as _, time_of_day_ms};
 use resources_core::contract::{
     Alert, AlertKind, AlertMessage, Silence, SilenceMessage, is_in_seconds,
 };
+use resources_model::alert_subject::AlertOwner;
 use resources_model::zone::Zone;
 
 use crate::defaults::{MAX_PLANNED_AHEAD_MS, SILENCE_CLOCK_SLACK_MS};
@@ -79,7 +80,7 @@ fn check_maintenance(asked: &NewSilence) -> Result<(), String> {
                     the text as reason"
             .to_owned());
     }
-    let is_about_checks = asked.host.as_str() == Alert::CHECKS;
+    let is_about_checks = AlertOwner::of(asked.host.as_str()) == AlertOwner::Checks;
     let is_partial = |kind| !(is_about_checks && kind == AlertKind::Failed);
     if asked.maintenance && asked.kind.is_some_and(is_partial) {
         return Err(

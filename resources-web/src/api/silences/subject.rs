@@ -3,6 +3,7 @@
 use resources_core::contract::{Alert, AlertKind, AlertResource, ResourceScope};
 use resources_core::metric::MetricName;
 use resources_core::service::settings_file::is_mount_point;
+use resources_model::alert_subject::AlertOwner;
 
 /// The kinds of alerts about a host as a whole.
 const OF_HOST: [AlertKind; 4] =
@@ -17,10 +18,10 @@ pub(super) fn check(
     resource: Option<&str>,
     kind: Option<AlertKind>,
 ) -> Result<(), String> {
-    let scope = match host {
-        Alert::PIPELINE => Some(ResourceScope::Pipeline),
-        Alert::CHECKS => Some(ResourceScope::Checks),
-        _ => None,
+    let scope = match AlertOwner::of(host) {
+        AlertOwner::Hub => Some(ResourceScope::Pipeline),
+        AlertOwner::Checks => Some(ResourceScope::Checks),
+        AlertOwner::Host => None,
     };
     let kinds = match (scope, resource) {
         (Some(ResourceScope::Checks), None) => &[AlertKind::Failed][..],

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use resources_core::contract::{Alert, AlertKind, AlertMessage, AlertState};
+use resources_model::alert_subject::AlertSubject;
 
 use super::Node;
 use super::walk::Walk;
@@ -49,17 +50,15 @@ impl Engine {
 
     /// The host or the checks that `alert` calls down.
     fn subjects_of<'a>(&'a self, alert: &'a Alert, now_ms: u64) -> Vec<Node<'a>> {
-        match (alert.kind, alert.resource.as_deref()) {
+        match (alert.kind, AlertSubject::of(alert)) {
             (AlertKind::Silent | AlertKind::Stopped, _) => vec![Node::Host(&alert.host)],
-            (AlertKind::Failed, Some(AlertMessage::CUT_OFF)) => {
+            (_, AlertSubject::CutOff) => {
                 let down = self.checks.all().filter(|(_, check)| {
                     check.is_made_from(&alert.host) && self.checks.has_alert(check, now_ms)
                 });
                 down.map(|(name, _)| Node::Check(name)).collect()
             }
-            (_, Some(resource)) if alert.host == self.checks_host => {
-                resource.strip_prefix(AlertMessage::CHECK).map(Node::Check).into_iter().collect()
-            }
+            (_, AlertSubject::Check(name)) => vec![Node::Check(name)],
             _ => Vec::new(),
         }
     }
