@@ -13,7 +13,7 @@ use super::kinds::{
     ClockRule, CutOffRule, FillingRule, Flapping, RestartedRule, SharedNameRule, SilentRule,
     StoppedRule, UnusualRule, set,
 };
-use super::limit::{Limit, LimitRule};
+use super::limit::{Keys, Limit, LimitRule};
 use super::limits::{LimitRules, MetricRules};
 use super::parents::Parents;
 use super::quiet::QuietHours;
@@ -93,10 +93,11 @@ impl HostRules {
         if rules.paused {
             return rules.turned_off();
         }
-        let is_written = |entry: &Entry| entry.memory_above.is_some() && !entry.key.is_empty();
+        let is_written = |entry: &Entry| entry.keys.memory_above.is_some() && !entry.key.is_empty();
         // A file with a limit for swap, and none for memory, asks for an alert at that limit.
         if rules.raise_of_swap() != usual_raise && !rules.metrics.rules.entries().any(is_written) {
-            let entry = Entry { memory_above: Some(0), ..Entry::new(Selector::name("swap")) };
+            let keys = Keys { memory_above: Some(0), ..Keys::default() };
+            let entry = Entry { keys, ..Entry::new(Selector::name("swap")) };
             rules.metrics.rules.push(entry);
         }
         let all = [&rules.metrics.rules, &rules.states, &rules.lists];
@@ -162,7 +163,8 @@ impl HostRules {
 
     fn repeat_all(&mut self, Repeat(repeat): Repeat) {
         for rules in [&mut self.metrics.rules, &mut self.states, &mut self.lists] {
-            rules.push(Entry { repeat_ms: Some(repeat), ..Entry::for_all() });
+            let keys = Keys { repeat_ms: Some(repeat), ..Keys::default() };
+            rules.push(Entry { keys, ..Entry::for_all() });
         }
         self.events.values_mut().for_each(|rule| rule.repeat_ms = repeat);
         self.filling.repeat_ms = repeat;

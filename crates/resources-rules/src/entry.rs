@@ -3,7 +3,7 @@
 use resources_model::limit::{Conversion, Unit};
 use resources_model::metric::{Family, MetricName};
 
-use super::limit::{Limit, LimitRule};
+use super::limit::{Keys, Limit, LimitRule};
 use super::selector::Selector;
 
 /// An absent key is as in an earlier entry.
@@ -21,14 +21,10 @@ pub(super) struct Entry {
     pub(super) is_inherited: bool,
     /// Whether the report of a host says what it matches there.
     pub(super) is_surveyed: bool,
-    pub(super) enabled: Option<bool>,
     pub(super) limit: Option<Limit>,
     /// That of `limit`. Without one the limit is in the unit of each metric.
     pub(super) unit: Option<Unit>,
-    pub(super) hold_ms: Option<u64>,
-    pub(super) clear_hold_ms: Option<u64>,
-    pub(super) repeat_ms: Option<Option<u64>>,
-    pub(super) memory_above: Option<u8>,
+    pub(super) keys: Keys,
 }
 
 impl Entry {
@@ -95,14 +91,8 @@ impl Entry {
 
     /// Sets its keys in the `rule` of a metric in `unit`. Without a unit its limit is taken as written.
     pub(super) fn apply(&self, rule: &mut LimitRule, unit: Option<&str>) {
-        *rule = LimitRule {
-            enabled: self.enabled.unwrap_or(rule.enabled),
-            limit: unit.map_or(self.limit, |unit| self.limit_in(unit)).or(rule.limit),
-            hold_ms: self.hold_ms.unwrap_or(rule.hold_ms),
-            clear_hold_ms: self.clear_hold_ms.unwrap_or(rule.clear_hold_ms),
-            repeat_ms: self.repeat_ms.unwrap_or(rule.repeat_ms),
-            memory_above: self.memory_above.unwrap_or(rule.memory_above),
-        };
+        *rule = self.keys.applied_to(rule);
+        rule.limit = unit.map_or(self.limit, |unit| self.limit_in(unit)).or(rule.limit);
     }
 }
 

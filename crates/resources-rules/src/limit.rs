@@ -20,6 +20,33 @@ pub struct LimitRule {
     pub memory_above: u8,
 }
 
+/// The keys of a [`LimitRule`] that an entry sets. Each is inherited separately.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Keys {
+    pub(super) enabled: Option<bool>,
+    pub(super) hold_ms: Option<u64>,
+    pub(super) clear_hold_ms: Option<u64>,
+    pub(super) repeat_ms: Option<Option<u64>>,
+    pub(super) memory_above: Option<u8>,
+}
+
+impl Keys {
+    pub(super) fn hold(hold_ms: u64) -> Self {
+        Self { hold_ms: Some(hold_ms), ..Self::default() }
+    }
+
+    pub(super) fn applied_to(&self, rule: &LimitRule) -> LimitRule {
+        LimitRule {
+            enabled: self.enabled.unwrap_or(rule.enabled),
+            limit: rule.limit,
+            hold_ms: self.hold_ms.unwrap_or(rule.hold_ms),
+            clear_hold_ms: self.clear_hold_ms.unwrap_or(rule.clear_hold_ms),
+            repeat_ms: self.repeat_ms.unwrap_or(rule.repeat_ms),
+            memory_above: self.memory_above.unwrap_or(rule.memory_above),
+        }
+    }
+}
+
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Limit {
     /// Raised from the `upper` bound on, and below the `lower` one.

@@ -7,7 +7,7 @@ use serde::Deserialize;
 use toml::{Spanned, Value};
 
 use super::entry::{Entry, key_of};
-use super::limit::Limit;
+use super::limit::{Keys, Limit};
 use super::selector::Selector;
 use super::values::{Repeat, ServicePatterns, Time};
 use crate::bounded::NumberWithin;
@@ -34,14 +34,14 @@ macro_rules! table {
         impl $Table {
             /// Its entry without a limit.
             pub(super) fn plain_entry(&self, key: &str, selector: Selector) -> Entry {
-                Entry {
-                    key: key.into(),
+                let keys = Keys {
                     enabled: self.enabled,
                     hold_ms: self.hold.map(|hold| hold.0),
                     clear_hold_ms: self.clear_hold.map(|hold| hold.0),
                     repeat_ms: self.repeat.map(|repeat| repeat.0),
-                    ..Entry::new(selector)
-                }
+                    ..Keys::default()
+                };
+                Entry { key: key.into(), keys, ..Entry::new(selector) }
             }
         }
     };
@@ -111,7 +111,7 @@ impl LimitTable {
         entry.path = path.iter().map(ToString::to_string).collect();
         if let Some(above) = &self.memory_above {
             check(entry.text() == "swap", above, "only swap has memory_above")?;
-            entry.memory_above = above.get_ref().0.try_into().ok();
+            entry.keys.memory_above = above.get_ref().0.try_into().ok();
         }
         let (raise, raise_below) = (self.raise.as_ref(), self.raise_below.as_ref());
         let (clear, clear_above) = match (raise, &self.clear_above) {

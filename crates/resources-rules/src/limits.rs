@@ -11,7 +11,7 @@ use resources_model::limit::{Bound, Unit};
 use resources_model::metric::{Family, Metric, MetricName};
 
 use super::entry::Entry;
-use super::limit::{Limit, LimitRule};
+use super::limit::{Keys, Limit, LimitRule};
 use super::selector::Selector;
 use crate::defaults::{self, ColumnDefault, MetricDefault, StateDefault};
 
@@ -30,18 +30,22 @@ impl LimitRules {
             let of_column = |column: &ColumnDefault| Entry {
                 limit: Some(upper(column.limit)),
                 unit: Some(Unit::new(column.unit)),
-                hold_ms: Some(column.hold_ms),
+                keys: Keys::hold(column.hold_ms),
                 ..Entry::new(Selector::built_in(&column.pattern()))
             };
             let entry = |MetricDefault { pattern, limit, hold_ms }: &MetricDefault| Entry {
                 limit: limit.map(upper),
-                hold_ms: Some(*hold_ms),
-                memory_above: (*pattern == "swap").then_some(defaults::SWAP_MEMORY_ABOVE),
+                keys: Keys {
+                    memory_above: (*pattern == "swap").then_some(defaults::SWAP_MEMORY_ABOVE),
+                    ..Keys::hold(*hold_ms)
+                },
                 ..Entry::new(Selector::built_in(pattern))
             };
             let figures = Entry {
-                hold_ms: Some(defaults::FIGURE_HOLD_MS),
-                clear_hold_ms: Some(defaults::FIGURE_HOLD_MS),
+                keys: Keys {
+                    clear_hold_ms: Some(defaults::FIGURE_HOLD_MS),
+                    ..Keys::hold(defaults::FIGURE_HOLD_MS)
+                },
                 ..Entry::new(Selector::built_in("figure:*"))
             };
             let columns = defaults::COLUMNS.iter().map(of_column);
@@ -55,7 +59,7 @@ impl LimitRules {
     pub(super) fn of_states() -> Self {
         let limit = Some(Limit::State(ItemState::Failed));
         let of_kinds = defaults::STATES.iter().map(|state: &StateDefault| Entry {
-            hold_ms: Some(state.hold_ms),
+            keys: Keys::hold(state.hold_ms),
             ..Entry::new(Selector::built_in(&state.pattern()))
         });
         let all = Entry { limit, ..Entry::default() };

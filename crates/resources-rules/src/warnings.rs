@@ -125,7 +125,7 @@ fn warning_of(entry: &Entry, limited: &[&Selector]) -> Option<String> {
     if let Some(remedy) = selector.why_no_metric_matches() {
         return Some(format!("{key} can never match; {remedy}"));
     }
-    if entry.enabled == Some(false) {
+    if entry.keys.enabled == Some(false) {
         return None;
     }
     if !limited.iter().any(|other| other.overlaps(selector)) {

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use super::types::{SettingSource, ThresholdTarget, Values};
 use crate::entry::Entry;
 use crate::levels::{self, Resource, ThresholdRules};
-use crate::limit::{Limit, LimitRule};
+use crate::limit::{Keys, Limit, LimitRule};
 use crate::limits::LimitRules;
 use crate::scope::{HostGroup, Scope};
 use crate::selector::Selector;
@@ -65,8 +65,8 @@ pub(super) fn of_rules(own: &Value, page: &Value) -> Result<(Rules, Vec<Setting>
     let joined = join::rules(to_toml(own)?, to_toml(page)?);
     let rules = Rules::read(&joined.to_string()).map_err(|mistake| wrong(mistake.reason))?;
     let LimitRule { hold_ms, clear_hold_ms, .. } = LimitRule::FIRST;
-    let holds =
-        Entry { hold_ms: Some(hold_ms), clear_hold_ms: Some(clear_hold_ms), ..Entry::for_all() };
+    let keys = Keys { clear_hold_ms: Some(clear_hold_ms), ..Keys::hold(hold_ms) };
+    let holds = Entry { keys, ..Entry::for_all() };
     let mut all: Vec<_> =
         [&holds].into_iter().chain(LimitRules::of_metrics().entries()).map(built_in).collect();
     let (file, joined) = (&rules.file, json!(joined));
@@ -82,8 +82,8 @@ pub(super) fn of_rules(own: &Value, page: &Value) -> Result<(Rules, Vec<Setting>
 
 fn built_in(entry: &Entry) -> Setting {
     let time = |ms| humantime::format_duration(Duration::from_millis(ms)).to_string();
-    let mut values =
-        json!({"hold": entry.hold_ms.map(time), "clear_hold": entry.clear_hold_ms.map(time)});
+    let Keys { hold_ms, clear_hold_ms, .. } = entry.keys;
+    let mut values = json!({"hold": hold_ms.map(time), "clear_hold": clear_hold_ms.map(time)});
     if let Some(Limit::Values { upper: Some(upper), .. }) = entry.limit {
         (values["raise"], values["clear"]) = (upper.raise.into(), upper.clear.into());
     }
