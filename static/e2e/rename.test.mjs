@@ -141,9 +141,15 @@ describe('a rename or a removal', () => {
     await set('checks', { check: { 'zz-check': { url: hub.url, enabled: false } } });
     await set('rules', { check: { 'zz-check': { hold: '1m' } } });
     await set('status', { show: [{ check: 'zz-check', name: 'Site' }] });
+    for (const resource of ['check:zz-check', 'certificate:zz-check', 'check:other']) {
+      await post('silences', { host: 'resources.checks', resource, for_ms: 86_400_000 });
+    }
+    const resources = async () => (await get('silences')).silences.map(({ resource }) => resource);
+    await until(async () => (await resources()).length === 3);
     const expected = await settings();
     const { id } = await set('checks', { check: null });
-    assert.deepEqual(storesWith('zz-check'), []);
+    await until(async () => (await resources()).join() === 'check:other');
+    await isForgotten('zz-check');
     await post(`settings/checks/changes/${id}/undo`);
     assert.deepEqual(await settings(), expected);
   });

@@ -18,6 +18,7 @@ use futures_util::stream::{self, StreamExt as _, TryStreamExt as _};
 use resources_core::contract::{HostName, Kind, Labels, Silence, SilenceMessage};
 use resources_core::service::now_ms;
 use resources_history::alerts::Filter;
+use resources_model::alert_subject::AlertSubject;
 
 use super::events::{self, known_user, read_body, user};
 use super::query::Query;
@@ -167,15 +168,38 @@ pub(super) async fn end(
     let query = Query::parse(sent.as_deref(), END_PARAMETERS)?;
     let missing = || ApiError::missing(format!("there is no silence {id:?} now"));
     let found = state.live.alerts(|board| board.open_silences().find(|one| *one.id == id).cloned());
-    let mut message = found.ok_or_else(missing)?;
+    let message = found.ok_or_else(missing)?;
     let by = match known_user(&state, &visitor)? {
         Some(name) => name,
         None => query.value("by").map_or_else(|| message.by.clone(), Into::into),
     };
+    end_now(&state, message, by).await
+}
+
+/// Ends the silences of a removed check, which would otherwise mute a new check of that name.
+pub(super) async fn end_of_check(state: &AppState, name: &str, by: &str) -> Result<(), ApiError> {
+    let is_of_check = |silence: &&SilenceMessage| {
+        silence.resource.as_deref().is_some_and(|resource| {
+            AlertSubject::of_silence(silence.host.as_str(), resource).check() == Some(name)
+        })
+    };
+    let silences: Vec<_> =
+        state.live.alerts(|board| board.open_silences().filter(is_of_check).cloned().collect());
+    for silence in silences {
+        end_now(state, silence, by.into()).await.map(drop)?;
+    }
+    Ok(())
+}
+
+async fn end_now(
+    state: &AppState,
+    mut message: SilenceMessage,
+    by: Box<str>,
+) -> Result<Json<protocol::Silence>, ApiError> {
     let now_ms = now_ms();
     message.end_at(now_ms);
     (message.silence.by, message.silence.timestamp_ms) = (by, now_ms);
-    publish(&state, message).await
+    publish(state, message).await
 }
 
 /// Publishes `silence`, and returns it as pages know it.

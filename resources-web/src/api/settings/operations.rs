@@ -10,6 +10,7 @@ use serde_json::Map;
 
 use super::references::Moved;
 use super::{CHANGE_LIMIT, ask, changed, published};
+use crate::api::silences;
 use crate::checks::Places;
 use crate::error::ApiError;
 use crate::state::AppState;
@@ -75,6 +76,9 @@ pub(super) async fn carry_out(
             for other in [Part::Rules, Part::Status] {
                 let moved = Moved { kind: "check", from, to: None };
                 results.push((other, follow(&state, other, &change.by, &operation, moved).await));
+            }
+            if let Err(error) = silences::end_of_check(&state, from, &change.by).await {
+                change.warnings.push(format!("{from} is still silenced: {}", error.sentence()));
             }
         }
         change.warnings.extend(results.into_iter().filter_map(|(other, result)| {
