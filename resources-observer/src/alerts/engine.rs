@@ -272,12 +272,20 @@ impl Engine {
         }
         let rules = rules_of(rules, shared, name, &Labels::default());
         let context = &mut Context { host: name, now_ms, alerts };
+        let events = host.events.clone();
         host.remove(until_ms, rules, context);
         self.renames.extend(removal.successor.clone().map(|successor| (name.clone(), successor)));
         self.renames.truncate(self.max_hours);
         self.checks.remove_place(EndReason::HostRemoved, context);
         self.dependencies.relabel(name, &Labels::default());
         mark_changed(&mut self.changed, name, host);
+        if let Some(name) = removal.successor.as_ref().filter(|_| !events.is_empty())
+            && let Some(host) = host_of(&mut self.hosts, name, &self.rules, &mut self.shared_rules)
+        {
+            host.events.inherit(events, now_ms);
+            (host.due_ms, host.events_due_ms) = (0, 0);
+            mark_changed(&mut self.changed, name, host);
+        }
     }
 
     /// Notes that the link to the broker is up or not.

@@ -13,6 +13,9 @@ const PREFIX: &str = "event:";
 /// hours.
 const LOOK_EVERY_MS: u64 = 1_000;
 
+/// How long the rule of an event may take to follow its host's rename.
+const RENAME_GRACE_MS: u64 = 86_400_000;
+
 /// The events that one host must send.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(transparent)]
@@ -27,6 +30,9 @@ struct Awaited {
     missing: AlertSlot,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     schedule: Option<Box<Followed>>,
+    /// Until when it is kept without a rule, after a rename.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    kept_until_ms: Option<u64>,
 }
 
 /// The schedule of a rule. Its times before `since_ms` are not awaited, so a new or changed schedule
@@ -93,7 +99,8 @@ impl Events {
                     context,
                 );
             }
-            has_rule
+            awaited.kept_until_ms.take_if(|until_ms| has_rule || *until_ms <= context.now_ms);
+            has_rule || awaited.kept_until_ms.is_some()
         });
         self.0 = all.into();
         let kept = self.0.len();
@@ -112,7 +119,13 @@ impl Events {
     }
 
     fn add(&mut self, resource: &str, last_ms: u64, missing: AlertSlot) {
-        let new = Awaited { resource: resource.into(), last_ms, missing, schedule: None };
+        let new = Awaited {
+            resource: resource.into(),
+            last_ms,
+            missing,
+            schedule: None,
+            kept_until_ms: None,
+        };
         self.0 = std::mem::take(&mut self.0).into_iter().chain([new]).collect();
     }
 
@@ -145,7 +158,7 @@ impl Events {
         let (now_ms, mut next_ms) = (context.now_ms, u64::MAX);
         for awaited in &mut self.0 {
             let Some(rule) = rules.events.get(awaited.name()) else { continue };
-            let Awaited { resource, last_ms, missing, schedule } = awaited;
+            let Awaited { resource, last_ms, missing, schedule, .. } = awaited;
             // Our clock may have been set back. What was missing stays as overdue as it was.
             let back_ms = missing.message_ms().map_or(0, |ms| ms.saturating_sub(now_ms));
             *last_ms = last_ms.saturating_sub(back_ms).min(now_ms);
@@ -178,6 +191,17 @@ impl Events {
         let mut missing = AlertSlot::default();
         missing.adopt(raised);
         self.add(resource, last_ms, missing);
+    }
+
+    /// Continues the periods of the host's `former` name, so that a rename hides no overdue event.
+    pub(super) fn inherit(&mut self, former: Self, now_ms: u64) {
+        let mut all = std::mem::take(&mut self.0).into_vec();
+        for awaited in former.0 {
+            let own = all.extract_if(.., |own| own.resource == awaited.resource).next();
+            let missing = own.map(|own| own.missing).unwrap_or_default();
+            all.push(Awaited { missing, kept_until_ms: Some(now_ms + RENAME_GRACE_MS), ..awaited });
+        }
+        self.0 = all.into();
     }
 
     /// Clears all alerts.

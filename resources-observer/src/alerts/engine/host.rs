@@ -119,7 +119,7 @@ pub(in crate::alerts) struct Host {
     #[serde(skip_serializing_if = "Unusual::is_empty")]
     pub(super) unusual: Unusual,
     #[serde(skip_serializing_if = "Events::is_empty")]
-    events: Events,
+    pub(super) events: Events,
     #[serde(skip_serializing_if = "Condition::is_idle")]
     silent: Condition,
     stopped: AlertSlot,

@@ -85,3 +85,25 @@ fn an_event_stays_missing_when_our_clock_is_set_back_and_not_with_a_more_patient
     stage.wait(200, 202);
     assert_eq!(stage.take_ends(), [(AlertKind::Missing, Some(EndReason::RuleRemoved))]);
 }
+
+#[test]
+fn a_renamed_host_misses_its_event_on_time_whenever_its_rule_follows() {
+    let renamed = RULES.replace("web", "shop");
+    for before in [RULES.to_owned(), format!("{RULES}\n{renamed}")] {
+        let mut stage = Stage::new(&format!("default.expected_offline = true\n{before}"));
+        stage.engine.events_link(true, START_MS);
+        stage.wait(0, 50);
+        stage.event("backup.done", 50, 50);
+        stage.observe(&sample("shop", 0, 80_000, 1.0), 80_000);
+        let (host, successor) = ("web".parse().unwrap(), "shop".parse().ok());
+        let removal = Removal { host, successor, timestamp_ms: START_MS + 80_000 };
+        stage.engine.judge_removal(&removal, removal.timestamp_ms, &mut stage.alerts);
+        stage.wait(80, 90);
+        stage.set_rules(&format!("default.expected_offline = true\n{renamed}"));
+        stage.wait(90, 159);
+        assert_eq!(stage.take(), []);
+        stage.wait(159, 161);
+        assert_eq!(stage.alerts[0].host.as_str(), "shop");
+        assert_eq!(stage.take(), one(AlertKind::Missing, true));
+    }
+}
