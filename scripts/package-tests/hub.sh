@@ -122,7 +122,7 @@ printed '^web-01 *192.0.2.2$' || fail "web-01 is not listed: $(cat "$output")"
 step 'finding what is wrong'
 quiet on hub resources doctor
 printed 'resources-observer/health: works' || fail 'doctor does not see the observer'
-[ "$BROKER" = nats ] || printed 'MB of disk space are left' ||
+[ "$BROKER" = nats ] || printed 'iB of disk space are left' ||
   fail 'doctor does not see the disk of the broker'
 ! on hub sudo -u nobody resources doctor >"$output" 2>&1 || fail 'doctor succeeds without rights'
 if ! printed 'as root' || [ "$(wc -l <"$output")" != 1 ]; then

@@ -9,6 +9,7 @@ use resources_core::bus::inspect::Flow;
 use resources_core::bus::{Bus, BusConfig, Pattern, Source};
 use resources_core::contract::{Kind, Measure};
 use resources_core::service::now_ms;
+use resources_model::quantity::size;
 use tokio::time::{Instant, timeout_at};
 
 use super::finding::Findings;
@@ -106,16 +107,18 @@ pub(super) fn judge_flow(
     findings: &mut Findings,
 ) {
     let Words { flow_check: check, room, holds_back, make_room, .. } = words;
+    let left = |mb: u64| format!("{} of disk space are left", size(mb.saturating_mul(1_000_000)));
     match (flow, free_mb) {
         (Flow::Free, None) => findings.ok(
             check,
             format!("the broker accepts messages; how much {room} is left is unknown here"),
         ),
-        (Flow::Free, Some(mb @ LOW_MB..)) => findings
-            .ok(check, format!("the broker accepts messages; {mb} MB of disk space are left")),
+        (Flow::Free, Some(mb @ LOW_MB..)) => {
+            findings.ok(check, format!("the broker accepts messages; {}", left(mb)))
+        }
         (Flow::Free, Some(mb)) => findings.warning(
             check,
-            format!("only {mb} MB of disk space are left until the broker {holds_back}"),
+            format!("only {} until the broker {holds_back}", left(mb)),
             "free disk space on its machine",
         ),
         (Flow::HeldBack(reason), _) => {
