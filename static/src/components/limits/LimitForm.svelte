@@ -179,7 +179,10 @@
   <div class="form-row">
     {#each FIELDS.filter((one) => !one.isRare) as one (one.key)}{@render field(one)}{/each}
   </div>
-  {#if metric !== '' && !detail.error}<ReplayNote {replay} {hasLimit} {leftOut} />{/if}
+  <!-- The preview would only repeat why a value was refused. -->
+  {#if metric !== '' && !detail.error && !(form.error && replay.error)}
+    <ReplayNote {replay} {hasLimit} {leftOut} />
+  {/if}
   {#if newHigh !== undefined}
     <label class="form-choice">
       <input type="checkbox" bind:checked={movesColour} />
