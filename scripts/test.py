@@ -141,7 +141,6 @@ class Suite:
         if self.goal == "test" and self.programs:
             if self.wants("rust", *CRATES):
                 self.test_integration()
-                in_parallel(self.tests("chaos"), 1)
             if self.wants("browser"):
                 os.environ["RESOURCES_BIN"] = str(TARGET / "debug/resources")
                 files = self.test_filter.split()
@@ -207,10 +206,9 @@ class Suite:
         return jobs
 
     def test_integration(self) -> None:
-        jobs = self.tests("integration")
         if self.test_filter:
             # Most selections need no broker, and the others start their own.
-            return in_parallel(jobs, PROGRAMS_AT_A_TIME)
+            return self.run_integration_programs()
         self.report.say("starting the shared RabbitMQ")
         # It runs until its input is closed.
         command = [TARGET / "debug/examples/shared_broker"]
@@ -220,7 +218,11 @@ class Suite:
                 self.report.add(Stage("starting the shared RabbitMQ", 0, False, ""))
                 return
             os.environ[variable] = value
-            in_parallel(jobs, PROGRAMS_AT_A_TIME)
+            self.run_integration_programs()
+
+    def run_integration_programs(self) -> None:
+        in_parallel(self.tests("integration"), PROGRAMS_AT_A_TIME)
+        in_parallel(self.tests("chaos"), 1)
 
     def check_dashboard_and_scripts(self) -> None:
         run = self.report.run
