@@ -282,7 +282,7 @@ impl Engine {
         if let Some(name) = removal.successor.as_ref().filter(|_| !events.is_empty())
             && let Some(host) = host_of(&mut self.hosts, name, &self.rules, &mut self.shared_rules)
         {
-            host.events.inherit(events, now_ms);
+            host.events.inherit(events, until_ms);
             (host.due_ms, host.events_due_ms) = (0, 0);
             mark_changed(&mut self.changed, name, host);
         }

@@ -194,12 +194,21 @@ impl Events {
     }
 
     /// Continues the periods of the host's `former` name, so that a rename hides no overdue event.
-    pub(super) fn inherit(&mut self, former: Self, now_ms: u64) {
+    pub(super) fn inherit(&mut self, former: Self, renamed_ms: u64) {
         let mut all = std::mem::take(&mut self.0).into_vec();
-        for awaited in former.0 {
-            let own = all.extract_if(.., |own| own.resource == awaited.resource).next();
-            let missing = own.map(|own| own.missing).unwrap_or_default();
-            all.push(Awaited { missing, kept_until_ms: Some(now_ms + RENAME_GRACE_MS), ..awaited });
+        for Awaited { resource, last_ms, schedule, .. } in former.0 {
+            match all.iter_mut().find(|own| own.resource == resource) {
+                // It may have come under the new name already.
+                Some(own) if own.last_ms > renamed_ms || own.missing.is_raised() => {}
+                Some(own) => (own.last_ms, own.schedule) = (last_ms, schedule),
+                None => all.push(Awaited {
+                    resource,
+                    last_ms,
+                    schedule,
+                    missing: AlertSlot::default(),
+                    kept_until_ms: Some(renamed_ms + RENAME_GRACE_MS),
+                }),
+            }
         }
         self.0 = all.into();
     }

@@ -99,7 +99,8 @@ fn a_renamed_host_misses_its_event_on_time_whenever_its_rule_follows() {
         let removal = Removal { host, successor, timestamp_ms: START_MS + 80_000 };
         stage.engine.judge_removal(&removal, removal.timestamp_ms, &mut stage.alerts);
         stage.wait(80, 90);
-        stage.set_rules(&format!("default.expected_offline = true\n{renamed}"));
+        let after = format!("default.expected_offline = true\n{renamed}");
+        stage.engine.set_rules(Rules::parse("r", &after).unwrap());
         stage.wait(90, 159);
         assert_eq!(stage.take(), []);
         stage.wait(159, 161);
