@@ -306,7 +306,9 @@ impl Engine {
         now_ms: u64,
         alerts: &mut Vec<AlertMessage>,
     ) -> bool {
-        let known = self.hosts.get_mut(host).filter(|known| known.rules.events.contains_key(name));
+        let known = self.hosts.get_mut(host).filter(|known| {
+            known.rules.events.contains_key(name) || known.events.is_inherited(name)
+        });
         let Some(known) = known else { return false };
         known.receive_event(name, sent_ms, &self.fleet, &mut Context { host, now_ms, alerts });
         mark_changed(&mut self.changed, host, known);

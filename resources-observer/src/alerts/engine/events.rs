@@ -21,12 +21,15 @@ const RENAME_GRACE_MS: u64 = 86_400_000;
 #[serde(transparent)]
 pub(super) struct Events(Box<[Awaited]>);
 
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 struct Awaited {
     /// The `resource` of its alerts.
     resource: CompactString,
     /// When it came last, or when its rule began.
     last_ms: u64,
+    /// Whether it ever came.
+    #[serde(default)]
+    has_come: bool,
     missing: AlertSlot,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     schedule: Option<Box<Followed>>,
@@ -81,6 +84,10 @@ impl Events {
         self.0.is_empty()
     }
 
+    pub(super) fn is_inherited(&self, name: &str) -> bool {
+        self.0.iter().any(|awaited| awaited.name() == name && awaited.kept_until_ms.is_some())
+    }
+
     pub(super) fn has_alert(&self) -> bool {
         self.0.iter().any(|awaited| awaited.missing.is_raised())
     }
@@ -119,13 +126,7 @@ impl Events {
     }
 
     fn add(&mut self, resource: &str, last_ms: u64, missing: AlertSlot) {
-        let new = Awaited {
-            resource: resource.into(),
-            last_ms,
-            missing,
-            schedule: None,
-            kept_until_ms: None,
-        };
+        let new = Awaited { resource: resource.into(), last_ms, missing, ..Awaited::default() };
         self.0 = std::mem::take(&mut self.0).into_iter().chain([new]).collect();
     }
 
@@ -138,8 +139,11 @@ impl Events {
         context: &mut Context<'_>,
     ) {
         let awaited = self.0.iter_mut().find(|awaited| awaited.name() == name);
-        let Some((awaited, rule)) = awaited.zip(rules.events.get(name)) else { return };
-        if context.now_ms < rule.due_ms(sent_ms, awaited.since_ms()) {
+        let Some(awaited) = awaited else { return };
+        awaited.has_come = true;
+        if let Some(rule) = rules.events.get(name)
+            && context.now_ms < rule.due_ms(sent_ms, awaited.since_ms())
+        {
             awaited.missing.clear(Subject::of(&awaited.resource), EndReason::Recovered, context);
         }
         if !awaited.missing.is_raised() {
@@ -198,15 +202,14 @@ impl Events {
         let mut all = std::mem::take(&mut self.0).into_vec();
         for Awaited { resource, last_ms, schedule, .. } in former.0 {
             match all.iter_mut().find(|own| own.resource == resource) {
-                // It may have come under the new name already.
-                Some(own) if own.last_ms > renamed_ms || own.missing.is_raised() => {}
+                Some(own) if own.has_come || own.missing.is_raised() => {}
                 Some(own) => (own.last_ms, own.schedule) = (last_ms, schedule),
                 None => all.push(Awaited {
                     resource,
                     last_ms,
                     schedule,
-                    missing: AlertSlot::default(),
                     kept_until_ms: Some(renamed_ms + RENAME_GRACE_MS),
+                    ..Awaited::default()
                 }),
             }
         }

@@ -89,21 +89,38 @@ fn an_event_stays_missing_when_our_clock_is_set_back_and_not_with_a_more_patient
 #[test]
 fn a_renamed_host_misses_its_event_on_time_whenever_its_rule_follows() {
     let renamed = RULES.replace("web", "shop");
-    for before in [RULES.to_owned(), format!("{RULES}\n{renamed}")] {
+    let both = format!("{RULES}\n{renamed}");
+    // The rules at the rename, and when the event comes under the new name.
+    for (before, came_s) in [(RULES, None), (&both, None), (RULES, Some(85)), (&both, Some(70))] {
+        let come = |stage: &mut Stage, at_s: u64| {
+            if came_s == Some(at_s) {
+                let (host, ms) = ("shop".parse().unwrap(), START_MS + at_s * SECOND_MS);
+                assert!(stage.engine.receive_event(
+                    &host,
+                    "backup.done",
+                    ms,
+                    ms,
+                    &mut stage.alerts
+                ));
+            }
+        };
         let mut stage = Stage::new(&format!("default.expected_offline = true\n{before}"));
         stage.engine.events_link(true, START_MS);
         stage.wait(0, 50);
         stage.event("backup.done", 50, 50);
+        come(&mut stage, 70);
         stage.observe(&sample("shop", 0, 80_000, 1.0), 80_000);
         let (host, successor) = ("web".parse().unwrap(), "shop".parse().ok());
         let removal = Removal { host, successor, timestamp_ms: START_MS + 80_000 };
         stage.engine.judge_removal(&removal, removal.timestamp_ms, &mut stage.alerts);
-        stage.wait(80, 90);
+        stage.wait(80, 85);
+        come(&mut stage, 85);
         let after = format!("default.expected_offline = true\n{renamed}");
         stage.engine.set_rules(Rules::parse("r", &after).unwrap());
-        stage.wait(90, 159);
+        let due_s = came_s.unwrap_or(50) + 110;
+        stage.wait(85, due_s - 1);
         assert_eq!(stage.take(), []);
-        stage.wait(159, 161);
+        stage.wait(due_s - 1, due_s + 1);
         assert_eq!(stage.alerts[0].host.as_str(), "shop");
         assert_eq!(stage.take(), one(AlertKind::Missing, true));
     }
