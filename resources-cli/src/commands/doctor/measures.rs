@@ -114,7 +114,7 @@ pub(super) fn judge_flow(
             format!("the broker accepts messages; how much {room} is left is unknown here"),
         ),
         (Flow::Free, Some(mb @ LOW_MB..)) => {
-            findings.ok(check, format!("the broker accepts messages; {}", left(mb)))
+            findings.ok(check, format!("the broker accepts messages; {}", left(mb)));
         }
         (Flow::Free, Some(mb)) => findings.warning(
             check,

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use resources_core::bus::inspect::{Glimpse, Inspector};
 use resources_core::bus::{Bus, BusConfig, CatchUp, Delivery, Source, Start};
-use resources_core::contract::{Alert, HostName, Kind, RoutingKey};
+use resources_core::contract::{HostName, Kind, RoutingKey};
 use resources_core::service::{Failure, now_ms};
 use resources_model::alert_subject::AlertOwner;
 use tokio::time::timeout;

@@ -5,7 +5,7 @@
 use std::collections::VecDeque;
 
 use resources_core::contract::{
-    Alert, AlertKind, AlertMessage, AlertState, EndReason, HostName, TraceParent,
+    Alert, AlertKind, AlertMessage, AlertState, EndReason, TraceParent,
 };
 use resources_model::alert_subject::{AlertSubject, hub_host};
 use resources_store::Disk;

@@ -3,7 +3,7 @@
 
 use std::collections::HashMap;
 
-use resources_core::contract::{Alert, AlertKind, AlertMessage, EndReason, HostName};
+use resources_core::contract::{AlertKind, AlertMessage, EndReason, HostName};
 use resources_model::alert_subject::hub_host;
 
 use super::{Beginning, Context, Episode, NotifiedAlert, Router};

@@ -1,9 +1,7 @@
 //! Turns a request for a silence into its message. Pure.
 
 use resources_core::calendar::{TimeZone as _, time_of_day_ms};
-use resources_core::contract::{
-    Alert, AlertKind, AlertMessage, Silence, SilenceMessage, is_in_seconds,
-};
+use resources_core::contract::{AlertKind, AlertMessage, Silence, SilenceMessage, is_in_seconds};
 use resources_model::alert_subject::AlertOwner;
 use resources_model::zone::Zone;
 
