@@ -54,7 +54,11 @@ fn complete(body: Result<Bytes, BytesRejection>) -> Result<Bytes, ApiError> {
     body.map_err(|rejection| {
         ApiError::new(
             rejection.status(),
-            format!("the body of the request cannot be read, or has over {MAX_BODY_BYTES} bytes ({} for settings)", crate::defaults::MAX_BODY_BYTES),
+            format!(
+                "the body of the request cannot be read, or has over {MAX_BODY_BYTES} bytes ({} for \
+                 settings)",
+                crate::defaults::MAX_BODY_BYTES
+            ),
         )
     })
 }

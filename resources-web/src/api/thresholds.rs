@@ -40,6 +40,7 @@ pub(super) struct ThresholdList {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct ThresholdChange {
     /// The `revision` of the part that was read.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     seen: Option<u64>,
     /// Which threshold.
     target: ThresholdTarget,
@@ -98,7 +99,7 @@ fn part_called(name: &str) -> Result<Part, ApiError> {
     found.ok_or_else(|| ApiError::missing("only rules and levels have thresholds"))
 }
 
-/// The tables that are in force; empty ones where the service shares none.
+/// The active tables; empty ones where the service shares none.
 pub(super) async fn tables(state: &AppState, part: Part) -> Result<Tables, ApiError> {
     let found = published(state, part).await?;
     let or_empty = |table: Value| if table.is_null() { Values::new().into() } else { table };
@@ -147,5 +148,9 @@ pub(super) fn describe_scope() -> Parameter {
 
 #[cfg(test)]
 pub(super) fn describe_change() -> Operation {
-    super::settings::describe::asking("Change a threshold").details("For the parts `rules` and `levels`. Keys that the request does not name keep their effect.").body::<ThresholdChange>().json::<ThresholdChanged>(200, "The change is stored and in force.").status(409, "Somebody changed the same threshold after the revision `seen`.")
+    super::settings::describe::asking("Change a threshold")
+        .details("For `rules` and `levels`. Keys that are not named keep their effect.")
+        .body::<ThresholdChange>()
+        .json::<ThresholdChanged>(200, "The change is stored and active.")
+        .status(409, "Somebody changed the same threshold after the revision `seen`.")
 }

@@ -12,10 +12,10 @@ pub struct Alerting {
     /// While it is `off`: when the last sign of life arrived, if this server received any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_sign_ms: Option<u64>,
-    /// The notification targets in the last sign of life, with times by the observer's clock.
+    /// The notification targets in the last heartbeat, with times by the observer's clock.
     /// Only admins get `last_failure`.
     pub targets: Vec<TargetStatus>,
-    /// The mistakes in settings files in the last sign of life, if it has any. Only admins
+    /// The mistakes in settings files in the last heartbeat, if it has any. Only admins
     /// get their `cause`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mistakes: Option<Vec<FileMistake>>,

@@ -16,12 +16,12 @@ state: AlertingState,
  */
 last_sign_ms?: number, 
 /**
- * The notification targets in the last sign of life, with times by the observer's clock.
+ * The notification targets in the last heartbeat, with times by the observer's clock.
  * Only admins get `last_failure`.
  */
 targets: Array<TargetStatus>, 
 /**
- * The mistakes in settings files in the last sign of life, if it has any. Only admins
+ * The mistakes in settings files in the last heartbeat, if it has any. Only admins
  * get their `cause`.
  */
 mistakes?: Array<FileMistake>, };

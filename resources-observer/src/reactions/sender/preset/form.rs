@@ -101,7 +101,7 @@ impl Form {
 
     pub(super) fn of_webhook() -> Self {
         Self::new(
-            "Web hook",
+            "Webhook",
             [
                 Field::new("url", "Address", "https://example.com/alerts")
                     .hint("It gets the alerts as JSON."),

@@ -39,7 +39,7 @@ impl Service for Discord {
 
     fn mistake_in(&self, url: &Url) -> Option<&'static str> {
         url.path().starts_with("/channels/").then_some(
-            "url is the link of a channel; copy the URL of a web hook from its Integrations",
+            "url is the link of a channel; copy the URL of a webhook from its Integrations",
         )
     }
 
@@ -70,7 +70,7 @@ pub(super) fn form() -> super::Form {
     use super::{Field, Form};
     Form::new(
         "Discord",
-        [Field::new("url", "Web hook address", "https://discord.com/api/webhooks/1/KEY")
+        [Field::new("url", "Webhook address", "https://discord.com/api/webhooks/1/KEY")
             .hint("In the settings of the channel: Integrations, Webhooks, Copy Webhook URL.")],
     )
 }

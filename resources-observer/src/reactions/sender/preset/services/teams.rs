@@ -64,7 +64,7 @@ pub(super) fn form() -> super::Form {
     use super::{Field, Form};
     Form::new(
         "Microsoft Teams",
-        [Field::new("url", "Web hook address", "https://example.logic.azure.com/workflows/KEY")
-            .hint("In the menu of the channel: Workflows, then the template for web hook alerts.")],
+        [Field::new("url", "Webhook address", "https://example.logic.azure.com/workflows/KEY")
+            .hint("In the menu of the channel: Workflows, then the template for webhook alerts.")],
     )
 }
