@@ -121,7 +121,6 @@ fn a_renamed_host_misses_its_event_on_time_whenever_its_rule_follows() {
         stage.wait(85, due_s - 1);
         assert_eq!(stage.take(), []);
         stage.wait(due_s - 1, due_s + 1);
-        assert_eq!(stage.alerts[0].host.as_str(), "shop");
-        assert_eq!(stage.take(), one(AlertKind::Missing, true));
+        assert_eq!(stage.take(), [("shop".into(), AlertKind::Missing, true)]);
     }
 }
