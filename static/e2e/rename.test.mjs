@@ -125,6 +125,7 @@ describe('a rename or a removal', () => {
     assert.deepEqual(await settings(), expected);
     await hub.open('admin', '#/settings?tab=changes');
     const entry = stage.page.getByRole('listitem').filter({ hasText: renamed });
+    await entry.getByText('followed the rename').click();
     await entry.getByText('status page entry').waitFor();
     assert.equal(await entry.count(), 1);
     await stage.picture('rename-changes');

@@ -57,6 +57,12 @@
       <li>
         <div id={entry.route}>
           {#each entry.lines as line, place (place)}<p class="line">{line}</p>{/each}
+          {#if entry.followed.length > 0}
+            <details class="form-note">
+              <summary>{CHANGES.followed}</summary>
+              {#each entry.followed as line, place (place)}<p>{line}</p>{/each}
+            </details>
+          {/if}
           <p class="form-note">
             {entry.by} ·
             <time datetime={format.iso(entry.at_ms)}>{format.localTime(entry.at_ms)}</time>

@@ -16,6 +16,8 @@ export interface Entry {
   readonly at_ms: number;
   readonly by: string;
   readonly lines: readonly string[];
+  /** What only followed a rename. */
+  readonly followed: readonly string[];
   readonly canUndo: boolean;
 }
 
@@ -42,7 +44,8 @@ function entriesOf(
     operation: part_of?.id ?? `${part}/${id}/${at_ms}`,
     at_ms,
     by,
-    lines: sentences(part, edits),
+    lines: part_of?.is_rename ? [] : sentences(part, edits),
+    followed: part_of?.is_rename ? sentences(part, edits) : [],
     // Operators see the entries of the status page, and change only its notes.
     canUndo:
       !undone.has(id) &&
@@ -57,9 +60,10 @@ export function merged(entries: readonly Entry[]): Entry[] {
   for (const entry of entries.toSorted((a, b) => a.at_ms - b.at_ms)) {
     const first = operations.get(entry.operation);
     const lines = [...(first?.lines ?? []), ...entry.lines];
+    const followed = [...(first?.followed ?? []), ...entry.followed];
     if (first?.route.startsWith('machines/') && !first.canUndo && entry.canUndo)
       lines.splice(1, 0, CHANGES.onlySettings);
-    operations.set(entry.operation, { ...(first?.canUndo ? first : entry), lines });
+    operations.set(entry.operation, { ...(first?.canUndo ? first : entry), lines, followed });
   }
   return [...operations.values()].reverse();
 }
@@ -82,6 +86,7 @@ export async function readLog(isAdmin: boolean): Promise<{ entries: Entry[]; pro
         at_ms,
         by,
         lines: [summary],
+        followed: [],
         canUndo: can_undo,
       }));
     }),

@@ -14,6 +14,7 @@ export const CHANGES = {
   text: 'Who changed what, and when. Changes of your own files are not listed.',
   none: 'Nothing was changed yet.',
   onlySettings: 'Undo brings back only these settings:',
+  followed: 'Settings that followed the rename',
   more: 'Show older changes',
 } as const;
 
