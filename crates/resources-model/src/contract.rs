@@ -19,6 +19,7 @@ mod join;
 mod labels;
 mod level;
 mod list;
+mod log_lines;
 mod measure;
 mod parts;
 mod range;
@@ -48,6 +49,7 @@ pub use host::{HostName, HostNameError, MAX_HOST_BYTES};
 pub use labels::{LabelError, Labels};
 pub use level::{Level, Thresholds, ThresholdsError};
 pub use list::{Column, Item, ItemState, List};
+pub use log_lines::LogLines;
 pub use parts::{
     BlockDevice, CpuModes, Disk, Inodes, Memory, Network, Process, System, Temperature, Usage,
 };

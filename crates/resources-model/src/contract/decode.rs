@@ -117,6 +117,15 @@ where
     T::deserialize(value).map(Some)
 }
 
+/// Reads a value, or its default if it has another form: publishers may use the name for a field of their own.
+pub(super) fn or_default<'de, D, T>(value: D) -> Result<T, D::Error>
+where
+    D: Deserializer<'de>,
+    T: DeserializeOwned + Default,
+{
+    serde_json::Value::deserialize(value).map(|value| T::deserialize(value).unwrap_or_default())
+}
+
 /// Reads a flag; `null` is false.
 pub(super) fn or_false<'de, D: Deserializer<'de>>(value: D) -> Result<bool, D::Error> {
     Option::deserialize(value).map(Option::unwrap_or_default)

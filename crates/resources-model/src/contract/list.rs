@@ -1,17 +1,20 @@
 //! Lists that describe themselves: things of one kind on a host, with their states and numbers.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod item;
+
+use std::collections::BTreeSet;
 use std::fmt::Display;
 
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
+pub use self::item::{Item, ItemState};
 use super::decode::{is_false, object, or_false};
 use super::fields::{Field, WithFields};
 use super::figure::validate_unit;
-use super::range::{check, time};
-use super::{Figure, MAX_INTEGER, Rejection};
+use super::range::check;
+use super::{Figure, Rejection};
 
 /// Things of one kind on a host, such as its containers. An entry of the field `lists` of a measure.
 ///
@@ -53,6 +56,9 @@ pub struct List {
     /// The name of the fact by which its items belong together, such as `project`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub group_by: Option<Box<str>>,
+    /// What alerts call one of its items, such as `Drive`; at most 64 characters. By default the kind.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub item_title: Option<Box<str>>,
 }
 
 /// One number of the items of a list.
@@ -70,86 +76,6 @@ pub struct Column {
     /// page stacks such values, and an alert about the resource names the item that uses most.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub part_of: Option<Box<str>>,
-}
-
-/// One thing in a list.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
-#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
-#[non_exhaustive]
-pub struct Item {
-    /// Unique in its list: 1–256 characters in one line.
-    pub name: Box<str>,
-    /// Absent for a thing that only has numbers.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub state: Option<ItemState>,
-    /// The state in words, such as `exited with 137`; at most 256 characters in one line.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub text: Option<Box<str>>,
-    /// Since when it has its state, by the host's clock.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub since_ms: Option<u64>,
-    /// When the reading behind its state began, by the host's clock, if that was before its sample.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub read_ms: Option<u64>,
-    /// One for each column, within ±2^53. A value that is `null` or missing at the end is unknown.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
-    pub values: Vec<Option<f64>>,
-    /// The unit of its values in columns without one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub unit: Option<Box<str>>,
-    /// Texts that describe it, such as its image; at most 8.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
-    pub facts: BTreeMap<Box<str>, Box<str>>,
-}
-
-/// How an item is. The worst is the greatest.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase", from = "Box<str>")]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename_all = "lowercase"))]
-#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
-#[non_exhaustive]
-pub enum ItemState {
-    /// It works.
-    Ok,
-    /// Nobody knows. Also every word that this version does not know.
-    Unknown,
-    /// It works, and needs attention.
-    Warning,
-    /// It does not work.
-    Failed,
-}
-
-impl ItemState {
-    /// The word in messages.
-    #[must_use]
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Ok => "ok",
-            Self::Unknown => "unknown",
-            Self::Warning => "warning",
-            Self::Failed => "failed",
-        }
-    }
-
-    /// The state as a percentage, whose average over time is the availability.
-    #[must_use]
-    pub const fn availability(self) -> Option<f64> {
-        match self {
-            Self::Ok | Self::Warning => Some(100.0),
-            Self::Failed => Some(0.0),
-            Self::Unknown => None,
-        }
-    }
-}
-
-impl From<Box<str>> for ItemState {
-    fn from(word: Box<str>) -> Self {
-        let known = [Self::Ok, Self::Warning, Self::Failed];
-        known.into_iter().find(|state| state.as_str() == &*word).unwrap_or(Self::Unknown)
-    }
 }
 
 impl List {
@@ -210,6 +136,7 @@ impl List {
             ended: false,
             hint: None,
             group_by: None,
+            item_title: None,
         }
     }
 
@@ -327,6 +254,7 @@ impl List {
     pub fn validate(&self) -> Result<(), Rejection> {
         Self::validate_kind(&self.kind)?;
         one_line(self.title.as_deref(), 64, "title", "a line of at most 64 characters")?;
+        one_line(self.item_title.as_deref(), 64, "item_title", "a line of at most 64 characters")?;
         one_line(self.error.as_deref(), MAX_ERROR, "error", "a line of at most 512 characters")?;
         one_line(self.hint.as_deref(), MAX_ERROR, "hint", "a line of at most 512 characters")?;
         self.group_by.as_deref().map_or(Ok(()), |name| word(name, "group_by"))?;
@@ -382,77 +310,6 @@ impl Column {
     #[must_use]
     pub fn new(name: &str, unit: &str) -> Self {
         Self { name: name.into(), unit: (!unit.is_empty()).then(|| unit.into()), part_of: None }
-    }
-}
-
-impl Item {
-    /// Longest name, text and fact, in characters.
-    pub const MAX_TEXT: usize = 256;
-
-    /// Most facts of one item.
-    pub const MOST_FACTS: usize = 8;
-
-    /// An item with only a name. Names, texts and facts are cut to their limits and made one line.
-    #[must_use]
-    pub fn new(name: &str) -> Self {
-        Self {
-            name: line(name, Self::MAX_TEXT),
-            state: None,
-            text: None,
-            since_ms: None,
-            read_ms: None,
-            values: Vec::new(),
-            unit: None,
-            facts: BTreeMap::new(),
-        }
-    }
-
-    /// The same in `state`.
-    #[must_use]
-    pub fn with_state(self, state: ItemState) -> Self {
-        Self { state: Some(state), ..self }
-    }
-
-    /// The same with its state in words.
-    #[must_use]
-    pub fn with_text(self, text: &str) -> Self {
-        Self { text: Some(line(text, Self::MAX_TEXT)), ..self }
-    }
-
-    /// The same with one more value, for the next column. `None` and NaN are unknown.
-    #[must_use]
-    pub fn with_value(mut self, value: impl Into<Option<f64>>) -> Self {
-        self.values.push(value.into().filter(|value| value.is_finite()));
-        self
-    }
-
-    /// The same with one more fact.
-    #[must_use]
-    pub fn with_fact(mut self, name: &str, text: &str) -> Self {
-        self.facts.insert(name.into(), line(text, Self::MAX_TEXT));
-        self
-    }
-
-    fn validate(&self, columns: usize, i: usize) -> Result<(), Rejection> {
-        const LINE: &str = "a line of at most 256 characters";
-        let name = format_args!("items[{i}].name");
-        check(!self.name.is_empty(), name, "an empty text", "a name")?;
-        one_line(Some(&self.name), Self::MAX_TEXT, name, LINE)?;
-        one_line(self.text.as_deref(), Self::MAX_TEXT, format_args!("items[{i}].text"), LINE)?;
-        time(self.since_ms.unwrap_or_default(), format_args!("items[{i}].since_ms"))?;
-        time(self.read_ms.unwrap_or_default(), format_args!("items[{i}].read_ms"))?;
-        validate_unit(self.unit.as_deref().unwrap_or_default(), format_args!("items[{i}].unit"))?;
-        let (values, count) = (format_args!("items[{i}].values"), self.values.len());
-        check(count <= columns, values, count, "a count of at most one for each column")?;
-        for value in self.values.iter().flatten() {
-            check(value.abs() <= MAX_INTEGER as f64, values, value, "a number within ±2^53")?;
-        }
-        let (facts, count) = (format_args!("items[{i}].facts"), self.facts.len());
-        check(count <= Self::MOST_FACTS, facts, count, "a count of at most 8")?;
-        self.facts.iter().try_for_each(|(name, text)| {
-            word(name, facts)?;
-            one_line(Some(text), Self::MAX_TEXT, facts, LINE)
-        })
     }
 }
 

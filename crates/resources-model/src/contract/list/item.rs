@@ -1,0 +1,204 @@
+//! One thing in a list: its state, its numbers, and what explains a failure.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use super::{is_zero, line, one_line, word};
+use crate::contract::decode::{is_false, or_default};
+use crate::contract::figure::validate_unit;
+use crate::contract::range::{check, time};
+use crate::contract::{LogLines, MAX_INTEGER, Rejection};
+
+/// One thing in a list.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Item {
+    /// Unique in its list: 1–256 characters in one line.
+    pub name: Box<str>,
+    /// Absent for a thing that only has numbers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub state: Option<ItemState>,
+    /// The state in words, such as `exited with 137`; at most 256 characters in one line.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub text: Option<Box<str>>,
+    /// Since when it has its state, by the host's clock.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub since_ms: Option<u64>,
+    /// When the reading behind its state began, by the host's clock, if that was before its sample.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub read_ms: Option<u64>,
+    /// One for each column, within ±2^53. A value that is `null` or missing at the end is unknown.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
+    pub values: Vec<Option<f64>>,
+    /// The unit of its values in columns without one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unit: Option<Box<str>>,
+    /// Texts that describe it, such as its image; at most 8.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
+    pub facts: BTreeMap<Box<str>, Box<str>>,
+    /// What is wrong, as the words after its name in an alert's title, such as `is on battery`.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Option::is_none")]
+    pub problem: Option<Box<str>>,
+    /// How severe its state is, from 0. An open alert notifies again when this reaches a new high.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "is_zero")]
+    #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
+    pub severity: u32,
+    /// A command that shows more about its problem. It is only ever displayed.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Option::is_none")]
+    pub investigate: Option<Box<str>>,
+    /// Whether it has disappeared from its host, which an operator may dismiss as intended.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "is_false")]
+    #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
+    pub missing: bool,
+    /// Its last output before a failure, if the host has opted in.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "LogLines::is_empty")]
+    #[cfg_attr(feature = "typescript", ts(skip))]
+    #[cfg_attr(feature = "json-schema", schemars(skip))]
+    pub log_lines: LogLines,
+}
+
+/// How an item is. The worst is the greatest.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase", from = "Box<str>")]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename_all = "lowercase"))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub enum ItemState {
+    /// It works.
+    Ok,
+    /// Nobody knows. Also every word that this version does not know.
+    Unknown,
+    /// It works, and needs attention.
+    Warning,
+    /// It does not work.
+    Failed,
+}
+
+impl ItemState {
+    /// The word in messages.
+    #[must_use]
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Ok => "ok",
+            Self::Unknown => "unknown",
+            Self::Warning => "warning",
+            Self::Failed => "failed",
+        }
+    }
+
+    /// The state as a percentage, whose average over time is the availability.
+    #[must_use]
+    pub const fn availability(self) -> Option<f64> {
+        match self {
+            Self::Ok | Self::Warning => Some(100.0),
+            Self::Failed => Some(0.0),
+            Self::Unknown => None,
+        }
+    }
+}
+
+impl From<Box<str>> for ItemState {
+    fn from(word: Box<str>) -> Self {
+        let known = [Self::Ok, Self::Warning, Self::Failed];
+        known.into_iter().find(|state| state.as_str() == &*word).unwrap_or(Self::Unknown)
+    }
+}
+
+impl Item {
+    /// Longest name, text and fact, in characters.
+    pub const MAX_TEXT: usize = 256;
+
+    /// Most facts of one item.
+    pub const MOST_FACTS: usize = 8;
+
+    /// An item with only a name. Names, texts and facts are cut to their limits and made one line.
+    #[must_use]
+    pub fn new(name: &str) -> Self {
+        Self {
+            name: line(name, Self::MAX_TEXT),
+            state: None,
+            text: None,
+            since_ms: None,
+            read_ms: None,
+            values: Vec::new(),
+            unit: None,
+            facts: BTreeMap::new(),
+            problem: None,
+            severity: 0,
+            investigate: None,
+            missing: false,
+            log_lines: LogLines::default(),
+        }
+    }
+
+    /// The same in `state`.
+    #[must_use]
+    pub fn with_state(self, state: ItemState) -> Self {
+        Self { state: Some(state), ..self }
+    }
+
+    /// The same with its state in words.
+    #[must_use]
+    pub fn with_text(self, text: &str) -> Self {
+        Self { text: Some(line(text, Self::MAX_TEXT)), ..self }
+    }
+
+    /// The same with one more value, for the next column. `None` and NaN are unknown.
+    #[must_use]
+    pub fn with_value(mut self, value: impl Into<Option<f64>>) -> Self {
+        self.values.push(value.into().filter(|value| value.is_finite()));
+        self
+    }
+
+    /// The same with one more fact.
+    #[must_use]
+    pub fn with_fact(mut self, name: &str, text: &str) -> Self {
+        self.facts.insert(name.into(), line(text, Self::MAX_TEXT));
+        self
+    }
+
+    /// The same with its problem in words, and how severe that is.
+    #[must_use]
+    pub fn with_problem(self, problem: &str, severity: u32) -> Self {
+        Self { problem: Some(line(problem, Self::MAX_TEXT)), severity, ..self }
+    }
+
+    /// The same with a command that shows more. A command that is too long is left out, not cut.
+    #[must_use]
+    pub fn with_investigation(self, command: &str) -> Self {
+        Self {
+            investigate: Some(line(command, Self::MAX_TEXT)).filter(|it| **it == *command),
+            ..self
+        }
+    }
+
+    pub(super) fn validate(&self, columns: usize, i: usize) -> Result<(), Rejection> {
+        const LINE: &str = "a line of at most 256 characters";
+        let name = format_args!("items[{i}].name");
+        check(!self.name.is_empty(), name, "an empty text", "a name")?;
+        one_line(Some(&self.name), Self::MAX_TEXT, name, LINE)?;
+        one_line(self.text.as_deref(), Self::MAX_TEXT, format_args!("items[{i}].text"), LINE)?;
+        for (field, text) in [("problem", &self.problem), ("investigate", &self.investigate)] {
+            one_line(text.as_deref(), Self::MAX_TEXT, format_args!("items[{i}].{field}"), LINE)?;
+        }
+        time(self.since_ms.unwrap_or_default(), format_args!("items[{i}].since_ms"))?;
+        time(self.read_ms.unwrap_or_default(), format_args!("items[{i}].read_ms"))?;
+        validate_unit(self.unit.as_deref().unwrap_or_default(), format_args!("items[{i}].unit"))?;
+        let (values, count) = (format_args!("items[{i}].values"), self.values.len());
+        check(count <= columns, values, count, "a count of at most one for each column")?;
+        for value in self.values.iter().flatten() {
+            check(value.abs() <= MAX_INTEGER as f64, values, value, "a number within ±2^53")?;
+        }
+        let (facts, count) = (format_args!("items[{i}].facts"), self.facts.len());
+        check(count <= Self::MOST_FACTS, facts, count, "a count of at most 8")?;
+        self.facts.iter().try_for_each(|(name, text)| {
+            word(name, facts)?;
+            one_line(Some(text), Self::MAX_TEXT, facts, LINE)
+        })
+    }
+}
