@@ -19,6 +19,7 @@
 //! - Braces stand for several values: `host={db,web}-*`.
 //! - Dots go down into objects: `labels.role=db`. A list is equal to what one of its elements is
 //!   equal to: `resources.level=HIGH`.
+//! - `kind=down` holds for alerts that say that a host or a check is down.
 //! - `key` is the routing key, not a field.
 //! - A value with spaces or any of `|"` stands in quotes: `note="disk full"`. Inside them a
 //!   backslash takes the next character as it is, so that `"\*"` is a star.
@@ -32,6 +33,8 @@ mod value;
 
 use std::fmt;
 
+use resources_core::contract::AlertKind;
+use resources_model::alert_subject::AlertSubject;
 use serde::{Deserialize, Deserializer, de};
 use serde_json::Value;
 
@@ -88,12 +91,28 @@ impl Term {
                 any_at(body, &self.field, test)
             }
         };
+        let is_one_of = |texts: &[Text]| {
+            let names_down =
+                || texts.iter().any(|text| text.literal().is_some_and(|it| *it == *DOWN));
+            any(&|value| texts.iter().any(|text| text.is(value)))
+                || (&*self.field == "kind" && names_down() && is_down(key, body))
+        };
         match &self.condition {
-            Condition::Is(texts) => any(&|value| texts.iter().any(|text| text.is(value))),
-            Condition::IsNot(texts) => !any(&|value| texts.iter().any(|text| text.is(value))),
+            Condition::Is(texts) => is_one_of(texts),
+            Condition::IsNot(texts) => !is_one_of(texts),
             Condition::Ordered(order, operand) => any(&|value| operand.holds(*order, value)),
         }
     }
+}
+
+/// Stands for several kinds of alerts. No filter could select them otherwise, as terms have no "or".
+const DOWN: &str = "down";
+
+fn is_down(key: &str, body: &Value) -> bool {
+    let alert = key.strip_suffix(".alert").zip(AlertKind::deserialize(&body["kind"]).ok());
+    alert.is_some_and(|(host, kind)| {
+        AlertSubject::new(host, kind, body["resource"].as_str()).is_down(kind)
+    })
 }
 
 /// Whether `test` holds for the value at `path`; of a list on the way, for one of its elements.

@@ -21,6 +21,7 @@ pub mod filter;
 #[doc(hidden)]
 pub mod http;
 pub mod observer;
+mod outlook;
 pub mod program;
 mod questions;
 pub mod reactions;

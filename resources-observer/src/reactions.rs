@@ -33,6 +33,7 @@ mod router;
 pub(crate) mod secret;
 mod sender;
 mod service;
+mod summary;
 mod trial;
 mod values;
 mod warnings;

@@ -10,6 +10,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::broker::Broker;
+use crate::outlook::SharedOutlook;
 use crate::reactions::InForce;
 use crate::sign_of_life::Signs;
 use crate::storage::Storage;
@@ -58,17 +59,20 @@ async fn observe(
     let (judge, judge_questions) = mpsc::channel(1);
     let (notifier, notifier_questions) = mpsc::channel(1);
     let status_changed = Arc::new(Notify::new());
+    let outlook = SharedOutlook::default();
     let of_alerts = alerts::Wiring {
         is_dry_run: dry_run,
         reports: publisher.clone(),
         broker: broker.clone(),
         storage: storage.clone(),
+        outlook: outlook.clone(),
         probe: Arc::clone(&status_changed),
         direct: to_notifier,
         questions: judge_questions,
     };
     let of_reactions = reactions::Wiring {
         storage,
+        outlook: Some(outlook),
         broker: broker.clone(),
         watches_broker: true,
         direct: from_judge,

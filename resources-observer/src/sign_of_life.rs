@@ -5,7 +5,8 @@ use std::time::Duration;
 
 use resources_core::bus::{Message, PublishError, Publisher};
 use resources_core::contract::{
-    CheckRule, FileMistake, MAX_BODY_BYTES, Report, ReportMessage, SignOfLife, TargetStatus, Topic,
+    AlertDelivery, CheckRule, FileMistake, MAX_BODY_BYTES, Report, ReportMessage, SignOfLife,
+    TargetStatus, Topic,
 };
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
@@ -27,7 +28,7 @@ const AFTER_REFUSAL: Duration = Duration::from_secs(60);
 pub(crate) struct Signs {
     /// Answers since when it knows alerts.
     pub(crate) judge: mpsc::Sender<oneshot::Sender<u64>>,
-    pub(crate) notifier: mpsc::Sender<oneshot::Sender<Vec<TargetStatus>>>,
+    pub(crate) notifier: mpsc::Sender<oneshot::Sender<SignOfLife>>,
     /// Asks for a sign at once: the status of a target changed, or the judge probes the broker.
     pub(crate) status_changed: Arc<Notify>,
     /// Isolated: a login may lack the right to publish reports, and must go on with alerts.
@@ -43,10 +44,16 @@ impl Signs {
     pub(crate) async fn publish(mut self) -> Option<()> {
         let mut is_logged = false;
         loop {
-            let (known_since_ms, targets) = (ask(&self.judge).await?, ask(&self.notifier).await?);
+            let (known_since_ms, SignOfLife { targets, deliveries, .. }) =
+                (ask(&self.judge).await?, ask(&self.notifier).await?);
             let quorums = self.in_force.borrow_and_update().rules.quorums();
-            let message =
-                sign(known_since_ms, targets, &self.mistakes.borrow_and_update(), &quorums)?;
+            let message = sign(
+                known_since_ms,
+                targets,
+                &deliveries,
+                &self.mistakes.borrow_and_update(),
+                &quorums,
+            )?;
             let next = Instant::now() + EVERY;
             let mut pause = LEAST_PAUSE;
             match self.broker.publish(&self.publisher, &message).await {
@@ -88,6 +95,7 @@ async fn ask<T>(worker: &mpsc::Sender<oneshot::Sender<T>>) -> Option<T> {
 fn sign(
     known_since_ms: u64,
     mut targets: Vec<TargetStatus>,
+    deliveries: &[AlertDelivery],
     mistakes: &[FileMistake],
     quorums: &[CheckRule],
 ) -> Option<Message> {
@@ -96,6 +104,7 @@ fn sign(
         let (hosts, rules, notifications) = Default::default();
         let report = Report { hosts, rules, notifications, known_since_ms, timestamp_ms };
         let mut sign = SignOfLife::new(SignOfLife::EVERY_MS, targets.clone());
+        sign.deliveries = deliveries.to_vec();
         sign.mistakes = mistakes.to_vec();
         sign.check_rules = quorums.to_vec();
         let body = ReportMessage::new(report, Some(sign));
@@ -136,7 +145,7 @@ mod tests {
             assert!(timeout(EVERY * 9, stream.next()).await.is_err(), "the judge is stuck");
             to_judge.recv().await.unwrap().send(7).unwrap();
             assert!(timeout(EVERY * 9, stream.next()).await.is_err(), "the notifier is stuck");
-            to_notifier.recv().await.unwrap().send(targets.clone()).unwrap();
+            to_notifier.recv().await.unwrap().send(SignOfLife::new(1, targets.clone())).unwrap();
             let message = ReportMessage::decode(&stream.next().await.unwrap().body).unwrap();
             assert_eq!(message.report.known_since_ms, 7);
             assert_eq!(message.sign_of_life.unwrap().targets, targets);
@@ -150,7 +159,7 @@ mod tests {
         }
         let mut next_sign = async || {
             to_judge.recv().await.unwrap().send(7).unwrap();
-            to_notifier.recv().await.unwrap().send(Vec::new()).unwrap();
+            to_notifier.recv().await.unwrap().send(SignOfLife::new(1, Vec::new())).unwrap();
             ReportMessage::decode(&stream.next().await.unwrap().body).unwrap().sign_of_life.unwrap()
         };
         next_sign().await;
@@ -163,7 +172,8 @@ mod tests {
     fn a_sign_with_too_many_targets_keeps_those_that_fail() {
         let mut targets = vec![TargetStatus::new("x".repeat(64), "log"); 5_000];
         targets[4_999].failing_since_ms = Some(1);
-        let message = ReportMessage::decode(&sign(0, targets, &[], &[]).unwrap().body).unwrap();
+        let message =
+            ReportMessage::decode(&sign(0, targets, &[], &[], &[]).unwrap().body).unwrap();
         assert_eq!(message.sign_of_life.unwrap().targets[0].failing_since_ms, Some(1));
     }
 }

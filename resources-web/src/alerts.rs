@@ -8,7 +8,7 @@ mod board;
 
 use resources_core::bus::Delivery;
 use resources_core::contract::{
-    Acknowledgement, AlertMessage, CheckRule, Kind, Rejection, Report, ReportMessage, RoutingKey,
+    Acknowledgement, AlertMessage, Kind, Rejection, Report, ReportMessage, RoutingKey, SignOfLife,
     SilenceMessage,
 };
 
@@ -23,8 +23,8 @@ pub(crate) enum Event {
     Acknowledgement(Acknowledgement),
     Silence(SilenceMessage),
     Report(Report),
-    /// A report with the observer's sign of life, and the rules of checks in that.
-    Sign(Report, Vec<CheckRule>),
+    /// A report with the observer's sign of life, which has the rules of checks and the deliveries.
+    Sign(Report, SignOfLife),
 }
 
 impl Event {
@@ -48,9 +48,10 @@ impl Event {
             Ok(Kind::Silence) => SilenceMessage::decode::<Zone>(key, body).map(Self::Silence),
             _ if &**key == Report::KEY => {
                 let report = Report::decode(body)?;
-                Ok(match ReportMessage::decode(body).ok().and_then(|whole| whole.sign_of_life) {
-                    Some(sign) => Self::Sign(report, sign.check_rules),
-                    None => Self::Report(report),
+                Ok(match ReportMessage::decode(body) {
+                    Ok(ReportMessage { alert_update: Some(update), .. }) => Self::Alert(*update),
+                    Ok(ReportMessage { sign_of_life: Some(sign), .. }) => Self::Sign(report, sign),
+                    _ => Self::Report(report),
                 })
             }
             // Another kind does not belong there, which the rejection says.

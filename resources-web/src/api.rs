@@ -3,6 +3,7 @@
 mod alerting;
 mod alerts;
 mod checks;
+mod diagnosis;
 mod events;
 mod export;
 mod history;

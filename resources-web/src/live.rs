@@ -99,11 +99,12 @@ impl Live {
         max_hosts: usize,
         push_interval: Duration,
         add_host_command: &str,
-        alerts: Board,
+        mut alerts: Board,
         states: States,
     ) -> Self {
         let mut fleet = Fleet::new(max_hosts);
         alerts.hosts().for_each(|host| fleet.set_silent(host, alerts.is_silent(host)));
+        alerts.dismissed.drain(..).for_each(|(host, items)| fleet.dismiss(&host, items));
         let (checks, journal) = (CheckCounts::default(), Journal::default());
         let state = State { fleet, alerts, checks, journal, snapshot: None };
         Self {

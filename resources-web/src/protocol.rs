@@ -36,6 +36,7 @@
 
 mod alerting;
 mod alerts;
+mod diagnosis;
 mod figures;
 mod lists;
 mod login;
@@ -66,6 +67,7 @@ pub use alerts::{
     AlertList, Alerts, AlertsStatus, MAX_ACTIVE, NewAcknowledgement, NewLabelSilence, NewSilence,
     Silence, Silences,
 };
+pub use diagnosis::{AlertReport, HostChanges};
 pub use figures::{Field, Figures};
 pub use lists::{
     FleetItem, FleetItems, HeldList, ItemCounts, ItemGroup, KindCounts, UnknownList, UnknownReason,

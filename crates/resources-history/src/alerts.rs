@@ -5,6 +5,7 @@ mod entry;
 mod filter;
 mod rules;
 mod silences;
+mod timeline;
 pub(super) mod uptime;
 
 use std::sync::Arc;
@@ -20,8 +21,9 @@ use serde::de::DeserializeOwned;
 pub use self::batch::{Restored, Unwritten};
 pub use self::entry::{Acknowledged, AlertEntry};
 pub use self::filter::Filter;
-pub use self::rules::{HostRules, is_paused, read_rules};
+pub use self::rules::{HostRules, dismissed_items, is_paused, read_rules};
 pub use self::silences::{Maintenance, maintenance};
+pub use self::timeline::{AlertEpisode, read_begun, read_deliveries, read_episodes};
 pub use self::uptime::{Absence, absences};
 use super::database::{FORMAT, read_clock, read_position, write_position};
 use super::recorder::current_name;
@@ -44,7 +46,7 @@ const LATEST_MS: u64 = i64::MAX.unsigned_abs();
 
 const COLUMNS: &str = "id, host, resource, kind, level, percentage, since_ms, timestamp_ms, \
                        cleared_ms, repeats, acknowledged_by, acknowledged_ms, acknowledged_note, \
-                       details, note, reason";
+                       details, note, reason, item, progress, log_lines";
 
 /// The connection that writes alerts.
 #[derive(Debug)]
@@ -95,6 +97,15 @@ impl Store {
         let synchronous = if unwritten.has_events() { "FULL" } else { "NORMAL" };
         self.connection.pragma_update(None, "synchronous", synchronous)?;
         let transaction = begin_write(&mut self.connection)?;
+        for entry in &unwritten.episodes {
+            if let Some(host) = current_name(&transaction, entry.host.as_str(), entry.since_ms)? {
+                write_episode(&transaction, &host, entry)?;
+            }
+        }
+        unwritten
+            .deliveries
+            .iter()
+            .try_for_each(|it| timeline::write_delivery(&transaction, it))?;
         for entry in unwritten.entries.values() {
             write_entry(&transaction, entry)?;
         }
@@ -146,6 +157,7 @@ impl Store {
                  ORDER BY cleared_ms DESC, id DESC LIMIT -1 OFFSET ?1)",
             [self.max_cleared],
         )?;
+        timeline::delete_orphans(&transaction)?;
         silences::delete_old(&transaction, now_ms)?;
         transaction.commit()
     }
@@ -170,6 +182,7 @@ fn restore(connection: &Connection, now_ms: u64) -> rusqlite::Result<Restored> {
         silences: silences::read_recent(connection, now_ms)?,
         check_rules: uptime::read_check_rules(connection)?,
         paused: rules::read_paused(connection)?,
+        dismissed: rules::read_dismissed(connection)?,
         position: read_position(connection, "alert_position")?,
     })
 }
@@ -192,6 +205,15 @@ pub(super) fn delete_unreadable(connection: &Connection) -> rusqlite::Result<usi
         + delete("silence", silences::COLUMNS, |row| silences::silence(row).is_ok())?)
 }
 
+/// Stores the latest episode of `entry`, if that has ended. `host` is the current name of its host.
+fn write_episode(connection: &Connection, host: &str, entry: &AlertEntry) -> rusqlite::Result<()> {
+    let Some(episode) = entry.ended_episode() else { return Ok(()) };
+    if entry.progress.is_some_and(|progress| progress.recurrence.is_some()) {
+        timeline::write_episode(connection, &episode)?;
+    }
+    uptime::write_absence(connection, host, entry.kind, &episode)
+}
+
 fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::Result<()> {
     let host = match entry.cleared_ms {
         // As its messages name it, until the last one.
@@ -202,7 +224,9 @@ fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::R
         transaction.prepare_cached("DELETE FROM alert WHERE id = ?1")?.execute([&entry.id])?;
         return Ok(());
     };
-    uptime::write_absence(transaction, &host, entry)?;
+    if !entry.is_dormant() {
+        write_episode(transaction, &host, entry)?;
+    }
     let acknowledged = entry.acknowledged.as_ref();
     // A cleared alert no longer changes, even when a message arrives again.
     transaction
@@ -210,14 +234,15 @@ fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::R
             "INSERT INTO alert ({COLUMNS})
              VALUES (:id, :host, :resource, :kind, :level, :percentage, :since_ms, :timestamp_ms,
                      :cleared_ms, :repeats, :by, :at_ms, :note, :details, :alert_note,
-                     :reason)
+                     :reason, :item, :progress, :log_lines)
              ON CONFLICT (id) DO UPDATE SET
                  host = excluded.host, level = excluded.level, percentage = excluded.percentage,
                  timestamp_ms = excluded.timestamp_ms, cleared_ms = excluded.cleared_ms,
                  repeats = excluded.repeats, acknowledged_by = excluded.acknowledged_by,
                  acknowledged_ms = excluded.acknowledged_ms,
                  acknowledged_note = excluded.acknowledged_note, details = excluded.details,
-                 note = excluded.note, reason = excluded.reason
+                 note = excluded.note, reason = excluded.reason, item = excluded.item,
+                 progress = excluded.progress, log_lines = excluded.log_lines
              WHERE alert.cleared_ms IS NULL"
         ))?
         .execute(named_params! {
@@ -230,6 +255,9 @@ fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::R
             ":details": entry.details.as_ref().map(Json),
             ":alert_note": entry.note,
             ":reason": word(entry.reason),
+            ":item": entry.item.as_ref().map(Json),
+            ":progress": entry.progress.map(Json),
+            ":log_lines": (!entry.log_lines.is_empty()).then_some(Json(&entry.log_lines)),
             ":since_ms": entry.since_ms,
             ":timestamp_ms": entry.timestamp_ms,
             ":cleared_ms": entry.cleared_ms,
@@ -294,6 +322,9 @@ fn entry(row: &Row<'_>) -> rusqlite::Result<AlertEntry> {
         percentage: row.get(5)?,
         details: row.get::<_, Option<_>>(13)?.map(|Json(details)| details),
         note: row.get(14)?,
+        item: row.get::<_, Option<_>>(16)?.map(|Json(item)| item),
+        progress: row.get::<_, Option<_>>(17)?.map(|Json(progress)| progress),
+        log_lines: row.get::<_, Option<_>>(18)?.map(|Json(lines)| lines).unwrap_or_default(),
         since_ms: row.get(6)?,
         timestamp_ms: row.get(7)?,
         cleared_ms: row.get(8)?,
@@ -345,6 +376,9 @@ mod tests {
             repeat: None,
             acknowledged: None,
             silenced_until_ms: None,
+            item: None,
+            progress: None,
+            log_lines: resources_model::contract::LogLines::default(),
             text: None,
         }
         .worded()

@@ -98,6 +98,7 @@ fn content(table: &str) -> Option<&'static str> {
         "block" => Some("blocks of values"),
         "fresh" => Some("samples of the last hour"),
         "alert" => Some("alerts"),
+        "alert_episode" | "alert_delivery" => Some("episodes and deliveries of alerts"),
         "silence" => Some("silences"),
         "processes" => Some("lists of the busiest processes"),
         "latest" | "facts" | "figure" => Some("last samples, by which silent hosts are shown"),

@@ -112,6 +112,13 @@ impl<'a> AlertSubject<'a> {
         Self::new(host, AlertKind::Failed, Some(resource))
     }
 
+    /// Whether an alert of `kind` about it means that a host or a check is down, or that all may be.
+    #[must_use]
+    pub fn is_down(self, kind: AlertKind) -> bool {
+        kind.slot() == AlertKind::Silent
+            || matches!(self, Self::Check(_) | Self::CutOff | Self::Pipeline)
+    }
+
     /// The check that it belongs to.
     #[must_use]
     pub const fn check(self) -> Option<&'a str> {

@@ -1,10 +1,14 @@
 //! Alerts in words. Notifications, the API, the command line and the dashboard all get them from here.
 
+mod names;
+mod title;
+
 use serde::{Deserialize, Serialize};
 
+use self::names::{capitalized, name_of};
+pub use self::title::{recurring_title, title};
 use crate::alert_subject::AlertSubject as Subject;
 use crate::contract::{Alert, AlertDetails, AlertKind, AlertMessage, EndReason, Level, Process};
-use crate::metric::MetricName;
 use crate::quantity::{amount, size, whole_percentage};
 use crate::text::plain_line;
 
@@ -32,13 +36,7 @@ impl AlertText {
             Subject::Certificate(_) => words.name = "certificate".to_owned(),
             _ => {}
         }
-        let mut summary = words.problem(&words.at);
-        let own_name = alert.resource.as_deref().and_then(|it| it.split_once(':'));
-        let begins_with_own =
-            own_name.is_some_and(|(_, own)| own == words.name && summary.starts_with(own));
-        if let Some(first) = summary.get_mut(..1).filter(|_| !begins_with_own) {
-            first.make_ascii_uppercase();
-        }
+        let summary = capitalized(words.problem(&words.at), alert);
         let causes = [alert.note.as_deref().unwrap_or_default(), &words.causes];
         let causes: Vec<_> = causes.into_iter().filter(|it| !it.is_empty()).collect();
         Self { summary: summary.into(), cause: causes.join("; ").into() }
@@ -49,12 +47,22 @@ impl AlertText {
 pub fn sentence(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
     let words = Words::of(alert);
     let Words { subject, name, at, causes, .. } = &words;
-    let (since, ended) = (time(alert.since_ms), time(alert.timestamp_ms));
-    let lasted = duration(alert.timestamp_ms.saturating_sub(alert.since_ms));
+    let progress = alert.progress();
+    let ended_ms = progress.recurrence.and_then(|it| it.ended_ms).unwrap_or(alert.timestamp_ms);
+    let (since, ended) = (time(alert.episode_ms()), time(ended_ms));
+    let lasted = duration(ended_ms.saturating_sub(alert.episode_ms()));
     let note = alert.note.as_ref().map(|note| format!(": {note}")).unwrap_or_default();
-    let reminder = if alert.repeat.is_some() { "reminder: " } else { "" };
+    let reminder = match progress.lasted_ms {
+        None if progress.is_worse() => "worse: ",
+        _ if alert.repeat.is_some() && !progress.is_worse() => "reminder: ",
+        _ => "",
+    };
     let (host, is_check) = (words.host(), matches!(subject, Subject::Check(_)));
     let line = match alert.end_reason() {
+        None | Some(EndReason::Recovered) if progress.is_dormant() => {
+            format!("{}; the last episode ended at {ended}", title(alert))
+        }
+        Some(EndReason::Improved) => format!("{}{note}", title(alert)),
         // The cause comes before the time, as a phone shows only the beginning.
         None if is_check => format!("{reminder}{}{note} (since {since})", words.problem("")),
         None if causes.is_empty() => format!("{reminder}{}{note}", words.raised(&since)),
@@ -75,8 +83,11 @@ pub fn sentence(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
             format!("{host}{why}; the alert \"{problem}\" ended at {ended}, after {lasted}{note}")
         }
     };
+    let episodes = progress
+        .recurrence
+        .map(|it| format!(" ({} times since {})", it.episodes, time(it.first_ms)));
     // The name of a process or a directory must not forge a line.
-    plain_line(&line)
+    plain_line(&(line + &episodes.unwrap_or_default()))
 }
 
 struct Words<'a> {
@@ -92,12 +103,13 @@ impl<'a> Words<'a> {
     fn of(alert: &'a AlertMessage) -> Self {
         let details = alert.details.as_deref().cloned().unwrap_or_default();
         let subject = Subject::of(alert);
+        let title = alert.item.as_ref().and_then(|item| item.title.as_deref());
         let value = details.value.map(|it| amount(it, details.unit.as_deref().unwrap_or_default()));
         let value = value.or_else(|| alert.percentage.map(whole_percentage));
         Self {
             alert,
             subject,
-            name: name_of(subject, details.sensor.as_deref()),
+            name: title.map_or_else(|| name_of(subject, details.sensor.as_deref()), str::to_owned),
             at: value.map(|value| format!(" at {value}")).unwrap_or_default(),
             causes: causes(alert, &details).join(", "),
         }
@@ -105,6 +117,16 @@ impl<'a> Words<'a> {
 
     fn host(&self) -> String {
         if self.subject.is_of_host() { format!("{}: ", self.alert.host) } else { String::new() }
+    }
+
+    /// What is wrong with an item or a list, as the words after its name.
+    fn trouble(&self) -> &str {
+        match self.alert.item.as_ref().and_then(|item| item.problem.as_deref()) {
+            Some(problem) => problem,
+            None if is_warning(self.alert) => "needs attention",
+            None if matches!(self.subject, Subject::List(_)) => "has stopped reporting",
+            None => "failed",
+        }
     }
 
     /// What is wrong, with the value `at` where that matters.
@@ -121,9 +143,9 @@ impl<'a> Words<'a> {
             AlertKind::Unusual => format!("{name}{at} is unusual"),
             AlertKind::Missing => format!("no {name}"),
             AlertKind::Failed => match subject {
-                _ if is_warning(alert) => format!("{name} needs attention"),
-                Subject::Item(..) => format!("{name} has a problem"),
-                Subject::List(_) => format!("the {name} is unknown"),
+                Subject::Service(_) | Subject::Item(..) | Subject::List(_) => {
+                    format!("{name} {}", self.trouble())
+                }
                 Subject::SharedName => "two machines use this name".to_owned(),
                 Subject::Channel(_) => format!("{name} keep failing"),
                 Subject::HubDisk => format!("{name} is nearly full"),
@@ -151,9 +173,12 @@ impl<'a> Words<'a> {
             (AlertKind::Flapping, Subject::Host) => {
                 format!("{host} keeps raising and clearing the same alert since {since}")
             }
-            (AlertKind::Stopped, _) | (_, Subject::Service(_)) if !is_warning(self.alert) => {
-                format!("{host}: {problem} at {since}")
-            }
+            (AlertKind::Stopped, _) => format!("{host}: {problem} at {since}"),
+            (_, Subject::Service(_) | Subject::Item(..) | Subject::List(_)) => match self.trouble()
+            {
+                "failed" => format!("{host}: {problem} at {since}"),
+                _ => format!("{host}: {problem} (since {since})"),
+            },
             (AlertKind::Silent, _) => format!("{host} sends {problem} since {since}"),
             (AlertKind::Restarted, _) => format!("{host} {problem} at {since}"),
             (_, Subject::Certificate(_)) => problem,
@@ -166,7 +191,9 @@ impl<'a> Words<'a> {
         let Self { alert, subject, name, at, .. } = self;
         let host = &alert.host;
         match alert.kind {
-            AlertKind::Level | AlertKind::Unusual => {
+            // The value may have stayed, and become the usual one.
+            AlertKind::Unusual => format!("{host}: {name}{at} is no longer unusual"),
+            AlertKind::Level => {
                 format!("{host}: {name} is back to normal{at}")
             }
             AlertKind::Flapping => format!("{host}: {name} is stable again"),
@@ -175,7 +202,7 @@ impl<'a> Words<'a> {
             AlertKind::Failed => match subject {
                 _ if is_warning(alert) => format!("{host}: {name} no longer needs attention"),
                 Subject::Service(_) => format!("{host}: {name} is no longer failed"),
-                Subject::List(_) => format!("{host}: the {name} is known again"),
+                Subject::List(_) => format!("{host}: {name} reports again"),
                 Subject::SharedName => format!("{host}: only one machine uses this name"),
                 Subject::Channel(_) => format!("{name} arrive again"),
                 Subject::HubDisk => "the hub's disk has room again".to_owned(),
@@ -200,51 +227,6 @@ impl<'a> Words<'a> {
 fn is_warning(alert: &Alert) -> bool {
     alert.level == Some(Level::Medium)
         && matches!(Subject::of(alert), Subject::Service(_) | Subject::Item(..))
-}
-
-/// `CPU`, `disk /var`, `nginx.service`, `memory of container db`.
-fn name_of(subject: Subject<'_>, sensor: Option<&str>) -> String {
-    match subject {
-        Subject::Host | Subject::Pipeline | Subject::SharedName => "the host".to_owned(),
-        Subject::Metric(resource) => metric_name(resource, sensor),
-        Subject::Service(name) | Subject::Check(name) => name.to_owned(),
-        Subject::Item(kind, name) => format!("{} {name}", spelled(kind)),
-        Subject::List(kind) => format!("list {kind}"),
-        Subject::CutOff => "its list of checks".to_owned(),
-        Subject::Certificate(check) => format!("the certificate of {check}"),
-        Subject::Channel(name) => format!("notifications to {name}"),
-        Subject::HubDisk => "the hub's disk".to_owned(),
-        Subject::HubDatabase => "a database of the hub".to_owned(),
-    }
-}
-
-fn metric_name(resource: &str, sensor: Option<&str>) -> String {
-    let name = MetricName::of_resource(resource);
-    if let Some((item, column)) = name.item.zip(name.column) {
-        // The value says that it is a usage, as it does for a disk.
-        return match column.strip_suffix("_used").unwrap_or(column) {
-            "used" | "value" => format!("{} {item}", spelled(name.kind)),
-            column => format!("{} of {} {item}", spelled(column), spelled(name.kind)),
-        };
-    }
-    match (resource.split_once(':').unwrap_or((resource, "")), sensor) {
-        (("iowait", ""), _) => "I/O wait".to_owned(),
-        (("temperature", ""), Some(label)) => format!("temperature of {label}"),
-        ((name, ""), _) => spelled(name),
-        (("figure" | "service" | "event", name), _) => name.to_owned(),
-        (("disk_free", mount_point), _) => format!("free space of {mount_point}"),
-        (("network", interface), _) => format!("traffic of {interface}"),
-        ((kind @ ("inodes" | "temperature"), part), _) => format!("{kind} of {part}"),
-        ((kind, part), _) => format!("{} {part}", spelled(kind)),
-    }
-}
-
-/// `OOM kills` for `oom_kills`.
-fn spelled(name: &str) -> String {
-    const ACRONYMS: [&str; 8] = ["cpu", "crc", "gpu", "oom", "raid", "smart", "tls", "ups"];
-    let spell =
-        |word: &str| if ACRONYMS.contains(&word) { word.to_uppercase() } else { word.to_owned() };
-    name.split('_').map(spell).collect::<Vec<_>>().join(" ")
 }
 
 /// Why an alert ended that is not known to have recovered.
@@ -277,8 +259,14 @@ fn causes(alert: &Alert, details: &AlertDetails) -> Vec<String> {
         true => size(process.memory_bytes),
         false => whole_percentage(process.cpu_percentage),
     };
-    // A process below half a percent explains nothing.
-    let named = details.processes.iter().filter(|one| is_memory || one.cpu_percentage > 0.5);
+    // A process explains nothing if it uses a small part of even one core's share of the usage.
+    let least = alert
+        .percentage
+        .or(details.value.filter(|_| alert.resource.as_deref() == Some("cpu")))
+        .unwrap_or(100.0)
+        / 5.0;
+    let named =
+        details.processes.iter().filter(|one| is_memory || one.cpu_percentage > least.max(0.5));
     causes.extend(named.map(|process| format!("{} {}", process.name, used(process))));
     causes
 }

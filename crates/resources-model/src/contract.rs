@@ -5,7 +5,9 @@
 
 mod acknowledgement;
 mod alert;
+mod alert_item;
 mod alert_message;
+mod alert_progress;
 mod alert_resource;
 mod analysis;
 mod analysis_message;
@@ -38,7 +40,9 @@ mod trace;
 pub use crate::clock::MAX_TIME_MS;
 pub use acknowledgement::Acknowledgement;
 pub use alert::{Alert, AlertDetails, AlertKind, AlertState};
+pub use alert_item::AlertItem;
 pub use alert_message::{AlertMessage, EndReason};
+pub use alert_progress::{AlertDelivery, AlertProgress, Recurrence};
 pub use alert_resource::{AlertResource, ResourceScope};
 pub use analysis_message::{AnalysedSample, AnalysisMessage};
 pub use coverage::{Coverage, MeasureMessage, Unreadable, UnreadableCode};

@@ -1,134 +1,109 @@
-//! The range in which a figure usually is at one hour of the week. The observer raises alerts by it,
-//! and the page draws it. No I/O, no clock.
+//! The range in which a metric usually is. The observer raises alerts by it, and the dashboard draws it.
+//! No I/O, no clock.
 //!
-//! A value is unusual when its modified z-score (Iglewicz and Hoaglin) is above 3.5: its distance
-//! from the median, in units of the median absolute deviation. Unlike mean and standard deviation
-//! these are not moved by one bad week.
+//! The range is the envelope of the last four weeks, plus a margin. So whatever has happened once is usual,
+//! at any time of day: on real servers, rhythms by the hour are too loose to alert on.
 
-use std::ops::RangeInclusive;
+use std::ops::{Range, RangeInclusive};
 
 use crate::metric::MetricName;
 
 /// An hour in milliseconds. Hours are counted from the Unix epoch.
 pub const HOUR_MS: u64 = 3_600_000;
-
-const WEEK_HOURS: u64 = 7 * 24;
-
-/// Weeks that are compared.
-const WEEKS: u64 = 4;
-
-/// With fewer weeks a median says nothing.
-const LEAST_WEEKS: usize = 3;
-
+/// The latest hours are left out, or a slow drift would widen its own range.
+const LAG_HOURS: u64 = 6;
+/// With the hours that are left out, two days.
+const LEAST_SPAN_HOURS: u64 = 42;
+/// A script may send only one value a day.
+const LEAST_HOURS: usize = 14;
 /// How many hours back [`band`] looks at most.
-pub const HOURS_BACK: u64 = WEEKS * WEEK_HOURS + 1;
+pub const HOURS_BACK: u64 = 28 * 24 + 1;
 
-/// A modified z-score of 3.5, in median absolute deviations.
-const DEVIATIONS: f64 = 3.5 / 0.6745;
+/// The hours from which the ranges of `hour` are learned.
+#[must_use]
+pub const fn learned_hours(hour: u64) -> Range<u64> {
+    hour.saturating_sub(HOURS_BACK)..hour.saturating_sub(LAG_HOURS)
+}
 
-/// The usual range of the figure `name` in `hour`; `None` until it is known for three weeks.
-/// `mean_of` gives its mean in an earlier hour.
-///
-/// The range covers the hours before and after, too: jobs begin late, and summer time moves them.
+/// Whether values in so many of those `hours` suffice, when the first is `span` hours before their end.
+#[must_use]
+pub const fn is_learned(hours: usize, span: u64) -> bool {
+    hours >= LEAST_HOURS && span >= LEAST_SPAN_HOURS
+}
+
+/// The usual range of the hourly average of the metric `name` in `hour`; `None` until it is known for two
+/// days. `mean_of` gives its mean in an earlier hour.
 pub fn band(
     name: &str,
     hour: u64,
     mut mean_of: impl FnMut(u64) -> Option<f64>,
 ) -> Option<RangeInclusive<f64>> {
-    let scale = Scale::of(name);
-    let mut around = |hour: u64| {
-        let earlier = (1..=WEEKS).filter_map(|weeks| hour.checked_sub(weeks * WEEK_HOURS));
-        scale.range(earlier.filter_map(&mut mean_of).collect())
-    };
-    let own = around(hour)?;
-    let neighbours = [hour.saturating_sub(1), hour + 1].into_iter().filter_map(around);
-    let (low, high) = neighbours.fold(own, |all, one| (all.0.min(one.0), all.1.max(one.1)));
-    Some(low..=high)
+    let learned = learned_hours(hour);
+    let (hours, means): (Vec<u64>, Vec<f64>) =
+        learned.clone().filter_map(|hour| Some((hour, mean_of(hour)?))).unzip();
+    let [low, high] = [f64::min, f64::max].map(|pick| means.iter().copied().reduce(pick));
+    is_learned(hours.len(), learned.end - hours.first()?)
+        .then_some(Timescale::Hour.band(name, low?..=high?))
 }
 
-/// What kind of figure it is. A figure that hardly varies has a deviation near zero, so each kind has
-/// a least distance from the median.
-#[derive(Debug, Clone, Copy)]
-enum Scale {
-    Percentage,
-    Load,
-    Other,
+/// The time over which a metric is averaged before it is compared.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Timescale {
+    /// About two minutes, for peaks and drops.
+    Minutes,
+    /// About an hour, for shifts that stay within the usual peaks.
+    Hour,
 }
 
-impl Scale {
-    /// By its name in a rule or in history.
-    fn of(name: &str) -> Self {
-        match MetricName::of_resource(name).family().map(|family| (family.kind, family.unit)) {
-            Some(("load" | "load_1m" | "load_5m" | "load_15m", _)) => Self::Load,
-            // A process on two cores is at 200 %, and so may be an item of a list.
-            Some((kind, "%")) if kind != "process" => Self::Percentage,
-            _ => Self::Other,
+impl Timescale {
+    /// The time constant of the moving average, in seconds.
+    #[must_use]
+    pub const fn seconds(self) -> f32 {
+        match self {
+            Self::Minutes => 120.0,
+            Self::Hour => 3_600.0,
         }
     }
 
-    /// The usual range by the means of one hour in several weeks.
-    fn range(self, means: Vec<f64>) -> Option<(f64, f64)> {
-        if means.len() < LEAST_WEEKS {
-            return None;
-        }
-        let is_never_negative = means.iter().all(|mean| *mean >= 0.0);
-        let middle = median(means.clone());
-        let deviation = median(means.into_iter().map(|mean| (mean - middle).abs()).collect());
-        let (least, most) = match self {
-            Self::Percentage => (15.0, 100.0),
-            Self::Load => ((middle / 2.0).max(1.0), f64::MAX),
-            Self::Other => (middle.abs() / 2.0, f64::MAX),
+    /// The usual range of the metric `name`, whose average was within `seen`.
+    #[must_use]
+    pub fn band(self, name: &str, seen: RangeInclusive<f64>) -> RangeInclusive<f64> {
+        let (low, high) = seen.into_inner();
+        let (of_width, of_scale) = match self {
+            Self::Minutes => (0.05, 0.2),
+            Self::Hour => (0.3, 0.02),
         };
-        let distance = (deviation * DEVIATIONS).max(least);
-        let low = middle - distance;
-        Some((if is_never_negative { low.max(0.0) } else { low }, (middle + distance).min(most)))
+        // Only a metric with a natural scale has a least margin. Others may have any unit and sign.
+        let (scale, least, most) =
+            match MetricName::of_resource(name).family().map(|it| (it.kind, it.unit)) {
+                Some(("load" | "load_1m" | "load_5m" | "load_15m", _)) => (10.0, 0.0, f64::MAX),
+                // A process on two cores is at 200 %.
+                Some((kind, "%")) => (100.0, 0.0, if kind == "process" { f64::MAX } else { 100.0 }),
+                _ => (0.0, f64::MIN, f64::MAX),
+            };
+        let margin = ((high - low) * of_width).max(scale * of_scale);
+        (low - margin).max(least)..=(high + margin).min(most)
     }
-}
-
-fn median(mut values: Vec<f64>) -> f64 {
-    values.sort_unstable_by(f64::total_cmp);
-    f64::midpoint(values[(values.len() - 1) / 2], values[values.len() / 2])
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    const NOW: u64 = 500_000;
-
-    /// The band when every hour of each week before had this mean, the last week first.
-    fn of_weeks(name: &str, means: &[f64]) -> Option<RangeInclusive<f64>> {
-        let week_of = |hour: u64| usize::try_from((NOW + 1 - hour) / WEEK_HOURS - 1).unwrap();
-        band(name, NOW, |hour| means.get(week_of(hour)).copied())
+    #[test]
+    fn a_range_needs_two_days_and_ignores_the_latest_hours() {
+        let mean = |hour| (hour >= 1_000).then_some(if hour < 1_042 { 10.0 } else { 90.0 });
+        assert_eq!(band("cpu", 1_047, mean), None);
+        assert_eq!(band("cpu", 1_048, mean), Some(8.0..=12.0));
+        assert_eq!(band("cpu", 1_049, mean), Some(0.0..=100.0));
     }
 
     #[test]
-    fn three_weeks_are_needed() {
-        assert_eq!(of_weeks("cpu", &[40.0, 40.0]), None);
-        assert_eq!(of_weeks("cpu", &[40.0, 40.0, 40.0]), Some(25.0..=55.0));
-    }
-
-    #[test]
-    fn one_bad_week_does_not_move_the_band() {
-        assert_eq!(of_weeks("cpu", &[99.0, 20.0, 20.0, 20.0]), Some(5.0..=35.0));
-    }
-
-    #[test]
-    fn a_figure_that_varies_has_a_wider_band() {
-        let band = of_weeks("figure:jobs", &[80.0, 100.0, 120.0]).unwrap();
-        assert_eq!((*band.start(), band.end().round()), (0.0, 204.0));
-        assert_eq!(of_weeks("figure:jobs", &[100.0; 3]), Some(50.0..=150.0));
-        assert_eq!(of_weeks("load_1m", &[0.25; 3]), Some(0.0..=1.25));
-        assert_eq!(of_weeks("memory", &[95.0; 3]), Some(80.0..=100.0));
-        assert_eq!(of_weeks("iowait", &[2.0; 3]), Some(0.0..=17.0));
-        assert_eq!(of_weeks("memory_used_bytes", &[4e9; 3]), Some(2e9..=6e9));
-    }
-
-    #[test]
-    fn a_job_may_come_an_hour_late() {
-        let mean_of =
-            |hour: u64| Some(if (NOW - hour).is_multiple_of(WEEK_HOURS) { 80.0 } else { 5.0 });
-        let highest = |hour| *band("cpu", hour, mean_of).unwrap().end();
-        assert_eq!([NOW, NOW + 1, NOW + 2].map(highest), [95.0, 95.0, 20.0]);
+    fn the_margin_does_not_depend_on_the_distance_from_zero() {
+        for base in [-1_000.0, 0.0, 1_000.0] {
+            let mean = |hour| Some(if hour % 2 == 0 { base } else { base + 10.0 });
+            assert_eq!(band("figure:x", 1_000, mean), Some(base - 3.0..=base + 13.0));
+        }
     }
 }

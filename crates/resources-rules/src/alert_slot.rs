@@ -1,11 +1,20 @@
 //! The alert of one condition: raised, repeated, cleared, and never raised twice.
+//!
+//! `episodes` keeps the alert of a recurring problem open, and `news` follows its text and its severity.
+
+mod episodes;
+mod news;
 
 use resources_model::contract::{
-    Alert, AlertDetails, AlertKind, AlertMessage, AlertState, EndReason, HostName, Level,
-    is_in_seconds,
+    Alert, AlertDetails, AlertItem, AlertKind, AlertMessage, AlertProgress, AlertState, EndReason,
+    HostName, Level, LogLines, is_in_seconds,
 };
 use resources_model::fingerprint;
 use serde::{Deserialize, Serialize};
+
+use self::episodes::Episodes;
+use self::news::Published;
+use crate::condition::is_default;
 
 /// The host that is judged, the time by our clock, and where its alerts go.
 #[derive(Debug)]
@@ -22,20 +31,32 @@ pub struct Subject<'a> {
     pub level: Option<Level>,
     pub percentage: Option<f64>,
     pub note: Option<&'a str>,
+    pub item: Option<&'a AlertItem>,
+    pub log_lines: Option<&'a LogLines>,
+    /// See [`severity`](crate::severity).
+    pub severity: f64,
 }
 
 impl<'a> Subject<'a> {
     pub const fn of(resource: &'a str) -> Self {
-        Self { resource: Some(resource), level: None, percentage: None, note: None }
+        Self {
+            resource: Some(resource),
+            level: None,
+            percentage: None,
+            note: None,
+            item: None,
+            log_lines: None,
+            severity: 0.0,
+        }
     }
 }
 
-/// Holds at most one raised alert. Boxed, as mostly nothing is raised.
+/// Holds at most one open alert, or the memory of the last one. Boxed, as it is mostly empty.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct AlertSlot(Option<Box<RaisedAlert>>);
 
-/// An alert that was raised and is not cleared yet.
+/// An alert that was raised.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct RaisedAlert {
     id: u64,
@@ -46,6 +67,26 @@ pub struct RaisedAlert {
     pub message_ms: u64,
     #[serde(default)]
     repeats: u64,
+    #[serde(default, skip_serializing_if = "is_default")]
+    phase: Phase,
+    #[serde(default, skip_serializing_if = "is_default")]
+    progress: AlertProgress,
+    #[serde(default)]
+    episodes: Episodes,
+    /// `None` for an alert that was adopted, or stored by an earlier version.
+    #[serde(default)]
+    published: Option<Published>,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum Phase {
+    #[default]
+    Failing,
+    /// The problem is absent, and the alert stays open for its next episode.
+    Dormant,
+    /// Only its episodes are remembered.
+    Cleared,
 }
 
 impl Context<'_> {
@@ -66,7 +107,12 @@ impl Context<'_> {
     }
 
     /// Raises or repeats an alert, or clears it for the reason `end`.
-    fn publish(&mut self, raised: &RaisedAlert, end: Option<EndReason>, subject: Subject<'_>) {
+    fn publish(
+        &mut self,
+        raised: &RaisedAlert,
+        end: Option<EndReason>,
+        subject: Subject<'_>,
+    ) -> &mut AlertMessage {
         let is_repeat = end.is_none() && raised.repeats > 0;
         let mut message = AlertMessage::from(Alert {
             id: id_text(raised.id).into(),
@@ -87,7 +133,10 @@ impl Context<'_> {
             timestamp_ms: self.now_ms,
         });
         (message.reason, message.note) = (end, subject.note.map(Into::into));
-        self.alerts.push(message);
+        message.item = subject.item.cloned().map(Box::new);
+        message.log_lines = subject.log_lines.cloned().unwrap_or_default();
+        message.progress = (!is_default(&raised.progress)).then(|| raised.progress.into());
+        self.alerts.push_mut(message)
     }
 }
 
@@ -102,7 +151,48 @@ impl RaisedAlert {
             // The clock of another observer may be ahead of ours.
             message_ms: alert.timestamp_ms.min(now_ms),
             repeats: alert.repeat.unwrap_or(0),
+            phase: Phase::Failing,
+            progress: AlertProgress::default(),
+            episodes: Episodes::default(),
+            published: None,
         })
+    }
+
+    fn new(kind: AlertKind, subject: Subject<'_>, since_ms: u64, context: &Context<'_>) -> Self {
+        Self {
+            id: new_id(kind, subject, since_ms, context),
+            kind,
+            since_ms,
+            message_ms: context.now_ms,
+            repeats: 0,
+            phase: Phase::Failing,
+            progress: AlertProgress::default(),
+            episodes: Episodes::default(),
+            published: Some(Published::new(subject)),
+        }
+    }
+
+    /// Revisions follow our clock, so they also grow after the state was lost.
+    fn revise(&mut self, now_ms: u64) {
+        self.progress.revision = now_ms.max(self.progress.revision + 1);
+    }
+
+    /// Publishes its current state without notifying anybody.
+    fn update(&mut self, subject: Subject<'_>, context: &mut Context<'_>) {
+        self.revise(context.now_ms);
+        context.publish(self, None, subject).is_update = true;
+    }
+
+    /// Notifies again. A message that `is_worse` also ends an acknowledgement.
+    fn notify(&mut self, is_worse: bool, subject: Subject<'_>, context: &mut Context<'_>) {
+        (self.message_ms, self.repeats) = (context.now_ms, self.repeats + 1);
+        if is_worse || !is_default(&self.progress) {
+            self.revise(context.now_ms);
+        }
+        if is_worse {
+            self.progress.worse_revision = Some(self.progress.revision);
+        }
+        context.publish(self, None, subject);
     }
 }
 
@@ -127,19 +217,30 @@ fn new_id(kind: AlertKind, subject: Subject<'_>, since_ms: u64, context: &Contex
 impl AlertSlot {
     /// The kind of the raised alert.
     pub fn kind(&self) -> Option<AlertKind> {
-        self.0.as_ref().map(|raised| raised.kind)
+        self.0.as_ref().filter(|_| self.is_raised()).map(|raised| raised.kind)
     }
 
     /// When the newest message of the raised alert was made.
     pub fn message_ms(&self) -> Option<u64> {
-        self.0.as_ref().map(|raised| raised.message_ms)
+        self.0.as_ref().filter(|_| self.is_raised()).map(|raised| raised.message_ms)
     }
 
+    /// Whether it has an alert whose problem is present.
     pub const fn is_raised(&self) -> bool {
-        self.0.is_some()
+        matches!(&self.0, Some(alert) if matches!(alert.phase, Phase::Failing))
     }
 
-    /// Raises an alert unless one is raised already.
+    /// Whether it has an alert, perhaps between two episodes.
+    pub const fn is_open(&self) -> bool {
+        matches!(&self.0, Some(alert) if !matches!(alert.phase, Phase::Cleared))
+    }
+
+    /// Whether there is nothing to store.
+    pub const fn is_empty(&self) -> bool {
+        self.0.is_none()
+    }
+
+    /// Raises an alert that has no episodes, unless one is open already.
     pub fn raise(
         &mut self,
         kind: AlertKind,
@@ -147,18 +248,17 @@ impl AlertSlot {
         since_ms: u64,
         context: &mut Context<'_>,
     ) {
-        if self.is_raised() {
+        if self.is_open() {
             return;
         }
-        let id = new_id(kind, subject, since_ms, context);
-        let raised = RaisedAlert { id, kind, since_ms, message_ms: context.now_ms, repeats: 0 };
+        let raised = RaisedAlert::new(kind, subject, since_ms, context);
         context.publish(&raised, None, subject);
         self.0 = Some(Box::new(raised));
     }
 
-    /// Clears the raised alert, if there is one.
+    /// Clears the open alert, if there is one, and forgets its episodes.
     pub fn clear(&mut self, subject: Subject<'_>, reason: EndReason, context: &mut Context<'_>) {
-        if let Some(raised) = self.0.take() {
+        if let Some(raised) = self.0.take().filter(|alert| alert.phase != Phase::Cleared) {
             context.publish(&raised, Some(reason), subject);
         }
     }
@@ -171,16 +271,18 @@ impl AlertSlot {
         context: &mut Context<'_>,
     ) {
         let (Some(raised), Some(repeat_ms)) = (&mut self.0, repeat_ms) else { return };
-        if context.now_ms.saturating_sub(raised.message_ms) >= repeat_ms {
-            raised.message_ms = context.now_ms;
-            raised.repeats += 1;
-            context.publish(raised, None, subject);
+        if raised.phase == Phase::Failing
+            && context.now_ms.saturating_sub(raised.message_ms) >= repeat_ms
+        {
+            raised.notify(false, subject, context);
         }
     }
 
     /// Takes over an alert of an earlier engine, unless one is raised already.
     pub fn adopt(&mut self, raised: RaisedAlert) {
-        self.0.get_or_insert(Box::new(raised));
+        if !self.is_open() {
+            self.0 = Some(Box::new(raised));
+        }
     }
 
     /// Our clock was set back to `now_ms`: no message was made later.

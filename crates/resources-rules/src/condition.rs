@@ -180,38 +180,42 @@ impl Condition {
         }
         self.note(holds, &rule.host_rules.flapping, at_ms);
         let lasted_ms = at_ms.saturating_sub(self.since_ms);
-        let is_quiet = |context: &Context<'_>| rule.host_rules.is_quiet(context.now_ms);
         let has_lasted = holds && lasted_ms >= rule.hold_ms;
-        let Some(raised_kind) = self.alert.kind() else {
-            // Short peaks are no problem, however many there are, unless they add up to the hold.
-            let flaps =
-                self.flapping && (has_lasted || self.held_at(at_ms, rule) >= seconds(rule.hold_ms));
-            let (kind, since_ms) = if flaps && rule.kind == AlertKind::Level {
-                (AlertKind::Flapping, self.changes.first().copied())
-            } else if has_lasted || (holds && flaps) {
-                (rule.kind, rule.since_ms)
-            } else {
-                return;
-            };
-            if !is_quiet(context) {
-                let since_ms = since_ms.unwrap_or(self.since_ms);
-                self.alert.raise(kind, rule.subject, since_ms, context);
-            }
-            return;
-        };
-        // While it flaps one alert stays raised, whichever kind it began as.
-        if !self.flapping && !holds && lasted_ms >= self.clear_after_ms(rule.clear_hold_ms) {
-            let end = if self.doubt.take().is_some() { EndReason::Gone } else { rule.end };
-            self.alert.clear(rule.subject, end, context);
-        } else if !self.flapping
-            && raised_kind == AlertKind::Flapping
+        let is_quiet = |context: &Context<'_>| rule.host_rules.is_quiet(context.now_ms);
+        if self.alert.kind() == Some(AlertKind::Flapping)
+            && !self.flapping
             && has_lasted
+            && !self.alert.is_recurring()
             && !is_quiet(context)
         {
-            self.alert.clear(rule.subject, EndReason::Replaced, context);
-            self.alert.raise(rule.kind, rule.subject, self.since_ms, context);
-        } else if rule.repeat_ms.is_some() && !is_quiet(context) {
-            self.alert.repeat(rule.subject, rule.repeat_ms, context);
+            self.alert.close(rule.subject, EndReason::Replaced, context);
+        }
+        // Short peaks are no problem, however many there are, unless they add up to the hold.
+        let adds_up =
+            || self.flapping && (has_lasted || self.held_at(at_ms, rule) >= seconds(rule.hold_ms));
+        // A metric that swings around its threshold has one episode for all of that time.
+        let swings = self.flapping && rule.kind == AlertKind::Level;
+        let is_raised = self.alert.is_raised();
+        if swings && !is_raised && adds_up() {
+            let rule = ConditionRule {
+                kind: AlertKind::Flapping,
+                since_ms: self.changes.first().copied(),
+                ..*rule
+            };
+            self.alert.fail(at_ms, 0, &rule, context);
+        } else if holds && (is_raised || has_lasted || adds_up()) {
+            // A slow host has been offline for long when that is noticed.
+            let offline_ms = rule
+                .since_ms
+                .filter(|_| rule.kind == AlertKind::Silent)
+                .map(|ms| at_ms.saturating_sub(ms));
+            self.alert.fail(at_ms, offline_ms.unwrap_or(0).max(lasted_ms), rule, context);
+        } else if is_raised && (swings || lasted_ms < self.clear_after_ms(rule.clear_hold_ms)) {
+            self.alert.pause();
+            self.alert.repeat(rule.subject, rule.repeat_ms.filter(|_| !is_quiet(context)), context);
+        } else if !holds && !self.alert.is_empty() {
+            let end = if self.doubt.take().is_some() { EndReason::Gone } else { rule.end };
+            self.alert.recover(at_ms, self.flapping, &ConditionRule { end, ..*rule }, context);
         }
     }
 
@@ -267,14 +271,14 @@ impl Condition {
         self.holds || self.alert.kind().is_some_and(|kind| kind != AlertKind::Flapping)
     }
 
-    /// Whether it holds, flaps or has a raised alert.
+    /// Whether it holds, flaps or has an open alert.
     pub const fn is_active(&self) -> bool {
-        self.holds || self.flapping || self.alert.is_raised()
+        self.holds || self.flapping || self.alert.is_open()
     }
 
     /// Whether it is over for so long that there is nothing to store.
     pub fn is_idle(&self) -> bool {
-        !self.is_active() && self.changes.is_empty()
+        !self.is_active() && self.changes.is_empty() && self.alert.is_empty()
     }
 
     /// Clears its alert and forgets it.

@@ -96,6 +96,10 @@ pub const STATES: &[StateDefault] = &[
 pub(crate) const HOLD_MS: u64 = MINUTE_MS;
 /// … and how long each of them must be over.
 pub(crate) const CLEAR_HOLD_MS: u64 = MINUTE_MS;
+/// How long something that was monitored may stay unknown, unless a rule names its list.
+pub(crate) const UNKNOWN_HOLD_MS: u64 = 10 * MINUTE_MS;
+/// From this percentage on a disk or memory is full. File systems refuse writes before the last byte.
+pub const FULL_PERCENTAGE: f64 = 99.0;
 /// Both times for a figure. Its script may run once a day, so one value suffices.
 pub(crate) const FIGURE_HOLD_MS: u64 = 0;
 
@@ -117,12 +121,29 @@ pub(crate) const FILLING_HOLD_MS: u64 = 30 * MINUTE_MS;
 pub(crate) const FILLING_CLEAR_HOLD_MS: u64 = 30 * MINUTE_MS;
 
 pub(crate) const UNUSUAL_METRICS: [&str; 2] = ["cpu", "memory"];
-pub(crate) const UNUSUAL_HOLD_MS: u64 = HOUR_MS;
+pub(crate) const UNUSUAL_HOLD_MS: u64 = 0;
+/// A metric raises at most one such alert in this time.
+pub const UNUSUAL_PAUSE_MS: u64 = DAY_MS;
 pub(crate) const UNUSUAL_CLEAR_HOLD_MS: u64 = 15 * MINUTE_MS;
 
 pub(crate) const FLAPPING_CHANGES: usize = 6;
 pub(crate) const FLAPPING_WINDOW_MS: u64 = 10 * MINUTE_MS;
 pub(crate) const FLAPPING_CALM_MS: u64 = 10 * MINUTE_MS;
+
+// Problems that keep returning
+
+/// Episodes that are less than this apart are one problem. A daily job may begin late.
+pub(crate) const RECURRING_MEMORY_MS: u64 = 26 * HOUR_MS;
+/// The alert of this episode stays open for the following ones.
+pub(crate) const RECURRING_EPISODES: u32 = 3;
+/// A metric that is known to recur is remembered for so many times as long: jobs pause at weekends.
+pub(crate) const RECURRING_METRIC_MEMORIES: u64 = 7;
+/// The alert ends after so many times the longest gap between its episodes…
+pub(crate) const RECURRING_CALM_GAPS: u64 = 4;
+/// … and not before this time.
+pub(crate) const RECURRING_LEAST_CALM_MS: u64 = 2 * HOUR_MS;
+/// An outage of ten minutes always notifies. Noticing it may have taken one of them.
+pub const OUTAGE_MS: u64 = 9 * MINUTE_MS;
 
 // Rules for a host as a whole
 

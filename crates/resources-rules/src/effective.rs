@@ -51,6 +51,8 @@ pub struct HostRules {
     pub expected_offline: bool,
     /// Whether all its rules are off.
     pub paused: bool,
+    /// Items that raise no alert while they are missing, by `<kind>:<item>`.
+    pub dismissed: BTreeMap<Box<str>, bool>,
     /// That of rules which later tables add.
     repeat_ms: Option<u64>,
 }
@@ -78,6 +80,7 @@ impl Default for HostRules {
             quiet: Vec::new(),
             expected_offline: false,
             paused: false,
+            dismissed: BTreeMap::new(),
             repeat_ms: None,
         });
         RULES.clone()
@@ -149,6 +152,11 @@ impl HostRules {
         self.events.retain(|_, rule| rule.enabled);
 
         self.flapping.apply(&table.flapping);
+        if table.flapping.replaces_memory() {
+            self.flapping.memory_ms = 0;
+        }
+        self.dismissed.extend(table.dismissed.clone());
+        self.dismissed.retain(|_, is_dismissed| *is_dismissed);
         self.silent.apply(&table.silent);
         self.stopped.apply(&table.stopped);
         self.restarted.apply(&table.restarted);
@@ -194,6 +202,29 @@ impl HostRules {
     /// The rule for a list that is unknown, if it can raise an alert.
     pub fn of_list(&self, kind: &str) -> Option<LimitRule> {
         self.lists.of(MetricName::new(kind, None, None), None)
+    }
+
+    /// The same for a list that has worked before, which needs no rule of its own.
+    pub fn of_watched_list(&self, kind: &str) -> Option<LimitRule> {
+        let inherited = || {
+            let mut rule =
+                LimitRule { hold_ms: crate::defaults::UNKNOWN_HOLD_MS, ..LimitRule::FIRST };
+            self.lists
+                .entries()
+                .filter(|it| it.is_inherited)
+                .for_each(|it| it.apply(&mut rule, None));
+            rule
+        };
+        let own = self.lists.resolve(MetricName::new(kind, None, None), None);
+        Some(own.unwrap_or_else(inherited)).filter(LimitRule::is_on)
+    }
+
+    /// Whether it matters that an item is unknown.
+    pub fn watches_item(&self, kind: &str, item: &str) -> bool {
+        match kind {
+            List::CHECKS => self.states.of(MetricName::new(kind, Some(item), None), None).is_some(),
+            _ => self.of_item(kind, item).is_some(),
+        }
     }
 
     /// Whether it may send nothing now, without anybody being notified.

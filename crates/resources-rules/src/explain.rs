@@ -135,6 +135,7 @@ impl HostRules {
         lines.extend(self.lines_of_presence());
         lines.push(self.line_of_cut_off());
         lines.extend(self.depends_on.line());
+        lines.extend(self.dismissed.keys().map(|item| RuleText::new(RuleText::DISMISSED, &**item)));
         if !self.quiet.is_empty() {
             let hours = join(self.quiet.iter().map(ToString::to_string), ", ");
             lines.push(RuleText::new("quiet", format!("no alert is raised {hours}")));
@@ -194,7 +195,7 @@ impl HostRules {
             repeated(filling.repeat_ms)
         );
         let is_unusual = format!(
-            "raised when {} is far from the same hour of the last weeks {}{}",
+            "raised when {} leaves the range of the last four weeks {}{}",
             unusual.metrics.join(" or "),
             held(unusual.hold_ms),
             repeated(unusual.repeat_ms)
@@ -223,9 +224,16 @@ impl HostRules {
 
     fn lines_of_presence(&self) -> [RuleText; 6] {
         let Self { flapping, silent, stopped, restarted, clock, shared_name, .. } = self;
+        let recurring = match flapping.memory_ms {
+            0 => String::new(),
+            memory_ms => format!(
+                "; so are all episodes from the third on, while they are less than {} apart",
+                time(memory_ms)
+            ),
+        };
         let flaps = if flapping.enabled {
             format!(
-                "{} changes within {} are one alert, until there is none for {}",
+                "{} changes within {} are one alert, until there is none for {}{recurring}",
                 flapping.changes,
                 time(flapping.window_ms),
                 time(flapping.calm_ms)

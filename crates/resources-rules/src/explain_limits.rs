@@ -99,7 +99,8 @@ impl HostRules {
     }
 
     pub(super) fn has_rule_for_lists(&self) -> bool {
-        self.lists.written().any(|entry| self.of_list(entry.text()).is_some())
+        self.of_watched_list("*").is_some()
+            || self.lists.written().any(|entry| self.of_list(entry.text()).is_some())
     }
 
     /// The lines for the states of items, and for lists that are unknown.
@@ -122,7 +123,12 @@ impl HostRules {
                     (_, Some(_)) => ("an item of a list", ""),
                     (_, None) => ("the list", ""),
                 };
-                let rule = rules.of(MetricName::new(kind, item, None), None);
+                let (rule, subject) = match rules.of(MetricName::new(kind, item, None), None) {
+                    None if text == "*" => {
+                        (self.of_watched_list(kind), "a list or item that has worked")
+                    }
+                    rule => (rule, subject),
+                };
                 let words =
                     rule.map_or_else(|| "no alert".into(), |it| it.words_of_state(subject, except));
                 lines.push(RuleText::new(title, words + &findings.remarks(rules, text)));

@@ -120,6 +120,8 @@ pub(super) struct Table {
     pub(super) quiet: Option<Vec<QuietHours>>,
     pub(super) expected_offline: Option<bool>,
     pub(super) paused: Option<bool>,
+    /// Items that were removed on purpose, by `<kind>:<item>`.
+    pub(super) dismissed: BTreeMap<Box<str>, bool>,
 }
 
 /// The entries of one table.

@@ -54,6 +54,8 @@ rule! {
         window: Time => window_ms: u64 = defaults::FLAPPING_WINDOW_MS,
         /// … until there was none for this long.
         calm: Time => calm_ms: u64 = defaults::FLAPPING_CALM_MS,
+        /// Episodes that are less than this apart are one recurring problem.
+        memory: Time => memory_ms: u64 = defaults::RECURRING_MEMORY_MS,
     }
 }
 
@@ -136,6 +138,14 @@ rule! {
         hold: Time => hold_ms: u64 = defaults::UNUSUAL_HOLD_MS,
         clear_hold: Time => clear_hold_ms: u64 = defaults::UNUSUAL_CLEAR_HOLD_MS,
         repeat: Repeat => repeat_ms: Option<u64> = None,
+    }
+}
+
+impl FlappingTable {
+    /// Whether it defines flapping by itself. Such a rule groups nothing else, unless it asks for that.
+    pub(super) const fn replaces_memory(&self) -> bool {
+        self.memory.is_none()
+            && (self.changes.is_some() || self.window.is_some() || self.calm.is_some())
     }
 }
 

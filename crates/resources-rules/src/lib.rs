@@ -27,6 +27,7 @@ mod quiet;
 pub mod replay;
 pub mod scope;
 mod selector;
+pub mod severity;
 pub mod thresholds;
 mod values;
 mod warnings;
@@ -51,6 +52,7 @@ pub use kinds::{Flapping, PipelineRule};
 pub use limit::LimitRule;
 pub use limits::name_of_usage;
 pub use parents::{Parent, ParentKind};
+pub use week::TimeOfDay;
 
 /// All rules of a file, for every host, for groups of hosts and for single ones.
 ///

@@ -128,7 +128,10 @@ impl Replay<'_> {
                     &rule,
                     &mut Context { host: self.host, now_ms, alerts: &mut alerts },
                 );
-                if alerts.drain(..).any(|alert| alert.state == AlertState::Raised) {
+                if alerts
+                    .drain(..)
+                    .any(|alert| alert.state == AlertState::Raised && !alert.is_update)
+                {
                     (outcome.alerts, outcome.last_ms) = (outcome.alerts + 1, Some(now_ms));
                 }
             }

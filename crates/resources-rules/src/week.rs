@@ -14,14 +14,14 @@ const DAYS: [&str; 7] =
 /// `"22:00"`, `"10pm"`, or a time of TOML: `22:00:00`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(try_from = "toml::Value")]
-pub(super) struct TimeOfDay {
+pub struct TimeOfDay {
     pub(super) time: Time,
     /// Written as `24:00`, which is the midnight at which the next day begins.
     pub(super) is_end_of_day: bool,
 }
 
 impl TimeOfDay {
-    pub(super) fn after_midnight_ms(&self) -> u64 {
+    pub fn after_midnight_ms(&self) -> u64 {
         let seconds = self.time.duration_since(Time::midnight()).as_secs().unsigned_abs();
         if self.is_end_of_day { DAY_MS } else { seconds * 1_000 }
     }

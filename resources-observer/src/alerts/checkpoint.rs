@@ -20,7 +20,12 @@ const FORMAT: &Format = &Format {
     // "Robs"
     application_id: 0x526f_6273,
     // Instead of what version 1 stored the streams are read again.
-    versions: &["", include_str!("schema.sql"), include_str!("hours.sql")],
+    versions: &[
+        "",
+        include_str!("schema.sql"),
+        include_str!("hours.sql"),
+        include_str!("extremes.sql"),
+    ],
     page_bytes: 4_096,
     cache_bytes: 2 << 20,
     log_bytes: 16 << 20,
@@ -203,7 +208,7 @@ fn write_engine(
     Ok(())
 }
 
-/// Adds alerts. Returns how many older ones they replaced: of the reminders of an alert, only the
+/// Adds alerts. Returns how many older ones they replaced: of the reminders or updates of an alert, only the
 /// last one waits for the broker.
 fn write_alerts(
     connection: &Connection,
@@ -216,9 +221,13 @@ fn write_alerts(
     let mut delete = connection.prepare_cached("DELETE FROM alerts WHERE reminds_of = ?1")?;
     let mut replaced = 0;
     for (alert, trace) in alerts {
-        let reminds_of = alert.repeat.is_some().then_some(&*alert.id);
+        // No update replaces a notification, or the end of an episode.
+        let reminds_of = match alert.is_update {
+            true => (!alert.progress().is_dormant()).then(|| format!("update of {}", alert.id)),
+            false => alert.repeat.map(|_| alert.id.to_string()),
+        };
         if reminds_of.is_some() {
-            replaced += delete.execute([reminds_of])?;
+            replaced += delete.execute([&reminds_of])?;
         }
         let (host, trace) = (alert.host.as_str(), trace.map(|trace| trace.to_string()));
         add.execute(params![host, Json(alert), alert.timestamp_ms, trace, reminds_of])?;

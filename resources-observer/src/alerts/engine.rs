@@ -10,23 +10,25 @@ mod limits;
 mod lists;
 mod node;
 mod outage;
+mod outlook;
 mod pipeline;
 mod problems;
+mod removal;
 mod resource;
 mod sending;
 mod shares;
 mod survey;
 mod ticks;
+mod unreadable;
 mod unusual;
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
-use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use resources_core::contract::{
     Alert, AlertKind, AlertMessage, Analysis, AnalysisMessage, EndReason, HostName, Labels, List,
-    Removal, is_in_seconds,
+    is_in_seconds,
 };
 use resources_model::alert_subject::{AlertOwner, checks_host, hub_host};
 use resources_rules::alert_slot::{Context, RaisedAlert};
@@ -36,7 +38,7 @@ use self::dependencies::Dependencies;
 use self::fleet::Fleet;
 use self::host::{Arrival, Host};
 use self::sending::Sending;
-pub(super) use self::unusual::NewHour;
+pub(super) use self::unusual::{Bands, NewHour};
 use resources_rules::{Findings, HostRules, Membership, Rules};
 
 use crate::defaults::MAX_HOSTS;
@@ -174,6 +176,7 @@ impl Engine {
             // No rule can judge the load of the machine around a container: the cores are those of
             // the container.
             sample.analysis.load_average.take_if(|_| sample.coverage.shared_load);
+            unreadable::add_lists(&mut sample);
             self.judge_sample(&sample.analysis, &sample.lists, sending, now_ms, alerts);
         }
     }
@@ -248,43 +251,6 @@ impl Engine {
         self.pipeline_works(now_ms, alerts);
         if !matches!(arrival, Arrival::OtherRun { .. }) {
             self.judge_list_of_checks(analysis, lists, sending, now_ms, alerts);
-        }
-    }
-
-    /// Forgets a host that was removed, as received at `now_ms`, and clears its alerts. A host that
-    /// sent something since then was added again, and stays.
-    pub fn remove(&mut self, removal: &Removal, now_ms: u64, alerts: &mut Vec<Alert>) {
-        without_reasons(alerts, |messages| self.judge_removal(removal, now_ms, messages));
-    }
-
-    /// Like [`remove`](Self::remove), with the reasons of the alerts.
-    pub(super) fn judge_removal(
-        &mut self,
-        removal: &Removal,
-        now_ms: u64,
-        alerts: &mut Vec<AlertMessage>,
-    ) {
-        let (name, until_ms) = (&removal.host, removal.until_ms(now_ms));
-        let (rules, shared) = (&self.rules, &mut self.shared_rules);
-        let Some(host) = host_of(&mut self.hosts, name, rules, shared) else { return };
-        if host.is_newer_than(until_ms) {
-            return;
-        }
-        let rules = rules_of(rules, shared, name, &Labels::default());
-        let context = &mut Context { host: name, now_ms, alerts };
-        let events = host.events.clone();
-        host.remove(until_ms, rules, context);
-        self.renames.extend(removal.successor.clone().map(|successor| (name.clone(), successor)));
-        self.renames.truncate(self.max_hours);
-        self.checks.remove_place(EndReason::HostRemoved, context);
-        self.dependencies.relabel(name, &Labels::default());
-        mark_changed(&mut self.changed, name, host);
-        if let Some(name) = removal.successor.as_ref().filter(|_| !events.is_empty())
-            && let Some(host) = host_of(&mut self.hosts, name, &self.rules, &mut self.shared_rules)
-        {
-            host.events.inherit(events, until_ms);
-            (host.due_ms, host.events_due_ms) = (0, 0);
-            mark_changed(&mut self.changed, name, host);
         }
     }
 
@@ -443,7 +409,7 @@ impl Engine {
     }
 
     /// Takes the usual range of the figure of each of the [`new_hours`](Self::new_hours).
-    pub(super) fn set_bands(&mut self, bands: Vec<Option<RangeInclusive<f64>>>) {
+    pub(super) fn set_bands(&mut self, bands: Vec<Bands>) {
         for (NewHour { host, figure, .. }, band) in self.hours.iter().zip(bands) {
             if let Some(host) = self.hosts.get_mut(host) {
                 host.unusual.set_band(figure, band);
@@ -514,7 +480,9 @@ impl Engine {
 fn without_reasons(alerts: &mut Vec<Alert>, judge: impl FnOnce(&mut Vec<AlertMessage>)) {
     let mut messages = Vec::new();
     judge(&mut messages);
-    alerts.extend(messages.into_iter().map(|message| message.alert));
+    alerts.extend(
+        messages.into_iter().filter(|message| !message.is_update).map(|message| message.alert),
+    );
 }
 
 /// A rule may only seem to be off while the labels of its host are not known.

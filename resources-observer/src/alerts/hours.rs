@@ -1,10 +1,10 @@
-//! The hourly means by which the engine knows what is usual.
+//! The hourly values by which the engine knows what is usual.
 //!
 //! Four weeks of hours have no room in the state of a host. So the engine adds up only the present
 //! hour, and this module answers with the usual range of the next.
 
 use resources_core::contract::HostName;
-use resources_core::usual::{self, HOURS_BACK};
+use resources_core::usual::{self, HOURS_BACK, Timescale};
 use rusqlite::{Connection, OptionalExtension as _};
 
 use super::engine::{Engine, NewHour};
@@ -12,26 +12,36 @@ use super::engine::{Engine, NewHour};
 /// Stores the hours that ended, and gives `engine` the usual ranges for those that began. A renamed
 /// host keeps its hours.
 pub(super) fn exchange(connection: &Connection, engine: &mut Engine) -> rusqlite::Result<()> {
-    let mut put = connection.prepare_cached("REPLACE INTO hours VALUES (?1, ?2, ?3, ?4)")?;
+    let mut put =
+        connection.prepare_cached("REPLACE INTO hours VALUES (?1, ?2, ?3, ?4, ?5, ?6)")?;
     let mut delete_old = connection
         .prepare_cached("DELETE FROM hours WHERE host = ?1 AND figure = ?2 AND hour < ?3")?;
-    let mut read = connection
-        .prepare_cached("SELECT mean FROM hours WHERE host = ?1 AND figure = ?2 AND hour = ?3")?;
+    let mut read = connection.prepare_cached(
+        "SELECT min(low), max(high), count(low), min(hour) FILTER (WHERE low IS NOT NULL),
+                min(mean), max(mean), count(mean), min(hour)
+         FROM hours WHERE host = ?1 AND figure = ?2 AND hour >= ?3 AND hour < ?4",
+    )?;
     let (mut bands, steady_hour) = (Vec::new(), engine.steady_ms() / 3_600_000);
-    for NewHour { host, figure, hour, ended } in engine.new_hours() {
+    for NewHour { host, figure, hour, ended, held_hours } in engine.new_hours() {
         let host = host.as_str();
-        if let Some((ended, mean)) = ended {
-            put.execute((host, figure, ended, mean))?;
+        if let Some((ended, [mean, low, high])) = ended {
+            put.execute((host, figure, ended, mean, low, high))?;
             // By the earliest of them, so that no wrong clock deletes all weeks.
             let newest = steady_hour.min(*ended.min(hour));
             delete_old.execute((host, figure, newest.saturating_sub(HOURS_BACK)))?;
         }
-        let mut failure = None;
-        bands.push(usual::band(figure, *hour, |hour| {
-            let mean = read.query_row((host, figure, hour), |row| row.get(0)).optional();
-            mean.map_err(|error| failure = Some(error)).ok().flatten()
-        }));
-        failure.map_or(Ok(()), Err)?;
+        let learned = usual::learned_hours(hour.saturating_sub(*held_hours));
+        bands.push(read.query_row((host, figure, learned.start, learned.end), |row| {
+            let band = |timescale: Timescale, at: usize| -> rusqlite::Result<_> {
+                let (seen, hours) = (Option::zip(row.get(at)?, row.get(at + 1)?), row.get(at + 2)?);
+                let span =
+                    row.get::<_, Option<u64>>(at + 3)?.map_or(0, |first| learned.end - first);
+                Ok(seen
+                    .filter(|_| usual::is_learned(hours, span))
+                    .map(|(low, high)| timescale.band(figure, low..=high)))
+            };
+            Ok([band(Timescale::Minutes, 0)?, band(Timescale::Hour, 4)?])
+        })?);
     }
     engine.set_bands(bands);
     for (former, new) in &engine.renames {

@@ -243,7 +243,7 @@ impl Judge {
         self.storing.observe(begun.elapsed().as_secs_f64());
         UNPUBLISHED.set(as_gauge(self.checkpoint.unconfirmed));
         let [raised, cleared] = &*ALERTS;
-        for (alert, _) in self.alerts.drain(..) {
+        for (alert, _) in self.alerts.drain(..).filter(|(alert, _)| !alert.is_update) {
             match alert.state {
                 AlertState::Raised => raised.inc(),
                 AlertState::Cleared => cleared.inc(),

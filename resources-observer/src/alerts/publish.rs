@@ -7,7 +7,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use futures_util::StreamExt as _;
 use futures_util::stream::FuturesUnordered;
 use resources_core::bus::{Backoff, Message, PublishError, Publisher};
-use resources_core::contract::{HostName, Kind, RoutingKey, Topic};
+use resources_core::contract::{
+    AlertMessage, HostName, Kind, Report, ReportMessage, RoutingKey, Topic,
+};
 use resources_core::telemetry::{begin_trace, next_of};
 use tokio::sync::mpsc;
 use tokio::time::sleep;
@@ -19,11 +21,13 @@ use crate::broker::Broker;
 /// bounds how many there are at a time. Ends when the other side is gone, or the bus is closed.
 pub(super) async fn publish(
     publisher: Publisher,
+    reports: Publisher,
     broker: Broker,
     mut alerts: mpsc::Receiver<StoredAlert>,
     confirmed: mpsc::Sender<i64>,
 ) {
-    let publisher = AlertPublisher { publisher, broker, is_unroutable: AtomicBool::new(false) };
+    let publisher =
+        AlertPublisher { publisher, reports, broker, is_unroutable: AtomicBool::new(false) };
     // For each host with an alert that is being published: those that follow it.
     let mut queues: HashMap<Box<str>, VecDeque<StoredAlert>> = HashMap::new();
     let mut publishing = FuturesUnordered::new();
@@ -57,6 +61,8 @@ pub(super) async fn publish(
 
 struct AlertPublisher {
     publisher: Publisher,
+    /// For updates. It is isolated, as the credentials may lack the permission for reports.
+    reports: Publisher,
     broker: Broker,
     /// Whether the broker has no stream of alerts at the moment.
     is_unroutable: AtomicBool,
@@ -67,6 +73,13 @@ impl AlertPublisher {
     /// bus was closed, and the alert stays stored.
     async fn publish(&self, alert: StoredAlert) -> Option<(Box<str>, i64)> {
         let StoredAlert { number, host, body, timestamp_ms, trace } = alert;
+        if let Ok(update @ AlertMessage { is_update: true, .. }) = serde_json::from_slice(&body) {
+            let (topic, report) = (Topic::new(Report::KEY).ok()?, ReportMessage::of_update(update));
+            let message = Message::json(topic, &report, timestamp_ms, begin_trace()).ok()?;
+            // A refusal must not hold up alerts. The heartbeat is refused too, and logs the remedy.
+            let outcome = self.reports.publish_until_confirmed(&message).await;
+            return (!matches!(outcome, Err(PublishError::Closed))).then_some((host, number));
+        }
         let Ok(name) = HostName::new(&host) else { return Some((host, number)) };
         let message = Message {
             topic: Topic::from(RoutingKey::new(name, Kind::Alert)),

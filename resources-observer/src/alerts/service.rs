@@ -22,6 +22,7 @@ use super::publish::publish;
 use super::{raised, report};
 use crate::broker::{Broker, BrokerState};
 use crate::direct::DirectSender;
+use crate::outlook::SharedOutlook;
 use crate::questions::Questions;
 use crate::reactions::InForce;
 use crate::state_writer::StateWriter;
@@ -68,6 +69,7 @@ pub(crate) struct Wiring {
     pub(crate) is_dry_run: bool,
     pub(crate) broker: Broker,
     pub(crate) storage: Storage,
+    pub(crate) outlook: SharedOutlook,
     /// Has a sign of life published at once, which shows whether the broker takes messages.
     pub(crate) probe: Arc<Notify>,
     pub(crate) direct: DirectSender,
@@ -106,8 +108,12 @@ pub(crate) async fn run_with(
     let broker = broker.unwrap_or_else(|| Broker::new(alerts_bus.link(), None));
     let probe = wiring.as_ref().map(|wiring| Arc::clone(&wiring.probe)).unwrap_or_default();
     let storage = wiring.as_ref().map(|wiring| wiring.storage.clone()).unwrap_or_default();
+    let reports = wiring
+        .as_ref()
+        .map_or_else(|| alerts_bus.isolated_publisher(), |wiring| wiring.reports.clone());
+    let outlook = wiring.as_ref().map(|wiring| wiring.outlook.clone()).unwrap_or_default();
     let mut publishing =
-        tokio::spawn(publish(alerts_bus.publisher(), broker.clone(), alerts, confirmed));
+        tokio::spawn(publish(alerts_bus.publisher(), reports, broker.clone(), alerts, confirmed));
     // These end when the set is dropped.
     let mut helpers = JoinSet::new();
     helpers.spawn(receiving);
@@ -131,6 +137,7 @@ pub(crate) async fn run_with(
         to_report,
         writer: StateWriter::new("alerts", stop.clone()),
         storage,
+        outlook,
         to_publish,
         confirms,
         unconfirmed: 0,
@@ -175,6 +182,7 @@ struct Worker {
     to_report: mpsc::Sender<report::Hosts>,
     writer: StateWriter,
     storage: Storage,
+    outlook: SharedOutlook,
     to_publish: mpsc::Sender<StoredAlert>,
     confirms: mpsc::Receiver<i64>,
     /// Alerts that are being published.
@@ -285,6 +293,8 @@ impl Worker {
 
     fn tick(&mut self, now_ms: u64) {
         self.judge.engine.broker(matches!(self.broker.state(), BrokerState::Problem(_)), now_ms);
+        let engine = &self.judge.engine;
+        self.outlook.offer(engine.absence_ms(now_ms), || engine.outlook());
         self.judge.tick(now_ms);
         self.broker.set_has_alert(self.judge.engine.has_pipeline_alert());
         self.report();

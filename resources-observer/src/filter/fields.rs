@@ -57,6 +57,7 @@ pub(crate) const ALERT: [(&str, Values); 12] = [
             "unusual",
             "missing",
             "failed",
+            super::DOWN,
         ]),
     ),
     ("level", Values::Levels),

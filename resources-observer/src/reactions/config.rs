@@ -7,6 +7,7 @@ use resources_core::service::now_ms;
 use resources_core::service::settings_file::Mistake;
 use resources_core::text::{Word, parse_duration};
 use resources_model::zone::Zone;
+use resources_rules::TimeOfDay;
 use resources_rules::bounded::{DurationWithin, NumberWithin};
 use serde::Deserialize;
 use toml::Spanned;
@@ -18,6 +19,7 @@ use super::notification::{Clock, Notification};
 use super::outbox::{Limits, MAX_PARALLEL, Rate};
 use super::route::Route;
 use super::sender::{Sender, types};
+use super::summary::{Period, Schedule};
 use super::values::{HttpUrl, mistake, read};
 use crate::defaults::{self, LISTED, LONGEST_GROUP_MS, LONGEST_RETRY_MS};
 use crate::filter::Filter;
@@ -35,7 +37,7 @@ pub(super) struct Config {
     /// The address of the page, for links in notifications.
     pub(super) page: Option<Url>,
     /// That of the times in texts.
-    zone: Option<Zone>,
+    pub(super) zone: Option<Zone>,
     pub(super) heartbeat: Option<Heartbeat>,
 }
 
@@ -47,7 +49,15 @@ impl Config {
 
     /// `notification` for an attempt that is made now.
     pub(super) fn timed(&self, notification: &Notification) -> Notification {
-        notification.for_attempt(Clock { zone: self.zone.clone(), now_ms: now_ms() })
+        let timed = notification.for_attempt(Clock { zone: self.zone.clone(), now_ms: now_ms() });
+        let asks = |reaction: &Reaction| reaction.name == timed.reaction && reaction.has_log_lines;
+        if self.reactions.iter().any(asks) { timed } else { timed.without_log_lines() }
+    }
+
+    /// Whether anything is ever sent through the reaction with this index.
+    pub(super) fn is_used(&self, reaction: usize) -> bool {
+        self.reactions[reaction].summary.is_some()
+            || self.routes.iter().any(|route| route.to.contains(&reaction))
     }
 }
 
@@ -88,6 +98,9 @@ pub(super) struct Reaction {
     pub(super) retry_for: Duration,
     /// Whether it was made on the page. Its errors then quote no answer.
     pub(super) is_of_page: bool,
+    /// Whether it gets the log lines of failures, which may hold secrets.
+    pub(super) has_log_lines: bool,
+    pub(super) summary: Option<Schedule>,
 }
 
 /// The key that marks a reaction of the page, once both files are joined.
@@ -110,12 +123,14 @@ struct RouteTable {
     filter: Option<Spanned<String>>,
     to: Vec<Spanned<String>>,
     group: Option<DurationWithin<0, LONGEST_GROUP_MS>>,
+    after: Option<DurationWithin<0, LONGEST_RETRY_MS>>,
     #[serde(default)]
     stop: bool,
 }
 
 /// The keys that every reaction takes.
-const COMMON_KEYS: [&str; 5] = ["rate", "retry_for", "parallel", "list", "per_alert"];
+const COMMON_KEYS: [&str; 8] =
+    ["rate", "retry_for", "parallel", "list", "per_alert", "log_lines", "summary", "summary_at"];
 
 #[derive(Deserialize)]
 struct CommonTable {
@@ -124,6 +139,37 @@ struct CommonTable {
     parallel: Option<NumberWithin<1, MAX_PARALLEL>>,
     list: Option<Spanned<NumberWithin<1, 1_000>>>,
     per_alert: Option<Spanned<bool>>,
+    log_lines: Option<Spanned<bool>>,
+    summary: Option<Spanned<Period>>,
+    summary_at: Option<Spanned<TimeOfDay>>,
+}
+
+impl CommonTable {
+    fn has_log_lines(&self, sender: &Sender) -> Result<bool, Mistake> {
+        match self.log_lines.as_ref().filter(|asks| *asks.get_ref()) {
+            Some(asks) if matches!(sender, Sender::Log) => Err(Mistake::of(
+                asks,
+                "log lines may hold secrets, and are never logged; remove log_lines",
+            )),
+            asks => Ok(asks.is_some()),
+        }
+    }
+
+    fn summary(&self, opens_incidents: bool) -> Result<Option<Schedule>, Mistake> {
+        match (&self.summary, &self.summary_at) {
+            (Some(period), _) if opens_incidents => Err(Mistake::of(
+                period,
+                "this service only takes alerts; send the summary through another channel",
+            )),
+            (Some(period), at) => {
+                Ok(Some(Schedule::new(*period.get_ref(), at.as_ref().map(Spanned::get_ref))))
+            }
+            (None, Some(at)) => {
+                Err(Mistake::of(at, "summary_at needs summary = \"daily\" or \"weekly\""))
+            }
+            (None, None) => Ok(None),
+        }
+    }
 }
 
 /// The periods of a rate: name, milliseconds, and words for people.
@@ -261,6 +307,7 @@ fn reaction(
         }
         given => needs_each || given.as_ref().is_some_and(|given| *given.get_ref()),
     };
+    let (has_log_lines, summary) = (common.has_log_lines(&sender)?, common.summary(needs_each)?);
     let listed = common.list.as_ref().map_or(LISTED, |list| list.get_ref().0);
     let most_parallel = match &sender {
         Sender::Preset(preset) => preset.most_parallel(),
@@ -283,11 +330,19 @@ fn reaction(
         return Err(Mistake::at(at, reason));
     }
     let retry_for = Duration::from_millis(common.retry_for.map_or(retry_ms, |time| time.0));
-    Ok(Reaction { name: name.get_ref().as_ref().into(), sender, limits, retry_for, is_of_page })
+    Ok(Reaction {
+        name: name.get_ref().as_ref().into(),
+        sender,
+        limits,
+        retry_for,
+        is_of_page,
+        has_log_lines,
+        summary,
+    })
 }
 
 fn route(table: Spanned<RouteTable>, reactions: &[Reaction]) -> Result<Route, Mistake> {
-    let RouteTable { filter, to, group, stop } = table.get_ref();
+    let RouteTable { filter, to, group, after, stop } = table.get_ref();
     if to.is_empty() {
         return Err(Mistake::of(&table, "a route leads to a reaction: to = [\"NAME\"]"));
     }
@@ -302,6 +357,7 @@ fn route(table: Spanned<RouteTable>, reactions: &[Reaction]) -> Result<Route, Mi
         to,
         filter: filter.transpose()?.unwrap_or_default(),
         group_ms: group.map(|group| group.0),
+        after_ms: after.map_or(0, |after| after.0),
         stop: *stop,
     })
 }

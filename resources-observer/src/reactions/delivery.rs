@@ -188,7 +188,7 @@ impl DeliveryWorker {
             count = notification.group.count,
             "dry run: reaction {name} would notify {}: {}",
             sender.target(),
-            assigned.config.timed(notification).text().replace('\n', "; "),
+            assigned.config.timed(notification).without_log_lines().text().replace('\n', "; "),
         );
     }
 
@@ -341,7 +341,7 @@ impl DeliveryWorker {
         let reason = format!("reaction {name} failed after {tries}: {cause}");
         let message = Topic::new(&format!("{name}.notification"))
             .map_err(|error| error.to_string())
-            .and_then(|topic| message(topic, notification, as_json));
+            .and_then(|topic| message(topic, &notification.clone().without_log_lines(), as_json));
         let rejected = match message {
             Ok(message) => {
                 match timeout(REJECT_LIMIT, self.publisher.reject_message(&message, &reason)).await

@@ -26,7 +26,7 @@ impl Reactions {
         for (index, reaction) in reactions.iter().enumerate() {
             // Writing to a string cannot fail.
             writeln!(text, "  {:<10} {}", reaction.name, words(reaction)).ok();
-            if !routes.iter().any(|route| route.to.contains(&index)) {
+            if !self.0.is_used(index) {
                 writeln!(text, "  {:<10} never used: no [[route]] leads to it", "").ok();
             }
         }
@@ -52,7 +52,11 @@ impl Reactions {
         };
         let to: Vec<&str> = route.to.iter().map(|index| &*self.0.reactions[*index].name).collect();
         let stop = if route.stop { "; later routes are skipped" } else { "" };
-        format!("{filter} to {}, {}{stop}", to.join(", "), group_words(route.usual_group_ms()))
+        format!(
+            "{filter} to {}, {}{stop}",
+            to.join(", "),
+            wait_words(route.after_ms, route.usual_group_ms())
+        )
     }
 
     /// Which reactions notify of each kind of alert for `host`, by the default rules.
@@ -129,15 +133,22 @@ impl Reactions {
     fn target_words(&self, targets: &[Target]) -> String {
         let words = |target: &Target| {
             let Reaction { name, limits, .. } = &self.0.reactions[target.reaction];
-            format!("{name}, {}", group_words(if limits.per_alert { 0 } else { target.group_ms }))
+            format!(
+                "{name}, {}",
+                wait_words(target.after_ms, if limits.per_alert { 0 } else { target.group_ms })
+            )
         };
         let targets: Vec<String> = targets.iter().map(words).collect();
         if targets.is_empty() { "nobody".to_owned() } else { targets.join("; ") }
     }
 }
 
-fn group_words(group_ms: u64) -> String {
+fn wait_words(after_ms: u64, group_ms: u64) -> String {
     match group_ms {
+        _ if after_ms > 0 => format!(
+            "if not acknowledged within {}",
+            format_duration(Duration::from_millis(after_ms))
+        ),
         0 => "at once".to_owned(),
         _ => format!("grouped for {}", format_duration(Duration::from_millis(group_ms))),
     }
@@ -157,9 +168,11 @@ fn words(reaction: &Reaction) -> String {
         true => "one notification for each alert, at once".to_owned(),
         false => format!("lists up to {listed} alerts in one notification"),
     };
+    let logs = if reaction.has_log_lines { "; includes log lines" } else { "" };
+    let summary = reaction.summary.map(|schedule| format!("; gets {schedule}")).unwrap_or_default();
     let origin = if reaction.is_of_page { "; made on the page" } else { "" };
     format!(
-        "{}{rate}{parallel}; {lists}; retried for {}{origin}",
+        "{}{rate}{parallel}; {lists}; retried for {}{logs}{summary}{origin}",
         sender.target(),
         format_duration(*retry_for),
     )

@@ -5,7 +5,8 @@ mod text;
 use std::ops::Range;
 
 use resources_core::contract::{
-    Alert, AlertKind, AlertMessage, AlertState, EndReason, Figure, HostName, Level, TraceParent,
+    Alert, AlertKind, AlertMessage, AlertState, EndReason, Figure, HostName, Level, LogLines,
+    TraceParent,
 };
 use resources_core::text::without_direction_marks;
 use resources_model::alert_subject::AlertSubject;
@@ -13,12 +14,10 @@ use serde::{Deserialize, Serialize};
 use url::Url;
 
 pub(super) use self::text::Clock;
+use super::summary::Summary;
 
 /// Version of the fields of a [`Notification`].
 const VERSION: u32 = 1;
-
-/// How much before and after an alert its page shows, in milliseconds.
-const AROUND_MS: u64 = 15 * 60 * 1000;
 
 /// One or more alerts, as web hooks and programs get them.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -40,6 +39,12 @@ pub(super) struct Notification {
     /// Where the page shows these alerts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) page_url: Option<Box<str>>,
+    /// Present in place of alerts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) summary: Option<Summary>,
+    /// Whether somebody is testing the channel.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    test: bool,
     /// For its texts; set for each attempt.
     #[serde(skip)]
     pub(super) clock: Clock,
@@ -53,11 +58,22 @@ pub(super) struct Listed {
     /// The step of its own trace that it follows from.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     traceparent: Option<Box<str>>,
+    /// The `after` of the route by which it is escalated.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) unacknowledged_ms: Option<u64>,
+    /// Whether it is only sent because the service needs open alerts regularly.
+    #[serde(skip)]
+    pub(super) is_refresh: bool,
 }
 
 impl Listed {
     pub(super) fn new(alert: impl Into<AlertMessage>, trace: Option<TraceParent>) -> Self {
-        Self { alert: alert.into(), traceparent: trace.map(|trace| trace.to_string().into()) }
+        Self {
+            alert: alert.into(),
+            traceparent: trace.map(|trace| trace.to_string().into()),
+            unacknowledged_ms: None,
+            is_refresh: false,
+        }
     }
 
     pub(super) fn trace(&self) -> Option<TraceParent> {
@@ -119,8 +135,29 @@ impl Notification {
             traceparent: alerts.first().and_then(|first| first.traceparent.clone()),
             page_url: page.map(|page| page_of(page, &alerts)),
             alerts,
+            summary: None,
+            test: false,
             clock: Clock::default(),
         }
+    }
+
+    pub(super) fn of_summary(reaction: &str, summary: Summary, page: Option<&Url>) -> Self {
+        let id = id_of(&format!("{reaction} {}", summary.to_ms), Counts::default(), &[]);
+        Self {
+            id,
+            summary: Some(summary),
+            ..Self::new(reaction, Counts::default(), Vec::new(), page)
+        }
+    }
+
+    /// The same, marked as a test. Its alert has no view to link to.
+    pub(super) fn into_test(self, page: Option<&Url>) -> Self {
+        Self { test: true, page_url: page.map(|page| page_of(page, &[])), ..self }
+    }
+
+    pub(super) fn without_log_lines(mut self) -> Self {
+        self.alerts.iter_mut().for_each(|listed| listed.alert.log_lines = LogLines::default());
+        self
     }
 
     /// The trace that the first alert belongs to.
@@ -132,7 +169,8 @@ impl Notification {
     pub(super) fn outcome(&self) -> Outcome {
         if self.group.raised > 0 {
             Outcome::Raised
-        } else if self.ends(EndReason::is_recovery) == self.group.cleared {
+        } else if self.summary.is_none() && self.ends(EndReason::is_recovery) == self.group.cleared
+        {
             Outcome::Recovered
         } else {
             Outcome::Ended
@@ -282,7 +320,8 @@ fn id_of(reaction: &str, group: Counts, alerts: &[Listed]) -> Box<str> {
     for count in [group.raised, group.cleared] {
         digest.update(&count.to_be_bytes());
     }
-    for Listed { alert, .. } in alerts {
+    for Listed { alert, unacknowledged_ms, .. } in alerts {
+        unacknowledged_ms.iter().for_each(|ms| digest.update(&ms.to_be_bytes()));
         let state = match alert.state {
             AlertState::Raised => "raised",
             AlertState::Cleared => "cleared",
@@ -306,27 +345,22 @@ pub(super) fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// The check that `alert` is about, if its name needs no escaping in an address or a header.
-fn check_of(alert: &Alert) -> Option<&str> {
-    AlertSubject::of(alert).check().filter(|name| Figure::is_name(name))
+/// The alert that a title names: the first one that is still open, or else the first. Its last message counts.
+fn leading(alerts: &[Listed]) -> Option<&AlertMessage> {
+    let mut alerts = alerts.iter().map(|listed| &listed.alert);
+    let has_ended =
+        |id: &str| alerts.clone().any(|it| *it.id == *id && it.state == AlertState::Cleared);
+    let open = alerts.clone().find(|alert| !has_ended(&alert.id));
+    let id = &open.or(alerts.clone().next())?.id;
+    alerts.rfind(|alert| alert.id == *id)
 }
 
-/// The page of the host around that time or of the check, or the page of all when there are several.
+/// The view of the leading alert, which also lists the alerts that began with it.
 fn page_of(page: &Url, alerts: &[Listed]) -> Box<str> {
     let mut page = page.clone();
-    let mut checks = alerts.iter().map(|listed| check_of(&listed.alert));
-    if !alerts.is_empty() && alerts.iter().all(|it| AlertSubject::of(&it.alert).check().is_some()) {
-        let only = checks.next().flatten().filter(|first| checks.all(|it| it == Some(first)));
-        page.set_fragment(Some(&only.map_or("/checks".into(), |name| format!("/checks/{name}"))));
-    } else if let Some(Listed { alert: first, .. }) = alerts.first()
-        && AlertSubject::of(first).is_of_host()
-        && alerts.iter().all(|listed| listed.alert.host == first.host)
-    {
-        // A host name needs no escaping there.
-        let from_ms = first.since_ms.saturating_sub(AROUND_MS);
-        let to_ms = first.timestamp_ms.saturating_add(AROUND_MS);
-        page.set_fragment(Some(&format!("/hosts/{}?from={from_ms}&to={to_ms}", first.host)));
-    }
+    // Other publishers may use ids that would need escaping.
+    let id = leading(alerts).map(|alert| &alert.id).filter(|id| Figure::is_name(id));
+    page.set_fragment(Some(&id.map_or("/alerts".into(), |id| format!("/alerts/{id}"))));
     page.as_str().into()
 }
 

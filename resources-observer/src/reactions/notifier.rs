@@ -5,14 +5,15 @@ mod own_alerts;
 mod resend;
 mod status;
 mod store;
+mod summaries;
 
 use std::sync::{Arc, LazyLock};
 use std::time::Instant;
 
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::contract::{
-    Acknowledgement, Alert, AlertMessage, AlertState, Kind, Report, RoutingKey, SilenceMessage,
-    TraceParent,
+    Acknowledgement, Alert, AlertDelivery, AlertMessage, AlertState, Kind, Report, ReportMessage,
+    RoutingKey, SilenceMessage, TraceParent,
 };
 use resources_core::telemetry::{Span, metrics};
 use resources_store::{Displaced, Location, OpenError, is_new_stream};
@@ -28,7 +29,7 @@ use super::Config;
 use super::metrics::{ReactionMetrics, SKIPPED_SILENCES};
 use super::notification::Listed;
 use super::outbox::{Entry, Formed, Outbox};
-use super::route::{Target, listeners, targets};
+use super::route::{Target, listeners, targets, targets_after};
 use super::router::{Beginning, Listeners, MAX_SILENCES, NotifiedAlert, Router};
 use crate::direct::Traced;
 
@@ -45,10 +46,15 @@ pub(super) struct Notifier {
     /// One for each receiver, in the order of the configuration.
     receivers: Vec<ReceiverState>,
     own: OwnAlerts,
+    started_ms: u64,
     /// The ids of active alerts to publish again.
     to_republish: Vec<Box<str>>,
     /// Since when the broker has a problem, and which.
     broker_problem: Option<(u64, Box<str>)>,
+    /// Deliveries that no heartbeat has reported yet.
+    deliveries: Vec<AlertDelivery>,
+    /// When the next alert takes a waiting route.
+    escalation_ms: Option<u64>,
     /// Whether a target began or stopped to fail or to work.
     has_news: bool,
     /// One for each reaction.
@@ -89,8 +95,11 @@ impl Notifier {
         let mut notifier = Self {
             receivers: config.receivers.iter().map(|_| ReceiverState::default()).collect(),
             own,
+            started_ms: now_ms,
             to_republish: Vec::new(),
             broker_problem: None,
+            deliveries: Vec::new(),
+            escalation_ms: None,
             has_news: false,
             metrics: config.reactions.iter().map(|one| ReactionMetrics::of(&one.name)).collect(),
             config,
@@ -212,26 +221,34 @@ impl Notifier {
         let kind = topic.parse::<RoutingKey>().map(|key| key.kind);
         let (begun, span) = (Instant::now(), Span::after(delivery.trace));
         let mut routed = Vec::new();
-        let received =
-            match kind {
-                Ok(Kind::Alert) => AlertMessage::decode(topic, body).map(|alert| {
-                    self.lag.observe(metrics::seconds_between(alert.timestamp_ms, now_ms));
-                    if alert.state == AlertState::Cleared {
-                        self.remember_end(&alert);
-                    }
-                    self.router.alert(alert, Some(span.trace()), now_ms, &mut routed);
-                }),
-                Ok(Kind::Acknowledgement) => Acknowledgement::decode(topic, body)
-                    .map(|known| self.router.acknowledge(&known)),
-                Ok(Kind::Silence) => SilenceMessage::decode::<Zone>(topic, body)
-                    .map(|silence| self.router.silence(silence, now_ms)),
-                _ if topic == Report::KEY => Report::decode(body)
-                    .map(|report| self.router.report(&report, now_ms, &mut routed)),
-                _ => {
-                    self.invalid += 1;
-                    return;
+        let received = match kind {
+            Ok(Kind::Alert) => AlertMessage::decode(topic, body).map(|alert| {
+                self.lag.observe(metrics::seconds_between(alert.timestamp_ms, now_ms));
+                if alert.state == AlertState::Cleared {
+                    self.remember_end(&alert);
                 }
-            };
+                self.router.alert(alert, Some(span.trace()), now_ms, &mut routed);
+            }),
+            Ok(Kind::Acknowledgement) => {
+                Acknowledgement::decode(topic, body).map(|known| self.router.acknowledge(&known))
+            }
+            Ok(Kind::Silence) => SilenceMessage::decode::<Zone>(topic, body)
+                .map(|silence| self.router.silence(silence, now_ms)),
+            _ if topic == Report::KEY => {
+                match ReportMessage::decode(body).ok().and_then(|it| it.alert_update) {
+                    Some(update) => {
+                        self.router.alert(*update, None, now_ms, &mut routed);
+                        Ok(())
+                    }
+                    None => Report::decode(body)
+                        .map(|report| self.router.report(&report, now_ms, &mut routed)),
+                }
+            }
+            _ => {
+                self.invalid += 1;
+                return;
+            }
+        };
         let error = received.as_ref().err().map(|rejection| rejection.kind().into());
         span.end_process(delivery, error);
         // `resources-web` rejects it.
@@ -260,6 +277,9 @@ impl Notifier {
         }
         let mut routed = Vec::new();
         self.router.tick(now_ms, &mut routed);
+        let waits_ms =
+            self.config.routes.iter().map(|route| route.after_ms).filter(|ms| *ms > 0).collect();
+        self.escalation_ms = self.router.escalate(&waits_ms, now_ms, &mut routed);
         self.add_routed(routed, now_ms);
         self.judge_reactions(now_ms);
         let config = Arc::clone(&self.config);
@@ -280,13 +300,22 @@ impl Notifier {
 
     /// Adds what the router decided to the outboxes of the reactions it is for.
     fn add_routed(&mut self, routed: Vec<NotifiedAlert>, now_ms: u64) {
+        self.count_finished();
         let changes = &self.router.changes;
         self.has_changes |= !changes.episodes.is_empty() || !changes.cleared.is_empty();
         let config = Arc::clone(&self.config);
         let Config { reactions, receivers, .. } = &*config;
         for one in routed {
             let NotifiedAlert { alert, raised, listeners: notified, beginnings, trace, .. } = one;
-            let mut found = self.targets_of(&alert, raised.as_ref());
+            let mut found = match one.escalation_ms {
+                Some(waited_ms) => {
+                    targets_after(&config.routes, &(waited_ms..=waited_ms), &alert, None)
+                }
+                None => self.targets_of(&alert, raised.as_ref()),
+            };
+            found.retain(|target| {
+                failing_reaction(&alert) != Some(&reactions[target.reaction].name)
+            });
             for (name, &group_ms) in &notified {
                 let index = reactions.iter().position(|reaction| reaction.name == *name);
                 if let Some(reaction) = index
@@ -314,7 +343,8 @@ impl Notifier {
                 let per_alert = reactions[receiver.reaction].limits.per_alert;
                 let outbox = &mut self.receivers[index].outbox;
                 let window_ms = if per_alert { 0 } else { outbox.window_ms(target, now_ms) };
-                let listed = Listed::new(alert.clone(), trace);
+                let mut listed = Listed::new(alert.clone(), trace);
+                listed.unacknowledged_ms = one.escalation_ms;
                 self.add(index, Entry { listed, window_ms, began_in }, now_ms);
             }
             self.has_changes = true;
@@ -356,7 +386,7 @@ impl Notifier {
         let due = outboxes.filter_map(|(index, state)| {
             state.outbox.due_ms(&self.config.reaction_of(index).limits)
         });
-        due.chain(self.router.silences.due_ms()).min()
+        due.chain(self.router.silences.due_ms()).chain(self.escalation_ms).min()
     }
 
     /// Stores all changes; to be called again when it fails.

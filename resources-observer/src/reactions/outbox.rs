@@ -274,6 +274,17 @@ impl Outbox {
         self.under_way.last()
     }
 
+    /// Puts a summary in flight, unless the receiver still has its last one to send, or no room.
+    pub(super) fn add_summary(&mut self, notification: Notification) -> Option<&Formed> {
+        if self.under_way.len() >= MAX_PARALLEL
+            || self.under_way.iter().any(|it| it.notification.summary.is_some())
+        {
+            return None;
+        }
+        self.groups += 1;
+        Some(self.under_way.push_mut(Formed { notification, number: self.groups }))
+    }
+
     /// Shortens waits that would last longer because the clock was set back.
     fn follow_clock(&mut self, now_ms: u64) {
         self.formed_ms.retain(|formed_ms| *formed_ms <= now_ms);

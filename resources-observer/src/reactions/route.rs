@@ -1,5 +1,7 @@
 //! Which reactions notify of an alert.
 
+use std::ops::RangeInclusive;
+
 use resources_core::contract::{Alert, AlertMessage, AlertState, Kind, RoutingKey};
 use resources_model::alert_subject::AlertSubject;
 use serde_json::Value;
@@ -15,6 +17,8 @@ pub(super) struct Route {
     pub(super) to: Vec<usize>,
     /// How long an alert waits for others, if the file says so.
     pub(super) group_ms: Option<u64>,
+    /// How long an alert must stay unacknowledged before it takes this route.
+    pub(super) after_ms: u64,
     /// Whether later routes are skipped.
     pub(super) stop: bool,
 }
@@ -25,9 +29,12 @@ impl Route {
         self.group_ms.unwrap_or(GROUP_MS)
     }
 
-    fn target(&self, reaction: usize, alert: &Alert) -> Target {
+    fn target(&self, reaction: usize, alert: &AlertMessage) -> Target {
         let usual = Target::new(reaction, self.usual_group_ms());
         match self.group_ms {
+            group_ms if self.after_ms > 0 => {
+                Target { after_ms: self.after_ms, ..Target::new(reaction, group_ms.unwrap_or(0)) }
+            }
             None if is_urgent(alert) => Target::new(reaction, 0),
             None if is_failed_check(alert) => Target { group_ms: 0, ..usual },
             _ => usual,
@@ -41,10 +48,11 @@ fn is_failed_check(alert: &Alert) -> bool {
         && matches!(AlertSubject::of(alert), AlertSubject::Check(_) | AlertSubject::CutOff)
 }
 
-/// Whether `alert` says that an item of an urgent kind has just failed. A warning has a level.
-fn is_urgent(alert: &Alert) -> bool {
+/// Whether `alert` says that an item of an urgent kind has just failed or become worse. A warning has a level.
+fn is_urgent(alert: &AlertMessage) -> bool {
     let AlertSubject::Item(kind, _) = AlertSubject::of(alert) else { return false };
-    (alert.state, alert.level, alert.repeat) == (AlertState::Raised, None, None)
+    (alert.state, alert.level) == (AlertState::Raised, None)
+        && (alert.repeat.is_none() || alert.progress().is_worse())
         && STATES.iter().any(|state| state.is_urgent && state.kind == kind)
 }
 
@@ -55,11 +63,13 @@ pub(super) struct Target {
     pub(super) group_ms: u64,
     /// Its wait when many such alerts come within a short time.
     pub(super) busy_group_ms: u64,
+    /// That of its route.
+    pub(super) after_ms: u64,
 }
 
 impl Target {
     pub(super) const fn new(reaction: usize, group_ms: u64) -> Self {
-        Self { reaction, group_ms, busy_group_ms: group_ms }
+        Self { reaction, group_ms, busy_group_ms: group_ms, after_ms: 0 }
     }
 }
 
@@ -69,6 +79,16 @@ impl Target {
 /// that time, so that a route with `level=HIGH` also leads to the notification that it is over.
 pub(super) fn targets(
     routes: &[Route],
+    alert: &AlertMessage,
+    raised: Option<&AlertMessage>,
+) -> Vec<Target> {
+    targets_after(routes, &(0..=u64::MAX), alert, raised)
+}
+
+/// The same by the routes whose `after` is within `waited_ms`.
+pub(super) fn targets_after(
+    routes: &[Route],
+    waited_ms: &RangeInclusive<u64>,
     alert: &AlertMessage,
     raised: Option<&AlertMessage>,
 ) -> Vec<Target> {
@@ -82,11 +102,12 @@ pub(super) fn targets(
         if !route.filter.matches(&key, &fields) {
             continue;
         }
-        for &reaction in &route.to {
+        for &reaction in route.to.iter().filter(|_| waited_ms.contains(&route.after_ms)) {
             let new = route.target(reaction, alert);
             match targets.iter_mut().find(|target| target.reaction == reaction) {
                 Some(known) => {
                     known.group_ms = known.group_ms.min(new.group_ms);
+                    known.after_ms = known.after_ms.min(new.after_ms);
                     known.busy_group_ms = known.busy_group_ms.min(new.busy_group_ms);
                 }
                 None => targets.push(new),
@@ -142,7 +163,7 @@ mod tests {
 
     fn route(filter: &str, to: &[usize], group_ms: u64, stop: bool) -> Route {
         let filter = if filter.is_empty() { Filter::default() } else { filter.parse().unwrap() };
-        Route { filter, to: to.to_vec(), group_ms: Some(group_ms), stop }
+        Route { filter, to: to.to_vec(), group_ms: Some(group_ms), after_ms: 0, stop }
     }
 
     fn names(routes: &[Route], alert: &Alert, raised: Option<&Alert>) -> Vec<(usize, u64)> {

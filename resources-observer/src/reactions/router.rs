@@ -2,7 +2,9 @@
 //! Pure: events and the time in, alerts out.
 
 mod beginnings;
+mod escalation;
 mod incidents;
+mod revisions;
 mod silences;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -41,6 +43,8 @@ pub(super) struct NotifiedAlert {
     pub(super) trace: Option<TraceParent>,
     /// Whether it is a second end, which only resolves the incidents that the first left open.
     pub(super) is_only_for_incidents: bool,
+    /// When it is escalated: it takes only the routes that wait for this long.
+    pub(super) escalation_ms: Option<u64>,
 }
 
 /// An alert that is active, or whose end a silence holds back.
@@ -63,6 +67,21 @@ pub(super) struct Episode {
     /// The message that cleared it, while a silence holds it back.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     cleared: Option<AlertMessage>,
+    /// Its current text and values, if it has changed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    revised: Option<Box<AlertMessage>>,
+    /// The last `worse_revision` that was notified, or held back.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    worse_revision: Option<u64>,
+    /// Whether it became worse during a silence.
+    #[serde(default)]
+    has_held_news: bool,
+    /// Since when it waits for an acknowledgement, if not since it was raised.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    waiting_since_ms: Option<u64>,
+    /// The longest `after` of a route that has passed.
+    #[serde(default)]
+    escalated_ms: u64,
 }
 
 /// Whether people were notified of an alert.
@@ -104,6 +123,8 @@ pub(super) struct Router {
     pub(super) silences: Silences,
     pub(super) incidents: Incidents,
     pub(super) changes: Changes,
+    /// The last message of each episode that has ended, until the notifier has counted it.
+    pub(super) finished: Vec<AlertMessage>,
 }
 
 /// What changed since it was stored, by id.
@@ -142,6 +163,9 @@ impl Router {
     ) {
         self.follow_clock(now_ms);
         let context = &mut Context { trace, now_ms, notified };
+        if alert.is_update {
+            return self.revise(&alert, now_ms);
+        }
         if alert.state == AlertState::Cleared {
             match self.active.clear(&alert.id) {
                 Cleared::Active(episode) => self.end(Some(episode), alert, context),
@@ -217,32 +241,24 @@ impl Router {
             acknowledged: false,
             repeat: alert.repeat.unwrap_or(0),
             cleared: None,
+            revised: None,
+            worse_revision: alert.progress().worse_revision,
+            has_held_news: false,
+            waiting_since_ms: Some(context.now_ms),
+            escalated_ms: 0,
             raised: alert,
         });
-    }
-
-    fn repeat(&mut self, alert: AlertMessage, context: &mut Context<'_>) {
-        let is_old = alert.timestamp_ms < self.since_ms;
-        let is_skipped = is_old || self.silences.cover(&alert, context.now_ms);
-        let Some(episode) = self.active.get_mut(&alert.id) else { return };
-        let repeat = alert.repeat.unwrap_or(0);
-        if repeat <= episode.repeat {
-            return;
-        }
-        episode.repeat = repeat;
-        self.changes.episodes.insert(alert.id.clone());
-        if !is_skipped && !episode.acknowledged {
-            episode.notified = Notified::Yes;
-            let raised = Some(episode.raised.clone());
-            let notified = NotifiedAlert { raised, ..NotifiedAlert::new(alert, context.trace) };
-            context.notified.push(notified);
-        }
     }
 
     /// Ends `episode`, which is no longer active, by `alert`.
     fn end(&mut self, episode: Option<Episode>, alert: AlertMessage, context: &mut Context<'_>) {
         let (id, trace) = (alert.id.clone(), context.trace);
         self.changes.cleared.push(id.clone());
+        if episode.as_ref().is_none_or(|it| !it.current().progress().is_dormant())
+            || alert.reason == Some(EndReason::HostRemoved)
+        {
+            self.finished.push(alert.clone());
+        }
         self.follow_incidents(episode.as_ref(), &alert, context);
         let is_silenced = self.silences.cover(&alert, context.now_ms);
         let Some(mut episode) = episode else {
@@ -308,7 +324,10 @@ impl Router {
             ended.iter().any(|silence| silence.covers(host, resource, kind))
                 && !self.silences.cover(&episode.raised, now_ms)
         };
-        let raised = self.active.values().filter(|one| one.notified == Notified::HeldBack);
+        let raised = self
+            .active
+            .values()
+            .filter(|one| one.notified == Notified::HeldBack || one.has_held_news);
         let held_back = raised.chain(self.held_back.values());
         let mut released: Vec<Episode> = held_back.filter(is_released).cloned().collect();
         // The tables have no order, and the same input gives the same output.
@@ -320,7 +339,12 @@ impl Router {
                 self.held_back.remove(&cleared.id);
                 notified.push(episode.ended(cleared, trace));
             } else {
-                notified.push(NotifiedAlert::new(episode.raised.clone(), trace));
+                let mut alert = episode.current().clone();
+                if std::mem::take(&mut episode.has_held_news) && episode.notified == Notified::Yes {
+                    alert.repeat = Some(episode.repeat);
+                }
+                notified.push(NotifiedAlert::new(alert, trace));
+                episode.waiting_since_ms = Some(now_ms);
                 episode.notified = Notified::Yes;
                 self.active.insert(episode);
             }
@@ -331,9 +355,9 @@ impl Router {
         self.active.get(id).or_else(|| self.held_back.get(id))
     }
 
-    /// The message that raised the active alert `id`.
+    /// The active alert `id` as it is now.
     pub(super) fn raised(&self, id: &str) -> Option<&AlertMessage> {
-        self.active.get(id).map(|episode| &episode.raised)
+        self.active.get(id).map(Episode::current)
     }
 
     /// The messages that raised the active alerts of `host`.
@@ -341,9 +365,9 @@ impl Router {
         self.active.of_host(host).map(|episode| &episode.raised)
     }
 
-    /// The messages that raised all active alerts.
+    /// All active alerts as they are now.
     pub(super) fn all_raised(&self) -> Vec<AlertMessage> {
-        self.active.values().map(|episode| episode.raised.clone()).collect()
+        self.active.values().map(|episode| episode.current().clone()).collect()
     }
 
     /// The active alert `id`, unless it is held back or from before the first start.
@@ -369,7 +393,15 @@ impl Router {
 impl NotifiedAlert {
     fn new(alert: AlertMessage, trace: Option<TraceParent>) -> Self {
         let (listeners, beginnings) = Default::default();
-        Self { alert, raised: None, listeners, beginnings, trace, is_only_for_incidents: false }
+        Self {
+            alert,
+            raised: None,
+            listeners,
+            beginnings,
+            trace,
+            is_only_for_incidents: false,
+            escalation_ms: None,
+        }
     }
 }
 
@@ -393,7 +425,9 @@ impl Episode {
             timestamp_ms,
             ..self.raised.alert.clone()
         };
-        AlertMessage::cleared(alert, reason)
+        let mut end = AlertMessage::cleared(alert, reason);
+        (end.item, end.progress) = (self.current().item.clone(), self.current().progress.clone());
+        end
     }
 
     fn trace(&self) -> Option<TraceParent> {

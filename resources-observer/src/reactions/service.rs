@@ -5,7 +5,7 @@ use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use resources_core::bus::{Bus, Message, PublishError, Source};
-use resources_core::contract::{AlertMessage, Kind, RoutingKey, TargetStatus};
+use resources_core::contract::{AlertMessage, Kind, RoutingKey, SignOfLife};
 use resources_core::service::{Failure, now_ms};
 use resources_core::telemetry::begin_trace;
 use resources_rules::Rules;
@@ -23,6 +23,7 @@ use super::sender::FAILED;
 use super::{InForce, Mode, Reactions};
 use crate::broker::Broker;
 use crate::direct::{self, DirectReceiver};
+use crate::outlook::{Outlook, SharedOutlook};
 use crate::questions::Questions;
 use crate::state_writer::StateWriter;
 use crate::storage::Storage;
@@ -45,12 +46,14 @@ const AFTER_REFUSAL: Duration = Duration::from_secs(60);
 #[derive(Debug)]
 pub(crate) struct Wiring {
     pub(crate) storage: Storage,
+    /// `None` without a judge.
+    pub(crate) outlook: Option<SharedOutlook>,
     pub(crate) broker: Broker,
     /// Whether it raises the `pipeline` alert when the engine has no host to miss.
     pub(crate) watches_broker: bool,
     pub(crate) direct: DirectReceiver,
     /// Of the sign of life.
-    pub(crate) questions: Questions<Vec<TargetStatus>>,
+    pub(crate) questions: Questions<SignOfLife>,
     pub(crate) status_changed: Arc<Notify>,
 }
 
@@ -59,6 +62,7 @@ impl Wiring {
     fn unconnected(bus: &Bus) -> Self {
         Self {
             storage: Storage::default(),
+            outlook: None,
             broker: Broker::new(bus.link(), None),
             watches_broker: false,
             direct: direct::channel().1,
@@ -151,7 +155,7 @@ pub(crate) async fn run_with(
 /// of all receivers. Signs of life go on, so that the page shows why nobody is notified.
 async fn first_reactions(
     in_force: &mut watch::Receiver<InForce>,
-    questions: &mut Questions<Vec<TargetStatus>>,
+    questions: &mut Questions<SignOfLife>,
 ) -> Reactions {
     loop {
         if let Some(reactions) = in_force.borrow_and_update().reactions.clone() {
@@ -159,7 +163,7 @@ async fn first_reactions(
         }
         tokio::select! {
             Ok(()) = in_force.changed() => {}
-            Some(question) = questions.recv() => drop(question.send(Vec::new())),
+            Some(question) = questions.recv() => drop(question.send(SignOfLife::new(SignOfLife::EVERY_MS, Vec::new()))),
             else => std::future::pending().await,
         }
     }
@@ -249,7 +253,7 @@ impl Worker {
                 Ok(()) = self.in_force.changed() => self.reload(),
                 Some(alerts) = self.wiring.direct.receive(), if backlog.is_none() => direct = alerts,
                 Some(question) = self.wiring.questions.recv() => {
-                    question.send(self.notifier.statuses()).ok();
+                    question.send(self.notifier.take_sign()).ok();
                 }
                 Some(alert) = self.confirms.recv() => {
                     self.notifier.published(&alert);
@@ -311,6 +315,11 @@ impl Worker {
             self.notifier.clear_orphans(now_ms);
         }
         self.notifier.tick(now_ms);
+        let (outlook, absence_ms) = match &self.wiring.outlook {
+            Some(shared) => shared.take(self.notifier.needs_outlook(now_ms)),
+            None => (Some(Outlook::default()), 0),
+        };
+        self.notifier.summarize(outlook.as_ref(), absence_ms, now_ms);
     }
 
     fn note(&mut self, (worker, outcome): (u64, Outcome)) {

@@ -20,9 +20,8 @@ impl Reactions {
 
     /// The same, and one line for each reaction without a route.
     pub(crate) fn warnings(&self) -> Vec<String> {
-        let Config { reactions, routes, .. } = &*self.0;
-        let is_unused =
-            |(index, _): &(usize, _)| !routes.iter().any(|route| route.to.contains(index));
+        let reactions = &self.0.reactions;
+        let is_unused = |(index, _): &(usize, _)| !self.0.is_used(*index);
         let unused = reactions.iter().enumerate().filter(is_unused).map(|(_, reaction)| {
             let name = &reaction.name;
             format!("[reaction.{name}] is never used; add a [[route]] with to = [\"{name}\"]")

@@ -9,13 +9,16 @@ use super::{RulesFile, allowed};
 use crate::reactions::{InForce, OF_PAGE, Reactions};
 
 /// The keys of a reaction that hold no secret. Any other key is hidden, also one that is added later.
-const PUBLIC: [&str; 19] = [
+const PUBLIC: [&str; 22] = [
     "type",
     "rate",
     "retry_for",
     "parallel",
     "list",
     "per_alert",
+    "log_lines",
+    "summary",
+    "summary_at",
     "priority",
     "timeout",
     "method",

@@ -44,6 +44,8 @@ pub(crate) struct Board {
     silences: Silences,
     removals: orphans::Removals,
     paused: paused::Paused,
+    /// The dismissed items of the hosts that were reported last, until the fleet takes them.
+    pub(crate) dismissed: Vec<(HostName, Vec<Box<str>>)>,
     /// Counts the changes of entries.
     revision: u64,
     /// The revision of each alert that pages have.
@@ -160,6 +162,8 @@ impl Board {
         self.newest_ms = self.newest_ms.max(event.timestamp_ms());
         self.tick(now_ms);
         match event {
+            // An update of an alert that has ended, or whose start the stream has lost, changes nothing.
+            Event::Alert(alert) if alert.is_update => self.revise(alert),
             Event::Alert(alert) => match alert.state {
                 AlertState::Raised => self.raise(alert),
                 AlertState::Cleared => self.clear(alert),
@@ -167,9 +171,10 @@ impl Board {
             Event::Acknowledgement(acknowledgement) => self.acknowledge(acknowledgement),
             Event::Silence(silence) => self.silence(silence),
             Event::Report(report) => self.report(report),
-            Event::Sign(report, rules) => {
+            Event::Sign(report, sign) => {
                 self.report(report);
-                self.set_check_rules(rules);
+                self.set_check_rules(sign.check_rules);
+                self.unwritten.deliveries.extend(sign.deliveries);
             }
         }
     }
@@ -195,21 +200,43 @@ impl Board {
     }
 
     fn raise(&mut self, alert: AlertMessage) {
-        let acknowledged = match self.active.raise(&alert) {
-            Raised::Ended => return,
-            Raised::Active => {
-                let known = self.active.get(&alert.id).map(|active| &active.entry);
-                let Some(known) = known.filter(|known| known.repeat < alert.repeat) else { return };
-                known.acknowledged.clone()
-            }
+        match self.active.raise(&alert) {
+            Raised::Ended => {}
+            Raised::Active => self.revise(alert),
             Raised::New { superseded } => {
                 if let Some(older) = superseded {
                     self.end(older, EndReason::Replaced, alert.since_ms, alert.since_ms);
                 }
-                None
+                self.put_and_write(entry_of(alert));
             }
+        }
+    }
+
+    /// Applies a reminder or an update, unless a later message is known.
+    fn revise(&mut self, alert: AlertMessage) {
+        let Some(ActiveEntry { entry: known, .. }) = self.active.get(&alert.id) else { return };
+        let (before, progress) = (known.progress.unwrap_or_default(), alert.progress());
+        if known.host != alert.host
+            || (alert.repeat <= known.repeat && progress.revision <= before.revision)
+        {
+            return;
+        }
+        // Between two episodes it keeps the text and the values of the last one.
+        let mut entry = match progress.is_dormant() {
+            true => AlertEntry {
+                progress: Some(progress),
+                timestamp_ms: alert.timestamp_ms,
+                ..known.clone()
+            },
+            false => AlertEntry { repeat: alert.repeat.max(known.repeat), ..entry_of(alert) },
         };
-        self.put_and_write(AlertEntry { acknowledged, ..entry_of(alert) });
+        entry.acknowledged =
+            known.acknowledged.clone().filter(|_| progress.worse_revision <= before.worse_revision);
+        if entry.log_lines.is_empty() {
+            entry.log_lines.clone_from(&known.log_lines);
+        }
+        self.unwritten.episodes.extend(entry.is_dormant().then(|| entry.clone()));
+        self.put_and_write(entry);
     }
 
     fn clear(&mut self, alert: AlertMessage) {
@@ -303,6 +330,9 @@ impl Board {
         }
         if !report.hosts.is_empty() {
             self.note_paused(&report);
+            let dismissed = resources_history::alerts::dismissed_items(&report.rules);
+            self.dismissed
+                .extend(report.hosts.iter().map(|host| (host.clone(), dismissed.clone())));
             self.unwritten.reports.push(report);
         }
     }
@@ -352,7 +382,9 @@ impl Board {
 }
 
 /// An alert as its message shows it.
-fn entry_of(AlertMessage { alert, note, .. }: AlertMessage) -> AlertEntry {
+fn entry_of(
+    AlertMessage { alert, note, item, progress, log_lines, .. }: AlertMessage,
+) -> AlertEntry {
     AlertEntry {
         id: alert.id,
         host: alert.host,
@@ -362,6 +394,9 @@ fn entry_of(AlertMessage { alert, note, .. }: AlertMessage) -> AlertEntry {
         percentage: alert.percentage,
         details: alert.details,
         note,
+        item,
+        progress: progress.map(|progress| *progress),
+        log_lines,
         since_ms: alert.since_ms,
         timestamp_ms: alert.timestamp_ms,
         cleared_ms: None,

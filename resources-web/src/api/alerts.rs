@@ -126,13 +126,12 @@ async fn cleared_alerts(state: &AppState, page: Page) -> Result<Vec<AlertEntry>,
     Ok(found)
 }
 
-pub(super) async fn acknowledge(
-    State(state): State<Arc<AppState>>,
-    Path(id): Path<String>,
-    Extension(visitor): Extension<Visitor>,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<Json<AlertEntry>, ApiError> {
-    let NewAcknowledgement { by, note } = read_body(body)?;
+/// The alert `id`, as `visitor` may see it.
+pub(super) async fn find(
+    state: &AppState,
+    visitor: &Visitor,
+    id: String,
+) -> Result<AlertEntry, ApiError> {
     let entry = match state.live.alerts(|board| board.entry(&id).cloned()) {
         Some(entry) => Some(entry),
         None => {
@@ -144,6 +143,17 @@ pub(super) async fn acknowledge(
     if !visitor.sees_causes() {
         entry.hide_cause(visitor.is_link);
     }
+    Ok(entry)
+}
+
+pub(super) async fn acknowledge(
+    State(state): State<Arc<AppState>>,
+    Path(id): Path<String>,
+    Extension(visitor): Extension<Visitor>,
+    body: Result<Bytes, BytesRejection>,
+) -> Result<Json<AlertEntry>, ApiError> {
+    let NewAcknowledgement { by, note } = read_body(body)?;
+    let entry = find(&state, &visitor, id).await?;
     let event = Acknowledgement {
         id: entry.id.clone(),
         host: entry.host.clone(),
@@ -297,6 +307,9 @@ mod tests {
             repeat: None,
             acknowledged: None,
             silenced_until_ms: None,
+            item: None,
+            progress: None,
+            log_lines: resources_model::contract::LogLines::default(),
             text: None,
         }
         .worded()

@@ -13,10 +13,10 @@ use resources_core::bus::RELAY_PATH;
 
 use super::people::{self, accounts, additions, first_admin, own_password};
 use super::{
-    alerting, alerts, checks, events, export, history, hosts, items, limit_replay, machines,
-    metric_names, metrics, page, processes, readiness, relay, rules, runs, second_factor, series,
-    session, settings, silences, socket, socket_problem, sso, status, status_page, thresholds,
-    uptime, usual,
+    alerting, alerts, checks, diagnosis, events, export, history, hosts, items, limit_replay,
+    machines, metric_names, metrics, page, processes, readiness, relay, rules, runs, second_factor,
+    series, session, settings, silences, socket, socket_problem, sso, status, status_page,
+    thresholds, uptime, usual,
 };
 use crate::access::{AccessRules, Needed};
 use crate::base_path::BasePath;
@@ -62,6 +62,7 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/hosts/{host}/series", VIEWER, series::series, series::describe;
         GET "/api/v1/hosts/{host}/processes", VIEWER, processes::processes, processes::describe;
         GET "/api/v1/hosts/{host}/usual", VIEWER, usual::usual, usual::describe;
+        GET "/api/v1/hosts/{host}/changes", VIEWER, diagnosis::changes, diagnosis::describe_changes;
         GET "/api/v1/hosts/{host}/rules", VIEWER, rules::rules, rules::describe;
         GET "/api/v1/hosts/{host}/runs", VIEWER, runs::runs, runs::describe;
         GET "/api/v1/hosts/{host}/uptime", VIEWER, uptime::of_host, uptime::describe_of_host;
@@ -83,6 +84,7 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/alerting", VIEWER, alerting::alerting, alerting::describe;
         GET "/api/v1/limit-replay", VIEWER, limit_replay::replay, limit_replay::describe;
         GET "/api/v1/alerts", VIEWER, alerts::alerts, alerts::describe;
+        GET "/api/v1/alerts/{id}", VIEWER, diagnosis::alert, diagnosis::describe_alert;
         POST "/api/v1/alerts/{id}/acknowledgement", OPERATOR,
             alerts::acknowledge, alerts::describe_acknowledge;
         GET "/api/v1/silences", VIEWER, silences::silences, silences::describe;

@@ -60,9 +60,6 @@ pub(super) fn describe() -> Operation {
             PARAMETERS,
             [Parameter::from(&from), Parameter::to_now(), resource, Parameter::metric()],
         )
-        .json::<Answer>(
-            200,
-            "The hours that history has in at least three of the four weeks before.",
-        )
+        .json::<Answer>(200, "The hours before which history has at least two days of the metric.")
         .reads_history()
 }

@@ -85,6 +85,14 @@ impl Fleet {
         }
     }
 
+    /// Hides these `items` of `host` while they are missing.
+    pub(crate) fn dismiss(&mut self, host: &HostName, items: Vec<Box<str>>) {
+        let revision = self.revision + 1;
+        if self.lists.dismiss(host, items, revision) {
+            self.note_lists(host, revision);
+        }
+    }
+
     /// When [`expire_lists`](Self::expire_lists) is due.
     pub(crate) const fn next_list_expiry_ms(&self) -> Option<u64> {
         self.lists.next_expiry_ms()

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use resources_core::contract::{Column, FailedService, HostName, Item, ItemState, List};
+use resources_core::contract::{Column, FailedService, HostName, Item, ItemState, List, LogLines};
 use resources_history::defaults::LIST_DELAY_MS;
 
 use super::held::{Held, unknown};
@@ -31,6 +31,8 @@ pub(super) struct Lists {
     by_host: BTreeMap<HostName, Vec<Held>>,
     /// The hosts that the observer calls silent.
     silent: BTreeSet<HostName>,
+    /// The `<kind>:<item>` of the items that were removed on purpose.
+    dismissed: BTreeMap<HostName, Vec<Box<str>>>,
     /// The hosts that have a list of checks, and until the next expiry those that had one.
     places: BTreeSet<HostName>,
     /// About what all lists take in memory.
@@ -165,6 +167,9 @@ impl Lists {
                 format!("the host has more than {} lists; {} is left out", List::MOST, list.kind);
             list = List::new(List::INVALID, list.every_ms).with_error(&reason);
         }
+        // Every viewer gets the lists. Log lines reach operators with the alert.
+        list.items.iter_mut().for_each(|item| item.log_lines = LogLines::default());
+        drop_dismissed(&mut list, self.dismissed.get(host).map_or(&[], Vec::as_slice));
         let before = self.take(host, &list.kind);
         if list.ended {
             list.items = Vec::new();
@@ -244,6 +249,20 @@ impl Lists {
         }
     }
 
+    /// Takes the dismissed `items` of `host`. Returns whether its lists may have changed.
+    pub(super) fn dismiss(&mut self, host: &HostName, items: Vec<Box<str>>, revision: u64) -> bool {
+        if items.is_empty() {
+            self.dismissed.remove(host);
+            return false;
+        }
+        for held in self.by_host.get_mut(host).into_iter().flatten() {
+            drop_dismissed(Arc::make_mut(&mut held.list), &items);
+            (held.revision, self.have_items_changed) = (revision, true);
+        }
+        self.dismissed.insert(host.clone(), items);
+        true
+    }
+
     pub(super) fn is_silent(&self, host: &str) -> bool {
         self.silent.contains(host)
     }
@@ -289,6 +308,12 @@ impl Lists {
         self.have_items_changed |= !changed.is_empty();
         changed
     }
+}
+
+fn drop_dismissed(list: &mut List, dismissed: &[Box<str>]) {
+    let is_dismissed =
+        |name: &str| dismissed.iter().any(|it| it.split_once(':') == Some((&list.kind, name)));
+    list.items.retain(|item| !(item.missing && is_dismissed(&item.name)));
 }
 
 /// When `held` becomes stale, or when a stale one is forgotten.
@@ -361,10 +386,16 @@ fn bytes_of(list: &List) -> usize {
         let facts = item.facts.iter().map(|(name, fact)| text(Some(name)) + text(Some(fact)));
         size_of::<Item>()
             + size_of_val(&*item.values)
-            + [Some(&*item.name), item.text.as_deref(), item.unit.as_deref()]
-                .map(text)
-                .iter()
-                .sum::<usize>()
+            + [
+                Some(&*item.name),
+                item.text.as_deref(),
+                item.unit.as_deref(),
+                item.problem.as_deref(),
+                item.investigate.as_deref(),
+            ]
+            .map(text)
+            .iter()
+            .sum::<usize>()
             + facts.reduce(|sum, one| sum + one).map_or(0, |sum| sum + FACTS)
     };
     let column = |column: &Column| {

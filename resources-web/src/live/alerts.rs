@@ -20,6 +20,7 @@ impl Live {
         change(&mut state.alerts);
         let State { fleet, alerts, .. } = &mut *state;
         alerts.changed_hosts().for_each(|host| fleet.set_silent(host, alerts.is_silent(host)));
+        alerts.dismissed.drain(..).for_each(|(host, items)| fleet.dismiss(&host, items));
         let has_changes = state.alerts.has_update();
         let lacks_host = state.alerts.changed_hosts().any(|host| state.lacks(host));
         if state.alerts.may_have_orphans() {

@@ -101,6 +101,8 @@ fn files() -> BTreeMap<String, String> {
     let config = Config::new().with_large_int("number").with_out_dir(written.path());
     Message::<Analysis>::export_all(&config).unwrap();
     PageMessage::export_all(&config).unwrap();
+    super::AlertReport::export_all(&config).unwrap();
+    super::HostChanges::export_all(&config).unwrap();
     AlertList::export_all(&config).unwrap();
     NewAcknowledgement::export_all(&config).unwrap();
     NewLabelSilence::export_all(&config).unwrap();

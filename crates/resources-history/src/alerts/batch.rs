@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use resources_core::bus::Position;
-use resources_core::contract::{CheckRule, HostName, Report, SilenceMessage};
+use resources_core::contract::{AlertDelivery, CheckRule, HostName, Report, SilenceMessage};
 
 use super::{Acknowledged, AlertEntry};
 
@@ -12,6 +12,9 @@ use super::{Acknowledged, AlertEntry};
 pub struct Unwritten {
     /// Alerts, as they are now.
     pub entries: BTreeMap<Box<str>, AlertEntry>,
+    /// Recurring alerts, as they were at the end of each episode.
+    pub episodes: Vec<AlertEntry>,
+    pub deliveries: Vec<AlertDelivery>,
     /// Acknowledgements of alerts that ended before.
     pub acknowledged: BTreeMap<Box<str>, (HostName, Acknowledged)>,
     pub silences: BTreeMap<Box<str>, SilenceMessage>,
@@ -36,5 +39,7 @@ pub struct Restored {
     pub silences: Vec<SilenceMessage>,
     pub check_rules: Vec<CheckRule>,
     pub paused: Vec<HostName>,
+    /// The dismissed items of each host that has any.
+    pub dismissed: Vec<(HostName, Vec<Box<str>>)>,
     pub position: Option<Position>,
 }

@@ -1,17 +1,20 @@
 //! An alert as it is stored.
 
 use resources_core::contract::{
-    Alert, AlertDetails, AlertKind, AlertMessage, AlertState, EndReason, HostName, Level,
+    Alert, AlertDetails, AlertItem, AlertKind, AlertMessage, AlertProgress, AlertState, EndReason,
+    HostName, Level, LogLines,
 };
 use resources_model::alert_subject::AlertSubject;
 use resources_model::alert_text::AlertText;
 use serde::{Deserialize, Serialize};
 
-/// One episode of an alert, from raised to cleared.
+use super::AlertEpisode;
+
+/// An alert, from raised to cleared.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct AlertEntry {
-    /// Identifies the episode.
+    /// Identifies the alert.
     pub id: Box<str>,
     /// The host; `resources.pipeline` for the kind `pipeline`, and for a notification target that
     /// keeps failing; `resources.checks` for a check and its certificate.
@@ -35,6 +38,15 @@ pub struct AlertEntry {
     /// notification target.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<Box<str>>,
+    /// The collector's description of its item.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub item: Option<Box<AlertItem>>,
+    /// How it has changed or recurred.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub progress: Option<AlertProgress>,
+    /// Never serialised: only the route of a single alert has them, and only for operators.
+    #[serde(skip)]
+    pub log_lines: LogLines,
     /// The alert in words.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub text: Option<AlertText>,
@@ -66,6 +78,20 @@ impl AlertEntry {
         AlertSubject::new(self.host.as_str(), self.kind, self.resource.as_deref())
     }
 
+    /// Whether its problem is absent, though it is expected to return.
+    pub fn is_dormant(&self) -> bool {
+        self.progress.is_some_and(|progress| progress.is_dormant())
+    }
+
+    pub(super) fn ended_episode(&self) -> Option<AlertEpisode> {
+        let recurrence = self.progress.and_then(|progress| progress.recurrence);
+        Some(AlertEpisode {
+            id: self.id.clone(),
+            from_ms: recurrence.map_or(self.since_ms, |it| it.latest_ms),
+            until_ms: recurrence.and_then(|it| it.ended_ms).or(self.cleared_ms)?,
+        })
+    }
+
     /// With the `text` of its other fields.
     #[must_use]
     pub fn worded(self) -> Self {
@@ -83,7 +109,7 @@ impl AlertEntry {
             since_ms: self.since_ms,
             timestamp_ms: self.timestamp_ms,
         });
-        message.note = note;
+        (message.note, message.item) = (note, self.item.clone());
         Self { text: Some(AlertText::of(&message)), ..self }
     }
 

@@ -48,17 +48,45 @@ pub(super) fn delete_old(transaction: &Transaction<'_>, now_ms: u64) -> rusqlite
     transaction.execute(unused, []).map(drop)
 }
 
-/// The hosts that were paused when they were last reported. A row that cannot be read is skipped.
+/// The `<kind>:<item>` of each item that the reported `rules` dismiss.
+pub fn dismissed_items(rules: &[RuleText]) -> Vec<Box<str>> {
+    rules
+        .iter()
+        .filter(|rule| &*rule.name == RuleText::DISMISSED)
+        .map(|rule| rule.text.clone())
+        .collect()
+}
+
+/// The hosts that were paused when they were last reported.
 pub(super) fn read_paused(connection: &Connection) -> rusqlite::Result<Vec<HostName>> {
-    let paused = |row: &Row<'_>| {
+    let found = read_with(connection, "paused")?.into_iter();
+    Ok(found.filter(|(_, rules)| is_paused(rules)).map(|(host, _)| host).collect())
+}
+
+pub(super) fn read_dismissed(
+    connection: &Connection,
+) -> rusqlite::Result<Vec<(HostName, Vec<Box<str>>)>> {
+    let found = read_with(connection, RuleText::DISMISSED)?.into_iter();
+    Ok(found.map(|(host, rules)| (host, dismissed_items(&rules))).collect())
+}
+
+/// The hosts whose rules may have a line of this `name`. A row that cannot be read is skipped.
+fn read_with(
+    connection: &Connection,
+    name: &str,
+) -> rusqlite::Result<Vec<(HostName, Vec<RuleText>)>> {
+    let read = |row: &Row<'_>| {
         let Json::<(Vec<RuleText>, Vec<RuleText>)>((rules, _)) = row.get(1).ok()?;
-        HostName::new(&row.get::<_, String>(0).ok()?).ok().filter(|_| is_paused(&rules))
+        Some((HostName::new(&row.get::<_, String>(0).ok()?).ok()?, rules))
     };
     let mut statement = connection.prepare(
         "SELECT host, text FROM host_rules JOIN rules ON id = rules_id
-         WHERE id IN (SELECT id FROM rules WHERE CAST(text AS TEXT) LIKE '%\"paused\"%')",
+         WHERE id IN (SELECT id FROM rules WHERE CAST(text AS TEXT) LIKE ?1)",
     )?;
-    statement.query_map([], |row| Ok(paused(row)))?.filter_map(Result::transpose).collect()
+    statement
+        .query_map([format!("%\"{name}\"%")], |row| Ok(read(row)))?
+        .filter_map(Result::transpose)
+        .collect()
 }
 
 /// Reads the rules of one host; `None` when no observer has reported it.

@@ -4,7 +4,7 @@ use resources_core::contract::{AlertKind, CheckRule};
 use resources_store::Json;
 use rusqlite::{Connection, OptionalExtension as _};
 
-use crate::alerts::AlertEntry;
+use crate::alerts::AlertEpisode;
 use crate::defaults::{MAX_SPANS, UPTIME_KEPT_MS};
 
 /// The cleared absences of a host (1) that end after a time (2).
@@ -12,9 +12,10 @@ const CLEARED: &str =
     "SELECT from_ms, until_ms, is_stopped FROM absence WHERE host = ?1 AND until_ms > ?2";
 
 /// The active one of a host (1).
-const ACTIVE: &str = "SELECT since_ms, NULL, kind = 'stopped' FROM alert \
-     WHERE host = ?1 AND cleared_ms IS NULL AND kind IN ('silent', 'stopped')";
-
+const ACTIVE: &str = "SELECT coalesce(CAST(progress AS TEXT) ->> '$.recurrence.latest_ms', since_ms), \
+     NULL, kind = 'stopped' FROM alert \
+     WHERE host = ?1 AND cleared_ms IS NULL AND kind IN ('silent', 'stopped') \
+     AND CAST(progress AS TEXT) ->> '$.recurrence.ended_ms' IS NULL";
 /// Those of a host (1) that have a number (2) of newer ones.
 const DELETE_OLDEST: &str = "DELETE FROM absence WHERE host = ?1 AND until_ms <= \
      (SELECT until_ms FROM absence WHERE host = ?1 ORDER BY until_ms DESC LIMIT 1 OFFSET ?2)";
@@ -33,18 +34,19 @@ pub struct Absence {
     pub is_stopped: bool,
 }
 
-/// Stores `entry` if it is a cleared absence. `host` is the current name of its host.
+/// Stores `episode` if it is an absence. `host` is the current name of its host.
 pub(super) fn write_absence(
     connection: &Connection,
     host: &str,
-    entry: &AlertEntry,
+    kind: AlertKind,
+    episode: &AlertEpisode,
 ) -> rusqlite::Result<()> {
-    let Some(until_ms) = entry.cleared_ms.filter(|_| entry.kind.slot() == AlertKind::Silent) else {
+    if kind.slot() != AlertKind::Silent {
         return Ok(());
-    };
+    }
     connection
         .prepare_cached("INSERT OR IGNORE INTO absence VALUES (?1, ?2, ?3, ?4)")?
-        .execute((host, until_ms, entry.since_ms, entry.kind == AlertKind::Stopped))?;
+        .execute((host, episode.until_ms, episode.from_ms, kind == AlertKind::Stopped))?;
     connection.prepare_cached(DELETE_OLDEST)?.execute((host, MAX_SPANS)).map(drop)
 }
 

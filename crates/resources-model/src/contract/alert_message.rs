@@ -4,8 +4,11 @@ use std::ops::{Deref, DerefMut};
 
 use serde::{Deserialize, Serialize};
 
+use super::decode::{is_false, or_default};
 use super::range::written;
-use super::{Alert, AlertState, Labels, Rejection, parse_object};
+use super::{
+    Alert, AlertItem, AlertProgress, AlertState, Labels, LogLines, Rejection, parse_object,
+};
 
 /// The whole message on `<host>.alert`. [`Alert`] reads the same bytes without the other fields.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -23,6 +26,19 @@ pub struct AlertMessage {
     /// The labels of its host, if that has any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub labels: Option<Box<Labels>>,
+    /// The collector's description of the item that it is about.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub item: Option<Box<AlertItem>>,
+    /// That item's last output. It may hold secrets.
+    #[serde(default, skip_serializing_if = "LogLines::is_empty")]
+    pub log_lines: LogLines,
+    /// How it has changed or recurred. Read it with [`progress`](Self::progress).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub progress: Option<Box<AlertProgress>>,
+    /// Whether it only updates an open alert, and notifies nobody. Such a message travels in a
+    /// [`ReportMessage`](super::ReportMessage), so subscribers of `#.alert` never act on it.
+    #[serde(default, skip_serializing_if = "is_false")]
+    pub is_update: bool,
 }
 
 /// Why an alert was cleared.
@@ -44,6 +60,8 @@ pub enum EndReason {
     Forgotten,
     /// The host no longer reports the disk, sensor or metric.
     Gone,
+    /// The item no longer fails, but it is not healthy: a warning remains.
+    Improved,
     /// A reason of a newer publisher.
     #[serde(other)]
     Unknown,
@@ -56,10 +74,10 @@ impl EndReason {
         matches!(self, Self::Recovered)
     }
 
-    /// Whether the end may resolve an incident: it is a recovery or the act of a person.
+    /// Whether the end may resolve an incident: the failure is over, or it is the act of a person.
     #[must_use]
     pub const fn resolves_incident(self) -> bool {
-        matches!(self, Self::Recovered | Self::HostRemoved | Self::RuleRemoved)
+        matches!(self, Self::Recovered | Self::Improved | Self::HostRemoved | Self::RuleRemoved)
     }
 }
 
@@ -109,6 +127,18 @@ impl AlertMessage {
         (self.state == AlertState::Cleared).then(|| self.reason.unwrap_or(EndReason::Recovered))
     }
 
+    /// How it has changed or recurred; the default if it has done neither.
+    #[must_use]
+    pub fn progress(&self) -> AlertProgress {
+        self.progress.as_deref().copied().unwrap_or_default()
+    }
+
+    /// When its latest episode began.
+    #[must_use]
+    pub fn episode_ms(&self) -> u64 {
+        self.progress().recurrence.map_or(self.since_ms, |recurrence| recurrence.latest_ms)
+    }
+
     /// Reads and checks a message received on routing key `key`.
     ///
     /// # Errors
@@ -119,21 +149,40 @@ impl AlertMessage {
             reason: Option<EndReason>,
             note: Option<Box<str>>,
             labels: Option<serde_json::Value>,
+            #[serde(default, deserialize_with = "or_default")]
+            item: Option<AlertItem>,
+            #[serde(default, deserialize_with = "or_default")]
+            log_lines: LogLines,
+            #[serde(default, deserialize_with = "or_default")]
+            progress: Option<AlertProgress>,
         }
         let alert = Alert::decode(key, body)?;
         // Other publishers may use these names for fields of their own, which must not cost the alert.
-        let Ok(OtherFields { reason, note, labels }) = parse_object(body) else {
+        let Ok(OtherFields { reason, note, labels, item, log_lines, progress }) =
+            parse_object(body)
+        else {
             return Ok(alert.into());
         };
         let note = note.filter(|note| written(note, Self::MAX_NOTE, "", "note").is_ok());
         let labels = labels.and_then(|labels| serde_json::from_value(labels).ok());
-        Ok(Self { alert, reason, note, labels })
+        let item = item.map(|item| Box::new(item.sanitized()));
+        let progress = progress.filter(AlertProgress::is_valid).map(Box::new);
+        Ok(Self { alert, reason, note, labels, item, log_lines, progress, is_update: false })
     }
 }
 
 impl From<Alert> for AlertMessage {
     fn from(alert: Alert) -> Self {
-        Self { alert, reason: None, note: None, labels: None }
+        Self {
+            alert,
+            reason: None,
+            note: None,
+            labels: None,
+            item: None,
+            log_lines: LogLines::default(),
+            progress: None,
+            is_update: false,
+        }
     }
 }
 

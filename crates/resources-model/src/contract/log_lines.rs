@@ -9,7 +9,7 @@ use crate::text::plain_line;
 /// At most 10 lines of 200 characters, oldest first, without control characters.
 ///
 /// They may hold secrets, so `Debug` shows only their number.
-#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(from = "Vec<String>")]
 pub struct LogLines(Box<[Box<str>]>);
 

@@ -53,6 +53,9 @@ pub struct RuleLimit {
 }
 
 impl RuleText {
+    /// The name of a line whose text is the `<kind>:<item>` of a dismissed item.
+    pub const DISMISSED: &str = "dismissed";
+
     /// The line about `name`.
     pub fn new(name: impl Into<Box<str>>, text: impl Into<Box<str>>) -> Self {
         Self { name: name.into(), text: text.into(), limit: None }

@@ -5,7 +5,7 @@ use std::num::NonZeroU16;
 use serde::{Deserialize, Serialize};
 
 use super::range::time;
-use super::{Rejection, Report, parse_object};
+use super::{AlertDelivery, AlertMessage, AlertState, Rejection, Report, parse_object};
 
 /// The whole message on [`Report::KEY`]. [`Report`] reads the same bytes without the sign of life.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -20,6 +20,9 @@ pub struct ReportMessage {
     /// Present in the reports of an analyzer, which have nothing else. Empty after a correction.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub analyzer_mistakes: Option<Vec<FileMistake>>,
+    /// The current state of an open alert. A report with this field has nothing else.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub alert_update: Option<Box<AlertMessage>>,
 }
 
 /// The observer judges samples and sends notifications.
@@ -37,6 +40,9 @@ pub struct SignOfLife {
     /// How many places must agree on checks; the last rule that matches counts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub check_rules: Vec<CheckRule>,
+    /// The deliveries that ended since the previous heartbeat.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub deliveries: Vec<AlertDelivery>,
 }
 
 /// How many places must agree that some checks are down.
@@ -113,7 +119,21 @@ impl ReportMessage {
     /// `report` with a sign of life, or without.
     #[must_use]
     pub const fn new(report: Report, sign_of_life: Option<SignOfLife>) -> Self {
-        Self { report, sign_of_life, analyzer_mistakes: None }
+        Self { report, sign_of_life, analyzer_mistakes: None, alert_update: None }
+    }
+
+    /// The report that carries `update`.
+    #[must_use]
+    pub fn of_update(update: AlertMessage) -> Self {
+        let (hosts, rules, notifications) = Default::default();
+        let report = Report {
+            hosts,
+            rules,
+            notifications,
+            known_since_ms: 0,
+            timestamp_ms: update.timestamp_ms,
+        };
+        Self { alert_update: Some(update.into()), ..Self::new(report, None) }
     }
 
     /// Reads and checks a message received on [`Report::KEY`].
@@ -125,9 +145,10 @@ impl ReportMessage {
         struct OtherFields {
             sign_of_life: Option<SignOfLife>,
             analyzer_mistakes: Option<Vec<FileMistake>>,
+            alert_update: Option<serde_json::Value>,
         }
         let report = Report::decode(body)?;
-        let OtherFields { sign_of_life, analyzer_mistakes } = parse_object(body)?;
+        let OtherFields { sign_of_life, analyzer_mistakes, alert_update } = parse_object(body)?;
         for (i, target) in sign_of_life.iter().flat_map(|sign| &sign.targets).enumerate() {
             for (name, value) in [
                 ("last_success_ms", target.last_success_ms),
@@ -137,8 +158,21 @@ impl ReportMessage {
                 time(value.unwrap_or_default(), format_args!("sign_of_life.targets[{i}].{name}"))?;
             }
         }
-        Ok(Self { report, sign_of_life, analyzer_mistakes })
+        for delivery in sign_of_life.iter().flat_map(|sign| &sign.deliveries) {
+            time(delivery.at_ms, "sign_of_life.deliveries.at_ms")?;
+            super::range::integer(delivery.repeat, "sign_of_life.deliveries.repeat")?;
+        }
+        let alert_update = alert_update.as_ref().map(decode_update).transpose()?.map(Box::new);
+        Ok(Self { report, sign_of_life, analyzer_mistakes, alert_update })
     }
+}
+
+/// An update passes the checks of any alert, and can never clear one.
+fn decode_update(update: &serde_json::Value) -> Result<AlertMessage, Rejection> {
+    let key = format!("{}.alert", update["host"].as_str().unwrap_or_default());
+    let mut update = AlertMessage::decode(&key, update.to_string().as_bytes())?;
+    (update.state, update.is_update) = (AlertState::Raised, true);
+    Ok(update)
 }
 
 impl SignOfLife {
@@ -148,7 +182,13 @@ impl SignOfLife {
     /// The sign of an observer that publishes one every `every_ms`.
     #[must_use]
     pub const fn new(every_ms: u64, targets: Vec<TargetStatus>) -> Self {
-        Self { every_ms, targets, mistakes: Vec::new(), check_rules: Vec::new() }
+        Self {
+            every_ms,
+            targets,
+            mistakes: Vec::new(),
+            check_rules: Vec::new(),
+            deliveries: Vec::new(),
+        }
     }
 
     /// How long after this sign alerting counts as off, when no other follows.

@@ -3,6 +3,7 @@
 use compact_str::CompactString;
 use resources_core::contract::{AlertKind, EndReason};
 use resources_rules::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
+use resources_rules::condition::ConditionRule;
 use resources_rules::{EventRule, HostRules};
 use serde::{Deserialize, Serialize};
 
@@ -79,6 +80,13 @@ impl Awaited {
     }
 }
 
+fn alert_rule<'a>(resource: &'a str, rules: &'a HostRules) -> ConditionRule<'a> {
+    ConditionRule {
+        subject: Subject::of(resource),
+        ..ConditionRule::at_once(AlertKind::Missing, rules)
+    }
+}
+
 impl Events {
     pub(super) const fn is_empty(&self) -> bool {
         self.0.is_empty()
@@ -89,7 +97,7 @@ impl Events {
     }
 
     pub(super) fn has_alert(&self) -> bool {
-        self.0.iter().any(|awaited| awaited.missing.is_raised())
+        self.0.iter().any(|awaited| awaited.missing.is_open())
     }
 
     /// Begins to wait for the events that `rules` name, and stops for others. Returns whether that
@@ -144,7 +152,12 @@ impl Events {
         if let Some(rule) = rules.events.get(name)
             && context.now_ms < rule.due_ms(sent_ms, awaited.since_ms())
         {
-            awaited.missing.clear(Subject::of(&awaited.resource), EndReason::Recovered, context);
+            awaited.missing.recover(
+                context.now_ms,
+                false,
+                &alert_rule(&awaited.resource, rules),
+                context,
+            );
         }
         if !awaited.missing.is_raised() {
             awaited.last_ms = awaited.last_ms.max(sent_ms);
@@ -181,10 +194,16 @@ impl Events {
             // A clock that was set back to 1970 has no time that is early enough.
             if now_ms < due_ms && *last_ms > 0 {
                 // The event has not come, so its rule has become more patient.
-                missing.clear(subject, EndReason::RuleRemoved, context);
+                if missing.is_raised() {
+                    missing.clear(subject, EndReason::RuleRemoved, context);
+                }
             } else if would_have_arrived && !rules.is_quiet(now_ms) {
-                missing.raise(AlertKind::Missing, subject, *last_ms, context);
-                missing.repeat(subject, rule.repeat_ms, context);
+                let rule = ConditionRule {
+                    since_ms: Some(*last_ms),
+                    repeat_ms: rule.repeat_ms,
+                    ..alert_rule(resource, rules)
+                };
+                missing.fail(now_ms, now_ms - *last_ms, &rule, context);
             }
         }
         next_ms

@@ -4,6 +4,7 @@ use resources_core::contract::{AlertDetails, AlertKind, Disk, EndReason};
 use resources_rules::HostRules;
 use resources_rules::alert_slot::{Context, Subject};
 use resources_rules::condition::{Condition, ConditionRule};
+use resources_rules::defaults::FULL_PERCENTAGE;
 use serde::{Deserialize, Serialize};
 
 const HOUR_S: f64 = 3_600.0;
@@ -22,9 +23,6 @@ const GROWTH_OVER_S: u32 = 10 * 60;
 
 /// … and it has none in this time.
 const LEAST_GROWTH_OVER_S: u32 = 10;
-
-/// From this percentage on a disk is full. File systems refuse writes before the last byte.
-const FULL_PERCENTAGE: f64 = 99.0;
 
 /// A time in seconds since the Unix epoch, and the share of the disk that was used then.
 type Point = (u32, f32);
@@ -71,7 +69,7 @@ impl Filling {
         let is_full = percentage >= Some(FULL_PERCENTAGE) && self.condition.alert.is_raised();
         let holds = is_growing || (is_full && !has_level_alert);
         let rule = ConditionRule {
-            subject,
+            subject: Subject { severity: f64::from(is_full && !has_level_alert), ..subject },
             hold_ms: rule.hold_ms,
             clear_hold_ms: rule.clear_hold_ms,
             repeat_ms: rule.repeat_ms,
@@ -115,6 +113,10 @@ impl Filling {
         let before = known.iter().rfind(is_older(GROWTH_OVER_S));
         let before = before.or_else(|| known.iter().find(is_older(LEAST_GROWTH_OVER_S)))?;
         Some(bytes(disk, pace_between(*before, now)))
+    }
+
+    pub(super) fn used_percentage(&self) -> Option<f64> {
+        self.known().last().map(|(_, used)| f64::from(*used) * 100.0)
     }
 
     fn add(&mut self, now: Point) {

@@ -16,9 +16,11 @@ use std::num::NonZeroU64;
 use std::sync::Arc;
 
 use resources_core::bus::fingerprint;
+use resources_core::contract::AlertKind;
 use resources_core::contract::{AlertMessage, Analysis, Disk, EndReason, Labels, List, Process};
 use resources_rules::HostRules;
 use resources_rules::alert_slot::{AlertSlot, Context, Subject};
+use resources_rules::condition::ConditionRule;
 use resources_rules::condition::{Condition, is_default};
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
@@ -220,7 +222,14 @@ impl Host {
         if is_back && !self.silent.is_idle() {
             self.judge_silent(false, Held::default(), fleet, context);
         }
-        self.stopped.clear(Subject::default(), EndReason::Recovered, context);
+        if !self.stopped.is_empty() {
+            self.stopped.recover(
+                now_ms,
+                false,
+                &ConditionRule::at_once(AlertKind::Stopped, &self.rules),
+                context,
+            );
+        }
         if !self.restarted.is_idle() {
             self.judge_restarted(None, EndReason::Recovered, context);
         }
@@ -297,14 +306,14 @@ impl Host {
         }
     }
 
-    /// Whether any of its alerts is raised.
+    /// Whether any of its alerts is open.
     fn has_alert(&mut self) -> bool {
-        self.has_absence_alert()
-            || self.restarted.alert.is_raised()
-            || self.clock.alert.is_raised()
+        [&self.silent.alert, &self.stopped, &self.restarted.alert, &self.clock.alert]
+            .into_iter()
+            .any(AlertSlot::is_open)
             || self.events.has_alert()
             || self.twins.as_ref().is_some_and(|twins| twins.alert.is_raised())
-            || self.measured_mut().any(|condition| condition.alert.is_raised())
+            || self.measured_mut().any(|condition| condition.alert.is_open())
     }
 
     /// Clears the alerts about its samples whose rule is off. A dead host sends no sample that would.

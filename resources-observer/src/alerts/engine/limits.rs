@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 use resources_core::contract::{AlertDetails, AlertKind, Analysis, EndReason};
 use resources_core::metric::{Family, Metric, MetricName, Sample};
-use resources_rules::alert_slot::Context;
+use resources_rules::alert_slot::{Context, Subject};
 use resources_rules::condition::ConditionRule;
 use resources_rules::{HostRules, LimitRule};
 
@@ -176,7 +176,9 @@ impl Problem {
             return;
         }
         self.sampled_ms = sampled_ms;
+        let severity = rule.severity(&self.name, metric.value, metric.unit);
         let (subject, condition) = self.split();
+        let subject = Subject { severity, ..subject };
         let rule = ConditionRule::of(AlertKind::Level, subject, &rule, rules);
         context.with_details(
             || AlertDetails {
@@ -229,7 +231,9 @@ impl Problem {
         let Some(rule) = self.rule(Some(unit), rules) else {
             return self.end(EndReason::RuleRemoved, context);
         };
+        let severity = rule.severity(&self.name, value, unit);
         let (subject, condition) = self.split();
+        let subject = Subject { severity, ..subject };
         let holds = rule.is_exceeded(condition.is_past_limit(), value);
         let rule = ConditionRule::of(AlertKind::Level, subject, &rule, rules);
         context.with_details(

@@ -4,10 +4,13 @@
 //! says of it, and every sample of the host judges that, until the list is stale. Healthy items need no
 //! room, and holds end between two lists.
 
+mod verdict;
+mod watched;
+
 use std::mem::discriminant;
 
 use resources_core::contract::{
-    AlertKind, AlertMessage, EndReason, FailedService, Item, ItemState, List,
+    AlertItem, AlertKind, AlertMessage, EndReason, FailedService, Item, ItemState, List,
 };
 use resources_core::metric::MetricName;
 use resources_rules::alert_slot::{Context, Subject};
@@ -16,11 +19,11 @@ use resources_rules::{HostRules, LimitRule, SERVICE};
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
-use super::problems::{About, LATE_MS, Listed, News, Problem, Problems};
+use self::watched::Watched;
+use super::problems::{About, Explanation, LATE_MS, Listed, News, Problem, Problems};
 use super::shares::{self, Share};
+use super::unreadable;
 use crate::defaults::FORGET_AFTER_MS;
-
-const STALE: &str = "no new list has come for three of its periods";
 
 /// The newest list of each kind, without its items.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -39,6 +42,8 @@ struct Held {
     /// An ended list is kept, so that a late sample does not bring it back.
     #[serde(default, skip_serializing_if = "is_default")]
     ended: bool,
+    #[serde(default)]
+    watched: Watched,
     /// Not stored: the next list brings them again.
     #[serde(skip)]
     shares: ThinVec<Share>,
@@ -80,9 +85,20 @@ enum Status<'a> {
 }
 
 impl Held {
+    /// A list that has never worked may well lack a permission, and raises an alert only on request.
+    fn has_rule(&self, rules: &HostRules) -> bool {
+        if self.watched.has_worked {
+            rules.of_watched_list(&self.kind)
+        } else {
+            rules.of_list(&self.kind)
+        }
+        .is_some()
+    }
+
     fn status(&self, at_ms: u64) -> Status<'_> {
         match &self.error {
             _ if self.ended => Status::Absent,
+            _ if at_ms > self.stale_ms && unreadable::is_kind(&self.kind) => Status::Known,
             _ if at_ms > self.stale_ms => Status::Stale,
             Some(error) => Status::Error(error),
             None => Status::Known,
@@ -115,12 +131,13 @@ impl Lists {
         rules: &HostRules,
     ) -> bool {
         let Origin { order, sampled_ms, at_ms, slack_ms, .. } = origin;
-        let new = Held {
+        let mut new = Held {
             kind: list.kind.clone(),
             sampled_ms,
             stale_ms: at_ms.saturating_add(list.stale_after_ms()).saturating_add(slack_ms),
             error: list.error.as_ref().map(|it| it.chars().take(AlertMessage::MAX_NOTE).collect()),
             ended: list.ended,
+            watched: Watched::default(),
             shares: shares::largest(list),
         };
         if let Some(held) = self.0.iter_mut().find(|held| held.kind == list.kind) {
@@ -132,6 +149,7 @@ impl Lists {
             if is_old {
                 return true;
             }
+            new.watched = std::mem::take(&mut held.watched);
             *held = new;
         } else if self.0.len() < List::MOST {
             self.0.reserve_exact(1);
@@ -142,6 +160,9 @@ impl Lists {
                 return list.ended;
             };
             *held = new;
+        }
+        if let Some(held) = self.0.iter_mut().find(|held| held.kind == list.kind) {
+            held.watched.follow(list, rules);
         }
         problems.update(list, origin);
         if list.error.is_none() && !list.ended {
@@ -163,8 +184,9 @@ impl Lists {
             let is_forgotten = at_ms.saturating_sub(held.stale_ms) >= FORGET_AFTER_MS;
             if is_forgotten {
                 problems.mark_gone(|problem| problem.parts().kind == &*held.kind);
-            } else if matches!(held.status(at_ms), Status::Error(_) | Status::Stale)
-                && rules.of_list(&held.kind).is_some()
+            } else if (matches!(held.status(at_ms), Status::Error(_) | Status::Stale)
+                || held.watched.has_unknown_items())
+                && held.has_rule(rules)
             {
                 let prefix = AlertMessage::UNKNOWN_LIST.trim_end_matches(':');
                 problems.state(About::List, MetricName::new(prefix, Some(&held.kind), None));
@@ -182,8 +204,7 @@ impl Lists {
             }
             let kind = problem.parts().kind;
             let held = self.0.iter().find(|held| *held.kind == *kind);
-            let status = held.map_or(Status::Absent, |held| held.status(at_ms));
-            problem.judge_listed(status, failed, at_ms, rules, context);
+            problem.judge_listed(held, failed, at_ms, rules, context);
             !problem.condition.is_idle()
         });
     }
@@ -221,7 +242,7 @@ impl Problems {
             };
             if item.state.is_some_and(is_exceeded) {
                 let name = MetricName::new(&list.kind, Some(&item.name), None);
-                self.add(About::Item, name, state_of(item), origin);
+                self.add(About::Item, name, state_of(list, item), origin);
             }
             if limits.is_empty() {
                 continue;
@@ -267,7 +288,7 @@ fn news_of(name: MetricName<'_>, list: &List) -> News {
         _ if list.error.is_some() || name.item.is_none() => News::Unknown,
         None if list.is_whole() => News::Gone,
         None => News::Omitted,
-        Some(item) if name.column.is_none() => state_of(item),
+        Some(item) if name.column.is_none() => state_of(list, item),
         Some(item) => {
             // A stopped container has no memory, but an unknown one may have any.
             let mut news =
@@ -282,18 +303,32 @@ fn news_of(name: MetricName<'_>, list: &List) -> News {
     }
 }
 
-fn state_of(item: &Item) -> News {
+fn state_of(list: &List, item: &Item) -> News {
     match item.state {
         None => News::Gone,
         Some(ItemState::Unknown) => News::Unknown,
         Some(state) => {
             let text = item.text.clone().filter(|text| !text.trim().is_empty());
-            News::State { state, text, since_ms: item.since_ms }
+            let explanation = Explanation {
+                item: AlertItem::of(list, item),
+                log_lines: item.log_lines.clone(),
+                severity: item.severity,
+            };
+            News::State { state, text, since_ms: item.since_ms, explanation }
         }
     }
 }
 
 impl News {
+    fn ok() -> Self {
+        Self::State {
+            state: ItemState::Ok,
+            text: None,
+            since_ms: None,
+            explanation: Explanation::default(),
+        }
+    }
+
     /// Whether it says the same as `other`, values and texts aside.
     fn is_like(&self, other: &Self) -> bool {
         match (self, other) {
@@ -319,125 +354,4 @@ impl Problem {
         listed.is_only_listed |= origin.order == Order::Script;
         listed
     }
-
-    fn judge_listed(
-        &mut self,
-        status: Status<'_>,
-        failed: Option<&[FailedService]>,
-        at_ms: u64,
-        rules: &HostRules,
-        context: &mut Context<'_>,
-    ) {
-        let Some(rule) = self.rule(None, rules) else {
-            return self.end(EndReason::RuleRemoved, context);
-        };
-        let news = match (self.about, status, self.listed.as_ref().map(|listed| &listed.news)) {
-            (About::List, Status::Known, _) => state(ItemState::Ok, None),
-            (About::List, Status::Error(error), _) => state(ItemState::Failed, Some(error)),
-            (About::List, Status::Stale, _) => state(ItemState::Failed, Some(STALE)),
-            (_, _, Some(News::Gone)) => News::Gone,
-            (_, Status::Known, Some(news)) => news.clone(),
-            // Its alert was taken over, and no list of its kind comes.
-            (_, Status::Absent, _) if at_ms.saturating_sub(self.sampled_ms) >= FORGET_AFTER_MS => {
-                News::Gone
-            }
-            _ => News::Unknown,
-        };
-        let age_ms = self.news_age_ms(at_ms);
-        match self.with_failed_services(news, status, failed, at_ms) {
-            News::Value { value, unit } => self.judge_value(value, &unit, at_ms, rules, context),
-            News::Unknown => self.condition.judge_unknown(at_ms),
-            // Only the worst items stay in a list that is too long, so a recovered one may never return.
-            News::Omitted if age_ms < FORGET_AFTER_MS => self.condition.judge_unknown(at_ms),
-            // The time in which it was unknown is no part of the clear hold.
-            News::Gone if age_ms < rule.clear_hold_ms => self.condition.judge_unknown(at_ms),
-            News::Gone | News::Omitted => {
-                let kind =
-                    if self.about == About::Column { AlertKind::Level } else { AlertKind::Failed };
-                let (subject, condition) = self.split();
-                let rule = ConditionRule::of(kind, subject, &rule, rules);
-                condition.judge_absent(EndReason::Gone, at_ms, &rule, context);
-            }
-            News::State { state, text, since_ms } => {
-                let holds = rule.is_exceeded_by_state(state);
-                if holds {
-                    self.follow_gravity(state == ItemState::Warning, &rule, at_ms, rules, context);
-                }
-                let (subject, condition) = self.split();
-                let subject = Subject { note: text.as_deref().filter(|_| holds), ..subject };
-                let rule = ConditionRule::of(AlertKind::Failed, subject, &rule, rules);
-                condition.judge(holds, at_ms, &ConditionRule { since_ms, ..rule }, context);
-            }
-        }
-    }
-
-    /// A unit of systemd has one alert from two sources: its list, and `failed_services` of each sample.
-    fn with_failed_services(
-        &mut self,
-        news: News,
-        status: Status<'_>,
-        failed: Option<&[FailedService]>,
-        at_ms: u64,
-    ) -> News {
-        let Some((unit, failed)) = self.unit_of_systemd().zip(failed) else { return news };
-        let is_beyond = FailedService::is_beyond(failed, unit);
-        if let Some(found) = failed.iter().find(|one| *one.name == *unit) {
-            self.sampled_ms = at_ms;
-            self.listed.iter_mut().for_each(|listed| listed.is_only_listed = false);
-            let (text, since_ms) = match news {
-                News::State { state: ItemState::Failed, text, since_ms } => (text, since_ms),
-                _ => (None, None),
-            };
-            return News::State {
-                state: ItemState::Failed,
-                text,
-                since_ms: found.since_ms.or(since_ms),
-            };
-        }
-        let is_in_list = status == Status::Known && self.listed.is_some();
-        // A wanted unit stays failed in the list after `systemctl reset-failed`.
-        if self.sampled_ms == at_ms && matches!(news, News::State { state: ItemState::Failed, .. })
-        {
-            self.listed.iter_mut().for_each(|listed| listed.is_only_listed |= !is_beyond);
-        }
-        let is_only_listed = self.listed.as_ref().is_some_and(|listed| listed.is_only_listed);
-        if is_in_list || !failed.is_empty() {
-            self.condition.trust_tracker();
-        }
-        match news {
-            _ if is_only_listed => news,
-            // Both sources drop a unit that works again.
-            News::Gone if is_in_list => state(ItemState::Ok, None),
-            News::Omitted if !is_beyond => state(ItemState::Ok, None),
-            _ if is_in_list => news,
-            _ if is_beyond || matches!(status, Status::Error(_)) => News::Unknown,
-            _ => state(ItemState::Ok, None),
-        }
-    }
-
-    /// Ends an alert about a warning when its item has failed for the hold, and the other way round. The
-    /// condition then raises the new one.
-    fn follow_gravity(
-        &mut self,
-        is_warning: bool,
-        rule: &LimitRule,
-        at_ms: u64,
-        rules: &HostRules,
-        context: &mut Context<'_>,
-    ) {
-        let lasted_ms = self.news_age_ms(at_ms);
-        let hold_ms = if is_warning { rule.clear_hold_ms } else { rule.hold_ms };
-        if self.is_warning != is_warning && lasted_ms >= hold_ms && !rules.is_quiet(context.now_ms)
-        {
-            let (subject, condition) = self.split();
-            condition.alert.clear(subject, EndReason::Replaced, context);
-        }
-        if !self.condition.alert.is_raised() {
-            self.is_warning = is_warning;
-        }
-    }
-}
-
-fn state(state: ItemState, text: Option<&str>) -> News {
-    News::State { state, text: text.map(Into::into), since_ms: None }
 }

@@ -3,7 +3,9 @@
 //! A host may have thousands of them, and nearly all are well. So only these have a state. `limits` judges
 //! those in the fields of a sample, and `lists` the others.
 
-use resources_core::contract::{Alert, AlertKind, AlertMessage, EndReason, ItemState, Level};
+use resources_core::contract::{
+    Alert, AlertItem, AlertKind, AlertMessage, EndReason, ItemState, Level, LogLines,
+};
 use resources_core::metric::MetricName;
 use resources_rules::alert_slot::{Context, RaisedAlert, Subject};
 use resources_rules::condition::{Condition, Doubt, is_default};
@@ -43,6 +45,9 @@ pub(super) struct Problem {
     /// Whether the alert of an item is about a warning.
     #[serde(skip_serializing_if = "is_default")]
     pub(super) is_warning: bool,
+    /// How its item was described when it last had the problem. The end of its alert uses the same words.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) item: Option<Box<AlertItem>>,
 }
 
 /// What has the problem. Names do not say it, as that of an item may have colons.
@@ -95,12 +100,23 @@ pub(super) enum News {
         state: ItemState,
         text: Option<Box<str>>,
         since_ms: Option<u64>,
+        #[serde(default)]
+        explanation: Explanation,
     },
     #[default]
     Unknown,
     /// A shortened list lacks the item.
     Omitted,
     Gone,
+}
+
+/// What a collector says about a state, beside its text.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Explanation {
+    pub(super) item: Option<Box<AlertItem>>,
+    pub(super) log_lines: LogLines,
+    pub(super) severity: u32,
 }
 
 impl From<ThinVec<Problem>> for Problems {
@@ -216,7 +232,7 @@ impl Problems {
 }
 
 impl Problem {
-    /// Whether only its recent changes are kept, to notice flapping.
+    /// Whether it is only kept to notice that it recurs.
     fn is_over(&self) -> bool {
         !self.condition.is_active() && !self.condition.is_idle()
     }
@@ -245,14 +261,17 @@ impl Problem {
         match self.about {
             About::Field | About::Column => rules.metrics.rules.of(name, unit),
             About::Item => rules.of_item(name.kind, name.item?),
-            About::List => rules.of_list(name.kind),
+            About::List => rules.of_watched_list(name.kind),
         }
     }
 
     /// The subject of its alerts, and its condition.
     pub(super) fn split(&mut self) -> (Subject<'_>, &mut Condition) {
         let level = self.is_warning.then_some(Level::Medium);
-        (Subject { level, ..Subject::of(&self.name) }, &mut self.condition)
+        (
+            Subject { level, item: self.item.as_deref(), ..Subject::of(&self.name) },
+            &mut self.condition,
+        )
     }
 
     /// Clears its alert. It is idle afterwards.

@@ -42,7 +42,7 @@ impl Resource {
             resource: Some(&self.name),
             level: usage.map(|usage| usage.level),
             percentage: usage.map(|usage| usage.percentage),
-            note: None,
+            ..Subject::default()
         };
         let Some(level) = host_rules.metrics.of_usage(&self.name) else {
             self.too_high.end(subject, EndReason::RuleRemoved, context);
@@ -59,6 +59,9 @@ impl Resource {
             is_too_high = false;
             rule.subject.note =
                 Some("memory is plenty again").filter(|_| self.too_high.alert.is_raised());
+        }
+        if is_too_high {
+            rule.subject.severity = level.severity(&self.name, usage.percentage, "%");
         }
         self.too_high.judge(is_too_high, analysis.timestamp_ms, &rule, context);
     }

@@ -27,7 +27,7 @@ mod world;
 
 use std::collections::{BTreeMap, HashSet};
 
-use resources_core::contract::{AlertState, Level, Measure, ResourceLevel};
+use resources_core::contract::{AlertState, Level, Measure, Removal, ResourceLevel};
 
 use super::*;
 

@@ -1,7 +1,7 @@
-//! Metrics that are far from what is usual in this hour of the week.
+//! Metrics that leave their usual range, over minutes or over an hour.
 //!
 //! Four weeks of hours have no room in the state of a host. So the engine only adds up the present
-//! hour. `alerts/hours` stores the mean of each that ends, and answers with the band of the next.
+//! hour. `alerts/hours` stores each that ends, and answers with the bands of the next.
 
 use std::ops::RangeInclusive;
 
@@ -11,10 +11,11 @@ use resources_core::contract::{
 };
 use resources_core::metric::{Metric, MetricName, Sample};
 use resources_core::text::number;
-use resources_core::usual::HOUR_MS;
+use resources_core::usual::{HOUR_MS, Timescale};
 use resources_rules::HostRules;
 use resources_rules::alert_slot::{Context, Subject};
 use resources_rules::condition::{Condition, ConditionRule, is_default};
+use resources_rules::defaults::UNUSUAL_PAUSE_MS;
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
@@ -22,8 +23,10 @@ use super::limits::details;
 use super::problems::is_of_script;
 use crate::defaults::FORGET_AFTER_MS;
 
-/// The band is one of hourly means, so a metric is averaged over about this time before it is compared.
-const SMOOTHING_S: f32 = 10.0 * 60.0;
+const TIMESCALES: [Timescale; 2] = [Timescale::Minutes, Timescale::Hour];
+
+/// The usual range at each of the [`TIMESCALES`].
+pub(in crate::alerts) type Bands = [Option<RangeInclusive<f64>>; 2];
 
 /// A metric of a host has entered another hour.
 #[derive(Debug, Clone, PartialEq)]
@@ -32,8 +35,10 @@ pub(in crate::alerts) struct NewHour {
     pub(in crate::alerts) figure: Box<str>,
     /// Counted from the Unix epoch, by the clock of the host.
     pub(in crate::alerts) hour: u64,
-    /// The hour before it, with its mean.
-    pub(in crate::alerts) ended: Option<(u64, f64)>,
+    /// The hour before it, with its mean and its lowest and highest average of minutes.
+    pub(in crate::alerts) ended: Option<(u64, [f32; 3])>,
+    /// The hours of the rule's hold. They are not learned yet, or nothing would stay unusual for so long.
+    pub(in crate::alerts) held_hours: u64,
 }
 
 /// The metrics of one host that are compared with earlier weeks.
@@ -53,8 +58,13 @@ struct Compared {
     /// Of the values in that hour.
     mean: f32,
     count: u16,
-    smoothed: f32,
-    band: Option<[f32; 2]>,
+    extremes: [f32; 2],
+    /// The moving average of each of the [`TIMESCALES`]. Steps of a second would vanish in an `f32`.
+    averages: Option<[f64; 2]>,
+    bands: [Option<[f32; 2]>; 2],
+    /// When it last raised an alert.
+    #[serde(skip_serializing_if = "is_default")]
+    raised_ms: u64,
     #[serde(skip_serializing_if = "Condition::is_idle")]
     condition: Condition,
 }
@@ -137,7 +147,13 @@ impl Unusual {
             let ended = compared.add(metric.value, sampled_ms, longest_ms);
             if compared.count == 1 {
                 let (host, hour) = (context.host.clone(), sampled_ms / HOUR_MS);
-                hours.push(NewHour { host, figure: name.clone(), hour, ended });
+                hours.push(NewHour {
+                    host,
+                    figure: name.clone(),
+                    hour,
+                    ended,
+                    held_hours: rules.unusual.hold_ms / HOUR_MS,
+                });
             }
             compared.judge(metric.unit, rules, context);
         }
@@ -172,9 +188,10 @@ impl Unusual {
 
     /// Takes the band of a metric for its present hour.
     #[expect(clippy::cast_possible_truncation, reason = "seven digits suffice")]
-    pub(super) fn set_band(&mut self, name: &str, band: Option<RangeInclusive<f64>>) {
+    pub(super) fn set_band(&mut self, name: &str, bands: Bands) {
         if let Some(compared) = self.0.iter_mut().find(|compared| *compared.name == *name) {
-            compared.band = band.map(|band| [*band.start() as f32, *band.end() as f32]);
+            compared.bands =
+                bands.map(|band| band.map(|band| [*band.start() as f32, *band.end() as f32]));
         }
     }
 
@@ -210,46 +227,65 @@ impl Compared {
         true
     }
 
-    /// Adds a value that counts for at most `longest_ms`. Returns the hour that it ends, if any, with its mean.
+    /// Adds a value that counts for at most `longest_ms`. Returns the hour that it ends, if any.
     #[expect(
         clippy::cast_possible_truncation,
         clippy::cast_precision_loss,
         reason = "seven digits suffice"
     )]
-    fn add(&mut self, value: f64, sampled_ms: u64, longest_ms: u64) -> Option<(u64, f64)> {
+    fn add(&mut self, value: f64, sampled_ms: u64, longest_ms: u64) -> Option<(u64, [f32; 3])> {
         // JSON has no number for what is beyond an `f32`.
         let value = (value as f32).clamp(-1e30, 1e30);
         let before_ms = std::mem::replace(&mut self.sampled_ms, sampled_ms);
         let passed_ms =
             if before_ms == 0 { u64::MAX } else { sampled_ms.abs_diff(before_ms).min(longest_ms) };
         let passed_s = passed_ms as f32 / 1_000.0;
-        self.smoothed = value + (self.smoothed - value) * (-passed_s / SMOOTHING_S).exp();
+        // An earlier version stored no averages or extremes, so its hour begins again.
+        self.count = if self.averages.is_some() { self.count } else { 0 };
+        let averages = self.averages.get_or_insert([value.into(); 2]);
+        for (average, timescale) in averages.iter_mut().zip(TIMESCALES) {
+            *average += (f64::from(value) - *average)
+                * f64::from(-(-passed_s / timescale.seconds()).exp_m1());
+        }
+        let ([low, high], recent) = (self.extremes, averages[0] as f32);
         let mut ended = None;
         if sampled_ms / HOUR_MS != before_ms / HOUR_MS {
-            ended = (self.count > 0).then(|| (before_ms / HOUR_MS, self.mean.into()));
+            ended = (self.count > 0).then_some((before_ms / HOUR_MS, [self.mean, low, high]));
             self.count = 0;
         }
+        self.extremes =
+            if self.count == 0 { [recent; 2] } else { [low.min(recent), high.max(recent)] };
+        self.mean = if self.count == 0 { value } else { self.mean };
         self.count = self.count.saturating_add(1);
         self.mean += (value - self.mean) / f32::from(self.count);
         ended
     }
 
+    #[expect(clippy::cast_possible_truncation, reason = "the bands have seven digits")]
     fn judge(&mut self, unit: &str, rules: &HostRules, context: &mut Context<'_>) {
-        let Self { name, sampled_ms, smoothed, band, condition, .. } = self;
+        let Self { name, sampled_ms, averages, bands, raised_ms, condition, .. } = self;
         let rule = rule(name, rules);
-        let Some([low, high]) = *band else {
+        let is_outside = |(value, [low, high]): &(f32, [f32; 2])| !(low..=high).contains(&value);
+        let mut known = averages
+            .iter()
+            .flatten()
+            .zip(*bands)
+            .filter_map(|(value, band)| Some((*value as f32, band?)));
+        let Some((value, band)) = known.clone().find(is_outside).or_else(|| known.next()) else {
             condition.judge_absent(EndReason::Forgotten, *sampled_ms, &rule, context);
             return;
         };
-        let holds = !(low..=high).contains(smoothed);
+        let was_open = condition.alert.is_open();
+        let is_paused = !was_open && sampled_ms.abs_diff(*raised_ms) < UNUSUAL_PAUSE_MS;
+        let holds = is_outside(&(value, band)) && !is_paused;
         let rounded = |value: f32| number(value.into(), 2).parse().unwrap_or(f64::from(value));
         context.with_details(
-            || AlertDetails {
-                usual: band.map(|band| band.map(rounded)),
-                ..details(rounded(*smoothed), unit)
-            },
+            || AlertDetails { usual: Some(band.map(rounded)), ..details(rounded(value), unit) },
             |context| condition.judge(holds, *sampled_ms, &rule, context),
         );
+        if !was_open && condition.alert.is_open() {
+            *raised_ms = *sampled_ms;
+        }
     }
 
     /// Judges a sample that does not have it, and may have its `list`. An occasional value counts for a

@@ -12,8 +12,13 @@ async fn alerts_of_a_host_are_published_in_order_and_each_is_confirmed() {
     let room = usize::try_from(ALERTS).unwrap();
     let (queue, alerts) = mpsc::channel(room);
     let (confirmed, mut confirms) = mpsc::channel(room);
-    let publishing =
-        tokio::spawn(publish(bus.publisher(), Broker::new(bus.link(), None), alerts, confirmed));
+    let publishing = tokio::spawn(publish(
+        bus.publisher(),
+        bus.publisher(),
+        Broker::new(bus.link(), None),
+        alerts,
+        confirmed,
+    ));
     for number in 0..ALERTS {
         let host = format!("host-{}", number % HOSTS).into();
         let body = number.to_string().into();

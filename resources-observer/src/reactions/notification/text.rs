@@ -1,10 +1,12 @@
 //! Notifications in words, for people.
 
-use resources_core::contract::{AlertMessage, EndReason};
-use resources_model::alert_text::{duration, sentence};
+use std::collections::BTreeSet;
+
+use resources_core::contract::AlertMessage;
+use resources_model::alert_text::{duration, sentence, title};
 use resources_model::zone::Zone;
 
-use super::{Counts, Notification, check_of};
+use super::{Listed, Notification, leading};
 
 const MINUTE_MS: u64 = 60_000;
 
@@ -30,40 +32,55 @@ impl Clock {
     }
 }
 
+const TEST: &str = "Test notification from Resources";
+/// Most characters of a title. Pushover refuses over 250, and counts some twice.
+const MAX_TITLE: usize = 100;
+
 impl Notification {
-    /// The alert, or how many there are, in a line.
+    /// Everything in one line: the alert, or the title if there are several.
     pub(in crate::reactions) fn subject(&self) -> String {
         match (&*self.alerts, self.group.count) {
-            ([only], 1) => line_of(&only.alert, &self.clock),
-            _ => self.counts_text(),
+            ([only], 1) if !self.test => line_of(&only.alert, &self.clock),
+            _ => self.title(),
         }
     }
 
-    /// The host and what happened, or how many alerts there are. Only ASCII, for headers.
+    /// The leading alert's thing and trouble, and how many others there are.
     pub(in crate::reactions) fn title(&self) -> String {
-        let ([only], 1) = (&*self.alerts, self.group.count) else { return self.counts_text() };
-        let subject = check_of(&only.alert).unwrap_or(only.alert.host.as_str());
-        format!("{subject}: {}", only.alert.end_reason().map_or("alert", end_word))
+        let first = match (&self.summary, leading(&self.alerts)) {
+            _ if self.test => return TEST.to_owned(),
+            (Some(summary), _) => return summary.title.clone(),
+            (None, None) => return format!("{} alerts", self.group.count),
+            (None, Some(first)) => first,
+        };
+        let mut title = title(first);
+        if let Some((end, _)) = title.char_indices().nth(MAX_TITLE) {
+            title.replace_range(end.., "…");
+        }
+        let listed: BTreeSet<&str> = self.alerts.iter().map(|listed| &*listed.alert.id).collect();
+        match listed.len() as u64 - 1 + self.truncated.unwrap_or(0) {
+            0 => title,
+            others => format!("{title} (+{others} more)"),
+        }
     }
 
-    /// Only recoveries count as cleared. Ends that are not listed have no known reason.
-    fn counts_text(&self) -> String {
-        let Counts { count, raised, cleared } = self.group;
-        let mut ends = END_WORDS.map(|word| (self.ends(|reason| end_word(reason) == word), word));
-        let listed: u64 = ends.iter().map(|(count, _)| count).sum();
-        ends[END_WORDS.len() - 1].0 += cleared.saturating_sub(listed);
-        let shown = ends
-            .into_iter()
-            .filter(|(count, word)| *count > 0 || (cleared == 0 && *word == CLEARED));
-        let ends: String = shown.map(|(count, word)| format!(", {count} {word}")).collect();
-        format!("{count} alerts: {raised} raised{ends}")
-    }
-
-    /// A line for each listed alert, and how many more there are.
+    /// The lines of each listed alert, and how many more there are.
     pub(in crate::reactions) fn lines(&self, shows_delay: bool) -> Vec<String> {
         let line = if shows_delay { line_of } else { line_without_delay };
-        let lines = self.alerts.iter().map(|one| line(&one.alert, &self.clock));
-        lines.chain(self.truncated.map(|truncated| format!("… and {truncated} more"))).collect()
+        let mut lines = self.summary.as_ref().map(|it| it.lines.clone()).unwrap_or_default();
+        for Listed { alert, unacknowledged_ms, .. } in &self.alerts {
+            let test = if self.test { "This is a test, not a real alert: " } else { "" };
+            lines.push(test.to_owned() + &line(alert, &self.clock));
+            lines.extend(
+                unacknowledged_ms
+                    .map(|ms| format!("Nobody has acknowledged this for {}.", duration(ms))),
+            );
+            if alert.end_reason().is_none() {
+                add_explanation(&mut lines, alert);
+            }
+        }
+        lines.extend(self.truncated.map(|truncated| format!("… and {truncated} more")));
+        lines
     }
 
     /// The lines, and the address of the page.
@@ -74,20 +91,17 @@ impl Notification {
     }
 }
 
-const CLEARED: &str = "cleared";
-
-/// What titles call the ends, in the order in which they are counted.
-const END_WORDS: [&str; 5] = [CLEARED, "replaced", "no longer watched", "not reported", "ended"];
-
-const fn end_word(reason: EndReason) -> &'static str {
-    let [cleared, replaced, unwatched, gone, other] = END_WORDS;
-    match reason {
-        EndReason::Recovered => cleared,
-        EndReason::Replaced => replaced,
-        EndReason::HostRemoved | EndReason::RuleRemoved | EndReason::Forgotten => unwatched,
-        EndReason::Gone => gone,
-        _ => other,
+/// Log lines come last, as a service may cut the text.
+fn add_explanation(lines: &mut Vec<String>, alert: &AlertMessage) {
+    let progress = alert.progress();
+    if progress.recurrence.is_some() && progress.lasted_ms.is_none() && alert.repeat.is_none() {
+        lines.push(
+            "You will hear again if it lasts or gets worse, and when it is stable.".to_owned(),
+        );
     }
+    let command = alert.item.as_ref().and_then(|item| item.investigate.as_ref());
+    lines.extend(command.map(|command| format!("To see more, run on {}: {command}", alert.host)));
+    lines.extend(alert.log_lines.lines().iter().map(|line| format!("│ {line}")));
 }
 
 fn line_of(alert: &AlertMessage, clock: &Clock) -> String {

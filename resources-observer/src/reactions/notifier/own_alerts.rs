@@ -2,7 +2,7 @@
 //! engine has no host to miss, a full disk and a damaged state. They go to the router at once, and
 //! to the stream when that is possible.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 use resources_core::contract::{
     Alert, AlertKind, AlertMessage, AlertState, EndReason, TraceParent,
@@ -14,8 +14,9 @@ use serde::{Deserialize, Serialize};
 use super::Notifier;
 use super::status::{Status, note_of};
 use crate::broker::BrokerState;
-use crate::reactions::route::{Route, Target, targets};
+use crate::reactions::route::{Route, Target, targets_after};
 use crate::reactions::sender::Sender;
+use crate::reactions::summary::Ledger;
 
 /// How their ids begin. The engine adopts no alert with such an id.
 const ID_PREFIX: &str = "reactions-";
@@ -33,6 +34,9 @@ pub(in crate::reactions) struct OwnAlerts {
     /// The last ends in the stream, of any alert.
     #[serde(default, skip_serializing_if = "VecDeque::is_empty")]
     recent_ends: VecDeque<AlertMessage>,
+    /// What the next summary of each channel reports. It is stored in the same row.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) ledgers: BTreeMap<Box<str>, Ledger>,
     #[serde(skip)]
     pub(in crate::reactions) has_changes: bool,
 }
@@ -164,7 +168,8 @@ impl Notifier {
         raised: Option<&AlertMessage>,
     ) -> Vec<Target> {
         let (reactions, routes) = (&self.config.reactions, &self.config.routes);
-        let mut found = targets(routes, alert, raised);
+        let mut found =
+            targets_after(routes, &(0..=self.router.escalated_ms(&alert.id)), alert, raised);
         let Some(failing) = failing_reaction(alert) else { return found };
         found.retain(|target| *reactions[target.reaction].name != *failing);
         let mut hearing = found.iter().map(|target| target.reaction).filter(|&reaction| {

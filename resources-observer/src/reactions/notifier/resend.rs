@@ -127,7 +127,8 @@ impl Notifier {
             && let Some(id) = resend.left.pop()
         {
             if let Some(alert) = self.router.raised(&id) {
-                let listed = Listed::new(alert.clone(), None);
+                let mut listed = Listed::new(alert.clone(), None);
+                listed.is_refresh = true;
                 let entry = Entry { listed, window_ms: 0, began_in: None };
                 state.outbox.add(entry, now_ms, &reaction.limits);
                 (state.has_changes, self.has_changes) = (true, true);
@@ -145,6 +146,14 @@ impl Notifier {
     ) {
         let Some(formed) = self.receivers[receiver].outbox.settle(id) else { return };
         let alerts = &formed.notification.alerts;
+        for (at, listed) in alerts.iter().enumerate().filter(|(_, listed)| !listed.is_refresh) {
+            self.note_delivery(
+                receiver,
+                &listed.alert,
+                undelivered.is_some_and(|it| it.listed.contains(&at)),
+                now_ms,
+            );
+        }
         let Some(undelivered) = undelivered else {
             let suspects = &mut self.receivers[receiver].resend.suspects;
             alerts.iter().for_each(|listed| _ = suspects.remove(&listed.alert.id));

@@ -1,11 +1,16 @@
 //! How the notifications of each receiver fare, and of each reaction as a whole.
 
-use resources_core::contract::{AlertMessage, TargetStatus};
+use resources_core::contract::{AlertDelivery, AlertMessage, SignOfLife, TargetStatus};
 use resources_core::text::plain_line;
 use serde::{Deserialize, Serialize};
 
 use super::Notifier;
 use crate::reactions::delivery::FailedAttempt;
+
+/// Most deliveries that wait for a heartbeat; further ones are not shown in the dashboard.
+const MAX_UNREPORTED: usize = 10_000;
+/// Most deliveries in one heartbeat, which also has the rules of checks.
+const MAX_REPORTED: usize = 100;
 
 /// How the notifications of one receiver fare.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -57,6 +62,34 @@ impl Notifier {
         std::mem::take(&mut self.has_news)
     }
 
+    /// Notes for the dashboard that `alert` was delivered, or `has_failed`.
+    pub(super) fn note_delivery(
+        &mut self,
+        receiver: usize,
+        alert: &AlertMessage,
+        has_failed: bool,
+        now_ms: u64,
+    ) {
+        if self.deliveries.len() < MAX_UNREPORTED {
+            self.deliveries.push(AlertDelivery::new(
+                alert,
+                &self.config.reaction_of(receiver).name,
+                now_ms,
+                has_failed,
+            ));
+            self.has_news = true;
+        }
+    }
+
+    /// The notifier's part of a heartbeat.
+    pub(in crate::reactions) fn take_sign(&mut self) -> SignOfLife {
+        let mut sign = SignOfLife::new(SignOfLife::EVERY_MS, self.statuses());
+        sign.deliveries =
+            self.deliveries.drain(..self.deliveries.len().min(MAX_REPORTED)).collect();
+        self.has_news |= !self.deliveries.is_empty();
+        sign
+    }
+
     /// The status of each reaction.
     pub(in crate::reactions) fn statuses(&self) -> Vec<TargetStatus> {
         (0..self.config.reactions.len()).map(|reaction| self.status_of(reaction)).collect()
@@ -79,7 +112,7 @@ impl Notifier {
     pub(super) fn failing_since_ms(&self, reaction: usize) -> Option<u64> {
         let failing = self.statuses_of(reaction).filter(|status| status.keeps_failing);
         let since_ms = failing.filter_map(|status| status.first_failure_ms).min()?;
-        self.config.routes.iter().any(|route| route.to.contains(&reaction)).then_some(since_ms)
+        self.config.is_used(reaction).then_some(since_ms)
     }
 
     pub(super) fn statuses_of(&self, reaction: usize) -> impl Iterator<Item = &Status> {

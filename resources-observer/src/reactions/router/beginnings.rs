@@ -117,7 +117,7 @@ impl Router {
         due.sort_unstable_by_key(|episode| (episode.raised.timestamp_ms, &episode.raised.id));
         due.into_iter()
             .take(most)
-            .map(|episode| (episode.raised.clone(), episode.trace()))
+            .map(|episode| (episode.current().clone(), episode.trace()))
             .collect()
     }
 }

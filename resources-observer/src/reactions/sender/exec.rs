@@ -151,6 +151,7 @@ fn variables(notification: &Notification) -> Vec<(&'static str, String)> {
         ("RESOURCES_RAISED", Some(counts.raised.to_string())),
         ("RESOURCES_CLEARED", Some(counts.cleared.to_string())),
         ("RESOURCES_OUTCOME", word(notification.outcome())),
+        ("RESOURCES_TITLE", Some(notification.title())),
         ("RESOURCES_SUBJECT", Some(notification.subject())),
         ("RESOURCES_PAGE_URL", text(&notification.page_url)),
         ("TRACEPARENT", text(&notification.traceparent)),

@@ -21,13 +21,16 @@ use crate::reactions::secret::{Hidden, MASK, Secrets};
 const NAME: &str = "template";
 
 /// The variables of a template.
-const VARIABLES: [&str; 10] = [
+const VARIABLES: [&str; 13] = [
     "alerts",
     "group",
     "id",
     "outcome",
     "page_url",
     "reaction",
+    "title",
+    "summary",
+    "test",
     "subject",
     "text",
     "traceparent",
@@ -209,7 +212,8 @@ impl Template {
             Value::from_object(TemplateZone(notification.clock.zone.clone().unwrap_or_default()));
         let (subject, text) = (notification.subject(), notification.text());
         let outcome = Value::from(Serde(notification.outcome()));
-        let texts = context! { subject, text, outcome, __zone => zone };
+        let texts =
+            context! { title => notification.title(), subject, text, outcome, __zone => zone };
         let context = context! { ..texts, ..fields };
         limits::render(environment, &self.source, self.form.escape(), context)
             .map_err(|error| self.secrets.masked(&one_line(&error)))

@@ -20,7 +20,9 @@ impl Board {
 
     /// Whether the observer calls `host` silent. The server has no rule of its own for that.
     pub(crate) fn is_silent(&self, host: &HostName) -> bool {
-        self.active.of_host(host).any(|active| active.entry.kind.slot() == AlertKind::Silent)
+        self.active.of_host(host).any(|active| {
+            active.entry.kind.slot() == AlertKind::Silent && !active.entry.is_dormant()
+        })
     }
 
     /// Whether the observer found two machines under the name `host`.

@@ -8,9 +8,15 @@ use crate::protocol::AlertEntry;
 impl Board {
     /// How many alerts, silences and rules of hosts are not in the database yet.
     pub(crate) fn unwritten_count(&self) -> usize {
-        let Unwritten { entries, acknowledged, silences, reports, .. } = &self.unwritten;
+        let Unwritten { entries, acknowledged, silences, reports, episodes, deliveries, .. } =
+            &self.unwritten;
         let hosts: usize = reports.iter().map(|report| report.hosts.len()).sum();
-        entries.len() + acknowledged.len() + silences.len() + hosts
+        entries.len()
+            + acknowledged.len()
+            + silences.len()
+            + episodes.len()
+            + deliveries.len()
+            + hosts
     }
 
     /// Ended alerts that are not in the database yet.

@@ -142,6 +142,16 @@ impl Check {
         self.rule.needs_renewal(certificate.percent_left)
     }
 
+    /// The days that its certificate has left, if that is under a month and an automatic renewal is overdue.
+    pub(in crate::alerts::engine) fn days_to_renew(&self) -> Option<f64> {
+        let overdue = self
+            .readings
+            .values()
+            .filter_map(|it| it.certificate)
+            .filter(|it| it.percent_left < 30.0);
+        overdue.filter_map(|it| it.days_left).reduce(f64::min).filter(|days| *days < 30.0)
+    }
+
     /// Whether it has a problem, or may get one without a further list.
     pub(super) fn needs_judging(&self) -> bool {
         let is_bad = |reading: &Reading| {

@@ -97,7 +97,7 @@ impl Engine {
             && (parents_explain_all
                 || (self.parents_say(Node::Host(name), since_ms, now_ms))
                     .is_none_or(|back_ms| failures.iter().all(|it| it.read_ms < back_ms)));
-        Finding::Holds { since_ms, note: notes::of_failures(&failures), is_held }
+        Finding::Holds { since_ms, note: notes::of_failures(&failures), severity: 0.0, is_held }
     }
 }
 

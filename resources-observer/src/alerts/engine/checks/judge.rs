@@ -4,6 +4,7 @@ use resources_core::checks::Vote;
 use resources_core::contract::{AlertKind, AlertMessage, EndReason, HostName, Level};
 use resources_rules::alert_slot::{Context, Subject};
 use resources_rules::condition::{Condition, ConditionRule};
+use resources_rules::severity;
 
 use super::check::{Check, Reading, Tally, is_failure};
 use super::notes;
@@ -17,6 +18,7 @@ pub(super) enum Finding {
     Holds {
         since_ms: u64,
         note: String,
+        severity: f64,
         /// Whether its alert waits, as a parent may be the cause.
         is_held: bool,
     },
@@ -36,8 +38,8 @@ impl Finding {
         let (now_ms, before) = (context.now_ms, (condition.holds, condition.is_idle()));
         let first = context.alerts.len();
         match self {
-            Self::Holds { since_ms, note, is_held } => {
-                let subject = Subject { note: Some(note), ..rule.subject };
+            Self::Holds { since_ms, note, severity, is_held } => {
+                let subject = Subject { note: Some(note), severity: *severity, ..rule.subject };
                 let rule = ConditionRule { subject, since_ms: Some(*since_ms), ..rule };
                 condition.judge(true, now_ms, &rule.held(*is_held), context);
             }
@@ -160,9 +162,7 @@ impl Engine {
             Some(false) => Finding::Over,
             Some(true) => {
                 let since_ms = tally.failed_ms().unwrap_or(now_ms);
-                // With a thousand checks down, most calls publish nothing.
-                let is_published = !check.down.alert.is_raised() || check.rule.repeat_ms.is_some();
-                let note = if is_published { notes::of_votes(&tally) } else { String::new() };
+                let note = notes::of_votes(&tally);
                 let is_held = !check.down.alert.is_raised()
                     && self.parents_say(Node::Check(name), since_ms, now_ms).is_none_or(
                         |back_ms| {
@@ -171,7 +171,7 @@ impl Engine {
                             tally.without(is_old).is_down() != Some(true)
                         },
                     );
-                Finding::Holds { since_ms, note, is_held }
+                Finding::Holds { since_ms, note, severity: 0.0, is_held }
             }
         }
     }
@@ -191,7 +191,14 @@ fn certificate_of(tally: &Tally<'_>, now_ms: u64) -> Finding {
     match current.min_by(|one, other| one.1.percent_left.total_cmp(&other.1.percent_left)) {
         Some((place, lowest)) if check.is_expiring(&lowest) => {
             let note = notes::of_certificate(&lowest, place);
-            Finding::Holds { since_ms: now_ms, note, is_held: false }
+            // It notifies again with a third of the time left, and when the certificate has expired.
+            let threshold = check.rule.certificate.unwrap_or_default();
+            let severity = if lowest.percent_left <= 0.0 {
+                3.0
+            } else {
+                severity::of_ratio(threshold / lowest.percent_left).floor().min(1.0)
+            };
+            Finding::Holds { since_ms: now_ms, note, severity, is_held: false }
         }
         _ if tally.awaited > 0 || last_seen.any(|it| check.is_expiring(&it)) => Finding::Unknown,
         Some(_) => Finding::Over,

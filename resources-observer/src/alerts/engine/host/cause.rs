@@ -15,6 +15,8 @@ use crate::defaults::COLUMNS;
 /// Processes that an alert names.
 const NAMED: usize = 3;
 
+/// A process with less than this part of the used memory explains nothing.
+const LEAST_PART_OF_MEMORY: u64 = 50;
 /// Longest name of one, in bytes. Linux has 15; other senders have no limit.
 const NAME_BYTES: usize = 64;
 
@@ -54,6 +56,10 @@ impl Host {
             }
             "memory" | "swap" => {
                 details.processes = by_memory(listed);
+                let used_bytes = analysis.memory.map_or(0, |memory| memory.used_bytes);
+                details
+                    .processes
+                    .retain(|process| process.memory_bytes >= used_bytes / LEAST_PART_OF_MEMORY);
                 self.largest_items(Whole::Memory, analysis)
             }
             _ => {

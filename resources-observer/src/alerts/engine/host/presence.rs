@@ -77,6 +77,10 @@ impl Host {
             since_ms: Some(self.received_ms),
             ..ConditionRule::at_once(AlertKind::Silent, &self.rules)
         };
+        if holds && !held.absence && self.stopped.is_open() && !self.rules.is_quiet(context.now_ms)
+        {
+            self.stopped.close(Subject::default(), EndReason::Replaced, context);
+        }
         self.silent.judge(holds, context.now_ms, &rule.held(held.absence), context);
     }
 
@@ -116,16 +120,20 @@ impl Host {
         if !is_stopped || self.rules.is_quiet(now_ms) {
             return;
         }
-        if let Some((since_ms, due_ms)) = self.stopped_ms.zip(self.stopped_due_ms(fleet))
-            && now_ms >= due_ms
+        if self.stopped_due_ms(fleet).is_some_and(|due_ms| now_ms >= due_ms)
             && fleet.is_listening()
             && !held.absence
         {
             self.silent.end(subject, EndReason::Replaced, context);
-            self.stopped.raise(AlertKind::Stopped, subject, since_ms.get(), context);
+        } else if !self.stopped.is_raised() {
+            return;
         }
-        let repeat_ms = rule.repeat_ms.filter(|_| fleet.link_down_ms.is_none());
-        self.stopped.repeat(subject, repeat_ms, context);
+        let rule = ConditionRule {
+            repeat_ms: rule.repeat_ms.filter(|_| fleet.link_down_ms.is_none()),
+            ..ConditionRule::at_once(AlertKind::Stopped, &self.rules)
+        };
+        let lasted_ms = self.stopped_ms.map_or(0, |since_ms| now_ms.saturating_sub(since_ms.get()));
+        self.stopped.fail(now_ms, lasted_ms, &rule, context);
     }
 
     /// Notes that the host sent the event `name` at `sent_ms`.
@@ -184,7 +192,14 @@ impl Host {
     ) -> bool {
         let has_changed =
             context.now_ms >= self.events_due_ms && self.judge_events(held.events, fleet, context);
-        if !self.restarted.is_idle() && !self.is_restart_undecided(fleet, context.now_ms) {
+        // Only a sample shows that recurring restarts have ended.
+        let is_dormant = self.restarted.alert.is_open()
+            && !self.restarted.alert.is_raised()
+            && !self.is_gone(context.now_ms);
+        if !self.restarted.is_idle()
+            && !is_dormant
+            && !self.is_restart_undecided(fleet, context.now_ms)
+        {
             self.judge_restarted(None, EndReason::Forgotten, context);
         }
         if !self.awaits_labels {

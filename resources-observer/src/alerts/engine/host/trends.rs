@@ -12,6 +12,13 @@ use crate::alerts::engine::unusual::{NewHour, Values, compares_occasional};
 const EVERY_S: u32 = 10;
 
 impl Host {
+    /// The mount point of each disk, and the percentage that was used within the last minutes.
+    pub(in super::super) fn disks(&self) -> impl Iterator<Item = (&str, f64)> {
+        self.resources.iter().filter_map(|it| {
+            Some((it.name.strip_prefix("disk:")?, it.filling.as_ref()?.used_percentage()?))
+        })
+    }
+
     pub(super) fn judge_trends(
         &mut self,
         analysis: &Analysis,

@@ -11,6 +11,7 @@ use crate::alerts::hours;
 pub(super) fn hours_table() -> Connection {
     let connection = Connection::open_in_memory().unwrap();
     connection.execute_batch(include_str!("../../hours.sql")).unwrap();
+    connection.execute_batch(include_str!("../../extremes.sql")).unwrap();
     connection
 }
 

@@ -1,5 +1,6 @@
 //! ntfy.
 
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use reqwest::Method;
 use serde::Deserialize;
 use url::Url;
@@ -33,6 +34,7 @@ impl Service for Ntfy {
         let Message { url, text, page, priority, notification } = message;
         let outcome = notification.outcome();
         let tag = match outcome {
+            _ if notification.summary.is_some() => "clipboard",
             Outcome::Raised => "warning",
             Outcome::Ended => "grey_question",
             Outcome::Recovered => "white_check_mark",
@@ -40,7 +42,7 @@ impl Service for Ntfy {
         Some(
             Request { method: Method::POST, url: url.clone(), headers: Vec::new(), body: text }
                 .with("content-type", "text/plain; charset=utf-8".to_owned())
-                .with("title", notification.title())
+                .with("title", header_text(notification.title()))
                 .with("priority", priority.number(outcome, 4, 3).to_string())
                 .with("tags", tag.to_owned())
                 .with("click", page.map(str::to_owned)),
@@ -65,6 +67,15 @@ impl Service for Ntfy {
     /// It names no wait. It allows one more request every 5 to 10 seconds.
     fn pause_s(&self, retry: Retry, status: Option<u16>) -> Option<u64> {
         (status == Some(429) && retry == Retry::Later).then_some(10)
+    }
+}
+
+/// ntfy decodes RFC 2047, so a name that looks like it must be encoded too.
+fn header_text(text: String) -> String {
+    if text.is_ascii() && !text.contains("=?") {
+        text
+    } else {
+        format!("=?UTF-8?B?{}?=", BASE64_STANDARD.encode(text))
     }
 }
 

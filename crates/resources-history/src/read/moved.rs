@@ -1,0 +1,194 @@
+//! Ranks the metrics of a host by how far they moved in a range of time.
+//!
+//! The score is the largest distance from the median just before the range, in standard deviations of the day
+//! before. It has no unit and no floor. It ranks, and does not say that anything is wrong.
+
+use resources_model::contract::HostName;
+use serde::{Deserialize, Serialize};
+
+use super::plan::{Grid, Range};
+use super::series::series_of_host;
+use crate::database::resource_id;
+use crate::decimal::Decimal;
+use crate::rollup::Steps;
+use crate::tier::{Retention, Tier};
+use crate::values::View;
+
+const DAY_MS: u64 = 86_400_000;
+/// The median is that of so many lengths of the range, and of at least so many columns.
+const BASELINE_LENGTHS: usize = 4;
+const LEAST_BASELINE: usize = 60;
+/// A longer range has wider columns.
+const MOST_COLUMNS: u64 = 360;
+/// Least columns before the range in a small chart.
+const LEAST_SHOWN_BEFORE: usize = 30;
+/// Series that are read at a time, which bounds the memory to about 20 MB.
+const CHUNK: usize = 1_200;
+/// The score of a metric that had been constant.
+const HIGHEST_SCORE: f64 = 1e6;
+
+/// The metrics that moved most.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
+pub struct MovedMetrics {
+    /// The start of the first of each metric's `values`, which is before the range.
+    pub start_ms: u64,
+    /// The time between two values.
+    pub step_ms: u64,
+    /// The highest score first. A metric is left out if it did not move, or has no values before the range.
+    pub metrics: Vec<MovedMetric>,
+}
+
+/// One metric, and how it moved.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
+pub struct MovedMetric {
+    /// Its name.
+    pub resource: Box<str>,
+    /// Its unit; empty for a plain number.
+    pub unit: Box<str>,
+    /// The distance from `before` to `peak`, in standard deviations of the day before; at most a million.
+    pub score: f64,
+    /// Its median before the range.
+    pub before: f64,
+    /// Its value in the range that is farthest from that.
+    pub peak: f64,
+    /// Its averages up to the end of the range; `null` in a gap.
+    pub values: Vec<Option<f64>>,
+}
+
+/// At most `limit` metrics; `None` when the host is not in history.
+pub fn moved(
+    view: View<'_>,
+    host: &HostName,
+    range: Range,
+    limit: usize,
+    retention: &Retention,
+    now_ms: u64,
+) -> rusqlite::Result<Option<MovedMetrics>> {
+    let Some(stored) = series_of_host(view, host.clone())? else { return Ok(None) };
+    let (tier, grid, first) = plan(range, retention, now_ms);
+    let shown = first.saturating_sub((grid.columns - first).max(LEAST_SHOWN_BEFORE));
+    let steps = Steps { range_ms: grid.start_ms..grid.end_ms(), step_ms: grid.step_ms };
+    let mut metrics = Vec::new();
+    for chunk in stored.series.chunks(CHUNK) {
+        let Some(values) = view.of(host.as_str())? else { return Ok(None) };
+        let ids: Vec<_> = chunk
+            .iter()
+            .map(|it| resource_id(view.connection, &it.resource))
+            .collect::<Result<_, _>>()?;
+        let mut cells = vec![Mean::default(); chunk.len() * grid.columns];
+        values.each(tier, &ids, &steps, |index, (time_ms, rollup)| {
+            if let Some(column) = grid.column(time_ms) {
+                cells[index * grid.columns + column].add(rollup.average(), rollup.samples);
+            }
+        })?;
+        for (series, cells) in chunk.iter().zip(cells.chunks(grid.columns)) {
+            let Some([score, before, peak]) = score(cells, first).map(|it| it.map(rounded)) else {
+                continue;
+            };
+            let values = cells[shown..].iter().map(|cell| cell.value().map(rounded)).collect();
+            let (resource, unit) =
+                (series.resource.clone(), series.unit.clone().unwrap_or_default());
+            metrics.push(MovedMetric { resource, unit, score, before, peak, values });
+        }
+        // Among constants that moved, the largest relative change comes first.
+        let change =
+            |it: &MovedMetric| (it.peak - it.before).abs() / it.peak.abs().max(it.before.abs());
+        metrics.sort_by(|one, other| {
+            other.score.total_cmp(&one.score).then(change(other).total_cmp(&change(one)))
+        });
+        metrics.truncate(limit);
+    }
+    Ok(Some(MovedMetrics {
+        start_ms: grid.start_ms + shown as u64 * grid.step_ms,
+        step_ms: grid.step_ms,
+        metrics,
+    }))
+}
+
+/// The tier, the columns of the range and of the time before it, and the first column of the range.
+fn plan(range: Range, retention: &Retention, now_ms: u64) -> (Tier, Grid, usize) {
+    let length_ms = range.to_ms - range.from_ms;
+    let past_ms = (length_ms * BASELINE_LENGTHS as u64).max(DAY_MS);
+    let has_minutes =
+        range.from_ms >= retention.oldest_s(Tier::Minute, now_ms) * 1_000 + Tier::Hour.width_ms();
+    let tier = if has_minutes && length_ms <= DAY_MS { Tier::Minute } else { Tier::Hour };
+    let step_ms = length_ms.div_ceil(MOST_COLUMNS).next_multiple_of(tier.width_ms());
+    let from_ms = tier.bucket_ms(range.from_ms);
+    let before = past_ms.min(from_ms) / step_ms;
+    let [first, own] = [before, (range.to_ms - from_ms).div_ceil(step_ms)]
+        .map(|it| usize::try_from(it).unwrap_or(0));
+    (tier, Grid { start_ms: from_ms - before * step_ms, step_ms, columns: first + own }, first)
+}
+
+#[derive(Debug, Clone, Copy, Default)]
+struct Mean {
+    mean: f32,
+    samples: f32,
+}
+
+impl Mean {
+    #[expect(clippy::cast_possible_truncation, reason = "seven digits suffice")]
+    fn add(&mut self, value: f64, samples: u64) {
+        self.samples += samples as f32;
+        self.mean += (value as f32 - self.mean) * (samples as f32 / self.samples);
+    }
+
+    fn value(self) -> Option<f64> {
+        (self.samples > 0.0).then(|| self.mean.into())
+    }
+}
+
+fn rounded(value: f64) -> f64 {
+    Decimal::of(value).to_f64()
+}
+
+/// The score, the median and the peak of a metric whose range begins at the column `first`.
+fn score(cells: &[Mean], first: usize) -> Option<[f64; 3]> {
+    let (past, own) = cells.split_at(first);
+    let mut past: Vec<f64> = past.iter().filter_map(|cell| cell.value()).collect();
+    if past.is_empty() {
+        return None;
+    }
+    let count = past.len() as f64;
+    let mean = past.iter().sum::<f64>() / count;
+    let deviation = (past.iter().map(|value| (value - mean).powi(2)).sum::<f64>() / count).sqrt();
+    let older = past.len().saturating_sub((own.len() * BASELINE_LENGTHS).max(LEAST_BASELINE));
+    let baseline = &mut past[older..];
+    let median = *baseline.select_nth_unstable_by(baseline.len() / 2, f64::total_cmp).1;
+    let distance = |value: &f64| (value - median).abs();
+    let peak = own
+        .iter()
+        .filter_map(|cell| cell.value())
+        .max_by(|one, other| distance(one).total_cmp(&distance(other)))?;
+    (distance(&peak) > 0.0)
+        .then(|| [(distance(&peak) / deviation).min(HIGHEST_SCORE), median, peak])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn score_of(values: &[f32]) -> Option<[f64; 3]> {
+        let cell = |mean: &f32| Mean { mean: *mean, samples: f32::from(!mean.is_nan()) };
+        score(&values.iter().map(cell).collect::<Vec<_>>(), 4)
+    }
+
+    #[test]
+    fn the_score_is_the_same_in_any_unit_and_direction() {
+        assert_eq!(score_of(&[1.0, 3.0, 1.0, 3.0, 4.0, 13.0]), Some([10.0, 3.0, 13.0]));
+        assert_eq!(
+            score_of(&[100.0, 300.0, 100.0, 300.0, -700.0, f32::NAN]),
+            Some([10.0, 300.0, -700.0])
+        );
+    }
+
+    #[test]
+    fn a_constant_ranks_first_if_it_moves_and_a_metric_without_values_not_at_all() {
+        assert_eq!(score_of(&[0.0, 0.0, 0.0, 0.0, 1.0]), Some([HIGHEST_SCORE, 0.0, 1.0]));
+        assert_eq!(score_of(&[7.0; 5]), None);
+        assert_eq!(score_of(&[1.0, 2.0, 3.0, 4.0, f32::NAN]), None);
+        assert_eq!(score_of(&[f32::NAN, f32::NAN, f32::NAN, f32::NAN, 1.0]), None);
+    }
+}

@@ -1,0 +1,68 @@
+//! What alerts call their subjects.
+
+use crate::alert_subject::AlertSubject as Subject;
+use crate::contract::{Alert, List};
+use crate::metric::MetricName;
+
+/// `CPU`, `disk /var`, `nginx.service`, `memory of container db`.
+pub(super) fn name_of(subject: Subject<'_>, sensor: Option<&str>) -> String {
+    match subject {
+        Subject::Host | Subject::Pipeline | Subject::SharedName => "the host".to_owned(),
+        Subject::Metric(resource) => metric_name(resource, sensor),
+        Subject::Service(name) | Subject::Check(name) => name.to_owned(),
+        Subject::Item(kind, name) => format!("{} {name}", spelled(kind)),
+        Subject::List(List::CHECKS) => "the checker".to_owned(),
+        Subject::List(kind) => format!("{} monitoring", spelled(kind)),
+        Subject::CutOff => "its list of checks".to_owned(),
+        Subject::Certificate(check) => format!("the certificate of {check}"),
+        Subject::Channel(name) => format!("notifications to {name}"),
+        Subject::HubDisk => "the hub's disk".to_owned(),
+        Subject::HubDatabase => "a database of the hub".to_owned(),
+    }
+}
+
+fn metric_name(resource: &str, sensor: Option<&str>) -> String {
+    let name = MetricName::of_resource(resource);
+    if let Some((item, column)) = name.item.zip(name.column) {
+        // The value says that it is a usage, as it does for a disk.
+        return match column.strip_suffix("_used").unwrap_or(column) {
+            "used" | "value" => format!("{} {item}", spelled(name.kind)),
+            column => format!("{} of {} {item}", spelled(column), spelled(name.kind)),
+        };
+    }
+    match (resource.split_once(':').unwrap_or((resource, "")), sensor) {
+        (("iowait", ""), _) => "I/O wait".to_owned(),
+        (("temperature", ""), Some(label)) => format!("temperature of {label}"),
+        ((name, ""), _) => spelled(name),
+        (("figure" | "service" | "event", name), _) => name.to_owned(),
+        (("disk_free", mount_point), _) => format!("free space of {mount_point}"),
+        (("network", interface), _) => format!("traffic of {interface}"),
+        ((kind @ ("inodes" | "temperature"), part), _) => format!("{kind} of {part}"),
+        ((kind, part), _) => format!("{} {part}", spelled(kind)),
+    }
+}
+
+/// `OOM kills` for `oom_kills`.
+fn spelled(name: &str) -> String {
+    const ACRONYMS: [&str; 8] = ["cpu", "crc", "gpu", "oom", "raid", "smart", "tls", "ups"];
+    let spell =
+        |word: &str| if ACRONYMS.contains(&word) { word.to_uppercase() } else { word.to_owned() };
+    name.split('_').map(spell).collect::<Vec<_>>().join(" ")
+}
+
+/// `text` as the start of a line. A name that a user chose keeps its case.
+pub(super) fn capitalized(mut text: String, alert: &Alert) -> String {
+    let own = alert.resource.as_deref().and_then(|it| it.split_once(':'));
+    let own = own.filter(|(kind, _)| matches!(*kind, "service" | "check" | "figure" | "event"));
+    let mut names = own
+        .map(|(_, name)| name.trim_end_matches(".service"))
+        .into_iter()
+        .chain([alert.host.as_str()]);
+    let is_name = names.any(|name| {
+        text.strip_prefix(name).is_some_and(|rest| !rest.starts_with(char::is_alphabetic))
+    });
+    if let Some(first) = text.get_mut(..1).filter(|_| !is_name) {
+        first.make_ascii_uppercase();
+    }
+    text
+}

@@ -1,0 +1,95 @@
+//! What has happened to an alert since it was raised.
+
+use serde::{Deserialize, Serialize};
+
+use super::decode::is_false;
+use super::{AlertState, MAX_TIME_MS};
+
+/// The course of an alert that has changed or recurred. Times are milliseconds since the Unix epoch.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct AlertProgress {
+    /// Orders the messages of one alert: a later message has a higher revision.
+    pub revision: u64,
+    /// The last revision that notified because the problem had become worse or lasted longer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub worse_revision: Option<u64>,
+    /// How long the current episode had lasted when it notified for that reason.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lasted_ms: Option<u64>,
+    /// Present once the problem keeps returning.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recurrence: Option<Recurrence>,
+}
+
+/// The episodes of a problem that keeps returning.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Recurrence {
+    /// How many episodes there were, including those that had an alert of their own.
+    pub episodes: u32,
+    /// When the first episode began.
+    pub first_ms: u64,
+    /// When the latest episode began.
+    pub latest_ms: u64,
+    /// When the latest episode ended; absent while the problem is present.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ended_ms: Option<u64>,
+}
+
+impl AlertProgress {
+    /// Whether the alert is open between two episodes.
+    #[must_use]
+    pub fn is_dormant(&self) -> bool {
+        self.recurrence.is_some_and(|recurrence| recurrence.ended_ms.is_some())
+    }
+
+    /// Whether this revision reports that the problem became worse.
+    #[must_use]
+    pub fn is_worse(&self) -> bool {
+        self.worse_revision == Some(self.revision)
+    }
+
+    pub(super) fn is_valid(&self) -> bool {
+        let Recurrence { first_ms, latest_ms, ended_ms, .. } = self.recurrence.unwrap_or_default();
+        let optional = [ended_ms, self.worse_revision, self.lasted_ms].into_iter().flatten();
+        optional.chain([self.revision, first_ms, latest_ms]).all(|ms| ms <= MAX_TIME_MS)
+    }
+}
+
+/// One message of an alert that a notification channel has accepted or finally refused.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct AlertDelivery {
+    /// The alert's id.
+    pub id: Box<str>,
+    /// The channel's name.
+    pub channel: Box<str>,
+    /// When the delivery ended.
+    pub at_ms: u64,
+    /// The message's `repeat`; 0 for the first message and for the end.
+    pub repeat: u64,
+    /// Whether the message was the end of the alert.
+    #[serde(default, skip_serializing_if = "is_false")]
+    #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
+    pub cleared: bool,
+    /// Whether it could not be delivered.
+    #[serde(default, skip_serializing_if = "is_false")]
+    #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
+    pub failed: bool,
+}
+
+impl AlertDelivery {
+    /// The delivery of `alert`.
+    #[must_use]
+    pub fn new(alert: &super::Alert, channel: &str, at_ms: u64, failed: bool) -> Self {
+        let (repeat, cleared) = (alert.repeat.unwrap_or(0), alert.state == AlertState::Cleared);
+        Self { id: alert.id.clone(), channel: channel.into(), at_ms, repeat, cleared, failed }
+    }
+}

@@ -1,0 +1,52 @@
+//! How bad a value is, on a scale on which one step is materially worse.
+
+use resources_model::metric::MetricName;
+
+use crate::LimitRule;
+use crate::defaults::FULL_PERCENTAGE;
+use crate::limit::Limit;
+
+/// The most steps beyond a threshold, which bounds the notifications about one alert.
+const MOST_STEPS: f64 = 3.0;
+const DEGREES_PER_STEP: f64 = 10.0;
+
+/// One step for each factor of three by which a value is beyond its threshold.
+pub fn of_ratio(ratio: f64) -> f64 {
+    ratio.max(1.0).log(3.0).min(MOST_STEPS)
+}
+
+/// One step each time the remaining room shrinks to 40 %, and one when it is full: 90, 96, 99 %.
+fn of_capacity(percentage: f64) -> f64 {
+    if percentage >= FULL_PERCENTAGE {
+        6.0
+    } else {
+        (100.0 / (100.0 - percentage).max(2.0)).log(2.5)
+    }
+}
+
+/// Whether something breaks at 100 %. A busy CPU is only slow.
+fn is_capacity(resource: &str) -> bool {
+    let name = MetricName::of_resource(resource);
+    matches!(name.kind, "disk" | "inodes" | "memory" | "swap")
+        || name.column.is_some_and(|it| it.ends_with("used"))
+}
+
+impl LimitRule {
+    /// The severity of a `value` that is beyond this rule's threshold.
+    pub fn severity(&self, resource: &str, value: f64, unit: &str) -> f64 {
+        let (upper, lower) = match self.limit {
+            Some(Limit::Values { upper, lower }) => (upper, lower.filter(|it| value < it.clear)),
+            _ => (None, None),
+        };
+        if lower.is_none() && unit == "%" && is_capacity(resource) {
+            return of_capacity(value);
+        }
+        let Some(raise) = lower.or(upper).map(|bound| bound.raise) else { return 0.0 };
+        let excess = if lower.is_some() { raise - value } else { value - raise };
+        match unit {
+            "°C" => (excess / DEGREES_PER_STEP).clamp(0.0, MOST_STEPS),
+            _ if lower.is_some() && raise > 0.0 => of_ratio(raise / value.max(0.0)),
+            _ => of_ratio(1.0 + excess / raise.abs()),
+        }
+    }
+}

@@ -1,0 +1,259 @@
+//! The daily or weekly summary. Pure: the episodes of a period and the present state in, text out.
+
+use std::cmp::Reverse;
+use std::fmt;
+use std::time::Duration;
+
+use resources_core::calendar::{self, DAY_MS, Days};
+use resources_core::contract::{AlertKind, AlertMessage, EndReason, HostName};
+use resources_core::usual::HOUR_MS;
+use resources_model::alert_subject::AlertSubject;
+use resources_model::alert_text::{duration, recurring_title, title};
+use resources_model::text::plain_line;
+use resources_model::zone::Zone;
+use resources_rules::TimeOfDay;
+use serde::{Deserialize, Serialize};
+
+use crate::outlook::{DiskUsage, Outlook};
+
+/// Most problems and most disks in a ledger. Further problems make it incomplete; the fullest disks stay.
+const MAX_ENTRIES: usize = 500;
+/// Most entries under one heading; the others are counted.
+const LISTED: usize = 5;
+/// A disk is listed if its growth in the period would fill it within so many days.
+const FILLING_DAYS: f64 = 30.0;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum Period {
+    Daily,
+    /// On Mondays.
+    Weekly,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Schedule {
+    period: Period,
+    time_of_day_ms: u64,
+}
+
+impl Schedule {
+    pub(super) fn new(period: Period, at: Option<&TimeOfDay>) -> Self {
+        Self { period, time_of_day_ms: at.map_or(8 * HOUR_MS, TimeOfDay::after_midnight_ms) }
+    }
+
+    pub(super) fn next_ms(self, zone: Zone, after_ms: u64) -> u64 {
+        let days =
+            Days::OfWeek(std::array::from_fn(|day| day == 0 || self.period == Period::Daily));
+        calendar::times(zone, days, self.time_of_day_ms, after_ms + 1).next().unwrap_or(u64::MAX)
+    }
+}
+
+impl fmt::Display for Schedule {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (day, minutes) = (
+            if self.period == Period::Daily { "day" } else { "Monday" },
+            self.time_of_day_ms / 60_000,
+        );
+        write!(f, "a summary each {day} at {:02}:{:02}", minutes / 60, minutes % 60)
+    }
+}
+
+/// The field `summary` of a notification.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Summary {
+    pub(super) title: String,
+    pub(super) lines: Vec<String>,
+    pub(super) from_ms: u64,
+    pub(super) to_ms: u64,
+}
+
+/// What has happened since the last summary.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Ledger {
+    pub(super) since_ms: u64,
+    /// How long the observer was down, or received nothing.
+    pub(super) unmonitored_ms: u64,
+    problems: Vec<Problem>,
+    is_incomplete: bool,
+    /// At the start of the period.
+    disks: Vec<DiskUsage>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+struct Problem {
+    host: HostName,
+    /// Its title as a recurring problem, which also identifies it.
+    title: String,
+    /// The host or check that it means to be down.
+    down: Option<String>,
+    episodes: u32,
+    lasted_ms: u64,
+}
+
+impl Ledger {
+    pub(super) fn new(outlook: &Outlook, since_ms: u64) -> Self {
+        let mut disks = outlook.disks.clone();
+        disks.sort_by(|one, other| other.2.total_cmp(&one.2));
+        disks.truncate(MAX_ENTRIES);
+        Self { since_ms, disks, ..Self::default() }
+    }
+
+    /// Whether our clock was set back so far that no summary would come for days.
+    pub(super) const fn is_from_the_future(&self, now_ms: u64) -> bool {
+        self.since_ms > now_ms + DAY_MS
+    }
+
+    /// Enters the episode that `end` is the last message of.
+    pub(super) fn count(&mut self, end: &AlertMessage) {
+        if end.reason == Some(EndReason::HostRemoved) {
+            return self.problems.retain(|problem| problem.host != end.host);
+        }
+        let Some(lasted_ms) =
+            end.timestamp_ms.checked_sub(end.episode_ms().min(end.timestamp_ms).max(self.since_ms))
+        else {
+            return;
+        };
+        let down = match AlertSubject::of(end) {
+            AlertSubject::Pipeline => {
+                self.unmonitored_ms += lasted_ms;
+                return;
+            }
+            AlertSubject::Check(name) => Some(name.to_owned()),
+            AlertSubject::CutOff => Some(format!("all checks from {}", end.host)),
+            _ => (end.kind.slot() == AlertKind::Silent).then(|| end.host.to_string()),
+        };
+        let title = recurring_title(end);
+        if let Some(known) = self.problems.iter_mut().find(|known| known.title == title) {
+            known.episodes += 1;
+            known.lasted_ms += lasted_ms;
+        } else if self.problems.len() < MAX_ENTRIES {
+            self.problems.push(Problem {
+                host: end.host.clone(),
+                title,
+                down,
+                episodes: 1,
+                lasted_ms,
+            });
+        } else {
+            self.is_incomplete = true;
+        }
+    }
+
+    pub(super) fn close(
+        mut self,
+        schedule: Schedule,
+        mut open: Vec<AlertMessage>,
+        outlook: &Outlook,
+        now_ms: u64,
+    ) -> Summary {
+        let period_ms = now_ms.saturating_sub(self.since_ms).max(1);
+        let dormant: Vec<String> = open
+            .extract_if(.., |it| it.progress().is_dormant())
+            .map(|it| recurring_title(&it))
+            .collect();
+        open.sort_by_key(|alert| Reverse(alert.episode_ms()));
+        for alert in &mut open {
+            alert.timestamp_ms = now_ms;
+            self.count(alert);
+        }
+        let open: Vec<String> = open
+            .into_iter()
+            .map(|mut alert| {
+                let lasted = duration(now_ms.saturating_sub(alert.episode_ms()));
+                alert.progress = None;
+                format!("{} ({lasted})", title(&alert))
+            })
+            .collect();
+        self.problems.sort_by_key(|problem| Reverse(problem.episodes));
+        let recurring =
+            self.problems.iter().filter(|it| it.episodes > 1 || dormant.contains(&it.title));
+        let recurring: Vec<String> = recurring
+            .map(|it| format!("{} ({})", it.title, counted(it.episodes as usize, "episode")))
+            .collect();
+        let period = if schedule.period == Period::Daily { "Daily" } else { "Weekly" };
+        let title = format!(
+            "{period} summary: {}, {} recurring",
+            counted(open.len(), "open problem"),
+            recurring.len()
+        );
+
+        let (hosts, checks) = (counted(outlook.hosts, "host"), counted(outlook.checks, "check"));
+        let mut lines = vec![format!("The last {} of {hosts} and {checks}.", duration(period_ms))];
+        for (heading, entries) in [
+            ("Open", open),
+            ("Recurring", recurring),
+            ("Uptime", self.uptime(period_ms)),
+            ("Disks that are filling", self.filling(outlook, period_ms)),
+            ("Certificates", certificates(outlook)),
+        ] {
+            lines.extend((!entries.is_empty()).then(|| format!("{heading}:")));
+            lines.extend(
+                entries.iter().take(LISTED).map(|entry| format!("• {}", plain_line(entry))),
+            );
+            lines.extend(
+                (entries.len() > LISTED).then(|| format!("• and {} more", entries.len() - LISTED)),
+            );
+        }
+        Summary { title, lines, from_ms: self.since_ms, to_ms: now_ms }
+    }
+
+    fn uptime(&mut self, period_ms: u64) -> Vec<String> {
+        let mut lines = Vec::new();
+        if self.unmonitored_ms > 0 {
+            lines.push(format!(
+                "unknown for {}, while monitoring was down",
+                duration(self.unmonitored_ms.min(period_ms))
+            ));
+        }
+        lines.extend(
+            self.is_incomplete
+                .then(|| format!("only the first {MAX_ENTRIES} problems were counted")),
+        );
+        self.problems.sort_by_key(|problem| Reverse(problem.lasted_ms));
+        lines.extend(self.problems.iter().filter_map(|Problem { down, lasted_ms, .. }| {
+            // Rounded down, so that an outage never shows as 100 %.
+            let share = period_ms.saturating_sub(*lasted_ms) * 10_000 / period_ms;
+            Some(format!(
+                "{}: {}.{:02}%, down for {}",
+                down.as_ref()?,
+                share / 100,
+                share % 100,
+                duration(*lasted_ms)
+            ))
+        }));
+        if lines.is_empty() { vec!["no outages".to_owned()] } else { lines }
+    }
+
+    fn filling(&self, outlook: &Outlook, period_ms: u64) -> Vec<String> {
+        let period_days =
+            Duration::from_millis(period_ms).div_duration_f64(Duration::from_millis(DAY_MS));
+        let filling = outlook.disks.iter().filter_map(|(host, disk, used)| {
+            let (.., before) = self.disks.iter().find(|it| (&it.0, &it.1) == (host, disk))?;
+            let days = ((100.0 - used) / (used - before) * period_days).ceil().max(1.0);
+            let unit = if days > 1.0 { "days" } else { "day" };
+            (used - before >= 0.1 && days <= FILLING_DAYS)
+                .then(|| (days, format!("{disk} on {host}: {used:.0}%, full within {days} {unit}")))
+        });
+        soonest_first(filling.collect())
+    }
+}
+
+fn certificates(outlook: &Outlook) -> Vec<String> {
+    let line = |(check, days): &(Box<str>, f64)| match days {
+        2.0.. => (*days, format!("{check}: expires in {} days", days.floor())),
+        0.0.. => (*days, format!("{check}: expires in {} h", (days * 24.0).floor())),
+        _ => (*days, format!("{check}: has expired")),
+    };
+    soonest_first(outlook.certificates.iter().map(line).collect())
+}
+
+fn soonest_first(mut lines: Vec<(f64, String)>) -> Vec<String> {
+    lines.sort_by(|one, other| one.0.total_cmp(&other.0).then_with(|| one.1.cmp(&other.1)));
+    lines.into_iter().map(|(_, line)| line).collect()
+}
+
+fn counted(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}

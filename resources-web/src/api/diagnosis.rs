@@ -1,0 +1,100 @@
+//! `/api/v1/alerts/{id}` and `/api/v1/hosts/{host}/changes`: one alert in full, and what else changed.
+
+use std::sync::Arc;
+
+use axum::extract::{Path, RawQuery, State};
+use axum::{Extension, Json};
+use resources_accounts::Role;
+use resources_core::contract::Alert;
+use resources_core::service::now_ms;
+use resources_history::alerts::{read_begun, read_deliveries, read_episodes};
+use resources_history::read::{self, MovedMetrics};
+
+use super::query::Query;
+use super::{HostPath, alerts, reader, unknown_host};
+use crate::access::Visitor;
+use crate::error::ApiError;
+#[cfg(test)]
+use crate::operation::{Operation, Parameter};
+use crate::protocol::{AlertReport, HostChanges};
+use crate::state::AppState;
+
+const PARAMETERS: &[&str] = &["from", "to", "limit"];
+/// Most entries of each list in a response.
+const MOST: usize = 100;
+const DEFAULT_METRICS: usize = 8;
+const DEFAULT_RANGE_MS: u64 = 15 * 60_000;
+const MAX_DAYS: u64 = 31;
+
+pub(super) async fn alert(
+    State(state): State<Arc<AppState>>,
+    Path(id): Path<String>,
+    Extension(visitor): Extension<Visitor>,
+) -> Result<Json<AlertReport>, ApiError> {
+    let alert = alerts::find(&state, &visitor, id).await?;
+    let log_lines = (visitor.role >= Role::Operator).then(|| alert.log_lines.lines().to_vec());
+    let report = state.alerts.read(move |connection| {
+        let episodes = read_episodes(connection, &alert, MOST)?;
+        let deliveries = read_deliveries(connection, &alert.id, MOST)?;
+        Ok(AlertReport { alert, log_lines, episodes, deliveries })
+    });
+    Ok(Json(report.await?))
+}
+
+pub(super) async fn changes(
+    State(state): State<Arc<AppState>>,
+    HostPath(host): HostPath,
+    Extension(visitor): Extension<Visitor>,
+    RawQuery(sent): RawQuery,
+) -> Result<Json<HostChanges>, ApiError> {
+    let reader = reader(&state.history)?;
+    let query = Query::parse(sent.as_deref(), PARAMETERS)?;
+    let (range, limit) =
+        (query.short_range(DEFAULT_RANGE_MS, MAX_DAYS)?, query.limit(DEFAULT_METRICS, MOST)?);
+    let (name, retention) = (host.clone(), state.history.retention().unwrap_or_default());
+    let moved = reader
+        .read_values(move |view| read::moved(view, &name, range, limit, &retention, now_ms()));
+    // A new host is not in history yet, and the hub and the checks have only alerts.
+    let is_known = Alert::is_reserved_host(host.as_str())
+        || state.live.fleet(|fleet| fleet.has(host.as_str()));
+    let moved = moved
+        .await?
+        .or_else(|| is_known.then(MovedMetrics::default))
+        .ok_or_else(|| unknown_host(host.as_str()))?;
+    let mut alerts = state
+        .alerts
+        .read(move |connection| read_begun(connection, range.from_ms, range.to_ms, MOST))
+        .await?;
+    if !visitor.sees_causes() {
+        alerts.iter_mut().for_each(|entry| entry.hide_cause(visitor.is_link));
+    }
+    Ok(Json(HostChanges { moved, alerts }))
+}
+
+#[cfg(test)]
+pub(super) fn describe_alert() -> Operation {
+    Operation::new("One alert, with its log lines, episodes and deliveries.")
+        .path("id", "The id of the alert.", "c1d8a04e92b7")
+        .json::<AlertReport>(200, "The alert.")
+        .status(404, "The alert does not exist.")
+        .status(503, "The database is damaged, or too many requests wait for it.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_changes() -> Operation {
+    let from = format!(
+        "The start of the range, at most {MAX_DAYS} days before its end; by default 15 minutes before it."
+    );
+    let limit = Parameter::count("limit", "Most metrics.", MOST as u64, 8).default(DEFAULT_METRICS);
+    let details = "The ranking compares averages of a minute, or of an hour for ranges that are old or longer \
+                   than a day. It says what moved, not why.";
+    Operation::new(
+        "The metrics of one host that moved most in a range, and the alerts that began in it.",
+    )
+    .details(details)
+    .host()
+    .query(PARAMETERS, [Parameter::from(&from), Parameter::to_now(), limit])
+    .json::<HostChanges>(200, "The metrics and the alerts.")
+    .status(404, "History does not have the host.")
+    .reads_history()
+}

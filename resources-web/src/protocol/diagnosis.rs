@@ -1,0 +1,32 @@
+//! What helps to understand one alert, or one range of time.
+
+use resources_core::contract::AlertDelivery;
+use resources_history::alerts::{AlertEntry, AlertEpisode};
+use resources_history::read::MovedMetrics;
+use serde::{Deserialize, Serialize};
+
+/// `GET /api/v1/alerts/{id}`.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+pub struct AlertReport {
+    /// The alert.
+    pub alert: AlertEntry,
+    /// The last output of what failed, oldest first. Absent for viewers, as it may hold secrets.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub log_lines: Option<Vec<Box<str>>>,
+    /// The last 100 ended episodes of its problem, also under earlier alerts; the latest first.
+    pub episodes: Vec<AlertEpisode>,
+    /// Its last 100 deliveries, the latest first.
+    pub deliveries: Vec<AlertDelivery>,
+}
+
+/// `GET /api/v1/hosts/{host}/changes`.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
+pub struct HostChanges {
+    /// The host's metrics that moved most.
+    #[serde(flatten)]
+    pub moved: MovedMetrics,
+    /// The first 100 alerts of any host or check that began in the range, or returned in it.
+    pub alerts: Vec<AlertEntry>,
+}
