@@ -1,11 +1,13 @@
 //! The health of disks, from `smartctl`.
 //!
-//! `devices` finds what to ask, `report` reads an answer, and `disks` remembers and judges the disks.
+//! `devices` finds what to ask, `report` reads an answer, `disks` remembers the disks, and `verdict`
+//! evaluates one.
 
 mod devices;
 mod disks;
 mod report;
 mod setting;
+mod verdict;
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -122,6 +124,13 @@ impl Smart {
         });
         let answers = answers.collect();
         let before = disks.clone();
+        for ignored in self.named.iter().filter(|it| it.is_ignored()) {
+            disks.expect_none_at(&devices::without_link(machine, ignored).path);
+        }
+        if smartctl.is_none() {
+            // Only its scan finds the disks behind a controller.
+            disks.expect_none_behind_controllers();
+        }
         let items = disks.judge(answers, now_ms);
         if *disks != before {
             machine.store(KIND, disks);
@@ -157,6 +166,12 @@ impl Visit {
             if helps {
                 answer = second;
             }
+        }
+        // USB enclosures put their disks into deep sleep on their own.
+        if device.is_removable
+            && matches!(&answer, Answer::Unreadable(it) if it == report::DEEP_SLEEP)
+        {
+            answer = Answer::Asleep;
         }
         self.at_ms = now_ms;
         self.was_asleep = answer == Answer::Asleep;

@@ -147,6 +147,13 @@ fn items(pool: &Pool, room: Option<[f64; 2]>, scrub_age_s: Option<u64>) -> [Item
     if !pool.scan.is_empty() {
         item = item.with_fact("scan", &pool.scan);
     }
+    let lost = pool.devices.iter().filter(|it| it.is_leaf && !it.works()).count() as u32;
+    item = match (state, &*pool.state) {
+        (ItemState::Failed, "DEGRADED") => item.with_problem("is degraded", lost.clamp(1, 99)),
+        (ItemState::Failed, _) => item.with_problem("is unavailable", 100),
+        (ItemState::Warning, _) => item.with_problem("has lost a cache or spare", 0),
+        _ => item,
+    };
     [item.with_text(&text), errors_item(pool)]
 }
 
@@ -186,6 +193,13 @@ fn errors_item(pool: &Pool) -> Item {
         }
     }
     if !parts.is_empty() {
+        let magnitude = |count: Option<f64>| Some((count? as u64).checked_ilog10()?.min(4));
+        let item = match magnitude(pool.data_errors) {
+            Some(magnitude) => item.with_problem("have damaged data", 5 + magnitude),
+            None => {
+                item.with_problem("were detected", magnitude(pool.device_errors()).unwrap_or(0))
+            }
+        };
         item.with_state(ItemState::Failed).with_text(&format!("{}; {remedy}", parts.join(", ")))
     } else if pool.data_errors.and(pool.device_errors()).is_some() {
         item.with_state(ItemState::Ok)

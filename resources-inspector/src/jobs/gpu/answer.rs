@@ -25,6 +25,7 @@ pub(crate) fn parse(printed: &str) -> Vec<Item> {
 pub(super) fn lost(address: &str) -> Item {
     Item::new(address)
         .with_state(ItemState::Failed)
+        .with_problem("fell off the bus", 1)
         .with_text("fell off the bus; reboot, and check its power supply and cooling")
 }
 
@@ -47,6 +48,7 @@ fn row(line: &str) -> Option<Item> {
     }
     Some(if line.contains("requires reset") {
         item.with_state(ItemState::Failed)
+            .with_problem("needs a reset", 0)
             .with_text("needs a reset; run `nvidia-smi --gpu-reset`, or reboot")
     } else if item.values.iter().all(Option::is_none) {
         item.with_state(ItemState::Unknown).with_text("its driver gives no values")

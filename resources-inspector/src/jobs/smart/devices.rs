@@ -37,6 +37,8 @@ pub(super) struct Device {
     pub(super) place: String,
     /// Whether it is virtual or a memory card, so that nobody misses its SMART.
     pub(super) is_optional: bool,
+    /// Whether unplugging it is routine, as with USB.
+    pub(super) is_removable: bool,
     /// Its folder in `/sys/block`.
     block: Option<String>,
 }
@@ -44,8 +46,16 @@ pub(super) struct Device {
 impl Device {
     /// A device of which the kernel says nothing.
     pub(super) fn at(path: &str, kind: Option<&str>) -> Self {
+        let is_removable = kind.is_some_and(|it| it.starts_with("usb") || it.starts_with("snt"));
         let (path, kind) = (path.to_owned(), kind.map(str::to_owned));
-        let device = Self { path, kind, place: String::new(), is_optional: false, block: None };
+        let device = Self {
+            path,
+            kind,
+            place: String::new(),
+            is_optional: false,
+            is_removable,
+            block: None,
+        };
         Self { place: device.label(), ..device }
     }
 
@@ -65,6 +75,7 @@ impl Device {
         let model = format!("{} {}", text("vendor"), text("model")).to_lowercase();
         device.is_optional = VIRTUAL.iter().any(|part| model.contains(part))
             || device.text(machine, "removable").as_deref() == Some("1");
+        device.is_removable |= device.is_optional || is_external(machine, &folder);
         let identifier = text(identifier);
         if !identifier.is_empty() {
             device.place = identifier;
@@ -112,6 +123,15 @@ impl Device {
     }
 }
 
+/// Whether the device with this directory in sysfs is attached by USB or Thunderbolt.
+fn is_external(machine: &Machine, folder: &str) -> bool {
+    let path = machine.path(folder).canonicalize().unwrap_or_default();
+    path.ancestors().take_while(|it| !it.ends_with("sys")).any(|bus| {
+        bus.file_name().is_some_and(|name| name.as_encoded_bytes().starts_with(b"usb"))
+            || std::fs::read(bus.join("removable")).is_ok_and(|it| it.starts_with(b"removable"))
+    })
+}
+
 /// Each device once. Those that are `named` replace the others.
 pub(super) fn all(
     machine: &Machine,
@@ -140,7 +160,7 @@ pub(super) fn all(
 }
 
 /// The same with the path that a link, as in `/dev/disk/by-id`, leads to.
-fn without_link(machine: &Machine, device: &SmartDevice) -> SmartDevice {
+pub(super) fn without_link(machine: &Machine, device: &SmartDevice) -> SmartDevice {
     let target = machine.path(&device.path).read_link().ok();
     let path = target.and_then(|it| Some(format!("/dev/{}", it.file_name()?.to_str()?)));
     SmartDevice { path: path.unwrap_or_else(|| device.path.clone()), kind: device.kind.clone() }

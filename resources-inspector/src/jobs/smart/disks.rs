@@ -1,8 +1,4 @@
-//! Judges disks, and remembers what is needed to see their errors grow. No I/O, no clock.
-//!
-//! Many disks work for years with a few bad sectors, so a count alone is a warning. A count that grows is a
-//! failure, for a day after its last growth: the next growth then raises a new alert, which a disk that
-//! stayed failed could not do.
+//! Remembers disks, to see their errors grow and to miss those that disappear. No I/O, no clock.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +6,8 @@ use resources_model::contract::{Item, ItemState};
 use serde::{Deserialize, Serialize};
 
 use super::devices::Device;
-use super::report::{Answer, Report};
+use super::report::{Answer, NO_DATA, Report};
+use super::verdict::{self, Counter, DAY_MS, LOST, WORN};
 
 /// The last four are the counts of a report.
 pub(super) const COLUMNS: &[&str] = &[
@@ -24,16 +21,11 @@ pub(super) const COLUMNS: &[&str] = &[
     "media_errors",
 ];
 
-const COUNTS: [&str; 4] =
-    ["reallocated sectors", "pending sectors", "uncorrectable sectors", "media errors"];
-
-const DAY_MS: u64 = 24 * 3_600_000;
-
 /// How long the counts of a removed disk are kept. It may only be late after a boot, or be a backup disk.
 const KEPT_DAYS: u64 = 30;
 
-/// From this wear, in percent, a disk gets a warning.
-const WORN: u64 = 90;
+/// How long a built-in disk that has disappeared stays listed.
+const MISSED_MS: u64 = 7 * DAY_MS;
 
 /// A disk that was read before has failed after this many unanswered questions without a report in between.
 const MOST_UNANSWERED: u8 = 3;
@@ -57,20 +49,28 @@ struct Disk {
     /// Unanswered questions since its last report, up to [`MOST_UNANSWERED`].
     #[serde(default)]
     unanswered: u8,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-struct Counter {
-    count: u64,
-    /// The count before its recent growth; else the same as `count`.
-    base: u64,
-    grown_ms: u64,
+    /// Whether its absence is a failure: it is built in, and was neither replaced nor ignored.
+    #[serde(default)]
+    is_expected: bool,
+    /// When it was first found absent.
+    #[serde(default)]
+    absent_ms: Option<u64>,
 }
 
 impl Disks {
     pub(super) fn has_failed(&self, device: &Device) -> bool {
         let disk = self.places.get(&device.place).and_then(|name| self.disks.get(name));
         disk.is_some_and(|disk| disk.item.state == Some(ItemState::Failed))
+    }
+
+    pub(super) fn expect_none_at(&mut self, path: &str) {
+        self.disks
+            .values_mut()
+            .for_each(|it| it.is_expected &= it.label().split(' ').next() != Some(path));
+    }
+
+    pub(super) fn expect_none_behind_controllers(&mut self) {
+        self.disks.values_mut().for_each(|it| it.is_expected &= !it.label().contains(' '));
     }
 
     /// The items, from the answers of all devices that are present.
@@ -84,6 +84,7 @@ impl Disks {
         answers.sort_by_key(|(_, answer)| !matches!(answer, Answer::Report(_)));
         let mut items: BTreeMap<String, Item> = BTreeMap::new();
         let mut wwns: BTreeMap<String, Option<String>> = BTreeMap::new();
+        let (mut newcomers, mut has_unnamed_sleeper) = (Vec::new(), false);
         for (device, answer) in answers {
             if let Answer::Report(report) = answer {
                 let mut name = name_of(&report, device);
@@ -91,6 +92,9 @@ impl Disks {
                 let wwn = wwns.entry(name.clone()).or_insert_with(|| report.wwn.clone());
                 if wwn.is_some() && report.wwn.is_some() && *wwn != report.wwn {
                     name = format!("{name} ({})", device.label());
+                }
+                if !device.is_removable && !self.disks.contains_key(&name) {
+                    newcomers.push(device.label());
                 }
                 self.places.insert(device.place.clone(), name.clone());
                 items
@@ -102,7 +106,11 @@ impl Disks {
             let is_volume = has_controller
                 && !device.is_behind_controller()
                 && matches!(answer, Answer::Unsupported(_));
+            has_unnamed_sleeper |= known.is_none() && answer == Answer::Asleep;
+            let is_empty_dock =
+                matches!(&answer, Answer::Unreadable(it) if it.contains("No medium"));
             let (name, last) = match known {
+                _ if is_empty_dock && device.is_removable => continue,
                 Some((name, disk)) => (name.clone(), disk.item.clone()),
                 None if device.is_optional || is_volume => continue,
                 None => (device.label(), Item::new(&device.label())),
@@ -116,12 +124,19 @@ impl Disks {
         let today = now_ms / DAY_MS;
         self.disks.retain(|name, disk| {
             if items.contains_key(name) {
-                disk.day = today;
+                (disk.day, disk.absent_ms) = (today, None);
             }
             today.saturating_sub(disk.day) <= KEPT_DAYS
         });
         self.places.retain(|_, name| self.disks.contains_key(name));
-        items.into_values().collect()
+        let absent =
+            self.disks.iter_mut().filter(|(name, it)| it.is_expected && !items.contains_key(*name));
+        let mut absent: Vec<&mut Disk> = absent.map(|(_, disk)| disk).collect();
+        // Each new disk replaces one that is absent, preferably the one whose path it has.
+        absent.sort_by_key(|disk| !newcomers.iter().any(|label| label == disk.label()));
+        absent.drain(..newcomers.len().min(absent.len())).for_each(|disk| disk.is_expected = false);
+        let missed = absent.into_iter().filter_map(|disk| disk.missed(has_unnamed_sleeper, now_ms));
+        items.into_values().chain(missed).collect()
     }
 
     fn take(&mut self, name: String, report: &Report, device: &Device, now_ms: u64) -> Item {
@@ -131,11 +146,15 @@ impl Disks {
                 *counter = Some(Counter::after(*counter, count, now_ms));
             }
         }
-        let (state, text) = verdict(report, &counters, now_ms);
-        let mut item = Item::new(&name).with_state(state).with_value(None);
-        if !text.is_empty() {
-            item = item.with_text(&text);
-        }
+        let last = self.disks.get(&name).map(|disk| &disk.item);
+        // Some SSDs stop reporting their wear at the end of their life, which is no recovery.
+        let last_wear = last.and_then(|item| *item.values.get(1)?).map(|wear| wear as u64);
+        let report = &Report {
+            wear: report.wear.or(last_wear.filter(|wear| *wear >= WORN)),
+            ..report.clone()
+        };
+        let mut item =
+            verdict::apply(Item::new(&name), report, &counters, last, now_ms).with_value(None);
         for value in [report.wear, report.spare, report.hours].into_iter().chain(report.counts) {
             item = item.with_value(value.map(|value| value as f64));
         }
@@ -149,7 +168,14 @@ impl Disks {
         }
         self.disks.insert(
             name,
-            Disk { item: item.clone(), counters, day: now_ms / DAY_MS, unanswered: 0 },
+            Disk {
+                item: item.clone(),
+                counters,
+                day: now_ms / DAY_MS,
+                unanswered: 0,
+                is_expected: !device.is_removable,
+                absent_ms: None,
+            },
         );
         item.values[0] = report.celsius;
         item
@@ -157,70 +183,43 @@ impl Disks {
 }
 
 impl Disk {
+    fn label(&self) -> &str {
+        self.item.facts.get("device").map_or("", |label| label)
+    }
+
+    /// Its item while it is absent. It `may_sleep` at another path, where it cannot be identified.
+    fn missed(&mut self, may_sleep: bool, now_ms: u64) -> Option<Item> {
+        let mut item = self.item.clone();
+        item.values.clear();
+        let Some(absent_ms) = self.absent_ms else {
+            // One absence is no failure: the disk may be late after a boot, or its link is being reset.
+            self.absent_ms = (!may_sleep).then_some(now_ms);
+            return Some(if may_sleep {
+                item
+            } else {
+                item.with_state(ItemState::Unknown).with_text("was not found")
+            });
+        };
+        (item.missing, item.since_ms) = (true, Some(absent_ms));
+        let text =
+            format!("was {}, and is no longer attached; check its cable and power", self.label());
+        let item = item.with_state(ItemState::Failed).with_problem("has disappeared", LOST);
+        (now_ms.saturating_sub(absent_ms) < MISSED_MS).then(|| item.with_text(&text))
+    }
+
     /// Counts an `answer` without a report, and returns whether the disk has stopped answering.
     fn is_lost_after(&mut self, answer: &Answer) -> bool {
-        if matches!(answer, Answer::Silent(_)) {
+        let has_no_data = matches!(answer, Answer::Unsupported(it) if it.starts_with(NO_DATA));
+        if has_no_data || matches!(answer, Answer::Silent(_)) {
             self.unanswered = self.unanswered.saturating_add(1).min(MOST_UNANSWERED);
         }
         self.unanswered == MOST_UNANSWERED
     }
 }
 
-impl Counter {
-    fn after(last: Option<Self>, count: u64, now_ms: u64) -> Self {
-        let Some(last) = last else { return Self { count, base: count, grown_ms: 0 } };
-        let base = if last.has_grown(now_ms) { last.base } else { last.count };
-        let grown_ms = if count > last.count { now_ms } else { last.grown_ms };
-        Self { count, base: base.min(count), grown_ms }
-    }
-
-    fn has_grown(self, now_ms: u64) -> bool {
-        self.count > self.base && now_ms.saturating_sub(self.grown_ms) < DAY_MS
-    }
-}
-
 fn name_of(report: &Report, device: &Device) -> String {
     let serial = report.serial.clone().unwrap_or_else(|| device.label());
     report.model.as_ref().map_or_else(|| serial.clone(), |model| format!("{model} {serial}"))
-}
-
-fn verdict(report: &Report, counters: &[Option<Counter>; 4], now_ms: u64) -> (ItemState, String) {
-    let (mut failures, mut warnings) = (report.failures.clone(), Vec::new());
-    if report.passed == Some(false) {
-        failures.insert(0, "SMART says that the disk is failing".to_owned());
-    }
-    for (name, counter) in COUNTS.iter().zip(counters) {
-        match counter {
-            Some(it @ Counter { count, base, .. }) if it.has_grown(now_ms) => {
-                failures.push(format!("{name} grew from {base} to {count}"));
-            }
-            Some(Counter { count: 1, .. }) => {
-                warnings.push(format!("1 {}", &name[..name.len() - 1]));
-            }
-            Some(Counter { count: count @ 2.., .. }) => warnings.push(format!("{count} {name}")),
-            _ => {}
-        }
-    }
-    if let Some(wear @ WORN..) = report.wear {
-        warnings.push(format!("{wear} % of its rated life is used"));
-    }
-    if report.has_failed_self_test {
-        warnings.push("its last self-test failed".to_owned());
-    }
-    if !failures.is_empty() {
-        // A disk that is only too hot or too cold needs no successor.
-        let is_temperature = report.failures.len() == 1
-            && failures.len() <= 2
-            && report.failures[0].to_lowercase().contains("temperature");
-        let remedy = if is_temperature { "check its cooling" } else { "back it up and replace it" };
-        failures.append(&mut warnings);
-        return (ItemState::Failed, format!("{}; {remedy}", failures.join(", ")));
-    }
-    if report.passed.is_none() {
-        warnings.insert(0, "gives no SMART status".to_owned());
-        return (ItemState::Unknown, warnings.join(", "));
-    }
-    (if warnings.is_empty() { ItemState::Ok } else { ItemState::Warning }, warnings.join(", "))
 }
 
 /// The item of a disk that gave no report, from its `last` one.
@@ -238,6 +237,8 @@ fn unread(mut last: Item, answer: &Answer, device: &Device, is_lost: bool) -> It
     let text = match (last.state, &last.text) {
         _ if is_lost => {
             (last.state, last.values) = (Some(ItemState::Failed), Vec::new());
+            last = last.with_problem("has stopped responding", LOST);
+            let reason = if reason.starts_with(NO_DATA) { NO_DATA } else { reason };
             format!("has stopped answering; check its cable and `journalctl -k`: {reason}")
         }
         (None, _) => reason.to_owned(),

@@ -69,6 +69,12 @@ const LIFE_LEFT: [(u64, &str); 7] = [
 const HARMLESS: [&str; 4] =
     ["Permission denied", "Operation not permitted", "Read-only file system", "No medium"];
 
+/// The start of the reason of a device that identifies itself, and whose SMART commands fail.
+pub(super) const NO_DATA: &str = "gives no SMART data";
+
+/// `smartctl` cannot tell these two apart.
+pub(super) const DEEP_SLEEP: &str = "in deep sleep, or does not answer";
+
 const OTHER_TYPE: &str = "behind a bridge or controller, name it with --smart-device";
 
 impl Answer {
@@ -85,8 +91,7 @@ impl Answer {
         let messages: Vec<String> = messages.collect();
         let with = |part: &str| messages.iter().find(|message| message.contains(part));
         if with("is in SLEEP mode").is_some() {
-            // smartctl also says so of any disk that fails to answer.
-            return Self::Unreadable("in deep sleep, or does not answer".into());
+            return Self::Unreadable(DEEP_SLEEP.into());
         }
         if with("Device is in ").is_some() {
             return Self::Asleep;
@@ -106,7 +111,7 @@ impl Answer {
                     Self::Silent(message.clone())
                 }
             }
-            _ => Self::Unsupported(format!("gives no SMART data; {OTHER_TYPE}")),
+            _ => Self::Unsupported(format!("{NO_DATA}; {OTHER_TYPE}")),
         }
     }
 }
@@ -114,18 +119,12 @@ impl Answer {
 impl Report {
     fn of(json: &Value) -> Self {
         let nvme = &json["nvme_smart_health_information_log"];
-        let attributes = || entries(&json["ata_smart_attributes"]["table"]);
         let uncorrected = ["read", "write", "verify"]
             .iter()
             .filter_map(|it| count(&json["scsi_error_counter_log"][it]["total_uncorrected_errors"]))
             .reduce(|sum, errors| (sum + errors).min(MAX_INTEGER));
-        let life_left = LIFE_LEFT.iter().find_map(|(id, name)| {
-            let attribute = attributes().find(|it| it["id"] == *id && it["name"] == *name)?;
-            count(&attribute["value"]).filter(|left| *left <= 100)
-        });
         // A logical volume or a bridge without SMART says "passed" whatever its disks do.
         let has_smart = json["smart_support"]["available"] != false;
-        let tests = entries(&json["ata_smart_self_test_log"]["standard"]["table"]);
         Self {
             model: ["model_name", "scsi_model_name", "scsi_product", "product"]
                 .iter()
@@ -138,17 +137,14 @@ impl Report {
             protocol: text(&json["device"]["protocol"]),
             passed: json["smart_status"]["passed"].as_bool().filter(|passed| has_smart || !passed),
             failures: failures(json),
-            // The newest comes first. One that was interrupted has no result.
-            has_failed_self_test: tests.filter_map(|it| it["status"]["passed"].as_bool()).next()
-                == Some(false),
+            has_failed_self_test: has_failed_self_test(json),
             // A device without a sensor says 0, in Celsius or in Kelvin.
             celsius: json["temperature"]["current"]
                 .as_f64()
                 .filter(|celsius| *celsius != 0.0 && (-60.0..200.0).contains(celsius)),
             wear: count(&nvme["percentage_used"])
                 .or_else(|| count(&json["scsi_percentage_used_endurance_indicator"]))
-                .or_else(|| count(&json["endurance_used"]["current_percent"]))
-                .or(life_left.map(|left| 100 - left)),
+                .or_else(|| ata_wear(json)),
             spare: count(&nvme["available_spare"]),
             hours: count(&json["power_on_time"]["hours"]),
             counts: [
@@ -163,6 +159,43 @@ impl Report {
             ],
         }
     }
+}
+
+fn ata_wear(json: &Value) -> Option<u64> {
+    let stated = count(&json["endurance_used"]["current_percent"]);
+    let family = json["model_family"].as_str().unwrap_or_default();
+    let counts_in_raw = ["Phison", "Silicon Motion"].iter().any(|maker| family.contains(maker));
+    for (id, name) in LIFE_LEFT {
+        let mut attributes = entries(&json["ata_smart_attributes"]["table"]);
+        let Some(it) = attributes.find(|it| it["id"] == id && it["name"] == name) else { continue };
+        match (id, count(&it["value"]), count(&it["raw"]["value"])) {
+            (169 | 231, _, Some(left @ 1..=100)) if counts_in_raw => return Some(100 - left),
+            // Either used up or not counted.
+            (169 | 231, Some(100), Some(0)) if counts_in_raw => return None,
+            (169 | 231, Some(100), Some(left @ 2..100)) if !family.contains("SandForce") => {
+                return Some(100 - left);
+            }
+            // These end at 1, so 0 is a drive that does not normalise them.
+            (173 | 177 | 233, Some(0), _) if it["when_failed"] != "now" => {}
+            (_, Some(left @ 0..=100), _) => return stated.or(Some(100 - left)),
+            _ => {}
+        }
+    }
+    stated
+}
+
+/// Logs have the newest test first. An interrupted test has no result.
+fn has_failed_self_test(json: &Value) -> bool {
+    let ata = || entries(&json["ata_smart_self_test_log"]["standard"]["table"]);
+    let passed = |test: &Value| test["status"]["passed"].as_bool();
+    // A short test does not read the sector at which an extended one failed.
+    let mut extended = ata().filter(|test| matches!(count(&test["type"]["value"]), Some(2 | 130)));
+    let nvme = entries(&json["nvme_self_test_log"]["table"])
+        .filter_map(|test| count(&test["self_test_result"]["value"]))
+        .find(|result| matches!(result, 0 | 5..=7));
+    [ata().find_map(passed), extended.find_map(passed)].contains(&Some(false))
+        || nvme > Some(0)
+        || matches!(count(&json["scsi_self_test_0"]["result"]["value"]), Some(4..=7))
 }
 
 fn failures(json: &Value) -> Vec<String> {

@@ -146,7 +146,7 @@ fn a_failing_disk_is_reported_whatever_the_exit_code() {
     answer["ata_smart_attributes"]["table"][0]["flags"] = json!({"prefailure": true});
     answer["ata_smart_attributes"]["table"][4]["when_failed"] = json!("now");
     let text = "SMART says that the disk is failing, Reallocated_Sector_Ct is beyond its limit, \
-                1200 reallocated sectors, 1 pending sector; back it up and replace it";
+                1 pending sector, 1200 reallocated sectors; back it up and replace it";
     Rig::with_sda().expect(&answer, Failed, text);
 }
 
@@ -199,14 +199,14 @@ fn attributes_187_and_198_are_watched_unless_their_maker_counts_something_else()
 }
 
 #[test]
-fn an_ssd_has_its_wear_and_a_failed_self_test_is_a_warning() {
+fn an_ssd_has_its_wear_and_a_failed_self_test_is_a_failure() {
     let mut answer = ata("A", 0, 0);
     answer["ata_smart_attributes"]["table"][3] = attribute(177, "Wear_Leveling_Count", 60, "60");
     let tests = [json!({"status": {}}), json!({"status": {"passed": false}})];
     answer["ata_smart_self_test_log"] = json!({"standard": {"table": tests}});
     let mut rig = Rig::with_sda();
     assert_eq!(value(&rig.item(&answer), "wear"), Some(3.0));
-    rig.expect(&answer, Warning, "its last self-test failed");
+    rig.expect(&answer, Failed, "its last self-test failed; back it up and replace it");
 }
 
 #[test]
@@ -215,16 +215,13 @@ fn nvme_is_judged_by_its_log_also_when_it_has_passed() {
     for (change, state, text) in [
         (("num_err_log_entries", 900), Ok, String::new()),
         (("media_errors", -1), Ok, String::new()),
-        (("percentage_used", 130), Warning, "130 % of its rated life is used".into()),
+        (("percentage_used", 99), Warning, "99 % of its rated life is used".into()),
+        (("percentage_used", 130), Failed, replace("130 % of its rated life is used")),
         (("media_errors", 2), Failed, replace("media errors grew from 0 to 2")),
         (("available_spare", 9), Failed, replace("spare blocks are used up")),
         (("critical_warning", 4), Failed, replace("its reliability is degraded")),
         (("critical_warning", 128), Failed, replace("critical warning 0x80")),
-        (
-            ("critical_warning", 2),
-            Failed,
-            "its temperature is beyond its limit; check its cooling".into(),
-        ),
+        (("critical_warning", 2), Warning, "its temperature is beyond its limit".into()),
     ] {
         let mut rig = Rig::with_sda();
         rig.expect(&nvme(&[]), Ok, "");
@@ -324,11 +321,17 @@ fn a_hard_disk_that_nobody_uses_is_left_alone_for_two_hours() {
 }
 
 #[test]
-fn a_removed_disk_is_forgotten_and_its_successor_begins_with_its_own_counts() {
+fn a_disk_that_disappears_is_missing_for_a_week_unless_it_was_replaced() {
     let mut rig = Rig::with_sda();
     rig.item(&ata("A", 0, 0));
     rig.expect(&ata("B", 5, 0), Warning, "5 reallocated sectors");
     rig.scan(&[]);
+    for (days, state) in [(0, Unknown), (0, Failed), (6, Failed)] {
+        (rig.job, rig.now_ms) = (Smart::new(&[]), rig.now_ms + days * 24 * HOUR_MS);
+        let [item] = rig.items().try_into().unwrap();
+        assert_eq!((item.state, item.missing), (Some(state), state == Failed));
+    }
+    rig.now_ms += 24 * HOUR_MS;
     assert!(rig.items().is_empty());
     rig.scan(&[("/dev/sda", "scsi")]);
     assert_eq!(&*rig.item(&standby()).name, "/dev/sda");
@@ -406,6 +409,57 @@ fn real_disks_are_unknown_without_a_usable_smartctl() {
     std::fs::remove_file(rig.machine.path("/bin/smartctl")).unwrap();
     rig.expect(&old, Unknown, NO_PROGRAM);
     assert_eq!(rig.job.detect(&rig.machine).unwrap(), "1 disk (once smartmontools is installed)");
+}
+
+#[test]
+fn unplugged_usb_disks_and_ignored_disks_are_not_missing() {
+    let mut rig = Rig::new(&[("/dev/sda", "scsi"), ("/dev/sdb", "scsi")]);
+    rig.machine.write("/sys/devices/usb2/2-1/model", "Enclosure");
+    rig.machine.write("/sys/block/sda/removable", "0");
+    let link = rig.machine.path("/sys/block/sda/device");
+    std::os::unix::fs::symlink("../../devices/usb2/2-1", link).unwrap();
+    rig.answer("/dev/sda", &ata("A", 0, 0));
+    rig.answer("/dev/sdb", &ata("B", 0, 0));
+    assert_eq!(rig.items().len(), 2);
+    rig.scan(&[("/dev/sdb", "scsi")]);
+    rig.job = Smart::new(&["/dev/sdb:ignore".parse().unwrap()]);
+    assert_eq!(rig.items(), []);
+}
+
+#[test]
+fn severity_rises_in_coarse_steps_and_pending_sectors_never_settle() {
+    let (mut rig, mut failing) = (Rig::with_sda(), ata("A", 0, 800));
+    let severities = [1, 9, 10, 800].map(|count| rig.item(&ata("A", 0, count)).severity);
+    assert_eq!(severities, [2, 2, 3, 4]);
+    rig.now_ms += 48 * HOUR_MS;
+    rig.expect(&failing, Failed, "800 pending sectors; back it up and replace it");
+    failing["smart_status"]["passed"] = json!(false);
+    assert_eq!(rig.item(&failing).severity, 8);
+    let no_data = json!({"model_name": "Acme HD4"});
+    assert_eq!([(); 3].map(|()| rig.item(&no_data).severity), [8, 8, 9]);
+}
+
+#[test]
+fn heat_is_a_failure_from_the_second_reading() {
+    let mut rig = Rig::with_sda();
+    let states = [2, 0, 2, 2].map(|bits| rig.item(&nvme(&[("critical_warning", bits)])).state);
+    assert_eq!(states, [Warning, Ok, Warning, Failed].map(Some));
+}
+
+#[test]
+fn wear_is_read_from_the_raw_value_where_the_controller_counts_there() {
+    for (family, raw, wear) in [
+        ("Phison", 12, Some(88.0)),
+        ("", 12, Some(88.0)),
+        ("Phison", 0, None),
+        ("SandForce", 0, Some(0.0)),
+    ] {
+        let mut answer = ata("A", 0, 0);
+        answer["model_family"] = json!(family);
+        answer["ata_smart_attributes"]["table"][3] =
+            json!({"id": 231, "name": "SSD_Life_Left", "value": 100, "raw": {"value": raw}});
+        assert_eq!(value(&Rig::with_sda().item(&answer), "wear"), wear, "{family} {raw}");
+    }
 }
 
 proptest! {

@@ -1,0 +1,117 @@
+//! The state of a disk, from its report and the growth of its errors. No I/O, no clock.
+//!
+//! Many disks work for years with a few replaced sectors, so such a count is a failure only for a day
+//! after it grew, and a warning afterwards. Sectors that cannot be read remain a failure.
+
+use resources_model::contract::{Item, ItemState};
+use serde::{Deserialize, Serialize};
+
+use super::report::Report;
+
+pub(super) const DAY_MS: u64 = 24 * 3_600_000;
+
+const COUNTS: [&str; 4] =
+    ["reallocated sectors", "pending sectors", "uncorrectable sectors", "media errors"];
+
+const PENDING: usize = 1;
+const UNCORRECTABLE: usize = 2;
+
+/// From this wear, in percent, a disk gets a warning.
+pub(super) const WORN: u64 = 90;
+
+/// A severity, and the words for an alert's title.
+type Problem = (u32, &'static str);
+
+const HOT: Problem = (0, "is outside its temperature range");
+const WORN_OUT: Problem = (1, "is worn out");
+/// Rises by one with each order of magnitude, four times.
+const DAMAGED: Problem = (2, "has bad sectors");
+const FAILED_TEST: Problem = (7, "failed its self-test");
+const FAILING: Problem = (8, "is failing");
+/// The severity of a disk that no longer responds or has disappeared.
+pub(super) const LOST: u32 = 9;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Counter {
+    count: u64,
+    /// The count before its recent growth; else the same as `count`.
+    base: u64,
+    grown_ms: u64,
+}
+
+impl Counter {
+    pub(super) fn after(last: Option<Self>, count: u64, now_ms: u64) -> Self {
+        let Some(last) = last else { return Self { count, base: count, grown_ms: 0 } };
+        let base = if last.has_grown(now_ms) { last.base } else { last.count };
+        let grown_ms = if count > last.count { now_ms } else { last.grown_ms };
+        Self { count, base: base.min(count), grown_ms }
+    }
+
+    fn has_grown(self, now_ms: u64) -> bool {
+        self.count > self.base && now_ms.saturating_sub(self.grown_ms) < DAY_MS
+    }
+}
+
+/// Gives `item` its state, text and problem. `last` is the disk's previous item.
+pub(super) fn apply(
+    item: Item,
+    report: &Report,
+    counters: &[Option<Counter>; 4],
+    last: Option<&Item>,
+    now_ms: u64,
+) -> Item {
+    let (mut failures, mut warnings) = (Vec::<(Problem, String)>::new(), Vec::new());
+    let is_hot = matches!(&report.failures[..], [it] if it.to_lowercase().contains("temperature"));
+    let was_hot = last.is_some_and(|it| {
+        it.state == Some(ItemState::Failed) || it.problem.as_deref() == Some(HOT.1)
+    });
+    if !is_hot {
+        let status = (report.passed == Some(false))
+            .then(|| "SMART says that the disk is failing".to_owned());
+        failures.extend(status.into_iter().chain(report.failures.clone()).map(|it| (FAILING, it)));
+    } else if was_hot {
+        failures.push((HOT, report.failures[0].clone()));
+    } else {
+        // A reading stands for minutes, but a burst of writes heats an SSD for seconds.
+        warnings.push(report.failures[0].clone());
+    }
+    for (index, (name, counter)) in COUNTS.iter().zip(counters).enumerate() {
+        let Some(it @ Counter { count: count @ 1.., base, grown_ms }) = *counter else { continue };
+        let problem = (DAMAGED.0 + count.ilog10().min(4), DAMAGED.1);
+        let settled = format!("{count} {}", &name[..name.len() - usize::from(count == 1)]);
+        if it.has_grown(now_ms) {
+            failures.push((problem, format!("{name} grew from {base} to {count}")));
+        // Some disks never reset the latter count, so one from before the first reading proves little.
+        } else if index == PENDING || (index == UNCORRECTABLE && grown_ms > 0) {
+            failures.push((problem, settled));
+        } else {
+            warnings.push(settled);
+        }
+    }
+    if let Some(wear @ WORN..) = report.wear {
+        let text = format!("{wear} % of its rated life is used");
+        // ATA attributes stop at 1 % left.
+        if wear >= 100 || (wear == 99 && report.protocol.as_deref() == Some("ATA")) {
+            failures.push((WORN_OUT, text));
+        } else {
+            warnings.push(text);
+        }
+    }
+    if report.has_failed_self_test {
+        failures.push((FAILED_TEST, "its last self-test failed".to_owned()));
+    }
+    if let Some(worst) = failures.iter().map(|(problem, _)| *problem).max() {
+        let remedy = if worst == HOT { "check its cooling" } else { "back it up and replace it" };
+        let parts: Vec<_> = failures.into_iter().map(|(_, text)| text).chain(warnings).collect();
+        let text = format!("{}; {remedy}", parts.join(", "));
+        item.with_state(ItemState::Failed).with_text(&text).with_problem(worst.1, worst.0)
+    } else if report.passed.is_none() && !is_hot {
+        warnings.insert(0, "gives no SMART status".to_owned());
+        item.with_state(ItemState::Unknown).with_text(&warnings.join(", "))
+    } else if warnings.is_empty() {
+        item.with_state(ItemState::Ok)
+    } else {
+        let problem = if is_hot { HOT.1 } else { "shows signs of wear" };
+        item.with_state(ItemState::Warning).with_text(&warnings.join(", ")).with_problem(problem, 0)
+    }
+}
