@@ -35,7 +35,7 @@ pub struct CommandLine {
     #[arg(long, value_name = "FOLDER", env = "RESOURCES_INSPECTOR_STATE_DIR")]
     pub state_dir: Option<PathBuf>,
 
-    /// Lists to leave out: `container`, `gpu`, `smart` or `zpool`. Repeat it or separate them by commas
+    /// Lists to leave out: `container`, `gpu`, `journal`, `smart` or `zpool`. Repeat it or separate them by commas
     /// [default: none]
     #[arg(long, value_name = "KIND", env = "RESOURCES_INSPECTOR_EXCLUDE", value_delimiter = ',')]
     pub exclude: Vec<String>,
@@ -49,6 +49,20 @@ pub struct CommandLine {
         env = "RESOURCES_INSPECTOR_SMART_DEVICES"
     )]
     pub(crate) smart_devices: Vec<SmartDevices>,
+
+    /// Send the last log lines of failed services and containers, and the output of failed health checks,
+    /// with their alerts. Logs may contain secrets.
+    #[arg(long, env = "RESOURCES_FAILURE_LOGS")]
+    pub failure_logs: bool,
+
+    /// The tracker's group, by name or number. No other user can read the files with log lines.
+    #[arg(
+        long,
+        value_name = "GROUP",
+        env = "RESOURCES_FAILURE_LOGS_GROUP",
+        default_value = "resources-tracker"
+    )]
+    pub failure_logs_group: String,
 
     /// Where the host's `/` is mounted, when the inspector runs in a container [default: /]
     #[arg(long, value_name = "FOLDER", env = "RESOURCES_HOST_ROOT")]

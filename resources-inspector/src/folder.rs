@@ -2,7 +2,10 @@
 //!
 //! Scripts of other users may write the folder above. So this one is opened without following a link, must
 //! belong to the inspector's user, and every file is reached through that handle.
+//!
+//! Anybody may read a list. Its log lines are in a file of their own, which only the tracker's group may read.
 
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, Write as _};
 use std::os::fd::OwnedFd;
@@ -19,6 +22,7 @@ const NAME: &str = "inspector";
 pub(crate) struct Folder {
     handle: OwnedFd,
     path: PathBuf,
+    log_group: Option<u32>,
 }
 
 impl Folder {
@@ -37,7 +41,7 @@ impl Folder {
             return Err(Failure::settings(format!("{path} belongs to user {owner}; remove it")));
         }
         fs::fchmod(&handle, Mode::from(0o755)).map_err(|error| unusable(error.into()))?;
-        Ok(Self { handle, path })
+        Ok(Self { handle, path, log_group: None })
     }
 
     pub(crate) fn path(&self) -> &Path {
@@ -49,15 +53,47 @@ impl Folder {
         fs::fstat(&self.handle).is_ok_and(|folder| folder.st_nlink == 0)
     }
 
-    /// Replaces the file of `list` in one step.
+    /// Lets `group` read log lines. It is tried now, so that a failure never costs a list.
+    pub(crate) fn share_logs_with(&mut self, group: Option<u32>) -> io::Result<()> {
+        let group = group.ok_or_else(|| io::Error::other("it is not in /etc/group"))?;
+        self.replace(".probe", b"", 0o640, Some(group))?;
+        self.log_group = Some(group);
+        self.unlink(".probe")
+    }
+
+    /// Replaces the files of `list`. The log lines come first, so that a failure is not read without them.
     pub(crate) fn write(&self, list: &List) -> io::Result<()> {
-        let new = format!(".{}.new", list.kind);
+        let mut list = list.clone();
+        let logged = list.items.iter_mut().filter(|item| !item.log_lines.is_empty());
+        let logs: BTreeMap<_, _> =
+            logged.map(|it| (&it.name, std::mem::take(&mut it.log_lines))).collect();
+        if logs.is_empty() {
+            self.unlink(&logs_of(&list.kind))?;
+        } else {
+            let mode = if self.log_group.is_some() { 0o640 } else { 0o600 };
+            self.replace(&logs_of(&list.kind), &serde_json::to_vec(&logs)?, mode, self.log_group)?;
+        }
+        self.replace(&file_of(&list.kind), &serde_json::to_vec(&list)?, 0o644, None)
+    }
+
+    /// Replaces a file in one step.
+    fn replace(
+        &self,
+        name: &str,
+        bytes: &[u8],
+        mode: fs::RawMode,
+        group: Option<u32>,
+    ) -> io::Result<()> {
+        let new = format!(".{}.new", name.trim_end_matches(".json"));
         self.unlink(&new)?;
         let flags = OFlags::WRONLY | OFlags::CREATE | OFlags::EXCL | OFlags::CLOEXEC;
         let mut file = File::from(fs::openat(&self.handle, &new, flags, Mode::from(0o600))?);
-        fs::fchmod(&file, Mode::from(0o644))?;
-        file.write_all(&serde_json::to_vec(list)?)?;
-        Ok(fs::renameat(&self.handle, new, &self.handle, file_of(&list.kind))?)
+        if group.is_some() {
+            std::os::unix::fs::fchown(&file, None, group)?;
+        }
+        fs::fchmod(&file, Mode::from(mode))?;
+        file.write_all(bytes)?;
+        Ok(fs::renameat(&self.handle, new, &self.handle, name)?)
     }
 
     /// Says that the file of `kind` still holds, without a write of its data.
@@ -69,6 +105,7 @@ impl Folder {
 
     /// Ends the list of `kind`.
     pub(crate) fn remove(&self, kind: &str) -> io::Result<()> {
+        self.unlink(&logs_of(kind))?;
         self.unlink(&file_of(kind))
     }
 
@@ -97,6 +134,10 @@ fn file_of(kind: &str) -> String {
     format!("{kind}.json")
 }
 
+fn logs_of(kind: &str) -> String {
+    format!("{kind}.logs")
+}
+
 #[cfg(test)]
 mod tests {
     use std::os::unix::fs::{PermissionsExt as _, symlink};
@@ -120,5 +161,21 @@ mod tests {
         std::fs::remove_dir_all(folder.path()).unwrap();
         symlink(root.path(), folder.path()).unwrap();
         assert!(Folder::open(&above).is_err());
+    }
+
+    #[test]
+    fn log_lines_are_only_in_a_file_that_other_users_cannot_read() {
+        let root = tempfile::tempdir().unwrap();
+        let (mut folder, mut list) = (Folder::open(root.path()).unwrap(), List::new("a", 1000));
+        list.items.push(serde_json::from_str(r#"{"name": "b", "log_lines": ["secret"]}"#).unwrap());
+        let logs = folder.path().join("a.logs");
+        for mode in [0o100_600, 0o100_640] {
+            folder.write(&list).unwrap();
+            assert_eq!(logs.metadata().unwrap().permissions().mode(), mode);
+            folder.share_logs_with(Some(rustix::process::getegid().as_raw())).unwrap();
+        }
+        assert!(!std::fs::read_to_string(logs.with_extension("json")).unwrap().contains("secret"));
+        folder.write(&List::new("a", 1000)).unwrap();
+        assert!(!logs.exists());
     }
 }

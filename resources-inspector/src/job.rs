@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use resources_model::contract::{Column, Item, List};
+use resources_model::contract::{Column, Item, List, LogLines};
 
 use crate::machine::Machine;
 
@@ -11,6 +11,9 @@ pub(crate) const HEARTBEAT: Duration = Duration::from_secs(10);
 
 /// Most items in one file. The tracker chooses those that a measure has room for.
 const MOST_ITEMS: usize = 1024;
+
+/// Most items of one list that have log lines: the worst, and of those the most recent.
+pub(crate) const MOST_WITH_LOGS: usize = 16;
 
 /// Largest file that the tracker reads, in bytes.
 const MOST_BYTES: usize = 1 << 20;
@@ -63,6 +66,9 @@ pub(crate) fn list_of(job: &mut dyn Job, machine: &Machine) -> Option<List> {
         Err(JobError::Failed(reason)) => list = list.with_error(&reason),
     }
     list.keep_items(MOST_ITEMS);
+    let mut logged: Vec<_> = list.items.iter_mut().filter(|it| !it.log_lines.is_empty()).collect();
+    logged.sort_by_key(|item| (item.state, item.since_ms.unwrap_or(u64::MAX)));
+    logged.into_iter().rev().skip(MOST_WITH_LOGS).for_each(|it| it.log_lines = LogLines::default());
     while serde_json::to_vec(&list).is_ok_and(|bytes| bytes.len() > MOST_BYTES) {
         list.keep_items(list.items.len() / 2);
     }

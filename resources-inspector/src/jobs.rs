@@ -2,16 +2,18 @@
 
 pub(crate) mod container;
 pub(crate) mod gpu;
+pub(crate) mod journal;
 pub(crate) mod smart;
 pub(crate) mod zpool;
 
 use crate::job::Job;
 
 /// A new instance of each job, with the devices of `--smart-device`.
-pub(crate) fn all(smart_devices: &[smart::SmartDevices]) -> Vec<Box<dyn Job>> {
+pub(crate) fn all(smart_devices: &[smart::SmartDevices], reads_logs: bool) -> Vec<Box<dyn Job>> {
     vec![
-        Box::<container::Containers>::default(),
+        Box::new(container::Containers::new(reads_logs)),
         Box::<gpu::Gpu>::default(),
+        Box::new(journal::Journal::new(reads_logs)),
         Box::new(smart::Smart::new(smart_devices)),
         Box::<zpool::Zpool>::default(),
     ]
@@ -25,7 +27,7 @@ mod tests {
 
     #[test]
     fn every_job_is_silent_on_a_machine_without_its_things() {
-        for mut job in all(&[]) {
+        for mut job in all(&[], true) {
             let (_root, machine) = Machine::with_files(&[]);
             assert_eq!(job.detect(&machine), None, "{}", job.kind());
             assert_eq!(job.inspect(&machine), Err(JobError::Absent), "{}", job.kind());
@@ -36,7 +38,9 @@ mod tests {
     fn every_column_of_a_job_is_one_of_its_collector() {
         let collectors = resources_tracker::collector_descriptions();
         // The collector of containers derives its columns from those of the job.
-        for job in all(&[]).iter().filter(|job| job.kind() != "container") {
+        for job in
+            all(&[], true).iter().filter(|job| !matches!(job.kind(), "container" | "journal"))
+        {
             let collector = collectors.iter().find(|it| it.kind == job.kind()).unwrap();
             for name in job.columns() {
                 assert!(collector.columns.iter().any(|it| it.name == *name), "{name}");

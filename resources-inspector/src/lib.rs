@@ -8,6 +8,7 @@ mod command_line;
 mod folder;
 mod job;
 mod jobs;
+mod log_text;
 mod machine;
 mod program;
 mod supervisor;
@@ -26,12 +27,19 @@ pub use self::command_line::CommandLine;
 /// For fuzzing only; may change at any time.
 #[doc(hidden)]
 pub mod fuzz {
-    use resources_model::contract::{Item, List};
+    use resources_model::contract::{Item, List, LogLines};
 
     /// Reads any bytes as an event of an engine, and as its answer about a container.
     #[must_use]
     pub fn engine_answer(bytes: &[u8]) -> Option<Item> {
         crate::jobs::container::fuzz(bytes)
+    }
+
+    /// Reads any bytes as the log of a container, and as the output of `journalctl`.
+    #[must_use]
+    pub fn failure_logs(bytes: &[u8]) -> [LogLines; 2] {
+        let journal = crate::jobs::journal::fuzz(&String::from_utf8_lossy(bytes));
+        [crate::log_text::tail(&crate::jobs::container::unframed(bytes)), journal]
     }
 
     /// Reads any text as the output of `nvidia-smi`.
@@ -55,18 +63,27 @@ pub mod fuzz {
 /// When a setting is wrong, the folder cannot be opened, or `--detect` finds nothing.
 pub fn start(args: &CommandLine) -> Result<(), Failure> {
     args.log.init()?;
-    let jobs = args.select(jobs::all(&args.smart_devices))?;
+    let jobs = args.select(jobs::all(&args.smart_devices, args.failure_logs))?;
     if args.detect {
         return detect(&jobs, &Machine::new(args.host_root.as_deref(), None));
     }
     if args.once {
         return print_once(jobs, &Machine::new(args.host_root.as_deref(), None));
     }
-    let folder = Folder::open(&args.textfile_dir)?;
+    let mut folder = Folder::open(&args.textfile_dir)?;
     for kind in &args.exclude {
         folder.remove(kind).map_err(Failure::failed)?;
     }
     let machine = Machine::new(args.host_root.as_deref(), args.state_dir.as_deref());
+    let group = &args.failure_logs_group;
+    if args.failure_logs
+        && let Err(error) = folder.share_logs_with(machine.group(group))
+    {
+        tracing::warn!(
+            "the group {group} cannot be given access to log lines: {error}; name the tracker's group \
+         with --failure-logs-group, and allow the inspector CAP_CHOWN"
+        );
+    }
     supervisor::run(jobs, &machine, &folder)
 }
 

@@ -48,6 +48,15 @@ impl Machine {
         names
     }
 
+    /// The id of a group that is given by name or number.
+    pub(crate) fn group(&self, name: &str) -> Option<u32> {
+        let groups = self.text("/etc/group").unwrap_or_default();
+        let id = groups
+            .lines()
+            .find_map(|line| line.strip_prefix(name)?.strip_prefix(':')?.split(':').nth(1));
+        id.unwrap_or(name).parse().ok()
+    }
+
     /// The program `name`, if it is installed.
     pub(crate) fn program(&self, name: &str) -> Option<Program> {
         let mut paths = self.programs.iter().map(|folder| folder.join(name));

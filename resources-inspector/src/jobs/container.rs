@@ -8,7 +8,10 @@ mod api;
 mod engine;
 mod history;
 mod http;
+mod logs;
+mod restarts;
 mod socket;
+mod swarm;
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -23,6 +26,7 @@ use crate::job::{Job, JobError};
 use crate::machine::Machine;
 
 pub(crate) use self::engine::fuzz;
+pub(crate) use self::logs::unframed;
 
 const KIND: &str = "container";
 
@@ -39,11 +43,20 @@ pub(super) struct Containers {
     in_use: Option<BTreeMap<String, Vec<Box<str>>>>,
     /// Engines report here that something has changed. One waiting report stands for all.
     changed: (SyncSender<()>, Receiver<()>),
+    reads_logs: bool,
+    /// Whether a container is in a restart loop, which may end without an event.
+    has_loop: bool,
 }
 
-impl Default for Containers {
-    fn default() -> Self {
-        Self { engines: Vec::new(), in_use: None, changed: mpsc::sync_channel(1) }
+impl Containers {
+    pub(super) fn new(reads_logs: bool) -> Self {
+        Self {
+            engines: Vec::new(),
+            in_use: None,
+            changed: mpsc::sync_channel(1),
+            reads_logs,
+            has_loop: false,
+        }
     }
 }
 
@@ -93,11 +106,14 @@ impl Job for Containers {
             items.extend(found);
         }
         make_names_unique(&mut items);
+        self.has_loop = items.iter().any(|it| it.problem.as_deref() == Some(history::LOOPING));
         Ok(items)
     }
 
     fn wait(&mut self) {
-        if self.changed.1.recv_timeout(self.period()).is_ok() {
+        let pause =
+            if self.has_loop { Duration::from_millis(restarts::STEADY_MS) } else { self.period() };
+        if self.changed.1.recv_timeout(pause).is_ok() {
             std::thread::sleep(BURST);
             self.changed.1.try_recv().ok();
         }
@@ -111,7 +127,7 @@ impl Containers {
         self.engines.retain(|engine| sockets.contains(engine.socket()));
         for socket in sockets {
             if self.engines.iter().all(|engine| *engine.socket() != socket) {
-                let engine = Engine::follow(socket, self.changed.0.clone());
+                let engine = Engine::follow(socket, self.reads_logs, self.changed.0.clone());
                 let failed = |error| JobError::Failed(format!("cannot start a thread: {error}"));
                 self.engines.push(engine.map_err(failed)?);
             }
@@ -126,7 +142,7 @@ impl Containers {
     }
 }
 
-/// Sorts running containers first. Of several with one name, such as the tasks of a service in a swarm,
+/// Sorts running containers first. Of several with one name,
 /// the newest stays; one of another engine gets that as a prefix.
 fn make_names_unique(items: &mut Vec<Item>) {
     let engine = |item: &Item| item.facts.get("engine").cloned().unwrap_or_default();
@@ -151,7 +167,7 @@ mod tests {
     fn an_engine_that_had_containers_is_missed_until_it_is_uninstalled() {
         let files = [("/container.json", r#"{"Docker": ["db"]}"#), ("/bin/dockerd", "")];
         let (_root, machine) = Machine::with_files(&files);
-        let mut job = Containers::default();
+        let mut job = Containers::new(false);
         let [engine, db] = job.inspect(&machine).unwrap().try_into().unwrap();
         assert_eq!(
             (&*engine.name, &*db.name, db.state),

@@ -71,12 +71,16 @@ pub(super) struct State {
 #[serde(default, rename_all = "PascalCase")]
 pub(super) struct Health {
     pub(super) status: Text,
+    pub(super) failing_streak: Option<u32>,
 }
 
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
 pub(super) struct Config {
     pub(super) image: Text,
+    pub(super) tty: Option<bool>,
+    pub(super) open_stdin: Option<bool>,
+    pub(super) attach_stdin: Option<bool>,
     pub(super) labels: Option<Labels>,
 }
 
@@ -96,6 +100,7 @@ pub(super) struct Labels {
 #[serde(default, rename_all = "PascalCase")]
 pub(super) struct HostConfig {
     pub(super) restart_policy: Option<RestartPolicy>,
+    pub(super) auto_remove: Option<bool>,
 }
 
 #[derive(Debug, Clone, Default, Deserialize)]
@@ -126,11 +131,33 @@ pub(super) struct Actor {
 pub(super) struct Attributes {
     exit_code: Option<String>,
     container_exit_code: Option<String>,
+    signal: Option<String>,
+}
+
+impl Container {
+    pub(super) fn labels(&self) -> Option<&Labels> {
+        self.config.as_ref()?.labels.as_ref()
+    }
+
+    /// Whether a person types into it. Services of Compose often have a terminal that nobody uses.
+    pub(super) fn is_interactive(&self) -> bool {
+        let is_service = self.labels().is_some_and(|it| it.project.is_some() || it.task.is_some());
+        self.config.as_ref().is_some_and(|it| {
+            let input = if is_service { it.attach_stdin } else { it.open_stdin };
+            it.tty == Some(true) && input == Some(true)
+        })
+    }
 }
 
 impl Event {
+    /// Whether it is about `SIGHUP`, `SIGUSR1` or `SIGUSR2`, which ask for a reload rather than a stop.
+    pub(super) fn is_reload(&self) -> bool {
+        let signal = self.actor.attributes.as_ref().and_then(|it| it.signal.as_deref());
+        matches!(signal, Some("1" | "10" | "12"))
+    }
+
     pub(super) fn exit_code(&self) -> Option<i64> {
-        let Attributes { exit_code, container_exit_code } = self.actor.attributes.as_ref()?;
+        let Attributes { exit_code, container_exit_code, .. } = self.actor.attributes.as_ref()?;
         exit_code.as_ref().or(container_exit_code.as_ref())?.parse().ok()
     }
 }
@@ -184,10 +211,14 @@ impl<'a> Api<'a> {
     }
 
     fn get<T: DeserializeOwned>(&mut self, path: &str) -> io::Result<Option<T>> {
+        content(&self.request(path)?)
+    }
+
+    pub(super) fn request(&mut self, path: &str) -> io::Result<Answer> {
         let mut connection = self.kept.take().map_or_else(|| Connection::open(self.socket), Ok)?;
         let answer = connection.get(path)?;
         self.kept = self.socket.activation().map(|_| connection);
-        content(&answer)
+        Ok(answer)
     }
 }
 

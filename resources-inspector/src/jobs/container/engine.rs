@@ -13,6 +13,7 @@ use super::api::{self, Api, Events};
 use super::history::History;
 use super::http::Answer;
 use super::socket::{Activation, Socket};
+use super::{logs, swarm};
 
 /// How often all containers are asked for, in case an event was lost or the engine hangs…
 const POLL: Duration = Duration::from_secs(60);
@@ -49,9 +50,14 @@ struct Known {
 }
 
 impl Engine {
-    pub(super) fn follow(socket: Socket, changed: SyncSender<()>) -> io::Result<Self> {
+    pub(super) fn follow(
+        socket: Socket,
+        reads_logs: bool,
+        changed: SyncSender<()>,
+    ) -> io::Result<Self> {
         let known = Arc::default();
-        let follower = Follower { socket: socket.clone(), known: Arc::downgrade(&known), changed };
+        let follower =
+            Follower { socket: socket.clone(), known: Arc::downgrade(&known), reads_logs, changed };
         std::thread::Builder::new()
             .name(socket.engine.to_lowercase())
             .spawn(move || follower.run())?;
@@ -78,12 +84,17 @@ impl Engine {
     /// Its containers, and an item for itself while it does not answer. If it had containers when it last
     /// answered, `failed_before` names those whose alerts may be raised.
     pub(super) fn items(&self, failed_before: Option<&[Box<str>]>, now_ms: u64) -> Vec<Item> {
-        let (known, engine) = (lock(&self.known), self.socket.engine);
+        let (mut known, engine) = (lock(&self.known), self.socket.engine);
+        known.containers.values_mut().for_each(|it| it.resume(failed_before.unwrap_or_default()));
         let prefix =
             self.socket.user.as_ref().map(|(_, name)| format!("{name}/")).unwrap_or_default();
         let containers = known.containers.iter().filter_map(|(id, history)| {
-            let mut item =
-                history.item(&prefix, now_ms)?.with_fact("id", id).with_fact("engine", engine);
+            Some((
+                history,
+                history.item(&prefix, now_ms)?.with_fact("id", id).with_fact("engine", engine),
+            ))
+        });
+        let containers = swarm::join(containers.collect(), now_ms).into_iter().map(|mut item| {
             if let Some((uid, _)) = &self.socket.user {
                 item = item.with_fact("uid", &uid.to_string());
             }
@@ -94,7 +105,7 @@ impl Engine {
                 item.facts.remove("health");
                 item.since_ms = None;
             }
-            Some(item)
+            item
         });
         let own = Item::new(&format!("{prefix}{engine} engine")).with_fact("engine", engine);
         let own = match &known.error {
@@ -110,7 +121,7 @@ impl Engine {
                     true => ItemState::Warning,
                     false => ItemState::Failed,
                 });
-                Some(own.with_text(&format!(
+                Some(own.with_problem("is not responding", 0).with_text(&format!(
                     "does not answer on {}: {error}",
                     self.socket.path.display()
                 )))
@@ -139,6 +150,7 @@ impl Engine {
 struct Follower {
     socket: Socket,
     known: Weak<Mutex<Known>>,
+    reads_logs: bool,
     changed: SyncSender<()>,
 }
 
@@ -226,7 +238,18 @@ impl Follower {
 
     fn ask_for(&self, api: &mut Api<'_>, id: &str) -> io::Result<()> {
         match api.container(id) {
-            Ok(Some(container)) => self.change_container(id, |it| it.update(container, now_ms())),
+            Ok(Some(container)) => {
+                let (mut takes_lines, mut is_unhealthy) = (false, false);
+                self.change_container(id, |history| {
+                    history.update(container, now_ms());
+                    takes_lines = self.reads_logs && history.takes_log_lines(now_ms());
+                    is_unhealthy = history.is_unhealthy();
+                });
+                if takes_lines {
+                    let lines = logs::read(api, id, is_unhealthy);
+                    self.change_container(id, |history| history.log_lines = lines);
+                }
+            }
             Ok(None) => self.change(|known| drop(known.containers.remove(id))),
             // An engine that works may refuse one container, such as one with damaged storage.
             Err(error) if error.kind() == io::ErrorKind::InvalidData => {

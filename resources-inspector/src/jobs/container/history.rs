@@ -1,20 +1,21 @@
 //! What is known of one container over time, and the state that follows from it. No I/O, no clock.
 
-use std::collections::VecDeque;
 use std::time::UNIX_EPOCH;
 
-use resources_model::contract::{Item, ItemState};
+use resources_model::contract::{Item, ItemState, LogLines};
 
 use super::api::{Container, Event, Labels, RestartPolicy, Text};
+use super::restarts::{LOOP_RESTARTS, LOOP_WINDOW_MS, Restarts, STEADY_MS, is_in_window};
 
 /// The values of an item. The tracker decides on kills for lack of memory, as it also has the kernel's
 /// counters: `killed_ms` is the last such kill that the engine reported, and `sigkill_ms` the last end by
 /// `SIGKILL` that nobody asked the engine for.
 pub(super) const COLUMNS: &[&str] = &["restarts", "killed_ms", "sigkill_ms"];
 
-/// So many restarts within the window are a loop.
-const LOOP_RESTARTS: usize = 3;
-const LOOP_WINDOW_MS: u64 = 10 * 60_000;
+pub(super) const LOOPING: &str = "keeps restarting";
+
+/// A running container is unknown for at most this long, as a lasting unknown state raises an alert.
+const UNKNOWN_MS: u64 = 5 * 60_000;
 
 /// Podman calls a container exited for a moment before it restarts it.
 const RESTART_TAKES_MS: u64 = 5_000;
@@ -22,6 +23,8 @@ const RESTART_TAKES_MS: u64 = 5_000;
 /// An exit this near to a request to stop is intended. A container may take its time to shut down.
 const STOP_TAKES_MS: u64 = 2 * 60_000;
 
+const SIGHUP: i64 = 128 + 1;
+const SIGINT: i64 = 128 + 2;
 const SIGKILL: i64 = 128 + 9;
 const SIGTERM: i64 = 128 + 15;
 
@@ -29,10 +32,7 @@ const SIGTERM: i64 = 128 + 15;
 pub(super) struct History {
     /// `None` while only events are known.
     container: Option<Container>,
-    /// The times of the last restarts by its policy; at most [`LOOP_RESTARTS`].
-    restarts_ms: VecDeque<u64>,
-    /// The last restart of a loop. A loop ends after a whole window without one.
-    looped_ms: Option<u64>,
+    restarts: Restarts,
     /// The start of a run that was first seen after many restarts. It may be part of a loop.
     doubted_ms: Option<u64>,
     /// When somebody last asked the engine to stop it, since it was started.
@@ -41,12 +41,20 @@ pub(super) struct History {
     exit_code: Option<i64>,
     killed_ms: Option<u64>,
     sigkill_ms: Option<u64>,
+    /// Whether an exit was observed. Of an earlier one nobody knows whether it was asked for.
+    has_seen_exit: bool,
+    /// The failed health checks before a pause, after which Docker says `unhealthy` until the next check.
+    streak_at_pause: Option<u32>,
+    /// The failure that `log_lines` belong to: its last exit, its last kill, and whether it is unhealthy.
+    logged: Option<(Option<u64>, Option<u64>, bool)>,
+    pub(super) log_lines: LogLines,
 }
 
 impl History {
     pub(super) fn note(&mut self, event: &Event, now_ms: u64) {
         match &*event.action {
             "start" => self.stop_ms = None,
+            "kill" if event.is_reload() => {}
             "kill" | "stop" => {
                 self.stop_ms = Some(now_ms);
                 // Podman reports a stop after the exit.
@@ -63,7 +71,8 @@ impl History {
         let is_new = time_ms(&container.created).is_some_and(|ms| ms + LOOP_WINDOW_MS > now_ms);
         let before = match &self.container {
             Some(before) => before.restart_count,
-            None if is_new || &*state.status == "restarting" => 0,
+            None if &*state.status == "restarting" => 0,
+            None if is_new && (self.has_seen_exit || (count as usize) < LOOP_RESTARTS) => 0,
             None => {
                 self.doubted_ms =
                     time_ms(&state.started_at).filter(|_| count as usize >= LOOP_RESTARTS);
@@ -72,24 +81,13 @@ impl History {
         };
         // A start by a person resets the count.
         if count < before {
-            self.restarts_ms.clear();
-            (self.looped_ms, self.doubted_ms) = (None, None);
-        }
-        self.restarts_ms.extend((before..count).take(LOOP_RESTARTS).map(|_| now_ms));
-        self.restarts_ms.drain(..self.restarts_ms.len().saturating_sub(LOOP_RESTARTS));
-        let is_recent = |ms: &u64| is_in_window(*ms, now_ms);
-        let is_often = self.restarts_ms.iter().filter(|ms| is_recent(ms)).count() >= LOOP_RESTARTS;
-        if count > before
-            && (is_often || self.looped_ms.iter().chain(&self.doubted_ms).any(is_recent))
-        {
-            self.looped_ms = Some(now_ms);
+            (self.restarts, self.doubted_ms) = (Restarts::default(), None);
         }
         let has_ended = matches!(&*state.status, "exited" | "stopped" | "restarting");
         if let Some(ended_ms) = time_ms(&state.finished_at).filter(|_| has_ended) {
             if state.stopped_by_user {
                 (self.stop_ms, self.sigkill_ms) = (Some(ended_ms), None);
             }
-            // Of an exit before the inspector's time nobody knows whether it was asked for.
             if self.container.as_ref().is_some_and(|before| &*before.state.status == "running") {
                 self.note_exit(Some(state.exit_code), ended_ms);
             }
@@ -99,6 +97,22 @@ impl History {
                 self.killed_ms = self.killed_ms.max(Some(ended_ms));
             }
         }
+        // A job that succeeds and is started again by its policy has not crashed.
+        if self.exit_code == Some(0) {
+            self.doubted_ms = None;
+        } else if count > before {
+            (before..count).take(LOOP_RESTARTS).for_each(|_| self.restarts.add(now_ms));
+            let is_old_loop =
+                self.container.is_none() && !is_new && count as usize >= LOOP_RESTARTS;
+            if is_old_loop || self.doubted_ms.is_some_and(|ms| is_in_window(ms, now_ms)) {
+                self.restarts.continue_loop();
+            }
+        }
+        let streak = state.health.as_ref().and_then(|health| health.failing_streak);
+        if &*state.status == "paused" && self.is_running() && !self.is_unhealthy() {
+            self.streak_at_pause = streak;
+        }
+        self.streak_at_pause.take_if(|at_pause| Some(*at_pause) != streak);
         self.container = Some(container);
     }
 
@@ -108,6 +122,7 @@ impl History {
     }
 
     fn note_exit(&mut self, code: Option<i64>, at_ms: u64) {
+        self.has_seen_exit = true;
         self.exit_code = code.or(self.exit_code);
         if code == Some(SIGKILL) && !self.is_intended(at_ms) {
             self.sigkill_ms = Some(at_ms);
@@ -116,6 +131,72 @@ impl History {
 
     fn is_intended(&self, ended_ms: u64) -> bool {
         self.stop_ms.is_some_and(|stop_ms| stop_ms.abs_diff(ended_ms) <= STOP_TAKES_MS)
+    }
+
+    /// Keeps a crash failed across a restart of the inspector, which has stored the `failed` names.
+    pub(super) fn resume(&mut self, failed: &[Box<str>]) {
+        let name = self.container.as_ref().map(|it| it.name.trim_start_matches('/'));
+        self.has_seen_exit |= failed.iter().any(|it| Some(&**it) == name);
+    }
+
+    pub(super) fn is_task(&self) -> bool {
+        self.container.as_ref().and_then(Container::labels).is_some_and(|it| it.task.is_some())
+    }
+
+    pub(super) fn is_running(&self) -> bool {
+        self.container.as_ref().is_some_and(|it| &*it.state.status == "running")
+    }
+
+    pub(super) fn started_ms(&self) -> Option<u64> {
+        time_ms(&self.container.as_ref()?.state.started_at)
+    }
+
+    /// The status of its health check, or nothing while that is only left over from a pause.
+    fn health(&self) -> &str {
+        let health = self.container.as_ref().and_then(|it| it.state.health.as_ref());
+        health.map_or("", |it| match &*it.status {
+            "unhealthy" if it.failing_streak == Some(0) || self.streak_at_pause.is_some() => "",
+            status => status,
+        })
+    }
+
+    pub(super) fn is_unhealthy(&self) -> bool {
+        self.health() == "unhealthy" && (self.is_running() || self.is_task())
+    }
+
+    /// Whether this run has survived its start.
+    pub(super) fn is_steady(&self, now_ms: u64) -> bool {
+        let has_lasted = self.started_ms().is_some_and(|ms| now_ms.abs_diff(ms) >= STEADY_MS);
+        self.is_running() && (has_lasted || self.health() == "healthy")
+    }
+
+    /// When it crashed, if it is down for that reason and has no restart policy.
+    pub(super) fn crashed_ms(&self) -> Option<u64> {
+        let container = self.container.as_ref()?;
+        let (state, host) = (&container.state, container.host_config.clone().unwrap_or_default());
+        let ended_ms = time_ms(&state.finished_at)?;
+        let stays_down = matches!(&*state.status, "exited" | "stopped")
+            && matches!(&*host.restart_policy.unwrap_or_default().name, "" | "no" | "never")
+            && host.auto_remove != Some(true);
+        let is_routine = [0, SIGHUP, SIGINT, SIGTERM].contains(&state.exit_code)
+            || self.is_intended(ended_ms)
+            || container.is_interactive();
+        // A swarm stops an unhealthy task itself.
+        (stays_down && self.has_seen_exit && (!is_routine || self.is_unhealthy()))
+            .then_some(ended_ms)
+    }
+
+    /// Whether it has a failure whose log lines were not read yet. Drops those of a failure that is over.
+    pub(super) fn takes_log_lines(&mut self, now_ms: u64) -> bool {
+        let Some(container) = &self.container else { return false };
+        let has_failed = self.judge(container, now_ms).0 >= Some(ItemState::Warning)
+            || self.restarts.is_looping(false, now_ms)
+            || self.killed_ms.max(self.sigkill_ms).is_some_and(|ms| is_in_window(ms, now_ms));
+        let failure = (time_ms(&container.state.finished_at), self.killed_ms, self.is_unhealthy());
+        if !has_failed {
+            (self.logged, self.log_lines) = (None, LogLines::default());
+        }
+        has_failed && self.logged.replace(failure) != Some(failure)
     }
 
     /// Its item, with `prefix` before its name. `None` for a container of Kubernetes, which the tracker
@@ -134,6 +215,19 @@ impl History {
         let mut item = Item::new(&format!("{prefix}{name}")).with_text(&text);
         let has_ended = !matches!(&*container.state.status, "running" | "paused" | "restarting");
         item.state = state;
+        item.log_lines = self.log_lines.clone();
+        match state {
+            Some(ItemState::Failed) if self.is_looping(container, now_ms) => {
+                item = item.with_problem(LOOPING, 1);
+            }
+            Some(ItemState::Failed) if has_ended => item.severity = 2,
+            Some(ItemState::Failed) => item = item.with_problem("is unhealthy", 0),
+            Some(ItemState::Warning) if has_ended => {
+                item = item.with_problem("cannot be removed", 0);
+            }
+            Some(ItemState::Warning) => item = item.with_problem("is restarting", 0),
+            _ => {}
+        }
         item.since_ms = match state {
             _ if has_ended => time_ms(&container.state.finished_at),
             Some(ItemState::Ok) => time_ms(&container.state.started_at),
@@ -141,13 +235,11 @@ impl History {
         };
         let times = [self.killed_ms, self.sigkill_ms].map(|time| time.map(|ms| ms as f64));
         item.values = vec![Some(container.restart_count.into()), times[0], times[1]];
-        let health =
-            container.state.health.as_ref().filter(|_| &*container.state.status == "running");
         let exit_code = self.exit_code.filter(|_| has_ended || container.restart_count > 0);
         let facts = [
             ("image", Some(config.image)),
             ("project", project.or(stack)),
-            ("health", health.map(|health| health.status.clone())),
+            ("health", self.is_running().then(|| self.health().to_owned().into())),
             ("exit_code", exit_code.map(|code| code.to_string().into())),
         ];
         for (name, text) in facts {
@@ -158,40 +250,49 @@ impl History {
         Some(item).filter(|item| !item.name.is_empty())
     }
 
+    fn is_looping(&self, container: &Container, now_ms: u64) -> bool {
+        let ended_ms = time_ms(&container.state.finished_at).unwrap_or_default();
+        let is_on_its_way = matches!(&*container.state.status, "running" | "restarting")
+            || (!self.is_intended(ended_ms) && now_ms.abs_diff(ended_ms) < RESTART_TAKES_MS);
+        is_on_its_way && self.restarts.is_looping(self.is_steady(now_ms), now_ms)
+    }
+
     /// A container that does not run on purpose has no state.
     fn judge(&self, container: &Container, now_ms: u64) -> (Option<ItemState>, String) {
         use ItemState::{Failed, Ok, Unknown, Warning};
-        let (state, count) = (&container.state, container.restart_count);
-        let health = state.health.as_ref().map_or("", |health| &health.status);
+        let state = &container.state;
         let ended_ms = time_ms(&state.finished_at).unwrap_or_default();
-        let is_on_its_way = matches!(&*state.status, "running" | "restarting")
-            || (!self.is_intended(ended_ms) && now_ms.abs_diff(ended_ms) < RESTART_TAKES_MS);
-        let is_looping = self.looped_ms.is_some_and(|ms| is_in_window(ms, now_ms));
-        let is_doubted = self.doubted_ms.is_some_and(|ms| is_in_window(ms, now_ms));
+        let is_recent = |ms: u64| now_ms.abs_diff(ms) < UNKNOWN_MS;
+        let is_doubted = self.doubted_ms.is_some_and(is_recent);
         let code = state.exit_code;
         if let Some(failure) = self.failure(container, ended_ms) {
             return (Some(Failed), failure);
         }
-        if is_looping && is_on_its_way {
-            let code = self.exit_code.map(|code| format!(", last with exit code {code}"));
-            return (
-                Some(Failed),
-                format!("in a restart loop: {count} restarts{}", code.unwrap_or_default()),
-            );
+        if self.crashed_ms().is_some() {
+            let cause = if self.is_unhealthy() { "was unhealthy and " } else { "" };
+            return (Some(Failed), format!("{cause}exited with status {code}"));
         }
-        let (state, text) = match (&*state.status, health) {
+        if self.is_looping(container, now_ms) {
+            let exit = self.exit_code.map(|code| format!(": last exited with status {code}"));
+            return (Some(Failed), format!("in a restart loop{}", exit.unwrap_or_default()));
+        }
+        let (state, text) = match (&*state.status, self.health()) {
             ("running", "unhealthy") => (Some(Failed), "unhealthy: its health check fails"),
-            ("running", "starting") => (Some(Unknown), "starting: its health is not known yet"),
+            ("running", "starting") => (
+                self.started_ms().is_none_or(is_recent).then_some(Unknown),
+                "starting: its health is not known yet",
+            ),
             ("running", _) if is_doubted => {
                 (Some(Unknown), "running after many restarts; it may be in a loop")
             }
             ("running", "healthy") => (Some(Ok), "healthy"),
             ("running", _) => (Some(Ok), "running"),
+            ("restarting", _) if code == 0 => (Some(Ok), "finished, and waits for its next run"),
             ("restarting", _) => {
-                return (Some(Warning), format!("restarting after exit code {code}"));
+                return (Some(Warning), format!("restarting after exit status {code}"));
             }
             ("exited" | "stopped", _) if self.is_intended(ended_ms) => (None, "stopped"),
-            ("exited" | "stopped", _) => return (None, format!("exited with code {code}")),
+            ("exited" | "stopped", _) => return (None, format!("exited with status {code}")),
             ("created" | "configured" | "initialized", _) => (None, "not started"),
             ("dead", _) => (Some(Warning), "dead: the engine could not remove it"),
             (status @ ("paused" | "stopping" | "removing"), _) => (None, status),
@@ -219,14 +320,10 @@ impl History {
         let has_given_up = &**name == "on-failure" && (1..=count).contains(most);
         (has_given_up && ![0, SIGTERM].contains(&code) && !self.is_intended(ended_ms)).then(|| {
             format!(
-                "exited with code {code}, and its restart policy gave up after {count} attempts"
+                "exited with status {code}, and its restart policy gave up after {count} attempts"
             )
         })
     }
-}
-
-const fn is_in_window(at_ms: u64, now_ms: u64) -> bool {
-    now_ms.abs_diff(at_ms) < LOOP_WINDOW_MS
 }
 
 /// A time of RFC 3339. `None` for the year 1, which stands for never.

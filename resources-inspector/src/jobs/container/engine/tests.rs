@@ -41,7 +41,7 @@ impl Stage {
         let (_root, machine) = Machine::with_files(&[("/run/x", "")]);
         let listener = UnixListener::bind(machine.path("/run/docker.sock")).unwrap();
         let (sender, changed) = mpsc::sync_channel(1);
-        let engine = Engine::follow(socket::find(&machine, &[]).remove(0), sender).unwrap();
+        let engine = Engine::follow(socket::find(&machine, &[]).remove(0), false, sender).unwrap();
         let stage = Self { listener, engine, changed, _root };
         let events = stage.answer("/events?", HEAD);
         stage.answer(

@@ -42,13 +42,18 @@ fn the_state_follows_status_health_and_policy() {
         ("", 0, health("running", "starting"), "unknown: starting"),
         // Docker calls paused and stopped containers unhealthy.
         ("", 0, health("paused", "unhealthy"), "none: paused"),
-        ("", 0, health("exited", "unhealthy"), "none: exited with code 0"),
-        ("no", 0, exited(1), "none: exited with code 1"),
-        ("always", 5, exited(137), "none: exited with code 137"),
+        ("", 0, health("exited", "unhealthy"), "none: exited with status 0"),
+        ("no", 0, exited(1), "none: exited with status 1"),
+        ("always", 5, exited(137), "none: exited with status 137"),
         ("on-failure", 1, exited(137), "none: exited"),
         ("on-failure", 2, exited(0), "none: exited"),
         ("on-failure", 2, exited(143), "none: exited"),
-        ("on-failure", 2, exited(3), "failed: exited with code 3, and its restart policy gave up"),
+        (
+            "on-failure",
+            2,
+            exited(3),
+            "failed: exited with status 3, and its restart policy gave up",
+        ),
         ("always", 0, json!({"Status": "exited", "Error": "exec x"}), "failed: cannot be started"),
         ("no", 0, json!({"Status": "created", "Error": "exec x"}), "none: not started"),
         ("always", 1, json!({"Status": "restarting", "ExitCode": 2}), "warning: restarting after"),
@@ -69,7 +74,7 @@ fn a_loop_lasts_through_its_short_runs_and_ends_ten_minutes_after_the_last() {
         history.note(&event("die", "5"), T + minute * 60_000);
         history.update(container("always", restarts, running()), T + minute * 60_000);
     }
-    let expected = "failed: in a restart loop: 10 restarts, last with exit code 5";
+    let expected = "failed: in a restart loop: last exited with status 5";
     assert_eq!(said(&history, T + 12 * 60_000), expected);
     assert_eq!(said(&history, T + 13 * 60_000), "ok: running");
 
@@ -144,4 +149,81 @@ fn times_are_read_in_any_zone() {
     ] {
         assert_eq!(time_ms(&Some(text.to_owned().into())), expected, "{text}");
     }
+}
+
+#[test]
+fn an_observed_crash_without_a_policy_is_a_failure_unless_a_person_caused_it() {
+    for (action, code, is_interactive, expected) in [
+        ("start", 3, false, "failed: exited with status 3"),
+        ("start", 3, true, "none: exited with status 3"),
+        ("start", 130, false, "none: exited with status 130"),
+        ("kill", 3, false, "none: stopped"),
+    ] {
+        let mut history = first("no", 0, json!({"Status": "running"}));
+        history.note(&event(action, ""), T);
+        let mut exited = container("no", 0, json!({"Status": "exited", "ExitCode": code}));
+        exited.config =
+            serde_json::from_value(json!({"Tty": true, "OpenStdin": is_interactive})).unwrap();
+        history.update(exited, T);
+        assert_eq!(said(&history, T), expected);
+        assert_eq!(
+            [(); 2].map(|()| history.takes_log_lines(T)),
+            [expected.starts_with("failed"), false]
+        );
+    }
+    let mut history = first("no", 0, json!({"Status": "exited", "ExitCode": 3}));
+    history.resume(&["db".into()]);
+    assert_eq!(said(&history, T), "failed: exited with status 3");
+}
+
+#[test]
+fn successful_runs_and_a_burst_of_crashes_at_the_start_are_no_loop() {
+    for (code, apart_ms, is_loop) in
+        [("0", 40_000, false), ("1", 1_000, false), ("1", 40_000, true)]
+    {
+        let running = || json!({"Status": "running", "StartedAt": "2026-01-01T00:00:00Z"});
+        let mut history = first("always", 0, running());
+        for count in 1..5 {
+            history.note(&event("die", code), T);
+            history.update(container("always", count, running()), T + u64::from(count) * apart_ms);
+        }
+        assert_eq!(
+            said(&history, T + 5 * apart_ms).starts_with("failed"),
+            is_loop,
+            "{code} {apart_ms}"
+        );
+    }
+}
+
+#[test]
+fn a_pause_does_not_change_the_health() {
+    for (before, streak, expected) in
+        [("healthy", 0, "ok"), ("healthy", 1, "ok"), ("unhealthy", 3, "failed")]
+    {
+        let state = |status, health| json!({"Status": status, "Health": {"Status": health, "FailingStreak": streak}});
+        let mut history = first("", 0, state("running", before));
+        for status in ["paused", "running"] {
+            history.update(container("", 0, state(status, "unhealthy")), T);
+        }
+        assert!(said(&history, T).starts_with(expected), "{before} {streak}");
+    }
+}
+
+#[test]
+fn the_crashed_tasks_of_a_swarm_are_one_loop() {
+    let tasks = ["running", "exited", "exited", "exited"].map(|status| {
+        let mut task = container("no", 0, json!({"Status": status, "ExitCode": 1}));
+        task.config =
+            serde_json::from_value(json!({"Labels": {"com.docker.swarm.task.id": "x"}})).unwrap();
+        let mut history = first("no", 0, json!({"Status": "running"}));
+        history.update(task, T);
+        history
+    });
+    let states = |tasks: &[History], now_ms| {
+        let items = tasks.iter().map(|it| (it, it.item("", now_ms).unwrap())).collect();
+        super::super::swarm::join(items, now_ms).iter().map(|it| it.state).collect::<Vec<_>>()
+    };
+    assert_eq!(states(&tasks, T), [Some(ItemState::Failed)]);
+    assert_eq!(states(&tasks[..2], T), [Some(ItemState::Ok)]);
+    assert_eq!(states(&tasks[1..], T + LOOP_WINDOW_MS), [None]);
 }

@@ -1,0 +1,43 @@
+//! Joins the tasks of a swarm, which restarts a service by creating a new container under the same name.
+
+use resources_model::contract::{Item, ItemState};
+
+use super::history::{History, LOOPING};
+use super::restarts::{LOOP_RESTARTS, Restarts, is_in_window};
+
+/// The items of `containers`, with one for all tasks of a name.
+pub(super) fn join(mut containers: Vec<(&History, Item)>, now_ms: u64) -> Vec<Item> {
+    let mut tasks: Vec<_> = containers.extract_if(.., |(history, _)| history.is_task()).collect();
+    tasks.sort_by_cached_key(|(it, item)| (item.name.clone(), it.is_running(), it.started_ms()));
+    let slots = tasks.chunk_by(|a, b| a.1.name == b.1.name).filter_map(|it| slot(it, now_ms));
+    containers.into_iter().map(|(_, item)| item).chain(slots).collect()
+}
+
+/// `tasks` has the current one last.
+fn slot(tasks: &[(&History, Item)], now_ms: u64) -> Option<Item> {
+    let (current, mut item) = tasks.last()?.clone();
+    let crashes = tasks.iter().filter_map(|(history, item)| Some((history.crashed_ms()?, item)));
+    let crashes: Vec<_> = crashes.filter(|(ms, _)| is_in_window(*ms, now_ms)).collect();
+    let mut restarts = Restarts::default();
+    crashes.iter().for_each(|(ms, _)| restarts.add(*ms));
+    // A swarm keeps only five tasks, so the first crashes may be gone.
+    if crashes.len() > LOOP_RESTARTS {
+        restarts.continue_loop();
+    }
+    if let Some((_, last)) = crashes.last()
+        && item.state.is_some()
+        && restarts.is_looping(current.is_steady(now_ms), now_ms)
+    {
+        let text = format!(
+            "in a restart loop: its last task {}",
+            last.text.as_deref().unwrap_or_default()
+        );
+        item = item.with_state(ItemState::Failed).with_text(&text).with_problem(LOOPING, 1);
+        (item.since_ms, item.log_lines) = (None, last.log_lines.clone());
+    } else if crashes.is_empty() && current.crashed_ms().is_some() {
+        // Its successor may run on another node.
+        item.state = None;
+    }
+    item.severity = item.severity.min(1);
+    Some(item)
+}

@@ -1,0 +1,200 @@
+//! The last log lines of the systemd units that failed most recently. Only read with `--failure-logs`.
+//!
+//! The journal itself names the failures, so the inspector needs neither D-Bus nor input from the tracker.
+//! The tracker knows which of these units are still failed, and adds the lines to them.
+
+use std::time::Duration;
+
+use resources_model::contract::{Item, LogLines};
+use serde_json::Value;
+
+use crate::job::{Job, JobError, MOST_WITH_LOGS};
+use crate::log_text;
+use crate::machine::Machine;
+use crate::program::Program;
+
+/// Matches "Failed with result…". No other process can set `_PID`.
+const FAILURES: [&str; 2] = ["_PID=1", "MESSAGE_ID=d9b373ed55a64feb8242e02dbe79a49c"];
+
+const FIELDS: &str = "--output-fields=MESSAGE,UNIT,INVOCATION_ID,_SYSTEMD_INVOCATION_ID";
+
+/// Longest run of `journalctl`.
+const LIMIT: Duration = Duration::from_secs(8);
+
+pub(super) struct Journal {
+    is_enabled: bool,
+    /// The last failure of each unit, the newest first.
+    failures: Vec<FailedRun>,
+}
+
+#[derive(Default)]
+struct FailedRun {
+    unit: String,
+    invocation: String,
+    at_ms: u64,
+    lines: LogLines,
+    readings: u8,
+}
+
+impl Job for Journal {
+    fn kind(&self) -> &'static str {
+        "journal"
+    }
+
+    fn columns(&self) -> &'static [&'static str] {
+        &[]
+    }
+
+    fn period(&self) -> Duration {
+        Duration::from_secs(10)
+    }
+
+    fn detect(&self, machine: &Machine) -> Option<String> {
+        self.program(machine).map(|_| "the logs of failed services".to_owned())
+    }
+
+    fn inspect(&mut self, machine: &Machine) -> Result<Vec<Item>, JobError> {
+        let journalctl = self.program(machine).ok_or(JobError::Absent)?;
+        // At the start, a unit in a restart loop must not hide older failures.
+        let count = if self.failures.is_empty() { 1000 } else { 64 };
+        let entries = query(&journalctl, count, &FAILURES).map_err(JobError::Failed)?;
+        let mut before = std::mem::take(&mut self.failures);
+        for run in entries.iter().filter_map(FailedRun::of) {
+            if self.failures.iter().all(|newer| newer.unit != run.unit) {
+                let known = before.extract_if(.., |it| it.unit == run.unit).next();
+                self.failures.push(known.filter(|it| it.at_ms == run.at_ms).unwrap_or(run));
+            }
+        }
+        self.failures.append(&mut before);
+        self.failures.truncate(MOST_WITH_LOGS);
+        // Twice, as the last lines can reach the journal after the failure.
+        for run in self.failures.iter_mut().filter(|run| run.readings < 2) {
+            run.readings += 1;
+            if let Ok(lines) = run.read(&journalctl) {
+                run.lines = lines;
+            }
+        }
+        Ok(self.failures.iter().map(FailedRun::item).collect())
+    }
+}
+
+impl Journal {
+    pub(super) const fn new(is_enabled: bool) -> Self {
+        Self { is_enabled, failures: Vec::new() }
+    }
+
+    fn program(&self, machine: &Machine) -> Option<Program> {
+        self.is_enabled.then(|| machine.program("journalctl"))?
+    }
+}
+
+impl FailedRun {
+    fn of(entry: &Value) -> Option<Self> {
+        Some(Self {
+            unit: entry["UNIT"].as_str()?.to_owned(),
+            invocation: entry["INVOCATION_ID"].as_str().unwrap_or_default().to_owned(),
+            at_ms: time_ms(entry)?,
+            ..Self::default()
+        })
+    }
+
+    fn read(&self, journalctl: &Program) -> Result<LogLines, String> {
+        let Self { unit, invocation, at_ms, .. } = self;
+        // `--unit` would add systemd's own lines, which crowd out the program's after a restart loop.
+        let (unit, until) =
+            (format!("_SYSTEMD_UNIT={unit}"), format!("--until=@{}", at_ms / 1000 + 3));
+        let mut entries = query(journalctl, 2 * LogLines::MOST, &[&until, &unit])?;
+        entries.retain(|entry| match entry["_SYSTEMD_INVOCATION_ID"].as_str() {
+            Some(id) => id == invocation,
+            // The journal could not look up a process that had already exited.
+            None => time_ms(entry).is_some_and(|ms| ms.abs_diff(*at_ms) < 5_000),
+        });
+        if entries.is_empty() {
+            // The next run has written too much, or only systemd says why the program did not start.
+            let [own, about] =
+                ["_SYSTEMD_", ""].map(|it| format!("{it}INVOCATION_ID={invocation}"));
+            entries = query(journalctl, LogLines::MOST, &[&own, "+", &about, "_UID=0"])?;
+        }
+        Ok(lines(&entries))
+    }
+
+    fn item(&self) -> Item {
+        let mut item = Item::new(&self.unit);
+        (item.since_ms, item.log_lines) = (Some(self.at_ms), self.lines.clone());
+        item
+    }
+}
+
+/// The newest entries of this boot, the newest first. No error quotes the output.
+fn query(journalctl: &Program, count: usize, filter: &[&str]) -> Result<Vec<Value>, String> {
+    let count = format!("--lines={count}");
+    let options = ["--boot", "--quiet", "--all", "--reverse", "--output=json", FIELDS, &count];
+    let output = journalctl.run(&[&options, filter].concat(), LIMIT)?;
+    if output.code != Some(0) && !output.stderr.is_empty() {
+        return Err("`journalctl --boot` fails; run it as root to see why".to_owned());
+    }
+    Ok(entries(&output.stdout))
+}
+
+fn entries(output: &str) -> Vec<Value> {
+    output.lines().filter_map(|line| serde_json::from_str(line).ok()).collect()
+}
+
+fn time_ms(entry: &Value) -> Option<u64> {
+    Some(entry["__REALTIME_TIMESTAMP"].as_str()?.parse::<u64>().ok()? / 1000)
+}
+
+fn lines(newest_first: &[Value]) -> LogLines {
+    let messages = newest_first.iter().rev().map(|entry| match &entry["MESSAGE"] {
+        Value::String(text) => text.as_bytes().to_vec(),
+        // A message with colours or invalid UTF-8 is an array of bytes.
+        other => serde_json::from_value(other.clone()).unwrap_or_default(),
+    });
+    log_text::tail(&messages.collect::<Vec<_>>().join(&b'\n'))
+}
+
+/// Reads any text as the output of `journalctl`.
+pub(crate) fn fuzz(output: &str) -> LogLines {
+    let entries = entries(output);
+    entries.iter().filter_map(FailedRun::of).for_each(drop);
+    lines(&entries)
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+    use serde_json::json;
+
+    use super::*;
+
+    const JOURNALCTL: &str = r#"#!/bin/sh
+case "$*" in
+*_PID=1*) echo '{"UNIT": "a.service", "INVOCATION_ID": "2", "__REALTIME_TIMESTAMP": "9000000"}
+{"UNIT": "a.service", "INVOCATION_ID": "1", "__REALTIME_TIMESTAMP": "1000"}';;
+*UNIT=a.service) echo '{"MESSAGE": "disk full", "__REALTIME_TIMESTAMP": "9001000"}
+{"MESSAGE": "copying", "_SYSTEMD_INVOCATION_ID": "2"}
+{"MESSAGE": "an earlier run", "_SYSTEMD_INVOCATION_ID": "1"}';;
+esac"#;
+
+    #[test]
+    fn the_lines_of_the_last_failed_run_are_read_only_after_opting_in() {
+        let (_root, machine) = Machine::with_files(&[("/bin/journalctl", JOURNALCTL)]);
+        assert_eq!(Journal::new(false).inspect(&machine), Err(JobError::Absent));
+        let [item] = Journal::new(true).inspect(&machine).unwrap().try_into().unwrap();
+        assert_eq!((&*item.name, item.since_ms), ("a.service", Some(9000)));
+        assert_eq!(item.log_lines.lines().join("|"), "copying|disk full");
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+        #[test]
+        fn a_message_reads_the_same_as_text_and_as_bytes(text: String, noise: String) {
+            for message in [json!(text), json!(text.as_bytes())] {
+                let output = format!("{noise}\n{}", json!({"MESSAGE": message}));
+                prop_assert_eq!(fuzz(&output), log_text::tail(text.as_bytes()));
+            }
+        }
+    }
+}
