@@ -100,7 +100,7 @@ impl<'a> Parser<'a> {
                 family.is_distribution = matches!(word, "histogram" | "summary");
             }
             Line::Unit(name, word) => self.declare(name).unit = symbol(word),
-            Line::Series(series) => return self.keep(&series),
+            Line::Series(series) => self.keep(&series),
             Line::Other => {}
         }
         Ok(())
@@ -117,7 +117,7 @@ impl<'a> Parser<'a> {
         &mut self.families[at]
     }
 
-    fn keep(&mut self, series: &Series<'_>) -> Result<(), &'static str> {
+    fn keep(&mut self, series: &Series<'_>) {
         let untyped = Family::default();
         let (family, suffix) = family_of(&self.families, series.name).unwrap_or((&untyped, ""));
         let stem = &series.name[..series.name.len() - suffix.len()];
@@ -139,13 +139,14 @@ impl<'a> Parser<'a> {
             }
         }
         if !is_wanted {
-            return Ok(());
+            return;
         }
         let name = item_name(series.name, series);
-        let Err(at) = self.reading.find(&name) else { return Err("repeats a series") };
+        // Like Prometheus, keep the first of a repeated series.
+        let Err(at) = self.reading.find(&name) else { return };
         if self.reading.series.len() == List::MOST_ITEMS {
             self.reading.omitted = self.reading.omitted.saturating_add(1);
-            return Ok(());
+            return;
         }
         let is_count = matches!(suffix, "_count" | "_bucket");
         let unit = unit.or(family.unit.as_ref()).filter(|_| !is_count).cloned();
@@ -153,7 +154,6 @@ impl<'a> Parser<'a> {
         let mean =
             mean.map(|mean| [format!("{stem}_count"), mean].map(|it| item_name(&it, series)));
         self.reading.series.insert(at, Kept { name, value: series.value, unit, is_counter, mean });
-        Ok(())
     }
 }
 

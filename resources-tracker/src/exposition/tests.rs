@@ -124,7 +124,6 @@ fn a_wrong_line_is_named_by_its_number_and_not_quoted() {
         ("secret{a=\"1\" b=\"2\"} 1", "labels"),
         ("secret{a=\"1\",a=\"2\"} 1", "labels"),
         ("secret{a=\"1\\\"} 1", "labels"),
-        ("first 2", "repeats"),
     ] {
         let error = read(&[], &format!("first 1\n{line}")).unwrap_err();
         assert!(error.starts_with("line 2 ") && error.contains(words), "{line}: {error}");
@@ -145,6 +144,11 @@ fn a_wrong_pattern_says_how_to_write_it() {
         let error = Wanted::new(text).unwrap_err();
         assert!(error.contains(text) && error.contains(words), "{error}");
     }
+}
+
+#[test]
+fn the_first_of_a_repeated_series_counts() {
+    assert_eq!(items(&[], None, "a 1\na 2\nb 3"), ["a 1", "b 3"]);
 }
 
 proptest! {

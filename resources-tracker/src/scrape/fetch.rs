@@ -1,24 +1,24 @@
 //! One request to an exporter. The answer is parsed as it arrives, so only one line is in memory.
 
 use std::io::{self, BufRead as _, BufReader, Read};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use ureq::Agent;
 
 use super::target::Exporter;
 use crate::exposition::{Parser, Reading};
 
+const MOST_REDIRECTS: usize = 3;
 const MOST_BYTES: u64 = 16 << 20;
 const MOST_LINE_BYTES: u64 = 64 << 10;
 
 /// The wanted series of `exporter`. The error has the cause and the remedy.
 pub(super) fn fetch(exporter: &Exporter, timeout: Duration) -> Result<Reading, String> {
-    // A proxy or a redirect would lead away from this machine.
+    // A proxy or a redirect to another address would lead away from this machine.
     let agent = Agent::config_builder()
         .proxy(None)
         .max_redirects(0)
         .http_status_as_error(false)
-        .timeout_global(Some(timeout))
         .input_buffer_size(32 << 10)
         .output_buffer_size(16 << 10)
         .max_response_header_size(16 << 10)
@@ -35,16 +35,32 @@ pub(super) fn fetch(exporter: &Exporter, timeout: Duration) -> Result<Reading, S
         }
         other => format!("the request failed ({other}); check that an exporter has this port"),
     };
-    let url = format!("http://{}{}", exporter.address, exporter.path);
-    let request = ureq::http::Request::get(url).body(&[][..]);
-    let answer = agent.run(request.map_err(|error| failed(error.into()))?).map_err(failed)?;
+    let (origin, begun) = (format!("http://{}", exporter.address), Instant::now());
+    let get = |path: &str| {
+        // A probe that knows the timeout reports a silent target before it.
+        let request = ureq::http::Request::get(format!("{origin}{path}"))
+            .header("X-Prometheus-Scrape-Timeout-Seconds", timeout.as_secs());
+        let request = agent.configure_request(request.body(&[][..])?);
+        agent.run(request.timeout_global(Some(timeout.saturating_sub(begun.elapsed()))).build())
+    };
+    let mut answer = get(&exporter.path).map_err(failed)?;
+    // Many frameworks redirect `/metrics` to `/metrics/`.
+    for _ in 0..MOST_REDIRECTS {
+        let location =
+            answer.headers().get("location").and_then(|it| it.to_str().ok()).unwrap_or_default();
+        let path = location.strip_prefix(&origin).unwrap_or(location);
+        if !answer.status().is_redirection() || !path.starts_with('/') || path.starts_with("//") {
+            break;
+        }
+        answer = get(path).map_err(failed)?;
+    }
     let status = answer.status();
     let remedy = match status.as_u16() {
         200 => {
             let body = answer.into_body().into_reader();
             return parse_answer(exporter, body).unwrap_or_else(|error| Err(failed(error.into())));
         }
-        300..=399 => "redirects are not followed, so give the final path",
+        300..=399 => "redirects are not followed to another address, so give the final path",
         401 | 403 => "let it answer on loopback without a login",
         404 => "correct the path",
         _ => "see its log, and check that it speaks plain HTTP",
@@ -68,8 +84,8 @@ pub(crate) fn parse_answer(
             return Ok(Ok(parser.finish()));
         } else if let Err(mistake) = parser.line(&String::from_utf8_lossy(&line)) {
             break format!("{mistake}; check that this path has the text format of Prometheus");
-        } else if !line.ends_with(b"\n") {
-            break "a line is cut off, or longer than 64 KiB; see the exporter's log".to_owned();
+        } else if length as u64 == MOST_LINE_BYTES && !line.ends_with(b"\n") {
+            break "a line is longer than 64 KiB; see the exporter's log".to_owned();
         }
     };
     Ok(Err(mistake))

@@ -59,12 +59,12 @@ fn missing_series_and_too_many_are_a_warning() {
 
 #[test]
 fn a_wrong_answer_fails_the_exporter_and_makes_its_list_unknown() {
-    let status = |line| format!("HTTP/1.1 {line}\r\nLocation: /other\r\nContent-Length: 0\r\n\r\n");
+    let status =
+        |line| format!("HTTP/1.1 {line}\r\nLocation: ftp:other\r\nContent-Length: 0\r\n\r\n");
     let cases = [
         (status("302 Found"), "redirects are not followed"),
         (status("404 Not Found"), "404 Not Found; correct the path"),
         (ok("<html>\n"), "line 1 does not begin with a name"),
-        (ok("a 1\nb 2"), "cut off"),
         (ok("a 1\nb 2\n").replace("b 2\n", ""), "the request failed"),
         (ok(&format!("#{}\n", "x".repeat(70_000))), "longer than 64 KiB"),
     ];
@@ -74,6 +74,14 @@ fn a_wrong_answer_fails_the_exporter_and_makes_its_list_unknown() {
         assert!(error.starts_with("http://127.0.0.1:") && error.contains(words), "{error}");
         assert_eq!((list.items.len(), item.state), (0, Some(ItemState::Failed)));
     }
+}
+
+#[test]
+fn a_redirect_within_the_exporter_and_a_missing_final_newline_are_accepted() {
+    let redirect = "HTTP/1.1 307 Moved\r\nLocation: /metrics/\r\nConnection: close\r\n\r\n";
+    let port = serve(vec![redirect.into(), ok("a 1")]);
+    let exporter = Exporter::parse(&format!("node {port} a")).unwrap();
+    assert_eq!(fetch(&exporter, Duration::from_secs(60)).unwrap().found, [true]);
 }
 
 #[test]

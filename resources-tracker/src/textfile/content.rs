@@ -73,8 +73,10 @@ pub(crate) struct Content {
 impl Content {
     /// The error has the cause and the remedy.
     pub(crate) fn parse(kind: &str, format: Format, bytes: Vec<u8>) -> Result<Self, String> {
-        // A script that failed, or found the disk full, leaves an empty file.
-        if bytes.trim_ascii().is_empty() {
+        // A script that failed, or found the disk full, leaves an empty file. But so do
+        // scripts for node_exporter that have nothing to report.
+        let is_empty = bytes.trim_ascii().is_empty();
+        if is_empty && format != Format::Prometheus {
             return Err(
                 "it is empty; check its script. For a list without items write a comment, \
                         or {\"items\": []}"
@@ -82,7 +84,7 @@ impl Content {
             );
         }
         let text = decode(bytes).map_err(|error| error.to_string())?;
-        if format != Format::Json && !text.ends_with('\n') {
+        if format != Format::Json && !is_empty && !text.ends_with('\n') {
             return Err("it is half-written: the last line does not end; write a final newline, \
                         and rename a temporary file"
                 .into());

@@ -278,6 +278,10 @@ pub(super) fn select(
             }
             continue;
         };
+        // A bind-mounted file is no disk. A remote mount is not examined, as that may hang.
+        if kind == MountKind::Local && *mount.root != *b"/" && mount.mount_point.is_file() {
+            continue;
+        }
         let other = devices.get(&*mount.device);
         if !filter.admits(&name) || other.is_some_and(|(other, _)| !mount.names_before(other)) {
             continue;

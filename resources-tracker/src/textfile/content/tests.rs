@@ -14,6 +14,11 @@ fn list(format: Format, text: &str) -> Value {
 }
 
 #[test]
+fn an_empty_prom_file_is_an_empty_list() {
+    assert_eq!(Content::parse("a", Prometheus, Vec::new()).unwrap().list.items, []);
+}
+
+#[test]
 fn lines_have_numbers_with_units_and_states_with_texts() {
     let text = "\u{feff}# title Nightly backups\r\n# every line is a job\n#every: 30s\n\n\
                 home 5e9 B\n  home\tFAILED exit  3\n/var 42%\nage_seconds -1.5\nmail ok\nlost nan\n";
