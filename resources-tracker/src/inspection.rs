@@ -1,9 +1,10 @@
 //! The lists that the inspector writes into the tracker's folder, one file for each kind.
 
+use std::collections::BTreeMap;
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use resources_core::contract::{Item, List};
+use resources_core::contract::{Item, List, LogLines};
 use resources_core::service::now_ms;
 
 use crate::regular_file::{self, modified_ms};
@@ -36,7 +37,13 @@ impl Inspection {
             Ok((now_ms().abs_diff(modified_ms(&file)) > list.stale_after_ms(), list))
         });
         Some(match read {
-            Ok((false, list)) => Self { list, is_stale: false },
+            Ok((false, mut list)) => {
+                let mut logs = read_logs(&Self::logs_path(folder, kind)).unwrap_or_default();
+                for item in &mut list.items {
+                    item.log_lines = logs.remove(&item.name).unwrap_or_default();
+                }
+                Self { list, is_stale: false }
+            }
             Ok((true, mut list)) => {
                 list.error = Some(STALE.into());
                 Self { list, is_stale: true }
@@ -49,8 +56,19 @@ impl Inspection {
         })
     }
 
+    /// The file with the log lines of `kind`, which other users cannot read.
+    pub(crate) fn logs_path(folder: &Path, kind: &str) -> PathBuf {
+        folder.join(format!("{kind}.logs"))
+    }
+
     /// The value of `item` in the column `name`.
     pub(crate) fn value(&self, item: &Item, name: &str) -> Option<f64> {
         self.list.value(item, name)
     }
+}
+
+/// Log lines by the name of their item. Errors are dropped, as they could quote a line.
+fn read_logs(path: &Path) -> Option<BTreeMap<Box<str>, LogLines>> {
+    let bytes = regular_file::read(path, &path.symlink_metadata().ok()?, MOST_BYTES).ok()?;
+    serde_json::from_slice(&bytes).ok()
 }

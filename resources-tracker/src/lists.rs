@@ -8,6 +8,7 @@ mod host;
 mod kinds;
 mod readers;
 mod repair;
+mod shell;
 mod source;
 mod store;
 
@@ -22,6 +23,7 @@ use self::readers::{Progress, Readers};
 pub(crate) use self::collector::{Collector, CollectorSource};
 pub use self::collector::{ColumnDescription, Description};
 pub(crate) use self::host::{Host, ReadError};
+pub(crate) use self::shell::shell_word;
 pub(crate) use self::source::Source;
 pub(crate) use self::store::Store;
 pub(crate) use crate::inspection::Inspection;

@@ -312,6 +312,12 @@ fn encode(topic: &Topic, mut whole: MeasureMessage, problems: &mut Problems) -> 
     };
     let mut encoded = message(&whole)?;
     while !has_room(&encoded, &whole.measure) {
+        let items = whole.lists.iter_mut().flat_map(|list| &mut list.items);
+        if items.map(|item| std::mem::take(&mut item.log_lines).lines().len()).sum::<usize>() > 0 {
+            problems.log("samples are too large: their log lines are left out".to_owned());
+            encoded = message(&whole)?;
+            continue;
+        }
         if List::shorten_longest(&mut whole.lists) {
             problems.log("samples are too large: their longest lists are shortened".to_owned());
             encoded = message(&whole)?;

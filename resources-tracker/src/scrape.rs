@@ -42,6 +42,7 @@ pub(crate) fn sources(exporters: &[Exporter], period: Duration) -> Vec<Box<dyn S
 pub(crate) fn own_list() -> List {
     let mut list = List::new(KIND, 60_000);
     list.title = Some("Exporters".into());
+    list.item_title = Some("Exporter".into());
     list
 }
 
@@ -64,6 +65,8 @@ impl Scraper {
             Ok(reading) => reading,
             Err(reason) => {
                 *list = self.outline().with_error(&format!("{}: {reason}", self.exporter));
+                let command = format!("curl -i {}", lists::shell_word(&self.exporter.to_string()));
+                let item = item.with_problem("cannot be scraped", 0).with_investigation(&command);
                 return item.with_state(ItemState::Failed).with_text(&reason);
             }
         };
@@ -79,7 +82,7 @@ impl Scraper {
         } else {
             return item.with_state(ItemState::Ok);
         };
-        item.with_state(ItemState::Warning).with_text(&warning)
+        item.with_state(ItemState::Warning).with_text(&warning).with_problem("is missing series", 0)
     }
 }
 

@@ -88,6 +88,7 @@ impl Textfiles {
     pub(crate) fn own_list() -> List {
         let mut list = List::new(KIND, RESEND.as_millis() as u64);
         list.title = Some("Files of scripts".into());
+        list.item_title = Some("Script file".into());
         list
     }
 
@@ -235,7 +236,8 @@ impl Textfiles {
                 Err(reason) if kind.is_some() => (ItemState::Failed, Some(&**reason)),
                 Err(reason) => (ItemState::Warning, Some(&**reason)),
             };
-            let item = Item::new(name).with_state(state);
+            let mut item = Item::new(name).with_state(state);
+            item.problem = (state == ItemState::Failed).then(|| "is stale or invalid".into());
             own.items.push(text.into_iter().fold(item, Item::with_text));
             let is_first = |kind: &&str| lists.iter().all(|list| &*list.kind != *kind);
             let Some(kind) = kind.as_deref().filter(is_first) else { continue };

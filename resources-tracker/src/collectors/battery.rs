@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use resources_core::contract::{Item, ItemState};
 
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, shell_word};
 
 const SUPPLIES: &str = "/sys/class/power_supply";
 
@@ -16,6 +16,7 @@ impl Collector for Battery {
         Description {
             kind: "battery",
             title: "Batteries",
+            item_title: "Battery",
             help: "The batteries that power the machine, from `/sys/class/power_supply`; not those of a \
                    mouse or keyboard.",
             period: Duration::from_secs(30),
@@ -48,6 +49,10 @@ impl Collector for Battery {
             ],
             examples: &["BAT0"],
         }
+    }
+
+    fn investigate(&self, item: &Item) -> Option<String> {
+        Some(format!("cat {SUPPLIES}/{}/uevent", shell_word(&item.name)))
     }
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
@@ -125,6 +130,13 @@ impl Supply<'_> {
             (status, _) => (ItemState::Ok, status),
         };
         let item = Item::new(&self.name).with_state(state).with_text(text).with_value(charge);
+        let item = match state {
+            ItemState::Failed if health == "dead" => item.with_problem("is dead", 1),
+            ItemState::Failed => item.with_problem("is almost empty", 0),
+            ItemState::Warning if text == health => item.with_problem("reports a fault", 0),
+            ItemState::Warning => item.with_problem("is discharging", 1),
+            _ => item,
+        };
         Ok(item.with_value(percentage(self.share("full", "full_design"))).with_value(self.watts()))
     }
 }

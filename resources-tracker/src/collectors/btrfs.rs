@@ -9,7 +9,7 @@ use std::time::Duration;
 use resources_core::contract::{Item, ItemState};
 use resources_core::service::now_ms;
 
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, shell_word};
 
 const KIND: &str = "btrfs";
 const FOLDER: &str = "/sys/fs/btrfs";
@@ -49,6 +49,7 @@ impl Collector for Btrfs {
         Description {
             kind: KIND,
             title: "btrfs",
+            item_title: "Btrfs file system",
             help: "Mounted file systems of btrfs, by their label or else their UUID, from `/sys/fs/btrfs`. \
                    The errors of each are the item `NAME errors`.",
             period: Duration::from_secs(30),
@@ -90,6 +91,12 @@ impl Collector for Btrfs {
         }
     }
 
+    fn investigate(&self, item: &Item) -> Option<String> {
+        let uuid = shell_word(item.facts.get("uuid")?);
+        let action = if item.values.is_empty() { "device stats" } else { "filesystem usage" };
+        Some(format!("sudo btrfs {action} \"$(findmnt -fno TARGET UUID={uuid})\""))
+    }
+
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
         self.read_at(host, now_ms())
     }
@@ -115,7 +122,7 @@ impl Btrfs {
             items.push(item(host, name, uuid, &devices));
             if let Some(count) = devices.errors {
                 let base = self.base(host, uuid, count, now_ms);
-                items.push(errors_item(name, &devices.faulty, base, count));
+                items.push(errors_item(name, &devices.faulty, base, count).with_fact("uuid", uuid));
             }
         }
         Ok(items)
@@ -199,6 +206,11 @@ fn item(host: &Host, name: &str, uuid: &str, devices: &Devices) -> Item {
         .with_value(room.map(|room| room.unallocated))
         .with_fact("devices", &disks.join(" "))
         .with_fact("uuid", uuid);
+    let item = match missing.len() as u32 {
+        _ if state != ItemState::Failed => item,
+        0 => item.with_problem("is out of metadata space", 0),
+        count => item.with_problem("is degraded", count),
+    };
     if parts.is_empty() { item } else { item.with_text(&parts.join(". ")) }
 }
 
@@ -212,7 +224,8 @@ fn errors_item(name: &str, faulty: &[String], base: u64, count: u64) -> Item {
     };
     let faulty = faulty.join(" and ");
     let text = format!("errors of device {faulty} {change} {count}; see `btrfs device stats`");
-    item.with_state(state).with_text(&text)
+    let problem = if base < count { "are increasing" } else { "were detected" };
+    item.with_state(state).with_text(&text).with_problem(problem, count.ilog10().min(4))
 }
 
 /// Writes fail when metadata is full and nothing is left to allocate, whatever `df` says.

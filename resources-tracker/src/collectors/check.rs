@@ -70,6 +70,7 @@ impl Collector for Check {
         Description {
             kind: List::CHECKS,
             title: "Checks from here",
+            item_title: "",
             help: "Each check of `resources-checker` on this machine, and at once when one changes.",
             period: Duration::from_secs(10),
             columns: COLUMNS,

@@ -5,6 +5,7 @@
 
 mod cgroups;
 mod description;
+mod disk_io;
 mod kills;
 mod runs;
 mod usage;
@@ -20,7 +21,7 @@ use resources_core::service::now_ms;
 use self::kills::{Kills, Unexplained};
 use self::runs::{Namer, Run, Runs};
 use super::oom;
-use crate::lists::{Collector, Description, Host, Inspection, ReadError};
+use crate::lists::{Collector, Description, Host, Inspection, ReadError, shell_word};
 
 /// A container has numbers from this age on, so that those of short jobs leave no series in history.
 const SETTLED: Duration = Duration::from_secs(30);
@@ -62,6 +63,21 @@ struct Named {
 impl Collector for Container {
     fn describe(&self) -> Description {
         description::CONTAINER
+    }
+
+    fn investigate(&self, item: &Item) -> Option<String> {
+        let engine = item.facts.get("engine")?.to_lowercase();
+        if !matches!(&*engine, "docker" | "podman") {
+            return None;
+        }
+        let user = item.facts.get("uid").and(item.name.split_once('/'));
+        let sudo =
+            user.map(|(user, _)| format!("sudo -iu {} ", shell_word(user))).unwrap_or_default();
+        let Some(id) = id(item) else { return Some(format!("{sudo}{engine} info")) };
+        let is_unhealthy = item.facts.get("health").is_some_and(|it| &**it == "unhealthy");
+        let action =
+            if is_unhealthy { "inspect -f '{{json .State.Health}}'" } else { "logs --tail 50" };
+        Some(format!("{sudo}{engine} {action} {}", shell_word(id)))
     }
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
@@ -314,6 +330,7 @@ fn killed(mut item: Item, count: u64, since_ms: Option<u64>) -> Item {
         text = format!("{text}; {more}");
     }
     item.since_ms = since_ms;
+    item.problem = Some("ran out of memory".into());
     item.with_value(count as f64).with_state(ItemState::Failed).with_text(&text)
 }
 

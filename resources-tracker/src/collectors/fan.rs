@@ -31,6 +31,7 @@ impl Collector for Fan {
         Description {
             kind: "fan",
             title: "Fans",
+            item_title: "Fan",
             help: "The fans in `/sys/class/hwmon`. A fan that stands still without an alarm has no \
                    state, as its header may be empty. A graphics card that sleeps is not woken.",
             period: Duration::from_secs(30),
@@ -52,12 +53,16 @@ impl Collector for Fan {
                 (ItemState::Failed, "its chip reports an alarm or a fault"),
                 (
                     ItemState::Unknown,
-                    "its device sleeps, it cannot be read, or it has an alarm but a `min` of 0 and \
+                    "it cannot be read, or it has an alarm but a `min` of 0 and \
                      has not turned since the tracker started, like many empty headers",
                 ),
             ],
             examples: &["nct6798 fan1", "nct6798 fan2"],
         }
+    }
+
+    fn investigate(&self, _: &Item) -> Option<String> {
+        Some("sensors".to_owned())
     }
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
@@ -84,8 +89,17 @@ impl Remembered {
             self.items.clear();
             self.items = fans.map(|fan| self.measure(fan)).collect::<Result<_, _>>()?;
         } else if chip.is_off() || self.items.is_empty() {
-            let item = |fan: &Sensor| Item::new(&fan.label).with_state(ItemState::Unknown);
-            self.items = fans.map(|fan| item(fan).with_text("its device sleeps")).collect();
+            // Sleep is routine, but it repairs no fan.
+            let item = |fan: &Sensor| {
+                let failed = self
+                    .items
+                    .iter()
+                    .find(|it| it.name == fan.label && it.state == Some(ItemState::Failed));
+                failed
+                    .cloned()
+                    .unwrap_or_else(|| Item::new(&fan.label).with_text("its device sleeps"))
+            };
+            self.items = fans.map(item).collect();
         }
         Ok(&self.items)
     }
@@ -115,6 +129,11 @@ impl Remembered {
             None => (ItemState::Unknown, "its speed cannot be read"),
             Some(_) if is_turning => return Ok(item.with_state(ItemState::Ok)),
             Some(_) => return Ok(item.with_text("stands still, or is not connected")),
+        };
+        let item = match state {
+            ItemState::Failed if is_turning => item.with_problem("is outside its speed range", 0),
+            ItemState::Failed => item.with_problem("has stopped working", 1),
+            _ => item,
         };
         Ok(item.with_state(state).with_text(text))
     }
@@ -182,15 +201,15 @@ mod tests {
         let ((_root, mut host), mut fan) = (Host::with_files(&[]), Fan::default());
         write(&host, "hwmon0", "name=amdgpu device/power/autosuspend_delay_ms=86400000");
         for (status, speed, state, shown) in [
-            ("suspended", 1, Unknown, None),
-            ("active", 2, ItemState::Ok, Some(2.0)),
-            ("active", 3, ItemState::Ok, Some(2.0)),
-            ("suspended", 4, Unknown, None),
+            ("suspended", 1, None, None),
+            ("active", 2, Some(ItemState::Ok), Some(2.0)),
+            ("active", 3, Some(ItemState::Ok), Some(2.0)),
+            ("suspended", 4, None, None),
         ] {
             let attributes = format!("device/power/runtime_status={status} fan1_input={speed}");
             write(&host, "hwmon0", &attributes);
             let item = fan.read(&mut host).unwrap().remove(0);
-            assert_eq!((item.state, item.values.first().copied().flatten()), (Some(state), shown));
+            assert_eq!((item.state, item.values.first().copied().flatten()), (state, shown));
         }
     }
 }

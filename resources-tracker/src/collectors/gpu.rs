@@ -41,6 +41,7 @@ impl Collector for Gpu {
         Description {
             kind: "gpu",
             title: "GPUs",
+            item_title: "GPU",
             help: "Graphics cards by their PCI address: AMD from `/sys/class/drm`, NVIDIA from \
                    `nvidia-smi` through the inspector. A card that sleeps is not woken, and has neither \
                    state nor values.",
@@ -89,6 +90,10 @@ impl Collector for Gpu {
             ],
             examples: &["0000:01:00.0"],
         }
+    }
+
+    fn investigate(&self, _: &Item) -> Option<String> {
+        Some("sudo journalctl -k -n 50 -g 'NVRM|amdgpu'".to_owned())
     }
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
@@ -181,6 +186,7 @@ fn measure(host: &Host, device: &str, name: &str) -> Item {
     if is_off_the_bus(host, device) {
         item.values.fill(None);
         item.with_state(ItemState::Failed)
+            .with_problem("fell off the bus", 1)
             .with_text("fell off the bus; reboot, and check its power supply and cooling")
     } else if item.values.iter().all(Option::is_none) {
         item.with_state(ItemState::Unknown).with_text("its driver gives no values")

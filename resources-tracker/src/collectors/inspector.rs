@@ -1,4 +1,4 @@
-//! Whether the inspector works. An unknown list raises no alert by itself, so this one does.
+//! Whether the inspector works. This alerts sooner than its unknown lists do, and names the cause.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use crate::lists::{Collector, Description, Host, Inspection, ReadError};
 /// The inspector's sign of life, and the item for it.
 const SERVICE: &str = "service";
 
-const FILES: [&str; 5] = [SERVICE, "container", "gpu", "smart", "zpool"];
+const FILES: [&str; 6] = [SERVICE, "container", "gpu", "journal", "smart", "zpool"];
 
 #[derive(Default)]
 pub(super) struct Inspector;
@@ -19,6 +19,7 @@ impl Collector for Inspector {
         Description {
             kind: "inspector",
             title: "Inspector",
+            item_title: "Inspector",
             help: "Whether the inspector, which reads what needs root, delivers its lists.",
             period: Duration::from_secs(15),
             columns: &[],
@@ -33,6 +34,10 @@ impl Collector for Inspector {
         }
     }
 
+    fn investigate(&self, _: &Item) -> Option<String> {
+        Some("sudo journalctl -u resources-inspector -n 50".to_owned())
+    }
+
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
         let found: Vec<Inspection> =
             FILES.iter().filter_map(|kind| host.inspection(kind)).collect();
@@ -40,7 +45,10 @@ impl Collector for Inspector {
         let first = found.first().ok_or(ReadError::Absent)?;
         let service = Item::new(SERVICE);
         let mut items = vec![match first.list.error.as_deref().filter(|_| is_dead) {
-            Some(error) => service.with_state(ItemState::Failed).with_text(error),
+            Some(error) => service
+                .with_state(ItemState::Failed)
+                .with_problem("has stopped reporting", 0)
+                .with_text(error),
             None => service.with_state(ItemState::Ok),
         }];
         // Each has an alert of its own, so that one which fails for weeks hides no other.

@@ -30,6 +30,7 @@ impl Collector for Oom {
         Description {
             kind: "oom",
             title: "Out of memory",
+            item_title: "Out-of-memory",
             help: "Processes that the kernel killed for lack of memory, also at the limit of a cgroup, \
                    from `/proc/vmstat`. A container such as LXC reports its own cgroup.",
             period: Duration::from_secs(30),
@@ -45,6 +46,10 @@ impl Collector for Oom {
             )],
             examples: &["kills"],
         }
+    }
+
+    fn investigate(&self, _: &Item) -> Option<String> {
+        Some("sudo journalctl -k -g 'Killed process'".to_owned())
     }
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
@@ -84,7 +89,7 @@ impl Oom {
             return item.with_state(ItemState::Ok);
         }
         let processes = if recent > 1.0 { "processes were" } else { "process was" };
-        let mut item = item.with_state(ItemState::Failed).with_text(&format!(
+        let mut item = item.with_state(ItemState::Failed).with_problem("were detected", (recent as u32).max(1).ilog10().min(2)).with_text(&format!(
             "{recent} {processes} killed for lack of memory in the last 10 minutes; see `journalctl -k`"
         ));
         item.since_ms = Some(*self.failed_ms.get_or_insert_with(now_ms));

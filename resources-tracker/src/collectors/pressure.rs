@@ -21,6 +21,7 @@ impl Collector for Pressure {
         Description {
             kind: "pressure",
             title: "Pressure",
+            item_title: "Pressure",
             help: "How much of the time since the last reading tasks waited for CPU, I/O and memory (PSI), from \
                    `/proc/pressure`. A container such as LXC reports its own cgroup.",
             period: Duration::from_secs(30),

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use resources_core::contract::{Item, ItemState, List};
 
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, shell_word};
 
 #[derive(Default)]
 pub(super) struct Raid {
@@ -39,6 +39,7 @@ impl Collector for Raid {
         Description {
             kind: "raid",
             title: "RAID",
+            item_title: "RAID array",
             help: "Arrays of software RAID (md), from `/proc/mdstat`.",
             period: Duration::from_secs(15),
             columns: &[
@@ -80,6 +81,10 @@ impl Collector for Raid {
             ],
             examples: &["md0"],
         }
+    }
+
+    fn investigate(&self, item: &Item) -> Option<String> {
+        Some(format!("sudo mdadm --detail /dev/{}", shell_word(&item.name)))
     }
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
@@ -204,6 +209,14 @@ impl<'a> Array<'a> {
                 item = item.with_fact(fact, text);
             }
         }
+        item = match (state, counts) {
+            (ItemState::Failed, Some((disks, active))) if self.status == "active" => {
+                item.with_problem("is degraded", (disks - active).min(99))
+            }
+            (ItemState::Failed, _) => item.with_problem("is not running", 100),
+            (ItemState::Warning, _) => item.with_problem("has a failed member", 0),
+            _ => item,
+        };
         let text = parts.join(", ") + remedy;
         if text.is_empty() { item } else { item.with_text(&text) }
     }

@@ -14,6 +14,7 @@ impl Collector for Reboot {
         Description {
             kind: "reboot",
             title: "Reboot",
+            item_title: "Reboot",
             help: "Whether a package of Debian or Ubuntu asks for a reboot, from `/run/reboot-required`. \
                    On Debian a new kernel does so only if `unattended-upgrades` is installed.",
             period: Duration::from_secs(60),
@@ -21,6 +22,10 @@ impl Collector for Reboot {
             states: &[(ItemState::Warning, "a package asks for a reboot")],
             examples: &["required"],
         }
+    }
+
+    fn investigate(&self, _: &Item) -> Option<String> {
+        Some("cat /run/reboot-required.pkgs".to_owned())
     }
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
@@ -45,7 +50,10 @@ impl Collector for Reboot {
                 packages.push(package);
             }
         }
-        let mut item = item.with_state(ItemState::Warning).with_text(&text);
+        let mut item = item
+            .with_state(ItemState::Warning)
+            .with_problem("after an upgrade", 0)
+            .with_text(&text);
         item.since_ms = Some(since_ms);
         Ok(vec![item])
     }

@@ -5,19 +5,32 @@ use std::time::{Duration, Instant};
 use resources_core::contract::{Item, ItemState};
 
 use crate::collect::services::{KIND, Unit};
-use crate::lists::{Collector, Description, Host, ReadError};
+use crate::lists::{Collector, Description, Host, ReadError, shell_word};
 
 /// An upgrade takes systemd off the bus for a moment. After this time its units are unknown.
 const LONGEST_ABSENCE: Duration = Duration::from_secs(30);
 
+const LOOPING: &str = "keeps restarting";
+
+/// The inspector's list of recent failures, with their log lines.
+const JOURNAL: &str = "journal";
+
+/// The journal's time of a failure is at most this much before that of the unit's state.
+const SAME_FAILURE_MS: u64 = 2_000;
+
 #[derive(Default)]
-pub(super) struct Service;
+pub(super) struct Service {
+    has_failures: bool,
+    /// When the log lines of the last reading were written.
+    logs_ms: Option<u64>,
+}
 
 impl Collector for Service {
     fn describe(&self) -> Description {
         Description {
             kind: KIND,
             title: "Services",
+            item_title: "",
             help: "The units of systemd that failed, and those that `--services-wanted` names. systemd \
                    announces each change on D-Bus, and the next sample has it.",
             period: Duration::from_secs(60),
@@ -33,12 +46,27 @@ impl Collector for Service {
         }
     }
 
+    fn investigate(&self, item: &Item) -> Option<String> {
+        Some(format!("sudo journalctl -u {} -n 50", shell_word(&item.name)))
+    }
+
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
-        items(host, Instant::now())
+        self.has_failures = false;
+        let mut items = items(host, Instant::now())?;
+        self.has_failures = items.iter().any(|item| item.state == Some(ItemState::Failed));
+        if self.has_failures {
+            self.logs_ms = host.logs_written_ms(JOURNAL);
+            add_log_lines(
+                &mut items,
+                host.inspected(JOURNAL, std::iter::empty()).unwrap_or_default(),
+            );
+        }
+        Ok(items)
     }
 
     fn has_news(&self, host: &Host) -> bool {
-        host.services.lock().has_news
+        let has_new_lines = self.has_failures && host.logs_written_ms(JOURNAL) != self.logs_ms;
+        has_new_lines || host.services.lock().has_news
     }
 }
 
@@ -55,16 +83,42 @@ fn items(host: &Host, now: Instant) -> Result<Vec<Item>, ReadError> {
     Ok(known.units.as_ref().ok_or(ReadError::Absent)?.iter().map(item).collect())
 }
 
+fn add_log_lines(items: &mut [Item], failures: Vec<Item>) {
+    for failure in failures {
+        let Some(item) = items.iter_mut().find(|item| item.name == failure.name) else { continue };
+        // In a restart loop the inspector is always a few runs behind.
+        if item.problem.as_deref() == Some(LOOPING)
+            || failure.since_ms.map(|ms| ms.saturating_add(SAME_FAILURE_MS)) >= item.since_ms
+        {
+            item.log_lines = failure.log_lines;
+        }
+    }
+}
+
+fn cause(unit: &Unit) -> String {
+    match (unit.exit, &*unit.result) {
+        (Some((1, status @ 1..)), _) => format!("exited with status {status}"),
+        (Some((2 | 3, signal)), "signal" | "core-dump" | "start-limit-hit") => {
+            format!("was killed by signal {signal}")
+        }
+        (_, "oom-kill") => "was killed for lack of memory".to_owned(),
+        (_, "") => "failed".to_owned(),
+        (_, result) => format!("failed with result {result}"),
+    }
+}
+
 fn item(unit: &Unit) -> Item {
     use ItemState::{Failed, Ok, Unknown};
 
     let (state, text) = match (&*unit.active_state, &*unit.load_state) {
         ("active" | "reloading" | "refreshing", _) => (Ok, &*unit.sub_state),
-        ("failed", _) if unit.result.is_empty() => (Failed, "failed"),
-        ("failed", _) => (Failed, &*format!("failed with result {}", unit.result)),
+        ("failed", _) => (Failed, &*cause(unit)),
+        _ if unit.awaits_restart() && unit.result == "success" => {
+            (Ok, "finished, and waits for its next run")
+        }
         // With `Restart=` a unit that keeps crashing may never be `failed`.
-        _ if unit.sub_state.ends_with("auto-restart") => {
-            (Failed, "ended, and waits for its restart")
+        _ if unit.awaits_restart() => {
+            (Failed, &*format!("{}, and waits for its restart", cause(unit)))
         }
         // Neither raises nor clears an alert, so that a restart or a boot notifies nobody.
         ("activating", _) => (Unknown, "starting"),
@@ -77,6 +131,9 @@ fn item(unit: &Unit) -> Item {
     };
     let mut item = Item::new(&unit.name).with_state(state).with_text(text);
     item.since_ms = unit.since_ms;
+    if state == Failed && unit.active_state != "failed" {
+        item = item.with_problem(if unit.awaits_restart() { LOOPING } else { "is not running" }, 0);
+    }
     // A unit without a description has its name in that place.
     if unit.description.is_empty() || unit.description == unit.name {
         return item;
@@ -99,7 +156,7 @@ mod tests {
             (
                 "loaded activating auto-restart -",
                 ItemState::Failed,
-                "ended, and waits for its restart",
+                "failed with result timeout, and waits for its restart",
             ),
             ("loaded activating start-pre start", ItemState::Unknown, "starting"),
             ("loaded inactive dead start", ItemState::Unknown, "waits to start"),
@@ -126,13 +183,40 @@ mod tests {
     #[test]
     fn there_is_no_list_until_systemd_has_answered_and_an_error_while_it_is_away() {
         let (_root, mut host) = Host::with_files(&[]);
-        assert_eq!(Service.read(&mut host), Err(ReadError::Absent));
+        assert_eq!(Service::default().read(&mut host), Err(ReadError::Absent));
         host.services.lock().units = Some(Vec::new());
         host.services.lock().has_news = true;
-        assert!(Service.has_news(&host));
-        assert_eq!(Service.read(&mut host), Ok(Vec::new()));
-        assert!(!Service.has_news(&host));
+        assert!(Service::default().has_news(&host));
+        assert_eq!(Service::default().read(&mut host), Ok(Vec::new()));
+        assert!(!Service::default().has_news(&host));
         host.services.lock().error = Some("away".into());
-        assert_eq!(Service.read(&mut host), Err(ReadError::Failed("away".into())));
+        assert_eq!(Service::default().read(&mut host), Err(ReadError::Failed("away".into())));
+    }
+
+    #[test]
+    fn a_failed_unit_has_its_exit_status_and_only_the_log_lines_of_this_failure() {
+        let ((_root, mut host), mut service) = (Host::with_files(&[]), Service::default());
+        let (name, active_state) = ("a".into(), "failed".into());
+        let unit = Unit {
+            name,
+            active_state,
+            exit: Some((1, 3)),
+            since_ms: Some(9000),
+            ..Unit::default()
+        };
+        host.services.lock().units = Some(vec![unit]);
+        assert_eq!(
+            service.read(&mut host).unwrap()[0].text.as_deref(),
+            Some("exited with status 3")
+        );
+        host.write("inspector/journal.logs", r#"{"a": ["disk full"]}"#);
+        assert!(service.has_news(&host));
+        for (since_ms, lines) in [(1000, ""), (8990, "disk full")] {
+            let mut list = resources_core::contract::List::new(JOURNAL, 600_000);
+            list.items.push(Item::new("a"));
+            list.items[0].since_ms = Some(since_ms);
+            host.write_inspection(&list);
+            assert_eq!(service.read(&mut host).unwrap()[0].log_lines.lines().concat(), lines);
+        }
     }
 }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use resources_core::contract::{Item, ItemState};
 
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, shell_word};
 
 #[derive(Default)]
 pub(super) struct Smart;
@@ -14,6 +14,7 @@ impl Collector for Smart {
         Description {
             kind: "smart",
             title: "Disk health",
+            item_title: "Drive",
             help: "Each disk by its model and serial number, from `smartctl` through the inspector.",
             period: Duration::from_secs(15),
             columns: &[
@@ -69,13 +70,26 @@ impl Collector for Smart {
             states: &[
                 (
                     ItemState::Failed,
-                    "the disk says so, has stopped answering, or its errors grew in the last day",
+                    "the disk says so, has disappeared or stopped responding, has unreadable sectors, \
+                     failed a self-test, is worn out, or its errors grew in the last day",
                 ),
-                (ItemState::Warning, "it has older errors, 90 % wear or a failed self-test"),
+                (
+                    ItemState::Warning,
+                    "it has older errors or 90 % wear, or was too hot at one reading",
+                ),
                 (ItemState::Unknown, "it cannot be read, or gives no status"),
             ],
             examples: &["Example SSD 1TB S4X0001"],
         }
+    }
+
+    fn investigate(&self, item: &Item) -> Option<String> {
+        if item.missing {
+            return Some("sudo journalctl -k -p warning -n 50".to_owned());
+        }
+        // The path, and the type of a disk behind a controller.
+        let words: Vec<_> = item.facts.get("device")?.splitn(2, ' ').map(shell_word).collect();
+        Some(format!("sudo smartctl -x {}", words.join(" -d ")))
     }
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {

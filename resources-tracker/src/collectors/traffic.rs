@@ -42,6 +42,7 @@ impl Collector for Traffic {
         Description {
             kind: KIND,
             title: "Traffic",
+            item_title: "Traffic this",
             help: "The bytes that passed the machine's network cards in this month, from \
                    `/sys/class/net`. It has a state only with `--traffic-quota`.",
             period: Duration::from_secs(60),
@@ -82,6 +83,10 @@ impl Collector for Traffic {
     fn configure(&mut self, settings: &CollectSettings) {
         (self.settings, self.networks) =
             (settings.of_collectors.clone(), settings.networks.clone());
+    }
+
+    fn investigate(&self, _: &Item) -> Option<String> {
+        Some("ip -s -h link".to_owned())
     }
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
@@ -155,6 +160,13 @@ fn item(month: &Month, settings: &CollectorArgs) -> Item {
         // Not `Unknown`, which would keep the alert of the last month raised for all of this one.
         _ => month.is_whole().then_some(ItemState::Ok),
     });
+    item = match item.state {
+        Some(ItemState::Failed) => {
+            item.with_problem("exceeds its quota", (used >= Some(200.0)).into())
+        }
+        Some(ItemState::Warning) => item.with_problem("is close to its quota", 0),
+        _ => item,
+    };
     let share = quota.map(|quota| {
         format!("{} {words}, of a quota of {}, ", decimal_size(billed), decimal_size(quota))
     });

@@ -3,14 +3,18 @@
 //! The battery of a UPS is an item of its own. An item has one alert, and that about a worn battery can
 //! last for weeks, in which it would hide each power cut.
 
+mod status;
+
+use std::collections::BTreeMap;
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use resources_core::contract::{Item, ItemState, List};
 
+use self::status::Trend;
 use crate::collect::CollectSettings;
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, shell_word};
 use crate::nut::{self, Device};
 
 const KIND: &str = "ups";
@@ -27,6 +31,8 @@ pub(super) struct Ups {
     /// Whether the server on the usual port last had a UPS; loaded at the first reading. It is stored, as
     /// the tracker may start before NUT after a power cut, and the alert must not end as gone.
     had_ups: Option<bool>,
+    /// By the name of each UPS.
+    trends: BTreeMap<String, Trend>,
 }
 
 impl Collector for Ups {
@@ -34,6 +40,7 @@ impl Collector for Ups {
         Description {
             kind: KIND,
             title: "UPS",
+            item_title: "UPS",
             help: "Each UPS that the server of NUT on this machine knows, and its battery as the item \
                    `NAME battery`. The list is unknown while that server does not answer.",
             period: Duration::from_secs(2),
@@ -60,7 +67,8 @@ impl Collector for Ups {
             states: &[
                 (
                     ItemState::Failed,
-                    "it is on battery or shuts down; for the battery: it must be replaced",
+                    "it is on battery or shuts down; for the battery: it is worn out or missing, or \
+                     failed its test",
                 ),
                 (
                     ItemState::Warning,
@@ -74,6 +82,12 @@ impl Collector for Ups {
 
     fn configure(&mut self, settings: &CollectSettings) {
         self.server = settings.of_collectors.nut_address;
+    }
+
+    fn investigate(&self, item: &Item) -> Option<String> {
+        let name = item.name.strip_suffix(" battery").unwrap_or(&item.name);
+        let server = self.server.map(|address| format!("@{address}")).unwrap_or_default();
+        Some(format!("upsc {}", shell_word(&format!("{name}{server}"))))
     }
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
@@ -116,69 +130,11 @@ impl Ups {
                  RESOURCES_NUT_ADDRESS. If the UPS was removed, set RESOURCES_COLLECTORS_EXCLUDE=ups"
             ))
         })?;
+        self.trends.retain(|name, _| devices.iter().any(|device| device.name == *name));
+        let items =
+            |it: &Device| self.trends.entry(it.name.clone()).or_default().items(it, Instant::now());
         Ok(devices.iter().flat_map(items).collect())
     }
-}
-
-/// The UPS and its battery.
-fn items(device: &Device) -> [Item; 2] {
-    let variable = |name: &str| {
-        let found = device.variables.iter().flatten().find(|(other, _)| other == name);
-        found.map(|(_, value)| value.trim())
-    };
-    let number = |name| variable(name)?.parse().ok().filter(|it: &f64| (0.0..1e9).contains(it));
-    let (charge, runtime) = (number("battery.charge"), number("battery.runtime"));
-    let status = variable("ups.status").unwrap_or_default();
-    let has = |word| status.split(' ').any(|other| other == word);
-    let mut ups = Item::new(&device.name)
-        .with_value(charge)
-        .with_value(runtime)
-        .with_value(number("ups.load"));
-    if let Some(model) = variable("ups.model").or_else(|| variable("device.model")) {
-        ups = ups.with_fact("model", model);
-    }
-    let battery = Item::new(&format!("{} battery", device.name));
-    let Some((state, text)) = judge(has) else {
-        let text = match &device.variables {
-            Ok(_) => "reports neither mains power nor battery".to_owned(),
-            Err(word) => {
-                format!("NUT answers {word:.40}; check the cable and the driver of the UPS")
-            }
-        };
-        return [ups, battery].map(|item| item.with_state(ItemState::Unknown).with_text(&text));
-    };
-    let mut text = text.to_owned();
-    if has("OB") {
-        text.extend(charge.map(|charge| format!(", {} % charge", charge as u64)));
-        text.extend(runtime.map(|seconds| format!(", {} min left", seconds as u64 / 60)));
-    }
-    text.extend(variable("ups.alarm").filter(|_| has("ALARM")).map(|alarm| format!(": {alarm}")));
-    let battery = if has("RB") {
-        battery.with_state(ItemState::Failed).with_text("worn out; replace the battery")
-    } else {
-        battery.with_state(ItemState::Ok)
-    };
-    [ups.with_state(state).with_text(&text), battery]
-}
-
-/// The worst that the words of `ups.status` say.
-fn judge(has: impl Fn(&'static str) -> bool) -> Option<(ItemState, &'static str)> {
-    use ItemState::{Failed, Warning};
-    let rules: [(&[&str], _, _); 10] = [
-        (&["OB", "LB"], Failed, "on battery and almost empty"),
-        (&["FSD"], Failed, "shuts its machines down"),
-        // A UPS measures its runtime by running on battery while it has mains power.
-        (&["CAL"], Warning, "calibrates its battery"),
-        (&["OB"], Failed, "on battery"),
-        (&["OVER"], Warning, "overloaded"),
-        (&["OFF"], Warning, "its outlets are off"),
-        (&["BYPASS"], Warning, "bypassed, so its battery protects nothing"),
-        (&["OL", "LB"], Warning, "on mains power, with a low battery"),
-        (&["OL", "ALARM"], Warning, "on mains power, with an alarm"),
-        (&["OL"], ItemState::Ok, "on mains power"),
-    ];
-    let rule = rules.into_iter().find(|(words, ..)| words.iter().all(|word| has(word)));
-    rule.map(|(_, state, text)| (state, text))
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use resources_core::contract::{Item, ItemState, List};
 
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, shell_word};
 
 const FOLDER: &str = "/proc/spl/kstat/zfs";
 
@@ -20,6 +20,7 @@ impl Collector for Zpool {
         Description {
             kind: "zpool",
             title: "ZFS pools",
+            item_title: "ZFS pool",
             help: "The state of each pool, from `/proc/spl/kstat/zfs`. The inspector adds all numbers, \
                    and the errors of a pool as the item `NAME errors`.",
             period: Duration::from_secs(15),
@@ -79,6 +80,11 @@ impl Collector for Zpool {
         }
     }
 
+    fn investigate(&self, item: &Item) -> Option<String> {
+        let pool = item.name.strip_suffix(" errors").unwrap_or(&item.name);
+        Some(format!("sudo zpool status -v {}", shell_word(pool)))
+    }
+
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
         let inspected = host.inspected("zpool", self.describe().column_names());
         self.lacks_inspector = inspected == Err(ReadError::Absent);
@@ -114,15 +120,23 @@ impl Collector for Zpool {
 fn merge(items: &mut Vec<Item>, name: &str, state: &str) {
     let at = items.iter().position(|item| &*item.name == name);
     let is_failed = at.is_some_and(|at| items[at].state == Some(ItemState::Failed));
+    // The same steps as the inspector's, which also counts the lost disks of a degraded pool.
+    let (problem, severity) = match state {
+        "ONLINE" | "TRANSITIONING" | "" => (None, 0),
+        "DEGRADED" => (Some("is degraded"), 1),
+        _ => (Some("is unavailable"), 100),
+    };
+    let is_worse = at.is_some_and(|at| items[at].severity.max(1) < severity);
     let (state, text) = match state {
-        _ if is_failed => return,
+        _ if is_failed && !is_worse => return,
         "ONLINE" if at.is_some() => return,
         "ONLINE" => (ItemState::Ok, state.to_owned()),
         // The kernel's word while a pool is imported or exported.
         "TRANSITIONING" | "" => (ItemState::Unknown, state.to_owned()),
         _ => (ItemState::Failed, format!("{state}; see `zpool status`")),
     };
-    let item = at.map_or_else(|| Item::new(name), |at| items.remove(at));
+    let mut item = at.map_or_else(|| Item::new(name), |at| items.remove(at));
+    (item.problem, item.severity) = (problem.map(Into::into), severity);
     items.insert(at.unwrap_or(items.len()), item.with_state(state).with_text(&text));
 }
 

@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Column, Item, ItemState, List};
+use resources_core::contract::{Column, Item, ItemState, List, LogLines};
 
 use super::host::{Host, ReadError};
 use super::source::Source;
@@ -28,6 +28,11 @@ pub(crate) trait Collector: Send {
     /// # Errors
     /// [`ReadError::Absent`] on a machine that has no such things.
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError>;
+
+    /// A command that shows more about an item that is not ok.
+    fn investigate(&self, _: &Item) -> Option<String> {
+        None
+    }
 
     /// Adds to its list what is no item, such as a hint. Called after each reading.
     fn annotate(&self, _: &mut List) {}
@@ -54,6 +59,8 @@ pub struct Description {
     pub kind: &'static str,
     /// The heading of its list.
     pub title: &'static str,
+    /// What an alert puts before the name of an item, such as `Drive`; may be empty.
+    pub item_title: &'static str,
     /// What it reports and from where, in one or two sentences.
     pub help: &'static str,
     /// The time between two readings.
@@ -91,6 +98,7 @@ impl Description {
     pub fn list(&self) -> List {
         let mut list = List::new(self.kind, self.period.as_millis().try_into().unwrap_or(u64::MAX));
         list.title = Some(self.title.into());
+        list.item_title = (!self.item_title.is_empty()).then(|| self.item_title.into());
         list.columns = self.columns.iter().map(|it| Column::new(it.name, it.unit)).collect();
         list
     }
@@ -108,6 +116,22 @@ impl CollectorSource {
     pub(crate) const fn new(collector: Box<dyn Collector>, host: Host) -> Self {
         Self { collector, host, absent: None }
     }
+
+    /// Adds the command, and drops what describes an earlier state, as in a stale list of the inspector.
+    fn explained(&self, mut item: Item) -> Item {
+        if item.state < Some(ItemState::Warning) {
+            (item.problem, item.severity) = (None, 0);
+        }
+        if item.state != Some(ItemState::Failed) {
+            item.log_lines = LogLines::default();
+        }
+        if item.state > Some(ItemState::Ok)
+            && let Some(command) = self.collector.investigate(&item)
+        {
+            item = item.with_investigation(&command);
+        }
+        item
+    }
 }
 
 impl Source for CollectorSource {
@@ -120,7 +144,7 @@ impl Source for CollectorSource {
         let (begun, read) = (Instant::now(), self.collector.read(&mut self.host));
         self.absent = (read == Err(ReadError::Absent)).then_some(begun);
         match read {
-            Ok(items) => list.items = items,
+            Ok(items) => list.items = items.into_iter().map(|it| self.explained(it)).collect(),
             Err(ReadError::Absent) => return Vec::new(),
             Err(ReadError::Failed(reason)) => list = list.with_error(&reason),
             Err(ReadError::Denied(path)) => {

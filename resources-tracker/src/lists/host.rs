@@ -85,6 +85,12 @@ impl Host {
         Inspection::read(self.inspector.as_ref()?, kind)
     }
 
+    /// When the inspector last wrote log lines of `kind`.
+    pub(crate) fn logs_written_ms(&self, kind: &str) -> Option<u64> {
+        let file = Inspection::logs_path(self.inspector.as_ref()?, kind).symlink_metadata();
+        Some(crate::regular_file::modified_ms(&file.ok()?))
+    }
+
     /// The inspector's items of `kind`, with their values in the order of `columns`.
     pub(crate) fn inspected<'a>(
         &self,

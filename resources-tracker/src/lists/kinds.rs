@@ -151,11 +151,12 @@ fn has_kind(lists: &[List], kind: &str) -> bool {
     lists.iter().any(|list| &*list.kind == kind)
 }
 
-/// Changes when an item comes or goes, or gets another state, text or value.
+/// Changes when an item comes or goes, or gets another state, text, problem or value.
 fn hash_of_items(list: &List) -> u64 {
     let mut hasher = DefaultHasher::new();
     for item in &list.items {
-        (&item.name, item.state, &item.text).hash(&mut hasher);
+        (&item.name, item.state, &item.text, &item.problem, item.severity, item.log_lines.lines())
+            .hash(&mut hasher);
         item.values.iter().for_each(|value| value.map(f64::to_bits).hash(&mut hasher));
     }
     hasher.finish()

@@ -4,7 +4,7 @@ use resources_core::contract::{Item, List};
 
 /// Repairs `list`, whose kind and period are valid. Returns the first mistake in an item.
 ///
-/// A wrong item keeps its name and state, and its text names the mistake. A wrong description makes
+/// A wrong item keeps its name, state and problem, and its text names the mistake. A wrong description makes
 /// the list one with an error.
 pub(super) fn repair(list: &mut List) -> Option<String> {
     list.keep_items(list.room());
@@ -18,12 +18,18 @@ pub(super) fn repair(list: &mut List) -> Option<String> {
     for mut item in items {
         alone.items = vec![item.clone()];
         if let Err(reason) = alone.validate() {
-            let state = item.state;
+            let Item { state, severity, missing, problem, log_lines, .. } = item;
             item = Item::new(&item.name).with_text(&reason.to_string().replace("items[0].", ""));
-            item.state = state;
+            (item.state, item.severity, item.missing, item.log_lines) =
+                (state, severity, missing, log_lines);
+            if let Some(problem) = problem {
+                item = item.with_problem(&problem, severity);
+            }
         }
         match list.items.iter_mut().find(|other| other.name == item.name) {
-            Some(other) if other.state < item.state => *other = item,
+            Some(other) if (other.state, other.severity) < (item.state, item.severity) => {
+                *other = item;
+            }
             None if !item.name.is_empty() => {
                 list.items.push(item);
                 continue;

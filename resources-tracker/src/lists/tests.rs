@@ -210,7 +210,16 @@ fn a_file_that_may_not_be_read_is_an_error_with_the_remedy() {
     impl Collector for Denied {
         fn describe(&self) -> Description {
             let (kind, title, help, period) = ("safe", "Safes", "", TIMEOUT);
-            Description { kind, title, help, period, columns: &[], states: &[], examples: &[] }
+            Description {
+                kind,
+                title,
+                item_title: "",
+                help,
+                period,
+                columns: &[],
+                states: &[],
+                examples: &[],
+            }
         }
 
         fn read(&mut self, _: &mut Host) -> Result<Vec<Item>, ReadError> {

@@ -14,6 +14,7 @@ impl Collector for OpenFiles {
         Description {
             kind: "open_files",
             title: "Open files",
+            item_title: "Open files",
             help: "How many files are open, from `/proc/sys/fs/file-nr`.",
             period: Duration::from_secs(10),
             columns: &[ColumnDescription {

@@ -215,6 +215,17 @@ fn the_coverage_is_published_also_after_a_new_name() {
 }
 
 #[test]
+fn log_lines_are_dropped_before_items() {
+    let mut sample = whole(resources_core::test_support::full_measure("a", 1));
+    let mut list = List::new("a", 1_000);
+    list.items = (0..256).map(|number| Item::new(&number.to_string())).collect();
+    list.items.iter_mut().for_each(|item| item.log_lines = vec!["x".repeat(200); 10].into());
+    sample.lists.push(list);
+    let message = encode(&"a.measure".parse().unwrap(), sample, &mut Problems::default()).unwrap();
+    assert_eq!(List::all_of_body(&message.body)[0].items.len(), 256);
+}
+
+#[test]
 fn lists_are_shortened_before_anything_else_and_survive_a_new_name() {
     let mut sample = whole(resources_core::test_support::full_measure("old", 1));
     let item = |number: usize| Item::new(&format!("{number:0250}")).with_text(&"x".repeat(250));

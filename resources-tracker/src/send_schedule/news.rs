@@ -174,7 +174,8 @@ impl News {
             let name = hash(&item.name);
             items = items.wrapping_add(name);
             if let Some(state) = item.state.filter(|state| *state != ItemState::Ok) {
-                problems = problems.wrapping_add(name.rotate_left(state as u32));
+                let step = 2 * u64::from(item.severity) + 1;
+                problems = problems.wrapping_add(name.rotate_left(state as u32).wrapping_mul(step));
             }
         }
         let (items_before, problems_before, was_high) =

@@ -161,3 +161,17 @@ fn a_fleet_with_auto_settles_below_the_capacity_of_its_broker() {
         assert!(late_changes < fleet.len() / 10, "{late_changes} changes with {capacity}");
     }
 }
+
+#[test]
+fn a_rise_in_severity_is_news() {
+    let worse = |second: u64, it: &mut MeasureMessage| {
+        let mut list = List::new("ups", 1_000);
+        list.items.push(
+            Item::new("rack")
+                .with_state(ItemState::Failed)
+                .with_problem("is on battery", (second >= 70).into()),
+        );
+        it.lists.push(list);
+    };
+    assert_eq!(published(worse), [60, 70]);
+}

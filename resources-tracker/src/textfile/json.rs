@@ -12,6 +12,7 @@ use crate::exposition::value_column;
 struct Written {
     kind: Option<String>,
     title: Option<String>,
+    item_title: Option<Box<str>>,
     /// Such as `5m`.
     every: Option<String>,
     every_ms: Option<u64>,
@@ -31,6 +32,12 @@ struct WrittenItem {
     name: String,
     state: Option<String>,
     text: Option<String>,
+    problem: Option<Box<str>>,
+    #[serde(default)]
+    severity: u32,
+    investigate: Option<Box<str>>,
+    #[serde(default)]
+    missing: bool,
     since_ms: Option<u64>,
     /// Short for `values` with one number.
     value: Option<f64>,
@@ -62,6 +69,7 @@ pub(super) fn read(text: &str, list: &mut List) -> Result<Option<String>, String
     }
     list.title = written.title.map(Into::into);
     (list.omitted, list.hint, list.group_by) = (written.omitted, written.hint, written.group_by);
+    list.item_title = written.item_title;
     list.columns = written.columns;
     if list.columns.is_empty() && list.items.iter().any(|item| !item.values.is_empty()) {
         list.columns.push(value_column());
@@ -85,6 +93,8 @@ fn item(written: WrittenItem) -> Result<Item, &'static str> {
         value if written.values.is_empty() => vec![value],
         Some(_) => return Err("value: write either `value` or `values`"),
     };
+    (item.problem, item.severity) = (written.problem, written.severity);
+    (item.investigate, item.missing) = (written.investigate, written.missing);
     item.since_ms = written.since_ms;
     item.unit = written.unit.map(Into::into);
     Ok(item)

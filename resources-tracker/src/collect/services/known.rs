@@ -20,7 +20,15 @@ pub(crate) struct Unit {
     pub(crate) job: String,
     /// Why it failed, such as `exit-code`; may be empty.
     pub(crate) result: String,
+    /// How its main process ended: the `si_code` of `waitid`, and the exit status or signal.
+    pub(crate) exit: Option<(u32, u32)>,
     pub(crate) since_ms: Option<u64>,
+}
+
+impl Unit {
+    pub(crate) fn awaits_restart(&self) -> bool {
+        self.sub_state.contains("auto-restart")
+    }
 }
 
 #[derive(Debug, Default)]

@@ -154,7 +154,7 @@ fn units(
             Err(at) => unique.insert(at, (unit, path)),
         }
     }
-    // Instances of a template may fail by the thousand, and details cost two calls for each.
+    // Instances of a template may fail by the thousand, and details cost four calls for each.
     for (unit, path) in unique.iter_mut().take(FailedService::MOST + wanted_count) {
         add_details(bus, unit, path)?;
     }
@@ -194,12 +194,22 @@ fn add_details(bus: &mut Connection, unit: &mut Unit, path: &str) -> io::Result<
         unit.since_ms = Some(body.u64()? / 1_000).filter(|ms| (1..=MAX_TIME_MS).contains(ms));
     }
     let kind = unit.name.rsplit('.').next().and_then(|kind| kind.split_at_checked(1));
-    if let Some((first, rest)) = kind.filter(|_| unit.active_state == "failed")
+    if let Some((first, rest)) =
+        kind.filter(|_| unit.active_state == "failed" || unit.awaits_restart())
         && let Ok(answer) = get(&(first.to_ascii_uppercase() + rest), "Result")?
     {
         let mut body = answer.body();
         let result = body.signature().and_then(|_| body.text()).unwrap_or_default();
         result.clone_into(&mut unit.result);
+    }
+    if matches!(&*unit.result, "exit-code" | "signal" | "core-dump" | "start-limit-hit") {
+        let number = |answer: io::Result<Message>| {
+            let answer = answer.ok()?;
+            let mut body = answer.body();
+            body.signature().and_then(|_| body.u32()).ok()
+        };
+        unit.exit =
+            number(get("Service", "ExecMainCode")?).zip(number(get("Service", "ExecMainStatus")?));
     }
     Ok(())
 }

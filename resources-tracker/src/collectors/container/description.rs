@@ -9,6 +9,7 @@ use crate::lists::{ColumnDescription, Description};
 pub(super) const CONTAINER: Description = Description {
     kind: "container",
     title: "Containers",
+    item_title: "Container",
     help: "The containers of Docker, Podman and Kubernetes, and the guests of LXC and Proxmox, from \
            `/sys/fs/cgroup`. Names, health and restarts come from the inspector.",
     period: Duration::from_secs(5),
@@ -34,7 +35,7 @@ pub(super) const CONTAINER: Description = Description {
         ColumnDescription {
             name: "memory_used",
             unit: "%",
-            help: "Its memory as a share of that limit.",
+            help: "Its memory without any file cache, as a share of that limit.",
             typical: 2.0..=40.0,
         },
         ColumnDescription {
@@ -88,7 +89,7 @@ pub(super) const CONTAINER: Description = Description {
         (ItemState::Warning, "it is being restarted, or could not be removed"),
         (
             ItemState::Failed,
-            "it is unhealthy, in a restart loop, down despite its restart policy, or was killed for \
+            "it crashed, is unhealthy, in a restart loop, down despite its restart policy, or was killed for \
                              lack of memory in the last 10 minutes; or its engine does not answer",
         ),
     ],

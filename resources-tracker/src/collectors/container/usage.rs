@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use super::cgroups::Version;
+use super::disk_io;
 use crate::lists::Host;
 
 /// Version 1 writes "no limit" as a number near 2^63.
@@ -15,6 +16,8 @@ pub(super) struct Usage {
     /// The periods of its CPU quota in which it ran, and those in which it was throttled.
     periods: Option<[u64; 2]>,
     memory_bytes: Option<u64>,
+    /// The file cache within that. The kernel drops it before it kills a process.
+    active_cache_bytes: u64,
     pub(super) limit_bytes: Option<u64>,
     pub(super) kills: Option<u64>,
     /// Bytes read and written.
@@ -36,7 +39,7 @@ impl Usage {
             Version::Two => (
                 field(&cpu, "usage_usec")?,
                 ["memory.current", "inactive_file", "memory.max", "memory.events"],
-                text("io.stat").map(|text| ["rbytes=", "wbytes="].map(|key| sum_after(&text, key))),
+                text("io.stat").map(|text| disk_io::total(host, &text, ["rbytes=", "wbytes="])),
             ),
             Version::One => (
                 number("cpuacct.usage")? / 1000,
@@ -48,17 +51,20 @@ impl Usage {
                 ],
                 text("blkio.throttle.io_service_bytes_recursive")
                     .or_else(|| text("blkio.throttle.io_service_bytes"))
-                    .map(|text| ["Read ", "Write "].map(|key| sum_after(&text, key))),
+                    .map(|text| disk_io::total(host, &text, ["Read ", "Write "])),
             ),
         };
+        let memory = text("memory.stat").unwrap_or_default();
         // Only the cache that is cheap to drop is left out: tmpfs and shared memory count as cache, too.
-        let memory_bytes =
-            || Some(number(used)?.saturating_sub(field(&text("memory.stat")?, cache)?));
+        let memory_bytes = || Some(number(used)?.saturating_sub(field(&memory, cache)?));
         let periods = field(&cpu, "nr_periods").filter(|periods| *periods > 0);
         Some(Self {
             cpu_us,
             periods: periods.zip(field(&cpu, "nr_throttled")).map(Into::into),
             memory_bytes: memory_bytes(),
+            active_cache_bytes: field(&memory, "total_active_file")
+                .or_else(|| field(&memory, "active_file"))
+                .unwrap_or(0),
             limit_bytes: number(limit).filter(|limit| (1..NO_LIMIT_FROM).contains(limit)),
             kills: text(kills).and_then(|text| field(&text, "oom_kill")),
             disk,
@@ -83,7 +89,9 @@ impl Usage {
             moved(|it| it.periods).map(|[all, throttled]| share(throttled, all.max(1.0)));
         let (memory, limit) =
             (self.memory_bytes.map(|it| it as f64), self.limit_bytes.map(|it| it as f64));
-        let used = memory.zip(limit).map(|(memory, limit)| share(memory, limit));
+        let used = memory.zip(limit).map(|(memory, limit)| {
+            share((memory - self.active_cache_bytes as f64).max(0.0), limit)
+        });
         let ([read, written], [received, transmitted]) =
             (rates(|it| it.disk), rates(|it| it.network));
         [cpu, memory, limit, used, throttled, read, written, received, transmitted]
@@ -93,12 +101,6 @@ impl Usage {
 /// The number in the line `name NUMBER`.
 fn field(text: &str, name: &str) -> Option<u64> {
     text.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' ')?.parse().ok())
-}
-
-/// The sum of the numbers after `key`, which has a line for each device.
-fn sum_after(text: &str, key: &str) -> u64 {
-    let number = |line: &str| line.split_once(key)?.1.split(' ').next()?.parse().ok();
-    text.lines().filter_map(number).fold(0, u64::saturating_add)
 }
 
 #[cfg(test)]
@@ -124,7 +126,7 @@ mod tests {
             &[
                 "cpu.stat=usage_usec 3000000\nnr_periods 50\nnr_throttled 10",
                 "memory.current=9000",
-                "memory.stat=file 8000\nshmem 5000\ninactive_file 1000",
+                "memory.stat=file 8000\nshmem 5000\ninactive_file 1000\nactive_file 2000",
                 "memory.max=10000",
                 "memory.events=oom 4\noom_kill 2\noom_group_kill 1",
                 "io.stat=8:0 rbytes=100 wbytes=20 rios=1 dbytes=7\n8:16 rbytes=400 wbytes=30\n7:0 ",
@@ -136,7 +138,7 @@ mod tests {
                 "cpuacct.usage=3000000000",
                 "cpu.stat=nr_periods 50\nnr_throttled 10",
                 "memory.usage_in_bytes=9000",
-                "memory.stat=inactive_file 1\ntotal_inactive_file 1000",
+                "memory.stat=inactive_file 1\ntotal_inactive_file 1000\ntotal_active_file 2000",
                 "memory.limit_in_bytes=10000",
                 "memory.oom_control=oom_kill_disable 0\noom_kill 2",
                 "blkio.throttle.io_service_bytes=8:0 Read 500\n8:0 Write 50\n8:0 Total 550\nTotal 550",
@@ -145,7 +147,7 @@ mod tests {
         assert_eq!((one, two.unwrap().kills), (two, Some(2)));
         let before = Usage { periods: Some([0; 2]), disk: Some([0; 2]), ..Usage::default() };
         let values = two.unwrap().values(Some((&before, Duration::from_secs(5))), 4);
-        assert_eq!(values[..7], [15.0, 8000.0, 10000.0, 80.0, 20.0, 100.0, 10.0].map(Some));
+        assert_eq!(values[..7], [15.0, 8000.0, 10000.0, 60.0, 20.0, 100.0, 10.0].map(Some));
     }
 
     #[test]
@@ -170,7 +172,7 @@ mod tests {
         #[test]
         fn any_counters_give_shares_up_to_100_and_no_negative_rate(old: [u64; 2], new: [u64; 2], ms in 0..9000_u64) {
             let usage = |[a, b]: [u64; 2]| {
-                let disk = Some([sum_after(&format!("r={a}\nr={b}"), "r="), b]);
+                let disk = Some([a, b]);
                 Usage { cpu_us: a, periods: Some([a, b]), disk, ..Usage::default() }
             };
             let values = usage(new).values(Some((&usage(old), Duration::from_millis(ms))), 2);

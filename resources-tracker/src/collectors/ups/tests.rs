@@ -11,6 +11,10 @@ fn device(variables: &str) -> Device {
     }
 }
 
+fn items(device: &Device) -> [Item; 2] {
+    Trend::default().items(device, Instant::now())
+}
+
 fn refused(_: SocketAddr) -> io::Result<Vec<Device>> {
     Err(io::ErrorKind::ConnectionRefused.into())
 }
@@ -91,4 +95,40 @@ fn a_server_that_the_settings_name_is_missed_from_the_start() {
         panic!("no error")
     };
     assert!(error.contains("[::1]:4000"), "{error}");
+}
+
+#[test]
+fn a_power_cut_gets_worse_in_steps_also_when_the_status_says_online() {
+    let mut trend = Trend::default();
+    for (status, charge, expected) in [
+        ("OB TEST", 100, None),
+        ("OL DISCHRG, input.voltage=0", 100, None),
+        ("OL DISCHRG, input.voltage=0", 98, Some(0)),
+        ("OL DISCHRG", 95, None),
+        ("OL DISCHRG", 80, Some(0)),
+        ("OB", 50, Some(1)),
+        ("OB", 9, Some(2)),
+        ("FSD OB LB", 6, Some(3)),
+    ] {
+        let device = device(&format!("ups.status={status}, battery.charge={charge}"));
+        let [ups, _] = trend.items(&device, Instant::now());
+        assert_eq!(
+            (ups.state == Some(Failed)).then_some(ups.severity),
+            expected,
+            "{status} {charge}"
+        );
+    }
+}
+
+#[test]
+fn a_battery_fault_is_a_failure_after_a_minute() {
+    for fault in
+        ["RB", "ALARM, ups.alarm=No battery installed!", "CHRG, ups.test.result=Done and error"]
+    {
+        let (mut trend, now) = (Trend::default(), Instant::now());
+        trend.items(&device("ups.status=OL"), now);
+        let faulty = device(&format!("ups.status=OL {fault}"));
+        let states = [5, 60].map(|it| trend.items(&faulty, now + Duration::from_secs(it))[1].state);
+        assert_eq!(states, [Warning, Failed].map(Some), "{fault}");
+    }
 }
