@@ -125,13 +125,14 @@ impl FailedRun {
     }
 }
 
-/// The newest entries of this boot, the newest first. No error quotes the output.
+/// The newest entries, the newest first. No error quotes the output.
 fn query(journalctl: &Program, count: usize, filter: &[&str]) -> Result<Vec<Value>, String> {
     let count = format!("--lines={count}");
-    let options = ["--boot", "--quiet", "--all", "--reverse", "--output=json", FIELDS, &count];
+    // No `--boot`: in a system container, the sandbox of the unit sees the boot id of the outer host.
+    let options = ["--quiet", "--all", "--reverse", "--output=json", FIELDS, &count];
     let output = journalctl.run(&[&options, filter].concat(), LIMIT)?;
     if output.code != Some(0) && !output.stderr.is_empty() {
-        return Err("`journalctl --boot` fails; run it as root to see why".to_owned());
+        return Err("`journalctl` fails; run it as root to see why".to_owned());
     }
     Ok(entries(&output.stdout))
 }
