@@ -96,13 +96,13 @@ describe('notifications in the settings', () => {
     await hands.choose(field('Send to'), 'Gotify');
     await hands.type(field('Address of the server'), `${phone}/${hands.way}`);
     await hands.type(field('Token of the application'), 'secret-token');
-    await hands.use(control('radio', 'Machines that are down'));
+    await hands.use(control('radio', 'Only when a host or check is down'));
     await hands.use(button('Test'));
     await shows('Test sent');
     assert.equal(callsOf(`/${hands.way}/message`)[0].headers['x-gotify-key'], 'secret-token');
     assert.equal((await rules()).page.reaction, undefined, 'a test saves nothing');
     await hands.use(button('Save'));
-    await row('gotify').getByText('Gets alerts about machines that are down').waitFor();
+    await row('gotify').getByText('Gets alerts about hosts and checks that are down').waitFor();
     await row('gotify').getByText('nothing sent yet').waitFor();
     assert.doesNotMatch(JSON.stringify(await rules()), /secret-token|key-of-the-script/);
   });

@@ -5,6 +5,7 @@
   import type { Tried } from '../../lib/generated/Tried';
   import {
     editsOf,
+    extrasOf,
     freeName,
     NAME_PATH,
     singleScopeOf,
@@ -17,6 +18,7 @@
   import { Form, refusal } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';
   import {
+    EXTRAS,
     NOTIFICATION_FORM as WORDS,
     NOTIFICATIONS,
     withoutTable,
@@ -24,6 +26,7 @@
   import { FORM } from '../../lib/words/settings';
   import Field from '../settings/Field.svelte';
   import FormDialog from '../settings/FormDialog.svelte';
+  import ExtraFields from './ExtraFields.svelte';
   import ScopeFields from './ScopeFields.svelte';
   import ServiceInput from './ServiceInput.svelte';
   import TestResult from './TestResult.svelte';
@@ -47,6 +50,7 @@
   let scope: Scope | undefined = $state.raw(
     first ? singleScopeOf(first) : { kind: 'all', text: '' },
   );
+  let extras = $state(extrasOf(first));
   let typedName = $state('');
   let test: { of: string; result: Tried | 'sending' } | undefined = $state.raw();
 
@@ -65,7 +69,9 @@
 
   async function withEdits<T>(request: (edits: Edit[]) => Promise<T>): Promise<T> {
     try {
-      return await request(editsOf({ name, service, values, scope }, first, tables, pageUrl));
+      return await request(
+        editsOf({ name, service, values, scope, extras }, first, tables, pageUrl),
+      );
     } catch (error) {
       if (!(error instanceof RequestError) || error.field[0] !== 'reaction') throw error;
       const [, , ...keys] = error.field;
@@ -105,6 +111,14 @@
     <ServiceInput {field} bind:value={values[field.key]} />
   {/each}
   <ScopeFields bind:scope />
+  {#if scope}<Field
+      label={EXTRAS.after}
+      path={['route', '*', 'after']}
+      placeholder={EXTRAS.noDelay}
+      inputmode="numeric"
+      bind:value={extras.after}
+    />{/if}
+  <ExtraFields {service} bind:extras />
   {#if first === undefined || rare.length > 0}
     <details>
       <summary>{FORM.more}</summary>

@@ -4,12 +4,17 @@
   import { connection } from '../../lib/connection.svelte';
   import * as format from '../../lib/format';
   import type { Tried } from '../../lib/generated/Tried';
-  import { destinationOf, removalOf, type Notification } from '../../lib/notifications/draft';
+  import {
+    destinationOf,
+    extrasOf,
+    removalOf,
+    type Notification,
+  } from '../../lib/notifications/draft';
   import { scopeOf } from '../../lib/notifications/scope';
   import { Form } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';
   import { targetCondition } from '../../lib/words/alerting';
-  import { NOTIFICATIONS as WORDS, SCOPE } from '../../lib/words/notifications';
+  import { EXTRAS, NOTIFICATIONS as WORDS, SCOPE } from '../../lib/words/notifications';
   import FormProblem from '../settings/FormProblem.svelte';
   import Origin from '../settings/Origin.svelte';
   import TestResult from './TestResult.svelte';
@@ -25,10 +30,15 @@
   const form = new Form();
   let result: Tried | 'sending' | undefined = $state.raw();
 
-  const { name, source, service, filters } = $derived(notification);
+  const { name, source, service, filters, delays } = $derived(notification);
   const mayAsk = $derived(part.state?.is_present === true && !part.isLocked);
   const actsOnHub = $derived(['exec', 'publish'].includes(service.type.toLowerCase()));
-  const scopes = $derived(filters.map(scopeOf).map(({ kind, text }) => SCOPE.summary[kind](text)));
+  const scopes = $derived(
+    filters
+      .map(scopeOf)
+      .map(({ kind, text }, at) => SCOPE.summary[kind](text) + EXTRAS.delayed(delays[at])),
+  );
+  const { hasLogLines, summary, summaryAt } = $derived(extrasOf(notification));
 
   const status = $derived(connection.alerting.targets.find((target) => target.name === name));
   const condition = $derived(status && targetCondition(status, connection.alerting));
@@ -68,6 +78,8 @@
     <p class="form-note">
       {[service.name, destinationOf(notification)].filter(Boolean).join(' · ')}<br />
       {scopes.length > 0 ? WORDS.gets(scopes) : WORDS.noRoute}
+      {#if hasLogLines}<br />{EXTRAS.withLogLines}{/if}
+      {#if summary}<br />{EXTRAS.scheduled(summary, summaryAt || EXTRAS.defaultAt)}{/if}
     </p>
     {#if hasFailed && status?.last_failure}<p class="form-problem">{status.last_failure}</p>{/if}
     <TestResult {result} />

@@ -15,6 +15,8 @@
 
   const id = $props.id();
   const canBeKept = untrack(() => scope === undefined);
+  /** Hosts without checks are offered only to a route that is stored that way. */
+  const offered = untrack(() => SCOPES.filter((one) => one !== 'offline' || scope?.kind === one));
   const kind = $derived(scope?.kind);
   const text = $derived(scope?.text ?? '');
   /** Arrow keys pass through the other choices, which must not cost what was typed. */
@@ -42,7 +44,7 @@
 
 <fieldset>
   <legend>{SCOPE.legend}</legend>
-  {#each canBeKept ? [undefined, ...SCOPES] : SCOPES as one (one ?? '')}
+  {#each canBeKept ? [undefined, ...offered] : offered as one (one ?? '')}
     <label class="form-choice">
       <input
         type="radio"

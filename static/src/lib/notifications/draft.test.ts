@@ -1,5 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { editsOf, freeName, notificationsOf, removalOf, singleScopeOf, valuesOf } from './draft';
+import {
+  editsOf,
+  extrasOf,
+  freeName,
+  notificationsOf,
+  removalOf,
+  singleScopeOf,
+  valuesOf,
+} from './draft';
 import { filterOf, scopeOf, type Scope } from './scope';
 import { serviceOf } from './services';
 
@@ -20,6 +28,8 @@ const sent = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 describe('the scope of a notification', () => {
   it.each<[Scope, string]>([
     [{ kind: 'all', text: '' }, ''],
+    [{ kind: 'down', text: '' }, 'kind=down'],
+    [{ kind: 'offline', text: '' }, 'kind=silent|stopped|pipeline'],
     [{ kind: 'hosts', text: 'web-1, db-*' }, 'host=web-1|db-*'],
     [{ kind: 'label', text: 'k8s.io/role=db' }, 'labels.k8s.io/role=db'],
     [{ kind: 'label', text: 'team=a|b "c*"' }, 'labels.team="a|b \\"c\\*\\""'],
@@ -75,6 +85,28 @@ describe('the edits of a notification', () => {
       HERE,
     ]);
   });
+
+  it.each(['15m', '1h', '90s'])(
+    'keep a delay of %s, log lines and a summary, or remove them',
+    (after) => {
+      const c = { type: 'ntfy', log_lines: true, summary: 'daily', summary_at: '07:00' };
+      const stored = { ...tables, page: { reaction: { c }, route: [{ to: ['c'], after }] } };
+      const [before = a] = notificationsOf(stored);
+      const saved = (extras = extrasOf(before)) =>
+        editsOf(
+          { ...before, values: {}, scope: singleScopeOf(before), extras },
+          before,
+          stored,
+          HERE,
+        ).map(({ value }) => sent(value));
+      expect(saved()).toEqual([c]);
+      expect(saved({ ...extrasOf(undefined), summaryAt: '07:00' })).toEqual([
+        { type: 'ntfy' },
+        null,
+        { to: ['c'] },
+      ]);
+    },
+  );
 
   it('replace no other notification', () => {
     expect(freeName('ntfy', tables)).toBe('ntfy-2');

@@ -14,7 +14,7 @@ import {
 } from '../settings/values';
 import { NOTIFICATION_FORM as WORDS } from '../words/notifications';
 import { filterOf, scopeOf, type Scope } from './scope';
-import { serviceOf, type Service, type ServiceField } from './services';
+import { serviceOf, takesSummary, type Service, type ServiceField } from './services';
 
 export type Tables = Pick<PartSettings, 'own' | 'page'>;
 
@@ -25,6 +25,17 @@ export interface Notification {
   readonly table: Table;
   /** One for each route that leads to it. */
   readonly filters: readonly string[];
+  /** The `after` of each of these routes; empty without a delay. */
+  readonly delays: readonly string[];
+}
+
+/** The fields of the form that belong to no service. */
+export interface Extras {
+  /** Minutes, or a duration with its unit. */
+  after: string;
+  hasLogLines: boolean;
+  summary: string;
+  summaryAt: string;
 }
 
 /** What is typed, or the stand-in of a stored secret, by key. */
@@ -36,6 +47,8 @@ export interface Draft {
   readonly values: Values;
   /** `undefined` leaves its routes as they are. */
   readonly scope: Scope | undefined;
+  /** Absent leaves them as they are. */
+  readonly extras?: Extras;
 }
 
 export const NAME_PATH = ['name'];
@@ -79,7 +92,8 @@ export function notificationsOf({ own, page }: Tables): Notification[] {
     Object.keys(tableAt(file, ['reaction'])).map((name) => {
       const table = tableAt(file, ['reaction', name]);
       const filters = routesTo(file, name).map((route) => textOf(route.where));
-      return { name, source, table, filters, service: serviceFor(table) };
+      const delays = routesTo(file, name).map((route) => textOf(route.after));
+      return { name, source, table, filters, delays, service: serviceFor(table) };
     });
   return [...of('page', page), ...of('file', own)];
 }
@@ -97,6 +111,22 @@ export const singleScopeOf = ({ filters: [first, second] }: Notification): Scope
 export function valuesOf({ fields }: Service, table: Table = {}): Values {
   const typed = (value: unknown) => (isHidden(value) ? value : textOf(value));
   return Object.fromEntries(fields.map(({ key }) => [key, typed(table[key])]));
+}
+
+export const extrasOf = (stored: Notification | undefined): Extras => ({
+  after: (stored?.delays[0] ?? '').replace(/^(\d+)m$/, '$1'),
+  hasLogLines: stored?.table.log_lines === true,
+  summary: textOf(stored?.table.summary),
+  summaryAt: textOf(stored?.table.summary_at),
+});
+
+function keysOf({ hasLogLines, summary, summaryAt }: Extras, service: Service): Table {
+  const period = (takesSummary(service) && summary) || undefined;
+  return {
+    log_lines: hasLogLines || undefined,
+    summary: period,
+    summary_at: period && (summaryAt.trim() || undefined),
+  };
 }
 
 /** `type`, with a number if that name is taken. */
@@ -132,7 +162,7 @@ function unrouted(page: Table, name: string): Edit[] {
  * for a mistake that the service cannot know.
  */
 export function editsOf(
-  { name, service, values, scope }: Draft,
+  { name, service, values, scope, extras: typed }: Draft,
   before: Notification | undefined,
   tables: Tables,
   pageUrl: string,
@@ -141,7 +171,12 @@ export function editsOf(
     if (!/^[\w-]{1,64}$/.test(name)) throw refusal(NAME_PATH, WORDS.wrongName);
     if (freeName(name, tables) !== name) throw refusal(NAME_PATH, WORDS.takenName);
   }
-  const table: Record<string, unknown> = { type: service.type, ...before?.table };
+  const extras = typed ?? extrasOf(before);
+  const table: Record<string, unknown> = {
+    type: service.type,
+    ...before?.table,
+    ...keysOf(extras, service),
+  };
   for (const field of service.fields) {
     const [key = '', inner] = field.key.split(/\.(.*)/);
     const value = valueOf(field, values[field.key], table[field.key]);
@@ -149,8 +184,19 @@ export function editsOf(
   }
   const edits: Edit[] = [{ path: ['reaction', name], value: table }];
   const filter = scope && filterOf(scope);
-  if (filter !== undefined && (before?.filters.length !== 1 || before.filters[0] !== filter)) {
-    const route = { ...routesTo(tables.page, name)[0], to: [name], where: filter || undefined };
+  const after = extras.after
+    .trim()
+    .replace(/^0+$/, '')
+    .replace(/^[\d.]+$/, '$&m');
+  const isSame =
+    before?.filters.length === 1 && before.filters[0] === filter && before.delays[0] === after;
+  if (filter !== undefined && !isSame) {
+    const route = {
+      ...routesTo(tables.page, name)[0],
+      to: [name],
+      where: filter || undefined,
+      after: after || undefined,
+    };
     edits.push(...unrouted(tables.page, name), { path: ['route'], entry: {}, value: route });
   }
   if (

@@ -4,7 +4,7 @@ import { readLabel } from '../label';
 import { refusal } from '../settings/form.svelte';
 import { SCOPE } from '../words/notifications';
 
-export const SCOPES = ['all', 'high', 'down', 'hosts', 'label', 'filter'] as const;
+export const SCOPES = ['all', 'high', 'down', 'offline', 'hosts', 'label', 'filter'] as const;
 
 export interface Scope {
   kind: (typeof SCOPES)[number];
@@ -15,7 +15,12 @@ export interface Scope {
 /** Where a refusal of the filter is. */
 export const FILTER_PATH = ['route', '*', 'where'];
 
-const FILTERS = { all: '', high: 'level=HIGH', down: 'kind=silent|stopped|pipeline' } as const;
+const FILTERS = {
+  all: '',
+  high: 'level=HIGH',
+  down: 'kind=down',
+  offline: 'kind=silent|stopped|pipeline',
+} as const;
 
 const HOST = /^[\w.*?-]+$/;
 
@@ -43,7 +48,7 @@ const quoted = (value: string) =>
 
 /** The choice that gives `filter`. */
 export function scopeOf(filter: string): Scope {
-  const kind = (['all', 'high', 'down'] as const).find((one) => FILTERS[one] === filter);
+  const kind = (['all', 'high', 'down', 'offline'] as const).find((one) => FILTERS[one] === filter);
   if (kind !== undefined) return { kind, text: '' };
   const hosts = /^host=(.+)$/.exec(filter)?.[1]?.split('|');
   if (hosts?.every((host) => HOST.test(host))) return { kind: 'hosts', text: hosts.join(', ') };

@@ -26,3 +26,7 @@ export const SERVICES: readonly Service[] = services;
 /** A type without a form, such as `exec`, has no fields. */
 export const serviceOf = (type: string): Service =>
   SERVICES.find((one) => one.type === type.toLowerCase()) ?? { type, name: type, fields: [] };
+
+/** Services that open an incident for each message take only alerts. */
+export const takesSummary = ({ type }: Service): boolean =>
+  !['pagerduty', 'opsgenie', 'jsm', 'alertmanager'].includes(type);

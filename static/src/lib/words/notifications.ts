@@ -34,7 +34,8 @@ export const SCOPE = {
   choices: {
     all: 'Every alert',
     high: 'Only HIGH usage',
-    down: 'Machines that are down',
+    down: 'Only when a host or check is down',
+    offline: 'Only when a host is down',
     hosts: 'Chosen machines',
     label: 'Machines with a label',
     filter: 'My own filter',
@@ -66,11 +67,31 @@ export const SCOPE = {
   summary: {
     all: () => 'every alert',
     high: () => 'alerts about HIGH usage',
-    down: () => 'alerts about machines that are down',
+    down: () => 'alerts about hosts and checks that are down',
+    offline: () => 'alerts about hosts that are down',
     hosts: (text: string) => `the alerts of ${text}`,
     label: (text: string) => `the alerts of machines with ${text}`,
     filter: (text: string) => `alerts with ${text}`,
   },
+} as const;
+
+export const EXTRAS = {
+  after: 'Only if nobody has acknowledged after (minutes)',
+  noDelay: 'no delay',
+  delayed: (after = '') =>
+    /[1-9]/.test(after) ? `, if nobody has acknowledged after ${after}` : '',
+  logLines: 'Include the last log lines of failures',
+  logLinesHint:
+    'Logs may contain secrets. This service and everybody who reads the channel will see them.',
+  withLogLines: 'Includes log lines',
+  summary: 'Summary',
+  summaryHint: 'Open and recurring problems, uptime, filling disks and expiring certificates.',
+  periods: { '': 'None', daily: 'Daily', weekly: 'Weekly, on Mondays' },
+  at: 'Send the summary at',
+  atHint: 'In the time zone of the rules.',
+  defaultAt: '08:00',
+  scheduled: (period: string, at: string) =>
+    `Summary every ${period === 'weekly' ? 'Monday' : 'day'} at ${at}`,
 } as const;
 
 export const SENDING = 'Sending a test…';
