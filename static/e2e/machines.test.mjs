@@ -64,6 +64,20 @@ describe('machines', () => {
     await stage.page.getByRole('heading', { name: host, exact: true }).waitFor();
   });
 
+  it('sends log lines only if its checkbox is ticked', async () => {
+    const asked = async () => (await hub.api('admin', 'GET', 'machines')).body.offer.asked;
+    await hub.open('admin', FLEET);
+    await button('Add a machine').click();
+    await dialog().getByText('Waiting for the machine').waitFor();
+    assert.equal((await asked()).failure_logs, undefined);
+    await dialog().getByLabel('Send the last log lines of failures', { exact: true }).check();
+    await button('Get the line').click();
+    await dialog().getByText('Waiting for the machine').waitFor();
+    assert.equal((await asked()).failure_logs, true);
+    await button('Cancel this line').click();
+    await button('Get the line').waitFor();
+  });
+
   job(stage, 'gives a machine labels and a note', 3, async (hands) => {
     await openMachine(hands, `new-${hands.way}`);
     await hands.use(button('Labels and note'));

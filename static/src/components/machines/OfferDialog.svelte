@@ -25,6 +25,7 @@
   }
   const { former, closed }: Props = $props();
 
+  const id = $props.id();
   const form = new Form();
   let isLoaded = $state(false);
   let fields = $state(fieldsOf(undefined));
@@ -56,6 +57,7 @@
       relay: offer?.is_relayed ?? false,
       checker: offer?.asked.checker ?? false,
       noInspector: offer?.asked.no_inspector ?? false,
+      failureLogs: offer?.asked.failure_logs ?? false,
       replace: offer?.asked.replace ?? false,
       merge: offer?.asked.merge ?? false,
     };
@@ -66,6 +68,7 @@
     if (host === undefined && (former !== undefined || fields.name.trim() !== '')) {
       throw refusal(['host'], WRONG_NAME);
     }
+    if (fields.failureLogs && fields.noInspector) throw refusal([], OFFER.logsNeedInspector);
     // What the hub has chosen stays its choice, unless somebody changed it.
     const relay = fields.relay === (made?.is_relayed ?? false) ? made?.asked.relay : fields.relay;
     const isChosen = address !== shownAddress || made?.asked.address === address || relay === true;
@@ -76,6 +79,7 @@
       ...(relay !== undefined && { relay }),
       ...(fields.checker && { checker: true }),
       ...(fields.noInspector && { no_inspector: true }),
+      ...(fields.failureLogs && { failure_logs: true }),
       ...(fields.replace && { replace: true }),
       ...(fields.merge && { merge: true }),
     };
@@ -163,6 +167,19 @@
       {#if isLoaded && !made && !machines.login(former)}
         <p class="settings-notice">{OWN_TRACKER.maybe}</p>
       {/if}
+    {/if}
+    {#if former === undefined && !isLive}
+      <div>
+        <label class="form-choice"
+          ><input
+            type="checkbox"
+            aria-describedby={id}
+            disabled={!isLoaded || form.isBusy}
+            bind:checked={fields.failureLogs}
+          />{OFFER.failureLogs}</label
+        >
+        <p class="form-note" {id}>{OFFER.failureLogsHint}</p>
+      </div>
     {/if}
     {#if form.isBusy || (!isLoaded && former === undefined)}
       <p role="status">{stage({ stage: 'preparing' })}</p>
