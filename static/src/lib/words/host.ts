@@ -229,7 +229,7 @@ export const LIMITS = {
 /** Explains the band of a chart; with several lines, `line` is the one it belongs to. */
 export function usualBand(line?: string): string {
   const of = line === undefined ? '' : ` of ${line.toLowerCase()}`;
-  return `Grey band: usual range${of} at this hour of the week, from the last 4 weeks`;
+  return `Grey band: usual range${of}, from the hourly averages of the last 4 weeks`;
 }
 
 /** How much time each point of a chart covers. */
