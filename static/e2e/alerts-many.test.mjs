@@ -122,13 +122,16 @@ describe('working with alerts', () => {
     const [id] = await observer.raise([{ host: HOST, ...memory, since_ms }]);
     const title = () => row(id).getByRole('link', { name: 'Memory at 91%' });
     async function leadsToChart() {
-      const [path, search] = (await title().getAttribute('href')).split('?');
+      await title().click();
+      const charts = page.getByRole('link', { name: 'All charts at that time', exact: true });
+      const [path, search] = (await charts.getAttribute('href')).split('?');
       const { from, to, at, resource } = Object.fromEntries(new URLSearchParams(search));
       assert.deepEqual([path, Number(at), resource], [`#/hosts/${HOST}`, since_ms, 'memory']);
       assert.ok(Number(from) < since_ms && since_ms < Number(to), search);
     }
     await open();
     await leadsToChart();
+    await open();
     await observer.clear([id]);
     await listed('12 alerts');
     await open(`?show=history&host=${HOST}&resource=memory`);
@@ -261,7 +264,7 @@ describe('working with alerts', () => {
     const first = banner().getByRole('link', { name: /^sim-0025/ });
     await first.getByText('now 12%').waitFor();
     assert.match(await first.textContent(), /^sim-0025: CPU at 97% since .*\d.*, ffmpeg 81%/);
-    assert.match(await first.getAttribute('href'), /^#\/hosts\/sim-0025\?.*at=/);
+    assert.match(await first.getAttribute('href'), /^#\/alerts\/alert-\d+$/);
     await banner().getByRole('link', { name: '13 open' }).waitFor();
     await stage.isAccessible('banner');
     const height = async () => (await banner().boundingBox()).height;

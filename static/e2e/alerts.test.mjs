@@ -67,6 +67,7 @@ describe('alerts', () => {
     assert.match(await time.textContent(), /^[789]\u00a0min$/);
     assert.match(await time.getAttribute('title'), /UTC$/);
     await row(ids[0]).getByRole('link', { name: 'CPU at 96%' }).click();
+    await page.getByRole('link', { name: 'All charts at that time', exact: true }).click();
     await page.getByRole('heading', { name: HOST }).waitFor();
     const { from, to } = await page.evaluate(() =>
       Object.fromEntries(new URLSearchParams(location.hash.split('?')[1])),

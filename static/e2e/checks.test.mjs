@@ -108,6 +108,9 @@ describe('checks', () => {
     const { page } = stage;
     await open('/alerts');
     await page.getByRole('link', { name: 'Check is down' }).click();
+    await shows(page.locator('[data-compared="nyc"]'), /42\sms/);
+    await stage.picture('alert-of-check', { fullPage: true });
+    await page.getByRole('link', { name: 'All charts at that time', exact: true }).click();
     await page.getByRole('heading', { name: 'shop', exact: true }).waitFor();
     await shows(page.locator('[data-place="fra"]'), /Down.*status 503.*https:\/\/shop\.test/s);
     await shows(page.locator('[data-outage]'), /so far.*status 503.*ams, fra, nyc/s);

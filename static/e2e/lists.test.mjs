@@ -158,8 +158,10 @@ describe('lists', () => {
   it('have charts of each item, to which its alert leads', async () => {
     const { page } = stage;
     await open('/alerts');
-    await page.getByRole('link', { name: 'Container mail has a problem' }).waitFor();
+    await page.getByRole('link', { name: 'Container mail failed' }).waitFor();
     await page.getByRole('link', { name: /Memory of container db at 3.0.GiB/ }).click();
+    await chart('Memory').getByText('Alert from 2.0 GiB').waitFor();
+    await page.getByRole('link', { name: 'All charts at that time', exact: true }).click();
     await until(() => hash().endsWith('tab=lists&item=container:db'));
     await chart('Memory').getByText('Alert from 2.0 GiB').waitFor();
     await chart('Memory')

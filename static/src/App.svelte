@@ -42,6 +42,7 @@
     table: () => (table ??= new Promise((resolve) => setTimeout(resolve, 0, { default: Fleet }))),
     map: () => import('./views/Map.svelte'),
     alerts: () => import('./views/Alerts.svelte'),
+    alert: () => import('./views/Alert.svelte'),
     checks: () => import('./views/Checks.svelte'),
     check: () => import('./views/Check.svelte'),
     items: () => import('./views/Items.svelte'),
@@ -79,7 +80,7 @@
   function retried(reset: () => void) {
     let failedAddress: string | undefined;
     return (message: HTMLElement) => {
-      const address = [route.query, route.host, route.check]
+      const address = [route.query, route.host, route.check, route.alert]
         .map((part) => JSON.stringify(part))
         .join();
       if (failedAddress !== undefined && failedAddress !== address) {
@@ -147,7 +148,7 @@
     const isTable = route.view === 'table' && route.query.show === 'table';
     const current = visitor.mustSignIn
       ? ''
-      : [route.view, route.host, route.check, route.page, isTable].join();
+      : [route.view, route.host, route.check, route.alert, route.page, isTable].join();
     if (shown !== undefined && shown !== current) expectNewView();
     shown = current;
   });

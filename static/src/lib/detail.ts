@@ -54,3 +54,12 @@ export function metricOf(detail: Detail | null | undefined, name: string): Metri
   const sources = [detail, ...(detail?.lists ?? [])].map((one) => one?.metrics ?? {});
   return sources.find((metrics) => Object.hasOwn(metrics, name))?.[name];
 }
+
+/** Smaller clock offsets are ignored: delays of messages look the same. */
+const MIN_CLOCK_OFFSET_MS = 1_000;
+
+/** How far the host's clock is ahead of the server's. */
+export function clockOffsetOf(detail: Detail | null | undefined): number {
+  const offsetMs = detail?.clock_offset_ms ?? 0;
+  return Math.abs(offsetMs) > MIN_CLOCK_OFFSET_MS ? offsetMs : 0;
+}

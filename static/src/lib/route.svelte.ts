@@ -48,6 +48,11 @@ export class Route {
     return this.#address.check;
   }
 
+  /** The id of the alert whose view is open. */
+  get alert(): string | undefined {
+    return this.#address.alert;
+  }
+
   /** `undefined` unless a page of the manual is open. */
   get page(): string | undefined {
     return this.#address.page;
@@ -146,6 +151,7 @@ export class Route {
   get #target(): Target {
     if (this.view === 'host') return { host: this.host ?? '' };
     if (this.view === 'check') return { check: this.check ?? '' };
+    if (this.view === 'alert') return { alert: this.alert ?? '' };
     return this.page === undefined ? this.view : { page: this.page };
   }
 }

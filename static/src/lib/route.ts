@@ -15,11 +15,12 @@ export const VIEWS = [
   'manual',
   'host',
   'check',
+  'alert',
 ] as const;
 export type View = (typeof VIEWS)[number];
 
 /** The views that need no name. */
-type PlainView = Exclude<View, 'host' | 'check'>;
+type PlainView = Exclude<View, 'host' | 'check' | 'alert'>;
 
 const PATHS: Readonly<Record<PlainView, string>> = {
   table: '/',
@@ -85,9 +86,13 @@ export type FleetView = 'table' | 'map' | 'alerts';
 export const isFleetView = (view: View): view is FleetView =>
   view === 'table' || view === 'map' || view === 'alerts';
 
-/** A view to open; a host, a check or a page of the manual is opened by name. */
+/** A view to open; a host, a check, an alert or a page of the manual is opened by name. */
 export type Target =
-  PlainView | { readonly host: string } | { readonly check: string } | { readonly page: string };
+  | PlainView
+  | { readonly host: string }
+  | { readonly check: string }
+  | { readonly alert: string }
+  | { readonly page: string };
 
 export interface PageAddress {
   readonly view: View;
@@ -95,6 +100,8 @@ export interface PageAddress {
   readonly host: string | undefined;
   /** Only in the view of a check. */
   readonly check?: string;
+  /** Only in the view of an alert: its id. */
+  readonly alert?: string;
   /** Only in the manual, such as `reference/routes`. */
   readonly page?: string;
   readonly query: Query;
@@ -140,17 +147,19 @@ export function parseHash(hash: string): PageAddress {
     const value = clean(parameters.get(name) ?? '');
     if (value !== '') query[name] = value;
   }
-  const [, folder, written] = /^\/(hosts|checks)\/([^/]+)\/?$/.exec(path) ?? [];
+  const [, folder, written] = /^\/(hosts|checks|alerts)\/([^/]+)\/?$/.exec(path) ?? [];
   const name = written === undefined ? undefined : decoded(written);
   if (name !== undefined) {
+    if (folder === 'alerts')
+      return { view: 'alert', host: undefined, alert: withoutMarks(name), query };
     return folder === 'hosts'
       ? { view: 'host', host: withoutMarks(name), query }
       : { view: 'check', host: undefined, check: withoutMarks(name), query };
   }
   const [, page] = /^\/manual\/([\w/-]*\w)\/?$/.exec(path) ?? [];
   if (page !== undefined) return { view: 'manual', host: undefined, page, query };
-  const view = VIEWS.find(
-    (one) => one !== 'host' && one !== 'check' && path.replace(/\/$/, '') === PATHS[one],
+  const view = (Object.keys(PATHS) as PlainView[]).find(
+    (one) => path.replace(/\/$/, '') === PATHS[one],
   );
   return { view: view ?? 'table', host: undefined, query };
 }
@@ -168,6 +177,7 @@ export function formatHash(target: Target, query: Query = {}): string {
 function pathOf(target: Target): string {
   if (typeof target === 'string') return PATHS[target];
   if ('page' in target) return `${PATHS.manual}/${target.page}`;
+  if ('alert' in target) return `${PATHS.alerts}/${encodeURIComponent(target.alert)}`;
   return 'host' in target
     ? `/hosts/${encodeURIComponent(target.host)}`
     : `/checks/${encodeURIComponent(target.check)}`;

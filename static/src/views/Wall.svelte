@@ -8,6 +8,7 @@
   import { alerts } from '../lib/alerts/alerts.svelte';
   import { isMachine } from '../lib/alerts/kinds';
   import { isOpen, ordered } from '../lib/alerts/list';
+  import { isDormant } from '../lib/alerts/recurrence';
   import { clock } from '../lib/clock.svelte';
   import { connection } from '../lib/connection.svelte';
   import { alertMatcher } from '../lib/filter-match';
@@ -72,7 +73,9 @@
 
   const total = $derived(matching.indices.length);
   const { tiles, columns } = $derived(layout(total, width, height));
-  const alerted = $derived(new Set(open.map(({ host }) => fleet.indexOf(host))));
+  const alerted = $derived(
+    new Set(open.filter((alert) => !isDormant(alert)).map(({ host }) => fleet.indexOf(host))),
+  );
   const { hosts, counts } = $derived(
     worst(matching.indices, tiles, alerted, fleet.store, matching.atMs, alerts.indices),
   );
@@ -119,7 +122,10 @@
           {words.checksDown(connection.checks.down)}</span
         >
       {/if}
-      <span class="alerts" data-count={openCount > 0 ? 'high' : undefined}>
+      <span
+        class="alerts"
+        data-count={openCount > open.filter(isDormant).length ? 'high' : undefined}
+      >
         {#if isCounted}<b>{words.openAlerts(openCount)}</b>{/if}
         {#if handled > 0}{words.handled(handled)}{/if}
       </span>

@@ -5,8 +5,9 @@
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { levelOfAlert } from '../../lib/alerts/colour';
-  import { alertLink, mostUrgent } from '../../lib/alerts/list';
+  import { mostUrgent } from '../../lib/alerts/list';
   import { presentFigure } from '../../lib/alerts/present';
+  import { isDormant } from '../../lib/alerts/recurrence';
   import { clock } from '../../lib/clock.svelte';
   import { connection } from '../../lib/connection.svelte';
   import { fleet } from '../../lib/fleet.svelte';
@@ -39,7 +40,7 @@
 {#if isShown}
   <section
     aria-label={words.LIST_LABEL}
-    class:open={alerts.count > 0}
+    class:open={alerts.count > 0 && !(shown.length > 0 && shown.every(isDormant))}
     {@attach inBanner.byPointer}
     {@attach inBanner.byKeyboard}
     {@attach (banner: HTMLElement) => inView.byPointer(banner.closest('main') ?? banner)}
@@ -47,13 +48,18 @@
     {#each shown as alert (alert.id)}
       {@const nowMs = clock.serverNowMs}
       {@const what = words.BANNER.what(alert, nowMs)}
-      <a class="alert" href={alertLink(alert, nowMs)} title={what.join(' ')}
-        ><span class="what" data-level={levelOfAlert(alert)}
-          ><LevelShape level={levelOfAlert(alert) ?? 'HIGH'} /><b>{what[0]}</b>
+      {@const level = isDormant(alert) ? 'LOW' : levelOfAlert(alert)}
+      <a class="alert" href={link({ alert: alert.id })} title={what.join(' ')}
+        ><span class="what" data-level={level}
+          ><LevelShape level={level ?? 'HIGH'} /><b>{what[0]}</b>
           <span>{what[1]}</span></span
         >
         <span class="since">{what[2]}</span>
-        <small>{presentFigure(alert, fleet, nowMs) || words.asOf(alert, nowMs)}</small></a
+        <small
+          >{words.presence(alert) ||
+            presentFigure(alert, fleet, nowMs) ||
+            words.asOf(alert, nowMs)}</small
+        ></a
       >
     {:else}
       <p>{words.BANNER.calm(alerts.total, alerts.count, connection.alerting.state)}</p>
@@ -114,6 +120,10 @@
 
   .what[data-level='MEDIUM'] {
     color: var(--medium);
+  }
+
+  .what[data-level='LOW'] {
+    color: var(--ink-soft);
   }
 
   b,

@@ -3,13 +3,15 @@
   import type { Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { levelOfAlert } from '../../lib/alerts/colour';
-  import { alertLink, historyLink, isOpen, isSilenced, subjectLink } from '../../lib/alerts/list';
+  import { historyLink, isOpen, isSilenced, subjectLink } from '../../lib/alerts/list';
   import { presentFigure } from '../../lib/alerts/present';
+  import { isDormant, startOf } from '../../lib/alerts/recurrence';
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet.svelte';
   import * as format from '../../lib/format';
   import type { AlertEntry } from '../../lib/generated/AlertEntry';
   import * as times from '../../lib/host/times';
+  import { link } from '../../lib/route.svelte';
   import { visitor } from '../../lib/visitor.svelte';
   import * as words from '../../lib/words/alerts';
   import LevelBadge from '../LevelBadge.svelte';
@@ -40,23 +42,26 @@
 
   const tabindex = $derived(isTabbed ? 0 : -1);
   const { acknowledged } = $derived(alert);
-  const level = $derived(levelOfAlert(alert));
+  const level = $derived(isDormant(alert) ? undefined : levelOfAlert(alert));
+  const startMs = $derived(startOf(alert));
   const subject = $derived(subjectLink(alert));
   const endMs = $derived(alert.cleared_ms);
   const nowMs = $derived(clock.serverNowMs);
   const hasEnded = $derived(isOver || endMs !== undefined);
   const reason = $derived(hasEnded ? (alert.reason ?? alerts.reasonOf(alert.id)) : undefined);
   const present = $derived(presentFigure(alert, fleet, nowMs));
+  const recurrence = $derived(words.recurrence(alert, nowMs));
   /** Rows have room for two lines, and the cause says more than the rule. */
   const explanation = $derived(
-    [words.asOf(alert, nowMs), words.cause(alert)].filter(Boolean).join(' · ') || words.rule(alert),
+    [recurrence || words.asOf(alert, nowMs), words.cause(alert)].filter(Boolean).join(' · ') ||
+      words.rule(alert),
   );
   const silencedUntilMs = $derived(
     !hasEnded && isSilenced(alert, nowMs) ? alert.silenced_until_ms : undefined,
   );
   const [state = words.ROW.open, ...more] = $derived(
     [
-      hasEnded && words.end(reason),
+      hasEnded ? words.end(reason) : words.presence(alert),
       acknowledged && words.ROW.acknowledged(acknowledged.by),
       silencedUntilMs && words.ROW.silencedUntil(silencedUntilMs, nowMs),
       acknowledged?.note,
@@ -65,7 +70,7 @@
   /** There is room for two lines only; the title has the whole text. */
   const stateTitle = $derived(
     [
-      hasEnded && words.end(reason),
+      hasEnded ? words.end(reason) : words.presence(alert),
       acknowledged &&
         `${words.ROW.acknowledged(acknowledged.by)}, ${format.utcTime(acknowledged.at_ms)}`,
       acknowledged?.note,
@@ -90,10 +95,7 @@
   <div role={cell} class="condition">
     <span class="unseen">{words.COLUMNS.condition}</span>
     <div class="title">
-      <a
-        href={alertLink(alert, nowMs)}
-        {tabindex}
-        title={`${words.condition(alert)}\n${subject === undefined ? words.ROW.history : words.ROW.chart}`}
+      <a href={link({ alert: alert.id })} {tabindex} title={words.condition(alert)}
         >{words.condition(alert)}</a
       >
       {#if present}<small class="present">{present}</small>{/if}
@@ -116,21 +118,24 @@
   <div role={cell} class="since">
     <span class="unseen">{words.COLUMNS.since}</span>
     {#if endMs === undefined}
-      <time datetime={times.iso(alert.since_ms)} title={format.utcTime(alert.since_ms)}
-        >{format.age(clock.serverNowMs - alert.since_ms)}</time
+      <time datetime={times.iso(startMs)} title={format.utcTime(startMs)}
+        >{format.age(clock.serverNowMs - startMs)}</time
       >
-      <small>{words.moment(alert.since_ms, nowMs)}</small>
+      <small>{words.moment(startMs, nowMs)}</small>
     {:else}
       <time datetime={times.iso(alert.since_ms)} title={format.utcTime(alert.since_ms)}
         >{format.localTime(alert.since_ms)}</time
       >
-      <small title={format.utcTime(endMs)}>{words.ROW.cleared(endMs - alert.since_ms)}</small>
+      <small title={format.utcTime(endMs)}
+        >{words.ROW[recurrence ? 'recurred' : 'cleared'](endMs - alert.since_ms)}</small
+      >
     {/if}
   </div>
   <div role={cell} class="state" title={stateTitle}>
     <span class="unseen">{words.COLUMNS.state}</span>
-    <span class:open={!hasEnded && isOpen(alert, nowMs)} class:recovered={reason === 'recovered'}
-      >{state}</span
+    <span
+      class:open={!hasEnded && !isDormant(alert) && isOpen(alert, nowMs)}
+      class:recovered={reason === 'recovered'}>{state}</span
     >
     {#if more.length > 0}<small>{more.join(' · ')}</small>{/if}
   </div>

@@ -12,6 +12,7 @@
   import { Navigation } from '../../lib/host/navigation.svelte';
   import { readPalette } from '../../lib/host/palette';
   import { columnsFor } from '../../lib/host/plot.svelte';
+  import type { TimeRange } from '../../lib/host/range';
   import { Timeline } from '../../lib/host/timeline.svelte';
   import { MAX_PICKED } from '../../lib/picked';
   import { route } from '../../lib/route.svelte';
@@ -30,13 +31,18 @@
     places: readonly string[];
     /** A ping has none. */
     hasPhases: boolean;
+    /** Replaces the default range. */
+    home?: TimeRange | undefined;
   }
-  const { name, places, hasPhases }: Props = $props();
+  const { name, places, hasPhases, home }: Props = $props();
 
   const PHASES = ['lookup', 'connect', 'tls', 'answer', 'transfer'];
 
   const timeline = new Timeline();
-  const navigation = new Navigation(() => clock.serverNowMs);
+  const navigation = new Navigation(
+    () => clock.serverNowMs,
+    () => home,
+  );
   let width = $state(0);
   let phases: HTMLElement | undefined = $state();
   let palette = $derived(readPalette(theme.current));

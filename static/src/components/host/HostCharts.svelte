@@ -28,6 +28,7 @@
   import HistoryChart from './HistoryChart.svelte';
   import HistoryNotice from './HistoryNotice.svelte';
   import RangeBar from './RangeBar.svelte';
+  import WhatChanged from './WhatChanged.svelte';
 
   interface Props {
     host: string;
@@ -305,6 +306,8 @@
       />
     </div>
   {/if}
+  {#if exists && hasHistory && navigation.range.kind === 'between'}
+    <div class="below"><WhatChanged {host} span={navigation.range} /></div>{/if}
 </section>
 
 <style>

@@ -6,7 +6,7 @@
   import { LIST } from '../../lib/alerts/kinds';
   import { clock } from '../../lib/clock.svelte';
   import { connection } from '../../lib/connection.svelte';
-  import { sampleIntervalMs } from '../../lib/detail';
+  import { clockOffsetOf, sampleIntervalMs } from '../../lib/detail';
   import { DEFAULT_INTERVAL_MS } from '../../lib/figures';
   import { fleet } from '../../lib/fleet.svelte';
   import type { HostSeries } from '../../lib/generated/HostSeries';
@@ -56,9 +56,6 @@
   }
   const { host, isAlone = false, actions }: Props = $props();
 
-  /** Smaller clock offsets are ignored: delays of messages look the same. */
-  const MIN_CLOCK_OFFSET_MS = 1_000;
-
   /** Values that history skipped longer ago are no present problem. */
   const SKIPPED_FOR_MS = 3_600_000;
 
@@ -86,10 +83,7 @@
   const isFresh = $derived(freshness === 'fresh');
 
   /** Samples have the time of the host's clock, so a range that ends now ends by that clock. */
-  const clockOffsetMs = $derived.by(() => {
-    const offsetMs = detail?.clock_offset_ms ?? 0;
-    return Math.abs(offsetMs) > MIN_CLOCK_OFFSET_MS ? offsetMs : 0;
-  });
+  const clockOffsetMs = $derived(clockOffsetOf(detail));
   const navigation = new Navigation(() => clock.serverNowMs + clockOffsetMs);
 
   const hasHistory = $derived(connection.history?.state !== 'off');

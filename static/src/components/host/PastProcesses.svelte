@@ -23,9 +23,20 @@
     hasHistory: boolean;
     sortedBy: busy.ProcessFigure;
     /** Adds a button that leaves the moment. */
-    unpin: (() => void) | undefined;
+    unpin?: (() => void) | undefined;
+    /** Whether the moment stays without being pinned. */
+    isFixed?: boolean;
   }
-  let { host, timeline, atMs, span, hasHistory, sortedBy = $bindable(), unpin }: Props = $props();
+  let {
+    host,
+    timeline,
+    atMs,
+    span,
+    hasHistory,
+    sortedBy = $bindable(),
+    unpin,
+    isFixed = false,
+  }: Props = $props();
 
   /** A pointer that crosses a long range must not ask for each day on its way. */
   const SETTLE_MS = 80;
@@ -89,7 +100,7 @@
       <span class="soft">{shown && words.PAST.cpu(shown.cpu_percentage)}</span>
       {#if unpin}
         <button type="button" class="plain" onclick={unpin}>{words.PAST.unpin}</button>
-      {:else}
+      {:else if !isFixed}
         <span class="soft">{words.PAST.pin}</span>
       {/if}
     </p>

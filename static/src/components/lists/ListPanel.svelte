@@ -2,6 +2,7 @@
 <script lang="ts">
   import { flushSync, type Snippet } from 'svelte';
   import { alertLevelOf } from '../../lib/alerts/colour';
+  import { openDismissDialog } from '../../lib/alerts/dismiss';
   import type { CsvFile } from '../../lib/csv';
   import type { AlertEntry } from '../../lib/generated/AlertEntry';
   import type { HeldList } from '../../lib/generated/HeldList';
@@ -17,6 +18,8 @@
   } from '../../lib/lists/rows';
   import { MAX_IN_FILE } from '../../lib/lists/states';
   import { route } from '../../lib/route.svelte';
+  import { visitor } from '../../lib/visitor.svelte';
+  import { ROW } from '../../lib/words/alerts';
   import * as words from '../../lib/words/lists';
   import { columnName } from '../../lib/words/metrics';
   import CsvButton from '../CsvButton.svelte';
@@ -172,6 +175,14 @@
                   })}
                   aria-expanded={name === opened}>{item.name}</a
                 >
+                {#if item.missing && visitor.may('operator')}
+                  <button
+                    type="button"
+                    class="dismiss"
+                    aria-label="{ROW.dismiss}: {item.name}"
+                    onclick={() => openDismissDialog(host, name)}>{ROW.dismiss}</button
+                  >
+                {/if}
                 {#if !hasSecondRows}<ItemText {item} without={common} />{/if}
               </th>
               {#if hasTimes}<td class="number"><Since sinceMs={item.since_ms} {nowMs} /></td>{/if}
@@ -324,6 +335,12 @@
     text-align: right;
     white-space: normal;
     flex-direction: row-reverse;
+  }
+
+  .dismiss {
+    margin-left: 0.5rem;
+    color: var(--accent);
+    text-decoration: underline;
   }
 
   th[aria-sort] button,

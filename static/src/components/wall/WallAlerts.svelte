@@ -1,8 +1,9 @@
 <!-- The open alerts beside the hosts of the wall display: as many as have room. -->
 <script lang="ts">
   import { levelOfAlert } from '../../lib/alerts/colour';
+  import { isDormant } from '../../lib/alerts/recurrence';
   import type { AlertEntry } from '../../lib/generated/AlertEntry';
-  import { asOf, condition, subjectName } from '../../lib/words/alerts';
+  import { asOf, condition, recurring, subjectName } from '../../lib/words/alerts';
   import { lasting, more } from '../../lib/words/wall';
 
   interface Props {
@@ -21,11 +22,11 @@
 <ul>
   {#each shown as alert (alert.id)}
     {@const time = asOf(alert, nowMs)}
-    <li data-alert={alert.id} data-level={levelOfAlert(alert)}>
+    <li data-alert={alert.id} data-level={isDormant(alert) ? 'LOW' : levelOfAlert(alert)}>
       <b>{subjectName(alert)}</b>
       <p>{condition(alert)}</p>
       <small>
-        {lasting(nowMs - alert.since_ms)}
+        {recurring(alert, nowMs) || lasting(nowMs - alert.since_ms)}
         {#if time}· {time}{/if}
       </small>
     </li>
@@ -56,6 +57,11 @@
   [data-level='MEDIUM'] {
     color: var(--surface);
     background: var(--medium);
+  }
+
+  [data-level='LOW'] {
+    color: inherit;
+    background: var(--track);
   }
 
   small {

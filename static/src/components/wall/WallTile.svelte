@@ -1,6 +1,7 @@
 <!-- One host on the wall display: its name, its state and three large figures. -->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { isDormant } from '../../lib/alerts/recurrence';
   import { fleet } from '../../lib/fleet.svelte';
   import * as format from '../../lib/format';
   import { levelOfNumber } from '../../lib/levels';
@@ -38,7 +39,8 @@
       state: grade,
       silence,
       // A silence stops notifications; the problem remains.
-      isAlerted: hasOpenAlert || (count > 0 && silence !== ''),
+      isAlerted:
+        hasOpenAlert || (count > alerts.of(host).filter(isDormant).length && silence !== ''),
       words: count > 0 ? `${words} · ${countOfAlerts(count)}` : words,
       figures: names.map((name) => ({
         name,

@@ -2,6 +2,7 @@
 
 import type { AlertEntry } from '../generated/AlertEntry';
 import type { AlertList } from '../generated/AlertList';
+import type { AlertReport } from '../generated/AlertReport';
 import type { NewLabelSilence } from '../generated/NewLabelSilence';
 import { apiAddress, request, RequestError } from '../request';
 import type { Rule } from './list';
@@ -41,6 +42,12 @@ export async function readAlerts(question: Question, signal?: AbortSignal): Prom
   const fields = Object.entries(question).filter(([, value]) => value !== undefined);
   const search = new URLSearchParams(fields.map(([name, value]) => [name, String(value)]));
   return (await send('GET', `alerts?${search.toString()}`, undefined, signal)) as AlertList;
+}
+
+export const alertPath = (id: string): string => `alerts/${encodeURIComponent(id)}`;
+
+export async function readAlert(id: string, signal: AbortSignal): Promise<AlertReport> {
+  return (await send('GET', alertPath(id), undefined, signal)) as AlertReport;
 }
 
 /** All active alerts of a rule, however many answers that takes. */

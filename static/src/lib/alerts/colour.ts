@@ -2,6 +2,7 @@
 
 import type { AlertEntry } from '../generated/AlertEntry';
 import type { Level } from '../generated/Level';
+import { isDormant } from './recurrence';
 import { shows } from './series';
 
 export type AlertLevel = Exclude<Level, 'LOW'>;
@@ -27,12 +28,14 @@ export function isAbout({ resource, details }: AlertEntry, series: string): bool
   return shows(series, sensor === undefined ? (resource ?? '') : `temperature:${sensor}`);
 }
 
-/** The highest level of the raised ones among `alerts` that `isMeant`. */
+/** The highest level of the failing ones among `alerts` that `isMeant`. */
 export function highestLevel(
   alerts: readonly AlertEntry[],
   isMeant: (alert: AlertEntry) => boolean,
 ): AlertLevel | undefined {
-  const levels = alerts.filter((one) => one.cleared_ms === undefined && isMeant(one));
+  const levels = alerts.filter(
+    (one) => one.cleared_ms === undefined && !isDormant(one) && isMeant(one),
+  );
   return (['HIGH', 'MEDIUM'] as const).find((level) => levels.map(levelOfAlert).includes(level));
 }
 

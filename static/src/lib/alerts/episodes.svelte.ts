@@ -2,14 +2,19 @@
 
 import type { AlertEntry } from '../generated/AlertEntry';
 import type { Semaphore } from '../host/semaphore';
-import { AlertsError, readAlerts, type Question } from './api';
+import { AlertsError, readAlert, readAlerts, type Question } from './api';
 import { ActiveByRule } from './by-rule.svelte';
+import { earlierEpisodes, latestEpisode, startOf } from './recurrence';
 
 /** More marks cannot be distinguished in a chart. */
 const MAX_EPISODES = 500;
 
+/** The earlier episodes of a recurring alert cost one request. */
+const MAX_RECURRING = 8;
+
 export class Episodes {
   #answer: readonly AlertEntry[] = $state.raw([]);
+  #earlier: readonly AlertEntry[] = $state.raw([]);
   readonly #host: string;
   readonly #semaphore: Semaphore;
   readonly #ofHost: ActiveByRule;
@@ -27,14 +32,19 @@ export class Episodes {
 
   readonly active: readonly AlertEntry[] = $derived.by(() => this.#ofHost.active);
 
-  /** Changes when an alert is raised or cleared: then the past has to be read again. */
-  readonly activeKey: string = $derived(this.active.map(({ id }) => id).join(' '));
+  /** Changes when an alert is raised, returns or is cleared: then the past has to be read again. */
+  readonly activeKey: string = $derived(
+    this.active.map((alert) => `${alert.id}@${startOf(alert)}`).join(' '),
+  );
 
-  /** Past and active alerts. */
-  readonly all: readonly AlertEntry[] = $derived([
-    ...this.#answer.filter(({ id }) => !this.active.some((alert) => alert.id === id)),
-    ...this.active,
-  ]);
+  /** Past and active alerts; a recurring one has an entry for each episode. */
+  readonly all: readonly AlertEntry[] = $derived(
+    [
+      ...this.#earlier,
+      ...this.#answer.filter(({ id }) => !this.active.some((alert) => alert.id === id)),
+      ...this.active,
+    ].map(latestEpisode),
+  );
 
   /** Reads the alerts of a range; the returned function cancels that. */
   read(range: Pick<Question, 'from' | 'to'>): () => void {
@@ -42,18 +52,32 @@ export class Episodes {
     const question = { ...range, host: this.#host, state: 'all', limit: MAX_EPISODES } as const;
     this.#semaphore
       .run(control.signal, () => readAlerts(question, control.signal))
-      .then(
-        (answer) => {
-          this.#answer = answer.alerts;
-          this.hasMore = answer.next !== undefined;
-          this.problem = undefined;
-        },
-        (error: unknown) => {
-          if (error instanceof AlertsError) this.problem = error;
-        },
-      );
+      .then((answer) => {
+        this.#answer = answer.alerts;
+        this.hasMore = answer.next !== undefined;
+        this.problem = undefined;
+        return this.#readEarlier(answer.alerts, control.signal);
+      })
+      .catch((error: unknown) => {
+        if (error instanceof AlertsError) this.problem = error;
+      });
     return () => {
       control.abort();
     };
+  }
+
+  async #readEarlier(alerts: readonly AlertEntry[], signal: AbortSignal): Promise<void> {
+    const recurring = alerts
+      .filter((alert) => startOf(alert) > alert.since_ms)
+      .slice(0, MAX_RECURRING);
+    const reports = await Promise.all(
+      recurring.map(({ id }) => this.#semaphore.run(signal, () => readAlert(id, signal))),
+    );
+    this.#earlier = reports.flatMap(({ alert, episodes }) =>
+      earlierEpisodes(
+        alert,
+        episodes.filter(({ id }) => id === alert.id),
+      ),
+    );
   }
 }

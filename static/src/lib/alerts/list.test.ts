@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AlertEntry } from '../generated/AlertEntry';
 import {
-  alertLink,
+  chartLink,
   chartRange,
   isOfRule,
   isOpen,
@@ -107,10 +107,10 @@ it('the most urgent alerts are open, and the highest level comes first', () => {
 });
 
 it('an alert leads to its chart, and one of the pipeline to its history', () => {
-  expect(alertLink(alertOf(), NOW_MS)).toMatch(
+  expect(chartLink(alertOf(), NOW_MS)).toMatch(
     /^#\/hosts\/web-1\?from=.*&at=6000000&resource=cpu$/,
   );
-  expect(alertLink(alertOf({ host: 'resources.pipeline' }), NOW_MS)).toMatch(
+  expect(chartLink(alertOf({ host: 'resources.pipeline' }), NOW_MS)).toMatch(
     /^#\/alerts\?show=history/,
   );
 });

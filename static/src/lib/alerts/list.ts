@@ -8,6 +8,7 @@ import { compareNames } from '../names';
 import { formatHash, type Query } from '../route';
 import { levelOfAlert } from './colour';
 import { CHECK, checkOf, CUT_OFF, isMachine, LIST } from './kinds';
+import { isDormant, latestEpisode } from './recurrence';
 
 export const TABS = ['active', 'history', 'silences'] as const;
 export type Tab = (typeof TABS)[number];
@@ -46,6 +47,7 @@ export function isSilenced({ silenced_until_ms }: AlertEntry, serverNowMs: numbe
 
 /** What `level:` in a filter compares an alert with. */
 export function gradeOf(alert: AlertEntry): Grade {
+  if (isDormant(alert)) return 'LOW';
   const { kind } = alert;
   return kind === 'silent' || kind === 'stopped' ? 'SILENT' : (levelOfAlert(alert) ?? 'UNKNOWN');
 }
@@ -54,7 +56,7 @@ const RANK = { SILENT: 0, HIGH: 1, MEDIUM: 2, LOW: 3 } as const;
 
 /** A failure without a level counts as HIGH, and that of all hosts as the worst. */
 function rank(alert: AlertEntry): number {
-  const grade = alert.kind === 'pipeline' ? 'SILENT' : gradeOf(alert);
+  const grade = alert.kind === 'pipeline' && !isDormant(alert) ? 'SILENT' : gradeOf(alert);
   return RANK[grade === 'UNKNOWN' ? 'HIGH' : grade];
 }
 
@@ -125,8 +127,9 @@ export function subjectLink(alert: AlertEntry, query: Query = {}): string | unde
   return isMachine(alert.host) ? formatHash({ host: alert.host }, query) : undefined;
 }
 
-/** The address of the chart at the begin of an alert. The pipeline has no charts, only a history. */
-export function alertLink(alert: AlertEntry, serverNowMs: number): string {
+/** The address of the chart at the start of the latest episode. The hub has only a history. */
+export function chartLink(entry: AlertEntry, serverNowMs: number): string {
+  const alert = latestEpisode(entry);
   const { host, since_ms, resource = '' } = alert;
   const moment = isMachine(host) && {
     at: String(since_ms),

@@ -12,6 +12,7 @@ const LEAST_EMPTY_MS = 90_000;
 
 export class Navigation {
   readonly #hostNowMs: () => number;
+  readonly #home: () => TimeRange | undefined;
   /** The range before the zooming began. */
   #beforeZoom: TimeRange | undefined = $state.raw();
   /** The range after the last step by button or key. */
@@ -22,8 +23,12 @@ export class Navigation {
   #notedMs = Infinity;
   #loading = 0;
 
-  /** `hostNowMs` returns the current time by the host's clock, and is reactive. */
-  constructor(hostNowMs: () => number) {
+  /**
+   * `hostNowMs` returns the current time by the host's clock, and `home` a range that replaces the
+   * default one. Both are reactive.
+   */
+  constructor(hostNowMs: () => number, home: () => TimeRange | undefined = () => undefined) {
+    this.#home = home;
     this.#hostNowMs = hostNowMs;
   }
 
@@ -37,7 +42,8 @@ export class Navigation {
     // An address with a moment alone shows the time around it.
     const atMs = range === undefined && from === undefined ? this.pinnedMs : undefined;
     if (atMs !== undefined) return ranges.around(atMs, Infinity);
-    const named = ranges.parseRange(route.query);
+    const home = range === undefined && from === undefined ? this.#home() : undefined;
+    const named = home ?? ranges.parseRange(route.query);
     return named === ranges.DEFAULT_RANGE && this.#hasLittleData ? ranges.GROWING_RANGE : named;
   });
 
@@ -52,11 +58,12 @@ export class Navigation {
     this.pinnedMs === this.#pinnedInChartMs ? undefined : this.pinnedMs,
   );
 
-  readonly canReset: boolean = $derived(
-    this.#beforeZoom === undefined
+  readonly canReset: boolean = $derived.by(() => {
+    const before = this.#beforeZoom ?? this.#home();
+    return before === undefined
       ? this.range.kind === 'between'
-      : ranges.rangeKey(this.#beforeZoom) !== ranges.rangeKey(this.range),
-  );
+      : ranges.rangeKey(before) !== ranges.rangeKey(this.range);
+  });
 
   readonly #nowMs: number = $derived.by(() => {
     const stepMs =
@@ -149,7 +156,7 @@ export class Navigation {
 
   /** Back to the range before the zooming began. */
   reset(): void {
-    if (this.canReset) this.choose(this.#beforeZoom ?? ranges.DEFAULT_RANGE);
+    if (this.canReset) this.choose(this.#beforeZoom ?? this.#home() ?? ranges.DEFAULT_RANGE);
   }
 
   /** Several steps in a row are one for the back button. */

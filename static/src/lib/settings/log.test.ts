@@ -7,6 +7,7 @@ const group = (raise: number) => ({ labels: { role: 'db' }, rules: { cpu: { rais
 it.each([
   ['checks', 'check.shop.enabled', null, false, 'Paused the check shop.'],
   ['rules', 'host.db.paused', true, null, 'Resumed the host db.'],
+  ['rules', 'host.db.dismissed.smart:A1', true, null, 'Stopped dismissing A1 on db.'],
   ['hosts', 'host.db.note', null, 'Rack 2', 'Set “note” in the details of db to Rack 2.'],
   [
     'rules',

@@ -13,6 +13,7 @@ import {
   SHARED_NAME,
 } from '../alerts/kinds';
 import type { Order, Tab } from '../alerts/list';
+import { isDormant } from '../alerts/recurrence';
 import type { SilenceGroup } from '../alerts/silence-groups';
 import * as format from '../format';
 import type { AlertEntry } from '../generated/AlertEntry';
@@ -66,6 +67,7 @@ export const cause = (alert: AlertEntry): string => alert.text?.cause ?? '';
 
 const ENDS: Readonly<Record<EndReason, string>> = {
   recovered: 'Recovered',
+  improved: 'Reduced to a warning',
   replaced: 'Replaced by another alert',
   host_removed: 'Host removed',
   rule_removed: 'Rule removed',
@@ -97,13 +99,30 @@ export function asOf(alert: AlertEntry, nowMs: number): string {
     (alert.kind !== 'flapping' && (alert.details?.value ?? alert.percentage) !== undefined) ||
     cause(alert) !== '';
   // The time of a cleared alert is that of its end, not of its figures.
-  const isKnown = hasFigure && alert.cleared_ms === undefined;
+  const isKnown = hasFigure && alert.cleared_ms === undefined && !isDormant(alert);
   return isKnown ? `as of ${moment(alert.timestamp_ms, nowMs)}` : '';
 }
 
+/** `12 times since 22:10`; empty unless the problem keeps returning. */
+export function recurrence({ progress }: AlertEntry, nowMs: number): string {
+  if (progress?.recurrence === undefined) return '';
+  const { episodes, first_ms } = progress.recurrence;
+  return `${format.count(episodes)} times since ${moment(first_ms, nowMs)}`;
+}
+
+/** Whether an active, recurring alert is in an episode; empty for other alerts. */
+export function presence(alert: AlertEntry): string {
+  if (alert.progress?.recurrence === undefined || alert.cleared_ms !== undefined) return '';
+  return isDormant(alert) ? 'Not failing now' : 'Failing now';
+}
+
+/** `not failing now, 12 times since 22:10`; may be empty. */
+export const recurring = (alert: AlertEntry, nowMs: number): string =>
+  [presence(alert).toLowerCase(), recurrence(alert, nowMs)].filter(Boolean).join(', ');
+
 /** `CPU at 93% (as of 03:12)` */
 function datedCondition(alert: AlertEntry): string {
-  const time = asOf(alert, Date.now());
+  const time = recurring(alert, Date.now()) || asOf(alert, Date.now());
   return time === '' ? condition(alert) : `${condition(alert)} (${time})`;
 }
 
@@ -117,7 +136,9 @@ export const BANNER = {
   what: (alert: AlertEntry, nowMs: number) => [
     `${subjectName(alert)}:`,
     condition(alert),
-    [`since ${moment(alert.since_ms, nowMs)}`, cause(alert)].filter(Boolean).join(', '),
+    [recurrence(alert, nowMs) || `since ${moment(alert.since_ms, nowMs)}`, cause(alert)]
+      .filter(Boolean)
+      .join(', '),
   ],
   /** Instead of alerts, when none of the listed ones is open. */
   calm: (total: number, open: number, alerting: AlertingState) =>
@@ -165,10 +186,14 @@ export const ROW = {
   choose: 'Select',
   open: 'Open',
   cleared: (lengthMs: number) => `lasted ${format.age(lengthMs)}`,
+  recurred: (lengthMs: number) => `recurred for ${format.age(lengthMs)}`,
   acknowledged: (by: string) => `Acknowledged by ${by}`,
   silencedUntil: (untilMs: number, nowMs: number) => `Silenced until ${moment(untilMs, nowMs)}`,
   acknowledge: 'Acknowledge',
   limit: 'Limit',
+  threshold: 'Change threshold',
+  dismiss: 'Dismiss',
+  ignore: 'Stop alerting on this',
   acknowledgeAgain: 'Change note',
   silence: 'Silence',
 } as const;
@@ -391,7 +416,7 @@ export const DIALOG = {
   cancel: 'Cancel',
   acknowledge: {
     heading: 'Acknowledge',
-    text: 'Others see that you are working on it. There are no more reminders.',
+    text: 'Others see that you are working on it. There are no more reminders, but you are notified if it gets worse.',
     submit: 'Acknowledge',
     done: 'Acknowledged.',
   },
@@ -420,7 +445,9 @@ export function mark(alert: AlertEntry): string {
   const until = alert.cleared_ms === undefined ? 'now' : format.localTime(alert.cleared_ms);
   const time = `${format.localTime(alert.since_ms)} – ${until}`;
   const ended = alert.reason && end(alert.reason);
-  return [condition(alert), cause(alert), time, ended].filter(Boolean).join(', ');
+  return [condition(alert), cause(alert), time, recurrence(alert, Date.now()), ended]
+    .filter(Boolean)
+    .join(', ');
 }
 
 /** A mark that several alerts share. */

@@ -1,5 +1,6 @@
 /** Changes of settings as sentences. */
 
+import { partsOf } from '../alerts/kinds';
 import type { Changed } from '../generated/Changed';
 import type { SettingsPart } from '../generated/SettingsPart';
 import { isHidden, isTable, tableAt, valueAt, type Path } from '../settings/values';
@@ -71,7 +72,7 @@ function thingAt(part: SettingsPart, path: Path): [thing: string, keys: Path] {
 }
 
 function ofEdit(part: SettingsPart, { path, before, after }: Changed): string[] {
-  const [first = '', name, key] = path;
+  const [first = '', name, key, subject] = path;
   if (name === undefined && ['group', 'route', 'show', 'note'].includes(first)) {
     return ofList(part, first, [before ?? []].flat(), [after ?? []].flat());
   }
@@ -86,6 +87,21 @@ function ofEdit(part: SettingsPart, { path, before, after }: Changed): string[] 
   }
   if (key === (part === 'checks' ? 'enabled' : 'paused')) {
     return [`${after === (key === 'paused') ? 'Paused' : 'Resumed'} the ${first} ${name ?? ''}.`];
+  }
+  if (first === 'host' && path.length === 4) {
+    const on = `on ${name ?? ''}`;
+    if (key === 'dismissed') {
+      const item = `${partsOf(subject ?? '')[1]} ${on}`;
+      return [
+        after === true ? `Dismissed ${item} as removed on purpose.` : `Stopped dismissing ${item}.`,
+      ];
+    }
+    const isOff = (rule: unknown) => isSame(rule, { enabled: false });
+    if (key === 'lists' && isOff(after ?? before)) {
+      return [
+        `${isOff(after) ? 'Stopped' : 'Resumed'} alerting on missing “${subject ?? ''}” data ${on}.`,
+      ];
+    }
   }
   return ofThing(...thingAt(part, path), before, after);
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { CHECKS_HOST } from '../alerts/kinds';
-import { alertLink, subjectLink } from '../alerts/list';
+import { chartLink, subjectLink } from '../alerts/list';
 import { alertOf } from '../alerts/sample';
 import { sampleCheck, sampleTimes } from '../checks/sample';
 import { parseFilter } from '../filter';
@@ -83,18 +83,18 @@ describe('an alert about checks', () => {
     expect(alertWords.BANNER.what(alert, 0)[0]).toBe('shop:');
     expect(alertWords.rule(alert)).toBe(rule);
     expect(subjectLink(alert)).toBe('#/checks/shop');
-    expect(alertLink(alert, alert.since_ms)).toMatch(/^#\/checks\/shop\?from=\d+&to=\d+$/);
+    expect(chartLink(alert, alert.since_ms)).toMatch(/^#\/checks\/shop\?from=\d+&to=\d+$/);
     const matches = (text: string) => alertMatcher(parseFilter(text), storeOf(), 0)(alert);
     expect([matches('shop'), matches('mail')]).toEqual([true, false]);
   });
 
   it('never leads to the page of a host that is no machine', () => {
-    expect(alertLink(failed(CHECKS_HOST, 'newer'), 0)).toMatch(/^#\/alerts\?show=history/);
+    expect(chartLink(failed(CHECKS_HOST, 'newer'), 0)).toMatch(/^#\/alerts\?show=history/);
   });
 
   it('of a place that is cut off leads to its list', () => {
     const alert = failed('fra', 'cut-off');
-    expect(alertLink(alert, 0)).toMatch(/^#\/hosts\/fra\?.*resource=list:check$/);
+    expect(chartLink(alert, 0)).toMatch(/^#\/hosts\/fra\?.*resource=list:check$/);
   });
 
   it('is counted apart from those of hosts', () => {

@@ -1,5 +1,6 @@
 /** The words of the table of hosts. */
 
+import { isDormant } from '../alerts/recurrence';
 import {
   SORT_SHORTCUTS,
   isLabelColumn,
@@ -147,7 +148,9 @@ export function backFilling(samples: number | undefined): string {
 
 /** Which resources put a host at its level, when that is not the CPU alone: `disk /`. */
 export function causes(info: Info, alerts: readonly AlertEntry[] = []): string {
-  const alerted = alerts.flatMap((alert) => (levelOfAlert(alert) && alert.resource) ?? []);
+  const alerted = alerts
+    .filter((alert) => !isDormant(alert))
+    .flatMap((alert) => (levelOfAlert(alert) && alert.resource) ?? []);
   return [...new Set([...alerted, ...(info.causes ?? [])])]
     .map((cause) => cause.replace(':', ' '))
     .join(', ');

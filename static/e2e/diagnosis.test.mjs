@@ -1,0 +1,284 @@
+/** An alert's own view, with a real observer. The phone is a mock on loopback. */
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
+import { before, describe, it } from 'node:test';
+import { Publisher } from './bus.mjs';
+import { brokerUrl, overflow, startAll, until, useStage } from './harness.mjs';
+import { measureOf } from './hosts.mjs';
+import { PASSWORD, useHub, USERS } from './settings.mjs';
+
+const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
+const SECRET = 'password=swordfish';
+const LOG_LINES = [`connecting to db with ${SECRET}`, '<b>fatal</b>: the repository is locked'];
+const CRASHED = {
+  name: 'app',
+  state: 'failed',
+  text: 'exited with status 3',
+  investigate: 'docker logs app',
+  log_lines: LOG_LINES,
+};
+
+const rules = (phone) => `
+page_url = "http://hub.example/"
+[default]
+cpu = { raise = 90, clear = 70, hold = "0s", clear_hold = "0s" }
+states.container.hold = "0s"
+states.smart.hold = "0s"
+lists.ups.hold = "0s"
+flapping = { changes = 20, memory = "26h" }
+[host.hub]
+paused = true
+[reaction.phone]
+type = "ntfy"
+url = "${phone}"
+per_alert = true
+[[route]]
+to = ["phone"]
+where = "resource=container:app"
+group = "0s"
+`;
+
+describe('the view of an alert', () => {
+  const stage = useStage();
+  const calls = [];
+  let phone;
+  let publisher;
+  let crash;
+  const hub = useHub(stage, async () => {
+    const server = createServer(async (request, response) => {
+      calls.push({ link: request.headers.click, body: await text(request) });
+      response.end();
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    stage.keep({ stop: async () => server.close() });
+    phone = `http://127.0.0.1:${server.address().port}/topic`;
+    return {
+      brokerUrl: brokerUrl('diagnosis'),
+      rules: hub.file('rules.toml', rules(phone)),
+      args: ['--host', 'hub', '--state', 'memory'],
+    };
+  });
+
+  const list = (kind, item_title, ...items) => ({ kind, item_title, every_ms: HOUR_MS, items });
+  const send = (host, fields) =>
+    publisher.measures([
+      [host, measureOf(host, { interval_ms: HOUR_MS, timestamp_ms: Date.now(), ...fields })],
+    ]);
+  const get = async (path) => (await hub.api('admin', 'GET', path)).body;
+  const control = (role, name) => stage.page.getByRole(role, { name, exact: true });
+  const action = (name) => control('button', new RegExp(`^${name}: `));
+  const shows = (words) => stage.page.getByText(words, { exact: true }).waitFor();
+  const hasState = (hasText) =>
+    stage.page.locator('article header [role=status]', { hasText }).waitFor();
+
+  async function alertOf(host, resource, fits = Boolean) {
+    let alert;
+    await until(async () => {
+      [alert] = (await get(`alerts?host=${host}&resource=${resource}`)).alerts;
+      return fits(alert);
+    });
+    return alert;
+  }
+
+  before(async () => {
+    publisher = stage.keep(await Publisher.connect(brokerUrl('diagnosis')));
+    for (let minutes = 30; minutes > 0; minutes -= 1) {
+      await send('web-1', {
+        timestamp_ms: Date.now() - minutes * MINUTE_MS,
+        cpu_percentage: 11 + (minutes % 3),
+        lists: [list('container', 'Container', { name: 'app', state: 'ok' })],
+      });
+    }
+    await send('web-1', {
+      cpu_percentage: 97,
+      load_average: [3, 1, 1],
+      lists: [list('container', 'Container', CRASHED)],
+    });
+    crash = await alertOf('web-1', 'container:app');
+    await until(async () =>
+      (await get('hosts/web-1/changes')).metrics?.some(({ peak }) => peak === 97),
+    );
+  });
+
+  it('opens from a notification after sign-in, with the cause on the first screen', async () => {
+    stage.expect(/status of 401/);
+    const page = await stage.useNewPage({ width: 390, height: 700 });
+    await until(() => calls.length > 0);
+    assert.ok(!calls[0].body.includes(SECRET));
+    await page.goto(hub.url + new URL(calls[0].link).hash);
+    await page.getByLabel('Name', { exact: true }).fill(USERS.operator);
+    await page.getByLabel('Password', { exact: true }).fill(PASSWORD);
+    await page.keyboard.press('Enter');
+    await control('heading', 'Container app failed').waitFor();
+    assert.equal(await page.locator('pre').textContent(), LOG_LINES.join('\n'));
+    const { y, height } = await page.locator('pre').boundingBox();
+    assert.ok(y + height < 700);
+    await shows('docker logs app');
+    await shows(/phone: alert delivered/);
+    await control('rowheader', 'postgres').waitFor();
+    await page.locator('[data-moved=cpu]', { hasText: /12%.*→ 97%/ }).waitFor();
+    await stage.isAccessible('alert-390');
+    await stage.picture('alert-390-whole', { fullPage: true });
+    assert.ok((await overflow(page)) <= 0);
+    await action('Acknowledge').click();
+    await control('button', 'Acknowledge').click();
+    await hasState(`Acknowledged by ${USERS.operator}`);
+
+    await page.setViewportSize({ width: 1280, height: 800 });
+    await control('link', 'web-1: CPU at 97%').click();
+    await action('Change threshold').waitFor();
+    await control('link', 'web-1: Container app failed').waitFor();
+    await stage.picture('alert', { fullPage: true });
+    await control('link', 'All charts at that time').click();
+    await page.locator('.host [data-moved=cpu]').waitFor();
+    await stage.picture('host-changes', { fullPage: true });
+  });
+
+  for (const role of ['viewer', 'link']) {
+    it(`gives a ${role} no log line`, async () => {
+      const frames = [];
+      stage.page.on('websocket', (socket) =>
+        socket.on('framereceived', ({ payload }) => frames.push(payload)),
+      );
+      await hub.open(role, `#/alerts/${crash.id}`);
+      await shows(/phone: alert delivered/);
+      const changed = { ...CRASHED, text: `seen by a ${role}` };
+      await send('web-1', { lists: [list('container', 'Container', changed)] });
+      await until(() => frames.some((frame) => frame.includes(changed.text)));
+      assert.ok(!frames.join().includes(SECRET));
+      assert.equal(await stage.page.locator('pre, article header button').count(), 0);
+
+      const tables = ['hosts', 'hosts/web-1', 'items', 'alerts', 'export'];
+      for (const path of [
+        ...tables.flatMap((one) => [one, `${one}?format=csv`]),
+        ...['changes', 'series', 'rules', 'processes'].map((one) => `hosts/web-1/${one}`),
+        ...[`alerts/${crash.id}`, 'alerts?state=all', 'alerting', 'outages', '../../metrics'],
+      ]) {
+        const { status, body } = await hub.api(role, 'GET', path);
+        assert.equal(status, 200, path);
+        assert.ok(!JSON.stringify(body).includes(SECRET), path);
+      }
+      assert.deepEqual((await get(`alerts/${crash.id}`)).log_lines, LOG_LINES);
+    });
+  }
+
+  it('counts episodes, and shows no failure between them', async () => {
+    const { page } = stage;
+    const isFailing = (alert) => alert !== undefined && !alert.progress?.recurrence?.ended_ms;
+    // An episode must last five seconds, by the host's clock.
+    let atMs = Date.now() - 48_000;
+    const sample = (cpu) => send('db-1', { cpu_percentage: cpu, timestamp_ms: (atMs += 6_000) });
+    for (const cpu_percentage of [97, 5, 97, 5, 97, 5, 97]) {
+      await sample(cpu_percentage);
+      await alertOf('db-1', 'cpu', (alert) => isFailing(alert) === cpu_percentage > 90);
+    }
+    await hub.open('operator', '#/alerts?host=db-1');
+    await control('link', 'CPU at 97%').click();
+    await hasState(/Failing now\s+4 times since/);
+    await sample(5);
+    await hasState(/Not failing now\s+4 times since/);
+    await until(async () => (await page.locator('.episodes a').count()) === 3);
+    await stage.picture('alert-recurring', { fullPage: true });
+    await control('link', 'All alerts').click();
+    await page.locator('[data-alert]', { hasText: /4 times since.*Not failing now/s }).waitFor();
+    await stage.picture('alerts-recurring');
+    await hub.open('viewer', '#/wall');
+    await shows(/not failing now, 4 times since/);
+    await page.locator('[data-host=db-1][data-state=LOW]:not(.alerted)').waitFor();
+    await stage.isAccessible('wall-recurring');
+  });
+
+  it('dismisses a missing drive, and stops alerting on an unknown list', async () => {
+    const drives = ['A1', 'B2'].map((name) => ({ name, state: 'failed', missing: true }));
+    const ups = list('ups', 'UPS');
+    await send('nas', { lists: [{ ...ups, items: [{ name: 'rack', state: 'ok' }] }] });
+    await until(async () => (await get('hosts/nas')).lists?.length > 0);
+    const lists = [list('smart', 'Drive', ...drives), { ...ups, error: 'connection refused' }];
+    await send('nas', { lists });
+    for (const [resource, name, submit] of [
+      ['smart:A1', 'Dismiss', 'Dismiss'],
+      ['list:ups', 'Stop alerting on this', 'Stop alerting'],
+    ]) {
+      await hub.open('operator', `#/alerts/${(await alertOf('nas', resource)).id}`);
+      await action(name).click();
+      await control('button', submit).click();
+      await control('button', 'Undo').waitFor();
+      // The changed rules apply to the next list.
+      await until(async () => {
+        await send('nas', { lists });
+        return (await get(`alerts?host=nas&resource=${resource}`)).alerts.length === 0;
+      });
+      await hasState('Rule removed');
+    }
+    await hub.open('operator', '#/hosts/nas?tab=lists');
+    await control('button', 'Dismiss: B2').click();
+    await control('button', 'Dismiss').waitFor();
+    await stage.isAccessible('dismiss');
+    await control('button', 'Dismiss').click();
+    await until(
+      async () => (await stage.page.locator('[data-list=smart] [data-item]').count()) === 0,
+    );
+    await hub.open('operator', '#/settings?tab=changes');
+    await shows('Dismissed A1 on nas as removed on purpose.');
+    await shows('Stopped alerting on missing “ups” data on nas.');
+  });
+
+  it('shows an alert of the hub, and no recovery where a warning remains', async () => {
+    const times = { since_ms: Date.now() - HOUR_MS, timestamp_ms: Date.now() };
+    const alert = {
+      id: 'own',
+      host: 'resources.pipeline',
+      kind: 'failed',
+      resource: 'notification:chat',
+      ...times,
+    };
+    await publisher.events('alert', [
+      { ...alert, state: 'raised' },
+      { ...alert, state: 'cleared', reason: 'improved' },
+    ]);
+    await until(async () => (await get('alerts/own')).alert?.reason === 'improved');
+    await hub.open('operator', '#/alerts/own');
+    await hasState('Reduced to a warning');
+    await shows('No other alert began then.');
+  });
+
+  it('works without history', async () => {
+    const rules = hub.file('low.toml', 'default.memory = { raise = 0.1, hold = "0s" }');
+    const server = stage.use(await startAll({ rules, args: ['--history', 'off'] }));
+    await stage.page.goto(`${server.url}#/alerts?resource=memory`);
+    await control('link', /^Memory at/).click();
+    await shows('History is off, so there are no earlier values to compare.');
+    await shows('No earlier episode is stored.');
+    await stage.page.locator('[data-chart=memory]').waitFor();
+    await stage.picture('alert-without-history');
+  });
+
+  it('says that an alert does not exist', async () => {
+    stage.expect(/status of 404/);
+    await hub.open('viewer', '#/alerts/none');
+    await control('heading', 'This alert does not exist').waitFor();
+  });
+
+  it('stores the delay, log lines and summary of a channel', async () => {
+    const field = (name) => stage.page.getByLabel(name, { exact: true });
+    await hub.open('admin', '#/settings?tab=notifications&show=new');
+    await field('Address of the topic').fill(phone);
+    await control('radio', 'Only when a host or check is down').check();
+    await field('Only if nobody has acknowledged after (minutes)').fill('15');
+    await control('checkbox', 'Include the last log lines of failures').check();
+    await field('Summary').selectOption('weekly');
+    await control('button', 'Save').click();
+    await control('button', 'Edit ntfy').click();
+    await field('Send the summary at').fill('07:30');
+    await stage.isAccessible('notification-extras');
+    await control('button', 'Save').click();
+    await shows(/after 15m\s*Includes log lines\s*Summary every Monday at 07:30/);
+    assert.deepEqual((await get('settings/rules')).page.route, [
+      { to: ['ntfy'], where: 'kind=down', after: '15m' },
+    ]);
+  });
+});

@@ -1,0 +1,136 @@
+<!-- The charts and the processes of a host around the start of its alert. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { chartsOfAlert } from '../../lib/alerts/diagnosis';
+  import { latestEpisode, startOf } from '../../lib/alerts/recurrence';
+  import { Followed } from '../../lib/checks/followed.svelte';
+  import { clock } from '../../lib/clock.svelte';
+  import { connection } from '../../lib/connection.svelte';
+  import { clockOffsetOf, sampleIntervalMs } from '../../lib/detail';
+  import { DEFAULT_INTERVAL_MS } from '../../lib/figures';
+  import { fleet } from '../../lib/fleet.svelte';
+  import type { AlertEntry } from '../../lib/generated/AlertEntry';
+  import type { HostSeries } from '../../lib/generated/HostSeries';
+  import type { ProcessFigure } from '../../lib/host/busy-samples';
+  import { loadCoresOf } from '../../lib/host/gauges';
+  import { gapMs } from '../../lib/host/live-tail';
+  import { Navigation } from '../../lib/host/navigation.svelte';
+  import { readPalette } from '../../lib/host/palette';
+  import type { TimeRange } from '../../lib/host/range';
+  import { RulesLoader } from '../../lib/host/rules-loader.svelte';
+  import { Timeline } from '../../lib/host/timeline.svelte';
+  import { link } from '../../lib/route.svelte';
+  import { theme } from '../../lib/theme.svelte';
+  import { ALERT } from '../../lib/words/diagnosis';
+  import { CHART_HELP, historyTrouble } from '../../lib/words/host';
+  import HistoryChart from '../host/HistoryChart.svelte';
+  import HistoryNotice from '../host/HistoryNotice.svelte';
+  import PastProcesses from '../host/PastProcesses.svelte';
+
+  interface Props {
+    host: string;
+    alert: AlertEntry;
+    /** Its earlier episodes, which are marked, too. */
+    earlier: readonly AlertEntry[];
+    home: TimeRange | undefined;
+  }
+  const { host, alert, earlier, home }: Props = $props();
+
+  const detail = $derived(fleet.detail(host));
+  const isLive = $derived(Boolean(detail));
+  const hasHistory = $derived(connection.history?.state !== 'off');
+  const intervalMs = $derived(sampleIntervalMs(detail) ?? DEFAULT_INTERVAL_MS);
+  const limitMs = $derived(gapMs(intervalMs, connection.pushIntervalMs));
+  const palette = $derived(readPalette(theme.current));
+
+  const timeline = new Timeline();
+  const rules = new RulesLoader();
+  const navigation = new Navigation(
+    () => clock.serverNowMs + clockOffsetOf(detail),
+    () => home,
+  );
+  const stored = new Followed<HostSeries>(
+    () => (hasHistory ? `hosts/${encodeURIComponent(host)}/series` : undefined),
+    () => timeline.generation,
+  );
+  let sortedBy: ProcessFigure = $state(
+    untrack(() => (/memory|swap/.test(alert.resource ?? '') ? 'memory_bytes' : 'cpu_percentage')),
+  );
+
+  const charts = $derived(
+    chartsOfAlert(alert, timeline.units, detail?.lists ?? [], stored.answer?.series ?? []),
+  );
+  const trouble = $derived(
+    hasHistory ? [...timeline.troubles.values()][0] : ({ trouble: 'off', message: '' } as const),
+  );
+
+  $effect(() => (isLive ? rules.follow(host, timeline.semaphore) : undefined));
+
+  $effect(() => {
+    if (!detail) return;
+    untrack(() => {
+      timeline.take(detail, limitMs);
+    });
+  });
+
+  function reload() {
+    timeline.reload();
+  }
+</script>
+
+{#if trouble}
+  <HistoryNotice
+    sentence={historyTrouble(trouble.trouble, trouble.message, navigation.range.kind === 'last')}
+    retry={trouble.trouble === 'failed' ? reload : undefined}
+  />
+{/if}
+{#if isLive || stored.answer}
+  <span id="chart-help" hidden>{CHART_HELP}</span>
+  <div>
+    {#each charts as chart (chart.id)}
+      <HistoryChart
+        {chart}
+        {host}
+        {timeline}
+        {navigation}
+        hostNowMs={() => navigation.nowMs}
+        {intervalMs}
+        {limitMs}
+        thresholds={detail?.thresholds ?? []}
+        {palette}
+        {hasHistory}
+        alerts={[...earlier, latestEpisode(alert)]}
+        rules={rules.rules}
+        cores={detail ? loadCoresOf(detail) : undefined}
+        pin={(atMs: number) => {
+          navigation.pin(atMs);
+        }}
+      />
+    {/each}
+    <PastProcesses
+      {host}
+      {timeline}
+      atMs={navigation.pinnedMs ?? startOf(alert)}
+      span={navigation.wholeSpan}
+      {hasHistory}
+      bind:sortedBy
+      isFixed
+    />
+  </div>
+  {#if navigation.canReset || navigation.pinnedMs !== undefined}
+    <a href={link({ alert: alert.id })}>{ALERT.backToStart}</a>
+  {/if}
+{/if}
+
+<style>
+  div {
+    display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(min(100%, 26rem), 1fr));
+    gap: 0.75rem;
+  }
+
+  a {
+    font-size: 0.85rem;
+    color: var(--accent);
+  }
+</style>

@@ -1,0 +1,28 @@
+<!-- Confirms that a missing item was removed on purpose, or that a list may stay unknown. -->
+<script lang="ts">
+  import { LIST, partsOf } from '../../lib/alerts/kinds';
+  import { settingsOf } from '../../lib/settings/part.svelte';
+  import { dismissItem, ignoreList } from '../../lib/words/diagnosis';
+  import FormDialog from '../settings/FormDialog.svelte';
+
+  const { host, resource, closed }: { host: string; resource: string; closed: () => void } =
+    $props();
+
+  const rules = settingsOf('rules');
+  const [kind, name] = $derived(partsOf(resource));
+  const words = $derived((kind === LIST ? ignoreList : dismissItem)(name, host));
+  const edit = $derived(
+    kind === LIST
+      ? { path: ['host', host, 'lists', name], value: { enabled: false } }
+      : { path: ['host', host, 'dismissed', resource], value: true },
+  );
+</script>
+
+<FormDialog
+  heading={words.heading}
+  submitLabel={words.submit}
+  submit={() => rules.change([edit])}
+  {closed}
+>
+  <p>{words.text}</p>
+</FormDialog>

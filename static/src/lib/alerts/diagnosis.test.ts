@@ -1,0 +1,80 @@
+import { describe, expect, it } from 'vitest';
+import type { AlertEntry } from '../generated/AlertEntry';
+import { pathOf } from '../host/small-chart';
+import { formatHash, parseHash } from '../route';
+import * as words from '../words/alerts';
+import { leastLevels } from './colour';
+import { chartsOfAlert, rangeAround } from './diagnosis';
+import { chartLink, mostUrgent } from './list';
+import { earlierEpisodes, latestEpisode } from './recurrence';
+import { alertOf, MINUTE_MS } from './sample';
+
+describe('a recurring alert', () => {
+  const recurrence = { episodes: 12, first_ms: 0, latest_ms: 500 };
+  const failing = alertOf({ since_ms: 100, progress: { revision: 1, recurrence } });
+  const dormant = {
+    ...failing,
+    progress: { revision: 2, recurrence: { ...recurrence, ended_ms: 600 } },
+  };
+
+  it('colours its host only during an episode', () => {
+    expect(leastLevels([failing])).toEqual([2, 2, 0, 0, 0]);
+    expect(leastLevels([dormant])).toEqual([0, 0, 0, 0, 0]);
+  });
+
+  it('is less urgent than a warning between episodes', () => {
+    const warning = alertOf({ level: 'MEDIUM' });
+    expect(mostUrgent([dormant, warning, failing], 3)).toEqual([failing, warning, dormant]);
+  });
+
+  it('says how often it came, and whether it is failing', () => {
+    expect(words.recurring(failing, 0)).toMatch(/^failing now, 12 times since \d/);
+    expect(words.recurring(dormant, 0)).toMatch(/^not failing now, 12 times/);
+    expect(words.recurring({ ...dormant, cleared_ms: 900 }, 0)).toMatch(/^12 times/);
+    expect(words.asOf(dormant, 0)).toBe('');
+  });
+
+  it('is drawn as its episodes, also after it has cleared', () => {
+    const ended = [500, 100].map((from_ms) => ({ id: 'a', from_ms, until_ms: from_ms + 100 }));
+    const cleared = { ...dormant, cleared_ms: 900 };
+    expect([...earlierEpisodes(cleared, ended), latestEpisode(cleared)]).toMatchObject([
+      { since_ms: 100, cleared_ms: 200 },
+      { since_ms: 500, cleared_ms: 600 },
+    ]);
+    expect(chartLink(dormant, 900)).toContain('at=500');
+  });
+});
+
+describe('the view of an alert', () => {
+  const stored = ['cpu', 'memory', 'disk:/', 'figure:queue', 'pump:a:state', 'pump:a:flow'];
+
+  it.each<[AlertEntry['kind'], string, string[]]>([
+    ['level', 'disk_free:/', ['disks-0']],
+    ['unusual', 'figure:queue', ['figure-queue']],
+    ['level', 'pump:a:flow', ['pump-a:flow']],
+    ['failed', 'pump:a', ['pump-a:state', 'pump-a:flow']],
+    ['failed', 'list:pump', ['cpu', 'memory']],
+  ])('has the charts of %s %s', (kind, resource, ids) => {
+    const series = stored.map((name) => ({ resource: name }));
+    const charts = chartsOfAlert(alertOf({ kind, resource }), new Map(), [], series);
+    expect(charts.map(({ id }) => id)).toEqual(ids);
+  });
+
+  it('has live charts for the first ten minutes', () => {
+    expect(rangeAround(0, 9 * MINUTE_MS)).toBeUndefined();
+    expect(rangeAround(0, 11 * MINUTE_MS)).toMatchObject({ fromMs: 0, toMs: 10 * MINUTE_MS });
+  });
+
+  it('has an address for any id', () => {
+    expect(parseHash(formatHash({ alert: 'a/b?' }))).toMatchObject({
+      view: 'alert',
+      alert: 'a/b?',
+    });
+    expect(parseHash('#/alerts/').view).toBe('alerts');
+  });
+
+  it('keeps the gaps of small charts', () => {
+    expect(pathOf([-2, 0, null, 2])).toBe('M0.5 1h0L1.5 0.5M3.5 0h0');
+    expect(pathOf([null, 7])).toBe('M1.5 0.5h0');
+  });
+});

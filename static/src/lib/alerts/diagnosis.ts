@@ -1,0 +1,61 @@
+/** Chooses the charts and time ranges that explain an alert. Pure. */
+
+import type { AlertEntry } from '../generated/AlertEntry';
+import { ALERT_MINUTES_MS } from '../generated/constants';
+import type { HeldList } from '../generated/HeldList';
+import type { StoredSeries } from '../generated/StoredSeries';
+import {
+  chartsOf,
+  interfaceChartsOf,
+  otherChartsOf,
+  resourcesOf,
+  type Chart,
+} from '../host/charts';
+import { between, type Span, type TimeRange } from '../host/range';
+import { chartsOfItem, itemOfResource } from '../lists/item-charts';
+import { familyUnit } from '../metrics';
+import { CHART_WORDS } from '../words/host';
+import { metricName } from '../words/metrics';
+import { isAbout } from './colour';
+
+const MINUTE_MS = 60_000;
+const MOST_ITEM_CHARTS = 3;
+
+/** The minutes of which an alert keeps every sample; `undefined` until they are over, for live charts. */
+export function rangeAround(startMs: number, nowMs: number): TimeRange | undefined {
+  const toMs = startMs + ALERT_MINUTES_MS;
+  if (nowMs < toMs) return undefined;
+  return between(Math.max(0, startMs - ALERT_MINUTES_MS), toMs) ?? undefined;
+}
+
+/** The time in which other changes are looked for. */
+export const changesSpan = (startMs: number): Span => ({
+  fromMs: Math.max(0, startMs - MINUTE_MS),
+  toMs: startMs + ALERT_MINUTES_MS,
+});
+
+/** The chart of the alert's metric, or the first charts of its item, or else CPU and memory. */
+export function chartsOfAlert(
+  alert: AlertEntry,
+  liveUnits: ReadonlyMap<string, string>,
+  lists: readonly HeldList[],
+  stored: readonly StoredSeries[],
+): Chart[] {
+  const units = new Map([
+    ...stored.map(({ resource, unit }) => [resource, unit ?? familyUnit(resource)] as const),
+    ...liveUnits,
+  ]);
+  const series = [...units.keys()];
+  const item = itemOfResource(alert.resource ?? '', lists);
+  const ofItem = item === undefined ? [] : chartsOfItem(item, lists, stored);
+  if (alert.kind === 'failed' && ofItem.length > 0) return ofItem.slice(0, MOST_ITEM_CHARTS);
+
+  const ofHost = chartsOf(series, CHART_WORDS);
+  const own = [
+    ...ofItem,
+    ...interfaceChartsOf(series, CHART_WORDS),
+    ...ofHost,
+    ...otherChartsOf(units, ofHost, metricName),
+  ].find((chart) => resourcesOf(chart).some((one) => isAbout(alert, one)));
+  return own ? [own] : ofHost.filter(({ id }) => id === 'cpu' || id === 'memory');
+}

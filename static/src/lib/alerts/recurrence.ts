@@ -1,0 +1,35 @@
+/** The episodes of an alert whose problem keeps returning. Pure. */
+
+import type { AlertEntry } from '../generated/AlertEntry';
+import type { AlertEpisode } from '../generated/AlertEpisode';
+
+/** Whether an alert is active between two episodes, so that nothing is failing now. */
+export const isDormant = ({ progress, cleared_ms }: AlertEntry): boolean =>
+  cleared_ms === undefined && progress?.recurrence?.ended_ms !== undefined;
+
+/** When the latest episode began. */
+export const startOf = ({ progress, since_ms }: AlertEntry): number =>
+  progress?.recurrence?.latest_ms ?? since_ms;
+
+/** The alert with the times of its latest episode. */
+export function latestEpisode(alert: AlertEntry): AlertEntry {
+  const endMs = alert.progress?.recurrence?.ended_ms;
+  return { ...alert, since_ms: startOf(alert), ...(endMs !== undefined && { cleared_ms: endMs }) };
+}
+
+/** The `ended` episodes before the latest, as cleared alerts. Their values are not stored. */
+export function earlierEpisodes(alert: AlertEntry, ended: readonly AlertEpisode[]): AlertEntry[] {
+  const { host, kind, resource, level } = alert;
+  return ended
+    .filter(({ from_ms }) => from_ms < startOf(alert))
+    .map(({ id, from_ms, until_ms }) => ({
+      id: `${id}@${from_ms}-${until_ms}`,
+      host,
+      kind,
+      ...(resource !== undefined && { resource }),
+      ...(level && { level }),
+      since_ms: from_ms,
+      timestamp_ms: until_ms,
+      cleared_ms: until_ms,
+    }));
+}

@@ -1,0 +1,56 @@
+/** The words of an alert's own view, and of "What else changed". */
+
+import * as format from '../format';
+import type { AlertDelivery } from '../generated/AlertDelivery';
+
+export const ALERT = {
+  all: 'All alerts',
+  unknown: {
+    heading: 'This alert does not exist',
+    text: 'The link may be incomplete, or the alert is older than the retention.',
+  },
+  began: (isRecurring: boolean) => (isRecurring ? 'latest episode began' : 'began'),
+  ago: (ageMs: number) => `${format.age(ageMs)} ago`,
+  investigate: (host: string) => `${host} suggests running this command there:`,
+  logLines: 'Last log lines',
+  noLogLines: 'No log lines were sent. Each host has to turn them on.',
+  logLinesTopic: 'log lines',
+  backToStart: 'Back to the start of the alert',
+  allCharts: 'All charts at that time',
+  episodes: 'Earlier episodes',
+  noEpisodes: 'No earlier episode is stored.',
+  deliveries: 'Who was notified',
+  noDeliveries: 'No notification has been delivered.',
+} as const;
+
+/** A repeated message is a reminder, or says that the problem became worse. */
+export function delivery({ cleared, repeat, failed }: AlertDelivery): string {
+  const message = cleared ? 'end of the alert' : repeat > 0 ? 'follow-up' : 'alert';
+  return `${message} ${failed ? 'could not be delivered' : 'delivered'}`;
+}
+
+export const CHANGED = {
+  heading: 'What else changed',
+  about: (from: string, to = 'now') =>
+    `From ${from} to ${to}. A change at the same time is not necessarily the cause.`,
+  off: 'History is off, so there are no earlier values to compare.',
+  tooLong: (days: number) => `Select at most ${days} days to see what changed.`,
+  noMetrics: 'No metric moved, or there are no earlier values to compare.',
+  move: (before: number, peak: number, unit: string) =>
+    `${format.amount(before, unit)} → ${format.amount(peak, unit)}`,
+  moveHint: 'The median before the range, and the average in the range that is farthest from it',
+  alerts: 'Alerts that began or returned then',
+  noAlerts: 'No other alert began then.',
+} as const;
+
+export const dismissItem = (name: string, host: string) => ({
+  heading: `Dismiss ${name}`,
+  text: `Dismiss it if it was removed from ${host} on purpose. Its alert ends, and it stays hidden while it is missing.`,
+  submit: 'Dismiss',
+});
+
+export const ignoreList = (kind: string, host: string) => ({
+  heading: 'Stop alerting on this',
+  text: `This alert ends, and ${host} raises no more alerts about missing “${kind}” data. Failures go unnoticed while that data is missing.`,
+  submit: 'Stop alerting',
+});
