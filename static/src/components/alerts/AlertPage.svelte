@@ -15,6 +15,7 @@
   import { manualLink } from '../../lib/manual/link';
   import { link, route } from '../../lib/route.svelte';
   import { failure, LOADING, moment, ROW } from '../../lib/words/alerts';
+  import { ONE } from '../../lib/words/checks';
   import { ALERT, delivery } from '../../lib/words/diagnosis';
   import { NO_SERVER } from '../../lib/words/page';
   import CheckCharts from '../checks/CheckCharts.svelte';
@@ -83,6 +84,7 @@
     {#if host !== undefined}
       {#key host}<AlertCharts {host} {alert} {earlier} {home} />{/key}
     {:else if checkName !== undefined && places.length > 0}
+      <h3>{ONE.charts}</h3>
       <CheckCharts name={checkName} {places} hasPhases={false} {home} />
     {/if}
     {#if subjectLink(alert)}
@@ -154,6 +156,11 @@
   pre {
     font-size: 0.78rem;
     white-space: pre-wrap;
+  }
+
+  h3 {
+    margin: 0;
+    font-size: 1rem;
   }
 
   li {
