@@ -99,7 +99,7 @@ RUN install -d -m 755 /var/lib/resources
 # The image has no smartctl, zpool or nvidia-smi.
 ENV RESOURCES_TEXTFILE_DIR=/var/lib/resources \
     RESOURCES_INSPECTOR_STATE_DIR=/var/lib/resources \
-    RESOURCES_INSPECTOR_EXCLUDE=gpu,smart,zpool
+    RESOURCES_INSPECTOR_EXCLUDE=gpu,journal,smart,zpool
 # It has no work to finish, and as the first process it would ignore SIGTERM.
 STOPSIGNAL SIGKILL
 ENTRYPOINT ["resources-inspector"]

@@ -288,7 +288,7 @@ services:
       RESOURCES_TEXTFILE_DIR: /var/lib/resources-inspector
       RESOURCES_INSPECTOR_STATE_DIR: /var/lib/resources-inspector
       # The image has no smartctl, zpool or nvidia-smi.
-      RESOURCES_INSPECTOR_EXCLUDE: gpu,smart,zpool
+      RESOURCES_INSPECTOR_EXCLUDE: gpu,journal,smart,zpool
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
     volumes:
       - ${DOCKER_SOCKET:-/var/run/docker.sock}:/run/docker.sock:ro

@@ -69,7 +69,7 @@ enum Action {
 
         /// Print a Secret for the DaemonSet of Kubernetes instead, and do not wait. HOST names the
         /// cluster. Its login may publish the measures of every host whose name is `HOST.…`.
-        #[arg(long, requires = "host", conflicts_with_all = ["print", "no_inspector", "checker", "tracker"])]
+        #[arg(long, requires = "host", conflicts_with_all = ["print", "no_inspector", "failure_logs", "checker", "tracker"])]
         kubernetes: bool,
 
         /// Take a name that is in use: this is the machine that sends under it, or replaces it.

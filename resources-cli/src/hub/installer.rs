@@ -53,6 +53,7 @@ pub(crate) struct Installer<'a> {
     pub(crate) authority: &'a str,
     pub(crate) program: &'a Program,
     pub(crate) declines_inspector: bool,
+    pub(crate) sends_logs: bool,
     pub(crate) relay: Option<&'a Relay>,
     /// `None` for an installer whose login is valid already.
     pub(crate) reports: Option<Reports<'a>>,
@@ -164,8 +165,12 @@ impl Installer<'_> {
         }
         let inspector_path = self.program.inspector_path.as_deref().unwrap_or(Path::new(""));
         let checker_path = self.program.checker_path.as_deref().unwrap_or(Path::new(""));
-        let refusal = if self.declines_inspector { "RESOURCES_INSPECTOR=off\n" } else { "" };
-        [COMMON, refusal, INSPECTOR, "\n", CHECKER, HUB, template]
+        let choice = match (self.declines_inspector, self.sends_logs) {
+            (true, _) => "RESOURCES_INSPECTOR=off\n",
+            (false, true) => "RESOURCES_INSPECTOR=${RESOURCES_INSPECTOR:-on}\nsends_logs=yes\n",
+            (false, false) => "",
+        };
+        [COMMON, choice, INSPECTOR, "\n", CHECKER, HUB, template]
             .concat()
             .replace("@HOST@", self.host.as_str())
             .replace("@BROKER_URL@", &url)

@@ -64,6 +64,9 @@ pub struct NewOffer {
     /// Declines the inspector, which runs as root.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub no_inspector: Option<bool>,
+    /// Has the host send the last log lines of failed units and containers. That needs the inspector.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failure_logs: Option<bool>,
     /// Takes a name that is in use: this is the machine that sends under it, or replaces it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub replace: Option<bool>,

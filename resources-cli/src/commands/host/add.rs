@@ -238,9 +238,18 @@ impl Hub<'_> {
         let authority = &self.authority(name).await?;
         let address = format!("{}:{}", address::in_url(name), self.broker_port());
         let (broker_url, relay) = (&self.logins.url(login, &address), relay.as_ref());
-        let declines_inspector = self.args.no_inspector;
-        Ok(Installer { host, broker_url, authority, program, declines_inspector, relay, reports }
-            .script())
+        let (declines_inspector, sends_logs) = (self.args.no_inspector, self.args.failure_logs);
+        Ok(Installer {
+            host,
+            broker_url,
+            authority,
+            program,
+            declines_inspector,
+            sends_logs,
+            relay,
+            reports,
+        }
+        .script())
     }
 
     /// Gives the broker a certificate for the name or address `hub`, if it has none, and returns the

@@ -44,6 +44,11 @@ pub(super) struct OfferArgs {
     #[arg(long)]
     pub(super) no_inspector: bool,
 
+    /// Have that host send the last log lines of failed units and containers, which may hold secrets. This
+    /// enables the inspector.
+    #[arg(long, conflicts_with = "no_inspector")]
+    pub(super) failure_logs: bool,
+
     /// Also install or upgrade the checker on that machine, from beside the tracker. It checks the services
     /// that you name there in /etc/resources/checks.toml; the hub sends no targets.
     #[arg(long)]

@@ -17,6 +17,7 @@ proxy=${https_proxy:-${HTTPS_PROXY:-}}
 folder=/etc/resources
 # Where the hub has it; empty if it has none.
 hub_inspector='@INSPECTOR_PATH@'
+sends_logs=
 
 fail() {
   echo "resources: $*" >&2
@@ -62,6 +63,16 @@ END_OF_UNINSTALLER
 remove_inspector_container() {
   docker container inspect resources-inspector >/dev/null 2>&1 &&
     docker rm --force resources-inspector >/dev/null
+}
+
+has_failure_logs() { grep -qsx RESOURCES_FAILURE_LOGS=true "$folder/inspector.env"; }
+
+# The choice stays in that file for later upgrades.
+choose_failure_logs() {
+  [ -n "$sends_logs" ] || return 0
+  { grep -sv '^RESOURCES_FAILURE_LOGS=' "$folder/inspector.env" || true; echo RESOURCES_FAILURE_LOGS=true; } >"$work/inspector.env"
+  write 644 "$folder/inspector.env" <"$work/inspector.env"
+  echo "resources: the last log lines of failures are sent to the hub; $folder/inspector.env has the setting"
 }
 
 # without_inspector REASON: for a machine that cannot get one. A refusal is recorded all the same.

@@ -68,13 +68,16 @@ install_inspector() {
   choose_inspector "$was_on" 'add this machine again with --no-inspector' echo Docker || return 0
   # Without capabilities it could not create this in a folder of another user.
   mkdir -p "$inspector_lists"
+  set --
+  ! has_failure_logs ||
+    set -- --group-add "${user#*:}" --env RESOURCES_FAILURE_LOGS=true --env RESOURCES_FAILURE_LOGS_GROUP="${user#*:}"
   # As the first process it would ignore SIGTERM. SELinux keeps containers from the socket.
   docker run --detach --name resources-inspector --restart unless-stopped --network none \
     --volume /var/run/docker.sock:/run/docker.sock:ro --volume "$textfile:$textfile" \
     --volume "$inspector_state:$inspector_state" --read-only --cap-drop ALL --stop-signal KILL \
     --security-opt no-new-privileges --security-opt label=disable \
     --env RESOURCES_INSPECTOR_STATE_DIR="$inspector_state" \
-    --env RESOURCES_INSPECTOR_EXCLUDE=gpu,smart,zpool \
+    --env RESOURCES_INSPECTOR_EXCLUDE=gpu,journal,smart,zpool "$@" \
     --entrypoint "$hub_inspector" resources-tracker >/dev/null
 }
 

@@ -89,6 +89,7 @@ finish() {
   trap 'rm -rf "$work"' EXIT
   [ -z "$had_container" ] || docker rm resources-tracker-before >/dev/null
   # Only now, so that `undo` need not know it. The tracker works without it.
+  choose_failure_logs
   install_inspector || echo 'resources: the inspector could not be started; the lines above say why' >&2
   set_up_checker || fail "$host sends, but its checker could not be started; the lines above say why"
   [ -z "$hub_url" ] || echo "resources: $host is live"

@@ -65,3 +65,18 @@ fn only_one_inspector_runs_after_a_change_between_systemd_and_docker() {
     machine.install(Runner::Systemd);
     assert!(machine.has(UNIT) && !machine.has(CONTAINER));
 }
+
+#[test]
+fn log_lines_are_sent_only_on_request_which_outlasts_upgrades() {
+    for (runner, sign) in [(Runner::Systemd, UNIT), (Runner::Docker, CONTAINER)] {
+        let machine = Machine::new();
+        let settings = machine.path("etc/resources/inspector.env");
+        machine.install(runner);
+        assert!(!settings.exists());
+        fs::write(&settings, "RESOURCES_FAILURE_LOGS=false\nOWN=1").unwrap();
+        machine.install_with_logs(runner);
+        machine.install(runner);
+        assert_eq!(fs::read_to_string(settings).unwrap(), "OWN=1\nRESOURCES_FAILURE_LOGS=true\n");
+        assert!(machine.has(sign));
+    }
+}

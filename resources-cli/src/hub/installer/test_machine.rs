@@ -67,18 +67,22 @@ impl Machine {
         declines_inspector: bool,
         variables: &str,
     ) -> String {
-        self.run_installer(runner, declines_inspector, false, variables)
+        self.run_installer(runner, declines_inspector, [false; 2], variables)
     }
 
     pub(super) fn install_with_checker(&self, runner: Runner) -> String {
-        self.run_installer(runner, false, true, "")
+        self.run_installer(runner, false, [true, false], "")
+    }
+
+    pub(super) fn install_with_logs(&self, runner: Runner) -> String {
+        self.run_installer(runner, false, [false, true], "")
     }
 
     fn run_installer(
         &self,
         runner: Runner,
         declines_inspector: bool,
-        has_checker: bool,
+        [has_checker, sends_logs]: [bool; 2],
         variables: &str,
     ) -> String {
         let own = self.path("program");
@@ -101,6 +105,7 @@ impl Machine {
                 checker_archive,
             },
             declines_inspector,
+            sends_logs,
             relay: None,
             reports: None,
         }

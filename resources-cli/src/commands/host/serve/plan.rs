@@ -50,6 +50,13 @@ impl Plan {
         let mut args = own.clone();
         args.checker |= is_on(asked.checker);
         args.no_inspector |= is_on(asked.no_inspector);
+        args.failure_logs |= is_on(asked.failure_logs);
+        if args.no_inspector && is_on(asked.failure_logs) {
+            return Err(invalid(
+                "failure_logs",
+                "log lines need the inspector; allow it, or turn them off",
+            ));
+        }
         let typed = asked.address.as_deref().map(strict_address).transpose()?;
         let name_from_page = match via {
             // The operator's headers are secrets, and must not go to another address.
