@@ -28,7 +28,7 @@ pub(crate) use self::source::Source;
 pub(crate) use self::store::Store;
 pub(crate) use crate::inspection::Inspection;
 
-/// The lists of a source get an error while its reading takes longer than this.
+/// The default of [`Source::timeout`].
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The sources of a tracker, and what was sent of their lists.
@@ -44,6 +44,7 @@ struct Schedule {
     outline: List,
     /// A multiple of the sampling interval, as only samples carry lists.
     period: Duration,
+    timeout: Duration,
     requested: Option<Instant>,
     /// When its lists were last sent with an error, as the reading that is under way takes too long.
     timed_out: Option<Instant>,
@@ -61,6 +62,7 @@ impl Lists {
             Schedule {
                 outline,
                 period: Duration::from_millis(period_ms),
+                timeout: source.timeout(),
                 requested: None,
                 timed_out: None,
                 late: None,
@@ -99,7 +101,7 @@ impl Lists {
                 Progress::Read(lists) => lists,
                 // A reading that began `TIMEOUT` before its sample has had a moment less.
                 Progress::ReadingSince(since)
-                    if now >= since + TIMEOUT * 9 / 10
+                    if now >= since + schedule.timeout * 9 / 10
                         && schedule.is_due(schedule.timed_out, now, self.interval) =>
                 {
                     schedule.timed_out = Some(now);
@@ -129,7 +131,9 @@ impl Lists {
     /// Blocks until the readings have finished or timed out.
     pub(crate) fn wait(&mut self) {
         let begun = Instant::now();
-        while self.readers.is_busy() && begun.elapsed() < TIMEOUT {
+        let longest =
+            self.schedules.iter().map(|schedule| schedule.timeout).max().unwrap_or_default();
+        while self.readers.is_busy() && begun.elapsed() < longest {
             std::thread::sleep(Duration::from_millis(20));
             self.readers.start();
         }
@@ -148,8 +152,8 @@ impl Schedule {
             outlines.push(self.outline.clone());
         }
         let reason = format!(
-            "reading `{}` takes more than {TIMEOUT:?}; check the device or file system behind it",
-            self.outline.kind
+            "reading `{}` takes more than {:?}; check the device or file system behind it",
+            self.outline.kind, self.timeout
         );
         outlines.into_iter().map(|list| list.with_error(&reason)).collect()
     }

@@ -22,9 +22,6 @@ pub(crate) const KIND: &str = "exporter";
 /// Most exporters of one tracker. They share the room of a measure with collectors and files.
 pub(crate) const MOST: usize = 8;
 
-/// Shorter than the timeout of the frame, whose error could not name the exporter's address.
-const TIMEOUT: Duration = lists::TIMEOUT.saturating_sub(Duration::from_secs(1));
-
 /// A source for each of `exporters`, so that a slow one delays no other, and one for their states.
 pub(crate) fn sources(exporters: &[Exporter], period: Duration) -> Vec<Box<dyn Source>> {
     let states = States { items: vec![None; exporters.len()], has_news: false };
@@ -57,11 +54,16 @@ struct Scraper {
 }
 
 impl Scraper {
+    /// As in Prometheus, 10 s or a shorter period.
+    fn fetch_timeout(&self) -> Duration {
+        self.period.clamp(Duration::from_secs(4), Duration::from_secs(10))
+    }
+
     /// Fills `list`, and returns the item about the exporter.
     fn scrape(&mut self, list: &mut List) -> Item {
         let (now, before) = (Instant::now(), self.before.take());
         let item = Item::new(&self.exporter.name).with_fact("url", &self.exporter.to_string());
-        let reading = match fetch(&self.exporter, TIMEOUT) {
+        let reading = match fetch(&self.exporter, self.fetch_timeout()) {
             Ok(reading) => reading,
             Err(reason) => {
                 *list = self.outline().with_error(&format!("{}: {reason}", self.exporter));
@@ -87,6 +89,11 @@ impl Scraper {
 }
 
 impl Source for Scraper {
+    /// Longer than that of the request, as the frame's error could not name the exporter's address.
+    fn timeout(&self) -> Duration {
+        self.fetch_timeout() * 5 / 4
+    }
+
     fn outline(&self) -> List {
         List::new(&self.exporter.name, self.period.as_millis() as u64)
     }

@@ -272,11 +272,16 @@ impl Container {
             named.kills.follow(ids.get(&**name).copied(), now_ms);
             let count = named.kills.count();
             new_kills = new_kills.saturating_add(named.kills.take_new());
-            if count > 0 {
+            if named.kills.first_ms().is_some() {
                 let at = items.iter().position(|item| item.name == *name);
                 let item = at.map_or_else(|| Item::new(name), |at| items.swap_remove(at));
                 items.push(killed(item, count, named.kills.first_ms()));
                 (named.settled, named.was_killed) = (Some(now), true);
+            } else if count > 0
+                && let Some(item) = items.iter_mut().find(|item| item.name == *name)
+            {
+                item.values.resize(description::CONTAINER.columns.len() - 1, None);
+                item.values.push(Some(count as f64));
             }
             named.settled.is_some_and(|settled| now < settled + REMEMBERED)
         });

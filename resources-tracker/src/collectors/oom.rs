@@ -13,6 +13,8 @@ use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
 
 /// How long a kill counts as recent.
 const RECENT: Duration = Duration::from_secs(600);
+/// How long a kill is a failure. It is an event, and must not look like an outage of ten minutes.
+pub(super) const FAILED_MS: u64 = 5 * 60_000;
 
 #[derive(Default)]
 pub(super) struct Oom {
@@ -42,7 +44,7 @@ impl Collector for Oom {
             }],
             states: &[(
                 ItemState::Failed,
-                "a process was killed in the last 10 minutes, which the list of containers does not report",
+                "a process was killed in the last 5 minutes, which the list of containers does not report",
             )],
             examples: &["kills"],
         }
@@ -84,7 +86,12 @@ impl Oom {
             self.recent.iter().fold(0.0, |sum, (_, kills, _)| sum + f64::from(*kills));
         let item =
             Item::new("kills").with_value(recent).with_fact("since_boot", &total.to_string());
-        if recent <= self.recent.iter().map(|(.., reported)| f64::from(*reported)).sum() {
+        let is_fresh = self.recent.iter().any(|(at, kills, _)| {
+            *kills > 0 && now.saturating_duration_since(*at) < Duration::from_millis(FAILED_MS)
+        });
+        if !is_fresh
+            || recent <= self.recent.iter().map(|(.., reported)| f64::from(*reported)).sum()
+        {
             self.failed_ms = None;
             return item.with_state(ItemState::Ok);
         }
@@ -102,14 +109,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_kill_fails_the_item_until_ten_minutes_after_the_last_one() {
+    fn a_kill_fails_the_item_until_five_minutes_after_the_last_one() {
         let (mut oom, begun) = (Oom::default(), Instant::now());
         let (ok, failed) = (Some(ItemState::Ok), Some(ItemState::Failed));
         for (seconds, total, state, recent) in [
             (0, 7, ok, 0.0),
             (10, 8, failed, 1.0),
             (300, 10, failed, 3.0),
-            (610, 10, failed, 2.0),
+            (590, 10, failed, 3.0),
+            (610, 10, ok, 2.0),
             (900, 10, ok, 0.0),
             (910, 0, ok, 0.0),
         ] {

@@ -1,5 +1,7 @@
 //! What the frame reads: a collector, or anything else that yields lists.
 
+use std::time::Duration;
+
 use resources_core::contract::List;
 
 /// Yields lists, whose kinds may be known only at run time.
@@ -14,6 +16,11 @@ pub(crate) trait Source: Send {
     /// The `every_ms` of a list may be longer than that of the outline. The list is then sent only
     /// that often, but at least once a minute, and when an item changes.
     fn read(&mut self) -> Vec<List>;
+
+    /// Its lists get an error while a reading takes longer than this.
+    fn timeout(&self) -> Duration {
+        super::TIMEOUT
+    }
 
     /// Whether the reading at this period can find anything new. If not, no thread is woken. The
     /// sampler calls this itself, so it must not wait.

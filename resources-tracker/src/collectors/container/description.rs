@@ -90,7 +90,7 @@ pub(super) const CONTAINER: Description = Description {
         (
             ItemState::Failed,
             "it crashed, is unhealthy, in a restart loop, down despite its restart policy, or was killed for \
-                             lack of memory in the last 10 minutes; or its engine does not answer",
+                             lack of memory in the last 5 minutes; or its engine does not answer",
         ),
     ],
     examples: &["db", "proxy", "web"],

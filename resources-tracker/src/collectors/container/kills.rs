@@ -19,6 +19,8 @@ pub(super) struct Kills {
     survivor: Option<Box<str>>,
     /// How many were added since [`take_new`](Self::take_new).
     new: u64,
+    /// Whether the last kill is too old to be a failure.
+    has_passed: bool,
 }
 
 /// The last kills that the kernel counted and that no cgroup accounts for.
@@ -50,6 +52,7 @@ impl Kills {
     pub(super) fn counted(&mut self, count: u64, at_ms: u64) {
         if count > 0 {
             self.recent.push_back((at_ms, count));
+            self.has_passed = false;
             (self.survivor, self.new) = (None, self.new + count);
         }
     }
@@ -80,6 +83,9 @@ impl Kills {
             *self = Self::default();
         }
         self.recent.retain(|(at_ms, _)| now_ms.abs_diff(*at_ms) < RECENT_MS);
+        self.has_passed = self
+            .last_ms()
+            .is_some_and(|ms| now_ms.abs_diff(ms) >= crate::collectors::oom::FAILED_MS);
         if self.last_ms().is_some_and(|last_ms| now_ms > last_ms + SAME_KILL_MS) {
             self.survivor = id.map(Into::into);
         }
@@ -94,8 +100,9 @@ impl Kills {
         self.recent.iter().map(|(_, count)| count).sum()
     }
 
+    /// Since when the container is failed because of its kills.
     pub(super) fn first_ms(&self) -> Option<u64> {
-        self.recent.front().map(|(at_ms, _)| *at_ms)
+        self.recent.front().filter(|_| !self.has_passed).map(|(at_ms, _)| *at_ms)
     }
 
     fn last_ms(&self) -> Option<u64> {
