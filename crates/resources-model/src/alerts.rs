@@ -7,7 +7,7 @@
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 
-use crate::contract::{Alert, AlertKind, HostName};
+use crate::contract::{Alert, AlertKind, AlertMessage, HostName};
 
 /// Most active alerts that are held; there is no room for further ones.
 pub const MAX_ACTIVE: usize = 200_000;
@@ -40,6 +40,12 @@ impl ActiveAlert for Alert {
     fn key(&self) -> AlertKey<'_> {
         let Self { id, host, resource, kind, .. } = self;
         AlertKey { id, host, resource: resource.as_deref(), kind: *kind }
+    }
+}
+
+impl ActiveAlert for AlertMessage {
+    fn key(&self) -> AlertKey<'_> {
+        self.alert.key()
     }
 }
 

@@ -72,7 +72,7 @@ impl Timescale {
         let (low, high) = seen.into_inner();
         let (of_width, of_scale) = match self {
             Self::Minutes => (0.05, 0.2),
-            Self::Hour => (0.3, 0.02),
+            Self::Hour => (0.3, 0.01),
         };
         // Only a metric with a natural scale has a least margin. Others may have any unit and sign.
         let (scale, least, most) =
@@ -95,7 +95,7 @@ mod tests {
     fn a_range_needs_two_days_and_ignores_the_latest_hours() {
         let mean = |hour| (hour >= 1_000).then_some(if hour < 1_042 { 10.0 } else { 90.0 });
         assert_eq!(band("cpu", 1_047, mean), None);
-        assert_eq!(band("cpu", 1_048, mean), Some(8.0..=12.0));
+        assert_eq!(band("cpu", 1_048, mean), Some(9.0..=11.0));
         assert_eq!(band("cpu", 1_049, mean), Some(0.0..=100.0));
     }
 

@@ -214,8 +214,9 @@ impl Condition {
             self.alert.pause();
             self.alert.repeat(rule.subject, rule.repeat_ms.filter(|_| !is_quiet(context)), context);
         } else if !holds && !self.alert.is_empty() {
-            let end = if self.doubt.take().is_some() { EndReason::Gone } else { rule.end };
+            let end = if self.doubt.is_some() { EndReason::Gone } else { rule.end };
             self.alert.recover(at_ms, self.flapping, &ConditionRule { end, ..*rule }, context);
+            self.doubt.take_if(|_| !self.alert.is_open());
         }
     }
 
@@ -290,6 +291,7 @@ impl Condition {
     /// The clock that times it jumped by `by_ms`, or nothing was known for as long. That time does
     /// not count.
     pub fn shift(&mut self, by_ms: i64) {
+        self.alert.shift(by_ms);
         let unknown_since_ms = Some(&mut self.unknown_since_ms).filter(|since_ms| **since_ms > 0);
         for time_ms in self.changes.iter_mut().chain([&mut self.since_ms]).chain(unknown_since_ms) {
             *time_ms = time_ms.saturating_add_signed(by_ms);
@@ -318,8 +320,8 @@ impl Condition {
             return;
         }
         self.since_ms = raised.message_ms;
-        self.holds = true;
-        self.flapping = raised.kind == AlertKind::Flapping;
+        self.holds = !raised.is_dormant();
+        self.flapping = self.holds && raised.kind == AlertKind::Flapping;
         self.changes = if self.flapping { thin_vec![raised.message_ms] } else { ThinVec::new() };
         self.alert.adopt(raised);
     }
@@ -329,3 +331,6 @@ impl Condition {
         self.changes.len() * size_of::<u64>()
     }
 }
+
+#[cfg(test)]
+mod tests;

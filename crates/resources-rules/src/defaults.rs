@@ -98,6 +98,10 @@ pub(crate) const HOLD_MS: u64 = MINUTE_MS;
 pub(crate) const CLEAR_HOLD_MS: u64 = MINUTE_MS;
 /// How long something that was monitored may stay unknown, unless a rule names its list.
 pub(crate) const UNKNOWN_HOLD_MS: u64 = 10 * MINUTE_MS;
+/// The kinds under `lists` for file systems and sensors that stop responding. No real list may have them.
+pub const UNREADABLE_KINDS: [&str; 2] = ["disk", "temperature"];
+/// The kinds whose items are the sources of other lists, and are named after them.
+pub const SOURCE_KINDS: [&str; 2] = ["exporter", "inspector"];
 /// From this percentage on a disk or memory is full. File systems refuse writes before the last byte.
 pub const FULL_PERCENTAGE: f64 = 99.0;
 /// Both times for a figure. Its script may run once a day, so one value suffices.
@@ -144,6 +148,10 @@ pub(crate) const RECURRING_CALM_GAPS: u64 = 4;
 pub(crate) const RECURRING_LEAST_CALM_MS: u64 = 2 * HOUR_MS;
 /// An outage of ten minutes always notifies. Noticing it may have taken one of them.
 pub const OUTAGE_MS: u64 = 9 * MINUTE_MS;
+/// The same for an urgent kind of item…
+pub(crate) const URGENT_OUTAGE_MS: u64 = 30 * SECOND_MS;
+/// … and for an episode with breaks that are too short, or too uncertain, to end it.
+pub(crate) const BROKEN_OUTAGE_MS: u64 = 30 * MINUTE_MS;
 
 // Rules for a host as a whole
 

@@ -8,6 +8,7 @@ use crate::limit::Limit;
 
 /// The most steps beyond a threshold, which bounds the notifications about one alert.
 const MOST_STEPS: f64 = 3.0;
+pub(crate) const FULL: f64 = 6.0;
 const DEGREES_PER_STEP: f64 = 10.0;
 
 /// One step for each factor of three by which a value is beyond its threshold.
@@ -18,7 +19,7 @@ pub fn of_ratio(ratio: f64) -> f64 {
 /// One step each time the remaining room shrinks to 40 %, and one when it is full: 90, 96, 99 %.
 fn of_capacity(percentage: f64) -> f64 {
     if percentage >= FULL_PERCENTAGE {
-        6.0
+        FULL
     } else {
         (100.0 / (100.0 - percentage).max(2.0)).log(2.5)
     }

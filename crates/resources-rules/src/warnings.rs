@@ -69,8 +69,12 @@ impl Rules {
         let of_metrics = table.entries.metrics.entries().filter(|entry| !entry.is_inherited);
         let mut found: Vec<String> =
             of_metrics.filter_map(|entry| warning_of(entry, &limited)).collect();
-        let of_lists =
-            table.entries.lists.entries().map(|entry| (entry, !entry.text().contains(':')));
+        let of_lists = table
+            .entries
+            .lists
+            .entries()
+            .filter(|entry| !crate::defaults::UNREADABLE_KINDS.contains(&entry.text()))
+            .map(|entry| (entry, !entry.text().contains(':')));
         for (entry, is_whole) in table.entries.states.entries().map(|it| (it, true)).chain(of_lists)
         {
             if !is_whole || !entry.selector.as_ref().is_some_and(Selector::has_kind_of_list) {

@@ -334,8 +334,9 @@ impl Engine {
 
     /// Takes over `alert`, which an earlier engine raised whose state is lost, and clears it like
     /// one of its own. An alert that no engine raised is skipped.
-    pub(super) fn adopt(&mut self, alert: &Alert, now_ms: u64) {
+    pub(super) fn adopt(&mut self, alert: &AlertMessage, now_ms: u64) {
         let Some(raised) = RaisedAlert::read(alert, now_ms) else { return };
+        let raised = raised.with_progress(alert.progress(), now_ms);
         if alert.host == self.pipeline && alert.kind != AlertKind::Pipeline {
             return;
         }

@@ -5,7 +5,7 @@
 
 use resources_core::contract::HostName;
 use resources_core::usual::{self, HOURS_BACK, Timescale};
-use rusqlite::{Connection, OptionalExtension as _};
+use rusqlite::Connection;
 
 use super::engine::{Engine, NewHour};
 

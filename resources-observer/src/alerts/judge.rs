@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::contract::{
-    Alert, AlertMessage, AlertState, AnalysisMessage, Kind, Removal, Skipped, TraceParent,
+    AlertMessage, AlertState, AnalysisMessage, Kind, Removal, Skipped, TraceParent,
 };
 use resources_core::telemetry::{Span, metrics};
 use resources_rules::Rules;
@@ -113,7 +113,7 @@ impl Judge {
     }
 
     /// Adopts alerts that an observer before this one raised, so that they can be cleared.
-    pub(super) fn adopt(&mut self, raised: &[Alert], now_ms: u64) {
+    pub(super) fn adopt(&mut self, raised: &[AlertMessage], now_ms: u64) {
         raised.iter().for_each(|alert| self.engine.adopt(alert, now_ms));
         if !raised.is_empty() {
             let count = raised.len();

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use resources_core::alerts::{ActiveAlerts, Raised};
 use resources_core::bus::{Bus, CatchUp, Link, LinkState, Source, Start, Subscription};
-use resources_core::contract::{Alert, AlertState};
+use resources_core::contract::{AlertMessage, AlertState, Report, ReportMessage};
 use resources_core::service::Failure;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
@@ -19,7 +19,7 @@ const PAUSE: Duration = Duration::from_secs(3);
 /// What the stream says of the alerts of earlier observers.
 #[derive(Debug, PartialEq)]
 pub(super) struct Past {
-    pub(super) active: Vec<Alert>,
+    pub(super) active: Vec<AlertMessage>,
     /// When the oldest alert in it was published.
     pub(super) since_ms: Option<u64>,
 }
@@ -56,9 +56,15 @@ async fn read_past(
                 let closed = || Failure::failed("the bus was closed while alerts were read");
                 let delivery = delivery.ok_or_else(closed)?;
                 // The web server rejects those that are no alerts.
-                if let Ok(alert) = Alert::decode(&delivery.topic, &delivery.body) {
+                if let Ok(alert) = AlertMessage::decode(&delivery.topic, &delivery.body) {
                     since_ms = Some(alert.timestamp_ms.min(since_ms.unwrap_or(u64::MAX)));
                     receive(&mut active, alert);
+                } else if &*delivery.topic == Report::KEY
+                    && let Ok(report) = ReportMessage::decode(&delivery.body)
+                    && let Some(update) = report.alert_update
+                    && let Some(known) = active.get_mut(&update.id)
+                {
+                    (known.timestamp_ms, known.progress) = (update.timestamp_ms, update.progress);
                 }
                 alerts.acknowledge_through(delivery.receipt).await;
                 if !catch_up.received() {
@@ -83,7 +89,7 @@ async fn read_past(
     Ok(Some(Past { active: active.into_values().collect(), since_ms }))
 }
 
-fn receive(active: &mut ActiveAlerts<Alert>, alert: Alert) {
+fn receive(active: &mut ActiveAlerts<AlertMessage>, alert: AlertMessage) {
     match alert.state {
         AlertState::Raised => {
             if active.raise(&alert) != Raised::Ended {
@@ -133,7 +139,7 @@ mod tests {
         };
         let (read, ()) = tokio::join!(read_past(&mut alerts, seen, &stop), others);
         let mut ids: Vec<_> =
-            read.unwrap().unwrap().active.into_iter().map(|alert| alert.id).collect();
+            read.unwrap().unwrap().active.into_iter().map(|it| it.alert.id).collect();
         ids.sort_unstable();
         assert_eq!(ids, ["first", "second", "third"].map(Into::into));
         bus.close().await;

@@ -9,7 +9,6 @@ use resources_core::contract::{
     TraceParent,
 };
 use resources_core::text::without_direction_marks;
-use resources_model::alert_subject::AlertSubject;
 use serde::{Deserialize, Serialize};
 use url::Url;
 
@@ -272,6 +271,7 @@ impl Notification {
         group.add(AlertState::Raised);
         if several {
             alerts.push(traced(Alert {
+                id: format!("other-{now_ms}").into(),
                 host: host("other-host"),
                 resource: None,
                 kind: AlertKind::Silent,
@@ -386,15 +386,23 @@ mod tests {
     }
 
     #[test]
-    fn a_notification_about_checks_links_to_their_page() {
-        let (page, host) = ("https://m.example/".parse().unwrap(), Alert::CHECKS.parse().unwrap());
-        let link = |resources: &[&str]| {
-            let listed = |it: &&str| Listed::new(example(&host, AlertKind::Failed, Some(it)), None);
-            page_of(&page, &resources.iter().map(listed).collect::<Vec<_>>())
+    fn the_link_leads_to_the_first_alert_that_is_still_open() {
+        let (page, host) = ("https://m.example/".parse().unwrap(), "web".parse().unwrap());
+        let link = |messages: &[(&str, AlertState)]| {
+            let listed = |&(id, state): &(&str, _)| {
+                Listed::new(
+                    Alert { id: id.into(), state, ..example(&host, AlertKind::Silent, None) },
+                    None,
+                )
+            };
+            page_of(&page, &messages.iter().map(listed).collect::<Vec<_>>())
         };
-        assert_eq!(&*link(&["check:a.b", "certificate:a.b"]), "https://m.example/#/checks/a.b");
-        assert_eq!(&*link(&["check:a", "check:b"]), "https://m.example/#/checks");
-        assert_eq!(&*link(&["check:a/../b?"]), "https://m.example/#/checks");
+        let (raised, cleared) = (AlertState::Raised, AlertState::Cleared);
+        assert_eq!(
+            &*link(&[("a", raised), ("b", raised), ("a", cleared)]),
+            "https://m.example/#/alerts/b"
+        );
+        assert_eq!(&*link(&[("a/../b?", raised)]), "https://m.example/#/alerts");
     }
 
     #[test]

@@ -113,7 +113,8 @@ pub(super) fn targets_after(
                 None => targets.push(new),
             }
         }
-        if route.stop {
+        // A route that is still waiting must not keep the alert from everybody else.
+        if route.stop && route.after_ms <= *waited_ms.end() {
             break;
         }
     }

@@ -14,6 +14,7 @@ use resources_core::contract::{
     Acknowledgement, Alert, AlertMessage, AlertState, EndReason, HostName, Report, SilenceMessage,
     TraceParent,
 };
+use resources_rules::condition::is_default;
 use serde::{Deserialize, Serialize};
 
 use self::incidents::Incidents;
@@ -74,13 +75,13 @@ pub(super) struct Episode {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     worse_revision: Option<u64>,
     /// Whether it became worse during a silence.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "is_default")]
     has_held_news: bool,
     /// Since when it waits for an acknowledgement, if not since it was raised.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     waiting_since_ms: Option<u64>,
     /// The longest `after` of a route that has passed.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "is_default")]
     escalated_ms: u64,
 }
 
@@ -164,7 +165,7 @@ impl Router {
         self.follow_clock(now_ms);
         let context = &mut Context { trace, now_ms, notified };
         if alert.is_update {
-            return self.revise(&alert, now_ms);
+            return self.update(&alert, context);
         }
         if alert.state == AlertState::Cleared {
             match self.active.clear(&alert.id) {
@@ -328,6 +329,7 @@ impl Router {
             .active
             .values()
             .filter(|one| one.notified == Notified::HeldBack || one.has_held_news);
+        let raised = raised.filter(|one| !one.current().progress().is_dormant());
         let held_back = raised.chain(self.held_back.values());
         let mut released: Vec<Episode> = held_back.filter(is_released).cloned().collect();
         // The tables have no order, and the same input gives the same output.

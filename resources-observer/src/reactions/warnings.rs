@@ -11,7 +11,9 @@ impl Reactions {
         // The routes of the page stand in front and never stop. The numbers are those of the file.
         let is_of_page = |route: &&Route| route.to.iter().all(|to| reactions[*to].is_of_page);
         let routes = &routes[routes.iter().take_while(is_of_page).count()..];
-        let last = routes.iter().position(|route| route.stop && route.filter.takes_everything());
+        let last = routes
+            .iter()
+            .position(|route| route.stop && route.after_ms == 0 && route.filter.takes_everything());
         let reached = last.map_or(routes.len(), |at| at + 1);
         (reached + 1..=routes.len()).map(move |number| {
             format!("[[route]] {number} is never reached, as route {reached} takes every alert and stops; move it up")

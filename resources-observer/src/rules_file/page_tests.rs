@@ -154,7 +154,8 @@ fn known_keys(kind: &str) -> Vec<String> {
 #[test]
 fn the_forms_of_the_page_have_every_service_with_its_keys() {
     // Rare keys that only files and the API set.
-    const NO_FIELD: &str = "headers secrets oauth proxy timeout hello subject body rate retry_for \
+    const NO_FIELD: &str = "log_lines summary summary_at \
+    headers secrets oauth proxy timeout hello subject body rate retry_for \
                             parallel list per_alert priority";
     let file =
         concat!(env!("CARGO_MANIFEST_DIR"), "/../static/src/lib/notifications/services.json");

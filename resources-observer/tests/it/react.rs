@@ -169,7 +169,7 @@ async fn a_web_hook_gets_the_alert_with_its_signature_and_trace() {
     assert_eq!(body["group"], serde_json::json!({"count": 1, "raised": 1, "cleared": 0}));
     assert_eq!(body["alerts"][0]["id"], "a");
     assert_eq!(body["reaction"], "signed");
-    assert!(body["page_url"].as_str().expect("text").contains("/#/hosts/web?from="));
+    assert!(body["page_url"].as_str().expect("text").contains("/#/alerts/"));
     assert_eq!(signed.header("idempotency-key"), body["id"]);
     assert_eq!(signed.header("authorization"), "s3cret");
     assert_eq!(signed.header("content-type"), "application/json");

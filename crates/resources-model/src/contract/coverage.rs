@@ -86,7 +86,7 @@ impl Coverage {
 }
 
 /// A source that a tracker cannot read. Readers word the remedy themselves, so that no host can
-/// advise an operator to run a command.
+/// advise an operator in the name of the hub.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Unreadable {

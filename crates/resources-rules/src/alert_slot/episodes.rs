@@ -3,14 +3,14 @@
 //! The first episodes each have an alert. That of the third stays open and counts the following ones, until
 //! the problem has been absent for long. Times named `at_ms` are by the clock that times the condition.
 
-use resources_model::contract::{AlertKind, EndReason, Recurrence, is_in_seconds};
+use resources_model::contract::{AlertKind, AlertProgress, EndReason, Recurrence, is_in_seconds};
 use serde::{Deserialize, Serialize};
 
 use super::{AlertSlot, Context, Phase, RaisedAlert, Subject};
 use crate::condition::ConditionRule;
 use crate::defaults::{
-    OUTAGE_MS, RECURRING_CALM_GAPS, RECURRING_EPISODES, RECURRING_LEAST_CALM_MS,
-    RECURRING_METRIC_MEMORIES,
+    BROKEN_OUTAGE_MS, OUTAGE_MS, RECURRING_CALM_GAPS, RECURRING_EPISODES, RECURRING_LEAST_CALM_MS,
+    RECURRING_METRIC_MEMORIES, STATES, URGENT_OUTAGE_MS,
 };
 
 /// What is remembered of a problem from one alert to the next.
@@ -19,12 +19,15 @@ use crate::defaults::{
 pub(super) struct Episodes {
     count: u32,
     first_ms: u64,
-    /// When the problem was last present.
+    /// When the latest episode was noticed, and when the problem was last present.
+    began_ms: u64,
     seen_ms: u64,
     longest_gap_ms: u64,
     /// The longest time that it was present without a break: in earlier episodes, and in this one.
     longest_ms: u64,
     current_ms: u64,
+    /// Whether the previous episode was a long outage. The next failure then has an ordinary alert.
+    follows_outage: bool,
     /// Whether the problem has been absent since this alert was raised.
     has_paused: bool,
     /// Whether people were told that this episode stands out. They are then told its end, too.
@@ -33,7 +36,7 @@ pub(super) struct Episodes {
 
 impl Episodes {
     fn is_recurring(&self, rule: &ConditionRule<'_>) -> bool {
-        self.count >= RECURRING_EPISODES && rule.memory_ms() > 0
+        self.count >= RECURRING_EPISODES && rule.memory_ms() > 0 && !self.follows_outage
     }
 
     fn is_forgotten(&self, at_ms: u64, rule: &ConditionRule<'_>) -> bool {
@@ -53,6 +56,7 @@ impl Episodes {
     }
 
     fn add(&mut self, since_ms: u64, at_ms: u64) {
+        self.began_ms = at_ms;
         match self.count {
             0 => self.first_ms = since_ms,
             _ => self.longest_gap_ms = self.longest_gap_ms.max(at_ms.saturating_sub(self.seen_ms)),
@@ -61,9 +65,17 @@ impl Episodes {
         (self.count, self.seen_ms, self.stands_out) = (self.count.saturating_add(1), at_ms, false);
     }
 
+    fn is_long_outage(&self, rule: &ConditionRule<'_>) -> bool {
+        rule.is_outage() && self.current_ms >= self.long_ms(rule)
+    }
+
     /// How long an episode of a recurring problem must last to notify.
     fn long_ms(&self, rule: &ConditionRule<'_>) -> u64 {
-        if rule.is_outage() {
+        let is_full_disk = rule.subject.severity >= crate::severity::FULL
+            && rule.kind_of_resource() == Some("disk");
+        if rule.is_urgent() {
+            return URGENT_OUTAGE_MS;
+        } else if rule.is_outage() || is_full_disk {
             return OUTAGE_MS;
         }
         self.longest_ms.saturating_mul(2).saturating_add(1).min(rule.memory_ms()).max(OUTAGE_MS)
@@ -71,6 +83,31 @@ impl Episodes {
 }
 
 impl RaisedAlert {
+    /// An adopted alert, with the `progress` of its last message.
+    #[must_use]
+    pub fn with_progress(mut self, progress: AlertProgress, now_ms: u64) -> Self {
+        if let Some(Recurrence { episodes: count, first_ms, .. }) = progress.recurrence {
+            let stands_out = progress.lasted_ms.is_some();
+            self.episodes = Episodes {
+                count,
+                first_ms,
+                began_ms: now_ms,
+                seen_ms: now_ms,
+                stands_out,
+                ..Episodes::default()
+            };
+        }
+        Self {
+            progress,
+            phase: if progress.is_dormant() { Phase::Dormant } else { Phase::Failing },
+            ..self
+        }
+    }
+
+    pub fn is_dormant(&self) -> bool {
+        self.phase == Phase::Dormant
+    }
+
     fn show_episode(&mut self, since_ms: u64) -> &mut Recurrence {
         let Episodes { count, first_ms, .. } = self.episodes;
         let shown = self.progress.recurrence.insert(Recurrence::default());
@@ -81,6 +118,10 @@ impl RaisedAlert {
     /// Notes that the problem has been present for `lasted_ms`. Returns whether that is news.
     fn has_become_long(&mut self, lasted_ms: u64, rule: &ConditionRule<'_>) -> bool {
         let episodes = &mut self.episodes;
+        let whole_ms = episodes.seen_ms.saturating_sub(episodes.began_ms);
+        let is_broken_outage =
+            self.progress.recurrence.is_some() && rule.is_outage() && whole_ms >= BROKEN_OUTAGE_MS;
+        let lasted_ms = if is_broken_outage { whole_ms.max(lasted_ms) } else { lasted_ms };
         let may_be_overlooked =
             self.progress.recurrence.is_some() || (episodes.has_paused && rule.is_outage());
         let is_news =
@@ -133,7 +174,7 @@ impl AlertSlot {
         // Readers would reject the time of a host whose clock began at 1970.
         let since_ms = if is_in_seconds(since_ms) { context.now_ms } else { since_ms };
         if let Some(alert) = self.0.as_mut().filter(|alert| alert.phase == Phase::Dormant) {
-            alert.phase = Phase::Failing;
+            (alert.phase, alert.episodes.follows_outage) = (Phase::Failing, false);
             alert.episodes.add(since_ms, at_ms);
             alert.show_episode(since_ms);
             return alert.resume(rule, context);
@@ -142,13 +183,23 @@ impl AlertSlot {
             self.0.take().map(|alert| alert.episodes).filter(|it| !it.is_forgotten(at_ms, rule));
         let alert =
             self.0.insert(RaisedAlert::new(rule.kind, rule.subject, since_ms, context).into());
-        alert.episodes = Episodes { has_paused: false, ..earlier.unwrap_or_default() };
+        let follows_outage = earlier.as_ref().is_some_and(|it| it.is_long_outage(rule));
+        alert.episodes =
+            Episodes { has_paused: false, follows_outage, ..earlier.unwrap_or_default() };
         alert.episodes.add(since_ms, at_ms);
         if alert.episodes.is_recurring(rule) {
             alert.show_episode(since_ms);
             alert.has_become_long(lasted_ms, rule);
+            alert.episodes.stands_out |= rule.is_urgent() && rule.subject.severity > 0.0;
         }
         context.publish(alert, None, rule.subject);
+    }
+
+    /// Time in which nobody looked does not show that the problem has calmed down.
+    pub fn shift(&mut self, by_ms: i64) {
+        if let Some(alert) = self.0.as_mut().filter(|alert| alert.is_dormant()) {
+            alert.episodes.seen_ms = alert.episodes.seen_ms.saturating_add_signed(by_ms);
+        }
     }
 
     /// The problem is absent, but not yet for its clear time.
@@ -174,7 +225,10 @@ impl AlertSlot {
         let episodes = &mut alert.episodes;
         episodes.seen_ms =
             if alert.phase == Phase::Failing { at_ms } else { episodes.seen_ms.min(at_ms) };
-        let stays_open = !episodes.stands_out && (flaps || !episodes.is_calm(at_ms, rule));
+
+        let stays_open = !episodes.stands_out
+            && !episodes.is_long_outage(rule)
+            && (flaps || !episodes.is_calm(at_ms, rule));
         let is_forgotten = episodes.is_forgotten(at_ms, rule);
         if !stays_open {
             self.close(rule.subject, rule.end, context);
@@ -201,6 +255,17 @@ impl ConditionRule<'_> {
     /// Whether something is down, rather than a value being off.
     const fn is_outage(&self) -> bool {
         matches!(self.kind.slot(), AlertKind::Silent | AlertKind::Failed | AlertKind::Missing)
+    }
+
+    fn kind_of_resource(&self) -> Option<&str> {
+        self.subject.resource?.split(':').next()
+    }
+
+    pub(super) fn is_urgent(&self) -> bool {
+        self.kind == AlertKind::Failed
+            && STATES
+                .iter()
+                .any(|state| state.is_urgent && Some(state.kind) == self.kind_of_resource())
     }
 
     /// An unusual value that returns becomes usual by itself.

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Context, RaisedAlert, Subject};
 use crate::condition::ConditionRule;
-use crate::defaults::{MINUTE_MS, STATES};
+use crate::defaults::MINUTE_MS;
 
 /// Each update is a synchronous write. After a burst of this many, one follows in each period.
 const UPDATE_BURST: u64 = 10;
@@ -72,7 +72,8 @@ impl RaisedAlert {
         context: &mut Context<'_>,
     ) {
         let now = Published::new(rule.subject);
-        let known = self.published.get_or_insert(Published { texts: 0, ..now });
+        let texts = if rule.subject.note.is_some() { 0 } else { now.texts };
+        let known = self.published.get_or_insert(Published { texts, ..now });
         let since_ms = known.worse_since_ms.map_or(at_ms, |since_ms| since_ms.min(at_ms));
         known.worse_since_ms = (now.severity >= known.notified + STEP).then_some(since_ms);
         let has_changed =
@@ -81,16 +82,11 @@ impl RaisedAlert {
             *known = Published { rested_ms: known.rested_ms, ..now };
             self.progress.lasted_ms = None;
             // Its alert then ends with this episode, so the next battery that runs low notifies again.
-            self.episodes.stands_out |= is_urgent(rule.subject);
+            self.episodes.stands_out |= rule.is_urgent();
             self.notify(true, rule.subject, context);
         } else if has_changed && known.take_update(context.now_ms) {
             (known.texts, known.severity) = (now.texts, now.severity);
             self.update(rule.subject, context);
         }
     }
-}
-
-fn is_urgent(subject: Subject<'_>) -> bool {
-    let kind = subject.resource.and_then(|resource| resource.split(':').next());
-    STATES.iter().any(|state| state.is_urgent && Some(state.kind) == kind)
 }

@@ -318,7 +318,7 @@ fn a_new_state_starts_after_the_newest_adopted_alert() {
             since_ms: timestamp_ms,
             timestamp_ms,
         };
-        judge.adopt(&[raised], now_ms);
+        judge.adopt(&[raised.into()], now_ms);
         assert_eq!(looks_back(judge.start(now_ms)), look_back_s, "{raised_s_ago}");
     }
     judge.store().unwrap();

@@ -9,13 +9,12 @@ mod watched;
 
 use std::mem::discriminant;
 
-use resources_core::contract::{
-    AlertItem, AlertKind, AlertMessage, EndReason, FailedService, Item, ItemState, List,
-};
+use resources_core::contract::{AlertItem, AlertMessage, FailedService, Item, ItemState, List};
 use resources_core::metric::MetricName;
-use resources_rules::alert_slot::{Context, Subject};
-use resources_rules::condition::{ConditionRule, is_default};
-use resources_rules::{HostRules, LimitRule, SERVICE};
+use resources_rules::alert_slot::Context;
+use resources_rules::condition::is_default;
+use resources_rules::defaults::SOURCE_KINDS;
+use resources_rules::{HostRules, SERVICE};
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
@@ -180,7 +179,10 @@ impl Lists {
         rules: &HostRules,
         context: &mut Context<'_>,
     ) {
-        self.0.retain(|held| {
+        self.0.retain_mut(|held| {
+            if at_ms > held.stale_ms && unreadable::is_kind(&held.kind) {
+                held.watched.recover();
+            }
             let is_forgotten = at_ms.saturating_sub(held.stale_ms) >= FORGET_AFTER_MS;
             if is_forgotten {
                 problems.mark_gone(|problem| problem.parts().kind == &*held.kind);
@@ -189,7 +191,15 @@ impl Lists {
                 && held.has_rule(rules)
             {
                 let prefix = AlertMessage::UNKNOWN_LIST.trim_end_matches(':');
-                problems.state(About::List, MetricName::new(prefix, Some(&held.kind), None));
+                let is_explained =
+                    rules.of_list(&held.kind).is_none() && problems.explain_list(&held.kind);
+                let problem =
+                    problems.state(About::List, MetricName::new(prefix, Some(&held.kind), None));
+                if let Some(problem) =
+                    problem.filter(|it| is_explained && !it.condition.alert.is_raised())
+                {
+                    problem.condition.since_ms = at_ms;
+                }
             }
             !is_forgotten
         });
@@ -218,6 +228,17 @@ impl Lists {
 }
 
 impl Problems {
+    /// Whether the source of a list has failed. Exporters and the inspector's jobs are items that are named
+    /// after their list, and one cause is one alert: the list's hold does not run meanwhile.
+    fn explain_list(&self, kind: &str) -> bool {
+        self.0.iter().any(|it| {
+            it.about == About::Item
+                && it.parts().item == Some(kind)
+                && SOURCE_KINDS.contains(&it.parts().kind)
+                && it.condition.alert.is_raised()
+        })
+    }
+
     /// Gives the problems of its kind what `list` says of them.
     fn update(&mut self, list: &List, origin: Origin<'_>) {
         for problem in self.0.iter_mut().filter(|problem| problem.about != About::Field) {

@@ -12,10 +12,10 @@ mod gaps;
 mod list_defaults;
 mod lists;
 mod metrics;
-mod month;
 mod other_runs;
 mod paused;
 mod properties;
+mod recurring;
 mod removal;
 mod schedules;
 mod several;
@@ -23,7 +23,9 @@ mod silence;
 mod stored;
 mod trends;
 mod twins;
+mod unknown;
 mod world;
+mod worse;
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -85,7 +87,7 @@ impl Stage {
     }
 
     fn adopt(&mut self, raised: &[Alert], at_ms: u64) {
-        raised.iter().for_each(|alert| self.engine.adopt(alert, START_MS + at_ms));
+        raised.iter().for_each(|alert| self.engine.adopt(&alert.clone().into(), START_MS + at_ms));
     }
 
     fn tick(&mut self, at_ms: u64) {
@@ -104,12 +106,22 @@ impl Stage {
         let of = |alert: AlertMessage| {
             (alert.host.to_string(), alert.kind, alert.state == AlertState::Raised)
         };
-        self.alerts.drain(..).map(of).collect()
+        self.alerts.drain(..).filter(|alert| !alert.is_update).map(of).collect()
+    }
+
+    /// The titles of the notifications since the last call.
+    fn take_titles(&mut self) -> Vec<String> {
+        let notified = self.alerts.drain(..).filter(|alert| !alert.is_update);
+        notified.map(|alert| resources_model::alert_text::title(&alert)).collect()
     }
 
     /// The alerts since the last call: kind, and why it ended.
     fn take_ends(&mut self) -> Vec<(AlertKind, Option<EndReason>)> {
-        self.alerts.drain(..).map(|alert| (alert.kind, alert.reason)).collect()
+        self.alerts
+            .drain(..)
+            .filter(|alert| !alert.is_update)
+            .map(|alert| (alert.kind, alert.reason))
+            .collect()
     }
 }
 

@@ -1,28 +1,30 @@
-//! File systems and sensors that have stopped responding, as lists with an error.
+//! File systems and sensors that have stopped responding, as lists of unknown items.
 //!
 //! So they raise the alert of any unknown list. Such a list has recovered once it is no longer renewed.
 
-use resources_core::contract::{AnalysedSample, List, UnreadableCode};
+use resources_core::contract::{AnalysedSample, Item, ItemState, List, UnreadableCode};
+use resources_rules::defaults::UNREADABLE_KINDS;
 
-/// No real list may have these kinds.
-const SOURCES: [(&str, &[UnreadableCode]); 2] = [
-    ("disk", &[UnreadableCode::DiskFailed, UnreadableCode::DiskHangs]),
-    ("temperature", &[UnreadableCode::SensorHangs]),
-];
+/// For each of those kinds.
+const CODES: [&[UnreadableCode]; 2] =
+    [&[UnreadableCode::DiskFailed, UnreadableCode::DiskHangs], &[UnreadableCode::SensorHangs]];
 
 pub(super) fn is_kind(kind: &str) -> bool {
-    SOURCES.iter().any(|(own, _)| *own == kind)
+    UNREADABLE_KINDS.contains(&kind)
 }
 
 pub(super) fn add_lists(sample: &mut AnalysedSample) {
-    for (kind, codes) in SOURCES {
+    if sample.coverage.unreadable.is_empty() {
+        return;
+    }
+    for (kind, codes) in UNREADABLE_KINDS.into_iter().zip(CODES) {
         let sources =
             sample.coverage.unreadable.iter().filter(|source| codes.contains(&source.code));
-        let names: Vec<&str> = sources.filter_map(|source| source.name.as_deref()).collect();
-        if !names.is_empty() {
-            sample
-                .lists
-                .push(List::new(kind, 1).with_error(&format!("cannot read {}", names.join(", "))));
-        }
+        let unknown = |name| {
+            Item::new(name).with_state(ItemState::Unknown).with_text("it hangs or returns errors")
+        };
+        let mut list = List::new(kind, 1);
+        list.items.extend(sources.filter_map(|source| source.name.as_deref()).map(unknown));
+        sample.lists.extend((!list.items.is_empty()).then_some(list));
     }
 }

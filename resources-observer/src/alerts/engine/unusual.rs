@@ -240,8 +240,8 @@ impl Compared {
         let passed_ms =
             if before_ms == 0 { u64::MAX } else { sampled_ms.abs_diff(before_ms).min(longest_ms) };
         let passed_s = passed_ms as f32 / 1_000.0;
-        // An earlier version stored no averages or extremes, so its hour begins again.
-        self.count = if self.averages.is_some() { self.count } else { 0 };
+        // An earlier version stored only the mean.
+        self.extremes = if self.averages.is_some() { self.extremes } else { [self.mean; 2] };
         let averages = self.averages.get_or_insert([value.into(); 2]);
         for (average, timescale) in averages.iter_mut().zip(TIMESCALES) {
             *average += (f64::from(value) - *average)

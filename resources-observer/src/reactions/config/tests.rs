@@ -264,7 +264,7 @@ fn filters_know_the_fields_of_an_alert_and_their_words() {
     assert_eq!(known, fields);
     for (_, values) in ALERT {
         if let Values::Words(words @ [_, _, _, ..]) = values {
-            for word in words {
+            for word in words.iter().filter(|word| **word != "down") {
                 serde_json::from_value::<AlertKind>((*word).into()).unwrap();
             }
         }

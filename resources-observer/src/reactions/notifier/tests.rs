@@ -1,3 +1,4 @@
+mod news;
 mod resend;
 mod undelivered;
 

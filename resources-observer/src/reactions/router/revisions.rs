@@ -12,8 +12,22 @@ impl Episode {
 }
 
 impl Router {
+    /// An alert that was dormant when its silence ended notifies when its problem returns.
+    pub(super) fn update(&mut self, alert: &AlertMessage, context: &mut Context<'_>) {
+        self.revise(alert);
+        if let Some(episode) = self.active.get_mut(&alert.id)
+            && episode.notified == Notified::HeldBack
+            && !episode.current().progress().is_dormant()
+            && !self.silences.cover(&episode.raised, context.now_ms)
+        {
+            (episode.notified, episode.waiting_since_ms) = (Notified::Yes, Some(context.now_ms));
+            context.notified.push(NotifiedAlert::new(episode.current().clone(), context.trace));
+            self.changes.episodes.insert(alert.id.clone());
+        }
+    }
+
     /// Keeps the text and values of `alert`, unless newer ones are known.
-    pub(super) fn revise(&mut self, alert: &AlertMessage, now_ms: u64) {
+    fn revise(&mut self, alert: &AlertMessage) {
         let Some(episode) = self.active.get_mut(&alert.id) else { return };
         let (before, progress) = (episode.current().progress(), alert.progress());
         if progress.revision <= before.revision || alert.host != episode.raised.host {
@@ -21,8 +35,6 @@ impl Router {
         }
         if progress.is_dormant() {
             self.finished.push(alert.clone());
-        } else if before.is_dormant() {
-            episode.waiting_since_ms = Some(now_ms);
         }
         let revised = episode.revised.insert(alert.clone().into());
         (revised.is_update, revised.repeat) = (false, episode.raised.repeat);
@@ -30,7 +42,7 @@ impl Router {
     }
 
     pub(super) fn repeat(&mut self, alert: AlertMessage, context: &mut Context<'_>) {
-        self.revise(&alert, context.now_ms);
+        self.revise(&alert);
         let is_old = alert.timestamp_ms < self.since_ms;
         let is_silenced = self.silences.cover(&alert, context.now_ms);
         let Some(episode) = self.active.get_mut(&alert.id) else { return };

@@ -305,7 +305,8 @@ mod tests {
     #[test]
     fn values_are_escaped_for_the_form() {
         let json = r#"{"text": {{ "a \"quoted\" " ~ subject }}, "n": {{ group.count }}}"#;
-        let expected = r#"{"text": "a \"quoted\" 3 alerts: 2 raised, 1 cleared", "n": 3}"#;
+        let expected =
+            r#"{"text": "a \"quoted\" CPU on example-host is at 97% (+2 more)", "n": 3}"#;
         assert_eq!(render(json, Form::Json).unwrap(), expected);
         let html = "<b>{{ '<' ~ alerts[0].host }}</b>";
         assert_eq!(render(html, Form::Html).unwrap(), "<b>&lt;example-host</b>");

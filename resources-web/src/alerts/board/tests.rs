@@ -1,3 +1,5 @@
+mod recurring;
+
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;

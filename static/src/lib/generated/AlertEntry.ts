@@ -1,18 +1,20 @@
 // Generated from the code by `make reference`; do not edit.
 import type { Acknowledged } from "./Acknowledged";
 import type { AlertDetails } from "./AlertDetails";
+import type { AlertItem } from "./AlertItem";
 import type { AlertKind } from "./AlertKind";
+import type { AlertProgress } from "./AlertProgress";
 import type { AlertText } from "./AlertText";
 import type { EndReason } from "./EndReason";
 import type { HostName } from "./HostName";
 import type { Level } from "./Level";
 
 /**
- * One episode of an alert, from raised to cleared.
+ * An alert, from raised to cleared.
  */
 export type AlertEntry = { 
 /**
- * Identifies the episode.
+ * Identifies the alert.
  */
 id: string, 
 /**
@@ -45,6 +47,14 @@ details?: AlertDetails,
  * notification target.
  */
 note?: string, 
+/**
+ * The collector's description of its item.
+ */
+item?: AlertItem, 
+/**
+ * How it has changed or recurred.
+ */
+progress?: AlertProgress, 
 /**
  * The alert in words.
  */

@@ -2,4 +2,4 @@
 /**
  * Why an alert was cleared.
  */
-export type EndReason = "recovered" | "replaced" | "host_removed" | "rule_removed" | "forgotten" | "gone" | "unknown";
+export type EndReason = "recovered" | "replaced" | "host_removed" | "rule_removed" | "forgotten" | "gone" | "improved" | "unknown";

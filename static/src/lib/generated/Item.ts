@@ -36,4 +36,20 @@ unit?: string,
 /**
  * Texts that describe it, such as its image; at most 8.
  */
-facts?: { [key in string]: string }, };
+facts?: { [key in string]: string }, 
+/**
+ * What is wrong, as the words after its name in an alert's title, such as `is on battery`.
+ */
+problem?: string, 
+/**
+ * How severe its state is, from 0. An open alert notifies again when this reaches a new high.
+ */
+severity?: number, 
+/**
+ * A command that shows more about its problem. It is only ever displayed.
+ */
+investigate?: string, 
+/**
+ * Whether it has disappeared from its host, which an operator may dismiss as intended.
+ */
+missing?: boolean, };

@@ -48,4 +48,8 @@ hint?: string,
 /**
  * The name of the fact by which its items belong together, such as `project`.
  */
-group_by?: string, };
+group_by?: string, 
+/**
+ * What alerts call one of its items, such as `Drive`; at most 64 characters. By default the kind.
+ */
+item_title?: string, };

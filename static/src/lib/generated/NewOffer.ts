@@ -32,6 +32,10 @@ checker?: boolean,
  */
 no_inspector?: boolean, 
 /**
+ * Has the host send the last log lines of failed units and containers. That needs the inspector.
+ */
+failure_logs?: boolean, 
+/**
  * Takes a name that is in use: this is the machine that sends under it, or replaces it.
  */
 replace?: boolean, 

@@ -30,12 +30,16 @@ impl Host {
                 self.resources[at].filling.get_or_insert_default().condition.adopt(raised);
             }
             (AlertKind::Unusual, Some(name)) => self.unusual.condition_of(name).adopt(raised),
+            (AlertKind::Missing, Some(name)) if raised.is_dormant() => {
+                self.events.adopt(name, raised.message_ms, raised)
+            }
             (AlertKind::Missing, Some(name)) => self.events.adopt(name, alert.since_ms, raised),
             (AlertKind::Silent, None) => self.silent.adopt(raised),
             (AlertKind::Stopped, None) => {
-                self.stopped_ms = Some(non_zero(alert.since_ms));
+                self.stopped_ms = (!raised.is_dormant()).then(|| non_zero(alert.since_ms));
                 self.stopped.adopt(raised);
             }
+            (AlertKind::Restarted, None) if raised.is_dormant() => self.restarted.adopt(raised),
             (AlertKind::Restarted, None) => {
                 self.restarted_until_ms =
                     raised.message_ms.saturating_add(self.rules.restarted.clear_after_ms);

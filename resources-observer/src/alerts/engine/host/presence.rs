@@ -207,7 +207,7 @@ impl Host {
         }
         // Only a sample ends a silence, or its alert.
         let is_silent = self.silent.holds || self.is_silent(fleet, context.now_ms);
-        let is_calming = !self.silent.is_idle() && !self.silent.alert.is_raised();
+        let is_calming = !self.silent.is_idle() && !self.silent.alert.is_open();
         if is_silent || is_calming || !self.may_be_called_silent() {
             self.judge_silent(is_silent, held, fleet, context);
         }

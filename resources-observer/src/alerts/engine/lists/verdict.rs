@@ -3,6 +3,7 @@
 use resources_core::contract::{AlertKind, EndReason, FailedService, ItemState};
 use resources_rules::alert_slot::{Context, Subject};
 use resources_rules::condition::ConditionRule;
+use resources_rules::defaults::OUTAGE_MS;
 use resources_rules::{HostRules, LimitRule};
 
 use super::{Held, Status};
@@ -58,7 +59,7 @@ impl Problem {
             News::State { explanation: Explanation { item: Some(item), .. }, .. }
                 if item.missing && rules.dismissed.contains_key(&self.name) =>
             {
-                self.end(EndReason::RuleRemoved, context)
+                self.end(EndReason::RuleRemoved, context);
             }
             News::State {
                 state,
@@ -145,7 +146,8 @@ impl Problem {
         let lasted_ms = self.news_age_ms(at_ms);
         let hold_ms = if is_warning { rule.clear_hold_ms } else { rule.hold_ms };
         // An item that keeps changing between the two stays under the alert of its failure.
-        let is_covered = is_warning && self.condition.alert.is_recurring();
+        let is_covered =
+            is_warning && lasted_ms < OUTAGE_MS / 2 && self.condition.alert.is_recurring();
         if self.is_warning != is_warning
             && !is_covered
             && lasted_ms >= hold_ms

@@ -23,7 +23,7 @@ pub(super) struct Watched {
     pub(super) has_worked: bool,
     /// The fingerprints of the listed items that have had a known state.
     items: ThinVec<u32>,
-    /// Those that are unknown now, or were when they left the list.
+    /// Those that have been unknown since the list was last whole, in that order. Each further one is worse.
     unknown: ThinVec<u32>,
     /// What the list's alert says about them.
     news: Option<Box<News>>,
@@ -32,6 +32,10 @@ pub(super) struct Watched {
 impl Watched {
     pub(super) fn has_unknown_items(&self) -> bool {
         matches!(self.news.as_deref(), Some(News::State { .. }))
+    }
+
+    pub(super) fn recover(&mut self) {
+        *self = Self { has_worked: true, ..Self::default() };
     }
 
     pub(super) fn news(&self) -> News {
@@ -43,28 +47,43 @@ impl Watched {
             *self = Self::default();
             return;
         }
-        self.has_worked |= list.error.is_none() || unreadable::is_kind(&list.kind);
+        self.has_worked |= list.error.is_none();
         if list.error.is_some() {
             self.unknown.clear();
             return;
         }
         let is_unknown = |item: &Item| item.state == Some(ItemState::Unknown);
         // Somebody has asked for a check, so it counts from its first attempt on.
-        let is_attempted = |item: &Item| &*list.kind == List::CHECKS && item.read_ms.is_some();
+        let is_attempted = |item: &Item| {
+            (&*list.kind == List::CHECKS && item.read_ms.is_some())
+                || unreadable::is_kind(&list.kind)
+        };
         let is_watched = |item: &&Item| {
             !is_unknown(item) || is_attempted(item) || self.items.contains(&key(item))
         };
         let watched = list.items.iter().filter(is_watched);
-        let unknown: Vec<&Item> = watched
+        let mut unknown: Vec<&Item> = watched
             .clone()
             .filter(|item| is_unknown(item) && rules.watches_item(&list.kind, &item.name))
             .collect();
         let known =
             watched.filter(|item| !is_unknown(item) || rules.watches_item(&list.kind, &item.name));
         self.items = known.map(key).collect();
-        if let Some((first, others)) = unknown.split_first() {
-            self.unknown = unknown.iter().copied().map(key).collect();
-            self.news = Some(describe(list, first, others).into());
+        if !unknown.is_empty() && !self.has_unknown_items() {
+            self.unknown.clear();
+        }
+        for key in unknown.iter().copied().map(key) {
+            if self.unknown.len() < list.room() && !self.unknown.contains(&key) {
+                self.unknown.push(key);
+            }
+        }
+        let rank = |item: &Item| {
+            let own = key(item);
+            (0..).zip(&self.unknown).find(|(_, key)| **key == own).map_or(0, |(rank, _)| rank)
+        };
+        unknown.sort_by_cached_key(|item| rank(item));
+        if let Some((newest, others)) = unknown.split_last() {
+            self.news = Some(describe(list, newest, others, rank(newest)).into());
         } else {
             // An unknown item that disappears has not recovered.
             self.unknown.retain(|key| !self.items.contains(key));
@@ -78,7 +97,7 @@ fn key(item: &Item) -> u32 {
     fingerprint(item.name.as_bytes()) as u32
 }
 
-fn describe(list: &List, first: &Item, others: &[&Item]) -> News {
+fn describe(list: &List, first: &Item, others: &[&Item], severity: u32) -> News {
     let mut item = AlertItem::titled(&format!(
         "{} {}",
         list.item_title.as_ref().unwrap_or(&list.kind),
@@ -90,7 +109,7 @@ fn describe(list: &List, first: &Item, others: &[&Item]) -> News {
         let names: Vec<&str> = others.iter().map(|other| &*other.name).collect();
         text = format!("{text}; also unknown: {}", listing(&names, ", ", NAMES_ROOM));
     }
-    let severity = others.len().try_into().unwrap_or_default();
+
     let explanation = Explanation { item: Some(item.into()), severity, ..Explanation::default() };
     News::State { state: ItemState::Failed, text: Some(text.into()), since_ms: None, explanation }
 }

@@ -78,11 +78,13 @@ fn a_broken_checker_raises_an_alert_about_its_list() {
 }
 
 #[test]
-fn unknown_neither_raises_nor_clears() {
+fn an_unknown_check_is_neither_down_nor_up() {
     let mut world = World::new("", &["hub: shop mail"]);
-    for (cause, expected) in
-        [("cannot check", &NONE[..]), ("refused", &["+check:shop"]), ("cannot check", &[])]
-    {
+    for (cause, expected) in [
+        ("cannot check", &["+hub list:check"][..]),
+        ("refused", &["+check:shop", "-hub list:check"]),
+        ("cannot check", &["+hub list:check"]),
+    ] {
         world.fail("hub", "shop", cause);
         assert_eq!(world.run(400), expected);
     }
@@ -138,9 +140,10 @@ fn a_certificate_is_one_alert_that_survives_missing_values_and_a_roll_out() {
     assert_eq!(world.published[0].level, Some(Level::Medium));
     world.at("tokyo").certificate = Some(99.0);
     world.fail("paris", "shop", "certificate expired");
-    for certificate in [Some(-1.0), None] {
+    // Its expiry is worse.
+    for (certificate, expected) in [(Some(-1.0), &["+certificate:shop"][..]), (None, &[])] {
         world.at("paris").certificate = certificate;
-        assert_eq!(world.run(130), NONE);
+        assert_eq!(world.run(130), expected);
     }
     world.fail("paris", "shop", "");
     for percent in [99.0, 5.0, 99.0, 5.0, 99.0] {
@@ -224,7 +227,7 @@ fn a_thousand_checks_are_stored_only_when_they_have_a_problem() {
     assert!(serde_json::to_vec(world.stage.engine.stored_checks().unwrap()).unwrap().len() < 300);
     world.fail(ALL, "shop", "refused");
     assert_eq!(world.run(10), ["+check:shop"]);
-    assert!(serde_json::to_vec(world.stage.engine.stored_checks().unwrap()).unwrap().len() < 600);
+    assert!(serde_json::to_vec(world.stage.engine.stored_checks().unwrap()).unwrap().len() < 1_000);
     world.stage.engine.stored();
     world.run(10);
     assert!(world.stage.engine.stored_checks().is_none());

@@ -2,15 +2,15 @@
 
 use super::*;
 
-/// The alerts of an hour in which `web` flaps and an hour in which it does not; `step` gives its
+/// The alerts of an hour in which `web` flaps and two in which it does not; `step` gives its
 /// sample of each second.
-fn two_hours(
+fn three_hours(
     rules: &str,
     step: impl Fn(u64, bool) -> Option<Analysis>,
 ) -> Vec<(String, AlertKind, bool)> {
     let mut stage = Stage::new(rules);
     let hour = 3_600;
-    for second in 0..2 * hour {
+    for second in 0..3 * hour + 60 {
         let at_ms = second * SECOND_MS;
         stage.observe(&sample("witness", second, at_ms, 1.0), at_ms);
         if let Some(analysis) = step(second, second < hour) {
@@ -32,7 +32,7 @@ fn an_hour_of_changes_each_second_is_one_alert() {
         let rules = format!(
             "default.cpu = {{ raise = 90, hold = \"{hold}\", clear_hold = \"{clear_hold}\" }}"
         );
-        let alerts = two_hours(&rules, |second, flaps| {
+        let alerts = three_hours(&rules, |second, flaps| {
             let cpu = if flaps && second % 2 == 0 { 99.0 } else { 1.0 };
             Some(sample("web", second, second * SECOND_MS, cpu))
         });
@@ -44,7 +44,7 @@ fn an_hour_of_changes_each_second_is_one_alert() {
 #[test]
 fn slower_changes_are_alerts_until_there_are_too_many() {
     let rules = "default.cpu = { raise = 90, hold = \"0s\", clear_hold = \"0s\" }";
-    let alerts = two_hours(rules, |second, flaps| {
+    let alerts = three_hours(rules, |second, flaps| {
         let cpu = if flaps && second / 10 % 2 == 0 { 99.0 } else { 1.0 };
         Some(sample("web", second, second * SECOND_MS, cpu))
     });
@@ -68,9 +68,9 @@ fn silences_of_a_host_on_a_bad_line_are_alerts_until_there_are_too_many() {
         let is_off = flaps && second % 30 >= 10;
         (!is_off).then(|| sample("web", second, second * SECOND_MS, 1.0))
     };
-    assert_eq!(two_hours("", comes), times(AlertKind::Silent, 3));
+    assert_eq!(three_hours("", comes), times(AlertKind::Silent, 3));
     // Nor is it well while it is off again before the hold is over.
-    let alerts = two_hours("default.silent.clear_hold = \"30s\"", comes);
+    let alerts = three_hours("default.silent.clear_hold = \"30s\"", comes);
     assert_eq!(alerts, times(AlertKind::Silent, 1));
 }
 
@@ -81,15 +81,15 @@ fn a_crash_loop_is_not_an_alert_for_each_crash() {
         let run = Some(format!("run-{life}").into());
         Some(Analysis { run, ..sample("web", second, second * SECOND_MS, 1.0) })
     };
-    assert_eq!(two_hours("", loops), times(AlertKind::Restarted, 1));
-    let alerts = two_hours("default.restarted.clear_after = \"10s\"", loops);
+    assert_eq!(three_hours("", loops), times(AlertKind::Restarted, 1));
+    let alerts = three_hours("default.restarted.clear_after = \"10s\"", loops);
     assert_eq!(alerts, times(AlertKind::Restarted, 3));
 }
 
 #[test]
 fn jumps_of_a_clock_are_alerts_until_there_are_too_many() {
     let rules = "default.clock = { hold = \"0s\", clear_hold = \"0s\" }";
-    let alerts = two_hours(rules, |second, flaps| {
+    let alerts = three_hours(rules, |second, flaps| {
         let ahead_ms = if flaps && second / 10 % 2 == 0 { 60_000 } else { 0 };
         Some(sample("web", second, second * SECOND_MS + ahead_ms, 1.0))
     });
@@ -99,14 +99,14 @@ fn jumps_of_a_clock_are_alerts_until_there_are_too_many() {
 #[test]
 fn short_peaks_are_no_alert_while_they_do_not_add_up_to_the_hold() {
     for (peak_s, every_s) in [(20, 180), (5, 60), (100, 300)] {
-        let alerts = two_hours("", |second, _| {
+        let alerts = three_hours("", |second, _| {
             let cpu = if second % every_s < peak_s { 99.0 } else { 1.0 };
             Some(sample("web", second, second * SECOND_MS, cpu))
         });
         assert_eq!(alerts, [], "{peak_s} s in {every_s}");
     }
     for rules in ["", "default.cpu.hold = '10m'", "default.cpu.hold = '30m'"] {
-        let mostly_high = two_hours(rules, |second, flaps| {
+        let mostly_high = three_hours(rules, |second, flaps| {
             let cpu = if flaps && second % 60 < 50 { 99.0 } else { 1.0 };
             Some(sample("web", second, second * SECOND_MS, cpu))
         });

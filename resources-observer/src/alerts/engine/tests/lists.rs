@@ -422,7 +422,7 @@ fn lists_of_a_host_without_a_tracker_are_judged_by_time() {
 fn a_host_without_a_tracker_is_kept_until_its_list_is_forgotten() {
     let mut stage = Stage::new("default.lists.backup = {}");
     stage.observe_lists(&of_script(0, 1.0), &[List::new("backup", 3 * DAY_MS)], 0);
-    for at_ms in (0..9 * DAY_MS + WEEK_MS + HOUR_MS).step_by(10_000) {
+    for at_ms in (0..9 * DAY_MS + WEEK_MS + 27 * HOUR_MS).step_by(10_000) {
         stage.tick(at_ms);
     }
     assert_eq!(stage.take_ends(), episode(FAILED, Gone));

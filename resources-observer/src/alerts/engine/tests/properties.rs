@@ -181,17 +181,17 @@ proptest! {
     fn raised_and_cleared_alternate_whatever_is_received(inputs in inputs()) {
         let mut open = BTreeMap::new();
         let mut ids = HashSet::new();
-        for AlertMessage { alert, reason, .. } in play(&inputs, true) {
+        for AlertMessage { alert, reason, is_update, .. } in play(&inputs, true) {
             prop_assert_eq!(reason.is_some(), alert.state == AlertState::Cleared);
             // Of kinds that exclude each other there is one at a time.
             let kind = format!("{:?}", alert.kind.slot());
             let key = (alert.host.to_string(), alert.resource.clone(), kind);
             match (alert.state, alert.repeat) {
-                (AlertState::Raised, None) => {
+                (AlertState::Raised, None) if !is_update => {
                     prop_assert!(ids.insert(alert.id.clone()), "an id is used once");
                     prop_assert!(open.insert(key, alert.id).is_none(), "raised twice");
                 }
-                (AlertState::Raised, Some(_)) => prop_assert_eq!(open.get(&key), Some(&alert.id)),
+                (AlertState::Raised, _) => prop_assert_eq!(open.get(&key), Some(&alert.id)),
                 (AlertState::Cleared, _) => prop_assert_eq!(open.remove(&key), Some(alert.id)),
             }
         }

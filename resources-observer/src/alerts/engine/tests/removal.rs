@@ -64,7 +64,9 @@ fn without_other_hosts_than_removed_ones_no_outage_is_raised() {
 #[test]
 fn a_renamed_host_keeps_what_is_usual_for_it() {
     let (mut stage, table) = (Stage::new(""), trends::hours_table());
-    table.execute("INSERT INTO hours VALUES ('web', 'cpu', 1, 50)", []).unwrap();
+    table
+        .execute("INSERT INTO hours (host, figure, hour, mean) VALUES ('web', 'cpu', 1, 50)", [])
+        .unwrap();
     stage.engine.keep_new_hours();
     let removal = Removal {
         host: "web".parse().unwrap(),

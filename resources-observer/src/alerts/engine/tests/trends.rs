@@ -16,7 +16,11 @@ pub(super) fn hours_table() -> Connection {
 }
 
 /// Observes a disk of 1 TB once a minute.
-fn fill(stage: &mut Stage, minutes: std::ops::Range<u32>, percentage: impl Fn(f64) -> f64) {
+pub(super) fn fill(
+    stage: &mut Stage,
+    minutes: std::ops::Range<u32>,
+    percentage: impl Fn(f64) -> f64,
+) {
     for minute in minutes {
         let (percentage, second) = (percentage(f64::from(minute) / 60.0), u64::from(minute) * 60);
         let used_bytes: u64 = format!("{:.0}", percentage * 1e10).parse().unwrap();
@@ -54,6 +58,10 @@ fn a_disk_that_has_filled_up_has_not_stopped_filling() {
     for (rules, expected) in [("", &replaced[..]), ("default.disk.enabled = false", &[filling])] {
         let mut stage = Stage::new(rules);
         fill(&mut stage, 0..15 * 60, |hours| (72.0 + 4.5 * hours).min(100.0));
+        assert!(
+            stage.alerts.extract_if(.., |alert| alert.repeat.is_some()).count() > 0,
+            "a full disk is worse"
+        );
         assert_eq!(stage.take_ends(), expected, "{rules}");
     }
 }
@@ -90,28 +98,36 @@ fn an_alert_about_a_full_disk_has_its_growth() {
     assert_eq!(stage.take_resources(), about("disk:/var", true));
 }
 
-#[test]
-fn a_figure_is_unusual_by_the_hour_of_the_week_if_the_rule_is_on() {
-    const WEEK_HOURS: u64 = 7 * 24;
-    for (rules, expected) in [("", 0), ("default.unusual.enabled = true", 2)] {
-        let (mut stage, table) = (Stage::new(rules), hours_table());
-        for step in 0..5 * WEEK_HOURS * 6 {
-            let at_ms = step * 10 * MINUTE_MS;
-            let (week, hour) = (at_ms / HOUR_MS / WEEK_HOURS, at_ms / HOUR_MS % WEEK_HOURS);
-            // A weekly job, and the same load at another time of the last week.
-            let is_busy = (10..14).contains(&hour) || (week == 4 && (50..54).contains(&hour));
-            let sample = sample("web", step, at_ms, if is_busy { 70.0 } else { 10.0 });
-            stage.observe(&Analysis { interval_ms: Some(10 * MINUTE_MS), ..sample }, at_ms);
-            hours::exchange(&table, &mut stage.engine).unwrap();
-            stage.engine.stored();
-        }
-        assert_eq!(stage.alerts.len(), expected, "{:?}", stage.alerts);
-        if let Some(raised) = stage.alerts.first() {
-            assert_eq!(raised.since_ms, START_MS + (4 * WEEK_HOURS + 50) * HOUR_MS);
-            assert_eq!(raised.details.as_ref().unwrap().usual, Some([0.0, 25.0]));
-            let rows: u64 =
-                table.query_row("SELECT count(*) FROM hours", [], |row| row.get(0)).unwrap();
-            assert!(rows <= 4 * WEEK_HOURS + 2, "{rows} rows");
-        }
+/// The hours in which `cpu`, a function of the hour and of the step in it, becomes unusual.
+fn unusual_hours(keys: &str, days: u64, cpu: impl Fn(u64, u64) -> f64) -> Vec<u64> {
+    let (mut stage, table) = (Stage::new(&format!("[default.unusual]\n{keys}")), hours_table());
+    for step in 0..days * 24 * 6 {
+        let at_ms = step * 10 * MINUTE_MS;
+        let sample = sample("web", step, at_ms, cpu(step / 6, step % 6));
+        stage.observe(&Analysis { interval_ms: Some(10 * MINUTE_MS), ..sample }, at_ms);
+        hours::exchange(&table, &mut stage.engine).unwrap();
+        stage.engine.stored();
     }
+    let rows: u64 = table.query_row("SELECT count(*) FROM hours", [], |row| row.get(0)).unwrap();
+    assert!(rows <= 28 * 24 + 2, "{rows} rows");
+    let raised = stage.alerts.iter().filter(|alert| alert.state == AlertState::Raised);
+    raised.map(|alert| (alert.since_ms - START_MS) / HOUR_MS).collect()
+}
+
+#[test]
+fn a_new_nightly_job_is_unusual_once_if_the_rule_is_on() {
+    let job = |hour, _| if hour >= 48 && (2..5).contains(&(hour % 24)) { 45.0 } else { 5.0 };
+    assert_eq!(unusual_hours("enabled = true", 31, job), [50]);
+    assert_eq!(unusual_hours("", 4, job), [0; 0]);
+}
+
+#[test]
+fn a_shift_below_the_usual_peaks_is_unusual_also_with_a_long_hold() {
+    let shift = |hour, step| match (hour, step) {
+        (72.., _) => 20.0,
+        (_, 3) => 22.0,
+        _ => 10.0,
+    };
+    assert_eq!(unusual_hours("enabled = true", 5, shift), [72]);
+    assert_eq!(unusual_hours("enabled = true\nhold = '12h'", 5, shift), [72]);
 }

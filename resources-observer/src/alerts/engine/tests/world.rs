@@ -180,7 +180,7 @@ impl World {
             let end = alert.reason.filter(|it| !it.is_recovery()).map(|it| format!(" {it:?}"));
             format!("{sign}{host}{what}{}", end.unwrap_or_default())
         };
-        let words = self.stage.alerts.iter().map(word).collect();
+        let words = self.stage.alerts.iter().filter(|alert| !alert.is_update).map(word).collect();
         self.published.append(&mut self.stage.alerts);
         words
     }
@@ -209,7 +209,7 @@ impl World {
     /// Replaces the engine by one that only has the raised alerts.
     pub(super) fn lose_state(&mut self) {
         self.stage.engine = self.new_engine();
-        for alert in &self.published {
+        for alert in self.published.iter().rev() {
             if self.published.iter().all(|it| it.id != alert.id || it.reason.is_none()) {
                 self.stage.engine.adopt(alert, self.now_ms());
             }

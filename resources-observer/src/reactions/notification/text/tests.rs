@@ -1,4 +1,4 @@
-use resources_core::contract::Alert;
+use resources_core::contract::{Alert, EndReason};
 use serde_json::{Value, json};
 use url::Url;
 
@@ -7,102 +7,39 @@ use super::*;
 /// 2026-01-01, 02:12 UTC.
 const SINCE_MS: u64 = 1_767_225_600_000 + 132 * MINUTE_MS;
 
-/// The line of an alert that is published five minutes after it began, and sent `late_ms` later.
-fn line(fields: Value, late_ms: u64) -> String {
+/// An alert that is published five minutes after it began, and sent `late_ms` later.
+fn notification(fields: &Value, late_ms: u64) -> Notification {
     let timestamp_ms = SINCE_MS + 5 * MINUTE_MS;
+    let state = if fields["reason"].is_null() { "raised" } else { "cleared" };
     let mut alert = json!({
-        "id": "a", "host": "db-1", "state": "raised", "kind": "level", "since_ms": SINCE_MS,
+        "id": "a", "host": "db-1", "state": state, "kind": "level", "since_ms": SINCE_MS,
         "timestamp_ms": timestamp_ms,
     });
     alert.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+    let mut notification = Notification::made_up("chat", 0, None, false);
+    notification.alerts[0].alert = serde_json::from_value(alert).unwrap();
     let zone = Some("Europe/Berlin".to_owned().try_into().unwrap());
-    let clock = Clock { zone, now_ms: timestamp_ms + late_ms };
-    line_of(&serde_json::from_value(alert).unwrap(), &clock)
+    notification.for_attempt(Clock { zone, now_ms: timestamp_ms + late_ms })
 }
 
-fn process(name: &str) -> Value {
-    json!([{"pid": 7, "name": name, "cpu_percentage": 81.2, "memory_bytes": 2_100_000_000}])
+fn line(fields: Value, late_ms: u64) -> String {
+    notification(&fields, late_ms).subject()
 }
 
+/// Each paragraph of the file has the fields of an alert, then its title and its body.
 #[test]
-fn a_line_has_the_figure_the_time_and_the_cause() {
-    for (fields, expected) in [
-        (
-            json!({"resource": "cpu", "percentage": 97, "details": {"processes": process("ffmpeg")}}),
-            "db-1: CPU at 97% since 03:12, ffmpeg 81%",
-        ),
-        (
-            json!({"resource": "memory", "percentage": 93, "details": {"processes": process("a\nb")}}),
-            "db-1: memory at 93% since 03:12, a b 1.96 GiB",
-        ),
-        (
-            json!({"resource": "disk:/var", "kind": "filling", "percentage": 82,
-                "details": {"growth_bytes_per_hour": 4e9, "full_in_ms": 16_200_000}}),
-            "db-1: disk /var at 82% is filling since 03:12, full in 4 h 30 min, grows by 3.73 GiB per hour",
-        ),
-        (
-            json!({"resource": "temperature", "details": {"value": 94, "unit": "°C", "sensor": "Core 1"}}),
-            "db-1: temperature of Core 1 at 94 °C since 03:12",
-        ),
-        (
-            json!({"resource": "figure:orders", "kind": "unusual", "details": {"value": 2, "usual": [40, 120]}}),
-            "db-1: orders at 2 is unusual since 03:12, usually 40 to 120",
-        ),
-        (
-            json!({"resource": "event:backup.done", "kind": "missing"}),
-            "db-1: no backup.done since 03:12",
-        ),
-        (
-            json!({"resource": "service:nginx.service", "kind": "failed"}),
-            "db-1: nginx.service failed at 03:12",
-        ),
-        (
-            json!({"resource": "container:a:b", "kind": "failed", "note": "exited with 137"}),
-            "db-1: container a:b has a problem since 03:12: exited with 137",
-        ),
-        (
-            json!({"resource": "ups:main", "kind": "failed", "state": "cleared"}),
-            "db-1: UPS main is back to normal since 03:17, after 5 min",
-        ),
-        (
-            json!({"resource": "zpool:tank:used", "details": {"value": 95, "unit": "%"}}),
-            "db-1: zpool tank at 95% since 03:12",
-        ),
-        (
-            json!({"resource": "container:db:memory_used", "details": {"value": 93, "unit": "%"}}),
-            "db-1: memory of container db at 93% since 03:12",
-        ),
-        (
-            json!({"resource": "cpu", "percentage": 97, "note": "container db uses 62% of the CPU",
-                "details": {"processes": [{"pid": 1, "name": "pg", "cpu_percentage": 99, "memory_bytes": 1}]}}),
-            "db-1: CPU at 97% since 03:12, pg 99%; container db uses 62% of the CPU",
-        ),
-        (
-            json!({"resource": "reboot:required", "kind": "failed", "level": "MEDIUM", "note": "new kernel"}),
-            "db-1: reboot required needs attention since 03:12: new kernel",
-        ),
-        (
-            json!({"resource": "list:backup", "kind": "failed", "note": "no file"}),
-            "db-1: the list backup is unknown since 03:12: no file",
-        ),
-        (
-            json!({"resource": "container:db:memory", "details": {"value": 3e9, "unit": "B"}}),
-            "db-1: memory of container db at 2.79 GiB since 03:12",
-        ),
-        (
-            json!({"resource": "disk_free:/var", "details": {"value": 9e9, "unit": "B"}}),
-            "db-1: free space of /var at 8.38 GiB since 03:12",
-        ),
-        (
-            json!({"resource": "cpu", "state": "cleared", "percentage": 12}),
-            "db-1: CPU is back to normal at 12% since 03:17, after 5 min",
-        ),
-        (
-            json!({"resource": "swap", "state": "cleared", "percentage": 100, "note": "memory is plenty"}),
-            "db-1: swap at 100% is harmless since 03:17, after 5 min: memory is plenty",
-        ),
-    ] {
-        assert_eq!(line(fields, 0), expected);
+fn the_generated_text_of_every_kind_of_alert_is_that_of_the_golden_file() {
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/src/reactions/notification/text/golden.txt");
+    let golden = std::fs::read_to_string(path).unwrap();
+    let paragraphs = golden.lines().filter(|line| line.starts_with('{')).map(|fields| {
+        let sent = notification(&serde_json::from_str(fields).unwrap(), 0);
+        format!("{fields}\n# {}\n{}\n", sent.title(), sent.text())
+    });
+    let text = paragraphs.collect::<Vec<_>>().join("\n");
+    if std::env::var_os("REWRITE_GENERATED").is_some() {
+        std::fs::write(path, text).unwrap();
+    } else {
+        assert!(text == golden, "the wording has changed; run `make reference` and read the diff");
     }
 }
 
@@ -124,17 +61,19 @@ fn one_alert_is_a_line_and_several_are_counted() {
     let page: Url = "https://monitor.example.com/page/".parse().unwrap();
     let one = Notification::made_up("chat", 5, Some(&page), false);
     assert_eq!(one.subject(), "example-host: CPU at 97% since 00:00 UTC");
-    let url = "https://monitor.example.com/page/#/hosts/example-host?from=0&to=900005";
+    let url = "https://monitor.example.com/page/#/alerts/test-5";
     assert_eq!(one.page_url.as_deref(), Some(url));
     let three = Notification::made_up("chat", 5, Some(&page), true);
-    assert_eq!(three.subject(), "3 alerts: 2 raised, 1 cleared");
+    assert_eq!(three.subject(), "CPU on example-host is at 97% (+2 more)");
     assert_eq!(
         three.text(),
         "example-host: CPU at 97% since 00:00 UTC\n\
          other-host sends samples again since 00:00 UTC, after 0 s\n… and 1 more\n\
-         https://monitor.example.com/page/"
+         https://monitor.example.com/page/#/alerts/test-5"
     );
     assert_eq!(three.truncated, Some(1));
+    let test = one.into_test(None);
+    assert!(test.subject().starts_with("Test ") && test.text().starts_with("This is a test"));
 }
 
 #[test]
@@ -167,44 +106,19 @@ fn an_end_without_a_recovery_says_why_and_brings_no_good_news() {
 }
 
 #[test]
-fn only_recoveries_are_counted_as_cleared() {
+fn only_recoveries_are_good_news() {
     use EndReason::{Forgotten, Gone, HostRemoved, Recovered, Replaced};
 
     use crate::reactions::notification::Outcome;
 
     let mixed = Notification::of_ends(&[Recovered, Gone, Forgotten, HostRemoved, Replaced]);
-    let counts = "5 alerts: 0 raised, 1 cleared, 1 replaced, 2 no longer watched, 1 not reported";
-    assert_eq!((&*mixed.subject(), mixed.outcome()), (counts, Outcome::Ended));
-    let cut = mixed.listing(1);
-    let counts = "5 alerts: 0 raised, 1 cleared, 4 ended";
-    assert_eq!((&*cut.title(), cut.outcome()), (counts, Outcome::Ended));
+    assert_eq!([mixed.outcome(), mixed.listing(1).outcome()], [Outcome::Ended; 2]);
     assert_eq!(Notification::of_ends(&[Recovered; 2]).outcome(), Outcome::Recovered);
-    assert_eq!(Notification::of_ends(&[Forgotten]).title(), "example-host: no longer watched");
+    assert_eq!(
+        Notification::of_ends(&[Forgotten]).title(),
+        "CPU on example-host: no longer watched"
+    );
     assert_ne!(Notification::of_ends(&[Replaced]).id, Notification::of_ends(&[Recovered]).id);
-}
-
-#[test]
-fn a_shared_name_and_a_failing_reaction_have_words_of_their_own() {
-    for (host, resource, raised, recovered) in [
-        (
-            "db-1",
-            "host-name",
-            "db-1: two machines use this name",
-            "db-1: only one machine uses this name",
-        ),
-        (
-            Alert::PIPELINE,
-            "notification:chat",
-            "notifications to chat keep failing",
-            "notifications to chat arrive again",
-        ),
-    ] {
-        let mut fields =
-            json!({"host": host, "kind": "failed", "resource": resource, "note": "a\nb"});
-        assert_eq!(line(fields.clone(), 0), format!("{raised} since 03:12: a b"));
-        fields["state"] = "cleared".into();
-        assert_eq!(line(fields, 0), format!("{recovered} since 03:17, after 5 min"));
-    }
 }
 
 #[test]
@@ -221,36 +135,4 @@ fn a_pipeline_alert_with_a_cause_does_not_claim_that_no_samples_arrive() {
     assert_eq!(line(fields, 0), "no host can be watched since 03:12: the broker is away");
     let fields = json!({"kind": "pipeline", "state": "cleared", "note": "the broker is back"});
     assert_eq!(line(fields, 0), "the broker is back since 03:17, after 5 min");
-}
-
-#[test]
-fn checks_certificates_and_places_have_words_of_their_own() {
-    for (host, resource, raised, recovered) in [
-        (
-            Alert::CHECKS,
-            "check:shop",
-            "shop is down: why (since 03:12)",
-            "shop is up again after 5 min",
-        ),
-        (
-            Alert::CHECKS,
-            "certificate:shop",
-            "the certificate of shop needs renewal: why",
-            "the certificate of shop no longer needs renewal since 03:17, after 5 min",
-        ),
-        (
-            "paris",
-            "cut-off",
-            "paris is cut off since 03:12: why",
-            "paris reaches its targets again since 03:17, after 5 min",
-        ),
-    ] {
-        let mut fields =
-            json!({"host": host, "kind": "failed", "resource": resource, "note": "why"});
-        assert_eq!(line(fields.clone(), 0), raised);
-        fields["state"] = "cleared".into();
-        assert_eq!(line(fields.clone(), 0), recovered);
-        fields["reason"] = "gone".into();
-        assert!(!line(fields, 0).contains(Alert::CHECKS));
-    }
 }

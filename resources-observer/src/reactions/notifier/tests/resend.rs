@@ -7,7 +7,7 @@ use super::*;
 use crate::broker::BrokerState;
 use crate::reactions::delivery::{Again, FailedAttempt, Undelivered};
 
-const MINUTE_MS: u64 = 60_000;
+pub(super) const MINUTE_MS: u64 = 60_000;
 
 /// A reaction with a route of its own.
 fn reaction(name: &str, kind: &str, filter: &str) -> String {
@@ -23,22 +23,22 @@ fn reaction(name: &str, kind: &str, filter: &str) -> String {
     )
 }
 
-fn hook(name: &str) -> String {
+pub(super) fn hook(name: &str) -> String {
     reaction(name, "webhook", "")
 }
 
 /// A notifier whose receivers answer at once.
-struct Stage {
+pub(super) struct Stage {
     folder: tempfile::TempDir,
-    notifier: Notifier,
-    now_ms: u64,
+    pub(super) notifier: Notifier,
+    pub(super) now_ms: u64,
     /// Reactions and ids of alerts that are refused.
     refused: Vec<&'static str>,
     again: Again,
 }
 
 impl Stage {
-    fn new(rules: &str) -> Self {
+    pub(super) fn new(rules: &str) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let notifier = open(&folder.path().join("state"), rules);
         Self { folder, notifier, now_ms: 1, refused: Vec::new(), again: Again::AfterPause }
@@ -53,12 +53,12 @@ impl Stage {
         self.notifier = Notifier::open(config(rules), &Location::File(path), self.now_ms).unwrap();
     }
 
-    fn restart(&mut self, rules: &str) {
+    pub(super) fn restart(&mut self, rules: &str) {
         self.restart_after("", rules);
     }
 
     /// Raises an alert of the host `db` about the resource `id`, unless `fields` say otherwise.
-    fn receive(&mut self, id: &str, fields: serde_json::Value) {
+    pub(super) fn receive(&mut self, id: &str, fields: serde_json::Value) {
         let mut alert = json!({
             "id": id, "host": "db", "resource": id, "kind": "level", "state": "raised",
             "since_ms": self.now_ms, "timestamp_ms": self.now_ms,
@@ -67,12 +67,12 @@ impl Stage {
         self.notifier.receive_direct((serde_json::from_value(alert).unwrap(), None), self.now_ms);
     }
 
-    fn raise(&mut self, id: &str) {
+    pub(super) fn raise(&mut self, id: &str) {
         self.receive(id, json!({}));
     }
 
     /// Every attempt until nothing is left to send: `reaction alert [reason] [note] [refused]`.
-    fn calls_after(&mut self, wait_ms: u64) -> Vec<String> {
+    pub(super) fn calls_after(&mut self, wait_ms: u64) -> Vec<String> {
         self.now_ms += wait_ms;
         let mut calls = Vec::new();
         loop {
@@ -104,12 +104,12 @@ impl Stage {
         }
     }
 
-    fn calls(&mut self) -> Vec<String> {
+    pub(super) fn calls(&mut self) -> Vec<String> {
         self.calls_after(0)
     }
 }
 
-const NONE: [&str; 0] = [];
+pub(super) const NONE: [&str; 0] = [];
 
 #[test]
 fn a_refused_alert_is_sent_again_after_growing_pauses_until_it_is_taken() {

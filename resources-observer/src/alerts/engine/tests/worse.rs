@@ -1,0 +1,68 @@
+//! Problems that change while their alert is open.
+
+use resources_core::contract::{Item, ItemState};
+
+use super::lists::list;
+use super::*;
+
+fn failed(problem: &str, severity: u32) -> Item {
+    Item::new("a").with_state(ItemState::Failed).with_problem(problem, severity)
+}
+
+#[test]
+fn only_a_new_highest_severity_notifies_and_other_texts_are_updates() {
+    let mut stage = Stage::new("");
+    for (step, (problem, severity)) in
+        (0..).zip([("is on battery", 0), ("is low", 2), ("is half empty", 1), ("is low", 2)])
+    {
+        stage.send(step * 10..step * 10 + 10, &[list("ups", [failed(problem, severity)])]);
+        assert_eq!(
+            stage.alerts.last().unwrap().item.as_ref().unwrap().problem.as_deref(),
+            Some(problem)
+        );
+    }
+    assert_eq!(stage.take_titles(), ["UPS a on web is on battery", "UPS a on web is low"]);
+}
+
+#[test]
+fn a_text_that_always_changes_is_updated_once_a_minute() {
+    let mut stage = Stage::new("");
+    for step in 0..360 {
+        stage.send(
+            step * 10..step * 10 + 10,
+            &[list("ups", [failed("is low", 0).with_text(&step.to_string())])],
+        );
+    }
+    assert_eq!(stage.alerts.iter().filter(|alert| alert.is_update).count(), 10 + 59);
+}
+
+#[test]
+fn a_disk_notifies_twice_more_on_its_way_to_full() {
+    let mut stage = Stage::new("default.filling.enabled = false");
+    trends::fill(&mut stage, 0..12 * 60, |hours| (91.0 + hours).min(100.0));
+    assert_eq!(
+        stage.take_titles(),
+        [91, 96, 99].map(|used| format!("Disk /var on web is at {used}%"))
+    );
+}
+
+#[test]
+fn a_failure_that_becomes_a_warning_is_no_recovery() {
+    let mut stage = Stage::new("");
+    stage.send(0..100, &[list("smart", [failed("is failing", 0)])]);
+    stage.send(100..200, &[list("smart", [Item::new("a").with_state(ItemState::Warning)])]);
+    assert_eq!(stage.take_ends(), episode(AlertKind::Failed, EndReason::Improved));
+}
+
+#[test]
+fn a_dismissed_drive_raises_no_alert_until_it_is_back_and_fails() {
+    let (mut stage, mut drive) = (Stage::new(""), failed("has disappeared", 0));
+    drive.missing = true;
+    let lists = [list("smart", [drive])];
+    stage.send(0..100, &lists);
+    stage.engine.set_rules(Rules::parse("r.toml", "host.web.dismissed.'smart:a' = true").unwrap());
+    stage.send(100..300, &lists);
+    assert_eq!(stage.take_ends(), episode(AlertKind::Failed, EndReason::RuleRemoved));
+    stage.send(300..400, &[list("smart", [failed("is failing", 0)])]);
+    assert_eq!(stage.take_ends(), [(AlertKind::Failed, None)]);
+}

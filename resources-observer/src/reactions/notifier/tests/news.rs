@@ -1,0 +1,129 @@
+//! Alerts that get worse, routes that wait, log lines, and summaries.
+
+use resources_core::calendar::DAY_MS;
+use serde_json::{Value, from_value, json};
+
+use super::resend::{MINUTE_MS, NONE, Stage, hook};
+use super::*;
+use crate::outlook::Outlook;
+
+fn worse() -> Value {
+    json!({"repeat": 1, "progress": {"revision": 5, "worse_revision": 5}})
+}
+
+impl Stage {
+    fn acknowledge(&mut self, id: &str) {
+        let known = json!({"id": id, "host": "db", "by": "operator", "timestamp_ms": self.now_ms});
+        self.notifier.router.acknowledge(&from_value(known).unwrap());
+    }
+}
+
+#[test]
+fn a_waiting_route_gets_only_unacknowledged_alerts_as_they_are_then_and_their_ends() {
+    let rules = hook("chat") + &hook("on-call") + "after = '15m'";
+    let mut stage = Stage::new(&rules);
+    ["a", "b", "c"].into_iter().for_each(|id| stage.raise(id));
+    assert_eq!(stage.calls(), ["chat a", "chat b", "chat c"]);
+    assert_eq!(stage.notifier.due_ms(), Some(stage.now_ms + 15 * MINUTE_MS));
+    stage.acknowledge("b");
+    stage.receive("c", json!({"state": "cleared"}));
+    stage.receive("a", json!({"is_update": true, "note": "new", "progress": {"revision": 1}}));
+    stage.restart(&rules);
+    assert_eq!(stage.calls_after(14 * MINUTE_MS), ["chat c Recovered"]);
+    assert_eq!(stage.calls_after(MINUTE_MS), ["on-call a (new)"]);
+    stage.restart(&rules);
+    assert_eq!(stage.calls_after(DAY_MS), NONE);
+    stage.receive("a", json!({"state": "cleared"}));
+    assert_eq!(stage.calls(), ["chat a Recovered", "on-call a Recovered"]);
+
+    stage.receive("b", worse());
+    assert_eq!(stage.calls(), ["chat b"], "in spite of the acknowledgement");
+    assert_eq!(stage.calls_after(15 * MINUTE_MS), ["on-call b"]);
+    let last = stage.notifier.take_sign().deliveries.pop().unwrap();
+    assert_eq!((&*last.id, &*last.channel, last.failed), ("b", "on-call", false));
+}
+
+#[test]
+fn what_got_worse_during_a_silence_is_sent_after_it() {
+    let mut stage = Stage::new(&hook("chat"));
+    stage.raise("a");
+    stage.calls();
+    let silence = json!({"id": "s", "host": "db", "by": "operator", "from_ms": 0, "until_ms": MINUTE_MS, "timestamp_ms": 0});
+    stage.notifier.router.silence(from_value::<SilenceMessage>(silence).unwrap(), 1);
+    stage.receive("a", worse());
+    assert_eq!(stage.calls(), NONE);
+    assert_eq!(stage.calls_after(MINUTE_MS), ["chat a"]);
+}
+
+#[test]
+fn the_kind_down_selects_hosts_and_checks() {
+    let mut stage = Stage::new(&(hook("chat") + "where = 'kind=down'"));
+    stage.receive("offline", json!({"kind": "silent", "resource": null}));
+    stage.receive("container:app", json!({"kind": "failed"}));
+    for id in ["check:shop", "certificate:shop"] {
+        stage.receive(id, json!({"kind": "failed", "host": Alert::CHECKS}));
+    }
+    assert_eq!(stage.calls(), ["chat offline", "chat check:shop"]);
+}
+
+#[test]
+fn only_a_channel_that_asks_gets_log_lines() {
+    let mut stage = Stage::new(&(hook("a").replace("type", "log_lines = true\ntype") + &hook("b")));
+    stage.receive("service:db", json!({"kind": "failed", "log_lines": ["hunter2"]}));
+    stage.notifier.tick(1);
+    let formed = stage.notifier.take_notifications();
+    let sent = formed.iter().map(|(_, formed)| stage.notifier.config.timed(&formed.notification));
+    let found: Vec<_> = sent
+        .map(|it| [it.text(), json!(it).to_string()].map(|it| it.contains("hunter2")))
+        .collect();
+    assert_eq!(found, [[true; 2], [false; 2]]);
+    assert!(Reactions::parse("r.toml", "reaction.a = { type = 'log', log_lines = true }").is_err());
+}
+
+#[test]
+fn a_summary_reports_its_period_once_also_after_a_restart() {
+    let rules = "reaction.mail = { type = 'log', summary = 'daily', summary_at = '00:00' }";
+    let outlook = |used| Outlook {
+        hosts: 2,
+        checks: 1,
+        disks: [("/", 95.0), ("/var", used)]
+            .map(|(disk, used)| ("db".parse().unwrap(), disk.into(), used))
+            .into(),
+        certificates: vec![("shop".into(), 12.5)],
+    };
+    let mut stage = Stage::new(rules);
+    stage.notifier.summarize(Some(&outlook(70.0)), 0, 0);
+    for (id, since_ms) in [("a", 0), ("b", 60 * MINUTE_MS)] {
+        stage.now_ms = since_ms + 6 * MINUTE_MS;
+        for state in ["raised", "cleared"] {
+            stage.receive(
+                id,
+                json!({"kind": "silent", "resource": null, "state": state, "since_ms": since_ms}),
+            );
+        }
+    }
+    stage.receive("memory", json!({"percentage": 93}));
+    stage.restart(rules);
+    for (absence_ms, now_ms) in [(MINUTE_MS, DAY_MS - 1), (0, DAY_MS), (0, DAY_MS + 1)] {
+        stage.notifier.summarize(Some(&outlook(75.0)), absence_ms, now_ms);
+    }
+    let [(_, Formed { notification, .. })] = &*stage.notifier.take_notifications() else {
+        panic!("not one summary")
+    };
+    assert_eq!(notification.title(), "Daily summary: 1 open problem, 1 recurring");
+    let expected = [
+        "The last 24 h of 2 hosts and 1 check.",
+        "Open:",
+        "• Memory on db is at 93% (22 h 54 min)",
+        "Recurring:",
+        "• db keeps going offline (2 episodes)",
+        "Uptime:",
+        "• unknown for 1 min, while monitoring was down",
+        "• db: 99.16%, down for 12 min",
+        "Disks that are filling:",
+        "• /var on db: 75%, full within 5 days",
+        "Certificates:",
+        "• shop: expires in 12 days",
+    ];
+    assert_eq!(notification.lines(true), expected);
+}
