@@ -81,10 +81,14 @@ class Hub:
             sys.exit(log.read_text())
 
     def service(self, ready: str, name: str, *flags: str) -> None:
-        self.run(ready, f"{self.programs}/resources-{name}", f"--broker-url=nats://127.0.0.1:{self.port}", *flags)
+        self.run(
+            ready, f"{self.programs}/resources-{name}", f"--broker-url=nats://127.0.0.1:{self.port}", *flags
+        )
 
     def publish(self, host: str, samples: list[Json]) -> None:
-        numbered = [{"run": "trace", "sequence": next(self.sequence), "cpu_percentage": 0} | it for it in samples]
+        numbered = [
+            {"run": "trace", "sequence": next(self.sequence), "cpu_percentage": 0} | it for it in samples
+        ]
         body = json.dumps(numbered.pop() | {"earlier": numbered})
         self.client.sendall(f"PONG\r\nPUB resources.measure.{host} {len(body)}\r\n{body}\r\n".encode())
 
@@ -110,7 +114,9 @@ def replay(hub: Hub, traces: dict[str, dict[int, Json]]) -> list[Json]:
         times = sorted(trace)
         interval = median_high(later - ms for ms, later in zip(times, times[1:], strict=False))
         for ms in times:
-            hours[ms // HOUR - times[0] // HOUR][host].append(trace[ms] | {"timestamp_ms": ms, "interval_ms": interval})
+            hours[ms // HOUR - times[0] // HOUR][host].append(
+                trace[ms] | {"timestamp_ms": ms, "interval_ms": interval}
+            )
     alerts: list[Json] = []
     for hour in sorted(hours):
         for host, samples in hours.pop(hour).items():
@@ -129,23 +135,29 @@ def bitbrains(hub: Hub, root: Path) -> str:
     for number, path in enumerate(sorted(root.glob("bitbrains/*.csv.gz"))):
         rows = read_rows(path)
         traces[f"vm{number}"] = {
-            start + ms: {"cpu_percentage": cpu, "memory": {"total_bytes": 10**6, "used_bytes": round(used * 10**4)}}
+            start + ms: {
+                "cpu_percentage": cpu,
+                "memory": {"total_bytes": 10**6, "used_bytes": round(used * 10**4)},
+            }
             for ms, (_, cpu, used) in zip(accumulate(int(row[0]) * 1000 for row in rows), rows, strict=True)
         }
     weeks = sum(map(len, traces.values())) * 300_000 / WEEK
     alerts = replay(hub, traces)
     unusual = sum(alert["kind"] == "unusual" for alert in alerts)
-    return f"alerts per host and week: {(len(alerts) - unusual) / weeks:.2f} by default, {unusual / weeks:.2f} unusual"
+    default = len(alerts) - unusual
+    return f"alerts per host and week: {default / weeks:.2f} by default, {unusual / weeks:.2f} unusual"
 
 
 def nab_points(rows: int, windows: list[range], detections: list[int]) -> float:
-    """NAB's standard profile. An incident earns up to 1 and costs 1 if missed; a false alert costs up to 0.11."""
+    """NAB's standard profile. An incident earns up to 1, or -1 if missed; a false alert down to -0.11."""
     probation = min(rows * 15 // 100, 750)
     detections = [row for row in detections if row >= probation]
     points = 0.0
     for window in (it for it in windows if it.stop > probation):
         first = min((row for row in detections if row in window), default=None)
-        points += -1 if first is None else math.tanh(2.5 * (window.stop - first) / len(window)) / math.tanh(2.5)
+        points += (
+            -1 if first is None else math.tanh(2.5 * (window.stop - first) / len(window)) / math.tanh(2.5)
+        )
     for row in (it for it in detections if not any(it in window for window in windows)):
         distances = [(row - window[-1]) / (len(window) - 1) for window in windows if window.stop <= row]
         points -= 0.11 * math.tanh(2.5 * min(distances, default=math.inf))
@@ -170,7 +182,9 @@ def nab(hub: Hub, root: Path) -> str:
     points, total = 0.0, 0
     for path in paths:
         times, labelled = sorted(traces[path.stem]), labels[f"{path.parent.name}/{path.name}"]
-        windows = [range(bisect_left(times, utc_ms(a)), bisect_left(times, utc_ms(b)) + 1) for a, b in labelled]
+        windows = [
+            range(bisect_left(times, utc_ms(a)), bisect_left(times, utc_ms(b)) + 1) for a, b in labelled
+        ]
         detections = [bisect_left(times, alert["since_ms"]) for alert in alerts if alert["host"] == path.stem]
         points, total = points + nab_points(len(times), windows, detections), total + len(windows)
     return f"score {100 * (points + total) / (2 * total):.1f} on {total} incidents"
@@ -197,7 +211,9 @@ def incidents(hub: Hub, root: Path) -> str:
         last = f"{host}/history?metric=figure:c0&points=1&from={NOW - step}&to={NOW}"
         wait("history", lambda: get(last)["series"][0]["samples"][0])
         labelled = {f"figure:c{column}" for column in incident["columns"]}
-        ranked = get(f"{host}/changes?from={start + incident['first_row'] * step}&to={NOW}&limit={len(labelled)}")
+        ranked = get(
+            f"{host}/changes?from={start + incident['first_row'] * step}&to={NOW}&limit={len(labelled)}"
+        )
         return len(labelled & {metric["resource"] for metric in ranked["metrics"]}) / len(labelled)
 
     listed = json.loads((root / "incidents/incidents.json").read_text())
@@ -206,7 +222,11 @@ def incidents(hub: Hub, root: Path) -> str:
 
 
 def main() -> None:
-    parts = {"nab": (nab, "NAB"), "bitbrains": (bitbrains, "bitbrains"), "incidents": (incidents, "incidents")}
+    parts = {
+        "nab": (nab, "NAB"),
+        "bitbrains": (bitbrains, "bitbrains"),
+        "incidents": (incidents, "incidents"),
+    }
     if not sys.argv[2:] or not set(sys.argv[3:]) <= set(parts):
         sys.exit(__doc__)
     programs, root = (Path(path).resolve() for path in sys.argv[1:3])

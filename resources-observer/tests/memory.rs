@@ -9,8 +9,8 @@ const SECOND_MS: u64 = 1_000;
 const START_MS: u64 = 1_800_000_000_000;
 
 /// Most bytes for a host, with its share of the tables and of what the allocator adds. The second part is for
-/// its awaited event, which has room for a schedule.
-const HOST_BYTES: usize = 1_536 + 32;
+/// its awaited event, which has room for a schedule, and the third for the second timescale of `unusual`.
+const HOST_BYTES: usize = 1_536 + 32 + 112;
 
 const FULL: &[u8] = include_bytes!("../../resources-core/tests/golden/analysis_full.json");
 const ALL_RULES: &str = include_str!("all-rules.toml");

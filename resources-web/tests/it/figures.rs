@@ -55,16 +55,16 @@ async fn a_figure_stands_beside_the_trackers_sample_also_after_a_restart() {
 }
 
 #[tokio::test]
-async fn the_usual_range_is_known_for_hours_with_three_weeks_before_them() {
+async fn the_usual_range_is_known_for_hours_with_two_days_before_them() {
     let dashboard = Dashboard::start(&["--history", "memory"]).await;
     let hour_ms = now_ms() / HOUR_MS * HOUR_MS;
-    for weeks in [3, 2, 1] {
-        let timestamp_ms = hour_ms - weeks * 7 * 24 * HOUR_MS;
-        dashboard.publish(&Analysis { timestamp_ms, ..analysis("db", 3 - weeks, 40.0) }).await;
+    for hour in 0..48 {
+        let timestamp_ms = hour_ms - (48 - hour) * HOUR_MS;
+        dashboard.publish(&Analysis { timestamp_ms, ..analysis("db", hour, 40.0) }).await;
     }
     let ask = async |query: &str| dashboard.get(&format!("/api/v1/hosts/db/usual?{query}")).await;
-    let around = format!("from={}&to={}", hour_ms - HOUR_MS, hour_ms + 2 * HOUR_MS);
-    let expected = json!([{"timestamp_ms": hour_ms, "low": 25.0, "high": 55.0}]);
+    let around = format!("from={}&to={}", hour_ms - HOUR_MS, hour_ms + HOUR_MS);
+    let expected = json!([{"timestamp_ms": hour_ms, "low": 39.0, "high": 41.0}]);
     eventually("one hour has a range", async || ask(&around).await.json()["hours"] == expected)
         .await;
     assert_eq!(ask("resource=memory").await.json()["hours"], json!([]));

@@ -74,6 +74,17 @@ async fn every_address_answers_as_the_file_says() {
     let mut browser = dashboard.connect().await;
     browser.until("web-1", sample.timestamp_ms).await;
     assert_eq!(dashboard.get("/api/v1/items").await.json()["total"], 2);
+    let (id, at_ms) = ("c1d8a04e92b7", now_ms());
+    let alert = json!({
+        "id": id, "host": "web-1", "kind": "clock", "state": "raised", "since_ms": at_ms,
+        "timestamp_ms": at_ms,
+    });
+    let message =
+        Message::json(Topic::new("web-1.alert").unwrap(), &alert, at_ms, TraceParent::begin())
+            .unwrap();
+    dashboard.bus.publisher().publish_until_confirmed(&message).await.unwrap();
+    let is_known = async || dashboard.get(&format!("/api/v1/alerts/{id}")).await.status == 200;
+    eventually("the alert is known", is_known).await;
     let schemas = Schemas::load();
     for (path, item) in schemas.0["paths"].as_object().unwrap() {
         let Some(description) = item.get("get") else { continue };
@@ -88,7 +99,8 @@ async fn every_address_answers_as_the_file_says() {
             {
                 continue;
             }
-            let asked = asked.replace("{entry}", "shop").replace("{part}", "rules");
+            let asked =
+                asked.replace("{entry}", "shop").replace("{part}", "rules").replace("{id}", id);
             let answer = dashboard.get(&asked).await;
             assert_eq!(answer.status, 200, "{asked}: {}", answer.text());
             let kind = answer.header("content-type").unwrap().split(';').next().unwrap();

@@ -260,6 +260,12 @@ impl Problem {
         let name = self.parts();
         match self.about {
             About::Field | About::Column => rules.metrics.rules.of(name, unit),
+            About::Item
+                if self.item.as_ref().is_some_and(|item| item.missing)
+                    && rules.dismissed.contains_key(&self.name) =>
+            {
+                None
+            }
             About::Item => rules.of_item(name.kind, name.item?),
             About::List => rules.of_watched_list(name.kind),
         }

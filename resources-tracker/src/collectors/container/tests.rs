@@ -152,7 +152,7 @@ fn a_dead_inspector_leaves_names_and_numbers_and_makes_each_state_unknown() {
 }
 
 #[test]
-fn a_kill_that_two_sources_report_counts_once_and_for_ten_minutes() {
+fn a_kill_that_two_sources_report_counts_once_and_fails_for_five_minutes() {
     let mut stage = Stage::new();
     stage.start(2, 100);
     stage.set(2, "memory.events=oom_kill 4");
@@ -163,9 +163,10 @@ fn a_kill_that_two_sources_report_counts_once_and_for_ten_minutes() {
     let item = stage.read().remove(0);
     assert_eq!(item.text.as_deref(), Some("killed for lack of memory in the last 10 minutes"));
     assert_eq!(item.values[9..], [Some(0.0), Some(1.0)]);
-    stage.seconds += 590;
+    stage.seconds += 290;
     assert_eq!(stage.said(), "web failed+");
     assert_eq!(stage.said(), "web ok+");
+    assert_eq!(stage.read()[0].values[10], Some(1.0), "it counts for ten");
 }
 
 #[test]

@@ -31,7 +31,7 @@ impl Host {
             }
             (AlertKind::Unusual, Some(name)) => self.unusual.condition_of(name).adopt(raised),
             (AlertKind::Missing, Some(name)) if raised.is_dormant() => {
-                self.events.adopt(name, raised.message_ms, raised)
+                self.events.adopt(name, raised.message_ms, raised);
             }
             (AlertKind::Missing, Some(name)) => self.events.adopt(name, alert.since_ms, raised),
             (AlertKind::Silent, None) => self.silent.adopt(raised),

@@ -10,7 +10,7 @@ fn three_hours(
 ) -> Vec<(String, AlertKind, bool)> {
     let mut stage = Stage::new(rules);
     let hour = 3_600;
-    for second in 0..3 * hour + 60 {
+    for second in 0..3 * hour + 700 {
         let at_ms = second * SECOND_MS;
         stage.observe(&sample("witness", second, at_ms, 1.0), at_ms);
         if let Some(analysis) = step(second, second < hour) {
