@@ -19,11 +19,11 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 pub use self::batch::{Restored, Unwritten};
-pub use self::entry::{Acknowledged, AlertEntry};
+pub use self::entry::{Acknowledged, AlertEntry, AlertEpisode};
 pub use self::filter::Filter;
 pub use self::rules::{HostRules, dismissed_items, is_paused, read_rules};
 pub use self::silences::{Maintenance, maintenance};
-pub use self::timeline::{AlertEpisode, read_begun, read_deliveries, read_episodes};
+pub use self::timeline::{read_begun, read_deliveries, read_episodes};
 pub use self::uptime::{Absence, absences};
 use super::database::{FORMAT, read_clock, read_position, write_position};
 use super::recorder::current_name;

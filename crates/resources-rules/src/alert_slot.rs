@@ -4,6 +4,7 @@
 
 mod episodes;
 mod news;
+mod rule;
 
 use resources_model::contract::{
     Alert, AlertDetails, AlertItem, AlertKind, AlertMessage, AlertProgress, AlertState, EndReason,
@@ -14,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use self::episodes::Episodes;
 use self::news::Published;
-use crate::condition::is_default;
+pub use self::rule::ConditionRule;
 
 /// The host that is judged, the time by our clock, and where its alerts go.
 #[derive(Debug)]
@@ -291,4 +292,8 @@ impl AlertSlot {
             raised.message_ms = raised.message_ms.min(now_ms);
         }
     }
+}
+
+pub fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }

@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 use thin_vec::{ThinVec, thin_vec};
 
 use super::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
-use crate::{Flapping, HostRules, LimitRule};
+pub use super::alert_slot::{ConditionRule, is_default};
+use crate::Flapping;
 
 /// What held for less than this must be over for this long, in milliseconds, whatever the rule
 /// says: a condition that changes each second is one alert from its first change on. Only where
@@ -57,60 +58,8 @@ pub enum Doubt {
     Machine,
 }
 
-pub fn is_default<T: Default + PartialEq>(value: &T) -> bool {
-    *value == T::default()
-}
-
 fn seconds(ms: u64) -> f32 {
     Duration::from_millis(ms).as_secs_f32()
-}
-
-/// When a condition is raised, repeated and cleared, and what its alert is about.
-#[derive(Debug, Clone, Copy)]
-pub struct ConditionRule<'a> {
-    pub kind: AlertKind,
-    pub subject: Subject<'a>,
-    /// Those of the host, for quiet hours and flapping.
-    pub host_rules: &'a HostRules,
-    pub hold_ms: u64,
-    pub clear_hold_ms: u64,
-    pub repeat_ms: Option<u64>,
-    /// When it began, where that is not when it was noticed.
-    pub since_ms: Option<u64>,
-    /// What it means when it is over.
-    pub end: EndReason,
-}
-
-impl<'a> ConditionRule<'a> {
-    /// Raised and cleared at once, and never repeated.
-    pub fn at_once(kind: AlertKind, host_rules: &'a HostRules) -> Self {
-        Self {
-            kind,
-            subject: Subject::default(),
-            host_rules,
-            hold_ms: 0,
-            clear_hold_ms: 0,
-            repeat_ms: None,
-            since_ms: None,
-            end: EndReason::Recovered,
-        }
-    }
-
-    /// The same, but one that `is_held` raises no alert for now.
-    pub const fn held(self, is_held: bool) -> Self {
-        Self { hold_ms: if is_held { u64::MAX } else { self.hold_ms }, ..self }
-    }
-
-    /// With the times of the `rule` of a metric, an item or a list.
-    pub fn of(
-        kind: AlertKind,
-        subject: Subject<'a>,
-        rule: &LimitRule,
-        host_rules: &'a HostRules,
-    ) -> Self {
-        let LimitRule { hold_ms, clear_hold_ms, repeat_ms, .. } = *rule;
-        Self { subject, hold_ms, clear_hold_ms, repeat_ms, ..Self::at_once(kind, host_rules) }
-    }
 }
 
 impl Condition {

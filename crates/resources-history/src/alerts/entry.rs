@@ -8,8 +8,6 @@ use resources_model::alert_subject::AlertSubject;
 use resources_model::alert_text::AlertText;
 use serde::{Deserialize, Serialize};
 
-use super::AlertEpisode;
-
 /// An alert, from raised to cleared.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
@@ -137,4 +135,16 @@ pub struct Acknowledged {
     /// The note of the user.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<Box<str>>,
+}
+
+/// A time in which a problem was present.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
+pub struct AlertEpisode {
+    /// The id of its alert.
+    pub id: Box<str>,
+    /// When it began.
+    pub from_ms: u64,
+    /// When it ended.
+    pub until_ms: u64,
 }

@@ -3,24 +3,11 @@
 use resources_model::contract::AlertDelivery;
 use resources_store::Json;
 use rusqlite::Connection;
-use serde::{Deserialize, Serialize};
 
-use super::AlertEntry;
+use super::{AlertEntry, AlertEpisode};
 
 /// Most episodes, and most deliveries, that are kept of one alert. The oldest are deleted.
 const MAX_KEPT: usize = 5_000;
-
-/// A time in which a problem was present.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
-pub struct AlertEpisode {
-    /// The id of its alert.
-    pub id: Box<str>,
-    /// When it began.
-    pub from_ms: u64,
-    /// When it ended.
-    pub until_ms: u64,
-}
 
 pub(super) fn write_episode(
     connection: &Connection,

@@ -6,8 +6,8 @@
 use resources_model::contract::{AlertKind, AlertProgress, EndReason, Recurrence, is_in_seconds};
 use serde::{Deserialize, Serialize};
 
+use super::rule::ConditionRule;
 use super::{AlertSlot, Context, Phase, RaisedAlert, Subject};
-use crate::condition::ConditionRule;
 use crate::defaults::{
     BROKEN_OUTAGE_MS, OUTAGE_MS, RECURRING_CALM_GAPS, RECURRING_EPISODES, RECURRING_LEAST_CALM_MS,
     RECURRING_METRIC_MEMORIES, STATES, URGENT_OUTAGE_MS,

@@ -4,8 +4,8 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
 use serde::{Deserialize, Serialize};
 
+use super::rule::ConditionRule;
 use super::{Context, RaisedAlert, Subject};
-use crate::condition::ConditionRule;
 use crate::defaults::MINUTE_MS;
 
 /// Each update is a synchronous write. After a burst of this many, one follows in each period.
