@@ -23,7 +23,7 @@ pub(crate) enum Event {
     Acknowledgement(Acknowledgement),
     Silence(SilenceMessage),
     Report(Report),
-    /// A report with the observer's sign of life, which has the rules of checks and the deliveries.
+    /// A report with the observer's heartbeat, which has the rules of checks and the deliveries.
     Sign(Report, SignOfLife),
 }
 
