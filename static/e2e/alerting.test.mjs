@@ -66,7 +66,7 @@ describe('alerting', () => {
     ]);
     const row = (id) => page.locator(`[data-alert="${id}"]`);
     await page.goto(`${server.url}#/hosts/${HOST}`);
-    await row(shared).getByText('Two machines use this name').waitFor();
+    await row(shared).getByText('Two hosts use this name').waitFor();
     await row(shared).getByText('one has 8 GiB').waitFor();
     await stage.picture('alerting-shared-name');
 

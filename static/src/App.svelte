@@ -122,7 +122,8 @@
   $effect(() => {
     const { checks, isLive } = connection;
     if (visitor.mustSignIn) showInTab(noCounts(), 0, true, undefined, 0);
-    else showInTab(fleet.counts, alerts.count, isLive, route.host ?? route.check, checks.down);
+    else
+      showInTab(fleet.counts, alerts.urgentCount, isLive, route.host ?? route.check, checks.down);
   });
 
   // The server closes the connection of somebody who has to sign in, or who may do more or less now.

@@ -44,8 +44,8 @@
         {/if}
       </svg>
       {VIEW_WORDS[view]}
-      {#if view === 'alerts' && alerts.count > 0}
-        {@render counter(alerts.count, openAlerts(alerts.count))}
+      {#if view === 'alerts' && alerts.urgentCount > 0}
+        {@render counter(alerts.urgentCount, openAlerts(alerts.urgentCount))}
       {:else if view === 'checks' && down > 0}
         {@render counter(down, countDown(down))}
       {/if}

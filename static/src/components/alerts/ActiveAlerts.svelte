@@ -12,7 +12,7 @@
   import { MAX_ALERTS, readAllActive } from '../../lib/alerts/api';
   import { levelOfAlert } from '../../lib/alerts/colour';
   import { ActiveByRule } from '../../lib/alerts/by-rule.svelte';
-  import { gradeOf, isOpen, ordered, oneOrFirst, ORDERS } from '../../lib/alerts/list';
+  import { gradeOf, isOpen, isUrgent, ordered, oneOrFirst, ORDERS } from '../../lib/alerts/list';
   import { clock } from '../../lib/clock.svelte';
   import { connection } from '../../lib/connection.svelte';
   import type { CsvFile } from '../../lib/csv';
@@ -255,7 +255,7 @@
             tabindex="-1"
             aria-rowindex={place + 1}
             data-alert={alert.id}
-            data-level={isOpen(alert, nowMs) ? levelOfAlert(alert) : undefined}
+            data-level={isUrgent(alert, nowMs) ? levelOfAlert(alert) : undefined}
           >
             <AlertRow
               {alert}

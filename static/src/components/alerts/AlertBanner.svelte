@@ -40,7 +40,7 @@
 {#if isShown}
   <section
     aria-label={words.LIST_LABEL}
-    class:open={alerts.count > 0 && !(shown.length > 0 && shown.every(isDormant))}
+    class:open={alerts.urgentCount > 0}
     {@attach inBanner.byPointer}
     {@attach inBanner.byKeyboard}
     {@attach (banner: HTMLElement) => inView.byPointer(banner.closest('main') ?? banner)}

@@ -3,7 +3,7 @@
   import type { Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { levelOfAlert } from '../../lib/alerts/colour';
-  import { historyLink, isOpen, isSilenced, subjectLink } from '../../lib/alerts/list';
+  import { historyLink, isSilenced, isUrgent, subjectLink } from '../../lib/alerts/list';
   import { presentFigure } from '../../lib/alerts/present';
   import { isDormant, startOf } from '../../lib/alerts/recurrence';
   import { clock } from '../../lib/clock.svelte';
@@ -133,9 +133,8 @@
   </div>
   <div role={cell} class="state" title={stateTitle}>
     <span class="unseen">{words.COLUMNS.state}</span>
-    <span
-      class:open={!hasEnded && !isDormant(alert) && isOpen(alert, nowMs)}
-      class:recovered={reason === 'recovered'}>{state}</span
+    <span class:open={!hasEnded && isUrgent(alert, nowMs)} class:recovered={reason === 'recovered'}
+      >{state}</span
     >
     {#if more.length > 0}<small>{more.join(' · ')}</small>{/if}
   </div>

@@ -9,6 +9,8 @@ import type { Silence } from '../generated/Silence';
 import type { StorageProblem } from '../generated/StorageProblem';
 import { UNKNOWN_ALERTING, type ActiveAlerts } from './alert-mirror';
 import { leastLevels } from './colour';
+import { isOpen } from './list';
+import { isDormant } from './recurrence';
 
 const NONE: ActiveAlerts = {
   status: { state: 'reading' },
@@ -45,6 +47,11 @@ export class Alerts {
   readonly #indices = $derived(indicesOf(this.#counts.keys()));
   /** Indices in the fleet of all hosts with a silence. */
   readonly silencedIndices = $derived(indicesOf(this.#silences.keys()));
+
+  /** Open alerts whose problem is present now. Alerts that are not listed count as failing. */
+  readonly urgentCount: number = $derived(
+    this.count - this.active.filter((alert) => isOpen(alert, 0) && isDormant(alert)).length,
+  );
 
   /** Whether the server has sent its alerts, be it none. */
   get known(): boolean {

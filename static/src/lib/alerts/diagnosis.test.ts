@@ -3,9 +3,11 @@ import type { AlertEntry } from '../generated/AlertEntry';
 import { pathOf } from '../host/small-chart';
 import { formatHash, parseHash } from '../route';
 import * as words from '../words/alerts';
+import { UNKNOWN_ALERTING } from './alert-mirror';
+import { Alerts } from './alerts.svelte';
 import { leastLevels } from './colour';
 import { chartsOfAlert, rangeAround } from './diagnosis';
-import { chartLink, mostUrgent } from './list';
+import { chartLink, mostUrgent, ordered } from './list';
 import { earlierEpisodes, latestEpisode } from './recurrence';
 import { alertOf, MINUTE_MS } from './sample';
 
@@ -25,6 +27,25 @@ describe('a recurring alert', () => {
   it('is less urgent than a warning between episodes', () => {
     const warning = alertOf({ level: 'MEDIUM' });
     expect(mostUrgent([dormant, warning, failing], 3)).toEqual([failing, warning, dormant]);
+  });
+
+  it('counts as urgent only during an episode', () => {
+    const acknowledged = { ...dormant, acknowledged: { by: 'anna', at_ms: 0 } };
+    const alerts = new Alerts();
+    const active = [failing, dormant, acknowledged];
+    alerts.take({
+      status: { state: 'on' },
+      alerting: UNKNOWN_ALERTING,
+      count: 2,
+      total: 3,
+      active,
+    });
+    expect(alerts.urgentCount).toBe(1);
+  });
+
+  it('is sorted by its latest episode, and after failing alerts between episodes', () => {
+    const other = alertOf({ since_ms: 300 });
+    expect(ordered([dormant, other, failing], 'newest', 0)).toEqual([failing, other, dormant]);
   });
 
   it('says how often it came, and whether it is failing', () => {

@@ -8,7 +8,7 @@ import { compareNames } from '../names';
 import { formatHash, type Query } from '../route';
 import { levelOfAlert } from './colour';
 import { CHECK, checkOf, CUT_OFF, isMachine, LIST } from './kinds';
-import { isDormant, latestEpisode } from './recurrence';
+import { isDormant, latestEpisode, startOf } from './recurrence';
 
 export const TABS = ['active', 'history', 'silences'] as const;
 export type Tab = (typeof TABS)[number];
@@ -41,6 +41,11 @@ export function isOpen(alert: AlertEntry, serverNowMs: number): boolean {
   return alert.acknowledged === undefined && !isSilenced(alert, serverNowMs);
 }
 
+/** Whether an alert is open, and its problem is present now. */
+export function isUrgent(alert: AlertEntry, serverNowMs: number): boolean {
+  return isOpen(alert, serverNowMs) && !isDormant(alert);
+}
+
 export function isSilenced({ silenced_until_ms }: AlertEntry, serverNowMs: number): boolean {
   return silenced_until_ms !== undefined && silenced_until_ms > serverNowMs;
 }
@@ -61,7 +66,7 @@ function rank(alert: AlertEntry): number {
 }
 
 const ruleOf = ({ kind, resource = '' }: AlertEntry) => `${kind} ${resource}`;
-const newest = (a: AlertEntry, b: AlertEntry) => b.since_ms - a.since_ms;
+const newest = (a: AlertEntry, b: AlertEntry) => startOf(b) - startOf(a);
 
 const COMPARE: Readonly<Record<Order, (a: AlertEntry, b: AlertEntry) => number>> = {
   newest,
@@ -71,13 +76,15 @@ const COMPARE: Readonly<Record<Order, (a: AlertEntry, b: AlertEntry) => number>>
   rule: (a, b) => compareNames(ruleOf(a), ruleOf(b)),
 };
 
-/** In the given order, but open alerts before all others. */
+/** In the given order, but open alerts before all others, and among them failing ones first. */
 export function ordered(
   list: readonly AlertEntry[],
   order: Order,
   serverNowMs: number,
 ): AlertEntry[] {
-  const groups = new Map(list.map((alert) => [alert, isOpen(alert, serverNowMs) ? 0 : 1]));
+  const groups = new Map(
+    list.map((alert) => [alert, isOpen(alert, serverNowMs) ? Number(isDormant(alert)) : 2]),
+  );
   return [...list].sort(
     (a, b) =>
       (groups.get(a) ?? 0) - (groups.get(b) ?? 0) ||
