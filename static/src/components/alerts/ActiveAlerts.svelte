@@ -44,7 +44,7 @@
   const { openDialog }: { openDialog: (action: AlertAction) => void } = $props();
 
   const ROW_REM = 3.5;
-  const CARD_REM = 10.4;
+  const CARD_REM = 11.2;
 
   /** Frames to wait until a row is rendered that gets the focus. */
   const MAX_FRAMES = 10;
