@@ -4,7 +4,7 @@
   import { alertPath } from '../../lib/alerts/api';
   import { changesSpan, rangeAround } from '../../lib/alerts/diagnosis';
   import { checkOf, isMachine } from '../../lib/alerts/kinds';
-  import { chartLink, historyLink, subjectLink } from '../../lib/alerts/list';
+  import { chartLink, historyLink, isOfRule, subjectLink } from '../../lib/alerts/list';
   import { earlierEpisodes, startOf } from '../../lib/alerts/recurrence';
   import { checksVersion, Followed } from '../../lib/checks/followed.svelte';
   import { clock } from '../../lib/clock.svelte';
@@ -38,6 +38,10 @@
     () => JSON.stringify([listed ?? [alerts.total, alerts.count], alerts.alerting.targets]),
   );
   const alert = $derived(listed ?? report.answer?.alert);
+  /** The link in an old notification must not suggest that all is well. */
+  const successor = $derived(
+    alert?.cleared_ms === undefined ? undefined : alerts.active.find((one) => isOfRule(one, alert)),
+  );
   const logLines = $derived(report.answer?.log_lines);
   const earlier = $derived(alert ? earlierEpisodes(alert, report.answer?.episodes ?? []) : []);
   const nowMs = $derived(Math.floor(clock.serverNowMs / 60_000) * 60_000);
@@ -65,6 +69,7 @@
   {/if}
   {#if alert}
     <AlertHeader {alert} />
+    {#if successor}<p><a href={link({ alert: successor.id })}><b>{ALERT.successor}</b></a></p>{/if}
     {#if logLines?.length}
       <Panel heading={ALERT.logLines}><pre><code>{logLines.join('\n')}</code></pre></Panel>
     {:else if logLines && alert.kind === 'failed' && /^(service|container):/.test(alert.resource ?? '')}
@@ -90,7 +95,7 @@
     {#if subjectLink(alert)}
       <p><a href={chartLink(alert, clock.serverNowMs)}>{ALERT.allCharts}</a></p>
     {/if}
-    <WhatChanged host={alert.host} span={changesSpan(startMs)} except={id} />
+    <WhatChanged host={alert.host} span={changesSpan(startMs)} except={alert} />
 
     {#if report.answer}
       <div class="panels">

@@ -1,6 +1,7 @@
 <!-- The metrics of a host that moved most in a range, and the alerts that began in it. -->
 <script lang="ts">
   import { isMachine } from '../../lib/alerts/kinds';
+  import { isOfRule, type Rule } from '../../lib/alerts/list';
   import { clock } from '../../lib/clock.svelte';
   import { connection } from '../../lib/connection.svelte';
   import { follow } from '../../lib/follow.svelte';
@@ -17,8 +18,8 @@
   interface Props {
     host: string;
     span: Span;
-    /** The id of an alert to leave out. */
-    except?: string;
+    /** The problem whose alerts are left out. */
+    except?: Rule;
   }
   const { host, span, except }: Props = $props();
 
@@ -63,7 +64,7 @@
     <p>{words.failure(changes.sentence)}</p>
   {:else if changes}
     {@const { metrics, start_ms, step_ms } = changes}
-    {@const others = changes.alerts.filter(({ id }) => id !== except)}
+    {@const others = changes.alerts.filter((alert) => !except || !isOfRule(alert, except))}
     {#if metrics.length > 0}
       {@const first = Math.floor((fromMs - start_ms) / step_ms)}
       <ul class="metrics">

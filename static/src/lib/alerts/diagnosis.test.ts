@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { AlertEntry } from '../generated/AlertEntry';
+import type { HeldList } from '../generated/HeldList';
 import { pathOf } from '../host/small-chart';
 import { formatHash, parseHash } from '../route';
 import * as words from '../words/alerts';
@@ -79,6 +80,15 @@ describe('the view of an alert', () => {
     const series = stored.map((name) => ({ resource: name }));
     const charts = chartsOfAlert(alertOf({ kind, resource }), new Map(), [], series);
     expect(charts.map(({ id }) => id)).toEqual(ids);
+  });
+
+  it('has no chart for a column without values', () => {
+    const items = [{ name: 'a', state: 'failed' }];
+    const list = { kind: 'pump', columns: [{ name: 'noise' }, { name: 'flow' }], items };
+    const series = stored.map((name) => ({ resource: name }));
+    const alert = alertOf({ kind: 'failed', resource: 'pump:a' });
+    const charts = chartsOfAlert(alert, new Map(), [{ list } as HeldList], series);
+    expect(charts.map(({ id }) => id)).toEqual(['pump-a:state', 'pump-a:flow']);
   });
 
   it('has live charts for the first ten minutes', () => {

@@ -48,7 +48,9 @@ export function chartsOfAlert(
   const series = [...units.keys()];
   const item = itemOfResource(alert.resource ?? '', lists);
   const ofItem = item === undefined ? [] : chartsOfItem(item, lists, stored);
-  if (alert.kind === 'failed' && ofItem.length > 0) return ofItem.slice(0, MOST_ITEM_CHARTS);
+  // A container that crashes at its start has no CPU or memory values.
+  const filled = ofItem.filter((chart) => resourcesOf(chart).some((one) => units.has(one)));
+  if (alert.kind === 'failed' && filled.length > 0) return filled.slice(0, MOST_ITEM_CHARTS);
 
   const ofHost = chartsOf(series, CHART_WORDS);
   const own = [
