@@ -88,7 +88,7 @@ export const EXTRAS = {
   summaryHint: 'Open and recurring problems, uptime, filling disks and expiring certificates.',
   periods: { '': 'None', daily: 'Daily', weekly: 'Weekly, on Mondays' },
   at: 'Send the summary at',
-  atHint: 'In the time zone of the rules.',
+  atHint: 'In UTC, unless the rules file sets time_zone.',
   defaultAt: '08:00',
   scheduled: (period: string, at: string) =>
     `Summary every ${period === 'weekly' ? 'Monday' : 'day'} at ${at}`,
