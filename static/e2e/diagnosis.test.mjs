@@ -176,12 +176,16 @@ describe('the view of an alert', () => {
       await sample(cpu_percentage);
       await alertOf('db-1', 'cpu', (alert) => isFailing(alert) === cpu_percentage > 90);
     }
-    await hub.open('operator', '#/alerts?host=db-1');
-    await control('link', 'CPU at 97%').click();
+    const [ended] = (await get('alerts?host=db-1&state=cleared')).alerts;
+    await hub.open('operator', `#/alerts/${ended.id}`);
+    await hasState('Recovered');
+    await control('link', 'This problem has a newer alert, which is active').click();
     await hasState(/Failing now\s+4 times since/);
     await sample(5);
     await hasState(/Not failing now\s+4 times since/);
     await until(async () => (await page.locator('.episodes a').count()) === 3);
+    await shows(/^(Alerts that began or returned then|No other alert began then\.)$/);
+    assert.equal(await page.locator('.others a', { hasText: 'db-1' }).count(), 0);
     await stage.picture('alert-recurring', { fullPage: true });
     await control('link', 'All alerts').click();
     await page.locator('[data-alert]', { hasText: /4 times since.*Not failing now/s }).waitFor();
@@ -190,6 +194,16 @@ describe('the view of an alert', () => {
     await shows(/not failing now, 4 times since/);
     await page.locator('[data-host=db-1][data-state=LOW]:not(.alerted)').waitFor();
     await stage.isAccessible('wall-recurring');
+  });
+
+  it('has room for two lines of state in the card of an alert', async () => {
+    const page = await stage.useNewPage({ width: 390, height: 700 });
+    const { id } = await alertOf('db-1', 'cpu');
+    await hub.api('operator', 'POST', `alerts/${id}/acknowledgement`, {});
+    await hub.open('operator', '#/alerts?host=db-1');
+    const { y, height } = await page.locator('.state small').boundingBox();
+    assert.ok(y + height <= (await action('Silence').boundingBox()).y);
+    await page.setViewportSize({ width: 1280, height: 800 });
   });
 
   it('dismisses a missing drive, and stops alerting on an unknown list', async () => {
@@ -212,7 +226,7 @@ describe('the view of an alert', () => {
         await send('nas', { lists });
         return (await get(`alerts?host=nas&resource=${resource}`)).alerts.length === 0;
       });
-      await hasState('Rule removed');
+      await hasState(name === 'Dismiss' ? 'Dismissed' : 'Rule removed');
     }
     await hub.open('operator', '#/hosts/nas?tab=lists');
     await control('button', 'Dismiss: B2').click();

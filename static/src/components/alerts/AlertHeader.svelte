@@ -62,7 +62,9 @@
   <p class="row" role="status">
     <LevelBadge
       {level}
-      word={isActive ? words.presence(alert) || words.TAB_WORDS.active : words.end(alert.reason)}
+      word={isActive
+        ? words.presence(alert) || words.TAB_WORDS.active
+        : words.end(alert.reason, alert.item)}
     />
     <small>{facts.filter(Boolean).join(' · ')}</small>
   </p>

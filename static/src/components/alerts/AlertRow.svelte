@@ -61,7 +61,7 @@
   );
   const [state = words.ROW.open, ...more] = $derived(
     [
-      hasEnded ? words.end(reason) : words.presence(alert),
+      hasEnded ? words.end(reason, alert.item) : words.presence(alert),
       acknowledged && words.ROW.acknowledged(acknowledged.by),
       silencedUntilMs && words.ROW.silencedUntil(silencedUntilMs, nowMs),
       acknowledged?.note,
@@ -70,7 +70,7 @@
   /** There is room for two lines only; the title has the whole text. */
   const stateTitle = $derived(
     [
-      hasEnded ? words.end(reason) : words.presence(alert),
+      hasEnded ? words.end(reason, alert.item) : words.presence(alert),
       acknowledged &&
         `${words.ROW.acknowledged(acknowledged.by)}, ${format.utcTime(acknowledged.at_ms)}`,
       acknowledged?.note,

@@ -77,8 +77,11 @@ it('the figures of an active alert have the time of its last message', () => {
 describe('the end of an alert', () => {
   it('is called a recovery only when it is one', () => {
     const others = ['replaced', 'host_removed', 'rule_removed', 'forgotten', 'gone'] as const;
-    expect(new Set([...others, 'recovered' as const, undefined].map(words.end)).size).toBe(7);
+    expect(
+      new Set([...others, 'recovered' as const, undefined].map((one) => words.end(one))).size,
+    ).toBe(7);
     expect(words.end('recovered')).toBe('Recovered');
+    expect(words.end('rule_removed', { missing: true })).toBe('Dismissed');
     expect(words.end('newer' as never)).toBe('Ended');
     expect(words.mark(alertOf({ cleared_ms: 1, reason: 'gone' }))).toContain('No longer reported');
   });

@@ -69,7 +69,7 @@ const ENDS: Readonly<Record<EndReason, string>> = {
   recovered: 'Recovered',
   improved: 'Reduced to a warning',
   replaced: 'Replaced by another alert',
-  host_removed: 'Host removed',
+  host_removed: 'Host removed or renamed',
   rule_removed: 'Rule removed',
   forgotten: 'No longer watched',
   gone: 'No longer reported',
@@ -77,7 +77,9 @@ const ENDS: Readonly<Record<EndReason, string>> = {
 };
 
 /** How an alert ended. Without a reason that this page knows, it claims none. */
-export function end(reason: EndReason | undefined): string {
+export function end(reason: EndReason | undefined, item?: AlertEntry['item']): string {
+  // Dismissing a missing device is stored as a change of the rules.
+  if (reason === 'rule_removed' && item?.missing) return 'Dismissed';
   return (ENDS as Readonly<Partial<Record<string, string>>>)[reason ?? ''] ?? ENDS.unknown;
 }
 
@@ -444,7 +446,7 @@ export function failure(sentence: string | undefined): string {
 export function mark(alert: AlertEntry): string {
   const until = alert.cleared_ms === undefined ? 'now' : format.localTime(alert.cleared_ms);
   const time = `${format.localTime(alert.since_ms)} – ${until}`;
-  const ended = alert.reason && end(alert.reason);
+  const ended = alert.reason && end(alert.reason, alert.item);
   return [condition(alert), cause(alert), time, recurrence(alert, Date.now()), ended]
     .filter(Boolean)
     .join(', ');
