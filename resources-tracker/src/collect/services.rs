@@ -7,11 +7,13 @@
 mod dbus;
 mod known;
 #[cfg(target_os = "linux")]
+mod suspects;
+#[cfg(target_os = "linux")]
 mod watch;
 
 use std::path::Path;
 
-pub(crate) use self::known::{Services, Unit};
+pub(crate) use self::known::{Doubt, Services, Unit};
 
 /// The name of the collector. Without it the tracker does not connect to D-Bus.
 pub(crate) const KIND: &str = "service";

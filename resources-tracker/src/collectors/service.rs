@@ -1,10 +1,11 @@
-//! The units of systemd that failed or are wanted. `collect/services` follows them on D-Bus.
+//! The units of systemd that failed, keep crashing or are wanted. `collect/services` follows them on D-Bus.
 
 use std::time::{Duration, Instant};
 
 use resources_core::contract::{Item, ItemState};
+use resources_core::service::now_ms;
 
-use crate::collect::services::{KIND, Unit};
+use crate::collect::services::{Doubt, KIND, Unit};
 use crate::lists::{Collector, Description, Host, ReadError, shell_word};
 
 /// An upgrade takes systemd off the bus for a moment. After this time its units are unknown.
@@ -31,14 +32,14 @@ impl Collector for Service {
             kind: KIND,
             title: "Services",
             item_title: "",
-            help: "The units of systemd that failed, and those that `--services-wanted` names. systemd \
+            help: "The units of systemd that failed or keep crashing, and those that `--services-wanted` names. systemd \
                    announces each change on D-Bus, and the next sample has it.",
             period: Duration::from_secs(60),
             columns: &[],
             states: &[
                 (
                     ItemState::Failed,
-                    "the unit failed, or is wanted and does not run or does not exist",
+                    "the unit failed, keeps crashing, or is wanted and does not run or does not exist",
                 ),
                 (ItemState::Unknown, "a wanted unit is starting or stopping"),
             ],
@@ -80,7 +81,14 @@ fn items(host: &Host, now: Instant) -> Result<Vec<Item>, ReadError> {
         let reason = "systemd no longer answers on D-Bus; run `systemctl daemon-reexec`";
         return Err(ReadError::Failed(reason.into()));
     }
-    Ok(known.units.as_ref().ok_or(ReadError::Absent)?.iter().map(item).collect())
+    // No signal says that a unit has been running for long enough.
+    let (units, now_ms) = (known.units.as_mut().ok_or(ReadError::Absent)?, now_ms());
+    units.iter_mut().filter(|unit| unit.is_steady(now_ms)).for_each(|unit| unit.doubt = None);
+    Ok(units
+        .iter()
+        .filter(|unit| unit.is_wanted || !unit.is_running() || unit.doubt.is_some())
+        .map(item)
+        .collect())
 }
 
 fn add_log_lines(items: &mut [Item], failures: Vec<Item>) {
@@ -111,7 +119,11 @@ fn item(unit: &Unit) -> Item {
     use ItemState::{Failed, Ok, Unknown};
 
     let (state, text) = match (&*unit.active_state, &*unit.load_state) {
-        ("active" | "reloading" | "refreshing", _) => (Ok, &*unit.sub_state),
+        _ if unit.doubt == Some(Doubt::Rerun) => {
+            (Failed, &*format!("{}, and has been started again", cause(unit)))
+        }
+        _ if unit.doubt == Some(Doubt::Loop) => (Failed, &*cause(unit)),
+        _ if unit.is_running() => (Ok, &*unit.sub_state),
         ("failed", _) => (Failed, &*cause(unit)),
         _ if unit.awaits_restart() && unit.result == "success" => {
             (Ok, "finished, and waits for its next run")
@@ -131,8 +143,13 @@ fn item(unit: &Unit) -> Item {
     };
     let mut item = Item::new(&unit.name).with_state(state).with_text(text);
     item.since_ms = unit.since_ms;
-    if state == Failed && unit.active_state != "failed" {
-        item = item.with_problem(if unit.awaits_restart() { LOOPING } else { "is not running" }, 0);
+    // A unit that stays down is worse than one that is still being restarted.
+    if unit.active_state == "failed" || unit.doubt == Some(Doubt::Rerun) {
+        item.severity = 1;
+    } else if state == Failed && (unit.awaits_restart() || unit.doubt == Some(Doubt::Loop)) {
+        item = item.with_problem(LOOPING, 0);
+    } else if state == Failed {
+        item = item.with_problem("is not running", 1);
     }
     // A unit without a description has its name in that place.
     if unit.description.is_empty() || unit.description == unit.name {
@@ -169,6 +186,18 @@ mod tests {
                 item(&Unit { load_state, active_state, sub_state, job, result, ..Unit::default() });
             assert_eq!((item.state, item.text), (Some(state), Some(text.into())), "{states}");
         }
+    }
+
+    #[test]
+    fn a_running_unit_is_listed_as_looping_until_it_is_steady() {
+        let (_root, host) = Host::with_files(&[]);
+        let listed = [60_000, 600_000].map(|age_ms| {
+            let (active_state, since_ms) = ("active".into(), Some(now_ms() - age_ms));
+            let unit = Unit { active_state, since_ms, doubt: Some(Doubt::Loop), ..Unit::default() };
+            host.services.lock().units = Some(vec![unit]);
+            items(&host, Instant::now()).unwrap().pop().map(|item| (item.state, item.problem))
+        });
+        assert_eq!(listed, [Some((Some(ItemState::Failed), Some(LOOPING.into()))), None]);
     }
 
     #[test]

@@ -76,6 +76,10 @@ impl Connection {
         self.call(&of_bus("AddMatch", &[Argument::Text(rule)]))?.map(drop)
     }
 
+    pub(super) fn remove_match(&mut self, rule: &str) -> io::Result<()> {
+        self.call(&of_bus("RemoveMatch", &[Argument::Text(rule)]))?.map(drop)
+    }
+
     /// The outer error is that of the connection, the inner one the answer of the method.
     pub(super) fn call(&mut self, call: &Call<'_>) -> io::Result<io::Result<Message>> {
         self.serial = self.serial.checked_add(1).unwrap_or(1);

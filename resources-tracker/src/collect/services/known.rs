@@ -23,9 +23,33 @@ pub(crate) struct Unit {
     /// How its main process ended: the `si_code` of `waitid`, and the exit status or signal.
     pub(crate) exit: Option<(u32, u32)>,
     pub(crate) since_ms: Option<u64>,
+    pub(crate) is_wanted: bool,
+    /// With it, `result` and `exit` are those of its last failure.
+    pub(crate) doubt: Option<Doubt>,
 }
 
+/// Why a unit has a problem though systemd does not call it failed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[cfg_attr(not(target_os = "linux"), expect(dead_code, reason = "only Linux has D-Bus"))]
+pub(crate) enum Doubt {
+    /// It failed, and its next start or run has not finished.
+    Rerun,
+    /// It keeps crashing, and `Restart=` starts it again.
+    Loop,
+}
+
+/// A unit that has run for this long has left its restart loop.
+const STEADY_MS: u64 = 10 * 60_000;
+
 impl Unit {
+    pub(crate) fn is_running(&self) -> bool {
+        matches!(&*self.active_state, "active" | "reloading" | "refreshing")
+    }
+
+    pub(crate) fn is_steady(&self, now_ms: u64) -> bool {
+        self.is_running() && self.since_ms.is_none_or(|ms| now_ms.abs_diff(ms) >= STEADY_MS)
+    }
+
     pub(crate) fn awaits_restart(&self) -> bool {
         self.sub_state.contains("auto-restart")
     }
@@ -33,7 +57,7 @@ impl Unit {
 
 #[derive(Debug, Default)]
 pub(crate) struct Known {
-    /// The failed and the wanted units, in the order of [`FailedService::order`]; `None` until systemd
+    /// The failed, doubted and wanted units, in the order of [`FailedService::order`]; `None` until systemd
     /// has answered.
     pub(crate) units: Option<Vec<Unit>>,
     /// Why `units` is not kept up to date.

@@ -6,9 +6,11 @@ use std::sync::{Arc, Mutex, Weak};
 use std::time::{Duration, Instant};
 
 use resources_core::contract::{FailedService, MAX_TIME_MS, Unreadable, UnreadableCode};
+use resources_core::service::now_ms;
 
 use super::dbus::{Argument, Call, Connection, Message};
 use super::known::{Known, Services, Unit};
+use super::suspects::Suspects;
 
 const SYSTEMD: &str = "org.freedesktop.systemd1";
 const MANAGER_PATH: &str = "/org/freedesktop/systemd1";
@@ -80,11 +82,11 @@ fn follow(mut bus: Connection, wanted: &[String], known: &Weak<Mutex<Known>>) ->
     for signal in SIGNALS {
         bus.add_match(signal)?;
     }
-    let (mut watched, mut has_answered) = (Vec::new(), false);
+    let (mut watched, mut suspects, mut has_answered) = (Vec::new(), Suspects::default(), false);
     loop {
         // systemd sends no signals without this. It answers a second call with an error.
         drop(bus.call(&of_manager("Subscribe", &[]))?);
-        let units = match units(&mut bus, wanted, &mut watched)? {
+        let units = match units(&mut bus, wanted, &mut watched, &mut suspects)? {
             // systemd leaves the bus while it is upgraded, and a signal says when it is back.
             Err(_) if has_answered => {
                 if let Some(services) = known.upgrade().map(Services) {
@@ -111,40 +113,89 @@ const fn of_manager<'a>(member: &'a str, arguments: &'a [Argument<'a>]) -> Call<
     Call { destination: SYSTEMD, path: MANAGER_PATH, interface: MANAGER, member, arguments }
 }
 
-/// The failed and the wanted units. `watched` has the paths of those whose signals the bus passes on.
+/// The failed, doubted and wanted units. `watched` has the paths of those whose signals the bus passes on.
 ///
 /// The outer error is that of the connection, the inner one an answer of systemd.
 fn units(
     bus: &mut Connection,
     wanted: &[String],
     watched: &mut Vec<String>,
+    suspects: &mut Suspects,
 ) -> io::Result<io::Result<Vec<Unit>>> {
-    let mut listed = Vec::new();
+    let by_names = |names: &[&str], bus: &mut Connection| match names {
+        [] => Ok(Ok(Vec::new())),
+        _ => list(bus, "ListUnitsByNames", names),
+    };
     let names: Vec<&str> = wanted.iter().map(String::as_str).collect();
     // A unit may change before its signals are watched, so it is then asked for again.
-    let mut is_complete = wanted.is_empty();
-    while !is_complete {
-        listed = match bus.call(&of_manager("ListUnitsByNames", &[Argument::Texts(&names)]))? {
-            Ok(answer) => parse(&answer)?,
+    loop {
+        let answers = [
+            by_names(&names, bus)?,
+            by_names(&suspects.names().collect::<Vec<_>>(), bus)?,
+            list(bus, "ListUnitsFiltered", &["failed", "auto-restart", "auto-restart-queued"])?,
+        ];
+        let answers = match answers.into_iter().collect::<io::Result<Vec<_>>>() {
+            Ok(answers) => answers,
             Err(error) => return Ok(Err(error)),
         };
-        is_complete = true;
-        for (_, path) in &listed {
-            if !watched.contains(path) {
-                bus.add_match(&format!(
-                    "type='signal',sender='{SYSTEMD}',path='{path}',member='PropertiesChanged',\
-                     arg0='{SYSTEMD}.Unit'"
-                ))?;
-                watched.push(path.clone());
-                is_complete = false;
-            }
+        // systemd returns the main name of a unit that is wanted under an alias.
+        let wanted: Vec<String> = answers[0].iter().map(|(unit, _)| unit.name.clone()).collect();
+        let (mut units, paths) = with_details(bus, answers.concat(), wanted.len())?;
+        suspects.follow(&mut units, now_ms());
+        // The manager itself announces that a failed unit starts again.
+        let needs_signals = |unit: &Unit| {
+            wanted.contains(&unit.name)
+                || (unit.active_state != "failed" && suspects.names().any(|name| name == unit.name))
+        };
+        let needed = units.iter().zip(paths).filter(|(unit, _)| needs_signals(unit));
+        if !watch_only(bus, needed.map(|(_, path)| path).collect(), watched)? {
+            let is_listed = |unit: &Unit| unit.active_state == "failed" || unit.doubt.is_some();
+            units.iter_mut().for_each(|unit| unit.is_wanted = wanted.contains(&unit.name));
+            units.retain(|unit| unit.is_wanted || is_listed(unit));
+            return Ok(Ok(units));
         }
     }
-    let wanted_count = listed.len();
-    match bus.call(&of_manager("ListUnitsFiltered", &[Argument::Texts(&["failed"])]))? {
-        Ok(answer) => listed.extend(parse(&answer)?),
-        Err(error) => return Ok(Err(error)),
+}
+
+fn list(
+    bus: &mut Connection,
+    method: &str,
+    texts: &[&str],
+) -> io::Result<io::Result<Vec<(Unit, String)>>> {
+    match bus.call(&of_manager(method, &[Argument::Texts(texts)]))? {
+        Ok(answer) => parse(&answer).map(Ok),
+        Err(error) => Ok(Err(error)),
     }
+}
+
+/// Has the bus pass on the signals of the units at `paths`, and of no others. Returns whether any is new.
+fn watch_only(
+    bus: &mut Connection,
+    paths: Vec<String>,
+    watched: &mut Vec<String>,
+) -> io::Result<bool> {
+    let rule = |path: &String| {
+        format!(
+            "type='signal',sender='{SYSTEMD}',path='{path}',member='PropertiesChanged',\
+             arg0='{SYSTEMD}.Unit'"
+        )
+    };
+    watched
+        .iter()
+        .filter(|it| !paths.contains(it))
+        .try_for_each(|it| bus.remove_match(&rule(it)))?;
+    let new: Vec<_> = paths.iter().filter(|path| !watched.contains(path)).map(rule).collect();
+    new.iter().try_for_each(|rule| bus.add_match(rule))?;
+    *watched = paths;
+    Ok(!new.is_empty())
+}
+
+/// Each of the `listed` units once and in order, and their paths.
+fn with_details(
+    bus: &mut Connection,
+    listed: Vec<(Unit, String)>,
+    wanted_count: usize,
+) -> io::Result<(Vec<Unit>, Vec<String>)> {
     // A unit may be both wanted and failed, or wanted under two of its names. The later answer counts.
     let mut unique: Vec<(Unit, String)> = Vec::new();
     for (unit, path) in listed {
@@ -158,7 +209,7 @@ fn units(
     for (unit, path) in unique.iter_mut().take(FailedService::MOST + wanted_count) {
         add_details(bus, unit, path)?;
     }
-    Ok(Ok(unique.into_iter().map(|(unit, _)| unit).collect()))
+    Ok(unique.into_iter().unzip())
 }
 
 /// The units in an answer with the signature `a(ssssssouso)`, each with its path.

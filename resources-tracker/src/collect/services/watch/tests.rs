@@ -30,8 +30,9 @@ fn serve(stream: UnixStream, failed: &Names) -> io::Result<()> {
         is_watched |= has("AddMatch") && has("path='/unit/nginx.service'");
         if has("ListUnits") {
             let units = if has("ListUnitsByNames") {
-                assert!(has("nginx.service"));
-                units(&["nginx.service"], if is_watched { "active" } else { "outdated" })
+                let names: Vec<_> =
+                    ["nginx.service", "backup.timer"].into_iter().filter(|it| has(it)).collect();
+                units(&names, if is_watched { "active" } else { "outdated" })
             } else {
                 assert!(has("failed"));
                 units(&failed.lock().unwrap(), "failed")

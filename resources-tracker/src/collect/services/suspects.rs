@@ -1,0 +1,132 @@
+//! Follows units after a failure, until they have shown that they work. No I/O, no clock.
+//!
+//! systemd forgets a failure when the unit starts again. A nightly job would recover each night, and a
+//! service with `Restart=` could crash for ever without being failed.
+
+use super::known::{Doubt, Unit};
+
+/// Most units that are followed. Each needs a rule at the bus; further ones are listed only while failed.
+const MOST: usize = 128;
+/// So many crashes without a steady run between them are a loop…
+const LOOP_CRASHES: u32 = 3;
+/// … unless they are all within this time, and it then runs: it may have waited for a database.
+const BURST_MS: u64 = 60_000;
+
+#[derive(Debug, Default)]
+pub(super) struct Suspects(Vec<Suspect>);
+
+#[derive(Debug)]
+struct Suspect {
+    /// The unit when it last failed or crashed, and when it was last seen.
+    failure: Unit,
+    last: Unit,
+    /// Since it last ran steadily or stayed failed.
+    crashes: u32,
+    first_crash_ms: u64,
+}
+
+impl Suspects {
+    pub(super) fn names(&self) -> impl Iterator<Item = &str> {
+        self.0.iter().map(|suspect| &*suspect.last.name)
+    }
+
+    /// Takes the current state of `units`, and gives each its doubt.
+    pub(super) fn follow(&mut self, units: &mut [Unit], now_ms: u64) {
+        let mut before = std::mem::take(&mut self.0);
+        for unit in units {
+            let known = before.extract_if(.., |it| it.last.name == unit.name).next();
+            let known = known.filter(|it| !it.last.is_steady(now_ms));
+            let Some(suspect) = Suspect::after(known, unit, now_ms) else { continue };
+            if self.0.len() < MOST {
+                suspect.mark(unit);
+                self.0.push(suspect);
+            }
+        }
+    }
+}
+
+impl Suspect {
+    /// `None` when the unit works, or was stopped.
+    fn after(known: Option<Self>, unit: &Unit, now_ms: u64) -> Option<Self> {
+        let (failure, last) = (unit.clone(), unit.clone());
+        if unit.awaits_restart() && unit.result != "success" {
+            let looping = known.filter(|it| it.crashes > 0);
+            let first_crash_ms = looping.as_ref().map_or(now_ms, |it| it.first_crash_ms);
+            let crashes = looping.map_or(1, |it| {
+                it.crashes.saturating_add((it.failure.since_ms != unit.since_ms).into())
+            });
+            return Some(Self { failure, last, crashes, first_crash_ms });
+        }
+        if unit.active_state == "failed" {
+            return Some(Self { failure, last, crashes: 0, first_crash_ms: 0 });
+        }
+        let is_on_its_way = !unit.awaits_restart()
+            && (unit.active_state.ends_with("activating") || !unit.job.is_empty());
+        known
+            .filter(|it| if unit.is_running() { it.crashes > 0 } else { is_on_its_way })
+            .map(|it| Self { last, ..it })
+    }
+
+    fn mark(&self, unit: &mut Unit) {
+        let lasted_ms = self.failure.since_ms.unwrap_or(0).saturating_sub(self.first_crash_ms);
+        unit.doubt = match self.crashes {
+            0 if unit.active_state != "failed" => Some(Doubt::Rerun),
+            LOOP_CRASHES.. if lasted_ms >= BURST_MS || !unit.is_running() => Some(Doubt::Loop),
+            _ => return,
+        };
+        (unit.result, unit.exit) = (self.failure.result.clone(), self.failure.exit);
+        if unit.doubt == Some(Doubt::Rerun) {
+            unit.since_ms = self.failure.since_ms;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The doubt after each step, which is a second and the unit's state then.
+    fn doubts(steps: &[(u64, &str)]) -> Vec<Option<Doubt>> {
+        let mut suspects = Suspects::default();
+        let doubt = |&(second, state): &(u64, &str)| {
+            let (active_state, sub_state) = state.split_once(' ').unwrap_or((state, ""));
+            let mut units = [Unit {
+                active_state: active_state.into(),
+                sub_state: sub_state.into(),
+                since_ms: Some(second * 1_000),
+                ..Unit::default()
+            }];
+            suspects.follow(&mut units, second * 1_000);
+            units[0].doubt
+        };
+        steps.iter().map(doubt).collect()
+    }
+
+    const CRASH: &str = "activating auto-restart";
+
+    #[test]
+    fn a_failed_job_is_doubted_until_its_next_run_has_succeeded() {
+        let states = ["failed", "activating", "failed", "activating", "inactive", "activating"];
+        let rerun = Some(Doubt::Rerun);
+        assert_eq!(doubts(&states.map(|it| (0, it))), [None, rerun, None, rerun, None, None]);
+    }
+
+    #[test]
+    fn the_third_crash_is_a_loop_until_the_unit_has_run_for_ten_minutes_or_is_stopped() {
+        let crashes =
+            [(0, CRASH), (5, "active"), (40, CRASH), (40, CRASH), (80, CRASH), (85, "active")];
+        let looping = Some(Doubt::Loop);
+        assert_eq!(doubts(&crashes), [None, None, None, None, looping, looping]);
+        for (step, doubt) in
+            [((600, CRASH), looping), ((700, CRASH), None), ((90, "inactive"), None)]
+        {
+            assert_eq!(doubts(&[&crashes[..], &[step]].concat())[6], doubt, "{step:?}");
+        }
+    }
+
+    #[test]
+    fn a_unit_that_runs_after_a_few_quick_crashes_is_in_no_loop() {
+        let steps = [(0, CRASH), (5, CRASH), (10, CRASH), (15, "active")];
+        assert_eq!(doubts(&steps), [None, None, Some(Doubt::Loop), None]);
+    }
+}
