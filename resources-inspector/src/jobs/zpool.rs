@@ -1,10 +1,9 @@
 //! The health and room of ZFS pools.
 //!
 //! Room comes from `zfs`, as `zpool list` counts parity as room and the reservations of zvols as free.
-//!
-//! The errors of a pool are an item of their own. An item has one alert, and that about a single checksum
-//! error lasts until `zpool clear`, so it would hide the loss of a disk.
 
+mod errors;
+mod expected;
 mod status;
 
 use std::collections::BTreeMap;
@@ -13,11 +12,16 @@ use std::time::Duration;
 use resources_model::contract::{Item, ItemState, MAX_INTEGER};
 use resources_service::now_ms;
 
+use self::errors::Suspects;
+use self::expected::{Expected, UNAVAILABLE};
 use self::status::Pool;
 use crate::job::{Job, JobError};
 use crate::machine::Machine;
 
 const KIND: &str = "zpool";
+/// The names under which [`Suspects`] and the [`Expected`] pools are stored.
+const SUSPECTS: &str = "zpool-errors";
+const EXPECTED: &str = "zpool-expected";
 
 /// Longest run of a program. Without `/dev/zfs` they wait for 10 s before they say so.
 const LIMIT: Duration = Duration::from_secs(20);
@@ -27,9 +31,11 @@ type Scrubs = BTreeMap<String, u64>;
 
 #[derive(Default)]
 pub(super) struct Zpool {
-    /// Whether `zpool` last listed a pool; `None` before the first inspection.
-    had_pools: Option<bool>,
+    /// The pools that `zpool` last listed; `None` before the first inspection.
+    listed: Option<Vec<String>>,
     scrubs: Scrubs,
+    suspects: Suspects,
+    expected: Expected,
 }
 
 impl Job for Zpool {
@@ -60,12 +66,29 @@ impl Job for Zpool {
 
 impl Zpool {
     fn inspect_at(&mut self, machine: &Machine, now_s: u64) -> Result<Vec<Item>, JobError> {
+        let mut items = match self.imported(machine, now_s) {
+            Err(JobError::Absent) => Vec::new(),
+            items => items?,
+        };
+        let before = self.expected.clone();
+        items.extend(self.expected.follow(self.listed.as_deref().unwrap_or_default(), now_s));
+        if self.expected != before {
+            machine.store(EXPECTED, &self.expected);
+        }
+        if items.is_empty() { Err(JobError::Absent) } else { Ok(items) }
+    }
+
+    /// The items of the pools that are imported.
+    fn imported(&mut self, machine: &Machine, now_s: u64) -> Result<Vec<Item>, JobError> {
         let zpool = machine.program("zpool").ok_or(JobError::Absent)?;
-        let is_first = self.had_pools.is_none();
-        let has_pools = *self.had_pools.get_or_insert_default() || pools_of_kernel(machine) > 0;
+        let is_first = self.listed.is_none();
+        let has_pools =
+            !self.listed.get_or_insert_default().is_empty() || pools_of_kernel(machine) > 0;
         // The kernel lists no pools of zfs-fuse or of OpenZFS before 0.8, so `zpool` is asked once anyway.
         if is_first {
             self.scrubs = machine.load(KIND).unwrap_or_default();
+            self.suspects = machine.load(SUSPECTS).unwrap_or_default();
+            self.expected = machine.load::<Expected>(EXPECTED).unwrap_or_default().restarted(now_s);
         } else if !has_pools {
             return Err(JobError::Absent);
         }
@@ -81,9 +104,9 @@ impl Zpool {
             true => JobError::Failed(format!("{reason}; run it by hand, and see `journalctl -k`")),
             false => JobError::Absent,
         })?;
-        self.had_pools = Some(!pools.is_empty());
+        let errors = self.errors(machine, &pools, now_s);
         if pools.is_empty() {
-            return Err(JobError::Absent);
+            return Ok(Vec::new());
         }
         let scrub = |pool: &Pool| {
             let at_s = pool.scrubbed_s.or_else(|| self.scrubs.get(&pool.name).copied())?;
@@ -95,11 +118,24 @@ impl Zpool {
             self.scrubs = scrubs;
         }
         let rooms = rooms(machine, &pools).map_err(JobError::Failed)?;
-        let items = |pool: &Pool| {
+        let items = |(pool, errors): (&Pool, Item)| {
             let age_s = self.scrubs.get(&pool.name).map(|at_s| now_s.saturating_sub(*at_s));
-            items(pool, room_of(&pool.name, &rooms), age_s)
+            [item(pool, room_of(&pool.name, &rooms), age_s), errors]
         };
-        Ok(pools.iter().flat_map(items).collect())
+        Ok(pools.iter().zip(errors).flat_map(items).collect())
+    }
+
+    /// The item for the errors of each of the `pools`.
+    fn errors(&mut self, machine: &Machine, pools: &[Pool], now_s: u64) -> Vec<Item> {
+        let names = pools.iter().map(|pool| pool.name.clone()).collect();
+        let (present, before) =
+            (self.listed.replace(names).unwrap_or_default(), self.suspects.clone());
+        let follow = |pool: &Pool| self.suspects.follow(pool, present.contains(&pool.name), now_s);
+        let items = pools.iter().map(follow).collect();
+        if self.suspects != before {
+            machine.store(SUSPECTS, &self.suspects);
+        }
+        items
     }
 }
 
@@ -131,8 +167,7 @@ fn room_of(pool: &str, rooms: &str) -> Option<[f64; 2]> {
     Some([bytes("used")?, bytes("available")?])
 }
 
-/// The pool and its errors.
-fn items(pool: &Pool, room: Option<[f64; 2]>, scrub_age_s: Option<u64>) -> [Item; 2] {
+fn item(pool: &Pool, room: Option<[f64; 2]>, scrub_age_s: Option<u64>) -> Item {
     let (state, text) = verdict(pool);
     let mut item = Item::new(&pool.name)
         .with_state(state)
@@ -148,13 +183,16 @@ fn items(pool: &Pool, room: Option<[f64; 2]>, scrub_age_s: Option<u64>) -> [Item
         item = item.with_fact("scan", &pool.scan);
     }
     let lost = pool.devices.iter().filter(|it| it.is_leaf && !it.works()).count() as u32;
+    // A resilver is a step better, so one that fails is news.
+    let is_resilvered = pool.progress.is_some() && !pool.scan.starts_with("scrub");
+    let severity = 2 * lost.clamp(1, 49) - u32::from(is_resilvered);
     item = match (state, &*pool.state) {
-        (ItemState::Failed, "DEGRADED") => item.with_problem("is degraded", lost.clamp(1, 99)),
-        (ItemState::Failed, _) => item.with_problem("is unavailable", 100),
+        (ItemState::Failed, "DEGRADED") => item.with_problem("is degraded", severity),
+        (ItemState::Failed, _) => item.with_problem("is unavailable", UNAVAILABLE),
         (ItemState::Warning, _) => item.with_problem("has lost a cache or spare", 0),
         _ => item,
     };
-    [item.with_text(&text), errors_item(pool)]
+    item.with_text(&text)
 }
 
 fn verdict(pool: &Pool) -> (ItemState, String) {
@@ -177,46 +215,11 @@ fn verdict(pool: &Pool) -> (ItemState, String) {
     (state, format!("{}; see `zpool status`", parts.join(", ")))
 }
 
-/// Errors are a failure until the operator clears them, which is how ZFS itself asks for attention.
-fn errors_item(pool: &Pool) -> Item {
-    let item = Item::new(&format!("{} errors", pool.name));
-    let mut parts = Vec::new();
-    let mut remedy = "check the disks, then run `zpool clear`";
-    if let Some(count) = pool.data_errors.filter(|count| *count > 0.0) {
-        parts.push(format!("{count} data {}", errors(count)));
-        remedy = "`zpool status -v` names the files";
-    }
-    for device in &pool.devices {
-        let counts = device.errors.iter().zip(["read", "write", "checksum"]);
-        for (count, kind) in counts.filter(|(count, _)| **count > 0.0) {
-            parts.push(format!("{} has {count} {kind} {}", device.name, errors(*count)));
-        }
-    }
-    if !parts.is_empty() {
-        let magnitude = |count: Option<f64>| Some((count? as u64).checked_ilog10()?.min(4));
-        let item = match magnitude(pool.data_errors) {
-            Some(magnitude) => item.with_problem("have damaged data", 5 + magnitude),
-            None => {
-                item.with_problem("were detected", magnitude(pool.device_errors()).unwrap_or(0))
-            }
-        };
-        item.with_state(ItemState::Failed).with_text(&format!("{}; {remedy}", parts.join(", ")))
-    } else if pool.data_errors.and(pool.device_errors()).is_some() {
-        item.with_state(ItemState::Ok)
-    } else {
-        item.with_state(ItemState::Unknown).with_text("`zpool status` does not count them")
-    }
-}
-
-fn errors(count: f64) -> &'static str {
-    if count > 1.0 { "errors" } else { "error" }
-}
-
 /// Reads `text` as the output of `zpool status` and of `zfs get`.
 pub(crate) fn fuzz(text: &str) -> Vec<Item> {
     status::parse(text)
         .iter()
-        .flat_map(|pool| items(pool, room_of(&pool.name, text), None))
+        .flat_map(|pool| [item(pool, room_of(&pool.name, text), None), errors::item(pool)])
         .collect()
 }
 

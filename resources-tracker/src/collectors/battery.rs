@@ -131,8 +131,10 @@ impl Supply<'_> {
         };
         let item = Item::new(&self.name).with_state(state).with_text(text).with_value(charge);
         let item = match state {
-            ItemState::Failed if health == "dead" => item.with_problem("is dead", 1),
-            ItemState::Failed => item.with_problem("is almost empty", 0),
+            ItemState::Failed if health == "dead" => item.with_problem("is dead", 2),
+            ItemState::Failed => {
+                item.with_problem("is almost empty", charge.is_some_and(|it| it <= 5.0).into())
+            }
             ItemState::Warning if text == health => item.with_problem("reports a fault", 0),
             ItemState::Warning => item.with_problem("is discharging", 1),
             _ => item,

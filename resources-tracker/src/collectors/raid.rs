@@ -171,6 +171,7 @@ impl<'a> Array<'a> {
         let is_plain = matches!(self.level, "raid0" | "linear");
         let counts = self.counts.or(is_plain.then_some((working + failed, working)));
         let is_inactive = self.status == "inactive";
+        let is_rebuilt = self.work.is_some_and(|(work, _)| work.starts_with("recover"));
         let mut parts = Vec::new();
         let (state, remedy) = match counts {
             _ if self.status != "active" => {
@@ -179,7 +180,6 @@ impl<'a> Array<'a> {
             }
             Some((disks, active)) if active < disks => {
                 parts.push(format!("degraded, {active} of {disks} disks work"));
-                let is_rebuilt = self.work.is_some_and(|(work, _)| work.starts_with("recover"));
                 (ItemState::Failed, if is_rebuilt { "" } else { "; add a disk with `mdadm --add`" })
             }
             Some(_) if failed > 0 => (ItemState::Warning, "; the array is whole again"),
@@ -211,7 +211,11 @@ impl<'a> Array<'a> {
         }
         item = match (state, counts) {
             (ItemState::Failed, Some((disks, active))) if self.status == "active" => {
-                item.with_problem("is degraded", (disks - active).min(99))
+                // A rebuild is a step better, so one that fails is news.
+                item.with_problem(
+                    "is degraded",
+                    2 * (disks - active).min(49) - u32::from(is_rebuilt),
+                )
             }
             (ItemState::Failed, _) => item.with_problem("is not running", 100),
             (ItemState::Warning, _) => item.with_problem("has a failed member", 0),

@@ -69,8 +69,14 @@ impl Collector for Zpool {
                 },
             ],
             states: &[
-                (ItemState::Failed, "it is not `ONLINE`; for its errors: there are some"),
-                (ItemState::Warning, "a cache or spare is missing"),
+                (
+                    ItemState::Failed,
+                    "it is not `ONLINE`, or not back after a reboot; for its errors: there are some",
+                ),
+                (
+                    ItemState::Warning,
+                    "a cache or spare is missing; for its errors: a reboot reset them",
+                ),
                 (
                     ItemState::Unknown,
                     "it is being imported or exported; for its errors: they cannot be read",
@@ -101,7 +107,10 @@ impl Collector for Zpool {
                 // An alert about its errors must not end while they cannot be read.
                 let errors = Item::new(&format!("{name} errors"));
                 if !self.lacks_inspector && items.iter().all(|item| item.name != errors.name) {
-                    let text = "the inspector does not report them";
+                    let text = match &error {
+                        Some(ReadError::Failed(reason)) => reason,
+                        _ => "the inspector does not report them",
+                    };
                     items.push(errors.with_state(ItemState::Unknown).with_text(text));
                 }
             }

@@ -50,6 +50,42 @@ fn printing(text: &str) -> String {
 }
 
 #[test]
+fn errors_that_a_reboot_resets_are_a_warning_until_the_next_scrub() {
+    let damaged =
+        HEALTHY.replace("sda              ONLINE       0", "sda              ONLINE       7");
+    let (_root, machine) = Machine::with_files(&[(STATE, "ONLINE")]);
+    let state_of = |job: &mut Zpool, status: &str| {
+        machine.write("/bin/zpool", &printing(status));
+        job.inspect_at(&machine, SCRUBBED_S + 60).unwrap()[1].state.unwrap()
+    };
+    let job = &mut Zpool::default();
+    assert_eq!(state_of(job, &damaged), ItemState::Failed);
+    assert_eq!(state_of(job, HEALTHY), ItemState::Ok, "after `zpool clear`");
+    assert_eq!(state_of(job, &damaged), ItemState::Failed);
+
+    let job = &mut Zpool::default();
+    assert_eq!([state_of(job, HEALTHY), state_of(job, HEALTHY)], [ItemState::Warning; 2]);
+    assert_eq!(state_of(job, &HEALTHY.replace("Sun Mar  8", "Mon Mar  9")), ItemState::Ok);
+}
+
+#[test]
+fn a_pool_is_missed_after_a_reboot_and_not_after_an_export() {
+    let (_root, machine) = Machine::with_files(&[]);
+    let read = |job: &mut Zpool, status: &str, now_s| {
+        machine.write("/bin/zpool", &printing(status));
+        let pool = job.inspect_at(&machine, now_s).ok()?.remove(0);
+        Some((pool.state?, pool.missing))
+    };
+    assert_eq!(read(&mut Zpool::default(), HEALTHY, 0), Some((ItemState::Ok, false)));
+    let job = &mut Zpool::default();
+    assert_eq!(read(job, "", 100), Some((ItemState::Unknown, false)));
+    assert_eq!(read(job, "", 400), Some((ItemState::Failed, true)));
+    machine.write(STATE, "ONLINE");
+    assert_eq!(read(job, HEALTHY, 500), Some((ItemState::Ok, false)));
+    assert_eq!([read(job, "", 600), read(&mut Zpool::default(), "", 700)], [None; 2]);
+}
+
+#[test]
 fn a_pool_full_of_zvols_shows_that_and_keeps_its_last_scrub_during_a_resilver() {
     let (_root, machine) = Machine::with_files(&[
         (STATE, "ONLINE"),

@@ -1,0 +1,80 @@
+//! The errors of a pool, as an item of their own.
+//!
+//! An item has one alert, and that about a single checksum error lasts until `zpool clear`, so it would hide
+//! the loss of a disk.
+
+use std::collections::BTreeMap;
+
+use resources_model::contract::{Item, ItemState};
+use serde::{Deserialize, Serialize};
+
+use super::status::Pool;
+
+/// The pools that had errors, by name. ZFS resets its counts at each import, which repairs nothing.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Suspects(BTreeMap<String, Suspicion>);
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum Suspicion {
+    HasErrors,
+    /// When its counts were found reset, in seconds since 1970.
+    WasReset(u64),
+}
+
+impl Suspects {
+    /// The item of `pool`. Only one that `was_present` at the last inspection can have had a `zpool clear`.
+    pub(super) fn follow(&mut self, pool: &Pool, was_present: bool, now_s: u64) -> Item {
+        let item = item(pool);
+        let suspicion = match (item.state, self.0.remove(&pool.name)) {
+            (Some(ItemState::Failed), _) => Some(Suspicion::HasErrors),
+            (Some(ItemState::Ok), Some(Suspicion::HasErrors)) => {
+                (!was_present).then_some(Suspicion::WasReset(now_s))
+            }
+            (_, Some(Suspicion::WasReset(at_s))) if pool.scrubbed_s > Some(at_s) => None,
+            (_, before) => before,
+        };
+        self.0.extend(suspicion.map(|suspicion| (pool.name.clone(), suspicion)));
+        if item.state != Some(ItemState::Ok) || suspicion.is_none() {
+            return item;
+        }
+        item.with_state(ItemState::Warning).with_problem("were reset", 0).with_text(
+            "a reboot or an import has reset the counts; run `zpool scrub` to check the pool",
+        )
+    }
+}
+
+/// Errors are a failure until the operator clears them, which is how ZFS itself asks for attention.
+pub(super) fn item(pool: &Pool) -> Item {
+    let item = Item::new(&format!("{} errors", pool.name));
+    let mut parts = Vec::new();
+    let mut remedy = "check the disks, then run `zpool clear`";
+    if let Some(count) = pool.data_errors.filter(|count| *count > 0.0) {
+        parts.push(format!("{count} data {}", errors(count)));
+        remedy = "`zpool status -v` names the files";
+    }
+    for device in &pool.devices {
+        let counts = device.errors.iter().zip(["read", "write", "checksum"]);
+        for (count, kind) in counts.filter(|(count, _)| **count > 0.0) {
+            parts.push(format!("{} has {count} {kind} {}", device.name, errors(*count)));
+        }
+    }
+    if !parts.is_empty() {
+        let magnitude = |count: Option<f64>| Some((count? as u64).checked_ilog10()?.min(4));
+        let item = match magnitude(pool.data_errors) {
+            Some(magnitude) => item.with_problem("have damaged data", 5 + magnitude),
+            None => {
+                item.with_problem("were detected", magnitude(pool.device_errors()).unwrap_or(0))
+            }
+        };
+        item.with_state(ItemState::Failed).with_text(&format!("{}; {remedy}", parts.join(", ")))
+    } else if pool.data_errors.and(pool.device_errors()).is_some() {
+        item.with_state(ItemState::Ok)
+    } else {
+        item.with_state(ItemState::Unknown).with_text("`zpool status` does not count them")
+    }
+}
+
+fn errors(count: f64) -> &'static str {
+    if count > 1.0 { "errors" } else { "error" }
+}

@@ -1,0 +1,45 @@
+//! Misses a pool that does not come back after a reboot, as when its kernel module was not built.
+//!
+//! A pool that vanishes while the inspector runs was exported or destroyed: one that loses its disks stays.
+
+use std::collections::BTreeMap;
+
+use resources_model::contract::{Item, ItemState};
+use serde::{Deserialize, Serialize};
+
+/// An import may take this long after a boot.
+const IMPORT_S: u64 = 5 * 60;
+/// How long a missing pool stays listed.
+const MISSED_S: u64 = 7 * 24 * 3_600;
+/// The severity of a pool that is unavailable.
+pub(super) const UNAVAILABLE: u32 = 100;
+
+/// Each pool by name, and since when it is missing, in seconds since 1970.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Expected(BTreeMap<String, Option<u64>>);
+
+impl Expected {
+    /// The pools that were stored before a restart are missing until they are seen.
+    pub(super) fn restarted(mut self, now_s: u64) -> Self {
+        self.0.values_mut().for_each(|missing_s| *missing_s = missing_s.or(Some(now_s)));
+        self
+    }
+
+    /// Notes the pools that are `present`, and returns the items of those that are missing.
+    pub(super) fn follow(&mut self, present: &[String], now_s: u64) -> Vec<Item> {
+        self.0.retain(|_, missing_s| missing_s.is_some_and(|at_s| now_s.abs_diff(at_s) < MISSED_S));
+        self.0.extend(present.iter().map(|name| (name.clone(), None)));
+        self.0.iter().filter_map(|(name, at_s)| Some(missing(name, (*at_s)?, now_s))).collect()
+    }
+}
+
+fn missing(name: &str, since_s: u64, now_s: u64) -> Item {
+    let mut item = Item::new(name);
+    if now_s.abs_diff(since_s) < IMPORT_S {
+        return item.with_state(ItemState::Unknown).with_text("is not imported yet");
+    }
+    (item.missing, item.since_ms) = (true, Some(since_s * 1_000));
+    item.with_state(ItemState::Failed)
+        .with_problem("has disappeared", UNAVAILABLE)
+        .with_text("was not imported after the last start; see `zpool import` and `modprobe zfs`")
+}
