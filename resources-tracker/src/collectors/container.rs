@@ -72,12 +72,17 @@ impl Collector for Container {
         }
         let user = item.facts.get("uid").and(item.name.split_once('/'));
         let sudo =
-            user.map(|(user, _)| format!("sudo -iu {} ", shell_word(user))).unwrap_or_default();
+            user.map_or("sudo ".into(), |(user, _)| format!("sudo -iu {} ", shell_word(user)));
         let Some(id) = id(item) else { return Some(format!("{sudo}{engine} info")) };
         let is_unhealthy = item.facts.get("health").is_some_and(|it| &**it == "unhealthy");
         let action =
             if is_unhealthy { "inspect -f '{{json .State.Health}}'" } else { "logs --tail 50" };
-        Some(format!("{sudo}{engine} {action} {}", shell_word(id)))
+        // A name can be typed, and outlasts the container. That of a swarm's task is cut at its last dot.
+        let name = user.map_or(&*item.name, |(_, name)| name);
+        Some(format!(
+            "{sudo}{engine} {action} {}",
+            shell_word(if name.contains('.') { id } else { name })
+        ))
     }
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {

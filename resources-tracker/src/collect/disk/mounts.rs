@@ -278,8 +278,11 @@ pub(super) fn select(
             }
             continue;
         };
-        // A bind-mounted file is no disk. A remote mount is not examined, as that may hang.
-        if kind == MountKind::Local && *mount.root != *b"/" && mount.mount_point.is_file() {
+        // A bind-mounted file or socket is no disk. A remote mount is not examined, as that may hang.
+        if kind == MountKind::Local
+            && *mount.root != *b"/"
+            && mount.mount_point.metadata().is_ok_and(|it| !it.is_dir())
+        {
             continue;
         }
         let other = devices.get(&*mount.device);

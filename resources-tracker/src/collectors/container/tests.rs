@@ -287,3 +287,15 @@ fn stopped_containers_take_only_the_room_that_is_left() {
     let items = stage.read();
     assert_eq!((items.len(), &*items[0].name), (List::MOST_ITEMS, "z"));
 }
+
+#[test]
+fn the_command_to_look_further_names_the_container_as_its_engine_does() {
+    let item = |name| Item::new(name).with_fact("engine", "Docker").with_fact("id", "0123456789ab");
+    for (item, command) in [
+        (item("shop"), "sudo docker logs --tail 50 shop"),
+        (item("shop_web.1"), "sudo docker logs --tail 50 0123456789ab"),
+        (item("ci/shop").with_fact("uid", "1000"), "sudo -iu ci docker logs --tail 50 shop"),
+    ] {
+        assert_eq!(Container::default().investigate(&item).as_deref(), Some(command));
+    }
+}

@@ -221,7 +221,9 @@ fn this_machine_has_a_table_of_mounts() {
 #[test]
 fn a_bind_mounted_file_is_no_disk() {
     let file = tempfile::NamedTempFile::new().unwrap();
-    for (path, count) in [(file.path(), 0), (file.path().parent().unwrap(), 1)] {
+    for (path, count) in
+        [(file.path(), 0), (Path::new("/dev/null"), 0), (file.path().parent().unwrap(), 1)]
+    {
         let table = format!("2 1 8:1 /app {} rw - ext4 /dev/sda1 rw", path.display());
         assert_eq!(select(&parse(table.as_bytes()), None, &NameFilter::default()).len(), count);
     }
