@@ -143,13 +143,13 @@ fn item(unit: &Unit) -> Item {
     };
     let mut item = Item::new(&unit.name).with_state(state).with_text(text);
     item.since_ms = unit.since_ms;
-    // A unit that stays down is worse than one that is still being restarted.
+    // A unit that systemd has given up is worse than one that is still being restarted.
     if unit.active_state == "failed" || unit.doubt == Some(Doubt::Rerun) {
-        item.severity = 1;
+        item.severity = unit.has_looped.into();
     } else if state == Failed && (unit.awaits_restart() || unit.doubt == Some(Doubt::Loop)) {
         item = item.with_problem(LOOPING, 0);
     } else if state == Failed {
-        item = item.with_problem("is not running", 1);
+        item = item.with_problem("is not running", 0);
     }
     // A unit without a description has its name in that place.
     if unit.description.is_empty() || unit.description == unit.name {

@@ -132,10 +132,10 @@ fn merge(items: &mut Vec<Item>, name: &str, state: &str) {
     // The same steps as the inspector's, which also counts the lost disks of a degraded pool.
     let (problem, severity) = match state {
         "ONLINE" | "TRANSITIONING" | "" => (None, 0),
-        "DEGRADED" => (Some("is degraded"), 1),
+        "DEGRADED" => (Some("is degraded"), 2),
         _ => (Some("is unavailable"), 100),
     };
-    let is_worse = at.is_some_and(|at| items[at].severity.max(1) < severity);
+    let is_worse = at.is_some_and(|at| items[at].severity.max(2) < severity);
     let (state, text) = match state {
         _ if is_failed && !is_worse => return,
         "ONLINE" if at.is_some() => return,

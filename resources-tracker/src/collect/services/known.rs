@@ -26,11 +26,12 @@ pub(crate) struct Unit {
     pub(crate) is_wanted: bool,
     /// With it, `result` and `exit` are those of its last failure.
     pub(crate) doubt: Option<Doubt>,
+    /// Whether its failure is the end of a restart loop.
+    pub(crate) has_looped: bool,
 }
 
 /// Why a unit has a problem though systemd does not call it failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[cfg_attr(not(target_os = "linux"), expect(dead_code, reason = "only Linux has D-Bus"))]
 pub(crate) enum Doubt {
     /// It failed, and its next start or run has not finished.
     Rerun,

@@ -15,12 +15,14 @@ const BURST_MS: u64 = 60_000;
 #[derive(Debug, Default)]
 pub(super) struct Suspects(Vec<Suspect>);
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct Suspect {
     /// The unit when it last failed or crashed, and when it was last seen.
     failure: Unit,
     last: Unit,
-    /// Since it last ran steadily or stayed failed.
+    /// Whether systemd has called it failed, and it has not run since.
+    has_failed: bool,
+    /// Since it last ran steadily.
     crashes: u32,
     first_crash_ms: u64,
 }
@@ -48,34 +50,39 @@ impl Suspects {
 impl Suspect {
     /// `None` when the unit works, or was stopped.
     fn after(known: Option<Self>, unit: &Unit, now_ms: u64) -> Option<Self> {
-        let (failure, last) = (unit.clone(), unit.clone());
-        if unit.awaits_restart() && unit.result != "success" {
-            let looping = known.filter(|it| it.crashes > 0);
-            let first_crash_ms = looping.as_ref().map_or(now_ms, |it| it.first_crash_ms);
-            let crashes = looping.map_or(1, |it| {
-                it.crashes.saturating_add((it.failure.since_ms != unit.since_ms).into())
-            });
-            return Some(Self { failure, last, crashes, first_crash_ms });
+        let has_crashed = unit.awaits_restart() && unit.result != "success";
+        let is_failed = unit.active_state == "failed";
+        let mut suspect = known.or_else(|| (has_crashed || is_failed).then(Self::default))?;
+        if has_crashed && (suspect.crashes == 0 || suspect.failure.since_ms != unit.since_ms) {
+            suspect.first_crash_ms =
+                if suspect.crashes == 0 { now_ms } else { suspect.first_crash_ms };
+            suspect.crashes = suspect.crashes.saturating_add(1);
         }
-        if unit.active_state == "failed" {
-            return Some(Self { failure, last, crashes: 0, first_crash_ms: 0 });
+        if suspect.has_failed && unit.is_running() {
+            return None;
+        }
+        suspect.has_failed |= is_failed;
+        suspect.last = unit.clone();
+        if has_crashed || is_failed {
+            suspect.failure = unit.clone();
+            return Some(suspect);
         }
         let is_on_its_way = !unit.awaits_restart()
             && (unit.active_state.ends_with("activating") || !unit.job.is_empty());
-        known
-            .filter(|it| if unit.is_running() { it.crashes > 0 } else { is_on_its_way })
-            .map(|it| Self { last, ..it })
+        (if unit.is_running() { suspect.crashes > 0 } else { is_on_its_way }).then_some(suspect)
     }
 
     fn mark(&self, unit: &mut Unit) {
         let lasted_ms = self.failure.since_ms.unwrap_or(0).saturating_sub(self.first_crash_ms);
+        unit.has_looped = self.has_failed && self.crashes >= LOOP_CRASHES;
         unit.doubt = match self.crashes {
-            0 if unit.active_state != "failed" => Some(Doubt::Rerun),
+            _ if unit.active_state == "failed" => return,
+            _ if self.has_failed => Some(Doubt::Rerun),
             LOOP_CRASHES.. if lasted_ms >= BURST_MS || !unit.is_running() => Some(Doubt::Loop),
             _ => return,
         };
         (unit.result, unit.exit) = (self.failure.result.clone(), self.failure.exit);
-        if unit.doubt == Some(Doubt::Rerun) {
+        if self.has_failed {
             unit.since_ms = self.failure.since_ms;
         }
     }
@@ -106,9 +113,13 @@ mod tests {
 
     #[test]
     fn a_failed_job_is_doubted_until_its_next_run_has_succeeded() {
-        let states = ["failed", "activating", "failed", "activating", "inactive", "activating"];
+        let states =
+            ["failed", "activating", CRASH, "failed", "activating", "inactive", "activating"];
         let rerun = Some(Doubt::Rerun);
-        assert_eq!(doubts(&states.map(|it| (0, it))), [None, rerun, None, rerun, None, None]);
+        assert_eq!(
+            doubts(&states.map(|it| (0, it))),
+            [None, rerun, rerun, None, rerun, None, None]
+        );
     }
 
     #[test]
@@ -122,6 +133,12 @@ mod tests {
         {
             assert_eq!(doubts(&[&crashes[..], &[step]].concat())[6], doubt, "{step:?}");
         }
+    }
+
+    #[test]
+    fn a_repaired_unit_that_runs_is_in_no_loop_any_more() {
+        let steps = [(0, CRASH), (40, CRASH), (80, CRASH), (90, "failed"), (900, "active")];
+        assert_eq!(doubts(&steps)[4], None);
     }
 
     #[test]
