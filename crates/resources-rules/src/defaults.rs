@@ -92,6 +92,11 @@ pub const STATES: &[StateDefault] = &[
     StateDefault { kind: "ups", hold_ms: 0, is_urgent: true },
 ];
 
+/// Whether the failure of an item of this `kind` cannot wait.
+pub fn is_urgent(kind: &str) -> bool {
+    STATES.iter().any(|state| state.is_urgent && state.kind == kind)
+}
+
 /// How long any other metric must be beyond its limit, an item failed, or a list unknown…
 pub(crate) const HOLD_MS: u64 = MINUTE_MS;
 /// … and how long each of them must be over.
@@ -148,10 +153,16 @@ pub(crate) const RECURRING_CALM_GAPS: u64 = 4;
 pub(crate) const RECURRING_LEAST_CALM_MS: u64 = 2 * HOUR_MS;
 /// An outage of ten minutes always notifies. Noticing it may have taken one of them.
 pub const OUTAGE_MS: u64 = 9 * MINUTE_MS;
-/// The same for an urgent kind of item…
+/// That minute, with room for a late result. What is tested more rarely notifies earlier by the difference.
+pub(crate) const OUTAGE_NOTICE_MS: u64 = 75 * SECOND_MS;
+/// The length of an outage for an urgent kind of item…
 pub(crate) const URGENT_OUTAGE_MS: u64 = 30 * SECOND_MS;
 /// … and for an episode with breaks that are too short, or too uncertain, to end it.
 pub(crate) const BROKEN_OUTAGE_MS: u64 = 30 * MINUTE_MS;
+/// A metric that was a step better for this long notifies when it gets worse again…
+pub(crate) const EASED_MS: u64 = HOUR_MS;
+/// … until its alert has done that so often. It must then be better for [`RECURRING_MEMORY_MS`].
+pub(crate) const PROMPT_WORSENINGS: u8 = 4;
 
 // Rules for a host as a whole
 

@@ -19,7 +19,8 @@ pub fn of_ratio(ratio: f64) -> f64 {
 /// One step each time the remaining room shrinks to 40 %, and one when it is full: 90, 96, 99 %.
 fn of_capacity(percentage: f64) -> f64 {
     if percentage >= FULL_PERCENTAGE {
-        FULL
+        // Half a step more updates the alert's value at 100 %, and does not notify.
+        FULL + (percentage - FULL_PERCENTAGE).min(1.0) / 2.0
     } else {
         (100.0 / (100.0 - percentage).max(2.0)).log(2.5)
     }

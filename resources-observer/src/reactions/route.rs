@@ -6,7 +6,7 @@ use resources_core::contract::{Alert, AlertMessage, AlertState, Kind, RoutingKey
 use resources_model::alert_subject::AlertSubject;
 use serde_json::Value;
 
-use crate::defaults::{GROUP_MS, STATES};
+use crate::defaults::{self, GROUP_MS};
 use crate::filter::Filter;
 
 /// Leads alerts to reactions.
@@ -53,7 +53,7 @@ fn is_urgent(alert: &AlertMessage) -> bool {
     let AlertSubject::Item(kind, _) = AlertSubject::of(alert) else { return false };
     (alert.state, alert.level) == (AlertState::Raised, None)
         && (alert.repeat.is_none() || alert.progress().is_worse())
-        && STATES.iter().any(|state| state.is_urgent && state.kind == kind)
+        && defaults::is_urgent(kind)
 }
 
 /// A reaction that notifies of an alert.

@@ -9,8 +9,8 @@ use serde::{Deserialize, Serialize};
 use super::rule::ConditionRule;
 use super::{AlertSlot, Context, Phase, RaisedAlert, Subject};
 use crate::defaults::{
-    BROKEN_OUTAGE_MS, OUTAGE_MS, RECURRING_CALM_GAPS, RECURRING_EPISODES, RECURRING_LEAST_CALM_MS,
-    RECURRING_METRIC_MEMORIES, STATES, URGENT_OUTAGE_MS,
+    self, BROKEN_OUTAGE_MS, MINUTE_MS, OUTAGE_MS, OUTAGE_NOTICE_MS, RECURRING_CALM_GAPS,
+    RECURRING_EPISODES, RECURRING_LEAST_CALM_MS, RECURRING_METRIC_MEMORIES, URGENT_OUTAGE_MS,
 };
 
 /// What is remembered of a problem from one alert to the next.
@@ -73,10 +73,8 @@ impl Episodes {
     fn long_ms(&self, rule: &ConditionRule<'_>) -> u64 {
         let is_full_disk = rule.subject.severity >= crate::severity::FULL
             && rule.kind_of_resource() == Some("disk");
-        if rule.is_urgent() {
-            return URGENT_OUTAGE_MS;
-        } else if rule.is_outage() || is_full_disk {
-            return OUTAGE_MS;
+        if rule.is_outage() || is_full_disk {
+            return rule.outage_ms();
         }
         self.longest_ms.saturating_mul(2).saturating_add(1).min(rule.memory_ms()).max(OUTAGE_MS)
     }
@@ -157,7 +155,7 @@ impl AlertSlot {
         alert.episodes.seen_ms = at_ms;
         alert.episodes.current_ms = alert.episodes.current_ms.max(lasted_ms);
         if may_notify && alert.has_become_long(lasted_ms, rule) {
-            alert.notify(true, rule.subject, context);
+            alert.notify_of_length(rule, context);
         }
         alert.follow(at_ms, may_notify, rule, context);
         self.repeat(rule.subject, rule.repeat_ms.filter(|_| may_notify), context);
@@ -253,8 +251,17 @@ impl AlertSlot {
 
 impl ConditionRule<'_> {
     /// Whether something is down, rather than a value being off.
-    const fn is_outage(&self) -> bool {
+    pub(super) const fn is_outage(&self) -> bool {
         matches!(self.kind.slot(), AlertKind::Silent | AlertKind::Failed | AlertKind::Missing)
+    }
+
+    /// From this length on, an outage notifies however often it has happened.
+    pub(super) fn outage_ms(&self) -> u64 {
+        if self.is_urgent() {
+            return URGENT_OUTAGE_MS;
+        }
+        let unseen_ms = self.period_ms.saturating_sub(OUTAGE_NOTICE_MS);
+        OUTAGE_MS.saturating_sub(unseen_ms).max(MINUTE_MS)
     }
 
     fn kind_of_resource(&self) -> Option<&str> {
@@ -262,10 +269,7 @@ impl ConditionRule<'_> {
     }
 
     pub(super) fn is_urgent(&self) -> bool {
-        self.kind == AlertKind::Failed
-            && STATES
-                .iter()
-                .any(|state| state.is_urgent && Some(state.kind) == self.kind_of_resource())
+        self.kind == AlertKind::Failed && self.kind_of_resource().is_some_and(defaults::is_urgent)
     }
 
     /// An unusual value that returns becomes usual by itself.

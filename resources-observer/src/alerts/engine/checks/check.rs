@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Checks;
 use super::place::{Delivery, Place, Standing};
-use crate::defaults::{CHECK_RESULT_WAIT_MS, MAX_PLACES, PLACE_WAIT_MS};
+use crate::defaults::{CHECK_RESULT_WAIT_MS, MAX_PLACES, PLACE_WAIT_MS, SECOND_MS};
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -55,6 +55,9 @@ pub(super) struct Reading {
     pub(super) since_ms: u64,
     #[serde(skip)]
     pub(super) read_ms: u64,
+    /// The time between its last two results.
+    #[serde(skip)]
+    pub(super) period_ms: u64,
     #[serde(skip)]
     pub(super) cause: Option<Box<str>>,
     /// The last certificate that the place saw, until the check passes without one.
@@ -85,6 +88,7 @@ impl Reading {
             awaited_until_ms: by.now_ms + CHECK_RESULT_WAIT_MS,
             since_ms: item.since_ms.or(is_failure(vote).then_some(read_ms)).map_or(0, our_time),
             read_ms: our_time(read_ms),
+            period_ms: 0,
             cause: item.text.clone().filter(|_| is_failure(vote)),
             certificate: Number::CertificateLeft.of(list, item).map(|percent_left| Certificate {
                 percent_left,
@@ -121,6 +125,11 @@ impl Check {
         if known.list > 0 && known.vote.is_none() {
             reading.awaited_until_ms = known.awaited_until_ms;
         }
+        // Each list repeats the last result, at a time that varies with our estimate of its clock.
+        reading.period_ms = match reading.read_ms.saturating_sub(known.read_ms) {
+            period_ms @ SECOND_MS.. if known.list > 0 => period_ms,
+            _ => known.period_ms,
+        };
         if reading.certificate.is_none() && reading.vote != Some(Vote::Up) {
             reading.certificate =
                 known.certificate.map(|it| Certificate { is_current: false, ..it });

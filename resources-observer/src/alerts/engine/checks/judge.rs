@@ -120,6 +120,7 @@ impl Engine {
             hold_ms: own.hold_ms,
             clear_hold_ms: own.clear_hold_ms,
             repeat_ms: own.repeat_ms,
+            period_ms: check.readings.values().map(|it| it.period_ms).max().unwrap_or(0),
             ..ConditionRule::at_once(AlertKind::Failed, &self.checks_rules)
         };
         let of_certificate = ConditionRule {

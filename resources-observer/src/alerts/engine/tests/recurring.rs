@@ -52,6 +52,38 @@ fn an_outage_among_short_failures_notifies_and_so_does_its_end() {
 }
 
 #[test]
+fn a_rare_check_notifies_when_its_failures_may_have_been_ten_minutes() {
+    for (every_minutes, failures, notifies) in
+        [(4, 1, false), (4, 2, true), (5, 1, false), (3, 3, true)]
+    {
+        let mut world = World::new("", &["hub: shop"]);
+        let results = [true, false].repeat(3).into_iter().chain([true].repeat(failures));
+        for fails in [false].into_iter().chain(results).chain([false]) {
+            world.fail("hub", "shop", if fails { "status 503" } else { "" });
+            for (is_stuck, seconds) in [(false, 10), (true, every_minutes * 60 - 10)] {
+                world.at("hub").is_stuck = is_stuck;
+                world.run(seconds);
+            }
+        }
+        let count = world.published.iter().filter(|alert| !alert.is_update).count();
+        assert_eq!(count, if notifies { 7 } else { 5 }, "{failures} at {every_minutes} min");
+    }
+}
+
+#[test]
+fn a_disk_that_was_full_in_an_earlier_episode_notifies_when_a_long_one_ends_full() {
+    let mut stage = Stage::new("default.filling.enabled = false");
+    trends::fill(&mut stage, 0..6 * 60, |hours| match (hours, hours.fract()) {
+        (5.5.., _) | (3.0..3.06, _) => 100.0,
+        (5.0.., _) | (_, ..0.06) => 91.0,
+        _ => 50.0,
+    });
+    let titles = stage.take_titles();
+    let last = ["Disk /var on web is at 91% (9 min so far)", "Disk /var on web is at 100%"];
+    assert_eq!(titles[titles.len() - 2..], last);
+}
+
+#[test]
 fn a_recurring_alert_ends_after_two_calm_hours() {
     for titles in titles(145, |minute| minute < 20 && minute % 5 == 2) {
         assert!(titles.len() == 6 && titles[5].ends_with("is stable again"), "{titles:?}");
