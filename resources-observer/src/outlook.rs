@@ -2,7 +2,10 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use resources_core::contract::HostName;
+use resources_core::contract::{HostName, Removal};
+
+/// Most removals that wait for the notifier. Further hosts keep their former name in one summary.
+const MAX_REMOVALS: usize = 10_000;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Outlook {
@@ -25,6 +28,7 @@ struct Exchange {
     is_requested: bool,
     outlook: Option<Outlook>,
     absence_ms: u64,
+    removals: Vec<Removal>,
 }
 
 impl SharedOutlook {
@@ -39,6 +43,17 @@ impl SharedOutlook {
         if std::mem::take(&mut exchange.is_requested) {
             exchange.outlook = Some(build());
         }
+    }
+
+    /// Notes hosts that were removed or renamed.
+    pub(crate) fn add_removals(&self, removals: Vec<Removal>) {
+        let waiting = &mut self.lock().removals;
+        waiting.extend(removals);
+        waiting.truncate(MAX_REMOVALS);
+    }
+
+    pub(crate) fn take_removals(&self) -> Vec<Removal> {
+        std::mem::take(&mut self.lock().removals)
     }
 
     /// Takes the outlook, and the observer's downtime since the last call. Requests one that `is_needed`.

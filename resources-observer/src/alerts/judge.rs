@@ -36,6 +36,8 @@ pub(super) struct Judge {
     last: Option<(u64, Bytes)>,
     /// Whether the removal or rename of a host is not stored.
     has_removal: bool,
+    /// Those that took effect, until they are handed to the notifier.
+    pub(super) removals: Vec<Removal>,
     /// Alerts that are not stored.
     alerts: Vec<(AlertMessage, Option<TraceParent>)>,
     /// Numbers of alerts that are confirmed and still stored.
@@ -95,6 +97,7 @@ impl Judge {
             event_names,
             last: None,
             has_removal: false,
+            removals: Vec::new(),
             alerts: Vec::new(),
             confirmed: Vec::new(),
             invalid: 0,
@@ -142,7 +145,9 @@ impl Judge {
         let judged = match Kind::of_key(topic) {
             Some(Kind::Removal) => Removal::decode(topic, body).map(|removal| {
                 self.has_removal = true;
-                self.engine.judge_removal(&removal, now_ms, &mut alerts);
+                if self.engine.judge_removal(&removal, now_ms, &mut alerts) {
+                    self.removals.push(removal);
+                }
             }),
             _ => AnalysisMessage::decode(topic, body).map(|mut message| {
                 let sampled_ms = message.newest.analysis.timestamp_ms;

@@ -310,6 +310,7 @@ impl Worker {
         self.is_reading = chunk.link_is_up;
         self.judge.set_link(chunk.link_is_up, now_ms);
         chunk.deliveries.iter().for_each(|delivery| self.judge.judge(delivery, now_ms));
+        self.outlook.add_removals(std::mem::take(&mut self.judge.removals));
     }
 
     async fn judge_events(&mut self, chunk: EventChunk) -> Result<(), Stopped> {

@@ -18,10 +18,9 @@ use resources_rules::condition::is_default;
 use serde::{Deserialize, Serialize};
 
 use self::incidents::Incidents;
-use self::silences::Silences;
 
 pub(super) use self::beginnings::{Beginning, Beginnings};
-pub(super) use self::silences::MAX_SILENCES;
+pub(super) use self::silences::{MAX_SILENCES, Silences};
 
 /// Longest that an alert takes to arrive. When our clock was set back, alerts made this long before
 /// that is noticed still count.
@@ -255,8 +254,9 @@ impl Router {
     fn end(&mut self, episode: Option<Episode>, alert: AlertMessage, context: &mut Context<'_>) {
         let (id, trace) = (alert.id.clone(), context.trace);
         self.changes.cleared.push(id.clone());
+        // The name of a removed host must not return to a summary.
         if episode.as_ref().is_none_or(|it| !it.current().progress().is_dormant())
-            || alert.reason == Some(EndReason::HostRemoved)
+            && alert.reason != Some(EndReason::HostRemoved)
         {
             self.finished.push(alert.clone());
         }

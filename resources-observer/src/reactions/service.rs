@@ -315,6 +315,9 @@ impl Worker {
             self.notifier.clear_orphans(now_ms);
         }
         self.notifier.tick(now_ms);
+        for removal in self.wiring.outlook.iter().flat_map(SharedOutlook::take_removals) {
+            self.notifier.follow_removal(&removal);
+        }
         let (outlook, absence_ms) = match &self.wiring.outlook {
             Some(shared) => shared.take(self.notifier.needs_outlook(now_ms)),
             None => (Some(Outlook::default()), 0),

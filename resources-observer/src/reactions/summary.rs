@@ -5,7 +5,7 @@ use std::fmt;
 use std::time::Duration;
 
 use resources_core::calendar::{self, DAY_MS, Days};
-use resources_core::contract::{AlertKind, AlertMessage, EndReason, HostName};
+use resources_core::contract::{Alert, AlertKind, AlertMessage, Removal};
 use resources_core::usual::HOUR_MS;
 use resources_model::alert_subject::AlertSubject;
 use resources_model::alert_text::{duration, recurring_title, title};
@@ -14,6 +14,7 @@ use resources_model::zone::Zone;
 use resources_rules::TimeOfDay;
 use serde::{Deserialize, Serialize};
 
+use super::router::Silences;
 use crate::outlook::{DiskUsage, Outlook};
 
 /// Most problems and most disks in a ledger. Further problems make it incomplete; the fullest disks stay.
@@ -75,6 +76,7 @@ pub(super) struct Ledger {
     pub(super) since_ms: u64,
     /// How long the observer was down, or received nothing.
     pub(super) unmonitored_ms: u64,
+    #[serde(rename = "tallies")]
     problems: Vec<Problem>,
     is_incomplete: bool,
     /// At the start of the period.
@@ -83,13 +85,28 @@ pub(super) struct Ledger {
 
 #[derive(Debug, Serialize, Deserialize)]
 struct Problem {
-    host: HostName,
-    /// Its title as a recurring problem, which also identifies it.
-    title: String,
-    /// The host or check that it means to be down.
-    down: Option<String>,
+    /// One of its alerts, with only what a title needs.
+    alert: AlertMessage,
     episodes: u32,
     lasted_ms: u64,
+}
+
+impl Problem {
+    fn is_of(&self, alert: &AlertMessage) -> bool {
+        let own = &self.alert;
+        (&own.host, &own.resource, own.kind.slot())
+            == (&alert.host, &alert.resource, alert.kind.slot())
+    }
+
+    /// The host or check that it means to be down.
+    fn down(&self) -> Option<String> {
+        let host = &self.alert.host;
+        match AlertSubject::of(&self.alert) {
+            AlertSubject::Check(name) => Some(name.to_owned()),
+            AlertSubject::CutOff => Some(format!("all checks from {host}")),
+            _ => (self.alert.kind.slot() == AlertKind::Silent).then(|| host.to_string()),
+        }
+    }
 }
 
 impl Ledger {
@@ -105,58 +122,58 @@ impl Ledger {
         self.since_ms > now_ms + DAY_MS
     }
 
-    /// Enters the episode that `end` is the last message of.
-    pub(super) fn count(&mut self, end: &AlertMessage) {
-        if end.reason == Some(EndReason::HostRemoved) {
-            return self.problems.retain(|problem| problem.host != end.host);
+    /// Enters the episode that `end` is the last message of, without the maintenance among `silences`.
+    pub(super) fn count(&mut self, end: &AlertMessage, silences: &Silences) {
+        let episode = end.episode_ms().min(end.timestamp_ms).max(self.since_ms)..end.timestamp_ms;
+        let Some(whole_ms) = episode.end.checked_sub(episode.start) else { return };
+        let maintenance_ms = silences.maintenance_ms(end, episode);
+        let lasted_ms = whole_ms - maintenance_ms;
+        if AlertSubject::of(end) == AlertSubject::Pipeline {
+            self.unmonitored_ms += whole_ms;
+        } else if lasted_ms > 0 || maintenance_ms == 0 {
+            let mut alert = AlertMessage::from(Alert { details: None, ..end.alert.clone() });
+            alert.item.clone_from(&end.item);
+            self.add(Problem { alert, episodes: 1, lasted_ms });
         }
-        let Some(lasted_ms) =
-            end.timestamp_ms.checked_sub(end.episode_ms().min(end.timestamp_ms).max(self.since_ms))
-        else {
-            return;
-        };
-        let down = match AlertSubject::of(end) {
-            AlertSubject::Pipeline => {
-                self.unmonitored_ms += lasted_ms;
-                return;
-            }
-            AlertSubject::Check(name) => Some(name.to_owned()),
-            AlertSubject::CutOff => Some(format!("all checks from {}", end.host)),
-            _ => (end.kind.slot() == AlertKind::Silent).then(|| end.host.to_string()),
-        };
-        let title = recurring_title(end);
-        if let Some(known) = self.problems.iter_mut().find(|known| known.title == title) {
-            known.episodes += 1;
-            known.lasted_ms += lasted_ms;
+    }
+
+    fn add(&mut self, problem: Problem) {
+        if let Some(known) = self.problems.iter_mut().find(|known| known.is_of(&problem.alert)) {
+            known.episodes += problem.episodes;
+            known.lasted_ms += problem.lasted_ms;
         } else if self.problems.len() < MAX_ENTRIES {
-            self.problems.push(Problem {
-                host: end.host.clone(),
-                title,
-                down,
-                episodes: 1,
-                lasted_ms,
-            });
+            self.problems.push(problem);
         } else {
             self.is_incomplete = true;
         }
+    }
+
+    /// Moves the entries of a renamed host to its new name, and drops those of a removed one.
+    pub(super) fn follow(&mut self, Removal { host, successor, .. }: &Removal) {
+        let problems: Vec<_> = self.problems.extract_if(.., |it| it.alert.host == *host).collect();
+        let disks: Vec<_> = self.disks.extract_if(.., |(of, ..)| of == host).collect();
+        let Some(successor) = successor else { return };
+        for mut problem in problems {
+            problem.alert.host = successor.clone();
+            self.add(problem);
+        }
+        self.disks.extend(disks.into_iter().map(|(_, disk, used)| (successor.clone(), disk, used)));
     }
 
     pub(super) fn close(
         mut self,
         schedule: Schedule,
         mut open: Vec<AlertMessage>,
+        silences: &Silences,
         outlook: &Outlook,
         now_ms: u64,
     ) -> Summary {
         let period_ms = now_ms.saturating_sub(self.since_ms).max(1);
-        let dormant: Vec<String> = open
-            .extract_if(.., |it| it.progress().is_dormant())
-            .map(|it| recurring_title(&it))
-            .collect();
+        let dormant: Vec<_> = open.extract_if(.., |it| it.progress().is_dormant()).collect();
         open.sort_by_key(|alert| Reverse(alert.episode_ms()));
         for alert in &mut open {
             alert.timestamp_ms = now_ms;
-            self.count(alert);
+            self.count(alert, silences);
         }
         let open: Vec<String> = open
             .into_iter()
@@ -167,10 +184,15 @@ impl Ledger {
             })
             .collect();
         self.problems.sort_by_key(|problem| Reverse(problem.episodes));
-        let recurring =
-            self.problems.iter().filter(|it| it.episodes > 1 || dormant.contains(&it.title));
+        let recurring = self
+            .problems
+            .iter()
+            .filter(|it| it.episodes > 1 || dormant.iter().any(|alert| it.is_of(alert)));
         let recurring: Vec<String> = recurring
-            .map(|it| format!("{} ({})", it.title, counted(it.episodes as usize, "episode")))
+            .map(|it| {
+                let episodes = counted(it.episodes as usize, "episode");
+                format!("{} ({episodes})", recurring_title(&it.alert))
+            })
             .collect();
         let period = if schedule.period == Period::Daily { "Daily" } else { "Weekly" };
         let title = format!(
@@ -212,15 +234,15 @@ impl Ledger {
                 .then(|| format!("only the first {MAX_ENTRIES} problems were counted")),
         );
         self.problems.sort_by_key(|problem| Reverse(problem.lasted_ms));
-        lines.extend(self.problems.iter().filter_map(|Problem { down, lasted_ms, .. }| {
+        lines.extend(self.problems.iter().filter_map(|problem| {
             // Rounded down, so that an outage never shows as 100 %.
-            let share = period_ms.saturating_sub(*lasted_ms) * 10_000 / period_ms;
+            let share = period_ms.saturating_sub(problem.lasted_ms) * 10_000 / period_ms;
             Some(format!(
                 "{}: {}.{:02}%, down for {}",
-                down.as_ref()?,
+                problem.down()?,
                 share / 100,
                 share % 100,
-                duration(*lasted_ms)
+                duration(problem.lasted_ms)
             ))
         }));
         if lines.is_empty() { vec!["no outages".to_owned()] } else { lines }

@@ -9,37 +9,39 @@ impl Engine {
     /// Forgets a host that was removed, as received at `now_ms`, and clears its alerts. A host that
     /// sent something since then was added again, and stays.
     pub fn remove(&mut self, removal: &Removal, now_ms: u64, alerts: &mut Vec<Alert>) {
-        without_reasons(alerts, |messages| self.judge_removal(removal, now_ms, messages));
+        without_reasons(alerts, |messages| {
+            self.judge_removal(removal, now_ms, messages);
+        });
     }
 
-    /// Like [`remove`](Self::remove), with the reasons of the alerts.
+    /// Like [`remove`](Self::remove), with the reasons of the alerts. Returns whether the host is gone.
     pub(in crate::alerts) fn judge_removal(
         &mut self,
         removal: &Removal,
         now_ms: u64,
         alerts: &mut Vec<AlertMessage>,
-    ) {
+    ) -> bool {
         let (name, until_ms) = (&removal.host, removal.until_ms(now_ms));
         let (rules, shared) = (&self.rules, &mut self.shared_rules);
-        let Some(host) = host_of(&mut self.hosts, name, rules, shared) else { return };
+        let Some(host) = host_of(&mut self.hosts, name, rules, shared) else { return false };
         if host.is_newer_than(until_ms) {
-            return;
+            return false;
         }
         let rules = rules_of(rules, shared, name, &Labels::default());
         let context = &mut Context { host: name, now_ms, alerts };
-        let events = host.events.clone();
+        let legacy = host.legacy();
         host.remove(until_ms, rules, context);
         self.renames.extend(removal.successor.clone().map(|successor| (name.clone(), successor)));
         self.renames.truncate(self.max_hours);
         self.checks.remove_place(EndReason::HostRemoved, context);
         self.dependencies.relabel(name, &Labels::default());
         mark_changed(&mut self.changed, name, host);
-        if let Some(name) = removal.successor.as_ref().filter(|_| !events.is_empty())
+        if let Some((name, legacy)) = removal.successor.as_ref().zip(legacy)
             && let Some(host) = host_of(&mut self.hosts, name, &self.rules, &mut self.shared_rules)
         {
-            host.events.inherit(events, until_ms);
-            (host.due_ms, host.events_due_ms) = (0, 0);
+            host.inherit(legacy, until_ms);
             mark_changed(&mut self.changed, name, host);
         }
+        true
     }
 }

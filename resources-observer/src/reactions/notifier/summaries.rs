@@ -1,5 +1,7 @@
 //! Keeps the ledger of each channel that gets a summary, and sends the summary when it is due.
 
+use resources_core::contract::Removal;
+
 use super::Notifier;
 use crate::outlook::Outlook;
 use crate::reactions::config::Reaction;
@@ -14,9 +16,16 @@ impl Notifier {
     pub(super) fn count_finished(&mut self) {
         for end in self.router.finished.drain(..) {
             for ledger in self.own.ledgers.values_mut() {
-                ledger.count(&end);
+                ledger.count(&end, &self.router.silences);
                 (self.own.has_changes, self.has_changes) = (true, true);
             }
+        }
+    }
+
+    pub(in crate::reactions) fn follow_removal(&mut self, removal: &Removal) {
+        for ledger in self.own.ledgers.values_mut() {
+            ledger.follow(removal);
+            (self.own.has_changes, self.has_changes) = (true, true);
         }
     }
 
@@ -59,7 +68,8 @@ impl Notifier {
             else {
                 continue;
             };
-            let summary = ledger.close(schedule, self.router.all_raised(), outlook, now_ms);
+            let (open, silences) = (self.router.all_raised(), &self.router.silences);
+            let summary = ledger.close(schedule, open, silences, outlook, now_ms);
             let notification =
                 Notification::of_summary(&reaction.name, summary, config.page.as_ref());
             for (at, _) in

@@ -1,7 +1,9 @@
 //! The silences that hold notifications back.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
+use resources_core::calendar::DAY_MS;
 use resources_core::contract::{Alert, Silence, SilenceMessage};
 use resources_model::zone::Zone;
 use serde::{Deserialize, Serialize};
@@ -11,6 +13,9 @@ pub(in super::super) const MAX_SILENCES: usize = 10_000;
 
 /// How long an ended series stays known, so that a late message does not begin it again.
 const SERIES_REMEMBERED_MS: u64 = Silence::MAX_LENGTH_MS;
+
+/// How long past maintenance stays known, for a weekly summary.
+const MAINTENANCE_REMEMBERED_MS: u64 = 8 * DAY_MS;
 
 /// Silences by id.
 #[derive(Debug, Default)]
@@ -42,6 +47,10 @@ impl KnownSilence {
         self.due_ms = next.as_ref().map_or(0, |next| next.end);
         if let Some(until_ms) = self.silence.repeat.as_ref().and_then(|repeat| repeat.until_ms) {
             self.forget_ms = self.forget_ms.max(until_ms.saturating_add(SERIES_REMEMBERED_MS));
+        }
+        if self.silence.maintenance {
+            let kept_ms = self.silence.until_ms.saturating_add(MAINTENANCE_REMEMBERED_MS);
+            self.forget_ms = self.forget_ms.max(kept_ms);
         }
         next.is_some()
     }
@@ -95,6 +104,27 @@ impl Silences {
                 && known.silence.covers(&alert.host, resource, kind)
                 && known.runs_at(now_ms)
         })
+    }
+
+    /// How much of `range` was maintenance of what `alert` is about.
+    pub(in super::super) fn maintenance_ms(&self, alert: &Alert, range: Range<u64>) -> u64 {
+        let covers = |silence: &&SilenceMessage| {
+            silence.maintenance
+                && silence.covers(&alert.host, alert.resource.as_deref(), alert.kind)
+        };
+        let mut occurrences: Vec<Range<u64>> = Vec::new();
+        for silence in self.known.values().map(|known| &known.silence).filter(covers) {
+            let later = silence.occurrences::<Zone>(range.start);
+            occurrences.extend(later.take_while(|occurrence| occurrence.start < range.end));
+        }
+        occurrences.sort_unstable_by_key(|occurrence| occurrence.start);
+        let (mut total_ms, mut counted_until_ms) = (0, range.start);
+        for occurrence in occurrences {
+            let end_ms = occurrence.end.min(range.end);
+            total_ms += end_ms.saturating_sub(occurrence.start.max(counted_until_ms));
+            counted_until_ms = counted_until_ms.max(end_ms);
+        }
+        total_ms
     }
 
     /// Gives the silences with an occurrence that has ended by now. The ids of all that changed are

@@ -127,3 +127,48 @@ fn a_summary_reports_its_period_once_also_after_a_restart() {
     ];
     assert_eq!(notification.lines(true), expected);
 }
+
+/// The uptime in the daily summary after `db` was offline from minute 60 to 90, and `then` has happened.
+fn uptime_after_an_outage(maintenance: &[[u64; 2]], then: impl FnOnce(&mut Stage)) -> String {
+    let mut stage =
+        Stage::new("reaction.mail = { type = 'log', summary = 'daily', summary_at = '00:00' }");
+    stage.notifier.summarize(Some(&Outlook::default()), 0, 0);
+    for (id, minutes) in maintenance.iter().enumerate() {
+        let [from_ms, until_ms] = minutes.map(|minute| minute * MINUTE_MS);
+        let silence = json!({
+            "id": id.to_string(), "host": "db", "by": "operator", "timestamp_ms": 0,
+            "from_ms": from_ms, "until_ms": until_ms, "maintenance": true,
+        });
+        stage.notifier.router.silence(from_value::<SilenceMessage>(silence).unwrap(), 0);
+    }
+    stage.calls_after(90 * MINUTE_MS);
+    for state in ["raised", "cleared"] {
+        let since_ms = 60 * MINUTE_MS;
+        stage.receive(
+            "a",
+            json!({"kind": "silent", "resource": null, "state": state, "since_ms": since_ms}),
+        );
+    }
+    then(&mut stage);
+    stage.notifier.summarize(Some(&Outlook::default()), 0, DAY_MS);
+    stage.notifier.take_notifications()[0].1.notification.lines(true).pop().unwrap()
+}
+
+#[test]
+fn a_summary_leaves_out_maintenance_that_has_ended_or_overlaps() {
+    let uptime = |maintenance| uptime_after_an_outage(maintenance, |_| {});
+    assert_eq!(uptime(&[[50, 70], [65, 80]]), "• db: 99.30%, down for 10 min");
+    assert_eq!(uptime(&[[50, 120]]), "• no outages");
+}
+
+#[test]
+fn a_summary_follows_the_rename_and_the_removal_of_a_host() {
+    let uptime = |successor: Option<&str>| {
+        let removal = json!({"host": "db", "successor": successor, "timestamp_ms": 0});
+        uptime_after_an_outage(&[], |stage| {
+            stage.notifier.follow_removal(&from_value(removal).unwrap());
+        })
+    };
+    assert_eq!(uptime(Some("db-2")), "• db-2: 97.91%, down for 30 min");
+    assert_eq!(uptime(None), "• no outages");
+}
