@@ -55,6 +55,8 @@ impl Collector for Inspector {
         for Inspection { list, is_stale } in found.iter().filter(|it| &*it.list.kind != SERVICE) {
             let item = Item::new(&list.kind);
             items.push(match &list.error {
+                // The same text as the service's makes both one alert.
+                Some(error) if is_dead => item.with_state(ItemState::Unknown).with_text(error),
                 _ if *is_stale => {
                     item.with_state(ItemState::Unknown).with_text("not inspected lately")
                 }

@@ -10,7 +10,7 @@ pub(super) fn name_of(subject: Subject<'_>, sensor: Option<&str>) -> String {
         Subject::Host | Subject::Pipeline | Subject::SharedName => "the host".to_owned(),
         Subject::Metric(resource) => metric_name(resource, sensor),
         Subject::Service(name) | Subject::Check(name) => name.to_owned(),
-        Subject::Item(kind, name) => format!("{} {name}", spelled(kind)),
+        Subject::Item(kind, name) => item_name(kind, name),
         Subject::List(List::CHECKS) => "the checker".to_owned(),
         Subject::List(kind) => format!("{} monitoring", spelled(kind)),
         Subject::CutOff => "its list of checks".to_owned(),
@@ -21,13 +21,19 @@ pub(super) fn name_of(subject: Subject<'_>, sensor: Option<&str>) -> String {
     }
 }
 
+/// The name of an item whose list has no `item_title`, such as `UPS rack`.
+#[must_use]
+pub fn item_name(kind: &str, name: &str) -> String {
+    format!("{} {name}", spelled(kind))
+}
+
 fn metric_name(resource: &str, sensor: Option<&str>) -> String {
     let name = MetricName::of_resource(resource);
     if let Some((item, column)) = name.item.zip(name.column) {
         // The value says that it is a usage, as it does for a disk.
         return match column.strip_suffix("_used").unwrap_or(column) {
-            "used" | "value" => format!("{} {item}", spelled(name.kind)),
-            column => format!("{} of {} {item}", spelled(column), spelled(name.kind)),
+            "used" | "value" => item_name(name.kind, item),
+            column => format!("{} of {}", spelled(column), item_name(name.kind, item)),
         };
     }
     match (resource.split_once(':').unwrap_or((resource, "")), sensor) {
@@ -38,7 +44,7 @@ fn metric_name(resource: &str, sensor: Option<&str>) -> String {
         (("disk_free", mount_point), _) => format!("free space of {mount_point}"),
         (("network", interface), _) => format!("traffic of {interface}"),
         ((kind @ ("inodes" | "temperature"), part), _) => format!("{kind} of {part}"),
-        ((kind, part), _) => format!("{} {part}", spelled(kind)),
+        ((kind, part), _) => item_name(kind, part),
     }
 }
 

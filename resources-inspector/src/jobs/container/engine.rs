@@ -88,6 +88,13 @@ impl Engine {
         known.containers.values_mut().for_each(|it| it.resume(failed_before.unwrap_or_default()));
         let prefix =
             self.socket.user.as_ref().map(|(_, name)| format!("{name}/")).unwrap_or_default();
+        // The engine and its unknown containers have the same text, which makes them one alert.
+        let cause = match &known.error {
+            Some((error, _)) => {
+                format!("{engine} does not answer on {}: {error}", self.socket.path.display())
+            }
+            None => format!("{engine} does not answer"),
+        };
         let containers = known.containers.iter().filter_map(|(id, history)| {
             Some((
                 history,
@@ -99,9 +106,7 @@ impl Engine {
                 item = item.with_fact("uid", &uid.to_string());
             }
             if known.error.is_some() {
-                item = item
-                    .with_state(ItemState::Unknown)
-                    .with_text(&format!("{engine} does not answer"));
+                item = item.with_state(ItemState::Unknown).with_text(&cause);
                 item.facts.remove("health");
                 item.since_ms = None;
             }
@@ -121,10 +126,7 @@ impl Engine {
                     true => ItemState::Warning,
                     false => ItemState::Failed,
                 });
-                Some(own.with_problem("is not responding", 0).with_text(&format!(
-                    "does not answer on {}: {error}",
-                    self.socket.path.display()
-                )))
+                Some(own.with_problem("is not responding", 0).with_text(&cause))
             }
             None if !known.has_answered => {
                 Some(own.with_state(ItemState::Unknown).with_text("is slow to answer"))
@@ -139,7 +141,7 @@ impl Engine {
             if items.iter().all(|item| item.name != *name) {
                 let item =
                     Item::new(name).with_state(ItemState::Unknown).with_fact("engine", engine);
-                items.push(item.with_text(&format!("{engine} does not answer")));
+                items.push(item.with_text(&cause));
             }
         }
         items

@@ -133,6 +133,12 @@ pub(in crate::alerts) struct Host {
     clock: Condition,
 }
 
+/// What a host is awaited for, and its samples under a new name would not show.
+pub(super) struct Legacy {
+    events: Events,
+    lists: Lists,
+}
+
 impl Host {
     pub(super) fn new(rules: Arc<HostRules>) -> Self {
         Self { rules, ..Self::default() }
@@ -241,8 +247,7 @@ impl Host {
         self.cores = cores_of(analysis).unwrap_or(self.cores);
         let analyses = with_twins(analysis, self.twins.as_deref(), self.run);
         self.problems.judge_fields(analysis, analyses, self.cores, &self.rules, context);
-        let failed = Some(&*worst.failed_services);
-        self.lists.judge(failed, sampled_ms, &mut self.problems, &self.rules, context);
+        self.lists.judge(Some(worst), sampled_ms, &mut self.problems, &self.rules, context);
         self.judge_trends(worst, lists, hours, context);
         self.note_processes(worst);
         context.alerts[first..].iter_mut().for_each(|alert| self.add_cause(alert, worst));
@@ -349,6 +354,18 @@ impl Host {
         self.problems.end(reason, context);
         self.unusual.end(reason, context);
         self.events.end(reason, context);
+    }
+
+    /// What a new name of it takes over; `None` if there is nothing.
+    pub(super) fn legacy(&self) -> Option<Legacy> {
+        let (events, lists) = (self.events.clone(), self.lists.unknown(&self.problems));
+        (!events.is_empty() || !lists.is_empty()).then_some(Legacy { events, lists })
+    }
+
+    pub(super) fn inherit(&mut self, legacy: Legacy, renamed_ms: u64) {
+        self.events.inherit(legacy.events, renamed_ms);
+        self.lists.inherit(legacy.lists);
+        (self.due_ms, self.events_due_ms) = (0, 0);
     }
 
     /// Clears all its alerts, and forgets everything but that samples taken until `until_ms` are

@@ -9,7 +9,9 @@ mod watched;
 
 use std::mem::discriminant;
 
-use resources_core::contract::{AlertItem, AlertMessage, FailedService, Item, ItemState, List};
+use resources_core::contract::{
+    AlertItem, AlertMessage, Analysis, FailedService, Item, ItemState, List,
+};
 use resources_core::metric::MetricName;
 use resources_rules::alert_slot::Context;
 use resources_rules::condition::is_default;
@@ -121,6 +123,22 @@ impl Lists {
         known.flat_map(|held| held.shares.iter().map(|share| (&*held.kind, share)))
     }
 
+    /// Those that are unknown, or have unknown items.
+    pub(super) fn unknown(&self, problems: &Problems) -> Self {
+        Self(self.0.iter().filter(|held| problems.has_unknown_list(&held.kind)).cloned().collect())
+    }
+
+    /// Goes on monitoring the [`unknown`](Self::unknown) lists of the host's `former` name.
+    pub(super) fn inherit(&mut self, former: Self) {
+        for former in former.0 {
+            if let Some(own) = self.0.iter_mut().find(|own| own.kind == former.kind) {
+                own.watched.inherit(&former.watched);
+            } else if self.0.len() < List::MOST {
+                self.0.push(former);
+            }
+        }
+    }
+
     /// Takes `list`, unless a newer one of its kind is known. Returns whether its kind found room.
     pub(super) fn take(
         &mut self,
@@ -151,6 +169,9 @@ impl Lists {
             new.watched = std::mem::take(&mut held.watched);
             *held = new;
         } else if self.0.len() < List::MOST {
+            if problems.has_unknown_list(&list.kind) {
+                new.watched = Watched::of_adopted(list);
+            }
             self.0.reserve_exact(1);
             self.0.push(new);
         } else {
@@ -170,18 +191,22 @@ impl Lists {
         true
     }
 
-    /// Judges what the newest lists say at `at_ms`. `failed` are the failed services of a tracker's sample.
+    /// Judges what the newest lists say at `at_ms`. `sample` is the tracker's, if the host has one.
     pub(super) fn judge(
         &mut self,
-        failed: Option<&[FailedService]>,
+        sample: Option<&Analysis>,
         at_ms: u64,
         problems: &mut Problems,
         rules: &HostRules,
         context: &mut Context<'_>,
     ) {
+        let failed = sample.map(|sample| &*sample.failed_services);
         self.0.retain_mut(|held| {
-            if at_ms > held.stale_ms && unreadable::is_kind(&held.kind) {
-                held.watched.recover();
+            if let Some(sample) = sample
+                && at_ms > held.stale_ms
+                && unreadable::is_kind(&held.kind)
+            {
+                held.watched.end_unreadable(&held.kind, sample);
             }
             let is_forgotten = at_ms.saturating_sub(held.stale_ms) >= FORGET_AFTER_MS;
             if is_forgotten {
@@ -192,7 +217,7 @@ impl Lists {
             {
                 let prefix = AlertMessage::UNKNOWN_LIST.trim_end_matches(':');
                 let is_explained =
-                    rules.of_list(&held.kind).is_none() && problems.explain_list(&held.kind);
+                    rules.of_list(&held.kind).is_none() && problems.explain_list(held);
                 let problem =
                     problems.state(About::List, MetricName::new(prefix, Some(&held.kind), None));
                 if let Some(problem) =
@@ -228,14 +253,26 @@ impl Lists {
 }
 
 impl Problems {
-    /// Whether the source of a list has failed. Exporters and the inspector's jobs are items that are named
-    /// after their list, and one cause is one alert: the list's hold does not run meanwhile.
-    fn explain_list(&self, kind: &str) -> bool {
-        self.0.iter().any(|it| {
-            it.about == About::Item
-                && it.parts().item == Some(kind)
-                && SOURCE_KINDS.contains(&it.parts().kind)
-                && it.condition.alert.is_raised()
+    fn has_unknown_list(&self, kind: &str) -> bool {
+        self.0
+            .iter()
+            .any(|it| it.about == About::List && it.parts().kind == kind && it.condition.holds)
+    }
+
+    /// Whether a raised alert already names why `held` is unknown. One cause is one alert, so the list's hold
+    /// does not run meanwhile.
+    ///
+    /// Exporters and the inspector's jobs are items that are named after their list. Any other cause, such as
+    /// an engine that is down, gives its own text to all that it makes unknown.
+    fn explain_list(&self, held: &Held) -> bool {
+        let cause = held.error.as_deref().or_else(|| held.watched.cause());
+        let raised =
+            self.0.iter().filter(|it| it.about == About::Item && it.condition.alert.is_raised());
+        raised.map(|it| (it.parts(), it.text())).any(|(name, text)| {
+            let is_source = SOURCE_KINDS.contains(&name.kind);
+            let is_cause = cause.is_some() && text == cause;
+            (is_source && name.item == Some(&held.kind))
+                || (is_cause && (is_source || name.kind == &*held.kind))
         })
     }
 
@@ -360,6 +397,14 @@ impl News {
 }
 
 impl Problem {
+    /// What its list says of its state.
+    fn text(&self) -> Option<&str> {
+        match &self.listed.as_ref()?.news {
+            News::State { text, .. } => text.as_deref(),
+            _ => None,
+        }
+    }
+
     /// For how long its list has said the same of it.
     fn news_age_ms(&self, at_ms: u64) -> u64 {
         at_ms.saturating_sub(self.listed.as_ref().map_or(0, |listed| listed.changed_ms))

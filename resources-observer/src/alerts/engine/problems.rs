@@ -260,15 +260,15 @@ impl Problem {
         let name = self.parts();
         match self.about {
             About::Field | About::Column => rules.metrics.rules.of(name, unit),
-            About::Item
-                if self.item.as_ref().is_some_and(|item| item.missing)
-                    && rules.dismissed.contains_key(&self.name) =>
-            {
-                None
-            }
+            About::Item if self.is_dismissed(self.item.as_deref(), rules) => None,
             About::Item => rules.of_item(name.kind, name.item?),
             About::List => rules.of_watched_list(name.kind),
         }
+    }
+
+    /// Whether `item` says that it has disappeared, and an operator has accepted that.
+    pub(super) fn is_dismissed(&self, item: Option<&AlertItem>, rules: &HostRules) -> bool {
+        item.is_some_and(|item| item.missing) && rules.dismissed.contains_key(&self.name)
     }
 
     /// The subject of its alerts, and its condition.

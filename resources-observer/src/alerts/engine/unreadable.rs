@@ -1,9 +1,11 @@
 //! File systems and sensors that have stopped responding, as lists of unknown items.
 //!
-//! So they raise the alert of any unknown list. Such a list has recovered once it is no longer renewed.
+//! So they raise the alert of any unknown list. Such a list has ended once it is no longer renewed.
 
 use resources_core::contract::{AnalysedSample, Item, ItemState, List, UnreadableCode};
 use resources_rules::defaults::UNREADABLE_KINDS;
+
+pub(super) const DISKS: &str = UNREADABLE_KINDS[0];
 
 /// For each of those kinds.
 const CODES: [&[UnreadableCode]; 2] =

@@ -56,8 +56,8 @@ impl Problem {
                 let rule = ConditionRule::of(kind, subject, &rule, rules);
                 condition.judge_absent(EndReason::Gone, at_ms, &rule, context);
             }
-            News::State { explanation: Explanation { item: Some(item), .. }, .. }
-                if item.missing && rules.dismissed.contains_key(&self.name) =>
+            News::State { explanation, .. }
+                if self.is_dismissed(explanation.item.as_deref(), rules) =>
             {
                 self.end(EndReason::RuleRemoved, context);
             }

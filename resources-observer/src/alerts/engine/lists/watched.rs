@@ -3,7 +3,8 @@
 //! They share the alert of their list: when an engine hangs, a hundred containers are one problem. An item
 //! that was never readable, such as a virtual drive without SMART, is none.
 
-use resources_core::contract::{AlertItem, Item, ItemState, List};
+use resources_core::contract::{AlertItem, Analysis, Item, ItemState, List};
+use resources_model::alert_text::item_name;
 use resources_model::fingerprint;
 use resources_rules::HostRules;
 use serde::{Deserialize, Serialize};
@@ -27,15 +28,36 @@ pub(super) struct Watched {
     unknown: ThinVec<u32>,
     /// What the list's alert says about them.
     news: Option<Box<News>>,
+    /// Their text, if all have the same.
+    cause: Option<Box<str>>,
 }
 
 impl Watched {
+    /// For a `list` whose alert an earlier engine raised. Any of its items may have worked.
+    pub(super) fn of_adopted(list: &List) -> Self {
+        Self { has_worked: true, items: list.items.iter().map(key).collect(), ..Self::default() }
+    }
+
+    /// What has worked under the host's `former` name is still monitored.
+    pub(super) fn inherit(&mut self, former: &Self) {
+        self.has_worked |= former.has_worked;
+        self.items.extend_from_slice(&former.items);
+    }
+
     pub(super) fn has_unknown_items(&self) -> bool {
         matches!(self.news.as_deref(), Some(News::State { .. }))
     }
 
-    pub(super) fn recover(&mut self) {
-        *self = Self { has_worked: true, ..Self::default() };
+    /// The list of unreadable sources of this `kind` has ended. A file system that `sample` lacks was
+    /// unmounted, and has not recovered.
+    pub(super) fn end_unreadable(&mut self, kind: &str, sample: &Analysis) {
+        let is_read = |key: &u32| sample.disks.iter().any(|disk| key_of(&disk.mount_point) == *key);
+        let is_gone = kind == unreadable::DISKS && !self.items.iter().all(is_read);
+        self.news = is_gone.then(|| News::Gone.into());
+    }
+
+    pub(super) fn cause(&self) -> Option<&str> {
+        self.cause.as_deref()
     }
 
     pub(super) fn news(&self) -> News {
@@ -82,6 +104,9 @@ impl Watched {
             (0..).zip(&self.unknown).find(|(_, key)| **key == own).map_or(0, |(rank, _)| rank)
         };
         unknown.sort_by_cached_key(|item| rank(item));
+        let text = unknown.first().and_then(|item| item.text.as_ref());
+        self.cause =
+            text.filter(|_| unknown.iter().all(|item| item.text.as_ref() == text)).cloned();
         if let Some((newest, others)) = unknown.split_last() {
             self.news = Some(describe(list, newest, others, rank(newest)).into());
         } else {
@@ -92,17 +117,18 @@ impl Watched {
     }
 }
 
-#[expect(clippy::cast_possible_truncation, reason = "a list has few items")]
 fn key(item: &Item) -> u32 {
-    fingerprint(item.name.as_bytes()) as u32
+    key_of(&item.name)
+}
+
+#[expect(clippy::cast_possible_truncation, reason = "a list has few items")]
+fn key_of(name: &str) -> u32 {
+    fingerprint(name.as_bytes()) as u32
 }
 
 fn describe(list: &List, first: &Item, others: &[&Item], severity: u32) -> News {
-    let mut item = AlertItem::titled(&format!(
-        "{} {}",
-        list.item_title.as_ref().unwrap_or(&list.kind),
-        first.name
-    ));
+    let title = list.item_title.as_ref().map(|title| format!("{title} {}", first.name));
+    let mut item = AlertItem::titled(&title.unwrap_or_else(|| item_name(&list.kind, &first.name)));
     item.problem = (&*list.kind == List::CHECKS).then(|| "cannot run".into());
     let mut text = first.text.as_deref().unwrap_or("its state is unknown").to_owned();
     if !others.is_empty() {

@@ -15,7 +15,7 @@ fn ups(state: ItemState) -> Vec<List> {
 fn what_has_worked_alerts_after_ten_unknown_minutes_also_across_a_restart() {
     let error = vec![list("ups", []).with_error("refused")];
     for (unknown, thing) in [
-        (ups(ItemState::Unknown), "Ups rack"),
+        (ups(ItemState::Unknown), "UPS rack"),
         (error, "UPS monitoring"),
         (vec![], "UPS monitoring"),
     ] {
@@ -43,6 +43,39 @@ fn an_unknown_item_that_disappears_has_not_recovered() {
     assert_eq!(stage.take_ends(), episode(AlertKind::Failed, EndReason::Gone));
 }
 
+/// With a raised alert about the unknown UPS of `web`, at second 700.
+fn with_unknown_ups() -> Stage {
+    let mut stage = Stage::new("");
+    stage.send(0..10, &ups(ItemState::Ok));
+    stage.send(10..700, &ups(ItemState::Unknown));
+    stage
+}
+
+#[test]
+fn an_unknown_item_does_not_recover_when_the_state_is_lost() {
+    let (raised, mut stage) = (with_unknown_ups().alerts.remove(0), Stage::new(""));
+    stage.engine.adopt(&raised, START_MS + 700 * SECOND_MS);
+    stage.send(700..900, &ups(ItemState::Unknown));
+    assert_eq!(stage.take_titles(), [""; 0]);
+    stage.send(900..1_000, &ups(ItemState::Ok));
+    assert_eq!(stage.take_titles(), ["UPS rack on web reports again"]);
+}
+
+#[test]
+fn an_unknown_item_alerts_again_under_the_new_name_of_its_host() {
+    let (mut stage, timestamp_ms) = (with_unknown_ups(), START_MS + 700 * SECOND_MS);
+    let removal =
+        Removal { host: "web".parse().unwrap(), successor: "nas".parse().ok(), timestamp_ms };
+    stage.engine.judge_removal(&removal, timestamp_ms, &mut stage.alerts);
+    for second in 701..1_400 {
+        let (analysis, now_ms) =
+            (sample("nas", second, second * SECOND_MS, 1.0), START_MS + second * SECOND_MS);
+        let lists = ups(ItemState::Unknown);
+        stage.engine.judge_sample(&analysis, &lists, Sending::default(), now_ms, &mut stage.alerts);
+    }
+    assert_eq!(stage.take_titles()[2..], ["UPS rack on nas has stopped reporting"]);
+}
+
 #[test]
 fn a_check_that_can_never_run_raises_an_alert() {
     let mut world = World::at_start("", &["hub: ping shop"]);
@@ -52,19 +85,27 @@ fn a_check_that_can_never_run_raises_an_alert() {
 }
 
 #[test]
-fn a_file_system_that_hangs_raises_an_alert() {
-    for (rules, count) in [("", 2), ("default.lists.disk.enabled = false", 0)] {
+fn a_file_system_that_hangs_raises_an_alert_and_recovers_only_if_it_is_read_again() {
+    let mounted = json!([{"mount_point": "/mnt", "total_bytes": 100, "used_bytes": 1}]);
+    for (rules, disks, end) in [
+        ("", &mounted, Some(EndReason::Recovered)),
+        ("", &json!([]), Some(EndReason::Gone)),
+        ("default.lists.disk.enabled = false", &mounted, None),
+    ] {
         let mut stage = Stage::new(rules);
-        for second in 0..800 {
+        for second in 0..900 {
             let mut body = json!(sample("web", second, second * SECOND_MS, 1.0));
             if second < 700 {
                 body["coverage"] = json!({"unreadable": [{"code": "disk_hangs", "name": "/mnt"}]});
+            } else {
+                body["disks"] = disks.clone();
             }
             let message =
                 AnalysisMessage::decode("web.analysis", body.to_string().as_bytes()).unwrap();
             stage.engine.judge_message(message, START_MS + second * SECOND_MS, &mut stage.alerts);
         }
-        assert_eq!(stage.take_ends(), episode(AlertKind::Failed, EndReason::Recovered)[..count]);
+        let expected = end.into_iter().flat_map(|end| episode(AlertKind::Failed, end));
+        assert_eq!(stage.take_ends(), expected.collect::<Vec<_>>());
     }
 }
 
@@ -75,4 +116,28 @@ fn a_list_whose_source_has_an_alert_raises_no_second_one() {
     let exporter = list("exporter", [Item::new("node").with_state(ItemState::Failed)]);
     stage.send(10..900, &[list("node", []).with_error("refused"), exporter]);
     assert_eq!(stage.take_titles(), ["Exporter node failed on web"]);
+}
+
+#[test]
+fn unknown_items_with_the_text_of_a_failed_one_raise_no_second_alert() {
+    let item = |name, state, text| Item::new(name).with_state(state).with_text(text);
+    for (kind, text, count) in [
+        ("container", "down", 1),
+        ("inspector", "down", 1),
+        ("container", "odd", 2),
+        ("ups", "down", 2),
+    ] {
+        let mut stage = Stage::new("");
+        stage.send(0..10, &[list("container", [item("app", ItemState::Ok, "running")])]);
+        let (cause, mut lists) = (
+            item("engine", ItemState::Failed, "down"),
+            vec![list("container", [item("app", ItemState::Unknown, text)])],
+        );
+        match kind {
+            "container" => lists[0].items.push(cause),
+            _ => lists.push(list(kind, [cause])),
+        }
+        stage.send(10..900, &lists);
+        assert_eq!(stage.take_titles().len(), count, "{kind}, {text}");
+    }
 }
