@@ -299,7 +299,10 @@ impl DeliveryWorker {
                     );
                     return Ok(Ok(()));
                 }
-                Err(error) if *is_of_page => SendError { cause: error.short_reason(), ..error },
+                // A server may quote the log lines that it refuses, and other channels get the cause.
+                Err(error) if *is_of_page || (timed.has_log_lines() && sender.has_server()) => {
+                    SendError { cause: error.short_reason(), ..error }
+                }
                 Err(error) => error,
             };
             if let Retry::After(wait) = error.retry {

@@ -154,6 +154,10 @@ impl Notification {
         Self { test: true, page_url: page.map(|page| page_of(page, &[])), ..self }
     }
 
+    pub(super) fn has_log_lines(&self) -> bool {
+        self.alerts.iter().any(|listed| !listed.alert.log_lines.is_empty())
+    }
+
     pub(super) fn without_log_lines(mut self) -> Self {
         self.alerts.iter_mut().for_each(|listed| listed.alert.log_lines = LogLines::default());
         self
@@ -358,8 +362,10 @@ fn leading(alerts: &[Listed]) -> Option<&AlertMessage> {
 /// The view of the leading alert, which also lists the alerts that began with it.
 fn page_of(page: &Url, alerts: &[Listed]) -> Box<str> {
     let mut page = page.clone();
-    // Other publishers may use ids that would need escaping.
-    let id = leading(alerts).map(|alert| &alert.id).filter(|id| Figure::is_name(id));
+    // A removed host's alerts are deleted, and other publishers may use ids that would need escaping.
+    let has_view =
+        |it: &&AlertMessage| it.reason != Some(EndReason::HostRemoved) && Figure::is_name(&it.id);
+    let id = leading(alerts).filter(has_view).map(|alert| &alert.id);
     page.set_fragment(Some(&id.map_or("/alerts".into(), |id| format!("/alerts/{id}"))));
     page.as_str().into()
 }
@@ -403,6 +409,8 @@ mod tests {
             "https://m.example/#/alerts/b"
         );
         assert_eq!(&*link(&[("a/../b?", raised)]), "https://m.example/#/alerts");
+        let removed = Notification::of_ends(&[EndReason::HostRemoved]);
+        assert_eq!(&*page_of(&page, &removed.alerts), "https://m.example/#/alerts");
     }
 
     #[test]

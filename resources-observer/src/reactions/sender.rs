@@ -255,6 +255,10 @@ impl Sender {
         (self.kind() == "alertmanager").then_some(Duration::from_secs(60))
     }
 
+    pub(super) const fn has_server(&self) -> bool {
+        matches!(self, Self::Webhook(_) | Self::Preset(_) | Self::Email(_))
+    }
+
     /// Whether an incident stays open at the service after an end that does not resolve it.
     pub(super) fn keeps_incidents_open(&self) -> bool {
         matches!(self.kind(), "pagerduty" | "opsgenie" | "jsm")

@@ -6,6 +6,8 @@ use std::path::Path;
 use std::process::{Child, Command};
 use std::time::Duration;
 
+use axum::http::StatusCode;
+use axum::response::IntoResponse as _;
 use resources_core::bus::{Bus, BusConfig, Delivery, Message, Publisher, Source};
 use resources_core::contract::{
     Acknowledgement, Alert, AlertKind, AlertState, HostName, Kind, Level, RoutingKey, Silence,
@@ -497,6 +499,30 @@ async fn a_secret_in_an_answer_does_not_reach_the_rejected_queue() {
         assert!(!cause.contains(secret), "{cause}");
     }
     running.end().await;
+}
+
+#[tokio::test]
+async fn log_lines_that_a_receiver_quotes_are_not_in_the_cause() {
+    let web =
+        Web::refusing(|call| Some((StatusCode::FORBIDDEN, call.text.clone()).into_response()))
+            .await;
+    let mut alert = serde_json::json!(raised("a"));
+    alert["log_lines"] = serde_json::json!(["hunter2"]);
+    for (keys, status) in [
+        (format!("type = 'webhook'\nurl = 'http://{}/'", web.address), "403"),
+        ("type = 'exec'\ncommand = ['sh', '-c', 'cat >&2; exit 3']".to_owned(), "status: 3"),
+    ] {
+        let running = Running::start(&format!(
+            "[reaction.a]\n{keys}\ntemplate = '{{{{ text }}}}'\nlog_lines = true\nretry_for = '0s'\n\
+             [[route]]\nto = ['a']\ngroup = '0s'"
+        ))
+        .await;
+        publish(&running.bus.publisher(), &host("web"), Kind::Alert, &alert, TraceParent::begin())
+            .await;
+        let cause = running.rejected().await.rejection.expect("a cause").to_string();
+        assert!(cause.contains(status) && !cause.contains("hunter2"), "{cause}");
+        running.end().await;
+    }
 }
 
 #[tokio::test]

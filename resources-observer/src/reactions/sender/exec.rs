@@ -95,7 +95,10 @@ impl Exec {
         let variables = variables(notification).into_iter().chain(own);
         let (printed, outcome) = self.program.run(body.as_bytes(), variables).await;
         let program = self.program();
-        let (output, errors) = (self.masked(&printed.output), self.masked(&printed.errors));
+        // The program may print the log lines that it was given.
+        let shown =
+            |bytes| if notification.has_log_lines() { String::new() } else { self.masked(bytes) };
+        let (output, errors) = (shown(&printed.output), shown(&printed.errors));
         log(notification, &program, &output, &errors);
         match outcome {
             Ok(()) => Ok(format!("{program} ended with exit code 0")),
