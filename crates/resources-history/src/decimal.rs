@@ -47,6 +47,12 @@ impl Decimal {
         parsed.clamp(f64::MIN, f64::MAX)
     }
 
+    /// Quicker than [`to_f64`](Self::to_f64), and may differ from it in the last bits.
+    #[expect(clippy::cast_precision_loss, reason = "it is an approximation")]
+    pub(super) fn approximate(self) -> f64 {
+        scale(self.digits as f64, self.exponent)
+    }
+
     /// The same number without zeros at the end of its digits.
     pub(super) const fn shortest(mut self) -> Self {
         while self.digits != 0 && self.digits % 10 == 0 && self.exponent < i16::MAX {

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use resources_store::Database;
 use rusqlite::Connection;
+use rusqlite::config::DbConfig;
 use tokio::sync::{Semaphore, mpsc, oneshot};
 use tokio::time::timeout;
 
@@ -111,6 +112,7 @@ impl Reader {
                 None => shared
                     .database
                     .open_reader()
+                    .and_then(with_stable_plans)
                     .inspect_err(|error| shared.database.note(error))?,
             };
             let outcome = work(&connection).inspect_err(|error| shared.database.note(error));
@@ -147,4 +149,10 @@ impl Shared {
     fn idle(&self) -> MutexGuard<'_, Vec<Connection>> {
         self.idle.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+/// SQLite would compile a cached statement again for each new range that is bound to it.
+fn with_stable_plans(connection: Connection) -> rusqlite::Result<Connection> {
+    connection.set_db_config(DbConfig::SQLITE_DBCONFIG_ENABLE_QPSG, true)?;
+    Ok(connection)
 }

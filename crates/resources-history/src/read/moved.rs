@@ -1,7 +1,7 @@
 //! Ranks the metrics of a host by how far they moved in a range of time.
 //!
 //! The score is the largest distance from the median just before the range, in standard deviations of the day
-//! before. It has no unit and no floor. It ranks, and does not say that anything is wrong.
+//! before. It has no unit, and only a percentage has a floor. It ranks, and does not say that anything is wrong.
 
 use resources_model::contract::HostName;
 use serde::{Deserialize, Serialize};
@@ -10,7 +10,7 @@ use super::plan::{Grid, Range};
 use super::series::series_of_host;
 use crate::database::resource_id;
 use crate::decimal::Decimal;
-use crate::rollup::Steps;
+use crate::rollup::{Rollup, Steps};
 use crate::tier::{Retention, Tier};
 use crate::values::View;
 
@@ -26,6 +26,8 @@ const LEAST_SHOWN_BEFORE: usize = 30;
 const CHUNK: usize = 1_200;
 /// The score of a metric that had been constant.
 const HIGHEST_SCORE: f64 = 1e6;
+/// A percentage that moved by less is noise, however constant it had been.
+const LEAST_POINTS: f64 = 0.5;
 
 /// The metrics that moved most.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -80,14 +82,17 @@ pub fn moved(
         let mut cells = vec![Mean::default(); chunk.len() * grid.columns];
         values.each(tier, &ids, &steps, |index, (time_ms, rollup)| {
             if let Some(column) = grid.column(time_ms) {
-                cells[index * grid.columns + column].add(rollup.average(), rollup.samples);
+                cells[index * grid.columns + column].add(&rollup);
             }
         })?;
         for (series, cells) in chunk.iter().zip(cells.chunks(grid.columns)) {
             let Some([score, before, peak]) = score(cells, first).map(|it| it.map(rounded)) else {
                 continue;
             };
-            let values = cells[shown..].iter().map(|cell| cell.value().map(rounded)).collect();
+            if series.unit.as_deref() == Some("%") && (peak - before).abs() < LEAST_POINTS {
+                continue;
+            }
+            let values = cells[shown..].iter().map(|cell| cell.value()).collect();
             let (resource, unit) =
                 (series.resource.clone(), series.unit.clone().unwrap_or_default());
             metrics.push(MovedMetric { resource, unit, score, before, peak, values });
@@ -100,6 +105,8 @@ pub fn moved(
         });
         metrics.truncate(limit);
     }
+    let values = metrics.iter_mut().flat_map(|metric| metric.values.iter_mut().flatten());
+    values.for_each(|value| *value = rounded(*value));
     Ok(Some(MovedMetrics {
         start_ms: grid.start_ms + shown as u64 * grid.step_ms,
         step_ms: grid.step_ms,
@@ -129,10 +136,13 @@ struct Mean {
 }
 
 impl Mean {
+    /// A host with 100 containers has a million buckets, for which the exact average is too slow.
     #[expect(clippy::cast_possible_truncation, reason = "seven digits suffice")]
-    fn add(&mut self, value: f64, samples: u64) {
-        self.samples += samples as f32;
-        self.mean += (value as f32 - self.mean) * (samples as f32 / self.samples);
+    fn add(&mut self, rollup: &Rollup) {
+        let (mean, samples) =
+            (rollup.total.approximate() / rollup.samples as f64, rollup.samples as f32);
+        self.samples += samples;
+        self.mean += (mean as f32 - self.mean) * (samples / self.samples);
     }
 
     fn value(self) -> Option<f64> {
