@@ -89,9 +89,11 @@ impl Broker {
                 format!("the broker accepts no messages: {reason}")
             }
             (LinkState::Down { reason } | LinkState::Refused { reason }, _) => {
-                format!("the broker is away: {reason}")
+                format!("the broker is unreachable: {reason}")
             }
-            (LinkState::Connecting, _) => "the broker is away: it does not answer".to_owned(),
+            (LinkState::Connecting, _) => {
+                "the broker is unreachable: it does not answer".to_owned()
+            }
             _ if answers.is_full => {
                 "the broker accepts no messages: its store is full, or its stream has no leader"
                     .to_owned()
@@ -129,7 +131,7 @@ mod tests {
         broker.answers().is_full = true;
         says("its store is full");
         bus.send_replace(Link::since_now(LinkState::Down { reason: "refused".into() }));
-        says("is away: refused");
+        says("is unreachable: refused");
         bus.send_replace(Link::since_now(LinkState::Up));
         reports.send_replace(Link::since_now(LinkState::Blocked { reason: "low on disk".into() }));
         says("accepts no messages: low on disk");

@@ -5,6 +5,7 @@ mod title;
 
 use serde::{Deserialize, Serialize};
 
+pub use self::names::item_name;
 use self::names::{capitalized, name_of};
 pub use self::title::{recurring_title, title};
 use crate::alert_subject::AlertSubject as Subject;
@@ -79,7 +80,7 @@ pub fn sentence(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
             format!("{} since {ended}, after {lasted}", words.recovered())
         }
         Some(reason) => {
-            let (why, problem) = (why_ended(reason, name), words.problem(""));
+            let (why, problem) = (why_ended(reason, alert, name), words.problem(""));
             format!("{host}{why}; the alert \"{problem}\" ended at {ended}, after {lasted}{note}")
         }
     };
@@ -133,12 +134,12 @@ impl<'a> Words<'a> {
     fn problem(&self, at: &str) -> String {
         let Self { alert, subject, name, .. } = self;
         match alert.kind {
-            AlertKind::Level if at.is_empty() => format!("{name} is at its limit"),
+            AlertKind::Level if at.is_empty() => format!("{name} is at its threshold"),
             AlertKind::Level => format!("{name}{at}"),
             AlertKind::Flapping if *subject == Subject::Host => {
                 "the same alert keeps returning".to_owned()
             }
-            AlertKind::Flapping => format!("{name} keeps crossing its limit"),
+            AlertKind::Flapping => format!("{name} keeps crossing its threshold"),
             AlertKind::Filling => format!("{name}{at} is filling"),
             AlertKind::Unusual => format!("{name}{at} is unusual"),
             AlertKind::Missing => format!("no {name}"),
@@ -146,7 +147,7 @@ impl<'a> Words<'a> {
                 Subject::Service(_) | Subject::Item(..) | Subject::List(_) => {
                     format!("{name} {}", self.trouble())
                 }
-                Subject::SharedName => "two machines use this name".to_owned(),
+                Subject::SharedName => "two hosts use this name".to_owned(),
                 Subject::Channel(_) => format!("{name} keep failing"),
                 Subject::HubDisk => format!("{name} is nearly full"),
                 Subject::HubDatabase => format!("{name} is damaged"),
@@ -203,7 +204,7 @@ impl<'a> Words<'a> {
                 _ if is_warning(alert) => format!("{host}: {name} no longer needs attention"),
                 Subject::Service(_) => format!("{host}: {name} is no longer failed"),
                 Subject::List(_) => format!("{host}: {name} reports again"),
-                Subject::SharedName => format!("{host}: only one machine uses this name"),
+                Subject::SharedName => format!("{host}: only one host uses this name"),
                 Subject::Channel(_) => format!("{name} arrive again"),
                 Subject::HubDisk => "the hub's disk has room again".to_owned(),
                 Subject::HubDatabase => "the hub's database is repaired".to_owned(),
@@ -230,11 +231,14 @@ fn is_warning(alert: &Alert) -> bool {
 }
 
 /// Why an alert ended that is not known to have recovered.
-fn why_ended(reason: EndReason, name: &str) -> String {
+fn why_ended(reason: EndReason, alert: &AlertMessage, name: &str) -> String {
     match reason {
         EndReason::Replaced => "the problem goes on, replaced by another alert".to_owned(),
         EndReason::HostRemoved => {
             "no longer watched, as the host was removed or renamed".to_owned()
+        }
+        EndReason::RuleRemoved if alert.item.as_ref().is_some_and(|item| item.missing) => {
+            format!("{name} was dismissed")
         }
         EndReason::RuleRemoved => "no longer watched, as the rule was removed".to_owned(),
         EndReason::Forgotten => "forgotten and no longer watched, its state is unknown".to_owned(),
@@ -296,12 +300,12 @@ mod tests {
             ("db", "level", "figure:queue", "queue at 10.0 GiB"),
             ("db", "level", "gpu:0:memory", "Memory of GPU 0 at 10.0 GiB"),
             ("db", "unusual", "disk_free:/", "Free space of / at 10.0 GiB is unusual"),
-            ("db", "flapping", "cpu_steal", "CPU steal keeps crossing its limit"),
+            ("db", "flapping", "cpu_steal", "CPU steal keeps crossing its threshold"),
             ("db", "missing", "event:backup", "No backup"),
             ("db", "failed", "service:nginx.service", "nginx.service failed"),
             ("db", "failed", "check:a:5432", "Check a:5432 failed"),
             ("db", "failed", "list:ups", "UPS monitoring has stopped reporting"),
-            ("db", "failed", "host-name", "Two machines use this name"),
+            ("db", "failed", "host-name", "Two hosts use this name"),
             ("db", "failed", "cut-off", "Cut off"),
             (Alert::CHECKS, "failed", "check:my-check", "Check is down"),
             (Alert::PIPELINE, "failed", "notification:a", "Notifications to a keep failing"),

@@ -165,7 +165,7 @@ async fn people_are_notified_once_of_rabbitmq_that_is_away_at_the_start() {
         away = next_alert(&mut web).await;
     }
     assert_eq!(away["kind"], "pipeline");
-    assert!(away["note"].as_str().expect("a note").contains("the broker is away"), "{away}");
+    assert!(away["note"].as_str().expect("a note").contains("the broker is unreachable"), "{away}");
     proxy.set(Mode::Pass);
     send_sample(&direct, 2, 99).await;
     assert_not_repeated(&direct, "pipeline", &mut web).await;

@@ -106,6 +106,7 @@ impl<'a> Words<'a> {
             (AlertKind::Unusual, _) => format!("{thing} is no longer unusual"),
             (AlertKind::Missing, _) => format!("{thing} has arrived"),
             (AlertKind::Clock, _) => format!("{thing} is right again"),
+            (_, Subject::SharedName) => format!("only one host uses the name {thing}"),
             (_, Subject::List(_)) => format!("{thing} reports again"),
             (_, Subject::Metric(_) | Subject::Service(_) | Subject::Item(..)) => {
                 format!("{thing} is back to normal")

@@ -107,11 +107,11 @@ impl Family {
         })
         .with_history(),
         Self::many("core", "core", "%", "One core in use", cores),
-        Self::one("memory_cached", "%", "Memory with copies of files", |sample| {
+        Self::one("memory_cached", "%", "Memory used as file cache", |sample| {
             sample.memory.and_then(Memory::cached_percentage)
         })
         .with_history(),
-        Self::one("memory_free", "%", "Memory that holds nothing", |sample| {
+        Self::one("memory_free", "%", "Free memory", |sample| {
             sample.memory.and_then(Memory::free_percentage)
         })
         .with_history(),
@@ -121,10 +121,10 @@ impl Family {
         Self::one("memory_total_bytes", "B", "Size of the memory", |sample| {
             sample.memory.map(|memory| memory.total_bytes as f64)
         }),
-        Self::one("memory_cached_bytes", "B", "Memory with copies of files", |sample| {
+        Self::one("memory_cached_bytes", "B", "Memory used as file cache", |sample| {
             sample.memory.and_then(|memory| Some(memory.cached_bytes? as f64))
         }),
-        Self::one("memory_free_bytes", "B", "Memory that holds nothing", |sample| {
+        Self::one("memory_free_bytes", "B", "Free memory", |sample| {
             sample.memory.and_then(|memory| Some(memory.free_bytes? as f64))
         }),
         Self::one("swap_used_bytes", "B", "Swap in use", |sample| {

@@ -47,7 +47,7 @@ pub(super) struct Report {
 /// The bits of `critical_warning` of NVMe, from the lowest.
 const NVME_WARNINGS: [&str; 6] = [
     "spare blocks are used up",
-    "its temperature is beyond its limit",
+    "its temperature is beyond its threshold",
     "its reliability is degraded",
     "it has become read-only",
     "the backup of its cache has failed",
@@ -212,7 +212,7 @@ fn failures(json: &Value) -> Vec<String> {
     let attributes = entries(&json["ata_smart_attributes"]["table"])
         .filter(|it| it["when_failed"] == "now" && it["flags"]["prefailure"] == true);
     let names = attributes.filter_map(|attribute| text(&attribute["name"]));
-    failures.extend(names.map(|name| format!("{name} is beyond its limit")));
+    failures.extend(names.map(|name| format!("{name} is beyond its threshold")));
     failures.extend(text(&json["smart_status"]["scsi"]["ie_string"]));
     failures
 }

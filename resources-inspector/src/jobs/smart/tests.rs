@@ -145,7 +145,7 @@ fn a_failing_disk_is_reported_whatever_the_exit_code() {
     answer["ata_smart_attributes"]["table"][0]["when_failed"] = json!("now");
     answer["ata_smart_attributes"]["table"][0]["flags"] = json!({"prefailure": true});
     answer["ata_smart_attributes"]["table"][4]["when_failed"] = json!("now");
-    let text = "SMART says that the disk is failing, Reallocated_Sector_Ct is beyond its limit, \
+    let text = "SMART says that the disk is failing, Reallocated_Sector_Ct is beyond its threshold, \
                 1 pending sector, 1200 reallocated sectors; back it up and replace it";
     Rig::with_sda().expect(&answer, Failed, text);
 }
@@ -221,7 +221,7 @@ fn nvme_is_judged_by_its_log_also_when_it_has_passed() {
         (("available_spare", 9), Failed, replace("spare blocks are used up")),
         (("critical_warning", 4), Failed, replace("its reliability is degraded")),
         (("critical_warning", 128), Failed, replace("critical warning 0x80")),
-        (("critical_warning", 2), Warning, "its temperature is beyond its limit".into()),
+        (("critical_warning", 2), Warning, "its temperature is beyond its threshold".into()),
     ] {
         let mut rig = Rig::with_sda();
         rig.expect(&nvme(&[]), Ok, "");

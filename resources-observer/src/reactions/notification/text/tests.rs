@@ -131,8 +131,9 @@ fn small_values_keep_three_significant_digits() {
 
 #[test]
 fn a_pipeline_alert_with_a_cause_does_not_claim_that_no_samples_arrive() {
-    let fields = json!({"host": Alert::PIPELINE, "kind": "pipeline", "note": "the broker is away"});
-    assert_eq!(line(fields, 0), "no host can be watched since 03:12: the broker is away");
+    let fields =
+        json!({"host": Alert::PIPELINE, "kind": "pipeline", "note": "the broker is unreachable"});
+    assert_eq!(line(fields, 0), "no host can be watched since 03:12: the broker is unreachable");
     let fields = json!({"kind": "pipeline", "state": "cleared", "note": "the broker is back"});
     assert_eq!(line(fields, 0), "the broker is back since 03:17, after 5 min");
 }
