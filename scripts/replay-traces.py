@@ -210,6 +210,8 @@ def incidents(hub: Hub, root: Path) -> str:
             hub.publish(host, samples[at : at + 50])
         last = f"{host}/history?metric=figure:c0&points=1&from={NOW - step}&to={NOW}"
         wait("history", lambda: get(last)["series"][0]["samples"][0])
+        # New series are listed, and ranked, only after the next commit.
+        wait("series", lambda: len(get(f"{host}/series")["series"]) >= len(rows[0]))
         labelled = {f"figure:c{column}" for column in incident["columns"]}
         ranked = get(
             f"{host}/changes?from={start + incident['first_row'] * step}&to={NOW}&limit={len(labelled)}"
