@@ -83,12 +83,10 @@ fn items(host: &Host, now: Instant) -> Result<Vec<Item>, ReadError> {
     }
     // No signal says that a unit has been running for long enough.
     let (units, now_ms) = (known.units.as_mut().ok_or(ReadError::Absent)?, now_ms());
-    units.iter_mut().filter(|unit| unit.is_steady(now_ms)).for_each(|unit| unit.doubt = None);
-    Ok(units
-        .iter()
-        .filter(|unit| unit.is_wanted || !unit.is_running() || unit.doubt.is_some())
-        .map(item)
-        .collect())
+    for unit in &mut *units {
+        unit.doubt.take_if(|it| matches!(it, Doubt::Loop { until_ms } if now_ms >= *until_ms));
+    }
+    Ok(units.iter().filter(|unit| unit.is_wanted || unit.has_problem()).map(item).collect())
 }
 
 fn add_log_lines(items: &mut [Item], failures: Vec<Item>) {
@@ -122,7 +120,7 @@ fn item(unit: &Unit) -> Item {
         _ if unit.doubt == Some(Doubt::Rerun) => {
             (Failed, &*format!("{}, and has been started again", cause(unit)))
         }
-        _ if unit.doubt == Some(Doubt::Loop) => (Failed, &*cause(unit)),
+        _ if unit.doubt.is_some() => (Failed, &*cause(unit)),
         _ if unit.is_running() => (Ok, &*unit.sub_state),
         ("failed", _) => (Failed, &*cause(unit)),
         _ if unit.awaits_restart() && unit.result == "success" => {
@@ -146,7 +144,7 @@ fn item(unit: &Unit) -> Item {
     // A unit that systemd has given up is worse than one that is still being restarted.
     if unit.active_state == "failed" || unit.doubt == Some(Doubt::Rerun) {
         item.severity = unit.has_looped.into();
-    } else if state == Failed && (unit.awaits_restart() || unit.doubt == Some(Doubt::Loop)) {
+    } else if state == Failed && (unit.awaits_restart() || unit.doubt.is_some()) {
         item = item.with_problem(LOOPING, 0);
     } else if state == Failed {
         item = item.with_problem("is not running", 0);
@@ -191,13 +189,14 @@ mod tests {
     #[test]
     fn a_running_unit_is_listed_as_looping_until_it_is_steady() {
         let (_root, host) = Host::with_files(&[]);
-        let listed = [60_000, 600_000].map(|age_ms| {
-            let (active_state, since_ms) = ("active".into(), Some(now_ms() - age_ms));
-            let unit = Unit { active_state, since_ms, doubt: Some(Doubt::Loop), ..Unit::default() };
-            host.services.lock().units = Some(vec![unit]);
-            items(&host, Instant::now()).unwrap().pop().map(|item| (item.state, item.problem))
+        let listed = [u64::MAX, 0].map(|until_ms| {
+            let (active_state, doubt) = ("active".into(), Some(Doubt::Loop { until_ms }));
+            host.services.lock().units =
+                Some(vec![Unit { active_state, doubt, ..Unit::default() }]);
+            let item = items(&host, Instant::now()).unwrap().pop();
+            (item.and_then(|item| item.problem), host.services.failed().len())
         });
-        assert_eq!(listed, [Some((Some(ItemState::Failed), Some(LOOPING.into()))), None]);
+        assert_eq!(listed, [(Some(LOOPING.into()), 1), (None, 0)]);
     }
 
     #[test]

@@ -35,20 +35,17 @@ pub(crate) struct Unit {
 pub(crate) enum Doubt {
     /// It failed, and its next start or run has not finished.
     Rerun,
-    /// It keeps crashing, and `Restart=` starts it again.
-    Loop,
+    /// It keeps crashing, and `Restart=` starts it again. Without another crash that is over at this time.
+    Loop { until_ms: u64 },
 }
-
-/// A unit that has run for this long has left its restart loop.
-const STEADY_MS: u64 = 10 * 60_000;
 
 impl Unit {
     pub(crate) fn is_running(&self) -> bool {
         matches!(&*self.active_state, "active" | "reloading" | "refreshing")
     }
 
-    pub(crate) fn is_steady(&self, now_ms: u64) -> bool {
-        self.is_running() && self.since_ms.is_none_or(|ms| now_ms.abs_diff(ms) >= STEADY_MS)
+    pub(crate) fn has_problem(&self) -> bool {
+        self.active_state == "failed" || self.doubt.is_some()
     }
 
     pub(crate) fn awaits_restart(&self) -> bool {
@@ -81,10 +78,11 @@ impl Services {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The field `failed_services`. It stays while the bus is away: an empty one would clear alerts.
+    /// The field `failed_services`, with doubted units, so that they recover as failed ones do. It stays
+    /// while the bus is away: an empty one would clear alerts.
     pub(crate) fn failed(&self) -> Vec<FailedService> {
         let known = self.lock();
-        let failed = known.units.iter().flatten().filter(|unit| unit.active_state == "failed");
+        let failed = known.units.iter().flatten().filter(|unit| unit.has_problem());
         let service =
             |unit: &Unit| FailedService { name: (*unit.name).into(), since_ms: unit.since_ms };
         failed.take(FailedService::MOST).map(service).collect()

@@ -11,15 +11,18 @@ const MOST: usize = 128;
 const LOOP_CRASHES: u32 = 3;
 /// … unless they are all within this time, and it then runs: it may have waited for a database.
 const BURST_MS: u64 = 60_000;
+/// A loop is over when the unit has been started again, and has not crashed for this long.
+const STEADY_MS: u64 = 10 * 60_000;
 
 #[derive(Debug, Default)]
 pub(super) struct Suspects(Vec<Suspect>);
 
 #[derive(Debug, Default)]
 struct Suspect {
-    /// The unit when it last failed or crashed, and when it was last seen.
+    /// The unit when it last failed or crashed.
     failure: Unit,
-    last: Unit,
+    /// When it was first seen after that.
+    restarted_ms: Option<u64>,
     /// Whether systemd has called it failed, and it has not run since.
     has_failed: bool,
     /// Since it last ran steadily.
@@ -29,15 +32,15 @@ struct Suspect {
 
 impl Suspects {
     pub(super) fn names(&self) -> impl Iterator<Item = &str> {
-        self.0.iter().map(|suspect| &*suspect.last.name)
+        self.0.iter().map(|suspect| &*suspect.failure.name)
     }
 
     /// Takes the current state of `units`, and gives each its doubt.
     pub(super) fn follow(&mut self, units: &mut [Unit], now_ms: u64) {
         let mut before = std::mem::take(&mut self.0);
         for unit in units {
-            let known = before.extract_if(.., |it| it.last.name == unit.name).next();
-            let known = known.filter(|it| !it.last.is_steady(now_ms));
+            let known = before.extract_if(.., |it| it.failure.name == unit.name).next();
+            let known = known.filter(|it| it.has_failed || now_ms < it.steady_ms());
             let Some(suspect) = Suspect::after(known, unit, now_ms) else { continue };
             if self.0.len() < MOST {
                 suspect.mark(unit);
@@ -48,28 +51,32 @@ impl Suspects {
 }
 
 impl Suspect {
+    fn steady_ms(&self) -> u64 {
+        self.restarted_ms.map_or(u64::MAX, |ms| ms + STEADY_MS)
+    }
+
     /// `None` when the unit works, or was stopped.
     fn after(known: Option<Self>, unit: &Unit, now_ms: u64) -> Option<Self> {
         let has_crashed = unit.awaits_restart() && unit.result != "success";
-        let is_failed = unit.active_state == "failed";
+        let is_failed = unit.active_state == "failed" && !unit.awaits_restart();
         let mut suspect = known.or_else(|| (has_crashed || is_failed).then(Self::default))?;
         if has_crashed && (suspect.crashes == 0 || suspect.failure.since_ms != unit.since_ms) {
             suspect.first_crash_ms =
                 if suspect.crashes == 0 { now_ms } else { suspect.first_crash_ms };
             suspect.crashes = suspect.crashes.saturating_add(1);
         }
-        if suspect.has_failed && unit.is_running() {
-            return None;
-        }
         suspect.has_failed |= is_failed;
-        suspect.last = unit.clone();
         if has_crashed || is_failed {
-            suspect.failure = unit.clone();
-            return Some(suspect);
+            return Some(Self { failure: unit.clone(), restarted_ms: None, ..suspect });
         }
-        let is_on_its_way = !unit.awaits_restart()
-            && (unit.active_state.ends_with("activating") || !unit.job.is_empty());
-        (if unit.is_running() { suspect.crashes > 0 } else { is_on_its_way }).then_some(suspect)
+        suspect.restarted_ms.get_or_insert(now_ms);
+        // A quick restart resets the result before it is read, so one success ends no loop.
+        let is_followed = if unit.is_running() || unit.awaits_restart() {
+            suspect.crashes > 0 && !suspect.has_failed
+        } else {
+            unit.active_state.ends_with("activating") || !unit.job.is_empty()
+        };
+        is_followed.then_some(suspect)
     }
 
     fn mark(&self, unit: &mut Unit) {
@@ -78,7 +85,9 @@ impl Suspect {
         unit.doubt = match self.crashes {
             _ if unit.active_state == "failed" => return,
             _ if self.has_failed => Some(Doubt::Rerun),
-            LOOP_CRASHES.. if lasted_ms >= BURST_MS || !unit.is_running() => Some(Doubt::Loop),
+            LOOP_CRASHES.. if lasted_ms >= BURST_MS || !unit.is_running() => {
+                Some(Doubt::Loop { until_ms: self.steady_ms() })
+            }
             _ => return,
         };
         (unit.result, unit.exit) = (self.failure.result.clone(), self.failure.exit);
@@ -96,10 +105,13 @@ mod tests {
     fn doubts(steps: &[(u64, &str)]) -> Vec<Option<Doubt>> {
         let mut suspects = Suspects::default();
         let doubt = |&(second, state): &(u64, &str)| {
-            let (active_state, sub_state) = state.split_once(' ').unwrap_or((state, ""));
+            let mut words = state.split(' ').map(str::to_owned);
+            let [active_state, sub_state, result] =
+                [(); 3].map(|()| words.next().unwrap_or_default());
             let mut units = [Unit {
-                active_state: active_state.into(),
-                sub_state: sub_state.into(),
+                active_state,
+                sub_state,
+                result,
                 since_ms: Some(second * 1_000),
                 ..Unit::default()
             }];
@@ -110,6 +122,7 @@ mod tests {
     }
 
     const CRASH: &str = "activating auto-restart";
+    const CRASHED: Option<Doubt> = Some(Doubt::Loop { until_ms: u64::MAX });
 
     #[test]
     fn a_failed_job_is_doubted_until_its_next_run_has_succeeded() {
@@ -126,11 +139,14 @@ mod tests {
     fn the_third_crash_is_a_loop_until_the_unit_has_run_for_ten_minutes_or_is_stopped() {
         let crashes =
             [(0, CRASH), (5, "active"), (40, CRASH), (40, CRASH), (80, CRASH), (85, "active")];
-        let looping = Some(Doubt::Loop);
-        assert_eq!(doubts(&crashes), [None, None, None, None, looping, looping]);
-        for (step, doubt) in
-            [((600, CRASH), looping), ((700, CRASH), None), ((90, "inactive"), None)]
-        {
+        let running = Some(Doubt::Loop { until_ms: 685_000 });
+        assert_eq!(doubts(&crashes), [None, None, None, None, CRASHED, running]);
+        for (step, doubt) in [
+            ((600, CRASH), CRASHED),
+            ((700, CRASH), None),
+            ((90, "inactive"), None),
+            ((90, "activating auto-restart success"), running),
+        ] {
             assert_eq!(doubts(&[&crashes[..], &[step]].concat())[6], doubt, "{step:?}");
         }
     }
@@ -144,6 +160,6 @@ mod tests {
     #[test]
     fn a_unit_that_runs_after_a_few_quick_crashes_is_in_no_loop() {
         let steps = [(0, CRASH), (5, CRASH), (10, CRASH), (15, "active")];
-        assert_eq!(doubts(&steps), [None, None, Some(Doubt::Loop), None]);
+        assert_eq!(doubts(&steps), [None, None, CRASHED, None]);
     }
 }

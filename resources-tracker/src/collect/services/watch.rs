@@ -149,9 +149,8 @@ fn units(
         };
         let needed = units.iter().zip(paths).filter(|(unit, _)| needs_signals(unit));
         if !watch_only(bus, needed.map(|(_, path)| path).collect(), watched)? {
-            let is_listed = |unit: &Unit| unit.active_state == "failed" || unit.doubt.is_some();
             units.iter_mut().for_each(|unit| unit.is_wanted = wanted.contains(&unit.name));
-            units.retain(|unit| unit.is_wanted || is_listed(unit));
+            units.retain(|unit| unit.is_wanted || unit.has_problem());
             return Ok(Ok(units));
         }
     }
