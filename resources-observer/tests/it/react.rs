@@ -506,8 +506,6 @@ async fn log_lines_that_a_receiver_quotes_are_not_in_the_cause() {
     let web =
         Web::refusing(|call| Some((StatusCode::FORBIDDEN, call.text.clone()).into_response()))
             .await;
-    let mut alert = serde_json::json!(raised("a"));
-    alert["log_lines"] = serde_json::json!(["hunter2"]);
     for (keys, status) in [
         (format!("type = 'webhook'\nurl = 'http://{}/'", web.address), "403"),
         ("type = 'exec'\ncommand = ['sh', '-c', 'cat >&2; exit 3']".to_owned(), "status: 3"),
@@ -517,6 +515,8 @@ async fn log_lines_that_a_receiver_quotes_are_not_in_the_cause() {
              [[route]]\nto = ['a']\ngroup = '0s'"
         ))
         .await;
+        let mut alert = serde_json::json!(raised("a"));
+        alert["log_lines"] = serde_json::json!(["hunter2"]);
         publish(&running.bus.publisher(), &host("web"), Kind::Alert, &alert, TraceParent::begin())
             .await;
         let cause = running.rejected().await.rejection.expect("a cause").to_string();

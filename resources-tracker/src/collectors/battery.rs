@@ -175,6 +175,15 @@ mod tests {
     }
 
     #[test]
+    fn a_battery_gets_worse_at_five_percent_and_when_it_is_dead() {
+        let severities = ["capacity=10", "capacity=5", "health=Dead"].map(|attribute| {
+            read(&format!("B/type=Battery, B/status=Discharging, B/{attribute}")).unwrap()[0]
+                .severity
+        });
+        assert_eq!(severities, [0, 1, 2]);
+    }
+
+    #[test]
     fn the_state_follows_mains_charge_and_health() {
         for (attributes, state) in [
             ("B/status=Not charging, B/capacity=80", ItemState::Ok),

@@ -9,7 +9,7 @@ use super::known::{Doubt, Unit};
 const MOST: usize = 128;
 /// So many crashes without a steady run between them are a loop…
 const LOOP_CRASHES: u32 = 3;
-/// … unless they are all within this time, and it then runs: it may have waited for a database.
+/// … unless they are all within this time: it may be waiting for a database.
 const BURST_MS: u64 = 60_000;
 /// A loop is over when the unit has been started again, and has not crashed for this long.
 const STEADY_MS: u64 = 10 * 60_000;
@@ -85,7 +85,7 @@ impl Suspect {
         unit.doubt = match self.crashes {
             _ if unit.active_state == "failed" => return,
             _ if self.has_failed => Some(Doubt::Rerun),
-            LOOP_CRASHES.. if lasted_ms >= BURST_MS || !unit.is_running() => {
+            LOOP_CRASHES.. if lasted_ms >= BURST_MS => {
                 Some(Doubt::Loop { until_ms: self.steady_ms() })
             }
             _ => return,
@@ -160,6 +160,6 @@ mod tests {
     #[test]
     fn a_unit_that_runs_after_a_few_quick_crashes_is_in_no_loop() {
         let steps = [(0, CRASH), (5, CRASH), (10, CRASH), (15, "active")];
-        assert_eq!(doubts(&steps), [None, None, CRASHED, None]);
+        assert_eq!(doubts(&steps), [None; 4]);
     }
 }

@@ -41,6 +41,13 @@ fn a_mirror_is_failed_from_the_loss_of_a_member_until_it_is_whole() {
 }
 
 #[test]
+fn a_rebuild_is_a_step_better_than_a_missing_member() {
+    let severities = ["[2/1] [U_]", REBUILD]
+        .map(|rest| Raid::default().items(&mirror("vda[0]", rest))[0].severity);
+    assert_eq!(severities, [2, 1]);
+}
+
+#[test]
 fn members_and_progress_are_counted() {
     let items = fuzz(&mirror("vdd[3](S) vdc[2] vdb[1](F) vda[0]", REBUILD)).items;
     assert_eq!(items[0].values, [2.0, 1.0, 1.0, 1.0, 12.6].map(Some));
