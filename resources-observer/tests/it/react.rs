@@ -507,11 +507,20 @@ async fn log_lines_that_a_receiver_quotes_are_not_in_the_cause() {
         Web::refusing(|call| Some((StatusCode::FORBIDDEN, call.text.clone()).into_response()))
             .await;
     for (keys, status) in [
-        (format!("type = 'webhook'\nurl = 'http://{}/'", web.address), "403"),
-        ("type = 'exec'\ncommand = ['sh', '-c', 'cat >&2; exit 3']".to_owned(), "status: 3"),
+        (
+            format!(
+                "type = 'webhook'\nurl = 'http://{}/'\ntemplate = '{{{{ text }}}}'",
+                web.address
+            ),
+            "403",
+        ),
+        (
+            "type = 'exec'\ncommand = ['sh', '-c', 'grep -o hunter. >&2; exit 3']".to_owned(),
+            "status: 3",
+        ),
     ] {
         let running = Running::start(&format!(
-            "[reaction.a]\n{keys}\ntemplate = '{{{{ text }}}}'\nlog_lines = true\nretry_for = '0s'\n\
+            "[reaction.a]\n{keys}\nlog_lines = true\nretry_for = '0s'\n\
              [[route]]\nto = ['a']\ngroup = '0s'"
         ))
         .await;
