@@ -133,8 +133,8 @@ pub(in crate::alerts) struct Host {
     clock: Condition,
 }
 
-/// What a host is awaited for, and its samples under a new name would not show.
-pub(super) struct Legacy {
+/// The state that a renamed host keeps, because its new samples would not restore it.
+pub(super) struct Inheritance {
     events: Events,
     lists: Lists,
 }
@@ -356,15 +356,15 @@ impl Host {
         self.events.end(reason, context);
     }
 
-    /// What a new name of it takes over; `None` if there is nothing.
-    pub(super) fn legacy(&self) -> Option<Legacy> {
+    /// `None` if the host has no such state.
+    pub(super) fn inheritance(&self) -> Option<Inheritance> {
         let (events, lists) = (self.events.clone(), self.lists.unknown(&self.problems));
-        (!events.is_empty() || !lists.is_empty()).then_some(Legacy { events, lists })
+        (!events.is_empty() || !lists.is_empty()).then_some(Inheritance { events, lists })
     }
 
-    pub(super) fn inherit(&mut self, legacy: Legacy, renamed_ms: u64) {
-        self.events.inherit(legacy.events, renamed_ms);
-        self.lists.inherit(legacy.lists);
+    pub(super) fn inherit(&mut self, inheritance: Inheritance, renamed_ms: u64) {
+        self.events.inherit(inheritance.events, renamed_ms);
+        self.lists.inherit(inheritance.lists);
         (self.due_ms, self.events_due_ms) = (0, 0);
     }
 

@@ -29,17 +29,17 @@ impl Engine {
         }
         let rules = rules_of(rules, shared, name, &Labels::default());
         let context = &mut Context { host: name, now_ms, alerts };
-        let legacy = host.legacy();
+        let inheritance = host.inheritance();
         host.remove(until_ms, rules, context);
         self.renames.extend(removal.successor.clone().map(|successor| (name.clone(), successor)));
         self.renames.truncate(self.max_hours);
         self.checks.remove_place(EndReason::HostRemoved, context);
         self.dependencies.relabel(name, &Labels::default());
         mark_changed(&mut self.changed, name, host);
-        if let Some((name, legacy)) = removal.successor.as_ref().zip(legacy)
+        if let Some((name, inheritance)) = removal.successor.as_ref().zip(inheritance)
             && let Some(host) = host_of(&mut self.hosts, name, &self.rules, &mut self.shared_rules)
         {
-            host.inherit(legacy, until_ms);
+            host.inherit(inheritance, until_ms);
             mark_changed(&mut self.changed, name, host);
         }
         true

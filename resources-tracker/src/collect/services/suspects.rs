@@ -1,7 +1,7 @@
 //! Follows units after a failure, until they have shown that they work. No I/O, no clock.
 //!
 //! systemd forgets a failure when the unit starts again. A nightly job would recover each night, and a
-//! service with `Restart=` could crash for ever without being failed.
+//! service with `Restart=` could crash forever without reaching the state `failed`.
 
 use super::known::{Doubt, Unit};
 
