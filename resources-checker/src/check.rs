@@ -3,9 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use resources_model::checks::Expiry;
 use resources_model::contract::DisplayName;
 
-use crate::outcome::Outcome;
+use crate::outcome::{Outcome, Status};
 use crate::probe::Probe;
 
 /// One check. Two are equal when the file, and the files that it names, say the same of them.
@@ -25,6 +26,10 @@ pub struct Check {
     pub timeout: Duration,
     /// The time in which a first failure is confirmed and reported; `None` if it counts at once.
     pub retry: Option<Duration>,
+    /// The response time above which a pass is a warning.
+    pub slow: Option<Duration>,
+    /// How many failures in a row raise its alert.
+    pub failures: u8,
     pub(crate) probe: Arc<Probe>,
 }
 
@@ -37,12 +42,55 @@ impl Check {
 
     /// Makes one attempt, which ends within the timeout.
     pub async fn attempt(&self) -> Outcome {
-        self.probe.attempt(self.timeout).await
+        let mut outcome = self.probe.attempt(self.timeout).await;
+        self.mark_slow(&mut outcome);
+        outcome
+    }
+
+    /// The dashboard recognises a slow check by the start of this text.
+    fn mark_slow(&self, outcome: &mut Outcome) {
+        let Some(slow) = self.slow.filter(|slow| outcome.duration > Some(*slow)) else { return };
+        let text = format!("slower than {}", humantime::format_duration(slow));
+        match &mut outcome.status {
+            Status::Passed => outcome.status = Status::Degraded(text),
+            Status::Degraded(flaw) => *flaw = format!("{text}; {flaw}"),
+            Status::Failed(_) | Status::Unknown(_) => {}
+        }
+    }
+
+    /// What is left of the certificate in `outcome` at `now_ms`.
+    #[must_use]
+    pub fn expiry(&self, outcome: &Outcome, now_ms: u64) -> Option<Expiry> {
+        Some(outcome.certificate?.expiry(self.probe.certificate_days, now_ms))
     }
 
     /// What the check does and expects, such as `GET, expects status 200-299`. Has no secret.
     #[must_use]
     pub fn describe(&self) -> String {
         self.probe.describe()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_pass_above_the_threshold_is_slow() {
+        let slow = Some(Duration::from_millis(500));
+        let check = Check { slow, ..Check::of_url("ping://h").unwrap() };
+        let (warning, failure) =
+            (|it: &str| Status::Degraded(it.into()), Status::Failed("x".into()));
+        for (status, ms, expected) in [
+            (Status::Passed, 500, Status::Passed),
+            (Status::Passed, 501, warning("slower than 500ms")),
+            (warning("1 lost"), 501, warning("slower than 500ms; 1 lost")),
+            (failure.clone(), 501, failure),
+        ] {
+            let mut outcome =
+                Outcome { duration: Some(Duration::from_millis(ms)), ..status.into() };
+            check.mark_slow(&mut outcome);
+            assert_eq!(outcome.status, expected);
+        }
     }
 }

@@ -3,9 +3,12 @@
 //! The tables are read by hand and not by serde: which keys are allowed depends on the URL, and each
 //! mistake gets its own remedy.
 
+mod catalog;
+mod conditions;
 mod keys;
 mod kinds;
 mod page;
+mod proxy;
 mod request;
 mod spelling;
 mod target;
@@ -112,7 +115,7 @@ fn read(text: &str, folder: &Path) -> Result<Vec<Check>, Mistake> {
         if keys.read("enabled", Value::switch)? == Some(false) {
             continue;
         }
-        let Some(target) = keys.read("url", |url| Target::parse(url.secret()?.reveal()))? else {
+        let Some(target) = keys.read("url", |url| Target::parse(&url.secret()?))? else {
             let reason = format!("check {name} has no url; add url = \"https://example.com\"");
             return Err(Mistake::of(key, reason));
         };
@@ -137,13 +140,24 @@ fn build(
     keys.allow_for(target.scheme)?;
     let settings = defaults.with(keys, authorities)?;
     let every = settings.every.unwrap_or(EVERY);
+    let (timeout, slow) = (settings.timeout.unwrap_or(TIMEOUT.min(every)), settings.slow.flatten());
+    if keys.has("slow") && slow >= Some(timeout) {
+        let timeout = humantime::format_duration(timeout);
+        let reason = format!(
+            "`slow` must be below the timeout of {timeout}; write a time such as \"500ms\", or raise \
+             `timeout`"
+        );
+        return Err(keys.mistake("slow", reason));
+    }
     Ok(Check {
         name: name.into(),
         display_name: keys.read("display_name", Value::display_name)?,
         group: keys.read("group", Value::display_name)?,
         target: target.shown().into(),
         every,
-        timeout: settings.timeout.unwrap_or(TIMEOUT.min(every)),
+        timeout,
+        slow,
+        failures: settings.failures.unwrap_or(1),
         retry: settings.retry.unwrap_or(Some(RETRY.min(every))),
         probe: Arc::new(kinds::probe(target, keys, settings)?),
     })
@@ -185,7 +199,7 @@ fn misplaced(name: &str, value: &DeValue<'_>) -> String {
                 _ => format!("unknown table `{name}`; {EXAMPLE}"),
             }
         }
-        _ if keys::OF_DEFAULT.contains(&name) => {
+        _ if catalog::find(name).is_some_and(|key| key.is_inherited) => {
             format!("`{name}` belongs to no check; write [default] or [check.NAME] above it")
         }
         _ => format!("`{name}` belongs to no check; {EXAMPLE}"),

@@ -30,12 +30,19 @@ pub(crate) fn item(check: &Check, counted: Option<&Counted>, start_ms: u64) -> I
     {
         item.facts.extend(text.as_ref().map(|text| (fact.into(), text.as_str().into())));
     }
-    let Some(Counted { outcome, since_ms, read_ms, .. }) = counted else {
+    let Some(counted @ Counted { outcome, since_ms, read_ms, .. }) = counted else {
         return item.with_state(ItemState::Unknown).with_text("no result yet");
     };
     let mut item = item.with_state(outcome.status.state());
     if let Some(cause) = outcome.status.cause() {
         item = item.with_text(cause);
+    }
+    if counted.is_pending(check) {
+        item = item
+            .with_fact(checks::FAILURES, &format!("{} of {}", counted.failures, check.failures));
+    }
+    if let Some(days) = check.expiry(outcome, start_ms + read_ms).and_then(|it| it.renew_days) {
+        item = item.with_fact(checks::RENEW_DAYS, &days.to_string());
     }
     (item.since_ms, item.read_ms) = (Some(start_ms + since_ms), Some(start_ms + read_ms));
     item.values = Number::ALL.map(|number| outcome.number(number, start_ms + read_ms)).into();
@@ -45,14 +52,17 @@ pub(crate) fn item(check: &Check, counted: Option<&Counted>, start_ms: u64) -> I
 
 /// `list` as JSON. While that is too large it loses detail, and never a vote.
 pub(crate) fn encode(mut list: List) -> serde_json::Result<Vec<u8>> {
-    let cuts: [fn(&mut Item); 4] = [
+    let cuts: [fn(&mut Item); 5] = [
         |item| {
             item.facts
                 .retain(|fact, _| &**fact != checks::TARGET || item.state != Some(ItemState::Ok));
         },
-        |item| item.facts.retain(|_, _| item.state != Some(ItemState::Ok)),
-        |item| item.facts.clear(),
+        |item| {
+            item.facts.retain(|fact, _| decides_alerts(fact) || item.state != Some(ItemState::Ok));
+        },
+        |item| item.facts.retain(|fact, _| decides_alerts(fact)),
         |item| item.text = item.text.take().map(|it| it.chars().take(SHORT_TEXT).collect()),
+        |item| item.facts.clear(),
     ];
     let mut json = serde_json::to_vec(&list)?;
     for cut in cuts {
@@ -63,6 +73,10 @@ pub(crate) fn encode(mut list: List) -> serde_json::Result<Vec<u8>> {
         }
     }
     Ok(json)
+}
+
+fn decides_alerts(fact: &str) -> bool {
+    [checks::FAILURES, checks::RENEW_DAYS].contains(&fact)
 }
 
 impl Outcome {
@@ -134,7 +148,7 @@ mod tests {
         (outcome.duration, outcome.phases.connect, outcome.phases.tls) = (time, time, time);
         outcome.certificate =
             Some(Certificate { from_ms: START_MS - 259_200_000, until_ms: START_MS + 86_400_000 });
-        Counted { outcome, since_ms: 5, reach_since_ms: 5, read_ms: 9 }
+        Counted { outcome, since_ms: 5, reach_since_ms: 5, read_ms: 9, failures: 1 }
     }
 
     #[test]
@@ -149,6 +163,21 @@ mod tests {
         assert_eq!(&*item.facts[checks::TARGET], "https://shop.test");
         let numbers = [Number::Duration, Number::Lookup, Number::CertificateLeft];
         assert_eq!(numbers.map(|it| it.of(&outline(), &item)), [Some(123.5), None, Some(25.0)]);
+    }
+
+    #[test]
+    fn an_item_has_the_thresholds_that_apply_to_it() {
+        use resources_service::reload::Format as _;
+
+        let facts = |keys: &str| {
+            let text = format!("[check.a]\nurl = 'https://h'\n{keys}");
+            let check = &crate::ChecksFile.parse("checks.toml", &text).unwrap()[0];
+            let item = item(check, Some(&counted(Status::Failed("x".into()))), START_MS);
+            [checks::FAILURES, checks::RENEW_DAYS].map(|it| item.facts.get(it).cloned())
+        };
+        let set = facts("failures = 2\ncertificate_days = 3");
+        assert_eq!(set, [Some("1 of 2".into()), Some("3".into())]);
+        assert_eq!(facts("certificate_days = 4"), [None, None], "its lifetime is four days");
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use resources_model::checks::REFUSED;
+use resources_model::checks::{Expiry, REFUSED};
 
 /// The result of one attempt.
 #[derive(Debug, Clone, PartialEq)]
@@ -13,7 +13,7 @@ pub struct Outcome {
     pub duration: Option<Duration>,
     /// The phases that were completed.
     pub phases: Phases,
-    /// Of all certificates on the way, the one with the least of its lifetime left. Also known when
+    /// Of all certificates on the way, the one that is closest to its alert. Also known when
     /// verification fails.
     pub certificate: Option<Certificate>,
     /// The percentage of pings without a reply.
@@ -71,6 +71,17 @@ impl Certificate {
     #[must_use]
     pub fn days_left(&self, now_ms: u64) -> f64 {
         self.left_ms(now_ms) / 86_400_000.0
+    }
+
+    /// `days` is the check's threshold. A certificate that never had so many left would always alert.
+    pub(crate) fn expiry(&self, days: Option<u16>, now_ms: u64) -> Expiry {
+        // Issuers backdate certificates by up to an hour.
+        let usable_days = self.days_left(self.from_ms.saturating_add(3_600_000));
+        Expiry {
+            percent_left: self.percent_left(now_ms),
+            days_left: Some(self.days_left(now_ms)),
+            renew_days: days.map(f64::from).filter(|days| *days < usable_days),
+        }
     }
 
     fn left_ms(&self, now_ms: u64) -> f64 {

@@ -4,8 +4,10 @@ pub(crate) mod content;
 pub(crate) mod dns;
 pub mod fuzz;
 pub(crate) mod http;
+pub(crate) mod json;
 mod lookup;
 mod ping;
+pub(crate) mod proxy;
 pub(crate) mod route;
 pub(crate) mod stream;
 pub(crate) mod tls;
@@ -26,6 +28,7 @@ use crate::outcome::{Outcome, Status};
 pub(crate) struct Probe {
     pub(crate) route: Route,
     pub(crate) kind: Kind,
+    pub(crate) certificate_days: Option<u16>,
 }
 
 #[derive(PartialEq)]
@@ -47,6 +50,7 @@ impl fmt::Debug for Probe {
 impl Probe {
     pub(crate) async fn attempt(&self, timeout: Duration) -> Outcome {
         let mut trace = Trace::new(timeout);
+        trace.certificate_days = self.certificate_days;
         let (route, deadline) = (&self.route, trace.deadline);
         // In a box, so that a check that waits for its turn holds no room for an attempt.
         let attempt = match &self.kind {

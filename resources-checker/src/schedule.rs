@@ -68,9 +68,16 @@ pub(crate) struct Counted {
     pub(crate) reach_since_ms: u64,
     /// When its own attempt began.
     pub(crate) read_ms: u64,
+    /// The failures in a row, at most one in each interval.
+    pub(crate) failures: u8,
 }
 
 impl Counted {
+    /// Whether `check` has failed, but not yet often enough for an alert.
+    pub(crate) fn is_pending(&self, check: &Check) -> bool {
+        (1..check.failures).contains(&self.failures)
+    }
+
     /// Whether it passes; `None` if that is unknown.
     const fn vote(&self) -> Option<bool> {
         match self.outcome.status {
@@ -125,8 +132,11 @@ impl Slot {
                 tracing::info!(check, "the check {check} {status}");
             }
         }
+        let is_pending = |it: &Arc<Counted>| it.is_pending(&self.check);
+        let alerts_now = self.shown.as_ref().is_some_and(is_pending)
+            && !self.counted.as_ref().is_some_and(is_pending);
         self.shown.clone_from(&self.counted);
-        has_changed
+        has_changed || alerts_now
     }
 }
 
@@ -177,11 +187,18 @@ impl Schedule {
             return;
         };
         outcome.steps = Vec::new();
-        let mut new = Counted { outcome, since_ms: read_ms, reach_since_ms: read_ms, read_ms };
+        let mut new =
+            Counted { outcome, since_ms: read_ms, reach_since_ms: read_ms, read_ms, failures: 0 };
         let before = slot.doubt.take().filter(|_| new.vote() == Some(false));
         let before = before.or_else(|| slot.counted.clone());
         if let Some(before) = before.as_ref().filter(|it| it.vote() == new.vote()) {
-            new.since_ms = before.since_ms;
+            (new.since_ms, new.failures) = (before.since_ms, before.failures);
+        }
+        // A retry or an early attempt adds no failure. The tolerance is for a first one that began late.
+        let every_ms = milliseconds(check.every);
+        let is_next = read_ms + every_ms / 10 >= new.since_ms + u64::from(new.failures) * every_ms;
+        if new.vote() == Some(false) && is_next {
+            new.failures = new.failures.saturating_add(1);
         }
         if let Some(before) =
             before.as_ref().filter(|it| it.outcome.reaches() == new.outcome.reaches())

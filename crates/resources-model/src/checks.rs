@@ -25,12 +25,51 @@ pub const DISPLAY_NAME: &str = "display_name";
 /// The fact of an item with the check's group.
 pub const GROUP: &str = "group";
 
+/// The fact of an item that has failed too few times for an alert, such as `2 of 3`.
+pub const FAILURES: &str = "failures";
+
+/// The fact of an item with the days left at which its certificate needs attention.
+pub const RENEW_DAYS: &str = "renew_days";
+
 /// The text of a check whose connection was refused. That is an answer of the target, too.
 pub const REFUSED: &str = "refused";
 
 /// A certificate needs attention when less than this percentage of its lifetime is left. Renewal is usual
 /// with a third left.
 pub const CERTIFICATE_LEFT_PERCENT: f64 = 10.0;
+
+/// What is left of a certificate.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct Expiry {
+    /// The percentage of its lifetime; negative once it has expired.
+    pub percent_left: f64,
+    /// The same in days.
+    pub days_left: Option<f64>,
+    /// The check's own threshold, which replaces the percentage.
+    pub renew_days: Option<f64>,
+}
+
+impl Expiry {
+    /// Of the certificate of an `item` of `list`.
+    #[must_use]
+    pub fn of(list: &List, item: &Item) -> Option<Self> {
+        let days = item.facts.get(RENEW_DAYS).and_then(|days| days.parse::<NonZeroU16>().ok());
+        Some(Self {
+            percent_left: Number::CertificateLeft.of(list, item)?,
+            days_left: Number::CertificateDays.of(list, item),
+            renew_days: days.map(|days| days.get().into()),
+        })
+    }
+
+    /// What is left, as a multiple of its threshold. Below 1 the certificate needs attention.
+    #[must_use]
+    pub fn margin(&self, least_percent: f64) -> f64 {
+        match self.days_left.zip(self.renew_days) {
+            Some((left, least)) => left / least,
+            None => self.percent_left / least_percent.max(f64::EPSILON),
+        }
+    }
+}
 
 /// A number of a check, and a column of its list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

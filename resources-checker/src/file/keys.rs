@@ -1,11 +1,13 @@
-//! The keys of one table: which exist, and how their values are written.
+//! Reads the keys of one table, and refuses those that do not belong there.
 
+use std::fmt::Display;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
+use std::str::FromStr;
 use std::time::Duration;
 
 use resources_model::contract::DisplayName;
-use resources_model::text;
+use resources_model::text::{self, Word};
 use resources_service::settings_file::Mistake;
 use resources_service::{Hidden, parse_duration};
 use serde::Deserialize as _;
@@ -13,39 +15,12 @@ use serde_json::json;
 use toml::Spanned;
 use toml::de::{DeString, DeTable, DeValue};
 
+use super::catalog::{self, Holds};
 use super::spelling::nearest;
-use super::target::Scheme::{self, Dns, Http, Https, Ping, Tcp, Tls};
-
-/// The keys of `[default]`.
-pub(super) const OF_DEFAULT: [&str; 5] = ["every", "timeout", "retry", "family", "authority"];
-
-/// All keys of a check, with the schemes that they fit.
-pub(super) const OF_CHECK: [(&[&str], &[Scheme]); 8] = [
-    (&["url", "every", "timeout", "retry", "enabled", "address", "family"], &Scheme::ALL),
-    (&["display_name", "group"], &Scheme::ALL),
-    (&["authority", "verify", "server_name"], &[Http, Https, Tls]),
-    (
-        &[
-            "method",
-            "headers",
-            "body",
-            "user",
-            "password",
-            "status",
-            "redirects",
-            "json",
-            "secret_path",
-        ],
-        &[Http, Https],
-    ),
-    (&["contains", "lacks", "matches", "max_body"], &[Http, Https, Tcp, Tls]),
-    (&["send"], &[Tcp, Tls]),
-    (&["count"], &[Ping]),
-    (&["type", "answers", "rcode"], &[Dns]),
-];
+use super::target::Scheme;
 
 /// What other tools call our keys.
-const SYNONYMS: [(&[&str], &str); 13] = [
+const SYNONYMS: [(&[&str], &str); 17] = [
     (&["name", "title", "friendly_name"], "display_name"),
     (&["interval", "period", "frequency"], "every"),
     (&["target", "host", "hostname", "uri", "endpoint", "port"], "url"),
@@ -58,7 +33,11 @@ const SYNONYMS: [(&[&str], &str); 13] = [
     (&["follow_redirects", "max_redirects"], "redirects"),
     (&["disabled", "active"], "enabled"),
     (&["ip", "resolve"], "address"),
-    (&["retries"], "retry"),
+    (&["retries", "max_retries", "maxretries", "failure_threshold"], "failures"),
+    (&["proxy_url", "http_proxy", "https_proxy"], "proxy"),
+    (&["source_ip", "source_address", "source_ip_address", "bind"], "source"),
+    (&["cert", "cert_file", "client_cert"], "client_certificate"),
+    (&["key", "key_file"], "client_key"),
 ];
 
 type Entry<'a> = (&'a Spanned<DeString<'a>>, &'a Spanned<DeValue<'a>>);
@@ -70,21 +49,32 @@ pub(super) fn in_order<'a>(table: &'a DeTable<'a>) -> Vec<Entry<'a>> {
     entries
 }
 
-/// The paths of the authority and the secrets in a table.
-pub(super) fn named_files<'a>(table: &'a DeTable<'a>) -> impl Iterator<Item = &'a str> {
-    let headers = table.get("headers").and_then(|headers| headers.get_ref().as_table());
-    let secrets = ["url", "body", "password", "send"].into_iter().filter_map(|key| table.get(key));
-    let secrets = secrets.chain(headers.into_iter().flat_map(DeTable::values));
-    let paths = secrets.filter_map(|secret| secret.get_ref().get("file"));
-    paths.chain(table.get("authority")).filter_map(|path| path.get_ref().as_str())
+/// The paths of the certificates and the secrets in a table.
+pub(super) fn named_files<'a>(table: &'a DeTable<'a>) -> Vec<&'a str> {
+    let of_secret = |secret| items(secret).iter().filter_map(|part| part.get_ref().get("file"));
+    let mut paths = Vec::new();
+    for (key, value) in table {
+        match (catalog::find(key.get_ref()).map(|key| key.holds), value.get_ref().as_table()) {
+            (Some(Holds::File), _) => paths.push(value),
+            (Some(Holds::Secret), _) => paths.extend(of_secret(value)),
+            (Some(Holds::Secrets), Some(all)) => paths.extend(all.values().flat_map(of_secret)),
+            _ => {}
+        }
+    }
+    paths.into_iter().filter_map(|path| path.get_ref().as_str()).collect()
 }
 
-fn schemes_of(key: &str) -> Option<&'static [Scheme]> {
-    OF_CHECK.iter().find(|(keys, _)| keys.contains(&key)).map(|(_, schemes)| *schemes)
+/// The items of a list, or else `value` itself.
+fn items<'a>(value: &'a Spanned<DeValue<'a>>) -> &'a [Spanned<DeValue<'a>>] {
+    value.get_ref().as_array().map_or(std::slice::from_ref(value), |it| &**it)
+}
+
+fn schemes_of(name: &str) -> Option<&'static [Scheme]> {
+    catalog::all().find(|(key, _)| key.name == name).map(|(_, schemes)| schemes)
 }
 
 fn unknown(key: &str) -> String {
-    let all = || OF_CHECK.iter().flat_map(|(keys, _)| keys.iter().copied());
+    let all = || catalog::all().map(|(key, _)| key.name);
     let spelled = key.to_ascii_lowercase().replace('-', "_");
     let synonym = SYNONYMS.iter().find(|(words, _)| words.contains(&&*spelled));
     match synonym.map(|(_, ours)| *ours).or_else(|| nearest(&spelled, all())) {
@@ -124,13 +114,15 @@ impl<'a> Keys<'a> {
     }
 
     pub(super) fn allow_in_default(&self) -> Result<(), Mistake> {
-        self.refuse(|key| match schemes_of(key) {
-            _ if OF_DEFAULT.contains(&key) => None,
-            Some(_) => Some(format!(
-                "`{key}` belongs below a [check.NAME]; [default] has {}",
-                OF_DEFAULT.join(", ")
-            )),
-            None => Some(unknown(key)),
+        self.refuse(|name| match catalog::find(name) {
+            Some(key) if key.is_inherited => None,
+            Some(_) => {
+                let inherited = catalog::all().filter(|(key, _)| key.is_inherited);
+                let inherited: Vec<_> = inherited.map(|(key, _)| key.name).collect();
+                let inherited = inherited.join(", ");
+                Some(format!("`{name}` belongs below a [check.NAME]; [default] has {inherited}"))
+            }
+            None => Some(unknown(name)),
         })
     }
 
@@ -181,8 +173,7 @@ impl<'a> Keys<'a> {
         read: impl Fn(Value<'a>) -> Result<T, String>,
     ) -> Result<Option<Box<[T]>>, Mistake> {
         let Some(value) = self.table.get(key) else { return Ok(None) };
-        let values = value.get_ref().as_array().map_or(std::slice::from_ref(value), |it| &**it);
-        let values = values.iter().map(|value| Value { value, folder: self.folder });
+        let values = Value { value, folder: self.folder }.items();
         let read = |value: Value<'a>| read(value).map_err(|reason| value.mistake(key, &reason));
         values.map(read).collect::<Result<_, _>>().map(Some)
     }
@@ -207,6 +198,22 @@ impl<'a> Value<'a> {
     pub(super) fn entries(self) -> Option<Vec<(&'a str, Self)>> {
         let entries = in_order(self.toml().as_table()?).into_iter();
         Some(entries.map(|(key, value)| (&**key.get_ref(), Self { value, ..self })).collect())
+    }
+
+    /// The items of a list, or else this value.
+    pub(super) fn items(self) -> impl Iterator<Item = Self> {
+        items(self.value).iter().map(move |value| Self { value, ..self })
+    }
+
+    /// `None` for `off`.
+    pub(super) fn or_off<T>(
+        self,
+        read: impl FnOnce(Self) -> Result<T, String>,
+    ) -> Result<Option<T>, String> {
+        if Word::of(&self.word()) == Some(Word::Off) {
+            return Ok(None);
+        }
+        read(self).map(Some).map_err(|reason| format!("{reason}, or \"off\""))
     }
 
     pub(super) fn text(self) -> Result<&'a str, String> {
@@ -237,7 +244,10 @@ impl<'a> Value<'a> {
         text::parse_switch(&self.word())
     }
 
-    pub(super) fn number(self, range: RangeInclusive<u8>) -> Result<u8, String> {
+    pub(super) fn number<T: FromStr + PartialOrd + Display>(
+        self,
+        range: RangeInclusive<T>,
+    ) -> Result<T, String> {
         let number = self.word().parse().ok().filter(|number| range.contains(number));
         number.ok_or_else(|| format!("write a number from {} to {}", range.start(), range.end()))
     }
@@ -257,7 +267,25 @@ impl<'a> Value<'a> {
         Ok(self.folder.join(self.text()?))
     }
 
-    pub(super) fn secret(self) -> Result<Hidden, String> {
+    /// A secret, or a list of texts and secrets that are joined.
+    pub(super) fn secret(self) -> Result<String, String> {
+        if !self.toml().is_array() {
+            return Ok(self.one_secret()?.reveal().to_owned());
+        }
+        // A list of plain texts is probably meant as several values.
+        if self.items().all(|part| part.toml().is_str()) {
+            return Err("write one text; a list joins texts and secrets, as in \
+                        [\"Bearer \", { env = \"TOKEN\" }]"
+                .to_owned());
+        }
+        let part = |part: Self| match part.toml().as_str() {
+            Some(text) => Ok(text.to_owned()),
+            None => Ok(part.one_secret()?.reveal().to_owned()),
+        };
+        self.items().map(part).collect()
+    }
+
+    fn one_secret(self) -> Result<Hidden, String> {
         let hidden = |origin: serde_json::Value| {
             Hidden::deserialize(origin).map_err(|error| error.to_string())
         };
@@ -282,7 +310,7 @@ impl<'a> Value<'a> {
     pub(super) fn payload(self) -> Result<Box<[u8]>, String> {
         match self.toml() {
             DeValue::String(text) => Ok(text.as_bytes().into()),
-            _ => Ok(self.secret()?.reveal().as_bytes().into()),
+            _ => Ok(self.secret()?.into_bytes().into()),
         }
     }
 }

@@ -2,25 +2,26 @@
 
 use std::collections::HashMap;
 use std::net::IpAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
 use hickory_proto::op::ResponseCode;
 use hickory_proto::rr::{Name, RecordType};
-use resources_model::text::{Word, parse_size};
+use resources_model::text::parse_size;
 use resources_service::read_text;
 use resources_service::settings_file::Mistake;
 use rustls::pki_types::ServerName;
 
 use super::keys::{Keys, Value};
-use super::request;
 use super::target::{Scheme, Target};
-use crate::probe::content::{Content, Field, Pattern};
+use super::{conditions, proxy, request};
+use crate::probe::content::{Content, Pattern};
 use crate::probe::dns::{self, Dns};
+use crate::probe::proxy::Proxy;
 use crate::probe::route::{Family, Route};
-use crate::probe::stream::Stream;
-use crate::probe::tls::{Authority, Tls};
+use crate::probe::stream::{StartTls, Stream};
+use crate::probe::tls::{Authority, Identity, Tls};
 use crate::probe::{Kind, Probe};
 
 const PINGS: u8 = 3;
@@ -28,25 +29,39 @@ const MOST_PINGS: u8 = 20;
 const MAX_BODY: usize = 1 << 20;
 const LARGEST_MAX_BODY: u64 = 64 << 20;
 
-/// The keys that a check takes from `[default]` unless it has its own.
+pub(super) const STARTTLS: [(&str, StartTls); 3] =
+    [("smtp", StartTls::Smtp), ("imap", StartTls::Imap), ("pop3", StartTls::Pop3)];
+
+/// The keys that a check takes from `[default]` unless it has its own. `Some(None)` is `off`.
 #[derive(Default)]
 pub(super) struct Inherited {
     pub(super) every: Option<Duration>,
     pub(super) timeout: Option<Duration>,
-    /// `Some(None)` is `off`.
     pub(super) retry: Option<Option<Duration>>,
+    pub(super) slow: Option<Option<Duration>>,
+    pub(super) failures: Option<u8>,
+    certificate_days: Option<Option<u16>>,
     family: Option<Option<Family>>,
+    source: Option<IpAddr>,
+    proxy: Option<Option<Arc<Proxy>>>,
     authority: Option<Arc<Authority>>,
 }
 
 impl Inherited {
     pub(super) fn with(&self, keys: &Keys<'_>, known: &mut Authorities) -> Result<Self, Mistake> {
         let authority = keys.read("authority", |path| known.read(path.path()?))?;
+        let slow = keys.read("slow", |it| it.or_off(|it| it.duration("1ms", "5m")))?;
+        let days = keys.read("certificate_days", |it| it.or_off(|it| it.number(1..=3_650)))?;
         Ok(Self {
             every: keys.read("every", |it| it.duration("1s", "24h"))?.or(self.every),
             timeout: keys.read("timeout", |it| it.duration("10ms", "5m"))?.or(self.timeout),
             retry: keys.read("retry", retry)?.or(self.retry),
+            slow: slow.or(self.slow),
+            failures: keys.read("failures", |it| it.number(1..=100))?.or(self.failures),
+            certificate_days: days.or(self.certificate_days),
             family: keys.read("family", family)?.or(self.family),
+            source: keys.read("source", ip_address)?.or(self.source),
+            proxy: keys.read("proxy", proxy)?.or_else(|| self.proxy.clone()),
             authority: authority.or_else(|| self.authority.clone()),
         })
     }
@@ -61,27 +76,45 @@ impl Authorities {
         if let Some(known) = self.0.get(&path) {
             return Ok(Arc::clone(known));
         }
-        if path.to_string_lossy().contains("-----BEGIN") {
-            return Err("save the certificate in a file, and write the path of that".to_owned());
-        }
         let remedy = "name a file with certificates in PEM";
-        let pem =
-            read_text(&path).map_err(|error| format!("{}: {error}; {remedy}", path.display()))?;
-        let authority = Authority::of_pem(&pem)
+        let authority = Authority::of_pem(&pem(&path)?)
             .ok_or_else(|| format!("{} has no valid certificate; {remedy}", path.display()))?;
         Ok(Arc::clone(self.0.entry(path).or_insert(Arc::new(authority))))
     }
 }
 
+fn pem(path: &Path) -> Result<String, String> {
+    // Such a path is the content itself, which may be a private key.
+    let shown = path.to_string_lossy();
+    if shown.contains("-----BEGIN") || shown.contains('\n') || shown.len() > 255 && !path.exists() {
+        return Err("save this text in a file, and write the path of that file".to_owned());
+    }
+    read_text(path).map_err(|error| format!("{shown}: {error}; name a file in PEM"))
+}
+
 fn retry(value: Value<'_>) -> Result<Option<Duration>, String> {
-    if Word::of(&value.word()) == Some(Word::Off) || value.word() == "0s" {
-        return Ok(None);
+    match &*value.word() {
+        "0" | "0s" => Ok(None),
+        // People take it for the number of attempts.
+        word if word.parse::<f64>().is_ok() => {
+            Err("this is a time, not a count; write one such as \
+                                                    \"3s\", or set `failures`"
+                .to_owned())
+        }
+        _ => value.or_off(|it| it.duration("100ms", "1h")),
     }
-    // People take it for the number of attempts.
-    if value.word().parse::<f64>().is_ok() {
-        return Err("this is a time, not a count; write one such as \"3s\", or \"off\"".to_owned());
+}
+
+fn proxy(value: Value<'_>) -> Result<Option<Arc<Proxy>>, String> {
+    match value.toml().as_bool() {
+        Some(false) => Ok(None),
+        _ => Ok(proxy::parse(value.secret()?.trim())?.map(Arc::new)),
     }
-    value.duration("100ms", "1h").map(Some).map_err(|reason| format!("{reason}, or \"off\""))
+}
+
+fn ip_address(value: Value<'_>) -> Result<IpAddr, String> {
+    let address = value.word().trim_matches(['[', ']']).parse();
+    address.map_err(|_| "write an IP address without a port, such as \"10.0.0.5\"".to_owned())
 }
 
 fn family(value: Value<'_>) -> Result<Option<Family>, String> {
@@ -98,7 +131,7 @@ pub(super) fn probe(
     keys: &Keys<'_>,
     settings: Inherited,
 ) -> Result<Probe, Mistake> {
-    let route = route(&target, keys, settings.family.flatten())?;
+    let route = route(&target, keys, &settings)?;
     let tls = tls(keys, settings.authority)?;
     let kind = match target.scheme {
         Scheme::Http | Scheme::Https => {
@@ -106,6 +139,10 @@ pub(super) fn probe(
         }
         Scheme::Tcp | Scheme::Tls => Kind::Stream(Stream {
             tls: (target.scheme == Scheme::Tls).then_some(tls),
+            starttls: keys.read("starttls", |value| match target.url.port() {
+                Some(_) => one_of(value, &STARTTLS),
+                None => Err("the url needs a port, as in tls://mail.example.com:587".to_owned()),
+            })?,
             send: keys.read("send", Value::payload)?,
             content: content(keys)?,
         }),
@@ -114,15 +151,20 @@ pub(super) fn probe(
         }
         Scheme::Dns => Kind::Dns(Box::new(question(&target.asked, keys)?)),
     };
-    Ok(Probe { route, kind })
+    Ok(Probe { route, kind, certificate_days: settings.certificate_days.flatten() })
 }
 
-fn route(target: &Target, keys: &Keys<'_>, family: Option<Family>) -> Result<Route, Mistake> {
-    let address = keys.read("address", |value| {
-        let address = value.word().trim_matches(['[', ']']).parse::<IpAddr>();
-        address.map_err(|_| "write an IP address without a port, such as \"10.0.0.5\"".to_owned())
-    })?;
-    let mut route = Route { host: target.host.clone(), port: target.port, address, family };
+fn route(target: &Target, keys: &Keys<'_>, settings: &Inherited) -> Result<Route, Mistake> {
+    let (family, can_tunnel) =
+        (settings.family.flatten(), !matches!(target.scheme, Scheme::Ping | Scheme::Dns));
+    let mut route = Route {
+        host: target.host.clone(),
+        port: target.port,
+        address: keys.read("address", ip_address)?,
+        family,
+        source: settings.source,
+        proxy: settings.proxy.clone().flatten().filter(|_| can_tunnel),
+    };
     if let (Some(fixed), Some(family)) = (route.fixed_address(), family)
         && Family::of(fixed) != family
     {
@@ -131,6 +173,18 @@ fn route(target: &Target, keys: &Keys<'_>, family: Option<Family>) -> Result<Rou
             return Err(keys.mistake("family", reason));
         }
         route.family = None;
+    }
+    // With a proxy, the connection that has this source goes to the proxy.
+    let needed =
+        route.fixed_address().map(Family::of).or(route.family).filter(|_| route.proxy.is_none());
+    if let Some((source, needed)) = route.source.zip(needed)
+        && Family::of(source) != needed
+    {
+        if keys.has("source") {
+            let reason = format!("{source} cannot reach a target over {needed}; change `source`");
+            return Err(keys.mistake("source", reason));
+        }
+        route.source = None;
     }
     Ok(route)
 }
@@ -141,7 +195,18 @@ fn tls(keys: &Keys<'_>, authority: Option<Arc<Authority>>) -> Result<Tls, Mistak
             .map_err(|_| "write a host name without a port, such as \"example.com\"".to_owned())
     })?;
     let verify = keys.read("verify", Value::switch)?.unwrap_or(true);
-    Ok(Tls { authority, verify, server_name })
+    Ok(Tls { identity: identity(keys)?, authority, verify, server_name })
+}
+
+fn identity(keys: &Keys<'_>) -> Result<Option<Arc<Identity>>, Mistake> {
+    let key = keys.read("client_key", |value| match keys.has("client_certificate") {
+        true => pem(&value.path()?),
+        false => Err("a key needs its certificate; add `client_certificate`".to_owned()),
+    })?;
+    keys.read("client_certificate", |value| {
+        let certificates = pem(&value.path()?)?;
+        Ok(Arc::new(Identity::of_pem(&certificates, key.as_ref().unwrap_or(&certificates))?))
+    })
 }
 
 fn content(keys: &Keys<'_>) -> Result<Arc<Content>, Mistake> {
@@ -150,42 +215,13 @@ fn content(keys: &Keys<'_>) -> Result<Arc<Content>, Mistake> {
         bytes @ 1..=LARGEST_MAX_BODY => Ok(bytes as usize),
         _ => Err("write a size from 1 byte to \"64MiB\"".to_owned()),
     })?;
-    let mut fields = Vec::new();
-    let table = |value: Value<'_>| value.toml().is_table();
-    let remedy = || "write a table such as { \"data.state\" = \"ok\" }".to_owned();
-    if let Some(json) = keys.read("json", |it| table(it).then_some(it).ok_or_else(remedy))? {
-        json_fields("", json, &mut fields)?;
-    }
     Ok(Arc::new(Content {
         contains: texts("contains")?.unwrap_or_default(),
         lacks: texts("lacks")?.unwrap_or_default(),
         matches: keys.read_all("matches", |it| Pattern::new(it.text()?))?.unwrap_or_default(),
-        fields: fields.into(),
+        fields: conditions::read(keys)?,
         max_bytes: max_bytes.unwrap_or(MAX_BODY),
     }))
-}
-
-/// TOML makes tables of a path without quotes, so both spellings are read alike.
-fn json_fields(path: &str, value: Value<'_>, fields: &mut Vec<Field>) -> Result<(), Mistake> {
-    use toml::de::DeValue::{Boolean, Float, Integer, String as Text};
-    if let Some(entries) = value.entries().filter(|it| !it.is_empty() || path.is_empty()) {
-        let dot = if path.is_empty() { "" } else { "." };
-        let mut entries = entries.into_iter();
-        return entries
-            .try_for_each(|(key, it)| json_fields(&format!("{path}{dot}{key}"), it, fields));
-    }
-    let expected = match value.toml() {
-        Text(text) => Some((**text).into()),
-        Boolean(_) | Integer(_) | Float(_) => {
-            serde_json::from_str(value.word().trim_start_matches('+')).ok()
-        }
-        _ => None,
-    };
-    let field = expected
-        .ok_or_else(|| "expect a text, a number, true or false; an element is \"items[0]\"".into())
-        .and_then(|expected| Field::new(path, expected));
-    fields.push(field.map_err(|reason| value.mistake("json", &reason))?);
-    Ok(())
 }
 
 fn one_of<T: Copy>(value: Value<'_>, known: &[(&str, T)]) -> Result<T, String> {

@@ -3,8 +3,9 @@
 use resources_service::editing::{Editable, Part, Refusal, overlay};
 use toml::{Table, Value};
 
-use super::ChecksFile;
+use super::catalog::{self, Holds, Key};
 use super::target::Target;
+use super::{ChecksFile, proxy};
 
 const CHECK: &str = "check";
 
@@ -29,10 +30,12 @@ impl Editable for ChecksFile {
                 return Err(Refusal::at(&[CHECK, name], reason));
             }
             // Also in a paused check, whose values the parser does not read.
-            if check.get("authority").is_some() {
+            let mut files = catalog::all().filter(|(key, _)| key.holds == Holds::File);
+            if let Some((key, _)) = files.find(|(key, _)| check.get(key.name).is_some()) {
+                let key = key.name;
                 let reason =
-                    "the dashboard cannot name a file; set `authority` in the operator's file";
-                return Err(Refusal::at(&[CHECK, name, "authority"], reason));
+                    format!("the dashboard cannot name a file; set `{key}` in the operator's file");
+                return Err(Refusal::at(&[CHECK, name, key], reason));
             }
         }
         overlay(&mut own, page);
@@ -46,11 +49,14 @@ impl Editable for ChecksFile {
     }
 
     fn is_secret(path: &[&str]) -> bool {
-        matches!(path, [CHECK, _, "url" | "headers" | "body" | "password" | "send"])
+        key_at(path).is_some_and(Key::is_secret)
     }
 
     /// The URL with `…` for each hidden part.
     fn hint(path: &[&str], secret: &str, check: &serde_json::Value) -> Option<String> {
+        if key_at(path)?.name == "proxy" {
+            return proxy::hint(secret);
+        }
         let target = Target::parse(secret).ok().filter(|_| matches!(path, [_, _, "url"]))?;
         Some(match target.has_secret() {
             false => target.shown(),
@@ -60,7 +66,14 @@ impl Editable for ChecksFile {
     }
 
     fn is_address(path: &[&str]) -> bool {
-        matches!(path, [CHECK, _, "url" | "address" | "verify" | "server_name" | "secret_path"])
+        key_at(path).is_some_and(|key| key.is_address)
+    }
+}
+
+fn key_at(path: &[&str]) -> Option<&'static Key> {
+    match path {
+        [CHECK, _, key] | ["default", key] => catalog::find(key),
+        _ => None,
     }
 }
 

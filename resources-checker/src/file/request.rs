@@ -101,7 +101,7 @@ fn headers(keys: &Keys<'_>) -> Result<Vec<(HeaderName, HeaderValue)>, Mistake> {
             return Err(refuse(&format!("{name} is there twice; remove one")));
         }
         let secret = value.secret().map_err(|reason| refuse(&reason))?;
-        let value = sensitive(secret.reveal()).ok_or_else(|| {
+        let value = sensitive(&secret).ok_or_else(|| {
             refuse(&format!("the value of {name} has a line end or a control character; remove it"))
         })?;
         headers.push((name, value));
@@ -127,7 +127,7 @@ fn login(url: &Url, keys: &Keys<'_>) -> Result<Option<HeaderValue>, Mistake> {
         user if user.contains(':') => Err("a user has no colon; use `password`".to_owned()),
         user => Ok(user.into()),
     })?;
-    let password = keys.read("password", |value| Ok(value.secret()?.reveal().into()))?;
+    let password = keys.read("password", |value| Ok(value.secret()?.into()))?;
     let user = either("user", Some(url.username()).filter(|it| !it.is_empty()), user)?;
     if user.is_none() && password.is_some() {
         return Err(keys.mistake("password", "`password` needs a user; add user = \"NAME\""));

@@ -24,12 +24,10 @@ fn assert_refused(text: &str, line: usize, words: &str) {
 }
 
 #[test]
-fn the_example_is_valid_and_it_and_the_manual_have_every_key() {
-    assert_eq!(parse(EXAMPLE_FILE).unwrap().len(), 11);
-    let manual = include_str!("../../../docs/reference/checks.md");
-    for key in keys::OF_CHECK.iter().flat_map(|(keys, _)| *keys) {
+fn the_example_is_valid_and_has_every_key() {
+    assert_eq!(parse(EXAMPLE_FILE).unwrap().len(), 13);
+    for key in catalog::all().map(|(key, _)| key.name) {
         assert!(EXAMPLE_FILE.contains(&format!("\n{key} = ")), "{key}");
-        assert!(manual.contains(&format!("| `{key}` |")), "{key}");
     }
 }
 
@@ -54,6 +52,54 @@ fn a_check_overrides_the_defaults_wherever_they_stand() {
     assert_eq!((b.every.as_secs(), b.timeout.as_secs()), (2, 2));
     assert_eq!(b.retry, Some(Duration::from_secs(1)));
     assert!(b.describe().ends_with("over IPv6") && !a.describe().contains("IPv6"));
+}
+
+#[test]
+fn defaults_apply_where_they_fit_and_can_be_turned_off() {
+    let defaults = "[default]\nproxy = 'http://u:p%40@p:1'\nsource = '10.0.0.1'\nslow = '1s'\n\
+                    failures = 2\ncertificate_days = 9";
+    let with_defaults = |keys| one(&format!("{keys}\n{defaults}"));
+    let web = with_defaults("url = 'https://h'");
+    assert_eq!((web.slow, web.failures), (Some(Duration::from_secs(1)), 2));
+    let login = web.probe.route.proxy.as_ref().unwrap().login.clone().unwrap();
+    assert_eq!((&*login.0, &*login.1), (&b"u"[..], &b"p@"[..]));
+    assert!(with_defaults("url = 'ping://h'").probe.route.proxy.is_none());
+    let off = "url = 'https://[::1]'\nproxy = 'off'\nslow = 'off'\nfailures = 1\ncertificate_days = 'off'";
+    assert_eq!(with_defaults(off), one("url = 'https://[::1]'"));
+}
+
+#[test]
+fn texts_and_secrets_in_a_list_are_joined() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, "t0ken\n").unwrap();
+    let keys =
+        "url = ['https://h/?k=', @]\nheaders.Authorization = ['Bearer ', @]\nbody = [@, \"\\n\"]";
+    let keys = keys.replace('@', &format!("{{ file = '{}' }}", file.path().display()));
+    let plain =
+        "url = 'https://h/?k=t0ken'\nheaders.Authorization = 'Bearer t0ken'\nbody = \"t0ken\\n\"";
+    assert_eq!(one(&keys), one(plain));
+    let text =
+        "[check.a]\nheaders.A = ['x', { file = 'a' }]\nclient_key = 'b'\nproxy = [{ file = 'c' }]";
+    assert_eq!(ChecksFile.named_files(text), ["a", "b", "c"].map(Path::new));
+}
+
+#[test]
+fn a_client_certificate_needs_its_own_key() {
+    let folder = tempfile::tempdir().unwrap();
+    let [own, other] = [(); 2].map(|()| rcgen::generate_simple_self_signed([]).unwrap());
+    let [key, other] = [&own, &other].map(|it| it.signing_key.serialize_pem());
+    let files =
+        [("both", own.cert.pem() + &key), ("cert", own.cert.pem()), ("key", key), ("other", other)];
+    for (name, text) in files {
+        std::fs::write(folder.path().join(name), text).unwrap();
+    }
+    let read = |keys| {
+        let text = format!("[check.a]\nurl = 'https://h'\nclient_certificate = {keys}");
+        read(&text, folder.path()).map_err(|mistake| mistake.reason)
+    };
+    assert_eq!(read("'both'").unwrap(), read("'cert'\nclient_key = 'key'").unwrap());
+    assert!(read("'cert'").unwrap_err().contains("no private key"));
+    assert!(read("'cert'\nclient_key = 'other'").unwrap_err().contains("another certificate"));
 }
 
 #[test]
@@ -88,6 +134,10 @@ fn other_spellings_are_read_alike() {
         ("contains = ['a']", "contains = 'a'"),
         ("json = { 'a.b' = 16 }", "[check.a.json]\na.b = 0x10"),
         ("headers = { Authorization = 'Basic YTpi' }", "user = 'a'\npassword = 'b'"),
+        ("json = { 'a.length' = 1 }", "json = { a = { length = 1 } }"),
+        ("json = { a = 1 }", "[[check.a.json]]\npath = 'a'\nequals = 1"),
+        ("json = [{ path = 'a', above = 1.5 }]", "json = [{ path = 'a', above = '+1.5' }]"),
+        ("proxy = 'socks5h://p:1080'", "proxy = 'SOCKS5H://P/'"),
         ("max_body = '1KiB'", "max_body = 1_024"),
     ] {
         let check = |keys| one(&format!("url = 'https://h'\n{keys}"));
@@ -160,7 +210,7 @@ fn a_wrong_key_or_value_is_refused_with_its_line_and_a_remedy() {
         ("https://h", "timout = 1", "did you mean `timeout`?"),
         ("https://h", "Max-Body = 1", "did you mean `max_body`?"),
         ("https://h", "interval = 1", "did you mean `every`?"),
-        ("https://h", "colour = 1", "a check has url, every"),
+        ("https://h", "colour = 1", "a check has url, display_name"),
         ("https://h", "count = 1", "does not fit a url with https://; remove it, or use ping://"),
         ("tcp://h:1", "verify = false", "https:// or tls://"),
         ("https://h", "every = '500ms'", "write \"1s\" to \"24h\""),
@@ -179,6 +229,26 @@ fn a_wrong_key_or_value_is_refused_with_its_line_and_a_remedy() {
         ("https://h", "json = 'a == 1'", "write a table"),
         ("https://h", "json = { 'a[*]' = 1 }", "is no path"),
         ("https://h", "json = { a = [1] }", "expect a text"),
+        ("https://h", "json = [{ above = 1 }]", "needs a `path`"),
+        ("https://h", "json = [{ path = 'a' }]", "needs an operator"),
+        ("https://h", "json = [{ path = 'a', over = 1 }]", "unknown operator \"over\""),
+        ("https://h", "json = [{ path = 'a', above = nan }]", "`above`: write a number"),
+        ("https://h", "json = [{ path = 'a', one_of = [] }]", "the list is empty"),
+        ("https://h", "json = [{ path = 'a', length = -1 }]", "write a whole number"),
+        ("https://h", "json = [{ path = 'a', exists = false, not = 1 }]", "remove one"),
+        ("https://h", "slow = 200", "below the timeout of 10s"),
+        ("https://h", "failures = 0", "from 1 to 100"),
+        ("https://h", "certificate_days = '14d'", "from 1 to 3650"),
+        ("https://h", "proxy = 'p:3128'", "not the URL of a proxy"),
+        ("https://h", "proxy = 'http://u:1/2@p'", "%-encode"),
+        ("https://h", "proxy = 'https://p'", "not supported"),
+        ("ping://h", "proxy = 'http://p'", "does not fit"),
+        ("tcp://[::1]:1", "source = '10.0.0.1'", "cannot reach a target over IPv6"),
+        ("tls://h", "starttls = 'smtp'", "needs a port"),
+        ("tls://h:21", "starttls = 'ftp'", "one of smtp, imap, pop3"),
+        ("https://h", "client_key = 'key.pem'", "add `client_certificate`"),
+        ("https://h", "client_certificate = '-----BEGIN x'", "save this text in a file"),
+        ("https://h", "headers = { Accept = ['a', 'b'] }", "write one text"),
         ("https://h", "headers = ['A: b']", "write a table"),
         ("https://h", "headers = { A = 'b', a = 'c' }", "twice"),
         ("https://h", "headers = { A = \"b\\nC: d\" }", "line end"),
@@ -238,9 +308,30 @@ proptest! {
     }
 
     #[test]
+    fn any_proxy_is_read_or_refused_without_its_password(
+        proxy in "(http|socks5h?|x)(://|:)[u/@]{0,2}:hunter[#?/%@\\\\]{0,2}@[a-c.é]{0,3}(:[0-9]{0,6})?/?",
+    ) {
+        let text = format!("[check.a]\nurl = 'https://h'\nproxy = '{proxy}'");
+        crate::fuzz::file(&text);
+        let shown = format!("{:?} {:?}", parse(&text), proxy::hint(&proxy));
+        prop_assert!(!shown.contains("hunter"), "{}", shown);
+    }
+
+    #[test]
+    fn any_json_condition_is_read_or_refused_and_any_body_is_evaluated(
+        operator in select(crate::probe::json::OPERATORS.to_vec()),
+        value in r#"-?[0-9]{1,20}(\.[05])?(e[0-9]{1,3})?|true|null|"[a1(é]{0,3}"|\[(1|"a")?\]|\{("a":1|above=1)?\}"#,
+    ) {
+        let text = format!("[check.a]\nurl = 'https://h'\njson = [{{ path = 'a', {operator} = {value} }}]");
+        crate::fuzz::file(&text);
+        prop_assert!(parse(&text).err().is_none_or(|error| error.contains("line 3: ")));
+        crate::fuzz::answer(value.as_bytes());
+    }
+
+    #[test]
     fn any_value_of_any_key_is_read_or_refused_with_its_line(
         url in select(vec!["https://h", "tls://h:1", "ping://h", "dns://h/a"]),
-        key in select(keys::OF_CHECK.iter().flat_map(|(keys, _)| *keys).skip(1).collect::<Vec<_>>()),
+        key in select(catalog::all().map(|(key, _)| key.name).skip(1).collect::<Vec<_>>()),
         value in r#"-?[0-9]{1,20}|true|nan|'[a-z0-9é .:$\[\]-]{0,8}'|\[('[a-z0-9-]{0,3}',){0,2}\]|\{'[a-z0-9é.$"\[\]]{0,8}'=(1|'a'|\{\})\}"#,
     ) {
         let text = format!("[check.a]\nurl = '{url}'\n{key} = {value}");

@@ -7,14 +7,12 @@ use resources_model::quantity::size;
 use resources_model::text::without_mark;
 use serde_json::Value;
 
+use super::json::Field;
 use super::trace::{Trace, failed, unknown};
 use crate::outcome::Status;
 
 /// A longer body is searched on another thread, so that no other check waits.
 const SHORT_BYTES: usize = 8 * 1024;
-
-/// A cause names the path of a field, and must fit the text of an item.
-const LONGEST_PATH: usize = 200;
 
 #[derive(PartialEq)]
 pub(crate) struct Content {
@@ -48,8 +46,7 @@ impl Content {
         let contains = self.contains.iter().map(|text| format!("the text {text:?}"));
         let lacks = self.lacks.iter().map(|text| format!("not the text {text:?}"));
         let matches = self.matches.iter().map(|it| format!("a match of {:?}", it.0.as_str()));
-        let fields =
-            self.fields.iter().map(|it| format!("JSON with {} = {}", it.path, it.expected));
+        let fields = self.fields.iter().map(|field| format!("JSON with {field}"));
         contains.chain(lacks).chain(matches).chain(fields)
     }
 
@@ -105,16 +102,7 @@ impl Content {
                 return miss("body is no JSON", step, true);
             }
         };
-        self.fields.iter().find_map(|field| {
-            let (path, expected) = (&field.path, &field.expected);
-            let state = match field.find(&json) {
-                Some(found) if field.accepts(found) => return None,
-                Some(_) => "differs",
-                None => "missing",
-            };
-            let step = format!("the body does not have {path} = {expected}");
-            miss(&format!("JSON field {path} {state}"), step, true)
-        })
+        self.fields.iter().find_map(|field| field.miss(&json))
     }
 
     fn limit(&self) -> String {
@@ -130,7 +118,7 @@ impl Miss {
 }
 
 /// A regular expression.
-pub(crate) struct Pattern(Regex);
+pub(crate) struct Pattern(pub(super) Regex);
 
 impl Pattern {
     pub(crate) fn new(text: &str) -> Result<Self, String> {
@@ -144,73 +132,4 @@ impl PartialEq for Pattern {
     fn eq(&self, other: &Self) -> bool {
         self.0.as_str() == other.0.as_str()
     }
-}
-
-/// A field of JSON, and the value that it must have.
-#[derive(PartialEq)]
-pub(crate) struct Field {
-    path: Box<str>,
-    /// Keys of objects and indexes of arrays.
-    steps: Box<[Box<str>]>,
-    expected: Value,
-}
-
-impl Field {
-    /// Reads a `path` such as `data.items[0].state`, `$.ok` or `checks["db.main"]`.
-    pub(crate) fn new(path: &str, expected: Value) -> Result<Self, String> {
-        if path.len() > LONGEST_PATH || path.contains(char::is_control) {
-            return Err(format!("write a path of at most {LONGEST_PATH} bytes, in one line"));
-        }
-        let steps = steps(path).ok_or_else(|| {
-            format!(
-                "{path:?} is no path; write one such as \"data.items[0].state\", without * or ?"
-            )
-        })?;
-        Ok(Self { path: path.into(), steps: steps.into(), expected })
-    }
-
-    fn find<'a>(&self, json: &'a Value) -> Option<&'a Value> {
-        self.steps.iter().try_fold(json, |value, step| match value {
-            Value::Array(items) => items.get(step.parse::<usize>().ok()?),
-            _ => value.get(&**step),
-        })
-    }
-
-    fn accepts(&self, found: &Value) -> bool {
-        match (&self.expected, found) {
-            (Value::Number(a), Value::Number(b)) if a.is_f64() || b.is_f64() => {
-                a.as_f64() == b.as_f64()
-            }
-            // TOML has no null, and other tools compare texts.
-            (Value::String(text), Value::Null | Value::Bool(_) | Value::Number(_)) => {
-                serde_json::to_string(found).is_ok_and(|spelled| spelled == *text)
-            }
-            (expected, found) => expected == found,
-        }
-    }
-}
-
-fn steps(path: &str) -> Option<Vec<Box<str>>> {
-    let rooted = match path.strip_prefix('$') {
-        Some(rest) if rest.is_empty() || rest.starts_with(['.', '[']) => rest.to_owned(),
-        _ if path.starts_with(['.', '[']) => path.to_owned(),
-        _ => format!(".{path}"),
-    };
-    let (mut rest, mut steps) = (&*rooted, Vec::new());
-    while !rest.is_empty() {
-        let step;
-        (step, rest) = if let Some(after) = rest.strip_prefix('.') {
-            let parts = after.split_at(after.find(['.', '[']).unwrap_or(after.len()));
-            Some(parts).filter(|(key, _)| !key.is_empty() && !key.contains(['*', '?', ']']))?
-        } else if let Some(after) = rest.strip_prefix("[\"") {
-            after.split_once("\"]")?
-        } else if let Some(after) = rest.strip_prefix("['") {
-            after.split_once("']")?
-        } else {
-            let parts = rest.strip_prefix('[')?.split_once(']');
-            parts.filter(|(index, _)| index.parse::<usize>().is_ok())?
-        };
-        steps.push(step.into());
-    }
-    Some(steps)
 }

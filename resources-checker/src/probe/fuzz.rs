@@ -7,10 +7,11 @@ use resources_model::checks::host_of_target;
 use resources_service::reload::Format as _;
 use url::Url;
 
-use super::content::{Content, Field, Pattern};
+use super::content::{Content, Pattern};
 use super::dns::{self, Dns, Reply};
 use super::http::body::unpack;
 use super::http::cookies::Cookies;
+use super::json::{Condition, Field};
 use super::ping::sequence_of_reply;
 use super::tls::witness::Fields;
 use crate::{Check, ChecksFile};
@@ -36,7 +37,7 @@ pub fn answer(bytes: &[u8]) {
         contains: [].into(),
         lacks: ["error".into()].into(),
         matches: Pattern::new(r"\w|\W").into_iter().collect(),
-        fields: Field::new("a[0].b", true.into()).into_iter().collect(),
+        fields: Field::new("a[0].b", Condition::OneOf([true.into()].into())).into_iter().collect(),
         max_bytes: 64,
     };
     assert!(content.miss(bytes, true).is_some(), "a part of a body cannot prove `lacks`");
@@ -46,8 +47,27 @@ pub fn answer(bytes: &[u8]) {
     for is_v6 in [false, true] {
         assert!(sequence_of_reply(bytes, is_v6, &[7; 16]).is_none() || bytes.ends_with(&[7; 16]));
     }
+    json(bytes);
     cookies(bytes);
     records(bytes);
+}
+
+/// A condition and its opposite never both hold, and no cause grows with the body.
+fn json(bytes: &[u8]) {
+    let Ok(json) = serde_json::from_slice(bytes) else { return };
+    for path in ["$", "a", "[0]"] {
+        let holds = |condition| {
+            let miss = Field::new(path, condition).expect("the path is valid").miss(&json);
+            assert!(miss.as_ref().is_none_or(|it| it.cause.len() <= 40), "{miss:?}");
+            miss.is_none()
+        };
+        let (one, length) = (|| [1.into()].into(), |it| Condition::Length(Box::new(it)));
+        let exists = holds(Condition::Exists(true));
+        assert_ne!(exists, holds(Condition::Exists(false)));
+        assert_eq!(exists, holds(Condition::OneOf(one())) != holds(Condition::NoneOf(one())));
+        assert!(!holds(Condition::Above(1.into())) || !holds(Condition::AtMost(1.into())));
+        assert!(!holds(length(Condition::Below(0.into()))));
+    }
 }
 
 fn cookies(bytes: &[u8]) {

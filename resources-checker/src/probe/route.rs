@@ -2,6 +2,7 @@
 
 use std::fmt;
 use std::net::{IpAddr, SocketAddr};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::StreamExt as _;
@@ -11,6 +12,7 @@ use tokio::time::sleep;
 use url::Host;
 
 use super::lookup;
+use super::proxy::Proxy;
 use super::trace::{Phase, Trace, cause, failed, unknown};
 use crate::outcome::Status;
 
@@ -46,6 +48,9 @@ pub(crate) struct Route {
     /// Stands in for the lookup of `host`.
     pub(crate) address: Option<IpAddr>,
     pub(crate) family: Option<Family>,
+    /// The address of this host to connect from.
+    pub(crate) source: Option<IpAddr>,
+    pub(crate) proxy: Option<Arc<Proxy>>,
 }
 
 impl Route {

@@ -29,9 +29,18 @@ pub(super) async fn open(
     })
 }
 
+/// The protocol that precedes the handshake.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum StartTls {
+    Smtp,
+    Imap,
+    Pop3,
+}
+
 #[derive(PartialEq)]
 pub(crate) struct Stream {
     pub(crate) tls: Option<Tls>,
+    pub(crate) starttls: Option<StartTls>,
     pub(crate) send: Option<Box<[u8]>>,
     pub(crate) content: Arc<Content>,
 }

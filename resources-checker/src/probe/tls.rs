@@ -10,7 +10,8 @@ use resources_service::trust::Trust;
 use rustls::ClientConfig;
 use rustls::client::Resumption;
 use rustls::pki_types::pem::PemObject as _;
-use rustls::pki_types::{CertificateDer, ServerName};
+use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
+use rustls::sign::CertifiedKey;
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
@@ -49,8 +50,40 @@ impl PartialEq for Authority {
     }
 }
 
+/// A client certificate with its key.
+#[derive(Debug)]
+pub(crate) struct Identity(pub(crate) CertifiedKey);
+
+impl Identity {
+    pub(crate) fn of_pem(certificates: &str, key: &str) -> Result<Self, &'static str> {
+        let chain = CertificateDer::pem_slice_iter(certificates.as_bytes());
+        let chain = chain.collect::<Result<Vec<_>, _>>().ok().filter(|it| !it.is_empty());
+        let chain = chain.ok_or("the file has no valid certificate; name a file in PEM")?;
+        let key = PrivateKeyDer::from_pem_slice(key.as_bytes()).map_err(
+            |_| "no private key was found; set `client_key` to a PEM file without a passphrase",
+        )?;
+        let key = CONFIG.crypto_provider().key_provider.load_private_key(key).map_err(|_| {
+            "the private key is not supported; use RSA with 2048 to 4096 bits, P-256, P-384 or Ed25519"
+        })?;
+        let identity = CertifiedKey::new(chain, key);
+        // Other errors are those of parsing a version 1 certificate, which servers may accept.
+        if identity.keys_match() == Err(rustls::InconsistentKeys::KeyMismatch.into()) {
+            return Err("the private key belongs to another certificate; correct `client_key`");
+        }
+        Ok(Self(identity))
+    }
+}
+
+/// A certificate has only one key.
+impl PartialEq for Identity {
+    fn eq(&self, other: &Self) -> bool {
+        self.0.cert == other.0.cert
+    }
+}
+
 #[derive(Clone, PartialEq)]
 pub(crate) struct Tls {
+    pub(crate) identity: Option<Arc<Identity>>,
     pub(crate) authority: Option<Arc<Authority>>,
     pub(crate) verify: bool,
     /// Stands in for the host, in the handshake and in the certificate.

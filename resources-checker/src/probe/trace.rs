@@ -3,6 +3,7 @@
 use std::io::{self, ErrorKind};
 use std::time::Duration;
 
+use resources_model::checks::CERTIFICATE_LEFT_PERCENT;
 use resources_service::now_ms;
 use rustix::io::Errno;
 use tokio::time::Instant;
@@ -23,6 +24,7 @@ pub(crate) struct Trace {
     pub(super) outcome: Outcome,
     /// The cause of a timeout in this phase, where that is more than its name.
     pub(super) awaited: Option<Status>,
+    pub(super) certificate_days: Option<u16>,
     phase: Phase,
     phase_began: Instant,
 }
@@ -31,7 +33,14 @@ impl Trace {
     pub(super) fn new(timeout: Duration) -> Self {
         let now = Instant::now();
         let (outcome, phase) = (Status::Passed.into(), Phase::Lookup);
-        Self { deadline: now + timeout, outcome, awaited: None, phase, phase_began: now }
+        Self {
+            deadline: now + timeout,
+            outcome,
+            awaited: None,
+            certificate_days: None,
+            phase,
+            phase_began: now,
+        }
     }
 
     pub(super) fn begin(&mut self, phase: Phase) {
@@ -59,11 +68,13 @@ impl Trace {
         self.deadline.saturating_duration_since(Instant::now())
     }
 
-    /// Keeps the certificate with the least of its lifetime left.
+    /// Keeps the certificate that is closest to its alert.
     pub(super) fn see(&mut self, seen: Certificate) {
         let now_ms = now_ms();
-        let known = self.outcome.certificate;
-        if known.is_none_or(|known| seen.percent_left(now_ms) < known.percent_left(now_ms)) {
+        let margin = |it: Certificate| {
+            it.expiry(self.certificate_days, now_ms).margin(CERTIFICATE_LEFT_PERCENT)
+        };
+        if self.outcome.certificate.is_none_or(|known| margin(seen) < margin(known)) {
             self.outcome.certificate = Some(seen);
         }
     }

@@ -252,3 +252,24 @@ fn failures_that_do_not_count_run_no_rare_check_early() {
     });
     assert_eq!(rig.until(100_000).attempts["c1"].len(), 1);
 }
+
+#[test]
+fn failures_are_counted_once_in_each_interval_and_start_again_after_a_pass() {
+    let check = Check { failures: 3, ..checks(1).remove(0) };
+    let is_down = |now_ms| (20_000..40_000).contains(&now_ms) || now_ms >= 50_000;
+    let mut rig =
+        Rig::new(
+            std::slice::from_ref(&check),
+            |_: &str, now_ms| {
+                if is_down(now_ms) { refused() } else { passes() }
+            },
+        );
+    let regular_ms = *rig.until(19_999).attempts["c0"].last().unwrap();
+    let states = [1, 2, 3, 4, 5, 6].map(|round| {
+        rig.until(regular_ms + round * 10_000 + 2_000);
+        let has_news = rig.schedule.take_news();
+        rig.result("c0").map(|it| (it.failures, it.is_pending(&check), has_news)).unwrap()
+    });
+    let [first, second] = [(1, true, true), (2, true, false)];
+    assert_eq!(states, [first, second, (0, false, true), first, second, (3, false, true)]);
+}

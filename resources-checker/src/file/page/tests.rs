@@ -10,7 +10,8 @@ use crate::{Check, ChecksFile};
 
 const LONG: Duration = Duration::from_secs(60);
 
-const OWN: &str = "[default]\nevery = '5s'\n[check.own]\nurl = 'https://own.test/?key=hunter2'\n";
+const OWN: &str = "[default]\nevery = '5s'\nproxy = 'http://ada:hunter2@p.test'\n\
+                   [check.own]\nurl = 'https://own.test/?key=hunter2'\n";
 
 /// The files of a checker. No check is run.
 struct Files {
@@ -67,6 +68,9 @@ async fn the_page_names_no_file_and_changes_nothing_of_the_operator() {
         ("check.own.address", json!("127.0.0.1"), "check.own"),
         ("check.OWN", json!({"url": url, "enabled": false}), "check.OWN"),
         ("check.a", json!({"url": url, "authority": "ca", "enabled": false}), "check.a.authority"),
+        ("check.a", json!({"url": url, "client_certificate": "c"}), "check.a.client_certificate"),
+        ("check.a", json!({"url": url, "body": ["a", {"env": "HOME"}]}), "check.a.body.1"),
+        ("check.a", json!({"url": url, "json": [{"path": "a", "above": "x"}]}), "check.a.json.0"),
         ("check.a", json!({"url": {"file": "own.toml"}}), "check.a.url"),
         ("check.a", json!({"url": url, "headers": {"X": {"env": "HOME"}}}), "check.a.headers.X"),
         ("check.a", json!({"url": url, "every": "never"}), "check.a.every"),
@@ -82,7 +86,7 @@ async fn secrets_are_not_shown_and_stay_with_their_address() {
     let files = Files::new();
     let web = json!({
         "url": "https://ada:hunter2@a.test/hunter2", "headers": {"X-Key": "hunter2"},
-        "method": "POST", "body": "hunter2",
+        "method": "POST", "body": "hunter2", "proxy": "socks5://ada:hunter2@p.test",
     });
     files.set("check.web", web).await.unwrap();
     let login = json!({"url": "https://b.test", "user": "ada", "password": "hunter2"});
@@ -96,6 +100,7 @@ async fn secrets_are_not_shown_and_stay_with_their_address() {
     for (key, value) in [
         ("url", json!("https://elsewhere.test")),
         ("address", json!("127.0.0.1")),
+        ("proxy", json!("http://elsewhere.test")),
         ("verify", json!(false)),
         ("server_name", json!("elsewhere.test")),
     ] {

@@ -1,0 +1,188 @@
+//! Conditions on the fields of a JSON body. No cause quotes a value of the body.
+
+use std::cmp::Ordering;
+use std::fmt;
+
+use serde_json::{Number, Value};
+
+use super::content::{Miss, Pattern};
+
+/// A cause names the path of a field, and must fit the text of an item.
+const LONGEST_PATH: usize = 200;
+
+/// The keys that a condition can have beside `path`.
+pub(crate) const OPERATORS: [&str; 10] = [
+    "equals", "not", "one_of", "above", "below", "at_least", "at_most", "exists", "length",
+    "matches",
+];
+
+/// A field of JSON, and one condition on it.
+#[derive(PartialEq)]
+pub(crate) struct Field {
+    path: Box<str>,
+    /// Keys of objects and indexes of arrays.
+    steps: Box<[Box<str>]>,
+    condition: Condition,
+}
+
+#[derive(PartialEq)]
+pub(crate) enum Condition {
+    OneOf(Box<[Value]>),
+    NoneOf(Box<[Value]>),
+    Above(Number),
+    Below(Number),
+    AtLeast(Number),
+    AtMost(Number),
+    Exists(bool),
+    /// On the number of elements, keys or characters.
+    Length(Box<Self>),
+    Matches(Pattern),
+}
+
+impl Field {
+    /// Reads a `path` such as `data.items[0].state`, `$.ok` or `checks["db.main"]`.
+    pub(crate) fn new(path: &str, condition: Condition) -> Result<Self, String> {
+        if path.len() > LONGEST_PATH || path.contains(char::is_control) {
+            return Err(format!("write a path of at most {LONGEST_PATH} bytes, in one line"));
+        }
+        let steps = steps(path).ok_or_else(|| {
+            format!(
+                "{path:?} is no path; write one such as \"data.items[0].state\", without * or ?"
+            )
+        })?;
+        Ok(Self { path: path.into(), steps: steps.into(), condition })
+    }
+
+    pub(super) fn miss(&self, json: &Value) -> Option<Miss> {
+        let found = self.steps.iter().try_fold(json, |value, step| match value {
+            Value::Array(items) => items.get(step.parse::<usize>().ok()?),
+            _ => value.get(&**step),
+        });
+        let mut remedy = "";
+        let flaw = match found {
+            Some(found) => self.condition.flaw(found)?,
+            None if self.condition == Condition::Exists(false) => return None,
+            None => {
+                // In the table form, `{ count = { above = 1 } }` is the field `count.above`.
+                if self.steps.last().is_some_and(|last| OPERATORS.contains(&&**last)) {
+                    remedy = "; operators need the list form, json = [{ path = \"a\", above = 1 }]";
+                }
+                "missing"
+            }
+        };
+        let step = format!("the body does not have {self}{remedy}");
+        Some(Miss { cause: format!("JSON field {} {flaw}", self.path), step, is_final: true })
+    }
+}
+
+impl Condition {
+    /// What is wrong with `found`, as the end of a cause.
+    fn flaw(&self, found: &Value) -> Option<&'static str> {
+        let compare = |bound, accepts: fn(Ordering) -> bool, flaw| match number_in(found) {
+            Some(number) => (order(&number, bound).is_some_and(accepts), flaw),
+            None => (false, "is not a number"),
+        };
+        let (holds, flaw) = match self {
+            Self::OneOf(values) => (values.iter().any(|it| equals(it, found)), "differs"),
+            Self::NoneOf(values) => {
+                (!values.iter().any(|it| equals(it, found)), "has a forbidden value")
+            }
+            Self::Above(bound) => compare(bound, Ordering::is_gt, "is too low"),
+            Self::AtLeast(bound) => compare(bound, Ordering::is_ge, "is too low"),
+            Self::Below(bound) => compare(bound, Ordering::is_lt, "is too high"),
+            Self::AtMost(bound) => compare(bound, Ordering::is_le, "is too high"),
+            Self::Exists(is_wanted) => (*is_wanted, "is present"),
+            Self::Length(condition) => {
+                let length = match found {
+                    Value::Array(items) => items.len(),
+                    Value::Object(fields) => fields.len(),
+                    Value::String(text) => text.chars().count(),
+                    _ => return Some("has no length"),
+                };
+                (condition.flaw(&length.into()).is_none(), "has the wrong length")
+            }
+            Self::Matches(pattern) => match found {
+                Value::String(text) => (pattern.0.is_match(text), "does not match"),
+                other => (pattern.0.is_match(&other.to_string()), "does not match"),
+            },
+        };
+        (!holds).then_some(flaw)
+    }
+}
+
+/// A number, or a string that spells one.
+fn number_in(value: &Value) -> Option<Number> {
+    value.as_number().cloned().or_else(|| value.as_str()?.parse().ok())
+}
+
+/// Integers are compared exactly: above 2^53, floats cannot tell neighbours apart.
+fn order(one: &Number, other: &Number) -> Option<Ordering> {
+    match one.as_i128().zip(other.as_i128()) {
+        Some((one, other)) => Some(one.cmp(&other)),
+        None => one.as_f64()?.partial_cmp(&other.as_f64()?),
+    }
+}
+
+fn equals(expected: &Value, found: &Value) -> bool {
+    match (expected, found) {
+        (_, Value::Number(found)) => {
+            number_in(expected).is_some_and(|it| order(&it, found) == Some(Ordering::Equal))
+        }
+        // TOML has no null, and other tools compare texts.
+        (Value::String(text), Value::Null | Value::Bool(_)) => {
+            serde_json::to_string(found).is_ok_and(|spelled| spelled == *text)
+        }
+        _ => expected == found,
+    }
+}
+
+impl fmt::Display for Field {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {}", self.path, self.condition)
+    }
+}
+
+impl fmt::Display for Condition {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let list = |values: &[Value]| values.iter().map(Value::to_string).collect::<Vec<_>>();
+        match self {
+            Self::OneOf(values) => write!(f, "= {}", list(values).join(" or ")),
+            Self::NoneOf(values) => write!(f, "other than {}", list(values).join(" and ")),
+            Self::Above(bound) => write!(f, "> {bound}"),
+            Self::Below(bound) => write!(f, "< {bound}"),
+            Self::AtLeast(bound) => write!(f, ">= {bound}"),
+            Self::AtMost(bound) => write!(f, "<= {bound}"),
+            Self::Exists(is_wanted) => f.write_str(if *is_wanted { "present" } else { "absent" }),
+            Self::Length(condition) => write!(f, "of length {condition}"),
+            Self::Matches(pattern) => write!(f, "matching {:?}", pattern.0.as_str()),
+        }
+    }
+}
+
+fn steps(path: &str) -> Option<Vec<Box<str>>> {
+    let rooted = match path.strip_prefix('$') {
+        Some(rest) if rest.is_empty() || rest.starts_with(['.', '[']) => rest.to_owned(),
+        _ if path.starts_with(['.', '[']) => path.to_owned(),
+        _ => format!(".{path}"),
+    };
+    let (mut rest, mut steps) = (&*rooted, Vec::new());
+    while !rest.is_empty() {
+        let step;
+        (step, rest) = if let Some(after) = rest.strip_prefix('.') {
+            let parts = after.split_at(after.find(['.', '[']).unwrap_or(after.len()));
+            Some(parts).filter(|(key, _)| !key.is_empty() && !key.contains(['*', '?', ']']))?
+        } else if let Some(after) = rest.strip_prefix("[\"") {
+            after.split_once("\"]")?
+        } else if let Some(after) = rest.strip_prefix("['") {
+            after.split_once("']")?
+        } else {
+            let parts = rest.strip_prefix('[')?.split_once(']');
+            parts.filter(|(index, _)| index.parse::<usize>().is_ok())?
+        };
+        steps.push(step.into());
+    }
+    Some(steps)
+}
+
+#[cfg(test)]
+mod tests;
